@@ -75,12 +75,14 @@ until grep -q 'Ctrl-C stops' "$work/log"; do
   sleep 0.2
 done
 took=$SECONDS
-curl --silent --show-error --fail --max-time 5 "http://127.0.0.1:$server_port/" | grep -q '<title>' || fail "the page does not answer"
+# Into a file: a reader that has found its line closes a pipe, and curl then fails.
+ask() {
+  curl --silent --show-error --fail --noproxy '*' --max-time 30 --output "$work/answer" "$1" || fail "$1 does not answer with success"
+}
+ask "http://127.0.0.1:$server_port/"
+grep -q '<title>' "$work/answer" || fail "the server's answer is no page"
 for port in "$server_port" "$agent_port"; do
-  for path in health ready metrics status; do
-    curl --silent --show-error --fail --max-time 5 "http://127.0.0.1:$port/$path" >/dev/null ||
-      fail "http://127.0.0.1:$port/$path does not answer with success"
-  done
+  for path in health ready metrics status; do ask "http://127.0.0.1:$port/$path"; done
 done
 # What the end of the first status tells people to type next, typed in another folder. Its next steps change things or go on for long.
 hints=$(sed -n 's/^more: //p' "$work/log")
