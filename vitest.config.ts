@@ -5,6 +5,19 @@ import { ownSource } from "./release/own-source.ts";
 
 const pathOf = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
 
+// Tests give the same result in every shell, and leave alone the cluster, the Slurm job or the proxy that its variables name. Only these reach them:
+const inherited = [
+  /^(PATH|LD_LIBRARY_PATH|PYENV_\w+|HOME|USER|TMPDIR|XDG_CACHE_HOME)$/,
+  // For vitest itself, and the switches of our tests.
+  /^(CI|TERM|NO_COLOR|TEST|VITEST\w*|SYSTEM_TEST_LONG|QUIET_MINUTES|FUZZ_SEED|GOLDEN)$/,
+  // System tests install packages.
+  /^(npm_config_\w+|https_proxy|no_proxy|NODE_EXTRA_CA_CERTS|SSL_CERT_\w+)$/i,
+];
+for (const name of Object.keys(process.env))
+  if (!inherited.some((names) => names.test(name))) delete process.env[name];
+process.env.TZ = "UTC";
+process.umask(0o022);
+
 const config: ViteUserConfig = defineConfig({
   // Our packages are tested as their sources are now, and not as somebody built them last.
   plugins: [{ name: "own-sources", enforce: "pre", resolveId: ownSource }],
