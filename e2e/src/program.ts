@@ -26,7 +26,7 @@ const files = {
   "node-agent": "ringrift-node-agent.js",
 };
 
-/** Starts a program of the folder `programs` with exactly these variables, beside PATH and HOME. */
+/** Starts a program of the folder `programs` with these variables, and none of the caller but PATH and HOME. */
 export function startProgram(
   app: App,
   args: readonly string[],
@@ -34,7 +34,17 @@ export function startProgram(
   programs: string = todaysPrograms,
   node: string = process.execPath,
 ): Program {
-  return startCommand(node, [mainOf(app, programs), ...args], env);
+  const apart = app === "node-agent" && programs === todaysPrograms ? apartFromThisMachine(env) : {};
+  return startCommand(node, [mainOf(app, programs), ...args], { ...apart, ...env });
+}
+
+/** By its defaults an agent joins a server that somebody runs here, and takes the files of their ended ranks. */
+function apartFromThisMachine(env: Readonly<Record<string, string>>): Record<string, string> {
+  const runs = fileURLToPath(new URL("../../node_modules/.cache/test-runs", import.meta.url));
+  return {
+    RINGRIFT_SERVERS: "ws://127.0.0.1:1/mesh",
+    ...(env.RINGRIFT_HOST_ROOT === undefined ? { RINGRIFT_RUNS: runs } : {}),
+  };
 }
 
 /** The file that Node runs for a program: `programs` itself where that is no folder. */
@@ -67,7 +77,7 @@ export function startCommand(
     let rest = "";
     return (chunk) => {
       const text = chunk.toString("utf8");
-      output = (output + text).slice(-200_000);
+      output = (output + text).slice(-2_000_000);
       const lines = (rest + text).split("\n");
       rest = lines.pop() ?? "";
       for (const hear of listeners) lines.forEach(hear);
