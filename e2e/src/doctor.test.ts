@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { TrainingHost } from "@ringrift/local/training-host";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Cluster, freePort, startCluster } from "./cluster.ts";
 import { startProgram, waitFor } from "./program.ts";
@@ -40,14 +41,14 @@ beforeAll(async () => {
   directory = mkdtempSync(join(tmpdir(), "ringrift-doctor-"));
   const meshKeys = { RINGRIFT_MESH_KEY_FILE: keys("mesh.keys", `k1:${randomBytes(32).toString("base64")}`) };
   cluster = await startCluster({ servers: 1, agents: 1, serverEnv: meshKeys, agentEnv: meshKeys });
-  const log = keys("kernel.log", "");
   env = {
+    // A host of files: the machine that runs the tests may have a real fault.
+    ...new TrainingHost(join(directory, "host"), { name: "gpu-7" }).environment(),
     ...meshKeys,
     RINGRIFT_NODE_ID: "gpu-7",
     RINGRIFT_SERVERS: door(),
     RINGRIFT_DATA_DIR: directory,
     RINGRIFT_AGENT_PORT: String(await freePort()),
-    RINGRIFT_KMSG: log,
   };
   await waitFor("the agent", async () => {
     const nodes = (await cluster.servers[0]?.status())?.nodes ?? [];

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createStages, type StageDefinition } from "@ringrift/pipeline";
 import type { StageReport } from "@ringrift/protocol";
-import { afterEach, expect, it, vi } from "vitest";
+import { afterAll, afterEach, expect, it, vi } from "vitest";
 import { createStageSources, type StageSources } from "./stage-sources.ts";
 
 const root = mkdtempSync(join(tmpdir(), "ringrift-sources-"));
@@ -16,6 +16,7 @@ afterEach(() => {
   rmSync(root, { recursive: true, force: true });
   mkdirSync(root);
 });
+afterAll(() => rmSync(root, { recursive: true }));
 
 /** Looks at the sources, and gives what is reported of them now. */
 function watch(definitions: readonly StageDefinition[], node?: string): () => readonly StageReport[] {

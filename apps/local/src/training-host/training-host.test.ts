@@ -8,7 +8,7 @@ import { TrainingRun } from "./training-run.ts";
 
 const nowSeconds = (): number => Date.now() / 1000;
 /** What of the host is that of the machine which runs the tests: the space on its disk. */
-const ofThisMachine = "disks";
+const ofThisMachine = ["disks", "network-mounts"];
 
 function create(plan: Partial<HostPlan> = {}): TrainingHost {
   const root = mkdtempSync(join(tmpdir(), "training-host-"));
@@ -32,7 +32,7 @@ async function examine(host: TrainingHost): Promise<readonly ProbeOutcome[]> {
   });
   const outcomes = await Promise.all(probes.map((probe) => runProbe(probe, nowSeconds)));
   for (const probe of probes) probe.close?.();
-  return outcomes.filter(({ report }) => report.check !== ofThisMachine);
+  return outcomes.filter(({ report }) => !ofThisMachine.includes(report.check));
 }
 
 const faultsOf = (outcomes: readonly ProbeOutcome[]): readonly string[] =>

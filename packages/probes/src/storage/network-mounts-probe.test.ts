@@ -92,7 +92,8 @@ describe("an agent in a container", () => {
     expect(report.readings).toContainEqual(
       expect.objectContaining({ labels: { mount: "/early", device: "nas1:/a" }, value: expect.any(Number) }),
     );
-    expect(faults).toMatchObject([
+    // The space is that of this machine's disk.
+    expect(faults.filter(({ kind }) => kind !== "disk_full")).toMatchObject([
       { severity: "info", summary: "1 network file system is not visible in the agent's container" },
     ]);
   });
