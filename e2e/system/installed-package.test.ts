@@ -9,7 +9,7 @@ import {
   statSync,
   writeFileSync,
 } from "node:fs";
-import { hostname, tmpdir } from "node:os";
+import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
@@ -98,7 +98,7 @@ describe("the package ringrift", () => {
 
     const first = await begin();
     expect(await (await fetch(`${server}/`)).text()).toContain("<title>");
-    expect(first.output()).toContain(`ssh -L ${port}:127.0.0.1:${port} ada@${hostname()}`);
+    expect(first.output()).toContain(`ssh -L ${port}:127.0.0.1:${port} ada@10.0.0.5`);
     await waitFor("the daemon's log", async () =>
       (await ask("logs", "greeter", "--server", `http://127.0.0.1:${agentPort}`)).includes("good morning")
         ? true

@@ -187,8 +187,7 @@ try {
   say(
     `three servers and ${agentCount} agents are starting; the page will be http://127.0.0.1:${serverPorts[0]}/`,
   );
-  const tunnel = sshTunnel(serverPorts[0] ?? 0);
-  if (tunnel !== null) say(`  to open it on your own machine, type there: ${tunnel}`);
+  for (const line of sshTunnel(serverPorts[0] ?? 0, process.env)) say(`  ${line}`);
   await warmUp();
   await runScenes();
   say("all are up; one fault after another follows, until Ctrl-C");

@@ -1,8 +1,16 @@
 import { hostname } from "node:os";
+import { isLoopbackAddress } from "@ringrift/protocol";
 
-/** What somebody who is logged in here over ssh types on their own machine to open our page there; null for anybody else. */
-export function sshTunnel(port: number | string): string | null {
-  const { SSH_CONNECTION, USER } = process.env;
-  if (SSH_CONNECTION === undefined) return null;
-  return `ssh -L ${port}:127.0.0.1:${port} ${USER === undefined ? "" : `${USER}@`}${hostname()}`;
+/** Lines that tell somebody who is logged in here over ssh how to open our page on their own machine; none for anybody else. */
+export function sshTunnel(port: number | string, variables: NodeJS.ProcessEnv): string[] {
+  const { SSH_CONNECTION = "", USER } = variables;
+  const [, , address, sshPort = "22"] = SSH_CONNECTION.split(" ");
+  if (address === undefined) return [];
+  // Their machine has reached this address, and may not know this host's name. Loopback means that a relay on this host let them in.
+  const host = isLoopbackAddress(address) ? hostname() : address;
+  const login = `${sshPort === "22" ? "" : `-p ${sshPort} `}${USER === undefined ? "" : `${USER}@`}${host}`;
+  return [
+    `on your own machine, type first: ssh -L ${port}:127.0.0.1:${port} ${login}`,
+    "if you log in by another name or through another host, add this -L to your own ssh command",
+  ];
 }

@@ -55,11 +55,11 @@ export async function start(host?: string): Promise<void> {
   await showFirstStatus([serverUrl, agentUrl], ended.signal);
   if (!ended.signal.aborted) {
     // An open page needs no tunnel.
-    const tunnel = opened === null ? sshTunnel(port) : null;
+    const tunnel = opened === null ? sshTunnel(port, process.env) : [];
     const lines = [
       "",
       `  page      ${opened?.server.RINGRIFT_PUBLIC_URL ?? `${serverUrl}/`}`,
-      ...(tunnel === null ? [] : [`            on your own machine, type first: ${tunnel}`]),
+      ...tunnel.map((line) => `            ${line}`),
       ...(port === "8790" ? [] : [`  commands  export RINGRIFT_SERVERS=${common.RINGRIFT_SERVERS}`]),
       `  server    ${serverUrl}/health  /ready  /metrics  /status`,
       `  agent     ${agentUrl}/health  /ready  /metrics  /status`,
