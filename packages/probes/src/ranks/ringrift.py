@@ -24,9 +24,9 @@ from collections import defaultdict
 from functools import partial, wraps
 from math import isfinite, isnan
 from numbers import Real
-from threading import get_ident
+from opcode import opname
 from time import monotonic as _now
-from weakref import WeakKeyDictionary, ref
+from weakref import WeakValueDictionary
 
 __all__ = ["HuggingFace", "Lightning", "checkpoint", "evaluation", "loss", "watch"]
 
@@ -294,6 +294,9 @@ class _StandIn:
 
     __slots__ = "_loop", "__dict__", "__weakref__"
 
+    def __init_subclass__(cls):
+        """Keeps Python from that of the loader's class."""
+
     def __iter__(self):
         loop = _loop(self)
         batches = iter(loop.loader)
@@ -359,12 +362,32 @@ class _Type(type):
     def __getattribute__(cls, name):
         return getattr(_own_type(cls), name)
 
+    def __setattr__(cls, name, value):
+        setattr(_own_type(cls), name, value)
+
     def __instancecheck__(cls, other):
         return isinstance(other, _own_type(cls))
 
+    def __subclasscheck__(cls, other):
+        return issubclass(other, _own_type(cls))
+
+    def __eq__(cls, other):
+        return cls is other or _own_type(cls) is _own_type(other) and bool(_noted(cls, "_ancestors"))
+
+    def __hash__(cls):
+        return hash(_own_type(cls))
+
+    def mro(cls):
+        """`isinstance` looks here for the true class of a loader whose `__class__` names another, as Accelerate's do."""
+        return [cls, _StandIn, *_noted(cls, "_ancestors"), object]
+
+
+def _noted(cls, name):
+    return vars(type)["__dict__"].__get__(cls)[name]
+
 
 def _own_type(cls):
-    return type.__getattribute__(cls, "_own")() if type(cls) is _Type else cls
+    return _noted(cls, "_own") if type(cls) is _Type else cls
 
 
 def _own(value):
@@ -383,14 +406,14 @@ def _pass_on(name):
     return method
 
 
-_types = WeakKeyDictionary()  # of stand-ins, by the class of the loader
+_types = WeakValueDictionary()  # of stand-ins, by the class of the loader
 _NOT_PASSED_ON = {*vars(_StandIn), *"""
     __class__ __new__ __init__ __getattr__ __init_subclass__ __subclasshook__ __class_getitem__
 """.split()}  # fmt: skip
 
 
 def _make_type(own):
-    names = {"__slots__": (), "_own": ref(own), "__module__": own.__module__, "__qualname__": own.__qualname__}
+    names = {"__slots__": (), "_own": own, "__module__": own.__module__, "__qualname__": own.__qualname__}
     for name in dir(own):
         if name[:2] == name[-2:] == "__" and name not in _NOT_PASSED_ON:
             method = getattr(own, name, 0)
@@ -400,7 +423,24 @@ def _make_type(own):
         names["__next__"] = _next
     if "__add__" in names:  # for `[1] + batches`
         names.setdefault("__radd__", lambda self, other: other + _own(self))
-    return type.__new__(_Type, own.__name__, (_StandIn,), names)
+    if hasattr(own, "__getattr__"):  # the loader has been asked already
+        names["__getattr__"] = object.__getattribute__
+    try:
+        return type.__new__(_Type, own.__name__, (_StandIn,), {**names, "_ancestors": own.__mro__[:-1]})
+    except TypeError:  # Python refuses those whose fields a stand-in lacks, such as list
+        return type.__new__(_Type, own.__name__, (_StandIn,), {**names, "_ancestors": ()})
+
+
+def _must_stay(loader, caller):
+    """Whether libraries would misread a stand-in for this."""
+    own = type(loader)
+    if hasattr(own, "__array__"):  # NumPy would shuffle it wrongly, so a loop must take it before anybody keeps it
+        following = (opname[code] for code in caller.f_code.co_code[caller.f_lasti :: 2])
+        return next(name for name in following if name.startswith(("GET_ITER", "STORE", "RETURN", "POP"))) != "GET_ITER"
+    data = sys.modules.get("torch.utils.data")
+    if data and own in (list, tuple, dict):  # Lightning takes several loaders apart by the exact type
+        return isinstance(next(iter(loader.values() if own is dict else loader), None), data.DataLoader)
+    return False
 
 
 def watch(loader, step=None):
@@ -415,10 +455,10 @@ def watch(loader, step=None):
             if step is None:
                 return loader
             loader = _own(loader)
+        if _must_stay(loader, sys._getframe(1)):
+            return loader
         own = type(loader)
-        if own not in _types:
-            _types[own] = _make_type(own)
-        watched = object.__new__(_types[own])
+        watched = object.__new__(_types.get(own) or _types.setdefault(own, _make_type(own)))
         _StandIn._loop.__set__(watched, _Loop(loader, step))
     except Exception:
         return loader

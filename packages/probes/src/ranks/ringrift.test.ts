@@ -45,6 +45,19 @@ describe.skipIf(!hasPython)("ringrift.py", () => {
     ]);
   });
 
+  it("tells the steps of a loop over an array, and leaves alone one that is kept", () => {
+    const printed = train(`
+class Array(list):
+  __array__ = None
+rows = Array([1, 2])
+for row in ringrift.watch(rows): pass
+for row in zip(ringrift.watch(rows), "ab"): pass
+kept = ringrift.watch(rows)
+print(kept is rows)`);
+    expect(printed).toBe("True\n");
+    expect(statuses()).toMatchObject([{ progress: { steps: 4 } }]);
+  });
+
   it("takes rank and world from Slurm or Open MPI where nothing else says them", () => {
     train("list(ringrift.watch([1]))", { SLURM_PROCID: "1", SLURM_NTASKS: "2", OMPI_COMM_WORLD_RANK: "7" });
     train("list(ringrift.watch([1]))", { RANK: "first", OMPI_COMM_WORLD_RANK: "0" });

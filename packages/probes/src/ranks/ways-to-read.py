@@ -383,6 +383,46 @@ def built_again():
     return seen, names, parameters, isinstance(again, Loader), isinstance(Loader([]), type(loader))
 
 
+def a_loader_that_names_another_class():
+    """As Accelerate's do. To go on from a checkpoint, it asks for their true class."""
+
+    class Shard:
+        __class__ = property(lambda _: Loader)
+
+        def __iter__(self):
+            return iter([1, 2])
+
+        def __getattr__(self, name):
+            events.append(name)
+            raise AttributeError(name)
+
+    same = watch(Shard())
+    return list(same), isinstance(same, Shard), isinstance(same, Loader), same.__class__, hasattr(same, "x"), events
+
+
+def questions_to_its_class():
+    class Own(Loader):
+        pass
+
+    kind = type(watch(Own([1])))
+    kind.batch_size = 7
+    seen = issubclass(kind, Loader), issubclass(Own, kind), issubclass(Loader, kind), Own.batch_size
+    return seen, kind == Own, Own == kind, kind != Own, kind == Loader, kind in (list, Own), {Own: 1}.get(kind)
+
+
+def classes_made_on_the_way():
+    class Once:
+        def __iter__(self):
+            return iter([1])
+
+    list(watch(Once()))
+    weak = weakref.ref(Once)
+    del Once
+    gc.collect()
+    gc.collect()
+    return weak()
+
+
 def watched_twice():
     loader = watch(watch(Loader([1, 2, 3])), step=5)
     return list(loader), list(watch(iter(watch(loader)))), len(loader)
@@ -573,11 +613,31 @@ def data_loaders():
     return seen
 
 
+def arrays():
+    import numpy
+    import torch
+
+    rows, tensor = watch(numpy.arange(12).reshape(6, 2)), watch(torch.arange(3))
+    numpy.random.RandomState(1).shuffle(rows)
+    seen = [row.tolist() for row in rows], torch.from_numpy(rows).tolist(), torch.sum(tensor)
+    return seen, [(i, row.tolist()) for i, row in enumerate(watch(rows))]
+
+
+def several_loaders():
+    """Lightning takes them apart in this way."""
+    from torch.utils._pytree import tree_flatten
+    from torch.utils.data import DataLoader
+
+    loader = DataLoader(range(4))
+    return [len(tree_flatten(watch(both))[0]) for both in ([loader] * 2, (loader,) * 2, {"a": loader, "b": loader})]
+
+
 STANDARD = [
     a_stream_in_parts, a_watched_stream_in_parts, a_stream_in_an_evaluation, an_iterator, a_generator,
     a_generator_within_another, an_iterator_that_goes_on, errors, when_things_end, memory, attributes, slots,
     attributes_made_up, classes_that_know_their_children, equality, weak_references, builtin_containers,
-    items_by_number, copies, built_again, watched_twice, loops_in_turns, files, asynchronous, threads, signals,
+    items_by_number, copies, built_again, a_loader_that_names_another_class, questions_to_its_class,
+    classes_made_on_the_way, watched_twice, loops_in_turns, files, asynchronous, threads, signals,
     other_processes, classes_and_mocks, errors_of_the_module,
 ]  # fmt: skip
 if sys.version_info < (3, 10):
@@ -585,7 +645,7 @@ if sys.version_info < (3, 10):
 
 if __name__ == "__main__":
     results = {}
-    for way in [data_loaders] if "torch" in sys.argv else STANDARD:
+    for way in [data_loaders, arrays, several_loaders] if "torch" in sys.argv else STANDARD:
         events.clear()
         try:
             results[way.__name__] = repr(way())
