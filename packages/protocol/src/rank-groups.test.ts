@@ -52,6 +52,7 @@ describe("the ranks of a job as few rows", () => {
     expect(names([...odd, rank(0)])).toEqual(["ranks 4, 5, 6 and 2 more", "rank 0"]);
     expect(names(odd.slice(0, 2))).toEqual(["ranks 4 and 5"]);
     expect(names([rank(null, stopped)])).toEqual(["process 100"]);
+    expect(names([rank(0)])).toEqual(["rank 0"]);
   });
 
   it("says nothing of what is unknown", () => {

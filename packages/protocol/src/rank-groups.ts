@@ -31,8 +31,8 @@ export function groupRanks(ranks: readonly JobRank[]): readonly RankGroup[] {
   groups.delete("");
   const odd = [...groups.values()].map((group) => groupOf(group, namesText(group)));
   if (others.length === 0) return odd;
-  const name = others.length === 1 ? rankText(others[0] as JobRank) : `${others.length} others`;
-  return [...odd, groupOf(others, odd.length === 0 ? `${others.length} ranks` : name)];
+  const several = `${others.length} ${odd.length === 0 ? "ranks" : "others"}`;
+  return [...odd, groupOf(others, others.length === 1 ? namesText(others) : several)];
 }
 
 /** Each rank as a row of its own. */
