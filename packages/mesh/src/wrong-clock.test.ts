@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { allAgree, allList, allSee, form } from "../../packages/mesh/test/formed-cluster.ts";
-import { LocalCluster } from "../../packages/mesh/test/local-cluster.ts";
+import { allAgree, allList, allSee, form } from "../test/formed-cluster.ts";
+import { LocalCluster } from "../test/local-cluster.ts";
 
 const hourMs = 3_600_000;
 let cluster: LocalCluster;

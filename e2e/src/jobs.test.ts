@@ -3,8 +3,8 @@ import { tmpdir, userInfo } from "node:os";
 import { join } from "node:path";
 import { jobListSchema } from "@ringrift/protocol";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { watchGpu } from "../src/gpu-work.ts";
-import { killLeftovers, startCommand } from "../src/program.ts";
+import { watchGpu } from "./gpu-work.ts";
+import { killLeftovers, startCommand } from "./program.ts";
 
 let folder: string;
 beforeEach(() => {
@@ -29,9 +29,13 @@ it("Whose work is on a GPU is shown, and with a fault the job that ended then", 
   const answer = await (await fetch(`${server}/v1/jobs`)).json();
   expect(jobListSchema.safeParse(answer).error).toBeUndefined();
 
+  // The agent finds the ranks of a job a moment after the job.
+  await shows(/^RANK /m, "job", "88121");
   loseGpu();
   await job.kill("SIGKILL");
   // A busy machine has a warning, which is shown until the lost GPU has lasted.
   await shows(/^■ gpu-1 .*GPU.*, job 88121 ended/m, "status");
-  expect(await ringrift("job", "88121")).toMatch(/^gpu-1 +■ ended +1 .*job ended there/m);
+  expect(await shows(/^○ job 88121 \(llama\): Has ended/, "job", "88121")).toMatch(
+    /gpu-1 +■ GPU .* fell off the bus/,
+  );
 });

@@ -2,8 +2,8 @@ import { isDeepStrictEqual } from "node:util";
 import { type Condition, TrainingHost } from "@ringrift/local/training-host";
 import { type NodeHealth, nodeDetailSchema } from "@ringrift/protocol";
 import { afterEach, it } from "vitest";
-import { type Cluster, type Member, startCluster } from "../src/cluster.ts";
-import { waitFor } from "../src/program.ts";
+import { type Cluster, type Member, startCluster } from "./cluster.ts";
+import { waitFor } from "./program.ts";
 
 /** Beside those of the GPUs. */
 const brokenParts = [

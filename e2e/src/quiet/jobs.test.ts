@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { habits, watchJob } from "../src/quiet/jobs.ts";
+import { habits, watchJob } from "./jobs.ts";
 
 it.each(Object.entries(habits))(
   "a training with %s is quiet until a rank hangs, which is named",
