@@ -295,7 +295,7 @@ class _StandIn:
     __slots__ = "_loop", "__dict__", "__weakref__"
 
     def __init_subclass__(cls):
-        """Keeps Python from that of the loader's class."""
+        """Python calls this in place of the hook of the loader's class."""
 
     def __iter__(self):
         loop = _loop(self)
@@ -372,6 +372,7 @@ class _Type(type):
         return issubclass(other, _own_type(cls))
 
     def __eq__(cls, other):
+        """Not to a class such as list: `copy` would then give a stand-in to that class's code in C."""
         return cls is other or _own_type(cls) is _own_type(other) and bool(_noted(cls, "_ancestors"))
 
     def __hash__(cls):
