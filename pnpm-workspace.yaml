@@ -30,7 +30,6 @@ allowBuilds:
 nodeVersion: 26.10.0
 
 catalog:
-  "@arethetypeswrong/cli": ^0.18.5
   "@biomejs/biome": ^2.6.8
   "@changesets/cli": ^3.0.3
   "@hono/node-server": ^2.1.9
@@ -55,7 +54,6 @@ catalog:
   playwright-core: ^1.66.1
   preact: ^11.3.0
   prom-client: ^15.1.3
-  publint: ^0.3.25
   rolldown: ^1.2.19
   systeminformation: ^5.33.23
   turbo: ^2.11.11

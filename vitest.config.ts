@@ -1,7 +1,6 @@
 import { availableParallelism } from "node:os";
 import { fileURLToPath } from "node:url";
 import { configDefaults, defineConfig, type ViteUserConfig } from "vitest/config";
-import { ownSource } from "./release/own-source.ts";
 
 const pathOf = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
 
@@ -19,8 +18,6 @@ process.env.TZ = "UTC";
 process.umask(0o022);
 
 const config: ViteUserConfig = defineConfig({
-  // Our packages are tested as their sources are now, and not as somebody built them last.
-  plugins: [{ name: "own-sources", enforce: "pre", resolveId: ownSource }],
   test: {
     exclude: [...configDefaults.exclude, "**/dist/**"],
     // The limits catch what hangs. They are no measure of speed: a busy machine may take its time.
@@ -30,12 +27,12 @@ const config: ViteUserConfig = defineConfig({
     // Most tests wait for processes, sockets and clocks.
     maxWorkers: Math.max(4, availableParallelism()),
     env: {
-      // Programs that tests start from their sources find our packages in the same way, and need not be translated each time.
-      NODE_OPTIONS: `--import=${new URL("./release/run-sources.mjs", import.meta.url)}`,
+      // Programs that tests start from their sources need not be translated each time.
       NODE_COMPILE_CACHE: pathOf("node_modules/.cache/test-programs"),
     },
     // Loading the modules again for each test file takes longer than most tests.
     isolate: false,
+    globalSetup: pathOf("vitest.programs.ts"),
     setupFiles: pathOf("vitest.setup.ts"),
   },
 });

@@ -1,24 +1,22 @@
-import { chmodSync, cpSync, rmSync, writeFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { recordBuild, stateOfSources } from "./last-build.ts";
 import { notices } from "./notices.ts";
 import { bundlePage } from "./page-bundle.ts";
-import { bundleProgram, writeBundle } from "./program-bundle.ts";
+import { bundleProgram } from "./program-bundle.ts";
+import { launcher, programs } from "./programs.ts";
+import { writeFolder } from "./write-folder.ts";
 
 /**
  * Writes what the package `ringrift` holds to `dist/` at the root, from the sources: `node release/build.ts`. All files lie side by side, as
  * the programs expect them. Server, agent and commands share files.
  */
 const root = join(import.meta.dirname, "..");
-const dist = join(root, "dist");
 const source = (path: string): string => join(root, path);
-const programs: Readonly<Record<string, string>> = {
-  ringrift: "cli",
-  "ringrift-health-server": "health-server",
-  "ringrift-node-agent": "node-agent",
-};
 /** What the demo makes its GPU hosts of. */
-const captures = ["capture.mjs", "gpu-changes.json", "xml/h100-sxm5-v13.xml"];
+const captures = ["fixtures/capture.mjs", "fixtures/gpu-changes.json", "fixtures/xml/h100-sxm5-v13.xml"];
 
+const sourcesBefore = stateOfSources();
 const bundles = await Promise.all([
   bundlePage(),
   bundleProgram(
@@ -38,12 +36,14 @@ const bundles = await Promise.all([
     bundleProgram({ [name]: source(`apps/${app}/src/main.ts`) }, false, { "./program.ts": `./${app}.js` }),
   ),
 ]);
-rmSync(dist, { recursive: true, force: true });
-for (const bundle of bundles) writeBundle(dist, bundle);
-for (const name of Object.keys(programs)) chmodSync(join(dist, `${name}.js`), 0o755);
-for (const capture of captures)
-  cpSync(source(`packages/probes/fixtures/${capture}`), join(dist, "fixtures", capture));
-writeFileSync(
-  join(dist, "THIRD-PARTY-LICENSES.txt"),
-  notices(new Set(bundles.flatMap(({ packages }) => [...packages]))),
+writeFolder(
+  join(root, "dist"),
+  new Map([
+    ...bundles.flatMap(({ files }) => [...files]),
+    ...captures.map((name) => [name, readFileSync(source(`packages/probes/${name}`), "utf8")] as const),
+    ["THIRD-PARTY-LICENSES.txt", notices(new Set(bundles.flatMap(({ packages }) => [...packages])))],
+  ]),
 );
+for (const [name, app] of Object.entries(programs))
+  writeFolder(join(root, "apps", app, "dist"), new Map([["main.js", launcher(`../../../dist/${name}.js`)]]));
+recordBuild(sourcesBefore);

@@ -1,6 +1,5 @@
 import { join } from "node:path";
 import type { Plugin } from "rolldown";
-import { ownSource } from "./own-source.ts";
 
 const root = join(import.meta.dirname, "..");
 export const yamlFile = "./yaml.cjs";
@@ -21,9 +20,6 @@ export const bundledBeside = (beside: Readonly<Record<string, string>>): Plugin 
   name: "bundled-beside",
   resolveId: (id) => (beside[id] === undefined ? null : { id: beside[id], external: true }),
 });
-
-/** Finds our packages without a build of them. */
-export const ownSources: Plugin = { name: "own-sources", resolveId: ownSource };
 
 /**
  * Node's own modules are required, not imported: an import reads every export, and those of `node:http` that nobody uses load a
@@ -86,7 +82,6 @@ const yamlBeside: Plugin = {
 
 /** What holds for every program. */
 export const commonPlugins: readonly Plugin[] = [
-  ownSources,
   requiredNodeModules,
   systemParts,
   withoutUnused,

@@ -1,7 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { rolldown } from "rolldown";
-import { ownSources } from "./bundle-plugins.ts";
 import { packagesOf } from "./notices.ts";
 import type { Bundle } from "./program-bundle.ts";
 
@@ -13,9 +12,8 @@ export async function bundlePage(): Promise<Bundle> {
   const bundle = await rolldown({
     input: main,
     platform: "browser",
-    plugins: [ownSources],
     treeshake: { moduleSideEffects: (id) => id === main || id.includes("signals") },
-    transform: { jsx: { runtime: "automatic", importSource: "preact" }, target: "es2022" },
+    transform: { target: "es2022" },
   });
   const { output } = await bundle.generate({ format: "esm", minify: true, codeSplitting: false });
   await bundle.close();

@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { type InputOption, rolldown } from "rolldown";
 import { bundledBeside, commonPlugins, packagesAtOnce, yamlFile } from "./bundle-plugins.ts";
@@ -65,13 +65,6 @@ async function bundleYaml(): Promise<Bundle> {
   await bundle.close();
   const [{ code, moduleIds }] = output;
   return { files: new Map([[yamlFile, code]]), packages: packagesOf(moduleIds) };
-}
-
-export function writeBundle(folder: string, { files }: Bundle): void {
-  for (const [name, text] of files) {
-    mkdirSync(dirname(join(folder, name)), { recursive: true });
-    writeFileSync(join(folder, name), text);
-  }
 }
 
 /** Text with a single letter beyond Latin-1 would take two bytes a letter in memory. */

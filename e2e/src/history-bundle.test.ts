@@ -1,20 +1,21 @@
 import { execFileSync } from "node:child_process";
-import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { build } from "rolldown";
 import { afterAll, expect, it } from "vitest";
 import { todaysPrograms } from "./program.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "ringrift-bundle-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-it("history works in a program of one file that has the text of the thread within it", () => {
+it("history works in a program of one file that has the text of the thread within it", async () => {
   const history = fileURLToPath(new URL("../../packages/history/src/index.ts", import.meta.url));
   const program = join(folder, "program");
-  mkdirSync(program);
+  const source = join(folder, "source.js");
   writeFileSync(
-    join(program, "program.js"),
+    source,
     `import { readFileSync } from "node:fs";
     import { createSqliteStore } from ${JSON.stringify(history)};
     const workerSource = readFileSync("asset", "utf8");
@@ -23,10 +24,13 @@ it("history works in a program of one file that has the text of the thread withi
     console.log((await store.ofStart("a", 1, 0, 9)).length, "stored");
     await store.close();`,
   );
-  const bundle = fileURLToPath(new URL("../../release/bundle.ts", import.meta.url));
-  execFileSync(process.execPath, [bundle, program]);
+  await build({
+    input: source,
+    platform: "node",
+    output: { file: join(program, "program.js"), codeSplitting: false },
+  });
   copyFileSync(join(todaysPrograms, "sqlite-worker.js"), join(folder, "asset"));
-  expect(readdirSync(program).sort()).toEqual(["THIRD-PARTY-LICENSES.txt", "program.js"]);
+  expect(readdirSync(program).sort()).toEqual(["program.js"]);
   const output = execFileSync(process.execPath, [join(program, "program.js")], {
     cwd: folder,
     encoding: "utf8",

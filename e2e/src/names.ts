@@ -12,11 +12,9 @@ const packages = fileURLToPath(new URL("../../packages/", import.meta.url));
 export function exportsOf(entry: string): { readonly types: string; readonly values: string } {
   const [, name = "", ...path] = entry.split("/");
   const manifest = JSON.parse(readFileSync(join(packages, name, "package.json"), "utf8")) as {
-    readonly exports: Readonly<Record<string, { readonly types: string } | undefined>>;
+    readonly exports: Readonly<Record<string, string | undefined>>;
   };
-  const source = manifest.exports[[".", ...path].join("/")]?.types
-    .replace("/dist/", "/src/")
-    .replace(".d.ts", ".ts");
+  const source = manifest.exports[[".", ...path].join("/")];
   const text = source === undefined ? "" : readFileSync(join(packages, name, source), "utf8");
   const values = [...text.matchAll(/^export (?:function|const|class) (\w+)/gm)].map(([, name]) => name);
   const types: string[] = [];

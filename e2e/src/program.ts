@@ -64,8 +64,6 @@ export function startCommand(
       PATH: process.env.PATH ?? "",
       HOME: process.env.HOME ?? "",
       NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE ?? "",
-      // It lets our sources find our packages, as in vitest itself.
-      NODE_OPTIONS: args.some((word) => word.endsWith(".ts")) ? (process.env.NODE_OPTIONS ?? "") : "",
       NO_COLOR: "1",
       ...env,
     },

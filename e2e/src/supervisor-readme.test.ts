@@ -41,7 +41,6 @@ function run(name: string, code: string): Program {
   );
   return startCommand("/bin/sh", ["-c", `cd "${folder}" && exec "${process.execPath}" "${file}"`], {
     PATH: `${process.execPath.replace(/\/node$/, "")}:${process.env.PATH}`,
-    NODE_OPTIONS: process.env.NODE_OPTIONS ?? "",
   });
 }
 

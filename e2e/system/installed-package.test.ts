@@ -44,7 +44,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 /** Of a person who has not used npm here, without what the npm that runs these tests says. */
 const inNewHome = (): NodeJS.ProcessEnv => ({
   ...Object.fromEntries(
-    Object.entries(process.env).filter(([name]) => !/^(?:p?npm|xdg|ringrift)_|^NODE_OPTIONS$/i.test(name)),
+    Object.entries(process.env).filter(([name]) => !/^(?:p?npm|xdg|ringrift)_/i.test(name)),
   ),
   PATH: path,
   HOME: home,

@@ -26,7 +26,6 @@ function run(args: readonly string[], env: Record<string, string> = {}, redirect
       PATH: process.env.PATH,
       HOME: "/nonexistent",
       NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE,
-      NODE_OPTIONS: process.env.NODE_OPTIONS,
       RINGRIFT_NODE_ID: "host-1",
       ...env,
     },

@@ -1,5 +1,8 @@
 import { HealthThresholds, type ThresholdName, type ThresholdValues, thresholds } from "./thresholds.ts";
 
+// The page reads this package too, without the types of Node.
+declare const process: { readonly env: Record<string, string | undefined>; emitWarning(text: string): void };
+
 let current: ThresholdValues | null = null;
 
 /**

@@ -1,0 +1,60 @@
+import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { basename, join, resolve } from "node:path";
+import { parseArgs } from "node:util";
+import { buildLibraries, packAlone, packable, packPlain, withSiblings } from "./library-tarball.ts";
+
+const usage = `Usage: pnpm pack:library NAME... [--to FOLDER] [--together]
+
+Writes a tarball of each package that npm installs alone. The packages of ours that it needs are inside.
+  --to FOLDER  default: this folder
+  --together   for a program that imports several of our packages: each package that they need gets a tarball
+               of its own, so that they share it. Give all of them to one "npm install".
+
+Names: ${[...packable.keys()].map((name) => basename(name)).join(", ")}`;
+
+function refuse(problem: string): never {
+  console.error(`${problem}\n\n${usage}`);
+  process.exit(64);
+}
+
+function readArguments() {
+  try {
+    return parseArgs({
+      args: process.argv.slice(2).filter((word) => word !== "--"),
+      options: {
+        to: { type: "string", default: "." },
+        together: { type: "boolean", default: false },
+        help: { type: "boolean", short: "h", default: false },
+      },
+      allowPositionals: true,
+    });
+  } catch (error) {
+    refuse((error as Error).message);
+  }
+}
+
+const { values, positionals } = readArguments();
+if (values.help) {
+  console.log(usage);
+  process.exit(0);
+}
+// `scorer`, `@ringrift/scorer` and `packages/scorer/` are the same.
+const names = [...new Set(positionals.map((word) => `@ringrift/${basename(word)}`))];
+const unknown = names.find((name) => !packable.has(name));
+if (unknown !== undefined) refuse(`There is no package ${unknown} to pack.`);
+if (names.length === 0) refuse("Name a package.");
+
+// pnpm runs us in the root, wherever the command was typed.
+const destination = resolve(process.env.INIT_CWD ?? ".", values.to);
+mkdirSync(destination, { recursive: true });
+buildLibraries(names);
+const work = mkdtempSync(join(tmpdir(), "ringrift-library-"));
+try {
+  for (const name of values.together ? new Set(names.flatMap(withSiblings)) : names) {
+    const isPlain = values.together && withSiblings(name).length > 1;
+    console.log(isPlain ? packPlain(name, destination) : packAlone(name, destination, work));
+  }
+} finally {
+  rmSync(work, { recursive: true, force: true });
+}
