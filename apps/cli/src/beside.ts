@@ -2,16 +2,16 @@ import { existsSync } from "node:fs";
 import { RingRiftError } from "@ringrift/protocol";
 
 /**
- * A file of the package `ringrift`, where all programs lie in one folder. The commands alone, as the package `@ringrift/cli`, have none.
+ * A file of the package `ringrift`, where all programs lie in one folder. The sources have none.
  *
  * @throws RingRiftError where the file is missing
  */
 export async function importBeside<Exported = unknown>(file: string): Promise<Exported> {
   const url = new URL(file, import.meta.url);
   if (!existsSync(url))
-    throw new RingRiftError("This command needs the package ringrift. Only @ringrift/cli is installed.", {
+    throw new RingRiftError(`This command needs ${file} beside the program, and that file is missing.`, {
       code: "PROGRAM_MISSING",
-      nextStep: "Install RingRift from its file or its repository, as its README says.",
+      nextStep: "In a checkout, type bin/ringrift. Elsewhere, install RingRift again.",
     });
   return await import(url.href);
 }

@@ -1,9 +1,17 @@
+import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { gzipSync } from "node:zlib";
 
-/** Beside this file, or where `release/build.ts` puts it. */
-const place = import.meta.url.endsWith(".ts") ? "../../../dist/page.html" : "page.html";
+let joined: string | undefined;
+
+/** The file beside this one. Where the sources run as they are, they are joined now, since a browser runs no TypeScript. */
+function pageText(): string {
+  if (!import.meta.url.endsWith(".ts")) return readFileSync(new URL("page.html", import.meta.url), "utf8");
+  const bundler = `${import.meta.dirname}/../../../release/bundle-page.ts`;
+  joined ??= execFileSync(process.execPath, [bundler], { encoding: "utf8" });
+  return joined;
+}
 
 /** The page as a server sends it. */
 export interface Page {
@@ -21,7 +29,7 @@ export interface Page {
  * @param command what people type for `ringrift` here
  */
 export function readPage(origins: readonly string[], command = "ringrift"): Page {
-  const built = readFileSync(new URL(place, import.meta.url), "utf8");
+  const built = pageText();
   const html = built.replace(
     "<html",
     `<html data-servers="${origins.join(" ")}" data-command="${command.replaceAll("&", "&amp;").replaceAll('"', "&quot;")}"`,
