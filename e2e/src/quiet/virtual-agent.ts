@@ -80,7 +80,7 @@ export async function keepDiary({ seconds, begin, end, hangs }: Happening, phase
 class VirtualAgent {
   readonly host: TroubledHost;
   #now = startSeconds;
-  #running = 0;
+  readonly #running = new Set<Promise<unknown>>();
   #last = "";
   readonly #checks: readonly { readonly probe: Probe; readonly watched: WatchedProbe }[];
   readonly #schedule: ReturnType<typeof createSchedule<ProbeOutcome>>;
@@ -108,10 +108,9 @@ class VirtualAgent {
         intervalSeconds: probe.intervalSeconds,
         ...(probe.startsProgram === true ? {} : { phase: "host" }),
         run: async () => {
-          this.#running += 1;
-          return await watched.run().finally(() => {
-            this.#running -= 1;
-          });
+          const run = watched.run();
+          this.#running.add(run);
+          return await run.finally(() => this.#running.delete(run));
         },
         lookAgainSeconds: (outcome) => outcome.lookAgainSeconds,
       })),
@@ -159,8 +158,11 @@ class VirtualAgent {
         const outcome = await watched.poll();
         if (outcome !== null) this.#take(outcome);
       }
-      do await new Promise((resolve) => setImmediate(resolve));
-      while (this.#running > 0);
+      // The end of one check can start the next.
+      do {
+        await Promise.allSettled(this.#running);
+        await new Promise((resolve) => setImmediate(resolve));
+      } while (this.#running.size > 0);
       const said = this.#say();
       const text = JSON.stringify([
         said.state,
