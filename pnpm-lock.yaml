@@ -297,6 +297,9 @@ importers:
       '@ringrift/mesh':
         specifier: workspace:*
         version: link:../packages/mesh
+      '@ringrift/metrics':
+        specifier: workspace:*
+        version: link:../packages/metrics
       '@ringrift/probes':
         specifier: workspace:*
         version: link:../packages/probes

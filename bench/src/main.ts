@@ -33,6 +33,10 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
     measures: "a scrape of a server with 60,000 series, and whom it keeps waiting, beside prom-client",
     load: () => import("./server.ts"),
   },
+  answers: {
+    measures: "the CPU time of /status and /metrics with 1,000 nodes, beside prom-client",
+    load: () => import("./answers.ts"),
+  },
   reports: {
     measures:
       "the reports of hosts with 8 and 16 GPUs: how soon a server has them, how long they are, and what 256 such hosts cost",

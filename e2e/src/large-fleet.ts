@@ -15,6 +15,8 @@ const reportSeconds = 10;
 export interface LargeFleet {
   readonly url: string;
   readonly overview: Overview;
+  /** One node reports now. */
+  report(index: number): void;
   /** Gives one node a fault, which stays. */
   fail(index: number, fault: OpenFault): void;
   close(): Promise<void>;
@@ -79,6 +81,7 @@ export async function startLargeFleet(nodes: number): Promise<LargeFleet> {
   return {
     url: `http://127.0.0.1:${listening.port}/`,
     overview,
+    report,
     fail: (index, fault) => {
       faults.set(index, [fault]);
       report(index);

@@ -5,10 +5,12 @@ import {
   createFault,
   type HealthStatus,
   joinGpuFaults,
+  type NodeFacts,
   type NodeHealth,
   type NodeState,
   type OpenFault,
   type SignalState,
+  unknownFacts,
 } from "@ringrift/protocol";
 import type { Retirement } from "./decisions/retirements.ts";
 
@@ -50,15 +52,20 @@ interface DecidedState {
  *   of a silent node is not its present state.
  */
 export function nodeHealth(record: NodeRecord, decided: DecidedState): NodeHealth {
-  const { sighted, linkReason, hostAnswers, knownSeconds, answersSeconds, ...others } = record;
-  const { reportsForSeconds, hasFullReport, ...facts } = others;
   const { state, retired, hasFreshReport } = decided;
   const isCurrent = hasFreshReport && state !== "unknown" && state !== "offline";
   const ofLink = record.link === "suspect" ? cost.degraded : 0;
   const points = record.checks.reduce((sum, check) => sum + cost[check.state], ofLink);
   const faults = faultsOf(record, decided).map(decided.changed).sort(byUrgency);
   return {
-    ...facts,
+    ...factsOf(record),
+    id: record.id,
+    role: record.role,
+    link: record.link,
+    version: record.version,
+    lastSeenSeconds: record.lastSeenSeconds,
+    reportAgeSeconds: record.reportAgeSeconds,
+    checks: record.checks,
     state,
     status: statusOfState(state),
     score: isCurrent && record.checks.length > 0 ? Math.max(0, 100 - points) : null,
@@ -68,6 +75,15 @@ export function nodeHealth(record: NodeRecord, decided: DecidedState): NodeHealt
     resources: isCurrent ? record.resources : null,
     retired,
   };
+}
+
+const factNames = Object.keys(unknownFacts) as readonly (keyof NodeFacts)[];
+
+/** A rest pattern would be shorter, and takes several times as long as all else of a node. */
+function factsOf(record: NodeRecord): NodeFacts {
+  const facts: Record<keyof NodeFacts, unknown> = { ...unknownFacts };
+  for (const name of factNames) facts[name] = record[name];
+  return facts as NodeFacts;
 }
 
 /** True where an agent has ended without a message, and its host still answers. */

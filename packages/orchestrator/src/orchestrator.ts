@@ -46,7 +46,7 @@ const maxProviders = 1000;
  */
 export class HealthCheckOrchestrator {
   /** What the alert rules of a user find and change. */
-  readonly rules: RuleFaults = new RuleFaults();
+  readonly rules: RuleFaults = new RuleFaults(() => this.#changed());
   readonly #thresholds: ThresholdValues;
   readonly #sink: OrchestratorOptions["emit"];
   readonly #monitor: ClusterMonitor;
@@ -57,6 +57,8 @@ export class HealthCheckOrchestrator {
   #nowSeconds = 0;
   /** Until the mesh has listed its members for the first time, none of them is offline. */
   #isSettled = false;
+  /** All nodes, as they were composed for the first who asked after a change. */
+  #nodes: readonly NodeHealth[] | null = null;
 
   constructor(options: OrchestratorOptions) {
     this.#thresholds = options.thresholds ?? HealthThresholds;
@@ -73,6 +75,7 @@ export class HealthCheckOrchestrator {
    * @param states Of the nodes that were not healthy; empty where that is not known.
    */
   restoreNodes(nodes: readonly KnownNode[], states: ReadonlyMap<string, NodeState> = new Map()): void {
+    this.#changed();
     this.#monitor.restore(nodes);
     for (const { id, left } of nodes) {
       const state = states.get(id) ?? "healthy";
@@ -101,7 +104,7 @@ export class HealthCheckOrchestrator {
    *   unknown then, and offline later.
    */
   applyMembers(members: readonly MemberSighting[], nowSeconds: number, isSettled = true): void {
-    this.#nowSeconds = nowSeconds;
+    this.#changed(nowSeconds);
     this.#isSettled = isSettled;
     this.#monitor.applyMembers(members, nowSeconds);
     for (const member of members) this.#linkTransition(member);
@@ -114,7 +117,7 @@ export class HealthCheckOrchestrator {
    * times changes.
    */
   applyMember(member: MemberSighting, nowSeconds: number): void {
-    this.#nowSeconds = nowSeconds;
+    this.#changed(nowSeconds);
     this.#monitor.applyMember(member, nowSeconds);
     this.#linkTransition(member);
     const record = this.#monitor.node(member.id, nowSeconds);
@@ -122,7 +125,7 @@ export class HealthCheckOrchestrator {
   }
 
   applyReport(nodeId: string, report: NodeReport, nowSeconds: number): void {
-    this.#nowSeconds = nowSeconds;
+    this.#changed(nowSeconds);
     const isTaken = this.#monitor.applyReport(nodeId, report, nowSeconds);
     const record = this.#monitor.node(nodeId, nowSeconds);
     if (!isTaken || record === null) return;
@@ -135,7 +138,7 @@ export class HealthCheckOrchestrator {
 
   /** Applies what depends on time alone: reports grow old. */
   tick(nowSeconds: number): void {
-    this.#nowSeconds = nowSeconds;
+    this.#changed(nowSeconds);
     this.#stateTransitions();
   }
 
@@ -159,11 +162,9 @@ export class HealthCheckOrchestrator {
 
   /** Every node that is known, and the retired ones whether they are or not. */
   getNodes(): readonly NodeHealth[] {
-    const nodes: NodeHealth[] = [];
-    for (const record of this.#monitor.nodes(this.#nowSeconds)) nodes.push(this.#healthOf(record));
-    for (const id of this.#retired.all.keys())
-      if (!this.#monitor.has(id)) nodes.push(this.#healthOf(unseenNode(id)));
-    return nodes;
+    this.#nodes ??= this.#composeNodes();
+    // A caller in JavaScript may sort its list.
+    return [...this.#nodes];
   }
 
   getClusterHealthSummary(): ClusterHealthSummary {
@@ -189,6 +190,7 @@ export class HealthCheckOrchestrator {
    *   emitted, in seconds since 1970. Null: every difference is.
    */
   setRetired(retired: ReadonlyMap<string, Retirement>, newsSince: number | null): void {
+    this.#changed();
     const { returned, events } = this.#retired.replace(retired, newsSince);
     // Its link state now is a new event.
     for (const id of returned) this.#lastLink.delete(id);
@@ -223,11 +225,13 @@ export class HealthCheckOrchestrator {
         code: "TOO_MANY_PROVIDERS",
         nextStep: "Mark those up that are back.",
       });
+    this.#changed();
     this.#providersDown.set(provider, reason);
     this.#stateTransitions();
   }
 
   markProviderUp(provider: string): void {
+    this.#changed();
     if (this.#providersDown.delete(provider)) this.#stateTransitions();
   }
 
@@ -241,6 +245,20 @@ export class HealthCheckOrchestrator {
   /** Reports, nodes and checks that were left out, since the start. */
   dropped(): DroppedCounts {
     return { ...this.#monitor.dropped };
+  }
+
+  /** Each change begins with this, since a listener of its events may ask for the nodes. */
+  #changed(nowSeconds: number = this.#nowSeconds): void {
+    this.#nowSeconds = nowSeconds;
+    this.#nodes = null;
+  }
+
+  #composeNodes(): readonly NodeHealth[] {
+    const nodes: NodeHealth[] = [];
+    for (const record of this.#monitor.nodes(this.#nowSeconds)) nodes.push(this.#healthOf(record));
+    for (const id of this.#retired.all.keys())
+      if (!this.#monitor.has(id)) nodes.push(this.#healthOf(unseenNode(id)));
+    return nodes;
   }
 
   #agents(): readonly NodeHealth[] {

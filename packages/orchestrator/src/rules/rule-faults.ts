@@ -14,10 +14,17 @@ export class RuleFaults {
   #rules: AlertRules = noRules;
   readonly #readings = new ReadingFaults();
   readonly #events = new EventFaults();
+  readonly #onChange: () => void;
   #areEventsKnown = true;
+
+  /** @param onChange Hears that {@link of} or {@link changed} may answer otherwise from now on. */
+  constructor(onChange: () => void = () => undefined) {
+    this.#onChange = onChange;
+  }
 
   /** @param rules For readings, every node has to be judged anew afterwards; for events, {@link takeEvents} has to follow. */
   replaceRules(rules: AlertRules): void {
+    this.#onChange();
     this.#rules = rules;
     this.#readings.replaceRules(rules.rules.filter(isReadingRule));
     this.#events.replaceRules(rules.rules.filter(isEventRule));
@@ -34,11 +41,13 @@ export class RuleFaults {
 
   /** Takes events of the past; from then on the rules know how many there were. */
   takeEvents(events: readonly NodeEvent[]): void {
+    this.#onChange();
     for (const event of events) this.#events.count(event);
     this.#areEventsKnown = true;
   }
 
   judge(node: LabelledNode, report: JudgedReport, now: number): void {
+    this.#onChange();
     this.#readings.judge(node, report, now);
   }
 
@@ -59,6 +68,7 @@ export class RuleFaults {
   }
 
   keepOnly(isKnown: (node: string) => boolean): void {
+    this.#onChange();
     this.#readings.keepOnly(isKnown);
     this.#events.keepOnly(isKnown);
   }
