@@ -24,7 +24,7 @@ export function thresholdsPage(table: Readonly<Record<string, Threshold>>): stri
   ]);
   return `${[
     "# Thresholds",
-    "Written by `scripts/generate-docs.ts` from `packages/protocol/src/thresholds.ts`: change the table there.",
+    "Written by `scripts/generate-docs.ts` from `packages/protocol/src/health/thresholds.ts`: change the table there.",
     "A value outside its range stops the program with exit code 78. Comparisons are strict where the meaning says above or below.",
     markdownTable(["threshold", "variable", "default", "unit", "range", "meaning"], rows),
   ].join("\n\n")}\n`;

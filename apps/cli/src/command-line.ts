@@ -1,12 +1,12 @@
 import { type CliConfig, loadConfig } from "@ringrift/config";
 import { commandName, withCommandName } from "@ringrift/protocol";
 import { type Command, Option } from "commander";
-import type { ClientOptions } from "./client.ts";
-import { type FirstAnswer, firstAnswer } from "./first-answer.ts";
-import { httpClient } from "./http-client.ts";
+import type { ClientOptions } from "./ask/client.ts";
+import { type FirstAnswer, firstAnswer } from "./ask/first-answer.ts";
+import { httpClient } from "./ask/http-client.ts";
+import { readToken, type TokenOption, tokenForReading } from "./ask/token-file.ts";
 import { badValue } from "./option-value.ts";
-import { screenWidth } from "./table.ts";
-import { readToken, type TokenOption, tokenForReading } from "./token-file.ts";
+import { screenWidth } from "./screens/table.ts";
 
 interface Options {
   readonly server?: string;

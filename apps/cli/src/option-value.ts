@@ -1,7 +1,7 @@
 import { exitCodes } from "@ringrift/program";
 import { readSpan, spanText } from "@ringrift/protocol";
 import { CommanderError } from "commander";
-import { momentText, readMoment } from "./moment.ts";
+import { momentText, readMoment } from "./screens/moment.ts";
 
 /** The usage error for an option with a value that is not accepted. */
 export function badValue(option: string, text: string, accepted: string): CommanderError {

@@ -254,7 +254,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: "an unknown kind of election message ends the link",
-    file: "../../../protocol/src/frame-codec.ts",
+    file: "../../../protocol/src/messages/frame-codec.ts",
     edits: [["if (unknownKind !== null)", "if (unknownKind === value)"]],
   },
 ];

@@ -1,14 +1,3 @@
-export { type Activity, type ActivityVerdict, judgeActivity } from "./activity.ts";
-export {
-  type AgentAnswer,
-  type AgentQuestion,
-  type DaemonAct,
-  daemonActs,
-  logLineCount,
-  readLogLines,
-  type UnknownQuestion,
-} from "./agent-question.ts";
-export { type Alert, type AlertState, alertSchema, alertStates } from "./alert.ts";
 export {
   type Acknowledgement,
   type AlertList,
@@ -181,43 +170,8 @@ export {
   statusDocumentSchema,
   statusSchemaName,
 } from "./api/status.ts";
-export {
-  type CheckReport,
-  checkReportSchema,
-  maxReadingsPerCheck,
-  maxReasonLength,
-  type Reading,
-  type SignalState,
-  signalStates,
-  toHealthCheckResult,
-  worstSignal,
-} from "./check-report.ts";
-export { commandName, withCommandName } from "./command-text.ts";
-export {
-  type Cause,
-  type Concern,
-  causeOf,
-  joinIncidents,
-  listConcerns,
-  worstFaultText,
-} from "./concerns.ts";
-export { drainAnswerText, drainsText, drainText, schedulerNames } from "./drain-text.ts";
-export { type DrillName, drillNames, drillSeconds, drills, isDrill } from "./drill.ts";
-export { durationText, readSpan, spanText } from "./duration.ts";
-export { type ErrorFacts, errorText, RingRiftError } from "./errors.ts";
-export { eventTitle, occurrenceText } from "./event-text.ts";
-export {
-  type CloudEvent,
-  checkEventData,
-  cloudEventSchema,
-  type EventDataByName,
-  type EventName,
-  type EventOccurrence,
-  eventId,
-  eventSchemas,
-  readOccurrence,
-  toCloudEvent,
-} from "./events.ts";
+export type { CatalogedFault } from "./faults/cataloged-fault.ts";
+export { type DrillName, drillNames, drillSeconds, drills, isDrill } from "./faults/drill.ts";
 export {
   alertAfterSeconds,
   alertDelaySeconds,
@@ -230,13 +184,85 @@ export {
   saidOutright,
   statusOfFaults,
   stopsWork,
-} from "./fault.ts";
-export { byUrgency, type FaultSeverity, faultSeverities, worstSeverity } from "./fault-severity.ts";
-export type { CatalogedFault } from "./faults/cataloged-fault.ts";
+} from "./faults/fault.ts";
 export { type FaultKind, faultCatalog, faultsByPart } from "./faults/fault-catalog.ts";
+export { byUrgency, type FaultSeverity, faultSeverities, worstSeverity } from "./faults/fault-severity.ts";
+export { type CatalogedReading, meaningOf, readingCatalog } from "./faults/reading-catalog.ts";
 export { alertName, type Runbook, runbookOf } from "./faults/runbook.ts";
-export { figureText } from "./figure-text.ts";
-export { decodeFrame, encodeFrame, isRefused, type RefusedFrame } from "./frame-codec.ts";
+export { type Activity, type ActivityVerdict, judgeActivity } from "./health/activity.ts";
+export { type ErrorFacts, errorText, RingRiftError } from "./health/errors.ts";
+export {
+  type CircuitState,
+  circuitStates,
+  type DaemonState,
+  daemonStates,
+  HealthCheckResult,
+  type HealthCheckResultData,
+  type HealthLevel,
+  type HealthStatus,
+  healthCheckResultSchema,
+  healthLevels,
+  healthStatuses,
+  type LinkState,
+  linkStates,
+  type NodeRole,
+  type NodeState,
+  nodeRoles,
+  nodeStates,
+  worseStatus,
+} from "./health/health.ts";
+export {
+  type HealthCheckable,
+  HealthCheckBase,
+  type HealthCheckHooks,
+  HealthCheckMixin,
+  type WithHealthCheck,
+} from "./health/mixin.ts";
+export { processThresholds, setProcessThresholds } from "./health/process-thresholds.ts";
+export { type Shortage, shortageOf, shortageSaid, shortages } from "./health/shortage.ts";
+export { SlidingWindow } from "./health/sliding-window.ts";
+export {
+  HealthThresholds,
+  type Threshold,
+  type ThresholdName,
+  type ThresholdValues,
+  thresholds,
+} from "./health/thresholds.ts";
+export { isLoopbackAddress } from "./loopback.ts";
+export {
+  type AgentAnswer,
+  type AgentQuestion,
+  type DaemonAct,
+  daemonActs,
+  logLineCount,
+  readLogLines,
+  type UnknownQuestion,
+} from "./messages/agent-question.ts";
+export { type Alert, type AlertState, alertSchema, alertStates } from "./messages/alert.ts";
+export {
+  type CheckReport,
+  checkReportSchema,
+  maxReadingsPerCheck,
+  maxReasonLength,
+  type Reading,
+  type SignalState,
+  signalStates,
+  toHealthCheckResult,
+  worstSignal,
+} from "./messages/check-report.ts";
+export {
+  type CloudEvent,
+  checkEventData,
+  cloudEventSchema,
+  type EventDataByName,
+  type EventName,
+  type EventOccurrence,
+  eventId,
+  eventSchemas,
+  readOccurrence,
+  toCloudEvent,
+} from "./messages/events.ts";
+export { decodeFrame, encodeFrame, isRefused, type RefusedFrame } from "./messages/frame-codec.ts";
 export {
   type AgreedCopy,
   type AgreedStamp,
@@ -269,27 +295,7 @@ export {
   type StatusFrame,
   type VerdictFrame,
   type VerdictMemberFrame,
-} from "./frames.ts";
-export {
-  type CircuitState,
-  circuitStates,
-  type DaemonState,
-  daemonStates,
-  HealthCheckResult,
-  type HealthCheckResultData,
-  type HealthLevel,
-  type HealthStatus,
-  healthCheckResultSchema,
-  healthLevels,
-  healthStatuses,
-  type LinkState,
-  linkStates,
-  type NodeRole,
-  type NodeState,
-  nodeRoles,
-  nodeStates,
-  worseStatus,
-} from "./health.ts";
+} from "./messages/frames.ts";
 export {
   type HistoryMessage,
   historyMessageSchema,
@@ -297,10 +303,7 @@ export {
   maxKnownStarts,
   maxSentEvents,
   type RecordedEvent,
-} from "./history-message.ts";
-export { isJobCalled, jobFaultText, jobOfSubject, jobState, jobText } from "./job-text.ts";
-export { joinEvents } from "./join-events.ts";
-export { isSameFault, joinGpuFaults } from "./joined-faults.ts";
+} from "./messages/history-message.ts";
 export type {
   ClusterScore,
   GateDecision,
@@ -308,17 +311,7 @@ export type {
   NodeCounts,
   ScoreComponent,
   ViewNode,
-} from "./leader-view.ts";
-export { isLoopbackAddress } from "./loopback.ts";
-export {
-  type HealthCheckable,
-  HealthCheckBase,
-  type HealthCheckHooks,
-  HealthCheckMixin,
-  type WithHealthCheck,
-} from "./mixin.ts";
-export { definedNames, nearestName } from "./nearest-name.ts";
-export { asksForDrain, nextCommand, schedulerOfJobs } from "./next-command.ts";
+} from "./messages/leader-view.ts";
 export {
   type EndedJob,
   endedJobSchema,
@@ -333,7 +326,7 @@ export {
   nodeJobSchema,
   type RememberedJob,
   rememberedJobSchema,
-} from "./node-job.ts";
+} from "./messages/node-job.ts";
 export {
   type CircuitStatus,
   type DaemonHealth,
@@ -352,7 +345,7 @@ export {
   type SomeFacts,
   type StageReport,
   unknownFacts,
-} from "./node-report.ts";
+} from "./messages/node-report.ts";
 export {
   type Loss,
   maxRanksPerRun,
@@ -365,21 +358,16 @@ export {
   rankPhases,
   rememberedRankSchema,
   shiftRuns,
-} from "./node-run.ts";
+} from "./messages/node-run.ts";
 export {
   type Delivery,
   type DeliveryState,
   deliveryStates,
   type Notification,
   notificationSchema,
-} from "./notification.ts";
-export { packReport, unpackReport } from "./packed-readings.ts";
-export { type PackedView, packedViewSchema, packView, unpackView } from "./packed-view.ts";
-export { pauseReasonText } from "./pause-reason.ts";
-export { processThresholds, setProcessThresholds } from "./process-thresholds.ts";
-export { jobEndText, motionText, motionTones, rankText, rateText, runText } from "./progress-text.ts";
-export { doingText, groupRanks, type RankGroup, rankRow } from "./rank-groups.ts";
-export { type CatalogedReading, meaningOf, readingCatalog } from "./reading-catalog.ts";
+} from "./messages/notification.ts";
+export { packReport, unpackReport } from "./messages/packed-readings.ts";
+export { type PackedView, packedViewSchema, packView, unpackView } from "./messages/packed-view.ts";
 export {
   type Drain,
   noRecovery,
@@ -387,18 +375,30 @@ export {
   type RecoveryMemory,
   type Scheduler,
   type Undrained,
-} from "./recovery.ts";
-export type { ServerClock } from "./server-clock.ts";
+} from "./messages/recovery.ts";
+export type { ServerClock } from "./messages/server-clock.ts";
 export type { Shape } from "./shape.ts";
-export { type Shortage, shortageOf, shortageSaid, shortages } from "./shortage.ts";
-export { maxSilencedLength, silencedNodes, silenceText } from "./silence-text.ts";
-export { SlidingWindow } from "./sliding-window.ts";
-export { type StateTone, signs, stateText, stateTone } from "./state-text.ts";
+export { commandName, withCommandName } from "./words/command-text.ts";
 export {
-  HealthThresholds,
-  type Threshold,
-  type ThresholdName,
-  type ThresholdValues,
-  thresholds,
-} from "./thresholds.ts";
-export { toldText } from "./told-text.ts";
+  type Cause,
+  type Concern,
+  causeOf,
+  joinIncidents,
+  listConcerns,
+  worstFaultText,
+} from "./words/concerns.ts";
+export { drainAnswerText, drainsText, drainText, schedulerNames } from "./words/drain-text.ts";
+export { durationText, readSpan, spanText } from "./words/duration.ts";
+export { eventTitle, occurrenceText } from "./words/event-text.ts";
+export { figureText } from "./words/figure-text.ts";
+export { isJobCalled, jobFaultText, jobOfSubject, jobState, jobText } from "./words/job-text.ts";
+export { joinEvents } from "./words/join-events.ts";
+export { isSameFault, joinGpuFaults } from "./words/joined-faults.ts";
+export { definedNames, nearestName } from "./words/nearest-name.ts";
+export { asksForDrain, nextCommand, schedulerOfJobs } from "./words/next-command.ts";
+export { pauseReasonText } from "./words/pause-reason.ts";
+export { jobEndText, motionText, motionTones, rankText, rateText, runText } from "./words/progress-text.ts";
+export { doingText, groupRanks, type RankGroup, rankRow } from "./words/rank-groups.ts";
+export { maxSilencedLength, silencedNodes, silenceText } from "./words/silence-text.ts";
+export { type StateTone, signs, stateText, stateTone } from "./words/state-text.ts";
+export { toldText } from "./words/told-text.ts";

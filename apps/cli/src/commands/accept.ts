@@ -1,8 +1,8 @@
 import { acceptAnswerSchema } from "@ringrift/protocol";
 import type { Command } from "commander";
-import { postJson } from "../client.ts";
+import { postJson } from "../ask/client.ts";
+import { readToken, type TokenOption, tokenOption } from "../ask/token-file.ts";
 import { type CommandLine, examples } from "../command-line.ts";
-import { readToken, type TokenOption, tokenOption } from "../token-file.ts";
 
 /** The servers agree within 5 s, and wait 5 s for the agent. */
 const longestAnswerMs = 15_000;

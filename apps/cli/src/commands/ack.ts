@@ -1,10 +1,10 @@
 import { type AlertRow, alertListSchema, causeOf } from "@ringrift/protocol";
 import type { Command } from "commander";
-import { getAnswer, postJson } from "../client.ts";
+import { getAnswer, postJson } from "../ask/client.ts";
+import { findById } from "../ask/id-prefix.ts";
+import { byOption } from "../ask/operator-name.ts";
+import { type TokenOption, tokenOption } from "../ask/token-file.ts";
 import { type CommandLine, examples } from "../command-line.ts";
-import { findById } from "../id-prefix.ts";
-import { byOption } from "../operator-name.ts";
-import { type TokenOption, tokenOption } from "../token-file.ts";
 
 interface Options extends TokenOption {
   readonly reason?: string;

@@ -1,12 +1,19 @@
 import { alertListSchema, ruleTestSchema } from "@ringrift/protocol";
 import { type Command, Option } from "commander";
-import { alertsScreen, needsPerson, withoutExplained } from "../alerts-screen.ts";
-import { getAnswer } from "../client.ts";
+import { getAnswer } from "../ask/client.ts";
 import { type CommandLine, examples } from "../command-line.ts";
-import { momentText } from "../moment.ts";
 import { readTime } from "../option-value.ts";
-import { addRowFilter, filterRows, moreText, mostShown, noneLeft, type RowFilter } from "../row-filter.ts";
-import { ruleTestScreen } from "../rule-test-screen.ts";
+import { alertsScreen, needsPerson, withoutExplained } from "../screens/alerts-screen.ts";
+import { momentText } from "../screens/moment.ts";
+import {
+  addRowFilter,
+  filterRows,
+  moreText,
+  mostShown,
+  noneLeft,
+  type RowFilter,
+} from "../screens/row-filter.ts";
+import { ruleTestScreen } from "../screens/rule-test-screen.ts";
 
 interface Options extends RowFilter {
   readonly since?: number;

@@ -1,10 +1,10 @@
 import { exitCodes } from "@ringrift/program";
 import { errorText } from "@ringrift/protocol";
 import { type Command, CommanderError } from "commander";
-import { cleanText } from "../clean-text.ts";
-import { getStatus } from "../client.ts";
+import { getStatus } from "../ask/client.ts";
 import { type CommandLine, examples } from "../command-line.ts";
-import { checkCluster, checkNode, type PluginAnswer, pluginJson, pluginLine } from "../plugin-check.ts";
+import { checkCluster, checkNode, type PluginAnswer, pluginJson, pluginLine } from "../scan/plugin-check.ts";
+import { cleanText } from "../screens/clean-text.ts";
 
 export function addCheck(program: Command, line: CommandLine): void {
   const check = program

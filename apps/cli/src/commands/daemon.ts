@@ -1,9 +1,9 @@
 import { daemonAnswerSchema } from "@ringrift/protocol";
 import type { Command } from "commander";
-import { postJson } from "../client.ts";
+import { postJson } from "../ask/client.ts";
+import { readToken, type TokenOption, tokenOption } from "../ask/token-file.ts";
 import { type CommandLine, examples } from "../command-line.ts";
-import { stateWord } from "../table.ts";
-import { readToken, type TokenOption, tokenOption } from "../token-file.ts";
+import { stateWord } from "../screens/table.ts";
 
 /** Stopping waits for the daemon's grace, which is longer than other answers take. */
 const longestActMs = 120_000;

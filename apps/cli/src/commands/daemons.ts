@@ -1,8 +1,8 @@
 import { daemonListSchema } from "@ringrift/protocol";
 import type { Command } from "commander";
-import { getAnswer } from "../client.ts";
+import { getAnswer } from "../ask/client.ts";
 import { type CommandLine, examples } from "../command-line.ts";
-import { daemonsTable } from "../screens.ts";
+import { daemonsTable } from "../screens/screens.ts";
 
 export function addDaemons(program: Command, line: CommandLine): void {
   program

@@ -1,6 +1,6 @@
 import type { Command } from "commander";
-import { clean } from "../clean-text.ts";
 import { type CommandLine, examples } from "../command-line.ts";
+import { clean } from "../screens/clean-text.ts";
 
 export function addDoctor(program: Command, line: CommandLine): void {
   program

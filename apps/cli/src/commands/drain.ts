@@ -9,11 +9,11 @@ import {
   type SchedulerAccess,
 } from "@ringrift/protocol";
 import type { Command } from "commander";
-import { type ClientOptions, getAnswer, postJson } from "../client.ts";
+import { type ClientOptions, getAnswer, postJson } from "../ask/client.ts";
+import { byOption } from "../ask/operator-name.ts";
+import { readToken, type TokenOption, tokenOption } from "../ask/token-file.ts";
 import { type CommandLine, examples, notice } from "../command-line.ts";
-import { byOption } from "../operator-name.ts";
-import { dateTime } from "../table.ts";
-import { readToken, type TokenOption, tokenOption } from "../token-file.ts";
+import { dateTime } from "../screens/table.ts";
 
 interface Options extends TokenOption {
   readonly by: string;

@@ -12,12 +12,12 @@ import {
   RingRiftError,
 } from "@ringrift/protocol";
 import { type Command, CommanderError, Option } from "commander";
-import { getAnswer, postJson } from "../client.ts";
+import { getAnswer, postJson } from "../ask/client.ts";
+import { readToken, type TokenOption, tokenOption } from "../ask/token-file.ts";
 import { type CommandLine, examples, typed } from "../command-line.ts";
-import { drillSteps } from "../drill-steps.ts";
 import { badValue, readDuration } from "../option-value.ts";
-import { table } from "../table.ts";
-import { readToken, type TokenOption, tokenOption } from "../token-file.ts";
+import { drillSteps } from "../screens/drill-steps.ts";
+import { table } from "../screens/table.ts";
 
 interface Options extends TokenOption {
   readonly node?: string;

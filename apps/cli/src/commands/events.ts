@@ -9,12 +9,12 @@ import {
   toCloudEvent,
 } from "@ringrift/protocol";
 import { type Command, CommanderError, Option } from "commander";
+import { type EventFilter, EventReader, mostPerPage } from "../ask/event-reader.ts";
 import { type CommandLine, examples, interrupted, notice } from "../command-line.ts";
-import { eventLine } from "../event-line.ts";
-import { type EventFilter, EventReader, mostPerPage } from "../event-reader.ts";
-import { momentText } from "../moment.ts";
 import { readLimit, readTime } from "../option-value.ts";
-import { mostShown } from "../row-filter.ts";
+import { eventLine } from "../screens/event-line.ts";
+import { momentText } from "../screens/moment.ts";
+import { mostShown } from "../screens/row-filter.ts";
 
 interface Options extends EventFilter {
   readonly name?: readonly string[];

@@ -1,9 +1,9 @@
 import { gpuListSchema } from "@ringrift/protocol";
 import type { Command } from "commander";
-import { worstFirst } from "../checks.ts";
-import { getAnswer } from "../client.ts";
+import { getAnswer } from "../ask/client.ts";
 import { type CommandLine, examples } from "../command-line.ts";
-import { gpusScreen } from "../gpus-screen.ts";
+import { worstFirst } from "../scan/checks.ts";
+import { gpusScreen } from "../screens/gpus-screen.ts";
 import {
   addRowFilter,
   filterNodes,
@@ -12,7 +12,7 @@ import {
   mostShown,
   noneLeft,
   type RowFilter,
-} from "../row-filter.ts";
+} from "../screens/row-filter.ts";
 
 interface Options extends RowFilter {
   readonly all?: boolean;

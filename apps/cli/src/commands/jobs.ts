@@ -7,11 +7,11 @@ import {
   RingRiftError,
 } from "@ringrift/protocol";
 import type { Command } from "commander";
-import { getAnswer } from "../client.ts";
+import { getAnswer } from "../ask/client.ts";
 import { type Answer, type CommandLine, examples } from "../command-line.ts";
-import { jobDetailScreen, pastJobScreen, pastJobsScreen } from "../job-screen.ts";
-import { jobNodesTable, jobScreen, jobsScreen } from "../jobs-screen.ts";
-import { addRowFilter, filterNodes, filterRows, noneLeft, type RowFilter } from "../row-filter.ts";
+import { jobDetailScreen, pastJobScreen, pastJobsScreen } from "../screens/job-screen.ts";
+import { jobNodesTable, jobScreen, jobsScreen } from "../screens/jobs-screen.ts";
+import { addRowFilter, filterNodes, filterRows, noneLeft, type RowFilter } from "../screens/row-filter.ts";
 
 export function addJobs(program: Command, line: CommandLine): void {
   addRowFilter(program.command("jobs"))

@@ -1,8 +1,8 @@
 import { leaderAnswerSchema } from "@ringrift/protocol";
 import type { Command } from "commander";
-import { getAnswer } from "../client.ts";
+import { getAnswer } from "../ask/client.ts";
 import { type CommandLine, examples } from "../command-line.ts";
-import { leaderScreen } from "../mesh-screens.ts";
+import { leaderScreen } from "../screens/mesh-screens.ts";
 
 export function addLeader(program: Command, line: CommandLine): void {
   program

@@ -9,14 +9,14 @@ import {
 } from "@ringrift/protocol";
 import { type Command, Option } from "commander";
 import { z } from "zod";
-import { readJson } from "../clean-text.ts";
-import { type ClientOptions, getAnswer } from "../client.ts";
+import { type ClientOptions, getAnswer } from "../ask/client.ts";
+import { withLogFile } from "../ask/log-file-hint.ts";
+import { followNodeLog } from "../ask/node-log.ts";
+import { type FollowedStream, followStream } from "../ask/stream-follow.ts";
+import { readToken, type TokenOption, tokenOption } from "../ask/token-file.ts";
 import { type CommandLine, examples, interrupted, notice } from "../command-line.ts";
-import { withLogFile } from "../log-file-hint.ts";
-import { followNodeLog } from "../node-log.ts";
-import { type FollowedStream, followStream } from "../stream-follow.ts";
-import { tint } from "../table.ts";
-import { readToken, type TokenOption, tokenOption } from "../token-file.ts";
+import { readJson } from "../screens/clean-text.ts";
+import { tint } from "../screens/table.ts";
 
 interface Options extends TokenOption {
   readonly lines: string;

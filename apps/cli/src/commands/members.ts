@@ -1,8 +1,8 @@
 import { memberListSchema } from "@ringrift/protocol";
 import type { Command } from "commander";
-import { getAnswer } from "../client.ts";
+import { getAnswer } from "../ask/client.ts";
 import { type CommandLine, examples } from "../command-line.ts";
-import { membersScreen } from "../mesh-screens.ts";
+import { membersScreen } from "../screens/mesh-screens.ts";
 
 export function addMembers(program: Command, line: CommandLine): void {
   program

@@ -1,8 +1,8 @@
 import { nodeDetailSchema } from "@ringrift/protocol";
 import type { Command } from "commander";
-import { getAnswer } from "../client.ts";
+import { getAnswer } from "../ask/client.ts";
 import { type CommandLine, examples } from "../command-line.ts";
-import { nodeScreen } from "../node-screen.ts";
+import { nodeScreen } from "../screens/node-screen.ts";
 
 export function addNode(program: Command, line: CommandLine): void {
   program

@@ -1,10 +1,10 @@
 import { nodeListSchema } from "@ringrift/protocol";
 import type { Command } from "commander";
-import { getAnswer } from "../client.ts";
+import { getAnswer } from "../ask/client.ts";
 import { type CommandLine, examples } from "../command-line.ts";
-import { worstNodesFirst } from "../node-order.ts";
-import { addRowFilter, filterRows, noneLeft, type RowFilter } from "../row-filter.ts";
-import { nodesTable } from "../screens.ts";
+import { worstNodesFirst } from "../screens/node-order.ts";
+import { addRowFilter, filterRows, noneLeft, type RowFilter } from "../screens/row-filter.ts";
+import { nodesTable } from "../screens/screens.ts";
 
 export function addNodes(program: Command, line: CommandLine): void {
   addRowFilter(program.command("nodes"))

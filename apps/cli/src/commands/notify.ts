@@ -1,11 +1,11 @@
 import { exitCodes } from "@ringrift/program";
 import { receiverListSchema, receiverTestSchema } from "@ringrift/protocol";
 import { type Command, Option } from "commander";
-import { deleteJson, getAnswer, postJson } from "../client.ts";
+import { deleteJson, getAnswer, postJson } from "../ask/client.ts";
+import { type TokenOption, tokenOption } from "../ask/token-file.ts";
 import { type CommandLine, examples } from "../command-line.ts";
 import { badValue, readDuration } from "../option-value.ts";
-import { newReceiverText, receiversScreen, receiverTestText } from "../receivers-screen.ts";
-import { type TokenOption, tokenOption } from "../token-file.ts";
+import { newReceiverText, receiversScreen, receiverTestText } from "../screens/receivers-screen.ts";
 
 interface Options extends TokenOption {
   readonly name?: string;

@@ -5,9 +5,9 @@ import {
   type StatusStage,
 } from "@ringrift/protocol";
 import type { Command } from "commander";
-import { getAnswer } from "../client.ts";
+import { getAnswer } from "../ask/client.ts";
 import { type CommandLine, examples } from "../command-line.ts";
-import { age, columnTable, stateWord } from "../table.ts";
+import { age, columnTable, stateWord } from "../screens/table.ts";
 
 export function addPipeline(program: Command, line: CommandLine): void {
   program

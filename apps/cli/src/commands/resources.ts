@@ -1,8 +1,8 @@
 import { resourceListSchema } from "@ringrift/protocol";
 import type { Command } from "commander";
-import { getAnswer } from "../client.ts";
+import { getAnswer } from "../ask/client.ts";
 import { type CommandLine, examples } from "../command-line.ts";
-import { resourcesScreen } from "../resources-screen.ts";
+import { resourcesScreen } from "../screens/resources-screen.ts";
 
 export function addResources(program: Command, line: CommandLine): void {
   program

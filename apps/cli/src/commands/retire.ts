@@ -1,9 +1,9 @@
 import { retirementAnswerSchema } from "@ringrift/protocol";
 import type { Command } from "commander";
-import { postJson } from "../client.ts";
+import { postJson } from "../ask/client.ts";
+import { type TokenOption, tokenOption } from "../ask/token-file.ts";
 import { type CommandLine, examples } from "../command-line.ts";
-import { dateTime, stateWord } from "../table.ts";
-import { type TokenOption, tokenOption } from "../token-file.ts";
+import { dateTime, stateWord } from "../screens/table.ts";
 
 export function addRetire(program: Command, line: CommandLine): void {
   program

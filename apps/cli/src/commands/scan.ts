@@ -1,8 +1,8 @@
 import type { Command } from "commander";
-import { clean } from "../clean-text.ts";
 import { type CommandLine, examples } from "../command-line.ts";
-import { scanExitCode } from "../plugin-check.ts";
-import { scanScreen } from "../scan-screen.ts";
+import { scanExitCode } from "../scan/plugin-check.ts";
+import { clean } from "../screens/clean-text.ts";
+import { scanScreen } from "../screens/scan-screen.ts";
 
 export function addScan(program: Command, line: CommandLine): void {
   program
@@ -12,7 +12,7 @@ export function addScan(program: Command, line: CommandLine): void {
     .action(async () => {
       const config = line.config();
       // Only this verb needs the probes and what names the machine, and they take a while to load.
-      const { scanHost } = await import("../scan.ts");
+      const { scanHost } = await import("../scan/scan.ts");
       const scan = clean(await scanHost(config));
       const exitCode = scanExitCode(scan.checks.map((report) => report.state));
       line.print({ json: { schema: "ringrift.scan/1", ...scan, exitCode }, screen: scanScreen(scan) });

@@ -1,13 +1,13 @@
 import { exitCodes } from "@ringrift/program";
 import { type SilenceList, silenceListSchema, silenceText, spanText } from "@ringrift/protocol";
 import { type Command, CommanderError, Option } from "commander";
-import { deleteJson, getAnswer, postJson } from "../client.ts";
+import { deleteJson, getAnswer, postJson } from "../ask/client.ts";
+import { findById } from "../ask/id-prefix.ts";
+import { byOption } from "../ask/operator-name.ts";
+import { type TokenOption, tokenOption } from "../ask/token-file.ts";
 import { type CommandLine, examples } from "../command-line.ts";
-import { findById } from "../id-prefix.ts";
-import { byOption } from "../operator-name.ts";
 import { readDuration, readStart, startText } from "../option-value.ts";
-import { newSilenceText, silencesScreen } from "../silences-screen.ts";
-import { type TokenOption, tokenOption } from "../token-file.ts";
+import { newSilenceText, silencesScreen } from "../screens/silences-screen.ts";
 import { findOpenAlert, openAlerts } from "./ack.ts";
 
 interface Options extends TokenOption {

@@ -1,8 +1,8 @@
 import { jobListSchema, type Scheduler, type StatusDocument, schedulerOfJobs } from "@ringrift/protocol";
 import type { Command } from "commander";
-import { getAnswer, getStatus } from "../client.ts";
+import { getAnswer, getStatus } from "../ask/client.ts";
 import { type CommandLine, examples } from "../command-line.ts";
-import { statusScreen } from "../status-screen.ts";
+import { statusScreen } from "../screens/status-screen.ts";
 
 export function addStatus(program: Command, line: CommandLine): void {
   program

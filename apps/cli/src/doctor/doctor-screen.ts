@@ -1,5 +1,5 @@
-import { whatToDo } from "../checks.ts";
-import { stateWord, table, tint } from "../table.ts";
+import { whatToDo } from "../scan/checks.ts";
+import { stateWord, table, tint } from "../screens/table.ts";
 import type { Diagnosis } from "./doctor.ts";
 import type { FindingState } from "./finding.ts";
 

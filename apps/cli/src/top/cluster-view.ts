@@ -13,8 +13,8 @@ import {
   type StatusNode,
   worstFaultText,
 } from "@ringrift/protocol";
-import { isOfConcern } from "../concern-text.ts";
-import { worstNodesFirst } from "../node-order.ts";
+import { isOfConcern } from "../screens/concern-text.ts";
+import { worstNodesFirst } from "../screens/node-order.ts";
 
 /** What a server said last, ready to be shown. */
 export interface ClusterView {

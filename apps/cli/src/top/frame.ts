@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from "node:util";
 import { durationText } from "@ringrift/protocol";
-import { cut, glyphs, tint, wrap } from "../table.ts";
+import { cut, glyphs, tint, wrap } from "../screens/table.ts";
 import { nodeLines } from "./node-view.ts";
 import { nodesLines } from "./nodes-view.ts";
 import { bodyHeight, selectedRow, type TopState } from "./state.ts";

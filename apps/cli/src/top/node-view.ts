@@ -1,7 +1,7 @@
 import { jobText, joinGpuFaults } from "@ringrift/protocol";
-import { gpuName } from "../gpu-cells.ts";
-import { faultText } from "../node-screen.ts";
-import { stateWord, table, wrap } from "../table.ts";
+import { gpuName } from "../screens/gpu-cells.ts";
+import { faultText } from "../screens/node-screen.ts";
+import { stateWord, table, wrap } from "../screens/table.ts";
 import type { NodeRow } from "./cluster-view.ts";
 import { bar, degrees, percent, watts } from "./gauges.ts";
 

@@ -1,7 +1,7 @@
 import type { Cause } from "@ringrift/protocol";
-import { causeName, concernText } from "../concern-text.ts";
-import { gpusText } from "../gpu-cells.ts";
-import { glyphs, highlight, severityTones, stateWord, table, tint, wrap } from "../table.ts";
+import { causeName, concernText } from "../screens/concern-text.ts";
+import { gpusText } from "../screens/gpu-cells.ts";
+import { glyphs, highlight, severityTones, stateWord, table, tint, wrap } from "../screens/table.ts";
 import { type NodeRow, remarkOf } from "./cluster-view.ts";
 import { degrees, kilowatts, percent } from "./gauges.ts";
 import { bodyHeight, selectedRow, type TopState } from "./state.ts";

@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { exitCodes } from "@ringrift/program";
 import { errorText, type GpuList, gpuListSchema, RingRiftError } from "@ringrift/protocol";
-import { cleanText } from "../clean-text.ts";
-import { type ClientOptions, getAnswer, getStatus } from "../client.ts";
-import { firstAnswer } from "../first-answer.ts";
+import { type ClientOptions, getAnswer, getStatus } from "../ask/client.ts";
+import { firstAnswer } from "../ask/first-answer.ts";
+import { cleanText } from "../screens/clean-text.ts";
 import { type ClusterView, composeView } from "./cluster-view.ts";
 import { frame } from "./frame.ts";
 import { nodeLength } from "./node-view.ts";

@@ -1,6 +1,6 @@
 import { z } from "zod";
-import { alertStates } from "../alert.ts";
-import { faultSchema } from "../fault.ts";
+import { faultSchema } from "../faults/fault.ts";
+import { alertStates } from "../messages/alert.ts";
 import type { Shape } from "../shape.ts";
 import { answer } from "./answer.ts";
 

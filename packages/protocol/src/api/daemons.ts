@@ -1,6 +1,6 @@
 import { z } from "zod";
-import { healthCheckResultSchema } from "../health.ts";
-import { daemonHealthSchema } from "../node-report.ts";
+import { healthCheckResultSchema } from "../health/health.ts";
+import { daemonHealthSchema } from "../messages/node-report.ts";
 import type { Shape } from "../shape.ts";
 import { answer } from "./answer.ts";
 

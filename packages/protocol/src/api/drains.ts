@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { drainSchema, schedulers } from "../recovery.ts";
+import { drainSchema, schedulers } from "../messages/recovery.ts";
 import type { Shape } from "../shape.ts";
 import { answer } from "./answer.ts";
 

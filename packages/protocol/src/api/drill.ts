@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { type DrillName, drillNames, drillSeconds } from "../drill.ts";
+import { type DrillName, drillNames, drillSeconds } from "../faults/drill.ts";
 import type { Shape } from "../shape.ts";
 import { answer } from "./answer.ts";
 

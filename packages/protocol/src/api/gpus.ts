@@ -1,6 +1,6 @@
 import { z } from "zod";
-import { jobOwnerSchema } from "../node-job.ts";
-import { gpuStatusSchema } from "../node-report.ts";
+import { jobOwnerSchema } from "../messages/node-job.ts";
+import { gpuStatusSchema } from "../messages/node-report.ts";
 import type { Shape } from "../shape.ts";
 import { answer } from "./answer.ts";
 

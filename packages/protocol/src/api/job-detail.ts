@@ -1,7 +1,7 @@
 import { z } from "zod";
-import { faultSeverities } from "../fault-severity.ts";
+import { faultSeverities } from "../faults/fault-severity.ts";
 import type { Shape } from "../shape.ts";
-import { stateTones } from "../state-text.ts";
+import { stateTones } from "../words/state-text.ts";
 import { answer } from "./answer.ts";
 import { jobRowSchema, savedStepSchema } from "./jobs.ts";
 

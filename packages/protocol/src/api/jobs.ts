@@ -1,7 +1,7 @@
 import { z } from "zod";
-import { faultSchema } from "../fault.ts";
-import { jobOwnerSchema } from "../node-job.ts";
-import { lossSchema } from "../node-run.ts";
+import { faultSchema } from "../faults/fault.ts";
+import { jobOwnerSchema } from "../messages/node-job.ts";
+import { lossSchema } from "../messages/node-run.ts";
 import type { Shape } from "../shape.ts";
 import { answer } from "./answer.ts";
 

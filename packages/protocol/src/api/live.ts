@@ -1,11 +1,11 @@
 import { z } from "zod";
-import { faultSchema } from "../fault.ts";
-import { faultSeverities } from "../fault-severity.ts";
-import { nodeStates } from "../health.ts";
-import { clusterScoreSchema, nodeCountsSchema } from "../leader-view.ts";
-import { drainSchema } from "../recovery.ts";
+import { faultSchema } from "../faults/fault.ts";
+import { faultSeverities } from "../faults/fault-severity.ts";
+import { nodeStates } from "../health/health.ts";
+import { clusterScoreSchema, nodeCountsSchema } from "../messages/leader-view.ts";
+import { drainSchema } from "../messages/recovery.ts";
 import type { Shape } from "../shape.ts";
-import { stateTones } from "../state-text.ts";
+import { stateTones } from "../words/state-text.ts";
 import { firstRunSchema } from "./first-run.ts";
 
 const text = z.string();

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { healthCheckResultSchema, linkStates, nodeRoles } from "../health.ts";
+import { healthCheckResultSchema, linkStates, nodeRoles } from "../health/health.ts";
 import type { Shape } from "../shape.ts";
 
 /** Most entries of each list in {@link StatusMesh}; `/v1/members` has all members. */

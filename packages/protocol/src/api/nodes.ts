@@ -1,8 +1,8 @@
 import { z } from "zod";
-import { checkReportSchema } from "../check-report.ts";
-import { healthStatuses, linkStates, nodeRoles, nodeStates } from "../health.ts";
-import { nodeFactsSchema } from "../node-report.ts";
-import { drainSchema } from "../recovery.ts";
+import { healthStatuses, linkStates, nodeRoles, nodeStates } from "../health/health.ts";
+import { checkReportSchema } from "../messages/check-report.ts";
+import { nodeFactsSchema } from "../messages/node-report.ts";
+import { drainSchema } from "../messages/recovery.ts";
 import type { Shape } from "../shape.ts";
 import { answer } from "./answer.ts";
 import { statusRetirementSchema } from "./mesh.ts";

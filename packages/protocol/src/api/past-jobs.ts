@@ -1,6 +1,6 @@
 import { z } from "zod";
-import { jobOwnerSchema } from "../node-job.ts";
-import { lossSchema } from "../node-run.ts";
+import { jobOwnerSchema } from "../messages/node-job.ts";
+import { lossSchema } from "../messages/node-run.ts";
 import type { Shape } from "../shape.ts";
 import { answer } from "./answer.ts";
 import { savedStepSchema } from "./jobs.ts";

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { signalStates } from "../check-report.ts";
+import { signalStates } from "../messages/check-report.ts";
 import type { Shape } from "../shape.ts";
 
 const known = z

@@ -1,10 +1,10 @@
 import { z } from "zod";
-import { openFaultSchema } from "../fault.ts";
-import { nodeRoles } from "../health.ts";
-import { clusterScoreSchema, nodeCountsSchema } from "../leader-view.ts";
-import { drainSchema } from "../recovery.ts";
+import { openFaultSchema } from "../faults/fault.ts";
+import { nodeRoles } from "../health/health.ts";
+import { clusterScoreSchema, nodeCountsSchema } from "../messages/leader-view.ts";
+import { drainSchema } from "../messages/recovery.ts";
 import type { Shape } from "../shape.ts";
-import { stateTones } from "../state-text.ts";
+import { stateTones } from "../words/state-text.ts";
 import { alertRowSchema } from "./alerts.ts";
 import { statusClusterSchema } from "./cluster.ts";
 import { statusDaemonSchema } from "./daemons.ts";

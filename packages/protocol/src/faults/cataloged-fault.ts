@@ -1,5 +1,5 @@
 // core: pure
-import type { FaultSeverity } from "../fault-severity.ts";
+import type { FaultSeverity } from "./fault-severity.ts";
 
 /** What the catalogue says of one kind of fault. */
 export interface CatalogedFault {

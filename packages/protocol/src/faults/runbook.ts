@@ -1,7 +1,7 @@
 // core: pure
-import { durationText } from "../duration.ts";
-import { alertDelaySeconds } from "../fault.ts";
+import { durationText } from "../words/duration.ts";
 import type { CatalogedFault } from "./cataloged-fault.ts";
+import { alertDelaySeconds } from "./fault.ts";
 import { type FaultKind, faultCatalog } from "./fault-catalog.ts";
 
 /**

@@ -1,0 +1,138 @@
+import {
+  type CheckReport,
+  type GpuStatus,
+  type NodeHealth,
+  type SignalState,
+  unknownFacts,
+} from "@ringrift/protocol";
+import { describe, expect, it } from "vitest";
+import { drainOf, fault, node as listed } from "../status.test.kit.ts";
+import { nodeScreen as screenOf } from "./node-screen.ts";
+
+const nodeScreen = (shown: NodeHealth, all = true): string => screenOf({ node: shown, drain: null }, all);
+const check = (name: string, state: SignalState): CheckReport => ({
+  check: name,
+  state,
+  reason: `${name} is ${state}`,
+  details: {},
+  readings: [],
+  observedAt: 0,
+  durationSeconds: 0,
+});
+const node: NodeHealth = {
+  ...listed("gpu-7"),
+  ...unknownFacts,
+  state: "degraded",
+  reportAgeSeconds: 2,
+  version: "1",
+  checks: [check("cpu", "healthy"), check("swap", "not_applicable"), check("xid", "degraded")],
+};
+
+const gpu: GpuStatus = {
+  index: 0,
+  uuid: "GPU-1",
+  busId: "0000:1b:00.0",
+  name: "NVIDIA H100 80GB HBM3",
+  state: "healthy",
+  reason: "",
+  utilizationRatio: 0.984,
+  memoryUsedBytes: null,
+  memoryTotalBytes: null,
+  temperatureCelsius: null,
+  powerWatts: null,
+};
+
+describe("the screen of a node", () => {
+  it("begins with its faults and what to do, and shows the worst check first", () => {
+    const faults = [{ ...fault("critical", "a lost GPU", 2880), evidence: "Xid 79" }];
+    const screen = nodeScreen({ ...node, faults });
+    expect(screen.split("\n").slice(2, 5)).toEqual([
+      "■ a lost GPU, for 48 min",
+      "  Xid 79",
+      "  Mend a lost GPU.",
+    ]);
+    const names = screen.split("\n").flatMap((line) => /^(\w+) +[●▲■○]/.exec(line)?.[1] ?? []);
+    expect(names).toEqual(["xid", "cpu", "swap"]);
+  });
+
+  it("says that a node is drained, also of a healthy one", () => {
+    const drain = drainOf("gpu-7", { jobs: 0, jobIds: [] });
+    const [, , text] = screenOf({ node: { ...node, state: "healthy" }, drain }, false).split("\n");
+    expect(text).toBe("Drained in Slurm by anna at 2027-01-15 08:00 UTC: new fans. No job runs on it.");
+  });
+
+  it("calls a GPU lost only where it is", () => {
+    const [lost, unread] = [
+      { ...gpu, index: null, state: "unhealthy" },
+      { ...gpu, index: null, state: "unknown", busId: "0000:2c:00.0" },
+    ] as const;
+    expect(nodeScreen({ ...node, gpus: [lost, unread] }, false).match(/^(lost|0000:\S+) +\S \w+/gm)).toEqual([
+      "lost          ■ unhealthy",
+      "0000:2c:00.0  ○ unknown",
+    ]);
+  });
+
+  it("leaves out the checks that found nothing, and says how to see them", () => {
+    const screen = nodeScreen(node, false);
+    expect(screen).toMatch(/^xid +▲ degraded/m);
+    expect(screen).not.toContain("cpu");
+    expect(screen).toMatch(/\n\nand 2 checks without a finding: add --all to see them$/);
+  });
+
+  it("lists the processes on its GPUs with whose they are", () => {
+    const process = { pid: 4242, gpu: "0000:3b:00.0", memoryBytes: 1024 ** 3, command: "python3 train.py" };
+    const job = { kind: "slurm", id: "88121", name: "llama", user: "alice", startedAt: null } as const;
+    const jobs = [{ ...job, processes: [process], omittedProcesses: 0 }];
+    const gpus = [{ ...gpu, index: 5, busId: process.gpu }];
+    expect(nodeScreen({ ...node, jobs })).toMatch(
+      /^job 88121 +alice +0000:3b:00\.0 +4242 +1\.0 GiB +python3 train\.py$/m,
+    );
+    expect(nodeScreen({ ...node, jobs, gpus })).toMatch(/^job 88121 +alice +5 +4242/m);
+  });
+
+  it("joins the processes of a job unless all are asked for", () => {
+    const processes = [0, 1].map((index) => ({
+      pid: 70 + index,
+      gpu: `0000:${index}b:00.0`,
+      memoryBytes: 1024 ** 3,
+      command: "python3 train.py",
+    }));
+    const jobs = [
+      { kind: "slurm", id: "7", name: "", user: "alice", startedAt: null, processes, omittedProcesses: 0 },
+    ] as const;
+    const gpus = processes.map(({ gpu: busId }, index) => ({ ...gpu, index, busId }));
+    expect(nodeScreen({ ...node, jobs, gpus }, false)).toMatch(
+      /^job 7 +alice +0,1 +2 processes +2\.0 GiB +python3 train\.py$/m,
+    );
+    expect(nodeScreen({ ...node, jobs, gpus })).toMatch(
+      /^job 7 +alice +1 +71 +1\.0 GiB +python3 train\.py$/m,
+    );
+  });
+
+  it("says of a retired node why it is, and nothing of what is not known of it", () => {
+    const reasons = ["retired by an operator: sent back"];
+    const silent = { state: "retired", link: "down", reportAgeSeconds: null, reasons, checks: [] } as const;
+    expect(nodeScreen({ ...node, ...silent })).toBe(
+      "gpu-7  ○ retired  connection ■ down  reported never\nretired by an operator: sent back",
+    );
+  });
+
+  it("shows the GPUs, and one without an index as lost", () => {
+    const lost = {
+      index: null,
+      state: "unhealthy",
+      reason: "it fell off the bus",
+      utilizationRatio: null,
+    } as const;
+    const screen = nodeScreen({ ...node, gpus: [gpu, { ...gpu, ...lost }] });
+    expect(screen).toMatch(/^0 +● healthy +98%/m);
+    expect(screen).toMatch(/^lost +■ unhealthy +\? .* it fell off the bus$/m);
+  });
+});
+
+it("says what a node shares with others", () => {
+  expect(nodeScreen({ ...node, labels: { rack: "r12", switch: "s7" } })).toMatch(
+    /\nlabels rack=r12 switch=s7\n\n/,
+  );
+  expect(nodeScreen(node)).not.toContain("labels");
+});

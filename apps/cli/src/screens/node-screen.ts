@@ -1,0 +1,113 @@
+import {
+  drainText,
+  durationText,
+  jobText,
+  joinGpuFaults,
+  type NodeDetail,
+  type NodeHealth,
+  type OpenFault,
+  runText,
+} from "@ringrift/protocol";
+import { worstFirst } from "../scan/checks.ts";
+import { gpuCells, gpuHeading, gpuName, powerText } from "./gpu-cells.ts";
+import { age, dateTime, glyphs, megabytes, severityTones, stateWord, table, tint, wrap } from "./table.ts";
+
+/**
+ * The screen of `ringrift node ID`: what is wrong and what to do, its GPUs with their work, and the checks that found something, the worst first.
+ *
+ * @param all Also the other checks, each process on a GPU, and the GPUs' bus ids and names.
+ */
+export function nodeScreen({ node, drain }: Pick<NodeDetail, "node" | "drain">, all: boolean): string {
+  const others = node.checks.filter(({ state }) => state === "healthy" || state === "not_applicable");
+  const checks = all ? node.checks : node.checks.filter((check) => !others.includes(check));
+  const blocks = [
+    headText(node),
+    drain === null ? "" : wrap(drainText(drain, dateTime), 0),
+    joinGpuFaults(node.faults, node.gpus?.length ?? null)
+      .map((fault) => faultText(fault))
+      .join("\n"),
+    gpusText(node, all),
+    workText(node, all),
+    checksText(checks),
+    all || others.length === 0
+      ? ""
+      : `and ${others.length} ${others.length === 1 ? "check" : "checks"} without a finding: add --all to see ${others.length === 1 ? "it" : "them"}`,
+  ];
+  return blocks.filter((text) => text !== "").join("\n\n");
+}
+
+function headText({ id, state, link, reportAgeSeconds, labels, reasons }: NodeHealth): string {
+  const named = Object.entries(labels).map(([name, value]) => `${name}=${value}`);
+  const lines = [
+    wrap(`${id}  ${stateWord(state)}  connection ${stateWord(link)}  reported ${age(reportAgeSeconds)}`, 0),
+  ];
+  if (named.length > 0) lines.push(tint(wrap(`labels ${named.join(" ")}`, 0), "dim"));
+  if (state === "retired" || state === "unknown") lines.push(...reasons.map((reason) => wrap(reason, 0)));
+  return lines.join("\n");
+}
+
+/** A fault since when, with what was measured and what to do. */
+export function faultText(
+  { severity, summary, action, evidence = "", ageSeconds }: OpenFault,
+  width?: number,
+): string {
+  const tone = severityTones[severity];
+  const what = wrap(`${tint(summary, tone)}, for ${durationText(ageSeconds)}`, 2, width).trimStart();
+  const lines = [
+    `${tint(glyphs[tone], tone)} ${what}`,
+    ...[evidence, action].filter((text) => text !== "").map((text) => wrap(text, 2, width)),
+  ];
+  return lines.join("\n");
+}
+
+function gpusText({ gpus, jobs }: NodeHealth, all: boolean): string {
+  if (gpus === null || gpus.length === 0) return "";
+  const sorted = worstFirst(gpus);
+  const ownersOn = (busId: string) =>
+    jobs?.filter(({ processes }) => processes.some(({ gpu }) => gpu === busId)) ?? null;
+  const short = table(
+    gpuHeading,
+    sorted.map((gpu) => gpuCells(gpu, ownersOn(gpu.busId))),
+  );
+  if (!all) return short;
+  const parts = table(
+    ["GPU", "BUS", "POWER", "NAME", "REMARK"],
+    sorted.map((gpu) => [gpuName(gpu), gpu.busId, powerText(gpu), gpu.name, gpu.reason]),
+  );
+  return `${short}\n\n${parts}`;
+}
+
+/** Whose work is on the GPUs: a line a job, or a line for each process on each GPU. */
+function workText({ jobs, gpus, runs }: NodeHealth, all: boolean): string {
+  const groups = (jobs ?? []).flatMap((job) =>
+    (all ? job.processes.map((one) => [one]) : [job.processes]).map((processes) => ({ job, processes })),
+  );
+  if (groups.length === 0) return "";
+  const nameOf = (busId: string): string => String(gpus?.find((gpu) => gpu.busId === busId)?.index ?? busId);
+  const once = (values: readonly string[]): readonly string[] => [...new Set(values)];
+  const saysSteps = groups.some(({ job }) => runText(runs, job) !== "");
+  return table(
+    ["WORK", "USER", "GPU", "PID", "MEMORY", "COMMAND", ...(saysSteps ? ["PROGRESS"] : [])],
+    groups.map(({ job, processes }) => {
+      const pids = once(processes.map(({ pid }) => String(pid)));
+      const memory = processes.map(({ memoryBytes }) => memoryBytes);
+      return [
+        jobText(job),
+        job.user ?? "?",
+        once(processes.map(({ gpu }) => nameOf(gpu))).join(","),
+        pids.length > 1 ? `${pids.length} processes` : pids.join(),
+        memory.includes(null) ? "?" : megabytes(memory.reduce<number>((sum, one) => sum + (one ?? 0), 0)),
+        once(processes.map(({ command }) => command)).join(", "),
+        ...(saysSteps ? [runText(runs, job)] : []),
+      ];
+    }),
+  );
+}
+
+function checksText(checks: NodeHealth["checks"]): string {
+  if (checks.length === 0) return "";
+  return table(
+    ["CHECK", "STATE", "WHY"],
+    worstFirst(checks).map(({ check, state, reason }) => [check, stateWord(state), reason]),
+  );
+}

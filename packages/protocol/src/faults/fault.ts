@@ -1,0 +1,118 @@
+import { z } from "zod";
+import type { HealthStatus } from "../health/health.ts";
+import type { Shape } from "../shape.ts";
+import type { CatalogedFault } from "./cataloged-fault.ts";
+import { type FaultKind, faultCatalog } from "./fault-catalog.ts";
+import { type FaultSeverity, faultSeverities, worstSeverity } from "./fault-severity.ts";
+
+const maxSummaryLength = 80;
+export const maxTextLength = 500;
+const maxAlertAfterSeconds = 86_400;
+
+export const faultSchema = z.object({
+  /** A name of the catalogue, or `custom:NAME`. A newer version may send more kinds. */
+  kind: z.string().min(1).max(100),
+  /** `node`, `cluster`, or a part with its name, such as `gpu:0000:3b:00.0` or `mount:/scratch`. */
+  subject: z.string().min(1).max(300),
+  severity: z.enum(faultSeverities),
+  /** One short sentence that names the thing: "GPU 5 fell off the bus (Xid 79)". */
+  summary: z.string().max(maxTextLength),
+  /** What a person should do next; empty where that is unknown. */
+  action: z.string().max(maxTextLength),
+  /** What was measured or read, where the summary does not say it all. */
+  evidence: z.string().max(maxTextLength).optional(),
+  /** How long it lasts before it is an alert. Older servers need it for kinds that they lack. */
+  alertAfterSeconds: z.number().min(0).max(maxAlertAfterSeconds).optional(),
+  /** How many GPUs of the node have it, where one fault stands for several. */
+  parts: z.int().min(2).optional(),
+  /** How many checks of the node have found it, where it is more than one. */
+  signs: z.int().min(2).optional(),
+});
+/** What is wrong with one thing now. Kind and subject together are its identity. */
+export interface Fault extends Shape<typeof faultSchema> {}
+
+export const openFaultSchema = faultSchema.extend({ ageSeconds: z.number().min(0) }).meta({
+  id: "OpenFault",
+  description:
+    "What is wrong with one thing now. `kind` is a name of docs/runbooks/README.md, `subject` is the part, and `action` says what to do next.",
+});
+/** A fault with the time since it was found. */
+export interface OpenFault extends Shape<typeof openFaultSchema> {}
+
+/**
+ * A fault of the catalogue, which gives severity and action. Texts that are too long are cut.
+ *
+ * @example
+ * createFault("gpu_lost", "gpu:0000:3b:00.0", "GPU 5 fell off the bus (Xid 79)");
+ */
+export function createFault(
+  kind: FaultKind,
+  subject: string,
+  summary: string,
+  more: Partial<Pick<Fault, "severity" | "action" | "evidence">> = {},
+): Fault {
+  const { severity, action, alertAfterSeconds: own } = faultCatalog[kind];
+  return toFault({ kind, subject, summary, severity, action, alertAfterSeconds: own, ...more });
+}
+
+/** A fault that a user's own check found; its severity and texts are the check's. */
+export function createCustomFault(name: string, fields: Omit<Fault, "kind" | "subject">): Fault {
+  return toFault({ ...fields, kind: `custom:${name}`, subject: "node" });
+}
+
+function toFault(fault: Fault): Fault {
+  const { kind, subject, severity, summary, action, evidence, alertAfterSeconds: own } = fault;
+  return {
+    kind,
+    subject: clip(subject, 300),
+    severity,
+    summary: clip(summary, maxSummaryLength),
+    action: clip(action, maxTextLength),
+    ...(evidence === undefined ? {} : { evidence: clip(evidence, maxTextLength) }),
+    alertAfterSeconds: own ?? secondsOfSeverity(severity),
+  };
+}
+
+function secondsOfSeverity(severity: FaultSeverity): number {
+  return alertAfterSeconds[severity === "critical" ? "critical" : "warning"];
+}
+
+/** What the kernel or a driver said itself: it is an alert after the time of its severity. */
+export function saidOutright(fault: Fault): Fault {
+  return { ...fault, alertAfterSeconds: secondsOfSeverity(fault.severity) };
+}
+
+function clip(text: string, limit: number): string {
+  return text.length <= limit ? text : `${text.slice(0, limit - 1)}…`;
+}
+
+/** True for a fault with which a node takes no work as soon as the fault counts. */
+export function stopsWork({ kind }: Pick<Fault, "kind">): boolean {
+  const known: { readonly stopsWork?: boolean } | undefined = faultCatalog[kind as FaultKind];
+  return known?.stopsWork === true;
+}
+
+/** Seconds until a fault is an alert, unless its kind has its own. `info` never is one. */
+export const alertAfterSeconds: Readonly<Record<Exclude<FaultSeverity, "info">, number>> = {
+  critical: 10,
+  warning: 60,
+};
+
+/** How long this fault must last before it is an alert; null for one that never is. */
+export function alertDelaySeconds({
+  kind,
+  severity,
+  alertAfterSeconds: own,
+}: Pick<Fault, "kind" | "severity" | "alertAfterSeconds">): number | null {
+  if (severity === "info") return null;
+  const known: Partial<CatalogedFault> | undefined = faultCatalog[kind as FaultKind];
+  return own ?? known?.alertAfterSeconds ?? alertAfterSeconds[severity];
+}
+
+const statusOfSeverity = { info: "healthy", warning: "degraded", critical: "unhealthy" } as const;
+
+/** The status of a check with these faults. `info` changes nothing. */
+export function statusOfFaults(faults: readonly Pick<Fault, "severity">[]): HealthStatus {
+  const worst = worstSeverity(faults);
+  return worst === null ? "healthy" : statusOfSeverity[worst];
+}

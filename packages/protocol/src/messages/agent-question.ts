@@ -1,0 +1,46 @@
+import { z } from "zod";
+import { daemonAnswerSchema, daemonLogsSchema } from "../api/daemons.ts";
+import { drillAnswerSchema, drillOrderSchema } from "../api/drill.ts";
+import { RingRiftError } from "../health/errors.ts";
+import type { Shape } from "../shape.ts";
+
+export const daemonActs = ["start", "stop", "restart"] as const;
+export type DaemonAct = (typeof daemonActs)[number];
+
+/** How many lines of a log a call may ask for. */
+export const logLineCount = { most: 10_000, standard: 100 } as const;
+
+/** How many lines of a log `?lines=` asks for. @throws RingRiftError `QUERY_INVALID` */
+export function readLogLines(query: string = String(logLineCount.standard)): number {
+  const lines = /^\d{1,5}$/.test(query) ? Number(query) : Number.NaN;
+  if (lines <= logLineCount.most) return lines;
+  throw new RingRiftError(
+    `Parameter lines is "${query.slice(0, 50)}"; a whole number from 0 to ${logLineCount.most} is accepted.`,
+    { code: "QUERY_INVALID" },
+  );
+}
+
+const daemon = z.string().max(200);
+const knownQuestion = z.discriminatedUnion("type", [
+  /** The last lines that a daemon wrote; fewer where they do not fit into an answer. */
+  z.object({ type: z.literal("daemon_logs"), daemon, lines: z.int().min(0).max(logLineCount.most) }),
+  z.object({ type: z.literal("daemon_act"), daemon, act: z.enum(daemonActs) }),
+  z.object({ type: z.literal("drill"), order: drillOrderSchema }),
+]);
+/** What a server may ask of an agent, on behalf of an operator. */
+export type AgentQuestion = Shape<typeof knownQuestion>;
+
+/** A question that only a newer version knows. */
+export interface UnknownQuestion {
+  readonly type: "unknown";
+}
+
+export const agentQuestionSchema = z.union([
+  knownQuestion,
+  // The agent answers it, so that an operator learns that the agent is too old for it.
+  z.object({ type: z.string() }).transform((): UnknownQuestion => ({ type: "unknown" })),
+]);
+
+/** The log, what became of the daemon, or the drill that began. */
+export const agentAnswerSchema = z.union([daemonLogsSchema, daemonAnswerSchema, drillAnswerSchema]);
+export type AgentAnswer = Shape<typeof agentAnswerSchema>;

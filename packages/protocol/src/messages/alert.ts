@@ -1,0 +1,34 @@
+import { z } from "zod";
+import { faultSchema } from "../faults/fault.ts";
+import type { Shape } from "../shape.ts";
+
+export const alertStates = ["pending", "firing", "resolved"] as const;
+/** `pending`: the fault has not lasted long enough yet. `resolved`: it is gone. */
+export type AlertState = (typeof alertStates)[number];
+
+export const alertSchema = faultSchema.extend({
+  /** 10 letters and digits, which people type. */
+  id: z.string().regex(/^[a-z0-9]{10}$/),
+  /** Null for an alert of the whole cluster. */
+  node: z.string().max(200).nullable(),
+  state: z.enum(alertStates),
+  /** Seconds since 1970 when the fault began. No change of leader moves it. */
+  since: z.int().min(0),
+  /** The same by a clock that never jumps, for the rules. */
+  ageSeconds: z.number().min(0),
+  /** How long the fault was there, without its breaks. The rules compare it with their limit. */
+  presentSeconds: z.number().min(0),
+  /** Null while it is there. Time in which the node does not answer does not count. */
+  goneSeconds: z.number().min(0).nullable(),
+  /** How often the fault came back within 10 minutes, resolved alerts included. */
+  returns: z.int().min(0),
+  /** Id of the alert that caused this one, such as that of a node that is down. */
+  explainedBy: z.string().max(20).nullable(),
+  /** `ALERT_FIRING` was recorded for it, and `ALERT_RESOLVED` not yet. */
+  told: z.boolean(),
+  /** Id of its notification. Null where people need none, and from an older leader. */
+  notification: z.string().max(20).nullable().default(null),
+});
+
+/** A fault that lasts, as the leader keeps it. `id` names this occurrence of it. */
+export interface Alert extends Shape<typeof alertSchema> {}

@@ -1,0 +1,126 @@
+import { z } from "zod";
+import type { Shape } from "../shape.ts";
+import { jobOwnerSchema } from "./node-job.ts";
+
+/** Most runs that a node reports, and most ranks of one: more than there are GPU processes on a host. */
+export const maxRunsPerNode = 32;
+export const maxRanksPerRun = 128;
+
+// A newer agent may send further words. Each has a harmless one to stand for it.
+export const rankPhases = ["starting", "data", "step", "checkpoint", "evaluation", "done"] as const;
+/** What a rank does: `data` is its own work between two steps, `step` computes and waits for the others. */
+export type RankPhase = (typeof rankPhases)[number];
+
+const processStates = ["running", "disk_wait", "stopped", "ended"] as const;
+const gpuLoads = ["idle", "full", "weak", "mixed"] as const;
+const threadWorks = ["running", "sleeping", "reading", "waiting"] as const;
+
+const time = z.number().describe("Seconds since 1970.");
+const maybeNumber = z.number().nullable();
+const seconds = z.number().min(0);
+const text = z.string().max(200);
+
+/** JSON has no word for a number that is none. */
+export const lossSchema = z.union([z.number(), z.literal(["NaN", "Infinity", "-Infinity"])]);
+export type Loss = z.output<typeof lossSchema>;
+
+const savedStep = z.object({ step: seconds, at: time });
+
+const rankProgress = z.object({
+  /** The last step that it finished, and when; null before its first one. */
+  step: seconds,
+  stepAt: time.nullable(),
+  /** How many steps this process has made. */
+  steps: z.int().min(0),
+  phase: z.enum(rankPhases).catch("step"),
+  phaseAt: time,
+  /** Mean and longest time of its late steps, without checkpoints and evaluations. Null before the third step. */
+  stepSeconds: maybeNumber,
+  longestStepSeconds: maybeNumber,
+  /** The part of a step in which it did not wait for others. */
+  ownSeconds: maybeNumber,
+  /** Of this process; null before the end of the first one. */
+  longestCheckpointSeconds: maybeNumber,
+  longestEvaluationSeconds: maybeNumber,
+  /** When its last checkpoint or evaluation ended: the other ranks waited until then. */
+  pausedUntil: time.nullable(),
+  loss: lossSchema.nullable(),
+  /** Since when the loss is no number; null for one that is. */
+  invalidLossSince: time.nullable(),
+  checkpoint: savedStep.nullable(),
+});
+/** How far a rank is, by what it says itself. */
+export interface RankProgress extends Shape<typeof rankProgress> {}
+
+const nodeRank = z.object({
+  pid: z.int().min(0),
+  /** Null where nothing says it. */
+  rank: z.int().min(0).nullable(),
+  /** Bus id of its GPU; null for none. */
+  gpu: text.nullable(),
+  /** `disk_wait` is the kernel's state D, `stopped` its state T. */
+  process: z.enum(processStates).catch("running"),
+  /** When the agent first saw it in this state. */
+  processAt: time,
+  /** How it ended, where that is known: "killed by the kernel: out of memory". */
+  end: text.optional(),
+  /** `idle`: its GPU is at 0 %. `weak`: at full use, but far below its usual power. Null where unknown. */
+  load: z.object({ kind: z.enum(gpuLoads).catch("mixed"), at: time, usualWatts: maybeNumber }).nullable(),
+  /** What its main thread does, for a rank without a GPU whose step lasts. */
+  thread: z.enum(threadWorks).catch("waiting").optional(),
+  /** Null for a rank that says nothing of itself. */
+  progress: rankProgress.nullable(),
+});
+/** One process of a training run. It stays in the list after its end while others of the run go on. */
+export interface NodeRank extends Shape<typeof nodeRank> {}
+
+export const nodeRunSchema = jobOwnerSchema.extend({
+  /** Program and script, without their arguments. */
+  command: text,
+  /** When the agent looked last: what is older says nothing of now. */
+  seenAt: time,
+  startedAt: maybeNumber,
+  /** How many ranks the run has on all nodes; null where unknown. */
+  world: z.int().min(1).nullable(),
+  ranks: z.array(nodeRank).max(maxRanksPerRun),
+});
+/** One owner's training on one node, rank by rank. */
+export interface NodeRun extends Shape<typeof nodeRunSchema> {}
+
+export const rememberedRankSchema = nodeRank.pick({ pid: true, rank: true }).extend({
+  /** Ticks after boot; with the pid it names one process for ever. */
+  startTicks: z.number(),
+  owner: jobOwnerSchema,
+  startedAt: maybeNumber,
+  gpus: z.array(text).max(64),
+});
+/** What a node remembers of a rank over a restart of its agent. */
+export interface RememberedRank extends Shape<typeof rememberedRankSchema> {}
+
+/** The runs with all their times moved, as from one clock to another. */
+export function shiftRuns(runs: readonly NodeRun[], by: number): readonly NodeRun[] {
+  if (by === 0 || runs.length === 0) return runs;
+  const moved = (at: number | null): number | null => (at === null ? null : at + by);
+  const ranks = (rank: NodeRank): NodeRank => {
+    const { load, progress } = rank;
+    return {
+      ...rank,
+      processAt: rank.processAt + by,
+      load: load && { ...load, at: load.at + by },
+      progress: progress && {
+        ...progress,
+        stepAt: moved(progress.stepAt),
+        phaseAt: progress.phaseAt + by,
+        pausedUntil: moved(progress.pausedUntil),
+        invalidLossSince: moved(progress.invalidLossSince),
+        checkpoint: progress.checkpoint && { ...progress.checkpoint, at: progress.checkpoint.at + by },
+      },
+    };
+  };
+  return runs.map((run) => ({
+    ...run,
+    seenAt: run.seenAt + by,
+    startedAt: moved(run.startedAt),
+    ranks: run.ranks.map(ranks),
+  }));
+}

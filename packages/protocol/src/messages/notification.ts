@@ -1,0 +1,55 @@
+import { z } from "zod";
+import { faultSchema } from "../faults/fault.ts";
+import { faultSeverities } from "../faults/fault-severity.ts";
+import type { Shape } from "../shape.ts";
+
+/**
+ * `told`: the message has arrived. `ended`: so has the one that it is over. Otherwise a message is
+ * on its way.
+ */
+export const deliveryStates = ["sending", "told", "updating", "ending", "ended"] as const;
+export type DeliveryState = (typeof deliveryStates)[number];
+
+const count = z.int().min(0);
+const seconds = z.number().min(0);
+
+const delivery = z.object({
+  receiver: z.string().max(40),
+  state: z.enum(deliveryStates),
+  /** What the last message said: how many nodes, and how severe. */
+  nodes: count,
+  severity: z.enum(faultSeverities),
+  /** Age of the notification when this state began. */
+  at: seconds,
+  /** Which message to this receiver it is, from 1 on. Older versions leave it out. */
+  number: count.optional(),
+});
+/** What one receiver got. */
+export interface Delivery extends Shape<typeof delivery> {}
+
+/** All but its text, which is that of a fault. */
+export const notificationFields = z.object({
+  /** Id of its first alert. */
+  id: z.string().max(20),
+  /** Node of the alert that gives the text; null for what concerns the cluster. */
+  node: z.string().max(200).nullable(),
+  /** When the first fault began, in seconds since 1970. */
+  since: seconds,
+  ageSeconds: seconds,
+  /** Its age when the last alert was added. */
+  grownAt: seconds,
+  /** How many nodes it is about, and the first of them by name. */
+  nodes: count,
+  names: z.array(z.string().max(200)).max(5),
+  /** How long the fault was there, so far or in the end. */
+  lastedSeconds: seconds,
+  isOver: z.boolean(),
+  deliveries: z.array(delivery).max(20),
+  /** Its names at services that keep incidents. The end closes all of them. */
+  incidents: z.array(z.string().max(700)).max(5).optional(),
+});
+export const notificationSchema = faultSchema.extend(notificationFields.shape);
+/**
+ * The messages to people about one cause. The leader shares them, so that the next one can go on.
+ */
+export interface Notification extends Shape<typeof notificationSchema> {}

@@ -1,0 +1,118 @@
+import { z } from "zod";
+import type { Shape } from "../shape.ts";
+import { type CheckReport, maxReadingsPerCheck, type Reading, readingSchema } from "./check-report.ts";
+import { maxChecksPerReport, type NodeReport, nodeReportSchema } from "./node-report.ts";
+
+const { name, labels, source, observedAt, absence } = readingSchema.shape;
+const list = <Item extends z.ZodType>(item: Item) => z.array(item).max(maxReadingsPerCheck);
+/** Thousands of numbers, so one function looks at them and not a schema for each. */
+const column = <Item>(isItem: (item: unknown) => boolean) =>
+  z.custom<Item[]>(
+    (items) => Array.isArray(items) && items.length <= maxReadingsPerCheck && items.every(isItem),
+    "a column of readings",
+  );
+const places = column<number>(Number.isInteger);
+const absences: ReadonlySet<unknown> = new Set(absence.unwrap().options);
+
+const packedReadingsSchema = z.object({
+  names: list(name),
+  labels: list(labels),
+  sources: list(source),
+  times: list(observedAt),
+  name: places,
+  label: places,
+  source: places,
+  time: places,
+  /** Why there is none, where there is none. */
+  value: column<number | NonNullable<Reading["absence"]>>(
+    (value) => typeof value === "number" || absences.has(value),
+  ),
+});
+/** Each name, label and source once, and for each reading its places in these lists. */
+interface PackedReadings extends Shape<typeof packedReadingsSchema> {}
+
+/** A report whose checks have their readings beside them, in the same order. */
+export const packedReportSchema = z.object({
+  report: nodeReportSchema,
+  readings: z.array(packedReadingsSchema).max(maxChecksPerReport),
+});
+interface PackedReport extends Shape<typeof packedReportSchema> {}
+
+/** The report as newer peers read it; for a large host it is a third as long. */
+export function packReport(
+  nodeId: string,
+  report: NodeReport,
+): PackedReport & { readonly type: "packed_report"; readonly nodeId: string } {
+  const checks = report.checks.map((check) => ({ ...check, readings: [] }));
+  return {
+    type: "packed_report",
+    nodeId,
+    report: { ...report, checks },
+    readings: report.checks.map(packReadings),
+  };
+}
+
+export function unpackReport({ report, readings }: PackedReport): NodeReport {
+  const checks = report.checks.map((check, index) => {
+    const packed = readings[index];
+    return packed === undefined ? check : { ...check, readings: unpackReadings(packed) };
+  });
+  return { ...report, checks };
+}
+
+function packReadings({ readings }: CheckReport): PackedReadings {
+  const [names, sources, times] = [new Places<string>(), new Places<string>(), new Places<number>()];
+  const ofLabels = new Places<string>();
+  const sets: Reading["labels"][] = [];
+  const places = readings.map((reading) => {
+    const label = ofLabels.of(JSON.stringify(reading.labels));
+    sets[label] ??= reading.labels;
+    return {
+      name: names.of(reading.name),
+      label,
+      source: sources.of(reading.source),
+      time: times.of(reading.observedAt),
+    };
+  });
+  return {
+    names: names.all,
+    labels: sets,
+    sources: sources.all,
+    times: times.all,
+    name: places.map((each) => each.name),
+    label: places.map((each) => each.label),
+    source: places.map((each) => each.source),
+    time: places.map((each) => each.time),
+    value: readings.map((reading) => reading.value ?? reading.absence ?? "unknown"),
+  };
+}
+
+/** A reading whose places lead nowhere is left out: no program of ours sends one. */
+function unpackReadings(packed: PackedReadings): Reading[] {
+  return packed.value.flatMap((value, index): Reading[] => {
+    const name = packed.names[packed.name[index] ?? -1];
+    const labels = packed.labels[packed.label[index] ?? -1];
+    const source = packed.sources[packed.source[index] ?? -1];
+    const observedAt = packed.times[packed.time[index] ?? -1];
+    if (name === undefined || labels === undefined || source === undefined || observedAt === undefined)
+      return [];
+    const series = { name, labels, source, observedAt };
+    return [typeof value === "number" ? { ...series, value } : { ...series, value: null, absence: value }];
+  });
+}
+
+/** Values, each once, in the order in which they came. */
+class Places<Value extends string | number> {
+  readonly #places = new Map<Value, number>();
+
+  get all(): Value[] {
+    return [...this.#places.keys()];
+  }
+
+  of(value: Value): number {
+    const known = this.#places.get(value);
+    if (known !== undefined) return known;
+    this.#places.set(value, this.#places.size);
+    return this.#places.size - 1;
+  }
+}

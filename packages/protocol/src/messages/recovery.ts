@@ -1,0 +1,64 @@
+import { z } from "zod";
+import type { Shape } from "../shape.ts";
+
+export const schedulers = ["slurm", "kubernetes"] as const;
+/** Who gives work to the nodes. */
+export type Scheduler = (typeof schedulers)[number];
+
+const count = z.int().min(0);
+const time = z.number().min(0);
+const id = z.string().max(200);
+
+export const drainSchema = z
+  .object({
+    node: id,
+    scheduler: z.enum(schedulers),
+    by: z.string().max(100).describe("Who drained it. Empty where the job scheduler does not say it."),
+    reason: z.string().max(300),
+    since: time.nullable().describe("Seconds since 1970. Null where the job scheduler does not say it."),
+    alert: z
+      .string()
+      .max(20)
+      .nullable()
+      .describe(
+        "Id of the alert for which RingRift Health drained the node by itself. Null where a person did.",
+      ),
+    jobs: count.nullable().describe("Jobs that still run on it. Null is unknown."),
+    jobIds: z.array(z.string().max(100)).max(8).describe("The first of them."),
+  })
+  .meta({ id: "Drain", description: "That a node gets no new jobs. Running jobs finish." });
+/** A node that its job scheduler gives no new jobs. */
+export interface Drain extends Shape<typeof drainSchema> {}
+
+const pastRecovery = z.object({
+  node: id,
+  /** When the programs drained it by themselves, in the last 28 days. */
+  drainedAt: z.array(time).max(20),
+  /** When it last got back to work; null for never. */
+  backAt: time.nullable(),
+  /** A person decided that. */
+  byPerson: z.boolean(),
+});
+/** What the next leader must know of a node that was drained before. */
+export interface PastRecovery extends Shape<typeof pastRecovery> {}
+
+const undrained = z.object({
+  node: id,
+  /** The rule that kept it from being drained. */
+  why: z.string().max(40),
+  reason: z.string().max(500),
+});
+/** A node with a fault that was not drained, and why. */
+export interface Undrained extends Shape<typeof undrained> {}
+
+export const recoveryMemorySchema = z.object({
+  /** Whether drains have been read at all. */
+  isKnown: z.boolean(),
+  drains: z.array(drainSchema).max(1000),
+  past: z.array(pastRecovery).max(2000),
+  undrained: z.array(undrained).max(200),
+});
+/** What the leader knows of drained nodes. It sends it with its view, so that the next one can go on. */
+export interface RecoveryMemory extends Shape<typeof recoveryMemorySchema> {}
+
+export const noRecovery: RecoveryMemory = { isKnown: false, drains: [], past: [], undrained: [] };

@@ -1,0 +1,137 @@
+// core: pure
+import type { AlertRow } from "../api/alerts.ts";
+import { isDrill } from "../faults/drill.ts";
+import { alertDelaySeconds, type Fault, type OpenFault } from "../faults/fault.ts";
+import { byUrgency } from "../faults/fault-severity.ts";
+import type { NodeRole } from "../health/health.ts";
+import { commonSummary, summaryPattern } from "./common-summary.ts";
+import { isSameFault, joinGpuFaults } from "./joined-faults.ts";
+
+/** One thing that a person should know of. */
+export interface Concern {
+  /** The node; null for what concerns the cluster. */
+  readonly id: string | null;
+  readonly role: NodeRole;
+  readonly fault: OpenFault;
+  /** Null while the fault is too new for one. */
+  readonly alert: AlertRow | null;
+  /** The alert that an operator acknowledged or silenced; null for none. */
+  readonly handled: AlertRow | null;
+  /** The alert of all nodes that stopped together with this one. */
+  readonly incident: AlertRow | null;
+}
+
+/** What is wrong with the cluster, with one node, or in the same way with several. */
+export interface Cause extends Concern {
+  /** The nodes by name; empty for what is of no node. `id` is null unless there is one. */
+  readonly nodes: readonly string[];
+  /** Its open alerts. */
+  readonly alerts: readonly AlertRow[];
+}
+
+const byName = new Intl.Collator("en", { numeric: true }).compare;
+
+interface Faulty {
+  readonly nodes: readonly {
+    readonly id: string;
+    readonly role: NodeRole;
+    readonly faults: readonly OpenFault[];
+  }[];
+  /** Of the cluster. */
+  readonly faults: readonly OpenFault[];
+}
+
+/** Every fault of the cluster, and the worst open one of each node; the worst first. */
+export function listConcerns({ nodes, faults }: Faulty, alerts: readonly AlertRow[]): readonly Concern[] {
+  const open = alerts.filter(({ state }) => state !== "resolved");
+  const byNode = Map.groupBy(open, ({ node }) => node);
+  const byId = new Map(open.map((row) => [row.id, row]));
+  const concern = (id: string | null, role: NodeRole, fault: OpenFault): Concern => {
+    const own = byNode.get(id)?.filter((row) => isSameFault(row, fault)) ?? [];
+    // An alert that an operator handled while fewer GPUs had the fault is explained by the present
+    // one.
+    const alert = own.find(({ explainedBy }) => explainedBy === null) ?? own[0] ?? null;
+    const cause = byId.get(alert?.explainedBy ?? "");
+    const incident = cause?.node === null ? cause : null;
+    // The leader knows how many GPUs the node has: "3 of 8 GPUs".
+    const text = alert?.parts === undefined ? {} : { summary: alert.summary };
+    return {
+      id,
+      role,
+      fault: { ...fault, ...text },
+      alert,
+      handled: ifHandled(alert) ?? ifHandled(cause),
+      incident,
+    };
+  };
+  const ofNodes = nodes.flatMap(({ id, role, faults: own }) =>
+    joinGpuFaults(own, null)
+      .filter((fault) => fault.severity !== "info" && !isDrill(fault))
+      .map((fault) => concern(id, role, fault))
+      .filter(hasLasted)
+      .sort(byNeed)
+      .slice(0, 1),
+  );
+  const ofCluster = faults.map((fault) => concern(null, "server", fault));
+  return [...ofNodes, ...ofCluster].sort(byNeed);
+}
+
+/** As with an alert, a fault of a node needs no person before it has lasted. */
+function hasLasted({ alert, fault }: Concern): boolean {
+  return alert === null ? fault.ageSeconds >= (alertDelaySeconds(fault) ?? 0) : alert.state !== "pending";
+}
+
+/** To a person, nodes that stopped together are one thing, and so are nodes with the same fault. */
+export function joinIncidents(concerns: readonly Concern[], wallSeconds: number): readonly Cause[] {
+  return [...Map.groupBy(concerns, groupOf).values()].flatMap((group): Cause[] => {
+    const [first] = group;
+    if (first === undefined) return [];
+    const nodes = group.flatMap(({ id }) => id ?? []).sort(byName);
+    const { incident } = first;
+    if (incident !== null) {
+      const ageSeconds = Math.max(0, Math.round(wallSeconds - incident.since));
+      return [{ ...first, id: null, fault: { ...incident, ageSeconds }, nodes, alerts: [incident] }];
+    }
+    const alerts = group.flatMap(({ alert }) => alert ?? []);
+    if (group.length === 1) return [{ ...first, nodes, alerts }];
+    const { evidence: _, ...fault } = first.fault;
+    const summary = commonSummary(group.map((one) => one.fault.summary));
+    const action = actionPattern(first.fault);
+    return [{ ...first, id: null, fault: { ...fault, summary, action }, nodes, alerts }];
+  });
+}
+
+/** The worst fault of a node and the number of others: "GPU 1 is at 89 °C and 15 more". */
+export function worstFaultText(faults: readonly Pick<Fault, "kind" | "severity" | "summary">[]): string {
+  const [worst, ...others] = faults.filter((fault) => fault.severity !== "info" && !isDrill(fault));
+  if (worst === undefined) return "";
+  return others.length === 0 ? worst.summary : `${worst.summary} and ${others.length} more`;
+}
+
+/** The same text for faults that differ only in a number or in the names of node and GPU. */
+export function causeOf(fault: Fault): string {
+  const { kind, severity, summary } = fault;
+  return JSON.stringify([kind, severity, summaryPattern(summary), actionPattern(fault)]);
+}
+
+function groupOf({ id, role, fault, handled, incident }: Concern): string {
+  if (incident !== null) return incident.id;
+  if (id === null) return `cluster ${fault.kind} ${fault.subject}`;
+  const { acknowledged = null, silenced = null } = handled ?? {};
+  const answer = acknowledged === null ? silenced?.id : [acknowledged.by, acknowledged.reason];
+  return JSON.stringify([role, causeOf(fault), answer]);
+}
+
+/** The action as it is written for any node: `ringrift accept NODE`. */
+function actionPattern({ action, subject }: Fault): string {
+  const named = action.replace(/(ringrift accept|ringrift retire|--node) [\w-]+(\.[\w-]+)*/g, "$1 NODE");
+  return subject.startsWith("gpu:") ? named.replaceAll(subject.slice("gpu:".length), "BUS_ID") : named;
+}
+
+function ifHandled(row: AlertRow | null | undefined): AlertRow | null {
+  return row == null || (row.acknowledged === null && row.silenced === null) ? null : row;
+}
+
+function byNeed(a: Concern, b: Concern): number {
+  return Number(a.handled !== null) - Number(b.handled !== null) || byUrgency(a.fault, b.fault);
+}

@@ -1,0 +1,77 @@
+// core: pure
+import type { DrainAnswer } from "../api/drains.ts";
+import type { Drain, Scheduler } from "../messages/recovery.ts";
+
+export const schedulerNames: Readonly<Record<Scheduler, string>> = {
+  slurm: "Slurm",
+  kubernetes: "Kubernetes",
+};
+
+/**
+ * "Drained in Slurm by anna at 02:14: new fans. 1 job runs on."
+ *
+ * @param timeText Writes a time, in seconds since 1970, as the reader has it.
+ */
+export function drainText(drain: Drain, timeText: (seconds: number) => string): string {
+  const { scheduler, by, reason, since, alert } = drain;
+  const who = alert !== null || by === "" ? "" : ` by ${by}`;
+  const when = since === null ? "" : ` at ${timeText(since)}`;
+  const why = alert !== null || reason === "" ? "" : `: ${reason.replace(/\.$/, "")}`;
+  return `Drained in ${schedulerNames[scheduler]}${who}${when}${why}. ${runOnText(drain)}`;
+}
+
+/**
+ * What became of an order to drain a node, or to give it new jobs again.
+ *
+ * @param timeText As in {@link drainText}.
+ */
+export function drainAnswerText(
+  { changed, drain }: Pick<DrainAnswer, "changed" | "drain">,
+  order: "drain" | "undrain",
+  timeText: (seconds: number) => string,
+): string {
+  if (drain === null) {
+    if (order === "drain") return "The job scheduler took the order, but the node still gets new jobs.";
+    return changed ? "It gets new jobs again." : "It was not drained. It gets new jobs.";
+  }
+  const text = drainText(drain, timeText);
+  if (order === "undrain") return `It still gets no new jobs. ${text}`;
+  return changed ? text : `It was drained already and stays as it is. ${text}`;
+}
+
+/**
+ * What to say of the drained ones among the nodes of a fault: of a single node its drain, of several how many
+ * there are. Empty for none.
+ *
+ * @param timeText As in {@link drainText}.
+ */
+export function drainsText(
+  nodes: readonly string[],
+  drains: readonly Drain[],
+  timeText: (seconds: number) => string,
+): string {
+  const own = drains.filter(({ node }) => nodes.includes(node));
+  const [first] = own;
+  if (first === undefined) return "";
+  if (nodes.length === 1) return drainText(first, timeText);
+  const jobs = own.reduce<number | null>(
+    (sum, drain) => (sum === null || drain.jobs === null ? null : sum + drain.jobs),
+    0,
+  );
+  return `${own.length} of them ${own.length === 1 ? "is" : "are"} drained. ${runOnText({ jobs, jobIds: [] }, own.length === 1 ? "it" : "them")}`;
+}
+
+/**
+ * What still runs on a drained node: "Jobs 88121 and 88122 run on."
+ *
+ * @param it What to call the node, or the nodes.
+ */
+export function runOnText(
+  { jobs, jobIds }: Pick<Drain, "jobs" | "jobIds">,
+  it: "it" | "them" = "it",
+): string {
+  if (jobs === null) return `Whether jobs still run on ${it} is unknown.`;
+  if (jobs === 0) return `No job runs on ${it}.`;
+  if (jobs > jobIds.length) return `${jobs} ${jobs === 1 ? "job runs" : "jobs run"} on.`;
+  return `${jobs === 1 ? "Job" : "Jobs"} ${jobIds.join(", ").replace(/, ([^,]*)$/, " and $1")} ${jobs === 1 ? "runs" : "run"} on.`;
+}

@@ -1,0 +1,109 @@
+// core: pure
+
+import type { EventOccurrence } from "../messages/events.ts";
+import { schedulerNames } from "./drain-text.ts";
+import { durationText } from "./duration.ts";
+import { jobText } from "./job-text.ts";
+import { pauseReasonText } from "./pause-reason.ts";
+import { jobEndText } from "./progress-text.ts";
+
+/** The name of an event, for people: for them a coordinator is a daemon. */
+export function eventTitle(name: string): string {
+  return name.replace(/^COORDINATOR_/, "DAEMON_");
+}
+
+/**
+ * What happened, for people.
+ *
+ * @param timeText Writes a time, in seconds since 1970, as the reader has it.
+ */
+export function occurrenceText(
+  { name, data }: EventOccurrence,
+  timeText: (seconds: number) => string,
+): string {
+  switch (name) {
+    case "HEALTH_CHECK_PASSED":
+    case "HEALTH_CHECK_FAILED":
+      return withReason(`${data.state}, was ${data.previous}`, data.reason);
+    case "NODE_SUSPECT":
+    case "NODE_DOWN":
+    case "NODE_UP":
+    case "NODE_LEFT":
+    case "NODE_RETIRED":
+    case "NODE_UNRETIRED":
+    case "NODE_PARTS_ACCEPTED":
+      return data.reason;
+    case "NODE_RECOVERED":
+      return `takes work again after ${durationText(data.durationSeconds)}`;
+    case "NODE_DRAINED":
+      return withReason(`was drained in ${schedulerNames[data.scheduler]}`, data.reason);
+    case "RECOVERY_STARTED":
+      return withReason(
+        `was drained in ${schedulerNames[data.scheduler]} by RingRift Health (alert ${data.alertId})`,
+        data.reason,
+      );
+    case "NODE_UNDRAINED":
+      return withReason(`gets new jobs in ${schedulerNames[data.scheduler]} again`, data.reason);
+    case "RECOVERY_FINISHED":
+      return withReason(
+        `gets new jobs in ${schedulerNames[data.scheduler]} again after ${durationText(data.durationSeconds)}`,
+        data.reason,
+      );
+    case "NODE_EMPTY":
+      return `is drained, and no job runs on it any more. ${data.action}`;
+    case "RECOVERY_ADVISED":
+      return data.command === null ? data.reason : `${data.reason} To drain it: ${data.command}`;
+    case "ALERT_FIRING":
+      return `${data.severity}: ${data.summary} (alert ${data.alertId})`;
+    case "ALERT_RESOLVED":
+      return `over: ${data.summary} (alert ${data.alertId}), lasted ${durationText(data.durationSeconds)}${data.reason === undefined ? "" : `. ${data.reason}`}`;
+    case "ALERT_ACKNOWLEDGED":
+      return withReason(
+        `${data.by || "somebody"} works on alert ${data.alertId}: ${data.summary}`,
+        data.reason,
+      );
+    case "ALERTS_SILENCED":
+      return withReason(
+        `${data.by || "somebody"} silenced ${data.what} until ${timeText(data.until)}`,
+        data.reason,
+      );
+    case "MASS_FAILURE_HELD":
+      return `${data.suspects} of ${data.agents} agents stopped answering at once; none counts as down for now`;
+    case "MASS_FAILURE_OVER":
+      return `over, lasted ${durationText(data.heldSeconds)}`;
+    case "LEADER_ELECTED":
+      return `leads the servers in term ${data.term}`;
+    case "LEADER_LOST":
+      return data.reason;
+    case "QUORUM_LOST":
+    case "QUORUM_RESTORED":
+      return `servers connected: ${data.have} (${data.need} needed)`;
+    case "COORDINATOR_HEALTHY":
+    case "COORDINATOR_UNHEALTHY":
+    case "DAEMON_STARTED":
+    case "DAEMON_STOPPED":
+    case "DAEMON_FAILED":
+    case "DAEMON_DEGRADED":
+      return `${data.daemon}: ${data.reason}`;
+    case "GPU_ERROR":
+      return data.reason.includes(data.gpu) ? data.reason : `${data.reason} (GPU ${data.gpu})`;
+    case "JOB_ENDED":
+      return withReason(
+        `${jobText(data.job)} ${data.failed === true ? "failed" : "ended"}`,
+        jobEndText(data),
+      );
+    case "CIRCUIT_OPENED":
+    case "CIRCUIT_CLOSED":
+      return `circuit breaker ${data.circuit}: ${data.reason}`;
+    case "PIPELINE_PAUSED":
+      return `training is paused: ${data.reasons.map((reason) => pauseReasonText(reason, null)).join(", ")}`;
+    case "PIPELINE_RESUMED":
+      return "training may run again";
+    case "PIPELINE_STAGE_OVERDUE":
+      return `${data.stage}: ${data.reason}`;
+  }
+}
+
+function withReason(text: string, reason: string): string {
+  return reason === "" ? text : `${text}: ${reason}`;
+}

@@ -1,0 +1,57 @@
+// core: pure
+import type { JobNode, JobRow } from "../api/jobs.ts";
+import type { JobKind, JobOwner } from "../messages/node-job.ts";
+import { durationText } from "./duration.ts";
+import { motionTones } from "./progress-text.ts";
+import { type StateTone, stateText } from "./state-text.ts";
+
+/** What people call it: "job 88121", "pod ml/trainer-0", "container 0f3c9a1b2d4e", "work of alice". */
+export function jobText({ kind, id, name }: Pick<JobOwner, "kind" | "id" | "name">): string {
+  switch (kind) {
+    case "slurm":
+      return `job ${id}`;
+    case "kubernetes":
+      return `pod ${name === "" ? id : name}`;
+    case "container":
+      return `container ${/^[0-9a-f]{64}$/.test(id) ? id.slice(0, 12) : id}`;
+    case "user":
+      return `work of ${id}`;
+    case "unknown":
+      return "work of unknown owner";
+  }
+}
+
+/** The job that a fault is about, by the fault's subject, as in `job:slurm:4711`; null for any other fault. */
+export function jobOfSubject(subject: string): Pick<JobOwner, "kind" | "id" | "name"> | null {
+  const [, kind, id] = /^job:(\w+):(.+)$/.exec(subject) ?? [];
+  return id === undefined ? null : { kind: kind as JobKind, id, name: "" };
+}
+
+/** Whether people may call the job so: by its id, its name, or as the screens do. */
+export function isJobCalled(job: Pick<JobOwner, "kind" | "id" | "name">, name: string): boolean {
+  const text = jobText(job);
+  return [job.id, job.name, text, text.slice(text.indexOf(" ") + 1), `${job.kind}:${job.id}`].includes(name);
+}
+
+/** What is wrong on a node of a job; where the job has ended there, the fault that began then. Empty for nothing. */
+export function jobFaultText({ endedAt, fault }: Pick<JobNode, "endedAt" | "fault">): string {
+  if (fault === null) return "";
+  const duration = durationText(fault.ageSeconds);
+  return endedAt === null
+    ? `${fault.summary}, ${duration}`
+    : `${fault.summary}, job ended there ${duration} ago`;
+}
+
+/** Whether a job runs, and whether it moves where that is known. The sign stands for its worst fault as well. */
+export function jobState({ endedAt, progress, nodes }: JobRow): {
+  readonly tone: StateTone;
+  readonly text: string;
+} {
+  const motion = endedAt === null ? (progress?.motion ?? "unknown") : "unknown";
+  const text = motion === "unknown" ? (endedAt === null ? "running" : "ended") : stateText(motion);
+  const severity = nodes[0]?.fault?.severity;
+  const ofFault = severity === undefined ? "ok" : severity === "info" ? "unknown" : severity;
+  const ofMotion = motion === "unknown" ? "ok" : motionTones[motion];
+  const order: readonly StateTone[] = ["critical", "warning", "unknown"];
+  return { tone: order.find((tone) => tone === ofFault || tone === ofMotion) ?? "ok", text };
+}

@@ -1,0 +1,46 @@
+// core: pure
+import type { Fault } from "../faults/fault.ts";
+import type { JobKind } from "../messages/node-job.ts";
+import type { Drain, Scheduler } from "../messages/recovery.ts";
+
+/** Who started these jobs; null while there are none of a known scheduler. */
+export function schedulerOfJobs(jobs: Iterable<{ readonly kind: JobKind }>): Scheduler | null {
+  for (const { kind } of jobs) if (kind === "slurm" || kind === "kubernetes") return kind;
+  return null;
+}
+
+/** For a part or node that is gone for good: nobody should type it before that is certain. */
+const endsTheFault = /^ringrift (?:accept|retire)\b/;
+
+/** True for a fault whose node should get no new jobs. */
+export function asksForDrain({ action }: Pick<Fault, "action">): boolean {
+  return /^Drain\b|\. Drain\b/.test(action);
+}
+
+/** What to type for the first step of the fault's action; null where that is not one command, or where all nodes are drained already. None ends work that runs. */
+export function nextCommand(
+  { action, summary }: Pick<Fault, "action" | "summary">,
+  nodes: readonly string[],
+  scheduler: Scheduler | null,
+  drains: readonly Pick<Drain, "node">[] = [],
+): string | null {
+  if (asksForDrain({ action }) && scheduler !== null) {
+    const working = nodes.filter((node) => !drains.some((drain) => drain.node === node));
+    if (working.length === 0) return null;
+    if (scheduler === "slurm")
+      return `scontrol update nodename=${quoted(working.join())} state=drain reason=${quoted(summary)}`;
+    // Not "kubectl drain", which ends the pods that run.
+    return `kubectl cordon ${working.map(quoted).join(" ")}`;
+  }
+  const [command = null] = [...action.matchAll(/`([^`]+)`/g)].flatMap(([, text = ""]) =>
+    endsTheFault.test(text) ? [] : text,
+  );
+  const [node = ""] = nodes;
+  if (command === null || !/\bNODE\b/.test(command)) return command;
+  return nodes.length === 1 ? command.replace(/\bNODE\b/, quoted(node)) : null;
+}
+
+/** As one word of a shell. */
+function quoted(text: string): string {
+  return /^[\w.,:@%+-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
+}

@@ -1,0 +1,84 @@
+// core: pure
+import type { JobMotion, JobProgress, RankPlace } from "../api/jobs.ts";
+import type { EventDataByName } from "../messages/events.ts";
+import type { JobOwner } from "../messages/node-job.ts";
+import type { NodeRun } from "../messages/node-run.ts";
+import { durationText } from "./duration.ts";
+import { figureText } from "./figure-text.ts";
+import type { StateTone } from "./state-text.ts";
+
+/** How good or bad it is that a job moves so. */
+export const motionTones: Readonly<Record<JobMotion, StateTone>> = {
+  starting: "ok",
+  moving: "ok",
+  checkpoint: "ok",
+  evaluation: "ok",
+  idle: "unknown",
+  may_be_stuck: "warning",
+  stuck: "critical",
+  unknown: "unknown",
+};
+
+/** "rank 37", or "process 23136" where its number is unknown. */
+export function rankText({ rank, pid }: Pick<RankPlace, "rank" | "pid">): string {
+  return rank === null ? `process ${pid}` : `rank ${rank}`;
+}
+
+/** "1.3 steps a second", "11.3 steps a minute"; empty where unknown. */
+export function rateText(stepsPerMinute: number | null): string {
+  if (stepsPerMinute === null) return "";
+  const isFast = stepsPerMinute >= 60;
+  return `${Number((isFast ? stepsPerMinute / 60 : stepsPerMinute).toPrecision(3))} steps a ${isFast ? "second" : "minute"}`;
+}
+
+/** Whether the job moves, in a few words: "stuck for 3 min: rank 37 is stopped". */
+export function motionText(progress: JobProgress, timestamp: number): string {
+  const { motion, since, heldUpBy, step, stepsPerMinute } = progress;
+  const lasting = since === null ? "" : ` for ${durationText(Math.max(0, timestamp - since))}`;
+  switch (motion) {
+    case "stuck":
+    case "may_be_stuck": {
+      const who = heldUpBy === null ? "no rank stands out" : `${rankText(heldUpBy)} ${heldUpBy.why}`;
+      return `${motion === "stuck" ? "stuck" : "may be stuck"}${lasting}: ${who}`;
+    }
+    case "checkpoint":
+      return `saves a checkpoint${lasting}`;
+    case "evaluation":
+      return `evaluates${lasting}`;
+    case "idle":
+      return `idle${lasting}`;
+    case "starting":
+      return "starts";
+    case "unknown":
+      return "does not say how far it is";
+    case "moving":
+      return [`step ${step}`, rateText(stepsPerMinute)].filter((text) => text !== "").join(", ");
+  }
+}
+
+/** "step 400, 1.5 steps a second, loss 1.93": how far a job is on one node; empty where its ranks do not say it. */
+export function runText(runs: readonly NodeRun[], { kind, id }: Pick<JobOwner, "kind" | "id">): string {
+  const ranks = runs.find((run) => run.kind === kind && run.id === id)?.ranks ?? [];
+  const progress = ranks.flatMap((rank) => rank.progress ?? []);
+  if (progress.length === 0) return "";
+  const slowest = Math.max(...progress.map(({ stepSeconds }) => stepSeconds ?? 0));
+  const loss = progress.flatMap((rank) => rank.loss ?? [])[0] ?? null;
+  return [
+    `step ${Math.min(...progress.map(({ step }) => step))}`,
+    rateText(slowest > 0 ? 60 / slowest : null),
+    loss === null ? "" : `loss ${figureText(loss)}`,
+  ]
+    .filter((text) => text !== "")
+    .join(", ");
+}
+
+/** "rank 2 went first: killed by the kernel", as far as it is known; empty for nothing. */
+export function jobEndText(
+  { failed, first, reason = "" }: Pick<EventDataByName["JOB_ENDED"], "failed" | "first" | "reason">,
+  node: string | null = null,
+): string {
+  const place = first === null ? "" : `${rankText(first)}${node === null ? "" : ` on ${node}`}`;
+  const unclear = failed === true && reason === "" ? "several ranks ended at once" : "";
+  const cause = first === null || first.how === "" ? unclear : `${place} went first: ${first.how}`;
+  return [cause, reason].filter((text) => text !== "").join("; ");
+}

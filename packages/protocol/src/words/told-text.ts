@@ -1,0 +1,10 @@
+import type { AlertMessage, AlertRow } from "../api/alerts.ts";
+import { durationText } from "./duration.ts";
+
+/** Who got a message about an alert, and when: "Told slack 12 min ago, pagerduty not yet." Empty where nobody need be told. */
+export function toldText({ told = [] }: Pick<AlertRow, "told">, now: number): string {
+  if (told.length === 0) return "";
+  const each = ({ receiver, state, at }: AlertMessage): string =>
+    state === "sending" ? `${receiver} not yet` : `${receiver} ${durationText(Math.max(0, now - at))} ago`;
+  return `Told ${told.map(each).join(", ")}.`;
+}
