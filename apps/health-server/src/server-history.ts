@@ -11,7 +11,7 @@ const compareEveryMs = 5000;
 /** So often it looks at what the minute's averages are made of. */
 const sampleEveryMs = 15_000;
 
-export interface HistoryKeeperParts {
+export interface HistoryParts {
   readonly memory: Pick<ServerMemory, "events" | "store">;
   readonly mesh: Pick<Mesh, "onEvent" | "sendHistory">;
   readonly overview: Overview;
@@ -19,7 +19,7 @@ export interface HistoryKeeperParts {
 }
 
 /** Exchanges events with the other servers, and notes how the cluster is each minute. */
-export function keepHistory({ memory, mesh, overview, work }: HistoryKeeperParts): GpuHours {
+export function keepHistory({ memory, mesh, overview, work }: HistoryParts): GpuHours {
   const { events, store } = memory;
   const { wallSeconds } = overview;
   const exchange = new EventExchange({

@@ -13,12 +13,12 @@ import {
   type Shape,
 } from "@ringrift/protocol";
 import { z } from "zod";
-import type { NotificationBook } from "./lane.ts";
 import { composeMessage, type Message, type MessageContext, testMessage } from "./message.ts";
+import type { Outbox } from "./message-sender.ts";
 import { Notifier, type Outgoing } from "./notifier.ts";
 import type { MessageReason } from "./plan/due-message.ts";
 import { stepOutage } from "./plan/outage.ts";
-import type { KeptAlert, KeptState, ReceiverType } from "./receiver.ts";
+import type { AlertList, ListedAlert, ReceiverType } from "./receiver.ts";
 import { hiddenTarget } from "./settings.ts";
 
 /** Another server has what was sent to it within this time, even if this one is killed. */
@@ -39,7 +39,7 @@ export interface AlertSource {
 }
 
 /** What this server knows of the others. */
-export interface ServerSight {
+export interface ServerFacts {
   readonly isLeader: boolean;
   readonly leaderId: string | null;
   /** Of the newest leader, as `generation.term`. */
@@ -51,7 +51,7 @@ export interface ServerSight {
 export interface AlertMessagesOptions {
   readonly cluster: string;
   readonly nodeId: string;
-  readonly servers: () => ServerSight;
+  readonly servers: () => ServerFacts;
   readonly alerts: () => AlertSource;
   /** Who gets messages; the same list as before while nothing has changed. */
   readonly receivers: () => readonly ReceiverSettings[];
@@ -178,12 +178,12 @@ export class AlertMessages extends HealthCheckBase {
   #outgoing(): Outgoing {
     const { servers, wallSeconds } = this.#options;
     const status = servers();
-    const own = this.#outage === null ? [] : [this.#outageBook(status)];
-    const books = status.isLeader ? [this.#clusterBook(), ...own] : own;
-    return { books, kept: this.#kept(status.isLeader), wallSeconds: wallSeconds() };
+    const own = this.#outage === null ? [] : [this.#outageOutbox(status)];
+    const outboxes = status.isLeader ? [this.#clusterOutbox(), ...own] : own;
+    return { outboxes, alertList: this.#alertList(status.isLeader), wallSeconds: wallSeconds() };
   }
 
-  #stepOutage({ leaderId, epoch, members }: ServerSight): void {
+  #stepOutage({ leaderId, epoch, members }: ServerFacts): void {
     const { nowSeconds, wallSeconds, file } = this.#options;
     const now = nowSeconds();
     if (leaderId !== null) this.#leaderSeenAt = now;
@@ -208,7 +208,7 @@ export class AlertMessages extends HealthCheckBase {
   }
 
   /** The leader's messages: the other servers have each one before it is sent. */
-  #clusterBook(): NotificationBook {
+  #clusterOutbox(): Outbox {
     const { servers, alerts, wait = sleep } = this.#options;
     return {
       notifications: () => alerts().notifications(),
@@ -228,7 +228,7 @@ export class AlertMessages extends HealthCheckBase {
    * The message that there is no leader. Each server sends it, since they cannot agree on one
    * sender.
    */
-  #outageBook({ members }: ServerSight): NotificationBook {
+  #outageOutbox({ members }: ServerFacts): Outbox {
     const { nodeId, file } = this.#options;
     const earlier = members.filter(
       ({ id, role, link }) => role === "server" && link === "alive" && id < nodeId,
@@ -262,14 +262,14 @@ export class AlertMessages extends HealthCheckBase {
   }
 
   /** All alerts, for receivers that keep a list. Without a leader, every server repeats them. */
-  #kept(isLeader: boolean): KeptState | null {
+  #alertList(isLeader: boolean): AlertList | null {
     const outage = this.#outage === null || this.#outage.isOver ? null : this.#outage;
     if (!isLeader && outage === null) return null;
     const { cluster, pageUrl, alerts, wallSeconds } = this.#options;
-    const told = alerts().toldAlerts();
-    const missing: readonly KeptAlert[] =
+    const notified = alerts().toldAlerts();
+    const missing: readonly ListedAlert[] =
       outage === null ? [] : [{ ...outage, state: "firing", goneSeconds: null }];
-    const open = isLeader ? told : told.filter(({ state }) => state === "firing");
+    const open = isLeader ? notified : notified.filter(({ state }) => state === "firing");
     return { cluster, pageUrl, wallSeconds: wallSeconds(), alerts: [...open, ...missing] };
   }
 }

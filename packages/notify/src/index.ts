@@ -3,7 +3,7 @@ export {
   type AlertMessagesOptions,
   type AlertSource,
   type SavedOutage,
-  type ServerSight,
+  type ServerFacts as ServerSight,
   savedOutageSchema,
 } from "./alert-messages.ts";
 export type { Message } from "./message.ts";

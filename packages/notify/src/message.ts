@@ -108,9 +108,9 @@ export function composeMessage(
 function idOf(notification: Notification, reason: MessageReason, receiver?: string): string {
   const { id, severity, nodes } = notification;
   const number = messageNumber(notification, receiver, reason);
-  const told = deliveryTo(notification, receiver) ?? notification;
+  const delivered = deliveryTo(notification, receiver) ?? notification;
   // One that says more than at the first try is another message to those who leave out doubles.
-  const hasGrown = told.nodes !== nodes || told.severity !== severity;
+  const hasGrown = delivered.nodes !== nodes || delivered.severity !== severity;
   return [id, reason, ...(number === 1 ? [] : [number]), ...(hasGrown ? [severity, nodes] : [])].join("-");
 }
 

@@ -4,21 +4,21 @@ import {
   type ReceiverTest,
   receiverTestSchemaName,
 } from "@ringrift/protocol";
-import { Keeper } from "./keeper.ts";
-import { Lane, type NotificationBook } from "./lane.ts";
+import { AlertListSender } from "./alert-list-sender.ts";
 import type { Message } from "./message.ts";
+import { MessageSender, type Outbox } from "./message-sender.ts";
 import type { ReceiverRules } from "./plan/due-message.ts";
-import type { LaneState } from "./plan/send-schedule.ts";
+import type { SenderState } from "./plan/send-schedule.ts";
 import { isQuiet, readQuietHours } from "./quiet-hours.ts";
-import type { KeptState, ReceiverType } from "./receiver.ts";
+import type { AlertList, ReceiverType } from "./receiver.ts";
 import { receiverType } from "./receivers/index.ts";
 
 /** What there is to send at one moment. */
 export interface Outgoing {
   /** Those that this server sends; none where another one does. */
-  readonly books: readonly NotificationBook[];
+  readonly outboxes: readonly Outbox[];
   /** For receivers that keep a list of their own; null where another server tells them. */
-  readonly kept: KeptState | null;
+  readonly alertList: AlertList | null;
   readonly wallSeconds: number;
 }
 
@@ -26,16 +26,16 @@ export interface Outgoing {
 interface Working {
   readonly settings: ReceiverSettings;
   readonly type: ReceiverType;
-  readonly lane: Lane | null;
-  readonly keeper: Keeper | null;
+  readonly messageSender: MessageSender | null;
+  readonly listSender: AlertListSender | null;
 }
 
 /** Who runs a test waits for it, also where the receiver may need longer. */
 const testLimitMs = 8000;
 const longTestLimitMs = 60_000;
-const unused: LaneState = { works: null, answer: "", failingSince: null };
+const unused: SenderState = { works: null, answer: "", failingSince: null };
 
-/** Sends what is due to every receiver. Each has a lane of its own. */
+/** Sends what is due to every receiver. Each has a sender of its own. */
 export class Notifier {
   readonly #nowMs: () => number;
   readonly #typeOf: (type: string) => ReceiverType | undefined;
@@ -66,33 +66,33 @@ export class Notifier {
   /** Names of those that get messages. */
   get receivers(): readonly string[] {
     return this.#working
-      .filter((item) => item.lane !== null && !this.#isOff(item))
+      .filter((item) => item.messageSender !== null && !this.#isOff(item))
       .map(({ settings }) => settings.name);
   }
 
   /** Begins to send what is due. Call it after each change and once a second. */
-  run({ books, kept, wallSeconds }: Outgoing): void {
-    const isSender = kept !== null;
+  run({ outboxes, alertList, wallSeconds }: Outgoing): void {
+    const isSender = alertList !== null;
     if (isSender && !this.#isSender)
-      for (const { lane, keeper } of this.#working) {
-        lane?.forget();
-        keeper?.renew();
+      for (const { messageSender, listSender } of this.#working) {
+        messageSender?.forget();
+        listSender?.renew();
       }
     this.#isSender = isSender;
-    const isFirst = books.some(({ earlierSenders }) => earlierSenders === 0);
+    const isFirst = outboxes.some(({ earlierSenders }) => earlierSenders === 0);
     for (const item of this.#working) {
       if (this.#isOff(item)) continue;
-      item.lane?.run(books, rulesOf(item.settings, wallSeconds));
+      item.messageSender?.run(outboxes, rulesOf(item.settings, wallSeconds));
       // Without a leader every server goes on; who counts the calls hears one of them.
-      if (kept !== null && (isFirst || item.type.removesDoubles)) item.keeper?.run(kept);
+      if (alertList !== null && (isFirst || item.type.removesDoubles)) item.listSender?.run(alertList);
     }
   }
 
   /** How messages to each receiver go. */
   states(): readonly ReceiverState[] {
     return this.#working.map((item) => {
-      const { settings, lane, keeper } = item;
-      const { works, answer } = (lane ?? keeper)?.state ?? unused;
+      const { settings, messageSender, listSender } = item;
+      const { works, answer } = (messageSender ?? listSender)?.state ?? unused;
       return { settings, isOff: this.#isOff(item), works, answer };
     });
   }
@@ -100,19 +100,21 @@ export class Notifier {
   /** Receivers that have taken nothing for so long although something waits for them. */
   failing(leastSeconds: number, outgoing: () => Outgoing): readonly FailingReceiver[] {
     return this.#working.flatMap((item) => {
-      const { answer, failingSince } = (item.lane ?? item.keeper)?.state ?? unused;
+      const { answer, failingSince } = (item.messageSender ?? item.listSender)?.state ?? unused;
       const seconds = failingSince === null ? 0 : (this.#nowMs() - failingSince) / 1000;
       if (seconds < leastSeconds || this.#isOff(item)) return [];
       const { name } = item.settings;
-      return item.keeper === null && this.waiting(name, outgoing()) === 0 ? [] : [{ name, answer, seconds }];
+      return item.listSender === null && this.waiting(name, outgoing()) === 0
+        ? []
+        : [{ name, answer, seconds }];
     });
   }
 
   /** How many messages wait for a receiver. */
-  waiting(name: string, { books, wallSeconds }: Outgoing): number {
+  waiting(name: string, { outboxes, wallSeconds }: Outgoing): number {
     const item = this.#working.find(({ settings }) => settings.name === name);
     if (item === undefined || this.#isOff(item)) return 0;
-    return item.lane?.waiting(books, rulesOf(item.settings, wallSeconds)) ?? 0;
+    return item.messageSender?.waiting(outboxes, rulesOf(item.settings, wallSeconds)) ?? 0;
   }
 
   /** Sends a message at once, whatever waits. Null for a receiver that there is not. */
@@ -145,18 +147,32 @@ export class Notifier {
     const receiver = type.open(settings.target);
     const { keep } = receiver;
     return keep === undefined
-      ? [{ settings, type, lane: new Lane(type, receiver, this.#nowMs, this.#onTry), keeper: null }]
-      : [{ settings, type, lane: null, keeper: new Keeper({ ...receiver, keep }, this.#nowMs) }];
+      ? [
+          {
+            settings,
+            type,
+            messageSender: new MessageSender(type, receiver, this.#nowMs, this.#onTry),
+            listSender: null,
+          },
+        ]
+      : [
+          {
+            settings,
+            type,
+            messageSender: null,
+            listSender: new AlertListSender({ ...receiver, keep }, this.#nowMs),
+          },
+        ];
   }
 
   /** An Alertmanager tells people itself, so others would tell them twice. */
-  #isOff({ settings, keeper }: Working): boolean {
-    if (keeper !== null || settings.besideAlertmanager) return false;
+  #isOff({ settings, listSender }: Working): boolean {
+    if (listSender !== null || settings.besideAlertmanager) return false;
     return this.#working.some(({ type }) => type.type === "alertmanager");
   }
 }
 
-export interface ReceiverState extends Pick<LaneState, "works" | "answer"> {
+export interface ReceiverState extends Pick<SenderState, "works" | "answer"> {
   readonly settings: ReceiverSettings;
   readonly isOff: boolean;
 }

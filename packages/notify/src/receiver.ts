@@ -26,22 +26,22 @@ export interface Receiver {
   /** @returns what was answered, in a few words */
   tell(message: Message, signal: AbortSignal): Promise<string>;
   /** Of a program that decides itself when people are told, and must hear all alerts again and again. */
-  keep?(state: KeptState, signal: AbortSignal): Promise<string>;
+  keep?(state: AlertList, signal: AbortSignal): Promise<string>;
   /** The least time between two calls of `keep`; else it is called at once when an alert changes. */
   readonly keepGapMs?: number;
 }
 
 /** An alert, or that there is no leader. */
-export type KeptAlert = Fault &
+export type ListedAlert = Fault &
   Pick<Alert, "id" | "node" | "state" | "since"> & {
     /** How long the fault has been gone; null while it is there. */
     readonly goneSeconds: number | null;
   };
 
 /** All alerts of which people should know, for receivers that keep a list of their own. */
-export interface KeptState {
+export interface AlertList {
   readonly cluster: string;
-  readonly alerts: readonly KeptAlert[];
+  readonly alerts: readonly ListedAlert[];
   readonly pageUrl: string | null;
   readonly wallSeconds: number;
 }

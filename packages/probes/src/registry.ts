@@ -17,11 +17,11 @@ import { createServicesProbe } from "./host/services.ts";
 import { createSwapProbe } from "./host/swap.ts";
 import { hostTrees } from "./host-root.ts";
 import { createKernelLogProbes } from "./kernel-log/kernel-log-probes.ts";
-import { createGpuBoard } from "./nvidia/gpu-board.ts";
 import { createGpuMemoryProbe } from "./nvidia/gpu-memory-probe.ts";
 import { createGpuPresenceProbe } from "./nvidia/gpu-presence.ts";
 import { createGpuProbe } from "./nvidia/gpu-probe.ts";
 import { createGpuRoster } from "./nvidia/gpu-roster.ts";
+import { createLatestGpuReport } from "./nvidia/latest-gpu-report.ts";
 import { createGpuJobs, withJobs } from "./owners/gpu-jobs.ts";
 import { createHostParts } from "./parts/host-parts.ts";
 import { createPartsProbe } from "./parts/parts-probe.ts";
@@ -68,7 +68,7 @@ export function createProbes(options: ProbeOptions): Probe[] {
   } = options;
   const scale = timeoutSeconds / standardTimeoutSeconds;
   const roster = createGpuRoster();
-  const board = createGpuBoard();
+  const latest = createLatestGpuReport();
   const probes = [
     createCpuProbe(procRoot, nowSeconds),
     createLoadProbe(procRoot, nowSeconds),
@@ -106,16 +106,16 @@ export function createProbes(options: ProbeOptions): Probe[] {
         sysRoot,
         parts,
         roster,
-        board,
+        latest,
         nowSeconds,
         hostRoot,
         smiTimeoutMs: 20_000 * scale,
       }),
-      board,
+      latest,
       createGpuJobs({ procRoot: smiProcRoot, etcRoot, podLogsRoot, hostRoot, nowSeconds }),
     ),
     createGpuPresenceProbe({ procRoot, sysRoot, parts, roster, nowSeconds }),
-    createGpuMemoryProbe({ board, ownProcRoot: smiProcRoot, nowSeconds }),
+    createGpuMemoryProbe({ latest, ownProcRoot: smiProcRoot, nowSeconds }),
     ...createKernelLogProbes({
       log: kernelLog,
       memoryFile: kernelLogMemory,

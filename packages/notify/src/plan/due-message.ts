@@ -113,9 +113,9 @@ export function withBegun(notification: Notification, receiver: string, reason: 
   const last = deliveryTo(notification, receiver);
   const state = begun[reason];
   // Of an update that does not arrive, people know what they knew before.
-  const told = state === "updating" && last !== undefined ? last : notification;
+  const delivered = state === "updating" && last !== undefined ? last : notification;
   return withDelivery(notification, receiver, state, {
-    ...told,
+    ...delivered,
     number: messageNumber(notification, receiver, reason),
   });
 }
@@ -125,7 +125,7 @@ export function withBegun(notification: Notification, receiver: string, reason: 
  *
  * @param said The notification as the message had it: more nodes may have joined since.
  */
-export function withTold(
+export function withDelivered(
   notification: Notification,
   receiver: string,
   reason: MessageReason,

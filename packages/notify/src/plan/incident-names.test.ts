@@ -2,7 +2,7 @@ import type { Alert, Notification } from "@ringrift/protocol";
 import { describe, expect, it } from "vitest";
 import { composeMessage, type Message } from "../message.ts";
 import { alert, context, notification, slackRules } from "../notification.test.kit.ts";
-import { dueMessage, withBegun, withTold } from "./due-message.ts";
+import { dueMessage, withBegun, withDelivered } from "./due-message.ts";
 import { withIncident } from "./incident-names.ts";
 import { stepNotifications } from "./step-notifications.ts";
 
@@ -26,7 +26,7 @@ class Leader {
       if (reason === null) return item;
       const begun = withBegun(withIncident(item, notifications), slackRules.name, reason);
       this.messages.push(composeMessage(begun, reason, { ...context, receiver: slackRules.name }));
-      return withTold(begun, slackRules.name, reason);
+      return withDelivered(begun, slackRules.name, reason);
     });
   }
 
@@ -107,10 +107,10 @@ describe("the id of a message", () => {
       const reason = dueMessage(item, slackRules, () => false);
       return reason === null ? "" : composeMessage(item, reason, { ...context, receiver: "slack" }).id;
     };
-    const told = withTold(notification(), "slack", "new");
+    const told = withDelivered(notification(), "slack", "new");
     for (const [item, reason] of [
       [notification(), "new"],
-      [withTold(told, "slack", "over"), "again"],
+      [withDelivered(told, "slack", "over"), "again"],
       [{ ...told, severity: "critical", nodes: 9, ageSeconds: 400 }, "grown"],
       [{ ...told, ageSeconds: 20_000 }, "reminder"],
       [{ ...told, isOver: true }, "over"],

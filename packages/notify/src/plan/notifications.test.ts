@@ -1,7 +1,7 @@
 import type { Alert, Notification } from "@ringrift/protocol";
 import { describe, expect, it } from "vitest";
 import { alert, slackRules } from "../notification.test.kit.ts";
-import { dueMessage, type ReceiverRules, withBegun, withTold } from "./due-message.ts";
+import { dueMessage, type ReceiverRules, withBegun, withDelivered } from "./due-message.ts";
 import { maxNotifications } from "./join-alerts.ts";
 import { stepNotifications } from "./step-notifications.ts";
 
@@ -59,7 +59,7 @@ class Leader {
     const begun = withBegun(item, "slack", reason);
     if (!this.isReached) return begun;
     this.messages.push(`${this.second} ${reason} ${item.severity} ${item.node} ${item.nodes}`);
-    return withTold(begun, "slack", reason);
+    return withDelivered(begun, "slack", reason);
   }
 }
 

@@ -6,7 +6,7 @@ const leaderlessSeconds = 60;
 /** With these digits of the epoch, an id has at most 20 characters. */
 const epochDigits = 11;
 
-export interface LeaderSight {
+export interface OutageFacts {
   /** How long this server has known of no leader; null while there is one. */
   readonly missingSeconds: number | null;
   /** What this server sees of the others. */
@@ -19,12 +19,12 @@ export interface LeaderSight {
 /** The one notification that needs no leader: there is none. Every server makes the same, so that receivers can tell that it is one. */
 export function stepOutage(
   before: Notification | null,
-  sight: LeaderSight,
+  facts: OutageFacts,
   elapsedSeconds: number,
 ): Notification | null {
-  const { missingSeconds, wallSeconds } = sight;
+  const { missingSeconds, wallSeconds } = facts;
   if (missingSeconds !== null && missingSeconds >= leaderlessSeconds) {
-    const aged = before === null ? newOutage(missingSeconds, sight) : older(before, elapsedSeconds);
+    const aged = before === null ? newOutage(missingSeconds, facts) : older(before, elapsedSeconds);
     // Since its own start, a server knows only of a part of it.
     const lastedSeconds = Math.max(missingSeconds, wallSeconds - aged.since);
     return { ...aged, lastedSeconds, isOver: false };
@@ -35,7 +35,7 @@ export function stepOutage(
   return isAwaited ? { ...older(before, elapsedSeconds), isOver: missingSeconds === null } : null;
 }
 
-function newOutage(missingSeconds: number, { evidence, epoch, wallSeconds }: LeaderSight): Notification {
+function newOutage(missingSeconds: number, { evidence, epoch, wallSeconds }: OutageFacts): Notification {
   const fault = createFault("no_leader", "cluster", "the servers have no leader, so no alert is sent", {
     evidence,
   });

@@ -22,7 +22,7 @@ export interface FailedTry {
 }
 
 /** How messages to one receiver went. */
-export interface LaneState {
+export interface SenderState {
   readonly works: boolean | null;
   /** What was answered last, or why there was no answer. */
   readonly answer: string;
@@ -36,7 +36,7 @@ interface Tries {
   readonly mayHaveArrived: boolean;
   readonly nextMs: number;
   /** Of a message that the receiver refuses although it takes others. */
-  readonly refused: LaneState | null;
+  readonly refused: SenderState | null;
 }
 
 const firstRetryMs = 1000;
@@ -55,14 +55,14 @@ export class SendSchedule {
   #nextMs = 0;
   #failures = 0;
   #failedMs = Number.NEGATIVE_INFINITY;
-  #state: LaneState = { works: null, answer: "", failingSince: null };
+  #state: SenderState = { works: null, answer: "", failingSince: null };
 
   /** @param gapMs the least time between two messages */
   constructor(gapMs: number) {
     this.#gapMs = gapMs;
   }
 
-  get state(): LaneState {
+  get state(): SenderState {
     const refused = [...this.#tries.values()].find((each) => each.refused !== null)?.refused;
     return this.#state.works === false ? this.#state : (refused ?? this.#state);
   }

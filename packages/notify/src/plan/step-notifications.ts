@@ -33,12 +33,12 @@ export function stepNotifications(
   }));
   const byId = new Map<string, Notification>(known.map((item) => [item.id, item]));
   const grown = new Set<string>();
-  const isTold = ({ notification }: Alert): boolean =>
+  const hasNotification = ({ notification }: Alert): boolean =>
     notification !== null && byId.get(notification)?.isOver === false;
-  const hasNew = alerts.some((alert) => needsTelling(alert) && !isTold(alert));
+  const hasNew = alerts.some((alert) => needsTelling(alert) && !hasNotification(alert));
   const ofOperators = hasNew ? handled(alerts) : new Set();
   const linked = alerts.map((alert): Alert => {
-    if (!needsTelling(alert) || isTold(alert) || ofOperators.has(alert.id)) return alert;
+    if (!needsTelling(alert) || hasNotification(alert) || ofOperators.has(alert.id)) return alert;
     const own = alert.notification === null ? undefined : byId.get(alert.notification);
     // It came back after people were told that it is over.
     const chosen =

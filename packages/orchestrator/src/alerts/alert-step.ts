@@ -6,7 +6,7 @@ import {
   type Fault,
   type OpenFault,
 } from "@ringrift/protocol";
-import { isOfWholeNode, type Sight } from "./sight.ts";
+import { isOfWholeNode, type Visibility } from "./visibility.ts";
 
 /** A fault that returns after this time is another fault, not one that comes and goes. */
 export const reopenSeconds = 600;
@@ -51,7 +51,7 @@ export function openAlert(
 export function ageAlert(
   alert: Alert,
   fault: OpenFault | undefined,
-  { wouldList, removed }: Sight,
+  { wouldList, removed }: Visibility,
   elapsedSeconds: number,
 ): Alert | null {
   const aged = { ...alert, ageSeconds: alert.ageSeconds + elapsedSeconds };

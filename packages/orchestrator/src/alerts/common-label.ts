@@ -1,7 +1,7 @@
 // core: pure
 
 import { labelsOf } from "./node-labels.ts";
-import type { AlertNode } from "./sight.ts";
+import type { AlertNode } from "./visibility.ts";
 
 /** A label with the values that some nodes have in common. */
 export interface CommonLabel {

@@ -1,6 +1,6 @@
 // core: pure
 import { commonLabel } from "./common-label.ts";
-import type { AlertNode } from "./sight.ts";
+import type { AlertNode } from "./visibility.ts";
 
 const longestSummary = 80;
 const mostNamed = 5;

@@ -12,15 +12,15 @@ import { alertEvent } from "./alert-events.ts";
 import { createAlertId } from "./alert-id.ts";
 import { limitAlerts } from "./alert-limit.ts";
 import { ageAlert, openAlert } from "./alert-step.ts";
+import { findGroupOutages, isDown } from "./stopped-together.ts";
 import {
   type AlertNode,
   isOfWholeNode,
-  type Sight,
-  sightOfCluster,
-  sightOfMissing,
-  sightOfNode,
-} from "./sight.ts";
-import { findGroupOutages, isDown } from "./stopped-together.ts";
+  type Visibility,
+  visibilityOfCluster,
+  visibilityOfMissing,
+  visibilityOfNode,
+} from "./visibility.ts";
 
 /** What the leader knows at one step. */
 export interface AlertFacts {
@@ -66,7 +66,7 @@ export function stepAlerts(before: readonly Alert[], facts: AlertFacts, elapsedS
     fault: rules?.changed(outage.fault) ?? outage.fault,
   }));
   const ofCluster = [...facts.clusterFaults, ...outages.map(({ fault }) => fault)];
-  step.take(null, ofCluster, sightOfCluster(facts.isSettled), null);
+  step.take(null, ofCluster, visibilityOfCluster(facts.isSettled), null);
   const groupAlertOf = new Map<string, string>();
   for (const { fault, nodes } of outages) {
     const id = step.alerts.find((alert) => isSameFault(alert, fault))?.id;
@@ -81,11 +81,11 @@ export function stepAlerts(before: readonly Alert[], facts: AlertFacts, elapsedS
     const { id, state } = node;
     if (node.faults.length === 0 && !step.isOpen(id)) continue;
     const faults = state === "retired" ? [] : joinGpuFaults(node.faults, gpusOf(node));
-    const groupAlertId = groupAlertOf.get(id) ?? (step.hasToldOfOutage(id) ? null : undecided?.id);
-    step.take(id, faults, sightOfNode(node, rules), groupAlertId ?? null);
+    const groupAlertId = groupAlertOf.get(id) ?? (step.hasFiredForOutage(id) ? null : undecided?.id);
+    step.take(id, faults, visibilityOfNode(node, rules), groupAlertId ?? null);
   }
   for (const node of step.notTaken())
-    step.take(node, [], sightOfMissing(facts.isSettled), groupAlertOf.get(node) ?? null);
+    step.take(node, [], visibilityOfMissing(facts.isSettled), groupAlertOf.get(node) ?? null);
   return limitAlerts(step.alerts, step.events);
 }
 
@@ -113,7 +113,7 @@ class Step {
   }
 
   /** True for a node that was down before: it is not one of those that stop answering now. */
-  hasToldOfOutage(node: string): boolean {
+  hasFiredForOutage(node: string): boolean {
     return this.#before.get(node)?.some(({ kind, told }) => told && isDown(kind)) ?? false;
   }
 
@@ -126,11 +126,16 @@ class Step {
    * @param node Null for the cluster.
    * @param groupAlertId Id of the alert of all nodes that stopped together with this one.
    */
-  take(node: string | null, listed: readonly OpenFault[], sight: Sight, groupAlertId: string | null): void {
+  take(
+    node: string | null,
+    listed: readonly OpenFault[],
+    visibility: Visibility,
+    groupAlertId: string | null,
+  ): void {
     const before = this.#before.get(node) ?? [];
     this.#before.delete(node);
     const faults = alertable(listed);
-    const stepped = before.flatMap((alert) => this.#goOn(alert, faults, sight) ?? []);
+    const stepped = before.flatMap((alert) => this.#goOn(alert, faults, visibility) ?? []);
     const alertOf = new Map<OpenFault, Alert>();
     for (const fault of faults) {
       const known = stepped.findLast((each) => each.fault === fault && !each.isPart);
@@ -145,11 +150,11 @@ class Step {
       const cause = ofNode ?? (fault === undefined ? undefined : alertOf.get(fault));
       const explainedBy = explanationOf(alert, cause, groupAlertId);
       const explained = explainedBy === alert.explainedBy ? alert : { ...alert, explainedBy };
-      this.#keep(explained, fault !== undefined, sight.removed);
+      this.#keep(explained, fault !== undefined, visibility.removed);
     }
   }
 
-  #goOn(alert: Alert, faults: readonly OpenFault[], sight: Sight): SteppedAlert | null {
+  #goOn(alert: Alert, faults: readonly OpenFault[], visibility: Visibility): SteppedAlert | null {
     const fault = faults.find((other) => isSameFault(alert, other));
     // People have read that it is resolved, and may have acknowledged it. So its return is another
     // alert.
@@ -157,7 +162,7 @@ class Step {
       return { alert: this.#open(alert.node, fault, alert.returns + 1), fault, isPart: false };
     const isPart = fault !== undefined && this.#hasOutgrown(alert, fault);
     const seen = isPart ? { ...alert, ageSeconds: 0 } : fault;
-    const next = ageAlert(alert, seen, sight, this.#elapsedSeconds);
+    const next = ageAlert(alert, seen, visibility, this.#elapsedSeconds);
     return next === null ? null : { alert: next, fault, isPart };
   }
 

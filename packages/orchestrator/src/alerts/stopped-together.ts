@@ -1,7 +1,7 @@
 // core: pure
 import { type Alert, createFault, type OpenFault } from "@ringrift/protocol";
 import { outageEvidence, outageSummary } from "./outage-text.ts";
-import { type AlertNode, sightOfNode } from "./sight.ts";
+import { type AlertNode, visibilityOfNode } from "./visibility.ts";
 
 /** Fewer agents than this get one alert each. Servers that are restarted in turn are no outage. */
 const leastAgents = 3;
@@ -151,13 +151,13 @@ function idsOf(nodes: readonly StoppedNode[]): readonly string[] {
 
 /**
  * How long a node has been down; null for one that is not.
- * A node that was down when a server lost sight of it is still down.
+ * A node that was down when a server stopped hearing of it is still down.
  */
 function downSecondsOf(node: AlertNode, alert: Alert | undefined): number | null {
   const fault = node.faults.find(({ kind }) => isDown(kind));
   if (fault !== undefined) return fault.ageSeconds;
   if (alert === undefined || alert.goneSeconds !== null) return null;
-  return sightOfNode(node).wouldList(alert.kind) ? null : alert.ageSeconds;
+  return visibilityOfNode(node).wouldList(alert.kind) ? null : alert.ageSeconds;
 }
 
 /** Removes those from the list that stopped at the same time as all of the group. */

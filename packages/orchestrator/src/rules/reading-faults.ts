@@ -20,7 +20,7 @@ export interface JudgedReport {
   readonly pendingChecks: readonly string[];
 }
 
-interface Held {
+interface Breach {
   readonly rule: string;
   readonly check: string;
   readonly fault: OpenFault;
@@ -43,17 +43,17 @@ const none: readonly OpenFault[] = [];
 export class ReadingFaults {
   #rules: ReadonlyMap<string, readonly AlertRule<ReadingCondition>[]> = new Map();
   /** By node, then by rule and subject. */
-  readonly #held = new Map<string, Map<string, Held>>();
+  readonly #breaches = new Map<string, Map<string, Breach>>();
   #count = 0;
   /** Faults that were left out because there were too many. */
   dropped = 0;
 
-  /** What held before goes on where a rule has the same name; the caller has every node judged anew. */
+  /** A breach of a limit goes on where a rule has the same name; the caller has every node judged anew. */
   replaceRules(rules: readonly AlertRule<ReadingCondition>[]): void {
     this.#rules = Map.groupBy(rules, ({ condition }) => condition.reading);
     const names = new Set(rules.map(({ name }) => name));
-    for (const [node, held] of this.#held)
-      for (const [key, { rule }] of held) if (!names.has(rule)) this.#drop(node, held, key);
+    for (const [node, breaches] of this.#breaches)
+      for (const [key, { rule }] of breaches) if (!names.has(rule)) this.#drop(node, breaches, key);
   }
 
   judge(node: LabelledNode, report: JudgedReport, now: number): void {
@@ -62,22 +62,23 @@ export class ReadingFaults {
       for (const reading of readings)
         for (const rule of this.#rules.get(reading.name) ?? [])
           this.#compare(node, check, rule, reading, now);
-    const held = this.#held.get(node.id);
-    for (const [key, value] of held ?? []) if (isOver(value, report, now)) this.#drop(node.id, held, key);
+    const breaches = this.#breaches.get(node.id);
+    for (const [key, value] of breaches ?? [])
+      if (isOver(value, report, now)) this.#drop(node.id, breaches, key);
   }
 
   of(node: string, now: number): readonly OpenFault[] {
-    const held = this.#held.get(node);
-    if (held === undefined) return none;
-    return [...held.values()].map(({ fault, since }) => ({
+    const breaches = this.#breaches.get(node);
+    if (breaches === undefined) return none;
+    return [...breaches.values()].map(({ fault, since }) => ({
       ...fault,
       ageSeconds: Math.max(0, Math.round(now - since)),
     }));
   }
 
   keepOnly(isKnown: (node: string) => boolean): void {
-    for (const [node, held] of this.#held)
-      if (!isKnown(node)) for (const key of held.keys()) this.#drop(node, held, key);
+    for (const [node, breaches] of this.#breaches)
+      if (!isKnown(node)) for (const key of breaches.keys()) this.#drop(node, breaches, key);
   }
 
   #compare(
@@ -90,32 +91,32 @@ export class ReadingFaults {
     const { comparison, limit, labels } = rule.condition;
     if (reading.value === null || !hasLabels(reading, labels)) return;
     const key = `${rule.name} ${subjectOf(reading.labels)}`;
-    const held = this.#held.get(node.id);
-    const before = held?.get(key);
+    const breaches = this.#breaches.get(node.id);
+    const before = breaches?.get(key);
     if (!comparisons[comparison](reading.value, limit) || !isAbout(rule, node)) {
-      if (before !== undefined) this.#drop(node.id, held, key);
+      if (before !== undefined) this.#drop(node.id, breaches, key);
       return;
     }
-    if (before === undefined && !this.#hasRoom(held, rule.name)) {
+    if (before === undefined && !this.#hasRoom(breaches, rule.name)) {
       this.dropped += 1;
       return;
     }
     const since = before === undefined || now - before.seenAt > awaySeconds ? now : before.since;
     const fault = { ...readingFault(rule, reading), ageSeconds: 0 };
-    const ofNode = held ?? new Map<string, Held>();
+    const ofNode = breaches ?? new Map<string, Breach>();
     ofNode.set(key, { rule: rule.name, check, fault, since, seenAt: now });
-    this.#held.set(node.id, ofNode);
+    this.#breaches.set(node.id, ofNode);
     if (before === undefined) this.#count += 1;
   }
 
-  #hasRoom(held: ReadonlyMap<string, Held> | undefined, name: string): boolean {
-    const ofRule = [...(held?.values() ?? [])].filter(({ rule }) => rule === name);
+  #hasRoom(breaches: ReadonlyMap<string, Breach> | undefined, name: string): boolean {
+    const ofRule = [...(breaches?.values() ?? [])].filter(({ rule }) => rule === name);
     return this.#count < maxFaults && ofRule.length < maxFaultsPerRule;
   }
 
-  #drop(node: string, held: Map<string, Held> | undefined, key: string): void {
-    if (held?.delete(key) === true) this.#count -= 1;
-    if (held?.size === 0) this.#held.delete(node);
+  #drop(node: string, breaches: Map<string, Breach> | undefined, key: string): void {
+    if (breaches?.delete(key) === true) this.#count -= 1;
+    if (breaches?.size === 0) this.#breaches.delete(node);
   }
 }
 
@@ -125,7 +126,7 @@ function hasLabels(reading: Reading, labels: Readonly<Record<string, string>>): 
 
 /** True when the check runs and no longer brings the value, as after a mount is gone, and when the check itself is gone. */
 function isOver(
-  { check, seenAt }: Held,
+  { check, seenAt }: Breach,
   { checks, full, pendingChecks }: JudgedReport,
   now: number,
 ): boolean {

@@ -2,7 +2,7 @@ import type { EventLog } from "@ringrift/history";
 import type { EventOccurrence } from "@ringrift/protocol";
 import type { Leadership } from "../memory/leadership.ts";
 import type { Identity } from "../options.ts";
-import { HeldEvents } from "./held-events.ts";
+import { PendingEvents } from "./pending-events.ts";
 
 /** Decisions of operators. They may reach the next leader just after the last one recorded them. */
 const ofOperators: ReadonlySet<string> = new Set<EventOccurrence["name"]>([
@@ -26,32 +26,32 @@ export interface ClusterEventsOptions {
  */
 export class ClusterEvents {
   readonly #options: ClusterEventsOptions;
-  readonly #held: HeldEvents;
+  readonly #pending: PendingEvents;
 
   constructor(options: ClusterEventsOptions) {
     this.#options = options;
-    this.#held = new HeldEvents(options.identity.id);
+    this.#pending = new PendingEvents(options.identity.id);
   }
 
   add(event: EventOccurrence): void {
     const { log, identity, wallSeconds, leadership } = this.#options;
     if (identity.role === "agent") return;
     const { epoch, isLeader } = leadership;
-    const isHeld = !isLeader || ofOperators.has(event.name);
-    if (isHeld) this.#held.add(event, wallSeconds());
-    if (isLeader) this.recordHeld();
-    if (!isHeld) log.record(event, wallSeconds(), epoch);
+    const isPending = !isLeader || ofOperators.has(event.name);
+    if (isPending) this.#pending.add(event, wallSeconds());
+    if (isLeader) this.recordPending();
+    if (!isPending) log.record(event, wallSeconds(), epoch);
   }
 
   /** Records what this server holds, unless another one has recorded it. */
-  recordHeld(): void {
+  recordPending(): void {
     const { log, leadership } = this.#options;
-    for (const { occurrence, time } of this.#held.take(log.newest))
+    for (const { occurrence, time } of this.#pending.take(log.newest))
       log.record(occurrence, time, leadership.epoch);
   }
 
   /** A message of the leader came, so it has recorded what this server holds. */
   leaderHeard(): void {
-    this.#held.leaderHeard(this.#options.wallSeconds());
+    this.#pending.leaderHeard(this.#options.wallSeconds());
   }
 }

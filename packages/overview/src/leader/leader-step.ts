@@ -62,7 +62,7 @@ export function createLeaderStep(
       if (isLeader) share(decide(facts));
     }
     recordGate();
-    if (isLeader || isAlone) events.recordHeld();
+    if (isLeader || isAlone) events.recordPending();
     callListeners();
   }
   const stepSoon = isServer ? paced(() => step()) : () => undefined;

@@ -4,8 +4,8 @@ import { parseProcessState } from "../host/processes.ts";
 import { byteText } from "../judgement.ts";
 import { readIfPossible } from "../kernel-file.ts";
 import type { Probe } from "../probe.ts";
-import type { GpuBoard } from "./gpu-board.ts";
 import { judgeGpuMemory, ownMemoryBytes, type ProcessView } from "./gpu-memory.ts";
+import type { LatestGpuReport } from "./latest-gpu-report.ts";
 import type { GpuFacts } from "./smi-parse.ts";
 
 /** An answer of nvidia-smi that is older says nothing of now. */
@@ -14,13 +14,13 @@ const staleSeconds = 120;
 const maxLookedAt = 512;
 
 export interface GpuMemoryOptions {
-  readonly board: GpuBoard;
+  readonly latest: LatestGpuReport;
   /** This process' own view of processes, which is that of the nvidia-smi it starts. */
   readonly ownProcRoot: string;
   readonly nowSeconds: () => number;
 }
 
-export function createGpuMemoryProbe({ board, ownProcRoot, nowSeconds }: GpuMemoryOptions): Probe {
+export function createGpuMemoryProbe({ latest, ownProcRoot, nowSeconds }: GpuMemoryOptions): Probe {
   /** Processes that have ended, with the time when that was seen. */
   let ended: ReadonlyMap<number, number> = new Map();
   return hostProbe(
@@ -56,7 +56,7 @@ export function createGpuMemoryProbe({ board, ownProcRoot, nowSeconds }: GpuMemo
       ],
       cost: "a file of /proc for each process on a GPU; nvidia-smi is not run again",
       async check(signal) {
-        const { report, absent, isForeignDriver = false, at } = await board.read(signal);
+        const { report, absent, isForeignDriver = false, at } = await latest.read(signal);
         if (absent)
           return {
             judgement: {

@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { concluded } from "../judgement.test.kit.ts";
 import { runProbe } from "../run-probe.ts";
-import { createGpuBoard } from "./gpu-board.ts";
 import { judgeGpuMemory, type ProcessView } from "./gpu-memory.ts";
 import { createGpuMemoryProbe } from "./gpu-memory-probe.ts";
+import { createLatestGpuReport } from "./latest-gpu-report.ts";
 import { type GpuFacts, parseSmi } from "./smi-parse.ts";
 
 const concludeGpuMemory = concluded(judgeGpuMemory);
@@ -122,12 +122,12 @@ describe("the check of GPU memory", () => {
   }
   /** After each of two answers of nvidia-smi. */
   const statesOf = async (pid: number, ownProcRoot: string) => {
-    const board = createGpuBoard();
+    const latest = createLatestGpuReport();
     const gpus = [facts(40, { processes: [process(pid, 39.5)] })];
-    const probe = createGpuMemoryProbe({ board, ownProcRoot, nowSeconds: now });
+    const probe = createGpuMemoryProbe({ latest, ownProcRoot, nowSeconds: now });
     const states: string[] = [];
     for (const _ of ["first", "second"]) {
-      board.post({ report: { ...report, gpus }, absent: false, at: clock });
+      latest.set({ report: { ...report, gpus }, absent: false, at: clock });
       clock += 10;
       const { report: told } = await runProbe(probe, now);
       expect(told.readings[0]?.observedAt).toBe(clock - 10);
@@ -151,12 +151,12 @@ describe("the check of GPU memory", () => {
   });
 
   it("waits for the first answer of nvidia-smi, and does not take an old one", async () => {
-    const board = createGpuBoard();
-    const probe = createGpuMemoryProbe({ board, ownProcRoot: procTree(), nowSeconds: now });
+    const latest = createLatestGpuReport();
+    const probe = createGpuMemoryProbe({ latest, ownProcRoot: procTree(), nowSeconds: now });
     const first = runProbe(probe, now);
-    board.post({ report: null, absent: true, at: clock });
+    latest.set({ report: null, absent: true, at: clock });
     expect((await first).report.state).toBe("not_applicable");
-    board.post({ report: { ...report, gpus: [facts(0.1)] }, absent: false, at: clock });
+    latest.set({ report: { ...report, gpus: [facts(0.1)] }, absent: false, at: clock });
     expect((await runProbe(probe, now)).report.state).toBe("healthy");
     clock += 121;
     expect((await runProbe(probe, now)).report).toMatchObject({ state: "unknown", readings: [] });

@@ -7,9 +7,9 @@ import { createHostParts } from "../parts/host-parts.ts";
 import { createProgramRunner } from "../program-run.ts";
 import { runProbe } from "../run-probe.ts";
 import { watchedProbe } from "../watched-probe.ts";
-import { createGpuBoard } from "./gpu-board.ts";
 import { createGpuProbe } from "./gpu-probe.ts";
 import { createGpuRoster } from "./gpu-roster.ts";
+import { createLatestGpuReport } from "./latest-gpu-report.ts";
 
 const replayer = fileURLToPath(new URL("../../fixtures/nvidia-smi-replayer.mjs", import.meta.url));
 const capture = (name: string) => fileURLToPath(new URL(`../../fixtures/xml/${name}`, import.meta.url));
@@ -63,7 +63,7 @@ function probe(
   smiTimeoutMs = patientMs,
   places = gpuHost(),
   parts = createHostParts(),
-  board = createGpuBoard(),
+  latest = createLatestGpuReport(),
 ) {
   const roster = createGpuRoster();
   return createGpuProbe({
@@ -72,7 +72,7 @@ function probe(
     ...places,
     parts,
     roster,
-    board,
+    latest,
     nowSeconds,
     smiTimeoutMs,
   });
@@ -95,9 +95,9 @@ describe("the GPU probe with a real program", () => {
     onTestFinished(() => rmSync(root, { recursive: true }));
     const isForeign = [];
     for (const places of [gpuHost(), { procRoot: root, sysRoot: root }]) {
-      const board = createGpuBoard();
-      await runProbe(probe(replayer, null, patientMs, places, createHostParts(), board), nowSeconds);
-      isForeign.push((await board.read(never())).isForeignDriver);
+      const latest = createLatestGpuReport();
+      await runProbe(probe(replayer, null, patientMs, places, createHostParts(), latest), nowSeconds);
+      isForeign.push((await latest.read(never())).isForeignDriver);
     }
     expect(isForeign).toEqual([false, true]);
   });

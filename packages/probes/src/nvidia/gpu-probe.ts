@@ -2,11 +2,11 @@ import { errorText } from "@ringrift/protocol";
 import { hostProbe } from "../host/host-probe.ts";
 import type { Probe } from "../probe.ts";
 import type { ProgramRun } from "../program-run.ts";
-import type { GpuBoard } from "./gpu-board.ts";
 import { expectedGpusOf, gpuParts } from "./gpu-parts.ts";
 import type { GpuPresenceOptions } from "./gpu-presence.ts";
 import { driverHungSeconds, judgeHostGpus } from "./host-gpus.ts";
 import { isInContainer } from "./in-container.ts";
+import type { LatestGpuReport } from "./latest-gpu-report.ts";
 import { readMissingGpus } from "./missing-gpus.ts";
 import { createNvlinkWatch } from "./nvlink.ts";
 import { type GpuHardware, readGpuHardware } from "./pci-devices.ts";
@@ -18,7 +18,7 @@ import { createSmi } from "./smi-program.ts";
 export interface GpuProbeOptions extends GpuPresenceOptions {
   readonly nvidiaSmi: string;
   readonly expectedGpus: number | null;
-  readonly board: GpuBoard;
+  readonly latest: LatestGpuReport;
   /** Time for one call of nvidia-smi; 20 s unless given. Where it was not enough, the next ones get more. */
   readonly smiTimeoutMs?: number;
   /** Where device nodes are; /dev unless given. */
@@ -48,7 +48,7 @@ export function createGpuProbe(options: GpuProbeOptions): Probe {
     sysRoot,
     parts,
     roster,
-    board,
+    latest,
     nowSeconds,
     smiTimeoutMs = standardSmiSeconds * 1000,
     devRoot = "/dev",
@@ -179,7 +179,7 @@ export function createGpuProbe(options: GpuProbeOptions): Probe {
         answeredRequests = roster.queryRequests;
         const noAnswer = { report: null, absent: false };
         const hardware = await readGpuHardware(procRoot, sysRoot, signal).catch((error: unknown) => {
-          board.post({ ...noAnswer, at: nowSeconds() });
+          latest.set({ ...noAnswer, at: nowSeconds() });
           throw error;
         });
         const { run, silentSeconds } = await askGpus(signal);
@@ -220,7 +220,7 @@ export function createGpuProbe(options: GpuProbeOptions): Probe {
           silentSeconds,
           isContainer,
         });
-        board.post({
+        latest.set({
           report: read.report !== null && read.report.gpus.length > 0 ? read.report : null,
           absent: judged.judgement.absence === "not_applicable" && judged.gpus?.length === 0,
           isForeignDriver: isForeignDriver(read.report, hardware),

@@ -1,5 +1,5 @@
 import { maxListedProcesses, type NodeJob } from "@ringrift/protocol";
-import type { GpuBoard } from "../nvidia/gpu-board.ts";
+import type { LatestGpuReport } from "../nvidia/latest-gpu-report.ts";
 import type { GpuFacts } from "../nvidia/smi-parse.ts";
 import type { Probe } from "../probe.ts";
 import { type KnownProcess, listGpuProcesses, withOwners } from "./gpu-process-list.ts";
@@ -47,13 +47,13 @@ export function createGpuJobs(options: GpuJobsOptions): GpuJobs {
 }
 
 /** The probe of the GPUs, which then also reports whose work is on them: nvidia-smi has just listed the processes. */
-export function withJobs(probe: Probe, board: GpuBoard, jobs: GpuJobs): Probe {
+export function withJobs(probe: Probe, latest: LatestGpuReport, jobs: GpuJobs): Probe {
   return {
     ...probe,
     reads: `${probe.reads}; /proc: whose work is on them`,
     async run(signal) {
       const outcome = await probe.run(signal);
-      const { report, absent } = await board.read(signal);
+      const { report, absent } = await latest.read(signal);
       return { ...outcome, jobs: await jobs(absent ? [] : (report?.gpus ?? null), signal) };
     },
   };

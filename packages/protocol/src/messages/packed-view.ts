@@ -155,11 +155,11 @@ function fittingRecovery({ isKnown, drains, past, undrained }: RecoveryMemory): 
   const newest = fitting(past.toReversed()).toReversed();
   const advised = fitting(undrained);
   const ofPeople = drains.filter(({ alert }) => alert === null);
-  const told = fitting(ofPeople);
+  const byPeople = fitting(ofPeople);
   return {
     // Else the next leader would take those that are left out for new ones.
-    isKnown: isKnown && told.length === ofPeople.length,
-    drains: [...own, ...told],
+    isKnown: isKnown && byPeople.length === ofPeople.length,
+    drains: [...own, ...byPeople],
     past: newest,
     undrained: advised,
   };

@@ -2,7 +2,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { afterEach, expect, it } from "vitest";
 import { alert, began, context } from "../../notification.test.kit.ts";
-import type { KeptAlert, Receiver } from "../../receiver.ts";
+import type { ListedAlert, Receiver } from "../../receiver.ts";
 import { alertmanager } from "./alertmanager.ts";
 
 interface Taken {
@@ -35,7 +35,7 @@ async function start(status: () => number = () => 200): Promise<{ receiver: Rece
   return { receiver: alertmanager.open(`http://127.0.0.1:${port}`), requests };
 }
 
-async function keep(receiver: Receiver, wallSeconds: number, alerts: readonly KeptAlert[]): Promise<void> {
+async function keep(receiver: Receiver, wallSeconds: number, alerts: readonly ListedAlert[]): Promise<void> {
   const { cluster } = context;
   await receiver.keep?.({ cluster, pageUrl: null, alerts, wallSeconds }, AbortSignal.timeout(30_000));
 }

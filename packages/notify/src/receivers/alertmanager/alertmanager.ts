@@ -2,7 +2,7 @@ import { alertName } from "@ringrift/protocol";
 import type { Message } from "../../message.ts";
 import { NotifyError } from "../../notify-error.ts";
 import { mistakeInUrl, post } from "../../post.ts";
-import type { KeptAlert, KeptState, ReceiverType } from "../../receiver.ts";
+import type { AlertList, ListedAlert, ReceiverType } from "../../receiver.ts";
 
 /** Alertmanager takes an alert for resolved when it has not heard of it for this long. */
 const keptSeconds = 240;
@@ -76,7 +76,7 @@ interface AlertmanagerAlert {
 }
 
 /** All alerts, with one that always fires: who no longer gets it knows that nobody watches the cluster. */
-function alertmanagerAlerts(state: KeptState): readonly AlertmanagerAlert[] {
+function alertmanagerAlerts(state: AlertList): readonly AlertmanagerAlert[] {
   const { cluster, alerts, wallSeconds } = state;
   const watchdog: AlertmanagerAlert = {
     labels: { alertname: "RingriftWatchdog", severity: "none", cluster },
@@ -91,7 +91,7 @@ function alertmanagerAlerts(state: KeptState): readonly AlertmanagerAlert[] {
   return [watchdog, ...alerts.map((alert) => alertOf(alert, state))];
 }
 
-function alertOf(alert: KeptAlert, { cluster, pageUrl, wallSeconds }: KeptState): AlertmanagerAlert {
+function alertOf(alert: ListedAlert, { cluster, pageUrl, wallSeconds }: AlertList): AlertmanagerAlert {
   const { kind, severity, node, subject, summary, action, evidence, since, goneSeconds, state } = alert;
   const ended = Math.max(since, wallSeconds - (goneSeconds ?? 0));
   const page = pageUrl?.replace(/\/$/, "") ?? null;

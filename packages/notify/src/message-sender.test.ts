@@ -71,7 +71,7 @@ async function service(): Promise<Service> {
 class Server {
   notifications: Notification[] = [];
   now = 1000;
-  readonly sight = {
+  readonly facts = {
     isLeader: true,
     leaderId: "a" as string | null,
     epoch: "0.7",
@@ -94,7 +94,7 @@ class Server {
     this.messages = new AlertMessages({
       cluster: "test",
       nodeId: "a",
-      servers: () => this.sight,
+      servers: () => this.facts,
       alerts: () => source,
       receivers: () => this.receivers,
       pageUrl: null,
@@ -252,7 +252,7 @@ describe("the messages to a receiver", () => {
     const server = new Server();
     const target = await service();
     server.add("ops", target.url);
-    server.sight.isLeader = false;
+    server.facts.isLeader = false;
     server.notifications = [notification()];
     const later = server.now + 50;
     await server.until(() => server.now > later);
@@ -285,11 +285,11 @@ describe("without a leader for a minute", () => {
     const server = new Server();
     const target = await service();
     server.add("ops", target.url);
-    Object.assign(server.sight, { isLeader: false, leaderId: null });
+    Object.assign(server.facts, { isLeader: false, leaderId: null });
     await server.until(() => target.titles.length === 1);
     const firstAt = server.now;
     await server.until(() => server.now > firstAt + 3600, 30);
-    Object.assign(server.sight, { leaderId: "b" });
+    Object.assign(server.facts, { leaderId: "b" });
     await server.until(() => target.titles.length === 2);
     await server.until(() => server.now > firstAt + 7200, 30);
     expect(target.titles).toEqual([
@@ -305,8 +305,8 @@ describe("without a leader for a minute", () => {
       const server = new Server();
       const target = await service();
       server.add("ops", target.url);
-      server.sight.members.push(...others.map((id) => ({ id, role: "server", link: "alive" })));
-      Object.assign(server.sight, { isLeader: false, leaderId: null });
+      server.facts.members.push(...others.map((id) => ({ id, role: "server", link: "alive" })));
+      Object.assign(server.facts, { isLeader: false, leaderId: null });
       await server.until(() => server.now > 1300, 5);
       told.push(target.titles);
     }
@@ -318,15 +318,15 @@ describe("without a leader for a minute", () => {
       const server = new Server();
       const { url, ids } = await service();
       server.add("ops", url);
-      server.sight.members.push({ id: other, role: "server", link: "alive" });
+      server.facts.members.push({ id: other, role: "server", link: "alive" });
       for (const epoch of ["0.7", "0.8"]) {
-        Object.assign(server.sight, { isLeader: false, leaderId: "c", epoch });
+        Object.assign(server.facts, { isLeader: false, leaderId: "c", epoch });
         server.messages.run();
         // Elections that fail.
-        Object.assign(server.sight, { leaderId: null, epoch: `0.${server.now}` });
+        Object.assign(server.facts, { leaderId: null, epoch: `0.${server.now}` });
         const { length } = ids;
         await server.until(() => ids.length === length + 1);
-        Object.assign(server.sight, { leaderId: "c", epoch });
+        Object.assign(server.facts, { leaderId: "c", epoch });
         await server.until(() => ids.length === length + 2 && server.messages.rows()[0]?.waiting === 0);
       }
       return ids;
@@ -341,8 +341,8 @@ describe("without a leader for a minute", () => {
       const server = new Server();
       const target = await service();
       server.add("heartbeat", target.url, "heartbeat");
-      server.sight.members.push({ id: other, role: "server", link: "alive" });
-      Object.assign(server.sight, { isLeader: false, leaderId: null });
+      server.facts.members.push({ id: other, role: "server", link: "alive" });
+      Object.assign(server.facts, { isLeader: false, leaderId: null });
       return [server, target];
     };
     const [first, called] = await start("b");

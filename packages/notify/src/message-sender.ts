@@ -8,14 +8,14 @@ import {
   type MessageReason,
   type ReceiverRules,
   withBegun,
-  withTold,
+  withDelivered,
 } from "./plan/due-message.ts";
 import { withIncident } from "./plan/incident-names.ts";
-import { type DueMessage, type FailedTry, type LaneState, SendSchedule } from "./plan/send-schedule.ts";
+import { type DueMessage, type FailedTry, type SenderState, SendSchedule } from "./plan/send-schedule.ts";
 import type { Receiver, ReceiverType } from "./receiver.ts";
 
 /** Notifications that this server sends, and where it writes down whom it told. */
-export interface NotificationBook {
+export interface Outbox {
   notifications(): readonly Notification[];
   /** Whether operators take care of all its open alerts, or none is open. */
   isHandled(notification: Notification): boolean;
@@ -40,7 +40,7 @@ const answerMs = 15_000;
 const longAnswerMs = 600_000;
 
 /** The messages to one receiver. A slow receiver holds up nobody else. */
-export class Lane {
+export class MessageSender {
   readonly #type: ReceiverType;
   readonly #receiver: Receiver;
   readonly #nowMs: () => number;
@@ -60,13 +60,13 @@ export class Lane {
     this.#schedule = new SendSchedule(type.gapMs);
   }
 
-  get state(): LaneState {
+  get state(): SenderState {
     return this.#schedule.state;
   }
 
   /** Sends the next message that is due, if its time has come. */
-  run(books: readonly NotificationBook[], rules: ReceiverRules): void {
-    const next = this.#schedule.next(this.#due(books, rules), this.#nowMs());
+  run(outboxes: readonly Outbox[], rules: ReceiverRules): void {
+    const next = this.#schedule.next(this.#due(outboxes, rules), this.#nowMs());
     if (next !== null) void this.#send(next, rules);
   }
 
@@ -76,42 +76,42 @@ export class Lane {
   }
 
   /** How many messages wait. */
-  waiting(books: readonly NotificationBook[], rules: ReceiverRules): number {
-    return this.#due(books, rules).length;
+  waiting(outboxes: readonly Outbox[], rules: ReceiverRules): number {
+    return this.#due(outboxes, rules).length;
   }
 
-  #due(books: readonly NotificationBook[], rules: ReceiverRules): readonly Due[] {
-    return books.flatMap((book) => {
-      const isSilent = book.earlierSenders > 1 && !this.#type.removesDoubles;
-      return book.notifications().flatMap((notification): Due[] => {
-        const reason = dueMessage(notification, rules, () => book.isHandled(notification));
+  #due(outboxes: readonly Outbox[], rules: ReceiverRules): readonly Due[] {
+    return outboxes.flatMap((outbox) => {
+      const isSilent = outbox.earlierSenders > 1 && !this.#type.removesDoubles;
+      return outbox.notifications().flatMap((notification): Due[] => {
+        const reason = dueMessage(notification, rules, () => outbox.isHandled(notification));
         // Who told people tells them the end too.
         const mayTell = !isSilent || notification.deliveries.length > 0;
         if (reason === null || !mayTell) return [];
         const { id, severity } = notification;
-        return [{ key: `${id} ${reason}`, cause: id, severity, book, notification, reason }];
+        return [{ key: `${id} ${reason}`, cause: id, severity, outbox, notification, reason }];
       });
     });
   }
 
   async #send(due: Due, { name, timeZone }: ReceiverRules): Promise<void> {
-    const { book, notification, reason } = due;
+    const { outbox, notification, reason } = due;
     const { id } = notification;
     const wasBegun = isBegun(notification, name, reason);
-    const isRepeat = book.earlierSenders > 0 || (this.#schedule.mayHaveArrived(due) ?? wasBegun);
+    const isRepeat = outbox.earlierSenders > 0 || (this.#schedule.mayHaveArrived(due) ?? wasBegun);
     const begun = wasBegun
       ? notification
-      : withBegun(withIncident(notification, book.notifications()), name, reason);
-    if (!wasBegun) book.change(id, () => begun);
-    if (!(await book.isShared())) return this.#schedule.givenUp(due);
+      : withBegun(withIncident(notification, outbox.notifications()), name, reason);
+    if (!wasBegun) outbox.change(id, () => begun);
+    if (!(await outbox.isShared())) return this.#schedule.givenUp(due);
     // While an answer is awaited, another server may have gone on with this notification.
-    const noteTold = (): void =>
-      book.change(id, (current) =>
-        isSameMessage(current, begun, name) ? withTold(current, name, reason, begun) : current,
+    const noteDelivered = (): void =>
+      outbox.change(id, (current) =>
+        isSameMessage(current, begun, name) ? withDelivered(current, name, reason, begun) : current,
       );
     const limitMs = Math.max(this.#type.answerMs ?? answerMs, isRepeat ? longAnswerMs : 0);
     try {
-      const message = book.compose(begun, reason, {
+      const message = outbox.compose(begun, reason, {
         isRepeat: isRepeat && !this.#type.removesDoubles,
         timeZone,
         receiver: name,
@@ -119,18 +119,18 @@ export class Lane {
       const answer = await this.#receiver.tell(message, AbortSignal.timeout(limitMs));
       this.#schedule.taken(due, answer, this.#nowMs());
       this.#onTry(null);
-      noteTold();
+      noteDelivered();
     } catch (error) {
       this.#schedule.failed(due, failedTry(error, isRepeat), this.#nowMs());
       this.#onTry(errorText(error));
       // People have it twice by now, or their mail server loses it each time.
-      if (isRepeat && error instanceof NotifyError && error.code === "UNANSWERED") noteTold();
+      if (isRepeat && error instanceof NotifyError && error.code === "UNANSWERED") noteDelivered();
     }
   }
 }
 
 interface Due extends DueMessage {
-  readonly book: NotificationBook;
+  readonly outbox: Outbox;
   readonly notification: Notification;
   readonly reason: MessageReason;
 }

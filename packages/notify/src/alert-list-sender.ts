@@ -1,7 +1,7 @@
 import { errorText } from "@ringrift/protocol";
 import { NotifyError } from "./notify-error.ts";
-import type { LaneState } from "./plan/send-schedule.ts";
-import type { KeptState, Receiver } from "./receiver.ts";
+import type { SenderState } from "./plan/send-schedule.ts";
+import type { AlertList, Receiver } from "./receiver.ts";
 
 /** A receiver gets all alerts this often, and soon after a change unless it wants fewer calls. */
 const everyMs = 60_000;
@@ -9,14 +9,14 @@ const soonMs = 500;
 const firstRetryMs = 1000;
 const timeLimitMs = 15_000;
 
-type KeptReceiver = Receiver & Required<Pick<Receiver, "keep">>;
+type ListReceiver = Receiver & Required<Pick<Receiver, "keep">>;
 
 /**
  * Sends a receiver all alerts again and again, as Alertmanager expects it. It needs no memory of
  * what was sent.
  */
-export class Keeper {
-  readonly #receiver: KeptReceiver;
+export class AlertListSender {
+  readonly #receiver: ListReceiver;
   readonly #gapMs: number;
   readonly #nowMs: () => number;
   #isBusy = false;
@@ -24,15 +24,15 @@ export class Keeper {
   #nextMs = 0;
   #soonestMs = 0;
   #failures = 0;
-  #state: LaneState = { works: null, answer: "", failingSince: null };
+  #state: SenderState = { works: null, answer: "", failingSince: null };
 
-  constructor(receiver: KeptReceiver, nowMs: () => number) {
+  constructor(receiver: ListReceiver, nowMs: () => number) {
     this.#receiver = receiver;
     this.#gapMs = receiver.keepGapMs ?? soonMs;
     this.#nowMs = nowMs;
   }
 
-  get state(): LaneState {
+  get state(): SenderState {
     return this.#state;
   }
 
@@ -41,7 +41,7 @@ export class Keeper {
     this.#nextMs = 0;
   }
 
-  run(state: KeptState): void {
+  run(state: AlertList): void {
     const now = this.#nowMs();
     if (this.#isBusy || now < this.#soonestMs) return;
     const changed = state.alerts
@@ -54,7 +54,7 @@ export class Keeper {
     });
   }
 
-  async #tell(state: KeptState, changed: string): Promise<void> {
+  async #tell(state: AlertList, changed: string): Promise<void> {
     try {
       const answer = await this.#receiver.keep(state, AbortSignal.timeout(timeLimitMs));
       this.#sent = changed;

@@ -26,7 +26,7 @@ export type AlertNode = Pick<
 >;
 
 /** What can be known of the faults of one node, or of the cluster, at one moment. */
-export interface Sight {
+export interface Visibility {
   /**
    * False where a fault of this kind may exist unlisted: the node does not answer, or its checks
    * have not run.
@@ -55,13 +55,13 @@ const needNodes: ReadonlySet<string> = new Set([
   "loss_invalid",
 ]);
 
-export function sightOfCluster(isSettled: boolean): Sight {
+export function visibilityOfCluster(isSettled: boolean): Visibility {
   return { wouldList: (kind) => isSettled || !needNodes.has(kind), removed: null };
 }
 
 /** @param rules Say which of their own faults they cannot know yet. */
-export function sightOfNode(node: AlertNode, rules?: Pick<RuleFaults, "isKnown">): Sight {
-  if (node.state === "retired") return sightOfRemoved("The node was retired.");
+export function visibilityOfNode(node: AlertNode, rules?: Pick<RuleFaults, "isKnown">): Visibility {
+  if (node.state === "retired") return visibilityOfRemoved("The node was retired.");
   // A server that has just started calls nodes suspect from which it has had no heartbeat yet.
   const isHeard = node.link === "alive" || (node.link === "suspect" && node.reportAgeSeconds !== null);
   const partsKnown = isHeard && arePartsKnown(node);
@@ -82,13 +82,13 @@ export function sightOfNode(node: AlertNode, rules?: Pick<RuleFaults, "isKnown">
  * For a node that left the list: it was forgotten, or a server that has just started does not see
  * it yet.
  */
-export function sightOfMissing(isSettled: boolean): Sight {
+export function visibilityOfMissing(isSettled: boolean): Visibility {
   return isSettled
-    ? sightOfRemoved("The node is no longer part of the cluster.")
+    ? visibilityOfRemoved("The node is no longer part of the cluster.")
     : { wouldList: () => false, removed: null };
 }
 
-function sightOfRemoved(removed: string): Sight {
+function visibilityOfRemoved(removed: string): Visibility {
   return { wouldList: () => true, removed };
 }
 

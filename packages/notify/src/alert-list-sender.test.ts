@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
-import { Keeper } from "./keeper.ts";
+import { AlertListSender } from "./alert-list-sender.ts";
 import { alert, context } from "./notification.test.kit.ts";
 import { NotifyError } from "./notify-error.ts";
-import type { KeptState } from "./receiver.ts";
+import type { AlertList } from "./receiver.ts";
 import { heartbeat } from "./receivers/heartbeat/heartbeat.ts";
 
 const { keepGapMs } = heartbeat.open("http://127.0.0.1:9/");
@@ -15,7 +15,7 @@ async function calls(
 ): Promise<readonly number[]> {
   const called: number[] = [];
   let second = 0;
-  const keeper = new Keeper(
+  const listSender = new AlertListSender(
     {
       tell: answer,
       keep: () => {
@@ -27,9 +27,9 @@ async function calls(
     () => second * 1000,
   );
   const state = { cluster: context.cluster, pageUrl: null, wallSeconds: 0 };
-  for (const alerts: KeptState["alerts"][number][] = []; second < seconds; second += 1) {
+  for (const alerts: AlertList["alerts"][number][] = []; second < seconds; second += 1) {
     alerts.push(alert(`gpu-${second}`));
-    keeper.run({ ...state, alerts: [...alerts] });
+    listSender.run({ ...state, alerts: [...alerts] });
     await new Promise((resolve) => setImmediate(resolve));
   }
   return called;

@@ -1,7 +1,7 @@
 import type { SmiReport } from "./smi-parse.ts";
 
 /** What nvidia-smi last said, for the checks that judge it beside the one that asks. */
-interface BoardEntry {
+interface DatedReport {
   /** Null when it gave no whole answer. */
   readonly report: SmiReport | null;
   /** Whether this host is one without NVIDIA hardware. */
@@ -13,22 +13,22 @@ interface BoardEntry {
 }
 
 /** Where the GPU probe leaves each answer, so that one call of nvidia-smi serves every check. */
-export interface GpuBoard {
-  post(entry: BoardEntry): void;
+export interface LatestGpuReport {
+  set(entry: DatedReport): void;
   /** The newest entry; waits for the first. */
-  read(signal: AbortSignal): Promise<BoardEntry>;
+  read(signal: AbortSignal): Promise<DatedReport>;
 }
 
-export function createGpuBoard(): GpuBoard {
-  let latest: BoardEntry | null = null;
-  let posted: (entry: BoardEntry) => void = () => {};
-  const first = new Promise<BoardEntry>((resolve) => {
-    posted = resolve;
+export function createLatestGpuReport(): LatestGpuReport {
+  let latest: DatedReport | null = null;
+  let onFirst: (entry: DatedReport) => void = () => {};
+  const first = new Promise<DatedReport>((resolve) => {
+    onFirst = resolve;
   });
   return {
-    post: (entry) => {
+    set: (entry) => {
       latest = entry;
-      posted(entry);
+      onFirst(entry);
     },
     read: (signal) =>
       latest === null

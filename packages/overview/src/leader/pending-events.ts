@@ -1,7 +1,7 @@
 // core: pure
 import type { EventOccurrence, RecordedEvent } from "@ringrift/protocol";
 
-interface HeldEvent {
+interface PendingEvent {
   readonly occurrence: EventOccurrence;
   /** Seconds since 1970. */
   readonly time: number;
@@ -17,9 +17,9 @@ const subjects = ["nodeId", "alertId", "silenceId", "leaderId", "circuit"] as co
  * Events that a server saw while another one led. The leader records them. If it stopped at that
  * moment, the next leader does. So each event is recorded once, and none is lost.
  */
-export class HeldEvents {
+export class PendingEvents {
   readonly #server: string;
-  #events: readonly HeldEvent[] = [];
+  #events: readonly PendingEvent[] = [];
   #hasHeardLeader = false;
 
   /** @param server the node id of this server */
@@ -46,16 +46,16 @@ export class HeldEvents {
    *
    * @param recorded the newest events that are known
    */
-  take(recorded: readonly RecordedEvent[]): readonly HeldEvent[] {
-    const held = this.#events;
-    if (held.length === 0) return held;
+  take(recorded: readonly RecordedEvent[]): readonly PendingEvent[] {
+    const pending = this.#events;
+    if (pending.length === 0) return pending;
     this.#events = [];
     const ofOthers = recorded.filter(({ emitter }) => emitter !== this.#server);
-    return held.filter((event) => !ofOthers.some((other) => isSame(event, other)));
+    return pending.filter((event) => !ofOthers.some((other) => isSame(event, other)));
   }
 }
 
-function isSame({ occurrence, time }: HeldEvent, other: RecordedEvent): boolean {
+function isSame({ occurrence, time }: PendingEvent, other: RecordedEvent): boolean {
   const data: Readonly<Record<string, unknown>> = { ...occurrence.data };
   return (
     occurrence.name === other.name &&

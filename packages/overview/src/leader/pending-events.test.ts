@@ -1,7 +1,7 @@
 import type { EventOccurrence, RecordedEvent } from "@ringrift/protocol";
 import { describe, expect, it } from "vitest";
 import { start } from "../overview.test.kit.ts";
-import { HeldEvents } from "./held-events.ts";
+import { PendingEvents } from "./pending-events.ts";
 
 const down = (nodeId: string): EventOccurrence => ({ name: "NODE_DOWN", data: { nodeId, reason: "" } });
 const recorded = (nodeId: string, time: number): RecordedEvent => ({
@@ -16,33 +16,33 @@ const recorded = (nodeId: string, time: number): RecordedEvent => ({
 
 describe("what a server has seen that does not lead", () => {
   it("is told by the next leader where the last one did not, with the time at which it happened", () => {
-    const held = new HeldEvents("server-1");
-    held.add(down("a"), start);
-    held.add(down("b"), start + 1);
-    const untold = held.take([recorded("a", start + 2)]);
+    const pending = new PendingEvents("server-1");
+    pending.add(down("a"), start);
+    pending.add(down("b"), start + 1);
+    const untold = pending.take([recorded("a", start + 2)]);
     expect(untold).toEqual([{ occurrence: down("b"), time: start + 1 }]);
-    expect(held.take([])).toEqual([]);
+    expect(pending.take([])).toEqual([]);
   });
 
   it("is no news when it is how a server that has just started found the cluster", () => {
-    const held = new HeldEvents("server-1");
-    held.add(down("a"), start);
-    held.leaderHeard(start + 1);
-    expect(held.take([])).toEqual([]);
+    const pending = new PendingEvents("server-1");
+    pending.add(down("a"), start);
+    pending.leaderHeard(start + 1);
+    expect(pending.take([])).toEqual([]);
   });
 
   it("is forgotten once the leader was heard later", () => {
-    const held = new HeldEvents("server-1");
-    held.leaderHeard(start - 1);
-    held.add(down("a"), start);
-    held.add(down("b"), start + 8);
-    held.leaderHeard(start + 10);
-    expect(held.take([]).map(({ occurrence }) => occurrence)).toEqual([down("b")]);
+    const pending = new PendingEvents("server-1");
+    pending.leaderHeard(start - 1);
+    pending.add(down("a"), start);
+    pending.add(down("b"), start + 8);
+    pending.leaderHeard(start + 10);
+    expect(pending.take([]).map(({ occurrence }) => occurrence)).toEqual([down("b")]);
   });
 
   it("is told again when it happened before as well", () => {
-    const held = new HeldEvents("server-1");
-    held.add(down("a"), start);
-    expect(held.take([recorded("a", start - 60)])).toHaveLength(1);
+    const pending = new PendingEvents("server-1");
+    pending.add(down("a"), start);
+    expect(pending.take([recorded("a", start - 60)])).toHaveLength(1);
   });
 });
