@@ -31,11 +31,6 @@ interface Searcher {
 }
 
 const mark = "?mutant=";
-/** A mutant loads the sources of what stands beside it, and not what was built of them. */
-const protocol = {
-  name: "@ringrift/protocol",
-  source: new URL("../../protocol/src/index.ts", import.meta.url).href,
-};
 
 export function sourceOf({ file }: Mutant): URL {
   return new URL(`../src/core/${file}`, import.meta.url);
@@ -57,11 +52,8 @@ export async function huntMutants(
     // A module loaded for a mutant loads the rest of this package for the same mutant.
     resolve: (specifier, context, next) => {
       const name = context.parentURL?.split(mark)[1];
-      const result = next(
-        name !== undefined && specifier === protocol.name ? protocol.source : specifier,
-        context,
-      );
-      const own = /^[./]|^file:/.test(specifier) || specifier === protocol.name;
+      const result = next(specifier, context);
+      const own = /^[./]|^file:/.test(specifier) || specifier === "@ringrift/protocol";
       return name !== undefined && own && !result.url.includes(mark)
         ? { ...result, url: result.url + mark + name }
         : result;
