@@ -12,6 +12,7 @@ class TestScheduler implements WorkScheduler {
   readonly acts: string[] = [];
   drain_: Drain | null = null;
   fails = false;
+  isDown = false;
   beforeAct: () => void = () => undefined;
 
   constructor(scheduler: Scheduler) {
@@ -29,7 +30,7 @@ class TestScheduler implements WorkScheduler {
 
   async look(name: string) {
     this.beforeAct();
-    return name === "a" && !this.fails ? { name, isDown: false, drain: this.drain_ } : null;
+    return name === "a" && !this.fails ? { name, isDown: this.isDown, drain: this.drain_ } : null;
   }
 
   async drain(_: unknown, order: { readonly alert: string | null; readonly reason: string }) {
@@ -112,6 +113,19 @@ it("a node is drained once, and works again once it has been well for a minute",
   await tick(600);
   expect(slurm.acts).toEqual([`drain ${alertId}`, "undrain"]);
   expect(memory()).toMatchObject({ isKnown: true, drains: [], past: [{ node: "a", byPerson: false }] });
+});
+
+it("a node that its job scheduler has down is drained only once it is up again", async () => {
+  const slurm = new TestScheduler("slurm");
+  slurm.isDown = true;
+  const { recovery, tick } = startWith([slurm]);
+  recovery.lead(true);
+  await tick();
+  await tick();
+  expect(slurm.acts).toEqual([]);
+  slurm.isDown = false;
+  await tick();
+  expect(slurm.acts).toEqual([`drain ${alertId}`]);
 });
 
 it("a node that a person drained meanwhile stays drained when it is well", async () => {

@@ -12,7 +12,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import type { ListedEvent } from "@ringrift/protocol";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
+import { startsPerEmitter } from "../core/known-starts.ts";
 import { createSqliteStore, type SqliteStore, type SqliteStoreOptions } from "./sqlite-store.ts";
 
 let folder: string;
@@ -62,6 +63,26 @@ function numbers(list: readonly ListedEvent[]): readonly number[] {
 }
 
 describe("events", () => {
+  it("keep the bound of the start that came last, also where a clock that was set back gave it the lowest number", async () => {
+    const clock = vi.spyOn(Date, "now").mockReturnValue(noon * 1000);
+    onTestFinished(() => clock.mockRestore());
+    const first = createStore();
+    await first.open();
+    const startAt = (start: number) => ({ emitter: "server-1", start, upTo: 1 });
+    first.append(
+      [event(1, { start: 1000 })],
+      Array.from({ length: startsPerEmitter }, (_, index) => startAt(1000 + index)),
+    );
+    await first.ofStart("server-1", 1000, 0, 1);
+    clock.mockReturnValue((noon + 60) * 1000);
+    first.append([event(2, { start: 5 })], [startAt(5)]);
+    await first.close();
+    const { starts } = await createStore().open();
+    expect(starts).toHaveLength(startsPerEmitter);
+    expect(starts).toContainEqual(startAt(5));
+    expect(starts).not.toContainEqual(startAt(1000));
+  });
+
   it("are the same after a restart, those of unknown names too", async () => {
     const first = createStore();
     expect(await first.open()).toEqual({ lastSeq: 0, starts: [] });

@@ -45,6 +45,17 @@ describe("a generation", () => {
     expect([next.value, next.term]).toEqual([5, 0]);
   });
 
+  it("begins at term 0 when it rises while the server runs, and with another back end", () => {
+    const generation = openGeneration(directory, "etcd");
+    generation.noteTerm(9);
+    generation.hear(5);
+    expect(generation.term).toBe(0);
+    generation.noteTerm(2);
+    expect(openGeneration(directory, "etcd").term).toBe(2);
+    expect(openGeneration(directory, "mesh").term).toBe(0);
+    expect(openGeneration(directory, "mesh").term).toBe(0);
+  });
+
   it("begins anew when its file is torn or edited, and takes the cluster's from the next server that it hears", () => {
     openGeneration(directory, "mesh").raise(4);
     const path = join(directory, "generation.json");

@@ -1,0 +1,65 @@
+import type { MeshStatus } from "@ringrift/mesh";
+import { HealthThresholds } from "@ringrift/protocol";
+import { expect, it } from "vitest";
+import { type HostProblems, ServerReport } from "./server-report.ts";
+
+const start = 1_800_000_000;
+const daySeconds = 86_400;
+const noProblem: HostProblems = { address: null, files: null, history: null, damaged: [] };
+const noKey = { kid: null, keyExpiresAt: null, keyringExpiresAt: null, certificateExpiresAt: null };
+type Vote = NonNullable<MeshStatus["elector"]>;
+
+function server() {
+  let now = start;
+  const clock = { nowSeconds: () => now, wallSeconds: () => now };
+  const report = new ServerReport({ version: "1", startedAt: start, thresholds: HealthThresholds, clock });
+  /** @returns the faults that it reports after a look at this second */
+  const look = (
+    second: number,
+    problems: Partial<HostProblems> = {},
+    vote: Partial<Vote> = {},
+    proof: MeshStatus["proof"] = noKey,
+  ) => {
+    now = start + second;
+    report.look({ proof, elector: vote as Vote }, { ...noProblem, ...problems });
+    return report.full().faults?.map(({ summary }) => summary);
+  };
+  return { report, look };
+}
+
+it.each([
+  [{}, {}, []],
+  [{ history: "full" }, {}, ["The server cannot save its history"]],
+  [{ files: "full", history: "full" }, {}, ["The server cannot save its data"]],
+  [{ files: "full" }, { cannotSave: true }, ["The server cannot save its vote, so it does not vote"]],
+  [{ address: "gone" }, { cannotSave: false }, ["The server cannot listen on its address"]],
+])("a server with the problems %j and the vote %j reports %j", (problems, vote, faults) => {
+  expect(server().look(0, problems, vote)).toEqual(faults);
+});
+
+it.each([
+  [{ damaged: ["nodes.json"] }, {}],
+  [{}, { damagedFiles: ["vote.json"] }],
+])("a file that was damaged at the start is a fault for one day: %j %j", (problems, vote) => {
+  const { look } = server();
+  expect(look(daySeconds - 1, problems, vote)).toEqual([
+    expect.stringContaining("could not use a saved file"),
+  ]);
+  expect(look(daySeconds, problems, vote)).toEqual([]);
+});
+
+it("checks its credentials once a minute however often it looks, and at once after a reload", () => {
+  const { report, look } = server();
+  const checkedAt = (second: number): number => {
+    look(second);
+    return (report.full().checks[0]?.observedAt ?? 0) - start;
+  };
+  expect([0, 1, 59, 60, 61].map(checkedAt)).toEqual([0, 0, 0, 60, 60]);
+  report.renew();
+  expect(checkedAt(62)).toBe(62);
+});
+
+it("reports a certificate that expires soon", () => {
+  const proof = { ...noKey, certificateExpiresAt: start + daySeconds };
+  expect(server().look(0, {}, {}, proof)).toEqual([expect.stringMatching(/certificate/)]);
+});

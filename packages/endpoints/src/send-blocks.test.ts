@@ -1,0 +1,43 @@
+import { once } from "node:events";
+import { ServerResponse } from "node:http";
+import { connect, type Socket } from "node:net";
+import { Hono } from "hono";
+import { expect, it, onTestFinished, vi } from "vitest";
+import type { EndpointsApp } from "./endpoints-app.ts";
+import { listen } from "./listen.ts";
+import { sendBlocks } from "./send-blocks.ts";
+
+it("closes the connection of a reader that has stood still for 30 s", async () => {
+  const { setTimeout: limit } = ServerResponse.prototype;
+  // The same limit, in a hundredth of the time.
+  const limits = vi.spyOn(ServerResponse.prototype, "setTimeout").mockImplementation(function (
+    this: ServerResponse,
+    ms,
+    act,
+  ) {
+    return limit.call(this, ms / 100, act);
+  });
+  // More than the kernel takes for a connection.
+  const blocks = new Array<Uint8Array<ArrayBuffer>>(64).fill(new Uint8Array(1024 * 1024));
+  const sent = Promise.withResolvers<Socket>();
+  const app: EndpointsApp = new Hono();
+  app.get("/", async (context) => {
+    const answer = await sendBlocks(context, blocks, {});
+    sent.resolve(context.env.incoming.socket);
+    return answer;
+  });
+  const server = await listen({ app, host: "127.0.0.1", port: 0 });
+  const reader = connect(server.port, "127.0.0.1").pause();
+  onTestFinished(async () => {
+    reader.destroy();
+    await server.close();
+  });
+  reader.write("GET / HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n");
+
+  const connection = await sent.promise;
+  expect(limits).toHaveBeenCalledWith(30_000, expect.any(Function));
+  if (!connection.destroyed) await once(connection, "close");
+  let bytes = 0;
+  for await (const chunk of reader) bytes += chunk.length;
+  expect(bytes).toBeLessThan(64 * 1024 * 1024);
+});
