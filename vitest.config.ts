@@ -1,6 +1,7 @@
 import { availableParallelism } from "node:os";
 import { fileURLToPath } from "node:url";
 import { configDefaults, defineConfig, type ViteUserConfig } from "vitest/config";
+import { LongestFirst } from "./vitest.order.ts";
 
 const pathOf = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
 
@@ -32,6 +33,7 @@ const config: ViteUserConfig = defineConfig({
     },
     // Loading the modules again for each test file takes longer than most tests.
     isolate: false,
+    sequence: { sequencer: LongestFirst },
     globalSetup: pathOf("vitest.programs.ts"),
     setupFiles: pathOf("vitest.setup.ts"),
   },

@@ -1,9 +1,5 @@
-import { constants, setPriority } from "node:os";
 import { expect, it } from "vitest";
 import { runMonth } from "../src/quiet/month.ts";
-
-// It computes for minutes, and leaves the processors to the programs of `quiet.test.ts`, which run meanwhile.
-setPriority(constants.priority.PRIORITY_BELOW_NORMAL);
 
 /** It takes a few minutes, and much longer on a busy machine. */
 const limitMs = 1_800_000;
