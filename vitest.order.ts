@@ -2,10 +2,10 @@ import { BaseSequencer, type TestSpecification } from "vitest/node";
 
 /** System tests that take minutes, the longest first. The end of CI's log lists them. */
 const longest = [
-  "install",
   "recovery",
-  "installed-package",
   "libraries",
+  "installed-package",
+  "install",
   "page",
   "training",
   "demo",

@@ -12,9 +12,14 @@ import { waitFor } from "../src/program.ts";
 const root = fileURLToPath(new URL("../..", import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), "ringrift libraries "));
 let oldestNode = "";
+/** The tarballs that install alone. */
+let alone: readonly string[] = [];
+const tarballOf = (name: string): string => alone.find((path) => path.includes(`/ringrift-${name}-`)) ?? "";
+const programNames = ["health-server", "node-agent", "cli"];
 
 beforeAll(async () => {
   oldestNode = await installNode(join(folder, "node"), oldestNodeVersion());
+  alone = await pack("scorer", "history", "probes", ...programNames);
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
@@ -60,7 +65,7 @@ describe("a library in an empty folder, with the oldest Node", () => {
     ["history", /name: 'NODE_DOWN'/],
     ["probes", /^memory \w+ /m],
   ])("%s installs alone, and runs the example of its README with types", async (name, printed) => {
-    const project = await install(...(await pack(name)));
+    const project = await install(tarballOf(name));
     const readme = readFileSync(join(project, "node_modules/@ringrift", name, "README.md"), "utf8");
     expect(await checkAndRun(project, /```ts\n(.*?)```/s.exec(readme)?.[1] ?? "")).toMatch(printed);
     expect(readdirSync(join(project, "node_modules/@ringrift"))).toEqual([name]);
@@ -88,7 +93,7 @@ describe("a library in an empty folder, with the oldest Node", () => {
   });
 
   it("the packages of the programs need no other, and make a cluster", async () => {
-    const project = await install(...(await pack("health-server", "node-agent", "cli")));
+    const project = await install(...programNames.map(tarballOf));
     expect(readdirSync(join(project, "node_modules")).filter((name) => name[0] !== ".")).toEqual([
       "@ringrift",
     ]);
