@@ -73,6 +73,7 @@ export function hitJobs(node: NodeHealth): readonly string[] {
   const { faults, endedJobs, link, state, jobs } = node;
   const isOpen = ({ fault }: EndedJob): boolean => faults.some((open) => isSameFault(open, fault));
   const lost = link === "down" && state === "offline" && isKnown(node) ? (jobs ?? []) : [];
+  if (endedJobs.length + lost.length === 0) return [];
   // A job that starts again keeps its number, and may end each time that a fault comes back.
   const texts = new Set([
     ...endedJobs.filter(isOpen).map((job) => `${jobText(job)} ended`),

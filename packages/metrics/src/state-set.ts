@@ -12,5 +12,11 @@ export function stateSet<State extends string>(
   label = "state",
 ): MetricSample[] {
   if (current === null) return [];
-  return states.map((state) => ({ labels: { ...labels, [label]: state }, value: state === current ? 1 : 0 }));
+  // To copy an object is several times quicker than to add a computed name to it, and a large cluster has thousands.
+  const first = { ...labels, [label]: "" };
+  return states.map((state) => {
+    const own = { ...first };
+    own[label] = state;
+    return { labels: own, value: state === current ? 1 : 0 };
+  });
 }
