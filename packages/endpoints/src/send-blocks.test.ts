@@ -1,6 +1,8 @@
+import { execFile } from "node:child_process";
 import { once } from "node:events";
 import { ServerResponse } from "node:http";
 import { connect, type Socket } from "node:net";
+import { promisify } from "node:util";
 import { Hono } from "hono";
 import { expect, it, onTestFinished, vi } from "vitest";
 import type { EndpointsApp } from "./endpoints-app.ts";
@@ -40,4 +42,19 @@ it("closes the connection of a reader that has stood still for 30 s", async () =
   let bytes = 0;
   for await (const chunk of reader) bytes += chunk.length;
   expect(bytes).toBeLessThan(64 * 1024 * 1024);
+});
+
+it("sends the whole body in a program that had a server of Hono before it loaded this package", async () => {
+  const program = `
+    const { Hono } = await import("hono");
+    const { listen } = await import("./listen.ts");
+    const app = new Hono();
+    const server = await listen({ app, host: "127.0.0.1", port: 0 });
+    const { sendBlocks } = await import("./send-blocks.ts");
+    app.get("/", (context) => sendBlocks(context, [new Uint8Array(20e6)], {}));
+    console.log(String((await (await fetch("http://127.0.0.1:" + server.port)).bytes()).length));
+    await server.close();`;
+  const args = ["--input-type=module", "--eval", program];
+  const printed = await promisify(execFile)(process.execPath, args, { cwd: import.meta.dirname });
+  expect(printed).toMatchObject({ stdout: "20000000\n", stderr: "" });
 });

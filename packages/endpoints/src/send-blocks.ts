@@ -29,5 +29,6 @@ export async function sendBlocks(
     await nextTurn();
   }
   outgoing.end();
-  return RESPONSE_ALREADY_SENT;
+  // Where a server ran before this module was loaded, Hono knows only a copy for an answer that was sent.
+  return RESPONSE_ALREADY_SENT.clone();
 }
