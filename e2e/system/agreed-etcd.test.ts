@@ -3,6 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Agreeing, type AgreeingServer, startAgreeing } from "../src/agreeing.ts";
 import { type EtcdCluster, startEtcd } from "../src/etcd.ts";
 import { FaultProxy } from "../src/fault-proxy.ts";
+import { waitFor } from "../src/program.ts";
 
 let etcd: EtcdCluster;
 let agreeing: Agreeing;
@@ -45,6 +46,15 @@ async function proposed(server: AgreeingServer, word: string): Promise<string> {
   throw new Error("no proposal succeeded");
 }
 
+/** etcd can name a leader before a follower has a connection to it, and a lease can end at any moment. Nothing is changed then. */
+async function byFollower(word: string) {
+  return await waitFor("a leader that a follower reaches", async () => {
+    const leader = await agreeing.leader();
+    const outcome = await follower(leader).propose(word);
+    return !outcome.ok && outcome.code === "NO_LEADER" ? null : { leader, outcome };
+  });
+}
+
 async function transaction(question: object): Promise<{ readonly succeeded?: boolean }> {
   const answer = await fetch(`${etcd.members[0]?.url}/v3/kv/txn`, {
     method: "POST",
@@ -57,23 +67,18 @@ async function transaction(question: object): Promise<{ readonly succeeded?: boo
 // The steps build on one another.
 describe("what servers agreed on by a real etcd", () => {
   it("is told by a follower's proposal, and every server hears of it", async () => {
-    const leader = await agreeing.leader();
-    let outcome = await follower(leader).propose("first");
-    // On a busy machine a lease can end at any moment. Nothing was changed then.
-    if (!outcome.ok && outcome.code === "NO_LEADER")
-      outcome = await follower(await agreeing.leader()).propose("first");
+    const { outcome } = await byFollower("first");
     expect(outcome).toMatchObject({ ok: true, value: "first ", confirmed: true });
     expect(await agreeing.settled((value) => value === "first ")).toMatchObject({
       stamp: outcome.ok ? outcome.stamp : "",
     });
-    expect(await follower(leader).propose("bad")).toMatchObject({ ok: false, code: "BAD_WORD" });
+    expect((await byFollower("bad")).outcome).toMatchObject({ ok: false, code: "BAD_WORD" });
   });
 
   it("outlives the leader that is killed at once, and a restart of every server, one of them with an empty disk", async () => {
-    const leader = await agreeing.leader();
-    const told = await follower(leader).propose("second");
+    const { leader, outcome } = await byFollower("second");
     await leader.program.kill("SIGKILL");
-    expect(told).toMatchObject({ ok: true });
+    expect(outcome).toMatchObject({ ok: true });
     await agreeing.settled((value) => value.endsWith("second "), others(leader));
     await Promise.all(others(leader).map(({ program }) => program.kill("SIGKILL")));
     rmSync(leader.dataDir, { recursive: true });
