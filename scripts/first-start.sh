@@ -68,7 +68,7 @@ set -m
 group=$!
 set +m
 
-limit=$((SECONDS + 420))
+limit=$((SECONDS + 900))
 until grep -q 'Ctrl-C stops' "$work/log"; do
   kill -0 "$group" 2>/dev/null || fail "start ended before it was ready"
   [ "$SECONDS" -lt "$limit" ] || fail "start did not say in time that it runs"

@@ -17,10 +17,11 @@ let alone: readonly string[] = [];
 const tarballOf = (name: string): string => alone.find((path) => path.includes(`/ringrift-${name}-`)) ?? "";
 const programNames = ["health-server", "node-agent", "cli"];
 
+// Beside all other system tests, this takes minutes.
 beforeAll(async () => {
   oldestNode = await installNode(join(folder, "node"), oldestNodeVersion());
   alone = await pack("scorer", "history", "probes", ...programNames);
-});
+}, 900_000);
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 /** @returns what the command printed */
