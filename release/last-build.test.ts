@@ -15,7 +15,7 @@ function write(file: string, text = "new"): void {
 function joinsAgain(): boolean {
   const call = "(await import('./release/last-build.ts')).keepProgramsCurrent()";
   const command = `"${process.execPath}" --input-type=module --eval "${call}" 2>&1`;
-  return execFileSync("sh", ["-c", command], { cwd: root, encoding: "utf8" }).includes("Joining");
+  return execFileSync("sh", ["-c", command], { cwd: root, encoding: "utf8" }).includes("Building");
 }
 
 beforeAll(() => {

@@ -14,7 +14,7 @@ const noSource = /^(?:\..*|node_modules|dist|testdata)$|\.test\.|\.md$/;
 export function keepProgramsCurrent(): void {
   if (existsSync(record) && readFileSync(record, "utf8") === `${stateOfSources()} ${stateOf(results)}`)
     return;
-  console.error("Joining the programs.");
+  console.error("Building the programs.");
   // Scripts read what a command writes to standard output.
   execFileSync(process.execPath, [join(root, "release/build.ts")], { stdio: ["ignore", 2, 2] });
 }
