@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import {
   type Manifest,
@@ -17,6 +17,7 @@ export const packable: ReadonlyMap<string, WorkspacePackage> = new Map(
 );
 
 const manifestOf = (name: string): Manifest | undefined => packable.get(name)?.manifest;
+const directoryOf = (name: string): string => join(repositoryRoot, packable.get(name)?.folder ?? name);
 /** A program is joined with all that it needs. */
 const isProgram = (name: string): boolean => manifestOf(name)?.bin !== undefined;
 const fileOf = (name: string): string => `ringrift-${basename(name)}-${manifestOf(name)?.version}.tgz`;
@@ -28,13 +29,16 @@ export function withSiblings(name: string): readonly string[] {
 }
 
 export function buildLibraries(names: readonly string[]): void {
-  const filters = names.filter((name) => !isProgram(name)).map((name) => `--filter=${name}...`);
+  const libraries = [...new Set(names.flatMap(withSiblings))].filter((name) => !isProgram(name));
+  // Turbo restores a build from its cache beside the files of another one.
+  for (const name of libraries) rmSync(join(directoryOf(name), "dist"), { recursive: true, force: true });
+  const filters = libraries.map((name) => `--filter=${name}`);
   if (filters.length > 0) run(repositoryRoot, "pnpm", "run", "turbo", "build", ...filters);
 }
 
 /** A tarball as a registry would get it: it names `dist/`, and asks for its siblings. @returns its path */
 export function packPlain(name: string, destination: string): string {
-  run(packable.get(name)?.directory ?? "", "pnpm", "pack", "--pack-destination", destination);
+  run(directoryOf(name), "pnpm", "pack", "--pack-destination", destination);
   return join(destination, fileOf(name));
 }
 
