@@ -162,6 +162,29 @@ describe("a rule on events", () => {
     expect(faults()).toEqual([]);
   });
 
+  it("waits for the past events of each rule, and for none where no rule counts events", () => {
+    expect(withRules(hotGpu).orchestrator.rules.wantedEvents).toBeNull();
+    expect(withRules(gpuErrors).orchestrator.rules.wantedEvents).toEqual({
+      names: ["GPU_ERROR"],
+      withinSeconds: 3600,
+    });
+    const { rules } = withRules(`${gpuErrors}  downs: NODE_DOWN 2 times within 2h\n`).orchestrator;
+    expect(rules.wantedEvents).toEqual({ names: ["GPU_ERROR", "NODE_DOWN"], withinSeconds: 7200 });
+    expect(["custom:errors", "custom:downs", "gpu_lost"].map((kind) => rules.isKnown(kind))).toEqual([
+      false,
+      false,
+      true,
+    ]);
+  });
+
+  it("keeps the count of a node that the mesh does not list for a while", () => {
+    const { orchestrator, members, at, faults } = withRules(gpuErrors);
+    orchestrator.rules.takeEvents(errorsAt(0, 1, 2));
+    members(3, member("alive", "cpu-1"));
+    at(4);
+    expect(faults()).toMatchObject([{ kind: "custom:errors" }]);
+  });
+
   it("neither begins nor ends an alert before the events of the past are known", () => {
     const { orchestrator, at, rules } = withRules(gpuErrors);
     const alerts = timeline();
