@@ -179,10 +179,9 @@ export const hostFaults: Readonly<Record<string, HostFault>> = {
     begin: (host) => setPort(host, false),
     end: (host) => setPort(host, true),
   },
-  // It must hang for 2 minutes, from the next call on, which is up to 30 s later.
   "nvidia-smi hangs": {
     kinds: /^(gpu|check_gave_no_result)/,
-    withinSeconds: 165,
+    withinSeconds: 130,
     hangs: true,
     begin: (host) => host.hang(true),
     end: (host) => host.hang(false),

@@ -268,3 +268,11 @@ describe("a node's faults", () => {
     expect(summaries(condition, start - 4900)).toEqual([["/data is full", 100]]);
   });
 });
+
+it("A fault that began before its check found it has that age, and keeps its beginning", () => {
+  const condition = new NodeCondition(HealthThresholds);
+  const hung = createFault("gpu_driver_hung", "node", "nvidia-smi hangs");
+  condition.observe({ check: "gpu", state: "unhealthy", faults: [{ ...hung, ageSeconds: 122 }] }, start);
+  condition.observe({ check: "gpu", state: "unhealthy", faults: [{ ...hung, ageSeconds: 5 }] }, start + 90);
+  expect(condition.faults(start + 100)).toEqual([{ ...hung, ageSeconds: 222 }]);
+});

@@ -22,7 +22,8 @@ import { z } from "zod";
 export interface CheckOutcome {
   readonly check: string;
   readonly state: SignalState;
-  readonly faults: readonly Fault[];
+  /** With its age where the check knows that a fault began before it was found. */
+  readonly faults: readonly (Fault | OpenFault)[];
 }
 
 const checkHistorySchema = z.object({
@@ -184,9 +185,10 @@ function decayed({ failures, lastFailureAt }: CheckHistory, now: number): number
   return failures * 0.5 ** (Math.max(0, now - lastFailureAt) / quietHalfLifeSeconds);
 }
 
-function dated(faults: readonly Fault[], known: readonly DatedFault[], now: number): DatedFault[] {
-  return faults.map((fault) => {
-    const since = known.find((other) => isSame(fault, other))?.since ?? now;
+function dated(faults: CheckOutcome["faults"], known: readonly DatedFault[], now: number): DatedFault[] {
+  return faults.map((found) => {
+    const { ageSeconds, ...fault } = { ageSeconds: 0, ...found };
+    const since = known.find((other) => isSame(fault, other))?.since ?? now - ageSeconds;
     // After a clock was set back, ages count from now instead of standing still.
     return { ...fault, since: Math.min(since, now) };
   });

@@ -191,3 +191,10 @@ describe("a check that gives no result", () => {
     expect(severities(outcomes)).toEqual(["", "disk:a info"]);
   });
 });
+
+it("A check that got no answer says itself when it is asked again", async () => {
+  const judgement = { faults: [], absence: "unknown", reason: "no answer" } as const;
+  const run = async () => ({ ...toFinding("gpu", "", judgement, 0, 0), lookAgainSeconds: 22 });
+  const probe = { name: "gpu", timeoutSeconds: 1, run } as unknown as Probe;
+  expect((await watchedProbe(probe, { nowSeconds: () => 0 }).run()).lookAgainSeconds).toBe(22);
+});

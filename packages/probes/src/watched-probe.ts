@@ -56,7 +56,10 @@ export function watchedProbe(probe: Probe, options: WatchOptions): WatchedProbe 
       looks: probe.confirmRuns,
     });
     held = confirmed.held;
-    const waits = [outcome.lookAgainSeconds, confirmed.lookAgainSeconds].filter((wait) => wait !== undefined);
+    const { lookAgainSeconds: planned } = outcome;
+    // A check that got no answer knows best when to ask again.
+    const asked = gaveNothing && planned !== undefined ? [planned] : [planned, confirmed.lookAgainSeconds];
+    const waits = asked.filter((wait) => wait !== undefined);
     const next = waits.length === 0 ? outcome : { ...outcome, lookAgainSeconds: Math.min(...waits) };
     if (!gaveNothing) return withFaults(next, confirmed.faults);
     const seen = new Set(faults.map(faultKey));

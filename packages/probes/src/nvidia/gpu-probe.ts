@@ -4,7 +4,7 @@ import type { Probe } from "../probe.ts";
 import type { ProgramRun } from "../program-run.ts";
 import { expectedGpusOf, gpuParts } from "./gpu-parts.ts";
 import type { GpuPresenceOptions } from "./gpu-presence.ts";
-import { driverHungSeconds, judgeHostGpus } from "./host-gpus.ts";
+import { judgeHostGpus } from "./host-gpus.ts";
 import { isInContainer } from "./in-container.ts";
 import type { LatestGpuReport } from "./latest-gpu-report.ts";
 import { readMissingGpus } from "./missing-gpus.ts";
@@ -14,6 +14,7 @@ import { answerOf, gpusCalledLost, saysNoDevices } from "./smi-failure.ts";
 import { inforomRemarks } from "./smi-notices.ts";
 import { parseSmi, type SmiReport } from "./smi-parse.ts";
 import { createSmi } from "./smi-program.ts";
+import { patience, SmiSilence } from "./smi-silence.ts";
 
 export interface GpuProbeOptions extends GpuPresenceOptions {
   readonly nvidiaSmi: string;
@@ -28,11 +29,6 @@ export interface GpuProbeOptions extends GpuPresenceOptions {
 }
 
 const standardSmiSeconds = 20;
-/**
- * After a call without an answer the next one may take so many times as long: without persistence
- * mode, eight GPUs need up to 40 s to start for each call.
- */
-const patience = 4;
 /** Seven seconds more than the call may take: time to kill it and to say so. */
 const marginSeconds = 7;
 /** Links rarely change, and each question costs a start of nvidia-smi. */
@@ -55,7 +51,7 @@ export function createGpuProbe(options: GpuProbeOptions): Probe {
     hostRoot = "/",
   } = options;
   const isContainer = isInContainer(hostRoot);
-  const maxSmiMs = smiTimeoutMs * patience;
+  const maxSmiMs = smiTimeoutMs * patience.most;
   const smi = createSmi({ program: nvidiaSmi, timeoutMs: maxSmiMs, nowSeconds, hostRoot });
   const callSmi = (args: readonly string[], signal: AbortSignal, limitMs = smiTimeoutMs) =>
     smi(args, AbortSignal.any([signal, AbortSignal.timeout(limitMs)]));
@@ -64,36 +60,21 @@ export function createGpuProbe(options: GpuProbeOptions): Probe {
   let hadLinkFault = false;
   let remarksAskedAt = nowSeconds();
   let remarks = "";
-  let silentSince: number | null = null;
-  let isSlow = false;
+  const silence = new SmiSilence(smiTimeoutMs / 1000);
   let answeredRequests = roster.queryRequests;
 
-  /** Asks for all GPUs. `silentSeconds` is how long there has been no answer. */
-  async function askGpus(signal: AbortSignal): Promise<{ run: ProgramRun; silentSeconds: number }> {
+  async function askGpus(signal: AbortSignal): Promise<ProgramRun> {
     const askedAt = nowSeconds();
-    const limitMs = isSlow ? maxSmiMs : smiTimeoutMs;
-    const run = await callSmi(["-q", "-x"], signal, limitMs);
-    const now = nowSeconds();
-    // One call that took longer stood still with this whole machine.
-    const since = Math.max(askedAt, now - limitMs / 1000);
-    const isSilent = run.kind === "timed_out" || run.kind === "hung";
-    silentSince = isSilent ? (silentSince ?? since) : null;
-    isSlow = isSilent || (isSlow && (now - askedAt) * 2000 > smiTimeoutMs);
-    return {
-      run: run.kind === "timed_out" ? { ...run, afterSeconds: limitMs / 1000 } : run,
-      silentSeconds: silentSince === null ? 0 : now - silentSince,
-    };
-  }
-
-  /** So that a call ends soon after the driver has hung for long enough. */
-  function nextLookSeconds(silentSeconds: number): number | undefined {
-    if (silentSeconds === 0 || silentSeconds >= driverHungSeconds) return undefined;
-    return Math.max(5, driverHungSeconds - silentSeconds - maxSmiMs / 1000);
+    const limitSeconds = silence.limitSeconds(askedAt);
+    const run = await callSmi(["-q", "-x"], signal, Math.round(limitSeconds * 1000));
+    const hasAnswered = run.kind !== "timed_out" && run.kind !== "hung";
+    silence.note({ askedAt, endedAt: nowSeconds(), limitSeconds, hasAnswered });
+    return run.kind === "timed_out" ? { ...run, afterSeconds: limitSeconds } : run;
   }
 
   /** Only after a good answer, so that a driver that fails gets no more calls than necessary. */
   async function askNvlinks({ gpus }: SmiReport, signal: AbortSignal): Promise<void> {
-    if (isSlow || !nvlinks.worthAsking || nowSeconds() - nvlinksAskedAt < nvlinkEverySeconds) return;
+    if (silence.isSlow || !nvlinks.worthAsking || nowSeconds() - nvlinksAskedAt < nvlinkEverySeconds) return;
     nvlinksAskedAt = nowSeconds();
     const states = answerOf(await callSmi(["nvlink", "-s"], signal));
     if (states === null) return nvlinks.lose();
@@ -109,7 +90,7 @@ export function createGpuProbe(options: GpuProbeOptions): Probe {
 
   /** The report with what nvidia-smi says of damaged infoROMs, which it may leave out there. */
   async function withRemarks(report: SmiReport, signal: AbortSignal): Promise<SmiReport> {
-    if (!isSlow && nowSeconds() - remarksAskedAt >= remarksEverySeconds) {
+    if (!silence.isSlow && nowSeconds() - remarksAskedAt >= remarksEverySeconds) {
       remarksAskedAt = nowSeconds();
       remarks = inforomRemarks(answerOf(await callSmi([], signal)) ?? "");
     }
@@ -139,7 +120,7 @@ export function createGpuProbe(options: GpuProbeOptions): Probe {
       title: "NVIDIA GPUs",
       reads: "nvidia-smi -q -x, /sys/bus/pci/devices and /proc/driver/nvidia: every GPU of the host",
       intervalSeconds: 30,
-      timeoutSeconds: standardSmiSeconds * patience + marginSeconds,
+      timeoutSeconds: standardSmiSeconds * patience.most + marginSeconds,
       rules: [
         {
           state: "unhealthy",
@@ -182,7 +163,7 @@ export function createGpuProbe(options: GpuProbeOptions): Probe {
           latest.set({ ...noAnswer, at: nowSeconds() });
           throw error;
         });
-        const { run, silentSeconds } = await askGpus(signal);
+        const run = await askGpus(signal);
         const { report: bare, fault } = reportOf(run);
         const report = bare === null ? null : await withRemarks(bare, signal);
         const read = { report, fault };
@@ -217,7 +198,7 @@ export function createGpuProbe(options: GpuProbeOptions): Probe {
           expectedGpus,
           seen,
           nvlinks,
-          silentSeconds,
+          silentSeconds: silence.seconds,
           isContainer,
         });
         latest.set({
@@ -230,7 +211,7 @@ export function createGpuProbe(options: GpuProbeOptions): Probe {
           judgement: judged.judgement,
           gpus: judged.gpus,
           resources: { gpuUtilizationRatio: judged.utilizationRatio },
-          lookAgainSeconds: nextLookSeconds(silentSeconds),
+          lookAgainSeconds: silence.lookAgainSeconds,
         };
       },
     },

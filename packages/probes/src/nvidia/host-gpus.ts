@@ -1,5 +1,5 @@
 // core: pure
-import { createFault, type Fault, type GpuStatus } from "@ringrift/protocol";
+import { createFault, type Fault, type GpuStatus, type OpenFault } from "@ringrift/protocol";
 import { noResult, withEvidence, withWholeText } from "../check-faults.ts";
 import type { Judgement } from "../judgement.ts";
 import type { ProgramRun } from "../program-run.ts";
@@ -14,6 +14,7 @@ import type { GpuHardware } from "./pci-devices.ts";
 import { explainRun, gpusCalledLost, lostBusIds, type SmiFailure, saysNoDevices } from "./smi-failure.ts";
 import { noticeFaults } from "./smi-notices.ts";
 import type { GpuFacts, SmiReport } from "./smi-parse.ts";
+import { driverHungSeconds } from "./smi-silence.ts";
 
 /** GPUs that answered before, by bus id. */
 type SeenGpus = ReadonlyMap<string, GpuIdentity>;
@@ -45,8 +46,6 @@ export interface GpuJudgement {
 }
 
 const maxSeen = 64;
-/** A busy host may need 25 s for one answer of nvidia-smi; after this time its driver hangs. */
-export const driverHungSeconds = 120;
 
 /** Judges all GPUs of a host together: each GPU, and whether all are there that should be. */
 export function judgeHostGpus(all: GpuObservation): GpuJudgement {
@@ -205,7 +204,7 @@ function judgeFailure(observation: GpuObservation): GpuJudgement {
     const judgement: Judgement =
       silentSeconds < driverHungSeconds
         ? { faults: [], absence: "unknown", ...failure, details }
-        : { faults: [driverHung(failure.reason)], reason: "", details };
+        : { faults: [driverHung(failure.reason, silentSeconds)], reason: "", details };
     return { judgement, gpus: null, utilizationRatio: null };
   }
   // It names the GPUs that it lost; of the others nothing is known.
@@ -228,9 +227,11 @@ function judgeFailure(observation: GpuObservation): GpuJudgement {
   };
 }
 
-function driverHung(evidence: string): Fault {
-  const summary = "nvidia-smi has hung for 2 min: the state of the GPUs is unknown";
-  return createFault("gpu_driver_hung", "node", summary, { evidence });
+/** With its age: it has lasted already, so it is an alert at once. */
+function driverHung(evidence: string, silentSeconds: number): OpenFault {
+  const summary = "nvidia-smi hangs: the state of the GPUs is unknown";
+  const fault = createFault("gpu_driver_hung", "node", summary, { evidence });
+  return { ...fault, ageSeconds: Math.round(silentSeconds) };
 }
 
 function hardwareDetails({ hardware, expectedGpus }: GpuObservation): Record<string, unknown> {
