@@ -130,7 +130,13 @@ export function createHostChecks(options: HostChecksOptions): HostChecks {
       // Checks that only read files run together, and go out in one report.
       ...(probe.startsProgram === true ? {} : { phase: "host" }),
       run: () => watch(probe).run(),
-      lookAgainSeconds: (outcome: ProbeOutcome) => outcome.lookAgainSeconds,
+      lookAgainSeconds: ({ lookAgainSeconds = Number.POSITIVE_INFINITY }: ProbeOutcome) => {
+        // A user's own check may cost much.
+        const forRepair = probes.includes(probe)
+          ? report.lookAgainSeconds(probe.name, probe.keepsInterval)
+          : undefined;
+        return Math.min(lookAgainSeconds, forRepair ?? lookAgainSeconds);
+      },
     };
     scheduled.set(probe, check);
     return check;

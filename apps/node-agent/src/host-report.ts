@@ -45,6 +45,8 @@ export interface HostReport {
   /** Names checks that will run. Until the end of its first run, each is unknown in the report. */
   expectChecks(names: readonly string[]): void;
   addOutcome(outcome: ProbeOutcome, nowSeconds: number): void;
+  /** When the check should run next because of its faults; undefined where its interval is soon enough. */
+  readonly lookAgainSeconds: NodeCondition["lookAgainSeconds"];
   /** Faults of a check that were open when the agent last ended. */
   openBefore(check: string): readonly Fault[];
   /** Lets the next run of a check alone decide, however often it failed before. */
@@ -86,7 +88,8 @@ const essence: { readonly [Key in keyof NodeFacts]?: (value: NodeFacts[Key]) => 
   daemons: (daemons) => daemons.map(essenceOfDaemon),
   stages: (stages) =>
     stages.map(({ stage, state, reason, failure }: StageReport) => [stage, state, reason, failure?.text]),
-  faults: (faults) => faults.map(({ ageSeconds, ...fault }: OpenFault) => fault),
+  faults: (faults) =>
+    faults.map(({ ageSeconds, backSeconds, ...fault }: OpenFault) => [fault, backSeconds === undefined]),
   // `setRuns` says when they have changed.
   runs: (runs) => runs.length > 0,
 };
@@ -165,14 +168,15 @@ export function createHostReport(options: HostReportOptions): HostReport {
       condition.keepOnly(new Set([...checks.keys(), ...pending]));
       set({ pendingChecks: [...pending] });
     },
-    addOutcome: ({ report, faults: found = [], resources, gpus: listed, jobs, gpuErrors }, nowSeconds) => {
+    addOutcome: (outcome, nowSeconds) => {
+      const { report, faults: found = [], unseenFaults, resources, gpus: listed, jobs, gpuErrors } = outcome;
       const { check, state } = report;
       const faults = named(found);
       checks.set(check, report);
       fresh.add(check);
       if (pending.delete(check)) set({ pendingChecks: [...pending] });
       tellNew(check, faults, nowSeconds);
-      condition.observe({ check, state, faults }, nowSeconds);
+      condition.observe({ check, state, faults, unseenFaults }, nowSeconds);
       if (gpuErrors !== undefined) {
         for (const event of eventsOfGpuErrors(nodeId, facts.gpuErrors ?? [], gpuErrors)) onEvent(event);
         set({ gpuErrors });
@@ -190,6 +194,7 @@ export function createHostReport(options: HostReportOptions): HostReport {
       if (checks.delete(name)) fullIsDue = true;
       condition.keepOnly(new Set([...checks.keys(), ...pending]));
     },
+    lookAgainSeconds: (check, keepsInterval) => condition.lookAgainSeconds(check, keepsInterval),
     openBefore: (check) => saved?.checks[check]?.faults.map(({ since, ...fault }) => fault) ?? [],
     forgetFailures: (check) => condition.forgetFailures(check),
     set,

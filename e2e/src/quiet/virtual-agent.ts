@@ -112,7 +112,11 @@ class VirtualAgent {
           this.#running.add(run);
           return await run.finally(() => this.#running.delete(run));
         },
-        lookAgainSeconds: (outcome) => outcome.lookAgainSeconds,
+        lookAgainSeconds: ({ lookAgainSeconds = Number.POSITIVE_INFINITY }) =>
+          Math.min(
+            lookAgainSeconds,
+            this.#condition.lookAgainSeconds(probe.name, probe.keepsInterval) ?? lookAgainSeconds,
+          ),
       })),
       onOutcome: (outcome) => this.#take(outcome),
       onError: (error) => {
@@ -179,8 +183,8 @@ class VirtualAgent {
     for (const { probe } of this.#checks) probe.close?.();
   }
 
-  #take({ report, faults }: ProbeOutcome): void {
-    this.#condition.observe({ check: report.check, state: report.state, faults }, this.#now);
+  #take({ report, faults, unseenFaults }: ProbeOutcome): void {
+    this.#condition.observe({ check: report.check, state: report.state, faults, unseenFaults }, this.#now);
   }
 
   /** Without what concerns nobody. */

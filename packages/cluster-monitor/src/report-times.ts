@@ -3,9 +3,13 @@ import { type NodeFacts, type NodeReport, type OpenFault, shiftRuns } from "@rin
 
 /** The faults as they are so many seconds after the report. */
 export function aged(faults: NodeFacts["faults"], seconds: number): NodeFacts["faults"] {
-  return faults.length === 0
-    ? faults
-    : faults.map((fault) => ({ ...fault, ageSeconds: Math.round(fault.ageSeconds + Math.max(0, seconds)) }));
+  if (faults.length === 0) return faults;
+  const older = (age: number): number => Math.round(age + Math.max(0, seconds));
+  return faults.map((fault) => ({
+    ...fault,
+    ageSeconds: older(fault.ageSeconds),
+    ...(fault.backSeconds === undefined ? {} : { backSeconds: older(fault.backSeconds) }),
+  }));
 }
 
 export function agedStages(stages: NodeFacts["stages"], seconds: number): NodeFacts["stages"] {

@@ -276,3 +276,74 @@ it("A fault that began before its check found it has that age, and keeps its beg
   condition.observe({ check: "gpu", state: "unhealthy", faults: [{ ...hung, ageSeconds: 5 }] }, start + 90);
   expect(condition.faults(start + 100)).toEqual([{ ...hung, ageSeconds: 222 }]);
 });
+
+describe("a repair", () => {
+  const lost = createFault("gpu_lost", "gpu:00", "GPU 0 is lost");
+  const tooHot = createFault("gpu_overheating", "gpu:00", "GPU 0 is at 91 °C");
+  const odd = createFault("gpu_differs", "gpu:01", "GPU 1 has another power limit");
+  function broken(fault: Fault, runs = 3): NodeCondition {
+    const condition = new NodeCondition(HealthThresholds);
+    for (let run = runs; run > 0; run -= 1)
+      condition.observe({ check: "gpu", state: "unhealthy", faults: [fault] }, start - run * 100);
+    return condition;
+  }
+  const seen = (condition: NodeCondition, now: number): unknown => [
+    condition.state(now),
+    condition.faults(now).map(({ backSeconds }) => backSeconds),
+    condition.lookAgainSeconds("gpu"),
+  ];
+
+  it("is looked for every 15 s while the fault keeps the node from work, and no sooner before", () => {
+    expect(broken(lost, 1).lookAgainSeconds("gpu")).toBe(15);
+    expect(broken(tooHot, 3).lookAgainSeconds("gpu")).toBe(15);
+    expect(broken(tooHot, 2).lookAgainSeconds("gpu")).toBeUndefined();
+    expect(broken(tooHot, 3).lookAgainSeconds("gpu", true)).toBeUndefined();
+  });
+
+  it("shows from the first good run on, and is confirmed within 10 s", () => {
+    const condition = broken(lost);
+    const steps = [0, 5, 10].map((second) => {
+      condition.observe({ check: "gpu", state: "healthy", faults: [] }, start + second);
+      return seen(condition, start + second + 1);
+    });
+    expect(steps).toEqual([
+      ["unhealthy", [1], 5],
+      ["unhealthy", [6], 5],
+      ["healthy", [], undefined],
+    ]);
+  });
+
+  it("counts the runs in which the check itself confirms it", () => {
+    const condition = broken(tooHot);
+    const held = { check: "gpu", state: "unhealthy", faults: [tooHot], unseenFaults: [tooHot] } as const;
+    for (const second of [0, 5]) condition.observe(held, start + second);
+    expect(seen(condition, start + 5)).toEqual(["unhealthy", [5], 5]);
+    expect(condition.save().gpu?.faults).toEqual([{ ...tooHot, since: start - 300 }]);
+    condition.observe({ check: "gpu", state: "healthy", faults: [] }, start + 10);
+    expect(seen(condition, start + 10)).toEqual(["healthy", [], undefined]);
+  });
+
+  it("counts beside a warning that stays", () => {
+    const condition = broken(lost);
+    for (const second of [0, 5, 10])
+      condition.observe({ check: "gpu", state: "degraded", faults: [odd] }, start + second);
+    expect([condition.state(start + 10), condition.faults(start + 10)]).toMatchObject(["degraded", [odd]]);
+  });
+
+  it.each([
+    ["the fault is there again", { state: "unhealthy", faults: [lost] }],
+    ["the check gives no result", { state: "unknown", faults: [] }],
+  ] as const)("is not claimed once %s", (_, run) => {
+    const condition = broken(lost);
+    condition.observe({ check: "gpu", state: "healthy", faults: [] }, start);
+    condition.observe({ check: "gpu", ...run }, start + 5);
+    expect(seen(condition, start + 5)).toEqual(["unhealthy", [undefined], 15]);
+  });
+
+  it("is not claimed while another check still finds the fault", () => {
+    const condition = broken(lost);
+    condition.observe({ check: "gpu-presence", state: "unhealthy", faults: [lost] }, start);
+    condition.observe({ check: "gpu", state: "healthy", faults: [] }, start);
+    expect(condition.faults(start)[0]?.backSeconds).toBeUndefined();
+  });
+});

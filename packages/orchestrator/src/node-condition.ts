@@ -24,6 +24,8 @@ export interface CheckOutcome {
   readonly state: SignalState;
   /** With its age where the check knows that a fault began before it was found. */
   readonly faults: readonly (Fault | OpenFault)[];
+  /** Those of `faults` that this run did not find. */
+  readonly unseenFaults?: readonly Fault[] | undefined;
 }
 
 const checkHistorySchema = z.object({
@@ -37,9 +39,15 @@ const checkHistorySchema = z.object({
   faults: z.array(faultSchema.extend({ since: z.number() })),
 });
 /** What is kept of one check. */
-interface CheckHistory extends Shape<typeof checkHistorySchema> {}
-/** With when it began, in seconds since 1970. */
-type DatedFault = CheckHistory["faults"][number];
+interface CheckHistory extends Shape<typeof checkHistorySchema> {
+  readonly faults: readonly DatedFault[];
+}
+/** Times are seconds since 1970. */
+interface DatedFault extends Fault {
+  readonly since: number;
+  /** Of the first run that no longer found it. It is not saved. */
+  readonly backAt?: number | undefined;
+}
 
 /** The histories of all checks by name. */
 type CheckHistories = Readonly<Record<string, CheckHistory>>;
@@ -61,12 +69,14 @@ export interface SavedCondition extends Shape<typeof savedConditionSchema> {}
 const quietHalfLifeSeconds = 3600;
 /** A report with more would not fit into one frame, and the servers would hear nothing of the node. */
 const mostFaults = 100;
+/** Seconds between the runs of a check that keeps its node from work, and between those that confirm a repair. */
+const watchSeconds = { broken: 15, repaired: 5 } as const;
 const noFailures = { failures: 0, passes: 0, isUnhealthy: false, lastFailureAt: 0 } as const;
 
 /**
  * Whether a node can take work, and its open faults: from the runs of its checks, which may have begun before this start of the
  * program. An unhealthy run is a failure; a degraded or unknown one holds the node at best at degraded and is neither failure
- * nor pass. Pure: every call brings the time, in seconds since 1970.
+ * nor pass, unless the critical faults are gone. Pure: every call brings the time, in seconds since 1970.
  */
 export class NodeCondition {
   readonly #thresholds: ThresholdValues;
@@ -80,18 +90,44 @@ export class NodeCondition {
   }
 
   /** Counts one run of a check. @returns the faults that are new */
-  observe({ check, state, faults }: CheckOutcome, now: number): readonly Fault[] {
+  observe({ check, state, faults, unseenFaults = [] }: CheckOutcome, now: number): readonly Fault[] {
     const before = this.#checks.get(check);
     const known = before?.faults ?? [];
     // What was over before it could be an alert leaves nothing behind: one pass is enough.
     const wasShort = state === "healthy" && known.length > 0 && known.every((fault) => isShort(fault, now));
-    const counts = wasShort ? noFailures : this.#count(before, state, now);
+    const seen = faults.filter((fault) => !unseenFaults.some((other) => isSame(fault, other)));
+    const isGone = (fault: Fault): boolean =>
+      state !== "unknown" && !seen.some((other) => isSame(fault, other));
+    const wasFailing = before?.isUnhealthy === true || known.some(isCritical);
+    // A warning that stays, as of another GPU, must not keep a repaired node from work.
+    const isRepaired =
+      wasFailing &&
+      (state === "degraded" ? faults.length > 0 : unseenFaults.some(isCritical) && !seen.some(isCritical));
+    const counts = wasShort ? noFailures : this.#count(before, isRepaired ? "healthy" : state, now);
     // What a check saw before is not over while it gives no result, or while its passes are too few.
     const isKept = state === "unknown" || counts.isUnhealthy;
     const open = dated(faults, known, now);
     const kept = isKept ? known.filter((fault) => !open.some((other) => isSame(fault, other))) : [];
-    this.#checks.set(check, { ...counts, state, faults: [...open, ...kept] });
+    const marked = [...open, ...kept].map(({ backAt: _, ...fault }): DatedFault => {
+      if (!isGone(fault)) return fault;
+      return { ...fault, backAt: known.find((other) => isSame(fault, other))?.backAt ?? now };
+    });
+    this.#checks.set(check, { ...counts, state, faults: marked });
     return faults.filter((fault) => !known.some((other) => isSame(fault, other)));
+  }
+
+  /**
+   * When a check should run next, so that a repair is seen and confirmed soon; undefined where its
+   * interval is soon enough. More runs of a check that has not stopped the node would stop it sooner.
+   *
+   * @param keepsInterval The check runs more often only to confirm a repair.
+   */
+  lookAgainSeconds(check: string, keepsInterval = false): number | undefined {
+    const { faults = [], isUnhealthy = false, passes = 0 } = this.#checks.get(check) ?? {};
+    const critical = faults.filter(isCritical);
+    const isBack = critical.length > 0 && critical.every(({ backAt }) => backAt !== undefined);
+    if (passes > 0 || isBack) return watchSeconds.repaired;
+    return !keepsInterval && (isUnhealthy || critical.some(stopsWork)) ? watchSeconds.broken : undefined;
   }
 
   /** Forgets how often a check failed, so that its next run alone decides: a person has dealt with its faults. */
@@ -131,9 +167,10 @@ export class NodeCondition {
       const other = merged.get(key);
       merged.set(key, other === undefined ? fault : joined(other, fault));
     }
-    const open = [...merged.values()].map(({ since, ...fault }) => ({
+    const open = [...merged.values()].map(({ since, backAt, ...fault }) => ({
       ...fault,
       ageSeconds: Math.max(0, Math.round(now - since)),
+      ...(backAt === undefined ? {} : { backSeconds: Math.max(0, Math.round(now - backAt)) }),
     }));
     return open.length <= mostFaults ? open : open.sort(byUrgency).slice(0, mostFaults);
   }
@@ -141,7 +178,12 @@ export class NodeCondition {
   /** What must outlive a restart: checks that failed or have open faults. */
   save(): CheckHistories {
     return Object.fromEntries(
-      [...this.#checks].filter(([, { failures, faults }]) => failures > 0 || faults.length > 0),
+      [...this.#checks]
+        .filter(([, { failures, faults }]) => failures > 0 || faults.length > 0)
+        .map(([check, history]) => [
+          check,
+          { ...history, faults: history.faults.map(({ backAt: _, ...fault }) => fault) },
+        ]),
     );
   }
 
@@ -175,7 +217,7 @@ export class NodeCondition {
       return failures >= this.#thresholds.NODE_EVICTED_FAILURES ? "evicted" : "unhealthy";
     }
     // A GPU that is gone needs no second look.
-    if (history.faults.some((fault) => fault.severity === "critical" && stopsWork(fault))) return "unhealthy";
+    if (history.faults.some((fault) => isCritical(fault) && stopsWork(fault))) return "unhealthy";
     if (history.state === "not_applicable") return "healthy";
     return history.state === "healthy" ? "healthy" : "degraded";
   }
@@ -210,12 +252,17 @@ function joined(a: DatedFault, b: DatedFault): DatedFault {
     ...worse,
     signs: (a.signs ?? 1) + (b.signs ?? 1),
     since: Math.min(a.since, b.since),
+    backAt: a.backAt === undefined || b.backAt === undefined ? undefined : Math.max(a.backAt, b.backAt),
     ...(alertAfterSeconds === undefined ? {} : { alertAfterSeconds }),
   };
 }
 
 function delayOf({ alertAfterSeconds = Number.POSITIVE_INFINITY }: Fault): number {
   return alertAfterSeconds;
+}
+
+function isCritical({ severity }: Fault): boolean {
+  return severity === "critical";
 }
 
 function isSame(a: Fault, b: Fault): boolean {

@@ -198,3 +198,10 @@ it("A check that got no answer says itself when it is asked again", async () => 
   const probe = { name: "gpu", timeoutSeconds: 1, run } as unknown as Probe;
   expect((await watchedProbe(probe, { nowSeconds: () => 0 }).run()).lookAgainSeconds).toBe(22);
 });
+
+it("A fault that is held although the run did not find it is named as unseen, also where it has become a warning", async () => {
+  const hot = of("gpu_overheating");
+  const warm = { ...hot, severity: "warning" } as const;
+  const outcomes = await passedOnBy({ openBefore: [hot] }, [hot], [], [hot], [warm], "unknown");
+  expect(outcomes.map(({ unseenFaults = [] }) => unseenFaults.length)).toEqual([0, 1, 0, 1, 0]);
+});

@@ -15,6 +15,8 @@ export interface ProbeOutcome {
   readonly report: CheckReport;
   /** What is wrong, one for each thing, the worst first. State and reason of the report follow from it. */
   readonly faults: readonly Fault[];
+  /** Those of `faults` that this run did not find: they end once more runs have confirmed that. */
+  readonly unseenFaults?: readonly Fault[];
   /** Present when the probe speaks for the GPUs: null is unknown, `[]` is a host without any. */
   readonly gpus?: readonly GpuStatus[] | null;
   /** Whose work is on the GPUs; null is unknown. */

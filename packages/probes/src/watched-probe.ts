@@ -48,11 +48,13 @@ export function watchedProbe(probe: Probe, options: WatchOptions): WatchedProbe 
     );
     const gaveNothing =
       report.state === "unknown" && (unread.size === 0 || unread.has(`check:${probe.name}`));
+    const isUnread = ({ subject }: Fault): boolean =>
+      gaveNothing || (subject !== "node" && unread.has(subject));
     const confirmed = confirmFaults(held, {
       faults,
       atSeconds: nowSeconds(),
       isSaidOutright: (fault) => probe.isSaidOutright?.(fault) ?? false,
-      isUnread: ({ subject }) => gaveNothing || (subject !== "node" && unread.has(subject)),
+      isUnread,
       looks: probe.confirmRuns,
     });
     held = confirmed.held;
@@ -61,9 +63,11 @@ export function watchedProbe(probe: Probe, options: WatchOptions): WatchedProbe 
     const asked = gaveNothing && planned !== undefined ? [planned] : [planned, confirmed.lookAgainSeconds];
     const waits = asked.filter((wait) => wait !== undefined);
     const next = waits.length === 0 ? outcome : { ...outcome, lookAgainSeconds: Math.min(...waits) };
-    if (!gaveNothing) return withFaults(next, confirmed.faults);
     const seen = new Set(faults.map(faultKey));
-    return { ...next, faults: confirmed.faults.filter((fault) => seen.has(faultKey(fault))) };
+    if (gaveNothing)
+      return { ...next, faults: confirmed.faults.filter((fault) => seen.has(faultKey(fault))) };
+    const unseenFaults = confirmed.faults.filter((fault) => !isUnread(fault) && !isAmong(faults, fault));
+    return withFaults(unseenFaults.length === 0 ? next : { ...next, unseenFaults }, confirmed.faults);
   }
 
   return {
@@ -77,6 +81,14 @@ export function watchedProbe(probe: Probe, options: WatchOptions): WatchedProbe 
       return outcome === null ? null : confirm(outcome, false);
     },
   };
+}
+
+/** A critical fault that was found as a warning was not found. */
+function isAmong(found: readonly Fault[], fault: Fault): boolean {
+  return found.some(
+    (other) =>
+      faultKey(other) === faultKey(fault) && (fault.severity !== "critical" || other.severity === "critical"),
+  );
 }
 
 function isNoResult({ kind }: Fault): boolean {

@@ -141,6 +141,6 @@ function absent(alert: Alert, isRemoved: boolean, elapsedSeconds: number): Alert
   }
 }
 
-function textOf({ ageSeconds, ...fault }: OpenFault): Fault {
+function textOf({ ageSeconds, backSeconds, ...fault }: OpenFault): Fault {
   return fault;
 }

@@ -17,7 +17,7 @@ export interface ScheduledCheck<Outcome> {
   readonly phase?: string;
   /** Runs the check once. The signal fires at its time-out and at {@link Schedule.stop}. */
   run(signal: AbortSignal): Promise<Outcome>;
-  /** Seconds after which an outcome needs a second look that cannot wait for the interval. */
+  /** Seconds after which an outcome needs a second look that cannot wait for the interval. Asked after `onOutcome`. */
   lookAgainSeconds?(outcome: Outcome): number | undefined;
 }
 
@@ -72,8 +72,8 @@ export function createSchedule<Outcome>(options: ScheduleOptions<Outcome>): Sche
     let againSeconds: number | undefined;
     try {
       const outcome = await runner.run(check);
-      againSeconds = check.lookAgainSeconds?.(outcome);
       if (current.has(check)) options.onOutcome(outcome, check.name);
+      againSeconds = check.lookAgainSeconds?.(outcome);
     } catch (error) {
       if (current.has(check)) options.onError(error, check.name);
     } finally {

@@ -31,11 +31,22 @@ export const faultSchema = z.object({
 /** What is wrong with one thing now. Kind and subject together are its identity. */
 export interface Fault extends Shape<typeof faultSchema> {}
 
-export const openFaultSchema = faultSchema.extend({ ageSeconds: z.number().min(0) }).meta({
-  id: "OpenFault",
-  description:
-    "What is wrong with one thing now. `kind` is a name of docs/runbooks/README.md, `subject` is the part, and `action` says what to do next.",
-});
+export const openFaultSchema = faultSchema
+  .extend({
+    ageSeconds: z.number().min(0),
+    backSeconds: z
+      .number()
+      .min(0)
+      .optional()
+      .describe(
+        "Only while its check no longer finds it, and confirms that: the time since the first good run.",
+      ),
+  })
+  .meta({
+    id: "OpenFault",
+    description:
+      "What is wrong with one thing now. `kind` is a name of docs/runbooks/README.md, `subject` is the part, and `action` says what to do next.",
+  });
 /** A fault with the time since it was found. */
 export interface OpenFault extends Shape<typeof openFaultSchema> {}
 

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { type Fault, faultSchema, maxTextLength, type OpenFault } from "../faults/fault.ts";
+import { type Fault, faultSchema, maxTextLength, type OpenFault, openFaultSchema } from "../faults/fault.ts";
 import { nodeRoles, nodeStates } from "../health/health.ts";
 import type { Shape } from "../shape.ts";
 import { type Alert, alertSchema } from "./alert.ts";
@@ -19,12 +19,14 @@ const id = z.string().max(200);
 const { subject, summary } = faultSchema.shape;
 
 /** What faults of many nodes have in common; their own texts are short. */
-const advice = faultSchema.pick({
+const advice = openFaultSchema.pick({
   kind: true,
   severity: true,
   action: true,
   alertAfterSeconds: true,
   parts: true,
+  // Here and not beside the age: older servers refuse a longer tuple, and ignore a field.
+  backSeconds: true,
 });
 type Advice = Shape<typeof advice>;
 
