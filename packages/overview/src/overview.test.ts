@@ -47,7 +47,7 @@ describe("a leader", () => {
     for (const id of ["c", "d", "e"]) host.report(id);
     host.report("a", { state: "unhealthy", faults: [lostGpu] });
     host.at(2);
-    expect(title(host)).toBe("ok: 4 of 5 nodes take work");
+    expect(title(host)).toBe("ok: 4 of 5 nodes take work, 1 new fault");
     host.at(12);
     expect(title(host)).toBe("critical: 1 of 5 nodes needs you");
     expect(host.overview.status().headline.text).toContain("a: GPU 5 fell off the bus");
@@ -327,7 +327,7 @@ describe("a restart of all servers", () => {
       ["a", "unknown"],
       ["b", "offline"],
     ]);
-    expect(title(after)).toBe("critical: 1 of 2 nodes needs you, training is paused");
+    expect(title(after)).toBe("critical: 1 of 2 nodes needs you, 1 new fault, training is paused");
     expect(after.overview.gate().state).toBe("paused");
     after.at(171);
     after.at(181);

@@ -1,5 +1,5 @@
-// core: pure
 import { type Cause, durationText, joinGpuFaults, type OpenFault, type StatusNode } from "@ringrift/protocol";
+import { severityTones, type Tone } from "./table.ts";
 
 const mostJobs = 2;
 /** Stands where a fault is of no node. */
@@ -14,13 +14,23 @@ export function isOfConcern({ severity }: Pick<OpenFault, "severity">): boolean 
   return severity !== "info";
 }
 
+/** A fault that was repaired has no colour. */
+export function faultTone({ severity, backSeconds }: OpenFault): Tone {
+  return backSeconds === undefined ? severityTones[severity] : "dim";
+}
+
 /** What happened, since when, and what it hit, as in "GPU 5 fell off the bus (Xid 79), 48 min, job 88121 ended". */
-export function concernText(fault: OpenFault, nodes: readonly StatusNode[]): string {
+export function concernText(
+  { fault, isNew }: Pick<Cause, "fault" | "isNew">,
+  nodes: readonly StatusNode[],
+): string {
   const causes = nodes.flatMap(({ faults }) => joinGpuFaults(faults, null).filter(isOfConcern));
   const more = causes.length - nodes.length;
   const jobs = [...new Set(nodes.flatMap(({ hitJobs }) => hitJobs))];
+  if (fault.backSeconds !== undefined) return fault.summary;
   return [
     fault.summary,
+    ...(isNew && isOfConcern(fault) ? ["new"] : []),
     ...(fault.ageSeconds < 1 ? [] : [durationText(fault.ageSeconds)]),
     ...(more <= 0 ? [] : [`and ${more} more ${more === 1 ? "fault" : "faults"}`]),
     ...jobs.slice(0, mostJobs),

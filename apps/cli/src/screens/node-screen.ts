@@ -7,10 +7,12 @@ import {
   type NodeHealth,
   type OpenFault,
   runText,
+  shownFault,
 } from "@ringrift/protocol";
 import { worstFirst } from "../scan/checks.ts";
+import { faultTone } from "./concern-text.ts";
 import { gpuCells, gpuHeading, gpuName, powerText } from "./gpu-cells.ts";
-import { age, dateTime, glyphs, megabytes, severityTones, stateWord, table, tint, wrap } from "./table.ts";
+import { age, dateTime, glyphs, megabytes, stateWord, table, tint, wrap } from "./table.ts";
 
 /**
  * The screen of `ringrift node ID`: what is wrong and what to do, its GPUs with their work, and the checks that found something, the worst first.
@@ -47,12 +49,11 @@ function headText({ id, state, link, reportAgeSeconds, labels, reasons }: NodeHe
 }
 
 /** A fault since when, with what was measured and what to do. */
-export function faultText(
-  { severity, summary, action, evidence = "", ageSeconds }: OpenFault,
-  width?: number,
-): string {
-  const tone = severityTones[severity];
-  const what = wrap(`${tint(summary, tone)}, for ${durationText(ageSeconds)}`, 2, width).trimStart();
+export function faultText(fault: OpenFault, width?: number): string {
+  const { summary, action, evidence = "", ageSeconds, backSeconds } = shownFault(fault);
+  const tone = faultTone(fault);
+  const since = backSeconds === undefined ? `, for ${durationText(ageSeconds)}` : "";
+  const what = wrap(`${tint(summary, tone)}${since}`, 2, width).trimStart();
   const lines = [
     `${tint(glyphs[tone], tone)} ${what}`,
     ...[evidence, action].filter((text) => text !== "").map((text) => wrap(text, 2, width)),

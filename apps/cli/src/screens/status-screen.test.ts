@@ -35,6 +35,20 @@ describe("the screen of the status", () => {
     ]);
   });
 
+  it("names a new fault of a node that takes no work, and calls a repaired node not broken", () => {
+    const lost = fault("critical", "a lost GPU", 4);
+    const text = screen({
+      headline: { severity: "ok", tone: "warning", title: "2 of 4 nodes take work", text: "" },
+      nodes: [
+        node("gpu-1", { state: "unhealthy", faults: [lost] }),
+        node("gpu-2", { state: "evicted", faults: [{ ...lost, ageSeconds: 600, backSeconds: 20 }] }),
+      ],
+    });
+    expect(text).toMatch(/^▲ 2 of 4 nodes take work/);
+    expect(text).toContain("■ gpu-1  a lost GPU, new, 4 s\n         Mend a lost GPU.\n");
+    expect(text).toMatch(/ gpu-2 {2}back for 20 s, being watched \(was: a lost GPU\)\n(?! +Mend)/);
+  });
+
   it("leads to the job where a job is the worst", () => {
     const stuck = { ...fault("critical", "job 88121 is stuck"), subject: "job:slurm:88121" };
     expect(screen({ faults: [stuck] })).toMatch(/^more: ringrift job 88121 /m);

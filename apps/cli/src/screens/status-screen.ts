@@ -11,11 +11,11 @@ import {
   type StatusDocument,
   type StatusNode,
 } from "@ringrift/protocol";
-import { causeName, clusterName, concernText, isOfConcern } from "./concern-text.ts";
+import { causeName, clusterName, concernText, faultTone, isOfConcern } from "./concern-text.ts";
 import { firstRunBlocks } from "./first-run-screen.ts";
 import { mostShown } from "./row-filter.ts";
 import { daemonsTable, nodesTable } from "./screens.ts";
-import { dateTime, glyphs, severityTones, type Tone, tint, wrap } from "./table.ts";
+import { dateTime, glyphs, type Tone, tint, wrap } from "./table.ts";
 
 /** Names in the row of several nodes. */
 const mostNamed = 8;
@@ -37,7 +37,7 @@ const headlineTones = { ok: "ok", warning: "warn", critical: "bad", unknown: "di
  */
 export function statusScreen(status: StatusDocument, options: StatusScreenOptions): string {
   const { headline, nodes, faults, firstRun } = status;
-  const tone = headlineTones[headline.severity];
+  const tone = headlineTones[headline.tone ?? headline.severity];
   const concerns = listConcerns({ nodes, faults: faults.filter(isOfConcern) }, status.alerts);
   const byId = new Map(nodes.map((node) => [node.id, node]));
   const rows = joinIncidents(concerns, status.timestamp).map((cause) =>
@@ -97,7 +97,7 @@ function rowOf(
     name,
     fault,
     what: concernText(
-      fault,
+      cause,
       nodes.flatMap((id) => byId.get(id) ?? []),
     ),
     remarks: [
@@ -131,7 +131,7 @@ function handledText(row: AlertRow | null): string {
 
 function rowText({ name, fault, what: text, handled, ...more }: Row, rows: readonly Row[]): string {
   const width = Math.max(...rows.map((row) => row.name.length));
-  const tone: Tone = handled === "" ? severityTones[fault.severity] : "dim";
+  const tone: Tone = handled === "" ? faultTone(fault) : "dim";
   const mark = `${glyphs[tone]} ${name.padEnd(width)}  `;
   const what = wrap(text, mark.length).trimStart();
   if (handled !== "") return tint(`${mark}${what}\n${wrap(handled, mark.length)}`, tone);

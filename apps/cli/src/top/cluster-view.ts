@@ -85,7 +85,7 @@ function rowOf(node: StatusNode, gpus: readonly GpuRow[], concern: Concern | nul
 
 /** What is wrong with the node, or else whose work it does. */
 export function remarkOf({ node, gpus, concern }: NodeRow): string {
-  if (concern !== null) {
+  if (concern !== null && isOfConcern(concern.fault)) {
     const { fault, handled } = concern;
     const others = joinGpuFaults(node.faults, gpus.length).filter((other) => !isSameFault(other, fault));
     const text = worstFaultText([fault, ...others]);

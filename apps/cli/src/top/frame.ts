@@ -56,7 +56,7 @@ function headLines({ clusterView, failure }: TopState, now: number): readonly [s
     const title = `${glyphs.bad} No server answers for ${durationText(Math.round(Math.max(0, now - failure.since)))}`;
     return [tint(title, "bad") + source, `Before that: ${headline.title}. ${failure.reason}`];
   }
-  const tone = headlineTones[headline.severity];
+  const tone = headlineTones[headline.tone ?? headline.severity];
   return [tint(`${glyphs[tone]} ${headline.title}`, tone) + source, ""];
 }
 

@@ -1,7 +1,7 @@
 import type { Cause } from "@ringrift/protocol";
-import { causeName, concernText } from "../screens/concern-text.ts";
+import { causeName, concernText, faultTone } from "../screens/concern-text.ts";
 import { gpusText } from "../screens/gpu-cells.ts";
-import { glyphs, highlight, severityTones, stateWord, table, tint, wrap } from "../screens/table.ts";
+import { glyphs, highlight, stateWord, table, tint, wrap } from "../screens/table.ts";
 import { type NodeRow, remarkOf } from "./cluster-view.ts";
 import { degrees, kilowatts, percent } from "./gauges.ts";
 import { bodyHeight, selectedRow, type TopState } from "./state.ts";
@@ -38,9 +38,9 @@ function alertLines(
   const lines = shown.flatMap((concern) => {
     const { nodes, fault } = concern;
     const ids = new Set(nodes);
-    const tone = severityTones[fault.severity];
+    const tone = faultTone(fault);
     const own = rows.flatMap(({ node }) => (ids.has(node.id) ? [node] : []));
-    const line = `${tint(`${glyphs[tone]} ${shortName(causeName(concern), Math.floor(columns / 3))}`, tone)}  ${concernText(fault, own)}`;
+    const line = `${tint(`${glyphs[tone]} ${shortName(causeName(concern), Math.floor(columns / 3))}`, tone)}  ${concernText(concern, own)}`;
     if (concern !== chosen || fault.action === "") return [line];
     const action = wrap(fault.action, 4, columns).split("\n").slice(0, mostActionLines);
     return [line, ...action];

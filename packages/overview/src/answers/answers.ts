@@ -180,13 +180,14 @@ export function createAnswers(options: OverviewOptions, known: KnownCluster): An
     status,
     live: (scheduler) => {
       const { leaderId, quorum } = options.mesh();
+      const nodes = new Map(orchestrator.getNodes().map((node) => [node.id, node]));
       return composeLiveSummary({
         ...situation(),
         identity,
         leaderId,
         quorum,
         pipeline: statusPipeline(known.gate(), [], thresholds),
-        node: (id) => orchestrator.getNodeHealth(id),
+        node: (id) => nodes.get(id) ?? null,
         scheduler,
         wallSeconds: wallSeconds(),
       });

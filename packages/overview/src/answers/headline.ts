@@ -32,15 +32,23 @@ export interface HeadlineFacts {
  */
 export function composeHeadline(facts: HeadlineFacts): StatusHeadline {
   const { view, ownFaults = [], alerts = [], wallSeconds = 0 } = facts;
-  const all = listConcerns({ nodes: view.nodes, faults: [...ownFaults, ...view.faults] }, alerts);
+  const faults = [...ownFaults, ...view.faults];
+  const all = listConcerns({ nodes: view.nodes, faults }, alerts);
   const entries = all.filter(({ handled }) => handled === null);
   const pause = view.gate.state === "paused" ? ["training is paused"] : [];
   const cluster = [titleOf(view, entries), ...pause, ...handledTexts(all)].join(", ");
   const title = [...ownFaults.map(({ summary }) => capitalized(summary)), cluster].join(". ");
   const named = joinIncidents(entries, wallSeconds).filter(({ fault }) => !ownFaults.includes(fault));
   const details = [...named.slice(0, mostDescribed).map(describe), ...moreText(named.slice(mostDescribed))];
+  // A new fault may hide an older one of its node, which still counts.
+  const lasting = all.some(({ isNew }) => isNew)
+    ? listConcerns({ nodes: view.nodes.map(({ state, ...node }) => node), faults }, alerts)
+    : all;
+  const severity = severityOf(view, lasting);
+  const tone = toneOf(severity, entries);
   return {
-    severity: severityOf(view, entries, all.length > entries.length),
+    severity,
+    ...(tone === severity ? {} : { tone }),
     title,
     text: details.length === 0 ? title : `${title}. ${details.join(" ")}`,
   };
@@ -53,14 +61,20 @@ export function waitingHeadline(title: string): StatusHeadline {
   return { severity: "unknown", title, text: `${title}. Ask again in a few seconds.` };
 }
 
-function titleOf({ counts, faults }: LeaderView, entries: readonly Concern[]): string {
+function titleOf({ counts, faults }: LeaderView, concerns: readonly Concern[]): string {
   const { total, takeWork, unknown, justLeft = 0 } = counts;
+  const entries = concerns.filter((concern) => !concern.isNew && !isBack(concern));
+  const back = concerns.filter(isBack).length;
+  const changing = [
+    ...counted(concerns.length - entries.length - back, "new fault", "new faults"),
+    ...counted(back, "is back and being watched", "are back and being watched"),
+  ];
   const jobs = jobsTitle(entries);
   const agents = entries.filter(({ id, role }) => id !== null && role === "agent");
   const critical = agents.filter(({ fault }) => fault.severity === "critical").length;
   if (critical > 0) {
     const need = `${total === 1 ? "node" : "nodes"} ${critical === 1 ? "needs" : "need"} you`;
-    return [`${critical} of ${total} ${need}`, ...jobs].join(", ");
+    return [`${critical} of ${total} ${need}`, ...changing, ...jobs].join(", ");
   }
   if (total === 0) return emptyTitle(faults, justLeft);
   if (unknown === total) return `Nothing is known of ${total} ${total === 1 ? "node" : "nodes"}`;
@@ -73,9 +87,15 @@ function titleOf({ counts, faults }: LeaderView, entries: readonly Concern[]): s
   return [
     ...jobs.map(capitalized),
     jobs.length === 0 ? working : `${working.charAt(0).toLowerCase()}${working.slice(1)}`,
-    ...(unknown > 0 ? [`${unknown} ${unknown === 1 ? "is" : "are"} unknown`] : []),
-    ...(warnings > 0 ? [`${warnings} ${warnings === 1 ? "warning" : "warnings"}`] : []),
+    ...counted(unknown, "is unknown", "are unknown"),
+    ...changing,
+    ...counted(warnings, "warning", "warnings"),
   ].join(", ");
+}
+
+/** "2 warnings"; empty for none. */
+function counted(count: number, one: string, several: string): readonly string[] {
+  return count === 0 ? [] : [`${count} ${count === 1 ? one : several}`];
 }
 
 /** "job 4711 is stuck", "3 jobs are stuck"; empty for none. */
@@ -106,12 +126,27 @@ function wordOf({ acknowledged }: AlertRow): "acknowledged" | "silenced" {
   return acknowledged === null ? "silenced" : "acknowledged";
 }
 
-/** @param isHandled Operators handle the faults, so that a low score needs no other person. */
+function isBack({ fault }: Concern): boolean {
+  return fault.backSeconds !== undefined;
+}
+
+/** A screen is not green beside a new fault, and not red for one that was repaired. */
+function toneOf(
+  severity: StatusHeadline["severity"],
+  entries: readonly Concern[],
+): StatusHeadline["severity"] {
+  const critical = entries.filter(({ fault }) => fault.severity === "critical");
+  if (severity === "critical" && critical.length > 0 && critical.every(isBack)) return "warning";
+  return severity === "ok" && entries.some(({ isNew }) => isNew) ? "warning" : severity;
+}
+
 function severityOf(
   { gate, counts, score, isSettled }: LeaderView,
-  entries: readonly Concern[],
-  isHandled: boolean,
+  concerns: readonly Concern[],
 ): StatusHeadline["severity"] {
+  const entries = concerns.filter(({ handled }) => handled === null);
+  // Operators handle the faults, so that a low score needs no other person.
+  const isHandled = concerns.length > entries.length;
   const has = (severity: Fault["severity"]): boolean =>
     entries.some(({ fault }) => fault.severity === severity);
   const isPausedNow = gate.state === "paused" && gate.quietSeconds === null;
@@ -126,15 +161,15 @@ function severityOf(
 
 /** "gpu-3: GPU 5 fell off the bus (Xid 79), for 48 min. Drain the node, then reboot it." */
 function describe(cause: Cause): string {
-  const { nodes, fault, incident } = cause;
+  const { nodes, fault, incident, isNew } = cause;
   const { summary, action, ageSeconds } = fault;
   const more = nodes.length > mostInGroup ? ", …" : "";
   const names = nodes.length < 2 ? "" : ` (${nodes.slice(0, mostInGroup).join(", ")}${more})`;
   // An alert of nodes that stopped together says how many.
   const isWhole = nodes.length === 0 || incident !== null;
   const what = isWhole ? capitalized(summary) : `${nameOf(cause)}${names}: ${summary}`;
-  const since = ageSeconds < 1 ? "" : `, for ${durationText(ageSeconds)}`;
-  const problem = asSentence(`${what}${since}`);
+  const age = ageSeconds < 1 ? "" : `, ${isNew ? "" : "for "}${durationText(ageSeconds)}`;
+  const problem = asSentence(isBack(cause) ? what : `${what}${isNew ? ", new" : ""}${age}`);
   return action === "" ? problem : `${problem} ${asSentence(action)}`;
 }
 

@@ -34,6 +34,8 @@ const need = z.object({
     .pick({ kind: true, severity: true, summary: true, action: true, evidence: true })
     /** Given where it is of no node, as `job:slurm:4711`. */
     .extend({ subject: text.optional() }),
+  /** `new`: it has not lasted long enough to be an alert. `back`: its check no longer finds it. */
+  phase: z.enum(["new", "back"]).optional(),
   /** When it began, seconds since 1970. */
   since: seconds,
   /** What its other faults are. */

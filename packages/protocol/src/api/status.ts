@@ -18,6 +18,10 @@ export const statusSchemaName = "ringrift.status/1";
 const headline = z.object({
   /** `unknown` while no node is known, or some had no time to report yet. */
   severity: z.enum(stateTones),
+  tone: z
+    .enum(stateTones)
+    .optional()
+    .describe("For screens, where a new fault or a repair makes it differ from `severity`."),
   title: z.string().describe("How many nodes need a person."),
   text: z.string().describe("The title, then the worst nodes with what to do. One line."),
 });

@@ -3,9 +3,10 @@ import type { AlertRow } from "../api/alerts.ts";
 import { isDrill } from "../faults/drill.ts";
 import { alertDelaySeconds, type Fault, type OpenFault } from "../faults/fault.ts";
 import { byUrgency } from "../faults/fault-severity.ts";
-import type { NodeRole } from "../health/health.ts";
+import type { LinkState, NodeRole, NodeState } from "../health/health.ts";
 import { commonSummary, summaryPattern } from "./common-summary.ts";
 import { isSameFault, joinGpuFaults } from "./joined-faults.ts";
+import { shownFault } from "./shown-fault.ts";
 
 /** One thing that a person should know of. */
 export interface Concern {
@@ -13,6 +14,8 @@ export interface Concern {
   readonly id: string | null;
   readonly role: NodeRole;
   readonly fault: OpenFault;
+  /** True for a fault that has not lasted long enough to need a person. It is listed for what it costs. */
+  readonly isNew: boolean;
   /** Null while the fault is too new for one. */
   readonly alert: AlertRow | null;
   /** The alert that an operator acknowledged or silenced; null for none. */
@@ -31,17 +34,27 @@ export interface Cause extends Concern {
 
 const byName = new Intl.Collator("en", { numeric: true }).compare;
 
+interface FaultyNode {
+  readonly id: string;
+  readonly role: NodeRole;
+  readonly faults: readonly OpenFault[];
+  /** Without it, only faults that have lasted are listed. */
+  readonly state?: NodeState;
+  /** Without it, a node that is counted out and has no fault is not listed. */
+  readonly link?: LinkState;
+  readonly lastSeenSeconds?: number | null;
+}
+
 interface Faulty {
-  readonly nodes: readonly {
-    readonly id: string;
-    readonly role: NodeRole;
-    readonly faults: readonly OpenFault[];
-  }[];
+  readonly nodes: readonly FaultyNode[];
   /** Of the cluster. */
   readonly faults: readonly OpenFault[];
 }
 
-/** Every fault of the cluster, and the worst open one of each node; the worst first. */
+/**
+ * Every fault of the cluster, and the worst open one of each node; the worst first. Who reads that
+ * nodes or GPUs are counted out finds the cause here, however new it is.
+ */
 export function listConcerns({ nodes, faults }: Faulty, alerts: readonly AlertRow[]): readonly Concern[] {
   const open = alerts.filter(({ state }) => state !== "resolved");
   const byNode = Map.groupBy(open, ({ node }) => node);
@@ -59,26 +72,61 @@ export function listConcerns({ nodes, faults }: Faulty, alerts: readonly AlertRo
       id,
       role,
       fault: { ...fault, ...text },
+      isNew: id !== null && !hasLasted(fault, alert),
       alert,
       handled: ifHandled(alert) ?? ifHandled(cause),
       incident,
     };
   };
-  const ofNodes = nodes.flatMap(({ id, role, faults: own }) =>
-    joinGpuFaults(own, null)
-      .filter((fault) => fault.severity !== "info" && !isDrill(fault))
-      .map((fault) => concern(id, role, fault))
-      .filter(hasLasted)
-      .sort(byNeed)
-      .slice(0, 1),
-  );
+  const areManySilent = faults.some(({ kind }) => kind === "many_nodes_silent");
+  const ofNodes = nodes.flatMap((node) => {
+    const own = joinGpuFaults(node.faults, null).flatMap(counting);
+    const found = own
+      .map((fault) => concern(node.id, node.role, fault))
+      .filter(({ isNew, fault }) => !isNew || isCountedOutFor(node, fault, own))
+      .sort(byNeed);
+    const silence = areManySilent ? null : silenceOf(node);
+    // An old warning does not explain why nothing is heard of the node.
+    if (silence === null || found[0]?.fault.severity === "critical") return found.slice(0, 1);
+    return [{ ...concern(node.id, node.role, silence), isNew: true }];
+  });
   const ofCluster = faults.map((fault) => concern(null, "server", fault));
   return [...ofNodes, ...ofCluster].sort(byNeed);
 }
 
 /** As with an alert, a fault of a node needs no person before it has lasted. */
-function hasLasted({ alert, fault }: Concern): boolean {
+function hasLasted(fault: OpenFault, alert: AlertRow | null): boolean {
   return alert === null ? fault.ageSeconds >= (alertDelaySeconds(fault) ?? 0) : alert.state !== "pending";
+}
+
+/** The fault, unless it concerns nobody. GPUs that could not be read are counted out before that is confirmed. */
+function counting(fault: OpenFault): readonly OpenFault[] {
+  if (isDrill(fault)) return [];
+  if (fault.severity !== "info") return [fault];
+  const isUnconfirmed = areGpusUnread(fault) && fault.ageSeconds < (fault.alertAfterSeconds ?? 0);
+  return isUnconfirmed ? [{ ...fault, severity: "warning" }] : [];
+}
+
+function areGpusUnread({ kind, subject }: Fault): boolean {
+  return kind === "check_gave_no_result" && subject === "check:gpu";
+}
+
+/** Whether the node or one of its GPUs is counted out because of this fault. */
+function isCountedOutFor({ state }: FaultyNode, fault: OpenFault, all: readonly OpenFault[]): boolean {
+  if (state === undefined) return false;
+  if (state === "healthy" || state === "degraded")
+    return fault.subject.startsWith("gpu:") || areGpusUnread(fault);
+  return fault.severity === "critical" || all.every(({ severity }) => severity !== "critical");
+}
+
+/** Why an agent is counted out of which no fault says that yet; null for all others. */
+function silenceOf({ role, state, link, faults, lastSeenSeconds }: FaultyNode): OpenFault | null {
+  if (role !== "agent" || link === undefined) return null;
+  const isUnknown = state === "unknown" && faults.length === 0;
+  if (!isUnknown && !(link === "suspect" && state === "degraded")) return null;
+  const summary = link === "alive" ? "waiting for the results of the checks" : "no heartbeats arrive";
+  const ageSeconds = link === "alive" ? 0 : Math.round(lastSeenSeconds ?? 0);
+  return { kind: "node_unknown", subject: "node", severity: "info", summary, action: "", ageSeconds };
 }
 
 /** To a person, nodes that stopped together are one thing, and so are nodes with the same fault. */
@@ -93,19 +141,22 @@ export function joinIncidents(concerns: readonly Concern[], wallSeconds: number)
       return [{ ...first, id: null, fault: { ...incident, ageSeconds }, nodes, alerts: [incident] }];
     }
     const alerts = group.flatMap(({ alert }) => alert ?? []);
-    if (group.length === 1) return [{ ...first, nodes, alerts }];
+    if (group.length === 1) return [{ ...first, fault: shownFault(first.fault), nodes, alerts }];
     const { evidence: _, ...fault } = first.fault;
     const summary = commonSummary(group.map((one) => one.fault.summary));
     const action = actionPattern(first.fault);
-    return [{ ...first, id: null, fault: { ...fault, summary, action }, nodes, alerts }];
+    return [{ ...first, id: null, fault: shownFault({ ...fault, summary, action }), nodes, alerts }];
   });
 }
 
 /** The worst fault of a node and the number of others: "GPU 1 is at 89 °C and 15 more". */
-export function worstFaultText(faults: readonly Pick<Fault, "kind" | "severity" | "summary">[]): string {
+export function worstFaultText(
+  faults: readonly Pick<OpenFault, "kind" | "severity" | "summary" | "backSeconds">[],
+): string {
   const [worst, ...others] = faults.filter((fault) => fault.severity !== "info" && !isDrill(fault));
   if (worst === undefined) return "";
-  return others.length === 0 ? worst.summary : `${worst.summary} and ${others.length} more`;
+  const { summary } = shownFault(worst);
+  return others.length === 0 ? summary : `${summary} and ${others.length} more`;
 }
 
 /** The same text for faults that differ only in a number or in the names of node and GPU. */
@@ -119,7 +170,7 @@ function groupOf({ id, role, fault, handled, incident }: Concern): string {
   if (id === null) return `cluster ${fault.kind} ${fault.subject}`;
   const { acknowledged = null, silenced = null } = handled ?? {};
   const answer = acknowledged === null ? silenced?.id : [acknowledged.by, acknowledged.reason];
-  return JSON.stringify([role, causeOf(fault), answer]);
+  return JSON.stringify([role, causeOf(fault), answer, fault.backSeconds === undefined]);
 }
 
 /** The action as it is written for any node: `ringrift accept NODE`. */

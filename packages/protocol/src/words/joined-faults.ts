@@ -61,8 +61,11 @@ function joined(group: readonly OpenFault[], gpus: number | null): OpenFault {
   const delays = sorted.flatMap(({ alertAfterSeconds }) => alertAfterSeconds ?? []);
   const shared = sharedText(sorted);
   const each = shared === null ? sorted.map(({ summary }) => summary) : [gpuNames(sorted)];
+  const { backSeconds: _, ...first } = worst;
+  const backs = sorted.flatMap(({ backSeconds }) => backSeconds ?? []);
   return {
-    ...worst,
+    ...first,
+    ...(backs.length === sorted.length ? { backSeconds: Math.min(...backs) } : {}),
     subject: sorted.map(({ subject }) => subject).sort()[0] ?? worst.subject,
     summary: `${sorted.length}${gpus === null ? "" : ` of ${Math.max(gpus, sorted.length)}`} GPUs ${shared ?? several[worst.kind as FaultKind]}`,
     evidence: each.join("; ").slice(0, longestEvidence),

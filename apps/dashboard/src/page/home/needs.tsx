@@ -19,8 +19,7 @@ export function Needs(): JSX.Element | null {
   return (
     <section class="card needs" aria-labelledby="needs">
       <h2 id="needs">
-        {needs.some(({ handled }) => handled === null) ? "Needs you" : "Taken care of"}{" "}
-        <small>one row for each cause, worst first</small>
+        {headingOf(needs)} <small>one row for each cause, worst first</small>
       </h2>
       {needs.map((need) => (
         <Need key={rowKey(need)} need={need} />
@@ -32,15 +31,21 @@ export function Needs(): JSX.Element | null {
   );
 }
 
+function headingOf(needs: readonly LiveNeed[]): string {
+  const open = needs.filter(({ handled }) => handled === null);
+  if (open.length === 0) return "Taken care of";
+  return open.some(({ phase }) => phase === undefined) ? "Needs you" : "Being watched";
+}
+
 function Need({ need }: { need: LiveNeed }): JSX.Element {
-  const { node, nodes = [], shared, fault, since, others, jobs, command, alerts, handled } = need;
+  const { node, nodes = [], shared, fault, since, others, jobs, command, alerts, handled, phase } = need;
   const of = node === null ? nodes : [node];
   // Older servers do not tell them, and the page reads from any.
   const { drains = [] } = need;
   const key = rowKey(need);
   const isOpen = openRow.value === key;
   const namesId = useId();
-  const tone = handled !== null || fault.severity === "info" ? "unknown" : fault.severity;
+  const tone = handled !== null || fault.severity === "info" || phase === "back" ? "unknown" : fault.severity;
   return (
     <article class={handled === null ? "need" : "need handled"}>
       <Sign tone={tone} />
@@ -59,7 +64,7 @@ function Need({ need }: { need: LiveNeed }): JSX.Element {
             {counted(nodes.length, "node")}
           </button>
         )}
-        {handled === null && (
+        {tone !== "unknown" && (
           <small class={tone} aria-hidden="true">
             {fault.severity}
           </small>
@@ -74,7 +79,8 @@ function Need({ need }: { need: LiveNeed }): JSX.Element {
         <DrainedText nodes={of} drains={drains} />
       </div>
       <time class="dim" title={timeText(since)}>
-        {span(since, now.value)}
+        {phase === "new" && fault.severity !== "info" && "new, "}
+        {phase !== "back" && span(since, now.value)}
       </time>
       {nodes.length > 0 && (
         <div class="names" id={namesId} hidden={!isOpen}>
@@ -88,10 +94,12 @@ function Need({ need }: { need: LiveNeed }): JSX.Element {
         </div>
       )}
       <div class="acts">
-        <RespondButtons
-          to={{ alerts, node, nodes, shared, kind: fault.kind, summary: fault.summary }}
-          isHandled={handled?.how === "acknowledged"}
-        />
+        {(alerts.length > 0 || phase === undefined) && (
+          <RespondButtons
+            to={{ alerts, node, nodes, shared, kind: fault.kind, summary: fault.summary }}
+            isHandled={handled?.how === "acknowledged"}
+          />
+        )}
         <DrainButtons nodes={of} drains={drains} canDrain={asksForDrain(fault)} />
         {command !== null && handled === null && <CopyButton command={typed(command)} />}
       </div>

@@ -7,6 +7,7 @@ import {
   type NodeDetail,
   type NodeHealth,
   runText,
+  shownFault,
 } from "@ringrift/protocol";
 import type { JSX } from "preact";
 import { jobLink } from "../address.ts";
@@ -82,7 +83,7 @@ function Section({
 
 function Condition({ node }: { node: NodeHealth }): JSX.Element {
   const { state, link, reportAgeSeconds, labels, reasons, jobs, runs, resources, version } = node;
-  const faults = joinGpuFaults(node.faults, node.gpus?.length ?? null);
+  const faults = joinGpuFaults(node.faults, node.gpus?.length ?? null).map(shownFault);
   return (
     <>
       <p>
@@ -91,8 +92,11 @@ function Condition({ node }: { node: NodeHealth }): JSX.Element {
       </p>
       {faults.map((fault) => (
         <p key={`${fault.kind} ${fault.subject}`} class="fault">
-          <Sign tone={fault.severity === "info" ? "unknown" : fault.severity} /> <b>{fault.summary}</b>, for{" "}
-          {span(0, fault.ageSeconds)}
+          <Sign
+            tone={fault.severity === "info" || fault.backSeconds !== undefined ? "unknown" : fault.severity}
+          />{" "}
+          <b>{fault.summary}</b>
+          {fault.backSeconds === undefined && `, for ${span(0, fault.ageSeconds)}`}
           <br />
           <Advice text={fault.action} /> <span class="dim">{fault.evidence}</span>
         </p>

@@ -103,6 +103,7 @@ function looksSame(a: NodeHealth, b: NodeHealth): boolean {
     a.provider === b.provider &&
     a.faults.length === b.faults.length &&
     first?.summary === second?.summary &&
-    first?.severity === second?.severity
+    first?.severity === second?.severity &&
+    first?.backSeconds === second?.backSeconds
   );
 }

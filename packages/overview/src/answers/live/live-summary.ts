@@ -20,6 +20,7 @@ import {
   type StatusCluster,
   type StatusHeadline,
   type StatusPipeline,
+  type ViewNode,
 } from "@ringrift/protocol";
 import type { Identity } from "../../options.ts";
 
@@ -48,7 +49,7 @@ export interface LiveParts {
 export function composeLiveSummary(parts: LiveParts): LiveSummary {
   const { identity, headline, view, ownFaults, alerts, wallSeconds } = parts;
   const faults = [...ownFaults, ...view.faults].filter(({ severity }) => severity !== "info");
-  const concerns = listConcerns({ nodes: view.nodes, faults }, alerts);
+  const concerns = listConcerns({ nodes: view.nodes.map((node) => withLink(node, parts)), faults }, alerts);
   const rows = joinIncidents(concerns, wallSeconds);
   const { held, have, need, voters } = parts.quorum;
   const open = alerts.filter(({ state }) => state !== "resolved");
@@ -56,7 +57,7 @@ export function composeLiveSummary(parts: LiveParts): LiveSummary {
     ...view.score,
     clusterId: identity.clusterId,
     server: { id: identity.id, version: identity.version },
-    headline: { severity: headline.severity, title: headline.title },
+    headline: { severity: headline.tone ?? headline.severity, title: headline.title },
     counts: view.counts,
     training: { state: parts.pipeline.state, known: parts.pipeline.known, text: parts.pipeline.text },
     leaderId: parts.leaderId,
@@ -68,8 +69,17 @@ export function composeLiveSummary(parts: LiveParts): LiveSummary {
   };
 }
 
+/** The leader's view does not say which nodes it has stopped hearing. */
+function withLink(
+  node: ViewNode,
+  parts: LiveParts,
+): ViewNode & Partial<Pick<NodeHealth, "link" | "lastSeenSeconds">> {
+  const own = node.state === "unknown" || node.state === "degraded" ? parts.node(node.id) : null;
+  return own === null ? node : { ...node, link: own.link, lastSeenSeconds: own.lastSeenSeconds };
+}
+
 function needOf(cause: Cause, open: readonly AlertRow[], parts: LiveParts): LiveNeed {
-  const { id, nodes, fault, handled } = cause;
+  const { id, nodes, fault, handled, isNew } = cause;
   const { drains = [] } = parts.view.recovery ?? {};
   const hit = nodes.flatMap((name) => parts.node(name) ?? []);
   const faults = hit
@@ -88,6 +98,7 @@ function needOf(cause: Cause, open: readonly AlertRow[], parts: LiveParts): Live
       ...(nodes.length > 0 || id !== null ? {} : { subject }),
       ...(evidence === undefined ? {} : { evidence }),
     },
+    ...(fault.backSeconds !== undefined ? { phase: "back" } : isNew ? { phase: "new" } : {}),
     since: cause.alerts[0]?.since ?? Math.round(parts.wallSeconds - fault.ageSeconds),
     others: othersText(others, id === null ? faults.length - nodes.length : others.length),
     jobs: [...new Set(hit.flatMap(hitJobs))].slice(0, mostJobs),

@@ -1,0 +1,107 @@
+import { createFault, type OpenFault, packedViewSchema, packView, unpackView } from "@ringrift/protocol";
+import { describe, expect, it } from "vitest";
+import { member } from "./mesh-status.test.kit.ts";
+import { createHost, type Host } from "./overview.test.kit.ts";
+
+const ids = ["a", "b", "c", "d"];
+const open = (...fault: Parameters<typeof createFault>): OpenFault => ({
+  ...createFault(...fault),
+  ageSeconds: 0,
+});
+const lost = open("gpu_lost", "gpu:00", "GPU 5 is lost", { action: "Reboot it." });
+const cable = { ...open("port_errors", "port:eno1", "eno1 has errors"), ageSeconds: 3600 };
+
+function createLeader(): Host {
+  const host = createHost({ members: ids.map((id) => member(id)) });
+  for (const id of ids) host.report(id);
+  host.at(1);
+  return host;
+}
+const rows = ({ overview }: Host): unknown =>
+  overview.live(null).needs.map(({ node, nodes, fault, phase }) => [node ?? nodes, fault.summary, phase]);
+
+describe("a new fault", () => {
+  it("is named by the answer that counts its node out, while the severity for checks waits", () => {
+    const host = createLeader();
+    host.report("a", { state: "unhealthy", faults: [lost] });
+    host.at(13);
+    expect(host.overview.status().headline).toEqual({
+      severity: "ok",
+      tone: "warning",
+      title: "3 of 4 nodes take work, 1 new fault",
+      text: "3 of 4 nodes take work, 1 new fault. a: GPU 5 is lost, new, 12 s. Reboot it.",
+    });
+    expect([host.overview.live(null).headline.severity, rows(host)]).toEqual([
+      "warning",
+      [["a", "GPU 5 is lost", "new"]],
+    ]);
+    expect(host.overview.notifications()).toEqual([]);
+    for (const id of ["b", "c", "d"]) host.report(id);
+    host.report("a", { state: "unhealthy", faults: [{ ...lost, ageSeconds: 12 }] });
+    host.at(62);
+    expect(rows(host)).toEqual([["a", "GPU 5 is lost", undefined]]);
+  });
+
+  it("stands in the place of an old warning of its node, which still counts for checks", () => {
+    const host = createLeader();
+    host.report("a", { state: "unhealthy", faults: [lost, cable] });
+    host.at(2);
+    expect([host.overview.status().headline.severity, rows(host)]).toEqual([
+      "warning",
+      [["a", "GPU 5 is lost", "new"]],
+    ]);
+  });
+
+  it("is named where it takes GPUs out of the count, as a first silence of nvidia-smi does", () => {
+    const host = createLeader();
+    const silent = open("check_gave_no_result", "check:gpu", "nvidia-smi gave no answer", {
+      severity: "info",
+    });
+    host.report("a", { state: "degraded", faults: [silent] });
+    host.report("b", { state: "degraded", faults: [open("gpu_overheating", "gpu:01", "GPU 1 is hot")] });
+    host.at(2);
+    expect(rows(host)).toEqual([
+      ["b", "GPU 1 is hot", "new"],
+      ["a", "nvidia-smi gave no answer", "new"],
+    ]);
+  });
+
+  it("is not named while it costs nothing", () => {
+    const host = createLeader();
+    host.report("a", { state: "degraded", faults: [open("memory_low", "node", "Memory is low")] });
+    host.at(2);
+    expect([host.overview.status().headline.text, rows(host)]).toEqual(["All 4 nodes take work", []]);
+  });
+});
+
+it("A node that is counted out before it has any fault is named too", () => {
+  const host = createLeader();
+  host.report("a", { state: "degraded", faults: [cable] });
+  host.report("b", { pendingChecks: ["gpu"] });
+  host.mesh.members = ids.map((id) => member(id, id === "a" ? { link: "suspect" } : {}));
+  host.at(2);
+  expect(host.overview.status().counts.takeWork).toBe(2);
+  expect(rows(host)).toEqual([
+    ["a", "no heartbeats arrive", "new"],
+    ["b", "waiting for the results of the checks", "new"],
+  ]);
+});
+
+it("A repaired node is not called broken while that is confirmed, by any server, and its alert keeps its text", () => {
+  const host = createLeader();
+  host.report("a", { state: "evicted", faults: [{ ...lost, ageSeconds: 600 }] });
+  host.at(2);
+  host.report("a", { state: "evicted", faults: [{ ...lost, ageSeconds: 600, backSeconds: 0 }] });
+  host.at(22);
+  expect(host.overview.status().headline).toEqual({
+    severity: "critical",
+    tone: "warning",
+    title: "3 of 4 nodes take work, 1 is back and being watched",
+    text: "3 of 4 nodes take work, 1 is back and being watched. a: back for 20 s, being watched (was: GPU 5 is lost).",
+  });
+  const view = host.overview.decided();
+  const passedOn = view && unpackView(packedViewSchema.parse(JSON.parse(JSON.stringify(packView(view)))));
+  expect(passedOn?.nodes[0]?.faults[0]?.backSeconds).toBe(20);
+  expect(view?.alerts).toMatchObject([{ summary: "GPU 5 is lost", state: "firing" }]);
+  expect(view?.alerts[0]).not.toHaveProperty("backSeconds");
+});

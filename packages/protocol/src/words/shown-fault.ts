@@ -1,0 +1,13 @@
+// core: pure
+import type { Fault, OpenFault } from "../faults/fault.ts";
+import { durationText } from "./duration.ts";
+
+type Worded = Pick<Fault, "summary"> & Pick<OpenFault, "backSeconds">;
+
+/** The fault as screens show it. One that its check no longer finds is not called broken, and has no advice. */
+export function shownFault<Shown extends Worded>(fault: Shown): Shown {
+  const { summary, backSeconds } = fault;
+  if (backSeconds === undefined) return fault;
+  const back = `back for ${durationText(Math.max(1, backSeconds))}, being watched`;
+  return { ...fault, summary: `${back} (was: ${summary})`, action: "", evidence: undefined };
+}
