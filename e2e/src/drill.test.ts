@@ -35,7 +35,8 @@ describe("a drill", () => {
     const run = drill("xid79", "--node", "agent-2", "--for", "20s");
     await waitFor("the alert", async () => (run.output().includes("The leader has the alert") ? true : null));
     expect(await standing()).toEqual(before);
-    expect(await run.exited, run.output()).toBe(0);
+    expect(await run.exited, run.output()).toBe(1);
+    expect(run.output()).toContain("No message arrived. There is no receiver. Add one: ringrift notify add");
     expect(run.output()).toMatch(
       /agent-2 has the fault "DRILL: GPU \S+ fell off the bus \(Xid 79\)".*the alert \w{10} \(critical\).*the alert is resolved/s,
     );

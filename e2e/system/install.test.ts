@@ -111,8 +111,10 @@ describe("the commands of docs/install.md, on three servers and two GPU hosts", 
       "quorum",
     );
     expect(await host("gpu-1").run("curl -fs http://10.0.0.1:8790/")).toContain("</html>");
-    expect(await runOn(["server-2"], drill)).toEqual([
-      expect.stringMatching(/The leader has the alert[\s\S]*the alert is resolved/),
+    expect(await runOn(["server-2"], `${drill?.trim()} || echo "exit code $?"`)).toEqual([
+      expect.stringMatching(
+        /The leader has the alert[\s\S]*the alert is resolved[\s\S]*There is no receiver.*\nexit code 1/,
+      ),
     ]);
   });
 

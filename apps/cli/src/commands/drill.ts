@@ -8,15 +8,20 @@ import {
   drillNames,
   drillSeconds,
   drills,
+  leaderAnswerSchema,
   nearestName,
+  type ReceiverList,
+  type ReceiverRow,
   RingRiftError,
+  receiverListSchema,
 } from "@ringrift/protocol";
 import { type Command, CommanderError, Option } from "commander";
-import { getAnswer, postJson } from "../ask/client.ts";
+import { type ClientOptions, getAnswer, postJson } from "../ask/client.ts";
 import { readToken, type TokenOption, tokenOption } from "../ask/token-file.ts";
 import { type CommandLine, examples, typed } from "../command-line.ts";
 import { badValue, readDuration } from "../option-value.ts";
-import { drillSteps } from "../screens/drill-steps.ts";
+import { cleanText } from "../screens/clean-text.ts";
+import { drillOutcome, drillSteps } from "../screens/drill-steps.ts";
 import { table } from "../screens/table.ts";
 
 interface Options extends TokenOption {
@@ -52,7 +57,10 @@ export function addDrill(program: Command, line: CommandLine): void {
       const { node, summary, seconds } = answer;
       printStep(line, `The agent of ${node} has the fault "${summary}". It ends after ${seconds} s.`);
       const alert = await follow(line, answer);
-      if (line.asJson) line.print({ json: { ...answer, alert }, screen: "" });
+      const { hasArrived, text, nextStep } = drillOutcome(alert, await askReceivers(line));
+      if (line.asJson) line.print({ json: { ...answer, alert, message: { hasArrived, text } }, screen: "" });
+      printStep(line, hasArrived ? cleanText(text) : `${cleanText(text)} ${nextStep}`);
+      if (!hasArrived) process.exitCode = exitCodes.failed;
     });
 }
 
@@ -104,6 +112,18 @@ async function follow(line: CommandLine, { node, subject, seconds }: DrillAnswer
     if (isLate) throw late(node, last, Math.round(waited));
     await sleep(askEveryMs);
   }
+}
+
+/** From the leader where it can be asked: it sends the messages, so it knows what each receiver answered. */
+async function askReceivers(line: CommandLine): Promise<readonly ReceiverRow[]> {
+  const list = (server: ClientOptions): Promise<ReceiverList> =>
+    getAnswer("/v1/receivers", receiverListSchema, server);
+  const ofLeader = line.servers().map(async (server) => {
+    const { mesh } = await getAnswer("/v1/leader", leaderAnswerSchema, server);
+    if (mesh.leaseAgeSeconds === null) throw new Error("another server leads");
+    return await list(server);
+  });
+  return (await Promise.any(ofLeader).catch(async () => (await line.ask(list)).value)).receivers;
 }
 
 function late(node: string, last: AlertRow | null, seconds: number): RingRiftError {

@@ -1,6 +1,6 @@
-import type { AlertRow } from "@ringrift/protocol";
+import type { AlertRow, ReceiverRow } from "@ringrift/protocol";
 import { expect, it } from "vitest";
-import { drillSteps } from "./drill-steps.ts";
+import { drillOutcome, drillSteps } from "./drill-steps.ts";
 
 const pending = { id: "k3f9", state: "pending", severity: "critical", silenced: null } as AlertRow;
 const firing: AlertRow = { ...pending, state: "firing" };
@@ -12,7 +12,7 @@ it("Each step of a drill is told once, also where several came at the same time"
   expect(drillSteps(pending, firing)).toEqual(["The leader has the alert k3f9 (critical)."]);
   expect(drillSteps(firing, firing)).toEqual([]);
   expect(drillSteps(firing, resolved)[0]).toBe("The drill is over, and the alert is resolved.");
-  expect(drillSteps(null, resolved)).toHaveLength(3);
+  expect(drillSteps(null, resolved)).toHaveLength(2);
 });
 
 it("A silence that would keep a real alert quiet is named", () => {
@@ -20,13 +20,48 @@ it("A silence that would keep a real alert quiet is named", () => {
   expect(drillSteps(pending, { ...firing, silenced })[1]).toContain("silence 4fa1");
 });
 
-it("People see who was told, and that nobody was", () => {
+it("People see who was told", () => {
   const told = [
     { receiver: "slack", at: 1, state: "told" },
     { receiver: "mail", at: 1, state: "sending" },
   ] as const;
   expect(drillSteps(firing, { ...firing, told })).toEqual(["slack took the message."]);
   expect(drillSteps({ ...firing, told }, { ...firing, told })).toEqual([]);
-  expect(drillSteps({ ...firing, told }, { ...resolved, told })[1]).toContain("it is over in 2 minutes");
-  expect(drillSteps(firing, resolved)[1]).toMatch(/^No message was sent\. .*ringrift notify$/);
+});
+
+const receiver = (name: string, state: ReceiverRow["state"], type = name): ReceiverRow =>
+  ({ name, type, state, answer: state === "fails" ? "404 Not Found" : "" }) as ReceiverRow;
+const over: AlertRow = { ...resolved, acknowledged: null };
+const silence = { id: "4fa1" } as NonNullable<AlertRow["silenced"]>;
+
+it.each([
+  ["There is no receiver.", over, [receiver("heartbeat", "works")]],
+  ["slack did not take it: 404 Not Found.", over, [receiver("slack", "fails")]],
+  [
+    "mail has not taken it.",
+    { ...over, told: [{ receiver: "mail", at: 1, state: "sending" }] },
+    [receiver("mail", "unknown")],
+  ],
+  ["The silence 4fa1 matches the drill.", { ...over, silenced: silence }, [receiver("slack", "works")]],
+  [
+    "alertmanager did not take it: 404 Not Found.",
+    over,
+    [receiver("alertmanager", "fails"), receiver("slack", "off")],
+  ],
+] as const)("A drill without a message says why: %s", (why, alert, receivers) => {
+  expect(drillOutcome(alert, receivers)).toMatchObject({
+    hasArrived: false,
+    text: `No message arrived. ${why}`,
+  });
+});
+
+it("A drill has arrived once one receiver has it, and names those that fail", () => {
+  const told = [{ receiver: "slack", at: 1, state: "told" }] as const;
+  expect(
+    drillOutcome({ ...over, told }, [receiver("slack", "works"), receiver("mail", "fails")]),
+  ).toMatchObject({
+    hasArrived: true,
+    text: expect.stringMatching(/^mail did not take it: 404 Not Found\. Who has/),
+  });
+  expect(drillOutcome(over, [receiver("alertmanager", "works")]).hasArrived).toBe(true);
 });

@@ -1,5 +1,5 @@
 // core: pure
-import type { AlertMessage, AlertRow } from "@ringrift/protocol";
+import type { AlertMessage, AlertRow, ReceiverRow } from "@ringrift/protocol";
 
 /**
  * What happened to the alert of a drill since it was looked at before, in sentences.
@@ -18,16 +18,8 @@ export function drillSteps(before: AlertRow | null, now: AlertRow): readonly str
   }
   steps.push(...messageSteps(before?.told ?? [], now.told ?? []));
   if (state === "resolved" && before?.state !== "resolved")
-    steps.push("The drill is over, and the alert is resolved.", endText(now));
+    steps.push("The drill is over, and the alert is resolved.");
   return steps;
-}
-
-/** Whether a message about a real fault would have arrived. */
-function endText({ told = [], silenced }: AlertRow): string {
-  if (told.some(({ state }) => state !== "sending"))
-    return "Its receivers get the message that it is over in 2 minutes.";
-  if (silenced !== null) return "No message was sent, because of the silence.";
-  return "No message was sent. See the receivers, and whether messages arrive: ringrift notify";
 }
 
 /** One sentence for each message that has come since. */
@@ -36,4 +28,46 @@ function messageSteps(before: readonly AlertMessage[], now: readonly AlertMessag
   return now
     .filter(({ receiver, state }) => state === "told" && !known.has(`${receiver} ${state}`))
     .map(({ receiver }) => `${receiver} took the message.`);
+}
+
+/** Who has the message of a drill that is over. */
+export interface DrillOutcome {
+  readonly hasArrived: boolean;
+  /** Who gets the end, or why no message arrived. */
+  readonly text: string;
+  /** What to do where none arrived. */
+  readonly nextStep: string;
+}
+
+/** Whether a message about a real fault would have arrived. */
+export function drillOutcome(alert: AlertRow, receivers: readonly ReceiverRow[]): DrillOutcome {
+  const { told = [], silenced, acknowledged } = alert;
+  const used = receivers.filter(({ type, state }) => type !== "heartbeat" && state !== "off");
+  const hasIt = ({ name, type, state }: ReceiverRow): boolean =>
+    // It gets the list of all alerts, and no message of its own.
+    type === "alertmanager"
+      ? state !== "fails" && silenced === null
+      : told.some(({ receiver, state }) => receiver === name && state !== "sending");
+  const without = used.filter((receiver) => !hasIt(receiver));
+  const failures = without.map(({ name, answer, state }) =>
+    state === "fails"
+      ? `${name} did not take it: ${answer.replace(/\.$/, "")}.`
+      : `${name} has not taken it.`,
+  );
+  const nextStep = `Correct the receiver, then try it: ringrift notify test ${without[0]?.name ?? ""}`;
+  if (without.length < used.length) {
+    const text = [...failures, "Who has the message gets its end in 2 minutes."].join(" ");
+    return { hasArrived: true, text, nextStep };
+  }
+  const none = (why: string, step: string): DrillOutcome => ({
+    hasArrived: false,
+    text: `No message arrived. ${why}`,
+    nextStep: step,
+  });
+  if (used.length === 0) return none("There is no receiver.", "Add one: ringrift notify add slack URL");
+  if (silenced !== null)
+    return none(`The silence ${silenced.id} matches the drill.`, `End it: ringrift unsilence ${silenced.id}`);
+  if (acknowledged !== null && told.length === 0)
+    return none("The alert was acknowledged before its message.", "Run the drill again.");
+  return none(failures.join(" "), nextStep);
 }

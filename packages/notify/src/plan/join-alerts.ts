@@ -1,5 +1,5 @@
 // core: pure
-import { type Alert, byUrgency, causeOf, type Fault, type Notification } from "@ringrift/protocol";
+import { type Alert, byUrgency, causeOf, type Fault, isDrill, type Notification } from "@ringrift/protocol";
 import { knownIncidents } from "./incident-names.ts";
 
 /** Alerts that come within this time of one another have one cause, if they are of one node or of one kind. */
@@ -11,10 +11,11 @@ export const maxNotifications = 100;
 /**
  * The open notification that an alert belongs to: it came at the same time, on the same node or with the same fault, and is as severe.
  * A warning that stays would else keep a critical one open. A fault that came back never joins what people heard before: it would be
- * told to nobody.
+ * told to nobody. Each drill is told by itself, and no real fault hides behind one.
  */
 export function notificationFor(alert: Alert, known: readonly Notification[]): Notification | undefined {
-  const open = known.filter(({ isOver }) => !isOver);
+  if (isDrill(alert) && known.length < maxNotifications) return undefined;
+  const open = known.filter((item) => !item.isOver && !isDrill(item));
   const alike = open.filter(({ severity }) => severity === alert.severity);
   const recent = alike.filter(
     ({ node, ageSeconds, grownAt }) =>

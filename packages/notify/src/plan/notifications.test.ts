@@ -329,3 +329,14 @@ describe("what people are told", () => {
     expect(leader.alerts.every(({ notification }) => told.has(notification ?? ""))).toBe(true);
   });
 });
+
+it("Each drill is told, and so is a real fault of its node right after it", () => {
+  const leader = new Leader();
+  const drill = (id: string): Alert => ({ ...alert("gpu-03"), id, kind: "drill", subject: `drill:${id}` });
+  leader.run(20, (second) => second === 0 && leader.fire(drill("drill00001")));
+  leader.resolve();
+  leader.run(20, (second) => second === 0 && leader.fire(drill("drill00002")));
+  leader.run(5, (second) => second === 0 && leader.fire(alert("gpu-03")));
+  leader.run(5, (second) => second === 0 && leader.fire(drill("drill00003")));
+  expect(leader.messages.map((text) => text.split(" ")[1])).toEqual(["new", "new", "new", "new"]);
+});
