@@ -95,6 +95,7 @@ export async function startHealthServer(
   await mesh.start();
   const saveIfDue = savesWhenDue(cluster, overview, clock);
   function tick(): void {
+    report.gateAsked = overview.wasGateAsked();
     const full = report.full();
     overview.applyReport(nodeId, full);
     mesh.sendReport(full);

@@ -44,6 +44,8 @@ export class ServerReport {
   #check: CheckReport | null = null;
   #checkedAt = Number.NEGATIVE_INFINITY;
   #seq = 0;
+  /** Whether a trainer asked this server lately. */
+  gateAsked = false;
 
   constructor(options: ServerReportOptions) {
     this.#options = options;
@@ -82,6 +84,7 @@ export class ServerReport {
       checks: this.#check === null ? [] : [this.#check],
       state: this.#condition.state(now),
       faults: this.#condition.faults(now),
+      gateAsked: this.gateAsked,
     };
   }
 

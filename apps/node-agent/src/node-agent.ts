@@ -72,6 +72,7 @@ export async function startNodeAgent(config: NodeAgentConfig, context: ProgramCo
   function tick(): void {
     host.tick();
     accepts.tick();
+    report.set({ gateAsked: overview.wasGateAsked() });
     publish();
     overview.tick();
     serving.beat.renew();

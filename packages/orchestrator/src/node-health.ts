@@ -81,7 +81,7 @@ const factNames = Object.keys(unknownFacts) as readonly (keyof NodeFacts)[];
 
 /** A rest pattern would be shorter, and takes several times as long as all else of a node. */
 function factsOf(record: NodeRecord): NodeFacts {
-  const facts: Record<keyof NodeFacts, unknown> = { ...unknownFacts };
+  const facts: Partial<Record<keyof NodeFacts, unknown>> = { ...unknownFacts };
   for (const name of factNames) facts[name] = record[name];
   return facts as NodeFacts;
 }

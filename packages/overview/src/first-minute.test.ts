@@ -105,3 +105,56 @@ it("A repaired node is not called broken while that is confirmed, by any server,
   expect(view?.alerts).toMatchObject([{ summary: "GPU 5 is lost", state: "firing" }]);
   expect(view?.alerts[0]).not.toHaveProperty("backSeconds");
 });
+
+describe("a closed gate", () => {
+  /** One host with a lost GPU, after so many seconds. */
+  function brokenAt(host: Host, second: number, gateAsked: boolean | undefined): string {
+    host.at(second - 1);
+    host.report("a", { state: "unhealthy", faults: [{ ...lost, ageSeconds: second }], gateAsked });
+    host.at(second);
+    return host.overview.status().headline.title;
+  }
+  function createSingle(): Host {
+    const host = createHost({ members: [member("a")] });
+    brokenAt(host, 1, false);
+    brokenAt(host, 35, false);
+    return host;
+  }
+
+  it("is no pause of training where no trainer asks, on any screen or in a message", () => {
+    const host = createSingle();
+    expect(brokenAt(host, 70, false)).toBe("1 of 1 node needs you");
+    const { overview } = host;
+    expect(overview.gate().state).toBe("paused");
+    expect(overview.pipeline().text).toMatch(/^A trainer that asks would have to wait: 100 %/);
+    expect(overview.live(null).training.text).toBe("");
+    expect(overview.notifications().map((each) => overview.adviseOn(each).effects)).toEqual([
+      ["The node takes no new work."],
+    ]);
+  });
+
+  it("leaves no warning behind once the node is repaired", () => {
+    const host = createSingle();
+    host.report("a", { gateAsked: false });
+    host.at(40);
+    expect([host.overview.gate().state, host.overview.status().headline.severity]).toEqual(["paused", "ok"]);
+  });
+
+  it.each([true, undefined])(
+    "is one where a trainer asked, or an older agent does not say it: %s",
+    (asked) => {
+      expect(brokenAt(createSingle(), 70, asked)).toBe("1 of 1 node needs you, training is paused");
+    },
+  );
+
+  it("counts a question for 10 minutes", () => {
+    const host = createSingle();
+    host.overview.gate();
+    expect(host.overview.wasGateAsked()).toBe(false);
+    expect(host.overview.askGate().state).toBe("paused");
+    host.at(635);
+    expect(host.overview.wasGateAsked()).toBe(true);
+    host.at(636);
+    expect(host.overview.wasGateAsked()).toBe(false);
+  });
+});

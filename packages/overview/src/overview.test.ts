@@ -327,11 +327,11 @@ describe("a restart of all servers", () => {
       ["a", "unknown"],
       ["b", "offline"],
     ]);
-    expect(title(after)).toBe("critical: 1 of 2 nodes needs you, 1 new fault, training is paused");
+    expect(title(after)).toBe("critical: 1 of 2 nodes needs you, 1 new fault");
     expect(after.overview.gate().state).toBe("paused");
     after.at(171);
     after.at(181);
-    expect(title(after)).toBe("critical: 2 of 2 nodes need you, training is paused");
+    expect(title(after)).toBe("critical: 2 of 2 nodes need you");
   });
 
   it("does not pause for the one node that is known to be down, while nothing is known of the others", () => {

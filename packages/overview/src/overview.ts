@@ -5,6 +5,7 @@ import { type Answers, createAnswers } from "./answers/answers.ts";
 import { ClusterEvents } from "./leader/cluster-events.ts";
 import { createLeaderStep, type LeaderStep } from "./leader/leader-step.ts";
 import { createPeople, type People } from "./leader/people.ts";
+import { GateQuestions } from "./memory/gate-questions.ts";
 import { KnownCluster } from "./memory/known-cluster.ts";
 import type { CurrentGate } from "./memory/last-decision.ts";
 import { Leadership } from "./memory/leadership.ts";
@@ -25,6 +26,10 @@ export interface Overview extends LeaderStep, People, Answers {
   /** Whether all agents have had the time to connect since this server started. */
   isSettled(): boolean;
   gate(): CurrentGate;
+  /** The same for a trainer that asks. */
+  askGate(): CurrentGate;
+  /** Whether a trainer asked this program in the last 10 minutes, for its report. */
+  wasGateAsked(): boolean;
   /** What operators decided, as far as this program can read it. */
   operatorDecisions(): OperatorDecisions;
   /** The same as the text that the servers agree on. */
@@ -44,6 +49,7 @@ export function createOverview(options: OverviewOptions): Overview {
   const events = new ClusterEvents({ log: eventLog, identity, wallSeconds, leadership });
   const known = new KnownCluster(options, leadership, (event) => events.add(event));
   const { orchestrator, decision, operators } = known;
+  const questions = new GateQuestions();
   return {
     identity,
     orchestrator,
@@ -54,6 +60,11 @@ export function createOverview(options: OverviewOptions): Overview {
     ...createAnswers(options, known),
     isSettled: () => known.isSettled(),
     gate: () => known.gate(),
+    askGate: () => {
+      questions.note(nowSeconds());
+      return known.gate();
+    },
+    wasGateAsked: () => questions.wasAsked(nowSeconds()),
     operatorDecisions: () => operators.decisions,
     agreedValue: () => operators.text,
     decided: () => decision.fresh(nowSeconds()),

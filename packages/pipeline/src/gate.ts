@@ -79,14 +79,15 @@ function nameOf(trigger: string): string {
 
 /** The decision for people; empty while the pipeline runs. */
 export function gateText(
-  { state, reasons, quietSeconds }: GateDecision,
+  { state, reasons, quietSeconds, unasked = false }: GateDecision,
   thresholds: ThresholdValues = HealthThresholds,
 ): string {
   if (state === "running") return "";
   const cause = reasons.map((reason) => pauseReasonText(reason, thresholds)).join(", ");
-  if (quietSeconds === null) return `Training is paused: ${cause}.`;
+  const pause = unasked ? "A trainer that asks would have to wait" : "Training is paused";
+  if (quietSeconds === null) return `${pause}: ${cause}.`;
   const waitSeconds = Math.ceil(thresholds.RESUME_QUIET_SECONDS - quietSeconds);
   const when =
     waitSeconds > 0 ? `in ${waitSeconds} s` : `when the score is ${thresholds.RESUME_SCORE} or more`;
-  return `Training is paused. It can resume ${when}. Cause, over now: ${cause}.`;
+  return `${pause}. It can resume ${when}. Cause, over now: ${cause}.`;
 }

@@ -53,7 +53,7 @@ it.each<[EventOccurrence["name"], Readonly<Record<string, unknown>>, string]>([
   [
     "PIPELINE_PAUSED",
     { reasons: ["nodes_offline:83%", "critical_circuit_open:training"] },
-    "cluster | training is paused: 83 % of the nodes take no work, training failed several times in a row",
+    "cluster | trainers that ask must wait: 83 % of the nodes take no work, training failed several times in a row",
   ],
   ["ALERT_FIRING", alert, "gpu-6 | critical: GPU 5 fell off the bus (alert eg7xkga68w)"],
   [

@@ -91,6 +91,7 @@ describe("the screen of the status", () => {
     const text = screen({ faults: [fault("warning", "2 nodes never came")], pipeline });
     expect(text).toMatch(/^▲ cluster {2}2 nodes never came$/m);
     expect(text).toMatch(/training is paused\n.*\nTraining is paused: a reason\.$/m);
+    expect(screen({ pipeline: { ...pipeline, unasked: true } })).not.toContain("paused");
   });
 
   it("names the nodes that a fault of the cluster is about", () => {

@@ -153,18 +153,19 @@ function askedText({ cluster, node, timestamp }: StatusDocument, { failed }: Sta
 function clusterLines({ counts, drains, pipeline, cluster, score }: StatusDocument): string[] {
   const { total, takeWork, gpus, usableGpus } = counts;
   const { quorum, leaderId } = cluster;
+  const isPaused = pipeline.state === "paused" && pipeline.unasked !== true;
   const now = [
     ...(total === 0 ? [] : [`${takeWork} of ${total} ${total === 1 ? "node takes" : "nodes take"} work`]),
     ...(drains.length === 0 ? [] : [`${drains.length} drained`]),
     ...(gpus === 0 ? [] : [`${usableGpus} of ${gpus} GPUs usable`]),
-    ...(pipeline.state === "running" ? [] : ["training is paused"]),
+    ...(isPaused ? ["training is paused"] : []),
   ];
   const spare = quorum.have - quorum.need;
   const voters = `quorum ${quorum.have} of ${quorum.voters.length}${quorum.held ? `, can lose ${spare}` : `, ${quorum.need} needed`}`;
   return [
     ...(now.length === 0 ? [] : [now.join(", ")]),
     `${voters}, leader ${leaderId ?? "none"}, score ${score ?? "unknown"}`,
-    ...(pipeline.text === "" ? [] : [tint(pipeline.text, "warn")]),
+    ...(isPaused ? [tint(pipeline.text, "warn")] : []),
   ];
 }
 

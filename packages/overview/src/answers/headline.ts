@@ -11,6 +11,7 @@ import {
   type OpenFault,
   type StatusHeadline,
 } from "@ringrift/protocol";
+import { holdsTraining } from "../memory/gate-questions.ts";
 
 const mostDescribed = 3;
 const mostNamed = 10;
@@ -35,7 +36,7 @@ export function composeHeadline(facts: HeadlineFacts): StatusHeadline {
   const faults = [...ownFaults, ...view.faults];
   const all = listConcerns({ nodes: view.nodes, faults }, alerts);
   const entries = all.filter(({ handled }) => handled === null);
-  const pause = view.gate.state === "paused" ? ["training is paused"] : [];
+  const pause = holdsTraining(view.gate) ? ["training is paused"] : [];
   const cluster = [titleOf(view, entries), ...pause, ...handledTexts(all)].join(", ");
   const title = [...ownFaults.map(({ summary }) => capitalized(summary)), cluster].join(". ");
   const named = joinIncidents(entries, wallSeconds).filter(({ fault }) => !ownFaults.includes(fault));
@@ -149,13 +150,13 @@ function severityOf(
   const isHandled = concerns.length > entries.length;
   const has = (severity: Fault["severity"]): boolean =>
     entries.some(({ fault }) => fault.severity === severity);
-  const isPausedNow = gate.state === "paused" && gate.quietSeconds === null;
+  const isPausedNow = holdsTraining(gate) && gate.quietSeconds === null;
   if (has("critical") || (isPausedNow && !isHandled)) return "critical";
   const { total, unknown, justLeft = 0 } = counts;
   if (total === 0 && justLeft > 0) return has("warning") ? "warning" : "ok";
   if (unknown === total || (unknown > 0 && !isSettled)) return "unknown";
   if (score.level === "CRITICAL") return "critical";
-  if (has("warning") || gate.state === "paused") return "warning";
+  if (has("warning") || holdsTraining(gate)) return "warning";
   return score.level === "HEALTHY" || isHandled ? "ok" : "warning";
 }
 

@@ -123,7 +123,7 @@ export function addReadingRoutes(app: EndpointsApp, overview: Overview): void {
       409: { meaning: "No, and why.", json: gateAnswerSchema },
     },
     handle: (_, context) => {
-      const { state, reasons, known, ageSeconds } = overview.gate();
+      const { state, reasons, known, ageSeconds } = overview.askGate();
       const run = state === "running";
       return context.json({ run, known, reasons, ageSeconds }, run ? 200 : 409);
     },

@@ -134,6 +134,7 @@ export function statusPipeline(
     known: gate.known,
     reasons: gate.reasons,
     text: gateText(gate, thresholds),
+    ...(gate.unasked ? { unasked: true } : {}),
     ageSeconds: gate.ageSeconds === null ? null : round(gate.ageSeconds),
     stages: nodes.flatMap((node) => node.stages.map((stage) => statusStage(node, stage))),
   };

@@ -13,6 +13,7 @@ import {
   type ViewNode,
 } from "@ringrift/protocol";
 import { type SystemHealth, type SystemInputs, UnifiedHealthManager } from "@ringrift/scorer";
+import { withQuestions } from "../memory/gate-questions.ts";
 import type { ClusterFacts } from "../memory/known-cluster.ts";
 
 /** How many expected agents have never come; 0 while they had no time to. */
@@ -79,7 +80,7 @@ export function decideAll(facts: ClusterFacts, gateOf: (score: SystemHealth) => 
 export function composeView(facts: ClusterFacts, score: ClusterScore, gate: GateDecision): LeaderView {
   const { score: points, level, partial, reasons, components } = score;
   return {
-    gate,
+    gate: withQuestions(gate, facts.nodes),
     score: { score: points, level, partial, reasons, components },
     counts: {
       ...countNodes(facts.nodes, new Set(facts.recovery.drains.map(({ node }) => node))),

@@ -12,6 +12,7 @@ import {
   pauseReasonText,
   type RecoveryMemory,
 } from "@ringrift/protocol";
+import { holdsTraining } from "../memory/gate-questions.ts";
 import type { KnownCluster } from "../memory/known-cluster.ts";
 
 /** What messages about alerts need to know. */
@@ -56,7 +57,7 @@ export function adviseOn(
   notification: Notification,
   alerts: readonly Alert[],
   nodes: readonly NodeHealth[],
-  gate: Pick<GateDecision, "state" | "reasons">,
+  gate: Pick<GateDecision, "state" | "reasons" | "unasked">,
   recovery: Pick<RecoveryMemory, "drains" | "undrained"> = noRecovery,
 ): MessageAdvice {
   const { id, kind, node: first } = notification;
@@ -64,7 +65,7 @@ export function adviseOn(
   const ids = new Set([first, ...own.filter(({ state }) => state === "firing").map(({ node }) => node)]);
   const hit = nodes.filter((node) => ids.has(node.id)).sort(byRoleAndId);
   const causes = gate.reasons.map((reason) => pauseReasonText(reason, null)).join(", ");
-  const pause = gate.state === "paused" ? [`Training is paused: ${causes}.`] : [];
+  const pause = holdsTraining(gate) ? [`Training is paused: ${causes}.`] : [];
   const jobs = [...new Set(hit.flatMap(hitJobs))].slice(0, mostHitJobs);
   return {
     effects: [

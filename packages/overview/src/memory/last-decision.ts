@@ -25,8 +25,8 @@ const gateStandsSeconds = 60;
 export function gateNow(decision: GateDecision | null, ageSeconds: number): CurrentGate {
   if (decision === null || ageSeconds > gateStandsSeconds)
     return { state: "running", reasons: [], quietSeconds: null, known: false, ageSeconds: null };
-  const { state, reasons, quietSeconds } = decision;
-  return { state, reasons, quietSeconds, known: true, ageSeconds };
+  const { state, reasons, quietSeconds, unasked } = decision;
+  return { state, reasons, quietSeconds, ...(unasked ? { unasked } : {}), known: true, ageSeconds };
 }
 
 /**

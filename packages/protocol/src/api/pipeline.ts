@@ -26,6 +26,12 @@ export const statusPipelineSchema = z
     known,
     reasons: z.array(z.string()).describe("Why it is paused, as `name` or `name:value`."),
     text: z.string().describe("The reasons for people. Empty while it runs."),
+    unasked: z
+      .boolean()
+      .optional()
+      .describe(
+        "True for a pause that holds up nobody: no trainer has asked the gate in the last 10 minutes.",
+      ),
     ageSeconds,
     stages: z.array(stage),
   })

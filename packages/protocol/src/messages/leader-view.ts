@@ -15,6 +15,8 @@ export const gateDecisionSchema = z.object({
   reasons: z.array(text).max(200),
   /** Time without a reason while paused, for the next leader. Null while there is a reason. */
   quietSeconds: z.number().min(0).nullable(),
+  /** True for a pause that holds up nobody: no trainer has asked in the last 10 minutes. */
+  unasked: z.boolean().optional(),
 });
 /** Whether the pipeline may run, as the leader decided it last. */
 export interface GateDecision extends Shape<typeof gateDecisionSchema> {}

@@ -191,6 +191,8 @@ export const nodeFactsSchema = z.object({
   endpoint: nodeEndpoint.nullable(),
   /** The last order of an operator that it carried out: to take the parts that it sees as right. */
   acceptedOrder: short.nullable(),
+  /** Whether a trainer asked its gate in the last 10 minutes. Older versions do not say it. */
+  gateAsked: z.boolean().optional(),
 });
 /** All that a node reports of itself besides its checks. */
 export interface NodeFacts extends Shape<typeof nodeFactsSchema> {}
@@ -218,6 +220,7 @@ export const unknownFacts: NodeFacts = {
   labels: {},
   endpoint: null,
   acceptedOrder: null,
+  gateAsked: undefined,
 };
 
 export const maxChecksPerReport = 200;

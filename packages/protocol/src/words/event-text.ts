@@ -96,7 +96,7 @@ export function occurrenceText(
     case "CIRCUIT_CLOSED":
       return `circuit breaker ${data.circuit}: ${data.reason}`;
     case "PIPELINE_PAUSED":
-      return `training is paused: ${data.reasons.map((reason) => pauseReasonText(reason, null)).join(", ")}`;
+      return `trainers that ask must wait: ${data.reasons.map((reason) => pauseReasonText(reason, null)).join(", ")}`;
     case "PIPELINE_RESUMED":
       return "training may run again";
     case "PIPELINE_STAGE_OVERDUE":

@@ -39,7 +39,7 @@ export interface LiveParts {
   readonly firstRun: FirstRun | undefined;
   readonly leaderId: string | null;
   readonly quorum: StatusCluster["quorum"];
-  readonly pipeline: Pick<StatusPipeline, "state" | "known" | "text">;
+  readonly pipeline: Pick<StatusPipeline, "state" | "known" | "text" | "unasked">;
   readonly scheduler: Scheduler | null;
   node(id: string): NodeHealth | null;
   readonly wallSeconds: number;
@@ -52,6 +52,7 @@ export function composeLiveSummary(parts: LiveParts): LiveSummary {
   const concerns = listConcerns({ nodes: view.nodes.map((node) => withLink(node, parts)), faults }, alerts);
   const rows = joinIncidents(concerns, wallSeconds);
   const { held, have, need, voters } = parts.quorum;
+  const { state, known, text, unasked } = parts.pipeline;
   const open = alerts.filter(({ state }) => state !== "resolved");
   return {
     ...view.score,
@@ -59,7 +60,7 @@ export function composeLiveSummary(parts: LiveParts): LiveSummary {
     server: { id: identity.id, version: identity.version },
     headline: { severity: headline.tone ?? headline.severity, title: headline.title },
     counts: view.counts,
-    training: { state: parts.pipeline.state, known: parts.pipeline.known, text: parts.pipeline.text },
+    training: { state, known, text: unasked ? "" : text },
     leaderId: parts.leaderId,
     quorum: { held, have, need, of: voters.length },
     needs: rows.slice(0, mostNeeds).map((row) => needOf(row, open, parts)),
