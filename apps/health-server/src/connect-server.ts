@@ -11,7 +11,7 @@ import {
   parseServers,
   type ServerAddress,
 } from "@ringrift/mesh";
-import { applyProposal } from "@ringrift/orchestrator";
+import { applyProposal, missingProposals } from "@ringrift/orchestrator";
 import type { ProgramContext } from "@ringrift/program";
 import type { ServerReport } from "./server-report.ts";
 
@@ -69,6 +69,7 @@ export function connectServer(
     heartbeatIntervalMs: config.heartbeatIntervalSeconds * 1000,
     fullReport: () => report.full(),
     applyProposal,
+    missingProposals,
     log: meshLog,
     ...(elector === null ? {} : { elector }),
   });

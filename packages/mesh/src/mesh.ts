@@ -68,6 +68,11 @@ export interface MeshOptions {
    * and reaches the proposer. Without this function every proposal is refused.
    */
   readonly applyProposal?: (value: string, proposal: string) => string;
+  /**
+   * For a server that was alone and now has another list: the proposals that add to the agreed
+   * value what only its own had. Without this function, servers that began without it replace it.
+   */
+  readonly missingProposals?: (own: string, agreed: string) => readonly string[];
   /** This node's whole report, sent on each connect to a server. */
   readonly fullReport?: () => NodeReport;
   /**
@@ -152,6 +157,8 @@ export interface MeshStatus {
   readonly refused: Readonly<Record<string, number>>;
   /** The newest of them first, at most 20. */
   readonly refusedPeers: readonly RefusedPeer[];
+  /** Servers: those of the list that run and refuse this one, with what people call them. */
+  readonly refusingServers?: readonly { readonly voter: string; readonly name: string }[];
   /** Frames dropped by what they were, since the start. */
   readonly dropped: Readonly<Record<string, number>>;
   readonly links: readonly LinkView[];

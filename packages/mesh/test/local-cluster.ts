@@ -57,6 +57,8 @@ export class LocalCluster {
       http.server.close();
       for (const socket of http.sockets) socket.destroy();
     });
+    // It may be started again.
+    http.server.removeAllListeners("upgrade");
     http.server.on("upgrade", (request, socket, head) => node.mesh.handleUpgrade(request, socket, head));
     await node.mesh.start();
     return node;

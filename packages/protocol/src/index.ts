@@ -399,6 +399,7 @@ export { asksForDrain, nextCommand, schedulerOfJobs } from "./words/next-command
 export { pauseReasonText } from "./words/pause-reason.ts";
 export { jobEndText, motionText, motionTones, rankText, rateText, runText } from "./words/progress-text.ts";
 export { doingText, groupRanks, type RankGroup, rankRow } from "./words/rank-groups.ts";
+export { refusedServerAdvice } from "./words/refusal-text.ts";
 export { shownFault } from "./words/shown-fault.ts";
 export { maxSilencedLength, silencedNodes, silenceText } from "./words/silence-text.ts";
 export { type StateTone, signs, stateText, stateTone } from "./words/state-text.ts";

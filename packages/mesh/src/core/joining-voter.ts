@@ -32,6 +32,8 @@ export interface JoiningVoter {
   /** Others that had no term when this voter first heard them, and others that this voter has answered. */
   readonly fresh: Set<string>;
   readonly answered: Set<string>;
+  /** Until when no new cluster begins without the answer of another voter: it may lead one already. */
+  readonly awaited: Map<string, number>;
   askDueAt: number;
   /** The newest copy of the agreed value among the answers to the last question. */
   newest: AgreedCopy;
@@ -43,13 +45,23 @@ export const lastQuestion = 1;
 
 export type JoiningVoterInput =
   | { readonly type: "tick" }
+  /** From now on the peer's answer is awaited for this long. */
+  | { readonly type: "await"; readonly peer: string; readonly forMs: number }
   | { readonly type: "message"; readonly from: string; readonly message: ElectionMessage };
 
 export type JoiningVoterOptions = Pick<JoiningVoter, "self" | "voters" | "timing" | "firstTerm">;
 
 export function createJoiningVoter(options: JoiningVoterOptions, now: number): JoiningVoter {
   const heard = { terms: new Map(), answeredLate: new Set<string>(), fresh: new Set<string>() };
-  return { ...options, ...heard, bornAt: now, answered: new Set(), askDueAt: now, newest: noCopy };
+  return {
+    ...options,
+    ...heard,
+    bornAt: now,
+    answered: new Set(),
+    awaited: new Map(),
+    askDueAt: now,
+    newest: noCopy,
+  };
 }
 
 /** Takes one input. A `persist` among the effects is the vote with which it becomes an ordinary voter. */
@@ -58,6 +70,10 @@ export function stepJoiningVoter(
   input: JoiningVoterInput,
   now: number,
 ): ElectionEffect[] {
+  if (input.type === "await") {
+    joiningVoter.awaited.set(input.peer, now + input.forMs);
+    return [];
+  }
   const effects =
     input.type === "message" ? hear(joiningVoter, input.from, input.message) : ask(joiningVoter, now);
   const vote = firstVote(joiningVoter, now);
@@ -130,7 +146,7 @@ function firstVote(joiningVoter: JoiningVoter, now: number): PersistedVote | nul
   const { self, voters, terms, answeredLate, firstTerm, bornAt } = joiningVoter;
   const heard = [...terms.values()];
   const term = Math.max(0, ...heard);
-  if (isNewCluster(joiningVoter))
+  if (isNewCluster(joiningVoter, now))
     return { term: Math.max(term, firstTerm + Math.floor((now - bornAt) / 1_000)), votedFor: self };
   if (term === 0 || missing(joiningVoter) > 0 || !isWaitOver(joiningVoter, now)) return null;
   const need = meetsEveryMajority(voters);
@@ -143,7 +159,8 @@ function firstVote(joiningVoter: JoiningVoter, now: number): PersistedVote | nul
  * Whether a majority started without any saved vote. Each of the others must know this of this voter too. Otherwise they
  * would take it for an old voter once it has joined, and wait for the rest.
  */
-function isNewCluster({ voters, terms, fresh, answered }: JoiningVoter): boolean {
+function isNewCluster({ voters, terms, fresh, answered, awaited }: JoiningVoter, now: number): boolean {
+  if ([...awaited].some(([id, until]) => now < until && !terms.has(id))) return false;
   const alike = [...fresh].filter((id) => answered.has(id)).length;
   return terms.size === fresh.size && alike >= majority(voters.length) - 1;
 }

@@ -21,6 +21,7 @@ import {
 } from "../core/joining-voter.ts";
 import { countQuorum, majority, type Quorum } from "../core/quorum.ts";
 import type { Elector, ElectorView } from "../elector.ts";
+import { refusalLastsMs } from "../link/client/back-off.ts";
 import type { MeshLog } from "../mesh.ts";
 import { MeshError } from "../mesh-error.ts";
 import { type Generation, openGeneration } from "./generation.ts";
@@ -55,6 +56,8 @@ export class MeshElector implements Elector {
   readonly kind: ElectorKind;
   readonly #options: MeshElectorOptions;
   readonly #linked = new Set<string>();
+  readonly #refusing = new Set<string>();
+  readonly #withSameList = new Set<string>();
   #voting: Voting | null = null;
   #write: PendingWrite | null = null;
   /** Why this server may not vote, and when it last tried; null while the disk holds its vote. */
@@ -98,6 +101,7 @@ export class MeshElector implements Elector {
       const firstTerm = firstTermAt(wallMs());
       const joiningVoter = createJoiningVoter({ self, voters, timing, firstTerm }, now());
       this.#voting = { ...voting, state: null, joiningVoter };
+      for (const voter of voters) if (voter !== self) this.#await(voter, timing.electionTimeoutMaxMs);
     } else this.#voting = { ...voting, state: this.#election(vote, now()), joiningVoter: null };
   }
 
@@ -128,13 +132,37 @@ export class MeshElector implements Elector {
 
   linkUp(peer: string): void {
     this.#linked.add(peer);
+    this.#refusing.delete(peer);
+    this.#await(peer, this.#options.timing.electionTimeoutMaxMs);
     this.#step({ type: "link", peer, up: true });
   }
 
   /** `refused`: the peer's host answered a reconnection with "connection refused". */
   linkDown(peer: string, refused: boolean): void {
     this.#linked.delete(peer);
+    // One that refused this server a moment ago is being restarted with the new list.
+    if (refused && !this.#refusing.has(peer)) this.#await(peer, 0);
     this.#step({ type: "link", peer, up: false, refused });
+  }
+
+  /** The peer runs, and refuses this server. It may lead with another list, so no new cluster begins beside it. */
+  refusedBy(peer: string): void {
+    if (this.#withSameList.has(peer)) return;
+    this.#refusing.add(peer);
+    this.#await(peer, refusalLastsMs);
+  }
+
+  /** The peer was refused for something else than its list. So it leads no cluster without this server. */
+  hasSameList(peer: string): void {
+    if (!this.#options.voters.includes(peer)) return;
+    this.#withSameList.add(peer);
+    this.#await(peer, 0);
+  }
+
+  #await(peer: string, forMs: number): void {
+    const joiningVoter = this.#voting?.joiningVoter ?? null;
+    if (joiningVoter !== null)
+      stepJoiningVoter(joiningVoter, { type: "await", peer, forMs }, this.#options.now());
   }
 
   view(): ElectorView {
@@ -293,7 +321,12 @@ export class MeshElector implements Elector {
     if (this.#voting === null || this.#voting.joiningVoter === null) return;
     const { joiningVoter, ...files } = this.#voting;
     // Its first campaign is due as if it had been a voter since its start.
-    this.#voting = { ...files, state: this.#election(vote, joiningVoter.bornAt), joiningVoter: null };
+    const state = this.#election(vote, joiningVoter.bornAt);
+    // Voters that were there before know the cluster, so one of them should lead.
+    if (joiningVoter.terms.size > joiningVoter.fresh.size)
+      state.electionDueAt +=
+        this.#options.now() - joiningVoter.bornAt + this.#options.timing.electionTimeoutMinMs;
+    this.#voting = { ...files, state, joiningVoter: null };
     this.#options.log("info", "this server votes from now on", { term: vote.term });
     // A single voter leads at once.
     this.tick();

@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { changeVoters, type UsedVoters, type VotersRefusal } from "../core/voters-change.ts";
 import { MeshError } from "../mesh-error.ts";
+import { openBroughtValue } from "./brought-value.ts";
 import { type OnDamage, openChecksumFile } from "./checksum-file.ts";
 
 /** The file with the list of voters that a server uses. */
@@ -21,6 +22,9 @@ export function openVotersFile(dataDir: string, voters: readonly string[], onDam
   const before = file.read();
   const now = changeVoters(before, voters);
   if (typeof now === "string") throw refusal(now, before?.voters ?? [], voters, file.path);
+  const [alone, ...others] = before?.voters ?? [];
+  if (alone !== undefined && others.length === 0 && now !== before)
+    openBroughtValue(dataDir, onDamage).keep(alone);
   // Also where it is the same: this shows whether the disk takes a file.
   file.write({ format: 1, ...now });
   let { inForce } = now;

@@ -3,7 +3,7 @@ import type { Duplex } from "node:stream";
 import type { Frame, PeerIdentity } from "@ringrift/protocol";
 import type { Counts } from "../counts.ts";
 import { limits } from "../limits.ts";
-import { Acceptor } from "../link/acceptor.ts";
+import { Acceptor, type AcceptorOptions } from "../link/acceptor.ts";
 import { serverBackOff } from "../link/client/back-off.ts";
 import { Connector } from "../link/client/connector.ts";
 import type { LocalPeer, RefusalReason } from "../link/handshake/auth.ts";
@@ -41,6 +41,10 @@ export interface ServerLinksOptions {
   readonly onLost: (link: Link, end: LinkEnd) => void;
   /** A voter's host answered "connection refused", and no link to it is left. */
   readonly onHostRefused: (voter: string) => void;
+  /** This server has refused a connection. */
+  readonly onRefused: AcceptorOptions["onRefused"];
+  /** A connection to a voter was refused, and no link to it is left. `name`: its node id, where it says it. */
+  readonly onVoterRefused: (voter: string, reason: RefusalReason, name: string | undefined) => void;
 }
 
 /** A server's connections: it connects to the other servers and accepts peers. */
@@ -64,7 +68,10 @@ export class ServerLinks {
       clock,
       admit: (peer) => this.#admit(peer),
       onLink: (link) => this.#open(link),
-      onRefused: (reason, peer, address) => options.refusals.add(reason, peer, address),
+      onRefused: (reason, peer, address) => {
+        options.refusals.add(reason, peer, address);
+        options.onRefused(reason, peer, address);
+      },
     });
     for (const server of mesh.servers) {
       if (server.voter === voter) continue;
@@ -79,7 +86,10 @@ export class ServerLinks {
         onConnectionRefused: () => {
           if (!this.#table.has(server.voter)) options.onHostRefused(server.voter);
         },
-        onPeerRefused: (reason, peer) => options.refusals.add(reason, peer, server.url),
+        onPeerRefused: (reason, peer, refusedBy) => {
+          options.refusals.add(reason, peer, server.url);
+          if (!this.#table.has(server.voter)) options.onVoterRefused(server.voter, reason, refusedBy);
+        },
       });
       this.#connectors.set(server.voter, connector);
     }

@@ -7,6 +7,8 @@ import {
   type HistoryMessage,
   type LeaderView,
   type NodeReport,
+  type PeerIdentity,
+  refusedServerAdvice,
   type StatusRetirement,
 } from "@ringrift/protocol";
 import type { AgreedView } from "../agreed.ts";
@@ -18,20 +20,23 @@ import type { Elector } from "../elector.ts";
 import { EventHub } from "../event-hub.ts";
 import { refuseUpgrade } from "../link/acceptor.ts";
 import { type Credentials, describeCredentials } from "../link/credentials/credentials.ts";
-import { type LocalPeer, takeCredentials } from "../link/handshake/auth.ts";
+import { type LocalPeer, type RefusalReason, takeCredentials, votersDigest } from "../link/handshake/auth.ts";
 import type { HandshakeClock } from "../link/handshake/handshake.ts";
 import { warningsOf } from "../link/handshake/peer-timing.ts";
 import { Refusals } from "../link/handshake/refusals.ts";
 import type { Link } from "../link/link.ts";
+import { peerKey } from "../link/link-table.ts";
 import { steadyTime } from "../link/steady-time.ts";
 import { everyTicks, startTicker, type Ticker } from "../link/ticker.ts";
 import type { Mesh, MeshEvent, MeshOptions, MeshStatus } from "../mesh.ts";
 import { MeshError } from "../mesh-error.ts";
+import { Bringing } from "./bringing.ts";
 import { sendAll } from "./broadcast.ts";
 import { MemberTable } from "./member-table.ts";
 import { PassedReports } from "./passed-reports.ts";
 import { Proposals } from "./proposals.ts";
 import { Questions } from "./questions.ts";
+import { RefusingServers } from "./refusing-servers.ts";
 import { ServerInbox } from "./server-inbox.ts";
 import { ServerLinks } from "./server-links.ts";
 import { StatusPublisher } from "./status-publisher.ts";
@@ -71,6 +76,8 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
   readonly #inbox: ServerInbox;
   /** Other voters that the elector knows as reachable. */
   readonly #reached = new Set<string>();
+  readonly #refusing = new RefusingServers();
+  readonly #bringing: Bringing;
   readonly #leadership: LeadershipRecord;
   #ticker: Ticker | null = null;
   #running = false;
@@ -117,8 +124,11 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
       },
       onHostRefused: (other) => {
         this.#ballots?.linkDown(other, true);
+        this.#refusing.forget(other);
         this.#inbox.hostRefused(other);
       },
+      onRefused: (reason, peer, address) => this.#refused(reason, peer, address),
+      onVoterRefused: (other, reason, name) => this.#voterRefused(other, reason, name),
     });
     const shared = { memberTable, hub, links: this.#links, elector: this.#elector, now };
     this.#publisher = new StatusPublisher({ ...shared, mesh: options, voter, start: local.start });
@@ -129,6 +139,7 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
       dropped,
       assertLeader: () => this.assertLeader(),
     });
+    this.#bringing = new Bringing(options, (proposal) => this.propose(proposal));
     this.#questions = new Questions({ nodeId: options.nodeId, links: this.#links, dropped, now });
     this.#inbox = new ServerInbox({
       ...shared,
@@ -166,7 +177,10 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
       this.#links.tick();
       this.#noteReach();
       this.#ballots?.tick();
-      if (membershipDue()) this.#memberTable.tickMembership(lagMs, now);
+      if (membershipDue()) {
+        this.#memberTable.tickMembership(lagMs, now);
+        void this.#bringing.tick(() => this.#elector.agreed());
+      }
       if (verdictDue()) this.#memberTable.tickVerdict(now);
       this.#flush();
       this.#proposals.tick();
@@ -208,6 +222,7 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
       proof: describeCredentials(this.#local.credentials, this.#clock.wallMs()),
       refused: this.#refusals.counts(),
       refusedPeers: this.#refusals.newest(),
+      refusingServers: this.#refusing.list(this.#clock.now()),
       dropped: this.#dropped.snapshot(),
       links: this.#links.all().map((link) => link.view()),
       warnings: warningsOf(this.#local.timing, this.#links.all()),
@@ -302,7 +317,22 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
     });
   }
 
+  #refused(_reason: RefusalReason, peer: PeerIdentity | null, _address: string): void {
+    if (peer?.voter != null && peer.votersDigest === votersDigest(this.#local.voters))
+      this.#ballots?.hasSameList(peer.voter);
+  }
+
+  #voterRefused(voter: string, reason: RefusalReason, name = this.#memberTable.nodeIdOf(voter)): void {
+    const now = this.#clock.now();
+    const isKnown = this.#refusing.list(now).some((server) => server.voter === voter);
+    if (!this.#refusing.refused(voter, name, reason, now)) return;
+    this.#ballots?.refusedBy(voter);
+    if (!isKnown && this.#elector.view().leader === null)
+      this.#options.log("warn", `${name} refuses this server. ${refusedServerAdvice([name])}`);
+  }
+
   #opened(link: Link): void {
+    this.#refusing.forget(peerKey(link.peer));
     if (!this.#inbox.hello(link)) return;
     this.#noteReach();
     // The others get it at the next tick, since thousands may connect at once.

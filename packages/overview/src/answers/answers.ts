@@ -122,7 +122,7 @@ export function createAnswers(options: OverviewOptions, known: KnownCluster): An
     // an upgrade.
     const isCut = fresh !== null && !mesh.quorum.held && mesh.leaderId === null;
     // It has not found the others yet, which says nothing of them.
-    const isAlone = fresh === null && known.isStarting();
+    const isAlone = fresh === null && known.isStarting() && (mesh.refusingServers ?? []).length === 0;
     const decisionAgeSeconds = decision.last === null ? null : nowSeconds() - decision.last.at;
     const own = isAlone
       ? []

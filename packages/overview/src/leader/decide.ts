@@ -10,6 +10,7 @@ import {
   type NodeCounts,
   type NodeHealth,
   type OpenFault,
+  refusedServerAdvice,
   type ViewNode,
 } from "@ringrift/protocol";
 import { type SystemHealth, type SystemInputs, UnifiedHealthManager } from "@ringrift/scorer";
@@ -115,7 +116,7 @@ function countNodes(nodes: readonly NodeHealth[], drained: ReadonlySet<string>):
 }
 
 export function clusterFaults(facts: ClusterFacts): OpenFault[] {
-  const { mesh, nodes } = facts;
+  const { mesh } = facts;
   const missing = neverReported(facts);
   const never = `${missing} expected ${missing === 1 ? "node has" : "nodes have"} never reported`;
   const faults = missing === 0 ? [] : [open(createFault("nodes_never_reported", "cluster", never), 0)];
@@ -124,17 +125,32 @@ export function clusterFaults(facts: ClusterFacts): OpenFault[] {
     const summary = `${suspects} of ${agents} agents stopped answering at the same time`;
     faults.push(open(createFault("many_nodes_silent", "cluster", summary), ageSeconds));
   }
-  // A server that was never seen has no node that could say so.
-  const unreachable = mesh.quorum.voters.filter(({ reachable }) => !reachable);
-  const known = nodes.filter(({ role, link }) => role === "server" && link !== "alive").length;
-  if (unreachable.length > known && mesh.quorum.held) {
-    const names = unreachable.map(({ id }) => id).join(", ");
-    const summary = `${unreachable.length} of ${mesh.quorum.voters.length} servers ${unreachable.length === 1 ? "does" : "do"} not answer`;
-    faults.push(open(createFault("server_down", "cluster", summary, { evidence: names }), 0));
-  }
-  const all = [...faults, ...facts.moreFaults];
+  const all = [...faults, ...unseenServers(facts), ...facts.moreFaults];
   const { rules } = facts;
   return rules === undefined ? all : all.map((fault) => rules.changed(fault));
+}
+
+/** A server that was never seen has no node that could say that it is missing. */
+function unseenServers({ mesh, nodes }: ClusterFacts): readonly OpenFault[] {
+  const { quorum, leaderId, refusingServers = [] } = mesh;
+  const unreachable = quorum.voters.filter(({ reachable }) => !reachable).map(({ id }) => id);
+  const known = nodes.filter(({ role, link }) => role === "server" && link !== "alive").length;
+  if (unreachable.length <= known || !quorum.held) return [];
+  const share = `${unreachable.length} of ${quorum.voters.length} servers`;
+  const isOne = unreachable.length === 1;
+  const evidence = unreachable.join(", ");
+  if (refusingServers.length < unreachable.length)
+    return [
+      open(
+        createFault("server_down", "cluster", `${share} ${isOne ? "does" : "do"} not answer`, { evidence }),
+        0,
+      ),
+    ];
+  // Without a leader each server says it of itself.
+  if (leaderId === null) return [];
+  const action = refusedServerAdvice(refusingServers.map(({ name }) => name));
+  const summary = `${share} ${isOne ? "runs and refuses" : "run and refuse"} the others`;
+  return [open(createFault("server_down", "cluster", summary, { evidence, action }), 0)];
 }
 
 function open(fault: Omit<OpenFault, "ageSeconds">, ageSeconds: number): OpenFault {

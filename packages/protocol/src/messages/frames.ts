@@ -192,7 +192,8 @@ export const frameSchemas = {
   challenge: z.object({ type: z.literal("challenge"), ...identity.shape, mac }),
   proof: z.object({ type: z.literal("proof"), mac }),
   welcome: z.object({ type: z.literal("welcome") }),
-  refused: z.object({ type: z.literal("refused") }),
+  /** `nodeId`: the server that refuses, to a server that has another list. */
+  refused: z.object({ type: z.literal("refused"), nodeId: nodeId.optional() }),
   heartbeat: z.object({
     type: z.literal("heartbeat"),
     /** Rises by one per heartbeat on one link. */

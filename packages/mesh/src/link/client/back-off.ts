@@ -22,6 +22,8 @@ export const agentBackOff: BackOff = { firstMs: 500, capMs: 30_000 };
 export const busyBackOff: BackOff = { firstMs: 500, capMs: 4_000 };
 /** A peer that refused this node will refuse it again, so the waits are longer. */
 export const refusedBackOff: BackOff = { firstMs: 2_000, capMs: 30_000 };
+/** A refusal counts for this long: a peer that goes on has tried again by then. */
+export const refusalLastsMs: number = refusedBackOff.capMs + 10_000;
 /**
  * A connection that ends sooner counts as a failure, so that a peer that accepts and closes is not
  * tried all the time.

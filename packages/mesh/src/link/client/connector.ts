@@ -18,7 +18,8 @@ export interface ConnectorOptions {
   readonly onLink: (link: Link) => void;
   /** The host answered "connection refused": nothing listens there. */
   readonly onConnectionRefused: () => void;
-  readonly onPeerRefused: (reason: RefusalReason, peer: PeerIdentity | null) => void;
+  /** `refusedBy`: the server's node id, where it says it. */
+  readonly onPeerRefused: (reason: RefusalReason, peer: PeerIdentity | null, refusedBy?: string) => void;
 }
 
 /** Keeps one connection to one server: connects, and connects again after `linkEnded`. */
@@ -82,7 +83,7 @@ export class Connector {
         if (this.#stopped) link.close();
         else this.#options.onLink(link);
       },
-      onRefused: (reason, peer) => {
+      onRefused: (reason, peer, refusedBy) => {
         if (this.#stopped) return;
         const { busy, retryAfterMs } = client;
         const cause = client.insecure ? "not_loopback" : client.untrusted ? "certificate" : reason;
@@ -97,7 +98,7 @@ export class Connector {
         // A full server has not failed, so later waits must not grow.
         if (busy) this.#turnedAway += 1;
         else this.#failures += 1;
-        if (cause !== "closed") this.#options.onPeerRefused(cause, peer);
+        if (cause !== "closed") this.#options.onPeerRefused(cause, peer, refusedBy);
         else if (client.refusedByHost) this.#options.onConnectionRefused();
       },
     });

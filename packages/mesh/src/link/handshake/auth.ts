@@ -105,7 +105,7 @@ function signingKid(keyring: Keyring | null, dialerKid: string | null, nowMs: nu
 }
 
 /** Servers with different lists of voters have different digests. */
-function votersDigest(voters: readonly string[]): string {
+export function votersDigest(voters: readonly string[]): string {
   return createHash("sha256").update(JSON.stringify(voters.toSorted())).digest("hex").slice(0, 16);
 }
 

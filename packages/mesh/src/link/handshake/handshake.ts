@@ -33,7 +33,12 @@ export interface HandshakeClock {
 /** The outcome of a handshake: exactly one of the two is called, once. */
 export interface HandshakeHandlers {
   readonly onLink: (link: Link) => void;
-  readonly onRefused: (reason: RefusalReason | "closed", peer: PeerIdentity | null) => void;
+  /** `refusedBy`: the node id of a server that refuses this one, where it says it. */
+  readonly onRefused: (
+    reason: RefusalReason | "closed",
+    peer: PeerIdentity | null,
+    refusedBy?: string,
+  ) => void;
 }
 
 /** What decides about a handshake. */
@@ -54,9 +59,15 @@ export function acceptHandshake(
 ): void {
   const onHello: Step = (frame) => {
     if (frame.type !== "hello") return refusal("bad_frame");
-    const problem = claimProblem(local, frame) ?? certificateProblem(local, frame, certified(), frame.voter);
+    const unproven =
+      certificateProblem(local, frame, certified(), frame.voter) ??
+      (knowsKey(local.credentials.keyring, frame, clock.wallMs()) ? null : "key");
+    const claim = claimProblem(local, frame);
+    // With these credentials it would get the name in a challenge too.
+    if (unproven === null && (claim === "voter_unknown" || claim === "voters_differ"))
+      return { ...refusal(claim, frame), ownName: local.nodeId };
+    const problem = claim ?? unproven;
     if (problem !== null) return refusal(problem, frame);
-    if (!knowsKey(local.credentials.keyring, frame, clock.wallMs())) return refusal("key", frame);
     const parties = { dialer: frame, acceptor: identityFor(local, clock.wallMs(), frame) };
     const mac = prove(local.credentials.keyring, parties, "acceptor", clock.wallMs());
     talk.say({ type: "challenge", ...parties.acceptor, mac });
@@ -91,7 +102,7 @@ export function connectHandshake(
 ): void {
   const dialer = identityFor(local, clock.wallMs());
   const onChallenge: Step = (frame) => {
-    if (frame.type === "refused") return refusal("refused_by_peer");
+    if (frame.type === "refused") return { ...refusal("refused_by_peer"), refusedBy: frame.nodeId };
     if (frame.type !== "challenge") return refusal("bad_frame");
     const isMeant = local.role === "agent" || frame.voter === voter;
     const problem = isMeant
@@ -123,6 +134,10 @@ export function connectHandshake(
 interface RefusalFacts {
   readonly reason: RefusalReason;
   readonly peer: PeerIdentity | null;
+  /** To be sent with the refusal. */
+  readonly ownName?: string;
+  /** What came with the refusal of the other side. */
+  readonly refusedBy?: string | undefined;
 }
 
 function refusal(reason: RefusalReason, peer: PeerIdentity | null = null): RefusalFacts {
@@ -165,13 +180,13 @@ function converse(socket: WebSocket, handlers: HandshakeHandlers, first: Step): 
     socket.off("error", onError);
     return true;
   };
-  const refuse = ({ reason, peer }: RefusalFacts): void => {
+  const refuse = ({ reason, peer, ownName, refusedBy }: RefusalFacts): void => {
     if (!finish()) return;
     if (socket.readyState === socket.OPEN) {
-      socket.send(encodeFrame({ type: "refused" }));
+      socket.send(encodeFrame({ type: "refused", nodeId: ownName }));
       socket.close(1008);
     } else socket.terminate();
-    handlers.onRefused(reason, peer);
+    handlers.onRefused(reason, peer, refusedBy);
   };
   const read = (data: RawData, binary: boolean): RefusalFacts | null => {
     const text = binary ? "" : textOf(data);
