@@ -90,7 +90,10 @@ export async function startNodeAgent(config: NodeAgentConfig, context: ProgramCo
   );
   const noServerTimer = setTimeout(() => {
     if (overview.cluster().ageSeconds !== null) return;
-    log.warn(`No server has answered yet: ${config.servers.join(", ")}. Check the address and its port.`);
+    const { refused } = mesh.status();
+    if (refused.refused_by_peer === undefined && refused.key === undefined)
+      log.warn(`No server has answered yet: ${config.servers.join(", ")}. Check the address and its port.`);
+    else log.warn("The servers refuse this agent. `ringrift doctor` with its settings says why.");
   }, noServerMs);
 
   /**

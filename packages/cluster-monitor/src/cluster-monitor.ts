@@ -6,8 +6,10 @@ import {
   type NodeFacts,
   type NodeReport,
   type NodeRole,
+  type OpenFault,
   unknownFacts,
 } from "@ringrift/protocol";
+import { type Refusal, RefusedNodes } from "./refused-nodes.ts";
 import { aged, agedStages, inOwnTime, withOlderAge } from "./report-times.ts";
 import { SharedReports, shared } from "./shared-reports.ts";
 
@@ -21,6 +23,8 @@ export interface MemberSighting {
   readonly version: string;
   /** Of one that is down: its host ended the connection or refuses new ones, so the host lives. */
   readonly hostAnswers?: boolean | undefined;
+  /** Where an agent's connection came from last. */
+  readonly address?: string | undefined;
 }
 
 /** One node: what the mesh says of it and what it said of itself, with the age of both. */
@@ -33,6 +37,8 @@ export interface NodeRecord extends NodeFacts {
   readonly linkReason: string;
   /** Its program is down, and its host is not. */
   readonly hostAnswers: boolean;
+  /** Why its program runs without a connection; while it has one, why a second host has none. */
+  readonly refusal?: OpenFault | undefined;
   readonly version: string;
   /** Null when it was never seen. */
   readonly lastSeenSeconds: number | null;
@@ -58,6 +64,8 @@ export interface KnownNode {
   /** What a node that is down has in common with others; absent where it has none, and in older files. */
   readonly labels?: Readonly<Record<string, string>> | undefined;
   readonly provider?: string | undefined;
+  /** Where its connection came from last; absent in older files. */
+  readonly address?: string | undefined;
 }
 
 export interface ClusterMonitor {
@@ -75,6 +83,9 @@ export interface ClusterMonitor {
    * @returns false for a report that was dropped
    */
   applyReport(nodeId: string, report: NodeReport, nowSeconds: number): boolean;
+  /** Takes over that a node was refused, unless it is unknown or a stranger used its name. */
+  applyRefusal(refusal: Refusal, nowSeconds: number): void;
+  readonly refused: Pick<RefusedNodes, "block" | "forget">;
   has(id: string): boolean;
   node(id: string, nowSeconds: number): NodeRecord | null;
   nodes(nowSeconds: number): Iterable<NodeRecord>;
@@ -120,6 +131,7 @@ interface Entry {
   knownSince: number;
   lastSeenAt: number | null;
   left: boolean;
+  address: string | undefined;
 }
 
 /**
@@ -137,6 +149,7 @@ export function createClusterMonitor({
 } = {}): ClusterMonitor {
   const entries = new Map<string, Entry>();
   const pool = new SharedReports();
+  const refused = new RefusedNodes();
   const dropped = { staleReports: 0, nodesPastBound: 0, nodesReplaced: 0, checksPastBound: 0 };
 
   function entryOf(id: string, nowSeconds: number): Entry | null {
@@ -229,6 +242,7 @@ export function createClusterMonitor({
     const answers = member.link === "alive" || member.link === "suspect";
     entry.answersSince = answers ? (entry.answersSince ?? nowSeconds) : null;
     entry.role = member.role;
+    entry.address = member.address ?? entry.address;
     entry.left = member.link === "left";
     if (member.lastSeenSeconds !== null)
       entry.lastSeenAt = Math.max(entry.lastSeenAt ?? 0, nowSeconds - member.lastSeenSeconds);
@@ -236,20 +250,29 @@ export function createClusterMonitor({
 
   function forgetBriefStays(nowSeconds: number): void {
     for (const [id, { left, knownSince, lastSeenAt }] of entries) {
-      if (!left || lastSeenAt === null) continue;
+      if (!left || lastSeenAt === null || refused.faultOf(id, "left", nowSeconds) !== null) continue;
       if (lastSeenAt - knownSince < briefStaySeconds && nowSeconds - lastSeenAt > forgetBriefSeconds)
         entries.delete(id);
     }
   }
 
+  /** A node that is refused has not left, and has not only lost its program. */
+  function withRefusal(node: NodeRecord, nowSeconds: number): NodeRecord {
+    const refusal = refused.faultOf(node.id, node.link, nowSeconds);
+    if (refusal === null) return node;
+    if (node.link === "alive") return { ...node, refusal };
+    return { ...node, refusal, link: "down", linkReason: refusal.summary, hostAnswers: false };
+  }
+
   return {
     restore: (nodes) => {
-      for (const { id, knownSince, lastSeenAt, left, labels = {}, provider = null } of nodes) {
+      for (const { id, knownSince, lastSeenAt, left, labels = {}, provider = null, address } of nodes) {
         const entry = entryOf(id, knownSince);
         if (entry === null || entry.sighting !== null) continue;
         entry.knownSince = Math.min(entry.knownSince, knownSince);
         entry.lastSeenAt = lastSeenAt;
         entry.left = left;
+        entry.address = address ?? entry.address;
         if (entry.report === null) entry.facts = { ...entry.facts, labels, provider };
       }
     },
@@ -264,22 +287,31 @@ export function createClusterMonitor({
         }
       for (const member of members) applyMember(member, nowSeconds);
       forgetBriefStays(nowSeconds);
+      refused.tidy(nowSeconds);
     },
     applyReport,
+    applyRefusal: (refusal, nowSeconds) => {
+      const entry = entries.get(refusal.nodeId);
+      if (entry !== undefined) refused.add(refusal, entry.address, nowSeconds);
+    },
+    refused,
     has: (id) => entries.has(id),
     node: (id, nowSeconds) => {
       const entry = entries.get(id);
-      return entry === undefined ? null : record(id, entry, nowSeconds);
+      return entry === undefined ? null : withRefusal(record(id, entry, nowSeconds), nowSeconds);
     },
     *nodes(nowSeconds) {
-      for (const [id, entry] of entries) yield record(id, entry, nowSeconds);
+      for (const [id, entry] of entries) yield withRefusal(record(id, entry, nowSeconds), nowSeconds);
     },
     dropped,
   };
 }
 
 /** What is kept of an agent over a restart of the server; null for a server, and for what was never seen. */
-function knownNode(id: string, { role, knownSince, lastSeenAt, left, facts }: Entry): KnownNode | null {
+function knownNode(
+  id: string,
+  { role, knownSince, lastSeenAt, left, facts, address }: Entry,
+): KnownNode | null {
   if (role === "server" || lastSeenAt === null) return null;
   const { labels, provider } = facts;
   return {
@@ -289,6 +321,7 @@ function knownNode(id: string, { role, knownSince, lastSeenAt, left, facts }: En
     left,
     ...(Object.keys(labels).length === 0 ? {} : { labels }),
     ...(provider === null ? {} : { provider }),
+    ...(address === undefined ? {} : { address }),
   };
 }
 
@@ -325,6 +358,7 @@ function emptyEntry(nowSeconds: number): Entry {
     knownSince: nowSeconds,
     lastSeenAt: null,
     left: false,
+    address: undefined,
   };
 }
 

@@ -80,6 +80,10 @@ export class EventHub {
   }
 
   /** A link with another node is open. */
+  refusal(event: Extract<MeshEvent, { type: "refused" | "blocked" }>): void {
+    this.#emit(event);
+  }
+
   connected(nodeId: string, role: NodeRole): void {
     this.#emit({ type: "connected", nodeId, role });
   }

@@ -3,6 +3,7 @@ import type { Duplex } from "node:stream";
 import type {
   AgentAnswer,
   AgentQuestion,
+  Fault,
   GateFrame,
   HealthCheckResult,
   HistoryMessage,
@@ -89,7 +90,10 @@ export interface MeshOptions {
 }
 
 /** One member as this node knows it. */
-export type MemberView = Omit<StatusMember, "accusers">;
+export type MemberView = Omit<StatusMember, "accusers"> & {
+  /** Servers: where an agent's connection came from last. */
+  readonly address?: string | undefined;
+};
 /** One open link. */
 export type LinkView = StatusLink;
 /** A refused connection with another node. What the peer claimed about itself is not proven. */
@@ -166,6 +170,16 @@ export interface MeshStatus {
   readonly warnings: readonly string[];
 }
 
+/** Why a node that runs has no connection. */
+interface NodeRefusal {
+  readonly nodeId: string;
+  /** Where the claim to be this node came from; null where it is proven. */
+  readonly address: string | null;
+  readonly fault: Fault;
+  /** A node that goes on has been refused again by then. */
+  readonly lastsSeconds: number;
+}
+
 export type MeshEvent =
   | { readonly type: "member"; readonly member: MemberView; readonly previous: LinkState | null }
   | {
@@ -189,6 +203,10 @@ export type MeshEvent =
   | { readonly type: "report"; readonly nodeId: string; readonly report: NodeReport }
   /** A link with another node is open: a good moment to compare what both know. */
   | { readonly type: "connected"; readonly nodeId: string; readonly role: NodeRole }
+  /** On a server: a node runs, and cannot connect. */
+  | { readonly type: "refused"; readonly refusal: NodeRefusal }
+  /** On a server: an address was refused unheard, since so many of its connections were. */
+  | { readonly type: "blocked"; readonly address: string }
   /** Another node says something about events. */
   | {
       readonly type: "history";

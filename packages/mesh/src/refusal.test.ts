@@ -7,6 +7,7 @@ import { eventually, LocalCluster, type LocalNode } from "../test/local-cluster.
 import { Stranger, wrongKeyring } from "../test/stranger.ts";
 import { limits } from "./limits.ts";
 import { readRetryAfterMs } from "./link/acceptor.ts";
+import { parseKeyring } from "./link/credentials/keyring.ts";
 import type { LocalPeer } from "./link/handshake/auth.ts";
 import type { Link } from "./link/link.ts";
 import { maxInflatedBytes } from "./link/packed-frame.ts";
@@ -309,4 +310,83 @@ describe("a link stays when its agent sends", () => {
     await eventually("they are counted", () => server.mesh.status().dropped.replayed === 2);
     expect(server.mesh.status().links).toHaveLength(1);
   });
+});
+
+describe("a server tells its listeners why an agent is refused", () => {
+  const refusals = () => server.events.flatMap((event) => (event.type === "refused" ? event.refusal : []));
+  const keyed = (kid: string): Partial<LocalPeer> => ({
+    credentials: {
+      keyring: parseKeyring(`${kid}:${Buffer.alloc(32, 7).toString("base64")}`, "test"),
+      tls: null,
+    },
+  });
+
+  it.each([
+    ["it signs with key k0, which the servers do not hold", keyed("k0")],
+    ["it signs with another key k1 than the servers hold", keyed("k1")],
+    ["it signs with no key", { credentials: { keyring: null, tls: null } }],
+    ["it belongs to the cluster lab, not to test", { clusterId: "lab" }],
+    ["it belongs to the cluster (unreadable), not to test", { clusterId: "<!channel> click here" }],
+    [
+      "it runs version 9.0.0, which has no protocol in common with the servers",
+      { programVersion: "9.0.0", versions: { oldest: 99, newest: 99 } },
+    ],
+  ])("%s", async (why, changes) => {
+    await intruder(changes);
+    await eventually("a refusal is told", () => refusals().length > 0);
+    expect(refusals()).toMatchObject([
+      {
+        nodeId: "intruder",
+        address: "127.0.0.1",
+        fault: { kind: "agent_refused", summary: `its agent is refused: ${why}` },
+      },
+    ]);
+  });
+
+  it("its key has expired by the server's clock", async () => {
+    const secret = Buffer.alloc(32, 7).toString("base64");
+    server.mesh.reload({ keyring: parseKeyring(`k2:${secret}\nk0:${secret}:2020-01-01`, "test"), tls: null });
+    await intruder(keyed("k0"));
+    await eventually("a refusal is told", () => refusals().length > 0);
+    expect(refusals()[0]?.fault.summary).toContain("key k0, which has expired by the servers' clock");
+  });
+
+  it("its name is taken, from whichever address, but only with a proof", async () => {
+    await cluster.agent(1);
+    await eventually("it is there", () => server.mesh.status().members[1]?.address === "127.0.0.1");
+    await intruder({ nodeId: "server-1", ...keyed("k0") });
+    await intruder({ nodeId: "agent-1" });
+    await eventually("two refusals are told", () => refusals().length === 2);
+    expect(refusals().map(({ address, fault }) => [address, fault.kind])).toEqual([
+      ["127.0.0.1", "name_taken"],
+      [null, "name_taken"],
+    ]);
+  });
+});
+
+it("A server with another list learns the name of the one that refuses it, and a stranger does not", async () => {
+  const said = async (kid: string): Promise<unknown> => {
+    const socket = stranger.open();
+    const hello = {
+      ...{
+        type: "hello",
+        version: 1,
+        oldestVersion: 1,
+        clusterId: "test",
+        role: "server",
+        nodeId: "new",
+        voter: "v9",
+      },
+      ...{ instance: "00000000-0000-4000-8000-000000000000", votersDigest: "", boot: 1, programVersion: "1" },
+      ...{ timing: { heartbeatMs: 200, election: null }, nonce: "0".repeat(64), kid },
+    };
+    socket.on("open", () => socket.send(JSON.stringify(hello)));
+    return await new Promise((resolve) =>
+      socket.once("message", (data) => resolve(JSON.parse(String(data)))),
+    );
+  };
+  expect([await said("k1"), await said("k0")]).toEqual([
+    { type: "refused", nodeId: "server-1" },
+    { type: "refused" },
+  ]);
 });

@@ -86,6 +86,11 @@ function factsOf(record: NodeRecord): NodeFacts {
   return facts as NodeFacts;
 }
 
+/** True where an agent runs, and the servers refuse it. */
+export function isAgentRefused({ refusal }: NodeRecord): boolean {
+  return refusal?.kind === "agent_refused";
+}
+
 /** True where an agent has ended without a message, and its host still answers. */
 export function isAgentStopped({ role, hostAnswers }: NodeRecord): boolean {
   return role === "agent" && hostAnswers;
@@ -119,11 +124,12 @@ export function statusOfState(state: NodeState): HealthStatus | "unknown" {
  */
 function faultsOf(record: NodeRecord, { state, why, hasFreshReport }: DecidedState): readonly OpenFault[] {
   const ageSeconds = Math.round(record.lastSeenSeconds ?? 0);
+  const refusals = record.refusal === undefined ? [] : [record.refusal];
   switch (state) {
     case "retired":
       return [];
     case "unknown":
-      return isAgentStopped(record) ? [agentStopped(ageSeconds)] : silentFaults(record);
+      return isAgentStopped(record) ? [agentStopped(ageSeconds)] : [...refusals, ...silentFaults(record)];
     case "provider_down":
       return [
         {
@@ -137,10 +143,12 @@ function faultsOf(record: NodeRecord, { state, why, hasFreshReport }: DecidedSta
         },
       ];
     case "offline":
-      return offlineFaults(record, ageSeconds);
+      return record.refusal === undefined
+        ? offlineFaults(record, ageSeconds)
+        : [{ ...record.refusal, ageSeconds }];
     default:
       return [
-        ...(isAgentStopped(record) ? [agentStopped(ageSeconds)] : []),
+        ...(isAgentStopped(record) ? [agentStopped(ageSeconds)] : refusals),
         ...(hasFreshReport ? [...record.faults, ...incompleteFaults(record)] : []),
       ];
   }
@@ -221,6 +229,7 @@ function reasonsOf(
   const because = why === "" ? "" : `: ${why}`;
   const reasons: string[] = [];
   if (state === "retired") reasons.push(`retired by an operator${because}`);
+  if (isAgentRefused(record)) return [...reasons, record.linkReason];
   if (record.link !== "alive" && !isAgentStopped(record))
     reasons.push(`connection ${record.link}: ${record.linkReason}`);
   if (state === "provider_down") reasons.push(`provider ${record.provider ?? ""} is down${because}`);

@@ -25,7 +25,7 @@ import {
   type ThresholdValues,
 } from "@ringrift/protocol";
 import type { Retirement } from "./decisions/retirements.ts";
-import { countsOn, isAgentStopped, nodeHealth } from "./node-health.ts";
+import { countsOn, isAgentRefused, isAgentStopped, nodeHealth } from "./node-health.ts";
 import { eventReason } from "./reason.ts";
 import { RetiredNodes } from "./retired-nodes.ts";
 import type { AlertRules } from "./rules/alert-rule.ts";
@@ -134,6 +134,23 @@ export class HealthCheckOrchestrator {
     this.rules.judge(record, { checks, full, pendingChecks: record.pendingChecks }, nowSeconds);
     // Only this node: going over all of them at each report would cost nodes times reports.
     this.#stateTransition(record);
+  }
+
+  /** Takes over that a node runs and was refused. Its state is unknown then, and not offline. */
+  applyRefusal(refusal: Parameters<ClusterMonitor["applyRefusal"]>[0], nowSeconds: number): void {
+    // Strangers may come by the hundred, and the next tick renews the nodes.
+    this.#monitor.applyRefusal(refusal, nowSeconds);
+  }
+
+  /** True for an agent that runs, and that the servers refuse. */
+  isRefused(id: string): boolean {
+    const record = this.#monitor.node(id, this.#nowSeconds);
+    return record !== null && isAgentRefused(record);
+  }
+
+  /** For what else the mesh says of refused nodes. */
+  get refused(): ClusterMonitor["refused"] {
+    return this.#monitor.refused;
   }
 
   /** Applies what depends on time alone: reports grow old. */
@@ -268,6 +285,7 @@ export class HealthCheckOrchestrator {
   #stateOf(record: NodeRecord): NodeState {
     if (this.#retired.of(record.id) !== null) return "retired";
     if (record.provider !== null && this.#providersDown.has(record.provider)) return "provider_down";
+    if (isAgentRefused(record)) return "unknown";
     if (record.link === "left") return "offline";
     if (!record.sighted) return this.#isSettled ? "offline" : "unknown";
     if (record.link === "down") return this.#downState(record);
@@ -305,7 +323,8 @@ export class HealthCheckOrchestrator {
   }
 
   #healthOf(known: NodeRecord): NodeHealth {
-    const isNotHeardYet = !known.sighted && !this.#isSettled && known.link === "down";
+    const isNotHeardYet =
+      !known.sighted && !this.#isSettled && known.link === "down" && !isAgentRefused(known);
     const linkReason = "This server has just started and has not heard the node yet.";
     const record = isNotHeardYet ? { ...known, link: "suspect" as const, linkReason } : known;
     const isLinked = record.link === "alive" || record.link === "suspect";
@@ -325,7 +344,8 @@ export class HealthCheckOrchestrator {
     const previous = this.#lastLink.get(id);
     if (previous === link) return;
     this.#lastLink.set(id, link);
-    const data = { nodeId: id, reason: eventReason(reason) };
+    const refusal = link === "alive" ? undefined : this.#monitor.node(id, this.#nowSeconds)?.refusal;
+    const data = { nodeId: id, reason: eventReason(refusal?.summary ?? reason) };
     if (link === "suspect") this.#emit({ name: "NODE_SUSPECT", data });
     else if (link === "down") this.#emit({ name: "NODE_DOWN", data });
     else if (link === "left") this.#emit({ name: "NODE_LEFT", data });

@@ -6,13 +6,25 @@ import { type Finding, finding } from "./finding.ts";
 
 const check = "agent's port";
 /** So much of a status is the same in every version. */
-const agentSchema = z.object({ node: z.object({ id: z.string(), role: z.literal("agent") }) });
+const agentSchema = z.object({
+  node: z.object({ id: z.string(), role: z.literal("agent") }),
+  cluster: z
+    .object({ mesh: z.object({ links: z.array(z.unknown()), refusedPeers: z.array(z.unknown()) }) })
+    .optional()
+    .catch(undefined),
+});
 const maxStatusBytes = 4 * 1024 * 1024;
 
 export interface PortFinding {
   readonly finding: Finding;
-  /** Node id of the agent that answers there already; null where none does. */
-  readonly agentId: string | null;
+  /** The agent that answers there already; null where none does. */
+  readonly agent: RunningAgent | null;
+}
+
+export interface RunningAgent {
+  readonly id: string;
+  /** It has no connection with a server, and was refused. */
+  readonly isRefused: boolean;
 }
 
 /** Whether the agent could listen, or listens already. */
@@ -24,14 +36,14 @@ export async function checkPort(
   const where = `${host}:${port}`;
   const problem = await tryListen(host, port);
   if (problem === null)
-    return { finding: finding(check, "ok", port === 0 ? "any free one" : `${where} is free`), agentId: null };
+    return { finding: finding(check, "ok", port === 0 ? "any free one" : `${where} is free`), agent: null };
   if (problem.code !== "EADDRINUSE")
     return {
       finding: finding(check, "failed", `${where}: ${errorText(problem)}`, steps(problem)),
-      agentId: null,
+      agent: null,
     };
-  const agentId = await agentAt(host, port, http, timeoutMs);
-  return agentId === null
+  const agent = await agentAt(host, port, http, timeoutMs);
+  return agent === null
     ? {
         finding: finding(
           check,
@@ -39,9 +51,9 @@ export async function checkPort(
           `${where} is in use by another program`,
           `Find it with: ss -ltnp 'sport = :${port}', or choose another port with RINGRIFT_AGENT_PORT.`,
         ),
-        agentId,
+        agent,
       }
-    : { finding: finding(check, "ok", `the agent ${agentId} answers at ${where} already`), agentId };
+    : { finding: finding(check, "ok", `the agent ${agent.id} answers at ${where} already`), agent };
 }
 
 function steps({ code }: NodeJS.ErrnoException): string {
@@ -63,14 +75,16 @@ async function agentAt(
   port: number,
   http: HttpClient,
   timeoutMs: number,
-): Promise<string | null> {
+): Promise<RunningAgent | null> {
   const everywhere: Readonly<Record<string, string>> = { "0.0.0.0": "127.0.0.1", "::": "::1" };
   const address = everywhere[host] ?? host;
   const url = new URL(`http://${address.includes(":") ? `[${address}]` : address}:${port}/status`);
   try {
     const answer = await http.ask(url, { method: "GET", signal: AbortSignal.timeout(timeoutMs) });
     const parsed = agentSchema.safeParse(JSON.parse(await readBody(answer, maxStatusBytes)));
-    return parsed.data?.node.id ?? null;
+    if (!parsed.success) return null;
+    const { links = [], refusedPeers = [] } = parsed.data.cluster?.mesh ?? {};
+    return { id: parsed.data.node.id, isRefused: links.length === 0 && refusedPeers.length > 0 };
   } catch {
     return null;
   }

@@ -3,7 +3,7 @@ import type { NodeAgentConfig } from "@ringrift/config";
 import { type ClientTls, HttpClient, loadClientTls } from "@ringrift/http-client";
 import { parseServers, type ServerAddress } from "@ringrift/mesh";
 import type { ServerClock } from "@ringrift/protocol";
-import { checkPort } from "./agent-port.ts";
+import { checkPort, type RunningAgent } from "./agent-port.ts";
 import { readSettings } from "./agent-settings.ts";
 import { checkCredentials } from "./credentials.ts";
 import { type DrainingServer, drainFindings } from "./drain-findings.ts";
@@ -71,7 +71,7 @@ export async function examineHost(question: DoctorQuestion): Promise<Diagnosis> 
         kernelLog,
         ...connections.map(({ connection }) => connection),
         ...drainFindings(connections.map(({ draining }) => draining)),
-        ...nodeName(config.nodeId, namesakes, port.agentId),
+        ...nodeName(config.nodeId, namesakes, port.agent),
         clocks.length > 0
           ? clock
           : {
@@ -123,7 +123,7 @@ async function checkServer(
 }
 
 /** A name that another host has already would be fought for. */
-function nodeName(nodeId: string, namesakes: readonly KnownMember[], agentId: string | null): Finding[] {
+function nodeName(nodeId: string, namesakes: readonly KnownMember[], agent: RunningAgent | null): Finding[] {
   if (namesakes.length === 0) return [];
   const check = "node id";
   if (namesakes.some(({ state }) => state === "retired"))
@@ -137,7 +137,16 @@ function nodeName(nodeId: string, namesakes: readonly KnownMember[], agentId: st
     ];
   if (!namesakes.some(({ link }) => link === "alive"))
     return [finding(check, "ok", `${nodeId} is known to the cluster, and no agent of that name runs now`)];
-  if (agentId === nodeId) return [finding(check, "ok", `${nodeId} is the agent of this host`)];
+  if (agent?.id === nodeId && agent.isRefused)
+    return [
+      finding(
+        check,
+        "failed",
+        `The servers refuse the agent of this host: another host calls itself ${nodeId} too.`,
+        "Give this one its own name with RINGRIFT_NODE_ID, then restart its agent.",
+      ),
+    ];
+  if (agent?.id === nodeId) return [finding(check, "ok", `${nodeId} is the agent of this host`)];
   return [
     finding(
       check,

@@ -81,6 +81,11 @@ export class AgentLinks {
     }
   }
 
+  /** Ends the waits after refusals. */
+  retry(): void {
+    for (const { connector } of this.#entries.values()) connector.retry();
+  }
+
   byVoter(): Iterable<readonly [voter: string, link: Link]> {
     return this.#links;
   }

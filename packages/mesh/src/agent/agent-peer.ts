@@ -183,6 +183,7 @@ export class AgentPeer extends HealthCheckBase implements Mesh {
 
   reload(credentials: Credentials): void {
     takeCredentials(this.#local, credentials);
+    this.#links.retry();
     this.#options.log("info", "new handshakes use the reloaded keys", { ...this.status().proof });
   }
 

@@ -15,7 +15,7 @@ export interface AcceptorOptions {
   readonly local: LocalPeer;
   readonly clock: HandshakeClock;
   readonly admit: (peer: PeerIdentity) => RefusalReason | null;
-  readonly onLink: (link: Link) => void;
+  readonly onLink: (link: Link, address: string) => void;
   readonly onRefused: (reason: RefusalReason, peer: PeerIdentity | null, address: string) => void;
 }
 
@@ -36,7 +36,8 @@ export class Acceptor {
 
   handleUpgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void {
     const { local, clock, admit, onLink, onRefused } = this.#options;
-    const address = request.socket.remoteAddress ?? "unknown";
+    // The same whether this server listens on IPv4 alone or on IPv6 too.
+    const address = request.socket.remoteAddress?.replace(/^::ffff:(?=\d+\.)/, "") ?? "unknown";
     const problem = this.#problemWith(request, address);
     if (problem !== null) {
       const retryAfterMs = problem === "too_many" ? this.#admission.retryAfterMs(clock.now()) : null;
@@ -66,7 +67,7 @@ export class Acceptor {
         {
           onLink: (link) => {
             settled(null);
-            onLink(link);
+            onLink(link, address);
           },
           onRefused: (reason, peer) => {
             settled(failureOf(reason));

@@ -62,3 +62,25 @@ it("names of those who are no members are forgotten, so that hosts under ever ne
   expect(memberTable.nodeIdOf("passing-0")).toBe("passing-0");
   expect([memberTable.nodeIdOf("member"), memberTable.nodeIdOf("v1")]).toEqual(["known", "server-1"]);
 });
+
+it.each([
+  [3, undefined],
+  [5, "10.0.0.7"],
+])("among %i servers, one without a connection to an agent knows its address: %s", (count, address) => {
+  const servers = Array.from({ length: count }, (_, index) => `v${index + 1}`);
+  const [linked, other] = [
+    new MemberTable("v1", servers, 1_000, 0),
+    new MemberTable("v2", servers, 1_000, 0),
+  ];
+  const connect = (from: string, boot: number): void => {
+    linked.introduce({ voter: null, nodeId: "gpu-1", programVersion: "1" }, from);
+    linked.observe(
+      { type: "hello", member: "gpu-1", role: "agent", incarnation: { boot, counter: 0 } },
+      boot,
+    );
+    other.hearObservations("v1", linked.ownViews(boot), boot);
+  };
+  connect("10.0.0.6", 1);
+  connect("10.0.0.7", 2);
+  expect(other.verdicts().map((member) => other.view(member, 2).address)).toEqual([address]);
+});

@@ -20,6 +20,7 @@ import {
   stepVerdict,
   type Verdict,
 } from "../core/verdict.ts";
+import { wantedLinks } from "../link/client/server-choice.ts";
 import { peerKey } from "../link/link-table.ts";
 import type { MassFailureView, MemberView } from "../mesh.ts";
 
@@ -29,6 +30,8 @@ const namesInPassing = 100;
 interface MemberName {
   readonly nodeId: string;
   readonly version: string;
+  /** Where an agent's connection came from last. */
+  readonly address?: string | undefined;
 }
 
 /** This server's own view of the members, their state for the whole cluster, and their names. */
@@ -70,20 +73,28 @@ export class MemberTable {
     return result;
   }
 
-  introduce(peer: Pick<PeerIdentity, "voter" | "nodeId" | "programVersion">): void {
-    this.#names.set(peerKey(peer), { nodeId: peer.nodeId, version: peer.programVersion });
+  introduce(peer: Pick<PeerIdentity, "voter" | "nodeId" | "programVersion">, address?: string): void {
+    this.#names.set(peerKey(peer), { nodeId: peer.nodeId, version: peer.programVersion, address });
   }
 
   hearObservations(from: string, frames: readonly ObservationFrame[], now: number): void {
-    for (const { programVersion, nodeId, ...observation } of frames) {
+    for (const { programVersion, nodeId, address, ...observation } of frames) {
       const { member, role } = observation;
       const name = role === "agent" ? member : nodeId;
       // Before the observation counts, so that no event names a server by its voter id.
-      if (name !== undefined && !this.#names.has(member))
-        this.#names.set(member, { nodeId: name, version: programVersion });
+      const known = this.#names.get(member);
+      if (name !== undefined && known === undefined)
+        this.#names.set(member, { nodeId: name, version: programVersion, address });
+      else if (known !== undefined && address !== undefined && this.#isOnlyRelayed(member, observation))
+        this.#names.set(member, { ...known, address });
       this.observe({ type: "observation", from, observation }, now);
     }
     this.#note(stepVerdict(this.#verdict, { type: "view", from, observations: frames }, now));
+  }
+
+  /** True where the other server hears the member, and this one has no connection with it. */
+  #isOnlyRelayed(member: string, { reason }: Observation): boolean {
+    return reason === "heard" && this.#membership.members.get(member)?.linked !== true;
   }
 
   adopt(epoch: Epoch, members: readonly VerdictMemberFrame[], now: number): void {
@@ -151,6 +162,7 @@ export class MemberTable {
     const seen = this.#membership.members.get(member.member);
     const heardAt =
       seen === undefined ? Number.NEGATIVE_INFINITY : Math.max(seen.lastHeardAt, seen.relayedAt);
+    const { version = "", address } = this.#names.get(member.member) ?? {};
     return {
       id: this.nodeIdOf(member.member),
       role: member.role satisfies NodeRole,
@@ -158,7 +170,8 @@ export class MemberTable {
       lastSeenSeconds: Number.isFinite(heardAt) ? Math.max(0, now - heardAt) / 1000 : null,
       reason: reasonText[member.reason],
       unreachableFrom: member.state === "alive" ? [] : member.accusers.map((id) => this.nodeIdOf(id)),
-      version: this.#names.get(member.member)?.version ?? "",
+      version,
+      ...(address === undefined ? {} : { address }),
       ...(livingHost.has(member.reason) && member.state === "down" ? { hostAnswers: true } : {}),
     };
   }
@@ -178,7 +191,8 @@ export class MemberTable {
 
   #named(observation: Observation): ObservationFrame {
     const name = this.#names.get(observation.member);
-    return { ...observation, programVersion: name?.version ?? "", nodeId: name?.nodeId };
+    const address = this.#membership.servers.length > wantedLinks ? name?.address : undefined;
+    return { ...observation, programVersion: name?.version ?? "", nodeId: name?.nodeId, address };
   }
 
   #note(changes: readonly ClusterMember[]): void {

@@ -47,10 +47,10 @@ export class ServerInbox {
   }
 
   /** A peer has connected. False when it was refused and its link was cut. */
-  hello(link: Link): boolean {
+  hello(link: Link, address?: string): boolean {
     const { memberTable, now } = this.#options;
     const { peer } = link;
-    memberTable.introduce(peer);
+    memberTable.introduce(peer, peer.role === "agent" ? address : undefined);
     const incarnation = { boot: peer.boot, counter: 0 };
     const { refusal } = memberTable.observe(
       { type: "hello", member: peerKey(peer), role: peer.role, incarnation },

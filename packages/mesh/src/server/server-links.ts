@@ -32,7 +32,8 @@ export interface ServerLinksOptions {
   readonly clock: HandshakeClock;
   readonly refusals: Refusals;
   readonly dropped: Counts;
-  readonly onOpen: (link: Link) => void;
+  /** `address`: of a peer that has connected to this server. */
+  readonly onOpen: (link: Link, address: string | undefined) => void;
   /** `message`: the frame as it came. */
   readonly onFrame: (link: Link, frame: Frame, message: string | Buffer) => void;
   /** A ping of the peer. */
@@ -67,7 +68,7 @@ export class ServerLinks {
       local,
       clock,
       admit: (peer) => this.#admit(peer),
-      onLink: (link) => this.#open(link),
+      onLink: (link, address) => this.#open(link, address),
       onRefused: (reason, peer, address) => {
         options.refusals.add(reason, peer, address);
         options.onRefused(reason, peer, address);
@@ -97,6 +98,11 @@ export class ServerLinks {
 
   connect(): void {
     for (const connector of this.#connectors.values()) connector.start();
+  }
+
+  /** Ends the waits after refusals. */
+  retry(): void {
+    for (const connector of this.#connectors.values()) connector.retry();
   }
 
   accept(request: IncomingMessage, socket: Duplex, head: Buffer): void {
@@ -168,7 +174,7 @@ export class ServerLinks {
     return this.#table.problemWith(peer);
   }
 
-  #open(link: Link): void {
+  #open(link: Link, address?: string): void {
     const { peer } = link;
     link.listen(
       {
@@ -187,7 +193,7 @@ export class ServerLinks {
     this.#log(link, "a connection is open", { role: peer.role });
     const warning = timingWarning(this.#options.local.timing, peer);
     if (warning !== null) this.#agentLog.write("warn", "a linked node is set otherwise", { warning });
-    this.#options.onOpen(link);
+    this.#options.onOpen(link, address);
   }
 
   #closed(link: Link, end: LinkEnd, detail: string): void {

@@ -7,8 +7,6 @@ import {
   type HistoryMessage,
   type LeaderView,
   type NodeReport,
-  type PeerIdentity,
-  refusedServerAdvice,
   type StatusRetirement,
 } from "@ringrift/protocol";
 import type { AgreedView } from "../agreed.ts";
@@ -20,7 +18,7 @@ import type { Elector } from "../elector.ts";
 import { EventHub } from "../event-hub.ts";
 import { refuseUpgrade } from "../link/acceptor.ts";
 import { type Credentials, describeCredentials } from "../link/credentials/credentials.ts";
-import { type LocalPeer, type RefusalReason, takeCredentials, votersDigest } from "../link/handshake/auth.ts";
+import { type LocalPeer, takeCredentials } from "../link/handshake/auth.ts";
 import type { HandshakeClock } from "../link/handshake/handshake.ts";
 import { warningsOf } from "../link/handshake/peer-timing.ts";
 import { Refusals } from "../link/handshake/refusals.ts";
@@ -36,7 +34,7 @@ import { MemberTable } from "./member-table.ts";
 import { PassedReports } from "./passed-reports.ts";
 import { Proposals } from "./proposals.ts";
 import { Questions } from "./questions.ts";
-import { RefusingServers } from "./refusing-servers.ts";
+import { RefusedNodes } from "./refused-nodes.ts";
 import { ServerInbox } from "./server-inbox.ts";
 import { ServerLinks } from "./server-links.ts";
 import { StatusPublisher } from "./status-publisher.ts";
@@ -76,7 +74,7 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
   readonly #inbox: ServerInbox;
   /** Other voters that the elector knows as reachable. */
   readonly #reached = new Set<string>();
-  readonly #refusing = new RefusingServers();
+  readonly #refused: RefusedNodes;
   readonly #bringing: Bringing;
   readonly #leadership: LeadershipRecord;
   #ticker: Ticker | null = null;
@@ -108,6 +106,7 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
       this.#refusals,
       this.#dropped,
     ];
+    this.#refused = new RefusedNodes({ local, hub, ballots: this.#ballots, log: options.log, now });
     this.#links = new ServerLinks({
       mesh: options,
       local,
@@ -115,7 +114,7 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
       clock,
       refusals,
       dropped,
-      onOpen: (link) => this.#opened(link),
+      onOpen: (link, address) => this.#opened(link, address),
       onFrame: (link, frame, message) => this.#inbox.receive(link, frame, message),
       onPing: (link) => this.#inbox.hearPing(link),
       onLost: (link, end) => {
@@ -124,11 +123,12 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
       },
       onHostRefused: (other) => {
         this.#ballots?.linkDown(other, true);
-        this.#refusing.forget(other);
+        this.#refused.forget(other);
         this.#inbox.hostRefused(other);
       },
-      onRefused: (reason, peer, address) => this.#refused(reason, peer, address),
-      onVoterRefused: (other, reason, name) => this.#voterRefused(other, reason, name),
+      onRefused: (reason, peer, address) => this.#refused.incoming(reason, peer, address),
+      onVoterRefused: (other, reason, name) =>
+        this.#refused.outgoing(other, reason, name ?? memberTable.nodeIdOf(other)),
     });
     const shared = { memberTable, hub, links: this.#links, elector: this.#elector, now };
     this.#publisher = new StatusPublisher({ ...shared, mesh: options, voter, start: local.start });
@@ -222,7 +222,7 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
       proof: describeCredentials(this.#local.credentials, this.#clock.wallMs()),
       refused: this.#refusals.counts(),
       refusedPeers: this.#refusals.newest(),
-      refusingServers: this.#refusing.list(this.#clock.now()),
+      refusingServers: this.#refused.refusingServers(),
       dropped: this.#dropped.snapshot(),
       links: this.#links.all().map((link) => link.view()),
       warnings: warningsOf(this.#local.timing, this.#links.all()),
@@ -259,6 +259,7 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
 
   reload(credentials: Credentials): void {
     takeCredentials(this.#local, credentials);
+    this.#links.retry();
     this.#options.log("info", "new handshakes use the reloaded keys", { ...this.status().proof });
   }
 
@@ -317,23 +318,9 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
     });
   }
 
-  #refused(_reason: RefusalReason, peer: PeerIdentity | null, _address: string): void {
-    if (peer?.voter != null && peer.votersDigest === votersDigest(this.#local.voters))
-      this.#ballots?.hasSameList(peer.voter);
-  }
-
-  #voterRefused(voter: string, reason: RefusalReason, name = this.#memberTable.nodeIdOf(voter)): void {
-    const now = this.#clock.now();
-    const isKnown = this.#refusing.list(now).some((server) => server.voter === voter);
-    if (!this.#refusing.refused(voter, name, reason, now)) return;
-    this.#ballots?.refusedBy(voter);
-    if (!isKnown && this.#elector.view().leader === null)
-      this.#options.log("warn", `${name} refuses this server. ${refusedServerAdvice([name])}`);
-  }
-
-  #opened(link: Link): void {
-    this.#refusing.forget(peerKey(link.peer));
-    if (!this.#inbox.hello(link)) return;
+  #opened(link: Link, address: string | undefined): void {
+    this.#refused.forget(peerKey(link.peer));
+    if (!this.#inbox.hello(link, address)) return;
     this.#noteReach();
     // The others get it at the next tick, since thousands may connect at once.
     this.#publisher.welcome(link);

@@ -45,6 +45,10 @@ export function isOfWholeNode(kind: string): boolean {
   return known?.explains === "node";
 }
 
+function isOfAbsentAgent(kind: string): boolean {
+  return kind === "agent_stopped" || kind === "agent_refused";
+}
+
 /** Faults of the cluster that a server can only see once it knows which nodes there are. */
 const needNodes: ReadonlySet<string> = new Set([
   "nodes_never_reported",
@@ -66,12 +70,11 @@ export function visibilityOfNode(node: AlertNode, rules?: Pick<RuleFaults, "isKn
   const isHeard = node.link === "alive" || (node.link === "suspect" && node.reportAgeSeconds !== null);
   const partsKnown = isHeard && arePartsKnown(node);
   // Its host answers, so the node itself is not down.
-  const isAgentStopped = node.faults.some(({ kind }) => kind === "agent_stopped");
+  const isAgentAway = node.faults.some(({ kind }) => isOfAbsentAgent(kind));
   return {
     wouldList: (kind) => {
-      if (!isOfWholeNode(kind) && kind !== "agent_stopped")
-        return partsKnown && (rules?.isKnown(kind) ?? true);
-      const isJudged = node.state === "offline" || isAgentStopped;
+      if (!isOfWholeNode(kind) && !isOfAbsentAgent(kind)) return partsKnown && (rules?.isKnown(kind) ?? true);
+      const isJudged = node.state === "offline" || isAgentAway;
       return isHeard || (isJudged && kind !== "node_sends_no_reports");
     },
     removed: null,

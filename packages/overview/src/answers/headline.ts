@@ -37,8 +37,20 @@ export function composeHeadline(facts: HeadlineFacts): StatusHeadline {
   const all = listConcerns({ nodes: view.nodes, faults }, alerts);
   const entries = all.filter(({ handled }) => handled === null);
   const pause = holdsTraining(view.gate) ? ["training is paused"] : [];
-  const cluster = [titleOf(view, entries), ...pause, ...handledTexts(all)].join(", ");
-  const title = [...ownFaults.map(({ summary }) => capitalized(summary)), cluster].join(". ");
+  const { true: refused = [], false: others = [] } = Object.groupBy(
+    entries,
+    (entry) => `${isRefusal(entry)}` as const,
+  );
+  // That nothing is known of them follows from it.
+  const areAllRefused =
+    refused.length > 0 && others.length === 0 && view.counts.unknown === view.counts.total;
+  const cluster = [...(areAllRefused ? [] : [titleOf(view, others)]), ...pause, ...handledTexts(all)].join(
+    ", ",
+  );
+  const title = [...ownFaults.map(({ summary }) => summary), ...refusedTitle(refused), cluster]
+    .filter((text) => text !== "")
+    .map(capitalized)
+    .join(". ");
   const named = joinIncidents(entries, wallSeconds).filter(({ fault }) => !ownFaults.includes(fault));
   const details = [...named.slice(0, mostDescribed).map(describe), ...moreText(named.slice(mostDescribed))];
   // A new fault may hide an older one of its node, which still counts.
@@ -94,6 +106,23 @@ function titleOf({ counts, faults }: LeaderView, concerns: readonly Concern[]): 
   ].join(", ");
 }
 
+function isRefusal({ fault }: Concern): boolean {
+  return fault.kind === "agent_refused" || fault.kind === "name_taken";
+}
+
+/** "3 agents are refused: they sign with key k1, which the servers do not hold", by the most frequent cause. */
+function refusedTitle(refused: readonly Concern[]): readonly string[] {
+  const byWhy = Map.groupBy(refused, ({ fault }) => fault.summary.replace(/^.*?: /, ""));
+  const [first] = [...byWhy].sort(([, a], [, b]) => b.length - a.length);
+  if (first === undefined) return [];
+  const [why, { length }] = first;
+  const several = `agents are refused: ${why.replace(/^it (\w+)s\b/, "they $1")}`;
+  return [
+    ...counted(length, `agent is refused: ${why}`, several),
+    ...counted(refused.length - length, "more is refused", "more are refused"),
+  ];
+}
+
 /** "2 warnings"; empty for none. */
 function counted(count: number, one: string, several: string): readonly string[] {
   return count === 0 ? [] : [`${count} ${count === 1 ? one : several}`];
@@ -138,7 +167,8 @@ function toneOf(
 ): StatusHeadline["severity"] {
   const critical = entries.filter(({ fault }) => fault.severity === "critical");
   if (severity === "critical" && critical.length > 0 && critical.every(isBack)) return "warning";
-  return severity === "ok" && entries.some(({ isNew }) => isNew) ? "warning" : severity;
+  const isQuiet = severity === "ok" || severity === "unknown";
+  return isQuiet && entries.some((entry) => entry.isNew || isRefusal(entry)) ? "warning" : severity;
 }
 
 function severityOf(

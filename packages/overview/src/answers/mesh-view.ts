@@ -34,7 +34,7 @@ export function meshView(mesh: MeshStatus, credentials: HealthCheckResult | null
 }
 
 /** A member with the fields that a reader of an older version looks for. */
-export function statusMember(member: MemberView): StatusMember {
+export function statusMember({ address: _, ...member }: MemberView): StatusMember {
   return { ...member, accusers: member.unreachableFrom };
 }
 

@@ -6,7 +6,8 @@ import type { Identity } from "../options.ts";
 
 export interface OwnFacts {
   readonly identity: Identity;
-  readonly mesh: Pick<MeshStatus, "leaderId" | "statusAgeSeconds" | "refusingServers">;
+  readonly mesh: Pick<MeshStatus, "leaderId" | "statusAgeSeconds" | "refusingServers"> &
+    Partial<Pick<MeshStatus, "refusedPeers">>;
   /** Age of the last decision; null before the first. */
   readonly decisionAgeSeconds: number | null;
   /** Why the operators' decisions cannot be read here; null where they can. */
@@ -25,7 +26,11 @@ export function ownFaults({ identity, mesh, decisionAgeSeconds, agreedFault }: O
   const isSilent = decisionAgeSeconds === null || decisionAgeSeconds > leaderStaleSeconds;
   if (identity.role === "agent") {
     if (statusAgeSeconds === null || statusAgeSeconds > leaderStaleSeconds)
-      add("no_server_reached", "this agent reaches no server", statusAgeSeconds);
+      add(
+        "no_server_reached",
+        isRefused(mesh) ? "the servers refuse this agent" : "this agent reaches no server",
+        statusAgeSeconds,
+      );
     // A leader that hands over is followed within a moment, in which its last decision stands.
   } else if (isSilent && leaderId === null && refusing.length > 0) {
     const summary = `this server does not lead, because ${refusing.join(" and ")} ${refusing.length === 1 ? "refuses" : "refuse"} it`;
@@ -44,4 +49,11 @@ export function ownFaults({ identity, mesh, decisionAgeSeconds, agreedFault }: O
   if (agreedFault !== null)
     add("decisions_unreadable", "the operators' decisions cannot be read here", 0, agreedFault);
   return faults;
+}
+
+/** A refused agent tries again within half a minute. */
+function isRefused({ refusedPeers = [] }: OwnFacts["mesh"]): boolean {
+  return refusedPeers.some(
+    ({ reason, ageSeconds }) => ["refused_by_peer", "key"].includes(reason) && ageSeconds < 40,
+  );
 }

@@ -12,6 +12,9 @@ import { MeshEvents } from "./mesh-events.ts";
 import { paced } from "./paced.ts";
 import { handledAlerts } from "./people.ts";
 
+/** Another leader's decision calls for none here, a report has called for one itself, and strangers must cause no work. */
+const needNoStep: ReadonlySet<MeshEvent["type"]> = new Set(["view", "report", "refused", "blocked"]);
+
 /** How a program's knowledge of the cluster changes. */
 export interface LeaderStep {
   onMeshEvent(event: MeshEvent): void;
@@ -111,6 +114,15 @@ export function createLeaderStep(
       case "member":
         if (known.isOwn(event.member)) orchestrator.applyMember(event.member, nowSeconds());
         break;
+      case "refused":
+        orchestrator.applyRefusal(event.refusal, nowSeconds());
+        break;
+      case "blocked":
+        orchestrator.refused.block(event.address, nowSeconds());
+        break;
+      case "connected":
+        orchestrator.refused.forget(event.nodeId);
+        break;
       case "agreed":
         hearOperators(event.agreed);
         break;
@@ -172,8 +184,7 @@ export function createLeaderStep(
       const massFailure = event.type === "mass_failure" ? known.meshInUse().massFailure : null;
       const occurrence = meshEvents.of(event, massFailure);
       if (occurrence !== null) events.add(occurrence);
-      // Another leader's decision calls for none here, and a report has called for one itself.
-      if (event.type !== "view" && event.type !== "report") stepSoon();
+      if (!needNoStep.has(event.type)) stepSoon();
     },
     tick: () => {
       const mesh = options.mesh();

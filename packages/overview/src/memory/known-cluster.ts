@@ -97,7 +97,12 @@ export class KnownCluster {
 
   /** The mesh without the retired members. */
   meshInUse(mesh: MeshStatus = this.#options.mesh()): MeshStatus {
-    return meshWithout(mesh, (id) => this.orchestrator.retirement(id) !== null);
+    const { orchestrator } = this;
+    return meshWithout(
+      mesh,
+      (id) => orchestrator.retirement(id) !== null,
+      (id) => orchestrator.isRefused(id),
+    );
   }
 
   /** The nodes that this program answers for, in any order. */

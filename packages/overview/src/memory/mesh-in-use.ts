@@ -1,24 +1,33 @@
 // core: pure
 import type { MemberView, MeshStatus } from "@ringrift/mesh";
 
-/** The mesh without its retired members: what is wrong with them is no fault. */
-export function meshWithout(mesh: MeshStatus, isRetired: (id: string) => boolean): MeshStatus {
-  const retired = mesh.members.filter(({ id }) => isRetired(id));
-  if (retired.length === 0) return mesh;
+/**
+ * The mesh without its retired members: what is wrong with them is no fault.
+ *
+ * @param isRefused True for an agent that runs: it is no part of a mass failure.
+ */
+export function meshWithout(
+  mesh: MeshStatus,
+  isRetired: (id: string) => boolean,
+  isRefused: (id: string) => boolean = () => false,
+): MeshStatus {
+  const mayFail = mesh.massFailure !== null;
+  const apart = mesh.members.filter(({ id }) => isRetired(id) || (mayFail && isRefused(id)));
+  if (apart.length === 0) return mesh;
   return {
     ...mesh,
     members: mesh.members.filter(({ id }) => !isRetired(id)),
-    massFailure: massFailureWithout(mesh.massFailure, retired),
+    massFailure: massFailureWithout(mesh.massFailure, apart),
   };
 }
 
-/** Null where the mass failure was that of retired members alone. */
+/** Null where the mass failure was that of these members alone. */
 function massFailureWithout(
   failure: MeshStatus["massFailure"],
-  retired: readonly MemberView[],
+  apart: readonly MemberView[],
 ): MeshStatus["massFailure"] {
   if (failure === null) return null;
-  const agents = retired.filter(
+  const agents = apart.filter(
     ({ role, link }) => role === "agent" && (link === "alive" || link === "suspect"),
   );
   const suspects = failure.suspects - agents.filter(({ link }) => link === "suspect").length;

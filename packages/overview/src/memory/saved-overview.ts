@@ -41,6 +41,7 @@ export const savedOverviewSchema = z.object({
       left: z.boolean(),
       labels: labelsSchema.optional(),
       provider: z.string().optional(),
+      address: z.string().optional(),
     }),
   ),
   // What another version decided is no reason to forget the nodes.

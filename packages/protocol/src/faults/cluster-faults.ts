@@ -4,6 +4,8 @@ import type { CatalogedFault } from "./cataloged-fault.ts";
 type ClusterFaultKind =
   | "node_down"
   | "agent_stopped"
+  | "agent_refused"
+  | "name_taken"
   | "nodes_down_together"
   | "node_not_back"
   | "nodes_never_reported"
@@ -34,6 +36,21 @@ export const clusterFaults: Readonly<Record<ClusterFaultKind, CatalogedFault>> =
       "The agent of the node has ended, and its host still answers. Its last report counts for 5 minutes. After that, the state of the node is unknown. Its jobs run on.",
     howToTell: "`systemctl status ringrift-agent` on the node shows how the agent ended.",
     action: "Start it again on the node: `systemctl restart ringrift-agent`",
+  },
+  agent_refused: {
+    severity: "warning",
+    meaning:
+      "The agent of the node runs, and the servers refuse its connection: its key, certificate, cluster or version does not fit. The state of the node is unknown. Its jobs run on, and training is not paused. A refusal counts only from the address that the node had.",
+    howToTell:
+      "`ringrift doctor` on the node says why. `ringrift members` lists the last refused connections.",
+    action: "Run `ringrift doctor` on the node.",
+  },
+  name_taken: {
+    severity: "warning",
+    meaning:
+      "The agents of two hosts have the same name, as after an image was cloned. The servers refuse the second one, so nobody watches its host.",
+    howToTell: "`ringrift members` lists the address of the refused one, with the reason `duplicate_node`.",
+    action: "Give the refused host its own name with RINGRIFT_NODE_ID, then restart its agent.",
   },
   nodes_down_together: {
     severity: "critical",

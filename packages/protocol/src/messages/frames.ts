@@ -123,6 +123,8 @@ const observation = z.object({
   programVersion: short,
   /** So that who never had a link to the member can name it too; absent while not known. */
   nodeId: nodeId.optional(),
+  /** Where an agent's connection came from. Only among so many servers that it does not connect to all. */
+  address: short.optional(),
 });
 /** What one server sees of a member, for the other servers. */
 export interface ObservationFrame extends Shape<typeof observation> {}

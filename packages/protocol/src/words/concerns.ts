@@ -111,11 +111,11 @@ function areGpusUnread({ kind, subject }: Fault): boolean {
   return kind === "check_gave_no_result" && subject === "check:gpu";
 }
 
-/** Whether the node or one of its GPUs is counted out because of this fault. */
+/** Whether the node, one of its GPUs or a second host of its name is counted out because of this fault. */
 function isCountedOutFor({ state }: FaultyNode, fault: OpenFault, all: readonly OpenFault[]): boolean {
   if (state === undefined) return false;
   if (state === "healthy" || state === "degraded")
-    return fault.subject.startsWith("gpu:") || areGpusUnread(fault);
+    return fault.subject.startsWith("gpu:") || areGpusUnread(fault) || fault.kind === "name_taken";
   return fault.severity === "critical" || all.every(({ severity }) => severity !== "critical");
 }
 

@@ -55,6 +55,13 @@ export class Connector {
     this.#failures += 1;
   }
 
+  /** Tries again soon where it waits, as after new credentials. */
+  retry(): void {
+    if (this.#timer === null) return;
+    this.#failures = 0;
+    this.#retryIn(backOffMs(refusedBackOff, 0, this.#options.random()));
+  }
+
   stop(): void {
     this.#stopped = true;
     if (this.#timer !== null) clearTimeout(this.#timer);
@@ -69,6 +76,7 @@ export class Connector {
   }
 
   #connect(): void {
+    this.#timer = null;
     const { server, local, clock, admit } = this.#options;
     const client = new ClientSocket(server.url, local.credentials);
     const { socket } = client;

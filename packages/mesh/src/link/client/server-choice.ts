@@ -2,7 +2,7 @@
 import type { ServerAddress } from "./servers.ts";
 
 /** Servers that an agent keeps links to; all of them where there are no more. */
-const wantedLinks = 3;
+export const wantedLinks = 3;
 /**
  * After this time without a connection to a server, the agent connects to the next in rank as well.
  */

@@ -1,0 +1,86 @@
+import { createFault, type Fault, type PeerIdentity, refusedServerAdvice } from "@ringrift/protocol";
+import type { MeshElector } from "../elector/mesh-elector.ts";
+import type { EventHub } from "../event-hub.ts";
+import { refusalLastsMs } from "../link/client/back-off.ts";
+import { type LocalPeer, type RefusalReason, votersDigest } from "../link/handshake/auth.ts";
+import type { MeshLog, MeshStatus } from "../mesh.ts";
+import { refusalFault } from "./refusal-fault.ts";
+
+/** The two servers are set otherwise. Other refusals pass by themselves. */
+const ofSettings: ReadonlySet<RefusalReason> = new Set([
+  "refused_by_peer",
+  "version",
+  "cluster",
+  "voter_unknown",
+  "voters_differ",
+  "timing",
+  "key",
+  "certificate",
+]);
+
+export interface RefusedNodesOptions {
+  readonly local: LocalPeer;
+  readonly hub: EventHub;
+  readonly ballots: MeshElector | null;
+  readonly log: MeshLog;
+  /** Monotonic milliseconds. */
+  readonly now: () => number;
+}
+
+/** Tells listeners and the elector of nodes that run, and with which this server can have no connection. */
+export class RefusedNodes {
+  readonly #options: RefusedNodesOptions;
+  /** By voter. */
+  readonly #servers = new Map<string, { readonly name: string; readonly at: number }>();
+
+  constructor(options: RefusedNodesOptions) {
+    this.#options = options;
+  }
+
+  /** This server has refused a connection. */
+  incoming(reason: RefusalReason, peer: PeerIdentity | null, address: string): void {
+    const { local, hub, ballots } = this.#options;
+    if (reason === "address_blocked") hub.refusal({ type: "blocked", address });
+    if (peer === null) return;
+    if (peer.voter !== null) {
+      if (peer.votersDigest === votersDigest(local.voters)) ballots?.hasSameList(peer.voter);
+      return;
+    }
+    const kids = local.credentials.keyring?.keys.map(({ kid }) => kid) ?? [];
+    const fault = refusalFault(reason, peer, address, { clusterId: local.clusterId, kids });
+    // The name of this server itself is refused before the proof.
+    const isProven = reason === "duplicate_node" && peer.nodeId !== local.nodeId;
+    if (fault !== null) this.#tell(peer.nodeId, isProven ? null : address, fault);
+  }
+
+  /**
+   * A connection to a server of the list was refused.
+   *
+   * @param name What people call that server.
+   */
+  outgoing(voter: string, reason: RefusalReason, name: string): void {
+    const { ballots, log, now } = this.#options;
+    if (!ofSettings.has(reason)) return;
+    const action = refusedServerAdvice([name]);
+    if (!this.refusingServers().some((server) => server.voter === voter))
+      log("warn", `${name} refuses this server. ${action}`);
+    this.#servers.set(voter, { name, at: now() });
+    ballots?.refusedBy(voter);
+    this.#tell(name, null, createFault("server_down", "node", "runs, and refuses other servers", { action }));
+  }
+
+  /** The server is connected, or runs no more. */
+  forget(voter: string): void {
+    this.#servers.delete(voter);
+  }
+
+  refusingServers(): NonNullable<MeshStatus["refusingServers"]> {
+    const since = this.#options.now() - refusalLastsMs;
+    return [...this.#servers].flatMap(([voter, { name, at }]) => (at >= since ? { voter, name } : []));
+  }
+
+  #tell(nodeId: string, address: string | null, fault: Fault): void {
+    const refusal = { nodeId, address, fault, lastsSeconds: refusalLastsMs / 1000 };
+    this.#options.hub.refusal({ type: "refused", refusal });
+  }
+}

@@ -1,0 +1,156 @@
+import { createFault, type Fault } from "@ringrift/protocol";
+import { describe, expect, it } from "vitest";
+import { member } from "./mesh-status.test.kit.ts";
+import { createHost, type Host, start } from "./overview.test.kit.ts";
+
+const ids = ["a", "b", "c"];
+const addressOf = (id: string): string => `10.0.0.${ids.indexOf(id) + 1}`;
+const why = "it signs with key k1, which the servers do not hold";
+const wrongKey = createFault("agent_refused", "node", `its agent is refused: ${why}`);
+const taken = createFault("name_taken", "node", "an agent is refused: two hosts call themselves a");
+const allRefused = "3 agents are refused: they sign with key k1, which the servers do not hold";
+
+function createLeader(): Host {
+  const host = createHost({ members: ids.map((id) => member(id, { address: addressOf(id) })) });
+  for (const id of ids) host.report(id);
+  host.at(1);
+  return host;
+}
+function refuse(
+  host: Host,
+  nodeId: string,
+  address: string | null = addressOf(nodeId),
+  fault: Fault = wrongKey,
+): void {
+  host.overview.onMeshEvent({ type: "refused", refusal: { nodeId, address, fault, lastsSeconds: 40 } });
+}
+/** Every 10 s up to this second. */
+function pass(host: Host, from: number, to: number, each: () => void = () => undefined): void {
+  for (let second = from; second <= to; second += 10) {
+    each();
+    host.at(second);
+  }
+}
+const title = ({ overview }: Host): string => overview.status().headline.title;
+const firing = ({ overview }: Host): unknown =>
+  overview.alerts()?.flatMap(({ state, kind }) => (state === "firing" ? kind : []));
+
+describe("agents that the servers refuse", () => {
+  it.each(["suspect", "down", "left"] as const)(
+    "are the first line and pause nothing, though the mesh calls them %s",
+    (link) => {
+      const host = createLeader();
+      host.mesh.members = ids.map((id) => member(id, { link }));
+      host.mesh.massFailure = link === "suspect" ? { suspects: 3, agents: 3, ageSeconds: 1 } : null;
+      pass(host, 2, 902, () => {
+        for (const id of ids) refuse(host, id);
+      });
+      expect(host.overview.status().headline).toMatchObject({ title: allRefused, tone: "warning" });
+      expect(firing(host)).toEqual(ids.map(() => "agent_refused"));
+      expect(host.overview.notifications()).toHaveLength(1);
+      expect(host.names()).not.toContain("PIPELINE_PAUSED");
+    },
+  );
+
+  it("are known by their addresses after a restart of all servers", () => {
+    const saved = JSON.parse(JSON.stringify(createLeader().overview.toSave()));
+    const host = createHost({ saved, startedAtSeconds: start + 5, members: [] });
+    pass(host, 6, 206, () => {
+      for (const id of ids) refuse(host, id);
+    });
+    expect([title(host), host.overview.gate().state]).toEqual([allRefused, "running"]);
+  });
+
+  it("stand before the nodes that work, and are well again once they connect", () => {
+    const host = createLeader();
+    host.mesh.members = ids.map((id) => member(id, id === "a" ? { link: "down" } : {}));
+    pass(host, 2, 92, () => {
+      refuse(host, "a");
+      for (const id of ["b", "c"]) host.report(id);
+    });
+    expect(title(host)).toBe(`1 agent is refused: ${why}. 2 of 3 nodes take work, 1 is unknown`);
+    host.overview.onMeshEvent({ type: "connected", nodeId: "a", role: "agent" });
+    host.mesh.members = ids.map((id) => member(id));
+    host.report("a");
+    host.at(93);
+    expect([title(host), firing(host)]).toEqual(["All 3 nodes take work", []]);
+  });
+
+  it("are down once they stop trying, but not while their address is blocked", () => {
+    const host = createLeader();
+    host.mesh.members = [member("a", { link: "down" }), member("b"), member("c")];
+    refuse(host, "a");
+    pass(host, 2, 102, () => host.overview.onMeshEvent({ type: "blocked", address: addressOf("a") }));
+    expect(host.overview.node("a")?.state).toBe("unknown");
+    pass(host, 112, 162, () => host.overview.onMeshEvent({ type: "blocked", address: "10.9.9.9" }));
+    expect([host.overview.node("a")?.state, firing(host)]).toEqual([
+      "offline",
+      expect.arrayContaining(["node_down"]),
+    ]);
+    expect(firing(host)).not.toContain("agent_refused");
+  });
+
+  it("end the alert of a node that was down and comes back with a wrong key", () => {
+    const host = createLeader();
+    host.mesh.members = [member("a", { link: "down" }), member("b"), member("c")];
+    pass(host, 2, 22);
+    expect(firing(host)).toEqual(["node_down"]);
+    pass(host, 23, 33, () => refuse(host, "a"));
+    expect(firing(host)).toEqual([]);
+  });
+});
+
+it("Strangers change nothing, whatever names they use", () => {
+  const host = createLeader();
+  host.mesh.members = ids.map((id) => member(id, { link: "down" }));
+  pass(host, 2, 62, () => {
+    for (const id of [...ids, "new"]) refuse(host, id, "10.9.9.9");
+  });
+  expect([title(host), host.overview.gate().state]).toEqual([
+    "3 of 3 nodes need you, training is paused",
+    "paused",
+  ]);
+});
+
+it("A refusal says nothing of a node that is connected", () => {
+  const host = createLeader();
+  refuse(host, "a");
+  host.at(10);
+  expect(title(host)).toBe("All 3 nodes take work");
+});
+
+it("A second host with a name is told, but not an agent that meets its own old connection", () => {
+  const host = createLeader();
+  refuse(host, "a", null, taken);
+  refuse(host, "b", null, taken);
+  host.at(4);
+  expect(title(host)).toBe("All 3 nodes take work");
+  host.overview.onMeshEvent({ type: "connected", nodeId: "b", role: "agent" });
+  host.at(10);
+  expect(title(host)).toBe("1 agent is refused: two hosts call themselves a. All 3 nodes take work");
+});
+
+describe("a server that refuses this one", () => {
+  const refusingServers = [{ voter: "10.0.0.1:8790", name: "s1" }];
+  const voters = ["10.0.0.1:8790", "b", "c"].map((id, index) => ({ id, reachable: index > 0 }));
+  const quorum = { configured: true, held: true, have: 2, need: 2, voters };
+  const advice = expect.stringMatching(/^Start s1 again with the new list/);
+
+  it("is the one fault of a new server, from its start on", () => {
+    const host = createHost({ startedAtSeconds: start, members: [] });
+    Object.assign(host.mesh, { isLeader: false, leaderId: null, refusingServers, quorum });
+    host.at(2);
+    const { headline, faults } = host.overview.status();
+    expect(headline.title).toMatch(/^This server does not lead, because s1 refuses it/);
+    expect(faults).toMatchObject([{ kind: "no_leader", action: advice }]);
+  });
+
+  it("is not said to be without an answer by a leader", () => {
+    const host = createLeader();
+    Object.assign(host.mesh, { refusingServers, quorum });
+    host.at(2);
+    expect(host.overview.status().faults).toMatchObject([
+      { summary: "1 of 3 servers runs and refuses the others", action: advice },
+    ]);
+  });
+});
