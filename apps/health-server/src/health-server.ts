@@ -48,6 +48,7 @@ export async function startHealthServer(
     ...clock,
     identity: { id: nodeId, role: "server", version, startedAtSeconds, clusterId, elector },
     mesh: () => livingHosts.addTo(mesh.status()),
+    isWaking: () => mesh.isWaking(),
     expectedNodes: config.expectedNodes,
     thresholds,
     eventLog: events,

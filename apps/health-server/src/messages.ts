@@ -11,7 +11,7 @@ export interface MessageParts {
   readonly clock: Pick<Clock, "nowSeconds" | "wallSeconds">;
   /** This server's own entry in the list of servers. */
   readonly page: string | undefined;
-  readonly mesh: Pick<Mesh, "status">;
+  readonly mesh: Pick<Mesh, "status" | "isWaking">;
   readonly file: StateFile<SavedOutage>;
 }
 
@@ -41,7 +41,7 @@ export class ServerMessages {
     const messages = new AlertMessages({
       cluster: config.clusterId,
       nodeId: config.nodeId,
-      servers: () => mesh.status(),
+      servers: () => ({ ...mesh.status(), isWaking: mesh.isWaking() }),
       alerts: () => overview,
       receivers: remembered(() => [rules().receivers, overview.operatorDecisions().receivers], allReceivers),
       pageUrl: config.publicUrl ?? pageOf(page),

@@ -294,6 +294,11 @@ export interface Mesh {
    */
   assertLeader(): void;
   /**
+   * True on a server that stood still and has not heard the others since, for 30 s at most. What it
+   * knows may be wrong then, so tell nobody of it.
+   */
+  isWaking(): boolean;
+  /**
    * Takes new keys and a new certificate for the handshakes from now on; open links stay.
    *
    * @throws MeshError `BAD_MESH_OPTIONS` when they do not fit this node; then nothing is changed

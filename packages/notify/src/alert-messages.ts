@@ -42,6 +42,8 @@ export interface AlertSource {
 export interface ServerFacts {
   readonly isLeader: boolean;
   readonly leaderId: string | null;
+  /** It stood still, and has not heard the others since. They may have sent what is due here. */
+  readonly isWaking?: boolean;
   /** Of the newest leader, as `generation.term`. */
   readonly epoch?: string;
   /** Servers and agents, with this server. */
@@ -114,7 +116,13 @@ export class AlertMessages extends HealthCheckBase {
   /** Sends what is due. Call it after each decision. */
   run(): void {
     this.#renewReceivers();
-    this.#stepOutage(this.#options.servers());
+    const servers = this.#options.servers();
+    if (servers.isWaking === true) {
+      // That it saw no leader meanwhile does not mean that there was none.
+      if (this.#outage?.isOver !== false) this.#leaderSeenAt = this.#options.nowSeconds();
+      return;
+    }
+    this.#stepOutage(servers);
     this.#notifier.run(this.#outgoing());
   }
 
@@ -217,7 +225,8 @@ export class AlertMessages extends HealthCheckBase {
       isShared: async () => {
         const others = servers().members.filter(({ role, link }) => role === "server" && link === "alive");
         if (others.length > 1) await wait(shareMs);
-        return servers().isLeader;
+        const { isLeader, isWaking = false } = servers();
+        return isLeader && !isWaking;
       },
       earlierSenders: 0,
       compose: (notification, reason, how) => this.#compose(notification, reason, how),

@@ -73,6 +73,7 @@ class Server {
   now = 1000;
   readonly facts = {
     isLeader: true,
+    isWaking: false,
     leaderId: "a" as string | null,
     epoch: "0.7",
     members: [{ id: "a", role: "server", link: "alive" }],
@@ -143,6 +144,25 @@ describe("the messages to a receiver", () => {
     expect(server.messages.faults()).toEqual([]);
     expect(new Set(target.titles)).toHaveLength(1);
     expect(target.titles[0]).not.toContain("repeat");
+  });
+
+  it("wait while their server wakes from a standstill, which is no time without a leader", async () => {
+    const server = new Server();
+    const target = await service();
+    server.add("ops", target.url);
+    server.facts.members = ["a", "b"].map((id) => ({ id, role: "server", link: "alive" }));
+    server.notifications = [notification()];
+    server.now += 1;
+    // It stands still between its note and the message.
+    server.messages.run();
+    server.facts.isWaking = true;
+    const woken = server.now + 600;
+    await server.until(() => server.now > woken, 5);
+    Object.assign(server.facts, { isWaking: false, isLeader: false, leaderId: null });
+    await server.until(() => server.now > woken + 50);
+    expect(target.titles).toEqual([]);
+    Object.assign(server.facts, { isLeader: true, leaderId: "a" });
+    await server.until(() => target.titles.length === 1);
   });
 
   it("are unhealthy only while one waits that a receiver does not take", async () => {

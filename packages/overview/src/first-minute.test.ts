@@ -158,3 +158,55 @@ describe("a closed gate", () => {
     expect(host.overview.wasGateAsked()).toBe(false);
   });
 });
+
+describe("a leader that stood still", () => {
+  function createWaking(): { readonly host: Host; readonly state: { isWaking: boolean } } {
+    const state = { isWaking: false };
+    const host = createHost({ members: ids.map((id) => member(id)), isWaking: () => state.isWaking });
+    for (const id of ids) host.report(id);
+    host.report("a", { state: "unhealthy", faults: [{ ...lost, alertAfterSeconds: 10 }] });
+    host.at(1);
+    state.isWaking = true;
+    host.mesh.members = ids.map((id) => member(id, { link: "suspect" }));
+    const failure = { suspects: 4, agents: 4, ageSeconds: 0 };
+    host.mesh.massFailure = failure;
+    return { host, state };
+  }
+  /** Wakes up after 30 s, and finds its connections closed. @returns the names of the events since */
+  function wake(host: Host): () => readonly string[] {
+    const before = host.names().length;
+    host.at(31);
+    for (const each of host.mesh.members)
+      host.overview.onMeshEvent({ type: "member", member: each, previous: "alive" });
+    host.overview.onMeshEvent({ type: "mass_failure", failure: host.mesh.massFailure, previous: null });
+    host.at(32);
+    host.mesh.members = ids.map((id) => member(id));
+    host.mesh.massFailure = null;
+    return () => host.names().slice(before);
+  }
+
+  it("says so, and decides and records nothing until it has heard the others", () => {
+    const { host, state } = createWaking();
+    const events = wake(host);
+    expect(host.overview.status().headline.title).toBe(
+      "server-1 stood still and does not know the cluster yet",
+    );
+    expect([events(), host.overview.notifications()]).toEqual([[], []]);
+    state.isWaking = false;
+    host.at(33);
+    expect(events()).toEqual(["ALERT_FIRING"]);
+  });
+
+  it("records nothing later of what its successor has seen", () => {
+    const { host, state } = createWaking();
+    const view = host.overview.decided();
+    if (view === null) throw new Error("no decision");
+    host.overview.onMeshEvent({ type: "view", view });
+    const events = wake(host);
+    host.overview.onMeshEvent({ type: "quorum", held: true, have: 2, need: 2 });
+    host.overview.onMeshEvent({ type: "view", view: { ...view, alerts: [] } });
+    state.isWaking = false;
+    host.at(33);
+    expect(events().filter((name) => name !== "ALERT_FIRING")).toEqual([]);
+  });
+});

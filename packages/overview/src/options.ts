@@ -18,6 +18,8 @@ export interface Identity {
 export interface OverviewOptions {
   readonly identity: Identity;
   readonly mesh: () => MeshStatus;
+  /** True while this server has not heard the others since it stood still. It decides and records nothing then. */
+  readonly isWaking?: () => boolean;
   /** Configured number of agents; 0 counts those known and not retired. */
   readonly expectedNodes: number;
   readonly thresholds: ThresholdValues;

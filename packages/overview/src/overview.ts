@@ -44,9 +44,9 @@ export interface Overview extends LeaderStep, People, Answers {
 
 export function createOverview(options: OverviewOptions): Overview {
   const { identity, eventLog, nowSeconds } = options;
-  const { wallSeconds = nowSeconds } = options;
+  const { wallSeconds = nowSeconds, isWaking = () => false } = options;
   const leadership = new Leadership(options.mesh());
-  const events = new ClusterEvents({ log: eventLog, identity, wallSeconds, leadership });
+  const events = new ClusterEvents({ log: eventLog, identity, wallSeconds, leadership, isWaking });
   const known = new KnownCluster(options, leadership, (event) => events.add(event));
   const { orchestrator, decision, operators } = known;
   const questions = new GateQuestions();

@@ -206,6 +206,10 @@ export class AgentPeer extends HealthCheckBase implements Mesh {
     });
   }
 
+  isWaking(): boolean {
+    return false;
+  }
+
   async stop(): Promise<void> {
     if (this.#stopped) return;
     this.#stopped = true;

@@ -11,6 +11,7 @@ import {
 } from "@ringrift/protocol";
 import type { AgreedView } from "../agreed.ts";
 import { defaultElectionTiming } from "../core/election-timing.ts";
+import { Standstill } from "../core/standstill.ts";
 import { Counts } from "../counts.ts";
 import { LeadershipRecord } from "../elector/leadership-record.ts";
 import { MeshElector } from "../elector/mesh-elector.ts";
@@ -26,7 +27,7 @@ import type { Link } from "../link/link.ts";
 import { peerKey } from "../link/link-table.ts";
 import { steadyTime } from "../link/steady-time.ts";
 import { everyTicks, startTicker, type Ticker } from "../link/ticker.ts";
-import type { Mesh, MeshEvent, MeshOptions, MeshStatus } from "../mesh.ts";
+import type { MemberView, Mesh, MeshEvent, MeshOptions, MeshStatus } from "../mesh.ts";
 import { MeshError } from "../mesh-error.ts";
 import { Bringing } from "./bringing.ts";
 import { sendAll } from "./broadcast.ts";
@@ -76,6 +77,20 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
   readonly #reached = new Set<string>();
   readonly #refused: RefusedNodes;
   readonly #bringing: Bringing;
+  /** It counts the time in which the machine slept. */
+  readonly #steadyNow = steadyTime();
+  readonly #standstill = new Standstill({
+    isLeaderSure: () => {
+      const { leader } = this.#elector.view();
+      return leader === this.#voter ? this.#elector.leaseHeld() : leader !== null;
+    },
+    missesMembers: (since) => {
+      const seconds = (this.#steadyNow() - since) / 1000;
+      const isMissed = ({ link, lastSeenSeconds }: MemberView): boolean =>
+        (link === "suspect" || link === "down") && lastSeenSeconds !== null && lastSeenSeconds <= seconds;
+      return this.#elector.view().leader === this.#voter && this.#publisher.views().some(isMissed);
+    },
+  });
   readonly #leadership: LeadershipRecord;
   #ticker: Ticker | null = null;
   #running = false;
@@ -174,6 +189,7 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
     const wholeVerdictDue = everyTicks(wholeVerdictMs);
     const tick = (lagMs: number): void => {
       const now = this.#clock.now();
+      this.#standstill.tick(this.#steadyNow());
       this.#links.tick();
       this.#noteReach();
       this.#ballots?.tick();
@@ -283,6 +299,10 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
     });
   }
 
+  isWaking(): boolean {
+    return this.#running && this.#standstill.isWaking(this.#steadyNow());
+  }
+
   stop(): Promise<void> {
     this.#stopping ??= this.#stop();
     return this.#stopping;
@@ -307,7 +327,7 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
       voters,
       timing: timing.election ?? defaultElectionTiming,
       dataDir: this.#options.dataDir,
-      now: steadyTime(),
+      now: this.#steadyNow,
       wallMs: this.#clock.wallMs,
       random: Math.random,
       send: (to, message) => {

@@ -114,6 +114,13 @@ export function createAnswers(options: OverviewOptions, known: KnownCluster): An
     return statusCluster(identity, mesh, credentials(mesh));
   }
 
+  /** Why this server has not found the others yet, which says nothing of them; null where it should have. */
+  function whyAlone({ refusingServers = [] }: MeshStatus): string | null {
+    if (options.isWaking?.() === true) return "stood still and does not know the cluster yet";
+    const isStarting = known.isStarting() && refusingServers.length === 0;
+    return isStarting ? "has just started and does not know the cluster yet" : null;
+  }
+
   /** What there is to say of the cluster at this moment. */
   function situation(): Pick<StatusParts, "headline" | "view" | "ownFaults" | "alerts" | "firstRun"> {
     const mesh = options.mesh();
@@ -121,21 +128,19 @@ export function createAnswers(options: OverviewOptions, known: KnownCluster): An
     // Without a quorum the last score does not count. Most quorums are back within seconds, as in
     // an upgrade.
     const isCut = fresh !== null && !mesh.quorum.held && mesh.leaderId === null;
-    // It has not found the others yet, which says nothing of them.
-    const isAlone = fresh === null && known.isStarting() && (mesh.refusingServers ?? []).length === 0;
+    const alone = fresh === null ? whyAlone(mesh) : null;
     const decisionAgeSeconds = decision.last === null ? null : nowSeconds() - decision.last.at;
-    const own = isAlone
-      ? []
-      : ownFaults({ identity, mesh, decisionAgeSeconds, agreedFault: operators.fault });
+    const own =
+      alone !== null ? [] : ownFaults({ identity, mesh, decisionAgeSeconds, agreedFault: operators.fault });
     const alerts = alertRows();
     const view = isCut
       ? { ...fresh, score: unknownScore }
       : (fresh ?? decideAll(known.facts(mesh), () => decision.gateDecision));
-    const headline = isAlone
-      ? waitingHeadline(`${identity.id} has just started and does not know the cluster yet`)
-      : isCut
-        ? waitingHeadline(`${identity.id} does not reach most of the servers`)
-        : composeHeadline({ view, ownFaults: own, alerts, wallSeconds: wallSeconds() });
+    const waiting = isCut ? "does not reach most of the servers" : alone;
+    const headline =
+      waiting === null
+        ? composeHeadline({ view, ownFaults: own, alerts, wallSeconds: wallSeconds() })
+        : waitingHeadline(`${identity.id} ${waiting}`);
     // Most clusters have GPUs, and their thousands of nodes are not looked at.
     const firstRun =
       isServer && view.counts.gpus === 0

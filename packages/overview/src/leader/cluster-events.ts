@@ -18,6 +18,7 @@ export interface ClusterEventsOptions {
   readonly identity: Identity;
   readonly wallSeconds: () => number;
   readonly leadership: Leadership;
+  readonly isWaking: () => boolean;
 }
 
 /**
@@ -36,11 +37,19 @@ export class ClusterEvents {
   add(event: EventOccurrence): void {
     const { log, identity, wallSeconds, leadership } = this.#options;
     if (identity.role === "agent") return;
-    const { epoch, isLeader } = leadership;
+    const { epoch } = leadership;
+    const isLeader = !this.isWaking() && leadership.isLeader;
     const isPending = !isLeader || ofOperators.has(event.name);
     if (isPending) this.#pending.add(event, wallSeconds());
     if (isLeader) this.recordPending();
     if (!isPending) log.record(event, wallSeconds(), epoch);
+  }
+
+  /** True while this server has not heard the others since it stood still. What it sees then, a leader has seen before. */
+  isWaking(): boolean {
+    if (!this.#options.isWaking()) return false;
+    this.#pending.forgetLeader();
+    return true;
   }
 
   /** Records what this server holds, unless another one has recorded it. */

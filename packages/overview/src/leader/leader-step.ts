@@ -56,15 +56,16 @@ export function createLeaderStep(
    */
   function step(mesh = options.mesh()): void {
     leadership.follow(mesh);
-    const { isLeader } = mesh;
+    const isAwake = !events.isWaking();
+    const isLeader = isAwake && mesh.isLeader;
     // Without a leader, each server reports what it sees.
-    const isAlone = isServer && !known.isStarting() && decision.fresh(nowSeconds()) === null;
+    const isAlone = isAwake && isServer && !known.isStarting() && decision.fresh(nowSeconds()) === null;
     if (isLeader || isAlone) {
       const facts = known.facts(mesh);
       alert(facts);
       if (isLeader) share(decide(facts));
     }
-    recordGate();
+    if (isAwake) recordGate();
     if (isLeader || isAlone) events.recordPending();
     callListeners();
   }
@@ -180,6 +181,8 @@ export function createLeaderStep(
   return {
     applyReport: hearReport,
     onMeshEvent: (event) => {
+      // Its peers have given it up, which says nothing of them. The first tick afterwards takes over all members.
+      if ((event.type === "member" || event.type === "mass_failure") && events.isWaking()) return;
       hear(event);
       const massFailure = event.type === "mass_failure" ? known.meshInUse().massFailure : null;
       const occurrence = meshEvents.of(event, massFailure);
@@ -190,7 +193,7 @@ export function createLeaderStep(
       const mesh = options.mesh();
       settling.note(mesh.refused.too_many ?? 0, nowSeconds());
       const members = mesh.members.filter((member) => known.isOwn(member));
-      orchestrator.applyMembers(members, nowSeconds(), known.isSettled());
+      if (!events.isWaking()) orchestrator.applyMembers(members, nowSeconds(), known.isSettled());
       if (known.jobCurves.isDue(nowSeconds())) known.jobCurves.record(known.runningJobs(), nowSeconds());
       step(mesh);
     },

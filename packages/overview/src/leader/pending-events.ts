@@ -41,6 +41,11 @@ export class PendingEvents {
     if (this.#events.length > 0) this.#events = this.#events.filter(({ time }) => now - time < sameSeconds);
   }
 
+  /** The next message of a leader counts as the first. */
+  forgetLeader(): void {
+    this.#hasHeardLeader = false;
+  }
+
   /**
    * The events that no other server recorded, for this one to record.
    *
