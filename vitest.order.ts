@@ -8,6 +8,7 @@ const longest = [
   "install",
   "page",
   "training",
+  "first-minute",
   "demo",
   "simulator",
   "prometheus",
