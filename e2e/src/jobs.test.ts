@@ -33,7 +33,6 @@ it("Whose work is on a GPU is shown, and with a fault the job that ended then", 
   await shows(/^RANK /m, "job", "88121");
   loseGpu();
   await job.kill("SIGKILL");
-  // A busy machine has a warning, which is shown until the lost GPU has lasted.
   await shows(/^■ gpu-1 .*GPU.*, job 88121 ended/m, "status");
   expect(await shows(/^○ job 88121 \(llama\): Has ended/, "job", "88121")).toMatch(
     /gpu-1 +■ GPU .* fell off the bus/,

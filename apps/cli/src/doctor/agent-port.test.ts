@@ -27,17 +27,20 @@ describe("the agent's port", () => {
     const free = port();
     await new Promise((resolve) => server.close(resolve));
     for (let looks = 0; looks < 2; looks += 1)
-      expect(await look({ host, port: free })).toMatchObject({ finding: { state: "ok" }, agentId: null });
+      expect(await look({ host, port: free })).toMatchObject({ finding: { state: "ok" }, agent: null });
     expect((await look({ host, port: 0 })).finding.text).toBe("any free one");
   });
 
   it("may be taken by the agent itself, and by nobody else", async () => {
     expect(await look({ host, port: port() })).toMatchObject({
       finding: { state: "failed", text: expect.stringContaining("in use by another program") },
-      agentId: null,
+      agent: null,
     });
     body = JSON.stringify({ node: { id: "gpu-7", role: "agent" } });
-    expect(await look({ host, port: port() })).toMatchObject({ finding: { state: "ok" }, agentId: "gpu-7" });
+    expect(await look({ host, port: port() })).toMatchObject({
+      finding: { state: "ok" },
+      agent: { id: "gpu-7", isRefused: false },
+    });
   });
 
   it("must be of an address of this host", async () => {

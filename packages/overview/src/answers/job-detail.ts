@@ -59,8 +59,10 @@ export function composeJobDetail(parts: JobDetailParts): JobDetail {
     checkpoints: parts.checkpoints.map(({ step, at }) => ({ step, at: shown(at) })),
     faults: alerts
       .filter(isOwn)
-      .flatMap(({ node, severity, summary, since, resolvedAt, state }) =>
-        node === null || state === "pending" || (resolvedAt ?? wallSeconds) < from
+      // What may have ended the job is named at once.
+      .filter(({ state, severity }) => state !== "pending" || severity === "critical")
+      .flatMap(({ node, severity, summary, since, resolvedAt }) =>
+        node === null || (resolvedAt ?? wallSeconds) < from
           ? []
           : { node, severity, summary, from: since, to: resolvedAt },
       ),
