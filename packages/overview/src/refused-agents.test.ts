@@ -47,7 +47,7 @@ describe("agents that the servers refuse", () => {
       });
       expect(host.overview.status().headline).toMatchObject({ title: allRefused, tone: "warning" });
       expect(firing(host)).toEqual(ids.map(() => "agent_refused"));
-      expect(host.overview.notifications()).toHaveLength(1);
+      expect(host.overview.notifications().map((each) => host.overview.adviseOn(each).effects)).toEqual([[]]);
       expect(host.names()).not.toContain("PIPELINE_PAUSED");
     },
   );
@@ -55,8 +55,11 @@ describe("agents that the servers refuse", () => {
   it("are known by their addresses after a restart of all servers", () => {
     const saved = JSON.parse(JSON.stringify(createLeader().overview.toSave()));
     const host = createHost({ saved, startedAtSeconds: start + 5, members: [] });
-    pass(host, 6, 206, () => {
+    host.at(6);
+    pass(host, 21, 201, () => {
       for (const id of ids) refuse(host, id);
+      host.overview.tick();
+      expect(title(host)).toBe(allRefused);
     });
     expect([title(host), host.overview.gate().state]).toEqual([allRefused, "running"]);
   });

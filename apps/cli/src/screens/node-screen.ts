@@ -38,13 +38,14 @@ export function nodeScreen({ node, drain }: Pick<NodeDetail, "node" | "drain">, 
   return blocks.filter((text) => text !== "").join("\n\n");
 }
 
-function headText({ id, state, link, reportAgeSeconds, labels, reasons }: NodeHealth): string {
+function headText({ id, state, link, reportAgeSeconds, labels, reasons, faults }: NodeHealth): string {
   const named = Object.entries(labels).map(([name, value]) => `${name}=${value}`);
   const lines = [
     wrap(`${id}  ${stateWord(state)}  connection ${stateWord(link)}  reported ${age(reportAgeSeconds)}`, 0),
   ];
   if (named.length > 0) lines.push(tint(wrap(`labels ${named.join(" ")}`, 0), "dim"));
-  if (state === "retired" || state === "unknown") lines.push(...reasons.map((reason) => wrap(reason, 0)));
+  const others = reasons.filter((reason) => !faults.some(({ summary }) => summary === reason));
+  if (state === "retired" || state === "unknown") lines.push(...others.map((reason) => wrap(reason, 0)));
   return lines.join("\n");
 }
 

@@ -87,7 +87,7 @@ export function adviseOn(
 }
 
 function stoppedText(nodes: readonly NodeHealth[]): readonly string[] {
-  const stopped = nodes.filter((node) => !isAvailable(node)).length;
+  const stopped = nodes.filter((node) => node.state !== "unknown" && !isAvailable(node)).length;
   if (stopped === 0) return [];
   if (nodes.length === 1) return ["The node takes no new work."];
   return [`${stopped} of them ${stopped === 1 ? "takes" : "take"} no new work.`];
