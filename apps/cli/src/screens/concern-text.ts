@@ -1,5 +1,5 @@
+// core: pure
 import { type Cause, durationText, joinGpuFaults, type OpenFault, type StatusNode } from "@ringrift/protocol";
-import { severityTones, type Tone } from "./table.ts";
 
 const mostJobs = 2;
 /** Stands where a fault is of no node. */
@@ -12,11 +12,6 @@ export function causeName({ id, nodes }: Pick<Cause, "id" | "nodes">): string {
 
 export function isOfConcern({ severity }: Pick<OpenFault, "severity">): boolean {
   return severity !== "info";
-}
-
-/** A fault that was repaired has no colour. */
-export function faultTone({ severity, backSeconds }: OpenFault): Tone {
-  return backSeconds === undefined ? severityTones[severity] : "dim";
 }
 
 /** What happened, since when, and what it hit, as in "GPU 5 fell off the bus (Xid 79), 48 min, job 88121 ended". */

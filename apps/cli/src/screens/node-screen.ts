@@ -10,7 +10,7 @@ import {
   shownFault,
 } from "@ringrift/protocol";
 import { worstFirst } from "../scan/checks.ts";
-import { faultTone } from "./concern-text.ts";
+import { faultTone } from "./fault-tone.ts";
 import { gpuCells, gpuHeading, gpuName, powerText } from "./gpu-cells.ts";
 import { age, dateTime, glyphs, megabytes, stateWord, table, tint, wrap } from "./table.ts";
 

@@ -11,7 +11,8 @@ import {
   type StatusDocument,
   type StatusNode,
 } from "@ringrift/protocol";
-import { causeName, clusterName, concernText, faultTone, isOfConcern } from "./concern-text.ts";
+import { causeName, clusterName, concernText, isOfConcern } from "./concern-text.ts";
+import { faultTone } from "./fault-tone.ts";
 import { firstRunBlocks } from "./first-run-screen.ts";
 import { mostShown } from "./row-filter.ts";
 import { daemonsTable, nodesTable } from "./screens.ts";

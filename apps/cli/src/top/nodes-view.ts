@@ -1,5 +1,6 @@
 import type { Cause } from "@ringrift/protocol";
-import { causeName, concernText, faultTone } from "../screens/concern-text.ts";
+import { causeName, concernText } from "../screens/concern-text.ts";
+import { faultTone } from "../screens/fault-tone.ts";
 import { gpusText } from "../screens/gpu-cells.ts";
 import { glyphs, highlight, stateWord, table, tint, wrap } from "../screens/table.ts";
 import { type NodeRow, remarkOf } from "./cluster-view.ts";
