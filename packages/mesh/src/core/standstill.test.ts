@@ -18,7 +18,7 @@ const never = Number.POSITIVE_INFINITY;
 it.each([
   ["a tick that is a little late is no standstill", 400, never, never, 0],
   ["a short one changes nothing for who still holds the lease", 3_000, 0, never, 0],
-  ["after a short one the lease must be renewed", 2_000, 150, never, 150],
+  ["after a short one the lease must be renewed", 800, 150, never, 150],
   ["after a long one, what it knew at once counts only a second later", 30_000, 0, 0, 1_000],
   ["it waits for the leader", 30_000, 2_000, 0, 2_000],
   ["a leader waits for its agents", 30_000, 0, 12_000, 12_000],
@@ -42,4 +42,16 @@ it("a busy server that wakes comes to an end", () => {
     true,
     false,
   ]);
+});
+
+it("a leader waits for members that it heard just before it stood still, not for those that were gone before", () => {
+  const isWaking = (lastHeardAt: number): boolean => {
+    const standstill = new Standstill({
+      isLeaderSure: () => true,
+      missesMembers: (since) => lastHeardAt >= since,
+    });
+    for (const now of [60_000, 90_000, 91_000]) standstill.tick(now);
+    return standstill.isWaking(91_000);
+  };
+  expect([isWaking(59_000), isWaking(50_000)]).toEqual([true, false]);
 });
