@@ -1,4 +1,11 @@
-import { createFault, type OpenFault, packedViewSchema, packView, unpackView } from "@ringrift/protocol";
+import {
+  createFault,
+  listConcerns,
+  type OpenFault,
+  packedViewSchema,
+  packView,
+  unpackView,
+} from "@ringrift/protocol";
 import { describe, expect, it } from "vitest";
 import { member } from "./mesh-status.test.kit.ts";
 import { createHost, type Host } from "./overview.test.kit.ts";
@@ -63,6 +70,24 @@ describe("a new fault", () => {
     expect(rows(host)).toEqual([
       ["b", "GPU 1 is hot", "new"],
       ["a", "nvidia-smi gave no answer", "new"],
+    ]);
+  });
+
+  it("does not hide a critical fault that an operator takes care of", () => {
+    const host = createLeader();
+    host.report("a", {
+      state: "unhealthy",
+      faults: [
+        { ...lost, ageSeconds: 600 },
+        { ...cable, ageSeconds: 0 },
+      ],
+    });
+    host.at(2);
+    const alerts = (host.overview.alerts() ?? []).map((row) =>
+      row.kind === "gpu_lost" ? { ...row, acknowledged: { by: "", reason: "", at: 0 } } : row,
+    );
+    expect(listConcerns({ nodes: host.overview.nodes(), faults: [] }, alerts)).toMatchObject([
+      { fault: { kind: "gpu_lost" } },
     ]);
   });
 
@@ -147,6 +172,16 @@ describe("a closed gate", () => {
     },
   );
 
+  it("holds up nobody on a node that has been silent for 10 minutes", () => {
+    const host = createSingle();
+    brokenAt(host, 70, true);
+    host.mesh.members = [member("a", { link: "down" })];
+    host.at(600);
+    expect(host.overview.gate()).not.toHaveProperty("unasked");
+    host.at(700);
+    expect(host.overview.gate()).toMatchObject({ state: "paused", unasked: true });
+  });
+
   it("counts a question for 10 minutes", () => {
     const host = createSingle();
     host.overview.gate();
@@ -209,4 +244,26 @@ describe("a leader that stood still", () => {
     host.at(33);
     expect(events().filter((name) => name !== "ALERT_FIRING")).toEqual([]);
   });
+});
+
+it("Many nodes that fall silent together are one row", () => {
+  const host = createLeader();
+  host.mesh.members = ids.map((id) => member(id, { link: "suspect" }));
+  host.mesh.massFailure = { suspects: 4, agents: 4, ageSeconds: 1 };
+  host.at(2);
+  expect(rows(host)).toEqual([[undefined, "4 of 4 agents stopped answering at the same time", undefined]]);
+});
+
+it("A node is not back while one of its lost GPUs is still lost", () => {
+  const host = createLeader();
+  const old = { ...lost, ageSeconds: 600 };
+  host.report("a", {
+    state: "evicted",
+    faults: [
+      { ...old, backSeconds: 3 },
+      { ...old, subject: "gpu:01" },
+    ],
+  });
+  host.at(2);
+  expect(rows(host)).toEqual([["a", "2 GPUs are lost", undefined]]);
 });

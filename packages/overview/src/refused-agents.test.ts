@@ -1,5 +1,6 @@
 import { createFault, type Fault } from "@ringrift/protocol";
 import { describe, expect, it } from "vitest";
+import { savedOverviewSchema } from "./memory/saved-overview.ts";
 import { member } from "./mesh-status.test.kit.ts";
 import { createHost, type Host, start } from "./overview.test.kit.ts";
 
@@ -40,7 +41,7 @@ describe("agents that the servers refuse", () => {
     "are the first line and pause nothing, though the mesh calls them %s",
     (link) => {
       const host = createLeader();
-      host.mesh.members = ids.map((id) => member(id, { link }));
+      host.mesh.members = ids.map((id) => member(id, { link, lastSeenSeconds: null }));
       host.mesh.massFailure = link === "suspect" ? { suspects: 3, agents: 3, ageSeconds: 1 } : null;
       pass(host, 2, 902, () => {
         for (const id of ids) refuse(host, id);
@@ -53,7 +54,7 @@ describe("agents that the servers refuse", () => {
   );
 
   it("are known by their addresses after a restart of all servers", () => {
-    const saved = JSON.parse(JSON.stringify(createLeader().overview.toSave()));
+    const saved = savedOverviewSchema.parse(JSON.parse(JSON.stringify(createLeader().overview.toSave())));
     const host = createHost({ saved, startedAtSeconds: start + 5, members: [] });
     host.at(6);
     pass(host, 21, 201, () => {
@@ -146,6 +147,15 @@ describe("a server that refuses this one", () => {
     const { headline, faults } = host.overview.status();
     expect(headline.title).toMatch(/^This server does not lead, because s1 refuses it/);
     expect(faults).toMatchObject([{ kind: "no_leader", action: advice }]);
+  });
+
+  it("is said to run, where it is a known node", () => {
+    const host = createLeader();
+    host.mesh.members = [...host.mesh.members, member("s1", { role: "server", link: "down" })];
+    host.at(2);
+    refuse(host, "s1", null, createFault("server_down", "node", "runs, and refuses other servers"));
+    host.at(3);
+    expect(host.overview.node("s1")?.faults).toMatchObject([{ summary: "runs, and refuses other servers" }]);
   });
 
   it("is not said to be without an answer by a leader", () => {
