@@ -105,6 +105,8 @@ export const scenes: readonly Scene[] = [
     begin: (stage) => {
       const { trainerFails, agentUrl } = actor(stage, 1);
       writeFileSync(trainerFails, "");
+      // Screens tell of a pause only where a trainer asks.
+      fetch(`${agentUrl}/v1/pipeline/gate`).catch(() => undefined);
       return async () => {
         rmSync(trainerFails, { force: true });
         // It would be tried again by itself, but only minutes later.
