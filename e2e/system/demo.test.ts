@@ -38,7 +38,7 @@ afterAll(async () => {
 });
 
 async function status(): Promise<StatusDocument> {
-  const answer = await fetch("http://127.0.0.1:8890/status", { signal: AbortSignal.timeout(2000) });
+  const answer = await fetch("http://127.0.0.1:8890/status", { signal: AbortSignal.timeout(20_000) });
   return (await answer.json()) as StatusDocument;
 }
 
