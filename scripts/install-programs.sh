@@ -4,7 +4,7 @@
 set -euo pipefail
 
 # program:package
-needed=(chromium:chromium promtool:prometheus prometheus:prometheus prometheus-alertmanager:prometheus-alertmanager amtool:prometheus-alertmanager etcd:etcd-server etcdctl:etcd-client openssl:openssl ip:iproute2 journalctl:systemd unshare:util-linux systemd-nspawn:systemd-container debootstrap:debootstrap chronyd:chrony containerd:containerd runc:runc munged:munge slurmctld:slurmctld slurmd:slurmd srun:slurm-client python3:python3-minimal zsh:zsh fish:fish)
+needed=(chromium:chromium promtool:prometheus prometheus:prometheus prometheus-alertmanager:prometheus-alertmanager amtool:prometheus-alertmanager etcd:etcd-server etcdctl:etcd-client openssl:openssl ip:iproute2 journalctl:systemd unshare:util-linux systemd-nspawn:systemd-container debootstrap:debootstrap chronyd:chrony containerd:containerd runc:runc munged:munge slurmctld:slurmctld slurmd:slurmd slurmdbd:slurmdbd mariadbd:mariadb-server srun:slurm-client python3:python3-minimal zsh:zsh fish:fish)
 peers=(serf:serf prometheus-node-exporter:prometheus-node-exporter runsvdir:runit s6-svscan:s6 supervisord:supervisor)
 
 wanted=("${needed[@]}")

@@ -1,8 +1,19 @@
+import { execFileSync } from "node:child_process";
+import { chmodSync, mkdirSync } from "node:fs";
+import { dirname } from "node:path";
 import { completeReceiver } from "@ringrift/notify";
 import { loadRulesFile } from "@ringrift/orchestrator";
 import { runProgram } from "@ringrift/program";
 import { recoveryLimits } from "@ringrift/recovery";
 import { startHealthServer } from "../../apps/health-server/src/health-server.ts";
+
+const { HASTY_USER, RINGRIFT_DATA_DIR = "" } = process.env;
+if (HASTY_USER !== undefined) {
+  mkdirSync(RINGRIFT_DATA_DIR, { recursive: true });
+  execFileSync("chown", ["-R", HASTY_USER, RINGRIFT_DATA_DIR]);
+  chmodSync(dirname(RINGRIFT_DATA_DIR), 0o711);
+  process.setuid?.(HASTY_USER);
+}
 
 /** A health-server that waits seconds where others wait minutes before they drain a node or let it work again. */
 await runProgram({

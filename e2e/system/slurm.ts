@@ -3,6 +3,7 @@ import { hostname } from "node:os";
 import { join } from "node:path";
 import { freePort } from "../src/cluster.ts";
 import { type Program, startCommand, waitFor } from "../src/program.ts";
+import { accountingSettings, startAccounting } from "./slurm-accounting.ts";
 
 /** A Slurm on this machine, without systemd and cgroups. */
 export interface Slurm {
@@ -16,15 +17,29 @@ export interface Slurm {
   ): Promise<{ readonly id: string; readonly pid: number }>;
   /** What a command of Slurm prints. */
   ask(command: string, ...args: string[]): Promise<string>;
+  /** Starts the slurmd of a node again, as its reboot does, and with so many of its GPUs. */
+  boot(node: string, gpus: number): Promise<void>;
   /** Ends all jobs: their processes would outlive Slurm. */
   endJobs(): Promise<void>;
+}
+
+export interface SlurmOptions {
+  /** Of each node. */
+  readonly gpus?: number;
+  /** As at a site: slurmctld runs as the user `slurm`, and slurmdbd with MariaDB knows the roles. */
+  readonly hasAccounting?: boolean;
 }
 
 /**
  * @param folder For all its files. Its programs end with `killLeftovers`.
  * @param nodes Their names; this host's own unless given.
  */
-export async function startSlurm(folder: string, nodes: readonly string[] = []): Promise<Slurm> {
+export async function startSlurm(
+  folder: string,
+  nodes: readonly string[] = [],
+  options: SlurmOptions = {},
+): Promise<Slurm> {
+  const { gpus = 0, hasAccounting = false } = options;
   const at = (name: string): string => join(folder, name);
   for (const name of ["state", "spool"]) mkdirSync(at(name));
   writeFileSync(at("key"), "k".repeat(1024), { mode: 0o400 });
@@ -45,16 +60,24 @@ export async function startSlurm(folder: string, nodes: readonly string[] = []):
     ProctrackType: "proctrack/linuxproc",
     TaskPlugin: "task/none",
     MpiDefault: "none",
+    RebootProgram: "/bin/true",
+    ...(gpus === 0 ? {} : { GresTypes: "gpu" }),
+    ...(hasAccounting ? accountingSettings(at("munge.sock"), await freePort()) : {}),
     PartitionName: "main Nodes=ALL Default=YES State=UP",
   };
   const lines = [
     ...Object.entries(settings).map(([name, value]) => `${name}=${value}\n`),
     ...names.map(
       (name, index) =>
-        `NodeName=${name} NodeHostname=${host} NodeAddr=127.0.0.1 Port=${ports[index]} CPUs=1\n`,
+        `NodeName=${name} NodeHostname=${host} NodeAddr=127.0.0.1 Port=${ports[index]} CPUs=1${gpus === 0 ? "" : ` Gres=gpu:${gpus}`}\n`,
     ),
   ];
   writeFileSync(at("slurm.conf"), lines.join(""));
+  const showGpus = (count: number): void => {
+    const devices = ["null", "zero", "full", "random"].slice(0, count);
+    writeFileSync(at("gres.conf"), devices.map((device) => `Name=gpu File=/dev/${device}\n`).join(""));
+  };
+  if (gpus > 0) showGpus(gpus);
   const env = { SLURM_CONF: at("slurm.conf") };
   const run = (command: string, ...args: string[]): Program => startCommand(command, args, env);
 
@@ -66,6 +89,7 @@ export async function startSlurm(folder: string, nodes: readonly string[] = []):
     "log-file=munge.log",
   ];
   run("munged", "--foreground", "--force", ...files.map((file) => `--${file.replace("=", `=${folder}/`)}`));
+  if (hasAccounting) await startAccounting(folder, settings, run);
   const controller = run("slurmctld", "-D");
   const workers = names.map((name) => run("slurmd", "-D", "-N", name));
   await waitFor(
@@ -90,6 +114,12 @@ export async function startSlurm(folder: string, nodes: readonly string[] = []):
       const asked = run(command, ...args);
       await asked.exited;
       return asked.output();
+    },
+    boot: async (node, count) => {
+      const index = names.indexOf(node);
+      await workers[index]?.kill("SIGTERM");
+      showGpus(count);
+      workers[index] = run("slurmd", "-D", "-b", "-N", node);
     },
     endJobs: async () => {
       await run("scancel", "--user=root").exited;

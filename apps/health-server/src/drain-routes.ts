@@ -7,6 +7,7 @@ import {
   drainAnswerSchemaName,
   drainListSchema,
   drainListSchemaName,
+  type NodeHealth,
   RingRiftError,
   type SchedulerAccess,
   schedulerNames,
@@ -23,6 +24,13 @@ export interface DrainRouteParts {
   /** Has the leader look at the drained nodes soon. */
   readonly onChange: () => void;
 }
+
+const slurmNotFound: SchedulerAccess = {
+  scheduler: "slurm",
+  problem: "The nodes run jobs of Slurm, but this server does not find Slurm, so it cannot drain them.",
+  nextStep:
+    "Give the server a PATH with `scontrol`. If `slurm.conf` is not in its usual place, set SLURM_CONF.",
+};
 
 const drainBody = z
   .strictObject({
@@ -55,7 +63,8 @@ export function addDrainRoutes(app: EndpointsApp, parts: DrainRouteParts): void 
     },
   } as const;
   const answerOf = async (found: FoundNode, node: string, changed: boolean): Promise<DrainAnswer> => {
-    const drain = (changed ? await found.in.look(found.name) : found)?.drain ?? null;
+    const now = changed ? await found.in.look(found.name) : found;
+    const drain = now?.drain ?? now?.down ?? null;
     if (changed) onChange();
     return { schema: drainAnswerSchemaName, node, changed, drain: drain && { ...drain, node } };
   };
@@ -65,7 +74,9 @@ export function addDrainRoutes(app: EndpointsApp, parts: DrainRouteParts): void 
     asking ??= Promise.all(schedulers.map((scheduler) => scheduler.access())).finally(() => {
       asking = null;
     });
-    return (await asking).filter((found) => found !== null);
+    const found = (await asking).filter((each) => each !== null);
+    const runsSlurm = ({ jobs }: NodeHealth): boolean => jobs?.some(({ kind }) => kind === "slurm") === true;
+    return found.length === 0 && overview.fleet().some(runsSlurm) ? [slurmNotFound] : found;
   };
   addRoute("GET /v1/drains", {
     does: "Lists the nodes that get no new jobs, and says whether this server can drain nodes.",
@@ -95,11 +106,11 @@ export function addDrainRoutes(app: EndpointsApp, parts: DrainRouteParts): void 
   });
   addRoute("POST /v1/nodes/:id/undrain", {
     ...facts,
-    does: "Lets a drained node get new jobs again.",
+    does: "Lets a drained node get new jobs again, and one that Slurm has down.",
     body: emptyBody,
     handle: async ({ id }) => {
       const found = await nodeToChange(parts, id);
-      if (found.drain === null) return await answerOf(found, id, false);
+      if (found.drain === null && found.down === undefined) return await answerOf(found, id, false);
       await found.in.undrain(found);
       return await answerOf(found, id, true);
     },

@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -23,19 +23,35 @@ export interface RecoveryCluster {
   stop(): Promise<void>;
 }
 
-/** @param count How many nodes; they are called agent-1, agent-2, … */
-export async function startRecoveryCluster(servers: number, count: number): Promise<RecoveryCluster> {
+/**
+ * @param count How many nodes; they are called agent-1, agent-2, …
+ * @param user Of the servers. With one, Slurm has roles, and each node two GPUs.
+ */
+export async function startRecoveryCluster(
+  servers: number,
+  count: number,
+  user?: string,
+): Promise<RecoveryCluster> {
   const folder = mkdtempSync(join(tmpdir(), "ringrift-recovery-"));
+  chmodSync(folder, 0o755);
   mkdirSync(join(folder, "slurm"));
   const rules = join(folder, "rules.yaml");
   writeFileSync(rules, "faults:\n  gpu_lost: { recovery: act }\n");
   const nodes = Array.from({ length: count }, (_, index) => `agent-${index + 1}`);
-  const slurm = await startSlurm(join(folder, "slurm"), nodes);
+  const slurm = await startSlurm(
+    join(folder, "slurm"),
+    nodes,
+    user === undefined ? {} : { hasAccounting: true, gpus: 2 },
+  );
   const hosts = new Map<string, TrainingHost>();
   const cluster = await startCluster({
     servers,
     agents: count,
-    serverEnv: { ...slurm.env, RINGRIFT_RULES_FILE: rules },
+    serverEnv: {
+      ...slurm.env,
+      RINGRIFT_RULES_FILE: rules,
+      ...(user === undefined ? {} : { HASTY_USER: user }),
+    },
     programs: (id) => (id.startsWith("server") ? hastyServer : todaysPrograms),
     hostOf: (id, root) => {
       const host = new TrainingHost(root, { name: id });

@@ -348,6 +348,7 @@ export {
 } from "./messages/node-report.ts";
 export {
   type Loss,
+  lossSchema,
   maxRanksPerRun,
   maxRunsPerNode,
   type NodeRank,
@@ -374,6 +375,7 @@ export {
   type PastRecovery,
   type RecoveryMemory,
   type Scheduler,
+  slurmPath,
   type Undrained,
 } from "./messages/recovery.ts";
 export type { ServerClock } from "./messages/server-clock.ts";

@@ -211,3 +211,57 @@ it("a job scheduler that never answered stops nothing, and one that did stops al
   // That it does not answer ends no drain.
   expect(memory().drains).toHaveLength(1);
 });
+
+const failure = (message: string, more: { readonly retryAfterSeconds?: number } = {}): SchedulerError =>
+  new SchedulerError(message, { code: "SCHEDULER_FAILED", ...more });
+
+/** The seconds between the tries of a drain that always fails. */
+async function pauses(error: SchedulerError, seconds: number) {
+  const slurm = new TestScheduler("slurm");
+  const tries: number[] = [];
+  const told: number[] = [];
+  let second = 0;
+  slurm.drain = async () => {
+    tries.push(second);
+    throw error;
+  };
+  const { recovery, tick, memory } = startWith([slurm]);
+  recovery.lead(true);
+  for (await tick(); second < seconds; ) {
+    second += 1;
+    await tick(1);
+    if (memory().undrained.length > 0) told.push(second);
+  }
+  return { between: tries.slice(1).map((at, index) => at - (tries[index] ?? 0)), told };
+}
+
+it("a busy job scheduler is asked again within seconds, and people are told only where that lasts", async () => {
+  const { between, told } = await pauses(failure("Slurm does not answer: Socket timed out."), 200);
+  expect(between).toEqual([2, 4, 8, 16, 32, 60, 60]);
+  expect([told[0], told.length]).toEqual([14, 187]);
+});
+
+it("Kubernetes is asked again when it says so, and after ten minutes where the right is missing", async () => {
+  const busy = failure("Kubernetes answered 429 Too many requests.", { retryAfterSeconds: 7 });
+  expect((await pauses(busy, 15)).between).toEqual([7, 7]);
+  for (const said of ["Kubernetes answered 401", "Kubernetes answered 403", "Invalid user id"])
+    expect((await pauses(failure(said), 600)).between).toEqual([600]);
+});
+
+it("a repaired node gets jobs again though Slurm replaced the reason, and not where a person did", async () => {
+  const actsAfter = async (reason: string): Promise<string[]> => {
+    const slurm = new TestScheduler("slurm");
+    const { recovery, tick, faults } = startWith([slurm]);
+    recovery.lead(true);
+    await tick();
+    slurm.drain_ = { ...drainOf("slurm", null), by: "root", reason };
+    await tick();
+    faults.length = 0;
+    await tick(1);
+    await tick(60);
+    return slurm.acts.slice(1);
+  };
+  expect(await actsAfter("gres/gpu count reported lower than configured (7 < 8)")).toEqual(["undrain"]);
+  expect(await actsAfter("Low RealMemory (reported:1 < 100.00% of configured:2)")).toEqual(["undrain"]);
+  expect(await actsAfter("new fans : Not responding")).toEqual([]);
+});

@@ -8,9 +8,12 @@ import {
   type OpenFault,
   type RecoveryMemory,
   type Scheduler,
+  schedulerNames,
   type ViewNode,
 } from "@ringrift/protocol";
+import { type FailedOrder, holdOrders, isForgotten, nextFailure } from "./core/failed-orders.ts";
 import type { RecoveryNode } from "./core/node-signs.ts";
+import { keepOwn } from "./core/own-drain.ts";
 import type { RecoveryLimits } from "./core/recovery-limits.ts";
 import {
   type RecoveryFacts,
@@ -25,8 +28,6 @@ import { SchedulerError, type WorkScheduler } from "./work-scheduler.ts";
 const listEverySeconds = 10;
 /** One that has never answered is asked again after this time. */
 const unusedSeconds = 60;
-/** After a refusal nothing is tried for so long. */
-const refusedSeconds = 600;
 
 /** What a server knows of the cluster. */
 export interface RecoveryCluster {
@@ -72,7 +73,8 @@ export class LeaderRecovery {
   readonly #inUse = new Set<Scheduler>();
   readonly #unusedUntil = new Map<Scheduler, number>();
   #listedAt = Number.NEGATIVE_INFINITY;
-  #refused: { readonly reason: string; readonly at: number } | null = null;
+  /** By node, so that one node holds up no other. */
+  readonly #failed = new Map<string, FailedOrder>();
   #isBusy = false;
 
   constructor(options: LeaderRecoveryOptions) {
@@ -103,13 +105,15 @@ export class LeaderRecovery {
       if (order === null) return;
       try {
         await this.#carryOut(order);
+        this.#failed.delete(order.node);
+        this.lookSoon();
       } catch (error) {
         if (!(error instanceof SchedulerError)) throw error;
+        const before = this.#failed.get(order.node);
         // Where somebody else was quicker, the next look shows it.
-        if (error.code === "SCHEDULER_FAILED")
-          this.#refused = { reason: error.message, at: this.#options.nowSeconds() };
+        if (error.code === "NODE_CHANGED") this.lookSoon();
+        else this.#failed.set(order.node, nextFailure(before, error, this.#options.nowSeconds()));
       }
-      this.lookSoon();
       await this.#list();
       this.#step();
     } catch (error) {
@@ -173,16 +177,15 @@ export class LeaderRecovery {
         nodes,
         drains: this.#drains,
         alerts: () => cluster.alerts() ?? [],
-        refusal:
-          this.#refused !== null && nowSeconds() - this.#refused.at < refusedSeconds
-            ? this.#refused.reason
-            : null,
+        ...holdOrders(this.#failed, nowSeconds()),
         scheduler: schedulers[0]?.scheduler ?? schedulerOf(nodes),
         mayAct: (fault) => this.#mayAct(fault),
       },
       limits,
     );
     this.#wellSince = step.wellSince;
+    for (const [node, failure] of this.#failed)
+      if (node !== step.order?.node && isForgotten(failure, nowSeconds())) this.#failed.delete(node);
     if (step.events.length > 0 || JSON.stringify(step.memory) !== JSON.stringify(memory))
       cluster.setRecovery(step.memory, step.events);
     return step.order;
@@ -207,18 +210,24 @@ export class LeaderRecovery {
     );
   }
 
-  /** Looks at the node again first: somebody else may have drained it, or let it work. */
+  /** Looks at the node again first: somebody else may have drained it, or let it work. @throws SchedulerError */
   async #carryOut(order: RecoveryOrder): Promise<void> {
-    const { schedulers, assertLeader, log } = this.#options;
+    const { cluster, schedulers, assertLeader, log } = this.#options;
     const { node, alert } = order;
     const found = await findNode(schedulers, node);
-    if (found === null) return;
+    if (found === null)
+      throw new SchedulerError(`The job scheduler has no node ${node}.`, { code: "NODE_NOT_SCHEDULED" });
     assertLeader();
     if (order.type === "undrain") {
-      if (found.drain?.alert !== alert) return;
+      const before = cluster.recovery().drains.find((drain) => drain.node === node);
+      if (found.drain === null || keepOwn(found.drain, before).alert !== alert) return;
       await found.in.undrain(found);
       log("info", `${node} is well and gets new jobs again`);
-    } else if (found.drain === null && !found.isDown) {
+    } else if (found.drain === null) {
+      if (found.isDown)
+        throw new SchedulerError(`${schedulerNames[found.in.scheduler]} has it down, and gives it no jobs.`, {
+          code: "NODE_DOWN",
+        });
       await found.in.drain(found, { reason: order.reason, by: "", alert });
       log("info", `${node} gets no new jobs: ${order.reason}`);
     }

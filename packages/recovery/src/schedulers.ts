@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import type { Drain } from "@ringrift/protocol";
+import { type Drain, slurmPath } from "@ringrift/protocol";
 import { hasKubernetes } from "./kubernetes/credentials.ts";
 import { createKubernetes } from "./kubernetes/kubernetes.ts";
 import { createSlurm } from "./slurm/slurm.ts";
@@ -10,8 +10,17 @@ import type { WorkScheduler } from "./work-scheduler.ts";
 export function findSchedulers(
   env: Readonly<Record<string, string | undefined>> = process.env,
 ): readonly WorkScheduler[] {
-  const hasSlurm = (env.PATH ?? "").split(":").some((folder) => existsSync(join(folder, "scontrol")));
-  return [...(hasSlurm ? [createSlurm()] : []), ...(hasKubernetes(env) ? [createKubernetes(env)] : [])];
+  const withPath = {
+    ...process.env,
+    PATH: [...new Set([env.PATH, process.env.PATH])].filter(Boolean).join(":"),
+  };
+  const hasSlurm = slurmPath(env.PATH)
+    .split(":")
+    .some((folder) => existsSync(join(folder, "scontrol")));
+  return [
+    ...(hasSlurm ? [createSlurm(withPath)] : []),
+    ...(hasKubernetes(env) ? [createKubernetes(env)] : []),
+  ];
 }
 
 /** A node's names in a job scheduler: its own, and without its domain. */

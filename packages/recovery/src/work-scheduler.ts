@@ -1,13 +1,21 @@
-import { type Drain, RingRiftError, type Scheduler, type SchedulerAccess } from "@ringrift/protocol";
+import {
+  type Drain,
+  type ErrorFacts,
+  RingRiftError,
+  type Scheduler,
+  type SchedulerAccess,
+} from "@ringrift/protocol";
 
 /** A node as its job scheduler has it. */
 export interface ScheduledNode {
   /** Its name there. */
   readonly name: string;
-  /** Null while it gets new jobs. */
+  /** Null where it is not drained. */
   readonly drain: Drain | null;
   /** The job scheduler itself gives it no jobs, since it does not hear it. */
   readonly isDown: boolean;
+  /** What the job scheduler says of a node that is down and not drained. */
+  readonly down?: Drain;
 }
 
 /** Why a node is drained, and for whom. */
@@ -24,15 +32,23 @@ export interface WorkScheduler {
   readonly scheduler: Scheduler;
   /** Whether this host may drain nodes; null where it is installed and not set up. It changes nothing. */
   access(): Promise<SchedulerAccess | null>;
-  /** Every drained node. `node` is its name there. @throws SchedulerError */
+  /** Every drained node, and those that Slurm has down. `node` is its name there. @throws SchedulerError */
   drains(): Promise<readonly Drain[]>;
   /** Null where it has no such node. @throws SchedulerError */
   look(name: string): Promise<ScheduledNode | null>;
   /** @throws SchedulerError */
   drain(node: ScheduledNode, order: DrainOrder): Promise<void>;
-  /** @throws SchedulerError */
+  /** Also brings back a node that Slurm has down. @throws SchedulerError */
   undrain(node: ScheduledNode): Promise<void>;
 }
 
 /** A job scheduler that does not answer, or refuses. */
-export class SchedulerError extends RingRiftError {}
+export class SchedulerError extends RingRiftError {
+  /** How long the job scheduler wants to be left alone, where it says that. */
+  readonly retryAfterSeconds: number | undefined;
+
+  constructor(message: string, facts: ErrorFacts & { readonly retryAfterSeconds?: number }) {
+    super(message, facts);
+    this.retryAfterSeconds = facts.retryAfterSeconds;
+  }
+}

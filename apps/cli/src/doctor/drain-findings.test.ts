@@ -12,7 +12,7 @@ it("says of each server whether it can drain nodes, and what to do where it may 
     { id: "coord-3", schedulers: [] },
   ]);
   expect(found.map(({ state, text, nextStep }) => [state, text, nextStep])).toEqual([
-    ["ok", "coord-1 can drain nodes in Slurm", undefined],
+    ["ok", "coord-1 has the right to drain nodes in Slurm", undefined],
     ["warning", `coord-2: ${problem}`, "Run sacctmgr."],
     ["ok", expect.stringContaining("while it leads, RingRift Health only gives advice"), undefined],
   ]);

@@ -31,7 +31,7 @@ export function drainFindings(all: readonly (DrainingServer | null)[]): readonly
         ]
       : schedulers.map(({ scheduler, problem, nextStep }) =>
           problem === null
-            ? finding(check, "ok", `${id} can drain nodes in ${schedulerNames[scheduler]}`)
+            ? finding(check, "ok", `${id} has the right to drain nodes in ${schedulerNames[scheduler]}`)
             : finding(check, "warning", `${id}: ${problem}`, nextStep ?? undefined),
         ),
   );

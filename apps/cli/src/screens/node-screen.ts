@@ -1,4 +1,5 @@
 import {
+  type Drain,
   drainText,
   durationText,
   jobText,
@@ -24,7 +25,9 @@ export function nodeScreen({ node, drain }: Pick<NodeDetail, "node" | "drain">, 
   const checks = all ? node.checks : node.checks.filter((check) => !others.includes(check));
   const blocks = [
     headText(node),
-    drain === null ? "" : wrap(drainText(drain, dateTime), 0),
+    drain === null
+      ? ""
+      : wrap(drainText(drain, dateTime) + (node.link === "alive" ? backText(drain) : ""), 0),
     joinGpuFaults(node.faults, node.gpus?.length ?? null)
       .map((fault) => faultText(fault))
       .join("\n"),
@@ -36,6 +39,10 @@ export function nodeScreen({ node, drain }: Pick<NodeDetail, "node" | "drain">, 
       : `and ${others.length} ${others.length === 1 ? "check" : "checks"} without a finding: add --all to see ${others.length === 1 ? "it" : "them"}`,
   ];
   return blocks.filter((text) => text !== "").join("\n\n");
+}
+
+function backText({ node, state }: Drain): string {
+  return state === undefined ? "" : ` It gets no jobs. To bring it back: ringrift undrain ${node}`;
 }
 
 function headText({ id, state, link, reportAgeSeconds, labels, reasons, faults }: NodeHealth): string {

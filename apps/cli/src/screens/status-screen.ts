@@ -154,10 +154,12 @@ function askedText({ cluster, node, timestamp }: StatusDocument, { failed }: Sta
 function clusterLines({ counts, drains, pipeline, cluster, score }: StatusDocument): string[] {
   const { total, takeWork, gpus, usableGpus } = counts;
   const { quorum, leaderId } = cluster;
+  const drained = drains.filter(({ state }) => state === undefined).length;
   const isPaused = pipeline.state === "paused" && pipeline.unasked !== true;
   const now = [
     ...(total === 0 ? [] : [`${takeWork} of ${total} ${total === 1 ? "node takes" : "nodes take"} work`]),
-    ...(drains.length === 0 ? [] : [`${drains.length} drained`]),
+    ...(drained === 0 ? [] : [`${drained} drained`]),
+    ...(drained === drains.length ? [] : [`${drains.length - drained} down in Slurm`]),
     ...(gpus === 0 ? [] : [`${usableGpus} of ${gpus} GPUs usable`]),
     ...(isPaused ? ["training is paused"] : []),
   ];

@@ -6,6 +6,7 @@ const script = `#!/bin/sh
 cd "\${0%/*}/nodes" || exit 1
 name=\${2#nodename=}
 case "\${0##*/} $*" in
+  *--states=down*|*--states=drain*--nodes=*) ;;
   *--nodes=*) name=\${*#*--nodes=}; cat "\${name%% *}" 2>/dev/null ;;
   sinfo*) grep -h '|drain' * ;;
   squeue*) cat ../jobs ;;

@@ -69,6 +69,8 @@ export const liveSummarySchema = clusterScoreSchema
     needs: z.array(need),
     /** Ids of all drained nodes. Older servers do not tell them. */
     drained: z.array(text).optional(),
+    /** Those of them that nobody drained: Slurm has them down. */
+    down: z.array(text).optional(),
     /** Further rows that are left out. */
     moreNeeds: z.number(),
     /** Only while no node has a GPU. */

@@ -5,6 +5,19 @@ export const schedulers = ["slurm", "kubernetes"] as const;
 /** Who gives work to the nodes. */
 export type Scheduler = (typeof schedulers)[number];
 
+/** Where ParallelCluster of AWS, Base Command Manager and builds from source have Slurm. A service has none of them in its PATH. */
+const slurmFolders = [
+  "/opt/slurm/bin",
+  "/cm/shared/apps/slurm/current/bin",
+  "/cm/local/apps/slurm/current/bin",
+  "/usr/local/slurm/bin",
+];
+
+/** A PATH in which Slurm's commands are found. */
+export function slurmPath(path: string = "/usr/local/bin:/usr/bin:/bin"): string {
+  return [path, ...slurmFolders].join(":");
+}
+
 const count = z.int().min(0);
 const time = z.number().min(0);
 const id = z.string().max(200);
@@ -23,6 +36,13 @@ export const drainSchema = z
       .describe(
         "Id of the alert for which RingRift Health drained the node by itself. Null where a person did.",
       ),
+    state: z
+      .string()
+      .max(40)
+      .optional()
+      .describe(
+        "Only where nobody drained the node and the job scheduler gives it no jobs all the same, such as `down`.",
+      ),
     jobs: count.nullable().describe("Jobs that still run on it. Null is unknown."),
     jobIds: z.array(z.string().max(100)).max(8).describe("The first of them."),
   })
@@ -34,6 +54,8 @@ const pastRecovery = z.object({
   node: id,
   /** When the programs drained it by themselves, in the last 28 days. */
   drainedAt: z.array(time).max(20),
+  /** The alert of the last of them. */
+  alert: z.string().max(20).optional(),
   /** When it last got back to work; null for never. */
   backAt: time.nullable(),
   /** A person decided that. */

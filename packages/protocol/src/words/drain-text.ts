@@ -14,10 +14,22 @@ export const schedulerNames: Readonly<Record<Scheduler, string>> = {
  */
 export function drainText(drain: Drain, timeText: (seconds: number) => string): string {
   const { scheduler, by, reason, since, alert } = drain;
+  if (drain.state !== undefined) return downText(drain, drain.state, timeText);
   const who = alert !== null || by === "" ? "" : ` by ${by}`;
   const when = since === null ? "" : ` at ${timeText(since)}`;
   const why = alert !== null || reason === "" ? "" : `: ${reason.replace(/\.$/, "")}`;
   return `Drained in ${schedulerNames[scheduler]}${who}${when}${why}. ${runOnText(drain)}`;
+}
+
+/** "Slurm has it as down since 02:14: Node unexpectedly rebooted." */
+function downText(
+  { scheduler, reason, since }: Drain,
+  state: string,
+  timeText: (seconds: number) => string,
+): string {
+  const when = since === null ? "" : ` since ${timeText(since)}`;
+  const why = reason === "" ? "" : `: ${reason.replace(/\.$/, "")}`;
+  return `${schedulerNames[scheduler]} has it as ${state}${when}${why}.`;
 }
 
 /**
@@ -50,7 +62,9 @@ export function drainsText(
   drains: readonly Drain[],
   timeText: (seconds: number) => string,
 ): string {
-  const own = drains.filter(({ node }) => nodes.includes(node));
+  const own = drains.filter(
+    ({ node, state }) => nodes.includes(node) && (state === undefined || nodes.length === 1),
+  );
   const [first] = own;
   if (first === undefined) return "";
   if (nodes.length === 1) return drainText(first, timeText);

@@ -22,10 +22,12 @@ export function nextCommand(
   { action, summary }: Pick<Fault, "action" | "summary">,
   nodes: readonly string[],
   scheduler: Scheduler | null,
-  drains: readonly Pick<Drain, "node">[] = [],
+  drains: readonly Pick<Drain, "node" | "state">[] = [],
 ): string | null {
   if (asksForDrain({ action }) && scheduler !== null) {
-    const working = nodes.filter((node) => !drains.some((drain) => drain.node === node));
+    const working = nodes.filter(
+      (node) => !drains.some((drain) => drain.node === node && drain.state === undefined),
+    );
     if (working.length === 0) return null;
     if (scheduler === "slurm")
       return `scontrol update nodename=${quoted(working.join())} state=drain reason=${quoted(summary)}`;

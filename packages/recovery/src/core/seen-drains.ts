@@ -27,9 +27,11 @@ export function compareDrains(
   { memorySeconds }: RecoveryLimits,
 ): { readonly past: readonly PastRecovery[]; readonly events: readonly EventOccurrence[] } {
   const past = new Map(before.past.map((each) => [each.node, each]));
-  const known = new Map(before.drains.map((drain) => [drain.node, drain]));
+  // That a node is down is told by its own events.
+  const isDrained = ({ state }: Drain): boolean => state === undefined;
+  const known = new Map(before.drains.filter(isDrained).map((drain) => [drain.node, drain]));
   const listed = new Set(drains.map(({ node }) => node));
-  const begun = drains.flatMap((drain) => {
+  const begun = drains.filter(isDrained).flatMap((drain) => {
     const old = known.get(drain.node);
     const isNew = old?.alert !== drain.alert;
     return [
@@ -37,7 +39,7 @@ export function compareDrains(
       ...(drain.jobs === 0 && (isNew || old.jobs !== 0) ? emptied(drain, nodes) : []),
     ];
   });
-  const ended = before.drains.flatMap((drain) => {
+  const ended = [...known.values()].flatMap((drain) => {
     const node = nodes.get(drain.node);
     return listed.has(drain.node) || node === undefined ? [] : [undrained(drain, node, past, now)];
   });
@@ -64,11 +66,11 @@ function drained(
   const { node, alert, since } = drain;
   // Those of the first look may be old.
   if (alert === null) return isKnown ? [{ name: "NODE_DRAINED", data: dataOf(drain) }] : [];
-  const { drainedAt = [] } = past.get(node) ?? {};
+  const { drainedAt = [], alert: last } = past.get(node) ?? {};
   const at = since ?? now;
-  // An earlier leader has noted it.
-  if (drainedAt.includes(at)) return [];
-  change(past, node, { drainedAt: [...drainedAt, at].slice(-mostDrainsKept) });
+  // An earlier leader has noted it. Slurm renews the time at each reboot.
+  if (drainedAt.includes(at) || alert === last) return [];
+  change(past, node, { alert, drainedAt: [...drainedAt, at].slice(-mostDrainsKept) });
   return [{ name: "RECOVERY_STARTED", data: { ...dataOf(drain), alertId: alert } }];
 }
 

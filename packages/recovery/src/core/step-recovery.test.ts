@@ -268,7 +268,9 @@ describe("what became of drained nodes", () => {
     expect(over.events).toMatchObject([
       { name: "RECOVERY_FINISHED", data: { alertId, durationSeconds: 100 } },
     ]);
-    expect(over.memory.past).toEqual([{ node: "a", drainedAt: [now - 100], backAt: now, byPerson: false }]);
+    expect(over.memory.past).toEqual([
+      { node: "a", alert: alertId, drainedAt: [now - 100], backAt: now, byPerson: false },
+    ]);
   });
 
   it("is a person's word where the node works again before it is well, and nothing drains it then", () => {
@@ -300,5 +302,37 @@ describe("what became of drained nodes", () => {
     const drains = [drainOf("a")];
     const { memory } = step({ drains });
     expect(names(step({ drains, memory: { past: memory.past } }))).not.toContain("RECOVERY_STARTED");
+  });
+});
+
+describe("a node that is rebooted or down", () => {
+  it("is drained once for one alert, though Slurm renews the time and a leader forgets the drain", () => {
+    const { memory } = step({ drains: [drainOf("a")] });
+    const renewed = [drainOf("a", { since: now - 1 })];
+    expect(step({ memory, drains: renewed }).memory.drains).toMatchObject([{ since: now - 100 }]);
+    const again = step({ memory: { ...memory, drains: [] }, drains: renewed });
+    expect(again.memory.past).toMatchObject([{ drainedAt: [now - 100] }]);
+    expect(names(again)).not.toContain("RECOVERY_STARTED");
+  });
+
+  it("is listed where Slurm has it down, without an event, an order or a return", () => {
+    const down = [drainOf("a", { alert: null, state: "down", reason: "Not responding" })];
+    const { memory, events, order } = step({ drains: down });
+    expect([memory.drains, events, order]).toEqual([down, [], null]);
+    expect(step({ memory, nodes: [well("a")] }).events).toEqual([]);
+    const ours = { drains: [drainOf("a")] };
+    const wellSince = new Map([["a", 0]]);
+    expect(step({ memory: ours, drains: down, nodes: [well("a")], wellSince })).toMatchObject({
+      order: null,
+      events: [],
+    });
+  });
+
+  it("holds up no other node while its own order fails", () => {
+    const alerts = () =>
+      ["a", "c"].map((node) => ({ id: alertId, node, kind: "gpu_lost", subject, state: "firing" as const }));
+    const failed = new Map([["a", { reason: null, waits: true }]]);
+    const nodes = [sick("a"), sick("c"), ...others(18)];
+    expect(step({ nodes, alerts, failed }).order).toMatchObject({ type: "drain", node: "c" });
   });
 });

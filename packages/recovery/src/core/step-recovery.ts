@@ -12,7 +12,9 @@ import {
   type Undrained,
 } from "@ringrift/protocol";
 import { type Brake, brakeOf } from "./brakes.ts";
+import type { HeldOrder } from "./failed-orders.ts";
 import { isProven, isWell, type RecoveryNode } from "./node-signs.ts";
+import { keepOwn } from "./own-drain.ts";
 import type { RecoveryLimits } from "./recovery-limits.ts";
 import { compareDrains } from "./seen-drains.ts";
 
@@ -26,8 +28,10 @@ export interface RecoveryFacts {
   readonly drains: readonly Drain[] | null;
   /** Asked for only where a node is to be drained. */
   alerts(): readonly Pick<Alert, "id" | "node" | "kind" | "subject" | "state">[];
-  /** Why the job scheduler refused the last order, in a sentence; null where it did not. */
+  /** Why the job scheduler refuses all orders, in a sentence; null where it does not. */
   readonly refusal: string | null;
+  /** The nodes whose last order failed. */
+  readonly failed?: ReadonlyMap<string, HeldOrder>;
   /** Who gives work to the nodes, for the advice; null where that is unknown. */
   readonly scheduler: Scheduler | null;
   /** True for a kind of fault for which the user lets the programs drain nodes. */
@@ -58,7 +62,9 @@ export function stepRecovery(
   facts: RecoveryFacts,
   limits: RecoveryLimits,
 ): RecoveryStep {
-  const { now, leadsForSeconds, drains, nodes, refusal } = facts;
+  const { now, leadsForSeconds, nodes, refusal, failed } = facts;
+  const known = new Map(before.memory.drains.map((drain) => [drain.node, drain]));
+  const drains = facts.drains?.map((drain) => keepOwn(drain, known.get(drain.node))) ?? null;
   const byId = new Map(nodes.map((node) => [node.id, node]));
   const { past, events } =
     drains === null
@@ -83,20 +89,14 @@ export function stepRecovery(
   const isReady = ({ node }: Drain): boolean =>
     leadsForSeconds - (wellSince.get(node) ?? leadsForSeconds) >= limits.wellSeconds;
   const ready = own.filter(isReady);
-  const back = ready.find(({ node }) => !staysOut(node));
-  const isHeldUp = back !== undefined && refusal !== null;
+  const back = ready.filter(({ node }) => !staysOut(node));
   const sick = judgeNodes({ ...facts, drains: current, past }, limits);
   const undrained = [
-    ...(isHeldUp
-      ? [
-          {
-            node: back.node,
-            why: "refused",
-            reason: `It is well, but stays drained. ${refusal}`,
-            command: null,
-          },
-        ]
-      : []),
+    ...back.flatMap(({ node }) => {
+      const why = refusal ?? failed?.get(node)?.reason ?? null;
+      const reason = `It is well, but stays drained. ${why}`;
+      return why === null ? [] : [{ node, why: "refused", reason, command: null }];
+    }),
     ...ready
       .filter(({ node }) => staysOut(node))
       .map(({ node }) => ({ command: null, ...stayingOut(node, timesDrained(node), limits) })),
@@ -104,6 +104,11 @@ export function stepRecovery(
   ];
   const told = new Map(before.memory.undrained.map((each) => [`${each.node} ${each.why}`, each]));
   const news = undrained.filter(({ node, why }) => !told.has(`${node} ${why}`));
+  // A repaired node goes first: it makes room for the next one.
+  const orders = [
+    ...back.map(({ node, alert }): RecoveryOrder => ({ type: "undrain", node, alert: alert ?? "" })),
+    ...sick.flatMap(({ order }) => order ?? []),
+  ];
   return {
     wellSince,
     events: [
@@ -120,16 +125,16 @@ export function stepRecovery(
       drains: [...current],
       past: [...past],
       undrained: undrained
-        .map(({ node, why, reason }) => told.get(`${node} ${why}`) ?? { node, why, reason })
+        .map(
+          ({ node, why, reason }) =>
+            told.get(`${node} ${why}`) ?? { node, why, reason: reason.slice(0, 500) },
+        )
         .slice(0, mostUndrained),
     },
-    // A repaired node goes first: it makes room for the next one.
     order:
       drains === null || refusal !== null
         ? null
-        : back !== undefined
-          ? { type: "undrain", node: back.node, alert: back.alert ?? "" }
-          : (sick.find(({ order }) => order !== null)?.order ?? null),
+        : (orders.find(({ node }) => failed?.get(node)?.waits !== true) ?? null),
   };
 }
 
@@ -147,7 +152,7 @@ function judgeNodes(
   facts: Omit<RecoveryFacts, "drains"> & Pick<RecoveryMemory, "drains" | "past">,
   limits: RecoveryLimits,
 ): readonly Judged[] {
-  const { nodes, drains, alerts, scheduler, refusal, mayAct } = facts;
+  const { nodes, drains, alerts, scheduler, refusal, failed, mayAct } = facts;
   const drained = new Set(drains.map(({ node }) => node));
   return nodes.flatMap((node): Judged[] => {
     if (drained.has(node.id) || node.link !== "alive") return [];
@@ -173,9 +178,10 @@ function judgeNodes(
       (each) => each.node === node.id && each.state !== "resolved" && isSameFault(each, fault),
     );
     if (alert === undefined) return [];
-    return [
-      { order: { type: "drain", node: node.id, alert: alert.id, reason: fault.summary }, advice: null },
-    ];
+    const why = failed?.get(node.id)?.reason ?? null;
+    const advice =
+      why === null ? null : { node: node.id, why: "refused", reason: `Not drained. ${why}`, command };
+    return [{ order: { type: "drain", node: node.id, alert: alert.id, reason: fault.summary }, advice }];
   });
 }
 

@@ -100,3 +100,8 @@ it("an API with an expired certificate is not asked, and one that hangs is given
     });
   expect(limit.mock.calls).toEqual([[10_000], [10_000]]);
 });
+
+it("a busy API says when it may be asked again", async () => {
+  const busy: RequestListener = (_, response) => response.writeHead(429, { "retry-after": "7" }).end();
+  await expect(ask(busy)).rejects.toMatchObject({ retryAfterSeconds: 7 });
+});

@@ -1,4 +1,10 @@
-import { type ConnectionFault, connectionFault, HttpClient, readBody } from "@ringrift/http-client";
+import {
+  type ConnectionFault,
+  connectionFault,
+  type HttpAnswer,
+  HttpClient,
+  readBody,
+} from "@ringrift/http-client";
 import { z } from "zod";
 import { SchedulerError } from "../work-scheduler.ts";
 import type { Credentials } from "./credentials.ts";
@@ -42,7 +48,7 @@ export async function askKubernetes<T>(
   const client = new HttpClient(tls);
   const signal = AbortSignal.timeout(timeoutMs);
 
-  async function send(path: string, question: KubernetesQuestion): Promise<readonly [number, string]> {
+  async function send(path: string, question: KubernetesQuestion): Promise<readonly [HttpAnswer, string]> {
     const { method = "GET", accept = json, contentType = json, body } = question;
     try {
       const answer = await client.ask(new URL(server.replace(/\/+$/, "") + path), {
@@ -55,23 +61,25 @@ export async function askKubernetes<T>(
         ...(body === undefined ? {} : { body: JSON.stringify(body) }),
         signal,
       });
-      return [answer.status, await readBody(answer, maxAnswerBytes)];
+      return [answer, await readBody(answer, maxAnswerBytes)];
     } catch (error) {
       const { fault, reason } = connectionFault(signal.aborted ? signal.reason : error);
       const step = connectionSteps[fault] ?? "Check that this server reaches the API server.";
-      throw failed(server, `cannot be asked: ${reason}`, step, error);
+      throw failed(server, `cannot be asked: ${reason}`, step, { cause: error });
     }
   }
 
   try {
     return await work(async (schema, path, question = {}) => {
-      const [status, text] = await send(path, question);
+      const [{ status, headers }, text] = await send(path, question);
       if (status >= 200 && status < 300) return read(schema, text, server);
       const { message, details } = statusSchema
         .catch({ message: "", details: { kind: "" } })
         .parse(parsed(text));
       if ((status === 404 || status === 409) && details.kind === "nodes") return null;
-      throw failed(server, `answered ${status} ${message.slice(0, 300)}`.trim(), stepOf(status));
+      const seconds = Number(headers["retry-after"]);
+      const why = `answered ${status} ${message.slice(0, 300)}`.trim();
+      throw failed(server, why, stepOf(status), seconds > 0 ? { retryAfterSeconds: seconds } : {});
     });
   } finally {
     client.close();
@@ -81,7 +89,9 @@ export async function askKubernetes<T>(
 function read<T>(schema: z.ZodType<T>, text: string, server: string): T {
   const { data, error } = schema.safeParse(parsed(text));
   if (error === undefined) return data as T;
-  throw failed(server, "sent an answer that cannot be read", "Check the address of the API server.", error);
+  throw failed(server, "sent an answer that cannot be read", "Check the address of the API server.", {
+    cause: error,
+  });
 }
 
 function parsed(text: string): unknown {
@@ -97,10 +107,15 @@ function stepOf(status: number): string {
   return status === 403 ? roleStep : "See what it needs: `kubectl get --raw='/readyz?verbose'`.";
 }
 
-function failed(server: string, why: string, nextStep: string, cause?: unknown): SchedulerError {
+function failed(
+  server: string,
+  why: string,
+  nextStep: string,
+  more: { readonly cause?: unknown; readonly retryAfterSeconds?: number },
+): SchedulerError {
   return new SchedulerError(`Kubernetes at ${server} ${why.replace(/\.$/, "")}.`, {
     code: "SCHEDULER_FAILED",
     nextStep,
-    cause,
+    ...more,
   });
 }

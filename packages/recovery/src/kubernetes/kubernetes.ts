@@ -25,7 +25,11 @@ const objectSchema = z.object({ metadata: metadataSchema });
 const nodeSchema = z.object({
   metadata: metadataSchema,
   spec: z.object({ unschedulable: z.boolean().optional() }),
-  status: z.object({ conditions: z.array(z.object({ type: z.string(), status: z.string() })).optional() }),
+  status: z.object({
+    conditions: z
+      .array(z.object({ type: z.string(), status: z.string(), message: z.string().optional() }))
+      .optional(),
+  }),
 });
 const pageSchema = z.object({
   metadata: z.object({ continue: z.string().default("") }),
@@ -110,14 +114,12 @@ async function read(ask: AskKubernetes, name: string): Promise<ReadNode | null> 
   const node = await ask(nodeSchema, `/api/v1/nodes/${encodeURIComponent(name.toLowerCase())}`);
   if (node === null) return null;
   const { metadata, spec, status } = node;
-  return {
-    name: metadata.name,
-    metadata,
-    isDown: !status.conditions?.some(
-      (condition) => condition.type === "Ready" && condition.status === "True",
-    ),
-    drain: spec.unschedulable === true ? readCordon(metadata) : null,
-  };
+  const ready = status.conditions?.find(({ type }) => type === "Ready");
+  const drain = spec.unschedulable === true ? readCordon(metadata) : null;
+  const found = { name: metadata.name, metadata, isDown: ready?.status !== "True", drain };
+  if (drain !== null || ready === undefined || !found.isDown) return found;
+  const reason = (ready.message ?? "").slice(0, 300);
+  return { ...found, down: { ...readCordon(metadata), state: "not ready", alert: null, by: "", reason } };
 }
 
 function markOf(drain: Drain | null): string | null {

@@ -24,7 +24,7 @@ const columns: readonly Column<LiveNode>[] = [
     show: ({ id, state }) => (
       <>
         <State state={state} />
-        {drained.value.has(id) && ", drained"}
+        {drained.value.has(id) && (summary.value?.down?.includes(id) ? ", down in Slurm" : ", drained")}
       </>
     ),
     choice: true,

@@ -54,6 +54,8 @@ export function composeLiveSummary(parts: LiveParts): LiveSummary {
   const { held, have, need, voters } = parts.quorum;
   const { state, known, text, unasked } = parts.pipeline;
   const open = alerts.filter(({ state }) => state !== "resolved");
+  const { drains = [] } = view.recovery ?? {};
+  const down = drains.flatMap(({ node, state }) => (state === undefined ? [] : node));
   return {
     ...view.score,
     clusterId: identity.clusterId,
@@ -64,7 +66,8 @@ export function composeLiveSummary(parts: LiveParts): LiveSummary {
     leaderId: parts.leaderId,
     quorum: { held, have, need, of: voters.length },
     needs: rows.slice(0, mostNeeds).map((row) => needOf(row, open, parts)),
-    drained: (view.recovery?.drains ?? []).map(({ node }) => node),
+    drained: drains.map(({ node }) => node),
+    ...(down.length === 0 ? {} : { down }),
     moreNeeds: Math.max(0, rows.length - mostNeeds),
     ...(parts.firstRun === undefined ? {} : { firstRun: parts.firstRun }),
   };

@@ -1,0 +1,61 @@
+import { userInfo } from "node:os";
+import { errorText, type SchedulerAccess } from "@ringrift/protocol";
+import type { RunSlurm } from "./commands.ts";
+
+/** What its commands say where there is no slurm.conf, and no address of a server that has one. */
+const notSetUp = /dns_srv|configuration source/i;
+
+/** Root, Slurm's own user and its administrators may drain nodes. Its operators may not. */
+export async function slurmAccess(
+  run: RunSlurm,
+  user: () => { readonly uid: number; readonly username: string } = ownUser,
+): Promise<SchedulerAccess | null> {
+  try {
+    const settings = await run("scontrol", "show", "config");
+    const [, owner = "root", ownerId] = /^SlurmUser\s*=\s*(\S+)\((\d+)\)/m.exec(settings) ?? [];
+    const { uid, username } = user();
+    if (uid === 0 || Number(ownerId) === uid) return access(null, null);
+    const mayNot = `The user ${username} may not drain nodes in Slurm.`;
+    if (!/^AccountingStorageType\s*=.*slurmdbd/m.test(settings))
+      return access(mayNot, `Run the server as ${owner}: without accounting, Slurm has no administrators.`);
+    const question = ["--noheader", "--parsable2", "show", "user", username, "format=AdminLevel"];
+    const level = (await run("sacctmgr", ...question)).trim();
+    const command = level === "" ? `add user ${username} account=root` : `modify user ${username} set`;
+    if (!level.includes("Administrator"))
+      return access(mayNot, `Make it an administrator: sacctmgr ${command} adminlevel=Administrator`);
+    const there = await numberAtController(run, username);
+    if (there === null || there === uid) return access(null, null);
+    return access(
+      `${mayNot} The host of slurmctld does not know it by its number here, ${uid}.`,
+      `Give the user ${username} the number ${uid} on that host too, then restart slurmctld.`,
+    );
+  } catch (error) {
+    if (notSetUp.test(errorText(error))) return null;
+    return access(errorText(error), "Run `sinfo` on the host of the server to see why.");
+  }
+}
+
+/** A request brings the number of its user, and slurmctld finds the role by the number that the name has on its own host. */
+async function numberAtController(run: RunSlurm, username: string): Promise<number | null> {
+  const known = await run("scontrol", "show", "assoc_mgr", `users=${username}`, "flags=users").catch(
+    () => "",
+  );
+  const number = [...known.matchAll(/\bUserName=([^\s(]+)\((\d+)\)/g)].find(
+    ([, name]) => name === username,
+  )?.[2];
+  return number === undefined ? null : Number(number);
+}
+
+function ownUser(): { readonly uid: number; readonly username: string } {
+  try {
+    return userInfo();
+  } catch {
+    // In a container, a user may have a number and no account.
+    const uid = process.getuid?.() ?? 0;
+    return { uid, username: String(uid) };
+  }
+}
+
+function access(problem: string | null, nextStep: string | null): SchedulerAccess {
+  return { scheduler: "slurm", problem, nextStep };
+}
