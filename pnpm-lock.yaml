@@ -215,6 +215,9 @@ importers:
       '@ringrift/history':
         specifier: workspace:*
         version: link:../../packages/history
+      '@ringrift/http-client':
+        specifier: workspace:*
+        version: link:../../packages/http-client
       '@ringrift/program':
         specifier: workspace:*
         version: link:../../packages/program

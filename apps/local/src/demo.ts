@@ -1,12 +1,14 @@
 // Three servers and twelve agents on this machine. Each agent watches a training host of files,
 // with GPUs from a capture of a real H100. One fault follows the other, and each is explained.
 // Ctrl-C ends the demo and leaves nothing behind.
+
 import { cpSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { commandName, type StatusDocument, statusDocumentSchema, withCommandName } from "@ringrift/protocol";
+import { askOwn } from "./ask-own.ts";
 import { type Actor, type Scene, type Stage, scenes } from "./demo/scenes.ts";
 import { writeSlurm } from "./demo/slurm.ts";
 import { writeYesterday } from "./demo/yesterday.ts";
@@ -112,8 +114,8 @@ function createActor(name: string, index: number): Actor {
 async function status(): Promise<StatusDocument | null> {
   for (const port of serverPorts) {
     try {
-      const answer = await fetch(`http://127.0.0.1:${port}/status`, { signal: AbortSignal.timeout(2000) });
-      return statusDocumentSchema.parse(await answer.json());
+      const answer = await askOwn(`http://127.0.0.1:${port}/status`, 2000);
+      return statusDocumentSchema.parse(JSON.parse(answer.text));
     } catch {
       // The next one may know.
     }

@@ -4,6 +4,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { loadConfig } from "@ringrift/config";
 import { commandName, statusDocumentSchema, withCommandName } from "@ringrift/protocol";
+import { askOwn } from "./ask-own.ts";
 import { needFreePorts } from "./free-ports.ts";
 import { onEnd } from "./on-end.ts";
 import { openToOthers } from "./open-to-others.ts";
@@ -87,8 +88,7 @@ async function showFirstStatus(urls: readonly string[], ended: AbortSignal): Pro
 
 /** Whether all are ready, the first checks have run, and the server has heard of it: before, there is nothing to show. */
 async function isKnown(urls: readonly string[]): Promise<boolean> {
-  const signal = AbortSignal.timeout(1000);
-  for (const url of urls) if (!(await fetch(`${url}/ready`, { signal })).ok) return false;
-  const answer = await fetch(`${urls[0]}/status`, { signal });
-  return statusDocumentSchema.parse(await answer.json()).headline.severity !== "unknown";
+  for (const url of urls) if (!(await askOwn(`${url}/ready`, 1000)).ok) return false;
+  const answer = await askOwn(`${urls[0]}/status`, 1000);
+  return statusDocumentSchema.parse(JSON.parse(answer.text)).headline.severity !== "unknown";
 }

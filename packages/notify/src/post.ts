@@ -1,9 +1,8 @@
-import { connectionFault, HttpClient, readBody } from "@ringrift/http-client";
+import { askDirectly } from "./exchange.ts";
 import { NotifyError } from "./notify-error.ts";
+import { type ProxyVariables, proxyFor } from "./proxy/proxy-choice.ts";
+import { askByProxy } from "./proxy/way-out.ts";
 
-const client = new HttpClient();
-const longestAnswer = 64 * 1024;
-const longestShown = 200;
 const longestPauseSeconds = 3600;
 /** The service does not understand this message, or it is too long. Others may be taken. */
 const ofMessage: ReadonlySet<number> = new Set([400, 413, 422]);
@@ -15,7 +14,7 @@ export interface Question {
 }
 
 /**
- * Sends a request to a service and waits for its answer. A user and password in the URL are sent as such.
+ * Sends a request to a service, by the proxy of the environment where there is one, and waits for its answer. A user and password in the URL are sent as such.
  *
  * @returns status and text of the answer, such as `200 ok`
  * @throws NotifyError
@@ -24,6 +23,7 @@ export async function post(
   address: string,
   { method = "POST", body, contentType = "application/json" }: Question,
   signal: AbortSignal,
+  env: ProxyVariables = process.env,
 ): Promise<string> {
   const url = new URL(address);
   const { username, password } = url;
@@ -38,27 +38,19 @@ export async function post(
       : { "content-type": contentType, "content-length": String(Buffer.byteLength(text)) }),
     ...(login === ":" ? {} : { authorization: `Basic ${Buffer.from(login).toString("base64")}` }),
   };
-  let status = 0;
-  let answer = "";
-  let retryAfter: string | undefined;
-  try {
-    const taken = await client.ask(url, {
-      method,
-      headers,
-      signal,
-      ...(text === undefined ? {} : { body: text }),
+  const question = { method, headers, signal, ...(text === undefined ? {} : { body: text }) };
+  const proxy = proxyFor(url, env);
+  const outcome = await (proxy === null ? askDirectly(url, question) : askByProxy(proxy, url, question));
+  if ("problem" in outcome)
+    throw new NotifyError(`${url.host} was not reached: ${outcome.problem}`, {
+      code: outcome.mayHaveArrived ? "UNCERTAIN" : "NOT_REACHED",
+      cause: outcome.cause,
     });
-    status = taken.status;
-    retryAfter = taken.headers["retry-after"];
-    answer = (await readBody(taken, longestAnswer)).replace(/\s+/g, " ").trim().slice(0, longestShown);
-  } catch (cause) {
-    // With a status, the answer was only cut off.
-    if (status === 0) throw unanswered(url, cause);
-  }
-  const said = `${status} ${answer}`.trim();
+  const { status, retryAfter, way } = outcome;
+  const said = `${status} ${outcome.text}`.trim();
   if (status >= 200 && status < 300) return said;
   const seconds = askedSeconds(retryAfter);
-  throw new NotifyError(`${url.host} answered ${said}`, {
+  throw new NotifyError(`${url.host} answered ${said}${way === undefined ? "" : ` (${way})`}`, {
     code: ofMessage.has(status) ? "MESSAGE_REFUSED" : "REFUSED",
     ...(seconds > 0 ? { retryAfterSeconds: Math.min(seconds, longestPauseSeconds) } : {}),
   });
@@ -68,15 +60,6 @@ export async function post(
 function askedSeconds(retryAfter = ""): number {
   const seconds = Number(retryAfter);
   return Number.isNaN(seconds) ? (Date.parse(retryAfter) - Date.now()) / 1000 : seconds;
-}
-
-function unanswered({ host }: URL, cause: unknown): NotifyError {
-  const { fault, reason } = connectionFault(cause);
-  const isCertain = fault !== "timeout" && fault !== "hung_up" && fault !== "other";
-  return new NotifyError(`${host} was not reached: ${reason}`, {
-    code: isCertain ? "NOT_REACHED" : "UNCERTAIN",
-    cause,
-  });
 }
 
 /** @returns what is wrong with the URL of a service; null where it can be asked */

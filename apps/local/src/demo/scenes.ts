@@ -1,4 +1,5 @@
 import { rmSync, writeFileSync } from "node:fs";
+import { askOwn } from "../ask-own.ts";
 import type { Program } from "../program.ts";
 import type { TrainingHost } from "../training-host/training-host.ts";
 import type { TrainingRun } from "../training-host/training-run.ts";
@@ -106,11 +107,11 @@ export const scenes: readonly Scene[] = [
       const { trainerFails, agentUrl } = actor(stage, 1);
       writeFileSync(trainerFails, "");
       // Screens tell of a pause only where a trainer asks.
-      fetch(`${agentUrl}/v1/pipeline/gate`).catch(() => undefined);
+      askOwn(`${agentUrl}/v1/pipeline/gate`, 60_000).catch(() => undefined);
       return async () => {
         rmSync(trainerFails, { force: true });
         // It would be tried again by itself, but only minutes later.
-        await fetch(`${agentUrl}/v1/daemons/trainer/restart`, { method: "POST" });
+        await askOwn(`${agentUrl}/v1/daemons/trainer/restart`, 300_000, {});
       };
     },
   },

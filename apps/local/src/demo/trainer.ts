@@ -1,6 +1,8 @@
 // Acts as a training loop: takes a step a second and reports it to the agent of its host. It fails
 // while the file named by its first argument exists. The others are the agent's URL and its rank.
+
 import { existsSync } from "node:fs";
+import { askOwn } from "../ask-own.ts";
 
 const [failing = "", agent = "", rank] = process.argv.slice(2);
 let step = 0;
@@ -14,9 +16,7 @@ setInterval(() => {
   const loss = 2 / Math.sqrt(step + 1);
   if (step % 5 !== 0) return;
   console.log(`step ${step} loss ${loss.toFixed(3)}`);
-  fetch(`${agent}/v1/pipeline/training`, {
-    method: "POST",
-    body: JSON.stringify({ step, loss, rank: Number(rank) }),
-    signal: AbortSignal.timeout(1000),
-  }).catch((error: unknown) => console.error(`the agent does not answer: ${String(error)}`));
+  askOwn(`${agent}/v1/pipeline/training`, 1000, { step, loss, rank: Number(rank) }).catch((error: unknown) =>
+    console.error(`the agent does not answer: ${String(error)}`),
+  );
 }, 1000);

@@ -1,4 +1,6 @@
+import { once } from "node:events";
 import { closeSync, openSync } from "node:fs";
+import type { IncomingMessage } from "node:http";
 import { connect } from "node:net";
 import { errorText, type Shortage, shortageOf, shortageSaid } from "@ringrift/protocol";
 import { type Exit, exitText, type Run, type StartFailure } from "../core/run.ts";
@@ -72,20 +74,20 @@ function fileShortage(): Shortage | null {
 }
 
 async function probeHttp(url: string, timeoutMs: number, signal: AbortSignal): Promise<ProbeOutcome> {
+  const limit = AbortSignal.timeout(timeoutMs);
   try {
-    const response = await fetch(url, {
-      signal: AbortSignal.any([AbortSignal.timeout(timeoutMs), signal]),
-      redirect: "manual",
-      headers: { connection: "close" },
-    });
-    await response.body?.cancel();
-    return { ok: response.ok, reason: `${url} answered ${response.status}` };
+    const { get } = /^https:/i.test(url) ? await import("node:https") : await import("node:http");
+    // With an agent of its own: `fetch` would ask the proxy of NODE_USE_ENV_PROXY, which does not reach a daemon.
+    const asked = get(url, { agent: false, signal: AbortSignal.any([limit, signal]) }).on(
+      "error",
+      () => undefined,
+    );
+    const [{ statusCode = 0 }] = (await once(asked, "response")) as [IncomingMessage];
+    asked.destroy();
+    return { ok: statusCode >= 200 && statusCode < 300, reason: `${url} answered ${statusCode}` };
   } catch (error) {
-    if (error instanceof DOMException && error.name === "TimeoutError") {
-      return { ok: false, reason: `${url} gave no answer in ${timeoutMs / 1000} s` };
-    }
-    const cause = error instanceof Error && error.cause !== undefined ? error.cause : error;
-    return failed(error, `${url}: ${errorText(cause)}`);
+    if (limit.aborted) return { ok: false, reason: `${url} gave no answer in ${timeoutMs / 1000} s` };
+    return failed(error, `${url}: ${errorText(error)}`);
   }
 }
 

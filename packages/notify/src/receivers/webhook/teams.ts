@@ -13,7 +13,8 @@ const colours: Readonly<Record<MessageTone, string>> = {
 export const teams: ReceiverType = webhook({
   type: "teams",
   target: "URL of a Teams workflow that starts when a webhook request is received",
-  example: "https://prod-00.westeurope.logic.azure.com/workflows/SECRET",
+  example:
+    "https://default0000.00.environment.api.powerplatform.com/powerautomate/automations/direct/workflows/SECRET",
   gapMs: 1000,
   body: teamsBody,
 });

@@ -1,0 +1,113 @@
+import { readFileSync } from "node:fs";
+import { createServer, type RequestListener, type Server } from "node:http";
+import { createServer as createSecureServer } from "node:https";
+import { type AddressInfo, connect, type Socket } from "node:net";
+import { getCACertificates, setDefaultCACertificates } from "node:tls";
+import { afterEach, expect, it } from "vitest";
+import { post } from "../post.ts";
+
+const pem = (name: string): string =>
+  readFileSync(new URL(`../../../mesh/fixtures/tls/${name}.pem`, import.meta.url), "utf8");
+const closing: (() => void)[] = [];
+const trusted = getCACertificates();
+afterEach(() => {
+  setDefaultCACertificates(trusted);
+  for (const close of closing.splice(0)) close();
+});
+
+async function listening(server: Server): Promise<string> {
+  server.on("connection", (socket) => closing.push(() => socket.destroy()));
+  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+  closing.push(() => server.close());
+  return `127.0.0.1:${(server.address() as AddressInfo).port}`;
+}
+
+const answering =
+  (status: number, text = "", headers = {}): RequestListener =>
+  (_, response) =>
+    response.writeHead(status, headers).end(text);
+const send = (url: string, proxy: string, limitMs = 60_000): Promise<string> =>
+  post(url, { body: {} }, AbortSignal.timeout(limitMs), { ALL_PROXY: proxy });
+
+async function secureReceiver(isTrusted = true): Promise<string> {
+  if (isTrusted) setDefaultCACertificates([pem("authority")]);
+  const secret: RequestListener = ({ url, headers }, response) =>
+    response.end(`${url} ${headers["proxy-authorization"]}`);
+  return await listening(createSecureServer({ cert: pem("server-1"), key: pem("server-1-key") }, secret));
+}
+
+function tunnelling(seen: string[]): Server {
+  return createServer().on("connect", ({ url = "", headers }, socket: Socket) => {
+    seen.push(`${url} ${headers["proxy-authorization"]}`);
+    const onward = connect(Number(url.split(":")[1]), "127.0.0.1", () =>
+      socket.write("HTTP/1.1 200 OK\r\n\r\n"),
+    );
+    socket
+      .on("error", () => undefined)
+      .pipe(onward.on("error", () => undefined))
+      .pipe(socket);
+  });
+}
+
+it("a message without TLS is handed to the proxy, with the proxy's password", async () => {
+  const proxy = await listening(
+    createServer(({ url, headers }, response) =>
+      response.end(`${url} ${headers.host} ${headers["proxy-authorization"]}`),
+    ),
+  );
+  expect(await send("http://alerts.invalid/x?a=1", `http://anna:p%40ss@${proxy}`)).toBe(
+    `200 http://alerts.invalid/x?a=1 alerts.invalid Basic ${btoa("anna:p@ss")}`,
+  );
+});
+
+it("a message with TLS goes through a tunnel, and its receiver does not see the proxy's password", async () => {
+  const seen: string[] = [];
+  const [receiver, proxy] = [await secureReceiver(), await listening(tunnelling(seen))];
+  expect(await send(`https://${receiver}/x?a=1`, `a:b@${proxy}`)).toBe("200 /x?a=1 undefined");
+  expect(seen).toEqual([`${receiver} Basic ${btoa("a:b")}`]);
+});
+
+it("the certificate is checked in a tunnel too", async () => {
+  const [receiver, proxy] = [await secureReceiver(false), await listening(tunnelling([]))];
+  await expect(send(`https://${receiver}/`, proxy)).rejects.toThrow(
+    /through the proxy .*: its certificate is/,
+  );
+});
+
+it("a receiver is asked directly where the proxy is gone, refuses, or keeps silent", async () => {
+  const plain = await listening(createServer(answering(200, "direct")));
+  for (const status of [403, 407, 502, 503])
+    expect(await send(`http://${plain}/`, await listening(createServer(answering(status))))).toBe(
+      "200 direct",
+    );
+  expect(await send(`http://${plain}/`, "127.0.0.1:1")).toBe("200 direct");
+  const refusing = createServer().on("connect", (_, socket) => socket.end("HTTP/1.1 403 Forbidden\r\n\r\n"));
+  const silent = createServer().on("connect", () => undefined);
+  for (const proxy of [refusing, silent])
+    expect(await send(`https://${await secureReceiver()}/`, await listening(proxy))).toBe("200 / undefined");
+});
+
+it("a message that the proxy took and never answered is not sent twice, and the next one goes directly", async () => {
+  const receiver = await listening(createServer(answering(200, "direct")));
+  const ended = new AbortController();
+  const proxy = await listening(createServer(() => ended.abort(new DOMException("", "TimeoutError"))));
+  const first = post(`http://${receiver}/`, {}, ended.signal, { HTTP_PROXY: proxy });
+  await expect(first).rejects.toMatchObject({ code: "UNCERTAIN", message: expect.stringContaining(proxy) });
+  expect(await send(`http://${receiver}/`, proxy)).toBe("200 direct");
+});
+
+it("what a receiver says through the proxy counts, also that it wants a pause", async () => {
+  const receiver = await listening(createServer(answering(200)));
+  for (const answer of [answering(404), answering(503, "", { "retry-after": "9" })])
+    await expect(send(`http://${receiver}/`, await listening(createServer(answer)))).rejects.toThrow(
+      /answered \d+ \(through the proxy/,
+    );
+});
+
+it("where both ways fail, the error names the proxy and not its password", async () => {
+  await expect(send("https://127.0.0.1:2/", "http://anna:secret@127.0.0.1:1")).rejects.toMatchObject({
+    code: "NOT_REACHED",
+    message:
+      "127.0.0.1:2 was not reached: through the proxy 127.0.0.1:1: connection refused; directly: connection refused",
+  });
+});
