@@ -180,7 +180,11 @@ export function pastJobsScreen(jobs: readonly PastJob[], now: number): string {
         cell: ({ checkpoint }) => (checkpoint === null ? "" : `step ${checkpoint.step}`),
         spare: 2,
       },
-      { heading: "GPU-HOURS LOST", cell: ({ lostGpuHours }) => figureText(lostGpuHours), spare: 2 },
+      {
+        heading: "GPU-HOURS LOST",
+        cell: ({ failed, lostGpuHours }) => figureText(lostGpuHours ?? (failed ? "unknown" : null)),
+        spare: 2,
+      },
       { heading: "WHY", cell: ({ why }) => why },
     ],
     jobs,

@@ -74,3 +74,17 @@ it("lists a job that ran again on its own, the last one first", () => {
 it("leaves out events that it cannot read", () => {
   expect(composePastJobs([{ ...ended("gpu-1", 0), data: {} }])).toEqual([]);
 });
+
+it("does not know what a job has lost that marks no checkpoints", () => {
+  expect(composePastJobs([ended("gpu-1", 0, { failed: true })])).toMatchObject([{ lostGpuHours: null }]);
+});
+
+it("takes what Slurm knew later for the same end", () => {
+  const late = { failed: true, reason: "Slurm: timeout" };
+  const jobs = composePastJobs([
+    ended("gpu-1", 0, { failed: false }),
+    ended("gpu-2", 2, { failed: false, reason: "Slurm: completed" }),
+    ended("gpu-1", 7200, late),
+  ]);
+  expect(jobs).toMatchObject([{ endedAt: start + 2, gpus: 16, failed: true, why: late.reason }]);
+});

@@ -27,6 +27,12 @@ export function composePastJobs(events: readonly ListedEvent[]): readonly PastJo
     const end = { ...occurrence.data, at: event.time };
     const key = `${end.job.kind} ${end.job.id}`;
     const group = open.get(key);
+    // Slurm may know its end long after the ranks have ended. Then the node tells it once more.
+    const told = group?.findIndex((other) => isToldAgain(other, end)) ?? -1;
+    if (group !== undefined && told >= 0) {
+      group[told] = { ...end, at: group[told]?.at ?? end.at };
+      continue;
+    }
     const isSame =
       group !== undefined &&
       end.at - (group[0]?.at ?? 0) <= togetherSeconds &&
@@ -39,6 +45,13 @@ export function composePastJobs(events: readonly ListedEvent[]): readonly PastJo
     }
   }
   return groups.map(joined).sort((a, b) => b.endedAt - a.endedAt);
+}
+
+function isToldAgain(first: NodeEnd, next: NodeEnd): boolean {
+  // The node's clock may have been set since.
+  const isSameStart = Math.abs((first.startedAt ?? 0) - (next.startedAt ?? 0)) < 5;
+  const hasSlurmsWord = ({ reason = "" }: NodeEnd): boolean => reason.startsWith("Slurm:");
+  return first.nodeId === next.nodeId && isSameStart && !hasSlurmsWord(first) && hasSlurmsWord(next);
 }
 
 function joined(ends: readonly NodeEnd[]): PastJob {
@@ -59,8 +72,11 @@ function joined(ends: readonly NodeEnd[]): PastJob {
   const checkpoint =
     ends.flatMap((end) => end.checkpoint ?? []).toSorted((a, b) => b.step - a.step)[0] ?? null;
   const steps = ends.flatMap(({ step }) => step ?? []);
-  const [reason] = ends.flatMap((end) => end.reason ?? []);
-  const savedAt = checkpoint?.at ?? startedAt;
+  const [reason] = [...ends.filter((end) => end.failed === failed), ...ends].flatMap(
+    (end) => end.reason ?? [],
+  );
+  // A job that marks no checkpoints may have saved them all the same.
+  const savedAt = checkpoint?.at ?? null;
   return {
     ...job,
     startedAt,

@@ -56,6 +56,7 @@ class _Rank:
         self.worst = self.worst_before = self.loading = self.paused = 0.0
         self.begun = self.phase_at
         self.left = None  # what a loop was doing when it was left
+        self.cut = False  # whether something was raised through the last loop
         self.map = self.open()
         self.write()
 
@@ -141,7 +142,7 @@ class _Rank:
         if self.loop is not None:
             self.outer.append((self.loop, self.phase))
         self.loop, self.phase = loop, _STARTING
-        self.begun, self.paused, self.exit_code = _now(), 0.0, 0
+        self.begun, self.paused, self.exit_code, self.cut = _now(), 0.0, 0, False
 
     def leave(self, loop):
         if self.loop is loop:
@@ -201,23 +202,30 @@ def _here():
 def _note_end(rank):
     show, leave = sys.excepthook, sys.exit
 
+    def fail(error):
+        rank.finish("{}: {}".format(type(error).__name__, str(error)[:100]).rstrip(": "))
+
     @wraps(show)
     def excepthook(kind, error, trace):
         try:
-            rank.finish("{}: {}".format(kind.__name__, str(error)[:100]).rstrip(": "))
+            fail(error)
         except Exception:
             pass
         show(kind, error, trace)
 
     @wraps(leave)
     def exit(*code):
-        rank.exit_code = code[0] if code else None
+        rank.exit_code, rank.cut = code[0] if code else None, False
         leave(*code)
 
     def at_exit():
         code = rank.exit_code
         try:
-            rank.finish("exit code {}".format(code) if isinstance(code, int) and code else str(code or "")[:100])
+            # The script may have set a hook of its own since. Shells and test runners go on after an error.
+            if hasattr(sys, "last_value") and not hasattr(sys, "ps1") and "pytest" not in sys.modules:
+                fail(sys.last_value)
+            elif code or not rank.cut or rank.phase != _DONE:  # Python shows the code of a SystemExit to nobody
+                rank.finish("exit code {}".format(code) if isinstance(code, int) and code else str(code or "")[:100])
         except Exception:
             pass
 
@@ -279,6 +287,18 @@ class _Loop:
         return self.rank
 
     @_safe
+    def let_go(self):
+        """The script drops the loop before its end: by `break` or `return`, or in a call or a `raise` that did not come back."""
+        if self.rank:
+            try:
+                frame = sys._getframe(3)
+                name = opname[frame.f_code.co_code[frame.f_lasti]]
+                self.rank.cut = "CALL" in name or "RAISE" in name
+            except (AttributeError, LookupError, ValueError):  # no code of the script runs
+                pass
+        self.leave()
+
+    @_safe
     def leave(self):
         rank, self.rank = self.rank, None
         if rank and rank.map is not None:
@@ -315,7 +335,7 @@ class _StandIn:
 
     def __del__(self):
         if _loop:  # at its end, Python may clear this file before the script
-            _loop(self).leave()
+            _loop(self).let_go()
 
 
 _loop = _StandIn._loop.__get__

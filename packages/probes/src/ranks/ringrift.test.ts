@@ -109,6 +109,17 @@ for i in ringrift.watch(range(9)):
     expect(statuses()).toMatchObject([{ progress: { phase: "step" }, end: { text: "exit code 3" } }]);
   });
 
+  it.each([
+    ["an error behind a hook of the script", "sys.excepthook = print; raise KeyError(7)", "KeyError: 7"],
+    ["no good end after an exit that it cannot see", "quit_now(3)", undefined],
+    ["no good end after a SystemExit", "raise SystemExit(3)", undefined],
+    ["a good end after a break", "break", ""],
+    ["a good end after an exit with 0", "sys.exit(0)", ""],
+  ])("notes %s", (_, code, text) => {
+    train(`quit_now = sys.exit\nfor i in ringrift.watch(range(9)):\n  if i == 4: ${code}`);
+    expect(statuses().map((status) => status?.end?.text)).toEqual([text]);
+  });
+
   it("stays as it was in a process that was killed", () => {
     train("for i in ringrift.watch(range(9)):\n  if i == 4: os.kill(os.getpid(), 9)");
     expect(statuses()).toMatchObject([{ progress: { step: 4, phase: "step" }, end: null }]);

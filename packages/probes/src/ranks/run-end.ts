@@ -45,7 +45,7 @@ export function describeRunEnd(group: readonly KnownRank[], told: EndReason | nu
   const progress = group.flatMap(({ status }) => status?.progress ?? []);
   const losses = progress.flatMap(({ loss }) => loss ?? []);
   const saved = progress.flatMap(({ checkpoint }) => checkpoint ?? []);
-  const failed = told === null ? failedBy(group) : told.failed;
+  const failed = worstOf(group, told);
   const first = failed === true || told === null ? firstToEnd(group) : null;
   return {
     job: ownerOf(group),
@@ -59,6 +59,19 @@ export function describeRunEnd(group: readonly KnownRank[], told: EndReason | nu
     loss: losses.find((loss) => typeof loss === "string") ?? losses[0] ?? null,
     checkpoint: saved.toSorted((a, b) => b.at - a.at)[0] ?? null,
   };
+}
+
+/** A batch script may go on after an error, and people cancel a job that hangs after one. */
+function worstOf(group: readonly KnownRank[], told: EndReason | null): boolean | null {
+  if (told === null) return failedBy(group);
+  if (told.failed === null) return group.some(hasOwnError) ? true : null;
+  return told.failed || failedBy(group) === true;
+}
+
+/** Not what a rank does when its job is cancelled. */
+function hasOwnError({ end }: KnownRank): boolean {
+  if (!end || end === killed) return false;
+  return !isConsequence.test(end) && !/^KeyboardInterrupt|^SystemExit|^exit code|signal/i.test(end);
 }
 
 function failedBy(group: readonly KnownRank[]): boolean | null {

@@ -1,12 +1,20 @@
 import { chmodSync, mkdirSync } from "node:fs";
 import { dirname, join } from "node:path";
-import type { GpuStatus, NodeJob, NodeRun, OpenFault, RememberedRank } from "@ringrift/protocol";
+import {
+  type GpuStatus,
+  type NodeJob,
+  type NodeRun,
+  type OpenFault,
+  type RememberedRank,
+  slurmPath,
+} from "@ringrift/protocol";
 import { followLinks, hostTrees } from "../host-root.ts";
 import { createProcessOwners, readRecord } from "../owners/process-owners.ts";
 import { createProgramRunner } from "../program-run.ts";
 import { type KnownRank, type RankReading, recalledRank, rememberedRank } from "./known-rank.ts";
 import { nextRanks, toNodeRuns } from "./next-ranks.ts";
-import { describeRunEnd, type EndReason, type RunEnd, takeEndedRuns } from "./run-end.ts";
+import { type EndReason, type RunEnd, takeEndedRuns } from "./run-end.ts";
+import { RunEnds } from "./run-ends.ts";
 import { parseSlurmEnd } from "./slurm-end.ts";
 import type { RankStatus } from "./status-file.ts";
 import { createStatusFiles } from "./status-files.ts";
@@ -51,13 +59,21 @@ export function createRunWatch(options: RunWatchOptions): RunWatch {
   makeSharedFolder(folder);
   const readStatusFiles = createStatusFiles(folder, procRoot);
   const owners = createProcessOwners({ procRoot, etcRoot, podLogsRoot, hostRoot });
-  const askSlurm = createProgramRunner({ program: "scontrol", timeoutMs: slurmTimeoutMs, nowSeconds });
+  // Slurm often lies on a file server. `env` looks for it there, so one that hangs does not stop this process.
+  const askSlurm = createProgramRunner({
+    program: "/usr/bin/env",
+    processName: "scontrol",
+    environment: { PATH: slurmPath(process.env.PATH) },
+    timeoutMs: slurmTimeoutMs,
+    nowSeconds,
+  });
   let known: readonly KnownRank[] = options.before.map((rank) => recalledRank(rank, nowSeconds()));
 
-  async function slurmEnd(id: string, signal: AbortSignal): Promise<EndReason | null> {
-    const run = await askSlurm(["show", "job", id, "-o"], signal);
-    return run.kind === "exited" && run.code === 0 ? parseSlurmEnd(run.stdout) : null;
-  }
+  const ends = new RunEnds(async (id, signal) => {
+    const run = await askSlurm(["scontrol", "show", "job", id, "-o"], signal);
+    if (run.kind === "exited") return parseSlurmEnd(run.stdout + run.stderr, id);
+    return run.kind === "timed_out" || run.kind === "hung" ? "ending" : "none";
+  });
 
   return {
     async look({ gpus, jobs, faults }, signal) {
@@ -104,16 +120,14 @@ export function createRunWatch(options: RunWatchOptions): RunWatch {
         now,
       );
       known = left;
-      const ends: RunEnd[] = [];
       for (const group of ended) {
-        const { kind, id } = group[0]?.owner ?? {};
         const hasRestarted = group.every(({ startedAt }) => startedAt !== null && startedAt < bootedAt - 5);
-        const slurm = kind === "slurm" && id !== undefined ? await slurmEnd(id, signal) : null;
-        ends.push(describeRunEnd(group, slurm ?? (hasRestarted ? nodeRestarted : null)));
+        ends.add(group, hasRestarted ? nodeRestarted : null, now);
       }
-      return { runs: toNodeRuns(known, now), ended: ends };
+      return { runs: toNodeRuns(known, now), ended: await ends.take(known, now, signal) };
     },
-    remembered: () => known.filter(({ process }) => process !== "ended").map(rememberedRank),
+    remembered: () =>
+      [...known.filter(({ process }) => process !== "ended"), ...ends.held].map(rememberedRank),
   };
 }
 

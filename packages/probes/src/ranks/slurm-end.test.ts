@@ -8,7 +8,7 @@ it("reads how a job of Slurm ended", () => {
   expect(parseSlurmEnd(job("FAILED", "1:0"))).toEqual({ failed: true, reason: "Slurm: failed, exit code 1" });
   expect(parseSlurmEnd(job("OUT_OF_MEMORY", "0:125"))).toEqual({
     failed: true,
-    reason: "Slurm: out of memory, signal 125",
+    reason: "Slurm: out of memory",
   });
   expect(parseSlurmEnd(job("TIMEOUT"))).toEqual({ failed: true, reason: "Slurm: timeout" });
   expect(parseSlurmEnd(job("COMPLETED"))).toEqual({ failed: false, reason: "Slurm: completed" });
@@ -21,7 +21,17 @@ it("takes a cancelled job neither for a success nor for a failure", () => {
   });
 });
 
-it("says nothing of a job that goes on, or of a text that it does not know", () => {
-  expect(parseSlurmEnd(job("RUNNING"))).toBeNull();
-  expect(parseSlurmEnd("slurm_load_jobs error: Invalid job id specified")).toBeNull();
+it.each([
+  [job("RUNNING"), "running"],
+  [job("COMPLETING", "0:15"), "ending"],
+  ["slurm_load_jobs error: Socket timed out on send/recv operation", "ending"],
+  [job("PENDING"), "none"],
+  ["slurm_load_jobs error: Invalid job id specified", "none"],
+])("finds no end in %s", (text, wanted) => {
+  expect(parseSlurmEnd(text)).toBe(wanted);
+});
+
+it("reads the line of its own task in an array", () => {
+  const other = job("FAILED", "1:0").replace("4711", "47110");
+  expect(parseSlurmEnd(`${other}\n${job("COMPLETED")}`, "4711")).toMatchObject({ failed: false });
 });

@@ -10,15 +10,29 @@ const failures: ReadonlySet<string> = new Set([
   "TIMEOUT",
 ]);
 
-/** Reads `scontrol show job ID -o`. Null while the job goes on, as with the next step. */
-export function parseSlurmEnd(text: string): EndReason | null {
-  const [, state = ""] = /\bJobState=(\w+)/.exec(text) ?? [];
-  const [, code = "0", signal = "0"] = /\bExitCode=(\d+):(\d+)/.exec(text) ?? [];
-  if (state === "" || /^(?:RUNNING|PENDING|SUSPENDED|CONFIGURING|REQUEUED?)$/.test(state)) return null;
+/**
+ * What Slurm says of a job whose ranks have ended:
+ *
+ * - `ending`: its epilog runs, or Slurm does not answer. It will know soon.
+ * - `running`: the batch script goes on.
+ * - `none`: Slurm will never know, as of a job that it has forgotten or put back into the queue.
+ */
+export type SlurmEnd = EndReason | "ending" | "running" | "none";
+
+/** Reads what `scontrol show job ID -o` printed, or its error. For the first id of an array it prints all tasks. */
+export function parseSlurmEnd(text: string, id?: string): SlurmEnd {
+  const line = text.split("\n").find((each) => each.startsWith(`JobId=${id} `)) ?? text;
+  const [, state = ""] = /\bJobState=(\w+)/.exec(line) ?? [];
+  const [, code = "0", signal = "0"] = /\bExitCode=(\d+):(\d+)/.exec(line) ?? [];
+  if (state === "") return /timed out|unable to contact|zero bytes/i.test(text) ? "ending" : "none";
+  if (/^(?:COMPLETING|STAGE_OUT)$/.test(state)) return "ending";
+  if (/^(?:RUNNING|SUSPENDED|STOPPED|SIGNALING|RESIZING)$/.test(state)) return "running";
+  if (/^(?:PENDING|CONFIGURING|REQUEUE)/.test(state)) return "none";
   const isBad = code !== "0" || signal !== "0";
-  const failed = failures.has(state) || (state === "COMPLETING" && isBad);
-  const isGood = (state === "COMPLETED" || state === "COMPLETING") && !isBad;
+  const isGood = state === "COMPLETED" && !isBad;
   const exit = signal === "0" ? `, exit code ${code}` : `, signal ${signal}`;
   const words = state.toLowerCase().replaceAll("_", " ");
-  return { failed: failed ? true : isGood ? false : null, reason: `Slurm: ${words}${isBad ? exit : ""}` };
+  // "0:125" is Slurm's mark for that, and no signal.
+  const detail = isBad && state !== "OUT_OF_MEMORY" ? exit : "";
+  return { failed: failures.has(state) ? true : isGood ? false : null, reason: `Slurm: ${words}${detail}` };
 }

@@ -17,7 +17,9 @@ const pastJob = jobOwnerSchema.extend({
   step: maybeNumber,
   loss: lossSchema.nullable(),
   checkpoint: savedStepSchema.nullable(),
-  lostGpuHours: maybeNumber.describe("Since the last checkpoint of a job that failed."),
+  lostGpuHours: maybeNumber.describe(
+    "Since the last checkpoint of a job that failed. Null is unknown: it marked no checkpoint.",
+  ),
 });
 /** A job that has ended. */
 export interface PastJob extends Shape<typeof pastJob> {}
