@@ -10,7 +10,7 @@ import type { LatestGpuReport } from "./latest-gpu-report.ts";
 import { readMissingGpus } from "./missing-gpus.ts";
 import { createNvlinkWatch } from "./nvlink.ts";
 import { type GpuHardware, readGpuHardware } from "./pci-devices.ts";
-import { answerOf, gpusCalledLost, saysNoDevices } from "./smi-failure.ts";
+import { answerOf, gpusCalledLost, saysNoDevices, saysWrongLibraries } from "./smi-failure.ts";
 import { inforomRemarks } from "./smi-notices.ts";
 import { parseSmi, type SmiReport } from "./smi-parse.ts";
 import { createSmi } from "./smi-program.ts";
@@ -168,6 +168,7 @@ export function createGpuProbe(options: GpuProbeOptions): Probe {
         const report = bare === null ? null : await withRemarks(bare, signal);
         const read = { report, fault };
         const seenAt = nowSeconds();
+        roster.hasWrongLibraries = !isContainer && saysWrongLibraries(run);
         for (const { busId, index, uuid, recoveryAction, tellsRecovery } of read.report?.gpus ?? [])
           roster.update({
             busId,

@@ -31,6 +31,8 @@ export interface GpuRoster {
   requestQuery(): void;
   /** Grows with each alarm. */
   readonly queryRequests: number;
+  /** The host's own libraries do not fit its driver, as after an update without a reboot. nvidia-smi sets it. */
+  hasWrongLibraries: boolean;
   labels(busId: string): { readonly gpu: string; readonly uuid: string };
   /** For people: the GPU's number, with its bus id where another GPU got that number later. */
   nameOf(busId: string): string;
@@ -65,6 +67,7 @@ export function createGpuRoster(): GpuRoster {
     return gpu.seenAt - lastAt >= settleSeconds && nowSeconds - gpu.seenAt <= freshSeconds;
   };
   return {
+    hasWrongLibraries: false,
     update: ({ busId, index, uuid, recoveryAction, seenAt }) =>
       put(busId, { index, uuid, recoveryAction, seenAt }),
     introduce: (busId, uuid) => {

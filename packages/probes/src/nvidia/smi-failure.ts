@@ -52,9 +52,15 @@ const exitCodes: Readonly<Record<number, Advice>> = {
   255: { reason: "an internal driver error", action: driver, inContainer: askHost },
 };
 
+const wrongLibraries = /driver\/library version mismatch/i;
+
+export function saysWrongLibraries(run: ProgramRun): boolean {
+  return run.kind === "exited" && run.code !== 0 && wrongLibraries.test(run.stdout + run.stderr);
+}
+
 const messages: readonly (readonly [RegExp, Advice])[] = [
   [
-    /driver\/library version mismatch/i,
+    wrongLibraries,
     {
       reason: "driver and NVML library have different versions",
       action: updated,

@@ -199,8 +199,9 @@ export const gpuFaults: Readonly<Record<GpuFaultKind, CatalogedFault>> = {
   },
   gpu_program_error: {
     severity: "info",
-    meaning: "A program used the GPU wrongly (Xid 13, 31, 43 or 45). The GPU is fine.",
-    howToTell: "`dmesg -T | grep Xid` on the node shows the error and the program that made it.",
+    meaning:
+      "A program used the GPU wrongly (Xid 13, 31, 43 or 45), or brought libraries that do not fit the driver. The GPU is fine.",
+    howToTell: "`dmesg -T | grep NVRM` on the node shows the error and the program that made it.",
     action: "Read the log of the job.",
     looks: 1,
   },

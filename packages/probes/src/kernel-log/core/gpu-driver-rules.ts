@@ -1,4 +1,5 @@
-import { day, type FaultRule } from "./fault-rule.ts";
+import { day, type FaultRule, minute } from "./fault-rule.ts";
+import type { KeptFault } from "./kernel-memory.ts";
 
 const amd = "^amdgpu ([0-9a-f:.]+): (?:amdgpu: )?(?:\\{\\d+\\})?";
 const gsp =
@@ -15,10 +16,19 @@ export const gpuDriverRules: readonly FaultRule[] = [
       /^NVRM: (?:GPU )?([0-9a-f:.]*?):? ?(?:RmInitAdapter failed|rm_init_adapter\S* failed)/i,
       /^NVRM: BAR\d is 0M @ 0x0 \(PCI:([0-9a-f:.]+)\)/,
       new RegExp(`${amd}.*Fatal error during GPU init`),
-      /^NVRM: (API mismatch)/,
       /^NVRM: (?:The NVIDIA (probe routine) failed|None of the NVIDIA devices were (initialized))/i,
     ],
     windowSeconds: day,
+  },
+  {
+    // The driver runs, and has refused one program. Where the host's own libraries are the wrong ones, nvidia-smi fails too.
+    name: "gpu_client",
+    kind: "gpu_program_error",
+    summary: "A program brought NVIDIA libraries that do not fit the driver (%)",
+    shapes: [/^NVRM: API mismatch(?:: the client '([^']+)')?/],
+    advice:
+      "The GPUs are fine. Remove the driver's libraries, such as libcuda.so, from the image of the job: the container runtime brings those of the node.",
+    windowSeconds: 10 * minute,
   },
   {
     name: "gpu_taken",
@@ -64,3 +74,10 @@ export const gpuDriverRules: readonly FaultRule[] = [
     windowSeconds: day,
   },
 ];
+
+/** Where the host's own libraries do not fit the driver, it is no mistake of a program: no new one can use the GPUs. */
+export function ofHostLibraries(fault: KeptFault): KeptFault {
+  if (fault.key !== "gpu_client/host" && fault.key !== "gpu_client/nvidia-smi") return fault;
+  const advice = "Drain the node, then reboot it: the driver was updated, and the old one is still loaded.";
+  return { ...fault, key: "gpu_driver/API mismatch", subject: "API mismatch", severity: "critical", advice };
+}

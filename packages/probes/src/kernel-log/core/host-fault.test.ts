@@ -184,7 +184,8 @@ describe("faults of the host", () => {
         gpu_driver/0000:3b:00.0  NVRM: GPU 0000:3b:00.0: RmInitAdapter failed! (0x26:0xffff:1290)
         gpu_driver/0000:3b:00.0  NVRM: GPU 0000:3b:00.0: rm_init_adapter failed, device minor number 0
         gpu_driver/0000:68:00.0  amdgpu 0000:68:00.0: amdgpu: Fatal error during GPU init
-        gpu_driver/API mismatch  NVRM: API mismatch: the client has the version 535.1, but
+        gpu_client/host          NVRM: API mismatch: the client has the version 535.1, but
+        gpu_client/python3       NVRM: API mismatch: the client 'python3' (pid 4242)
         gpu_taken/3              NVRM: The NVIDIA probe routine was not called for 3 device(s).
         gpu_reset/GPU0           NVRM: GPU0 _kgspRpcRecvPoll: GSP RM heartbeat timed out
         gpu_reset/host           NVRM: _kgspRpcRecvPoll: GSP RM heartbeat timed out

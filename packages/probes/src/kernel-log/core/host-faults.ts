@@ -22,7 +22,9 @@ export interface HostFaults {
 
 /** @param sameBoot Whether the saved faults are of the boot that runs. */
 export function createHostFaults(saved: KernelMemory | null, sameBoot: boolean): HostFaults {
-  const book = createOpenFaults(sameBoot ? (saved?.hostFaults ?? []) : []);
+  // Older versions blamed the host for the libraries of a program.
+  const kept = (saved?.hostFaults ?? []).filter(({ key }) => key !== "gpu_driver/API mismatch");
+  const book = createOpenFaults(sameBoot ? kept : []);
   const kinds = new Map(hostFaultNames.map((kind) => [kind, saved?.kindCounts[kind] ?? 0]));
   let passesGpusOn = sameBoot && saved?.passesGpusOn === true;
   let killed: string | undefined;
@@ -62,8 +64,8 @@ export function createHostFaults(saved: KernelMemory | null, sameBoot: boolean):
       kinds.set(kind, (kinds.get(kind) ?? 0) + 1);
       counted += 1;
       if (nowSeconds - at > fault.windowSeconds) return true;
-      const kept = book.note(rest, line.bootId, at);
-      if (kept.count === kept.needed) changes += 1;
+      const { count, needed } = book.note(rest, line.bootId, at);
+      if (count === needed) changes += 1;
       return true;
     },
     current: (nowSeconds) => book.current(nowSeconds),

@@ -318,6 +318,41 @@ describe("one cause", () => {
     expect(summaries(one)).toEqual(["critical gpu_lost gpu:0000:3b:00.0"]);
   });
 
+  it.each([
+    ["(PCI ID: 10de:2b85)", "installed in this system requires use of the NVIDIA open kernel modules."],
+    ["installed in the system", "requires auto onlining mode online_movable enabled in"],
+    ["(PCI ID: 10de:2b85)", "says what no driver has said yet"],
+  ])("does not swallow those of other GPUs, after a message that goes on with %s %s", (first, second) => {
+    const one = host();
+    one.write(
+      now,
+      `NVRM: The NVIDIA GPU 0000:01:00.0 ${first}`,
+      `NVRM: ${second}`,
+      "NVRM: Xid (PCI:0000:41:00): 79, pid='<unknown>', name=<unknown>, GPU has fallen off the bus.",
+      "NVRM: Xid (PCI:0000:81:00): 48, pid=4242, name=python3, DBE (double bit error) ECC Error",
+    );
+    expect(summaries(one).toSorted()).toEqual([
+      "critical gpu_lost gpu:0000:41:00.0",
+      "critical gpu_needs_reset gpu:0000:81:00.0",
+    ]);
+  });
+
+  it("is a dead GPU also where other messages stand between its lines", () => {
+    const one = host();
+    one.write(now, ...deadGpu.flatMap((line) => [line, "eth0: link up", "NVRM: loading something else"]));
+    expect(summaries(one)).toEqual(["critical gpu_lost gpu:0000:b3:00.0"]);
+  });
+
+  it("of libraries that do not fit the driver is the program, unless the host's nvidia-smi has them too", () => {
+    const one = host();
+    one.write(now, "NVRM: API mismatch: the client has the version 535.183.01, but");
+    expect(summaries(one)).toEqual(["info gpu_program_error node"]);
+    expect(summaries(one, now + 601)).toEqual([]);
+    one.write(now + 700, "NVRM: API mismatch: the client 'nvidia-smi' (pid 7)");
+    one.roster.hasWrongLibraries = true;
+    expect(summaries(one, now + 700)).toEqual(["critical gpu_driver_failed node"]);
+  });
+
   it("is the error with a number, where the driver also asks for a reset without one", () => {
     const one = host();
     one.write(now, "NVRM: GPU0 _kgspRpcRecvPoll: GSP RM heartbeat timed out", xid(119));

@@ -1,6 +1,7 @@
 import type { GpuError } from "@ringrift/protocol";
 import type { GpuRoster } from "../../nvidia/gpu-roster.ts";
 import { clearedSubject, isDriverLoad } from "./ending-line.ts";
+import { ofHostLibraries } from "./gpu-driver-rules.ts";
 import { gpuFault, judgedAnew, tellsRecovered } from "./gpu-fault.ts";
 import { createHostFaults } from "./host-faults.ts";
 import type { KernelLine } from "./kernel-line.ts";
@@ -224,7 +225,8 @@ export function createKernelFaults(
     hostFaults: (nowSeconds) =>
       ofHost
         .current(nowSeconds)
-        .filter((fault) => !needsNoReset(fault, Number.NEGATIVE_INFINITY, nowSeconds)),
+        .filter((fault) => !needsNoReset(fault, Number.NEGATIVE_INFINITY, nowSeconds))
+        .map((fault) => (roster.hasWrongLibraries ? ofHostLibraries(fault) : fault)),
     suspectGpus: (nowSeconds) => programFailures.suspects(nowSeconds),
     errors: (nowSeconds) => {
       errors = errors.filter((error) => nowSeconds - error.at <= errorAgeSeconds);

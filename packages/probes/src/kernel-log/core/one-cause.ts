@@ -21,7 +21,7 @@ export function withoutFollowers(
       return !(
         brokenGpus.some((gpu) => isNear(gpu, fault)) ||
         hasOther(ofGpuByBus) ||
-        (subject === "initialized" && hasOther(/^gpu_/))
+        (subject === "initialized" && hasOther(/^gpu_(?!client)/))
       );
     if (key.startsWith("gpu_hang/")) return !hasOther(/^gpu_hardware\//);
     if (key.startsWith("filesystem_error/"))

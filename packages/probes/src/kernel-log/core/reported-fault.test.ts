@@ -70,7 +70,7 @@ describe("a fault of the host", () => {
     ],
     [
       "NVRM: API mismatch: the client has the version 535.1, but",
-      "critical gpu_driver_failed node: The GPU driver could not start (API mismatch)",
+      "info gpu_program_error node: A program brought NVIDIA libraries that do not fit the driver",
     ],
     [
       "Memory cgroup out of memory: Killed process 4242 (python) total-vm:1kB",

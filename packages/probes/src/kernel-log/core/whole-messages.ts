@@ -1,17 +1,25 @@
+/** The one message that has its GPU in one line and its fault in another. `#` stands for a number of the GPU. */
+const deadGpu =
+  "NVRM: The NVIDIA GPU # (PCI ID: #) installed in this system has fallen off the bus and is not responding to commands.";
+const numbers = /\b[0-9a-f]{4,8}:[0-9a-f:.]+/gi;
+
 /**
- * Puts together what the driver says of a GPU in three lines, and takes apart records of several lines. In a
- * file the three may be lines of their own.
+ * Takes apart records of several lines, and puts together what the driver says of a dead GPU. A line is joined only where it goes on
+ * with that sentence, word for word: every other message stands by itself.
  *
  * @returns A function that takes the messages of a log in their order.
  */
 export function createWholeMessages(): (message: string) => readonly string[] {
   let opening: string | null = null;
   const whole = (line: string): string => {
-    const isNext = opening !== null && line.startsWith("NVRM: ");
-    const text: string = isNext ? `${opening} ${line.slice("NVRM: ".length)}` : line;
-    const isOpen = text.startsWith("NVRM: The NVIDIA GPU ") && !/ commands| release|\.ko/.test(text);
-    opening = isOpen ? text.slice(0, 300) : null;
-    return text;
+    if (!line.startsWith("NVRM: ")) return line;
+    const joined = `${opening} ${line.slice("NVRM: ".length)}`;
+    const goesOn = opening !== null && beginsSentence(joined);
+    if (goesOn) opening = joined;
+    else if (line.startsWith("NVRM: The NVIDIA GPU ")) opening = beginsSentence(line) ? line : null;
+    // Once it has said what is wrong, the rest would say it a second time.
+    if (opening?.includes("fallen off the bus")) opening = null;
+    return goesOn ? joined : line;
   };
   return (message) =>
     message
@@ -19,4 +27,8 @@ export function createWholeMessages(): (message: string) => readonly string[] {
       .map((line) => line.trim())
       .filter((line) => line !== "")
       .map(whole);
+}
+
+function beginsSentence(text: string): boolean {
+  return deadGpu.startsWith(text.replaceAll(numbers, "#").replaceAll(/\s+/g, " "));
 }
