@@ -218,6 +218,9 @@ export function createHostChecks(options: HostChecksOptions): HostChecks {
       for (const { name, comparesParts } of probes) if (comparesParts === true) report.forgetFailures(name);
       await parts.accept();
     },
-    families: () => [...metrics.families(), ...(textfiles?.families() ?? [])],
+    families: () => [
+      ...metrics.families(),
+      ...(textfiles?.families() ?? []).map((family) => ({ ...family, keepsName: true })),
+    ],
   };
 }

@@ -25,7 +25,7 @@ export function* expositionParts(
   format: ExpositionFormat,
 ): Generator<string, void> {
   const headed = new Set<string>();
-  for (const family of mergeByName(families)) {
+  for (const family of mergeByName(format === "text" ? families : withAllowedTypes(families))) {
     // In OpenMetrics a gauge `x` and a counter `x_total` would be one family of two types.
     const headName = format === "openmetrics" ? openMetricsName(family.name, family.type) : family.name;
     if (headed.has(headName)) continue;
@@ -57,6 +57,16 @@ interface Merged {
   readonly texts: string[];
 }
 
+/** In OpenMetrics a counter ends in `_total`, and takes the name without it too. */
+function withAllowedTypes(families: readonly MetricFamily[]): readonly MetricFamily[] {
+  const kept = new Set(families.flatMap(({ name, keepsName }) => (keepsName === true ? name : [])));
+  return families.map((family) => {
+    const { name, type, keepsName } = family;
+    const isForbidden = keepsName === true && type === "counter" && kept.has(name.replace(/_total$/, ""));
+    return isForbidden ? { ...family, type: "unknown" } : family;
+  });
+}
+
 function mergeByName(families: readonly MetricFamily[]): Merged[] {
   const byName = new Map<string, Merged>();
   for (const family of families) {
@@ -79,7 +89,8 @@ function withoutSeries(text: string, unwanted: ReadonlySet<string>): string {
 }
 
 /** Counters and info metrics carry their suffix on every line in both formats. */
-function fullName({ name, type }: MetricFamily): string {
+function fullName({ name, type, keepsName }: MetricFamily): string {
+  if (keepsName === true) return name;
   if (type === "counter" && !name.endsWith("_total")) return `${name}_total`;
   if (type === "info" && !name.endsWith("_info")) return `${name}_info`;
   return name;

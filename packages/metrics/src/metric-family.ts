@@ -17,6 +17,8 @@ export interface MetricFamily {
   readonly name: string;
   readonly type: MetricType;
   readonly help: string;
+  /** Somebody else chose the name, and it gets no suffix. Where OpenMetrics does not allow it for a counter, that has no type there. */
+  readonly keepsName?: boolean;
   /** Base unit; default: the one that the name ends in, if any. */
   readonly unit?: string;
   readonly samples: readonly MetricSample[];

@@ -18,6 +18,7 @@ export type TextfileReading =
   | { readonly ok: true; readonly families: readonly TextFamily[] }
   | { readonly ok: false; readonly line: number; readonly problem: string };
 
+const noHelp = "From a text file on this host.";
 const maxSamples = 2000;
 const maxLabels = 20;
 const maxLabelLength = 200;
@@ -55,10 +56,23 @@ export function parseTextfile(text: string): TextfileReading {
     else list.push(sample);
   }
   const families = [...samples].map(([name, list]) => {
-    const { type = "unknown", help = "From a text file on this host." } = heads.get(name) ?? {};
+    const { type = "unknown", help = noHelp } = heads.get(name) ?? {};
     return { name, type, help, samples: list };
   });
   return { ok: true, families };
+}
+
+/** The families of all files, one for each name. It has the type that the files give it, where they agree and its values allow that. */
+export function joinFamilies(families: readonly TextFamily[]): readonly TextFamily[] {
+  return [...Map.groupBy(families, ({ name }) => name)].map(([name, all]) => {
+    const samples = all.flatMap((family) => family.samples);
+    const [said = "unknown", other] = new Set(
+      all.map(({ type }) => type).filter((type) => type !== "unknown"),
+    );
+    const isWrong = other !== undefined || (said === "counter" && samples.some(({ value }) => !(value >= 0)));
+    const help = all.find((family) => family.help !== noHelp)?.help ?? noHelp;
+    return { name, type: isWrong ? "unknown" : said, help, samples };
+  });
 }
 
 /** @returns what is wrong with the line; null when nothing is. */

@@ -6,7 +6,7 @@ import { hostProbe } from "../host/host-probe.ts";
 import type { Judgement } from "../judgement.ts";
 import type { Probe } from "../probe.ts";
 import { isLeftoverFile } from "./leftover-file.ts";
-import { parseTextfile, type TextFamily } from "./textfile-parse.ts";
+import { joinFamilies, parseTextfile, type TextFamily } from "./textfile-parse.ts";
 
 /** Metric files of a folder: the check that watches over them, and what they say. */
 export interface Textfiles {
@@ -106,7 +106,7 @@ export function createTextfiles(folder: string, nowSeconds: () => number): Textf
           .filter((file) => file.endsWith(".prom") && !isLeftoverFile(file))
           .sort();
         const readings = all.slice(0, maxFiles).map((file) => readFile(folder, file, nowSeconds()));
-        const families = readings.flatMap((reading) => reading.families);
+        const families = joinFamilies(readings.flatMap((reading) => reading.families));
         let left = maxSeries;
         current = families.map((family) => {
           const samples = family.samples.slice(0, left);
