@@ -55,6 +55,11 @@ it("A user's own stages have their signal from a folder, a command and reports",
   await printed(/^sync +agent-1 .* command \/bin\/sh .*\n? *failed [\d.]+ s ago: exit code 2: no route to/m);
 });
 
+it("The last step and the last loss of a stage are shown, each with its age", async () => {
+  await fetch(`${agent.url}/v1/pipeline/labelling`, { method: "POST", body: '{"step": 1200, "loss": 2.1}' });
+  await printed(/^labelling .* 1200 \([\d.]+ s ago\) +2\.1 \([\d.]+ s ago\)/m);
+});
+
 it("A folder without new files for longer than the limit is overdue, and a reload takes over other limits", async () => {
   const old = Date.now() / 1000 - 7200;
   utimesSync(join(directory, "exports/monday.npz"), old, old);

@@ -202,12 +202,14 @@ describe("the page", () => {
   });
 
   it("shows each stage of the pipeline with its age, its limit and its last failure", async () => {
-    const body = JSON.stringify({ success: false, error: "no space in /scratch" });
+    const body = JSON.stringify({ loss: 2.1, success: false, error: "no space in /scratch" });
     await fetch(`${cluster.agents[0]?.url}/v1/pipeline/training`, { method: "POST", body });
     const { page } = await openPage(browser, `${server(0).url}/#/pipeline`);
     const row = page.getByRole("row").filter({ hasText: "training" });
     await row.waitFor({ timeout: 20_000 });
-    expect(await row.textContent()).toMatch(/unknown.*never.*24 h.*reports.*Failed .* ago: no space in/);
+    expect(await row.textContent()).toMatch(
+      /unknown.*never.*24 h.*reports.*2\.1 .* ago.*Failed .* ago: no space in/,
+    );
   });
 
   it("opens a node, and a link shows a colleague the same", async () => {

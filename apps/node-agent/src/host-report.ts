@@ -87,7 +87,14 @@ const figures = ["daemons", "stages", "runs"] as const;
 const essence: { readonly [Key in keyof NodeFacts]?: (value: NodeFacts[Key]) => unknown } = {
   daemons: (daemons) => daemons.map(essenceOfDaemon),
   stages: (stages) =>
-    stages.map(({ stage, state, reason, failure }: StageReport) => [stage, state, reason, failure?.text]),
+    stages.map(({ stage, state, reason, failure, step, loss }: StageReport) => [
+      stage,
+      state,
+      reason,
+      failure?.text,
+      !step,
+      !loss,
+    ]),
   faults: (faults) =>
     faults.map(({ ageSeconds, backSeconds, ...fault }: OpenFault) => [fault, backSeconds === undefined]),
   // `setRuns` says when they have changed.

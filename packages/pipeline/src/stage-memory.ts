@@ -1,4 +1,4 @@
-import { jobOwnerSchema, type Shape } from "@ringrift/protocol";
+import { jobOwnerSchema, lossSchema, type Shape } from "@ringrift/protocol";
 import { z } from "zod";
 
 /** The fields of the file that hold a time. */
@@ -8,6 +8,8 @@ export const stageTimes: readonly string[] = [
   "successAt",
   "failureAt",
   "newestDataAt",
+  "stepAt",
+  "lossAt",
 ];
 
 const time = z.number().nullable();
@@ -20,6 +22,10 @@ const stage = z.object({
   newestDataAt: time,
   /** Where its signals came from, where that was no report. Absent in older files, as is what follows. */
   source: z.string().optional(),
+  /** When the last step and the last loss were reported. */
+  stepAt: z.number().optional(),
+  loss: lossSchema.optional(),
+  lossAt: z.number().optional(),
   /** What went wrong last. */
   failure: z.string().optional(),
   /** The jobs that reported it, the last one first. */

@@ -30,7 +30,8 @@ export function reportStage(
   const silentSeconds = nowSeconds - memory.firstReportAt;
   if (hasNoReports && silentSeconds > limitSeconds)
     overdue.push(`no progress, success or data in ${durationText(silentSeconds)}`);
-  const { failureAt, failure, jobs } = memory;
+  const { failureAt, failure, jobs, step, loss, lossAt = null } = memory;
+  const [stepAge, lossAge] = [ageOf(memory.stepAt ?? memory.progressAt), ageOf(lossAt)];
   return {
     stage: name,
     ...judged(overdue, hasNoReports, unclear, limitSeconds),
@@ -40,6 +41,8 @@ export function reportStage(
     limitSeconds,
     source: sourceText(from),
     ...(jobs === undefined ? {} : { jobs }),
+    ...(step === null || stepAge === null ? {} : { step: { value: step, ageSeconds: stepAge } }),
+    ...(loss === undefined || lossAge === null ? {} : { loss: { value: loss, ageSeconds: lossAge } }),
     ...(failureAt === null
       ? {}
       : { failure: { text: failure ?? "", ageSeconds: Math.max(0, nowSeconds - failureAt) } }),

@@ -123,3 +123,13 @@ describe("the pipeline", () => {
     expect(stages.state(9 * hour)).toBe("unhealthy");
   });
 });
+
+it("the last step and the last loss each have their own age, also after a restart", () => {
+  const stages = createStages();
+  stages.record("training", { step: 1200, loss: "nan" }, 1000);
+  stages.record("training", { step: 1300 }, 1060);
+  stages.record("training", { success: true }, 1090);
+  expect(createStages(undefined, stages.memory()).reports(1100)).toMatchObject([
+    { step: { value: 1300, ageSeconds: 40 }, loss: { value: "NaN", ageSeconds: 100 } },
+  ]);
+});

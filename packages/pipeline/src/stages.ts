@@ -12,7 +12,7 @@ import { ReportedRuns } from "./runs/reported-runs.ts";
 import { defaultStages, type StageDefinition, sourceText } from "./stage-definition.ts";
 import type { PipelineMemory, StageMemory } from "./stage-memory.ts";
 import { reportStage } from "./stage-report.ts";
-import { failureIn, invalidReport, type TrainerReport } from "./trainer-report.ts";
+import { failureIn, invalidReport, lossIn, type TrainerReport } from "./trainer-report.ts";
 
 /** How far a trainer's clock may be ahead of ours. */
 const clockToleranceSeconds = 300;
@@ -95,6 +95,7 @@ export function createStages(
       progressAt: slowestAt ?? before?.progressAt ?? null,
       newestDataAt: report.newestDataAt ?? before?.newestDataAt ?? null,
       ...resultsIn(report, before, nowSeconds),
+      ...figuresIn(report, before, nowSeconds),
       ...(source === undefined ? {} : { source }),
       ...(jobs === undefined ? {} : { jobs }),
     });
@@ -143,6 +144,21 @@ function resultsIn(
     successAt: report.success === true ? nowSeconds : successAt,
     failureAt,
     ...(failure === undefined ? {} : { failure }),
+  };
+}
+
+/** The last loss, and when it and the last step came. */
+function figuresIn(
+  report: TrainerReport,
+  before: StageMemory | undefined,
+  nowSeconds: number,
+): Pick<StageMemory, "stepAt" | "loss" | "lossAt"> {
+  const stepAt = report.step === undefined ? before?.stepAt : nowSeconds;
+  const loss = lossIn(report) ?? before?.loss;
+  const lossAt = report.loss === undefined ? before?.lossAt : nowSeconds;
+  return {
+    ...(stepAt === undefined ? {} : { stepAt }),
+    ...(loss === undefined || lossAt === undefined ? {} : { loss, lossAt }),
   };
 }
 

@@ -1,5 +1,6 @@
 import {
   durationText,
+  figureText,
   type PipelineAnswer,
   pipelineAnswerSchema,
   type StatusStage,
@@ -12,7 +13,7 @@ import { age, columnTable, stateWord } from "../screens/table.ts";
 export function addPipeline(program: Command, line: CommandLine): void {
   program
     .command("pipeline")
-    .description("show whether training may run, and each stage with the age of its last signal")
+    .description("show whether training may run, and each stage with its last signal, step and loss")
     .addHelpText("after", examples("ringrift pipeline --json"))
     .action(async () => {
       const { value } = await line.ask((server) => getAnswer("/v1/pipeline", pipelineAnswerSchema, server));
@@ -32,11 +33,21 @@ function pipelineScreen({ state, known, text, stages }: PipelineAnswer): string 
       { heading: "LAST SIGNAL", cell: ({ ageSeconds = null }) => age(ageSeconds) },
       { heading: "LIMIT", cell: ({ limitSeconds }) => (limitSeconds ? durationText(limitSeconds) : "") },
       { heading: "SOURCE", cell: ({ source = "" }) => source, spare: 1 },
+      ...(stages.some(({ step, loss }) => step ?? loss) ? figureColumns : []),
       { heading: "WHY", cell: whyText },
     ],
     stages,
   );
   return `${answer}\n\n${table}`;
+}
+
+const figureColumns = [
+  { heading: "STEP", cell: ({ step }: StatusStage) => figureWithAge(step) },
+  { heading: "LOSS", cell: ({ loss }: StatusStage) => figureWithAge(loss) },
+];
+
+function figureWithAge(figure: StatusStage["loss"]): string {
+  return figure === undefined ? "" : `${figureText(figure.value)} (${age(figure.ageSeconds)})`;
 }
 
 function whyText({ reason, failure }: StatusStage): string {

@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { signalStates } from "../messages/check-report.ts";
+import { stageFigures } from "../messages/node-report.ts";
 import type { Shape } from "../shape.ts";
 
 const known = z
@@ -15,6 +16,7 @@ const stage = z.object({
   ageSeconds: ageSeconds.optional().describe("Age of its last signal. Null for none."),
   limitSeconds: z.number().optional().describe("It is overdue when a signal is older."),
   source: z.string().optional().describe("Where its signal comes from, such as `folder /data/exports`."),
+  ...stageFigures,
   failure: z.object({ text: z.string(), ageSeconds: z.number() }).optional().describe("Its last failure."),
 });
 /** One stage of the pipeline on one node. */

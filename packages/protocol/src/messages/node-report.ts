@@ -11,7 +11,7 @@ import {
   maxListedProcesses,
   nodeJobSchema,
 } from "./node-job.ts";
-import { maxRunsPerNode, nodeRunSchema } from "./node-run.ts";
+import { lossSchema, maxRunsPerNode, nodeRunSchema } from "./node-run.ts";
 
 const short = z.string().max(200);
 const text = z.string().max(1000);
@@ -118,6 +118,18 @@ export interface DaemonHealth extends Shape<typeof daemonHealthSchema> {}
 /** Most jobs that a node remembers for a stage. */
 export const maxJobsPerStage = 8;
 
+/** What a stage has reported last, each with its age. */
+export const stageFigures = {
+  step: z
+    .object({ value: z.number(), ageSeconds: z.number() })
+    .optional()
+    .describe("The last step that it reported."),
+  loss: z
+    .object({ value: lossSchema, ageSeconds: z.number() })
+    .optional()
+    .describe("The last loss that it reported."),
+};
+
 const stageReport = z.object({
   stage: short,
   state: z.enum(signalStates),
@@ -131,6 +143,7 @@ const stageReport = z.object({
   source: text.optional(),
   /** The jobs that reported it, the last one first. */
   jobs: z.array(jobOwnerSchema).max(maxJobsPerStage).optional(),
+  ...stageFigures,
   /** Its last failure. */
   failure: z.object({ text, ageSeconds: z.number() }).optional(),
 });

@@ -1,4 +1,4 @@
-import type { PipelineAnswer, StatusStage } from "@ringrift/protocol";
+import { figureText, type PipelineAnswer, type StatusStage } from "@ringrift/protocol";
 import type { JSX } from "preact";
 import { nodeLink } from "../address.ts";
 import { useAnswer } from "../ask.ts";
@@ -6,6 +6,15 @@ import { State } from "../sign.tsx";
 import { type Column, Table } from "../table.tsx";
 import { span } from "../words.ts";
 import { Page } from "./page.tsx";
+
+function figureWithAge(figure: StatusStage["loss"]): JSX.Element | string {
+  if (figure === undefined) return "";
+  return (
+    <>
+      {figureText(figure.value)} <span class="dim">{span(0, figure.ageSeconds)} ago</span>
+    </>
+  );
+}
 
 const columns: readonly Column<StatusStage>[] = [
   { name: "Stage", value: ({ stage }) => stage, choice: true },
@@ -22,6 +31,8 @@ const columns: readonly Column<StatusStage>[] = [
     show: ({ limitSeconds }) => (limitSeconds === undefined ? "unknown" : span(0, limitSeconds)),
   },
   { name: "Source", value: ({ source }) => source ?? null },
+  { name: "Step", value: ({ step }) => step?.value ?? null, show: ({ step }) => figureWithAge(step) },
+  { name: "Loss", value: ({ loss }) => loss?.value ?? null, show: ({ loss }) => figureWithAge(loss) },
   {
     name: "Why",
     isText: true,
