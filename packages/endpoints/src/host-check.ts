@@ -1,21 +1,26 @@
-import { readFile } from "node:fs/promises";
-import { hostname } from "node:os";
+import type { HttpBindings } from "@hono/node-server";
 import type { MiddlewareHandler } from "hono";
-import { isKnownHost, nameInUrl, ownNames, plainName } from "./host-names.ts";
+import { isKnownHost, nameInUrl, plainName } from "./host-names.ts";
+import { leadsHere } from "./leads-here.ts";
 import { problem } from "./problem.ts";
+
+const mostNames = 1000;
 
 /** Refuses calls whose `Host` is neither an address, nor a name of this host, nor `listenHost`, nor the host of one of these URLs. */
 export function checkHost(listenHost: string, urls: readonly string[]): MiddlewareHandler {
   const given = ["localhost", plainName(listenHost), ...urls.map(nameInUrl)];
-  let names: ReadonlySet<string> = new Set(given);
+  const names = new Set(given);
   return async (context, next) => {
     // Only HTTP/1.0 allows a call without Host, and no browser sends one. The URL then has the address listened on.
     const host = context.req.header("host") ?? new URL(context.req.url).host;
     if (isKnownHost(host, names)) return next();
     // Looked up only now, and again for each unknown name: the network may name this host after this program started.
-    const resolvConf = await readFile("/etc/resolv.conf", "utf8").catch(() => "");
-    names = new Set([...given, ...ownNames(hostname(), resolvConf)]);
-    if (isKnownHost(host, names)) return next();
+    const name = plainName(/^([\w.-]{1,253})(?::\d+)?$/.exec(host)?.[1] ?? "");
+    const calledAt = (context.env as Partial<HttpBindings> | undefined)?.incoming?.socket.localAddress;
+    if (name !== "" && (await leadsHere(name, calledAt))) {
+      if (names.size < mostNames) names.add(name);
+      return next();
+    }
     const shown = host.slice(0, 100).replace(/[^ -~]/g, "?");
     return problem(context, {
       status: 421,

@@ -13,9 +13,40 @@ export function isKnownHost(host: string, names: ReadonlySet<string>): boolean {
 /** The names of this host: as the system has it, without its domain, and with each search domain of `/etc/resolv.conf`. */
 export function ownNames(hostName: string, resolvConf: string): readonly string[] {
   const [short = ""] = hostName.split(".");
+  return [hostName, short, ...searchDomains(resolvConf).map((domain) => `${short}.${domain}`)].map(plainName);
+}
+
+function searchDomains(resolvConf: string): readonly string[] {
   const lines = [...resolvConf.matchAll(/^[ \t]*(?:search|domain)[ \t]+(.+)$/gm)];
-  const domains = lines.flatMap(([, list = ""]) => list.trim().split(/\s+/));
-  return [hostName, short, ...domains.map((domain) => `${short}.${domain}`)].map(plainName);
+  return lines.flatMap(([, list = ""]) => list.trim().split(/\s+/)).map(plainName);
+}
+
+/** The names that `/etc/hosts` gives to addresses of this host. */
+export function listedNames(hosts: string, isOwn: (address: string) => boolean): readonly string[] {
+  return hosts.split("\n").flatMap((line) => {
+    const [address = "", ...names] = line.replace(/#.*/, "").trim().split(/\s+/);
+    return isOwn(address) ? names.map(plainName) : [];
+  });
+}
+
+/**
+ * True for a name that only this site can give: one without a domain, in a domain of this host, or in one that the internet
+ * does not have. Any other one may be a stranger's, wherever it leads.
+ */
+export function isOfSite(name: string, own: Iterable<string>, resolvConf: string): boolean {
+  const ofHost = [...own]
+    .map((each) => each.slice(each.indexOf(".") + 1))
+    .filter((domain) => domain.includes("."));
+  const domains = [
+    "local",
+    "localhost",
+    "localdomain",
+    "internal",
+    "home.arpa",
+    ...searchDomains(resolvConf),
+    ...ofHost,
+  ];
+  return !name.includes(".") || domains.some((domain) => domain !== "" && name.endsWith(`.${domain}`));
 }
 
 /** The host name within a URL, in the form in which names are compared. */
