@@ -35,8 +35,15 @@ export function startProgram(
   node: string = process.execPath,
 ): Program {
   const apart = app === "node-agent" && programs === todaysPrograms ? apartFromThisMachine(env) : {};
-  return startCommand(node, [mainOf(app, programs), ...args], { ...apart, ...env });
+  return startCommand(node, [mainOf(app, programs), ...args], {
+    ...(app === "cli" ? noHostFile : {}),
+    ...apart,
+    ...env,
+  });
 }
+
+/** This machine may be a host of a real cluster. */
+const noHostFile = { RINGRIFT_CONFIG: "/dev/null" };
 
 /** By its defaults an agent joins a server that somebody runs here, and takes the files of their ended ranks. */
 function apartFromThisMachine(env: Readonly<Record<string, string>>): Record<string, string> {

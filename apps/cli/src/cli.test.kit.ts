@@ -26,6 +26,8 @@ export class StartedCli {
       env: {
         PATH: process.env.PATH,
         HOME: "/nonexistent",
+        // This machine may be a host of a real cluster.
+        RINGRIFT_CONFIG: "/dev/null",
         NO_COLOR: "1",
         TZ: "UTC",
         RINGRIFT_SERVERS: servers.map((url) => `${url.replace("http", "ws")}/mesh`).join(","),

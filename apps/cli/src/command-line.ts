@@ -3,8 +3,8 @@ import { commandName, withCommandName } from "@ringrift/protocol";
 import { type Command, Option } from "commander";
 import type { ClientOptions } from "./ask/client.ts";
 import { type FirstAnswer, firstAnswer } from "./ask/first-answer.ts";
-import { httpClient } from "./ask/http-client.ts";
-import { readToken, type TokenOption, tokenForReading } from "./ask/token-file.ts";
+import { type AskingSettings, askingSettings, configFile } from "./ask/host-settings.ts";
+import { readToken, type TokenOption, tokenIfReadable } from "./ask/token-file.ts";
 import { badValue } from "./option-value.ts";
 import { screenWidth } from "./screens/table.ts";
 
@@ -30,6 +30,7 @@ export interface Answer {
 /** The options that every verb shares, and what they mean: whom to ask, how long to wait, how to answer. */
 export class CommandLine {
   readonly #program: Command;
+  #settings: AskingSettings | undefined;
 
   /** Adds its options to `program`. */
   constructor(program: Command) {
@@ -44,7 +45,10 @@ export class CommandLine {
         new Option("--timeout <seconds>", "longest wait for an answer").default(5).argParser(seconds),
       )
       .option("--json", "print JSON with its schema's name")
-      .option("--config <file>", "YAML file with settings (for scan, doctor, config and the TLS options)")
+      .option(
+        "--config <file>",
+        "YAML file with settings (default: /etc/ringrift/ringrift.yaml, where there is one)",
+      )
       .option(
         "--mesh-tls-ca-file <file>",
         "authority of the servers' certificates, PEM; no other is trusted then",
@@ -80,7 +84,7 @@ export class CommandLine {
   /**
    * Asks the server that `--server` names, or the configured ones in turn.
    *
-   * @throws CommanderError on an address that is none; as {@link firstAnswer}, and as `httpClient` on bad files
+   * @throws CommanderError on an address that is none; as {@link firstAnswer}, and as `askingSettings` on bad files
    */
   async ask<Value>(question: (server: ClientOptions) => Promise<Value>): Promise<FirstAnswer<Value>> {
     return await firstAnswer(this.servers(), question);
@@ -101,7 +105,9 @@ export class CommandLine {
     const token = readToken(options);
     const timeoutMs = Math.max(this.timeoutMs, only?.timeoutMs ?? longestAgreementMs);
     const servers = this.servers().filter(({ server }) => only === undefined || server === only.server);
-    const { value } = await firstAnswer(servers, (server) => question({ ...server, token, timeoutMs }));
+    const { value } = await firstAnswer(servers, (server) =>
+      question({ ...server, token: token ?? server.token ?? null, timeoutMs }),
+    );
     return value;
   }
 
@@ -113,10 +119,10 @@ export class CommandLine {
   }
 
   /** This host's agent, unless `--server` names another program. @throws as {@link ask} */
-  agent(): ClientOptions {
-    return this.#options().server === undefined
-      ? { ...this.server(), server: "http://127.0.0.1:8791" }
-      : this.server();
+  agent(options: TokenOption): ClientOptions {
+    const first = this.server();
+    const server = this.#options().server ?? "http://127.0.0.1:8791";
+    return { ...first, server, token: readToken(options) ?? first.token ?? null };
   }
 
   /** The server that `--server` names, or the configured ones. @throws as {@link ask} */
@@ -124,18 +130,23 @@ export class CommandLine {
     const { server } = this.#options();
     if (server !== undefined && (!URL.canParse(server) || !/^https?:$/.test(new URL(server).protocol)))
       throw badValue("server", server, "an http:// or https:// address");
-    const { http, servers } = httpClient(this.flags);
+    this.#settings ??= askingSettings(this.flags, notice);
+    const { http, servers, tokenFile } = this.#settings;
+    // The token of this cluster goes to no other.
+    const { origin, hostname } = new URL(server ?? "http://localhost");
+    const isOurs = servers.includes(origin) || /^(?:localhost|127\.0\.0\.1|\[::1\])$/.test(hostname);
     return (server === undefined ? servers : [server]).map((address) => ({
       server: address,
       timeoutMs: this.timeoutMs,
       http,
-      token: tokenForReading(),
+      token: tokenIfReadable(isOurs ? tokenFile : null),
     }));
   }
 
-  /** The settings of file and environment. @param judgesAll Those of servers and agents, too. @throws ConfigError */
+  /** The settings of file and environment. @param judgesAll Those of servers and agents too, and their credentials. @throws ConfigError */
   config(judgesAll: boolean = false): CliConfig {
-    return loadConfig("cli", { flags: { config: this.#options().config }, env: process.env, judgesAll });
+    const flags = { config: configFile(this.#options().config) };
+    return loadConfig("cli", { flags, env: process.env, judgesAll, withoutCredentials: !judgesAll });
   }
 
   print({ json, screen }: Answer): void {

@@ -23,11 +23,25 @@ export interface Gathered {
 }
 
 /** Collects every value from flags, environment, file and defaults, and refuses unknown ones. */
-export function gatherValues(program: ProgramId, flags: Values, env: Values, machine: Machine): Gathered {
+export function gatherValues(
+  program: ProgramId,
+  flags: Values,
+  env: Values,
+  machine: Machine,
+  only?: readonly string[],
+): Gathered {
+  const isNeeded = (key: string): boolean => only?.includes(key) ?? true;
   const known = settingsOf(program);
   const problems: ConfigProblem[] = [...unknownFlags(known, flags), ...unknownVariables(env)];
   const file = readFile(flags, env, machine);
-  problems.push(...file.problems);
+  const keys = settings.map(({ key }) => key);
+  // A mistyped key counts for the setting that it may mean.
+  problems.push(
+    ...file.problems.filter(
+      ({ key, problem }) =>
+        !/^(?:is not known|must be one value)/.test(problem) || isNeeded(nearestName(key, keys) ?? key),
+    ),
+  );
 
   const shared = (setting: Setting): readonly Given[] => {
     const variable = env[setting.env];
@@ -41,7 +55,7 @@ export function gatherValues(program: ProgramId, flags: Values, env: Values, mac
     const flag = flags[setting.flag];
     const given = [
       ...(flag === undefined ? [] : [{ text: flag, source: `--${setting.flag}` }]),
-      ...shared(setting),
+      ...(isNeeded(setting.key) ? shared(setting) : []),
     ];
     // Checks also a value that another one overrides: it counts when the other one is removed.
     problems.push(...given.flatMap((one) => problemIn(setting, one)));
@@ -56,13 +70,13 @@ export function gatherValues(program: ProgramId, flags: Values, env: Values, mac
   const get = (key: string): SettingValue => values.get(key) ?? null;
   const complete = entries.map((entry): ConfigEntry => {
     const { setting, source } = entry;
-    if (source !== "default" || setting.defaultOf === undefined) return entry;
+    if (source !== "default" || setting.defaultOf === undefined || !isNeeded(setting.key)) return entry;
     const value = setting.defaultOf({ program, machine, env, get });
     values.set(setting.key, value);
     return { setting, value, source };
   });
   const nodeId = complete.find(({ setting, source }) => setting.key === "nodeId" && source === "default");
-  if (nodeId !== undefined && !parseValue(nodeId.setting, String(nodeId.value)).ok) {
+  if (nodeId !== undefined && isNeeded("nodeId") && !parseValue(nodeId.setting, String(nodeId.value)).ok) {
     const problem = "this host's name cannot be a node's name; set one of your own";
     problems.push({ key: "nodeId", source: "default", value: String(nodeId.value), problem });
   }

@@ -17,6 +17,10 @@ export interface ConfigInput {
    * not need it.
    */
   readonly judgesAll?: boolean;
+  /** Keys of the settings that are needed. The others keep their default, and no mistake in them counts. */
+  readonly only?: readonly string[];
+  /** For a command of any user: the credentials that the YAML file names for the services need not be readable. */
+  readonly withoutCredentials?: boolean;
   /** Default: the machine this runs on. */
   readonly machine?: Machine;
 }
@@ -33,30 +37,16 @@ export interface ConfigInput {
 export function loadConfig<P extends ProgramId>(program: P, input: ConfigInput): ConfigByProgram[P] {
   const machine = input.machine ?? thisMachine();
   const env = withoutServiceVariables(input.env);
-  const gathered = gatherValues(program, input.flags ?? {}, env, machine);
+  const gathered = gatherValues(program, input.flags ?? {}, env, machine, input.only);
   const problems = [...gathered.problems, ...(input.judgesAll === true ? gathered.problemsOfOthers : [])];
-  const warnings: string[] = [];
+  const warnings = gathered.entries.flatMap((entry) => spareWarning(entry));
   for (const entry of gathered.entries) {
     if (entry.setting.kind === "root") problems.push(...rootProblems(entry, machine));
     if (entry.setting.kind !== "file" || typeof entry.value !== "string") continue;
-    const given = {
-      key: entry.setting.key,
-      source: entry.source,
-      value: entry.setting.secret ? "****" : entry.value,
-    };
-    try {
-      const mode = machine.fileMode(entry.value);
-      if (entry.setting.secret && (mode & 0o077) !== 0) {
-        const octal = mode.toString(8).padStart(3, "0");
-        warnings.push(
-          `${entry.setting.key} (from ${entry.source}): others may read or change ${entry.value} (mode ${octal}); run chmod 600 on it.`,
-        );
-      }
-    } catch (error) {
-      // The system's message repeats the path, which may be a secret given by mistake.
-      const why = entry.setting.secret ? "cannot be read" : `cannot be read (${errorText(error)})`;
-      problems.push({ ...given, problem: `${why}; expected the path of a readable file` });
-    }
+    if (input.withoutCredentials === true && isCredentialOfFile(entry)) continue;
+    const found = judgeFile(entry, entry.value, machine);
+    problems.push(...found.problems);
+    warnings.push(...found.warnings);
   }
   const bad = new Set(problems.map((problem) => problem.key));
   problems.push(
@@ -67,6 +57,37 @@ export function loadConfig<P extends ProgramId>(program: P, input: ConfigInput):
   );
   if (problems.length > 0) throw new ConfigError(problems);
   return build(program, gathered.entries, warnings) as ConfigByProgram[P];
+}
+
+function judgeFile(
+  { setting: { key, secret }, source }: ConfigEntry,
+  path: string,
+  machine: Machine,
+): { readonly problems: readonly ConfigProblem[]; readonly warnings: readonly string[] } {
+  try {
+    const mode = machine.fileMode(path);
+    const octal = mode.toString(8).padStart(3, "0");
+    const warning = `${key} (from ${source}): others may read or change ${path} (mode ${octal}); run chmod 600 on it.`;
+    return { problems: [], warnings: secret && (mode & 0o077) !== 0 ? [warning] : [] };
+  } catch (error) {
+    // The system's message repeats the path, which may be a secret given by mistake.
+    const why = secret ? "cannot be read" : `cannot be read (${errorText(error)})`;
+    const problem = `${why}; expected the path of a readable file`;
+    return { problems: [{ key, source, value: secret ? "****" : path, problem }], warnings: [] };
+  }
+}
+
+function isCredentialOfFile({ setting, source }: ConfigEntry): boolean {
+  const isOfFile = source !== setting.env && source !== `--${setting.flag}`;
+  return isOfFile && (setting.secret === true || setting.key === "meshTlsCertFile");
+}
+
+function spareWarning({ setting, source, value }: ConfigEntry): string[] {
+  if (setting.key !== "dataDir" || source !== "default" || !/\/ringrift-\d+[^/]*$/.test(String(value)))
+    return [];
+  return [
+    `This user has no home folder to write in, so the data are in ${value}. To keep them over a reboot, set RINGRIFT_DATA_DIR.`,
+  ];
 }
 
 /** Without the host's proc no check could say anything. */

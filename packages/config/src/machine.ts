@@ -1,9 +1,21 @@
-import { accessSync, constants, readdirSync, readFileSync, statSync } from "node:fs";
-import { homedir, hostname } from "node:os";
+import {
+  accessSync,
+  constants,
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  statSync,
+} from "node:fs";
+import { homedir, hostname, tmpdir } from "node:os";
+import { dirname, join } from "node:path";
 
 /** What the configuration needs to know of the machine; tests pass their own. */
 export interface Machine {
   readonly hostName: string;
+  /** Empty for a user without one. */
   readonly homeDirectory: string;
   readonly isRoot: boolean;
   /** The text of a UTF-8 file. @throws what the system says when it cannot be read. */
@@ -12,6 +24,8 @@ export interface Machine {
   fileMode(path: string): number;
   /** How many entries a folder has. @throws what the system says when it cannot be listed. */
   countEntries(path: string): number;
+  /** The wanted folder where this user has or can make it, else a temporary one that is the user's alone. */
+  ownFolder?(wanted: string): string;
 }
 
 const largestFileBytes = 1024 * 1024;
@@ -20,7 +34,7 @@ const largestFileBytes = 1024 * 1024;
 export function thisMachine(): Machine {
   return {
     hostName: hostname(),
-    homeDirectory: homedir(),
+    homeDirectory: homeDirectory(),
     isRoot: process.getuid?.() === 0,
     readFile: (path) => {
       if (statSync(path).size > largestFileBytes) throw new Error("is larger than 1 MiB");
@@ -33,5 +47,40 @@ export function thisMachine(): Machine {
       return stat.mode & 0o777;
     },
     countEntries: (path) => readdirSync(path).length,
+    ownFolder: (wanted) => (existsSync(wanted) || canMake(wanted) ? wanted : temporaryFolder()),
   };
+}
+
+/** In a container, a user may have a number and no account. */
+function homeDirectory(): string {
+  try {
+    return homedir();
+  } catch {
+    return "";
+  }
+}
+
+function canMake(path: string): boolean {
+  const parent = dirname(path);
+  if (!existsSync(parent)) return parent !== path && canMake(parent);
+  try {
+    accessSync(parent, constants.W_OK);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+function temporaryFolder(): string {
+  const uid = process.getuid?.() ?? 0;
+  const path = join(tmpdir(), `ringrift-${uid}`);
+  try {
+    if (lstatSync(path, { throwIfNoEntry: false }) === undefined) mkdirSync(path, { mode: 0o700 });
+    const found = lstatSync(path);
+    // Anybody may have made one of that name.
+    return found.isDirectory() && found.uid === uid ? path : mkdtempSync(`${path}-`);
+  } catch {
+    // Whoever writes there says what is wrong.
+    return path;
+  }
 }

@@ -171,7 +171,8 @@ const fixedSettings = [
     kind: "directory",
     default: null,
     defaultOf: dataDirectory,
-    defaultText: "/var/lib/ringrift for root, else ringrift in the state directory of the user",
+    defaultText:
+      "/var/lib/ringrift for root, else ringrift in the state directory of the user; without a home to write in, /tmp/ringrift-UID",
     programs: everywhere,
     meaning: "directory for data that must survive a restart",
   }),
@@ -343,7 +344,9 @@ function dataDirectory({ machine, env }: DefaultFacts): SettingValue {
   if (machine.isRoot) return "/var/lib/ringrift";
   const state = env.XDG_STATE_HOME;
   // The XDG specification has relative paths ignored.
-  return state?.startsWith("/") ? `${state}/ringrift` : `${machine.homeDirectory}/.local/state/ringrift`;
+  if (state?.startsWith("/")) return `${state}/ringrift`;
+  const inHome = `${machine.homeDirectory}/.local/state/ringrift`;
+  return machine.ownFolder?.(inHome) ?? inHome;
 }
 
 /** `NODE_ID` is `nodeId`. */

@@ -15,9 +15,9 @@ export function tokenOption(): Option {
 }
 
 /** Some servers let only those read who have the token. Others do not ask, so a file that this user may not read is no fault. */
-export function tokenForReading(): string | null {
+export function tokenIfReadable(ofSettings: string | null): string | null {
   try {
-    return readToken({ tokenFile: process.env.RINGRIFT_API_TOKEN_FILE ?? "" });
+    return readToken({ tokenFile: process.env.RINGRIFT_API_TOKEN_FILE ?? ofSettings ?? "" });
   } catch {
     return null;
   }

@@ -20,7 +20,9 @@ export function addAccept(program: Command, line: CommandLine): void {
       const timeoutMs = Math.max(line.timeoutMs, longestAnswerMs);
       const path = `/v1/nodes/${encodeURIComponent(id)}/accept`;
       const { value: answer } = await line.ask(async (server) =>
-        acceptAnswerSchema.parse(await postJson(path, { ...server, token, timeoutMs }, {})),
+        acceptAnswerSchema.parse(
+          await postJson(path, { ...server, token: token ?? server.token ?? null, timeoutMs }, {}),
+        ),
       );
       const screen = answer.confirmed
         ? `Node ${answer.node} accepted the parts that it has now. The missing ones are no fault any more.`

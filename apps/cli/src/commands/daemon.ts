@@ -1,7 +1,7 @@
 import { daemonAnswerSchema } from "@ringrift/protocol";
 import type { Command } from "commander";
 import { postJson } from "../ask/client.ts";
-import { readToken, type TokenOption, tokenOption } from "../ask/token-file.ts";
+import { type TokenOption, tokenOption } from "../ask/token-file.ts";
 import { type CommandLine, examples } from "../command-line.ts";
 import { stateWord } from "../screens/table.ts";
 
@@ -51,6 +51,6 @@ async function order(line: CommandLine, act: string, options: Options): Promise<
     return await line.change(options, (server) =>
       postJson(`/v1/nodes/${encodeURIComponent(node)}${act}`, server),
     );
-  const agent = { ...line.agent(), token: readToken(options) };
+  const agent = line.agent(options);
   return await postJson(`/v1${act}`, { ...agent, timeoutMs: Math.max(agent.timeoutMs, longestActMs) });
 }

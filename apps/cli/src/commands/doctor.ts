@@ -1,4 +1,5 @@
 import type { Command } from "commander";
+import { configFile } from "../ask/host-settings.ts";
 import { type CommandLine, examples } from "../command-line.ts";
 import { clean } from "../screens/clean-text.ts";
 
@@ -9,7 +10,7 @@ export function addDoctor(program: Command, line: CommandLine): void {
     .addHelpText(
       "after",
       `
-It reads the agent's settings from --config and RINGRIFT_... and asks the servers named there (--server is not asked). It opens a
+It reads the agent's settings from /etc/ringrift/ringrift.yaml or --config, and RINGRIFT_..., and asks the servers named there (--server is not asked). It opens a
 test connection to each server and closes it again. The cluster does not list this host. --timeout is for each answer.
 Exit code 0: no check failed. Exit code 1: a check failed or gave no result.
 ${examples("ringrift doctor --config agent.yaml", "sudo -u ringrift ringrift doctor --json")}`,
@@ -21,7 +22,7 @@ ${examples("ringrift doctor --config agent.yaml", "sudo -u ringrift ringrift doc
       const { doctorExitCode } = await import("../doctor/finding.ts");
       const diagnosis = clean(
         await examineHost({
-          flags: line.flags,
+          flags: { ...line.flags, config: configFile(line.flags.config) },
           env: process.env,
           version: program.version() ?? "",
           timeoutMs: line.timeoutMs,

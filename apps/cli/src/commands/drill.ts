@@ -17,7 +17,7 @@ import {
 } from "@ringrift/protocol";
 import { type Command, CommanderError, Option } from "commander";
 import { type ClientOptions, getAnswer, postJson } from "../ask/client.ts";
-import { readToken, type TokenOption, tokenOption } from "../ask/token-file.ts";
+import { type TokenOption, tokenOption } from "../ask/token-file.ts";
 import { type CommandLine, examples, typed } from "../command-line.ts";
 import { badValue, readDuration } from "../option-value.ts";
 import { cleanText } from "../screens/clean-text.ts";
@@ -83,7 +83,7 @@ async function begin(line: CommandLine, name: string, options: Options): Promise
   const { node } = options;
   const answer =
     node === undefined
-      ? await postJson("/v1/drill", { ...line.agent(), token: readToken(options) }, order)
+      ? await postJson("/v1/drill", line.agent(options), order)
       : await line.change(options, (server) =>
           postJson(`/v1/nodes/${encodeURIComponent(node)}/drill`, server, order),
         );

@@ -41,7 +41,7 @@ export function addLogs(program: Command, line: CommandLine): void {
     )
     .action(async (name: string, options: Options) => {
       if (options.node !== undefined) return await showNodeLog(line, options.node, name, options);
-      const agent = { ...line.agent(), token: readToken(options) };
+      const agent = line.agent(options);
       const path = (lines: string): string =>
         `/v1/daemons/${encodeURIComponent(name)}/logs?lines=${encodeURIComponent(lines)}`;
       try {
@@ -77,8 +77,14 @@ async function showNodeLog(line: CommandLine, node: string, name: string, option
   const token = readToken(options);
   const path = `/v1/nodes/${encodeURIComponent(node)}/daemons/${encodeURIComponent(name)}/logs`;
   const ask = async (lines: number): Promise<DaemonLogsAnswer> =>
-    (await line.ask((server) => getAnswer(`${path}?lines=${lines}`, daemonLogsSchema, { ...server, token })))
-      .value;
+    (
+      await line.ask((server) =>
+        getAnswer(`${path}?lines=${lines}`, daemonLogsSchema, {
+          ...server,
+          token: token ?? server.token ?? null,
+        }),
+      )
+    ).value;
   const count = readLogLines(options.lines);
   if (options.follow !== true) return print(line, await ask(count));
   const onLine = (logLine: DaemonLogLine): void => printLine(logLine, line.asJson);

@@ -1,0 +1,78 @@
+import { accessSync, constants } from "node:fs";
+import { type CliConfig, ConfigError, loadConfig } from "@ringrift/config";
+import { HttpClient, loadClientTls } from "@ringrift/http-client";
+
+type Values = Readonly<Record<string, string | undefined>>;
+
+/** Where docs/install.md puts the settings of a host. */
+const hostFile = "/etc/ringrift/ringrift.yaml";
+const variables = [
+  "RINGRIFT_CONFIG",
+  "RINGRIFT_SERVERS",
+  "RINGRIFT_MESH_TLS_CA_FILE",
+  "RINGRIFT_MESH_TLS_CERT_FILE",
+  "RINGRIFT_MESH_TLS_KEY_FILE",
+];
+const only = ["servers", "meshTlsCaFile", "meshTlsCertFile", "meshTlsKeyFile", "apiTokenFile"];
+
+/** All that it takes to ask the servers. */
+export interface AskingSettings {
+  readonly http: HttpClient;
+  readonly servers: readonly string[];
+  /** The one that the YAML file names. This user may have no right to read it. */
+  readonly tokenFile: string | null;
+}
+
+/** The YAML file: the one that is named, else that of this host where this user may read it. */
+export function configFile(
+  named: string | undefined,
+  env: Values = process.env,
+  ofHost: string = hostFile,
+): string | undefined {
+  return named ?? (env.RINGRIFT_CONFIG === undefined && isReadable(ofHost) ? ofHost : undefined);
+}
+
+/**
+ * Reads only the settings for asking: the others may be wrong, or name files that the caller may not read.
+ *
+ * @param notice Hears that the file of this host is passed over. Nobody named it, so it stops nobody.
+ * @throws ConfigError on a bad setting; HttpClientError `BAD_TLS` on a file that is no certificate
+ */
+export function askingSettings(
+  flags: Values,
+  notice: (text: string) => void,
+  given: Values = process.env,
+  ofHost: string = hostFile,
+): AskingSettings {
+  const env = Object.fromEntries(variables.map((name) => [name, given[name]]));
+  const load = (config: string | undefined): CliConfig =>
+    loadConfig("cli", { flags: { ...flags, config }, env, only, withoutCredentials: true });
+  const file = configFile(flags.config, env, ofHost);
+  let config: CliConfig;
+  try {
+    config = load(file);
+  } catch (error) {
+    if (!(error instanceof ConfigError) || file === flags.config) throw error;
+    config = load(undefined);
+    notice(`${file} has a mistake, so it is not used. To see which, run: ringrift config check`);
+  }
+  const { tlsFiles, servers, apiTokenFile } = config;
+  // The node's own certificate is for its services. People need only the authority.
+  const hasOwn = [tlsFiles.certFile, tlsFiles.keyFile].every((path) => path === null || isReadable(path));
+  const tls = loadClientTls(hasOwn ? tlsFiles : { ...tlsFiles, certFile: null, keyFile: null });
+  return { http: new HttpClient(tls), servers: servers.map(pagesOf), tokenFile: apiTokenFile };
+}
+
+function isReadable(path: string): boolean {
+  try {
+    accessSync(path, constants.R_OK);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** Where a server's pages are, from the address of its mesh: `coord-1=wss://10.0.0.1:8790/mesh`. */
+function pagesOf(meshAddress: string): string {
+  return new URL(meshAddress.replace(/^[\w.-]+=/, "").replace(/^ws/, "http")).origin;
+}
