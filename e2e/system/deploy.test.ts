@@ -1,5 +1,5 @@
 import { execFile } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -21,6 +21,22 @@ describe("the files for Prometheus", () => {
     await run("promtool", ["check", "config", file("prometheus.yml")]);
     await run("promtool", ["check", "rules", file("ringrift.rules.yml"), file("ringrift-faults.rules.yml")]);
     await run("promtool", ["test", "rules", file("ringrift.test.yml"), file("ringrift-faults.test.yml")]);
+  });
+});
+
+describe("the commands of docs/prometheus.md", () => {
+  it("need only the package, put in the addresses, and leave the user's own file alone", async () => {
+    const page = readFileSync(new URL("../../docs/prometheus.md", import.meta.url), "utf8");
+    const blocks = [...page.matchAll(/^```sh\n([\s\S]*?)^```$/gm)].map(([, block = ""]) => block);
+    const script = `
+      mount -t tmpfs none /etc/prometheus; echo mine > /etc/prometheus/prometheus.yml
+      cp ${fileURLToPath(new URL("../..", import.meta.url))}ringrift-*.tgz ringrift-0.1.0.tgz
+      ${blocks.join("").replace(/^s1=.*/, "s1=10.0.0.2 s2=10.0.0.3 s3=c")}
+      cat /etc/prometheus/*`;
+    const { stdout } = await run("unshare", ["--mount", "sh", "-e", "-c", script], { cwd: folder });
+    expect(stdout).toMatch(/^mine$/m);
+    expect(stdout).toContain('["10.0.0.2:8790", "10.0.0.3:8790", "c:8790"]');
+    expect(stdout).not.toMatch(/ringrift:8790|10\.0\.0\.1:/);
   });
 });
 

@@ -6,11 +6,12 @@ import { DebianHost } from "./debian.ts";
 import { Network } from "./network.ts";
 
 const repository = fileURLToPath(new URL("../..", import.meta.url));
-const page = readFileSync(`${repository}/docs/install.md`, "utf8");
+const manual = (name: string): string => readFileSync(`${repository}/docs/${name}.md`, "utf8");
+const page = manual("install");
 
 /** The commands below a heading of the page, block by block and as they stand there. */
-function commands(heading: string): readonly string[] {
-  const section = page.split(/^## /m).find((text) => text.startsWith(heading)) ?? "";
+function commands(heading: string, of: string = page): readonly string[] {
+  const section = of.split(/^## /m).find((text) => text.startsWith(heading)) ?? "";
   return [...section.matchAll(/^```sh\n([\s\S]*?)^```$/gm)].map(([, block = ""]) => block);
 }
 
@@ -94,10 +95,7 @@ describe("the commands of docs/install.md, on three servers and two GPU hosts", 
   it("lead to a cluster that is watched", async () => {
     copyPackages(host("server-1"));
     await runOn(["server-1"], commands("1. ")[0]);
-    const [install, startServer, startAgent] = commands("2. ");
-    await runOn(names, install);
-    await runOn(servers, startServer);
-    await runOn(gpuHosts, startAgent);
+    for (const block of commands("2. ")) await runOn(["server-1"], block);
     const { nodes } = await wholeCluster();
     // The settings of the page expect GPUs, which these hosts lack.
     const faults = nodes.filter(({ id }) => gpuHosts.includes(id)).flatMap((node) => node.faults);
@@ -107,15 +105,63 @@ describe("the commands of docs/install.md, on three servers and two GPU hosts", 
   it("show the cluster, and a fault that comes and goes", async () => {
     const [look, drill] = commands("3. ");
     expect(await runOn(["server-2"], look)).toEqual([expect.stringContaining("quorum 3 of 3")]);
-    expect(await host("gpu-1").run("ringrift status --config /etc/ringrift/ringrift.yaml")).toContain(
-      "quorum",
-    );
     expect(await host("gpu-1").run("curl -fs http://10.0.0.1:8790/")).toContain("</html>");
     expect(await runOn(["server-2"], `${drill?.trim()} || echo "exit code $?"`)).toEqual([
       expect.stringMatching(
         /The leader has the alert[\s\S]*the alert is resolved[\s\S]*There is no receiver.*\nexit code 1/,
       ),
     ]);
+  });
+
+  it("let every user of a GPU host ask, and those change things who have the token", async () => {
+    const gpuHost = host("gpu-1");
+    const asUser = (verb: string): Promise<string> =>
+      gpuHost.run(
+        `setpriv --reuid 1001 --regid 1001 --clear-groups env -u HOME ringrift ${verb} || echo "exit code $?"`,
+      );
+    for (const verb of ["jobs", "jobs --config /etc/ringrift/ringrift.yaml", "status", "config print"])
+      expect(await asUser(verb)).not.toContain("exit code");
+    expect(await asUser("scan")).toMatch(/8 GPUs[\s\S]*exit code 2/);
+    const silence = "silence --node gpu-2 --for 1m --reason test";
+    expect(await asUser(silence)).toMatch(/use sudo[\s\S]*exit code 77/);
+    await gpuHost.run(`ringrift ${silence}`);
+    // As the page does it.
+    const signIn = `curl -fsS -c cookies -d "{\\"token\\":\\"$(cat /etc/ringrift/api.token)\\"}" http://10.0.0.2:8790/v1/session`;
+    await gpuHost.run(`${signIn}; curl -fsS -b cookies -d '{}' http://10.0.0.2:8790/v1/nodes/gpu-2/accept`);
+  });
+
+  it("know a server by each of its names", async () => {
+    const server = host("server-2");
+    await server.run("echo '10.0.0.2 server-2.lab.example health.example' >> /etc/hosts");
+    const statusAs = (name: string): Promise<string> =>
+      server.run(
+        `curl -s -o /dev/null -w '%{http_code}' -H 'Host: ${name}:8790' http://10.0.0.2:8790/status`,
+      );
+    for (const name of ["server-2.lab.example", "health.example"]) expect(await statusAs(name)).toBe("200");
+    expect(await statusAs("gpu-1")).toBe("421");
+  });
+
+  it("are followed by those for rules, own checks, stages and a proxy", async () => {
+    const [server, rules] = [host("server-3"), manual("rules")];
+    const [, example = ""] = /^```yaml\n([\s\S]*?)^```$/m.exec(rules) ?? [];
+    await server.run(`cat > /etc/ringrift/rules.yaml <<'END'\n${example}END`);
+    const [first, again] = commands("# Alert rules", rules);
+    await runOn(["server-3"], first);
+    await wholeCluster();
+    const logs = (on: DebianHost, unit: string, text: string): Promise<string> =>
+      waitFor(`${text} in the log`, () => on.run(`journalctl -u ${unit} | grep -i '${text}'`));
+    await runOn(["server-3"], again);
+    await logs(server, "ringrift-server", "reloaded");
+    for (const name of ["custom-checks", "pipeline"])
+      await runOn(["gpu-1"], /`(systemctl reload .*?)`/.exec(manual(name))?.[1]);
+    await logs(host("gpu-1"), "ringrift-agent", "reloaded");
+    await runOn(["server-3"], commands("Through a proxy", manual("notifications"))[0]);
+    await wholeCluster();
+    await server.run("ringrift notify add webhook https://alerts.invalid/x");
+    expect(await server.run("ringrift notify test --server http://127.0.0.1:8790 || true")).toContain(
+      "proxy.example.org:3128",
+    );
+    await server.run("ringrift notify remove webhook");
   });
 
   it("run the agent in a sandbox that hides nothing from its checks", async () => {
@@ -128,7 +174,7 @@ describe("the commands of docs/install.md, on three servers and two GPU hosts", 
       systemd-run --unit=containerd --property=RuntimeDirectory=containerd node -e '${containerd}'
       until [ -S /run/containerd/containerd.sock ]; do sleep 0.1; done
       systemctl restart ringrift-agent`);
-    const scan = await gpuHost.run("ringrift scan --json --config /etc/ringrift/ringrift.yaml || true");
+    const scan = await gpuHost.run("ringrift scan --json || true");
     const asRoot = (JSON.parse(scan) as { readonly checks: readonly Check[] }).checks;
     const inService = await waitFor("the agent to see containerd", async () => {
       const shown = await host("server-2").run("ringrift node gpu-2 --json");
