@@ -16,12 +16,14 @@ export function agedStages(stages: NodeFacts["stages"], seconds: number): NodeFa
   const older = (age: number | null): number | null => (age === null ? null : age + seconds);
   return stages.length === 0
     ? stages
-    : stages.map(({ failure, ...stage }) => ({
+    : stages.map(({ failure, step, loss, ...stage }) => ({
         ...stage,
         progressAgeSeconds: older(stage.progressAgeSeconds),
         successAgeSeconds: older(stage.successAgeSeconds),
         dataAgeSeconds: older(stage.dataAgeSeconds),
         ...(failure && { failure: { ...failure, ageSeconds: failure.ageSeconds + seconds } }),
+        ...(step && { step: { ...step, ageSeconds: step.ageSeconds + seconds } }),
+        ...(loss && { loss: { ...loss, ageSeconds: loss.ageSeconds + seconds } }),
       }));
 }
 

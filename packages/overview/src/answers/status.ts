@@ -140,26 +140,24 @@ export function statusPipeline(
   };
 }
 
-function statusStage({ id, link, circuits, reportAgeSeconds }: NodeHealth, report: StageReport): StatusStage {
+function statusStage({ id, link, circuits }: NodeHealth, report: StageReport): StatusStage {
   const { stage, reason, limitSeconds, source, failure, step, loss } = report;
   const isFailing = circuits.some(({ name, state }) => name === stage && state !== "closed");
   const ages = [report.progressAgeSeconds, report.successAgeSeconds, report.dataAgeSeconds];
   const known = ages.filter((age) => age !== null);
   const isSilent = link === "down" || link === "left";
-  // The ages are those of the node's last report.
-  const aged = (seconds: number): number => round(seconds + (isSilent ? (reportAgeSeconds ?? 0) : 0));
   return {
     node: id,
     stage,
     ...(isSilent
       ? { state: "unknown", reason: "its node does not answer" }
       : { state: isFailing ? "degraded" : report.state, reason }),
-    ageSeconds: known.length === 0 ? null : aged(Math.min(...known)),
+    ageSeconds: known.length === 0 ? null : round(Math.min(...known)),
     limitSeconds,
     ...(source === undefined ? {} : { source }),
-    ...(failure && { failure: { text: failure.text, ageSeconds: aged(failure.ageSeconds) } }),
-    ...(step && { step: { ...step, ageSeconds: aged(step.ageSeconds) } }),
-    ...(loss && { loss: { ...loss, ageSeconds: aged(loss.ageSeconds) } }),
+    ...(failure && { failure: { text: failure.text, ageSeconds: round(failure.ageSeconds) } }),
+    ...(step && { step: { ...step, ageSeconds: round(step.ageSeconds) } }),
+    ...(loss && { loss: { ...loss, ageSeconds: round(loss.ageSeconds) } }),
   };
 }
 
