@@ -38,7 +38,9 @@ export async function outcomeOf(asked: Promise<HttpAnswer>): Promise<Outcome> {
     const answer = await asked;
     // With a status, an answer that is cut off is one all the same.
     const body = await readBody(answer, longestAnswer).catch(() => "");
-    const text = body.replace(/\s+/g, " ").trim().slice(0, longestShown);
+    // Proxies and web servers say it in a page.
+    const [, said = body] = /<title>([^<]+)<\/title>/i.exec(body) ?? [];
+    const text = said.replace(/\s+/g, " ").trim().slice(0, longestShown);
     return { status: answer.status, text, retryAfter: answer.headers["retry-after"] };
   } catch (cause) {
     const { fault, reason } = connectionFault(cause);

@@ -1,9 +1,9 @@
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { createServer as createHttpServer } from "node:http";
+import http, { createServer as createHttpServer } from "node:http";
 import { type AddressInfo, createServer, type Server } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, describe, expect, it } from "vitest";
+import { afterEach, describe, expect, it, onTestFinished } from "vitest";
 import type { ProbeTarget } from "../definition/definition.ts";
 import { readStat } from "../process/process-stat.ts";
 import { ProcessTable } from "../process/process-table.ts";
@@ -33,6 +33,14 @@ const probe = (target: ProbeTarget, timeoutMs = 5000): Promise<ProbeOutcome> =>
   );
 
 describe("an http check", () => {
+  it("does not ask the proxy of the environment, which would fail a daemon that is well", async () => {
+    const port = await listen(createHttpServer((_, response) => response.end()));
+    // What NODE_USE_ENV_PROXY does at the start.
+    const { setGlobalProxyFromEnv } = http as unknown as { setGlobalProxyFromEnv(env: object): () => void };
+    onTestFinished(setGlobalProxyFromEnv({ HTTP_PROXY: "http://127.0.0.1:1" }));
+    expect(await probe({ kind: "http", url: `http://127.0.0.1:${port}/` })).toMatchObject({ ok: true });
+  });
+
   it("passes on 2xx and on nothing else", async () => {
     const port = await listen(
       createHttpServer((request, response) => {

@@ -104,10 +104,26 @@ it("what a receiver says through the proxy counts, also that it wants a pause", 
     );
 });
 
+it("of a proxy's page, the error has the title", async () => {
+  const proxy = await listening(
+    createServer(answering(502, "<html><title>Unable to connect</title><body>…")),
+  );
+  await expect(send("http://127.0.0.1:2/", proxy)).rejects.toThrow(
+    `answered 502 Unable to connect (through the proxy ${proxy}; directly: connection refused)`,
+  );
+});
+
 it("where both ways fail, the error names the proxy and not its password", async () => {
   await expect(send("https://127.0.0.1:2/", "http://anna:secret@127.0.0.1:1")).rejects.toMatchObject({
     code: "NOT_REACHED",
     message:
       "127.0.0.1:2 was not reached: through the proxy 127.0.0.1:1: connection refused; directly: connection refused",
   });
+});
+
+it("the next message goes directly too where the proxy hangs up", async () => {
+  const receiver = await listening(createServer(answering(200, "direct")));
+  const proxy = await listening(createServer(({ socket }) => socket.destroy()));
+  await expect(send(`http://${receiver}/`, proxy)).rejects.toMatchObject({ code: "UNCERTAIN" });
+  expect(await send(`http://${receiver}/`, proxy)).toBe("200 direct");
 });

@@ -10,7 +10,7 @@ const mostRemembered = 1000;
 /** With these a proxy says that it does not reach a receiver without TLS, or may not. A receiver can say them too. */
 const ofProxy: ReadonlySet<number> = new Set([403, 407, 500, 502, 503, 504]);
 
-/** By receiver: that the proxy kept silent, or that the direct way failed. The next message gives all its time to the other way. */
+/** By receiver: that the proxy kept silent or hung up, or that the direct way failed. The next message gives all its time to the other way. */
 const silent = new Map<string, { readonly way: "proxy" | "direct"; readonly at: number }>();
 
 /** Asks through the proxy, and directly where that does not reach the receiver. A failure names the proxy. */
@@ -27,7 +27,7 @@ export async function askByProxy(proxy: URL, url: URL, question: HttpQuestion): 
         : await throughProxy(proxy, url, question, avoided === "direct");
     tried[way] = outcome;
     if (silent.size >= mostRemembered) silent.clear();
-    if ("problem" in outcome && (way === "direct" || outcome.isSilent))
+    if ("problem" in outcome && (way === "direct" || outcome.isSilent || outcome.mayHaveArrived))
       silent.set(url.origin, { way, at: performance.now() });
     if (!mayTryOtherWay(outcome, way, url)) break;
   }
