@@ -135,6 +135,20 @@ it("a node that somebody else cordoned stays as it is, also where an uncordon ha
   }
 });
 
+it("a node that is not ready is not said to get jobs", async () => {
+  const setReady = (status: string): Promise<unknown> =>
+    kubernetes.ask("PATCH", "/api/v1/nodes/agent-3/status", {
+      status: { conditions: [{ type: "Ready", status, message: "Kubelet stopped posting node status." }] },
+    });
+  await setReady("Unknown");
+  expect((await ordered("agent-3", "undrain")).drain).toMatchObject({
+    state: "not ready",
+    reason: expect.stringContaining("Kubelet"),
+  });
+  await setReady("True");
+  expect(await ordered("agent-3", "undrain")).toMatchObject({ changed: false, drain: null });
+});
+
 it("a change that comes first wins, unless it has nothing to do with the drain", async () => {
   let first: () => Promise<unknown> = async () => undefined;
   const file = (name: string): Buffer => readFileSync(kubernetes.authority.file(name));

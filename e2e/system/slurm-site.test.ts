@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import type { NodeDetail } from "@ringrift/protocol";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import type { Member } from "../src/cluster.ts";
-import { startProgram, waitFor } from "../src/program.ts";
+import { startCommand, startProgram, waitFor } from "../src/program.ts";
 import { type RecoveryCluster, startRecoveryCluster } from "../src/recovery/recovery-cluster.ts";
 
 const user = "daemon";
@@ -88,7 +88,23 @@ it("a node that Slurm has down is shown with the reason, and undrain brings it b
     "node",
     "agent-1",
   );
-  expect(await ringrift("status")).toContain("1 down in Slurm");
+  expect(await ringrift("status")).toContain("agent-1 down in Slurm");
   expect(await ringrift("undrain", "agent-1")).toContain("It gets new jobs again.");
   expect(await all.stateOf("agent-1")).toMatch(/^idle\|/);
 }, 300_000);
+
+it("a Slurm in /opt/slurm is found without a PATH", async () => {
+  const recovery = new URL("../../packages/recovery/src/index.ts", import.meta.url);
+  const code = `
+    const [slurm] = (await import("${recovery}")).findSchedulers();
+    console.log((await slurm.look("agent-1")).name);`;
+  // Node and the checkout may lie in /opt, so what is there must stay.
+  const script = `
+    mkdir -p /opt; mount -t tmpfs none /run; mkdir /run/upper /run/work
+    mount -t overlay none -o lowerdir=/opt,upperdir=/run/upper,workdir=/run/work /opt
+    mkdir -p /opt/slurm/bin; for name in scontrol sinfo; do ln -sf $(command -v $name) /opt/slurm/bin/; done
+    PATH=/nowhere exec "$1" --input-type=module -e "$2"`;
+  const args = ["--mount", "sh", "-e", "-c", script, "sh", process.execPath, code];
+  const asked = startCommand("unshare", args, all.slurm.env);
+  expect([await asked.exited, asked.output()]).toEqual([0, "agent-1\n"]);
+});

@@ -1,6 +1,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { hostname } from "node:os";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { freePort } from "../src/cluster.ts";
 import { type Program, startCommand, waitFor } from "../src/program.ts";
 import { accountingSettings, startAccounting } from "./slurm-accounting.ts";
@@ -118,6 +119,8 @@ export async function startSlurm(
     boot: async (node, count) => {
       const index = names.indexOf(node);
       await workers[index]?.kill("SIGTERM");
+      // Slurm sees a reboot by the time of the boot, which it knows to the second.
+      await sleep(2000);
       showGpus(count);
       workers[index] = run("slurmd", "-D", "-b", "-N", node);
     },

@@ -1,6 +1,6 @@
 import { type Listening, listen } from "@ringrift/endpoints";
 import { HealthCheckOrchestrator } from "@ringrift/orchestrator";
-import { type Drain, noRecovery } from "@ringrift/protocol";
+import { type Drain, type NodeHealth, noRecovery } from "@ringrift/protocol";
 import type { WorkScheduler } from "@ringrift/recovery";
 import { afterEach, expect, it } from "vitest";
 import { addDrainRoutes } from "./drain-routes.ts";
@@ -12,7 +12,7 @@ afterEach(() => listening?.close());
 const known = Array.from({ length: 20 }, (_, index) => `gpu-${index + 1}`);
 
 /** A server of twenty agents, and a job scheduler that knows further nodes. */
-async function served(schedulers: readonly WorkScheduler[]) {
+async function served(schedulers: readonly WorkScheduler[], jobs: NodeHealth["jobs"] = []) {
   const orchestrator = new HealthCheckOrchestrator({ emit: () => undefined });
   const facts = { role: "agent", link: "alive", lastSeenSeconds: 0, reason: "", version: "1" } as const;
   orchestrator.applyMembers(
@@ -20,7 +20,11 @@ async function served(schedulers: readonly WorkScheduler[]) {
     0,
   );
   const app = createApp();
-  const overview = { orchestrator, fleet: () => orchestrator.getNodes(), recovery: () => noRecovery };
+  const overview = {
+    orchestrator,
+    fleet: () => orchestrator.getNodes().map((node) => ({ ...node, jobs })),
+    recovery: () => noRecovery,
+  };
   addDrainRoutes(app, {
     overview,
     schedulers,
@@ -104,4 +108,26 @@ it("asks the job scheduler once for its rights, however many ask at that moment"
   expect(asked()).toBe(1);
   await get();
   expect(asked()).toBe(2);
+});
+
+it("brings back a node that its job scheduler has down, and says so where it stays down", async () => {
+  const { scheduler, drainOf } = slurm();
+  const down = { ...drainOf("gpu-1", "Not responding"), state: "down" };
+  const resumed: string[] = [];
+  const { order } = await served([
+    {
+      ...scheduler,
+      look: async (name) => ({ name, isDown: true, drain: null, down }),
+      undrain: async ({ name }) => void resumed.push(name),
+    },
+  ]);
+  expect([(await order("gpu-1", "undrain")).json, resumed]).toMatchObject([{ drain: down }, ["gpu-1"]]);
+});
+
+it("says that it misses Slurm where the nodes run its jobs", async () => {
+  const job = { kind: "slurm", id: "7", name: "", user: null, startedAt: null, omittedProcesses: 0 } as const;
+  const { get } = await served([], [{ ...job, processes: [] }]);
+  expect((await get()).json).toMatchObject({
+    schedulers: [{ problem: expect.stringContaining("does not find Slurm") }],
+  });
 });

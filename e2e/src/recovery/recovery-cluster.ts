@@ -69,11 +69,14 @@ export async function startRecoveryCluster(
     slurm,
     cluster,
     stateOf,
-    untilState: (node, state) =>
-      waitFor(`${node} in the state ${state}`, async () => {
-        const now = await stateOf(node);
+    untilState: (node, state) => {
+      let now = "";
+      const look = async (): Promise<string | null> => {
+        now = await stateOf(node);
         return state.test(now) ? now : null;
-      }),
+      };
+      return waitFor(`${node} in the state ${state}`, look, () => now);
+    },
     lose: (node) => hosts.get(node)?.begin("lost", [5]),
     repair: (node) => hosts.get(node)?.repair(),
     stop: async () => {

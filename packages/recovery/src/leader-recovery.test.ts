@@ -56,6 +56,7 @@ function startWith(
   let memory: RecoveryMemory = before;
   let now = 1_800_000_000;
   const faults = [lost];
+  const flags = { isSettled: true };
   const state = (): "healthy" | "unhealthy" => (faults.length === 0 ? "healthy" : "unhealthy");
   const node = { id: "a", link: "alive", pendingChecks: [], jobs: [], endedJobs: [] } as const;
   const cluster: RecoveryCluster = {
@@ -65,7 +66,7 @@ function startWith(
     },
     fleet: () => [{ ...node, state: state(), faults }],
     alerts: () => [{ id: alertId, node: "a", kind: "gpu_lost", subject: "gpu:1", state: "firing" }],
-    isSettled: () => true,
+    isSettled: () => flags.isSettled,
     decided: () => ({ nodes: [{ faults }] }),
   };
   const recovery = new LeaderRecovery({
@@ -82,7 +83,7 @@ function startWith(
     now += seconds;
     await recovery.tick();
   };
-  return { recovery, tick, memory: () => memory, faults };
+  return { recovery, tick, memory: () => memory, faults, flags };
 }
 
 it("only a leader acts, and only while it still leads", async () => {
@@ -264,4 +265,29 @@ it("a repaired node gets jobs again though Slurm replaced the reason, and not wh
   expect(await actsAfter("gres/gpu count reported lower than configured (7 < 8)")).toEqual(["undrain"]);
   expect(await actsAfter("Low RealMemory (reported:1 < 100.00% of configured:2)")).toEqual(["undrain"]);
   expect(await actsAfter("new fans : Not responding")).toEqual([]);
+});
+
+it("no node is drained before the leader has heard all nodes: many more may be ill", async () => {
+  const slurm = new TestScheduler("slurm");
+  const { recovery, tick, flags } = startWith([slurm]);
+  flags.isSettled = false;
+  recovery.lead(true);
+  await tick();
+  expect(slurm.acts).toEqual([]);
+});
+
+it("an order that succeeds at last leaves no complaint for the next one", async () => {
+  const slurm = new TestScheduler("slurm");
+  const { recovery, tick, memory, faults } = startWith([slurm]);
+  recovery.lead(true);
+  slurm.isDown = true;
+  for (const seconds of [600, 2, 4, 8]) await tick(seconds);
+  expect(memory().undrained[0]?.reason).toBe("Not drained. Slurm has it down, and gives it no jobs.");
+  slurm.isDown = false;
+  await tick(16);
+  faults.length = 0;
+  await tick(0);
+  slurm.beforeAct = () => expect(memory().undrained).toEqual([]);
+  await tick(60);
+  expect(slurm.acts).toEqual([`drain ${alertId}`, "undrain"]);
 });

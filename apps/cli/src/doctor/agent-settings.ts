@@ -83,7 +83,10 @@ function problemFinding({ key, source, value, problem }: ConfigProblem): Finding
     check,
     "failed",
     `${key}${shown}${from}: ${problem}`,
-    "Correct this value. The agent does not start with it.",
+    // The secrets of the services are hidden from other users.
+    value === "****" && problem.startsWith("cannot be read")
+      ? "Run `ringrift doctor` with sudo. If it fails then too, correct this value: the agent does not start with it."
+      : "Correct this value. The agent does not start with it.",
   );
 }
 

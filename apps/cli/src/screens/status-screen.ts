@@ -154,12 +154,13 @@ function askedText({ cluster, node, timestamp }: StatusDocument, { failed }: Sta
 function clusterLines({ counts, drains, pipeline, cluster, score }: StatusDocument): string[] {
   const { total, takeWork, gpus, usableGpus } = counts;
   const { quorum, leaderId } = cluster;
-  const drained = drains.filter(({ state }) => state === undefined).length;
+  const down = drains.flatMap(({ node, state }) => (state === undefined ? [] : node));
+  const drained = drains.length - down.length;
   const isPaused = pipeline.state === "paused" && pipeline.unasked !== true;
   const now = [
     ...(total === 0 ? [] : [`${takeWork} of ${total} ${total === 1 ? "node takes" : "nodes take"} work`]),
     ...(drained === 0 ? [] : [`${drained} drained`]),
-    ...(drained === drains.length ? [] : [`${drains.length - drained} down in Slurm`]),
+    ...(down.length === 0 ? [] : [`${down.length > 2 ? down.length : down.join(" and ")} down in Slurm`]),
     ...(gpus === 0 ? [] : [`${usableGpus} of ${gpus} GPUs usable`]),
     ...(isPaused ? ["training is paused"] : []),
   ];

@@ -79,6 +79,27 @@ function probe(
 }
 
 describe("the GPU probe with a real program", () => {
+  it("tells the check of the kernel log that the host's own libraries do not fit the driver", async () => {
+    const [places, roster] = [gpuHost(), createGpuRoster()];
+    const smi = join(places.procRoot, "../smi");
+    const said = "Failed to initialize NVML: Driver/library version mismatch";
+    writeFileSync(smi, `#!/bin/sh\necho '${said}'; exit 18\n`, { mode: 0o755 });
+    const options = {
+      nvidiaSmi: smi,
+      expectedGpus: 1,
+      ...places,
+      roster,
+      nowSeconds,
+      smiTimeoutMs: patientMs,
+    };
+    // The libraries of a container say nothing of its host.
+    for (const isContainer of [false, true]) {
+      const [parts, latest] = [createHostParts(), createLatestGpuReport()];
+      await runProbe(createGpuProbe({ ...options, parts, latest, isContainer }), nowSeconds);
+      expect(roster.hasWrongLibraries).toBe(!isContainer);
+    }
+  });
+
   it("reads the GPU, its slot and its readings", async () => {
     replay("ok");
     const { report, gpus, resources } = await runProbe(probe(replayer, 1), nowSeconds);

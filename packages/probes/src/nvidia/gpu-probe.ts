@@ -26,6 +26,8 @@ export interface GpuProbeOptions extends GpuPresenceOptions {
   readonly devRoot?: string;
   /** Where the files of the host are; `/` unless given. */
   readonly hostRoot?: string;
+  /** Whether nvidia-smi runs in a container; found out unless given. */
+  readonly isContainer?: boolean;
 }
 
 const standardSmiSeconds = 20;
@@ -49,8 +51,8 @@ export function createGpuProbe(options: GpuProbeOptions): Probe {
     smiTimeoutMs = standardSmiSeconds * 1000,
     devRoot = "/dev",
     hostRoot = "/",
+    isContainer = isInContainer(hostRoot),
   } = options;
-  const isContainer = isInContainer(hostRoot);
   const maxSmiMs = smiTimeoutMs * patience.most;
   const smi = createSmi({ program: nvidiaSmi, timeoutMs: maxSmiMs, nowSeconds, hostRoot });
   const callSmi = (args: readonly string[], signal: AbortSignal, limitMs = smiTimeoutMs) =>

@@ -328,6 +328,16 @@ describe("a node that is rebooted or down", () => {
     });
   });
 
+  it("is not drained while its agent is not heard, since its fault may be over", () => {
+    expect(whyNot({ nodes: [{ ...sick("a"), link: "suspect" }, ...others(19)] })).toBeUndefined();
+  });
+
+  it("is a person's in Kubernetes, whatever the reason says", () => {
+    const scheduler = "kubernetes";
+    const drains = [drainOf("a", { scheduler, alert: null, reason: "Not responding" })];
+    expect(step({ memory: { drains: [drainOf("a", { scheduler })] }, drains }).memory.drains).toEqual(drains);
+  });
+
   it("holds up no other node while its own order fails", () => {
     const alerts = () =>
       ["a", "c"].map((node) => ({ id: alertId, node, kind: "gpu_lost", subject, state: "firing" as const }));

@@ -353,6 +353,14 @@ describe("one cause", () => {
     expect(summaries(one, now + 700)).toEqual(["critical gpu_driver_failed node"]);
   });
 
+  it("of wrong libraries is not taken over from a version that blamed the host", () => {
+    const one = host();
+    one.write(now, "NVRM: API mismatch: the client has the version 535.183.01, but");
+    const saved = one.faults.memory();
+    const hostFaults = saved.hostFaults.map((fault) => ({ ...fault, key: "gpu_driver/API mismatch" }));
+    expect(summaries(host("boot-1", { ...saved, hostFaults }))).toEqual([]);
+  });
+
   it("is the error with a number, where the driver also asks for a reset without one", () => {
     const one = host();
     one.write(now, "NVRM: GPU0 _kgspRpcRecvPoll: GSP RM heartbeat timed out", xid(119));
