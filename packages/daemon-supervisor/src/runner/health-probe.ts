@@ -76,7 +76,9 @@ function fileShortage(): Shortage | null {
 async function probeHttp(url: string, timeoutMs: number, signal: AbortSignal): Promise<ProbeOutcome> {
   const limit = AbortSignal.timeout(timeoutMs);
   try {
-    const { get } = /^https:/i.test(url) ? await import("node:https") : await import("node:http");
+    const { get } = /^https:/i.test(url)
+      ? process.getBuiltinModule("node:https")
+      : process.getBuiltinModule("node:http");
     // With an agent of its own: `fetch` would ask the proxy of NODE_USE_ENV_PROXY, which does not reach a daemon.
     const asked = get(url, { agent: false, signal: AbortSignal.any([limit, signal]) }).on(
       "error",

@@ -38,7 +38,7 @@ export async function openPassage(proxy: URL, url: URL, signal: AbortSignal): Pr
 
 async function encrypted(socket: Socket, to: URL, signal: AbortSignal): Promise<Socket> {
   // Loading it takes 15 ms of every start.
-  const tls = await import("node:tls");
+  const tls = process.getBuiltinModule("node:tls");
   const host = hostOf(to);
   const secure = tls.connect({ socket, host, ...(isIP(host) === 0 ? { servername: host } : {}) });
   await once(
