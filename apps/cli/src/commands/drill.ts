@@ -21,7 +21,7 @@ import { type TokenOption, tokenOption } from "../ask/token-file.ts";
 import { type CommandLine, examples, typed } from "../command-line.ts";
 import { badValue, readDuration } from "../option-value.ts";
 import { cleanText } from "../screens/clean-text.ts";
-import { drillOutcome, drillSteps } from "../screens/drill-steps.ts";
+import { drillOutcome, drillSteps, withEarlierMessages } from "../screens/drill-steps.ts";
 import { table } from "../screens/table.ts";
 
 interface Options extends TokenOption {
@@ -104,7 +104,7 @@ async function follow(line: CommandLine, { node, subject, seconds }: DrillAnswer
     const row = value.alerts.find((alert) => alert.kind === "drill" && alert.subject === subject);
     if (row !== undefined) {
       for (const step of drillSteps(last, row)) printStep(line, step);
-      last = row;
+      last = withEarlierMessages(last, row);
     }
     if (last?.state === "resolved") return last;
     const waited = (performance.now() - begunAt) / 1000;

@@ -1,6 +1,6 @@
 import type { AlertRow, ReceiverRow } from "@ringrift/protocol";
 import { expect, it } from "vitest";
-import { drillOutcome, drillSteps } from "./drill-steps.ts";
+import { drillOutcome, drillSteps, withEarlierMessages } from "./drill-steps.ts";
 
 const pending = { id: "k3f9", state: "pending", severity: "critical", silenced: null } as AlertRow;
 const firing: AlertRow = { ...pending, state: "firing" };
@@ -64,4 +64,11 @@ it("A drill has arrived once one receiver has it, and names those that fail", ()
     text: expect.stringMatching(/^mail did not take it: 404 Not Found\. Who has/),
   });
   expect(drillOutcome(over, [receiver("alertmanager", "works")]).hasArrived).toBe(true);
+});
+
+it("A message that was seen to arrive counts, though the servers no longer list it at the end", () => {
+  const before: AlertRow = { ...firing, told: [{ receiver: "slack", at: 1, state: "told" }] };
+  expect(drillOutcome(withEarlierMessages(before, over), [receiver("slack", "works")]).hasArrived).toBe(true);
+  expect(withEarlierMessages(before, before)).toEqual(before);
+  expect(withEarlierMessages(null, over)).toEqual(over);
 });

@@ -22,6 +22,16 @@ export function drillSteps(before: AlertRow | null, now: AlertRow): readonly str
   return steps;
 }
 
+/** The alert with all that was seen of its messages: at its end, the servers may list only the next one. */
+export function withEarlierMessages(before: AlertRow | null, now: AlertRow): AlertRow {
+  const { told = [] } = now;
+  const lost = (before?.told ?? []).filter(
+    ({ receiver, state }) =>
+      state === "told" && !told.some((other) => other.receiver === receiver && other.state !== "sending"),
+  );
+  return lost.length === 0 ? now : { ...now, told: [...lost, ...told] };
+}
+
 /** One sentence for each message that has come since. */
 function messageSteps(before: readonly AlertMessage[], now: readonly AlertMessage[]): readonly string[] {
   const known = new Set(before.map(({ receiver, state }) => `${receiver} ${state}`));
