@@ -118,11 +118,18 @@ export async function startSlurm(
     },
     boot: async (node, count) => {
       const index = names.indexOf(node);
-      await workers[index]?.kill("SIGTERM");
-      // Slurm sees a reboot by the time of the boot, which it knows to the second.
-      await sleep(2000);
       showGpus(count);
-      workers[index] = run("slurmd", "-D", "-b", "-N", node);
+      // On a busy machine the order to reboot may come so late that it ends the new slurmd.
+      await waitFor(`a boot of ${node} that Slurm sees`, async () => {
+        await workers[index]?.kill("SIGKILL");
+        // Slurm sees a reboot by the time of the boot, which it knows to the second.
+        await sleep(2000);
+        workers[index] = run("slurmd", "-D", "-b", "-N", node);
+        await sleep(4000);
+        const sinfo = run("sinfo", "--noheader", `--nodes=${node}`, "--format=%T");
+        const isSeen = (await sinfo.exited) === 0 && !sinfo.output().startsWith("reboot");
+        return isSeen && workers[index]?.process.exitCode === null ? true : null;
+      });
     },
     endJobs: async () => {
       await run("scancel", "--user=root").exited;
