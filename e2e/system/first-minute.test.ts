@@ -69,7 +69,8 @@ afterAll(async () => {
 
 describe("the first minute", () => {
   it("of two drills: each sends its message", async () => {
-    const drills = cluster.agents.map(({ id }) => ringrift(`drill xid79 --node ${id} --for 20s`));
+    // The servers write a message down before they send it, which takes long on a busy machine.
+    const drills = cluster.agents.map(({ id }) => ringrift(`drill xid79 --node ${id} --for 45s`));
     for (const { code, text } of await Promise.all(drills))
       expect([code, text]).toEqual([0, expect.stringContaining("webhook took the message.")]);
     expect(new Set(sink.calls.flatMap(({ text }) => /agent-\d: DRILL/.exec(text) ?? [])).size).toBe(2);

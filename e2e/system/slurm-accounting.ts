@@ -39,7 +39,9 @@ export async function startAccounting(
   const lines = Object.entries(settings).map(([name, value]) => `${name}=${value}\n`);
   writeFileSync(at("slurmdbd.conf"), lines.join(""), { mode: 0o600 });
   execFileSync("chown", ["slurm:", at("slurmdbd.conf"), at("state")]);
-  const database = ["--no-defaults", "--user=root", `--datadir=${at("database")}`];
+  // Other tests wait for the same disk.
+  const light = ["--innodb-flush-log-at-trx-commit=0", "--innodb-log-file-size=8M", "--debug-no-sync"];
+  const database = ["--no-defaults", "--user=root", `--datadir=${at("database")}`, ...light];
   await run("mariadb-install-db", ...database, "--skip-test-db").exited;
   const address = [
     "--bind-address=127.0.0.1",

@@ -35,9 +35,12 @@ describe("the owners of processes", () => {
     const child = spawn("/bin/sleep", ["60"], { env });
     await once(child, "spawn");
     const { pid = 0 } = child;
-    const owners = createProcessOwners(roots("/proc"));
+    const look = () => createProcessOwners(roots("/proc")).read(new Set([pid, process.pid]), signal);
     try {
-      const found = await owners.read(new Set([pid, process.pid]), signal);
+      // Right after its start the kernel shows no environment yet, and on a busy machine the reader gives up.
+      let found = await look();
+      for (let tries = 0; tries < 20 && found.get(pid)?.owner.kind === "user"; tries += 1)
+        found = await look();
       expect(found.get(pid)).toMatchObject({
         command: "sleep",
         owner: { kind: "slurm", id: "88121", name: "a=b" },
