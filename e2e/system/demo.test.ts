@@ -90,8 +90,10 @@ describe("the demo", () => {
       },
       () => empty.join(", "),
     );
-    const expected = await query("cluster:ringrift_gpus_expected:sum");
-    expect(expected.map(({ value }) => value[1])).toEqual(["96"]);
+    // A rule is worked out some seconds after the last agent was read.
+    const expected = async (): Promise<readonly string[]> =>
+      (await query("cluster:ringrift_gpus_expected:sum")).map(({ value }) => value[1]);
+    await expect.poll(expected, { timeout: 60_000, interval: 500 }).toEqual(["96"]);
     expect(await program.kill("SIGTERM")).toBe(0);
   });
 

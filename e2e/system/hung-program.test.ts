@@ -61,25 +61,35 @@ it.runIf(canFreeze)(
         RINGRIFT_NVIDIA_SMI: nvidiaSmi,
         RINGRIFT_HEALTH_CHECK_INTERVAL: "2",
       });
-    const pids = (): string[] => (existsSync(runs) ? readFileSync(runs, "utf8").trim().split("\n") : []);
+    writeFileSync(runs, "");
+    const pids = (): string[] => readFileSync(runs, "utf8").split("\n").slice(0, -1);
     let agent = start();
-    const [hung = ""] = await waitFor("nvidia-smi", async () => (pids().length > 0 ? pids() : null));
+    const until = async (what: string, isSo: () => boolean | Promise<boolean>): Promise<true> =>
+      await waitFor(
+        what,
+        async () => (await isSo()) || null,
+        () => agent.output().slice(-2000),
+        100_000,
+      );
+    await until("nvidia-smi", () => pids().length > 0);
+    const [hung = ""] = pids();
     writeFileSync(join(freezer, "cgroup.procs"), hung);
     setFrozen(true);
+    await until("the frost", () => readFileSync(join(freezer, "freezer.state"), "utf8") === "FROZEN\n");
     for (let restart = 1; restart <= 2; restart += 1) {
       await agent.kill("SIGKILL");
       agent = start();
-      await waitFor(`the fault after restart ${restart}`, async () => {
-        const answer = await fetch(`http://127.0.0.1:${port}/status`);
+      await until(`the fault after restart ${restart}`, async () => {
+        const answer = await fetch(`http://127.0.0.1:${port}/status`, { signal: AbortSignal.timeout(5000) });
         const { nodes } = (await answer.json()) as StatusDocument;
-        return JSON.stringify(nodes[0]?.faults).includes("cannot be killed") ? true : null;
+        return JSON.stringify(nodes[0]?.faults).includes("cannot be killed");
       });
     }
     expect(pids()).toEqual([hung]);
     setFrozen(false);
-    await waitFor("the old one to end", async () => (existsSync(`/proc/${hung}`) ? null : true));
-    await waitFor("another run", async () => (pids().length > 1 ? true : null));
+    await until("the old one to end", () => !existsSync(`/proc/${hung}`));
+    await until("another run", () => pids().length > 1);
     await agent.kill("SIGTERM");
   },
-  120_000,
+  240_000,
 );
