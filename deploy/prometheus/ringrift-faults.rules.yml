@@ -363,7 +363,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "Job stuck: {{ $labels.id }}"
-          description: "A job has made no step for a minute, or for 5 times its slowest usual step if that is longer. Checkpoints and evaluations may take 3 times as long as the longest one before. The job goes on by itself if its cause ends: nothing stops or restarts it. What to do: Look at its ranks: `ringrift job ID`"
+          description: "A job has made no step and has shown no work on its GPUs, its processors or its files: for a minute inside its loop, or for 3.5 minutes before, between and after its loops. A job with slow steps, or one that has rested before, gets longer. The job goes on by itself if its cause ends: nothing stops or restarts it. What to do: Look at its ranks: `ringrift job ID`"
           runbook_url: http://ringrift:8790/runbooks/job_stuck
       - alert: LossInvalid
         expr: "max without (job, instance) (ringrift_job_loss) != max without (job, instance) (ringrift_job_loss) or abs(max without (job, instance) (ringrift_job_loss)) == Inf"

@@ -6,7 +6,7 @@ import type { HostReport } from "./host-report.ts";
 export interface HostRunsOptions extends Omit<RunWatchOptions, "folder"> {
   readonly nodeId: string;
   readonly runsFolder: string;
-  readonly report: Pick<HostReport, "gpus" | "jobs" | "faults" | "setRuns">;
+  readonly report: Pick<HostReport, "gpus" | "jobs" | "faults" | "checks" | "setRuns">;
   /** What trainers say of their runs over HTTP. */
   readonly reported: () => readonly NodeRun[];
   readonly wallSeconds: () => number;
@@ -28,7 +28,12 @@ export function createHostRuns(options: HostRunsOptions): HostRuns {
   let looking: Promise<void> | null = null;
 
   async function lookOnce(): Promise<void> {
-    const facts = { gpus: report.gpus(), jobs: report.jobs(), faults: report.faults() };
+    const facts = {
+      gpus: report.gpus(),
+      jobs: report.jobs(),
+      faults: report.faults(),
+      checks: report.checks(),
+    };
     const { runs, ended } = await watch.look(facts, never);
     report.setRuns(joinRuns(runs, reported()), nowSeconds());
     const ahead = wallSeconds() - nowSeconds();

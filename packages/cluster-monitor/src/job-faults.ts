@@ -1,6 +1,6 @@
 // core: pure
 import { jobAdvice } from "@ringrift/pipeline";
-import { createFault, type Fault, jobText, type OpenFault, rankText, stopsWork } from "@ringrift/protocol";
+import { createFault, type Fault, heldUpText, jobText, type OpenFault, stopsWork } from "@ringrift/protocol";
 import type { RunningJob } from "./running-jobs.ts";
 
 /** More jobs that stand still have one cause, which is another fault. */
@@ -28,7 +28,7 @@ export function jobFaults(
       now - one.ageSeconds >= began - causeSeconds.before &&
       now - one.ageSeconds <= began + causeSeconds.after;
     // The alert of that node names the job, and one cause is one alert.
-    const nodes = heldUpBy === null ? job.nodes : [heldUpBy.node];
+    const nodes = heldUpBy === null || heldUpBy.node === "" ? job.nodes : [heldUpBy.node];
     if (nodes.some((node) => faultsOf(node).some(isCause))) continue;
     found.push({ ...fault, ageSeconds: Math.max(0, Math.round(now - began)) });
   }
@@ -41,14 +41,13 @@ function nodesText(nodes: readonly string[]): string {
 }
 
 function faultOf({ owner, judged, run, nodes }: RunningJob): Fault | null {
-  const { motion, heldUpBy, evidence, loss } = judged;
+  const { motion, heldUpBy, evidence, loss, work } = judged;
   const subject = `job:${owner.kind}:${owner.id}`;
   const name = jobText(owner);
   const [advice] = jobAdvice(owner, judged, run.ranks);
   const command = advice?.command == null ? "" : ` \`${advice.command}\``;
-  const who =
-    heldUpBy === null ? "no rank stands out" : `${rankText(heldUpBy)} on ${heldUpBy.node} ${heldUpBy.why}`;
-  const isPlaced = nodes.length === 1 && heldUpBy !== null;
+  const who = heldUpBy === null ? "no rank stands out" : heldUpText(heldUpBy);
+  const isPlaced = nodes.length === 1 && heldUpBy?.node === nodes[0];
   const place = isPlaced ? [] : [`the job runs on ${nodesText(nodes)}`];
   const further = [...evidence.filter((text) => text !== who), ...place].join("; ");
   const more = {
@@ -58,6 +57,8 @@ function faultOf({ owner, judged, run, nodes }: RunningJob): Fault | null {
       : { action: `${advice.text.replace(/\.$/, command === "" ? "." : ":")}${command}` }),
   };
   if (motion === "stuck") return createFault("job_stuck", subject, `${name} is stuck: ${who}`, more);
+  if (motion === "may_be_stuck" && work !== undefined)
+    return createFault("job_may_be_stuck", subject, `${name} works without a step: ${who}`, more);
   if (motion === "may_be_stuck") {
     const severity = heldUpBy === null ? "warning" : "critical";
     const why = heldUpBy === null ? "its GPUs are busy, but use little power" : who;

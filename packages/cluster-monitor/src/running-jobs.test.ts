@@ -121,7 +121,7 @@ describe("a job on several nodes", () => {
       summary: "job 4711 may be stuck: rank 0 on gpu-1 has its GPU at 0 %",
       ageSeconds: 200,
     });
-    expect(faultOf("idle")?.evidence).toBeUndefined();
+    expect(faultOf("idle")?.evidence).toBe("1 GPU shows full load but little power, as in a wait");
     expect(faultOf("weak")).toMatchObject({
       severity: "warning",
       summary: "job 4711 may be stuck: its GPUs are busy, but use little power",

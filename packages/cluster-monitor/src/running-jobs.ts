@@ -53,6 +53,8 @@ function joined(
     ranks: parts.flatMap(placed(now)).sort(byRank),
     // Processes of one user, or of a container, may have nothing to do with one another.
     isOneRun: world === null ? kind === "slurm" : world > 1,
+    kind,
+    meeting: runs.find(({ meeting }) => meeting !== undefined)?.meeting,
   };
   return {
     owner: { kind, id, name: runs.find(({ name }) => name !== "")?.name ?? "", user },

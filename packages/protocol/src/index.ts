@@ -219,6 +219,7 @@ export {
   type WithHealthCheck,
 } from "./health/mixin.ts";
 export { processThresholds, setProcessThresholds } from "./health/process-thresholds.ts";
+export { rankPatience } from "./health/rank-patience.ts";
 export { type Shortage, shortageOf, shortageSaid, shortages } from "./health/shortage.ts";
 export { SlidingWindow } from "./health/sliding-window.ts";
 export {
@@ -355,6 +356,8 @@ export {
   type NodeRun,
   type RankPhase,
   type RankProgress,
+  type RankStops,
+  type RankWork,
   type RememberedRank,
   rankPhases,
   rememberedRankSchema,
@@ -399,7 +402,15 @@ export { isSameFault, joinGpuFaults } from "./words/joined-faults.ts";
 export { definedNames, nearestName } from "./words/nearest-name.ts";
 export { asksForDrain, nextCommand, schedulerOfJobs } from "./words/next-command.ts";
 export { pauseReasonText } from "./words/pause-reason.ts";
-export { jobEndText, motionText, motionTones, rankText, rateText, runText } from "./words/progress-text.ts";
+export {
+  heldUpText,
+  jobEndText,
+  motionText,
+  motionTones,
+  rankText,
+  rateText,
+  runText,
+} from "./words/progress-text.ts";
 export { doingText, groupRanks, type RankGroup, rankRow } from "./words/rank-groups.ts";
 export { refusedServerAdvice } from "./words/refusal-text.ts";
 export { shownFault } from "./words/shown-fault.ts";

@@ -1,12 +1,12 @@
 import {
   figureText,
+  heldUpText,
   type JobList,
   type JobNode,
   type JobRow,
   jobFaultText,
   jobState,
   jobText,
-  rankText,
 } from "@ringrift/protocol";
 import {
   age,
@@ -102,7 +102,7 @@ function startText({ startedAt }: JobRow, timestamp: number): string {
 /** Which rank holds it up, and what is wrong with its nodes. */
 function whyText({ nodes, progress }: JobRow): string {
   const held = progress?.heldUpBy ?? null;
-  const rank = held === null ? "" : `${rankText(held)} on ${held.node} ${held.why}`;
+  const rank = held === null ? (progress?.work ?? "") : heldUpText(held);
   return [rank, faultsText(nodes)].filter((text) => text !== "").join("; ");
 }
 

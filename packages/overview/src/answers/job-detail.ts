@@ -14,6 +14,7 @@ import {
   motionTones,
   type NodeHealth,
   type RankPhase,
+  type RankWork,
   type StateTone,
 } from "@ringrift/protocol";
 
@@ -99,7 +100,7 @@ function headlineOf(
     title: text.charAt(0).toUpperCase() + text.slice(1),
     more: [
       ...(motion === "unknown" ? [howToTell] : []),
-      ...waitingText(progress, job.judged.evidence),
+      ...waitingText(progress, job),
       ...lossText(progress, wallSeconds - aheadSeconds - (job.judged.invalidLossSince ?? 0)),
       ...savedText(progress, wallSeconds),
     ],
@@ -108,12 +109,15 @@ function headlineOf(
 
 /** How many ranks wait for the one that holds them up, or else what was seen. */
 function waitingText(
-  { motion, heldUpBy, ranks }: JobProgress,
-  evidence: readonly string[],
+  { heldUpBy, ranks, work }: JobProgress,
+  { judged: { evidence }, run }: RunningJob,
 ): readonly string[] {
-  if (motion !== "stuck" && motion !== "may_be_stuck") return [];
-  if (heldUpBy === null) return evidence;
-  const waiting = ranks - heldUpBy.more - 1;
+  if (heldUpBy === null || work !== undefined) return evidence;
+  const isHeld = run.ranks.some(
+    ({ node, pid, process, isHeard }) =>
+      node === heldUpBy.node && pid === heldUpBy.pid && process !== "ended" && isHeard,
+  );
+  const waiting = isHeld ? ranks - heldUpBy.more - 1 : ranks;
   return waiting <= 0 ? [] : [`${waiting} ${waiting === 1 ? "rank waits" : "ranks wait"}`];
 }
 
@@ -139,7 +143,7 @@ const doing: Readonly<Record<RankPhase, string>> = {
   step: "computing",
   checkpoint: "saving a checkpoint",
   evaluation: "evaluating",
-  done: "done",
+  done: "outside its loop",
 };
 
 function jobRank(
@@ -149,22 +153,16 @@ function jobRank(
   shown: (at: number) => number,
 ): JobRank {
   const { node, pid, isHeard, progress, load } = rank;
-  const isStill = judged.motion === "stuck" || judged.motion === "may_be_stuck";
+  const since = rank.isStarting ? rank.startedAt : progress?.phaseAt;
   const isHolding = judged.heldUpBy?.node === node && judged.heldUpBy.pid === pid;
-  const phase = rank.process === "ended" ? undefined : progress?.phase;
   return {
     node,
     rank: rank.rank,
     pid,
     gpu: rank.gpuIndex,
     tone: isHolding ? motionTones[judged.motion] : isHeard ? "ok" : "unknown",
-    doing:
-      phase === undefined
-        ? ""
-        : isStill && phase === "step" && !isHolding
-          ? "waiting for the others"
-          : doing[phase],
-    doingSince: progress === null ? null : shown(progress.phaseAt),
+    doing: doingOf(rank, judged, isHolding),
+    doingSince: since === undefined ? null : shown(since),
     process: processText(rank),
     step: progress?.step ?? null,
     ownSeconds: progress?.ownSeconds ?? null,
@@ -172,6 +170,24 @@ function jobRank(
     watts: gpu?.powerWatts ?? null,
     usualWatts: load?.usualWatts ?? null,
   };
+}
+
+const working: Readonly<Record<RankWork["by"], string>> = {
+  gpu: "at work on its GPU",
+  processor: "at work on its processor",
+  files: "at work on files",
+  helpers: "waiting for its own processes",
+  job: "waiting for other processes",
+};
+
+function doingOf(rank: PlacedRank, { motion, work, since }: JobProgress, isHolding: boolean): string {
+  const phase = rank.opensLoader ? "data" : rank.isStarting ? "starting" : rank.progress?.phase;
+  if (rank.process === "ended" || phase === undefined) return "";
+  if (work !== undefined && rank.work !== undefined && rank.work.at > (since ?? 0))
+    return working[rank.work.by];
+  if (rank.isInteractive && motion === "idle") return "waiting for its user";
+  if (phase !== "step" || (motion !== "stuck" && work === undefined)) return doing[phase];
+  return isHolding ? "in a step" : "waiting for the others";
 }
 
 /** Whether a job stands still, and no rank is sure to be the reason. */
@@ -202,6 +218,7 @@ function sourcesOf(job: RunningJob | undefined): readonly string[] {
   return [
     ...(ranks.some(({ progress }) => progress !== null) ? ["what the ranks say of their steps"] : []),
     ...(ranks.length > 0 ? ["the state of their processes"] : []),
+    ...(ranks.some(({ work }) => work !== undefined) ? ["their processor time and files"] : []),
     ...(ranks.some(({ load }) => load !== null) ? ["load and power of the GPUs"] : []),
   ];
 }

@@ -93,8 +93,10 @@ describe("the rank that holds up a job", () => {
     });
   });
 
-  it("is not the one that has done its work, nor one that waits for a disk for a moment", () => {
-    expect(outOf({ 2: { process: "ended", progress: { phase: "done" } } }).heldUpBy).toBeNull();
+  it("is not one that has long done its work, nor one that waits for a disk for a moment", () => {
+    expect(
+      outOf({ 2: { process: "ended", progress: stillFor(161, { phase: "done" }) } }).heldUpBy,
+    ).toBeNull();
     expect(outOf({ 2: { process: "disk_wait", processAt: now - 9 } }).heldUpBy).toBeNull();
   });
 });

@@ -1,21 +1,11 @@
 // core: pure
-import { type JobProgress, type RankPhase, rankText } from "@ringrift/protocol";
-import { isLost, type PlacedRank, stillSince } from "./placed-rank.ts";
-
-/** Shorter waits for a disk are ordinary. */
-const diskWaitSeconds = 10;
-/** So long a GPU must rest while the others work. */
-const gpuRestSeconds = 30;
+import { heldUpText, type JobProgress } from "@ringrift/protocol";
+import { type JobRun, type PlacedRank, phaseOf } from "./placed-rank.ts";
+import { ownReason, type Sign, signsOf } from "./rank-signs.ts";
+import { type RunWork, workText } from "./run-work.ts";
+import { unseenRanks } from "./unseen-ranks.ts";
 
 type HeldUpBy = NonNullable<JobProgress["heldUpBy"]>;
-
-/** A way in which some ranks differ from the others. */
-interface Sign {
-  readonly ranks: readonly PlacedRank[];
-  readonly why: (rank: PlacedRank) => string;
-  /** Such a rank cannot go on, whatever else is seen. */
-  readonly isSure?: boolean;
-}
 
 /** What stands out in a job, and the rank that the others wait for, where one does. */
 export interface StandingOut {
@@ -24,20 +14,54 @@ export interface StandingOut {
   readonly evidence: readonly string[];
 }
 
-const ownWork: Partial<Readonly<Record<RankPhase, string>>> = {
-  starting: "is still starting",
-  data: "waits for its data",
-  checkpoint: "saves a checkpoint",
-  evaluation: "evaluates",
-};
-
 /**
- * The rank of a job that stands still for which the others wait. Signs that contradict one another
- * name none.
+ * The reason of a job that stands still.
+ *
+ * @param still Its ranks that make no step.
  */
+export function whoHoldsUp(run: JobRun, still: readonly PlacedRank[], now: number): StandingOut {
+  const standing = new Set(still);
+  // Notebooks and programs that only import ringrift.py may run beside the ranks.
+  const ranks = run.ranks
+    .filter((rank) => standing.has(rank) || rank.isInteractive !== true)
+    .map((rank) =>
+      standing.has(rank) || !rank.isStarting || rank.process === "ended"
+        ? rank
+        : { ...rank, isStarting: false },
+    );
+  const found = whoStandsOut(ranks, now);
+  const evidence = [...found.evidence, ...waitingGpus(ranks)];
+  const unseen = still.every(({ progress }) => (progress?.steps ?? 0) === 0) ? unseenRanks(run) : null;
+  if (unseen?.areMissing === true && still.some(phaseOf) && !ranks.some(({ end }) => end !== undefined)) {
+    const held = {
+      node: "",
+      rank: unseen.first,
+      pid: 0,
+      gpu: null,
+      why: "never came",
+      more: unseen.count - 1,
+    };
+    return { heldUpBy: held, evidence: [textOf(held)] };
+  }
+  if (found.evidence.length > 0) return { ...found, evidence };
+  const telling = ranks.filter((rank) => rank.process !== "ended" && phaseOf(rank) !== undefined);
+  // Where others go on, or there are none, those that stand still are their own reason. One that is not seen may be it.
+  const isAlone = telling.length === 1 && unseenRanks(run) === null;
+  const own = isAlone || still.length < telling.length ? heldBy(still, (rank) => ownReason(rank, now)) : null;
+  if (own !== null) return { heldUpBy: own, evidence: [textOf(own), ...evidence] };
+  const isData = telling.length > 1 && telling.every((rank) => phaseOf(rank) === "data");
+  return { heldUpBy: null, evidence: isData ? ["all ranks wait for their data", ...evidence] : evidence };
+}
+
+/** The rank that works while a job makes no step, and what the others show. */
+export function whoWorks(ranks: readonly PlacedRank[], work: RunWork): StandingOut {
+  return { heldUpBy: heldBy(work.ranks, () => work.why), evidence: [workText(work), ...waitingGpus(ranks)] };
+}
+
+/** The rank that differs from the others. Signs that contradict one another name none. */
 export function whoStandsOut(ranks: readonly PlacedRank[], now: number): StandingOut {
   const signs = signsOf(ranks, now).filter(({ ranks: odd }) => odd.length > 0);
-  const evidence = signs.map((sign) => textOf(sign));
+  const evidence = signs.flatMap(({ ranks: odd, why }) => heldBy(odd, why) ?? []).map(textOf);
   const sure = signs.find(({ isSure }) => isSure === true);
   const common =
     sure?.ranks ??
@@ -45,73 +69,24 @@ export function whoStandsOut(ranks: readonly PlacedRank[], now: number): Standin
       const odd = new Set(sign.ranks);
       return rest.filter((rank) => odd.has(rank));
     }, signs[0]?.ranks ?? []);
-  const [first] = common;
   const sign = sure ?? signs[0];
-  if (first === undefined || sign === undefined) return { heldUpBy: null, evidence };
+  return { heldUpBy: sign === undefined ? null : heldBy(common, sign.why), evidence };
+}
+
+function heldBy(ranks: readonly PlacedRank[], why: Sign["why"]): HeldUpBy | null {
+  const [first] = ranks;
+  if (first === undefined) return null;
   const { node, rank, pid, gpuIndex: gpu } = first;
-  return { heldUpBy: { node, rank, pid, gpu, why: sign.why(first), more: common.length - 1 }, evidence };
+  return { node, rank, pid, gpu, why: why(first), more: ranks.length - 1 };
 }
 
-/** The surest ones first. */
-function signsOf(ranks: readonly PlacedRank[], now: number): readonly Sign[] {
-  const running = ranks.filter(({ process, isHeard }) => process !== "ended" && isHeard);
-  const isWaiting = ({ process, processAt }: PlacedRank): boolean =>
-    process === "disk_wait" && now - processAt >= diskWaitSeconds;
-  const steps = running.flatMap(({ progress }) => progress?.step ?? []);
-  const least = Math.min(...steps);
-  const isSlowest = ({ progress }: PlacedRank): boolean => progress?.step === least;
-  const resting = running.filter(({ load }) => load?.kind === "idle" && now - load.at >= gpuRestSeconds);
-  const busy = running.filter(({ load }) => load?.kind === "full" || load?.kind === "weak");
-  const isMoving = running.some((rank) => now - stillSince(rank) < diskWaitSeconds);
-  return [
-    {
-      ranks: some(ranks, isLost),
-      why: ({ end = "" }) => (end === "" ? "has ended" : `has ended: ${end}`),
-      isSure: true,
-    },
-    { ranks: some(running, ({ process }) => process === "stopped"), why: () => "is stopped", isSure: true },
-    { ranks: some(ranks, ({ isHeard }) => !isHeard), why: () => "does not answer" },
-    { ranks: some(running, isWaiting), why: () => "waits for a disk or a driver" },
-    {
-      ranks: some(running, ({ progress }) => ownWork[progress?.phase ?? "step"] !== undefined),
-      why: ({ progress }) => ownWork[progress?.phase ?? "step"] ?? "",
-    },
-    {
-      ranks: resting.length + busy.length === running.length && busy.length > 0 ? resting : [],
-      why: () => "has its GPU at 0 %",
-    },
-    { ranks: oddThread(running), why: ({ thread }) => threadTexts[thread ?? "waiting"] },
-    {
-      // Ranks that are a step apart may be so by the moment at which they were read.
-      ranks: isMoving ? [] : some(running, isSlowest),
-      why: ({ progress }) => `is at step ${progress?.step}, behind the others`,
-    },
-  ];
+function textOf(held: HeldUpBy): string {
+  return `${heldUpText(held)}${held.more === 0 ? "" : ` (${held.more} more as well)`}`;
 }
 
-/** Those of which it is true; none where it is true of all, so that nobody stands out. */
-function some(ranks: readonly PlacedRank[], test: (rank: PlacedRank) => boolean): readonly PlacedRank[] {
-  const found = ranks.filter(test);
-  return found.length < ranks.length ? found : [];
-}
-
-const threadTexts: Readonly<Record<NonNullable<PlacedRank["thread"]>, string>> = {
-  running: "computes while the others wait",
-  sleeping: "sleeps",
-  reading: "waits for a file or a connection",
-  waiting: "waits while the others do something else",
-};
-
-/** The only rank whose main thread does something else than those of all others. */
-function oddThread(ranks: readonly PlacedRank[]): readonly PlacedRank[] {
-  const byWork = Map.groupBy(ranks, ({ thread }) => thread);
-  if (ranks.length <= 2 || byWork.size !== 2 || byWork.has(undefined)) return [];
-  return [...byWork.values()].find(({ length }) => length === 1) ?? [];
-}
-
-function textOf({ ranks, why }: Sign): string {
-  const [first, ...others] = ranks;
-  if (first === undefined) return "";
-  const more = others.length === 0 ? "" : ` (${others.length} more as well)`;
-  return `${rankText(first)} on ${first.node} ${why(first)}${more}`;
+/** People see full load, and take it for work. */
+function waitingGpus(ranks: readonly PlacedRank[]): readonly string[] {
+  const count = ranks.filter(({ load }) => load?.kind === "weak").length;
+  if (count === 0) return [];
+  return [`${count === 1 ? "1 GPU shows" : `${count} GPUs show`} full load but little power, as in a wait`];
 }

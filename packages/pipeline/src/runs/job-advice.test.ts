@@ -26,7 +26,10 @@ it("begins with what helps the rank that holds up the job, and restarts last", (
 });
 
 it("asks for the nodes where no rank stands out, for nothing while the job moves, and ends none that does", () => {
-  expect(commandsFor({ progress: stillFor(100) })).toEqual(["ringrift nodes --bad"]);
+  expect(commandsFor({ progress: stillFor(100) })).toEqual([
+    "ringrift nodes --bad",
+    "py-spy dump --nonblocking --pid 1000",
+  ]);
   expect(commandsFor({}, "slurm", 1)).toEqual([]);
   expect(commandsFor({ progress: { loss: "NaN" } }, "slurm", 1)).toEqual([
     "Go back to its last checkpoint, with a lower learning rate or without the bad data.",

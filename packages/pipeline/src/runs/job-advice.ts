@@ -1,12 +1,12 @@
 // core: pure
 import { faultCatalog, type JobAdvice, type JobOwner } from "@ringrift/protocol";
 import type { JudgedRun } from "./judge-run.ts";
-import { isLost, type PlacedRank } from "./placed-rank.ts";
+import { isLost, type PlacedRank, phaseOf } from "./placed-rank.ts";
 
 /** What a person can do for a job that does not move, the first thing first. None of it ends the job. */
 export function jobAdvice(
   { kind, id }: Pick<JobOwner, "kind" | "id">,
-  { motion, heldUpBy, checkpoint, loss }: JudgedRun,
+  { motion, heldUpBy, checkpoint, loss, work }: JudgedRun,
   ranks: readonly PlacedRank[],
 ): readonly JobAdvice[] {
   const restart: JobAdvice = {
@@ -17,19 +17,38 @@ export function jobAdvice(
   if (typeof loss === "string" && motion !== "stuck")
     return [{ text: faultCatalog.loss_invalid.action, command: null }];
   if (motion !== "stuck" && motion !== "may_be_stuck") return [];
+  const read: JobAdvice = { text: "Read the output of the job. It does not go on.", command: null };
+  if (heldUpBy?.node === "")
+    return [{ text: "Read the output of its launcher on each node.", command: null }, restart];
   const held = ranks.find(({ node, pid }) => node === heldUpBy?.node && pid === heldUpBy.pid);
-  if (held === undefined)
-    return [{ text: "Look at the network and the GPUs of its nodes.", command: "ringrift nodes --bad" }];
+  if (held === undefined) return forAllRanks(ranks);
+  if (work !== undefined) return [findLine(held, "runs")];
   const { node, pid, process, isHeard } = held;
   const look: JobAdvice = { text: `Look at ${node}.`, command: `ringrift node ${node}` };
-  if (isLost(held))
-    return [{ text: "Read the output of the job. It does not go on.", command: null }, restart];
+  if (process === "ended" || isLost(held)) return [read, restart];
   if (!isHeard) return [look, restart];
   if (process === "stopped")
     return [{ text: `Continue the process on ${node}.`, command: `kill -CONT ${pid}` }];
-  const code: JobAdvice = {
-    text: `Find the line of code that waits, on ${node}.`,
-    command: `py-spy dump --nonblocking --pid ${pid}`,
+  if (process === "disk_wait") return [look, findLine(held, "waits"), restart];
+  const phases = new Set(ranks.map(phaseOf));
+  const even: JobAdvice = { text: "Check that all ranks get the same number of batches.", command: null };
+  return [findLine(held, "waits"), phases.has("done") && phases.has("step") ? even : look, restart];
+}
+
+/** Where no rank stands out. */
+function forAllRanks(ranks: readonly PlacedRank[]): readonly JobAdvice[] {
+  const nodes: JobAdvice = {
+    text: "Look at the network and the GPUs of its nodes.",
+    command: "ringrift nodes --bad",
   };
-  return process === "disk_wait" ? [look, code, restart] : [code, look, restart];
+  const first = ranks.find(({ pid, process, isHeard }) => pid > 0 && process !== "ended" && isHeard);
+  if (first === undefined) return [nodes];
+  const code = findLine(first, "waits");
+  return (phaseOf(first) ?? "step") === "step" ? [nodes, code] : [code, nodes];
+}
+
+function findLine({ node, pid }: PlacedRank, does: "waits" | "runs"): JobAdvice {
+  // Nobody knows the process of a rank that reports over HTTP.
+  const command = `py-spy dump --nonblocking --pid ${pid === 0 ? "PID" : pid}`;
+  return { text: `Find the line of code that ${does}, on ${node}.`, command };
 }

@@ -1,5 +1,7 @@
+import { motionText, type RankPhase } from "@ringrift/protocol";
 import { describe, expect, it } from "vitest";
 import { judgeRun } from "./judge-run.ts";
+import type { JobRun } from "./placed-rank.ts";
 import { now, rankAt, runOf, stillFor } from "./rank.test.kit.ts";
 
 const four = [0, 1, 2, 3];
@@ -139,4 +141,97 @@ describe("a job that says nothing of its steps", () => {
 it("is unknown while no node of the job is heard", () => {
   const ranks = four.map((rank) => rankAt(rank, { isHeard: false, progress: stillFor(900) }));
   expect(judgeRun(runOf(ranks), now)).toMatchObject({ motion: "unknown", ranks: 0, step: null });
+});
+
+describe("a job whose agents look for work", () => {
+  const stops = { working: 0, inLoop: 0, outside: 0 };
+  const work = { by: "processor", from: now - 200, at: now - 5 } as const;
+  const still = (seconds: number, phase: RankPhase = "step", step = 400) => ({
+    stops,
+    progress: stillFor(seconds, { phase, step }),
+  });
+  const starting = (seconds: number) => ({
+    stops,
+    progress: null,
+    isStarting: true,
+    startedAt: now - seconds,
+  });
+  type Fields = Parameters<typeof rankAt>[1];
+  function told(ranks: readonly Fields[], fields: Partial<JobRun> = {}): string {
+    const run = runOf(
+      ranks.map((one, rank) => rankAt(rank, one)),
+      { kind: "slurm", meeting: "gpu-0:1", ...fields },
+    );
+    return motionText(judgeRun(run, now), now).replace(/ for \d+ \w+/, "");
+  }
+
+  it("is at work while one rank is, unless a rank has failed or is stopped", () => {
+    const works = { ...still(200), work };
+    expect(told([works, still(200)])).toBe("at work, no step");
+    expect(told([works, { ...still(200), process: "ended" }])).toBe("at work, no step");
+    expect(told([works, { ...still(200), process: "ended", end: "killed" }])).toBe(
+      "stuck: rank 1 has ended: killed",
+    );
+    expect(told([works, { ...still(200), process: "stopped" }])).toBe("stuck: rank 1 is stopped");
+  });
+
+  it("is not at work by another program of its user, nor idle by a notebook beside it", () => {
+    const alone = { kind: "user", world: null, isOneRun: false } as const;
+    expect(told([still(200), { progress: null, work }], alone)).toBe(
+      "stuck: rank 0 stands still in step 401",
+    );
+    expect(told([{ stops }, { ...still(900), isInteractive: true }], alone)).toMatch(/^step 400/);
+    expect(told([starting(9000)], alone)).toBe("does not say how far it is");
+  });
+
+  it("gives a first checkpoint its time, although a rank without anything to save is through", () => {
+    const through = { stops, progress: stillFor(100, { longestCheckpointSeconds: 0.01 }) };
+    expect(told([still(100, "checkpoint"), through])).toBe("saves a checkpoint");
+  });
+
+  it("lets a rank that is done wait for those that go on", () => {
+    expect(told([{ stops }, still(900, "done")])).toMatch(/^step 400/);
+  });
+
+  it("is stuck after 3.5 minutes where all ranks are done and stay, but not with an older agent", () => {
+    const done = (seconds: number) => told([still(seconds, "done"), still(seconds, "done")]);
+    expect([done(210), done(211)]).toEqual(["idle", "stuck: no rank stands out"]);
+    const old = { progress: stillFor(900, { phase: "done" }) };
+    expect(told([old, old])).toBe("does not say how far it is");
+  });
+
+  it("is stuck where its only rank is done and hangs in a disk", () => {
+    const hung = { ...still(900, "done"), process: "disk_wait" } as const;
+    expect([told([still(900, "done")]), told([hung])]).toEqual([
+      "idle",
+      "stuck: rank 0 waits for a disk or a driver",
+    ]);
+  });
+
+  it("names the rank with more batches, and the one that hangs in the last step", () => {
+    const done = still(100, "done");
+    expect(told([done, done, still(100)])).toBe(
+      "stuck: rank 2 goes on alone: the others left their loop at step 400",
+    );
+    expect(told([done, done, still(100, "step", 399)])).toBe(
+      "stuck: rank 2 is at step 399, behind the others",
+    );
+  });
+
+  it("names a rank that never came only where it would be seen", () => {
+    const two = [starting(300), starting(300)];
+    expect(told(two, { world: 4 })).toBe("stuck: rank 2 never came");
+    expect(told(two, { world: 4, kind: "kubernetes" })).toBe("starts");
+    const later = two.map((one, index) => ({ ...one, rank: 2 + index }));
+    expect(told(later, { world: 4 })).toBe("starts");
+    expect(told(later, { world: 4, meeting: "127.0.0.1:1" })).toBe("stuck: rank 0 never came");
+  });
+
+  it("does not blame ranks that watch no loader", () => {
+    expect(told([still(100), starting(900), starting(900)])).not.toMatch(/rank [12]/);
+  });
+
+  it("names the rank that stands still while the others go on", () => {
+    expect(told([{ stops }, still(100, "data", 300), { stops }])).toBe("stuck: rank 1 waits for its data");
+  });
 });

@@ -1,5 +1,5 @@
 // core: pure
-import type { NodeRank } from "@ringrift/protocol";
+import type { JobKind, NodeRank, RankPhase } from "@ringrift/protocol";
 
 /** One rank of a job, with the node that it runs on. */
 export interface PlacedRank extends NodeRank {
@@ -19,14 +19,28 @@ export interface JobRun {
   readonly ranks: readonly PlacedRank[];
   /** False where its processes may have nothing to do with one another, as a user's own work. */
   readonly isOneRun: boolean;
+  /** A job was started to do one thing. What a user runs may be anything. */
+  readonly kind?: JobKind;
+  /** Where its ranks meet, as `ADDRESS:PORT`. */
+  readonly meeting?: string | undefined;
 }
 
 /** Whether the rank has ended although its work was not done. */
-export function isLost({ process, progress }: NodeRank): boolean {
-  return process === "ended" && progress?.phase !== "done";
+export function isLost({ process, progress, end }: NodeRank): boolean {
+  return end !== undefined || (process === "ended" && progress?.phase !== "done");
+}
+
+/** Undefined for a rank that says nothing of itself. */
+export function phaseOf({ progress, isStarting }: NodeRank): RankPhase | undefined {
+  return isStarting === true ? "starting" : progress?.phase;
+}
+
+export function isJob({ kind }: JobRun): boolean {
+  return kind !== "user" && kind !== "unknown";
 }
 
 /** Since when the rank has neither made a step nor begun another part of one. */
-export function stillSince({ progress, processAt }: NodeRank): number {
+export function stillSince({ progress, processAt, startedAt, isStarting }: NodeRank): number {
+  if (isStarting === true) return startedAt ?? processAt;
   return progress === null ? processAt : Math.max(progress.stepAt ?? 0, progress.phaseAt);
 }

@@ -18,6 +18,13 @@ export function commandName(commandLine: string): string {
   return plainText(`${program} ${script}`.trimEnd());
 }
 
+/** Whether a `/proc/PID/cmdline` is that of the kernel of a notebook. */
+export function isNotebook(commandLine: string): boolean {
+  return /[\0/](?:ipykernel(?:_launcher)?|colab_kernel_launcher|spyder_kernels\.console)(?:\.py)?\0/.test(
+    commandLine,
+  );
+}
+
 function pythonScript(args: readonly string[]): string {
   const [first = "", second = "", ...rest] = args;
   if (first === "-m") return `-m ${second}`;

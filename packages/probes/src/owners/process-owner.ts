@@ -31,6 +31,8 @@ export interface OwnedProcess extends RankNumber {
   readonly owner: JobOwner;
   /** Program and script. */
   readonly command: string;
+  /** True for the kernel of a notebook. */
+  readonly isInteractive?: boolean;
   /** Ticks after boot; with the pid it names one process for ever. */
   readonly startTicks: number;
   /** The kernel's letter for what its main thread does now. */

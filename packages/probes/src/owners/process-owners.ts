@@ -5,7 +5,7 @@ import { parseProcessState } from "../host/processes.ts";
 import { followLinks } from "../host-root.ts";
 import { readKernelFile, readKernelRecord } from "../kernel-file.ts";
 import { seesHostFromContainer } from "./cgroup-owner.ts";
-import { commandName } from "./command-name.ts";
+import { commandName, isNotebook } from "./command-name.ts";
 import { createMemoryTextReader } from "./memory-text.ts";
 import { plainText } from "./plain-text.ts";
 import {
@@ -70,7 +70,14 @@ export function createProcessOwners(options: ProcessOwnersOptions): ProcessOwner
       const rank = parseRankEnvironment(environment ?? "");
       return {
         pid,
-        process: { owner, command, startTicks, letter, ...rank },
+        process: {
+          owner,
+          command,
+          startTicks,
+          letter,
+          ...rank,
+          ...(isNotebook(commandLine ?? "") && { isInteractive: true }),
+        },
         isSettled: environment !== null,
       };
     });

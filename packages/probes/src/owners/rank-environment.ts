@@ -1,25 +1,42 @@
 // core: pure
+import { plainText } from "./plain-text.ts";
 
 /** Which rank a process is, as its launcher told it; null where unknown. */
 export interface RankNumber {
   readonly rank: number | null;
   readonly world: number | null;
+  /** Where the ranks meet: `MASTER_ADDR:MASTER_PORT`. */
+  readonly meeting?: string;
 }
-
-/** As `ringrift.py` reads them. */
-const names = [
-  ["RANK", "WORLD_SIZE"],
-  ["SLURM_PROCID", "SLURM_NTASKS"],
-  ["OMPI_COMM_WORLD_RANK", "OMPI_COMM_WORLD_SIZE"],
-] as const;
 
 /** Reads a `/proc/PID/environ`, of which the end may be missing. */
 export function parseRankEnvironment(text: string): RankNumber {
-  const numberOf = (name: string): number | null => {
-    const [, digits] = new RegExp(`(?:^|\0)${name}=(\\d{1,9})(?:\0|$)`).exec(text) ?? [];
-    return digits === undefined ? null : Number(digits);
+  const read = (name: string): string | undefined => new RegExp(`(?:^|\0)${name}=([^\0]+)`).exec(text)?.[1];
+  const numberOf = (name: string): number | null =>
+    /^\d{1,9}$/.test(read(name) ?? "") ? Number(read(name)) : null;
+  const names = rankNames(numberOf).find(([rank]) => numberOf(rank) !== null);
+  if (names === undefined) return { rank: null, world: null };
+  // A batch script has the numbers of its job, also where it starts one process.
+  const isTask = names[0] !== "SLURM_PROCID" || read("SLURM_STEP_NUM_TASKS") !== undefined;
+  const [address, port] = [isTask ? read("MASTER_ADDR") : undefined, numberOf("MASTER_PORT")];
+  return {
+    rank: numberOf(names[0]),
+    world: numberOf(names[1]) || null,
+    ...(address === undefined || port === null
+      ? {}
+      : { meeting: `${plainText(address).slice(0, 190)}:${port}` }),
   };
-  for (const [rank, world] of names)
-    if (numberOf(rank) !== null) return { rank: numberOf(rank), world: numberOf(world) || null };
-  return { rank: null, world: null };
+}
+
+/** In the order in which `ringrift.py` reads them. */
+function rankNames(numberOf: (name: string) => number | null): readonly (readonly [string, string])[] {
+  const ofTask = numberOf("SLURM_LOCALID") ?? numberOf("OMPI_COMM_WORLD_LOCAL_RANK");
+  // A task may start its own ranks. On the first node their local numbers are those of the run.
+  const isOwn = numberOf("LOCAL_RANK") !== ofTask && !(numberOf("NODE_RANK") ?? numberOf("SLURM_PROCID"));
+  return [
+    ["RANK", "WORLD_SIZE"],
+    ...(isOwn ? [["LOCAL_RANK", "WORLD_SIZE"] as const] : []),
+    ["SLURM_PROCID", "SLURM_NTASKS"],
+    ["OMPI_COMM_WORLD_RANK", "OMPI_COMM_WORLD_SIZE"],
+  ];
 }

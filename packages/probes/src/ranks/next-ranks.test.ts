@@ -1,4 +1,4 @@
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { type KnownRank, killedForMemory } from "./known-rank.ts";
 import { type Look, nextRanks, toNodeRuns } from "./next-ranks.ts";
 import { now, owner, readingOf, statusAt } from "./rank.test.kit.ts";
@@ -96,4 +96,54 @@ it("keeps the work of two unknown users apart, though neither has a name", () =>
     readingOf(rank, { owner: { kind: "unknown", id: "", name: "", user } });
   const readings = [ofUser(0, "1000"), ofUser(1, "1001"), ofUser(2, "1000")];
   expect(toNodeRuns(look([], now, { readings }), now).map(({ ranks }) => ranks.length)).toEqual([2, 1]);
+});
+
+describe("a new round of a launcher", () => {
+  const old = [0, 1, 2].map((rank) => readingOf(rank, { world: 3, meeting: "a:1", status: statusAt(40) }));
+  const fresh = (rank: number, world = 3) =>
+    readingOf(rank, {
+      pid: 300 + rank,
+      startTicks: 9000,
+      startedAt: now + 1,
+      world,
+      meeting: "a:1",
+      status: statusAt(1),
+    });
+  const pidsAfter = (readings: Look["readings"]) =>
+    toNodeRuns(look(look([], now, { readings: old }), now + 5, { readings }), now + 5)[0]?.ranks.map(
+      ({ pid }) => pid,
+    );
+
+  it("replaces the old one between two looks, also with fewer ranks", () => {
+    expect(pidsAfter([fresh(0), fresh(1), fresh(2)])).toEqual([300, 301, 302]);
+    expect(pidsAfter([fresh(0, 2), fresh(1, 2)])).toEqual([300, 301]);
+  });
+
+  it("replaces a rank that no signal could end", () => {
+    expect(pidsAfter([...old.slice(1, 2), fresh(0), fresh(1), fresh(2)])).toEqual([300, 301, 302]);
+  });
+
+  it("does not hide a rank that has not come back", () => {
+    expect(pidsAfter([fresh(0), fresh(1)])).toEqual([300, 301, 102]);
+  });
+});
+
+it("keeps a rank that has ended for as long as another one waits for it", () => {
+  const readings = [0, 1].map((rank) => readingOf(rank, { status: statusAt(40) }));
+  const gone = look(look([], now, { readings }), now + 5, { readings: readings.slice(1) });
+  expect(look(gone, now + 7200, { readings: readings.slice(1) })).toHaveLength(2);
+});
+
+it("gives a rank that starts no phase, which an older server would take for a hang after a while", () => {
+  const readings = [readingOf(0, { status: statusAt(0, { progress: null }) })];
+  expect(toNodeRuns(look([], now, { readings }), now)[0]?.ranks).toMatchObject([
+    { progress: null, isStarting: true },
+  ]);
+});
+
+it("takes a process that stays after its last words for one that runs", () => {
+  const readings = [readingOf(0, { status: statusAt(40, { end: { at: now, text: "" } }) })];
+  const rankAt = (at: number) => toNodeRuns(look([], at, { readings }), at)[0]?.ranks[0];
+  expect(rankAt(now + 5)?.process).toBe("ended");
+  expect(rankAt(now + 20)).toMatchObject({ process: "running", progress: { phase: "done", phaseAt: now } });
 });

@@ -1,8 +1,11 @@
 // core: pure
-import { type GpuStatus, maxRanksPerRun, maxRunsPerNode, type NodeRun } from "@ringrift/protocol";
+
+import { maxRanksPerRun, maxRunsPerNode, type NodeRun } from "@ringrift/protocol";
+import type { GpuSample } from "./gpu-load.ts";
 import {
   endedRank,
   isSameProcess,
+  isSameRun,
   type KnownRank,
   killedForMemory,
   type RankReading,
@@ -10,6 +13,7 @@ import {
   toNodeRank,
 } from "./known-rank.ts";
 import { isHelper } from "./rank-helper.ts";
+import { nextStops, saidAt } from "./rank-stops.ts";
 import type { RankStatus } from "./status-file.ts";
 
 /** People look at a run that goes on without one of its ranks for about so long. */
@@ -25,7 +29,7 @@ export interface Look {
   readonly lastWords: (rank: KnownRank) => RankStatus | null;
   /** Processes that the kernel killed for lack of memory. */
   readonly outOfMemory: ReadonlySet<number>;
-  readonly gpus: readonly GpuStatus[];
+  readonly gpus: readonly GpuSample[];
 }
 
 /** All ranks that run, and those that have ended while others of their run go on. */
@@ -44,11 +48,61 @@ export function nextRanks(
     .map((rank) => endedRank(rank, lastWords(rank), now))
     // The kernel log may be read after the process is gone.
     .map((rank) => (outOfMemory.has(rank.pid) ? { ...rank, end: killedForMemory } : rank))
-    .filter(({ processAt }) => now - processAt < keepEndedSeconds);
-  // A launcher may start all ranks again, and the next step of a job has its own.
-  const isReplaced = (rank: KnownRank): boolean =>
-    seen.some((other) => isSameRun(rank, other) && (other.startedAt ?? 0) - startRounding > rank.processAt);
-  return [...seen, ...gone.filter((rank) => !isReplaced(rank))];
+    .filter((rank) => now - rank.processAt < keepEndedSeconds || seen.some((other) => waitsFor(other, rank)))
+    .filter((rank) => !seen.some((other) => replaces(other, rank)));
+  return [...groupRanks(seen).flatMap((group) => withStops(group, now)), ...gone];
+}
+
+/** Whether a rank has said nothing new since another one of its run ended. */
+function waitsFor(rank: KnownRank, ended: KnownRank): boolean {
+  const saidLast = rank.status?.phaseAt ?? Number.POSITIVE_INFINITY;
+  return (
+    ended.status !== null &&
+    (ended.world ?? 0) > 1 &&
+    isSameRun(rank, ended) &&
+    saidLast < ended.processAt + 60
+  );
+}
+
+/** A launcher may start ranks again, also fewer, before their end is seen. And the next step of a job has its own. */
+function replaces(next: KnownRank, ended: KnownRank): boolean {
+  if (!isSameRun(next, ended)) return false;
+  const startedAt = next.startedAt ?? 0;
+  const saidLast = ended.status?.phaseAt ?? Math.min(ended.aliveAt, ended.processAt);
+  const isNewRound =
+    ended.rank !== null &&
+    next.startTicks > ended.startTicks &&
+    startedAt + 2 * startRounding > saidLast &&
+    (next.rank === ended.rank || ended.rank >= (next.world ?? Number.POSITIVE_INFINITY));
+  // One of several that starts alone says nothing of another one that is missing.
+  const isBeside =
+    next.rank !== null && ended.rank !== null && ended.status !== null && next.world === ended.world;
+  return isNewRound || (!isBeside && startedAt - startRounding > ended.processAt);
+}
+
+/** A rank of an earlier round that hangs in a driver outlives its launcher's signal. */
+function isLeftOver(rank: KnownRank, next: KnownRank): boolean {
+  const progress = rank.status?.progress ?? null;
+  if (progress === null || next.status?.progress == null || rank.meeting === undefined) return false;
+  const isSamePlace = rank.rank === next.rank && rank.meeting === next.meeting;
+  return (
+    isSamePlace &&
+    next.startTicks > rank.startTicks &&
+    (next.startedAt ?? 0) - startRounding > saidAt(progress)
+  );
+}
+
+/** The ranks of one run, with what its stops have taught. */
+function withStops(group: readonly KnownRank[], now: number): readonly KnownRank[] {
+  const works = group.flatMap(({ seenWork }) => seenWork.work ?? []);
+  const work =
+    works.length === 0
+      ? null
+      : { from: Math.min(...works.map(({ from }) => from)), at: Math.max(...works.map(({ at }) => at)) };
+  return group.map((rank) => ({
+    ...rank,
+    stops: nextStops(rank.stops, rank.status?.progress ?? null, work, now),
+  }));
 }
 
 /** Puts together the ranks of each owner, as the jobs of a node are. */
@@ -72,16 +126,18 @@ export function toNodeRuns(ranks: readonly KnownRank[], seenAt: number): readonl
       const members = group.filter(
         (rank) =>
           (rank.process !== "ended" || rank.status !== null || telling.length === 0) &&
-          !group.some((other) => isHelper(rank, other)),
+          !group.some((other) => isHelper(rank, other) || isLeftOver(rank, other)),
       );
       const starts = members.flatMap(({ startedAt }) => startedAt ?? []);
       const worlds = members.flatMap(({ world }) => world ?? []);
+      const [meeting] = members.flatMap((rank) => rank.meeting ?? []);
       return {
         ...ownerOf(group),
         command: (telling[0] ?? members[0])?.command ?? "",
         seenAt,
         startedAt: starts.length === 0 ? null : Math.min(...starts),
         world: worlds.length === 0 ? null : Math.max(...worlds),
+        ...(meeting === undefined ? {} : { meeting }),
         ranks: members.toSorted(byNumber).slice(0, maxRanksPerRun).map(toNodeRank),
       };
     });
@@ -93,10 +149,6 @@ export function ownerOf(group: readonly KnownRank[]): KnownRank["owner"] {
   return (
     owners.find(({ name }) => name !== "") ?? owners[0] ?? { kind: "unknown", id: "", name: "", user: null }
   );
-}
-
-function isSameRun({ owner: a }: KnownRank, { owner: b }: KnownRank): boolean {
-  return a.kind === b.kind && a.id === b.id && (a.kind !== "unknown" || a.user === b.user);
 }
 
 function byNumber(a: KnownRank, b: KnownRank): number {

@@ -1,5 +1,7 @@
-import { expect, it } from "vitest";
-import { isHelper } from "./rank-helper.ts";
+import { describe, expect, it } from "vitest";
+import type { RankReading } from "./known-rank.ts";
+import { readingOf, statusAt } from "./rank.test.kit.ts";
+import { isHelper, sortOutImporters } from "./rank-helper.ts";
 import type { RankStatus } from "./status-file.ts";
 
 const status = {} as RankStatus;
@@ -21,4 +23,27 @@ it("keeps ranks apart that share a GPU, and processes of which no number is know
   expect(isHelper({ ...later, status }, { ...first, status })).toBe(false);
   expect(isHelper({ ...later, rank: null }, { ...first, rank: null })).toBe(false);
   expect(isHelper({ ...later, gpus: [] }, { ...first, gpus: [] })).toBe(false);
+});
+
+describe("a process that has only imported ringrift.py", () => {
+  const starting = { gpus: [], status: statusAt(0, { progress: null }) };
+  const rank = readingOf(1, { status: statusAt(5) });
+  const pids = (readings: readonly RankReading[], before: readonly RankReading[] = []) =>
+    sortOutImporters(readings, before).ranks.map(({ pid }) => pid);
+
+  it("is a rank that starts where its number is free", () => {
+    expect(pids([readingOf(0, starting), rank])).toEqual([100, 101]);
+  });
+
+  it("is none where a rank has called it", () => {
+    expect(pids([rank, readingOf(5, { ...starting, rank: 1 })])).toEqual([101]);
+    expect(pids([readingOf(1, starting), readingOf(5, { ...starting, rank: 1 })])).toEqual([101]);
+  });
+
+  it("is a launcher where it is older than ranks of another world, and stays one after their end", () => {
+    const launcher = readingOf(0, { ...starting, world: 1 });
+    const { ranks, launchers } = sortOutImporters([launcher, rank], []);
+    expect([ranks, launchers]).toEqual([[rank], [launcher]]);
+    expect(pids([launcher], launchers)).toEqual([]);
+  });
 });

@@ -2,6 +2,11 @@ import type { JobOwner, RankProgress } from "@ringrift/protocol";
 import type { RankReading } from "./known-rank.ts";
 import type { RankStatus } from "./status-file.ts";
 
+// For tests that play whole runs back. No released package has this file.
+export type { GpuSample } from "./gpu-load.ts";
+export type { KnownRank, RankReading } from "./known-rank.ts";
+export { nextRanks, toNodeRuns } from "./next-ranks.ts";
+
 export const now = 1_800_000_000;
 export const owner: JobOwner = { kind: "slurm", id: "4711", name: "llama", user: "alice" };
 
@@ -23,7 +28,20 @@ export function statusAt(step: number, fields: Partial<RankStatus> = {}): RankSt
     loss: 2,
     checkpoint: null,
   };
-  return { pid: 7, startTicks: 1, rank: 0, world: 2, progress, end: null, ...fields };
+  return {
+    pid: 7,
+    startTicks: 1,
+    rank: 0,
+    world: 2,
+    progress,
+    end: null,
+    phaseAt: now - 1,
+    isInteractive: false,
+    isInGroup: false,
+    opensLoader: false,
+    asksLoader: false,
+    ...fields,
+  };
 }
 
 /** A rank that has run for an hour and says nothing of itself. */

@@ -20,6 +20,7 @@ import atexit
 import os
 import struct
 import sys
+from _thread import get_ident as _thread
 from collections import defaultdict
 from functools import partial, wraps
 from math import isfinite, isnan
@@ -34,12 +35,14 @@ __all__ = ["HuggingFace", "Lightning", "checkpoint", "evaluation", "loss", "watc
 # may be older or newer: a later version may only add fields after these.
 _HEAD = struct.Struct("<8sIIiiQ")  # RINGRIFT, version, pid, rank, world, start in ticks after boot
 _STATE = struct.Struct("<19d")  # in the order of _Rank.write; its first and last number are equal
-_STATE_AT, _TEXT_AT, _SIZE = 32, 256, 512
+_PLACE_AT, _STATE_AT, _FLAGS_AT, _TEXT_AT, _SIZE = 16, 32, 184, 256, 512
+_NO_LOOP, _INTERACTIVE, _OF_LIBRARY, _IN_GROUP, _OPENS_LOADER = 1, 2, 4, 8, 16  # the flags
+_START = ".start"  # ends the name of the file before the first loop: older agents would take a long start for a hang
 _STARTING, _DATA, _STEP, _CHECKPOINT, _EVALUATION, _DONE = range(6)
 _NONE = float("nan")
 _RECENT = 100  # steps
 
-_rank = None  # of this process, once it has begun a loop
+_rank = None  # of this process, once an agent may read it
 
 
 class _Rank:
@@ -57,20 +60,22 @@ class _Rank:
         self.begun = self.phase_at
         self.left = None  # what a loop was doing when it was left
         self.cut = False  # whether something was raised through the last loop
-        self.map = self.open()
+        self.thread = None  # of its loop; None before the first one
+        self.path = os.path.join(os.path.abspath(_folder()), os.urandom(12).hex())
+        self.map = self.open(self.path + _START)
+        self.introduce()
         self.write()
 
-    def open(self):
+    def open(self, path):
         """Fills the file before it is mapped: a page without memory behind it would end the process."""
         import mmap  # not every Python has it
 
         with open("/proc/self/stat", "rb") as stat:
             start = int(stat.read().rsplit(b")", 1)[1].split()[19])
-        path = os.path.join(_folder(), os.urandom(12).hex())
         file = os.open(path, os.O_RDWR | os.O_CREAT | os.O_EXCL | os.O_CLOEXEC, 0o644)
         try:
             os.fchmod(file, 0o644)
-            head = _HEAD.pack(b"RINGRIFT", 1, self.pid, *_place(os.environ), start)
+            head = _HEAD.pack(b"RINGRIFT", 1, self.pid, -1, -1, start)
             if os.write(file, head.ljust(_SIZE, b"\0")) < _SIZE:
                 raise OSError
             return mmap.mmap(file, _SIZE)
@@ -79,6 +84,19 @@ class _Rank:
             raise
         finally:
             os.close(file)
+
+    def introduce(self):
+        """Says which rank this is, and what kind of process."""
+        if self.map is None:
+            return
+        joined = _place_in_group()
+        struct.pack_into("<ii", self.map, _PLACE_AT, *(joined or _place(os.environ)))
+        self.map[_FLAGS_AT] = (
+            _NO_LOOP * (self.thread is None)
+            | _INTERACTIVE * (hasattr(sys, "ps1") or hasattr(sys.modules["builtins"], "__IPYTHON__"))
+            | _OF_LIBRARY * isinstance(self.loop, _Hooks)
+            | _IN_GROUP * bool(joined)
+        )
 
     def write(self):
         self.seq = seq = self.seq + 1
@@ -143,6 +161,14 @@ class _Rank:
             self.outer.append((self.loop, self.phase))
         self.loop, self.phase = loop, _STARTING
         self.begun, self.paused, self.exit_code, self.cut = _now(), 0.0, 0, False
+        self.phase_at = self.begun
+        is_first, self.thread = self.thread is None, _thread()
+        self.introduce()
+        if is_first:
+            try:
+                os.rename(self.path + _START, self.path)
+            except OSError:
+                pass
 
     def leave(self, loop):
         if self.loop is loop:
@@ -166,16 +192,32 @@ class _Rank:
         self.end, self.end_at = 2 if text else 1, _now()
         self.write()
         self.map = None  # loops that Python ends after this are no steps
+        if self.thread is None and not text:  # it was no training
+            os.unlink(self.path + _START)
 
 
 def _folder():
     return os.environ.get("RINGRIFT_RUNS") or "/run/ringrift/runs"
 
 
+def _place_in_group():
+    """Rank and world, where torch.distributed has joined this process with others."""
+    try:
+        dist = sys.modules["torch.distributed"]
+        if dist.is_initialized() and dist.get_world_size() > 1:
+            return int(dist.get_rank()), int(dist.get_world_size())
+    except (AttributeError, KeyError, RuntimeError, TypeError, ValueError):
+        pass
+
+
 def _place(env):
     """Rank and world, as the launcher says; -1 where none does."""
+    # A task may start its own ranks. On the first node their local numbers are those of the run.
+    is_own = env.get("LOCAL_RANK") != env.get("SLURM_LOCALID", env.get("OMPI_COMM_WORLD_LOCAL_RANK"))
+    is_first = env.get("NODE_RANK", env.get("SLURM_PROCID", "0")) == "0"
     for names in (
         ("RANK", "WORLD_SIZE"),
+        ("LOCAL_RANK" if is_own and is_first else "RANK", "WORLD_SIZE"),
         ("SLURM_PROCID", "SLURM_NTASKS"),
         ("OMPI_COMM_WORLD_RANK", "OMPI_COMM_WORLD_SIZE"),
     ):
@@ -265,6 +307,13 @@ def _safe(function):
     return safe
 
 
+@_safe
+def _opens_loader(opens):
+    """A loader may hang while it starts its workers. That is no phase: older agents would give it only a minute."""
+    if _rank and _rank.map is not None and _rank.loop is None:
+        _rank.map[_FLAGS_AT] = _rank.map[_FLAGS_AT] & ~_OPENS_LOADER | _OPENS_LOADER * opens
+
+
 class _Loop:
     """The loader behind a stand-in and, if it is an iterator, the rank that shows its steps."""
 
@@ -319,7 +368,11 @@ class _StandIn:
 
     def __iter__(self):
         loop = _loop(self)
-        batches = iter(loop.loader)
+        _opens_loader(True)
+        try:
+            batches = iter(loop.loader)
+        finally:
+            _opens_loader(False)
         return self if batches is loop.loader else watch(batches, loop.step)
 
     def __getattribute__(self, name):
@@ -512,8 +565,10 @@ class _Pause:
 
     @_safe
     def __enter__(self):
-        self.rank = rank = _rank if _rank and not _rank.pausing else None
-        if rank:
+        self.rank = rank = _rank if _rank and _rank.thread and not _rank.pausing else None
+        # The steps go on while another thread saves.
+        self.beside = rank and rank.thread != _thread() and rank.loop is not None and (rank.step,)
+        if rank and not self.beside:
             self.before, rank.pausing = rank.phase, 1
             rank.enter(self.phase)
             self.at = rank.phase_at
@@ -521,7 +576,10 @@ class _Pause:
     @_safe
     def __exit__(self, kind, error, trace):
         rank = self.rank
-        if rank:
+        if rank and self.beside:
+            if kind is None and self.phase == _CHECKPOINT:
+                rank.saved_step, rank.saved_at = self.beside[0], _now()
+        elif rank:
             rank.pausing = 0
             rank.paused_until = _now()
             took = rank.paused_until - self.at
@@ -576,14 +634,22 @@ class _Hooks:
         if self._rank:
             self._rank.leave(self)
 
-    def _enter(self, pause):
-        self._pause = pause
-        pause.__enter__()
+    @_safe
+    def _introduce(self):
+        if _here():
+            _rank.introduce()
 
-    def _leave(self):
-        if self._pause:
-            self._pause.__exit__(None, None, None)
-            self._pause = None
+    def _enter(self, phase):
+        if not self._pause or self._pause.phase != phase:
+            self._leave()
+            self._pause = _Pause(phase)
+            self._pause.__enter__()
+
+    def _leave(self, done=None):
+        """`done` is the pause that has come to its end. Any other was broken off."""
+        pause, self._pause = self._pause, None
+        if pause:
+            pause.__exit__(None if pause.phase == done else Exception, None, None)
 
 
 def HuggingFace():
@@ -594,16 +660,16 @@ def HuggingFace():
         _make = staticmethod(HuggingFace)
 
         def _next(self, control):
-            self._leave()
             if control.should_evaluate:
-                self._enter(evaluation())
+                self._enter(_EVALUATION)
             elif control.should_save:
-                self._enter(checkpoint())
+                self._enter(_CHECKPOINT)
 
         def on_train_begin(self, args, state, control, **_):
             self._begin()
 
         def on_step_begin(self, args, state, control, **_):
+            self._leave()  # another callback may have called it off
             self._work()
 
         def on_step_end(self, args, state, control, **_):
@@ -613,11 +679,20 @@ def HuggingFace():
         def on_epoch_end(self, args, state, control, **_):
             self._next(control)
 
+        def on_prediction_step(self, args, state, control, **_):
+            if self._rank and self._rank.loop is self:  # before the first step, or of a further dataset
+                self._enter(_EVALUATION)
+
         def on_evaluate(self, args, state, control, **_):
+            self._leave(_EVALUATION)
             self._next(control)
 
+        def on_predict(self, args, state, control, **_):
+            self._leave(_EVALUATION)
+
         def on_save(self, args, state, control, **_):
-            self._leave()
+            self._enter(_CHECKPOINT)  # nobody says beforehand that the best model is saved
+            self._leave(_CHECKPOINT)
 
         def on_log(self, args, state, control, logs=None, **_):
             loss((logs or {}).get("loss"))
@@ -627,6 +702,11 @@ def HuggingFace():
             self._end()
 
     return Callback()
+
+
+def _save_checkpoint(trainer, *args, **kwargs):
+    with checkpoint():
+        return type(trainer).save_checkpoint(trainer, *args, **kwargs)
 
 
 def Lightning():
@@ -639,8 +719,17 @@ def Lightning():
     class Callback(_Hooks, Base):
         _make = staticmethod(Lightning)
 
+        def setup(self, trainer, *_, **__):
+            self._introduce()
+
         def on_train_start(self, trainer, module):
             self._begin()
+            if self._rank:  # Lightning has no hook at the end of a checkpoint, and none for one of weights alone
+                vars(trainer).setdefault("save_checkpoint", partial(_save_checkpoint, trainer))
+
+        def teardown(self, trainer, *_, **__):
+            if getattr(vars(trainer).get("save_checkpoint"), "func", None) is _save_checkpoint:
+                del trainer.save_checkpoint
 
         def on_train_batch_start(self, trainer, module, *_):
             self._work()
@@ -649,12 +738,22 @@ def Lightning():
             self._load(trainer.global_step)
 
         def on_validation_start(self, trainer, module):
-            self._enter(evaluation())
+            self._enter(_EVALUATION)
 
         def on_validation_end(self, trainer, module):
-            self._leave()
+            self._leave(_EVALUATION)
 
         def on_train_end(self, trainer, module):
             self._end()
 
     return Callback()
+
+
+def _announce():
+    """A run can hang before its first loop. What multiprocessing starts is most often a worker, so it waits for one."""
+    processes = sys.modules.get("multiprocessing.process")
+    if os.path.isdir(_folder()) and (processes is None or processes.current_process().name == "MainProcess"):
+        _here()
+
+
+_safe(_announce)()

@@ -2,6 +2,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import type { RankProgress } from "@ringrift/protocol";
 import { afterAll, beforeEach, describe, expect, it } from "vitest";
 import { parseStatusFile, type RankStatus } from "./status-file.ts";
 
@@ -68,6 +69,70 @@ print(kept is rows)`);
     ]);
   });
 
+  it("takes the rank that torch.distributed knows, else that of a task's own processes", () => {
+    const task = { SLURM_PROCID: "0", SLURM_NTASKS: "1", SLURM_LOCALID: "0" };
+    train("list(ringrift.watch([1]))", { ...task, LOCAL_RANK: "1", WORLD_SIZE: "2" });
+    train(
+      `import types
+sys.modules["torch.distributed"] = types.SimpleNamespace(is_initialized=lambda: True, get_rank=lambda: 2, get_world_size=lambda: 3)
+list(ringrift.watch([1]))`,
+      task,
+    );
+    expect(
+      statuses()
+        .map((status) => [status?.rank, status?.world, status?.isInGroup])
+        .toSorted(),
+    ).toEqual([
+      [1, 2, false],
+      [2, 3, true],
+    ]);
+  });
+
+  it("has a file from its import on, which older agents do not read, and which stays only after a failure", () => {
+    const names = "print(*(name[24:] or 'plain' for name in os.listdir(os.environ['RINGRIFT_RUNS'])))";
+    expect(train(`with ringrift.evaluation(): ${names}`)).toBe(".start\n");
+    expect(train("raise KeyError(7)")).toContain("KeyError");
+    expect(statuses()).toMatchObject([{ progress: null, end: { text: "KeyError: 7" } }]);
+    rmSync(files()[0] ?? "");
+    expect(train(`for _ in ringrift.watch([1]): ${names}`)).toBe("plain\n");
+  });
+
+  it("goes on with its steps while another thread saves", () => {
+    train(`
+import threading
+def save():
+  with ringrift.checkpoint(): time.sleep(0.3)
+saver = threading.Thread(target=save)
+for i in ringrift.watch(range(60)):
+  time.sleep(0.01)
+  if i == 5: saver.start()
+  if i == 50: saver.join()`);
+    const { steps, stepSeconds, checkpoint, pausedUntil } = statuses()[0]?.progress ?? {};
+    expect([steps, pausedUntil, (stepSeconds ?? 0) >= 0.01, (checkpoint?.step ?? 99) < 50]).toEqual([
+      60,
+      null,
+      true,
+      true,
+    ]);
+  });
+
+  it("marks what Lightning saves, and leaves its trainer as it was", () => {
+    const said = train(`
+import pickle, types
+sys.modules["pytorch_lightning"] = types.SimpleNamespace(Callback=object)
+class Trainer:
+  def save_checkpoint(self, path): return path, ringrift._rank.phase
+trainer, callback = Trainer(), ringrift.Lightning()
+callback.on_train_start(trainer, None)
+print(pickle.loads(pickle.dumps(trainer)).save_checkpoint("a"))
+callback.teardown(trainer, None, stage="fit")
+print(vars(trainer))`);
+    expect(said).toBe("('a', 3)\n{}\n");
+    expect(statuses()).toMatchObject([
+      { asksLoader: false, progress: { phase: "data", checkpoint: { step: 0 } } },
+    ]);
+  });
+
   it("measures steps without their checkpoints and evaluations, and the time in the loader", () => {
     train(`
 def loader():
@@ -81,7 +146,7 @@ for i in ringrift.watch(loader()):
     with ringrift.evaluation():
       for _ in ringrift.watch([1, 2, 3]): time.sleep(0.2)
   ringrift.loss(float("nan"))`);
-    const { progress } = statuses()[0] as RankStatus;
+    const progress = statuses()[0]?.progress as RankProgress;
     expect(progress).toMatchObject({ steps: 6, loss: "NaN", checkpoint: { step: 3 } });
     const { longestCheckpointSeconds, longestEvaluationSeconds, ownSeconds, stepSeconds } = progress;
     expect(longestCheckpointSeconds).toBeGreaterThanOrEqual(0.5);
@@ -111,12 +176,12 @@ for i in ringrift.watch(range(9)):
 
   it.each([
     ["an error behind a hook of the script", "sys.excepthook = print; raise KeyError(7)", "KeyError: 7"],
-    ["no good end after an exit that it cannot see", "quit_now(3)", undefined],
+    ["no good end after an exit that it cannot see", "quit(3)", undefined],
     ["no good end after a SystemExit", "raise SystemExit(3)", undefined],
     ["a good end after a break", "break", ""],
     ["a good end after an exit with 0", "sys.exit(0)", ""],
   ])("notes %s", (_, code, text) => {
-    train(`quit_now = sys.exit\nfor i in ringrift.watch(range(9)):\n  if i == 4: ${code}`);
+    train(`for i in ringrift.watch(range(9)):\n  if i == 4: ${code}`);
     expect(statuses().map((status) => status?.end?.text)).toEqual([text]);
   });
 
@@ -130,7 +195,7 @@ for i in ringrift.watch(range(9)):
       rmSync(folder, { recursive: true });
       mkdirSync(folder);
       train(code);
-      return statuses()[0]?.progress.step;
+      return statuses()[0]?.progress?.step;
     };
     expect(steps("for epoch in range(3): list(ringrift.watch(range(4)))")).toBe(12);
     expect(steps("for epoch in range(3):\n  for i in ringrift.watch(range(9)):\n    if i == 3: break")).toBe(
@@ -197,7 +262,7 @@ if os.fork() == 0:
   list(ringrift.watch(range(9)))
   sys.exit()
 os.wait()`);
-    const ends = statuses().map((status) => [status?.progress.steps, status?.end?.text]);
+    const ends = statuses().map((status) => [status?.progress?.steps, status?.end?.text]);
     expect(ends.toSorted()).toEqual([
       [3, ""],
       [9, ""],

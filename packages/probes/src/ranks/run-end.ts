@@ -27,10 +27,15 @@ export function takeEndedRuns(
 
 function isTraining(group: readonly KnownRank[]): boolean {
   const lasted = ({ startedAt, processAt }: KnownRank): number => processAt - (startedAt ?? 0);
-  return (
-    ownerOf(group).kind !== "unknown" &&
-    group.some((rank) => rank.status !== null || lasted(rank) >= shortestSeconds)
-  );
+  const { kind } = ownerOf(group);
+  const trains = (rank: KnownRank): boolean => {
+    if (rank.status === null) return lasted(rank) >= shortestSeconds;
+    // It has only imported ringrift.py. A job that fails then has failed at its start.
+    const counts =
+      (rank.gpus.length > 0 && lasted(rank) >= shortestSeconds) || (kind !== "user" && Boolean(rank.end));
+    return rank.status.progress !== null || counts;
+  };
+  return kind !== "unknown" && group.some(trains);
 }
 
 /** What something else than the ranks says of an end. */

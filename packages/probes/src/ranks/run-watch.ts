@@ -1,6 +1,7 @@
 import { chmodSync, mkdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import {
+  type CheckReport,
   type GpuStatus,
   type NodeJob,
   type NodeRun,
@@ -9,16 +10,17 @@ import {
   slurmPath,
 } from "@ringrift/protocol";
 import { followLinks, hostTrees } from "../host-root.ts";
-import { createProcessOwners, readRecord } from "../owners/process-owners.ts";
+import { readRecord } from "../owners/process-owners.ts";
 import { createProgramRunner } from "../program-run.ts";
-import { type KnownRank, type RankReading, recalledRank, rememberedRank } from "./known-rank.ts";
+import type { GpuSample } from "./gpu-load.ts";
+import { isSameProcess, type KnownRank, recalledRank, rememberedRank } from "./known-rank.ts";
+import { missedRanks } from "./missed-ranks.ts";
 import { nextRanks, toNodeRuns } from "./next-ranks.ts";
+import { createRankReader } from "./rank-reader.ts";
 import { type EndReason, type RunEnd, takeEndedRuns } from "./run-end.ts";
 import { RunEnds } from "./run-ends.ts";
 import { parseSlurmEnd } from "./slurm-end.ts";
-import type { RankStatus } from "./status-file.ts";
 import { createStatusFiles } from "./status-files.ts";
-import { threadWork } from "./thread-work.ts";
 
 export interface RunWatchOptions {
   /** Where ranks keep their status files, as the host names it. It is made where that is possible. */
@@ -36,6 +38,7 @@ interface HostFacts {
   readonly gpus: readonly GpuStatus[];
   readonly jobs: readonly NodeJob[];
   readonly faults: readonly OpenFault[];
+  readonly checks?: readonly CheckReport[];
 }
 
 export interface RunWatch {
@@ -47,18 +50,16 @@ export interface RunWatch {
   remembered(): readonly RememberedRank[];
 }
 
-const ticksPerSecond = 100;
 const slurmTimeoutMs = 5000;
-const slowStepSeconds = 10;
 
 /** Watches the training runs of a host, rank by rank. */
 export function createRunWatch(options: RunWatchOptions): RunWatch {
   const { hostRoot, nowSeconds } = options;
-  const { procRoot, smiProcRoot, etcRoot, podLogsRoot } = hostTrees(hostRoot);
+  const { procRoot } = hostTrees(hostRoot);
   const folder = followLinks(hostRoot, join(hostRoot, options.folder));
   makeSharedFolder(folder);
   const readStatusFiles = createStatusFiles(folder, procRoot);
-  const owners = createProcessOwners({ procRoot, etcRoot, podLogsRoot, hostRoot });
+  const readRanks = createRankReader(hostRoot);
   // Slurm often lies on a file server. `env` looks for it there, so one that hangs does not stop this process.
   const askSlurm = createProgramRunner({
     program: "/usr/bin/env",
@@ -76,49 +77,26 @@ export function createRunWatch(options: RunWatchOptions): RunWatch {
   });
 
   return {
-    async look({ gpus, jobs, faults }, signal) {
+    async look({ gpus, jobs, faults, checks = [] }, signal) {
       const now = nowSeconds();
       const files = readStatusFiles(now - Number(process.hrtime.bigint()) / 1e9, now);
       const bootedAt = now - Number.parseFloat(readRecord(`${procRoot}/uptime`));
-      // Elsewhere, nvidia-smi numbers them in another way.
-      const onGpus = smiProcRoot === procRoot ? gpusByProcess(jobs) : new Map<number, readonly string[]>();
-      const statuses = new Map(
-        files.flatMap((file) => (file.goneAt === null ? [[file.pid, file.status]] : [])),
-      );
-      const pids = new Set([...onGpus.keys(), ...statuses.keys(), ...known.map(({ pid }) => pid)]);
-      const owned = await owners.read(pids, signal);
-      const readings = [...owned].flatMap(([pid, process]): RankReading[] => {
-        const { letter, startTicks } = process;
-        const before = known.find((rank) => rank.pid === pid && rank.startTicks === startTicks);
-        const isRank = onGpus.has(pid) || statuses.has(pid) || before !== undefined;
-        if (!isRank) return [];
-        const status = statuses.get(pid) ?? null;
-        const gpus = onGpus.get(pid) ?? before?.gpus ?? [];
-        const startedAt = before?.startedAt ?? Math.round(bootedAt + startTicks / ticksPerSecond);
-        return [
-          {
-            ...process,
-            pid,
-            rank: status?.rank ?? process.rank,
-            world: status?.world ?? process.world,
-            startedAt: Number.isNaN(startedAt) ? null : startedAt,
-            waits: letter === "D" ? waitsOf(`${procRoot}/${pid}/status`) : null,
-            thread:
-              gpus.length === 0 && isSlow(status, now)
-                ? threadWork(letter, readRecord(`${procRoot}/${pid}/wchan`))
-                : null,
-            gpus,
-            status,
-          },
-        ];
-      });
+      // A process that has begun another program has an older file too.
+      const live = files
+        .filter(({ goneAt }) => goneAt === null)
+        .sort((a, b) => a.status.phaseAt - b.status.phaseAt);
+      const statuses = new Map(live.map(({ pid, status }) => [pid, status]));
+      const { readings, strangers } = await readRanks({ known, statuses, jobs, bootedAt, now }, signal);
+      known = known.filter((rank) => !strangers.some((other) => isSameProcess(rank, other)));
       const lastWords = ({ pid, startTicks }: KnownRank) =>
         files.find((file) => file.pid === pid && file.status.startTicks === startTicks)?.status ?? null;
       const outOfMemory = new Set(faults.flatMap(killedProcess));
-      const { ended, left } = takeEndedRuns(
-        nextRanks(known, { readings, lastWords, outOfMemory, gpus }, now),
+      const ranks = nextRanks(
+        known,
+        { readings, lastWords, outOfMemory, gpus: readings.length === 0 ? [] : samplesOf(gpus, checks) },
         now,
       );
+      const { ended, left } = takeEndedRuns([...ranks, ...missedRanks(ranks, files, now)], now);
       known = left;
       for (const group of ended) {
         const hasRestarted = group.every(({ startedAt }) => startedAt !== null && startedAt < bootedAt - 5);
@@ -146,24 +124,19 @@ function makeSharedFolder(folder: string): void {
 
 const nodeRestarted: EndReason = { failed: true, reason: "The node restarted." };
 
-/** The GPUs of each process, that with most of its memory first. */
-function gpusByProcess(jobs: readonly NodeJob[]): ReadonlyMap<number, readonly string[]> {
-  const uses = jobs
-    .flatMap(({ processes }) => processes)
-    .toSorted((a, b) => (b.memoryBytes ?? 0) - (a.memoryBytes ?? 0));
-  const found = new Map<number, string[]>();
-  for (const { pid, gpu } of uses) found.set(pid, [...(found.get(pid) ?? []), gpu]);
-  return found;
-}
-
-/** Whether a step lasts, so that people may ask why. */
-function isSlow(status: RankStatus | null, now: number): boolean {
-  return status?.progress.phase === "step" && now - status.progress.phaseAt > slowStepSeconds;
-}
-
-function waitsOf(path: string): number | null {
-  const count = /^voluntary_ctxt_switches:\s+(\d+)/m.exec(readRecord(path))?.[1];
-  return count === undefined ? null : Number(count);
+function samplesOf(gpus: readonly GpuStatus[], checks: readonly CheckReport[]): readonly GpuSample[] {
+  const valuesOf = (name: string): ReadonlyMap<string | undefined, number | null> =>
+    new Map(
+      checks
+        .flatMap(({ readings }) => readings.filter((one) => one.name === name))
+        .map(({ labels, value }) => [labels.uuid, value]),
+    );
+  const [limits, uses] = [valuesOf("gpu_power_limit_watts"), valuesOf("gpu_memory_utilization_ratio")];
+  return gpus.map((gpu) => ({
+    ...gpu,
+    limitWatts: limits.get(gpu.uuid) ?? null,
+    memoryUse: uses.get(gpu.uuid) ?? null,
+  }));
 }
 
 function killedProcess({ kind, evidence = "" }: OpenFault): readonly number[] {

@@ -13,7 +13,18 @@ export interface RankStatus {
   readonly startTicks: number;
   readonly rank: number | null;
   readonly world: number | null;
-  readonly progress: RankProgress;
+  /** Null until it begins its first loop. */
+  readonly progress: RankProgress | null;
+  /** When it last said something new of its phase. */
+  readonly phaseAt: number;
+  /** A person gives it its work, as in a notebook. */
+  readonly isInteractive: boolean;
+  /** Whether torch.distributed has joined it with other ranks. */
+  readonly isInGroup: boolean;
+  /** Whether it waits for its loader to begin a loop. */
+  readonly opensLoader: boolean;
+  /** Whether `watch` asks the loader for a batch. Between two steps of a library, other code may run too. */
+  readonly asksLoader: boolean;
   /** Null while it runs, and for one that was killed. The text is empty where all went well. */
   readonly end: { readonly at: number; readonly text: string } | null;
 }
@@ -23,6 +34,9 @@ const phases: readonly RankPhase[] = ["starting", "data", "step", "checkpoint", 
 const stateAt = 32;
 const numbers = 19;
 const textAt = 256;
+/** The bits of this byte are 0 in files of older writers. */
+const flagsAt = 184;
+const flags = { hasNoLoop: 1, isInteractive: 2, isOfLibrary: 4, isInGroup: 8, opensLoader: 16 } as const;
 
 /**
  * Reads the file of a rank; null where it is none, or was read while it was written.
@@ -46,7 +60,8 @@ export function parseStatusFile(bytes: Buffer, bootedAt: number): RankStatus | n
   const endTime = time(endAt);
   const lossTime = time(lossAt);
   const isValid = Number.isFinite(loss);
-  return {
+  const has = (flag: keyof typeof flags): boolean => (bytes.readUInt8(flagsAt) & flags[flag]) !== 0;
+  const status = {
     pid: bytes.readUInt32LE(12),
     rank: notBelow(0, bytes.readInt32LE(16)),
     world: notBelow(1, bytes.readInt32LE(20)),
@@ -68,7 +83,13 @@ export function parseStatusFile(bytes: Buffer, bootedAt: number): RankStatus | n
       checkpoint: savedTime === null ? null : { step: positive(savedStep) ?? 0, at: savedTime },
     },
     end: end === 0 || endTime === null ? null : { at: endTime, text: endText(bytes) },
+    phaseAt: phaseTime,
+    isInteractive: has("isInteractive"),
+    opensLoader: has("opensLoader"),
+    isInGroup: has("isInGroup"),
+    asksLoader: phases[phase ?? 0] === "data" && !has("isOfLibrary"),
   };
+  return has("hasNoLoop") ? { ...status, progress: null } : status;
 }
 
 /** The file holds NaN for what is unknown. */

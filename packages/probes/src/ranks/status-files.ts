@@ -11,12 +11,15 @@ const maxProcesses = 20_000;
 const keepSeconds = 600;
 
 /** A file that belongs to a process, or did. */
-interface StatusFile {
+export interface StatusFile {
   /** As the host numbers it. */
   readonly pid: number;
   /** When the process was first missed; null while it runs. */
   readonly goneAt: number | null;
   readonly status: RankStatus;
+  readonly uid: number;
+  /** False for one that began and ended between two looks. */
+  readonly wasSeen: boolean;
 }
 
 /** @param bootedAt When the kernel's monotonic clock was at 0, in seconds since 1970 */
@@ -92,19 +95,20 @@ export function createStatusFiles(folder: string, procRoot: string): ReadStatusF
     const { status, uid } = read;
     const pid = before?.pid ?? findProcess(status, all);
     if (before === undefined && pid !== null && !isOwner(uid, pid)) return null;
+    const wasSeen = pid !== null;
     // One that ended while no agent ran is asked for by its own number.
-    return { pid: pid ?? status.pid, goneAt: isGone || pid === null ? now.at : null, status };
+    return { pid: pid ?? status.pid, goneAt: isGone || pid === null ? now.at : null, status, uid, wasSeen };
   }
 
   return (bootedAt, now) => {
     const next = new Map<string, StatusFile | null>();
     let starts: ReadonlyMap<number, number> | null = null;
     const all = (): ReadonlyMap<number, number> => {
-      const pids = starts === null ? list(procRoot, /^\d+$/, maxProcesses).map(Number) : [];
+      const pids = starts === null ? listProcesses(procRoot) : [];
       starts ??= new Map(pids.map((pid) => [pid, startOf(pid) ?? -1]));
       return starts;
     };
-    for (const name of list(folder, /^[0-9a-f]{24}$/, maxFiles)) {
+    for (const name of list(folder, /^[0-9a-f]{24}(?:\.start)?$/, maxFiles)) {
       const before = known.get(name);
       const isSettled = before === null || typeof before?.goneAt === "number";
       const file = isSettled ? before : lookAt(name, before, { at: now, bootedAt }, all);
@@ -115,6 +119,10 @@ export function createStatusFiles(folder: string, procRoot: string): ReadStatusF
     known = next;
     return [...next.values()].filter((file) => file !== null);
   };
+}
+
+export function listProcesses(procRoot: string): readonly number[] {
+  return list(procRoot, /^\d+$/, maxProcesses).map(Number);
 }
 
 function list(folder: string, pattern: RegExp, most: number): readonly string[] {

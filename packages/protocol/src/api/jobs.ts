@@ -33,7 +33,7 @@ const jobMotions = [
   "stuck",
   "unknown",
 ] as const;
-/** Whether a job moves. `idle`: all its GPUs rest. `may_be_stuck`: only its GPUs say so. */
+/** Whether a job moves. `idle`: it has nothing to do. `may_be_stuck`: only its GPUs say so, or it has worked without a step for long. */
 export type JobMotion = (typeof jobMotions)[number];
 
 const rankPlace = z.object({
@@ -50,7 +50,11 @@ export const savedStepSchema = z.object({ step: z.number(), at: z.number() });
 const progress = z
   .object({
     motion: z.enum(jobMotions),
-    since: maybeNumber.describe("Since when it stands still or rests. Null while it moves."),
+    since: maybeNumber.describe("Since when it makes no step. Null while it makes them."),
+    work: z
+      .string()
+      .optional()
+      .describe("Only while it is at work without a step, as in `rank 0 computes on its GPU`."),
     step: maybeNumber.describe("Of the slowest rank. Null where no rank says it."),
     stepAt: maybeNumber,
     stepsPerMinute: maybeNumber,
@@ -64,7 +68,9 @@ const progress = z
         more: z.number().default(0).describe("Further ranks of which the same is true."),
       })
       .nullable()
-      .describe("The rank that the others wait for. Null where none stands out."),
+      .describe(
+        "The rank that the others wait for. Null where none stands out. One that never came has no node.",
+      ),
   })
   .meta({ id: "JobProgress", description: "How far a job is, and whether it moves." });
 export interface JobProgress extends Shape<typeof progress> {}

@@ -14,6 +14,7 @@ export type RankPhase = (typeof rankPhases)[number];
 const processStates = ["running", "disk_wait", "stopped", "ended"] as const;
 const gpuLoads = ["idle", "full", "weak", "mixed"] as const;
 const threadWorks = ["running", "sleeping", "reading", "waiting"] as const;
+const workKinds = ["gpu", "processor", "files", "helpers", "job"] as const;
 
 const time = z.number().describe("Seconds since 1970.");
 const maybeNumber = z.number().nullable();
@@ -52,6 +53,26 @@ const rankProgress = z.object({
 /** How far a rank is, by what it says itself. */
 export interface RankProgress extends Shape<typeof rankProgress> {}
 
+const rankWork = z.object({
+  /** Its own GPU, processor or files, the processes that it started, or others of its job. */
+  by: z.enum(workKinds).catch("job"),
+  /** When it was first and last seen at work. */
+  from: time,
+  at: time,
+});
+/** What a rank does while it makes no step. */
+export interface RankWork extends Shape<typeof rankWork> {}
+
+const rankStops = z.object({
+  /** With work. */
+  working: seconds,
+  /** Without any: in a step or its data, and anywhere else. */
+  inLoop: seconds,
+  outside: seconds,
+});
+/** The longest times without a step after which a rank went on. */
+export interface RankStops extends Shape<typeof rankStops> {}
+
 const nodeRank = z.object({
   pid: z.int().min(0),
   /** Null where nothing says it. */
@@ -66,10 +87,23 @@ const nodeRank = z.object({
   end: text.optional(),
   /** `idle`: its GPU is at 0 %. `weak`: at full use, but far below its usual power. Null where unknown. */
   load: z.object({ kind: z.enum(gpuLoads).catch("mixed"), at: time, usualWatts: maybeNumber }).nullable(),
-  /** What its main thread does, for a rank without a GPU whose step lasts. */
+  /** What its main thread does, for a rank without a GPU that makes no step. */
   thread: z.enum(threadWorks).catch("waiting").optional(),
   /** Null for a rank that says nothing of itself. */
   progress: rankProgress.nullable(),
+  // An older server ignores the rest, so it takes none of it for a hang. An older agent sends none of it.
+  startedAt: time.optional(),
+  /** It has imported ringrift.py, and has not begun a loop yet. */
+  isStarting: z.boolean().optional(),
+  /** Outside its loop, it waits for its loader to begin the next one. */
+  opensLoader: z.boolean().optional(),
+  /** Whether one that starts has a connection to where the ranks meet. */
+  hasJoined: z.boolean().optional(),
+  /** A person gives it its work, as in a notebook. */
+  isInteractive: z.boolean().optional(),
+  work: rankWork.optional(),
+  /** Missing where nobody looks for its work. */
+  stops: rankStops.optional(),
 });
 /** One process of a training run. It stays in the list after its end while others of the run go on. */
 export interface NodeRank extends Shape<typeof nodeRank> {}
@@ -82,6 +116,8 @@ export const nodeRunSchema = jobOwnerSchema.extend({
   startedAt: maybeNumber,
   /** How many ranks the run has on all nodes; null where unknown. */
   world: z.int().min(1).nullable(),
+  /** Where its ranks meet: `MASTER_ADDR:MASTER_PORT`. */
+  meeting: text.optional(),
   ranks: z.array(nodeRank).max(maxRanksPerRun),
 });
 /** One owner's training on one node, rank by rank. */
@@ -102,10 +138,12 @@ export function shiftRuns(runs: readonly NodeRun[], by: number): readonly NodeRu
   if (by === 0 || runs.length === 0) return runs;
   const moved = (at: number | null): number | null => (at === null ? null : at + by);
   const ranks = (rank: NodeRank): NodeRank => {
-    const { load, progress } = rank;
+    const { load, progress, startedAt, work } = rank;
     return {
       ...rank,
       processAt: rank.processAt + by,
+      ...(startedAt === undefined ? {} : { startedAt: startedAt + by }),
+      ...(work === undefined ? {} : { work: { ...work, from: work.from + by, at: work.at + by } }),
       load: load && { ...load, at: load.at + by },
       progress: progress && {
         ...progress,

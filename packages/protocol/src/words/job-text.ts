@@ -48,7 +48,8 @@ export function jobState({ endedAt, progress, nodes }: JobRow): {
   readonly text: string;
 } {
   const motion = endedAt === null ? (progress?.motion ?? "unknown") : "unknown";
-  const text = motion === "unknown" ? (endedAt === null ? "running" : "ended") : stateText(motion);
+  const known = motion === "moving" && progress?.work !== undefined ? "at work" : stateText(motion);
+  const text = motion === "unknown" ? (endedAt === null ? "running" : "ended") : known;
   const severity = nodes[0]?.fault?.severity;
   const ofFault = severity === undefined ? "ok" : severity === "info" ? "unknown" : severity;
   const ofMotion = motion === "unknown" ? "ok" : motionTones[motion];

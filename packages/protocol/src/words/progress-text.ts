@@ -24,6 +24,13 @@ export function rankText({ rank, pid }: Pick<RankPlace, "rank" | "pid">): string
   return rank === null ? `process ${pid}` : `rank ${rank}`;
 }
 
+/** "rank 37 on gpu-05 waits for its data". One that never came is on no node. */
+export function heldUpText(
+  held: Pick<RankPlace, "rank" | "pid" | "node"> & { readonly why: string },
+): string {
+  return `${rankText(held)}${held.node === "" ? "" : ` on ${held.node}`} ${held.why}`;
+}
+
 /** "1.3 steps a second", "11.3 steps a minute"; empty where unknown. */
 export function rateText(stepsPerMinute: number | null): string {
   if (stepsPerMinute === null) return "";
@@ -33,8 +40,9 @@ export function rateText(stepsPerMinute: number | null): string {
 
 /** Whether the job moves, in a few words: "stuck for 3 min: rank 37 is stopped". */
 export function motionText(progress: JobProgress, timestamp: number): string {
-  const { motion, since, heldUpBy, step, stepsPerMinute } = progress;
+  const { motion, since, heldUpBy, step, stepsPerMinute, work } = progress;
   const lasting = since === null ? "" : ` for ${durationText(Math.max(0, timestamp - since))}`;
+  if (work !== undefined) return `${motion === "moving" ? "" : "may be stuck: "}at work, no step${lasting}`;
   switch (motion) {
     case "stuck":
     case "may_be_stuck": {
@@ -48,7 +56,7 @@ export function motionText(progress: JobProgress, timestamp: number): string {
     case "idle":
       return `idle${lasting}`;
     case "starting":
-      return "starts";
+      return `starts${lasting}`;
     case "unknown":
       return "does not say how far it is";
     case "moving":

@@ -1,5 +1,6 @@
 import {
   figureText,
+  heldUpText,
   type JobList,
   type JobOwner,
   type JobRow,
@@ -8,7 +9,6 @@ import {
   jobText,
   type PastJob,
   type PastJobList,
-  rankText,
   signs,
 } from "@ringrift/protocol";
 import type { JSX } from "preact";
@@ -104,14 +104,11 @@ const columns: readonly Column<JobRow>[] = [
 /** The rank that holds the job up, then each of its nodes with a fault, the worst first. */
 export function Faults({ job }: { job: JobRow }): JSX.Element {
   const held = job.progress?.heldUpBy ?? null;
+  const why = held === null ? job.progress?.work : heldUpText(held);
   const faulty = job.nodes.filter(({ fault }) => fault !== null);
   return (
     <>
-      {held !== null && (
-        <div>
-          {rankText(held)} on {held.node} {held.why}
-        </div>
-      )}
+      {why !== undefined && <div>{why}</div>}
       {faulty.slice(0, mostFaults).map((on) => (
         <div key={on.node}>
           <Sign tone={on.fault?.severity === "info" ? "unknown" : (on.fault?.severity ?? "unknown")} />{" "}

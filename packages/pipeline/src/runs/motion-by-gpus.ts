@@ -1,0 +1,29 @@
+// core: pure
+import type { JobRun, PlacedRank } from "./placed-rank.ts";
+import { type Motion, motionAtWork, workOf } from "./run-work.ts";
+
+/** So long GPUs must be as they are in a job that stands still, for one that says nothing. */
+const gpusAloneSeconds = 180;
+
+/** For a job that says nothing of its steps. */
+export function motionByGpus({ isOneRun }: JobRun, alive: readonly PlacedRank[], now: number): Motion {
+  const loads = alive.flatMap(({ load }) => load ?? []);
+  if (loads.length === 0 || loads.length < alive.length) return { motion: "unknown" };
+  const lasting = loads.filter(({ at }) => now - at >= gpusAloneSeconds);
+  const since = Math.max(...loads.map(({ at }) => at));
+  const count = (kind: string): number => lasting.filter((load) => load.kind === kind).length;
+  if (loads.every(({ kind }) => kind === "idle")) return { motion: "idle", since };
+  if (!isOneRun || alive.length < 2 || alive.some(({ isInteractive }) => isInteractive))
+    return { motion: "unknown" };
+  // Those that wait for the one at rest are at full use, with little power.
+  const busy = count("full") + count("weak");
+  const isUneven = count("idle") > 0 && busy > 0 && count("idle") + busy === loads.length;
+  if (!isUneven && count("weak") < loads.length) return { motion: "unknown" };
+  // Without steps the usual power is not sure. Many GPUs at full use beside one at rest wait for it.
+  const witnesses = count("full") > count("idle") ? alive.filter(({ work }) => work?.by !== "gpu") : alive;
+  const work = workOf(witnesses, now - gpusAloneSeconds);
+  if (work === null) return { motion: "may_be_stuck", since, ...(isUneven && { still: alive }) };
+  const atWork = motionAtWork(work, since, alive, now);
+  // Nobody knows whether it makes steps meanwhile, unless some of its GPUs wait.
+  return count("weak") > 0 || count("full") > count("idle") ? atWork : { motion: "unknown" };
+}
