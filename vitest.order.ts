@@ -4,6 +4,7 @@ import { BaseSequencer, type TestSpecification } from "vitest/node";
 const longest = [
   "recovery",
   "slurm-site",
+  "stuck-or-at-work",
   "libraries",
   "installed-package",
   "install",

@@ -65,7 +65,7 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
   },
   runs: {
     measures:
-      "real trainings that hang until people are told which rank, false alarms, and what the watch costs",
+      "real trainings that hang, work or rest and what people are told of each, false alarms, and what the watch costs",
     load: () => import("./runs.ts"),
   },
   recovery: {

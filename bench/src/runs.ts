@@ -1,12 +1,14 @@
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { freePort } from "@ringrift/e2e/cluster";
-import { killLeftovers, type Program, startProgram, waitFor } from "@ringrift/e2e/program";
-import { habits, watchJob } from "@ringrift/e2e/quiet/jobs";
-import { startTraining, type Training } from "@ringrift/e2e/training";
+import { waitFor } from "@ringrift/e2e/program";
+import { habits } from "@ringrift/e2e/quiet/job-habits";
+import { playBack, WatchedJob, witnessed } from "@ringrift/e2e/quiet/jobs";
+import { startTraining, type Training, trainerModule } from "@ringrift/e2e/training";
+import { furtherCases, libraryCases, runCases } from "@ringrift/e2e/training/cases";
+import { type Outcome, watchCases, withWatch } from "@ringrift/e2e/training/watch-cases";
 import type { JobRow } from "@ringrift/protocol";
 import { type Figure, median } from "./figure.ts";
 import { processCost } from "./process-cost.ts";
@@ -16,10 +18,10 @@ import { sleep } from "./timed.ts";
 const hangs = ["stop", "lock", "pipe", "sleep 10000", "loop", "disk"] as const;
 const hangsAtOnce = 4;
 const rounds = 5;
-const virtualHours = 100;
 const costSeconds = 60;
-const steps = 20_000;
-const module = fileURLToPath(new URL("../../packages/probes/src/ranks/", import.meta.url));
+const steps = 200_000;
+const root = fileURLToPath(new URL("../..", import.meta.url));
+const released = "1cf08fad";
 
 /** Hangs of real trainings until they are told, with their rank; false alarms; and what the watch costs. */
 export async function run(): Promise<Figure[]> {
@@ -33,46 +35,80 @@ export async function run(): Promise<Figure[]> {
     }
     console.error(`runs: ${seconds.length} hangs, ${named.right} ranks named, ${named.wrong} wrong ones`);
   }
-  const kinds = Object.values(habits);
-  const alarms = kinds.flatMap(
-    (habit, index) => watchJob(habit, virtualHours / kinds.length, index + 1).false,
+  const alarms = Object.values(habits).flatMap((habit, index) =>
+    new WatchedJob(habit, index + 1).run(86_400),
   );
-  const cost = [0, 1, 2, 3, 4].map(stepCost);
+  const wrongRows = Object.entries(witnessed).filter(([, row]) => !(Number(playBack(row, 300)) <= 75));
+  const rows = Object.keys(witnessed).length;
   return [
     { name: "stuck_run_told_seconds", unit: "s", value: median(seconds), runs: seconds },
     { name: "right_rank_named", unit: "%", value: (100 * named.right) / seconds.length },
     { name: "wrong_rank_named", unit: "%", value: (100 * named.wrong) / seconds.length },
-    { name: `false_alarms_in_${virtualHours}_hours`, unit: "", value: alarms.length },
-    { name: "watch_cost_a_step", unit: "us", value: median(cost), runs: cost },
+    ...(await caseFigures()),
+    { name: "witness_rows_right", unit: `of ${rows}`, value: rows - wrongRows.length },
+    {
+      name: "false_alarms_in_24_hours",
+      unit: "",
+      value: alarms.length,
+      note: `of ${Object.keys(habits).length} trainings`,
+    },
+    ...stepCostFigures(),
     { name: "agent_cpu_beside_a_job", unit: "times idle", value: await agentCost() },
   ];
 }
 
-interface Watch {
-  readonly folder: string;
-  readonly runs: string;
-  readonly server: string;
-  readonly agent: Program;
+/** Real trainings that hang, work or rest, also with libraries. */
+async function caseFigures(): Promise<Figure[]> {
+  const outcomes = [
+    ...(await watchCases([...runCases, ...furtherCases], "/usr/bin/python3")),
+    ...(await watchCases(libraryCases, pythonWithLibraries())),
+  ];
+  for (const { runCase, told, output } of outcomes.filter(({ isRight }) => !isRight))
+    console.error(`runs: ${runCase.command} was told as: ${told.join(" | ")}\n${output}`);
+  const right = (name: string, some: readonly Outcome[]): Figure => ({
+    name,
+    unit: `of ${some.length}`,
+    value: some.filter(({ isRight }) => isRight).length,
+  });
+  const slowest = (name: string, pattern: RegExp): Figure => {
+    const runs = outcomes.flatMap((one) =>
+      pattern.test(one.runCase.command) ? (one.stuckAfterSeconds ?? []) : [],
+    );
+    return { name, unit: "s", value: Math.max(...runs), runs };
+  };
+  return [
+    right(
+      "reported_runs_right",
+      outcomes.filter(({ runCase }) => runCase.isReported),
+    ),
+    right(
+      "other_runs_right",
+      outcomes.filter(({ runCase }) => !runCase.isReported),
+    ),
+    slowest("hang_after_an_evaluation_told_seconds", /after-an-evaluation/),
+    slowest(
+      "hang_outside_the_loop_told_seconds",
+      /after-the-loop|between-loops|its-start|one-does-not|end-hangs/,
+    ),
+  ];
 }
 
-async function withWatch<T>(use: (watch: Watch) => Promise<T>): Promise<T> {
-  const folder = mkdtempSync(join(tmpdir(), "ringrift-bench-"));
-  const runs = join(folder, "runs");
-  const port = await freePort();
-  const common = { RINGRIFT_SERVERS: `ws://127.0.0.1:${port}/mesh`, RINGRIFT_DATA_DIR: folder };
-  startProgram("health-server", ["--port", String(port)], { ...common, RINGRIFT_NODE_ID: "server-1" });
-  const agent = startProgram("node-agent", [], {
-    ...common,
-    RINGRIFT_NODE_ID: "gpu-1",
-    RINGRIFT_AGENT_PORT: "0",
-    RINGRIFT_RUNS: runs,
-  });
-  try {
-    return await use({ folder, runs, server: `http://127.0.0.1:${port}`, agent });
-  } finally {
-    await killLeftovers();
-    rmSync(folder, { recursive: true, force: true });
-  }
+/** From conda-forge, once. */
+function pythonWithLibraries(): string {
+  const prefix = join(root, "node_modules/.cache/trainers");
+  const packages = ["pytorch-cpu", "lightning", "transformers", "accelerate", "ipykernel"];
+  if (!existsSync(prefix))
+    execFileSync("micromamba", [
+      "create",
+      "--yes",
+      "--quiet",
+      "--prefix",
+      prefix,
+      "--channel",
+      "conda-forge",
+      ...packages,
+    ]);
+  return join(prefix, "bin/python");
 }
 
 interface Hang {
@@ -127,8 +163,33 @@ async function hangTogether(round: number): Promise<readonly Hang[]> {
   });
 }
 
+/** Beside the released copy, turn by turn. */
+function stepCostFigures(): Figure[] {
+  const earlier = mkdtempSync(join(tmpdir(), "ringrift-bench-"));
+  try {
+    const text = execFileSync("git", ["show", `${released}:packages/probes/src/ranks/ringrift.py`], {
+      cwd: root,
+    });
+    writeFileSync(join(earlier, "ringrift.py"), text);
+    const pairs = Array.from({ length: 9 }, () => [stepCost(trainerModule), stepCost(earlier)] as const);
+    const [costs, ratios] = [pairs.map(([cost]) => cost), pairs.map(([cost, before]) => cost / before)];
+    return [
+      { name: "watch_cost_a_step", unit: "us", value: median(costs), runs: costs },
+      {
+        name: "watch_cost_beside_released",
+        unit: "times",
+        value: median(ratios),
+        runs: ratios,
+        note: released,
+      },
+    ];
+  } finally {
+    rmSync(earlier, { recursive: true });
+  }
+}
+
 /** What `ringrift.watch` adds to each step of a loop. */
-function stepCost(): number {
+function stepCost(module: string): number {
   const code = `
 import ringrift, time
 def took(batches):

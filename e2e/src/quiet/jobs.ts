@@ -2,109 +2,160 @@ import { EventLog, MemoryStore } from "@ringrift/history";
 import { createOverview, type Overview } from "@ringrift/overview";
 import { HealthThresholds } from "@ringrift/protocol";
 import { quietMember, quietMesh } from "../quiet-mesh.ts";
+import { type JobHabits, type Stop, signs } from "./job-habits.ts";
 import { seededRandom } from "./seeded-random.ts";
-import { type JobHabits, startSeconds, VirtualJob } from "./virtual-job.ts";
+import { lookSeconds, startSeconds, VirtualJob } from "./virtual-job.ts";
 
-const lookSeconds = 5;
-/** A run that stands still is reported at each look, another one at every third. */
+/** An agent reports a run at every third look, and at once when it goes on. */
 const calmLooks = 3;
-const stillSeconds = 15;
 
-const none = { every: Number.POSITIVE_INFINITY, seconds: 0 };
-/** Trainings that people have. */
-export const habits: Readonly<Record<string, JobHabits>> = {
-  "small steps, long checkpoints": {
-    step: 0.4,
-    start: 60,
-    checkpoint: { every: 3000, seconds: 400 },
-    evaluation: { every: 5000, seconds: 120 },
-    pause: { chance: 0.0002, seconds: 35 },
+interface Told {
+  /** With its severity. */
+  readonly alert: string;
+  /** After the last step. */
+  readonly afterSeconds: number;
+}
+
+/** A training in virtual time, with the cores of its agents and a leader. */
+export class WatchedJob {
+  #now = startSeconds;
+  #looks = 0;
+  readonly #job: VirtualJob;
+  readonly #leader = createLeader(() => this.#now);
+  readonly #told = new Set<string>();
+
+  constructor(habits: JobHabits, seed = 1) {
+    this.#job = new VirtualJob(habits, seededRandom(seed), this.#now);
+  }
+
+  /** The headline of `ringrift job`, and the line below it. */
+  get says(): string {
+    const { title = "", more = [] } = this.#leader.job("4711")?.headline ?? {};
+    return [title, ...more.filter((text) => !text.startsWith("loss"))].join("; ");
+  }
+
+  /** @returns The alerts of this time. */
+  run(seconds: number): readonly string[] {
+    const alerts: string[] = [];
+    for (const end = this.#now + seconds; this.#now < end; ) alerts.push(...this.#look());
+    return alerts;
+  }
+
+  /** Lets the job stop after its next step, and watches until the first alert or the end of the stop. */
+  stop(stop: Stop): Told | null {
+    this.#job.plan(stop);
+    while (this.#job.stoppedAt === null) this.#look();
+    const since = this.#job.stoppedAt;
+    while (this.#now + lookSeconds < since + stop.seconds) {
+      const [alert] = this.#look();
+      if (alert !== undefined) return { alert, afterSeconds: this.#now - since };
+    }
+    return null;
+  }
+
+  /** The agents do not look at the same moment. */
+  #look(): readonly string[] {
+    this.#looks += 1;
+    for (const node of this.#job.nodes) {
+      this.#now += lookSeconds / this.#job.nodes.length;
+      const runs = this.#job.runsOn(node, this.#now);
+      const goesOn = runs.some(({ ranks }) =>
+        ranks.some(({ progress }) => this.#now - (progress?.stepAt ?? 0) <= lookSeconds),
+      );
+      if (goesOn || this.#looks % calmLooks === 1)
+        this.#leader.applyReport(`gpu-${node}`, {
+          full: this.#looks === 1,
+          seq: this.#looks,
+          sentAt: this.#now,
+          version: "1",
+          startedAt: startSeconds,
+          checks: [],
+          state: "healthy",
+          runs,
+        });
+      this.#leader.tick();
+    }
+    const fresh = (this.#leader.alerts() ?? []).filter(
+      ({ id, state, subject }) => state === "firing" && subject.startsWith("job:") && !this.#told.has(id),
+    );
+    for (const { id } of fresh) this.#told.add(id);
+    return fresh.map(({ severity, summary }) => `${severity}: ${summary}`);
+  }
+}
+
+/** What a rank may be doing for 10 minutes, and what people must be told then. */
+interface Witnessed {
+  readonly stop: Omit<Stop, "seconds">;
+  readonly says: RegExp;
+  /** Its alert; none where missing. */
+  readonly alert?: string;
+  readonly habits?: Partial<JobHabits>;
+}
+
+const { spins, blocks, computes, sleeps } = signs;
+const atWork = (why: string): RegExp => new RegExp(`^At work, no step for .*; rank \\d on gpu-\\d ${why}`);
+const stuck = (who: string): Pick<Witnessed, "says" | "alert"> => ({
+  says: /^Stuck for /,
+  alert: `critical: job 4711 is stuck: ${who}`,
+});
+
+/** The rows of the table in docs/decisions/0025. */
+export const witnessed: Readonly<Record<string, Witnessed>> = {
+  "all ranks evaluate": { stop: { does: signs.evaluates }, says: atWork("computes on its GPU") },
+  "all ranks evaluate at full load": { stop: { does: signs.generates }, says: atWork("computes on its GPU") },
+  "a single rank computes metrics": {
+    stop: { does: computes },
+    habits: { ranks: 1 },
+    says: atWork("computes on its processor$"),
   },
-  "steps of 10 s, with compilations": {
-    step: 10,
-    start: 900,
-    checkpoint: { every: 200, seconds: 150 },
-    evaluation: { every: 90, seconds: 600 },
-    pause: { chance: 0.01, seconds: 41 },
+  "one rank computes metrics and the others spin": {
+    stop: { does: computes, others: spins },
+    says: /rank 3 on gpu-1 computes on its processor; 3 GPUs show full load but little power/,
   },
-  "steps of 2 min": {
-    step: 120,
-    start: 1500,
-    checkpoint: { every: 20, seconds: 1200 },
-    evaluation: none,
-    pause: { chance: 0.02, seconds: 200 },
+  "one rank computes metrics and the others block": {
+    stop: { does: computes, others: blocks },
+    says: atWork("computes on its processor;"),
   },
-  "no checkpoints, a slow drive": {
-    step: 1.5,
-    start: 20,
-    checkpoint: none,
-    evaluation: none,
-    pause: { chance: 0.003, seconds: 38 },
+  "one rank saves": { stop: { does: signs.saves, others: spins }, says: atWork("reads or writes files") },
+  "all ranks spin in NCCL": { stop: { does: spins }, ...stuck("no rank stands out") },
+  "all ranks block in NCCL": { stop: { does: blocks }, ...stuck("no rank stands out") },
+  "one rank hangs and the others spin": {
+    stop: { does: sleeps, others: spins },
+    ...stuck("rank 3 on gpu-1 has its GPU at 0 %"),
+  },
+  "a small model hangs in NCCL": {
+    habits: { trains: { cpu: 1, load: 1, watts: 150, memoryUse: 0.2 } },
+    stop: { does: { ...spins, memoryUse: 0 } },
+    ...stuck("no rank stands out"),
+  },
+  "one rank hangs in its loader": {
+    stop: { phase: "data", does: sleeps, others: spins },
+    ...stuck("rank 3 on gpu-1 waits for its data"),
+  },
+  "one rank waits for a worker that works": {
+    stop: { phase: "data", does: signs.waitsForWorker, others: spins },
+    says: atWork("has processes that work for it"),
+  },
+  "a loader is in an endless loop": {
+    stop: { phase: "data", does: computes, others: spins },
+    ...stuck("rank 3 on gpu-1 waits for its data"),
+  },
+  "a notebook waits for its user": {
+    habits: { ranks: 1, isNotebook: true },
+    stop: { does: sleeps },
+    says: /^Idle for /,
   },
 };
 
-interface WatchedJob {
-  /** Alerts while the job was well. */
-  readonly false: readonly string[];
-  /** The alert of the rank that hung at the end, and how long after its last step it came. */
-  readonly hang: { readonly summary: string; readonly afterSeconds: number } | null;
-}
-
-/** Watches a training for some hours of virtual time. Then rank 5 hangs. */
-export function watchJob(habit: JobHabits, hours: number, seed: number): WatchedJob {
-  let now = startSeconds;
-  const job = new VirtualJob(habit, seededRandom(seed), now);
-  const overview = createLeader(() => now);
-  const wrong: string[] = [];
-  const told = new Set<string>();
-  const agents = [0, 1].map(() => ({ looks: 0, wasStill: false }));
-  /** An agent sends a run at once when its ranks begin to stand still or to move, and else now and then. */
-  function report(node: 0 | 1): void {
-    const agent = agents[node];
-    if (agent === undefined) return;
-    agent.looks += 1;
-    const run = job.runOn(node, now);
-    const isStill = run.ranks.some(({ progress }) => now - (progress?.stepAt ?? now) >= stillSeconds);
-    const isDue = isStill || agent.wasStill || agent.looks % calmLooks === 1;
-    agent.wasStill = isStill;
-    if (!isDue) return;
-    overview.applyReport(`gpu-${node}`, {
-      full: agent.looks === 1,
-      seq: agent.looks,
-      sentAt: now,
-      version: "1",
-      startedAt: startSeconds,
-      checks: [],
-      state: "healthy",
-      runs: [run],
-    });
-  }
-  /** The next alert, if one comes now. The two agents do not look at the same moment. */
-  function look(): string | null {
-    for (const node of [0, 1] as const) {
-      now += lookSeconds / 2;
-      report(node);
-      overview.tick();
-    }
-    const alert = overview.alerts()?.find(({ id, state }) => state === "firing" && !told.has(id));
-    if (alert === undefined) return null;
-    told.add(alert.id);
-    return alert.summary;
-  }
-  while (now < startSeconds + hours * 3600) {
-    const summary = look();
-    if (summary !== null) wrong.push(`after ${((now - startSeconds) / 3600).toFixed(1)} h: ${summary}`);
-  }
-  job.hung = 5;
-  let stillAt = now;
-  const limit = now + 7200;
-  while (now < limit) {
-    const summary = look();
-    const { stepAt = null } = overview.jobs().jobs[0]?.progress ?? {};
-    stillAt = Math.max(stillAt, stepAt ?? 0);
-    if (summary !== null) return { false: wrong, hang: { summary, afterSeconds: now - stillAt } };
-  }
-  return { false: wrong, hang: null };
+/** Trains for some time, then stops as the row says. @returns The seconds until its alert, or what is wrong. */
+export function playBack({ stop, says, alert, habits }: Witnessed, trainedSeconds: number): number | string {
+  const job = new WatchedJob({ step: 1, stops: [], ...habits });
+  const before = job.run(trainedSeconds);
+  if (before.length > 0 || !job.says.startsWith("Step ")) return `while it trains: ${job.says}`;
+  const told = job.stop({ ...stop, seconds: 600 });
+  return told?.alert === alert && says.test(job.says)
+    ? (told?.afterSeconds ?? 0)
+    : `${told?.alert}: ${job.says}`;
 }
 
 function createLeader(now: () => number): Overview {

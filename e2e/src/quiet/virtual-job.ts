@@ -1,156 +1,141 @@
-import type { NodeRun, RankProgress } from "@ringrift/protocol";
-
-/** How a training behaves. Times are seconds. */
-export interface JobHabits {
-  readonly step: number;
-  /** Before the first step, as for a compilation. */
-  readonly start: number;
-  /** Every so many steps, rank 0 saves for this long; all others wait. */
-  readonly checkpoint: { readonly every: number; readonly seconds: number };
-  /** All ranks evaluate. */
-  readonly evaluation: { readonly every: number; readonly seconds: number };
-  /** Now and then a step takes up to so much longer, as for another compilation, a slow drive or a collection of garbage. */
-  readonly pause: { readonly chance: number; readonly seconds: number };
-}
+import {
+  type GpuSample,
+  type KnownRank,
+  nextRanks,
+  type RankReading,
+  readingOf,
+  statusAt,
+  toNodeRuns,
+} from "@ringrift/probes/test-kit";
+import type { NodeRun, RankPhase } from "@ringrift/protocol";
+import { type JobHabits, type Signs, type Stop, signs } from "./job-habits.ts";
 
 export const startSeconds = 1_800_000_000;
-const ranksPerNode = 4;
-const lateSteps = 100;
-const firstSteps = 2;
+export const lookSeconds = 5;
+const sampleSeconds = 30;
+/** The agent begins to measure after 10 s, and has a result one look later. */
+const measuredSeconds = 15;
+/** `ringrift.py` remembers its longest step for so many steps. */
+const lateSteps = 200;
 
-/** One step of all ranks. */
-interface Step {
-  readonly number: number;
-  readonly begins: readonly number[];
-  readonly loaded: readonly number[];
-  /** When the ranks have exchanged their results. */
-  readonly agreed: number;
-  readonly phase: "checkpoint" | "evaluation" | null;
-  readonly ends: readonly number[];
-}
-
-interface Rank {
-  step: Step;
-  readonly times: number[];
-  readonly longest: { checkpoint: number | null; evaluation: number | null };
-  saved: RankProgress["checkpoint"];
-  pausedUntil: number | null;
-}
-
-/** A training over two nodes in virtual time, as its ranks tell of it. */
+/** A training in virtual time, as the agents of its nodes see it. The last rank is the one that does things alone. */
 export class VirtualJob {
+  readonly nodes: readonly (0 | 1)[];
   readonly #habits: JobHabits;
   readonly #random: () => number;
-  readonly #steps: Step[] = [];
-  #ranks: Rank[] = [];
-  /** The rank that waits for its data for ever from now on. */
-  hung: number | null = null;
+  readonly #world: number;
+  readonly #agents = [0, 1].map(() => ({
+    ranks: [] as readonly KnownRank[],
+    gpus: [] as readonly GpuSample[],
+    sampleAt: 0,
+  }));
+  #step = 0;
+  #stepAt: number;
+  #stop: (Stop & { readonly until: number }) | null;
+  #next: Stop | null = null;
+  #long = { step: 0, seconds: 0 };
 
   constructor(habits: JobHabits, random: () => number, now: number) {
     this.#habits = habits;
     this.#random = random;
-    const begins = Array.from({ length: 2 * ranksPerNode }, () => now + habits.start);
-    const first = this.#next(0, begins);
-    this.#ranks = begins.map(() => ({
-      step: first,
-      times: [],
-      longest: { checkpoint: null, evaluation: null },
-      saved: null,
-      pausedUntil: null,
-    }));
+    this.#world = habits.ranks ?? 4;
+    this.nodes = this.#world === 1 ? [0] : [0, 1];
+    const { start = { seconds: 20, does: signs.computes } } = habits;
+    this.#stepAt = now;
+    this.#stop = { ...start, phase: "starting", until: now + start.seconds };
   }
 
-  /** What the agent of one of the two nodes sees. */
-  runOn(node: 0 | 1, now: number): NodeRun {
-    const first = node * ranksPerNode;
-    return {
-      kind: "slurm",
-      id: "4711",
-      name: "llama",
-      user: "alice",
-      command: "python3 train.py",
-      seenAt: now,
-      startedAt: null,
-      world: this.#ranks.length,
-      ranks: this.#ranks.slice(first, first + ranksPerNode).map((rank, index) => ({
-        pid: 1000 + first + index,
-        rank: first + index,
-        gpu: null,
-        process: "running",
-        processAt: 0,
-        load: null,
-        progress: this.#progressOf(rank, first + index, now),
-      })),
-    };
+  /** After the next step, it does this. */
+  plan(stop: Stop): void {
+    this.#next = stop;
   }
 
-  #progressOf(rank: Rank, index: number, now: number): RankProgress {
-    while (now >= (rank.step.ends[index] ?? 0)) this.#finish(rank, index);
-    const { number, begins } = rank.step;
-    const { times, longest, saved, pausedUntil } = rank;
-    const [phase, phaseAt] = phaseOf(rank.step, index, now);
-    return {
-      step: number,
-      stepAt: number === 0 ? null : (begins[index] ?? 0),
-      steps: number,
-      phase,
-      phaseAt,
-      stepSeconds: times.length === 0 ? null : times.reduce((sum, time) => sum + time, 0) / times.length,
-      longestStepSeconds: times.length === 0 ? null : Math.max(...times),
-      ownSeconds: null,
-      longestCheckpointSeconds: longest.checkpoint,
-      longestEvaluationSeconds: longest.evaluation,
-      pausedUntil,
-      loss: 2,
-      invalidLossSince: null,
-      checkpoint: saved,
-    };
+  /** When the planned stop began; null before that. */
+  get stoppedAt(): number | null {
+    return this.#next === null && this.#stop !== null ? this.#stepAt : null;
   }
 
-  /** Notes what a step took, without the pause that the rank knows of, and begins the next one. */
-  #finish(rank: Rank, index: number): void {
-    const { number, begins, agreed, phase, ends } = rank.step;
-    const end = ends[index] ?? 0;
-    if (number >= firstSteps) rank.times.push(agreed - (begins[index] ?? 0));
-    if (rank.times.length > lateSteps) rank.times.shift();
-    if (phase !== null && end > agreed) {
-      rank.pausedUntil = end;
-      rank.longest[phase] = Math.max(rank.longest[phase] ?? 0, end - agreed);
-      if (phase === "checkpoint") rank.saved = { step: number + 1, at: end };
+  /** One look of the agent of a node. */
+  runsOn(node: 0 | 1, now: number): readonly NodeRun[] {
+    this.#advance(now);
+    const agent = this.#agents[node];
+    if (agent === undefined) return [];
+    const numbers = [2 * node, 2 * node + 1].filter((rank) => rank < this.#world);
+    if (now >= agent.sampleAt) {
+      agent.sampleAt = now + sampleSeconds;
+      agent.gpus = numbers.map((rank) => {
+        const { load, watts, memoryUse = null } = this.#signsOf(rank);
+        return {
+          busId: `gpu-${rank}`,
+          utilizationRatio: load,
+          powerWatts: watts,
+          limitWatts: 700,
+          memoryUse,
+        };
+      });
     }
-    const next = this.#steps.find((step) => step.number === number + 1) ?? this.#next(number + 1, ends);
-    rank.step = next;
+    const readings = numbers.map((rank) => this.#readingOf(rank, now));
+    const look = { readings, lastWords: () => null, outOfMemory: new Set<number>(), gpus: agent.gpus };
+    agent.ranks = nextRanks(agent.ranks, look, now);
+    return toNodeRuns(agent.ranks, now);
   }
 
-  #next(number: number, begins: readonly number[]): Step {
-    const { step, checkpoint, evaluation, pause } = this.#habits;
-    const random = this.#random;
-    const slow = random() < pause.chance ? pause.seconds * random() : 0;
-    const loaded = begins.map((begin, rank) =>
-      rank === this.hung ? Number.POSITIVE_INFINITY : begin + step * 0.2 * random(),
+  #advance(now: number): void {
+    const { step, stops } = this.#habits;
+    for (
+      let end = this.#stop?.until ?? this.#stepAt + step;
+      end <= now;
+      end = this.#stop?.until ?? end + step
+    ) {
+      this.#step += 1;
+      if (this.#stop !== null && this.#step > 2)
+        this.#long = { step: this.#step, seconds: end - this.#stepAt };
+      this.#stepAt = end;
+      const stop = this.#next ?? stops.find(({ every }) => this.#step % every === 0);
+      const part = this.#next === null ? 0.8 + 0.4 * this.#random() : 1;
+      this.#stop = stop === undefined ? null : { ...stop, until: end + stop.seconds * part };
+      this.#next = null;
+    }
+  }
+
+  #isWaiting(rank: number): boolean {
+    return this.#stop?.others !== undefined && rank !== this.#world - 1;
+  }
+
+  #signsOf(rank: number): Signs {
+    return (
+      (this.#isWaiting(rank) ? this.#stop?.others : this.#stop?.does) ?? this.#habits.trains ?? signs.trains
     );
-    const agreed = Math.max(...loaded) + step * (0.7 + 0.4 * random()) + slow;
-    const isDue = ({ every }: { readonly every: number }): boolean => (number + 1) % every === 0;
-    const phase = isDue(checkpoint) ? "checkpoint" : isDue(evaluation) ? "evaluation" : null;
-    const lasts = phase === null ? 0 : this.#habits[phase].seconds * (0.6 + 0.8 * random());
-    const ends = begins.map((_, rank) => agreed + (phase === "evaluation" || rank === 0 ? lasts : 0));
-    const made: Step = { number, begins, loaded, agreed, phase, ends };
-    this.#steps.push(made);
-    const slowest = Math.min(...this.#ranks.map((rank) => rank.step.number), number);
-    while ((this.#steps[0]?.number ?? number) < slowest) this.#steps.shift();
-    return made;
   }
-}
 
-/** What a rank does in its present step, and since when. */
-function phaseOf(
-  { begins, loaded, agreed, phase }: Step,
-  rank: number,
-  now: number,
-): readonly [RankProgress["phase"], number] {
-  const [began = 0, own = 0] = [begins[rank], loaded[rank]];
-  if (now < began) return ["starting", startSeconds];
-  if (now < own) return ["data", began];
-  const isPaused = phase !== null && now >= agreed && (phase === "evaluation" || rank === 0);
-  return isPaused ? [phase, agreed] : ["step", own];
+  #readingOf(rank: number, now: number): RankReading {
+    const { cpu, helpers = 0, job = 0, bytes = 0 } = this.#signsOf(rank);
+    const used = (cores: number, count = 0) => ({
+      cpuSeconds: cores * lookSeconds,
+      bytes: count * lookSeconds,
+    });
+    const usage = { seconds: lookSeconds, own: used(cpu, bytes), helpers: used(helpers), job: used(job) };
+    return readingOf(rank, {
+      world: this.#world,
+      meeting: "gpu-0:29500",
+      startedAt: startSeconds,
+      isInteractive: this.#habits.isNotebook === true,
+      status: this.#habits.isSilent ? null : this.#statusOf(rank),
+      usage: now - this.#stepAt > measuredSeconds ? usage : undefined,
+    });
+  }
+
+  #statusOf(rank: number): RankReading["status"] {
+    const [step, phaseAt] = [this.#step, this.#stepAt];
+    const phase: RankPhase = (this.#isWaiting(rank) ? undefined : this.#stop?.phase) ?? "step";
+    const status = statusAt(step, { rank, world: this.#world, phaseAt, asksLoader: phase === "data" });
+    if (step === 0 || status.progress === null) return { ...status, progress: null };
+    const stepSeconds = step > 2 ? this.#habits.step : null;
+    const long = step - this.#long.step < lateSteps ? this.#long.seconds : 0;
+    const longestStepSeconds = stepSeconds && Math.max(stepSeconds, long);
+    return {
+      ...status,
+      progress: { ...status.progress, stepAt: phaseAt, phase, phaseAt, stepSeconds, longestStepSeconds },
+    };
+  }
 }

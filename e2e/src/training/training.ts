@@ -5,7 +5,9 @@ import { freePort } from "../cluster.ts";
 import { startCommand } from "../program.ts";
 
 const script = fileURLToPath(new URL("train.py", import.meta.url));
-const module = fileURLToPath(new URL("../../../packages/probes/src/ranks/", import.meta.url));
+export const trainerModule: string = fileURLToPath(
+  new URL("../../../packages/probes/src/ranks/", import.meta.url),
+);
 
 /** A job of four ranks that train a small model together, with PyTorch on CPUs. */
 export interface Training {
@@ -25,7 +27,7 @@ export async function startTraining(folder: string, name: string, runs: string):
   // Debian brings PyTorch for its own Python alone.
   const program = startCommand("/usr/bin/python3", [script], {
     FOLDER: own,
-    PYTHONPATH: module,
+    PYTHONPATH: trainerModule,
     PYTHONDONTWRITEBYTECODE: "1",
     RINGRIFT_RUNS: runs,
     SLURM_JOB_ID: String(lastId),
