@@ -1,4 +1,4 @@
-import type { NodeRank, NodeRun, RankProgress } from "@ringrift/protocol";
+import { groupRanks, type NodeRank, type NodeRun, type RankProgress } from "@ringrift/protocol";
 import { expect, it } from "vitest";
 import { createHost, type Host, start } from "./overview.test.kit.ts";
 
@@ -129,5 +129,20 @@ it("shows which ranks do something else where the signs contradict one another",
     [0, "ok"],
     [1, "ok"],
     [3, "ok"],
+  ]);
+});
+
+it("gives the rank that works a row of its own, and keeps to the motions that older commands know", () => {
+  const host = createHost();
+  const work = { by: "files", from: start + 15, at: start + 240 } as const;
+  const ranks = [0, 1, 2, 3].map((number) => rank(number, start, number === 0 ? { work } : {}));
+  host.at(240);
+  host.report("a", { sentAt: start + 240, full: true, runs: [run(start + 240, ranks)] });
+  const detail = host.overview.job("4711");
+  expect(detail?.headline).toMatchObject({ tone: "ok", title: "At work, no step for 4 min" });
+  expect(detail?.job.progress).toMatchObject({ motion: "moving", work: "rank 0 on a reads or writes files" });
+  expect(groupRanks(detail?.ranks ?? []).map(({ name, doing }) => `${name}: ${doing}`)).toEqual([
+    "rank 0: at work on files",
+    "3 others: waiting for the others",
   ]);
 });

@@ -176,7 +176,7 @@ const working: Readonly<Record<RankWork["by"], string>> = {
   gpu: "at work on its GPU",
   processor: "at work on its processor",
   files: "at work on files",
-  helpers: "waiting for its own processes",
+  helpers: "at work in its other processes",
   job: "waiting for other processes",
 };
 
