@@ -38,6 +38,8 @@ interface Process {
 const ticksPerSecond = 100;
 const kernelThreadsPid = 2;
 const mostParents = 64;
+/** A run with slow steps is measured in each of them. Hardly a pid is used again within this time. */
+const keepSeconds = 60;
 const nothing: Counters = { cpuSeconds: 0, bytes: 0, endedCpuSeconds: 0 };
 /** They watch a job, and are as busy when it hangs. */
 const onlookers = /^(?:nvidia-smi|nvtop|nvitop|gpustat|h?top|watch|tensorboard|py-spy)$/;
@@ -47,7 +49,9 @@ export function createUsageReader(options: ProcessOwnersOptions): ReadUsage {
   const { procRoot } = options;
   const owners = createProcessOwners(options);
   let known = new Map<number, Process>();
+  /** Null where the last call measured nothing. */
   let lastAt: number | null = null;
+  let listedAt = 0;
 
   function firstSight(pid: number): Process | undefined {
     const parent = parseProcessState(readRecord(`${procRoot}/${pid}/stat`))?.parent;
@@ -115,9 +119,15 @@ export function createUsageReader(options: ProcessOwnersOptions): ReadUsage {
   }
 
   return async (roots, now, signal) => {
-    const before = known;
+    if (roots.length === 0) {
+      lastAt = null;
+      return new Map();
+    }
+    const before = now - listedAt > keepSeconds ? new Map<number, Process>() : known;
+    if (lastAt === null) for (const one of before.values()) one.counters = undefined;
     known = new Map();
-    for (const pid of roots.length === 0 ? [] : listProcesses(procRoot)) {
+    listedAt = now;
+    for (const pid of listProcesses(procRoot)) {
       const one = before.get(pid) ?? firstSight(pid);
       if (one !== undefined) known.set(pid, one);
     }
@@ -125,7 +135,7 @@ export function createUsageReader(options: ProcessOwnersOptions): ReadUsage {
     for (const [pid, one] of known) one.root = rootOf(pid, byPid)?.pid;
     await findOwners(roots, signal);
     const usage = count(byPid, now - (lastAt ?? now));
-    lastAt = roots.length === 0 ? null : now;
+    lastAt = now;
     return usage;
   };
 }
