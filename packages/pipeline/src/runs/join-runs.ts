@@ -25,7 +25,12 @@ function joinRun(seen: NodeRun, reported: NodeRun): NodeRun {
     const number = one.rank ?? (isSingle ? ([...left.keys()][0] ?? null) : null);
     const other = left.get(number);
     left.delete(number);
-    return other === undefined ? one : { ...one, rank: number, progress: one.progress ?? other.progress };
+    if (other === undefined) return one;
+    // It may have imported ringrift.py without using it.
+    const { isStarting: _, stops: __, ...process } = one;
+    return one.progress === null
+      ? { ...process, rank: number, progress: other.progress }
+      : { ...one, rank: number };
   });
   return {
     ...seen,

@@ -3,7 +3,7 @@ import type { JobProgress } from "@ringrift/protocol";
 import { type StandingOut, whoHoldsUp, whoWorks } from "./held-up-by.ts";
 import { motionByGpus } from "./motion-by-gpus.ts";
 import { motionBySteps } from "./motion-by-steps.ts";
-import { isJob, type JobRun, type PlacedRank, phaseOf, stillSince } from "./placed-rank.ts";
+import { isJob, type JobRun, type PlacedRank, phaseOf, stepsToStart, stillSince } from "./placed-rank.ts";
 import { isAtWorkNow, type Motion, workOf, workText } from "./run-work.ts";
 import { hasPeers } from "./unseen-ranks.ts";
 
@@ -72,7 +72,9 @@ function tellingOf(run: JobRun, ranks: readonly PlacedRank[]): readonly PlacedRa
   // A user's program may import ringrift.py and never train.
   if (!isJob(run) && !hasPeers(run)) return looping;
   const stepAt = Math.max(
-    ...looping.map(({ progress }) => (progress !== null && progress.steps > 2 ? (progress.stepAt ?? 0) : 0)),
+    ...looping.map(({ progress }) =>
+      progress !== null && progress.steps >= stepsToStart ? (progress.stepAt ?? 0) : 0,
+    ),
   );
   // Some scripts watch their loader in one rank only.
   const isOneForAll = starting.length >= looping.length;

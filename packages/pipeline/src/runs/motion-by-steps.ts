@@ -1,6 +1,6 @@
 // core: pure
 import { type RankProgress, type RankStops, rankPatience } from "@ringrift/protocol";
-import { isJob, type JobRun, type PlacedRank, phaseOf, stillSince } from "./placed-rank.ts";
+import { isJob, type JobRun, type PlacedRank, phaseOf, stepsToStart, stillSince } from "./placed-rank.ts";
 import { isAtWorkNow, type Motion, motionAtWork, type RunWork, workOf } from "./run-work.ts";
 import { hasPeers, unseenRanks } from "./unseen-ranks.ts";
 
@@ -12,7 +12,6 @@ const stepsOfPatience = 5;
 const pausesOfPatience = 3;
 /** For so long a job may start, or do its first checkpoint or evaluation, where nobody sees whether it works. */
 const blindSeconds = 1800;
-const stepsToStart = 3;
 
 /**
  * For a job whose ranks say how far they are.

@@ -1,6 +1,9 @@
 // core: pure
 import type { JobKind, NodeRank, RankPhase } from "@ringrift/protocol";
 
+/** The first steps compile and fill caches. */
+export const stepsToStart = 3;
+
 /** One rank of a job, with the node that it runs on. */
 export interface PlacedRank extends NodeRank {
   readonly node: string;

@@ -1,12 +1,11 @@
 // core: pure
 import type { RankPhase } from "@ringrift/protocol";
-import { isLost, type PlacedRank, phaseOf, stillSince } from "./placed-rank.ts";
+import { isLost, type PlacedRank, phaseOf, stepsToStart, stillSince } from "./placed-rank.ts";
 
 /** Shorter waits for a disk are ordinary. */
 const diskWaitSeconds = 10;
 /** So long a GPU must rest while the others work. */
 const gpuRestSeconds = 30;
-const stepsToStart = 3;
 /** So long ranks may go on before they need the others. */
 const aheadSeconds = 60;
 
