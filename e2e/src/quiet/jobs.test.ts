@@ -27,6 +27,12 @@ describe("a hang", () => {
     expect(trained(30).stop(hang)?.afterSeconds).toBeLessThanOrEqual(75);
   });
 
+  it("is told where GPUs that wait need much power, once a minute of steps has shown the usual one", () => {
+    expect(
+      trained(90).stop({ seconds: 600, does: { ...spins, watts: 250 } })?.afterSeconds,
+    ).toBeLessThanOrEqual(75);
+  });
+
   it.each([
     ["an evaluation of 10 min", { seconds: 600, does: generates }],
     ["metrics of one rank on another node", { seconds: 600, does: computes, others: spins }],
@@ -62,6 +68,21 @@ describe("what a run once did", () => {
     job.stop({ ...hang, seconds: 50 });
     job.run(7200);
     expect(job.stop(hang)?.afterSeconds).toSatisfy((seconds: number) => seconds > 130 && seconds < 165);
+  });
+
+  it("in a marked checkpoint, it may do again although that was told", () => {
+    const job = trained();
+    const upload: Stop = { seconds: 400, phase: "checkpoint", does: sleeps };
+    expect(job.stop(upload)).not.toBeNull();
+    job.run(900);
+    expect(job.stop(upload)).toBeNull();
+  });
+
+  it("with work for less than a minute gives a hang no more time", () => {
+    const job = trained();
+    job.stop({ seconds: 55, does: computes });
+    job.run(900);
+    expect(job.stop(hang)?.afterSeconds).toBeLessThanOrEqual(75);
   });
 
   it("with work is a warning after 30 minutes, and then only after 3 times as long", () => {

@@ -73,7 +73,7 @@ export async function watchCases(cases: readonly RunCase[], python: string): Pro
     const all = cases.map(
       (runCase, index): Watched => ({
         runCase,
-        id: String(101 + index),
+        id: String(7001 + index),
         titles: new Set(),
         alerts: new Set(),
         stuckAfterSeconds: null,

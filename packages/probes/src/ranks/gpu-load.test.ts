@@ -45,3 +45,13 @@ it("knows the usual power after three minutes of work, however late a look is", 
   const late = nextLoad(after([1, 600, 2]), { utilizationRatio: 1, powerWatts: 600 }, 10_000);
   expect(usualWatts(late)).toBeNull();
 });
+
+it("takes an unused memory for a wait only where the steps have used it", () => {
+  const kindAfter = (memoryUse: number) => {
+    let load: GpuLoad | null = null;
+    for (const now of [0, 30, 60])
+      load = nextLoad(load, { utilizationRatio: 1, powerWatts: 150, memoryUse }, now, 4);
+    return nextLoad(load, { utilizationRatio: 1, powerWatts: 110, memoryUse: 0 }, 90, 0)?.kind;
+  };
+  expect([kindAfter(0.2), kindAfter(0)]).toEqual(["weak", "full"]);
+});

@@ -147,3 +147,13 @@ it("takes a process that stays after its last words for one that runs", () => {
   expect(rankAt(now + 5)?.process).toBe("ended");
   expect(rankAt(now + 20)).toMatchObject({ process: "running", progress: { phase: "done", phaseAt: now } });
 });
+
+it("takes a notebook for one, but not the ranks that it has started", () => {
+  const readings = [false, true].map((isInGroup, rank) =>
+    readingOf(rank, { isInteractive: true, status: statusAt(4, { isInGroup }) }),
+  );
+  expect(toNodeRuns(look([], now, { readings }), now)[0]?.ranks.map((rank) => rank.isInteractive)).toEqual([
+    true,
+    undefined,
+  ]);
+});

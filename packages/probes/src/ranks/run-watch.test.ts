@@ -1,5 +1,14 @@
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -11,6 +20,7 @@ const hasPython =
   spawnSync("python3", ["-c", "import sys; sys.exit(sys.version_info < (3, 8))"]).status === 0;
 const top = mkdtempSync(join(tmpdir(), "ringrift-watch-"));
 const started: ChildProcess[] = [];
+const phaseAtByte = 72;
 let folder = "";
 let folders = 0;
 let ahead = 0;
@@ -121,6 +131,21 @@ describe.skipIf(!hasPython)("the watch over real ranks", () => {
     await look(runs);
     ahead = 0;
     expect(readdirSync(folder)).not.toContain(name);
+  });
+
+  it("sees at its first look that a rank is at work, as after a start in the midst of an evaluation", async () => {
+    train(0, "while i == 5: pass");
+    await until(
+      watch(),
+      (run) => run?.ranks[0]?.progress?.step === 5 && run.ranks[0].progress.phase === "step",
+    );
+    // The status files have their own clock, so this one must have said nothing for a minute.
+    const path = join(folder, readdirSync(folder)[0] ?? "");
+    const bytes = readFileSync(path);
+    bytes.writeDoubleLE(Math.max(0, bytes.readDoubleLE(phaseAtByte) - 60), phaseAtByte);
+    writeFileSync(path, bytes, { flag: "r+" });
+    const firstLook = async () => (await look(watch())).runs[0]?.ranks[0]?.work?.by;
+    await expect.poll(firstLook, { timeout: 30_000 }).toBe("processor");
   });
 
   it("makes a folder in which every user may write", () => {
