@@ -35,6 +35,7 @@ __all__ = ["HuggingFace", "Lightning", "checkpoint", "evaluation", "loss", "watc
 # may be older or newer: a later version may only add fields after these.
 _HEAD = struct.Struct("<8sIIiiQ")  # RINGRIFT, version, pid, rank, world, start in ticks after boot
 _STATE = struct.Struct("<19d")  # in the order of _Rank.write; its first and last number are equal
+_PHASE, _PHASE_AT = struct.Struct("<2d"), slice(64, 80)  # the phase and its time, within the state
 _PLACE_AT, _STATE_AT, _FLAGS_AT, _TEXT_AT, _SIZE = 16, 32, 184, 256, 512
 _NO_LOOP, _INTERACTIVE, _OF_LIBRARY, _IN_GROUP, _OPENS_LOADER = 1, 2, 4, 8, 16  # the flags
 _START = ".start"  # ends the name of the file before the first loop: older agents would take a long start for a hang
@@ -133,7 +134,8 @@ class _Rank:
             now = _now()
             self.loading = now - self.phase_at
             self.phase, self.phase_at = _STEP, now
-            self.write()
+            if self.map is not None:  # nothing else has changed, and this runs in each step
+                self.map[_PHASE_AT] = _PHASE.pack(_STEP, now)
 
     def count(self, now):
         took = now - self.begun - self.paused
@@ -145,15 +147,15 @@ class _Rank:
             return
         if steps == 3:
             self.mean = self.own = 0.0
-        weight = 1 / min(steps - 2, _RECENT)
-        usual = min(took, 10 * self.mean) if self.mean else took  # one that was stuck is none
-        self.mean += (usual - self.mean) * weight
+        weight, mean = 1 / (steps - 2 if steps - 2 < _RECENT else _RECENT), self.mean
+        usual = 10 * mean if 0 < 10 * mean < took else took  # one that was stuck is none
+        self.mean += (usual - mean) * weight
         self.own += (self.loading - self.own) * weight
         if steps % _RECENT == 0:
             self.worst, self.worst_before = 0.0, self.worst
         if took > self.worst:
             self.worst = took
-        self.longest = max(self.worst, self.worst_before)
+        self.longest = self.worst if self.worst > self.worst_before else self.worst_before
 
     def begin(self, loop):
         """The loop that began last counts, so that one left in its middle stops nothing."""
