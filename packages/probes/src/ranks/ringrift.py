@@ -27,7 +27,7 @@ from math import isfinite, isnan
 from numbers import Real
 from opcode import opname
 from time import monotonic as _now
-from weakref import WeakValueDictionary
+from weakref import ref
 
 __all__ = ["HuggingFace", "Lightning", "checkpoint", "evaluation", "loss", "watch"]
 
@@ -169,8 +169,8 @@ class _Rank:
         if is_first:
             try:
                 os.rename(self.path + _START, self.path)
-            except OSError:
-                pass
+            except OSError as error:
+                _drop(error)
 
     def leave(self, loop):
         if self.loop is loop:
@@ -202,14 +202,18 @@ def _folder():
     return os.environ.get("RINGRIFT_RUNS") or "/run/ringrift/runs"
 
 
+def _has_folder():
+    return os.access(_folder() + "/.", os.F_OK)  # `isdir` would drop the TimeoutError of a signal's handler
+
+
 def _place_in_group():
     """Rank and world, where torch.distributed has joined this process with others."""
     try:
         dist = sys.modules["torch.distributed"]
         if dist.is_initialized() and dist.get_world_size() > 1:
             return int(dist.get_rank()), int(dist.get_world_size())
-    except (AttributeError, KeyError, RuntimeError, TypeError, ValueError):
-        pass
+    except Exception as error:
+        _drop_any(error)
 
 
 def _place(env):
@@ -238,8 +242,8 @@ def _here():
                 return None  # a worker that loads data is no rank
             _rank = _Rank()
             _note_end(_rank)
-        except Exception:
-            pass
+        except Exception as error:
+            _drop_any(error)
     return _rank
 
 
@@ -298,6 +302,16 @@ def _drop(error):
         raise error
 
 
+def _drop_any(error):
+    """Also drops an error of code that this file calls. A handler is known by the frame that Python gives it."""
+    trace = error.__traceback__
+    while trace.tb_next:
+        caller, trace = trace.tb_frame, trace.tb_next
+        for value in trace.tb_frame.f_locals.values():
+            if any(given is caller for given in (value if type(value) is tuple else [value])):
+                raise error
+
+
 def _safe(function):
     @wraps(function)
     def safe(*args):
@@ -319,18 +333,20 @@ def _opens_loader(opens):
 class _Loop:
     """The loader behind a stand-in and, if it is an iterator, the rank that shows its steps."""
 
-    rank = mark = None  # the rank is False where nobody reads it
+    rank, mark = None, False  # the rank is False where nobody reads it
 
     def __init__(self, loader, step):
         self.loader, self.step = loader, step
         self.ask, self.kept = partial(next, loader), []
 
-    def begin(self):
+    def begin(self, stand_in):
         rank = _here()
         if rank is None:
             self.rank = False
         elif not rank.pausing:
-            self.rank, self.mark = rank, object()  # not the loop: the rank would keep its loader alive
+            # Weak, or the rank would keep the loader alive. Python drops the error of a signal's handler
+            # in such a callback, so it exists only while the loop is open.
+            self.rank, self.mark = rank, ref(stand_in, partial(_let_go, rank))
             rank.begin(self.mark)
             step, self.step = self.step, None
             if step is not None:
@@ -338,22 +354,23 @@ class _Loop:
         return self.rank
 
     @_safe
-    def let_go(self):
-        """The script drops the loop before its end: by `break` or `return`, or in a call or a `raise` that did not come back."""
-        if self.rank:
-            try:
-                frame = sys._getframe(3)
-                name = opname[frame.f_code.co_code[frame.f_lasti]]
-                self.rank.cut = "CALL" in name or "RAISE" in name
-            except (AttributeError, LookupError, ValueError):  # no code of the script runs
-                pass
-        self.leave()
-
-    @_safe
     def leave(self):
-        rank, self.rank = self.rank, None
+        rank, mark, self.rank, self.mark = self.rank, self.mark, None, False
         if rank and rank.map is not None:
-            rank.leave(self.mark)
+            rank.leave(mark)
+
+
+def _let_go(rank, mark):
+    """The script drops a loop before its end: by `break` or `return`, or in a call or a `raise` that did not come back."""
+    if rank.map is None or _drop is None:  # at its end, Python may clear this file before the script
+        return
+    try:
+        rank.leave(mark)
+        frame = sys._getframe(1)  # fails where no code of the script runs
+        name = opname[frame.f_code.co_code[frame.f_lasti]]
+        rank.cut = "CALL" in name or "RAISE" in name
+    except Exception as error:
+        _drop(error)
 
 
 class _StandIn:
@@ -388,9 +405,7 @@ class _StandIn:
     def __delattr__(self, name):
         delattr(_loop(self).loader, name)
 
-    def __del__(self):
-        if _loop:  # at its end, Python may clear this file before the script
-            _loop(self).let_go()
+    __del__ = tuple  # hides that of the loader's class, and runs no Python
 
 
 _loop = _StandIn._loop.__get__
@@ -406,7 +421,7 @@ def _next(self):
         try:
             rank = loop.rank
             if rank is None:
-                rank = loop.begin()
+                rank = loop.begin(self)
             if rank:
                 rank.load(loop.mark)
         except Exception as error:
@@ -482,7 +497,7 @@ def _pass_on(name):
     return method
 
 
-_types = WeakValueDictionary()  # of stand-ins, by the class of the loader
+_types = {}  # weak references to the classes of stand-ins, by the class of the loader
 _NOT_PASSED_ON = {*vars(_StandIn), *"""
     __class__ __new__ __init__ __getattr__ __init_subclass__ __subclasshook__ __class_getitem__
 """.split()}  # fmt: skip
@@ -507,6 +522,15 @@ def _make_type(own):
         return type.__new__(_Type, own.__name__, (_StandIn,), {**names, "_ancestors": ()})
 
 
+def _type_for(own):
+    known = _types.get(own)
+    made = known and known()
+    if made is None:
+        made = _make_type(own)
+        _types[own] = ref(made, partial(_types.pop, own))  # a WeakValueDictionary would run Python when it ends
+    return made
+
+
 def _must_stay(loader, caller):
     """Whether libraries would misread a stand-in for this."""
     own = type(loader)
@@ -524,7 +548,7 @@ def watch(loader, step=None):
 
     `step` is the number of steps done before this loop, for a training that goes on from a checkpoint.
     """
-    if _rank is None and not os.path.isdir(_folder()):
+    if _rank is None and not _has_folder():
         return loader  # nobody would read the steps
     try:
         if type(type(loader)) is _Type:
@@ -533,10 +557,10 @@ def watch(loader, step=None):
             loader = _own(loader)
         if _must_stay(loader, sys._getframe(1)):
             return loader
-        own = type(loader)
-        watched = object.__new__(_types.get(own) or _types.setdefault(own, _make_type(own)))
+        watched = object.__new__(_type_for(type(loader)))
         _StandIn._loop.__set__(watched, _Loop(loader, step))
-    except Exception:
+    except Exception as error:
+        _drop_any(error)
         return loader
     try:  # the same attributes, also for who calls `object.__setattr__`, as PyTorch and Lightning do
         object.__setattr__(watched, "__dict__", object.__getattribute__(loader, "__dict__"))
@@ -555,8 +579,8 @@ def loss(value):
                 _rank.loss_at = _now()
             _rank.loss = value
             _rank.write()
-        except Exception:
-            pass
+        except Exception as error:
+            _drop_any(error)
 
 
 class _Pause:
@@ -754,7 +778,7 @@ def Lightning():
 def _announce():
     """A run can hang before its first loop. What multiprocessing starts is most often a worker, so it waits for one."""
     processes = sys.modules.get("multiprocessing.process")
-    if os.path.isdir(_folder()) and (processes is None or processes.current_process().name == "MainProcess"):
+    if _has_folder() and (processes is None or processes.current_process().name == "MainProcess"):
         _here()
 
 

@@ -512,6 +512,7 @@ def signals():
                 raised.pop()
 
     expected, raised = [], []
+    gc.collect()  # the handler's error would be lost in a `__del__` of an earlier way
     signal.signal(signal.SIGALRM, handler)
     signal.setitimer(signal.ITIMER_REAL, 0.002, 0.002)
     try:

@@ -40,6 +40,39 @@ describe.skipIf(!hasPython)("ringrift.watch is as if it were absent", () => {
     expect(compare()).toBeGreaterThan(0);
   });
 
+  it("for a signal's handler that raises an error, wherever it interrupts the module", () => {
+    for (const folder of [agent, join(top, "missing")]) {
+      const run = spawnSync("python3", [join(import.meta.dirname, "signal-anywhere.py")], {
+        encoding: "utf8",
+        env: { ...pythonEnv, RINGRIFT_RUNS: folder },
+      });
+      expect(run.stderr).toBe("");
+      const { places, lost } = JSON.parse(run.stdout);
+      expect(lost).toEqual([]);
+      expect(places).toBeGreaterThan(folder === agent ? 200 : 10);
+    }
+  });
+
+  it("for a loss and a loader whose own code fails, or is interrupted, when the module asks it", () => {
+    const code = `import ringrift, signal
+class Loss(float):
+  def __float__(self): raise TimeoutError
+class Late(float):
+  def __float__(self): signal.raise_signal(signal.SIGALRM)
+signal.signal(signal.SIGALRM, lambda *_: 1 / 0)
+class Meta(type):
+  def __dir__(cls): raise TimeoutError
+class Loader(list, metaclass=Meta): pass
+for i in ringrift.watch(Loader([1])): ringrift.loss(Loss()); print(i)
+try: ringrift.loss(Late())
+except ZeroDivisionError: print("the handler's")`;
+    const run = spawnSync("python3", ["-c", code], {
+      encoding: "utf8",
+      env: { ...pythonEnv, RINGRIFT_RUNS: agent },
+    });
+    expect(run.stdout + run.stderr).toBe("1\nthe handler's\n");
+  });
+
   it.each([
     ["an error", "for i in watch(range(3)): {}[i]"],
     ["an exit code", "for i in watch(range(3)): sys.exit(3)"],
