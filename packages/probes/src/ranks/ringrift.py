@@ -56,7 +56,8 @@ class _Rank:
         self.pauses = {_CHECKPOINT: _NONE, _EVALUATION: _NONE}
         self.loop = None  # the one that counts
         self.outer = []  # those that go on when it is over, and their phases
-        self.pausing = self.exit_code = 0
+        self.pausing = 0
+        self.exit_code = None  # until sys.exit is called
         self.worst = self.worst_before = self.loading = self.paused = 0.0
         self.begun = self.phase_at
         self.left = None  # what a loop was doing when it was left
@@ -162,7 +163,7 @@ class _Rank:
         if self.loop is not None:
             self.outer.append((self.loop, self.phase))
         self.loop, self.phase = loop, _STARTING
-        self.begun, self.paused, self.exit_code, self.cut = _now(), 0.0, 0, False
+        self.begun, self.paused, self.exit_code, self.cut = _now(), 0.0, None, False
         self.phase_at = self.begun
         is_first, self.thread = self.thread is None, _thread()
         self.introduce()
@@ -263,7 +264,7 @@ def _note_end(rank):
 
     @wraps(leave)
     def exit(*code):
-        rank.exit_code, rank.cut = code[0] if code else None, False
+        rank.exit_code = code[0] if code and code[0] is not None else 0
         leave(*code)
 
     def at_exit():
@@ -272,7 +273,7 @@ def _note_end(rank):
             # The script may have set a hook of its own since. Shells and test runners go on after an error.
             if hasattr(sys, "last_value") and not hasattr(sys, "ps1") and "pytest" not in sys.modules:
                 fail(sys.last_value)
-            elif code or not rank.cut or rank.phase != _DONE:  # Python shows the code of a SystemExit to nobody
+            elif code is not None or not rank.cut or rank.phase != _DONE:  # Python shows the code of a SystemExit to nobody
                 rank.finish("exit code {}".format(code) if isinstance(code, int) and code else str(code or "")[:100])
         except Exception:
             pass

@@ -180,6 +180,7 @@ for i in ringrift.watch(range(9)):
     ["no good end after a SystemExit", "raise SystemExit(3)", undefined],
     ["a good end after a break", "break", ""],
     ["a good end after an exit with 0", "sys.exit(0)", ""],
+    ["a good end after an exit in a call", "exec('sys.exit()')", ""],
   ])("notes %s", (_, code, text) => {
     train(`for i in ringrift.watch(range(9)):\n  if i == 4: ${code}`);
     expect(statuses().map((status) => status?.end?.text)).toEqual([text]);
