@@ -416,7 +416,9 @@ def _next(self):
     """The `__next__` of a stand-in for an iterator."""
     loop = _loop(self)
     if loop.kept:
-        return loop.kept.pop()
+        batch = loop.kept[0]  # no `pop`: Python may run a signal's handler after each call
+        del loop.kept[0]
+        return batch
     box = defaultdict(loop.ask)
     try:
         try:
@@ -436,7 +438,8 @@ def _next(self):
             _drop(error)
         return batch
     except BaseException:
-        loop.kept += box.values()
+        if box:
+            loop.kept += [box[0]]
         loop.leave()
         raise
 

@@ -523,6 +523,31 @@ def signals():
         signal.setitimer(signal.ITIMER_REAL, 0)
 
 
+def two_signals():
+    """The same at each pair of places where Python may run a handler."""
+
+    def handler(frame, event, _):
+        if event in ("call", "c_return") and frame.f_globals is vars(ringrift):
+            waits[0] -= 1
+            if waits[0] < 0:
+                del waits[0]
+                raise TimeoutError
+
+    results = set()
+    for waits in map(list, itertools.product(range(100), range(20))):
+        source, seen = watch(iter(range(3))), []
+        for _ in range(3):
+            sys.setprofile(handler if waits else None)
+            try:
+                for batch in source:
+                    seen.append(batch)
+            except TimeoutError:
+                pass
+            sys.setprofile(None)
+        results.add(tuple(seen))
+    return results
+
+
 def child(loader, results):
     results.put([type(loader).__name__, list(loader), list(watch(loader))])
 
@@ -639,7 +664,7 @@ STANDARD = [
     attributes_made_up, classes_that_know_their_children, equality, weak_references, builtin_containers,
     items_by_number, copies, built_again, a_loader_that_names_another_class, questions_to_its_class,
     classes_made_on_the_way, watched_twice, loops_in_turns, files, asynchronous, threads, signals,
-    other_processes, classes_and_mocks, errors_of_the_module,
+    two_signals, other_processes, classes_and_mocks, errors_of_the_module,
 ]  # fmt: skip
 if sys.version_info < (3, 10):
     STANDARD.remove(signals)  # a plain loop loses batches there
