@@ -300,7 +300,8 @@ def _drop(error):
     while trace.tb_next:
         trace = trace.tb_next
     if trace.tb_frame.f_globals is not globals():
-        raise error
+        del error  # with its traceback it would be a cycle, which keeps the script's loader alive
+        raise
 
 
 def _drop_any(error):
@@ -310,7 +311,8 @@ def _drop_any(error):
         caller, trace = trace.tb_frame, trace.tb_next
         for value in trace.tb_frame.f_locals.values():
             if any(given is caller for given in (value if type(value) is tuple else [value])):
-                raise error
+                del error
+                raise
 
 
 def _safe(function):

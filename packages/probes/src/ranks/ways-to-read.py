@@ -524,7 +524,10 @@ def signals():
 
 
 def two_signals():
-    """The same at each pair of places where Python may run a handler."""
+    """The same at each pair of places where Python may run a handler. The loader is freed at once."""
+
+    class Numbers(itertools.chain):
+        """Written in C, and allows a weak reference."""
 
     def handler(frame, event, _):
         if event in ("call", "c_return") and frame.f_globals is vars(ringrift):
@@ -534,8 +537,9 @@ def two_signals():
                 raise TimeoutError
 
     results = set()
+    gc.disable()  # the handler's error would be lost in what it frees
     for waits in map(list, itertools.product(range(100), range(20))):
-        source, seen = watch(iter(range(3))), []
+        source, seen = watch(Numbers(range(3))), []
         for _ in range(3):
             sys.setprofile(handler if waits else None)
             try:
@@ -544,7 +548,9 @@ def two_signals():
             except TimeoutError:
                 pass
             sys.setprofile(None)
-        results.add(tuple(seen))
+        source = weakref.ref(source)
+        results.add((tuple(seen), source() is None or sys.version_info < (3, 11)))  # there profiling keeps it
+    gc.enable()
     return results
 
 
