@@ -85,7 +85,8 @@ for port in "$server_port" "$agent_port"; do
   for path in health ready metrics status; do ask "http://127.0.0.1:$port/$path"; done
 done
 # What the end of the first status tells people to type next, typed in another folder. Its next steps change things or go on for long.
-hints=$(sed -n 's/^more: //p' "$work/log")
+# On a host with a fault, the line has two commands.
+hints=$(sed -n 's/^more: //p' "$work/log" | sed 's/    /\n/g')
 [ -n "$hints" ] || fail "the first status names no command"
 while read -r hint; do
   (cd / && sh -c "$hint") </dev/null >"$work/hint" 2>&1 || fail "\`$hint\` failed: $(cat "$work/hint")"
