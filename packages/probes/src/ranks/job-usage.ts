@@ -80,6 +80,8 @@ export function createUsageReader(options: ProcessOwnersOptions): ReadUsage {
     const found = await owners.read(new Set(open.map(([pid]) => pid)), signal);
     for (const [pid, one] of open) {
       const { owner = null, command = "" } = found.get(pid) ?? {};
+      // On a busy host the read may take too long. The next look asks again.
+      if (owner?.kind === "unknown") continue;
       // We may run in the job's own container.
       one.owner = owner === null || !isJob(owner) || /^(?:node )?ringrift/.test(command) ? null : owner;
     }
