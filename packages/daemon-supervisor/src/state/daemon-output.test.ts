@@ -24,6 +24,8 @@ async function writesOn(): Promise<void> {
 }
 const logged = (): number[] =>
   readFileSync(join(real.folder, "state/daemons/a/log"), "utf8")
+    // The shell may say that its child was terminated.
+    .replaceAll(/^\S+ stderr .*\n/gm, "")
     .trim()
     // A line that one log writer began and the next one ended.
     .replaceAll(/ P (.*)\n\S+ \S+ . /g, " F $1")
