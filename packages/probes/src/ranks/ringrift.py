@@ -309,7 +309,9 @@ def _drop_any(error):
     trace = error.__traceback__
     while trace.tb_next:
         caller, trace = trace.tb_frame, trace.tb_next
-        for value in trace.tb_frame.f_locals.values():
+        code = trace.tb_frame.f_code
+        deleted = dict.fromkeys(code.co_varnames[: code.co_argcount], caller)  # some begin with `del signum, frame`
+        for value in {**deleted, **trace.tb_frame.f_locals}.values():
             if any(given is caller for given in (value if type(value) is tuple else [value])):
                 del error
                 raise

@@ -59,18 +59,20 @@ class Loss(float):
   def __float__(self): raise TimeoutError
 class Late(float):
   def __float__(self): signal.raise_signal(signal.SIGALRM)
-signal.signal(signal.SIGALRM, lambda *_: 1 / 0)
+def forgets(number, frame): del number, frame; 1 / 0
 class Meta(type):
   def __dir__(cls): raise TimeoutError
 class Loader(list, metaclass=Meta): pass
 for i in ringrift.watch(Loader([1])): ringrift.loss(Loss()); print(i)
-try: ringrift.loss(Late())
-except ZeroDivisionError: print("the handler's")`;
+for handler in lambda *_: 1 / 0, forgets:
+  signal.signal(signal.SIGALRM, handler)
+  try: ringrift.loss(Late())
+  except ZeroDivisionError: print("the handler's")`;
     const run = spawnSync("python3", ["-c", code], {
       encoding: "utf8",
       env: { ...pythonEnv, RINGRIFT_RUNS: agent },
     });
-    expect(run.stdout + run.stderr).toBe("1\nthe handler's\n");
+    expect(run.stdout + run.stderr).toBe("1\nthe handler's\nthe handler's\n");
   });
 
   it.each([
