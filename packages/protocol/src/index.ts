@@ -120,6 +120,7 @@ export {
   type StatusRetirement,
   statusMeshSchema,
 } from "./api/mesh.ts";
+export { type NodeHour, nodeHourSchema, nodeHourSchemaName } from "./api/node-hour.ts";
 export {
   type ClusterHealthSummary,
   type NodeDetail,

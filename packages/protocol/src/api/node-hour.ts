@@ -1,0 +1,21 @@
+import { z } from "zod";
+import type { Shape } from "../shape.ts";
+import { answer } from "./answer.ts";
+
+const times = z.array(z.number()).describe("When each value was taken, oldest first.");
+const values = z.array(z.number().nullable());
+
+export const nodeHourSchemaName = "ringrift.node-hour/1";
+export const nodeHourSchema = answer("NodeHour", nodeHourSchemaName, {
+  node: z.string(),
+  gpus: z
+    .array(
+      z.object({ busId: z.string(), at: times, use: values, celsius: values, memory: values, watts: values }),
+    )
+    .describe("`use` and `memory` are in percent."),
+  host: z
+    .array(z.object({ name: z.string(), unit: z.string(), at: times, values }))
+    .describe("Names and units are those of `GET /v1/history`."),
+});
+/** The answer of `GET /v1/nodes/{id}/hour`: every value as its check took it; null where the check had none. */
+export interface NodeHour extends Shape<typeof nodeHourSchema> {}
