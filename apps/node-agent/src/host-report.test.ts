@@ -135,11 +135,27 @@ describe("the host's report", () => {
     report.addOutcome({ ...run("gpu"), gpus: [gpu] }, start);
     report.addOutcome(run("xid", "unhealthy", lost), start);
     expect(report.takeDelta(start)?.gpus).toMatchObject([{ state: "unhealthy", reason: lost.summary }]);
-    report.addOutcome({ ...run("gpu", "unknown"), gpus: null }, start);
-    expect(report.takeDelta(start)?.gpus).toBeNull();
-    report.addOutcome({ ...run("gpu"), gpus: [gpu] }, start);
     report.addOutcome(run("xid"), start + 9);
     expect(report.takeDelta(start + 9)?.gpus).toMatchObject([{ state: "healthy" }]);
+  });
+
+  it("has no values of a lost GPU, and still names it when nvidia-smi then gives no answer", () => {
+    const report = create();
+    const gpus = [
+      { index: 4, uuid: "a", busId: "0000:2c:00.0", name: "H100", state: "healthy", powerWatts: 700 },
+      { index: 5, uuid: "b", busId: "0000:3b:00.0", name: "H100", state: "healthy", powerWatts: 700 },
+    ] as GpuStatus[];
+    const reading = { name: "gpu_power_watts", source: "test", observedAt: start, value: 700 };
+    const readings = gpus.map(({ uuid }) => ({ ...reading, labels: { uuid } }));
+    report.addOutcome({ report: { ...run("gpu").report, readings }, faults: [], gpus }, start);
+    report.addOutcome(run("xid", "unhealthy", lost), start);
+    const gone = { formerIndex: 5, name: "H100", state: "unhealthy", reason: lost.summary, powerWatts: null };
+    expect(report.takeDelta(start)?.gpus).toMatchObject([gpus[0], gone]);
+    expect(report.checks()[0]?.readings).toEqual([readings[0]]);
+    report.addOutcome({ ...run("gpu", "unknown"), gpus: null }, start);
+    expect(report.takeDelta(start)?.gpus).toMatchObject([{ state: "unknown", powerWatts: null }, gone]);
+    report.addOutcome(run("xid"), start + 9);
+    expect(report.takeDelta(start + 9)?.gpus).toBeNull();
   });
 
   it("leaves the GPUs out until a probe spoke for them, since silence is not a host without any", () => {

@@ -1,5 +1,5 @@
 // core: pure
-import { NodeCondition, type SavedCondition } from "@ringrift/orchestrator";
+import { NodeCondition, type SavedCondition, withoutLostGpus } from "@ringrift/orchestrator";
 import type { ProbeOutcome } from "@ringrift/probes";
 import {
   type CheckReport,
@@ -66,6 +66,7 @@ export interface HostReport {
   takeDelta(nowSeconds: number): NodeReport | null;
   /** Everything, for a server that has just connected. */
   full(nowSeconds: number): NodeReport;
+  /** Without the readings of lost GPUs. */
   checks(): readonly CheckReport[];
   gpus(): readonly GpuStatus[];
   /** Whose work is on the GPUs, as far as that is known. */
@@ -114,6 +115,8 @@ export function createHostReport(options: HostReportOptions): HostReport {
   let facts: SomeFacts = {};
   /** As nvidia-smi showed them last. */
   let gpus: NodeFacts["gpus"] | undefined;
+  /** As it showed them when it last answered. */
+  let lastListed: readonly GpuStatus[] = [];
   const changed = new Set<keyof NodeFacts>();
   const sentAt = new Map<keyof NodeFacts, number>();
   let runsText = "[]";
@@ -129,9 +132,17 @@ export function createHostReport(options: HostReportOptions): HostReport {
   function renewCondition(nowSeconds: number): void {
     const faults = condition.faults(nowSeconds);
     set({ state: condition.state(nowSeconds), faults, endedJobs: endedJobs.match(faults, nowSeconds) });
-    const lost = faults.filter((fault) => fault.kind === "gpu_lost" && counts(fault));
-    const shown = lost.length > 0 && gpus ? gpus.map((gpu) => unlessLost(gpu, lost)) : gpus;
-    if (shown !== undefined && shown !== facts.gpus) set({ gpus: shown });
+    if (gpus === undefined) return;
+    const known = gpus ?? namedGpus(faults);
+    const shown = withoutLostGpus({ gpus: known, resources: null, checks: [] }, faults).gpus;
+    if (shown !== facts.gpus) set({ gpus: shown });
+  }
+
+  /** A lost GPU often makes nvidia-smi hang or fail. People still need to see which one it is. */
+  function namedGpus(faults: readonly Fault[]): NodeFacts["gpus"] {
+    const isLost = ({ busId }: GpuStatus): boolean =>
+      faults.some(({ kind, subject }) => kind === "gpu_lost" && subject === `gpu:${busId}`);
+    return lastListed.some(isLost) ? lastListed.map(unread) : null;
   }
 
   /** What to do, as it works wherever people read it. */
@@ -189,6 +200,7 @@ export function createHostReport(options: HostReportOptions): HostReport {
         set({ gpuErrors });
       }
       if (listed !== undefined) gpus = listed;
+      lastListed = listed ?? lastListed;
       if (jobs !== undefined) {
         endedJobs.observe(jobs, nowSeconds);
         set({ jobs });
@@ -232,7 +244,11 @@ export function createHostReport(options: HostReportOptions): HostReport {
       renewCondition(nowSeconds);
       return compose(nowSeconds, true);
     },
-    checks: () => [...checks.values()],
+    checks: () =>
+      withoutLostGpus(
+        { gpus: facts.gpus ?? null, resources: null, checks: [...checks.values()] },
+        facts.faults ?? [],
+      ).checks,
     gpus: () => facts.gpus ?? [],
     jobs: () => facts.jobs ?? [],
     faults: () => facts.faults ?? [],
@@ -253,12 +269,18 @@ function isSame(a: Fault, b: Fault): boolean {
   return a.kind === b.kind && a.subject === b.subject;
 }
 
-/** The GPU, which the kernel log may have called lost after nvidia-smi showed it. */
-function unlessLost(gpu: GpuStatus, lost: readonly Fault[]): GpuStatus {
-  const fault = lost.find(({ subject }) => subject === `gpu:${gpu.busId}`);
-  return fault === undefined || gpu.state === "unhealthy"
-    ? gpu
-    : { ...gpu, state: "unhealthy", reason: fault.summary };
+/** A GPU of which only the name is known, since nvidia-smi gives no answer. */
+function unread(gpu: GpuStatus): GpuStatus {
+  return {
+    ...gpu,
+    state: "unknown",
+    reason: "nvidia-smi reads no GPU while one is lost",
+    utilizationRatio: null,
+    memoryUsedBytes: null,
+    memoryTotalBytes: null,
+    temperatureCelsius: null,
+    powerWatts: null,
+  };
 }
 
 /** Jobs are the only facts with times by this program's clock. */

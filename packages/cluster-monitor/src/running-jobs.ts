@@ -69,8 +69,10 @@ const placed =
   (now: number) =>
   ({ node, run }: { readonly node: RunNode; readonly run: NodeRun }): PlacedRank[] => {
     const isHeard = now - run.seenAt <= heardSeconds;
-    const indexOf = (busId: string | null): number | null =>
-      node.gpus?.find((gpu) => gpu.busId === busId)?.index ?? null;
+    const indexOf = (busId: string | null): number | null => {
+      const gpu = node.gpus?.find((each) => each.busId === busId);
+      return gpu?.index ?? gpu?.formerIndex ?? null;
+    };
     return run.ranks.map((rank) => ({ ...rank, node: node.id, gpuIndex: indexOf(rank.gpu), isHeard }));
   };
 

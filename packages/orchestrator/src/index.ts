@@ -43,6 +43,7 @@ export {
 } from "./node-condition.ts";
 export { statusOfState } from "./node-health.ts";
 export { HealthCheckOrchestrator, type OrchestratorOptions } from "./orchestrator.ts";
+export { withoutLostGpus } from "./present-values.ts";
 export {
   type AlertRule,
   type AlertRules,

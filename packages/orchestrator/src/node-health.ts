@@ -13,6 +13,7 @@ import {
   unknownFacts,
 } from "@ringrift/protocol";
 import type { Retirement } from "./decisions/retirements.ts";
+import { withoutLostGpus, withoutOldValues } from "./present-values.ts";
 
 /**
  * Points that a check in each state costs a node; from 100, at least 0. A suspect connection costs
@@ -57,6 +58,10 @@ export function nodeHealth(record: NodeRecord, decided: DecidedState): NodeHealt
   const ofLink = record.link === "suspect" ? cost.degraded : 0;
   const points = record.checks.reduce((sum, check) => sum + cost[check.state], ofLink);
   const faults = faultsOf(record, decided).map(decided.changed).sort(byUrgency);
+  const last = withoutLostGpus(record, record.faults);
+  // The last report of an agent that has ended still gives the node's state, but no values.
+  const { gpus, resources, checks } =
+    hasFreshReport && !isAgentStopped(record) ? last : withoutOldValues(last);
   return {
     ...factsOf(record),
     id: record.id,
@@ -65,14 +70,14 @@ export function nodeHealth(record: NodeRecord, decided: DecidedState): NodeHealt
     version: record.version,
     lastSeenSeconds: record.lastSeenSeconds,
     reportAgeSeconds: record.reportAgeSeconds,
-    checks: record.checks,
+    checks,
     state,
     status: statusOfState(state),
     score: isCurrent && record.checks.length > 0 ? Math.max(0, 100 - points) : null,
     faults,
     reasons: reasonsOf(record, decided, joinGpuFaults(faults, gpusOf(record))),
-    gpus: isCurrent ? record.gpus : null,
-    resources: isCurrent ? record.resources : null,
+    gpus: isCurrent ? gpus : null,
+    resources: isCurrent ? resources : null,
     retired,
   };
 }

@@ -25,8 +25,10 @@ export function gpusText({ role, gpus }: Pick<StatusNode, "role" | "gpus">): str
 }
 
 /** A GPU that nvidia-smi does not list has no number: it is lost, or was not read. */
-export function gpuName({ index, state, busId }: Pick<GpuStatus, "index" | "state" | "busId">): string {
+export function gpuName({ index, formerIndex, state, busId }: GpuStatus): string {
   if (index !== null) return String(index);
+  // Another GPU may have that number now.
+  if (formerIndex !== undefined) return `was ${formerIndex}`;
   return state === "unknown" ? busId : "lost";
 }
 

@@ -72,6 +72,11 @@ describe("the screen of a node", () => {
     ]);
   });
 
+  it("names a lost GPU by the number that it had", () => {
+    const lost = { ...gpu, index: null, formerIndex: 5, state: "unhealthy" } as const;
+    expect(nodeScreen({ ...node, gpus: [lost] }, false)).toMatch(/^was 5 +■ unhealthy/m);
+  });
+
   it("leaves out the checks that found nothing, and says how to see them", () => {
     const screen = nodeScreen(node, false);
     expect(screen).toMatch(/^xid +▲ degraded/m);

@@ -36,14 +36,15 @@ export function listedGpu(facts: GpuFacts, { faults, notes }: GpuVerdict): GpuSt
   };
 }
 
-/** The GPU in the state that its confirmed faults give. One that does not answer is never healthy. */
+/** The GPU in the state that its confirmed faults give. One that does not answer is never healthy, and has no values. */
 export function withConfirmedFaults(gpu: GpuStatus, faults: readonly Fault[]): GpuStatus {
   const own = faults.filter(({ subject }) => subject === nameGpu(gpu).subject);
   if (own.length === 0) return gpu;
   const state = stateOfFaults(own);
   const isLost = own.some(({ kind }) => kind === "gpu_lost");
   const reason = clip(reasonOfFaults(own), 1000);
-  return { ...gpu, state: isLost && state === "healthy" ? "unknown" : state, reason };
+  if (!isLost) return { ...gpu, state, reason };
+  return { ...gpu, ...noValues, state: state === "healthy" ? "unknown" : state, reason };
 }
 
 /** A GPU that should answer and does not, with its fault. */
@@ -60,7 +61,8 @@ export function lostGpu({ serial, ...gpu }: GpuIdentity, what: string): LostGpu 
   const { subject, name } = nameGpu(gpu);
   const reason = `${gpu.index === null ? name : `${name} (${gpu.busId})`} ${what}`;
   // The indexes of the others move up, so its own may name another GPU now.
-  const status = { ...gpu, ...noValues, index: null, state: "unhealthy", reason } as const;
+  const former = gpu.index === null ? {} : { formerIndex: gpu.index };
+  const status = { ...gpu, ...noValues, ...former, index: null, state: "unhealthy", reason } as const;
   // Whoever replaces it looks for these numbers.
   const numbers = [
     ...(serial === undefined ? [] : [`serial number ${serial}`]),

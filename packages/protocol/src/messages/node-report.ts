@@ -21,6 +21,10 @@ const maybeNumber = z.number().nullable();
 export const gpuStatusSchema = z
   .object({
     index: z.int().nullable(),
+    formerIndex: z
+      .int()
+      .optional()
+      .describe("Only for a lost GPU: the number that it had. Another GPU may have that number now."),
     uuid: short,
     /** As sysfs spells it, `0000:3b:00.0`: the card's name everywhere. */
     busId: short,
@@ -35,7 +39,8 @@ export const gpuStatusSchema = z
   })
   .meta({
     id: "GpuStatus",
-    description: "A GPU as its node sees it. `index` is the number that nvidia-smi shows.",
+    description:
+      "A GPU as its node sees it. `index` is the number that nvidia-smi shows. A lost GPU has no values.",
   });
 /** One GPU as the node sees it. A lost GPU keeps its bus id and is unhealthy; null is unknown. */
 export interface GpuStatus extends Shape<typeof gpuStatusSchema> {}

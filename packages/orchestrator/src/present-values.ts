@@ -1,0 +1,75 @@
+// core: pure
+import type { CheckReport, Fault, GpuStatus, NodeHealth } from "@ringrift/protocol";
+
+/** Where the measured values of a node are. */
+type NodeValues = Pick<NodeHealth, "gpus" | "resources" | "checks">;
+
+/** Their readings come from nvidia-smi. Those of the kernel log count errors, also of a lost GPU. */
+const smiChecks: ReadonlySet<string> = new Set(["gpu", "gpu-memory"]);
+
+const noValues = {
+  utilizationRatio: null,
+  memoryUsedBytes: null,
+  memoryTotalBytes: null,
+  temperatureCelsius: null,
+  powerWatts: null,
+} as const;
+
+/**
+ * The values of a node without those of its lost GPUs. The kernel log and the PCI bus show a loss
+ * before nvidia-smi runs again, and older agents go on sending its last answer.
+ */
+export function withoutLostGpus(values: NodeValues, faults: readonly Fault[]): NodeValues {
+  const losses = faults.filter(({ kind }) => kind === "gpu_lost");
+  if (losses.length === 0 || values.gpus === null) return values;
+  const lostUuids = new Set<string | undefined>();
+  const gpus = values.gpus.map((gpu) => {
+    const own = losses.filter(({ subject }) => subject === `gpu:${gpu.busId}`);
+    const loss = own.find(({ severity }) => severity !== "info") ?? own[0];
+    if (loss === undefined) return gpu;
+    lostUuids.add(gpu.uuid);
+    return asLost(gpu, loss);
+  });
+  const isKept = ({ labels }: CheckReport["readings"][number]): boolean => !lostUuids.has(labels.uuid);
+  return {
+    gpus,
+    resources: values.resources && { ...values.resources, gpuUtilizationRatio: meanUse(gpus) },
+    checks: values.checks.map((check) =>
+      smiChecks.has(check.check) ? { ...check, readings: check.readings.filter(isKept) } : check,
+    ),
+  };
+}
+
+/** For a node that sends no reports now: which parts it has stays known, and what they measure does not. */
+export function withoutOldValues({ gpus, resources, checks }: NodeValues): NodeValues {
+  return {
+    gpus: gpus?.map((gpu) => ({ ...gpu, ...noValues })) ?? null,
+    resources: resources && {
+      cpuCores: resources.cpuCores,
+      cpuUtilizationRatio: null,
+      memoryUsedRatio: null,
+      gpuUtilizationRatio: null,
+    },
+    checks: checks.map((check) => ({
+      ...check,
+      // The cluster's total of memory includes nodes that do not answer.
+      readings:
+        check.check === "memory" ? check.readings.filter(({ name }) => name === "memory_total_bytes") : [],
+    })),
+  };
+}
+
+function asLost(gpu: GpuStatus, { severity, summary }: Fault): GpuStatus {
+  // Older agents have its number only in the text.
+  const named = /^GPU (\d+) /.exec(summary)?.[1];
+  const formerIndex = gpu.formerIndex ?? gpu.index ?? (named === undefined ? undefined : Number(named));
+  const lost = { ...gpu, ...noValues, ...(formerIndex === undefined ? {} : { formerIndex }) };
+  if (gpu.state === "unhealthy") return lost;
+  // A loss that is not confirmed may be a reset.
+  return { ...lost, state: severity === "info" ? "unknown" : "unhealthy", reason: summary };
+}
+
+function meanUse(gpus: readonly GpuStatus[]): number | null {
+  const ratios = gpus.flatMap(({ utilizationRatio }) => utilizationRatio ?? []);
+  return ratios.length === 0 ? null : ratios.reduce((sum, ratio) => sum + ratio, 0) / ratios.length;
+}
