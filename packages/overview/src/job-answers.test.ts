@@ -1,4 +1,10 @@
-import { groupRanks, type NodeRank, type NodeRun, type RankProgress } from "@ringrift/protocol";
+import {
+  type GpuStatus,
+  groupRanks,
+  type NodeRank,
+  type NodeRun,
+  type RankProgress,
+} from "@ringrift/protocol";
 import { expect, it } from "vitest";
 import { createHost, type Host, start } from "./overview.test.kit.ts";
 
@@ -113,6 +119,25 @@ it("says of a silent job how to see its steps, and that it has ended as soon as 
   });
   expect(headlineWith({ process: "ended" })).toMatchObject({ title: "Has ended" });
   expect(host.overview.job("4711")?.ranks).toMatchObject([{ doing: "", process: "has ended" }]);
+});
+
+it("gives a rank that has ended no values of its GPU, and names a lost GPU by the number that it had", () => {
+  const host = createHost();
+  const values = { utilizationRatio: 0.99, powerWatts: 700 };
+  const gpus = [
+    { ...values, busId: "gpu-0", index: 0 },
+    { ...values, busId: "gpu-1", index: 1 },
+    { busId: "gpu-2", index: null, formerIndex: 2, utilizationRatio: null, powerWatts: null },
+  ] as GpuStatus[];
+  const ranks = [rank(0, start), rank(1, start, { process: "ended" }), rank(2, start)];
+  host.at(0);
+  host.report("a", { sentAt: start, full: true, gpus, runs: [run(start, ranks)] });
+  const shown = host.overview.job("4711")?.ranks.map(({ gpu, gpuUse, watts }) => [gpu, gpuUse, watts]);
+  expect(shown?.sort()).toEqual([
+    [0, 0.99, 700],
+    [1, null, null],
+    [2, null, null],
+  ]);
 });
 
 it("shows which ranks do something else where the signs contradict one another", () => {

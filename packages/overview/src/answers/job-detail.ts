@@ -155,6 +155,8 @@ function jobRank(
   const { node, pid, isHeard, progress, load } = rank;
   const since = rank.isStarting ? rank.startedAt : progress?.phaseAt;
   const isHolding = judged.heldUpBy?.node === node && judged.heldUpBy.pid === pid;
+  // The GPU of a rank that has ended may do the work of another job.
+  const used = rank.process === "ended" ? undefined : gpu;
   return {
     node,
     rank: rank.rank,
@@ -166,8 +168,8 @@ function jobRank(
     process: processText(rank),
     step: progress?.step ?? null,
     ownSeconds: progress?.ownSeconds ?? null,
-    gpuUse: gpu?.utilizationRatio ?? null,
-    watts: gpu?.powerWatts ?? null,
+    gpuUse: used?.utilizationRatio ?? null,
+    watts: used?.powerWatts ?? null,
     usualWatts: load?.usualWatts ?? null,
   };
 }
