@@ -84,7 +84,14 @@ function createActor(name: string, index: number): Actor {
   const agentUrl = `http://127.0.0.1:${port}`;
   const firstRank = (index % hostsOfRun) * gpusOfHost;
   const job = { ...jobOf(index), firstRank, ...(index < hostsOfRun ? { run } : {}) };
-  const host = new TrainingHost(join(own, "host"), { name, gpus: gpusOfHost, jobs: [job] });
+  const freeGpus = index === agentCount - 1 ? gpusOfHost / 2 : 0;
+  const host = new TrainingHost(join(own, "host"), {
+    name,
+    gpus: gpusOfHost,
+    jobs: [job],
+    freeGpus,
+    varies: true,
+  });
   const trainerFails = join(own, "trainer-fails");
   const command = [
     process.execPath,

@@ -25,6 +25,9 @@ const recorded = capture.slice(start, end);
 const recordedBus = "00000000:00:06.0";
 const nvlinks = 18;
 const [slowdownCelsius, shutdownMargin] = [90, -2];
+const recordedWatts = 701.96;
+/** The driver's part of the used memory belongs to no process. */
+const [usableMebibytes, recordedMebibytes, driverMebibytes] = [81_079, 21_491, 9];
 
 /** One GPU of a host, as its driver sees it now. */
 export interface Gpu {
@@ -39,7 +42,9 @@ export interface Gpu {
   needsReset: boolean;
   utilizationPercent: number;
   /** Whether it has its own work, or its program waits for other GPUs, which keeps it busy at little power. */
-  work: "computes" | "waits" | "rests";
+  work: "computes" | "waits" | "saves" | "rests";
+  /** From -1 to 1: how far its values are from the usual ones. Null where they stay as recorded. */
+  swing: number | null;
   /** A job has its processes on it. */
   isUsed: boolean;
 }
@@ -56,6 +61,7 @@ export function createGpus(host: string, count: number): readonly Gpu[] {
     // No two of them are equally busy.
     utilizationPercent: 97 - ((index * 5 + Number.parseInt(head, 16)) % 34),
     work: "computes",
+    swing: null,
     isUsed: true,
   }));
 }
@@ -88,9 +94,9 @@ function ofEachLink(gpus: readonly Gpu[], linesOf: (link: number) => readonly st
 }
 
 function describe(gpu: Gpu): string {
-  const { index, busId, uuid, celsius, needsReset, isUsed, work } = gpu;
+  const { index, busId, uuid, needsReset, isUsed } = gpu;
+  const { percent, watts, celsius, usedMebibytes } = valuesOf(gpu);
   const slowed = celsius >= slowdownCelsius ? "Active" : "Not Active";
-  const use = { computes: gpu.utilizationPercent, waits: 100, rests: 0 }[isUsed ? work : "rests"];
   return withValues(recorded.replaceAll(recordedBus, `0000${busId}`.toUpperCase()), {
     uuid,
     serial: `165${serialOfHost(uuid)}${String(index).padStart(4, "0")}`,
@@ -101,24 +107,49 @@ function describe(gpu: Gpu): string {
     virtualization_mode: "None",
     clocks_event_reason_hw_slowdown: slowed,
     clocks_event_reason_hw_thermal_slowdown: slowed,
-    gpu_util: `${use} %`,
-    ...(work === "computes" ? {} : { average_power_draw: `${work === "waits" ? 121 : 94}.00 W` }),
+    gpu_util: `${percent} %`,
+    ...(isUsed ? {} : { memory_util: "0 %" }),
+    average_power_draw: `${watts.toFixed(2)} W`,
     gpu_temp: `${celsius} C`,
     gpu_temp_tlimit: `${slowdownCelsius + shutdownMargin - celsius} C`,
     remapped_row_pending: needsReset ? "Yes" : "No",
-    ...(isUsed ? {} : { used: "0 MiB", free: "81079 MiB" }),
-  }).replace(/<processes>[\s\S]*<\/processes>/, `<processes>${isUsed ? processesOf(index) : ""}</processes>`);
+    used: `${usedMebibytes} MiB`,
+    free: `${usableMebibytes - usedMebibytes} MiB`,
+  }).replace(
+    /<processes>[\s\S]*<\/processes>/,
+    `<processes>${isUsed ? processesOf(index, usedMebibytes) : ""}</processes>`,
+  );
+}
+
+function valuesOf(gpu: Gpu): Readonly<Record<"percent" | "watts" | "celsius" | "usedMebibytes", number>> {
+  const { utilizationPercent, celsius, isUsed, work, swing } = gpu;
+  const busy = Math.round(utilizationPercent + 3 * (swing ?? 0));
+  const [percent, watts, cooler] = (
+    {
+      computes: [busy, swing === null ? recordedWatts : 110 + 5.8 * busy, 0],
+      saves: [Math.round(busy / 4), 190, 4],
+      waits: [100, 121, 14],
+      rests: [0, 94, 18],
+      unused: [0, 71, 24],
+    } as const
+  )[isUsed ? work : "unused"];
+  return {
+    percent,
+    watts: watts * (1 + 0.02 * (swing ?? 0)),
+    // Without cooling it stays hot, whatever it does.
+    celsius: celsius >= slowdownCelsius ? celsius : Math.round(celsius - cooler + 3 * (swing ?? 0)),
+    usedMebibytes: !isUsed ? 0 : swing === null ? recordedMebibytes : Math.round(66_000 + 1500 * swing),
+  };
 }
 
 function serialOfHost(uuid: string): string {
   return String(Number.parseInt(uuid.slice("GPU-".length), 16) % 1e6).padStart(6, "0");
 }
 
-function processesOf(gpu: number): string {
+function processesOf(gpu: number, usedMebibytes: number): string {
   const pids = pidsOfGpu(gpu);
   const [entry = ""] = /<process_info>[\s\S]*?<\/process_info>/.exec(recorded) ?? [];
-  const recordedMemory = Number(/<used_memory>(\d+) MiB/.exec(entry)?.[1]);
-  const used_memory = `${Math.floor(recordedMemory / pids.length)} MiB`;
+  const used_memory = `${Math.floor((usedMebibytes - driverMebibytes) / pids.length)} MiB`;
   return pids.map((pid) => withValues(entry, { pid, used_memory })).join("\n");
 }
 

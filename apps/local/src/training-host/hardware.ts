@@ -1,9 +1,11 @@
-import type { FileTree } from "./file-tree.ts";
+import type { Files, FileTree } from "./file-tree.ts";
 
 const gigabytes = 1024 ** 2;
 
 export const drives: readonly string[] = Array.from({ length: 8 }, (_, index) => `nvme${index}`);
 const infinibandPorts = 12;
+/** The traffic counters of all ports link to this file, so that one write moves them all. */
+export const infinibandTraffic = "sys/devices/infiniband-traffic";
 /** Ports of the host's own, then ends of containers, as a node of Kubernetes has them beside its jobs. */
 const ports: readonly string[] = [
   "eno1",
@@ -33,6 +35,8 @@ export function writeHardware(tree: FileTree): void {
     });
     for (const counter of ["symbol_error", "link_error_recovery", "link_downed", "port_rcv_errors"])
       tree.write({ [`${device}/ports/1/counters/${counter}`]: 0 });
+    for (const counter of ["port_rcv_data", "port_xmit_data"])
+      tree.link(`${device}/ports/1/counters/${counter}`, `../../../../../../../${infinibandTraffic}`);
   }
   setInfinibandPorts(tree, infinibandPorts, true);
   for (const [index, name] of drives.entries()) {
@@ -47,16 +51,23 @@ export function writeHardware(tree: FileTree): void {
     });
   }
   tree.write({
-    "proc/meminfo": [
-      `MemTotal: ${2048 * gigabytes} kB`,
-      `MemFree: ${100 * gigabytes} kB`,
-      `MemAvailable: ${700 * gigabytes} kB`,
-      `SwapTotal: ${8 * gigabytes} kB`,
-      `SwapFree: ${8 * gigabytes} kB`,
-    ].join("\n"),
+    ...memoryFiles(1),
     "sys/class/dmi/id/sys_vendor": "RingRift",
     "sys/class/dmi/id/product_name": "Training host with 8 GPUs",
   });
+}
+
+/** @param usedShare 1 while jobs run on all GPUs, 0 without any. */
+export function memoryFiles(usedShare: number): Files {
+  return {
+    "proc/meminfo": [
+      `MemTotal: ${2048 * gigabytes} kB`,
+      `MemFree: ${100 * gigabytes} kB`,
+      `MemAvailable: ${Math.round((2000 - 1300 * usedShare) * gigabytes)} kB`,
+      `SwapTotal: ${8 * gigabytes} kB`,
+      `SwapFree: ${8 * gigabytes} kB`,
+    ].join("\n"),
+  };
 }
 
 /** The first `count` InfiniBand ports get a link, or lose it. */

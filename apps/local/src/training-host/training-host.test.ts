@@ -1,7 +1,8 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createProbes, createRunWatch, type ProbeOutcome, runProbe } from "@ringrift/probes";
+import type { GpuStatus } from "@ringrift/protocol";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { type HostPlan, TrainingHost } from "./training-host.ts";
 import { TrainingRun } from "./training-run.ts";
@@ -98,6 +99,53 @@ describe("a training host of files", () => {
       "unhealthy",
       ...Array.from({ length: 7 }, () => "unknown"),
     ]);
+  });
+
+  it("leaves GPUs without a job idle and cool, also after a repair", async () => {
+    const host = create({ freeGpus: 2 });
+    host.begin("lost", [7]);
+    host.repair();
+    const outcomes = await examine(host);
+    const gpus = outcomes.flatMap((outcome) => outcome.gpus ?? []);
+    const idle = { utilizationRatio: 0, memoryUsedBytes: 0, powerWatts: 71, temperatureCelsius: 33 };
+    expect(gpus.slice(5)).toMatchObject([{ powerWatts: 701.96, temperatureCelsius: 57 }, idle, idle]);
+    expect(outcomes.flatMap(({ jobs }) => jobs ?? [])).toMatchObject([{ processes: { length: 48 } }]);
+  });
+
+  it.each([
+    [true, ["memoryUsedBytes", "powerWatts", "temperatureCelsius", "utilizationRatio"]],
+    [false, []],
+  ])("moves the values of its GPUs without a fault, where it varies: %s", async (varies, moved) => {
+    const host = create({ varies });
+    const looks: GpuStatus[][] = [];
+    for (let look = 0; look < 3; look += 1) {
+      const outcomes = await examine(host);
+      expect(faultsOf(outcomes)).toEqual([]);
+      looks.push(outcomes.flatMap(({ gpus }) => gpus ?? []));
+      host.tick(70);
+    }
+    const names = Object.keys(looks[0]?.[0] ?? {}) as (keyof GpuStatus)[];
+    const differs = (name: keyof GpuStatus): boolean =>
+      new Set(looks.map((gpus) => gpus.map((gpu) => gpu[name]).join())).size > 1;
+    expect(names.filter(differs).sort()).toEqual(moved);
+  });
+
+  it("reads its drives and uses InfiniBand only while a job runs", () => {
+    const host = create();
+    const read = (path: string): string =>
+      readFileSync(join(host.environment().RINGRIFT_HOST_ROOT ?? "", path), "utf8");
+    const counts = (): readonly number[] => [
+      Number(read("proc/diskstats").trim().split(" ")[3]),
+      Number(read("sys/class/infiniband/mlx5_3/ports/1/counters/port_xmit_data")),
+    ];
+    const growing = (): readonly boolean[] => {
+      const before = counts();
+      host.tick(10);
+      return counts().map((count, index) => count > (before[index] ?? count));
+    };
+    expect(growing()).toEqual([true, true]);
+    host.begin("lost", [5]);
+    expect(growing()).toEqual([false, false]);
   });
 
   it("has ranks that say their steps, and one that holds up the others", async () => {

@@ -1,6 +1,8 @@
 const stepSeconds = 2;
 const stepsBefore = 18_000;
 const stepsOfCheckpoint = 60;
+/** Steps after a checkpoint during which it is written. */
+const stepsOfSaving = 5;
 const [dataPhase, stepPhase] = [1, 2];
 
 /** One rank of a run, on the host where its process is. */
@@ -27,6 +29,10 @@ export class TrainingRun {
 
   get step(): number {
     return Math.floor(((this.#heldUp?.at ?? monotonicSeconds()) - this.#firstStepAt) / stepSeconds);
+  }
+
+  get isSaving(): boolean {
+    return this.#heldUp === null && this.step % stepsOfCheckpoint < stepsOfSaving;
   }
 
   /**
