@@ -65,7 +65,16 @@ function readRest(file: number, path: string, start: string, size: number): stri
 }
 
 /** As `readKernelFile`, for a file whose read may wait for a device or another process: it waits in a thread. */
-export async function readWaitingFile(path: string, signal: AbortSignal): Promise<string | null> {
+export function readWaitingFile(path: string, signal: AbortSignal): Promise<string | null> {
+  return readInThread(path, false, signal);
+}
+
+/** As `readWaitingFile`, for a file that the kernel writes as one record, such as a value in sysfs. */
+export function readWaitingRecord(path: string, signal: AbortSignal): Promise<string | null> {
+  return readInThread(path, true, signal);
+}
+
+async function readInThread(path: string, isRecord: boolean, signal: AbortSignal): Promise<string | null> {
   signal.throwIfAborted();
   try {
     const file = await open(path, "r");
@@ -76,6 +85,7 @@ export async function readWaitingFile(path: string, signal: AbortSignal): Promis
         const { bytesRead } = await file.read(chunk, 0, chunk.length, null);
         if (bytesRead === 0) return text;
         text += chunk.toString("utf8", 0, bytesRead);
+        if (isRecord && bytesRead < chunk.length) return text;
         if (text.length > maxFileBytes) throw tooLong(path);
       }
     } finally {

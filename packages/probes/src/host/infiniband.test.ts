@@ -1,6 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import type { CheckReport } from "@ringrift/protocol";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { conclusionOf } from "../judgement.test.kit.ts";
 import { createHostParts } from "../parts/host-parts.ts";
@@ -83,7 +84,7 @@ describe("the ports of sysfs", () => {
     const counters = ["symbol_error", "link_error_recovery", "link_downed", "port_rcv_errors"];
     const write = (device: string, files: Readonly<Record<string, string>>): void => {
       const port = join(root, "class/infiniband", device, "ports/1");
-      mkdirSync(join(port, "counters"), { recursive: true });
+      for (const folder of ["counters", "hw_counters"]) mkdirSync(join(port, folder), { recursive: true });
       for (const [file, text] of Object.entries(files)) writeFileSync(join(port, file), `${text}\n`);
     };
     const up = { state: "4: ACTIVE", phys_state: "5: LinkUp", rate: "400 Gb/sec (4X NDR)" };
@@ -145,6 +146,46 @@ describe("the ports of sysfs", () => {
     }
     mkdirSync(join(root, "devices/0000:19:00.1/physfn"));
     expect(await report()).toMatchObject({ reason: "1 of 1 ports active" });
+  });
+
+  describe("have their traffic", () => {
+    const bytes = ({ readings }: CheckReport): readonly string[] =>
+      readings
+        .filter(({ name }) => name === "infiniband_bytes_total")
+        .map(({ labels, value, absence }) => `${labels.port} ${labels.direction} ${value ?? absence}`);
+
+    it("in bytes, from counters of 4 bytes and from those of EFA", async () => {
+      const { write, up, report } = sysfs();
+      write("mlx5_0", { ...up, "counters/port_rcv_data": "10", "counters/port_xmit_data": "5000000000" });
+      write("rdmap0s6", { ...up, "hw_counters/rx_bytes": "7", "hw_counters/tx_bytes": "9" });
+      await report();
+      write("rdmap0s6", { "hw_counters/rx_bytes": "8" });
+      expect(bytes(await report()).toSorted()).toEqual([
+        "mlx5_0/1 receive 40",
+        "mlx5_0/1 transmit 20000000000",
+        "rdmap0s6/1 receive 8",
+        "rdmap0s6/1 transmit 9",
+      ]);
+    });
+
+    it("unknown where a counter is full or cannot be read, which is no fault", async () => {
+      const { root, write, up, report } = sysfs();
+      write("mlx4_0", { ...up, "counters/port_xmit_data": "4294967295" });
+      mkdirSync(join(root, "class/infiniband/mlx4_0/ports/1/counters/port_rcv_data"));
+      const found = await report();
+      expect(found.state).toBe("healthy");
+      expect(bytes(found)).toEqual(["mlx4_0/1 receive unknown", "mlx4_0/1 transmit unknown"]);
+    });
+
+    it("not read again where there are no counters, until the state of the port changes", async () => {
+      const { write, up, polling, report } = sysfs();
+      write("mlx5_0", polling);
+      await report();
+      write("mlx5_0", { "counters/port_rcv_data": "1", "counters/port_xmit_data": "2" });
+      expect(bytes(await report())[0]).toBe("mlx5_0/1 receive not_applicable");
+      write("mlx5_0", up);
+      expect(bytes(await report())[0]).toBe("mlx5_0/1 receive 4");
+    });
   });
 
   describe("with counters that cannot be read", () => {

@@ -3,7 +3,7 @@ import { basename, join } from "node:path";
 import { createFault, type Fault } from "@ringrift/protocol";
 import { noResult, withEvidence } from "../check-faults.ts";
 import type { Judgement, Measure } from "../judgement.ts";
-import { listKernelFolder, orProblem, readIfPossible, readWaitingFile } from "../kernel-file.ts";
+import { listKernelFolder, orProblem, readIfPossible, readWaitingRecord } from "../kernel-file.ts";
 import { parseCount, parseDecimal } from "../number-text.ts";
 import type { HostParts } from "../parts/host-parts.ts";
 import type { Part, ShortPart } from "../parts/known-parts.ts";
@@ -11,6 +11,7 @@ import { joinPartFaults } from "../parts/part-faults.ts";
 import type { Probe } from "../probe.ts";
 import { ProbeError } from "../probe-error.ts";
 import { hostProbe } from "./host-probe.ts";
+import { type PortTraffic, readTraffic, trafficMeasures } from "./infiniband-traffic.ts";
 
 /** Counters of sysfs that show a bad cable, port or switch, with the name of their reading. */
 const faultCounters = {
@@ -38,6 +39,7 @@ export interface InfinibandPort {
   readonly faults: Readonly<Partial<Record<FaultCounter, number>>>;
   /** Counters that the port does not have. Each further read of them would write an error into the kernel log. */
   readonly withoutCounters: readonly FaultCounter[];
+  readonly traffic?: PortTraffic;
   /** Why a part of it could not be read; null where all could. */
   readonly problem: string | null;
 }
@@ -99,7 +101,7 @@ export function judgeInfiniband(
     ],
     reason: `${active} of ${ports.length} ports active`,
     details: {
-      ports: ports.map((port) => ({ ...port })),
+      ports: ports.map(({ traffic: _, ...port }) => port),
       gone: short.filter(({ now }) => now === null).map(({ part }) => part.id),
     },
     measures: ports.flatMap(measuresOf),
@@ -169,6 +171,7 @@ function measuresOf(port: InfinibandPort): Measure[] {
       value: port.state === null ? null : port.state === "ACTIVE" ? 1 : 0,
     },
     { name: "infiniband_port_rate_bytes_per_second", labels, value: bits === null ? null : (bits * 1e9) / 8 },
+    ...(port.traffic === undefined ? [] : trafficMeasures(port.name, port.traffic)),
     ...faultNames.map((counter) => ({
       name: faultCounters[counter],
       labels,
@@ -202,7 +205,7 @@ async function readPort(
   const port = basename(name);
   let problem: string | null = null;
   const read = async (file: string): Promise<string | null | ProbeError> => {
-    const answer = await orProblem(readWaitingFile(join(device, "ports", port, file), signal));
+    const answer = await orProblem(readWaitingRecord(join(device, "ports", port, file), signal));
     if (answer instanceof ProbeError) problem ??= answer.message;
     return answer;
   };
@@ -210,7 +213,8 @@ async function readPort(
   const state = parsePortState(textOf(await read("state")));
   const faults: Partial<Record<FaultCounter, number>> = {};
   // An adapter that is being reset has no counters for a while. Its state changes with that.
-  const withoutCounters = before?.state === state ? [...before.withoutCounters] : [];
+  const same = before?.state === state ? before : undefined;
+  const withoutCounters = [...(same?.withoutCounters ?? [])];
   for (const counter of faultNames) {
     if (withoutCounters.includes(counter)) continue;
     const answer = await read(`counters/${counter}`);
@@ -226,6 +230,7 @@ async function readPort(
     gigabitsPerSecond: parsePortRate(textOf(await read("rate"))),
     faults,
     withoutCounters,
+    traffic: await readTraffic(join(device, "ports", port), same?.traffic, signal),
     problem,
   };
 }
@@ -257,7 +262,7 @@ export function createInfinibandProbe(sysRoot: string, parts: HostParts, nowSeco
     {
       name: "infiniband",
       title: "InfiniBand and RoCE ports",
-      reads: "/sys/class/infiniband: state, rate and error counters of every port",
+      reads: "/sys/class/infiniband: state, rate, traffic and error counters of every port",
       intervalSeconds: 30,
       timeoutSeconds: 10,
       rules: [

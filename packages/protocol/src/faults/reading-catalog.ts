@@ -90,6 +90,12 @@ export const readingCatalog: Readonly<Record<string, readonly CatalogedReading[]
   infiniband: [
     reading("infiniband_port_up", "1 while an InfiniBand port is active", "port"),
     reading("infiniband_port_rate_bytes_per_second", "speed of an InfiniBand link", "port"),
+    reading(
+      "infiniband_bytes_total",
+      "bytes that an InfiniBand, RoCE or EFA port moved, RDMA included",
+      "port",
+      "direction",
+    ),
     reading("infiniband_symbol_errors_total", "bad symbols that an InfiniBand port received", "port"),
     reading("infiniband_link_recoveries_total", "how often an InfiniBand link recovered from errors", "port"),
     reading("infiniband_link_downs_total", "how often an InfiniBand link went down", "port"),
