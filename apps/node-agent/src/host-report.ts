@@ -134,7 +134,7 @@ export function createHostReport(options: HostReportOptions): HostReport {
     set({ state: condition.state(nowSeconds), faults, endedJobs: endedJobs.match(faults, nowSeconds) });
     if (gpus === undefined) return;
     const known = gpus ?? namedGpus(faults);
-    const shown = withoutLostGpus({ gpus: known, resources: null, checks: [] }, faults).gpus;
+    const shown = withoutLostGpus({ gpus: known, jobs: null, resources: null, checks: [] }, faults).gpus;
     if (shown !== facts.gpus) set({ gpus: shown });
   }
 
@@ -246,7 +246,7 @@ export function createHostReport(options: HostReportOptions): HostReport {
     },
     checks: () =>
       withoutLostGpus(
-        { gpus: facts.gpus ?? null, resources: null, checks: [...checks.values()] },
+        { gpus: facts.gpus ?? null, jobs: null, resources: null, checks: [...checks.values()] },
         facts.faults ?? [],
       ).checks,
     gpus: () => facts.gpus ?? [],

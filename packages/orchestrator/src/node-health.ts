@@ -60,7 +60,7 @@ export function nodeHealth(record: NodeRecord, decided: DecidedState): NodeHealt
   const faults = faultsOf(record, decided).map(decided.changed).sort(byUrgency);
   const last = withoutLostGpus(record, record.faults);
   // The last report of an agent that has ended still gives the node's state, but no values.
-  const { gpus, resources, checks } =
+  const { gpus, jobs, resources, checks } =
     hasFreshReport && !isAgentStopped(record) ? last : withoutOldValues(last);
   return {
     ...factsOf(record),
@@ -71,6 +71,7 @@ export function nodeHealth(record: NodeRecord, decided: DecidedState): NodeHealt
     lastSeenSeconds: record.lastSeenSeconds,
     reportAgeSeconds: record.reportAgeSeconds,
     checks,
+    jobs,
     state,
     status: statusOfState(state),
     score: isCurrent && record.checks.length > 0 ? Math.max(0, 100 - points) : null,

@@ -3,6 +3,7 @@ import {
   createFault,
   type GpuStatus,
   type NodeHealth,
+  type NodeJob,
   type NodeReport,
   type OpenFault,
 } from "@ringrift/protocol";
@@ -35,7 +36,7 @@ const check = (
 ): CheckReport => ({
   check: name,
   state: "healthy",
-  reason: "",
+  reason: "fine",
   details: {},
   readings: readings.map(([reading, uuid]) => ({
     name: reading,
@@ -53,6 +54,9 @@ const lost: OpenFault = {
 };
 const busy: Partial<NodeReport> = {
   gpus: [gpu(4, 0.5), gpu(5, 1)],
+  jobs: [
+    { processes: [4, 5].map((index) => ({ gpu: `0000:1${index}:00.0`, memoryBytes: 1 })) },
+  ] as unknown as NodeJob[],
   resources: { cpuCores: 8, cpuUtilizationRatio: 0.6, memoryUsedRatio: 0.4, gpuUtilizationRatio: 0.75 },
   checks: [
     check("gpu", ["gpus"], ["gpu_power_watts", "GPU-4"], ["gpu_power_watts", "GPU-5"]),
@@ -82,6 +86,7 @@ describe("a lost GPU", () => {
       { ...gpu(5, 1), ...noValues, formerIndex: 5, state: "unhealthy", reason: lost.summary },
     ]);
     expect(node.resources).toEqual({ ...busy.resources, gpuUtilizationRatio: 0.5 });
+    expect(node.jobs).toMatchObject([{ processes: [{ memoryBytes: 1 }, { memoryBytes: null }] }]);
     expect(readingsOf(node).filter((name) => name.startsWith("gpu"))).toEqual([
       "gpus",
       "gpu_power_watts GPU-4",
@@ -124,8 +129,10 @@ describe("a node that sends no reports", () => {
     ["down", 5],
     ["left", 5],
     ["alive", 600],
-  ] as const)("has no readings but the size of its memory: %s after %i s", (link, second) => {
+  ] as const)("has no results and no values but the size of its memory: %s after %i s", (link, second) => {
     const node = nodeAfter({}, ({ members }) => members(second, member(link)));
     expect([node.gpus, node.resources, readingsOf(node)]).toEqual([null, null, ["memory_total_bytes"]]);
+    expect(node.jobs).toMatchObject([{ processes: [{ memoryBytes: null }, { memoryBytes: null }] }]);
+    expect(node.checks[0]).toMatchObject({ state: "unknown", reason: "The last result was healthy: fine" });
   });
 });

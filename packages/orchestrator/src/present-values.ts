@@ -1,8 +1,15 @@
 // core: pure
-import type { CheckReport, Fault, GpuStatus, NodeHealth } from "@ringrift/protocol";
+import {
+  type CheckReport,
+  type Fault,
+  type GpuStatus,
+  maxReasonLength,
+  type NodeHealth,
+  type NodeJob,
+} from "@ringrift/protocol";
 
 /** Where the measured values of a node are. */
-type NodeValues = Pick<NodeHealth, "gpus" | "resources" | "checks">;
+type NodeValues = Pick<NodeHealth, "gpus" | "jobs" | "resources" | "checks">;
 
 /** Their readings come from nvidia-smi. Those of the kernel log count errors, also of a lost GPU. */
 const smiChecks: ReadonlySet<string> = new Set(["gpu", "gpu-memory"]);
@@ -33,6 +40,7 @@ export function withoutLostGpus(values: NodeValues, faults: readonly Fault[]): N
   const isKept = ({ labels }: CheckReport["readings"][number]): boolean => !lostUuids.has(labels.uuid);
   return {
     gpus,
+    jobs: withoutMemory(values.jobs, (busId) => losses.some(({ subject }) => subject === `gpu:${busId}`)),
     resources: values.resources && { ...values.resources, gpuUtilizationRatio: meanUse(gpus) },
     checks: values.checks.map((check) =>
       smiChecks.has(check.check) ? { ...check, readings: check.readings.filter(isKept) } : check,
@@ -41,22 +49,53 @@ export function withoutLostGpus(values: NodeValues, faults: readonly Fault[]): N
 }
 
 /** For a node that sends no reports now: which parts it has stays known, and what they measure does not. */
-export function withoutOldValues({ gpus, resources, checks }: NodeValues): NodeValues {
+export function withoutOldValues({ gpus, jobs, resources, checks }: NodeValues): NodeValues {
   return {
     gpus: gpus?.map((gpu) => ({ ...gpu, ...noValues })) ?? null,
+    jobs: jobs && oldJobs(jobs),
     resources: resources && {
       cpuCores: resources.cpuCores,
       cpuUtilizationRatio: null,
       memoryUsedRatio: null,
       gpuUtilizationRatio: null,
     },
-    checks: checks.map((check) => ({
-      ...check,
-      // The cluster's total of memory includes nodes that do not answer.
-      readings:
-        check.check === "memory" ? check.readings.filter(({ name }) => name === "memory_total_bytes") : [],
-    })),
+    checks: checks.map(oldCheck),
   };
+}
+
+/** Nodes are composed every second, and thousands of them can be offline at once. */
+function once<From extends object, To>(make: (from: From) => To): (from: From) => To {
+  const made = new WeakMap<From, To>();
+  return (from) => {
+    const to = made.get(from) ?? make(from);
+    made.set(from, to);
+    return to;
+  };
+}
+
+const oldCheck = once(asOld);
+const oldJobs = once((jobs: readonly NodeJob[]) => withoutMemory(jobs, () => true));
+
+function asOld(check: CheckReport): CheckReport {
+  if (check.state === "not_applicable") return check;
+  return {
+    ...check,
+    state: "unknown",
+    reason: `The last result was ${check.state}: ${check.reason}`.slice(0, maxReasonLength),
+    details: {},
+    // The cluster's total of memory includes nodes that do not answer.
+    readings:
+      check.check === "memory" ? check.readings.filter(({ name }) => name === "memory_total_bytes") : [],
+  };
+}
+
+function withoutMemory(jobs: NodeValues["jobs"], isUnknown: (busId: string) => boolean): NodeValues["jobs"] {
+  return (
+    jobs?.map((job) => ({
+      ...job,
+      processes: job.processes.map((one) => (isUnknown(one.gpu) ? { ...one, memoryBytes: null } : one)),
+    })) ?? null
+  );
 }
 
 function asLost(gpu: GpuStatus, { severity, summary }: Fault): GpuStatus {

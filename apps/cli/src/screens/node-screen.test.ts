@@ -77,6 +77,12 @@ describe("the screen of a node", () => {
     expect(nodeScreen({ ...node, gpus: [lost] }, false)).toMatch(/^was 5 +■ unhealthy/m);
   });
 
+  it("leaves out all checks of a node that does not answer", () => {
+    const screen = nodeScreen({ ...node, link: "down" }, false);
+    expect(screen).not.toMatch(/^xid/m);
+    expect(screen).toMatch(/ checks without a new result: add --all to see them$/);
+  });
+
   it("leaves out the checks that found nothing, and says how to see them", () => {
     const screen = nodeScreen(node, false);
     expect(screen).toMatch(/^xid +▲ degraded/m);

@@ -21,7 +21,10 @@ import { age, dateTime, glyphs, megabytes, stateWord, table, tint, wrap } from "
  * @param all Also the other checks, each process on a GPU, and the GPUs' bus ids and names.
  */
 export function nodeScreen({ node, drain }: Pick<NodeDetail, "node" | "drain">, all: boolean): string {
-  const others = node.checks.filter(({ state }) => state === "healthy" || state === "not_applicable");
+  const isAway = isDisconnected(node);
+  const others = node.checks.filter(
+    ({ state }) => isAway || state === "healthy" || state === "not_applicable",
+  );
   const checks = all ? node.checks : node.checks.filter((check) => !others.includes(check));
   const blocks = [
     headText(node),
@@ -36,9 +39,13 @@ export function nodeScreen({ node, drain }: Pick<NodeDetail, "node" | "drain">, 
     checksText(checks),
     all || others.length === 0
       ? ""
-      : `and ${others.length} ${others.length === 1 ? "check" : "checks"} without a finding: add --all to see ${others.length === 1 ? "it" : "them"}`,
+      : `and ${others.length} ${others.length === 1 ? "check" : "checks"} without ${isAway ? "a new result" : "a finding"}: add --all to see ${others.length === 1 ? "it" : "them"}`,
   ];
   return blocks.filter((text) => text !== "").join("\n\n");
+}
+
+function isDisconnected({ link }: NodeHealth): boolean {
+  return link === "down" || link === "left";
 }
 
 function backText({ node, state }: Drain): string {
@@ -87,7 +94,9 @@ function gpusText({ gpus, jobs }: NodeHealth, all: boolean): string {
 }
 
 /** Whose work is on the GPUs: a line a job, or a line for each process on each GPU. */
-function workText({ jobs, gpus, runs }: NodeHealth, all: boolean): string {
+function workText(node: NodeHealth, all: boolean): string {
+  const { jobs, gpus } = node;
+  const runs = isDisconnected(node) ? [] : node.runs;
   const groups = (jobs ?? []).flatMap((job) =>
     (all ? job.processes.map((one) => [one]) : [job.processes]).map((processes) => ({ job, processes })),
   );
