@@ -1,5 +1,6 @@
 import { errorText, type KnownStart, type ListedEvent } from "@ringrift/protocol";
 import { appendSteps, eventsPerOrder } from "./event-table.ts";
+import { growthSteps, layoutIn, layoutStep } from "./growth.ts";
 import { HistoryError } from "./history-error.ts";
 import type { HistoryFile } from "./history-file.ts";
 import { type HistoryMinute, minuteSteps } from "./minute-table.ts";
@@ -83,7 +84,8 @@ export function createHistoryWriter(options: HistoryWriterOptions): HistoryWrite
   async function writeMinute(): Promise<void> {
     const [minute] = minutes;
     if (minute === undefined) return;
-    await run(minuteSteps(minute), () => {
+    const [columns] = await file.run([layoutStep]);
+    await run([...growthSteps(layoutIn(columns)), ...minuteSteps(minute)], () => {
       droppedMinutes += 1;
     });
     if (minutes[0] === minute) minutes.shift();

@@ -1,5 +1,6 @@
 // core: pure
 import type { HistoryAnswer } from "@ringrift/protocol";
+import { columnOf, type Layout } from "./growth.ts";
 import {
   type ClusterSeriesName,
   clusterSeries,
@@ -78,17 +79,21 @@ function catalogOf(node: string | undefined): Readonly<Record<string, SeriesMean
 }
 
 /** @param query with known names only */
-export function seriesStep(query: SeriesQuery): SqlStep {
+export function seriesStep(query: SeriesQuery, layout: Layout): SqlStep {
   const { first, minutes, count } = minuteStepsOf(query);
   const ofNode = `cross join nodeMinute on nodeMinute.minute = clusterMinute.minute
     and nodeMinute.node = (select id from word where text = ?)`;
   // In the order of the catalogue, so that there are few different texts.
   const averages =
     query.node === undefined
-      ? clusterNames.filter((name) => query.names.includes(name)).map((name) => `avg(${name}) as ${name}`)
+      ? clusterNames
+          .filter((name) => query.names.includes(name))
+          .map((name) => `avg(${columnOf(layout, "clusterMinute", name)}) as ${name}`)
       : nodeNames
           .filter((name) => query.names.includes(name))
-          .map((name) => `avg(${name}) / ${nodeSeries[name].perUnit}.0 as ${name}`);
+          .map(
+            (name) => `avg(${columnOf(layout, "nodeMinute", name)}) / ${nodeSeries[name].perUnit} as ${name}`,
+          );
   return {
     sql: `select ${["cast((clusterMinute.minute - ?) / ? as integer) as step", ...averages].join(", ")}
       from clusterMinute ${query.node === undefined ? "" : ofNode}

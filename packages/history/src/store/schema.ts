@@ -1,5 +1,4 @@
 // core: pure
-import { clusterSeries, nodeSeries } from "./series-catalog.ts";
 
 /**
  * An event that came more than a day late, as from a server that was away. All others are near
@@ -7,10 +6,12 @@ import { clusterSeries, nodeSeries } from "./series-catalog.ts";
  */
 export const isLate = "time < seq / 1000.0 - 86400";
 
-/** Raise it with each change of the tables. */
+/** A program puts a file with another number aside. So it stays while the tables only grow, as in `growth.ts`. */
 export const schemaVersion = 1;
 
 /**
+ * The tables with which a file begins.
+ *
  * Ten million events have to fit in 2 GB, so `word` holds each repeated text once.
  *
  * `start.upTo` says up to which number all events of a start are known; null for older starts of an
@@ -27,12 +28,7 @@ export const schema = `
   create index eventOfNode on event (node) where node is not null;
   create index eventOfName on event (name);
   create index lateEvent on event (seq) where ${isLate};
-  create table clusterMinute (minute integer primary key, ${columns(clusterSeries, "real")});
-  create table nodeMinute (minute integer not null, node integer not null, ${columns(nodeSeries, "integer")},
-    primary key (minute, node)) without rowid`;
-
-function columns(series: Readonly<Record<string, unknown>>, type: string): string {
-  return Object.keys(series)
-    .map((name) => `${name} ${type}`)
-    .join(", ");
-}
+  create table clusterMinute (minute integer primary key, score real, nodes real, nodesTakingWork real, nodesUnknown real,
+    gpus real, gpusUsable real, criticalAlerts real, warningAlerts real);
+  create table nodeMinute (minute integer not null, node integer not null, takesWork integer, gpuUse integer,
+    gpuTemperature integer, gpuPower integer, cpuUse integer, memoryUse integer, primary key (minute, node)) without rowid`;

@@ -14,7 +14,8 @@ export type ClusterSeriesName =
   | "gpus"
   | "gpusUsable"
   | "criticalAlerts"
-  | "warningAlerts";
+  | "warningAlerts"
+  | "gpuUse";
 
 /** Kept for the whole cluster, for a year. */
 export const clusterSeries: Readonly<Record<ClusterSeriesName, SeriesMeaning>> = {
@@ -26,9 +27,18 @@ export const clusterSeries: Readonly<Record<ClusterSeriesName, SeriesMeaning>> =
   gpusUsable: { unit: "GPUs", meaning: "GPUs that can be used for training" },
   criticalAlerts: { unit: "alerts", meaning: "open critical alerts" },
   warningAlerts: { unit: "alerts", meaning: "open alerts that are warnings" },
+  gpuUse: { unit: "ratio", meaning: "mean use of all GPUs that have a value" },
 };
 
-export type NodeSeriesName = "takesWork" | "gpuUse" | "gpuTemperature" | "gpuPower" | "cpuUse" | "memoryUse";
+export type NodeSeriesName =
+  | "takesWork"
+  | "gpuUse"
+  | "gpuTemperature"
+  | "gpuPower"
+  | "cpuUse"
+  | "memoryUse"
+  | "diskRate"
+  | "networkRate";
 
 /** Kept for each node, for 7 days. They are stored as whole numbers of `1 / perUnit`, which take a third of the space. */
 export const nodeSeries: Readonly<Record<NodeSeriesName, SeriesMeaning & { readonly perUnit: number }>> = {
@@ -38,4 +48,6 @@ export const nodeSeries: Readonly<Record<NodeSeriesName, SeriesMeaning & { reado
   gpuPower: { unit: "watts", perUnit: 1, meaning: "power that its GPUs take together" },
   cpuUse: { unit: "ratio", perUnit: 1000, meaning: "use of its CPU" },
   memoryUse: { unit: "ratio", perUnit: 1000, meaning: "use of its memory" },
+  diskRate: { unit: "bytes per second", perUnit: 0.001, meaning: "bytes that its disks read and wrote" },
+  networkRate: { unit: "bytes per second", perUnit: 0.001, meaning: "bytes that it received and sent" },
 };

@@ -1,6 +1,7 @@
 import type { HistoryAnswer } from "@ringrift/protocol";
 import type { EventStore } from "../event-store.ts";
 import { createEventReader } from "./event-reader.ts";
+import { type Layout, layoutIn, layoutStep } from "./growth.ts";
 import { HistoryError } from "./history-error.ts";
 import { createHistoryFile } from "./history-file.ts";
 import { createHistoryWriter } from "./history-writer.ts";
@@ -78,6 +79,7 @@ export function createSqliteStore(options: SqliteStoreOptions): SqliteStore {
     onProblem: (problem) => onProblem(problem, "save"),
     onWritten: trimmer.startIfDue,
   });
+  const layout = async (): Promise<Layout> => layoutIn((await file.run([layoutStep]))[0]);
 
   return {
     open: async () => {
@@ -98,10 +100,11 @@ export function createSqliteStore(options: SqliteStoreOptions): SqliteStore {
     series: async (query) => {
       const [unknown] = unknownNames(query);
       if (unknown !== undefined) throw unknownSeries(unknown, query.node);
-      const [columns] = await file.run([seriesStep(query)]);
+      const [columns] = await file.run([seriesStep(query, await layout())]);
       return seriesIn(query, columns);
     },
     runs: async (query) => {
+      if (!(await layout()).has(`nodeMinute.${query.name}`)) return { from: query.from, runs: [] };
       const end = performance.now() + readRunsMs;
       const runs: MinuteRun[] = [];
       let { to: from } = query;

@@ -1,0 +1,36 @@
+// core: pure
+import { clusterSeries, nodeSeries } from "./series-catalog.ts";
+import type { SqlColumns, SqlStep } from "./sqlite-worker.ts";
+
+/*
+ * What came after version 0.1.0 is added to a file together with the next minute that is written. So a file that takes no writes
+ * can be read as it is. Version 0.1.0 names the columns that it uses, and does not see the others.
+ */
+
+/** The columns that a file has, as `table.column`. */
+export type Layout = ReadonlySet<string>;
+
+export const layoutStep: SqlStep = {
+  sql: `select own.name || '.' || field.name as name from sqlite_master as own, pragma_table_info(own.name) as field
+    where own.type = 'table'`,
+};
+
+export function layoutIn(columns: SqlColumns | undefined): Layout {
+  return new Set(columns?.name?.map(String));
+}
+
+/** Adds what the file lacks. A new column rewrites no row. */
+export function growthSteps(layout: Layout): readonly SqlStep[] {
+  const add = (table: string, series: object, type: string): readonly string[] =>
+    Object.keys(series)
+      .filter((name) => !layout.has(`${table}.${name}`))
+      .map((name) => `alter table ${table} add column ${name} ${type}`);
+  return [...add("clusterMinute", clusterSeries, "real"), ...add("nodeMinute", nodeSeries, "integer")].map(
+    (sql) => ({ sql }),
+  );
+}
+
+/** The SQL for a column that the file may lack. */
+export function columnOf(layout: Layout, table: string, name: string): string {
+  return layout.has(`${table}.${name}`) ? `${table}.${name}` : "null";
+}
