@@ -1,9 +1,15 @@
 import { readPage } from "@ringrift/dashboard";
 import { createEndpoints, createLoopWatchdog, type Listening, listen } from "@ringrift/endpoints";
-import { EventLog, MemoryStore } from "@ringrift/history";
+import { EventLog, LastHour, MemoryStore } from "@ringrift/history";
 import type { MeshStatus } from "@ringrift/mesh";
 import { addLiveRoute, addReadingRoutes, createOverview, type Overview } from "@ringrift/overview";
-import { HealthCheckResult, HealthThresholds, type NodeReport, type OpenFault } from "@ringrift/protocol";
+import {
+  HealthCheckResult,
+  HealthThresholds,
+  type NodeReport,
+  nodeHourSchemaName,
+  type OpenFault,
+} from "@ringrift/protocol";
 import { quietMember, quietMesh } from "./quiet-mesh.ts";
 
 const gpusOfEach = 8;
@@ -61,6 +67,13 @@ export async function startLargeFleet(nodes: number): Promise<LargeFleet> {
     context.html(page.html, 200, { "content-security-policy": page.contentSecurityPolicy }),
   );
   app.get("/v1/history", (context) => context.json({ from: 0, to: 0, stepSeconds: 60, series: [] }));
+  const lastHour = new LastHour();
+  app.get("/v1/nodes/:id/hour", ({ req, json }) =>
+    json({
+      schema: nodeHourSchemaName,
+      ...lastHour.of(req.param("id"), nowSeconds(), Number(req.query("since") ?? 0)),
+    }),
+  );
   app.get("/v1/alerts", (context) => context.json({ alerts: overview.alerts() ?? [] }));
   addReadingRoutes(app, overview);
   addLiveRoute(app, overview);
@@ -69,7 +82,9 @@ export async function startLargeFleet(nodes: number): Promise<LargeFleet> {
   const faults = new Map<number, readonly OpenFault[]>();
   const report = (index: number): void => {
     seq += 1;
-    overview.applyReport(ids[index] ?? "", reportOf(index, seq, faults.get(index) ?? []));
+    const next = reportOf(index, seq, faults.get(index) ?? []);
+    overview.applyReport(ids[index] ?? "", next);
+    lastHour.take(ids[index] ?? "", next, nowSeconds());
   };
   for (const index of ids.keys()) report(index);
   overview.tick();

@@ -79,8 +79,8 @@ export async function startHealthServer(
     limits,
   });
   const messages = people.start(overview, () => rules.current);
-  const gpuHours = keepHistory({ memory, mesh, overview, work });
-  const parts = { connection, memory, overview, rules, messages, accepts, recovery, gpuHours, work };
+  const lastHour = keepHistory({ memory, mesh, overview, work });
+  const parts = { connection, memory, overview, rules, messages, accepts, recovery, lastHour, work };
   const serving = await serveServer(config, context, parts);
   // Run.
   // Not awaited: a disk that hangs must not keep the server from starting.

@@ -1,21 +1,38 @@
 import { type EndpointsApp, pastSeconds, QueryError, routeAdder } from "@ringrift/endpoints";
-import { clusterSeries, nodeSeries, type SqliteStore } from "@ringrift/history";
-import { gpuHourSchema, gpuHourSchemaName, historyAnswerSchema, historySchemaName } from "@ringrift/protocol";
-import type { GpuHours } from "./gpu-hours.ts";
+import { clusterSeries, type LastHour, nodeSeries, type SqliteStore } from "@ringrift/history";
+import {
+  gpuHourSchema,
+  gpuHourSchemaName,
+  historyAnswerSchema,
+  historySchemaName,
+  nodeHourSchema,
+  nodeHourSchemaName,
+} from "@ringrift/protocol";
 
 const dayLong = 86_400;
 
 export interface HistoryParts {
   readonly store: Pick<SqliteStore, "series">;
-  readonly gpuHours: GpuHours;
+  readonly lastHour: LastHour;
   readonly wallSeconds: () => number;
 }
 
 /** Adds the routes that give the curves of charts. */
-export function addHistoryRoute(app: EndpointsApp, { store, gpuHours, wallSeconds }: HistoryParts): void {
+export function addHistoryRoute(app: EndpointsApp, { store, lastHour, wallSeconds }: HistoryParts): void {
   const addRoute = routeAdder(app, "cluster", {
     HISTORY_UNKNOWN_SERIES: { status: 400, title: "Bad query", field: "series" },
     default: { status: 503, title: "The history cannot be read now" },
+  });
+  addRoute("GET /v1/nodes/:id/hour", {
+    does: "Gives every value that the checks of a node took in the last hour: GPUs, CPU, memory, disks and network.",
+    parameters: {
+      id: "Id of the node.",
+      since: pastSeconds.describe(
+        "Only values taken after this time, in seconds since 1970. A value can arrive some seconds after its time.",
+      ),
+    },
+    answers: { 200: nodeHourSchema },
+    handle: ({ id, since }) => ({ schema: nodeHourSchemaName, ...lastHour.of(id, wallSeconds(), since) }),
   });
   addRoute("GET /v1/nodes/:id/gpu-hour", {
     does: "Gives the load and the temperature of each GPU of a node in the last hour.",
@@ -24,7 +41,7 @@ export function addHistoryRoute(app: EndpointsApp, { store, gpuHours, wallSecond
     handle: ({ id: node }) => ({
       schema: gpuHourSchemaName,
       node,
-      gpus: gpuHours.of(node, wallSeconds()),
+      gpus: lastHour.gpuMinutes(node, wallSeconds()),
     }),
   });
   addRoute("GET /v1/history", {

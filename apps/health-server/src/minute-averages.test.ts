@@ -15,12 +15,13 @@ const node = (id: string, fields: Partial<NodeHealth> = {}): NodeHealth =>
 const busy = (gpuUtilizationRatio: number): Partial<NodeHealth> => ({
   resources: { cpuCores: 8, cpuUtilizationRatio: null, memoryUsedRatio: 0.5, gpuUtilizationRatio },
 });
-const gpu = (temperatureCelsius: number | null): GpuStatus =>
-  ({ temperatureCelsius, powerWatts: 100 }) as GpuStatus;
+const rates = { rate: (_: string, name: string) => (name === "diskRate" ? 2e6 : 4e9) };
+const gpu = (temperatureCelsius: number | null, utilizationRatio: number | null = null): GpuStatus =>
+  ({ temperatureCelsius, utilizationRatio, powerWatts: 100 }) as GpuStatus;
 
 describe("the averages of a minute", () => {
   it("come with the first look of the next minute", () => {
-    const averages = new MinuteAverages();
+    const averages = new MinuteAverages(rates);
     expect(averages.look([node("a", busy(0.2))], null, 600)).toBeNull();
     expect(averages.look([node("a", busy(0.6))], null, 630)).toBeNull();
     const minute = averages.look([node("a", busy(1))], null, 660);
@@ -30,7 +31,7 @@ describe("the averages of a minute", () => {
   });
 
   it("leave unknown what nobody knew, and count no node as stopped of which nothing is known", () => {
-    const averages = new MinuteAverages();
+    const averages = new MinuteAverages(rates);
     averages.look(
       [node("a", { state: "unknown" }), node("b", { gpus: [gpu(null), gpu(70), gpu(81)] })],
       null,
@@ -41,6 +42,22 @@ describe("the averages of a minute", () => {
     expect(values?.cpuUse).toEqual(Float32Array.of(Number.NaN, Number.NaN));
     expect(values?.gpuTemperature?.[1]).toBe(81);
     expect(values?.gpuPower?.[1]).toBe(300);
+  });
+
+  it("hold the rates of disks and network only of a node whose reports are fresh", () => {
+    const averages = new MinuteAverages(rates);
+    averages.look([node("a", busy(1)), node("silent")], null, 0);
+    const values = averages.look([], null, 60)?.nodeValues;
+    expect(values?.diskRate).toEqual(Float32Array.of(2e6, Number.NaN));
+    expect(values?.networkRate).toEqual(Float32Array.of(4e9, Number.NaN));
+  });
+
+  it("count each GPU with a value once in the use of the cluster", () => {
+    const averages = new MinuteAverages(rates);
+    const large = node("a", { gpus: [gpu(70, 1), gpu(70, 1), gpu(70, 1), gpu(null)] });
+    averages.look([large, node("b", { gpus: [gpu(30, 0)] })], null, 0);
+    expect(averages.look([node("c")], null, 60)?.cluster).toEqual({ gpuUse: 0.75 });
+    expect(averages.look([], null, 120)?.cluster).toEqual({});
   });
 
   it("hold what the leader decided last in that minute", () => {
@@ -54,7 +71,7 @@ describe("the averages of a minute", () => {
           { state: "pending", severity: "warning", explainedBy: null },
         ],
       }) as unknown as LeaderView;
-    const averages = new MinuteAverages();
+    const averages = new MinuteAverages(rates);
     for (const [index, takeWork] of [3, 2].entries()) averages.look([node("a")], view(takeWork), index);
     expect(averages.look([], null, 60)?.cluster).toMatchObject({
       score: 90,

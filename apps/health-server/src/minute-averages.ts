@@ -1,7 +1,9 @@
 // core: pure
-import type { HistoryMinute } from "@ringrift/history";
+import type { HistoryMinute, LastHour } from "@ringrift/history";
 import { isAvailable } from "@ringrift/orchestrator";
 import type { LeaderView, NodeHealth } from "@ringrift/protocol";
+
+type RateOf = (name: "diskRate" | "networkRate") => number | null;
 
 const nodeValues = {
   takesWork: (node: NodeHealth) => (node.state === "unknown" ? null : Number(isAvailable(node))),
@@ -10,6 +12,10 @@ const nodeValues = {
   gpuPower: ({ gpus }: NodeHealth) => sum(gpus?.map((gpu) => gpu.powerWatts)),
   cpuUse: ({ resources }: NodeHealth) => resources?.cpuUtilizationRatio ?? null,
   memoryUse: ({ resources }: NodeHealth) => resources?.memoryUsedRatio ?? null,
+  // A node has resources only while its reports are fresh.
+  diskRate: ({ resources }: NodeHealth, rateOf: RateOf) => (resources === null ? null : rateOf("diskRate")),
+  networkRate: ({ resources }: NodeHealth, rateOf: RateOf) =>
+    resources === null ? null : rateOf("networkRate"),
 };
 type NodeValue = keyof typeof nodeValues;
 const valueNames = Object.keys(nodeValues) as readonly NodeValue[];
@@ -22,9 +28,16 @@ interface Samples {
 
 /** Makes one row a minute of what is looked at a few times in it. What nobody knew in that minute stays unknown. */
 export class MinuteAverages {
+  readonly #rates: Pick<LastHour, "rate">;
   #minute = 0;
   #view: LeaderView | null = null;
   #nodes = new Map<string, Samples>();
+  /** Of all GPUs of the cluster. */
+  #gpuUse = { sum: 0, count: 0 };
+
+  constructor(rates: Pick<LastHour, "rate">) {
+    this.#rates = rates;
+  }
 
   /**
    * Looks at everything once.
@@ -38,18 +51,24 @@ export class MinuteAverages {
     const done = minute === this.#minute || this.#nodes.size === 0 ? null : this.#take();
     this.#minute = minute;
     this.#view = view;
-    for (const node of nodes) if (node.role === "agent" && node.state !== "retired") this.#add(node);
+    for (const node of nodes)
+      if (node.role === "agent" && node.state !== "retired") this.#add(node, wallSeconds);
     return done;
   }
 
-  #add(node: NodeHealth): void {
+  #add(node: NodeHealth, wallSeconds: number): void {
     let samples = this.#nodes.get(node.id);
     if (samples === undefined) {
       samples = { sums: valueNames.map(() => 0), counts: valueNames.map(() => 0) };
       this.#nodes.set(node.id, samples);
     }
+    for (const use of known(node.gpus?.map((gpu) => gpu.utilizationRatio))) {
+      this.#gpuUse.sum += use;
+      this.#gpuUse.count += 1;
+    }
+    const rateOf: RateOf = (name) => this.#rates.rate(node.id, name, wallSeconds);
     for (const [index, name] of valueNames.entries()) {
-      const value = nodeValues[name](node);
+      const value = nodeValues[name](node, rateOf);
       if (value === null) continue;
       samples.sums[index] = (samples.sums[index] ?? 0) + value;
       samples.counts[index] = (samples.counts[index] ?? 0) + 1;
@@ -62,10 +81,12 @@ export class MinuteAverages {
       // 0 / 0 is not a number, which stands for unknown.
       Float32Array.from(samples, ({ sums, counts }) => (sums[index] ?? 0) / (counts[index] ?? 0));
     const nodes = [...this.#nodes.keys()];
+    const gpuUse = this.#gpuUse.count === 0 ? {} : { gpuUse: this.#gpuUse.sum / this.#gpuUse.count };
     this.#nodes = new Map();
+    this.#gpuUse = { sum: 0, count: 0 };
     return {
       time: this.#minute * 60,
-      cluster: this.#view === null ? {} : clusterValues(this.#view),
+      cluster: { ...(this.#view === null ? {} : clusterValues(this.#view)), ...gpuUse },
       nodes,
       nodeValues: Object.fromEntries(valueNames.map((name, index) => [name, column(index)])),
     };

@@ -9,6 +9,7 @@ import {
   listenOnceThere,
   type ReadinessCheck,
 } from "@ringrift/endpoints";
+import type { LastHour } from "@ringrift/history";
 import { MetricsPage, ProcessMetrics, ReadingsExporter } from "@ringrift/metrics";
 import type { AlertMessages } from "@ringrift/notify";
 import { addLiveRoute, addReadingRoutes, type Overview } from "@ringrift/overview";
@@ -18,7 +19,6 @@ import type { AcceptOrders } from "./accept-orders.ts";
 import { addApiRoutes } from "./api/api-routes.ts";
 import type { ServerConnection } from "./connect-server.ts";
 import { addDaemonOrders } from "./daemon-orders.ts";
-import type { GpuHours } from "./gpu-hours.ts";
 import { addHistoryRoute } from "./history-route.ts";
 import { addHttpSdRoute } from "./http-sd-route.ts";
 import { addOperatorDecisions } from "./operator-decisions.ts";
@@ -42,7 +42,7 @@ interface ServingParts {
   readonly messages: AlertMessages;
   readonly accepts: AcceptOrders;
   readonly recovery: ServerRecovery;
-  readonly gpuHours: GpuHours;
+  readonly lastHour: LastHour;
   readonly work: RegularWork;
 }
 
@@ -58,7 +58,7 @@ export interface Serving {
 export async function serveServer(
   config: HealthServerConfig,
   { log, version, clock }: ProgramContext,
-  { connection, memory, overview, rules, messages, accepts, recovery, gpuHours, work }: ServingParts,
+  { connection, memory, overview, rules, messages, accepts, recovery, lastHour, work }: ServingParts,
 ): Promise<Serving> {
   const { host, port, publicUrl } = config;
   const { mesh, servers, tls } = connection;
@@ -94,7 +94,7 @@ export async function serveServer(
   addApiRoutes(app, { version, publicUrl });
   addRunbookRoutes(app);
   addHttpSdRoute(app, overview);
-  addHistoryRoute(app, { store, gpuHours, wallSeconds });
+  addHistoryRoute(app, { store, lastHour, wallSeconds });
   addDaemonOrders(app, decisionParts);
   addOperatorDecisions(app, work, decisionParts);
   addRuleTest(app, {

@@ -1,8 +1,7 @@
-import { EventExchange } from "@ringrift/history";
+import { EventExchange, LastHour } from "@ringrift/history";
 import type { Mesh } from "@ringrift/mesh";
 import type { Overview } from "@ringrift/overview";
 import type { RegularWork } from "@ringrift/program";
-import { GpuHours } from "./gpu-hours.ts";
 import { MinuteAverages } from "./minute-averages.ts";
 import type { ServerMemory } from "./server-memory.ts";
 
@@ -18,8 +17,8 @@ export interface HistoryParts {
   readonly work: RegularWork;
 }
 
-/** Exchanges events with the other servers, and notes how the cluster is each minute. */
-export function keepHistory({ memory, mesh, overview, work }: HistoryParts): GpuHours {
+/** Exchanges events with the other servers, keeps the last hour of each node, and notes how the cluster is each minute. */
+export function keepHistory({ memory, mesh, overview, work }: HistoryParts): LastHour {
   const { events, store } = memory;
   const { wallSeconds } = overview;
   const exchange = new EventExchange({
@@ -27,18 +26,19 @@ export function keepHistory({ memory, mesh, overview, work }: HistoryParts): Gpu
     send: (message, to) => mesh.sendHistory(message, to),
     wallSeconds,
   });
+  const lastHour = new LastHour();
   mesh.onEvent((event) => {
     if (event.type === "connected" && event.role === "server") void exchange.greet(event.nodeId);
     else if (event.type === "history") void exchange.receive(event.nodeId, event.role, event.message);
+    else if (event.type === "report") lastHour.take(event.nodeId, event.report, wallSeconds());
   });
-  const averages = new MinuteAverages();
-  const gpuHours = new GpuHours();
+  const averages = new MinuteAverages(lastHour);
   work.every(compareEveryMs, () => exchange.tick());
   work.every(sampleEveryMs, () => {
     const nodes = overview.orchestrator.getNodes();
     const minute = averages.look(nodes, overview.decided(), wallSeconds());
     if (minute !== null) store.addMinute(minute);
-    gpuHours.look(nodes, wallSeconds());
+    lastHour.keepOnly(new Set(nodes.map(({ id }) => id)), wallSeconds());
   });
-  return gpuHours;
+  return lastHour;
 }
