@@ -4,7 +4,7 @@ import type { SqlColumns, SqlStep } from "./sqlite-worker.ts";
 
 /*
  * What came after version 0.1.0 is added to a file together with the next minute that is written. So a file that takes no writes
- * can be read as it is. Version 0.1.0 names the columns that it uses, and does not see the others.
+ * can be read as it is. Version 0.1.0 names the columns that it uses, and does not see other columns and tables.
  */
 
 /** The columns that a file has, as `table.column`. */
@@ -19,15 +19,27 @@ export function layoutIn(columns: SqlColumns | undefined): Layout {
   return new Set(columns?.name?.map(String));
 }
 
+const hourTables = [
+  "create table averagedHour (hour integer primary key, minutes integer not null)",
+  "create table nodeHour (hour integer not null, node integer not null, primary key (hour, node)) without rowid",
+];
+
 /** Adds what the file lacks. A new column rewrites no row. */
 export function growthSteps(layout: Layout): readonly SqlStep[] {
   const add = (table: string, series: object, type: string): readonly string[] =>
     Object.keys(series)
       .filter((name) => !layout.has(`${table}.${name}`))
       .map((name) => `alter table ${table} add column ${name} ${type}`);
-  return [...add("clusterMinute", clusterSeries, "real"), ...add("nodeMinute", nodeSeries, "integer")].map(
-    (sql) => ({ sql }),
-  );
+  return [
+    ...(hasHours(layout) ? [] : hourTables),
+    ...add("clusterMinute", clusterSeries, "real"),
+    ...add("nodeMinute", nodeSeries, "integer"),
+    ...add("nodeHour", nodeSeries, "integer"),
+  ].map((sql) => ({ sql }));
+}
+
+export function hasHours(layout: Layout): boolean {
+  return layout.has("nodeHour.hour");
 }
 
 /** The SQL for a column that the file may lack. */

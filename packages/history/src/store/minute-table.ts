@@ -56,15 +56,16 @@ export function minuteSteps({ time, cluster, nodes, nodeValues }: HistoryMinute)
 const maxValues = 1500;
 
 /** Whole minutes, at the same places whenever the question comes. */
-interface MinuteSteps {
+export interface MinuteSteps {
   readonly first: number;
   readonly minutes: number;
   readonly count: number;
 }
 
-function minuteStepsOf({ from, to }: SeriesQuery): MinuteSteps {
+/** @param unitMinutes a step is a multiple of it */
+export function minuteStepsOf({ from, to }: SeriesQuery, unitMinutes: number): MinuteSteps {
   const end = Math.max(Math.ceil(to / 60), Math.floor(from / 60) + 1);
-  const minutes = Math.max(1, Math.ceil((end - Math.floor(from / 60)) / maxValues));
+  const minutes = Math.ceil((end - Math.floor(from / 60)) / maxValues / unitMinutes) * unitMinutes;
   const first = Math.floor(from / 60 / minutes) * minutes;
   return { first, minutes, count: Math.ceil((end - first) / minutes) };
 }
@@ -79,8 +80,11 @@ function catalogOf(node: string | undefined): Readonly<Record<string, SeriesMean
 }
 
 /** @param query with known names only */
-export function seriesStep(query: SeriesQuery, layout: Layout): SqlStep {
-  const { first, minutes, count } = minuteStepsOf(query);
+export function seriesStep(
+  query: SeriesQuery,
+  { first, minutes, count }: MinuteSteps,
+  layout: Layout,
+): SqlStep {
   const ofNode = `cross join nodeMinute on nodeMinute.minute = clusterMinute.minute
     and nodeMinute.node = (select id from word where text = ?)`;
   // In the order of the catalogue, so that there are few different texts.
@@ -108,8 +112,11 @@ export function seriesStep(query: SeriesQuery, layout: Layout): SqlStep {
   };
 }
 
-export function seriesIn(query: SeriesQuery, columns: SqlColumns | undefined): Omit<HistoryAnswer, "schema"> {
-  const { first, minutes, count } = minuteStepsOf(query);
+export function seriesIn(
+  query: SeriesQuery,
+  { first, minutes, count }: MinuteSteps,
+  columns: SqlColumns | undefined,
+): Omit<HistoryAnswer, "schema"> {
   const steps = columns?.step ?? [];
   const series = query.names.map((name) => {
     const values = new Array<number | null>(count).fill(null);

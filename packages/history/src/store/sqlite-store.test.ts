@@ -14,6 +14,7 @@ import { DatabaseSync } from "node:sqlite";
 import type { ListedEvent } from "@ringrift/protocol";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { startsPerEmitter } from "../core/known-starts.ts";
+import { schema } from "./schema.ts";
 import { createSqliteStore, type SqliteStore, type SqliteStoreOptions } from "./sqlite-store.ts";
 
 let folder: string;
@@ -188,6 +189,83 @@ describe("events", () => {
     await store.close();
     expect(problems).toEqual([expect.stringContaining("NOT NULL")]);
     expect(numbers(await createStore().query({ limit: 10 }))).toEqual([2]);
+  });
+});
+
+describe("a file of version 0.1.0", () => {
+  const hour = Math.floor(noon / 3600) * 3600;
+  const query = { node: "gpu-1", names: ["gpuPower", "networkRate"] };
+
+  function inFile(sql: string): unknown {
+    const database = new DatabaseSync(path);
+    try {
+      return Object.values(database.prepare(sql).get() ?? {})[0];
+    } finally {
+      database.close();
+    }
+  }
+  /** Two hours before `hour`, in which the power goes from 0 to 238 W. */
+  beforeEach(() => {
+    mkdirSync(join(folder, "data"));
+    const database = new DatabaseSync(path);
+    database.exec(`begin; ${schema}; pragma user_version = 1; insert into word values (1, 'gpu-1')`);
+    for (let index = 0; index < 120; index += 1) {
+      const minute = hour / 60 - 120 + index;
+      database.exec(`insert into clusterMinute (minute, score) values (${minute}, 90);
+        insert into nodeMinute (minute, node, gpuPower) values (${minute}, 1, ${index * 2})`);
+    }
+    database.exec("commit");
+    database.close();
+  });
+  async function lastValues(store: SqliteStore, from: number, count: number): Promise<unknown> {
+    const { stepSeconds, series } = await store.series({ ...query, from, to: hour + 60 });
+    return [stepSeconds, ...series.map(({ values }) => values.slice(-count))];
+  }
+  function addMinute(store: SqliteStore): void {
+    const nodeValues = { gpuPower: Float32Array.of(700), networkRate: Float32Array.of(2 ** 39) };
+    store.addMinute({ time: hour, cluster: { gpuUse: 0.5 }, nodes: ["gpu-1"], nodeValues });
+  }
+  const rate = 549_755_814_000;
+
+  it("is read as it is while its disk is full", async () => {
+    const store = createStore({ spareBytes: Number.MAX_SAFE_INTEGER });
+    addMinute(store);
+    await vi.waitFor(() => expect(store.problem()).toContain("Free some space"));
+    expect(await lastValues(store, hour - 60, 2)).toEqual([60, [238, null], [null, null]]);
+    const { series } = await store.series({ from: hour - 60, to: hour, names: ["score", "gpuUse"] });
+    expect(series.map(({ values }) => values)).toEqual([[90], [null]]);
+    const runs = await store.runs({ name: "diskRate", comparison: ">", limit: 0, from: hour - 60, to: hour });
+    expect(runs.runs).toEqual([]);
+  });
+
+  it("gets the new series and keeps its version", async () => {
+    const store = createStore();
+    addMinute(store);
+    await store.close();
+    expect(inFile("pragma user_version")).toBe(1);
+    const stored = createStore();
+    expect(await lastValues(stored, hour - 86_400, 2)).toEqual([60, [238, 700], [null, rate]]);
+    const { series } = await stored.series({ from: hour, to: hour + 60, names: ["gpuUse"] });
+    expect(series[0]?.values).toEqual([0.5]);
+    expect(problems).toEqual([]);
+  });
+
+  it("gets hours of its minutes, which answer where the minutes do not reach", async () => {
+    const hours = [3600, [59, 179, 700], [null, null, rate]];
+    await vi.waitFor(async () => {
+      const store = createStore();
+      addMinute(store);
+      // A month is the same before and after the averages are made.
+      await vi.waitFor(async () => expect(await lastValues(store, hour - 30 * 86_400, 3)).toEqual(hours));
+      await new Promise((resolve) => setTimeout(resolve, 100));
+      await store.close();
+      expect(inFile("select count(*) from averagedHour")).toBe(2);
+    }, 30_000);
+    inFile(`delete from nodeMinute where minute < ${hour / 60 - 1}`);
+    const store = createStore();
+    expect(await lastValues(store, hour - 7200, 3)).toEqual(hours);
+    expect(await lastValues(store, hour - 30 * 86_400, 3)).toEqual(hours);
+    expect(await lastValues(store, hour - 60, 2)).toEqual([60, [238, 700], [null, rate]]);
   });
 });
 

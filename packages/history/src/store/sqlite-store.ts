@@ -1,12 +1,20 @@
 import type { HistoryAnswer } from "@ringrift/protocol";
 import type { EventStore } from "../event-store.ts";
 import { createEventReader } from "./event-reader.ts";
-import { type Layout, layoutIn, layoutStep } from "./growth.ts";
+import { hasHours, type Layout, layoutIn, layoutStep } from "./growth.ts";
 import { HistoryError } from "./history-error.ts";
 import { createHistoryFile } from "./history-file.ts";
 import { createHistoryWriter } from "./history-writer.ts";
+import { hourSeriesStep, needsHours, reachStep } from "./hour-averages.ts";
 import { joinRuns, type MinuteRun, type RunsQuery, runsIn, runsSteps } from "./minute-runs.ts";
-import { type HistoryMinute, type SeriesQuery, seriesIn, seriesStep, unknownNames } from "./minute-table.ts";
+import {
+  type HistoryMinute,
+  minuteStepsOf,
+  type SeriesQuery,
+  seriesIn,
+  seriesStep,
+  unknownNames,
+} from "./minute-table.ts";
 import { RecentEvents } from "./recent-events.ts";
 import { schema, schemaVersion } from "./schema.ts";
 import { clusterSeries, nodeSeries } from "./series-catalog.ts";
@@ -16,7 +24,7 @@ import { createTrimmer } from "./trimmer.ts";
 export interface SqliteStore extends EventStore {
   /** Stores the averages of a minute soon. */
   addMinute(minute: HistoryMinute): void;
-  /** Averages over steps of whole minutes, about 1,500 of them at most. @throws HistoryError */
+  /** Averages over steps of whole minutes, about 1,500 of them at most; of whole hours where the minutes of a node do not reach. @throws HistoryError */
   series(query: SeriesQuery): Promise<Omit<HistoryAnswer, "schema">>;
   /**
    * When a value of nodes was past a limit, by one-minute averages. It reads the newest hours first, for 15 s at most: `from` is how
@@ -47,7 +55,8 @@ const readRunsMs = 15_000;
 const mostRuns = 200_000;
 
 /**
- * Keeps events for a year and one-minute averages for a year (of a node: 7 days) in a SQLite file that a thread of its own works on.
+ * Keeps events for a year and one-minute averages for a year (of a node: 7 days, and an average an hour for 30 days) in a SQLite
+ * file that a thread of its own works on.
  *
  * @example
  * const store = createSqliteStore({ path: "/var/lib/ringrift/history.db", onProblem: (problem) => console.error(problem) });
@@ -100,8 +109,12 @@ export function createSqliteStore(options: SqliteStoreOptions): SqliteStore {
     series: async (query) => {
       const [unknown] = unknownNames(query);
       if (unknown !== undefined) throw unknownSeries(unknown, query.node);
-      const [columns] = await file.run([seriesStep(query, await layout())]);
-      return seriesIn(query, columns);
+      const found = await layout();
+      const isByHours =
+        query.node !== undefined && hasHours(found) && needsHours(query, (await file.run([reachStep]))[0]);
+      const steps = minuteStepsOf(query, isByHours ? 60 : 1);
+      const [columns] = await file.run([(isByHours ? hourSeriesStep : seriesStep)(query, steps, found)]);
+      return seriesIn(query, steps, columns);
     },
     runs: async (query) => {
       if (!(await layout()).has(`nodeMinute.${query.name}`)) return { from: query.from, runs: [] };

@@ -1,5 +1,7 @@
 import { DatabaseSync } from "node:sqlite";
 import { beforeEach, describe, expect, it } from "vitest";
+import { growthSteps, type Layout, layoutIn, layoutStep } from "./growth.ts";
+import { averageOrders, dueHoursStep } from "./hour-averages.ts";
 import { schema } from "./schema.ts";
 import type { SqlColumns, SqlStep } from "./sqlite-worker.ts";
 import { beginningsStep, trimStep, usageStep } from "./trim.ts";
@@ -13,14 +15,28 @@ const today = 29_000_000;
 const week = 7 * 1440;
 
 function run({ sql, values = [] }: SqlStep): SqlColumns {
-  const [row = {}] = database.prepare(sql).all(...values);
-  return Object.fromEntries(Object.entries(row).map(([name, value]) => [name, [value as number]]));
+  const rows = database.prepare(sql).all(...values);
+  return Object.fromEntries(
+    Object.keys(rows[0] ?? {}).map((name) => [name, rows.map((row) => row[name] as number)]),
+  );
+}
+function layout(): Layout {
+  return layoutIn(run(layoutStep));
+}
+/** @returns how many orders it took */
+function averageHours(): number {
+  for (const step of growthSteps(layout())) run(step);
+  return [...averageOrders(run(dueHoursStep))].map((steps) => steps.map(run)).length;
+}
+function addWords(count: number): void {
+  for (let id = 0; id < count; id += 1)
+    database.prepare("insert into word values (?, ?)").run(id, `gpu-${id}`);
 }
 /** @returns how many slices were deleted */
 function trim(maxBytes: number): number {
-  const beginnings = run(beginningsStep);
+  const beginnings = run(beginningsStep(layout()));
   for (let slices = 0; ; slices += 1) {
-    const step = trimStep(beginnings, run(usageStep), maxBytes);
+    const step = trimStep(beginnings, run(usageStep(layout())), maxBytes);
     if (step === null) return slices;
     run(step);
   }
@@ -64,6 +80,48 @@ describe("old rows", () => {
     const event = Number(firstMinute("event", "seq")) / 60_000;
     expect(event).toBeGreaterThan(today);
     expect(Math.abs(event - Number(firstMinute("nodeMinute")))).toBeLessThan(2100);
-    expect(run(usageStep).bytes?.[0]).toBeLessThanOrEqual(1_500_000);
+    expect(run(usageStep(layout())).bytes?.[0]).toBeLessThanOrEqual(1_500_000);
+  });
+});
+
+describe("the hours of nodes", () => {
+  const hour = Math.floor(today / 60);
+
+  it("are made once for each hour that has ended, for 1,000 nodes at a time", () => {
+    addWords(1500);
+    fillMinutes(hour * 60 + 58, hour * 60 + 62, 1500);
+    expect(averageHours()).toBe(2);
+    expect(averageHours()).toBe(0);
+    expect(run({ sql: "select hour, count(*) as nodes from nodeHour group by 1" })).toEqual({
+      hour: [hour],
+      nodes: [1500],
+    });
+    // As after a clock was set back.
+    fillMinutes(hour * 60, hour * 60 + 1, 1);
+    expect(averageHours()).toBe(2);
+  });
+
+  it("are deleted after 30 days, and not made again of minutes that are still there", () => {
+    addWords(1);
+    for (let later = 0; later <= 730; later += 1)
+      fillMinutes((hour + later) * 60, (hour + later) * 60 + 1, 1);
+    averageHours();
+    trim(1e9);
+    expect([firstMinute("nodeHour", "hour"), firstMinute("averagedHour", "hour")]).toEqual([
+      hour + 9,
+      hour + 9,
+    ]);
+    expect(averageHours()).toBe(0);
+  });
+
+  it("outlive their minutes while the file is too large, but not for ever", () => {
+    addWords(20);
+    fillMinutes(hour * 60, hour * 60 + 6000, 20);
+    averageHours();
+    trim(800_000);
+    expect(firstMinute("nodeMinute")).toBeGreaterThan(hour * 60 + 2000);
+    expect(firstMinute("nodeHour", "hour")).toBe(hour);
+    trim(0);
+    expect(firstMinute("nodeHour", "hour")).toBeNull();
   });
 });

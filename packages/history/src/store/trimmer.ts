@@ -1,9 +1,11 @@
 import { forgetOldEmitters } from "./event-table.ts";
+import { hasHours, type Layout, layoutIn, layoutStep } from "./growth.ts";
 import type { HistoryFile } from "./history-file.ts";
+import { averageOrders, dueHoursStep } from "./hour-averages.ts";
 import type { SqlColumns } from "./sqlite-worker.ts";
 import { beginningsStep, dropStartsSteps, trimStep, usageStep } from "./trim.ts";
 
-/** Deletes old rows, slice by slice, with pauses in which writes and questions have their turn. */
+/** Makes hours of minutes and deletes old rows, slice by slice, with pauses in which writes and questions have their turn. */
 export interface Trimmer {
   /** Begins if the last time was more than a minute ago. */
   startIfDue(): void;
@@ -12,6 +14,10 @@ export interface Trimmer {
 
 const everyMs = 60_000;
 const pauseMs = 50;
+
+function pause(): Promise<void> {
+  return new Promise((resolve) => setTimeout(resolve, pauseMs).unref());
+}
 
 export function createTrimmer(file: HistoryFile, maxBytes: number): Trimmer {
   let dueAt = 0;
@@ -23,17 +29,30 @@ export function createTrimmer(file: HistoryFile, maxBytes: number): Trimmer {
     isRunning = true;
     dueAt = performance.now() + everyMs;
     try {
-      const [beginnings] = await file.run([beginningsStep, forgetOldEmitters]);
-      while (!isStopped && (await trimSlice(beginnings)))
-        await new Promise((resolve) => setTimeout(resolve, pauseMs).unref());
+      const layout = layoutIn((await file.run([layoutStep]))[0]);
+      // A full disk takes no averages, and old rows must go all the same.
+      if (hasHours(layout) && !isStopped) await averageHours().catch(() => {});
+      if (!isStopped) await deleteOldRows(layout);
     } catch {
       // The next write says what is wrong with the file.
     }
     isRunning = false;
   }
+  async function averageHours(): Promise<void> {
+    const [due] = await file.run([dueHoursStep]);
+    for (const steps of averageOrders(due)) {
+      if (isStopped) return;
+      await file.run(steps);
+      await pause();
+    }
+  }
+  async function deleteOldRows(layout: Layout): Promise<void> {
+    const [beginnings] = await file.run([beginningsStep(layout), forgetOldEmitters]);
+    while (!isStopped && (await trimSlice(beginnings, layout))) await pause();
+  }
   /** False when there is no more to delete. */
-  async function trimSlice(beginnings: SqlColumns | undefined): Promise<boolean> {
-    const [usage] = await file.run([usageStep]);
+  async function trimSlice(beginnings: SqlColumns | undefined, layout: Layout): Promise<boolean> {
+    const [usage] = await file.run([usageStep(layout)]);
     const step = trimStep(beginnings, usage, maxBytes);
     const [looked] = await file.run(step === null ? dropStartsSteps(lastStartId) : [step]);
     if (step === null) lastStartId = Number(looked?.lastId?.[0] ?? 0);
