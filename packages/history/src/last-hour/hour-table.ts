@@ -14,8 +14,6 @@ export interface Rows {
 }
 
 export const hourSeconds = 3600;
-/** An hour of a check that runs every 3 s. Past it, the oldest rows go. */
-const maxRows = 1200;
 const rowsAtOnce = 32;
 /** A row begins with the lowest bytes of its time. They are enough, since all rows are within an hour of the newest. */
 const timeBytes = 2;
@@ -23,7 +21,10 @@ const timeRange = 0x10000;
 /** Where the clock went back by more, the rows before it would lie in the future. */
 const maxBackSeconds = 60;
 
-/** The runs of one check in the last hour, a row for each. Times are whole seconds since 1970, and they only go up. */
+/**
+ * The runs of one check in the last hour, a row for each. Times are whole seconds since 1970, and they only go up:
+ * so there are 3,600 rows at most.
+ */
 export class HourTable {
   #columns: readonly Column[];
   #rowBytes: number;
@@ -41,6 +42,8 @@ export class HourTable {
     const wanted = Math.floor(seconds);
     if (wanted < this.#newestAt - maxBackSeconds) this.#rows = 0;
     const at = this.#rows === 0 ? wanted : Math.max(wanted, this.#newestAt + 1);
+    // More than a run a second, or a clock that went back a little.
+    if (at > wanted + 1) return;
     this.#makeRoom(at);
     let place = this.#rows * this.#rowBytes;
     this.#write(place, timeBytes, at % timeRange);
@@ -89,7 +92,7 @@ export class HourTable {
   }
 
   #makeRoom(at: number): void {
-    const old = Math.max(this.#firstAfter(at - hourSeconds), this.#rows + 1 - maxRows);
+    const old = this.#firstAfter(at - hourSeconds);
     if (old > 0) this.#bytes.copyWithin(0, old * this.#rowBytes, this.#rows * this.#rowBytes);
     this.#rows -= old;
     if (this.#rows * this.#rowBytes < this.#bytes.length) return;

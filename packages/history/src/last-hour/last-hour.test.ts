@@ -131,15 +131,19 @@ describe("the runs of a check", () => {
     expect(host("cpuUse", 10)).toEqual([[10, 0.2]]);
   });
 
-  it("are kept for an hour, day after day, and 1,200 of them at most", () => {
+  it("are kept for an hour, day after day", () => {
     const { cpu, host } = createNode();
     for (let at = 0; at <= 100_000; at += 10) cpu(at, (at % 1000) / 1000);
     expect(host("cpuUse", 100_000)).toEqual(
       Array.from({ length: 360 }, (_, index) => 96_410 + index * 10).map((at) => [at, (at % 1000) / 1000]),
     );
     expect(host("cpuUse", 103_595)).toEqual([[100_000, 0]]);
-    for (let at = 200_000; at < 202_000; at += 1) cpu(at, 1);
-    expect(host("cpuUse", 202_000)).toHaveLength(1200);
+  });
+
+  it("have one entry a second where the check runs more often", () => {
+    const { cpu, host } = createNode();
+    for (let at = 0; at < 100; at += 0.125) cpu(at, 1);
+    expect(host("cpuUse", 100).map(([at]) => at)).toEqual(Array.from({ length: 101 }, (_, at) => at));
   });
 
   it("go with their node", () => {

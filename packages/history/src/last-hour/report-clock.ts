@@ -6,7 +6,7 @@ import type { RunTime } from "./byte-rate.ts";
 const lateForSeconds = 5;
 /** Servers pass on reports of an earlier start for a moment. */
 const formerStartSeconds = 30;
-/** No check runs twice in this time. */
+/** Runs that are closer together count as one. */
 const sameRunSeconds = 0.5;
 
 /** Says which reports and runs of one node are new, and when they were by the server's clock. */
@@ -57,7 +57,8 @@ export class ReportClock {
     const isKnown =
       last !== undefined &&
       Math.min(Math.abs(run.at - last.at), Math.abs(observedAt - last.observedAt)) < sameRunSeconds;
+    if (isKnown) return null;
     this.#runs[check] = run;
-    return isKnown ? null : run;
+    return run;
   }
 }
