@@ -33,6 +33,8 @@ export interface HistoryWriterOptions {
 
 /** Half an hour of 2,000 nodes takes 2 MB. */
 const minutesLimit = 30;
+/** Waiting minutes of a small cluster are written together. */
+const rowsPerOrder = 2000;
 /** A program that stops does not wait longer for its last events. */
 const lastWritesMs = 3000;
 
@@ -56,7 +58,7 @@ export function createHistoryWriter(options: HistoryWriterOptions): HistoryWrite
     try {
       while (recent.waiting > 0 || bounds.size > 0 || minutes.length > 0) {
         await writeEvents();
-        await writeMinute();
+        await writeMinutes();
       }
       // Nothing waited, but the file could not be opened or read: is that over?
       if (failure !== null) await run([], () => {});
@@ -81,14 +83,18 @@ export function createHistoryWriter(options: HistoryWriterOptions): HistoryWrite
     for (const known of starts) if (bounds.get(keyOf(known)) === known) bounds.delete(keyOf(known));
   }
 
-  async function writeMinute(): Promise<void> {
-    const [minute] = minutes;
-    if (minute === undefined) return;
-    const [columns] = await file.run([layoutStep]);
-    await run([...growthSteps(layoutIn(columns)), ...minuteSteps(minute)], () => {
-      droppedMinutes += 1;
+  async function writeMinutes(): Promise<void> {
+    let rows = 0;
+    const next = minutes.filter(({ nodes }, index) => {
+      rows += nodes.length;
+      return index === 0 || rows <= rowsPerOrder;
     });
-    if (minutes[0] === minute) minutes.shift();
+    if (next.length === 0) return;
+    const [columns] = await file.run([layoutStep]);
+    await run([...growthSteps(layoutIn(columns)), ...next.flatMap(minuteSteps)], () => {
+      droppedMinutes += next.length;
+    });
+    for (const minute of next) if (minutes[0] === minute) minutes.shift();
   }
 
   /** What can never be stored is given up, so that the rest does not wait behind it. */
