@@ -169,7 +169,7 @@ async function play({ title, watch, seconds, over, begin }: Scene): Promise<void
 
 async function warmUp(): Promise<void> {
   const [first = "", ...others] = servers.map(({ name }) => join(directory, name, "health-server", name));
-  await writeYesterday(join(first, "history.db"), agentCount, gpusOfHost);
+  await writeYesterday(join(first, "history.db"), names, gpusOfHost);
   for (const other of others) cpSync(first, other, { recursive: true });
   for (const server of servers) server.start();
   for (const { agent } of actors) {

@@ -1,8 +1,8 @@
 import { mkdirSync } from "node:fs";
 import { dirname } from "node:path";
-import { setTimeout as delay } from "node:timers/promises";
-import { createSqliteStore, EventLog, type SqliteStore } from "@ringrift/history";
+import { createSqliteStore, EventLog, type HistoryMinute, type SqliteStore } from "@ringrift/history";
 import { createFault, type Fault } from "@ringrift/protocol";
+import { type Doing, pastValues } from "./past-values.ts";
 
 const minutes = 24 * 60;
 
@@ -11,9 +11,8 @@ interface Outage {
   readonly hoursAgo: number;
   readonly minutes: number;
   /** Nodes that took no work. */
-  readonly nodes: number;
-  /** Undefined for more than one. */
-  readonly nodeId?: string;
+  readonly nodes: readonly string[];
+  readonly doing: Doing;
   readonly fault: Fault;
 }
 
@@ -21,67 +20,83 @@ const outages: readonly Outage[] = [
   {
     hoursAgo: 19,
     minutes: 42,
-    nodes: 4,
+    nodes: ["gpu-05", "gpu-06", "gpu-07", "gpu-08"],
+    doing: "silent",
     fault: createFault("nodes_down_together", "rack=r2", "4 nodes with rack=r2 are down"),
   },
   {
     hoursAgo: 7.5,
     minutes: 25,
-    nodes: 1,
-    nodeId: "gpu-09",
+    nodes: ["gpu-09"],
+    doing: "rests",
     fault: createFault("disk_full", "mount:/scratch", "/scratch is full: 0 of 7.0 TiB free"),
   },
   {
     hoursAgo: 3,
     minutes: 70,
-    nodes: 1,
-    nodeId: "gpu-11",
+    nodes: ["gpu-11"],
+    doing: "rests",
     fault: createFault("gpu_lost", "gpu:0000:12:00.0", "GPU 2 fell off the bus (Xid 79)"),
   },
 ];
 
-/** Writes a day's history into the file of a server that has not started yet, so that the page has something to show. */
-export async function writeYesterday(path: string, nodes: number, gpusPerNode: number): Promise<void> {
+/** Writes a month's history into the file of a server that has not started yet, so that the page has something to show. */
+export async function writeYesterday(
+  path: string,
+  nodes: readonly string[],
+  gpusPerNode: number,
+): Promise<void> {
   mkdirSync(dirname(path), { recursive: true });
   const store = createSqliteStore({ path, onProblem: (problem) => console.error(problem) });
   const now = Math.floor(Date.now() / 60_000) * 60;
   await writeEvents(store, now);
-  for (let ago = minutes; ago > 0; ago -= 1) {
-    const down = outages
-      .filter(({ hoursAgo, minutes: long }) => ago <= hoursAgo * 60 && ago > hoursAgo * 60 - long)
-      .reduce((sum, outage) => sum + outage.nodes, 0);
-    const cluster = {
-      score: Math.round(100 - (60 * down) / nodes),
-      nodes,
-      nodesTakingWork: nodes - down,
-      nodesUnknown: 0,
-      gpus: nodes * gpusPerNode,
-      gpusUsable: (nodes - down) * gpusPerNode,
-      criticalAlerts: down > 0 ? 1 : 0,
-      warningAlerts: 0,
-    };
-    const time = now - ago * 60;
-    store.addMinute({ time, cluster, nodes: [], nodeValues: {} });
-    // The store holds only a few minutes that are not written yet.
-    if (ago % 25 === 1) while (!(await isWritten(store, time))) await delay(10);
+  for (let ago = 30 * minutes, count = 1; ago > 0; ago -= gapAt(ago), count += 1) {
+    store.addMinute(minuteOf(now, ago, nodes, gpusPerNode));
+    // The store holds only a few minutes that are not written yet. It answers this once all are.
+    if (count % 25 === 0) await store.ofStart("server-1", 0, 0, 1);
   }
   await store.close();
 }
 
-async function isWritten(store: SqliteStore, time: number): Promise<boolean> {
-  const { series } = await store.series({ from: time, to: time + 60, names: ["score"] });
-  return series[0]?.values[0] != null;
+/** One minute for each step of a chart is enough, and the demo starts sooner. */
+function gapAt(ago: number): number {
+  if (ago > 7 * minutes + 60) return 29;
+  return ago > minutes + 60 ? 7 : 1;
+}
+
+function minuteOf(now: number, ago: number, nodes: readonly string[], gpusPerNode: number): HistoryMinute {
+  const open = outages.filter(
+    ({ hoursAgo, minutes: long }) => ago <= hoursAgo * 60 && ago > hoursAgo * 60 - long,
+  );
+  const doings = nodes.map((node) => open.find((outage) => outage.nodes.includes(node))?.doing ?? "trains");
+  const down = doings.filter((doing) => doing !== "trains").length;
+  const time = now - ago * 60;
+  const nodeValues = pastValues(doings, time / 60);
+  const uses = nodeValues.gpuUse.filter((use) => !Number.isNaN(use));
+  const cluster = {
+    score: Math.round(100 - (60 * down) / nodes.length),
+    nodes: nodes.length,
+    nodesTakingWork: nodes.length - down,
+    nodesUnknown: 0,
+    gpus: nodes.length * gpusPerNode,
+    gpusUsable: (nodes.length - down) * gpusPerNode,
+    criticalAlerts: down > 0 ? 1 : 0,
+    warningAlerts: 0,
+    gpuUse: uses.reduce((sum, use) => sum + use, 0) / uses.length,
+  };
+  return { time, cluster, nodes, nodeValues };
 }
 
 async function writeEvents(store: SqliteStore, now: number): Promise<void> {
   let time = now - minutes * 60;
   const log = new EventLog({ emitter: "server-1", start: time * 1000, store, wallSeconds: () => time });
   await log.open();
-  for (const [index, { hoursAgo, minutes: long, nodeId, fault }] of outages.entries()) {
+  for (const [index, { hoursAgo, minutes: long, nodes, fault }] of outages.entries()) {
     const { kind, subject, severity, summary, action } = fault;
+    const [nodeId = ""] = nodes;
     const alert = {
       alertId: `demo${index}`,
-      ...(nodeId === undefined ? {} : { nodeId }),
+      ...(nodes.length === 1 ? { nodeId } : {}),
       ...{ kind, subject, severity, summary, action, returns: 0 },
     };
     time = now - hoursAgo * 3600;
