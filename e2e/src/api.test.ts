@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { TrainingHost } from "@ringrift/local/training-host";
+import type { NodeHour } from "@ringrift/protocol";
 import { Validator } from "@seriousme/openapi-schema-validator";
 import { Ajv2020 } from "ajv/dist/2020.js";
 import { afterAll, beforeAll, expect, it } from "vitest";
@@ -127,4 +128,27 @@ it("calls that change a node or a daemon answer as they are described", async ()
   for (const act of ["accept", "retire", "unretire"])
     found.push(await differences("POST", `/v1/nodes/{id}/${act}`));
   expect(found.flat()).toEqual([]);
+});
+
+it("the last hour of a node has the values that its real checks took", async () => {
+  const hour = await waitFor("a run of each check", async () => {
+    const answer = (await (
+      await fetch(`${cluster.servers[0]?.url}/v1/nodes/agent-1/hour`)
+    ).json()) as NodeHour;
+    return [...answer.gpus, ...answer.host].every(({ at }) => at.length > 0) ? answer : null;
+  });
+  const gpus = hour.gpus.flatMap(({ use, celsius, memory, watts }) => [
+    use[0],
+    celsius[0],
+    memory[0],
+    watts[0],
+  ]);
+  expect(gpus).toEqual(new Array(8 * 4).fill(expect.any(Number)));
+  // A rate needs two runs.
+  expect(hour.host.map(({ values }) => values[0])).toEqual([
+    expect.any(Number),
+    expect.any(Number),
+    null,
+    null,
+  ]);
 });

@@ -10,6 +10,7 @@ import {
   nodeHourSchemaName,
   type OpenFault,
 } from "@ringrift/protocol";
+import { gpuRun } from "./gpu-run.ts";
 import { quietMember, quietMesh } from "./quiet-mesh.ts";
 
 const gpusOfEach = 8;
@@ -84,7 +85,11 @@ export async function startLargeFleet(nodes: number): Promise<LargeFleet> {
     seq += 1;
     const next = reportOf(index, seq, faults.get(index) ?? []);
     overview.applyReport(ids[index] ?? "", next);
-    lastHour.take(ids[index] ?? "", next, nowSeconds());
+    lastHour.take(
+      ids[index] ?? "",
+      { ...next, checks: [gpuRun(next.gpus ?? [], next.sentAt)] },
+      nowSeconds(),
+    );
   };
   for (const index of ids.keys()) report(index);
   overview.tick();

@@ -1,5 +1,5 @@
 // core: pure
-import type { GpuHourAnswer, GpuStatus, NodeHour } from "@ringrift/protocol";
+import type { GpuHourAnswer, NodeHour } from "@ringrift/protocol";
 import { type Column, HourTable, hourSeconds } from "./hour-table.ts";
 
 const same = (value: number): number => value;
@@ -14,26 +14,21 @@ const nextRunSeconds = 45;
 export class GpuRuns {
   /** In the order of the table's columns. A GPU that is no longer listed stays while it has values. */
   #busIds: readonly string[] = [];
-  #isListed: readonly boolean[] = [];
-  /** The row of the next run: a report leaves the GPUs out where they are as before. */
-  #next = new Float32Array(0);
+  /** Those that the node names, lost ones too. */
+  #listed: readonly string[] = [];
   #table = new HourTable([]);
 
-  /** Takes over how the GPUs are. @param gpus null where that is unknown */
-  set(gpus: readonly GpuStatus[] | null, wallSeconds: number): void {
-    if (gpus?.some(({ busId }) => !this.#busIds.includes(busId))) this.#addGpus(gpus, wallSeconds);
-    this.#next.fill(Number.NaN);
-    if (gpus === null) return;
-    this.#isListed = this.#busIds.map((busId, index) => {
-      const gpu = gpus.find((each) => each.busId === busId);
-      if (gpu !== undefined) this.#next.set(valuesOf(gpu), index * ofGpu.length);
-      return gpu !== undefined;
-    });
+  /** Takes over which GPUs the node has. */
+  list(busIds: readonly string[], wallSeconds: number): void {
+    this.#include(busIds, wallSeconds);
+    this.#listed = this.#busIds.filter((busId) => busIds.includes(busId));
   }
 
-  /** nvidia-smi has run, and found what was set last. */
-  ran(at: number): void {
-    if (this.#busIds.length > 0) this.#table.add(at, this.#next);
+  /** Takes one run of nvidia-smi. @param values by bus id */
+  add(at: number, values: ReadonlyMap<string, readonly number[]>): void {
+    this.#include([...values.keys()], at);
+    const row = this.#busIds.flatMap((busId) => values.get(busId) ?? ofGpu.map(() => Number.NaN));
+    if (row.length > 0) this.#table.add(at, row);
   }
 
   /** In the order of the bus ids, which is the same on every server. */
@@ -62,35 +57,28 @@ export class GpuRuns {
     });
   }
 
-  #addGpus(gpus: readonly GpuStatus[], wallSeconds: number): void {
-    const all = new Set([...gpus.map(({ busId }) => busId), ...this.#kept(wallSeconds)]);
+  #include(wanted: readonly string[], wallSeconds: number): void {
+    const first = wanted.slice(0, maxGpus);
+    if (first.every((busId) => this.#busIds.includes(busId))) return;
+    const all = new Set([...first, ...this.#kept(wallSeconds)]);
     const busIds = [...all].slice(0, maxGpus).sort();
     this.#table = this.#table.withColumns(
       busIds.flatMap(() => ofGpu),
       busIds.flatMap((busId) => this.#columnsOf(busId)),
     );
     this.#busIds = busIds;
-    this.#next = new Float32Array(busIds.length * ofGpu.length);
   }
 
   #kept(wallSeconds: number): readonly string[] {
     const { column } = this.#table.after(wallSeconds - hourSeconds);
     const hasValue = (index: number): boolean => column(index).some((value) => value !== null);
-    return this.#busIds.filter((busId, gpu) => this.#isListed[gpu] || this.#columnsOf(busId).some(hasValue));
+    return this.#busIds.filter(
+      (busId) => this.#listed.includes(busId) || this.#columnsOf(busId).some(hasValue),
+    );
   }
 
   #columnsOf(busId: string): readonly number[] {
     const gpu = this.#busIds.indexOf(busId);
     return ofGpu.map((_, index) => (gpu < 0 ? -1 : gpu * ofGpu.length + index));
   }
-}
-
-function valuesOf(gpu: GpuStatus): readonly number[] {
-  const unknown = Number.NaN;
-  return [
-    (gpu.utilizationRatio ?? unknown) * 100,
-    gpu.temperatureCelsius ?? unknown,
-    ((gpu.memoryUsedBytes ?? unknown) / (gpu.memoryTotalBytes ?? unknown)) * 100,
-    gpu.powerWatts ?? unknown,
-  ];
 }

@@ -38,7 +38,7 @@ export class HourTable {
   }
 
   /** @param values one for each column; null and not a number are unknown */
-  add(seconds: number, values: ArrayLike<number | null>): void {
+  add(seconds: number, values: readonly (number | null)[]): void {
     const wanted = Math.floor(seconds);
     if (wanted < this.#newestAt - maxBackSeconds) this.#rows = 0;
     const at = this.#rows === 0 ? wanted : Math.max(wanted, this.#newestAt + 1);

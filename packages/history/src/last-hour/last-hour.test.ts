@@ -33,12 +33,30 @@ function createNode() {
     send,
     host,
     values: (name: string, now: number) => host(name, now).map(([, value]) => value),
-    cpu: (at: number, use: number | null, sending?: Sending) => {
-      const resources = { cpuCores: 8, memoryUsedRatio: 0.5, gpuUtilizationRatio: null };
-      send(at, [{ check: "cpu" }], { resources: { ...resources, cpuUtilizationRatio: use } }, sending);
-    },
-    gpus: (at: number, gpus: readonly GpuStatus[] | null) => send(at, [{ check: "gpu" }], { gpus }),
+    cpu: (at: number, use: number | null, sending?: Sending) =>
+      send(at, [{ check: "cpu", readings: readingsOf({ cpu_utilization_ratio: use }) }], {}, sending),
+    gpus: (at: number, gpus: readonly GpuStatus[] | null) => send(at, [gpuRun(gpus ?? [])], { gpus }),
   };
+}
+
+function readingsOf(values: Record<string, number | null>, labels = {}): readonly Reading[] {
+  return Object.entries(values).map(([name, value]) => ({ name, labels, source: "", observedAt: 0, value }));
+}
+
+/** nvidia-smi numbers the GPUs that answer. */
+function gpuRun(gpus: readonly GpuStatus[]): Run {
+  const listed = gpus.filter(({ utilizationRatio }) => utilizationRatio !== null);
+  const readings = listed.flatMap((each, index) => {
+    const values = {
+      gpu_utilization_ratio: each.utilizationRatio,
+      gpu_memory_used_bytes: each.memoryUsedBytes,
+      gpu_memory_total_bytes: each.memoryTotalBytes,
+      gpu_temperature_celsius: each.temperatureCelsius,
+      gpu_power_watts: each.powerWatts,
+    };
+    return readingsOf(values, { gpu: String(index) });
+  });
+  return { check: "gpu", readings, details: { gpus: listed.map(({ busId }, index) => ({ index, busId })) } };
 }
 
 function gpu(busId: string, use: number | null): GpuStatus {
@@ -68,18 +86,20 @@ const ports = (values: Record<string, number>): Run =>
   counters("infiniband", "infiniband_bytes_total", "port", values);
 
 describe("the runs of a check", () => {
-  it("each have an entry, also where the report leaves out a value that has not changed", () => {
+  it("each have an entry, which is null where the run had no value", () => {
     const { cpu, send, host } = createNode();
     cpu(0, 0.1234);
-    send(5, [{ check: "memory" }]);
-    send(10, [{ check: "cpu" }]);
-    cpu(20, null);
+    send(5, [
+      { check: "memory", readings: readingsOf({ memory_total_bytes: 8, memory_available_bytes: 2 }) },
+    ]);
+    cpu(10, 0.1234);
+    send(20, [{ check: "cpu", state: "unknown" }]);
     expect(host("cpuUse", 500)).toEqual([
       [0, 0.1234],
       [10, 0.1234],
       [20, null],
     ]);
-    expect(host("memoryUse", 500)).toEqual([[5, 0.5]]);
+    expect(host("memoryUse", 500)).toEqual([[5, 0.75]]);
     expect(host("cpuUse", 500, start + 10)).toEqual([[20, null]]);
   });
 
@@ -99,13 +119,6 @@ describe("the runs of a check", () => {
     cpu(20, 0.3, { seq: 1, startedAt: 2 });
     cpu(15, 0.9, { seq: 8, arrivesAt: 21 });
     expect(values("cpuUse", 30)).toEqual([0.2, 0.3]);
-  });
-
-  it("take no value from the agent's start before", () => {
-    const { cpu, send, values } = createNode();
-    cpu(0, 0.2);
-    send(10, [{ check: "cpu" }], {}, { startedAt: 2 });
-    expect(values("cpuUse", 30)).toEqual([0.2, null]);
   });
 
   it("have the server's time, whatever the node's clock says and however long a report waited", () => {
@@ -170,6 +183,16 @@ describe("GPUs", () => {
         memory: [75, null],
         watts: [1180, null],
       },
+    ]);
+  });
+
+  it("get no old value where the report that told of their loss never came", () => {
+    const { hour, gpus, send } = createNode();
+    gpus(0, [gpu("b", 0.9), gpu("c", 0.2)]);
+    send(60, [gpuRun([gpu("c", 0.2)])]);
+    expect(hour.of("a", start + 60).gpus.map(({ use }) => use)).toEqual([
+      [90, null],
+      [20, 20],
     ]);
   });
 

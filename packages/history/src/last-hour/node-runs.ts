@@ -1,10 +1,11 @@
 // core: pure
-import type { CheckReport, NodeHour, NodeReport, NodeResources } from "@ringrift/protocol";
+import type { CheckReport, NodeHour, NodeReport } from "@ringrift/protocol";
 import { nodeSeries } from "../store/series-catalog.ts";
 import { ByteRate, diskCounters, infinibandCounters, interfaceCounters, type RunTime } from "./byte-rate.ts";
 import { GpuRuns } from "./gpu-runs.ts";
 import { type Column, HourTable } from "./hour-table.ts";
 import { ReportClock } from "./report-clock.ts";
+import { cpuUse, gpuValues, memoryUse } from "./run-values.ts";
 
 const ratio: readonly Column[] = [
   { bytes: 2, encode: (value) => value * 10_000, decode: (stored) => stored / 10_000 },
@@ -33,8 +34,6 @@ export class NodeRuns {
     diskRate: new HourTable(rate),
     networkRate: new HourTable(rate),
   };
-  /** A report leaves them out where they are as before. */
-  #resources: NodeResources | null = null;
   #rates = newRates();
   /** Of the last run; null where it is unknown, and undefined for a node without such counters. */
   #infinibandRate: number | null | undefined;
@@ -47,9 +46,11 @@ export class NodeRuns {
       this.#rates = newRates();
       this.#infinibandRate = undefined;
     }
-    const isWhole = report.full || order === "first";
-    if (isWhole || report.gpus !== undefined) this.gpus.set(report.gpus ?? null, wallSeconds);
-    if (isWhole || report.resources !== undefined) this.#resources = report.resources ?? null;
+    if (report.gpus)
+      this.gpus.list(
+        report.gpus.map(({ busId }) => busId),
+        wallSeconds,
+      );
     for (const name of checkNames) {
       const check = report.checks.find((each) => each.check === name);
       const run = check === undefined ? null : this.clock.newRun(check);
@@ -69,13 +70,14 @@ export class NodeRuns {
     return this.#host[name].newest(seconds);
   }
 
-  #add({ check, state, readings }: CheckReport, run: RunTime): void {
-    const add = (name: HostName, value: number | null = null): void => this.#host[name].add(run.at, [value]);
-    if (check === "gpu") this.gpus.ran(run.at);
-    else if (check === "cpu") add("cpuUse", this.#resources?.cpuUtilizationRatio);
-    else if (check === "memory") add("memoryUse", this.#resources?.memoryUsedRatio);
+  #add(found: CheckReport, run: RunTime): void {
+    const { check, state, readings } = found;
+    const add = (name: HostName, value: number | null): void => this.#host[name].add(run.at, [value]);
+    if (check === "gpu") this.gpus.add(run.at, gpuValues(found));
+    else if (check === "cpu") add("cpuUse", cpuUse(found));
+    else if (check === "memory") add("memoryUse", memoryUse(found));
     else if (check === "disk-io") add("diskRate", this.#rates.disks.next(diskCounters(readings), run));
-    else if (check === "network") add("networkRate", this.#networkRate({ state, readings }, run));
+    else if (check === "network") add("networkRate", this.#networkRate(found, run));
     else {
       const counters = infinibandCounters(readings);
       const hasFailed = state === "unknown" && this.#infinibandRate !== undefined;
@@ -85,7 +87,7 @@ export class NodeRuns {
   }
 
   /** Unknown while one of its two parts is: the other one alone may be a thousandth of it. */
-  #networkRate({ state, readings }: Pick<CheckReport, "state" | "readings">, run: RunTime): number | null {
+  #networkRate({ state, readings }: CheckReport, run: RunTime): number | null {
     const ports = this.#infinibandRate;
     const counters = interfaceCounters(readings, ports !== undefined);
     const interfaces = this.#rates.interfaces.next(counters, run);
