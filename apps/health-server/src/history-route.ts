@@ -49,7 +49,7 @@ export function addHistoryRoute(app: EndpointsApp, { store, lastHour, wallSecond
     parameters: {
       from: pastSeconds.describe("Seconds since 1970. Without it, one day before `to`."),
       to: pastSeconds.describe("Seconds since 1970. Without it, now."),
-      node: "The curves of this node instead of those of the cluster. Where `from` is more than 7 days ago, steps are whole hours.",
+      node: "The curves of this node instead of those of the cluster. Its minutes are kept for 7 days. Where they do not reach, steps are whole hours.",
       series: "Only these curves, separated by commas, such as `score,gpusUsable`.",
     },
     answers: { 200: historyAnswerSchema, 503: "The history cannot be read now." },
