@@ -2,6 +2,7 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { DatabaseSync } from "node:sqlite";
 import { createSqliteStore, type SqliteStore } from "@ringrift/history";
 import { afterEach, beforeEach, expect, it } from "vitest";
 
@@ -53,6 +54,37 @@ it("on a full disk events wait and can be read, and are stored once there is roo
   await expect.poll(() => store.problem()).toBeNull();
   expect(await countStored(store)).toBe(3000);
   expect(problems).toEqual([expect.stringContaining("Free some space on its disk.")]);
+});
+
+it("from a read-only disk, a file that has no hours and no rates yet gives its minutes", async () => {
+  const earlier = createStore();
+  await earlier.open();
+  await earlier.close();
+  const database = new DatabaseSync(join(disk, "history.db"));
+  database.exec(`insert into word values (1, 'gpu-1'); insert into clusterMinute (minute) values (0);
+    insert into nodeMinute (minute, node, gpuPower) values (0, 1, 700)`);
+  database.close();
+  execFileSync("mount", ["-o", "remount,ro", disk]);
+  const store = createStore();
+  store.addMinute({
+    time: 60,
+    cluster: {},
+    nodes: ["gpu-1"],
+    nodeValues: { diskRate: Float32Array.of(5e6) },
+  });
+  await expect.poll(() => store.problem()).not.toBeNull();
+  const values = async (): Promise<unknown> => {
+    const { series } = await store.series({
+      from: 0,
+      to: 120,
+      node: "gpu-1",
+      names: ["gpuPower", "diskRate"],
+    });
+    return series.flatMap((each) => each.values);
+  };
+  expect(await values()).toEqual([700, null, null, null]);
+  execFileSync("mount", ["-o", "remount,rw", disk]);
+  await expect.poll(values).toEqual([700, null, null, 5e6]);
 });
 
 it("from a disk that has become read-only, a program that starts reads what is there", async () => {
