@@ -7,6 +7,7 @@ import { killWriters } from "@ringrift/e2e/history-kills";
 import { eventsCommand } from "./events-command.ts";
 import { type Figure, median } from "./figure.ts";
 import type { HistoryCost } from "./history-load.ts";
+import { monthOfNodes } from "./history-month.ts";
 import { manyEvents } from "./many-events.ts";
 import { serversKilled } from "./servers-killed.ts";
 
@@ -18,6 +19,8 @@ export async function run(): Promise<Figure[]> {
   try {
     console.error("  the history of 2,000 nodes");
     const costs = cost(join(folder, "load.db"));
+    console.error("  a month of 1,000 nodes, beside a week of the released version");
+    const month = await monthOfNodes();
     console.error("  ten million events");
     const server = "server-1";
     const questions = [
@@ -25,7 +28,7 @@ export async function run(): Promise<Figure[]> {
       ...(await eventsCommand(folder, server)),
     ];
     console.error(`  ${kills} killed writers`);
-    return [...costs, ...questions, ...(await killed()), ...(await serversKilled())];
+    return [...costs, ...month, ...questions, ...(await killed()), ...(await serversKilled())];
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }

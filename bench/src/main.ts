@@ -52,7 +52,7 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
   },
   history: {
     measures:
-      "what history costs 2,000 nodes, what 200 killed servers lose, and a question to ten million events",
+      "what history costs 2,000 nodes, a month of 1,000 nodes, what 200 killed servers lose, and a question to ten million events",
     load: () => import("./history.ts"),
   },
   notify: {
