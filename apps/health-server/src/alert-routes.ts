@@ -20,7 +20,7 @@ export interface AlertParts {
   /** The worst first, with what operators said; null while this server does not know them. */
   alerts(): readonly AlertRow[] | null;
   /** Those that were resolved from that time on, in seconds since 1970. */
-  pastAlerts(since: number): Promise<readonly AlertRow[]>;
+  pastAlerts(since: number, node?: string): Promise<readonly AlertRow[]>;
   /** Has the servers agree on it; `alerts` shows it afterwards. @throws RingRiftError */
   propose(proposal: Proposal): Promise<unknown>;
   readonly token: string | null;
@@ -48,7 +48,7 @@ export function addAlertRoutes(app: EndpointsApp, parts: AlertParts): void {
     answers: { 200: alertListSchema, 503: alertsUnknownYet },
     handle: async ({ since, node }) => {
       const open = alerts() ?? refuseUnknownAlerts();
-      const rows = since === undefined ? open.filter(isOpen) : withPast(open, await pastAlerts(since));
+      const rows = since === undefined ? open.filter(isOpen) : withPast(open, await pastAlerts(since, node));
       return listOf(rows.filter((row) => node === undefined || row.node === node));
     },
   });

@@ -35,7 +35,7 @@ export function addOperatorDecisions(app: EndpointsApp, work: RegularWork, parts
     token,
     wallSeconds,
   };
-  addAlertRoutes(app, { ...shared, pastAlerts: (since) => readPastAlerts(events, since) });
+  addAlertRoutes(app, { ...shared, pastAlerts: (since, node) => readPastAlerts(events, since, node) });
   addSilenceRoutes(app, { ...shared, decisions, nodes: () => orchestrator.getNodes() });
   addReceiverRoutes(app, { ...shared, messages });
   work.every(tidyEveryMs, () => {
