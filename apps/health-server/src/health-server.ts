@@ -56,6 +56,7 @@ export async function startHealthServer(
     publishRetired: (retired) => mesh.publishRetired(retired),
     saved: cluster.load(),
     receivers: people.receivers,
+    hasAlertmanager: people.hasAlertmanager,
     ownHost: () => ownHost(config),
     moreFaults: people.faults,
   });

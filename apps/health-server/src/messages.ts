@@ -22,6 +22,7 @@ export interface MessageParts {
 export class ServerMessages {
   readonly #parts: MessageParts;
   #messages: AlertMessages | null = null;
+  #settings: () => readonly ReceiverSettings[] = () => [];
 
   constructor(parts: MessageParts) {
     this.#parts = parts;
@@ -29,6 +30,7 @@ export class ServerMessages {
 
   /** Names of those who get messages. */
   readonly receivers = (): readonly string[] => this.#messages?.receivers() ?? [];
+  readonly hasAlertmanager = (): boolean => this.#settings().some(({ type }) => type === "alertmanager");
   /** Receivers that take no messages. */
   readonly faults = (): readonly OpenFault[] => this.#messages?.faults() ?? [];
 
@@ -38,12 +40,16 @@ export class ServerMessages {
    */
   start(overview: Overview, rules: () => AlertRules): AlertMessages {
     const { config, clock, page, mesh, file } = this.#parts;
+    this.#settings = remembered(
+      () => [rules().receivers, overview.operatorDecisions().receivers],
+      allReceivers,
+    );
     const messages = new AlertMessages({
       cluster: config.clusterId,
       nodeId: config.nodeId,
       servers: () => ({ ...mesh.status(), isWaking: mesh.isWaking() }),
       alerts: () => overview,
-      receivers: remembered(() => [rules().receivers, overview.operatorDecisions().receivers], allReceivers),
+      receivers: this.#settings,
       pageUrl: config.publicUrl ?? pageOf(page),
       nowSeconds: clock.nowSeconds,
       wallSeconds: clock.wallSeconds,

@@ -12,7 +12,7 @@ export { composeGpus } from "./gpus.ts";
 export { jobFaults } from "./job-faults.ts";
 export { composeJobs, concernsJob, hitJobs, mostHitJobs, progressOf } from "./jobs.ts";
 export { byRoleAndId } from "./order.ts";
-export { composeResources } from "./resource-list.ts";
+export { composeResources, isGpuBusy } from "./resource-list.ts";
 export {
   countedAgents,
   gpuCounts,

@@ -57,7 +57,7 @@ function remark({ node, gpus }: Use, reason: string | null): ResourceRemark[] {
 function useOf(node: NodeHealth, isUsable: boolean): Use {
   const { resources, gpus } = node;
   const healthy = isUsable ? (gpus ?? []).filter(({ state }) => state === "healthy") : [];
-  const busy = healthy.map((gpu) => isBusy(gpu, node));
+  const busy = healthy.map((gpu) => isGpuBusy(gpu, node));
   return {
     node,
     isUsable,
@@ -73,7 +73,7 @@ function useOf(node: NodeHealth, isUsable: boolean): Use {
 }
 
 /** It computes, or somebody's work is on it; null where one of both is not known, as on a Jetson. */
-function isBusy({ busId, utilizationRatio: use }: GpuStatus, { jobs }: NodeHealth): boolean | null {
+export function isGpuBusy({ busId, utilizationRatio: use }: GpuStatus, { jobs }: NodeHealth): boolean | null {
   if (jobs?.some(({ processes }) => processes.some(({ gpu }) => gpu === busId)) === true) return true;
   if (use !== null && use >= underutilized.gpu) return true;
   return jobs === null || use === null ? null : false;

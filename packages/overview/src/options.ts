@@ -37,6 +37,8 @@ export interface OverviewOptions {
   readonly saved?: SavedOverview | null;
   /** Names of those who get messages about alerts. */
   readonly receivers?: () => readonly string[];
+  /** Whether an Alertmanager sends them. */
+  readonly hasAlertmanager?: () => boolean;
   /** This host. By default no other program reaches it. */
   readonly ownHost?: () => OwnHost;
   /** Faults of the cluster that this program finds besides. */

@@ -109,6 +109,15 @@ export {
   liveSummarySchema,
 } from "./api/live.ts";
 export {
+  type LiveHome,
+  type LiveHost,
+  type LiveJob,
+  type LiveNodePage,
+  liveHomeSchema,
+  liveNodePageSchema,
+  liveNodePageSchemaName,
+} from "./api/live-home.ts";
+export {
   maxMeshEntries,
   type StatusLeadership,
   type StatusLink,

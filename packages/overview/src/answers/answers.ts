@@ -18,6 +18,7 @@ import {
   isJobCalled,
   type JobDetail,
   type JobList,
+  type JobRow,
   type LiveSummary,
   type NodeHealth,
   type PastJobList,
@@ -37,6 +38,7 @@ import { statusFamilies } from "./families.ts";
 import { composeFirstRun } from "./first-run/first-run.ts";
 import { composeHeadline, waitingHeadline } from "./headline.ts";
 import { composeJobDetail } from "./job-detail.ts";
+import { createLiveAnswers, type LiveAnswers, receiversOf } from "./live/live-answers.ts";
 import { composeLiveSummary } from "./live/live-summary.ts";
 import { statusMember } from "./mesh-view.ts";
 import { ownFaults } from "./own-faults.ts";
@@ -52,7 +54,7 @@ import {
 } from "./status.ts";
 
 /** What screens, programs and Prometheus read. Each answer is composed when it is asked for. */
-export interface Answers {
+export interface Answers extends LiveAnswers {
   /**
    * The alerts with the decisions of operators; null while a server that has just started knows
    * none.
@@ -68,10 +70,8 @@ export interface Answers {
   daemons(): StatusDocument["daemons"];
   pipeline(): StatusDocument["pipeline"];
   status(): StatusDocument;
-  /** The first screen of the page; `scheduler` is who gives work to the nodes. */
-  live(scheduler: Scheduler | null): LiveSummary;
-  /** Every agent that is not retired, in any order. */
-  fleet(): readonly NodeHealth[];
+  /** The first screen of the page; `scheduler` is who gives work to the nodes, and `jobs` are those that faults may hit. */
+  live(scheduler: Scheduler | null, jobs?: readonly JobRow[]): LiveSummary;
   /** Every GPU of the nodes that this process answers for. */
   gpus(): GpuList;
   /** What the nodes have to offer, and how much of it is used. */
@@ -148,7 +148,7 @@ export function createAnswers(options: OverviewOptions, known: KnownCluster): An
             headline,
             nodes: known.ownNodes(),
             ownHost: options.ownHost?.() ?? { address: null, joinOptions: null },
-            hasReceivers: (options.receivers?.() ?? []).length > 0,
+            hasReceivers: receiversOf(options) !== "none",
           })
         : undefined;
     return { headline, view, ownFaults: own, alerts, firstRun };
@@ -183,7 +183,8 @@ export function createAnswers(options: OverviewOptions, known: KnownCluster): An
     daemons: () => statusDaemons(nodesInUse(sortedNodes(), identity.id)),
     pipeline: () => statusPipeline(known.gate(), nodesInUse(sortedNodes(), identity.id), thresholds),
     status,
-    live: (scheduler) => {
+    ...createLiveAnswers(options, known),
+    live: (scheduler, jobs = []) => {
       const { leaderId, quorum } = options.mesh();
       const nodes = new Map(orchestrator.getNodes().map((node) => [node.id, node]));
       return composeLiveSummary({
@@ -194,10 +195,11 @@ export function createAnswers(options: OverviewOptions, known: KnownCluster): An
         pipeline: statusPipeline(known.gate(), [], thresholds),
         node: (id) => nodes.get(id) ?? null,
         scheduler,
+        jobs,
+        receivers: receiversOf(options),
         wallSeconds: wallSeconds(),
       });
     },
-    fleet: () => known.ownNodes().filter(({ role, retired }) => role === "agent" && retired === null),
     gpus: () => composeGpus(known.ownNodes(), { nowSeconds: nowSeconds(), wallSeconds: wallSeconds() }),
     resources: () =>
       composeResources({

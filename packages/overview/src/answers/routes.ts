@@ -23,6 +23,16 @@ import {
 import type { Overview } from "../overview.ts";
 import { addEventRoute } from "./event-route.ts";
 
+export function unknownNode(id: string, identity: Overview["identity"]): RingRiftError {
+  return new RingRiftError(`There is no node ${id}.`, {
+    code: "NODE_UNKNOWN",
+    nextStep:
+      identity.role === "server"
+        ? "List all nodes with: ringrift nodes"
+        : `This agent answers for ${identity.id} only. Ask a health-server for other nodes.`,
+  });
+}
+
 /** The reading routes under `/v1`, the same on servers and agents, all answered from memory. */
 export function addReadingRoutes(app: EndpointsApp, overview: Overview): void {
   const addRoute = routeAdder(app, "cluster", {
@@ -48,13 +58,7 @@ export function addReadingRoutes(app: EndpointsApp, overview: Overview): void {
       const node = overview.node(id);
       const drain = overview.recovery().drains.find((each) => each.node === id) ?? null;
       if (node !== null) return { schema: nodeDetailSchemaName, node, drain };
-      throw new RingRiftError(`There is no node ${id}.`, {
-        code: "NODE_UNKNOWN",
-        nextStep:
-          overview.identity.role === "server"
-            ? "List all nodes with: ringrift nodes"
-            : `This agent answers for ${overview.identity.id} only. Ask a health-server for other nodes.`,
-      });
+      throw unknownNode(id, overview.identity);
     },
   });
   addRoute("GET /v1/gpus", {

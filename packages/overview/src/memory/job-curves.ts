@@ -18,6 +18,9 @@ export class JobCurves {
   readonly #curves = new Map<string, Curve>();
   #at = Number.NEGATIVE_INFINITY;
 
+  /** Whether any job has told its steps since this program started. */
+  hasSeenSteps = false;
+
   /** True when the next points are due. */
   isDue(now: number): boolean {
     return now - this.#at >= everySeconds;
@@ -29,6 +32,7 @@ export class JobCurves {
     for (const [key, { judged }] of jobs) {
       const { step, loss, checkpoint } = judged;
       if (step === null) continue;
+      this.hasSeenSteps = true;
       const curve = this.#curves.get(key) ?? { points: [], checkpoints: [] };
       if (!this.#curves.has(key) && this.#curves.size >= maxJobs) continue;
       this.#curves.set(key, curve);

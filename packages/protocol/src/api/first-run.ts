@@ -15,23 +15,23 @@ const amount = z.object({
 /** What a host has of something, in words: "CPU", "12 %", "of 8 cores busy". */
 export interface HostAmount extends Shape<typeof amount> {}
 
-const check = z.object({
+export const namedCheckSchema = z.object({
   name: text,
   /** `unknown` also for a check that has not run yet. */
   state: z.enum(signalStates),
   text,
 });
 /** A check in plain words. */
-export interface NamedCheck extends Shape<typeof check> {}
+export interface NamedCheck extends Shape<typeof namedCheckSchema> {}
 
-const step = z.object({
+export const nextStepSchema = z.object({
   title: text,
   /** Its commands stand between backticks. */
   text,
   /** What to type, each with what it is for; empty where one says all. */
   commands: z.array(z.object({ label: text, command: text })),
 });
-export interface NextStep extends Shape<typeof step> {}
+export interface NextStep extends Shape<typeof nextStepSchema> {}
 
 export const firstRunSchema = z
   .object({
@@ -40,8 +40,8 @@ export const firstRunSchema = z
     /** How many checks passed, and that there is no GPU. */
     text,
     /** Null for several nodes, and for one that does not answer. The worst check comes first. */
-    host: z.object({ id: text, amounts: z.array(amount), checks: z.array(check) }).nullable(),
-    steps: z.array(step),
+    host: z.object({ id: text, amounts: z.array(amount), checks: z.array(namedCheckSchema) }).nullable(),
+    steps: z.array(nextStepSchema),
   })
   .meta({
     id: "FirstRun",

@@ -3,10 +3,13 @@ import { faultSchema } from "../faults/fault.ts";
 import { faultSeverities } from "../faults/fault-severity.ts";
 import { nodeStates } from "../health/health.ts";
 import { clusterScoreSchema, nodeCountsSchema } from "../messages/leader-view.ts";
+import { jobOwnerSchema } from "../messages/node-job.ts";
 import { drainSchema } from "../messages/recovery.ts";
 import type { Shape } from "../shape.ts";
 import { stateTones } from "../words/state-text.ts";
+import { alertRowSchema } from "./alerts.ts";
 import { firstRunSchema } from "./first-run.ts";
+import { jobDetailSchema } from "./job-detail.ts";
 
 const text = z.string();
 const seconds = z.number();
@@ -23,7 +26,15 @@ const handling = z.object({
 /** The person who handles the fault, or silenced it for a while. */
 export interface LiveHandling extends Shape<typeof handling> {}
 
-const need = z.object({
+const cost = z.object({
+  /** Those of its nodes that take no work. */
+  gpus: z.number(),
+  /** The first jobs that still run there. `stoppedAt`: since when the fault holds it up. `savedAt`: its last checkpoint. */
+  jobs: z.array(jobOwnerSchema.extend({ command: text, gpus: z.number(), stoppedAt: value, savedAt: value })),
+  moreJobs: z.number(),
+});
+
+export const liveNeedSchema = z.object({
   /** Null for what is of no single node. */
   node: text.nullable(),
   /** All of them, where there are several. */
@@ -50,9 +61,19 @@ const need = z.object({
   alerts: z.array(text),
   /** Null while no person handles it. */
   handled: handling.nullable(),
+  // Older servers do not tell the rest.
+  /** The action as one step after the other. */
+  steps: jobDetailSchema.shape.advice.optional(),
+  /** The first of its other faults, with their actions. */
+  also: z.array(faultSchema.pick({ severity: true, summary: true, action: true })).optional(),
+  cost: cost.optional(),
+  /** The messages about it that arrived. */
+  told: alertRowSchema.shape.told,
+  /** Why nobody got one, where that is so. */
+  untold: z.enum(["no_receiver", "not_taken", "not_sent"]).optional(),
 });
 /** What needs a person: one row for a fault, whether one node has it or several. */
-export interface LiveNeed extends Shape<typeof need> {}
+export interface LiveNeed extends Shape<typeof liveNeedSchema> {}
 
 export const liveSummarySchema = clusterScoreSchema
   .extend({
@@ -66,7 +87,7 @@ export const liveSummarySchema = clusterScoreSchema
     /** `of`: how many servers vote. */
     quorum: z.object({ held: z.boolean(), have: z.number(), need: z.number(), of: z.number() }),
     /** The worst first. */
-    needs: z.array(need),
+    needs: z.array(liveNeedSchema),
     /** Ids of all drained nodes. Older servers do not tell them. */
     drained: z.array(text).optional(),
     /** Those of them that nobody drained: Slurm has them down. */

@@ -1,5 +1,5 @@
 // core: pure
-import type { NextStep } from "@ringrift/protocol";
+import type { LiveHome, NextStep, NodeHealth } from "@ringrift/protocol";
 
 /** The host of this server. */
 export interface OwnHost {
@@ -9,33 +9,73 @@ export interface OwnHost {
   readonly joinOptions: string | null;
 }
 
+const message: NextStep = {
+  title: "Get a message when a node has a fault",
+  text: "Then `ringrift notify test` sends a first one.",
+  commands: [
+    { label: "Slack", command: "ringrift notify add slack URL" },
+    {
+      label: "E-mail",
+      command: 'ringrift notify add email "smtp://mail.example.org?from=gpu@example.org&to=you@example.org"',
+    },
+  ],
+};
+
+const demo: NextStep = {
+  title: "See the demo: 12 GPU nodes and their faults",
+  text: "It runs on this host, beside this cluster. It changes nothing here.",
+  commands: [{ label: "", command: "ringrift demo" }],
+};
+
 /**
- * What to do after the first start, with the commands as people type them.
+ * What to do after the first start without GPUs, with the commands as people type them.
  *
  * @param hasReceivers Somebody gets messages already.
  */
 export function nextSteps(ownHost: OwnHost, hasReceivers: boolean): readonly NextStep[] {
-  const message: NextStep = {
-    title: "Get a message when a node has a fault",
-    text: "Then `ringrift notify test` sends a first one.",
+  return [addNode(ownHost), ...(hasReceivers ? [] : [message]), demo];
+}
+
+export interface StepFacts {
+  readonly nodes: readonly NodeHealth[];
+  /** A job has told its steps. */
+  readonly hasSteps: boolean;
+  readonly ownHost: OwnHost;
+  readonly hasReceivers: boolean;
+}
+
+/** The steps from the first start to a cluster that tells people of faults and stuck jobs, and which are done. */
+export function homeSteps({ nodes, hasSteps, ownHost, hasReceivers }: StepFacts): LiveHome["steps"] {
+  const watch = { ...addNode(ownHost), title: "Watch a node", name: "watch", isDone: nodes.length > 0 };
+  const tell = { ...message, title: "Get messages about faults", name: "message", isDone: hasReceivers };
+  if (nodes.length === 0) return [watch, tell];
+  if (nodes.every(({ gpus }) => gpus?.length === 0))
+    return [
+      watch,
+      { ...addNode(ownHost), name: "gpus", isDone: false },
+      tell,
+      { ...demo, name: "demo", isDone: false },
+    ];
+  return [
+    watch,
+    tell,
+    { ...addNode(ownHost), title: "Add a node", name: "node", isDone: nodes.length > 1 },
+    { ...jobSteps(nodes[0]?.endpoint?.port ?? 8791), name: "job", isDone: hasSteps },
+  ];
+}
+
+function jobSteps(agentPort: number): NextStep {
+  return {
+    title: "See the steps of a job",
+    text: "With one line, a job shows its steps here, and which rank holds it up.",
     commands: [
-      { label: "Slack", command: "ringrift notify add slack URL" },
       {
-        label: "E-mail",
-        command:
-          'ringrift notify add email "smtp://mail.example.org?from=gpu@example.org&to=you@example.org"',
+        label: "On the node, beside the script",
+        command: `curl -O http://127.0.0.1:${agentPort}/ringrift.py`,
       },
+      { label: "In the script", command: "import ringrift\nfor batch in ringrift.watch(loader):" },
     ],
   };
-  return [
-    addNode(ownHost),
-    ...(hasReceivers ? [] : [message]),
-    {
-      title: "See the demo: 12 GPU nodes and their faults",
-      text: "It runs on this host, beside this cluster. It changes nothing here.",
-      commands: [{ label: "", command: "ringrift demo" }],
-    },
-  ];
 }
 
 function addNode({ address, joinOptions }: OwnHost): NextStep {

@@ -1,5 +1,5 @@
 // core: pure
-import type { LiveSummary, NodeHealth } from "@ringrift/protocol";
+import type { LiveHome, LiveSummary, NodeHealth } from "@ringrift/protocol";
 import { liveNode } from "./live-node.ts";
 
 const nodesInEvent = 200;
@@ -12,14 +12,15 @@ interface Entry {
 }
 
 /**
- * What readers of the page follow: the summary and every node, each with the number of its last
+ * What readers of the page follow: the summary, the rest of the first screen and every node, each with the number of its last
  * change. A reader gets what changed since its own number, however slowly it reads, so nothing
  * waits for it in memory.
  */
 export class LiveFeed {
   readonly #start: string;
   #number = 0;
-  #summary = { text: "", changedAt: 0 };
+  /** What is sent as a whole, by the name of its event. */
+  readonly #wholes = new Map<string, { readonly text: string; readonly changedAt: number }>();
   #nodes: ReadonlyMap<string, Entry> = new Map();
   /** A reader that has less needs every node: one is gone since. */
   #wholeSince = 0;
@@ -36,10 +37,18 @@ export class LiveFeed {
   }
 
   takeSummary(summary: LiveSummary): void {
-    const text = JSON.stringify(summary);
-    if (text === this.#summary.text) return;
+    this.#take("summary", summary);
+  }
+
+  takeHome(home: LiveHome): void {
+    this.#take("home", home);
+  }
+
+  #take(event: string, value: object): void {
+    const text = JSON.stringify(value);
+    if (text === this.#wholes.get(event)?.text) return;
     this.#number += 1;
-    this.#summary = { text, changedAt: this.#number };
+    this.#wholes.set(event, { text, changedAt: this.#number });
   }
 
   /** Takes over all nodes of the map. */
@@ -80,7 +89,9 @@ export class LiveFeed {
     if (from === this.#number) return "";
     const all = from === 0 || from < this.#wholeSince;
     const changed = [...this.#nodes.values()].filter(({ changedAt }) => all || changedAt > from);
-    const events = this.#summary.changedAt > from ? [`event: summary\ndata: ${this.#summary.text}\n\n`] : [];
+    const events = [...this.#wholes].flatMap(([event, { text, changedAt }]) =>
+      changedAt > from ? `event: ${event}\ndata: ${text}\n\n` : [],
+    );
     // The page takes over one event after the other, and can draw in between.
     for (let first = 0; first < changed.length || (all && first === 0); first += nodesInEvent) {
       const texts = changed.slice(first, first + nodesInEvent).map(({ text }) => text);
@@ -99,6 +110,7 @@ function looksSame(a: NodeHealth, b: NodeHealth): boolean {
     a.jobs === b.jobs &&
     a.labels === b.labels &&
     a.state === b.state &&
+    a.link === b.link &&
     a.expectedGpus === b.expectedGpus &&
     a.provider === b.provider &&
     a.faults.length === b.faults.length &&

@@ -21,8 +21,12 @@ const states: Readonly<Record<SignalState, LiveGpu[4]>> = {
   not_applicable: "unknown",
 };
 
+const silentStates: ReadonlySet<NodeState> = new Set(["unknown", "offline", "provider_down", "retired"]);
+
 /** What such a node said last is not how it is now. */
-const silentStates: ReadonlySet<NodeState> = new Set(["unknown", "offline", "provider_down"]);
+export function isSilent({ state, link }: Pick<NodeHealth, "state" | "link">): boolean {
+  return silentStates.has(state) || link === "down" || link === "left";
+}
 
 /**
  * What the map shows of a node. Values are whole numbers, so that most reports of a busy node
@@ -47,9 +51,9 @@ export function liveNode(node: NodeHealth): LiveNode {
   };
 }
 
-function liveGpus({ gpus, expectedGpus, state }: NodeHealth): LiveNode["gpus"] {
+function liveGpus({ gpus, expectedGpus, state, link }: NodeHealth): LiveNode["gpus"] {
   const count = Math.max(gpus?.length ?? 0, expectedGpus ?? 0);
-  if (gpus === null || silentStates.has(state))
+  if (gpus === null || isSilent({ state, link }))
     return count === 0 ? gpus && [] : Array.from({ length: count }, () => unknownGpu);
   // A lost GPU comes first in a report; here each has its place.
   const inPlace = [...gpus].sort((a, b) => (a.busId < b.busId ? -1 : 1)).map(liveGpu);

@@ -1,7 +1,16 @@
 import { schedulerOf } from "@ringrift/cluster-monitor";
 import { type EndpointsApp, routeAdder, StreamReaders } from "@ringrift/endpoints";
-import { liveNodesSchema, liveSummarySchema, type NodeHealth, type Scheduler } from "@ringrift/protocol";
+import {
+  type JobRow,
+  liveHomeSchema,
+  liveNodePageSchema,
+  liveNodesSchema,
+  liveSummarySchema,
+  type NodeHealth,
+  type Scheduler,
+} from "@ringrift/protocol";
 import type { Overview } from "../../overview.ts";
+import { unknownNode } from "../routes.ts";
 import { LiveFeed } from "./live-feed.ts";
 import { withSharedLabels } from "./shared-label.ts";
 
@@ -13,23 +22,36 @@ const gapMs = 50;
 /** After looking at all nodes comes so many times its duration without one. */
 const idlePerLook = 20;
 
-/** Adds the route that streams what the page shows, from where a reader was. */
+/** Does the work when it is asked to, but no more often than its cost allows, unless that is forced. */
+function paced(work: () => void): (isForced?: boolean) => void {
+  let againAt = 0;
+  return (isForced = false) => {
+    const from = performance.now();
+    if (from < againAt && !isForced) return;
+    work();
+    const now = performance.now();
+    againAt = now + Math.max(sendMs * 0.9, (now - from) * idlePerLook);
+  };
+}
+
+/** Adds the routes of what the page shows: a stream that goes on where a reader was, and one node. */
 export function addLiveRoute(app: EndpointsApp, overview: Overview): void {
   const feed = new LiveFeed(String(Math.round(overview.identity.startedAtSeconds * 1000)));
   const readers = new StreamReaders(mostReaders);
-  let lookAgainAt = 0;
   let scheduler: Scheduler | null = null;
   let nodes: readonly NodeHealth[] = [];
-  const lookAtNodes = (): void => {
-    const from = performance.now();
-    if (from < lookAgainAt) return;
+  let jobs: readonly JobRow[] = [];
+  const lookAtNodes = paced(() => {
     nodes = overview.fleet();
     feed.takeNodes(nodes);
     scheduler = schedulerOf(nodes);
-    const now = performance.now();
-    lookAgainAt = now + Math.max(sendMs * 0.9, (now - from) * idlePerLook);
-  };
-  const takeSummary = (): void => feed.takeSummary(withSharedLabels(overview.live(scheduler), nodes));
+  });
+  const lookAtJobs = paced(() => {
+    const found = overview.home();
+    feed.takeHome(found.home);
+    jobs = found.jobs;
+  });
+  const takeSummary = (): void => feed.takeSummary(withSharedLabels(overview.live(scheduler, jobs), nodes));
   let summaryIsNew = false;
   overview.onDecision(() => {
     if (readers.count === 0 || summaryIsNew) return;
@@ -41,29 +63,42 @@ export function addLiveRoute(app: EndpointsApp, overview: Overview): void {
     }, gapMs).unref();
   });
 
-  const addRoute = routeAdder(app, "cluster");
+  const addRoute = routeAdder(app, "cluster", { NODE_UNKNOWN: { status: 404, title: "No such node" } });
+  addRoute("GET /v1/live/nodes/:id", {
+    does: "Gives what the page shows of one node now.",
+    parameters: { id: "Id of the node." },
+    answers: { 200: liveNodePageSchema, 404: "There is no such node." },
+    handle: ({ id }) => {
+      lookAtNodes();
+      lookAtJobs();
+      const page = overview.nodePage(id, scheduler, jobs);
+      if (page === null) throw unknownNode(id, overview.identity);
+      return page;
+    },
+  });
   addRoute("GET /v1/live", {
     does: "Streams what the page shows, now and with each change.",
     parameters: { after: "The id of the last event: only what changed since then." },
     answers: {
       200: {
         meaning:
-          "Events: `summary` with a LiveSummary, `nodes` with LiveNodes, and every second `time` with the server's time.",
+          "Events: `summary` with a LiveSummary, `home` with a LiveHome, `nodes` with LiveNodes, and every second `time` with the server's time.",
         texts: ["text/event-stream"],
-        events: [liveSummarySchema, liveNodesSchema],
+        events: [liveSummarySchema, liveHomeSchema, liveNodesSchema],
       },
       503: "Too many pages follow this server.",
     },
     handle: ({ after }, context) => {
       if (readers.count === 0) {
-        lookAgainAt = 0;
-        lookAtNodes();
+        lookAtNodes(true);
+        lookAtJobs(true);
         takeSummary();
       }
       let id = after ?? context.req.header("last-event-id");
       return readers.answer(context, async (stream, waker) => {
         while (!stream.aborted) {
           lookAtNodes();
+          lookAtJobs();
           const next = feed.id;
           const changes = feed.since(id);
           // The id comes last, so that who was cut off before it gets all of this again.

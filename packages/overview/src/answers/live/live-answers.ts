@@ -1,0 +1,61 @@
+import { composeJobs } from "@ringrift/cluster-monitor";
+import type { JobRow, LiveHome, LiveNodePage, NodeHealth, Scheduler } from "@ringrift/protocol";
+import type { KnownCluster } from "../../memory/known-cluster.ts";
+import type { OverviewOptions } from "../../options.ts";
+import { composeLiveHome, type JobFacts } from "./live-home.ts";
+import type { NeedParts } from "./live-need.ts";
+import { composeLiveNodePage } from "./live-node-page.ts";
+
+/** What the page shows beside its summary. */
+export interface LiveAnswers {
+  /** Every agent that is not retired, in any order. */
+  fleet(): readonly NodeHealth[];
+  /** The first screen beside its faults, and all jobs. It looks at every node. */
+  home(): { readonly home: LiveHome; readonly jobs: readonly JobRow[] };
+  /** Null where there is no such node. */
+  nodePage(id: string, scheduler: Scheduler | null, jobs: readonly JobRow[]): LiveNodePage | null;
+}
+
+export function receiversOf({ receivers, hasAlertmanager }: OverviewOptions): NeedParts["receivers"] {
+  if (hasAlertmanager?.() === true) return "alertmanager";
+  return (receivers?.() ?? []).length > 0 ? "own" : "none";
+}
+
+export function createLiveAnswers(options: OverviewOptions, known: KnownCluster): LiveAnswers {
+  const { nowSeconds, wallSeconds } = known;
+  const fleet = (): readonly NodeHealth[] =>
+    known.ownNodes().filter(({ role, retired }) => role === "agent" && retired === null);
+  const jobFacts = (): JobFacts => ({ curves: known.jobCurves, aheadSeconds: wallSeconds() - nowSeconds() });
+  return {
+    fleet,
+    home: () => {
+      const nodes = fleet();
+      const { jobs } = composeJobs(nodes, nowSeconds(), wallSeconds());
+      const home = composeLiveHome({
+        ...jobFacts(),
+        nodes,
+        jobs,
+        alerts: known.alertRows(),
+        ownHost: options.ownHost?.() ?? { address: null, joinOptions: null },
+        hasReceivers: receiversOf(options) !== "none",
+        wallSeconds: wallSeconds(),
+      });
+      return { home, jobs };
+    },
+    nodePage: (id, scheduler, jobs) => {
+      const node = known.ownNodes().find((each) => each.id === id);
+      if (node === undefined) return null;
+      return composeLiveNodePage(node, {
+        ...jobFacts(),
+        node: () => node,
+        alerts: known.alertRows(),
+        drains: known.memory.recovery.drains,
+        scheduler,
+        isAlone: fleet().length === 1,
+        jobs,
+        receivers: receiversOf(options),
+        wallSeconds: wallSeconds(),
+      });
+    },
+  };
+}

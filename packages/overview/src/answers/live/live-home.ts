@@ -1,0 +1,105 @@
+// core: pure
+import { isGpuBusy, jobKey } from "@ringrift/cluster-monitor";
+import {
+  type AlertRow,
+  type GpuStatus,
+  type JobRow,
+  jobState,
+  type LiveHome,
+  type LiveJob,
+  type NodeHealth,
+} from "@ringrift/protocol";
+import type { JobCurves } from "../../memory/job-curves.ts";
+import { homeSteps, type OwnHost } from "../first-run/next-steps.ts";
+import { liveHost } from "./live-host.ts";
+import { isSilent } from "./live-node.ts";
+
+/** More nodes are shown on the map. */
+const mostHosts = 6;
+/** On each GPU of these nodes a job of its own, and some more. */
+const mostOfHosts = 128;
+const mostOfFleet = 6;
+const mostNodes = 8;
+
+export interface JobFacts {
+  readonly curves: Pick<JobCurves, "points" | "checkpoints" | "hasSeenSteps">;
+  /** By which the host's clock is ahead of that of the curves. */
+  readonly aheadSeconds: number;
+}
+
+export interface HomeFacts extends JobFacts {
+  /** Every agent that is not retired. */
+  readonly nodes: readonly NodeHealth[];
+  readonly jobs: readonly JobRow[];
+  readonly alerts: readonly AlertRow[];
+  readonly ownHost: OwnHost;
+  readonly hasReceivers: boolean;
+  readonly wallSeconds: number;
+}
+
+const byName = new Intl.Collator("en", { numeric: true }).compare;
+
+/** What the first screen shows beside the faults: the nodes of a small cluster, jobs and next steps. */
+export function composeLiveHome(facts: HomeFacts): LiveHome {
+  const { nodes, wallSeconds } = facts;
+  const isSmall = nodes.length <= mostHosts;
+  const running = facts.jobs
+    .filter(({ endedAt }) => endedAt === null)
+    .sort((a, b) => Number(standsStill(b)) - Number(standsStill(a)));
+  return {
+    hosts: isSmall
+      ? nodes.toSorted((a, b) => byName(a.id, b.id)).map((node) => liveHost(node, wallSeconds))
+      : null,
+    jobs: running.slice(0, isSmall ? mostOfHosts : mostOfFleet).map((job) => liveJob(job, facts)),
+    runningJobs: running.length,
+    gpus: gpuTotals(nodes),
+    steps: homeSteps({ ...facts, hasSteps: facts.curves.hasSeenSteps }),
+    alerts: facts.alerts.filter(needsPerson).length,
+    hasPipeline: nodes.some(
+      ({ stages, circuits, gateAsked }) => stages.length + circuits.length > 0 || gateAsked,
+    ),
+    hasDaemons: nodes.some(({ daemons }) => daemons.length > 0),
+  };
+}
+
+export function standsStill({ progress, endedAt }: JobRow): boolean {
+  return endedAt === null && (progress?.motion === "stuck" || progress?.motion === "may_be_stuck");
+}
+
+export function liveJob(job: JobRow, { curves, aheadSeconds }: JobFacts): LiveJob {
+  const { nodes, memoryBytes: _, ...row } = job;
+  const key = jobKey(job, nodes[0]?.node ?? "");
+  const { tone, text } = jobState(job);
+  const shown = (at: number): number => Math.round(at + aheadSeconds);
+  return {
+    ...row,
+    key,
+    tone,
+    state: text,
+    nodes: (standsStill(job) ? nodes : nodes.slice(0, mostNodes)).map(({ node }) => node),
+    points: curves.points(key).map(([at, step, rate, loss]) => [shown(at), step, brief(rate), brief(loss)]),
+    checkpoints: curves.checkpoints(key).map(({ step, at }) => ({ step, at: shown(at) })),
+  };
+}
+
+/** A curve shows no more digits. */
+function brief(value: number | null): number | null {
+  return value === null ? null : Number(value.toPrecision(4));
+}
+
+function needsPerson({ state, quietSince, acknowledged, silenced, explainedBy }: AlertRow): boolean {
+  return state === "firing" && (quietSince ?? acknowledged ?? silenced ?? explainedBy) === null;
+}
+
+function gpuTotals(nodes: readonly NodeHealth[]): LiveHome["gpus"] {
+  const totals: Record<keyof LiveHome["gpus"], number | null> = { busy: null, watts: null, celsius: null };
+  const add = (gpu: GpuStatus, node: NodeHealth): void => {
+    const { utilizationRatio, powerWatts: watts, temperatureCelsius: celsius, state } = gpu;
+    const isBusy = utilizationRatio === null && state !== "healthy" ? null : isGpuBusy(gpu, node);
+    if (isBusy !== null) totals.busy = (totals.busy ?? 0) + Number(isBusy);
+    if (watts !== null) totals.watts = (totals.watts ?? 0) + Math.round(watts);
+    if (celsius !== null) totals.celsius = Math.max(totals.celsius ?? celsius, celsius);
+  };
+  for (const node of nodes) if (!isSilent(node)) for (const gpu of node.gpus ?? []) add(gpu, node);
+  return totals;
+}

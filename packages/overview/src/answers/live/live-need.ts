@@ -1,0 +1,110 @@
+// core: pure
+import { hitJobs } from "@ringrift/cluster-monitor";
+import {
+  type AlertRow,
+  type Cause,
+  type Drain,
+  isDrill,
+  isSameFault,
+  type JobRow,
+  joinGpuFaults,
+  type LiveHandling,
+  type LiveNeed,
+  type NodeHealth,
+  nextCommand,
+  type OpenFault,
+  type Scheduler,
+  shownFault,
+} from "@ringrift/protocol";
+import { costOf, messagesOf, type Receivers } from "./need-effects.ts";
+import { stepsOf } from "./need-steps.ts";
+
+const mostOthers = 4;
+const mostJobs = 8;
+const mostDrains = 20;
+
+export interface NeedParts {
+  readonly alerts: readonly AlertRow[];
+  readonly drains: readonly Drain[];
+  readonly scheduler: Scheduler | null;
+  /** The cluster has one node. */
+  readonly isAlone: boolean;
+  readonly jobs: readonly JobRow[];
+  readonly receivers: Receivers;
+  node(id: string): NodeHealth | null;
+  readonly wallSeconds: number;
+}
+
+/** One cause as the page shows it: why, what it costs, what to do, and who knows of it. */
+export function needOf(cause: Cause, parts: NeedParts): LiveNeed {
+  const { id, nodes, fault, handled, isNew } = cause;
+  const { drains, scheduler } = parts;
+  const hit = nodes.flatMap((name) => parts.node(name) ?? []);
+  const faults = hit
+    .flatMap((node) => joinGpuFaults(node.faults, node.gpus?.length ?? null))
+    .filter((one) => one.severity !== "info" && !isDrill(one));
+  const others = id === null ? [] : faults.filter((other) => !isSameFault(other, fault));
+  const ofOthers = parts.alerts.filter(
+    (alert) =>
+      alert.node === id && alert.state !== "resolved" && others.some((other) => isSameFault(other, alert)),
+  );
+  const { kind, subject, severity, summary, action, evidence } = fault;
+  const command = nodes.length === 0 ? null : nextCommand(fault, nodes, scheduler, drains);
+  return {
+    node: id,
+    ...(nodes.length < 2 ? {} : { nodes }),
+    fault: {
+      ...{ kind, severity, summary, action },
+      ...(nodes.length > 0 || id !== null ? {} : { subject }),
+      ...(evidence === undefined ? {} : { evidence }),
+    },
+    ...(fault.backSeconds !== undefined ? { phase: "back" } : isNew ? { phase: "new" } : {}),
+    since: cause.alerts[0]?.since ?? Math.round(parts.wallSeconds - fault.ageSeconds),
+    others: othersText(others, id === null ? faults.length - nodes.length : others.length),
+    jobs: [...new Set(hit.flatMap(hitJobs))].slice(0, mostJobs),
+    command,
+    drains: drains.filter(({ node }) => nodes.includes(node)).slice(0, mostDrains),
+    alerts: [...cause.alerts, ...ofOthers].map((alert) => alert.id),
+    handled: handled === null ? null : handlingOf(handled),
+    also: others.slice(0, mostOthers).map((other) => {
+      const { severity, summary, action } = shownFault(other);
+      return { severity, summary, action };
+    }),
+    ...effectsOf(cause, hit, command, parts),
+  };
+}
+
+function effectsOf(
+  { id, nodes, fault, handled, alerts }: Cause,
+  hit: readonly NodeHealth[],
+  command: string | null,
+  { drains, scheduler, isAlone, jobs, receivers, wallSeconds }: NeedParts,
+): Pick<LiveNeed, "steps" | "cost" | "told" | "untold"> {
+  const isThere = fault.backSeconds === undefined;
+  const isDrained = drains.some(({ node, state }) => node === id && state === undefined);
+  const { told, untold } = messagesOf(alerts, receivers, wallSeconds);
+  return {
+    steps: stepsOf(fault, {
+      command: nodes.length === 0 ? nextCommand(fault, [], null) : command,
+      node: nodes.length === 1 ? hit[0] : undefined,
+      canDrain: !isDrained && (scheduler !== null || !isAlone),
+    }),
+    cost: costOf(fault, hit, isThere ? jobs : []),
+    ...(told === undefined ? {} : { told }),
+    ...(untold !== undefined && isThere && handled === null && fault.severity !== "info" ? { untold } : {}),
+  };
+}
+
+/** The first of them by name, and how many more there are; of several nodes only how many. */
+function othersText(others: readonly OpenFault[], count: number): readonly string[] {
+  const named = others.slice(0, mostOthers).map(({ summary }) => summary);
+  const more = count - named.length;
+  return more <= 0 ? named : [...named, `${more} more ${more === 1 ? "fault" : "faults"}`];
+}
+
+function handlingOf({ acknowledged, silenced }: AlertRow): LiveHandling | null {
+  if (acknowledged !== null)
+    return { how: "acknowledged", by: acknowledged.by, reason: acknowledged.reason, until: null };
+  if (silenced === null) return null;
+  return { how: "silenced", by: silenced.by, reason: silenced.reason, until: silenced.until };
+}

@@ -1,0 +1,61 @@
+// core: pure
+import {
+  isDrill,
+  type JobRow,
+  joinGpuFaults,
+  joinIncidents,
+  type LiveNodePage,
+  listConcerns,
+  liveNodePageSchemaName,
+  type NodeHealth,
+} from "@ringrift/protocol";
+import { namedChecks } from "../first-run/named-checks.ts";
+import { type JobFacts, liveJob } from "./live-home.ts";
+import { liveHost, readingsOf } from "./live-host.ts";
+import { type NeedParts, needOf } from "./live-need.ts";
+
+/** What the page of one node shows of now. */
+export function composeLiveNodePage(node: NodeHealth, parts: NeedParts & JobFacts): LiveNodePage {
+  const { id, role, daemons, labels, version } = node;
+  const { alerts, drains, wallSeconds } = parts;
+  const faults = joinGpuFaults(node.faults, node.gpus?.length ?? null);
+  const counting = faults.filter((fault) => fault.severity !== "info" && !isDrill(fault));
+  const own = alerts.filter((alert) => alert.node === id || alert.node === null);
+  const needs = counting.flatMap((fault) => {
+    // With this state, a new fault is listed as well.
+    const concerns = listConcerns(
+      { nodes: [{ id, role, faults: [fault], state: "unhealthy" }], faults: [] },
+      own,
+    );
+    const causes = joinIncidents(concerns, wallSeconds);
+    return causes.map((cause) => needOf(cause, { ...parts, node: () => ({ ...node, faults: [fault] }) }));
+  });
+  const remarks = faults.filter((fault) => !counting.includes(fault)).map(({ summary }) => summary);
+  const driver = node.checks.find(({ check }) => check === "gpu")?.details.driverVersion;
+  const isOwn = ({ nodes }: JobRow): boolean => nodes.some((on) => on.node === id && on.endedAt === null);
+  return {
+    schema: liveNodePageSchemaName,
+    host: liveHost(node, wallSeconds),
+    needs,
+    reasons: faults.length === 0 ? [...node.reasons] : remarks,
+    jobs: parts.jobs.filter(isOwn).map((job) => liveJob(job, parts)),
+    facts: [
+      ...Object.entries(labels).map((label) => label.join(" ")),
+      ...(typeof driver === "string" ? [`driver ${driver}`] : []),
+      ...(version === "" ? [] : [`${role} ${version}`]),
+    ],
+    slowdownCelsius: slowdownCelsius(node),
+    checks: namedChecks(node),
+    daemons: [...daemons],
+    drain: drains.find((drain) => drain.node === id) ?? null,
+    isAgent: role === "agent",
+  };
+}
+
+/** Newer GPUs tell only how many degrees are left. */
+function slowdownCelsius(node: NodeHealth): number | null {
+  const [limit, margin, now] = ["slowdown_celsius", "slowdown_margin_celsius", "celsius"].map(
+    (name) => readingsOf(node, `gpu_temperature_${name}`)[0]?.value ?? null,
+  );
+  return limit ?? (typeof margin === "number" && typeof now === "number" ? now + margin : null);
+}

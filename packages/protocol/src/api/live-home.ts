@@ -1,0 +1,107 @@
+import { z } from "zod";
+import { nodeStates } from "../health/health.ts";
+import { daemonHealthSchema } from "../messages/node-report.ts";
+import { drainSchema } from "../messages/recovery.ts";
+import type { Shape } from "../shape.ts";
+import { stateTones } from "../words/state-text.ts";
+import { answer } from "./answer.ts";
+import { namedCheckSchema, nextStepSchema } from "./first-run.ts";
+import { jobDetailSchema } from "./job-detail.ts";
+import { jobRowSchema } from "./jobs.ts";
+import { liveNeedSchema } from "./live.ts";
+
+const text = z.string();
+const value = z.number().nullable();
+const tone = z.enum(stateTones);
+
+const job = jobRowSchema.omit({ nodes: true, memoryBytes: true }).extend({
+  /** By which a GPU names it. */
+  key: text,
+  tone,
+  /** Such as `running` or `stuck`. */
+  state: text,
+  /** All of them while it stands still, else the first ones. */
+  nodes: z.array(text),
+  points: jobDetailSchema.shape.points,
+  checkpoints: jobDetailSchema.shape.checkpoints,
+});
+/** A job with its last 30 minutes. */
+export interface LiveJob extends Shape<typeof job> {}
+
+const gpu = z.object({
+  busId: text,
+  /** What people call it by; a lost GPU keeps its number. */
+  number: z.number(),
+  tone,
+  /** Its worst fault, or why nothing is known of it; empty for nothing. */
+  remark: text,
+  isHot: z.boolean(),
+  /** Seconds since 1970; null for a GPU that is not lost. */
+  lostAt: value,
+  use: value.describe("In percent."),
+  celsius: value,
+  watts: value,
+  memoryBytes: value,
+  memoryTotalBytes: value,
+  /** Keys of the jobs on it; null is unknown. */
+  jobs: z.array(text).nullable(),
+  /** Null is unknown. */
+  isBusy: z.boolean().nullable(),
+});
+
+const host = z.object({
+  id: text,
+  state: z.enum(nodeStates),
+  takesWork: z.boolean(),
+  /** When a node was last heard that does not answer now, and so has no values. */
+  silentSince: value,
+  /** Such as `8 × H100 80GB HBM3`; empty without GPUs. */
+  model: text,
+  /** Null is unknown, `[]` a node without any. */
+  gpus: z.array(gpu).nullable(),
+  cpu: z.object({ cores: value, use: value }),
+  memory: z.object({ totalBytes: value, use: value }),
+  /** The fullest of its large file systems. */
+  disk: z.object({ mount: text, use: z.number() }).nullable(),
+  checks: z.object({ passed: z.number(), all: z.number() }),
+});
+/** One node with the values of now; null is unknown. */
+export interface LiveHost extends Shape<typeof host> {}
+
+export const liveHomeSchema = z
+  .object({
+    /** Each node of a small cluster; null for one that needs the map. */
+    hosts: z.array(host).nullable(),
+    /** The worst and the largest ones. */
+    jobs: z.array(job),
+    runningJobs: z.number(),
+    /** Of all GPUs with values. */
+    gpus: z.object({ busy: value, watts: value, celsius: value }),
+    steps: z.array(nextStepSchema.extend({ name: text, isDone: z.boolean() })),
+    /** Alerts that need a person. */
+    alerts: z.number(),
+    hasPipeline: z.boolean(),
+    hasDaemons: z.boolean(),
+  })
+  .meta({ id: "LiveHome", description: "Nodes, jobs and next steps on the first screen of the page." });
+export interface LiveHome extends Shape<typeof liveHomeSchema> {}
+
+export const liveNodePageSchemaName = "ringrift.live-node/1";
+export const liveNodePageSchema = answer("LiveNodePage", liveNodePageSchemaName, {
+  host,
+  needs: z.array(liveNeedSchema).describe("One for each fault, the worst first."),
+  /** What is said of a node without a fault that is not well. */
+  reasons: z.array(text),
+  jobs: z.array(job),
+  /** Such as the versions of driver and agent, and its labels. */
+  facts: z.array(text),
+  /** Where its GPUs begin to run slower. */
+  slowdownCelsius: value,
+  checks: z.array(namedCheckSchema),
+  daemons: z.array(daemonHealthSchema),
+  drain: drainSchema.nullable(),
+  /** False for a server, which has no curves and takes no jobs. */
+  isAgent: z.boolean(),
+});
+/** The answer of `GET /v1/live/nodes/{id}`. */
+export interface LiveNodePage extends Shape<typeof liveNodePageSchema> {}
