@@ -40,5 +40,5 @@ function styles(): string {
     .join("\n")
     .replace(/\/\*.*?\*\//gs, "")
     .replace(/\s+/g, " ")
-    .replace(/ ?([{}:;,>]) ?/g, "$1");
+    .replace(/ ?([{};,>]) ?|(:) /g, "$1$2");
 }

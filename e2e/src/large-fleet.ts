@@ -14,7 +14,7 @@ import { gpuRun } from "./gpu-run.ts";
 import { quietMember, quietMesh } from "./quiet-mesh.ts";
 
 const gpusOfEach = 8;
-const nodesPerRack = 40;
+const nodesPerJob = 16;
 /** So often each node reports. */
 const reportSeconds = 10;
 
@@ -29,7 +29,7 @@ export interface LargeFleet {
   close(): Promise<void>;
 }
 
-export async function startLargeFleet(nodes: number): Promise<LargeFleet> {
+export async function startLargeFleet(nodes: number, nodesPerRack = 40): Promise<LargeFleet> {
   const nowSeconds = (): number => Date.now() / 1000;
   const ids = Array.from({ length: nodes }, (_, index) => `gpu-${index + 1}`);
   const eventLog = new EventLog({
@@ -83,7 +83,10 @@ export async function startLargeFleet(nodes: number): Promise<LargeFleet> {
   const faults = new Map<number, readonly OpenFault[]>();
   const report = (index: number): void => {
     seq += 1;
-    const next = reportOf(index, seq, faults.get(index) ?? []);
+    const next = {
+      ...reportOf(index, seq, faults.get(index) ?? []),
+      labels: { rack: `r${Math.floor(index / nodesPerRack) + 1}` },
+    };
     overview.applyReport(ids[index] ?? "", next);
     lastHour.take(
       ids[index] ?? "",
@@ -116,6 +119,7 @@ export async function startLargeFleet(nodes: number): Promise<LargeFleet> {
 function reportOf(index: number, seq: number, faults: readonly OpenFault[]): NodeReport {
   const now = Date.now() / 1000;
   const busy = Math.random();
+  const job = 1 + Math.floor(index / nodesPerJob);
   const check = { check: "gpu", reason: "", details: {}, readings: [], observedAt: now, durationSeconds: 0 };
   return {
     full: true,
@@ -125,7 +129,19 @@ function reportOf(index: number, seq: number, faults: readonly OpenFault[]): Nod
     startedAt: now,
     state: faults.length === 0 ? "healthy" : "evicted",
     faults,
-    labels: { rack: `r${Math.floor(index / nodesPerRack) + 1}` },
+    jobs: [
+      {
+        ...{
+          kind: "slurm",
+          id: String(job),
+          name: `sweep-${job}`,
+          user: "ada",
+          startedAt: null,
+          omittedProcesses: 0,
+        },
+        processes: [{ pid: 1000, gpu: "0000:10:00.0", memoryBytes: 70e9, command: "python3 train.py" }],
+      },
+    ],
     checks: [{ ...check, state: "healthy" }],
     gpus: Array.from({ length: gpusOfEach }, (_, gpu) => ({
       index: gpu,

@@ -51,8 +51,8 @@ describe("a job of which one rank gets no data", () => {
   it("is reached from the first screen with the keyboard alone, with its rank and what to do", async () => {
     const permissions = ["clipboard-read", "clipboard-write"];
     const { page, complaints } = await openPage(browser, url, { permissions });
-    await page.getByRole("heading", { name: "Job 4711 is stuck" }).waitFor({ timeout: 30_000 });
-    await tabTo(page, "job 4711");
+    await page.getByRole("heading", { name: "1 job is stuck" }).waitFor({ timeout: 30_000 });
+    await tabTo(page, "Open the job");
     await page.keyboard.press("Enter");
     await page.getByRole("heading", { name: stuck }).waitFor();
     await page.getByText("7 ranks wait").waitFor();

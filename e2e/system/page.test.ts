@@ -96,16 +96,17 @@ describe("the page", () => {
   it("shows a fault without a reload, with what to do, and loads nothing from elsewhere", async () => {
     const { url } = server(0);
     const { page, complaints, origins } = await openPage(browser, url);
-    await text(page, /The node takes work/);
+    await text(page, "All 8 GPUs are at work");
     await addAgent("gpu-02", [lost]);
     await waitFor("the alert", async () => {
       const { alerts } = (await (await fetch(`${url}/v1/alerts`)).json()) as AlertList;
       return alerts.some(({ node }) => node === "gpu-02") ? true : null;
     });
-    await page.getByRole("heading", { name: /1 of 2 nodes needs you/ }).waitFor({ timeout: 20_000 });
+    await page.getByRole("heading", { name: "1 GPU is lost" }).waitFor({ timeout: 20_000 });
+    await text(page, "1 of 2 nodes needs you.");
     const row = page.getByRole("article").filter({ hasText: "gpu-02" });
-    expect(await row.textContent()).toMatch(/GPU 5 fell off the bus.*Drain the node, then reboot it\./);
-    expect(await page.title()).toMatch(/^1 of 2 nodes needs you/);
+    expect(await row.textContent()).toMatch(/GPU 5 fell off the bus.*Drain the node\..*Reboot gpu-02\./);
+    expect(await page.title()).toMatch(/^1 GPU is lost/);
     expect(complaints).toEqual([]);
     expect([...origins]).toEqual([url]);
   });
@@ -117,7 +118,6 @@ describe("the page", () => {
     await row.getByRole("button", { name: "Acknowledge all 2" }).waitFor();
     await row.getByRole("button", { name: "2 nodes" }).press("Enter");
     await row.getByRole("link", { name: "gpu-03" }).waitFor();
-    await text(page, "Bright: the nodes of the open row.");
     await removeAgent("gpu-03");
     await row.waitFor({ state: "detached" });
   });
@@ -134,13 +134,13 @@ describe("the page", () => {
     await text(page, /This is not the API token/);
     await dialog.getByLabel("API token").fill(token);
     await dialog.getByRole("button", { name: "Sign in" }).click();
-    await text(page, "acknowledged by Kim");
+    await text(page, "Acknowledged by Kim");
     await row.getByRole("button", { name: "Take back" }).click();
     await row.getByRole("button", { name: "Silence…" }).click();
     await dialog.getByLabel("For how long").selectOption("4 hours");
     await dialog.getByLabel("Reason").fill("being repaired");
     await dialog.getByRole("button", { name: "Silence" }).click();
-    await text(page, /silenced by Kim until .*: being repaired/);
+    await text(page, /Silenced by Kim until .*: being repaired/);
     await waitFor("another server to know it", async () => {
       const { alerts } = (await (await fetch(`${server(1).url}/v1/alerts`)).json()) as AlertList;
       return alerts.find(({ node }) => node === "gpu-02")?.silenced?.by === "Kim" ? true : null;
@@ -173,10 +173,10 @@ describe("the page", () => {
     await dialog.getByRole("button", { name: "Silence" }).click();
     await dialog.getByLabel("API token").fill(token);
     await dialog.getByRole("button", { name: "Sign in" }).click();
-    const silenced = page.getByRole("article").filter({ hasText: /2 nodes.*silenced/ });
+    const silenced = page.getByRole("article").filter({ hasText: /2 nodes.*Silenced/ });
     await silenced.waitFor();
     await addAgent("gpu-05", [lost]);
-    await page.getByRole("heading", { name: /1 of 4 nodes needs you/ }).waitFor();
+    await text(page, /1 of 4 nodes needs you/);
     await page
       .getByRole("article")
       .filter({ hasText: /gpu-05.*Drain the node/ })
@@ -216,7 +216,7 @@ describe("the page", () => {
     const { page } = await openPage(browser, server(0).url);
     await page.getByRole("link", { name: "gpu-02" }).first().click();
     await page.getByRole("heading", { name: "gpu-02" }).waitFor();
-    await text(page, "Drain the node, then reboot it.");
+    await text(page, "ssh gpu-02 sudo systemctl reboot");
     await page.keyboard.press("a");
     await page.getByLabel("Search alerts").fill("fell");
     await page.getByRole("button", { name: "Since" }).click();
@@ -237,16 +237,14 @@ describe("the page", () => {
     await page.keyboard.press("Enter");
     await page.getByRole("heading", { name: "gpu-02" }).waitFor();
     await page.keyboard.press("h");
-    await page.getByRole("application").focus();
-    await page.keyboard.press("ArrowRight");
-    await page.keyboard.press("ArrowRight");
-    await page.keyboard.press("Enter");
-    await page.getByRole("heading", { name: "gpu-02" }).waitFor();
+    await page.getByRole("button", { name: "Skip to the content" }).press("Enter");
+    await page.keyboard.press("Tab");
+    expect(await page.evaluate("document.activeElement.textContent")).toBe("Choose who gets messages");
   });
 
   it.each(looks)("has no fault that axe finds, %s and %i pixels wide", async (...look) => {
     const page = await openForAxe(browser, server(0).url, look);
-    const others = ["jobs", "pipeline", "daemons", "events", "cluster"];
+    const others = ["jobs", "messages", "pipeline", "daemons", "events", "cluster"];
     for (const path of ["", "alerts", "nodes", "nodes/gpu-02", ...others]) {
       await page.evaluate(`location.hash = "#/${path}"`);
       await page.getByRole("heading", { level: 1 }).first().waitFor();
@@ -269,7 +267,7 @@ describe("the page", () => {
     const begun = page.waitForRequest(isStream);
     await turn(false);
     await begun;
-    await text(page, "● live");
+    await page.getByText("Live, newest data of").waitFor({ state: "attached" });
   });
 
   it("reads on from another server when its own dies, and comes back to it", async () => {
@@ -278,18 +276,18 @@ describe("the page", () => {
     await server(0).program.kill("SIGKILL");
     await text(page, /does not answer\. This page reads from/);
     await removeAgent("gpu-02", 1);
-    await text(page, /The node takes work/);
+    await text(page, "All 8 GPUs are at work");
     server(0).start();
     await page.getByText(/This page reads from/).waitFor({ state: "detached", timeout: 30_000 });
-    await text(page, /The node takes work/);
+    await text(page, "All 8 GPUs are at work");
   });
 
   it("turns grey and says how old it is when no server answers", async () => {
     const { page } = await openPage(browser, server(0).url);
-    await text(page, /The node takes work/);
+    await text(page, "All 8 GPUs are at work");
     await Promise.all(cluster.servers.map(({ program }) => program.kill("SIGKILL")));
     await text(page, /No server has answered for \d+ s\. This page shows how things were then\./);
-    const filter = await page.evaluate('getComputedStyle(document.querySelector("main")).filter');
+    const filter = await page.evaluate('getComputedStyle(document.querySelector(".hero")).filter');
     expect(filter).toBe("grayscale(1)");
     for (const each of cluster.servers) each.start();
     await page.getByText(/No server has answered/).waitFor({ state: "detached", timeout: 60_000 });
@@ -334,10 +332,10 @@ describe("the page of a host without GPUs that has just started", () => {
     const { page, complaints } = await openPage(browser, server(0).url, { permissions });
     await text(page, /\d+ of \d+ checks passed\. There are no GPUs on agent-1 yet\./);
     const step = page.getByRole("listitem").filter({ hasText: "See the demo" });
+    await step.getByText("See the demo").click();
     await step.getByRole("button", { name: "Copy" }).click();
     await step.getByRole("button", { name: "Copied" }).waitFor();
     expect(await page.evaluate("navigator.clipboard.readText()")).toBe("ringrift demo");
-    expect(await page.getByText("GPUs usable").count()).toBe(0);
     startProgram("node-agent", [], {
       ...new TrainingHost(join(folder, "host"), { name: "gpu-1" }).environment(),
       RINGRIFT_NODE_ID: "gpu-1",
@@ -345,10 +343,31 @@ describe("the page of a host without GPUs that has just started", () => {
       RINGRIFT_DATA_DIR: join(folder, "data"),
       RINGRIFT_SERVERS: `${server(0).url.replace("http", "ws")}/mesh`,
     });
-    await text(page, /^GPUs usable/);
-    expect(await page.getByText("Next steps").count()).toBe(0);
+    await text(page, "All 8 GPUs are at work");
+    expect(await page.getByText("See the demo").count()).toBe(0);
     expect(complaints).toEqual([]);
   });
+});
+
+describe("the page of a fleet", () => {
+  it.each([...looks, ["light", 320] as const])(
+    "has map, jobs and a row of several nodes, %s and %i pixels wide",
+    async (...look) => {
+      const fleet = await startLargeFleet(64, 8);
+      try {
+        for (const index of [3, 36]) fleet.fail(index, lost);
+        const page = await openForAxe(browser, fleet.url, look);
+        await page.getByRole("heading", { name: "2 GPUs are lost" }).waitFor();
+        await text(page, "The nodes with their 16 GPUs take no new work.");
+        await page.getByRole("region", { name: "Jobs" }).getByRole("link", { name: "sweep-3" }).waitFor();
+        await page.getByRole("button", { name: "2 nodes" }).press("Enter");
+        await text(page, "Bright: the nodes of the open row.");
+        expect(await findFaults(page)).toEqual({ violations: [], wide: 0 });
+      } finally {
+        await fleet.close();
+      }
+    },
+  );
 });
 
 describe.each([1000, 10_000])("the map of %i nodes", (nodes) => {
@@ -357,15 +376,17 @@ describe.each([1000, 10_000])("the map of %i nodes", (nodes) => {
     try {
       fleet.fail(nodes - 1, lost);
       const { page, complaints } = await openPage(browser, fleet.url);
-      await page.getByRole("heading", { name: `1 of ${nodes} nodes needs you` }).waitFor();
+      await text(page, `1 of ${nodes} nodes needs you`);
       await page.getByLabel("Group by").selectOption("not grouped");
-      await page.getByText("Temperature").click();
+      await page.getByLabel("Temperature").check();
       await page.getByRole("application").press("ArrowRight");
       const tip = page.getByRole("status").filter({ hasText: "GPU 7" });
       expect(await tip.textContent()).toMatch(/^gpu-1.*GPU 0\d+ %\d+ °C\d+ % memory\d+ W/);
-      await page.getByLabel("Search nodes").fill(`gpu-${nodes}`);
       await page.keyboard.press("Enter");
-      await page.getByText("Drain the node, then reboot it.").first().waitFor();
+      await page.getByRole("heading", { name: "gpu-1 is healthy" }).waitFor();
+      await page.getByLabel("Find a node").fill(`gpu-${nodes}`);
+      await page.keyboard.press("Enter");
+      await page.getByRole("heading", { name: `gpu-${nodes}: GPU 5 is lost` }).waitFor();
       expect(complaints.filter((text) => !text.includes("404"))).toEqual([]);
     } finally {
       await fleet.close();

@@ -1,5 +1,5 @@
 import { useEffect, useState } from "preact/hooks";
-import { ownServer, readsFrom } from "./live.ts";
+import { dataTime, isSilent, ownServer, readsFrom } from "./live.ts";
 import { signIn } from "./sign-in.tsx";
 
 /** What a server said instead of what was asked for. */
@@ -24,8 +24,8 @@ async function answerOf(response: Response): Promise<unknown> {
 }
 
 /** Reads from the server that the page follows now. */
-async function get<T>(path: string, signal?: AbortSignal): Promise<T> {
-  return (await answerOf(await fetch(readsFrom.value + path, signal === undefined ? {} : { signal }))) as T;
+async function get<T>(path: string, signal: AbortSignal): Promise<T> {
+  return (await answerOf(await fetch(readsFrom.value + path, { signal }))) as T;
 }
 
 /** Asks the page's own server to do something, and people for the API token where that is needed. */
@@ -69,35 +69,56 @@ export interface Answer<T> {
 /** An answer that takes long is a lot of work for the server. */
 const partOfTime = 0.05;
 
-/** Reads a path, and again every so many seconds while the page is looked at. */
-export function useAnswer<T>(path: string, everySeconds = 5): Answer<T> {
+/** A server that stands still never ends its answer. */
+const limitMs = 30_000;
+
+/**
+ * Reads a path, and again every so many seconds while the page is looked at.
+ *
+ * @param pastSeconds With it, the path ends in the name of a parameter, which gets the time so long before each question.
+ */
+export function useAnswer<T>(start: string, everySeconds = 5, pastSeconds?: number): Answer<T> {
+  const path = start + (pastSeconds ?? "");
   const [found, setFound] = useState<Answer<T> & { path: string }>({ path, value: null, problem: "" });
   const server = readsFrom.value;
+  const isAway = isSilent.value;
   useEffect(() => {
     const end = new AbortController();
     const look = async (): Promise<void> => {
-      if (document.hidden) return;
+      const one = new AbortController();
+      const stop = (): void => one.abort();
+      const limit = setTimeout(stop, limitMs);
+      end.signal.addEventListener("abort", stop);
       try {
-        const value = await get<T>(path, end.signal);
-        setFound({ path, value, problem: "" });
+        const time = pastSeconds === undefined ? "" : dataTime.peek() - pastSeconds;
+        setFound({ path, value: await get<T>(start + time, one.signal), problem: "" });
       } catch (error) {
         if (end.signal.aborted) return;
-        const problem = error instanceof Error ? error.message : String(error);
+        const problem = error instanceof Refusal ? error.message : "The server does not answer.";
         setFound((last) => ({ path, value: last.path === path ? last.value : null, problem }));
+      } finally {
+        clearTimeout(limit);
+        end.signal.removeEventListener("abort", stop);
       }
     };
     let timer = 0;
     const goOn = async (): Promise<void> => {
+      if (document.hidden) {
+        document.addEventListener("visibilitychange", goOn, { once: true, signal: end.signal });
+        return;
+      }
       const start = performance.now();
       await look();
-      const took = performance.now() - start;
-      if (!end.signal.aborted) timer = setTimeout(goOn, Math.max(everySeconds * 1000, took / partOfTime));
+      const wait = Math.max(everySeconds * 1000, Math.min(limitMs, (performance.now() - start) / partOfTime));
+      if (!end.signal.aborted) timer = setTimeout(goOn, wait);
     };
     void goOn();
     return () => {
       end.abort();
       clearTimeout(timer);
     };
-  }, [path, everySeconds, server]);
-  return found.path === path ? found : { value: null, problem: "" };
+  }, [path, everySeconds, server, isAway]);
+  if (found.path !== path) return { value: null, problem: "" };
+  // The frame says once that no server answers.
+  return isAway && found.value !== null ? { value: found.value, problem: "" } : found;
 }

@@ -4,7 +4,7 @@ import { typed } from "./advice.tsx";
 import { Dialog, show } from "./dialog.tsx";
 
 /** Copies a command. Browsers allow that only to pages of HTTPS and of this machine; elsewhere it is shown to be copied by hand. */
-export function CopyButton({ command, name }: { command: string; name?: string }): JSX.Element {
+function CopyButton({ command }: { command: string }): JSX.Element {
   const [isCopied, setCopied] = useState(false);
   const copy = async (): Promise<void> => {
     try {
@@ -22,8 +22,8 @@ export function CopyButton({ command, name }: { command: string; name?: string }
     }
   };
   return (
-    <button type="button" onClick={copy} title={command}>
-      {isCopied ? "Copied" : (name ?? (/\bdrain\b/.test(command) ? "Copy drain command" : "Copy command"))}
+    <button type="button" onClick={copy} title="Copy the command">
+      {isCopied ? "Copied" : "Copy"}
     </button>
   );
 }
@@ -31,10 +31,12 @@ export function CopyButton({ command, name }: { command: string; name?: string }
 /** A command on a line of its own, to be copied. */
 export function CommandLine({ command, label = "" }: { command: string; label?: string }): JSX.Element {
   return (
-    <div class="command">
-      {label !== "" && <span class="dim">{label}</span>}
-      <code>{typed(command)}</code>
-      <CopyButton command={typed(command)} name="Copy" />
-    </div>
+    <>
+      {label !== "" && <small class="dim label">{label}</small>}
+      <div class="command">
+        <code>{typed(command)}</code>
+        <CopyButton command={typed(command)} />
+      </div>
+    </>
   );
 }

@@ -1,5 +1,5 @@
 import { batch, computed, signal } from "@preact/signals";
-import type { LiveNode, LiveNodes, LiveSummary } from "@ringrift/protocol";
+import type { LiveHome, LiveNode, LiveNodes, LiveSummary } from "@ringrift/protocol";
 import { createParser } from "eventsource-parser";
 
 /** The server that this page is from; it alone is asked to change something. */
@@ -23,7 +23,11 @@ const tryOwnMs = 5000;
  */
 const hiddenPauseMs = 15_000;
 
+/** Whether all of the first turn has come, so that the first screen is drawn once. */
+export const isComplete = computed(() => heardAt.value !== null && summary.value !== null);
 export const summary = signal<LiveSummary | null>(null);
+/** Null also where an older server is read. */
+export const home = signal<LiveHome | null>(null);
 /**
  * The nodes of the map. `fleetChange` says that some changed, `fleetShape` that nodes or labels
  * were added or removed.
@@ -36,6 +40,8 @@ export const fleetShape = signal(0);
 export const readsFrom = signal(ownServer);
 /** Whether the server wants people to sign in before they read. */
 export const isClosed = signal(false);
+/** The server's time at its last message, in seconds since 1970: curves end there. */
+export const dataTime = signal(Math.floor(Date.now() / 1000));
 const heardAt = signal<number | null>(null);
 const clock = signal(Date.now());
 /** By which the server's clock is ahead of this one's, milliseconds. */
@@ -48,6 +54,7 @@ export const silence = computed(() => {
   const since = heardAt.value === null ? clock.value - openedAt : clock.value - heardAt.value;
   return since < staleMs ? null : Math.round(since / 1000);
 });
+export const isSilent = computed(() => silence.value !== null);
 const openedAt = Date.now();
 setInterval(() => {
   clock.value = Date.now();
@@ -100,11 +107,15 @@ async function read(server: string, end: AbortController): Promise<void> {
     if (server === ownServer) isClosed.value = answer.status === 401;
     if (!answer.ok || answer.body === null) return;
     readsFrom.value = server;
+    let hasHome = false;
     const parser = createParser({
       onEvent: ({ event, data, id }) => {
+        hasHome ||= event === "home";
         take(event, data);
         // The last event of each turn.
         if (event !== "time") return;
+        // Another start of a server has sent all that it has.
+        if (!hasHome && id?.split(".")[0] !== lastId.split(".")[0]) home.value = null;
         lastId = id ?? "";
         if (document.hidden) end.abort("hidden");
       },
@@ -128,14 +139,20 @@ function take(event: string | undefined, data: string): void {
     case "summary":
       summary.value = JSON.parse(data);
       break;
+    case "home":
+      home.value = JSON.parse(data);
+      break;
     case "nodes":
       takeNodes(JSON.parse(data));
       break;
     case "time":
-      tellOfNodes();
-      aheadMs = Number(data) * 1000 - Date.now();
-      heardAt.value = Date.now();
-      clock.value = Date.now();
+      batch(() => {
+        tellOfNodes();
+        aheadMs = Number(data) * 1000 - Date.now();
+        dataTime.value = Math.floor(Number(data));
+        heardAt.value = Date.now();
+        clock.value = Date.now();
+      });
       break;
     default:
   }
@@ -159,8 +176,6 @@ function tellOfNodes(): void {
   if (!changed.nodes) return;
   const { shape } = changed;
   changed = { nodes: false, shape: false };
-  batch(() => {
-    fleetChange.value += 1;
-    if (shape) fleetShape.value += 1;
-  });
+  fleetChange.value += 1;
+  if (shape) fleetShape.value += 1;
 }

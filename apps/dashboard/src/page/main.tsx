@@ -1,13 +1,10 @@
-import { effect } from "@preact/signals";
 import { render } from "preact";
-import { Frame } from "./frame.tsx";
+import { Frame } from "./frame/frame.tsx";
+import { nameTab } from "./frame/tab.ts";
 import { listenForKeys } from "./keys.tsx";
-import { follow, summary } from "./live.ts";
+import { follow } from "./live.ts";
 
-effect(() => {
-  const now = summary.value;
-  if (now !== null) document.title = `${now.firstRun?.title ?? now.headline.title} · ${now.clusterId}`;
-});
+nameTab();
 listenForKeys();
 render(<Frame />, document.body);
 void follow();

@@ -68,6 +68,16 @@ export function RespondButtons({
   );
 }
 
+/** For work on a node, which may have no alert yet. */
+export function SilenceNodeButton({ node }: { node: string }): JSX.Element {
+  const to = { alerts: [], node, kind: "", summary: "" };
+  return (
+    <button type="button" onClick={() => show(() => <RespondDialog to={to} silences={true} />)}>
+      Silence node…
+    </button>
+  );
+}
+
 export function NameField(): JSX.Element {
   return (
     <label>
@@ -128,10 +138,12 @@ function RespondDialog({ to, silences }: { to: Answerable; silences: boolean }):
                 {to.shared !== undefined && (
                   <option value="label">alerts like this one on nodes with {to.shared}</option>
                 )}
-                <option value="kind">
-                  alerts like this one
-                  {to.node === null ? (to.nodes?.length ? " on every node" : "") : ` on ${to.node}`}
-                </option>
+                {to.kind !== "" && (
+                  <option value="kind">
+                    alerts like this one
+                    {to.node === null ? (to.nodes?.length ? " on every node" : "") : ` on ${to.node}`}
+                  </option>
+                )}
                 {to.node !== null && <option value="node">every alert on {to.node}</option>}
               </select>
             </label>

@@ -44,13 +44,17 @@ export function Search(): JSX.Element {
   };
   return (
     <div class="search">
+      <svg viewBox="0 0 20 20" aria-hidden="true">
+        <circle cx="8.5" cy="8.5" r="6" />
+        <path d="m13 13 5 5" />
+      </svg>
       <input
         id={searchId}
         role="combobox"
         aria-expanded={hits.length > 0}
         aria-controls="hits"
-        aria-label="Search nodes, jobs and faults"
-        placeholder="Search node, job, fault …  /"
+        aria-label="Find a node, job or fault"
+        placeholder="Find a node, job, fault"
         value={words.value}
         autocomplete="off"
         onInput={(event) => {
@@ -69,6 +73,7 @@ export function Search(): JSX.Element {
           }
         }}
       />
+      <kbd title="The key that opens the search">/</kbd>
       <div id="hits" role="listbox" aria-label="Found" class="card" hidden={hits.length === 0}>
         {hits.map((hit, index) => (
           // biome-ignore lint/a11y/useKeyWithClickEvents: the field above takes the keys.

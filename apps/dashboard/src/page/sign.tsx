@@ -1,5 +1,6 @@
 import { type StateTone, signs, stateText, stateTone } from "@ringrift/protocol";
 import type { JSX } from "preact";
+import type { Figure } from "./words.ts";
 
 /** A shape beside the colour, for people who do not see that, and a word for those who hear the page. */
 export function Sign({ tone }: { tone: StateTone }): JSX.Element {
@@ -15,6 +16,18 @@ export function State({ state }: { state: string }): JSX.Element {
   return (
     <span class={`state ${tone}`}>
       <span aria-hidden="true">{signs[tone]}</span> {stateText(state)}
+    </span>
+  );
+}
+
+/** A number with its unit, which is smaller. */
+export function Value({ of: [value, unit] }: { of: Figure }): JSX.Element {
+  return unit === "" ? (
+    <span class="value none">{value}</span>
+  ) : (
+    <span class="value">
+      {value}
+      <i> {unit}</i>
     </span>
   );
 }

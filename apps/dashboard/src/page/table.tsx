@@ -1,3 +1,5 @@
+// biome-ignore-all lint/a11y/noRedundantRoles: on a phone the rows are blocks, in which screen readers lose the table.
+// biome-ignore-all lint/a11y/noInteractiveElementToNoninteractiveRole: the same.
 import type { ComponentChildren, JSX } from "preact";
 import { useState } from "preact/hooks";
 import { setQuery, type View, view } from "./address.ts";
@@ -57,7 +59,7 @@ export function Table<Row>(props: {
       )}
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: who has no mouse scrolls it with the arrow keys. */}
       <section class="scroll" tabIndex={0} aria-label={`Table of ${label}`}>
-        <table>
+        <table role="table">
           <thead>
             <tr>
               {columns.map(({ name }) =>
@@ -67,9 +69,14 @@ export function Table<Row>(props: {
           </thead>
           <tbody>
             {found.slice(0, shown).map((row) => (
-              <tr key={props.keyOf(row)}>
+              <tr key={props.keyOf(row)} role="row">
                 {columns.map((column) => (
-                  <td key={column.name} data-name={column.name} class={column.isText ? "text" : ""}>
+                  <td
+                    key={column.name}
+                    role="cell"
+                    data-name={column.name}
+                    class={column.isText ? "text" : ""}
+                  >
                     {column.show === undefined ? (column.value(row) ?? "unknown") : column.show(row)}
                   </td>
                 ))}

@@ -1,4 +1,4 @@
-import { durationText } from "@ringrift/protocol";
+import { durationText, type JobOwner, jobText } from "@ringrift/protocol";
 
 const plain = new Intl.NumberFormat("en");
 
@@ -32,4 +32,48 @@ export function timeText(seconds: number, now: number = Date.now() / 1000): stri
   if (Math.abs(now - seconds) < 6 * 86_400)
     return `${date.toLocaleDateString("en-GB", { weekday: "short" })} ${time}`;
   return `${date.toLocaleDateString("en-GB", { day: "numeric", month: "short" })} ${time}`;
+}
+
+export function capitalized(text: string): string {
+  return text.charAt(0).toUpperCase() + text.slice(1);
+}
+
+/** A number as it is shown, and its unit. */
+export type Figure = readonly [value: string, unit: string];
+
+const unknown: Figure = ["unknown", ""];
+
+/** Two or three digits that count. */
+function brief(value: number): string {
+  return value < 100 && value > 0 ? value.toFixed(1) : count(Math.round(value));
+}
+
+/** In the largest unit of which there is at least one. Each is a thousand of the one before. */
+function scaled(value: number | null, units: readonly string[]): Figure {
+  if (value === null) return unknown;
+  const power = Math.max(0, Math.min(units.length - 1, Math.floor(Math.log10(value) / 3)));
+  return [brief(value / 1000 ** power), units[power] ?? ""];
+}
+
+export const figures = {
+  ratio: (value: number | null): Figure =>
+    value === null ? unknown : [String(Math.round(value * 100)), "%"],
+  celsius: (value: number | null): Figure => (value === null ? unknown : [String(Math.round(value)), "°C"]),
+  watts: (value: number | null): Figure =>
+    value !== null && value < 1000 ? [String(Math.round(value)), "W"] : scaled(value, ["W", "kW", "MW"]),
+  gibibytes: (bytes: number | null): Figure => {
+    const value = (bytes ?? 0) / 2 ** 30;
+    return bytes === null
+      ? unknown
+      : [value >= 10 || value < 0.05 ? count(Math.round(value)) : brief(value), "GiB"];
+  },
+  /** Both take bytes a second. */
+  diskRate: (bytes: number | null): Figure => scaled(bytes && bytes / 1000, ["kB/s", "MB/s", "GB/s"]),
+  networkRate: (bytes: number | null): Figure => scaled(bytes && bytes / 125, ["kb/s", "Mb/s", "Gb/s"]),
+} as const;
+
+/** What people call a job: by its name, else by its script, else by its id. */
+export function jobName(job: JobOwner & { readonly command: string }): string {
+  if (job.name !== "") return job.name;
+  return (job.kind === "user" && job.command.split(" ").at(-1)) || jobText(job);
 }

@@ -1,101 +1,88 @@
+import { computed } from "@preact/signals";
 import type { AlertList } from "@ringrift/protocol";
 import type { JSX } from "preact";
-import { useState } from "preact/hooks";
+import { useMemo, useState } from "preact/hooks";
 import { setQuery, view } from "../address.ts";
 import { useAnswer } from "../ask.ts";
+import { Choices } from "../choices.tsx";
 import { count, timeText } from "../words.ts";
-import { linePath, rangeOf } from "./line.ts";
-import { spans, useUsableHistory } from "./usable-history.ts";
+import { daySeconds, hourSeconds, spans, thisMinute, useHistory } from "./history.ts";
+import { rangeOf } from "./line.ts";
+import { Plot } from "./plot.tsx";
+import { firstTime, fittingAxis, highest, partOf, seriesOf, valueAt } from "./samples.ts";
+import { TimePointer } from "./time-pointer.tsx";
 
-const box = { width: 1000, height: 92 };
+const chosenSpan = computed(() => view.value.query.span ?? "");
+const chosenTime = computed(() => view.value.query.at);
+/** Marks closer than this part of the width are one. */
+const places = 200;
 
 /** How many GPUs could be used, with a mark for each alert. A click says what happened then. */
 export function UsableGpus(): JSX.Element {
-  const { at } = view.value.query;
-  const { span, from, to, stepSeconds, values, most, problem } = useUsableHistory(view.value.query.span);
-  const alerts = useAnswer<AlertList>(`v1/alerts?since=${from}`, 10);
+  const asked = spans[chosenSpan.value]?.seconds;
+  const { value, problem } = useHistory("series=gpusUsable,gpus", asked ?? daySeconds);
+  const alerts = useAnswer<AlertList>("v1/alerts?since=", 10, asked ?? daySeconds).value?.alerts ?? [];
   const [pointed, setPointed] = useState<number | null>(null);
-  const range = rangeOf(values, most);
-  const marks = (alerts.value?.alerts ?? []).filter(
-    ({ severity, since, explainedBy }) => severity !== "info" && since > from && explainedBy === null,
+  const { samples, most } = useMemo(() => {
+    const [usable, gpus] = [seriesOf(value, "gpusUsable"), seriesOf(value, "gpus").values];
+    // A cluster that had no GPU yet had none that could not be used.
+    const values = usable.values.map((each, index) => (gpus[index] === 0 ? null : each));
+    return { samples: { at: usable.at, values }, most: highest(gpus) ?? 0 };
+  }, [value]);
+  const first = firstTime([samples]);
+  const axis = fittingAxis(
+    asked === undefined ? [hourSeconds, daySeconds] : [asked],
+    first,
+    thisMinute.value,
   );
-  const placeOf = (time: number): number => ((time - from) / (to - from)) * box.width;
-  const indexAt = (part: number): number => Math.round(part * (values.length - 1));
-  const timeAt = (index: number): number => from + index * stepSeconds;
-  const open = (index: number): void => setQuery({ at: String(Math.round(timeAt(index))) });
-  const shown = pointed === null ? null : (values[pointed] ?? null);
+  const range = rangeOf(samples.values, most);
+  const marks = new Map(
+    alerts
+      .filter(
+        ({ severity, since, explainedBy }) =>
+          severity !== "info" && since > axis.from && explainedBy === null,
+      )
+      .sort((a, b) => Number(a.severity === "critical") - Number(b.severity === "critical"))
+      .map(({ since, severity }) => [Math.round(partOf(since, axis) * places), severity]),
+  );
+  const then = valueAt(samples, pointed ?? axis.to);
+  const text = `${timeText(pointed ?? axis.to)}: ${then === null ? "unknown" : `${count(Math.round(then))} of ${count(most)}`}`;
+  const none =
+    value === null ? "Loading…" : "The curve begins a minute after the first node with GPUs has connected.";
+  const span = Object.entries(spans).find(([, { seconds }]) => seconds === axis.to - axis.from)?.[0] ?? "";
   return (
-    <figure class="usable">
-      <figcaption class="head">
-        <span class="dim">
-          {pointed === null
-            ? "GPUs usable"
-            : `${timeText(timeAt(pointed))}: ${shown === null ? "unknown" : `${count(Math.round(shown))} of ${count(most)}`}`}
-        </span>
-        <fieldset class="choices">
-          <legend class="hidden">Time</legend>
-          {Object.entries(spans).map(([key, { name }]) => (
-            <label key={key}>
-              <input
-                type="radio"
-                name="span"
-                checked={span === key}
-                onChange={() => setQuery({ span: key })}
-              />
-              <span>{name}</span>
-            </label>
-          ))}
-        </fieldset>
-      </figcaption>
-      {problem !== "" ? (
-        <p class="dim empty">{problem}</p>
+    <section class="usable" aria-labelledby="usable">
+      <div class="head">
+        <h2 id="usable">GPUs usable</h2>
+        <Choices name="span" label="Time" of={Object.entries(spans)} chosen={span} />
+      </div>
+      {first === null ? (
+        <p class="dim empty">{problem || none}</p>
       ) : (
-        <div
-          tabIndex={0}
-          role="slider"
-          aria-label="GPUs usable over time. Enter shows what happened then."
-          aria-valuemin={0}
-          aria-valuemax={values.length - 1}
-          aria-valuenow={pointed ?? values.length - 1}
-          aria-valuetext={`${timeText(timeAt(pointed ?? values.length - 1))}: ${shown ?? values.at(-1) ?? "unknown"}`}
-          onPointerMove={(event) => setPointed(indexAt(event.offsetX / event.currentTarget.clientWidth))}
-          onPointerLeave={() => setPointed(null)}
-          onClick={(event) => open(indexAt(event.offsetX / event.currentTarget.clientWidth))}
-          onKeyDown={(event) => {
-            const at = pointed ?? values.length - 1;
-            if (event.key === "Enter") open(at);
-            const step = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
-            if (step !== undefined) setPointed(Math.min(values.length - 1, Math.max(0, at + step)));
-          }}
-        >
-          <svg viewBox={`0 0 ${box.width} ${box.height}`} preserveAspectRatio="none" aria-hidden="true">
-            <path class="area" d={linePath(values, range, box, true)} />
-            <path class="line" d={linePath(values, range, box)} />
-            {marks.map(({ id, severity, since }) => (
-              <line
-                key={id}
-                class={severity}
-                x1={placeOf(since)}
-                x2={placeOf(since)}
-                y1={0}
-                y2={box.height}
-              />
+        <>
+          <TimePointer
+            axis={axis}
+            time={pointed}
+            label="GPUs usable over time. Enter shows what happened then."
+            text={text}
+            onPoint={setPointed}
+            onOpen={(time) => setQuery({ at: String(time) })}
+          >
+            <Plot class="plot" samples={samples} axis={axis} range={range} />
+            {[...marks].map(([place, severity]) => (
+              <i key={place} class={`mark ${severity}`} style={{ left: `${(place / places) * 100}%` }} />
             ))}
-            {at !== undefined && (
-              <line class="chosen" x1={placeOf(Number(at))} x2={placeOf(Number(at))} y1={0} y2={box.height} />
+            {chosenTime.value !== undefined && (
+              <i class="cursor" style={{ left: `${partOf(Number(chosenTime.value), axis) * 100}%` }} />
             )}
-          </svg>
-        </div>
+          </TimePointer>
+          <div class="ends dim">
+            <span>{timeText(axis.from)}</span>
+            <span>{pointed === null ? `scale: ${count(range.low)} to ${count(range.high)} GPUs` : text}</span>
+            <span>now</span>
+          </div>
+        </>
       )}
-      {problem === "" && (
-        <div class="ends dim">
-          <span>{timeText(from)}</span>
-          <span>
-            scale: {count(range.low)} to {count(range.high)} GPUs
-          </span>
-          <span>now</span>
-        </div>
-      )}
-    </figure>
+    </section>
   );
 }

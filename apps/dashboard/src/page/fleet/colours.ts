@@ -25,6 +25,7 @@ export interface Palette {
   readonly unknown: string;
   readonly warning: string;
   readonly critical: string;
+  readonly waiting: string;
   readonly text: string;
 }
 
@@ -32,7 +33,7 @@ export interface Palette {
 export function readPalette(): Palette {
   const style = getComputedStyle(document.documentElement);
   const colour = (name: string): string => style.getPropertyValue(`--${name}`).trim();
-  const [low, high] = [rgb(colour("low")), rgb(colour("high"))];
+  const [low, high] = [rgb(colour("low")), rgb(colour("fill"))];
   const scale = Array.from({ length: steps }, (_, step) => {
     const part = step / (steps - 1);
     return `rgb(${low.map((from, index) => Math.round(from + ((high[index] ?? from) - from) * part)).join(" ")})`;
@@ -44,7 +45,8 @@ export function readPalette(): Palette {
     unknown: colour("dim"),
     warning: colour("warning"),
     critical: colour("critical"),
-    text: colour("dim"),
+    waiting: colour("waiting"),
+    text: colour("text"),
   };
 }
 

@@ -1,10 +1,10 @@
 import { computed, signal } from "@preact/signals";
-import type { JSX } from "preact";
+import type { ComponentChildren, JSX } from "preact";
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { go, nodeLink, setQuery, view } from "../address.ts";
-import { Advice } from "../advice.tsx";
-import { fleet, fleetShape } from "../live.ts";
-import { openNodes } from "../open-row.ts";
+import { Choices } from "../choices.tsx";
+import { fleet, fleetShape, home, summary } from "../live.ts";
+import { nodeSet, openNodes } from "../open-row.ts";
 import { counted } from "../words.ts";
 import { modes, readPalette } from "./colours.ts";
 import { groupings } from "./grouping.ts";
@@ -18,10 +18,16 @@ matchMedia("(prefers-color-scheme: dark)").addEventListener("change", () => {
   palette.value = readPalette();
 });
 const modeName = computed(() => view.value.query.colour ?? "Load");
+const drained = nodeSet(() => summary.value?.drained);
+const waiting = nodeSet(() =>
+  home.value?.jobs.flatMap(({ progress, nodes }) => (progress?.motion.endsWith("stuck") ? nodes : [])),
+);
 const look = computed<Look>(() => ({
   mode: modes.find(({ name }) => name === modeName.value) ?? (modes[0] as Look["mode"]),
   palette: palette.value,
-  bright: openNodes.value,
+  bright: openNodes.value.size === 0 ? null : openNodes.value,
+  drained: drained.value,
+  waiting: waiting.value,
 }));
 const groupBy = computed(() => view.value.query.by ?? null);
 
@@ -42,9 +48,22 @@ export function Fleet(): JSX.Element {
   const names = useMemo(() => groupings(fleet.values()), [shapeNumber]);
   const by = groupBy.value ?? (names.includes("rack") ? "rack" : "");
   const patches = useMemo(() => layOut([...fleet.values()], by, width), [shapeNumber, by, width]);
+  // The same elements are not compared again, however often the pointer moves.
+  const groups = useMemo(
+    () =>
+      patches.groups.map((group) => (
+        <div key={group.name} class="group">
+          {group.name !== "" && <h3>{group.name}</h3>}
+          {group.patches.map((patch) => (
+            <Patch key={patch.nodes[0]} {...patch} shape={patches.shape} look={look} />
+          ))}
+        </div>
+      )),
+    [patches],
+  );
   const [pointed, setPointed] = useState<PointedTile | null>(null);
   const [scrolled, setScrolled] = useState(0);
-  const [firstBright] = openNodes.value ?? [];
+  const [firstBright] = openNodes.value;
   useEffect(() => {
     const map = room.current;
     if (map === null || firstBright === undefined) return;
@@ -55,26 +74,12 @@ export function Fleet(): JSX.Element {
   return (
     <section class="card fleet" aria-labelledby="fleet">
       <div class="head">
-        <h2 id="fleet">Fleet</h2>
+        <h2 id="fleet">{counted(fleet.size, "node")}</h2>
         <Colours />
-        {names.length > 0 && (
-          <select
-            aria-label="Group by"
-            value={by}
-            onChange={(event) => setQuery({ by: event.currentTarget.value })}
-          >
-            <option value="">not grouped</option>
-            {names.map((name) => (
-              <option key={name} value={name}>
-                by {name}
-              </option>
-            ))}
-          </select>
-        )}
       </div>
-      <Legend />
       <div
-        class="map"
+        class={patches.nameWidth > 0 ? "map rows" : "map"}
+        style={{ "--names": `${patches.nameWidth}px` }}
         ref={room}
         // biome-ignore lint/a11y/noNoninteractiveTabindex: the arrow keys move over the tiles.
         tabIndex={0}
@@ -97,14 +102,7 @@ export function Fleet(): JSX.Element {
           requestAnimationFrame(() => pointer.current?.scrollIntoView({ block: "nearest" }));
         }}
       >
-        {patches.groups.map((group) => (
-          <div key={group.name} class="group">
-            {group.name !== "" && <h3>{group.name}</h3>}
-            {group.patches.map((patch) => (
-              <Patch key={patch.nodes[0]} {...patch} shape={patches.shape} look={look} />
-            ))}
-          </div>
-        ))}
+        {groups}
         {pointed !== null && (
           <div
             class="pointer"
@@ -117,47 +115,43 @@ export function Fleet(): JSX.Element {
             }}
           />
         )}
-        {fleet.size === 0 && (
-          <p class="dim">
-            <Advice text="No agent has connected yet. Start one on each GPU node: `ringrift-node-agent`" />
-          </p>
-        )}
       </div>
       {pointed !== null && room.current !== null && (
         <Tip tile={pointed} height={patches.shape.height} map={room.current} scrolled={scrolled} />
       )}
-      <p class="dim">
-        A tile is a node, a cell a GPU.{openNodes.value !== null && " Bright: the nodes of the open row."}
-      </p>
+      <Legend>
+        {names.length > 0 && (
+          <select
+            aria-label="Group by"
+            value={by}
+            onChange={(event) => setQuery({ by: event.currentTarget.value })}
+          >
+            <option value="">not grouped</option>
+            {names.map((name) => (
+              <option key={name} value={name}>
+                by {name}
+              </option>
+            ))}
+          </select>
+        )}
+      </Legend>
     </section>
   );
 }
 
 /** Apart from the map, so that another colour does not compose the map anew. */
 function Colours(): JSX.Element {
-  return (
-    <fieldset class="choices">
-      <legend class="hidden">What the colour means</legend>
-      {modes.map(({ name }) => (
-        <label key={name}>
-          <input
-            type="radio"
-            name="colour"
-            checked={look.value.mode.name === name}
-            onChange={() => setQuery({ colour: name })}
-          />
-          <span>{name}</span>
-        </label>
-      ))}
-    </fieldset>
-  );
+  const of = modes.map((mode) => [mode.name, mode] as const);
+  return <Choices name="colour" label="What the colour means" of={of} chosen={look.value.mode.name} />;
 }
 
-function Legend(): JSX.Element {
-  const { from, to, unit } = look.value.mode;
+function Legend({ children }: { children: ComponentChildren }): JSX.Element {
+  const { mode, bright, drained, waiting } = look.value;
   return (
-    <p class="legend dim">
-      {from} {unit} <i class="scale" /> {to} {unit}
+    <div class="legend dim">
+      <span title="A tile is a node, a cell a GPU.">
+        {mode.from} <i class="scale" /> {mode.to} {mode.unit}
+      </span>
       <span>
         <b class="critical">■</b> needs you
       </span>
@@ -165,8 +159,20 @@ function Legend(): JSX.Element {
         <b class="warning">▲</b> warning
       </span>
       <span>
-        <i class="none" /> unknown
+        <i /> unknown
       </span>
-    </p>
+      {waiting.size > 0 && (
+        <span>
+          <i class="waiting" /> its job stands still
+        </span>
+      )}
+      {drained.size > 0 && (
+        <span>
+          <i class="dashed" /> drained: gets no new jobs
+        </span>
+      )}
+      {bright !== null && <span>Bright: the nodes of the open row.</span>}
+      {children}
+    </div>
   );
 }

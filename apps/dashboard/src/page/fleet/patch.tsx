@@ -3,14 +3,11 @@ import type { LiveNode } from "@ringrift/protocol";
 import type { JSX } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import { fleet, fleetChange } from "../live.ts";
-import type { Mode, Palette } from "./colours.ts";
 import { paintSoon } from "./paint-queue.ts";
-import { paintTile, type TileShape } from "./tile.ts";
+import { paintTile, type TileLook, type TileShape } from "./tile.ts";
 
 /** What all patches of the map draw with. */
-export interface Look {
-  readonly mode: Mode;
-  readonly palette: Palette;
+export interface Look extends TileLook {
   /** The nodes that stand out, since the others are pale; null for all. */
   readonly bright: ReadonlySet<string> | null;
 }
@@ -49,7 +46,7 @@ export function Patch(props: {
         // The signs in the corners reach a little beyond the tile.
         pen.fillStyle = now.palette.card;
         pen.fillRect(x - 1, y - margin, shape.width, shape.height);
-        paintTile(pen, node, { x, y }, { shape, ...now });
+        paintTile(pen, node, { x, y }, shape, now);
         if (now.bright?.has(id) === false) {
           pen.fillStyle = now.palette.card;
           pen.globalAlpha = paleness;
@@ -85,7 +82,7 @@ export function Patch(props: {
 /** How much of a pale tile the card covers. */
 const paleness = 0.7;
 /** Above each tile, for its sign. */
-const margin = 4;
+const margin = 3;
 
 /** An empty canvas with the dots of this screen, measured in CSS pixels. */
 function prepare(
@@ -99,4 +96,6 @@ function prepare(
   pen.scale(devicePixelRatio, devicePixelRatio);
   pen.translate(1, margin);
   pen.font = "11px system-ui, sans-serif";
+  pen.textAlign = "center";
+  pen.textBaseline = "middle";
 }

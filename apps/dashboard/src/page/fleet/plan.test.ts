@@ -22,7 +22,8 @@ it.each([
     const plan = layOut(nodes(count, 4), by, width);
     const patches = allPatches(plan);
     expect(new Set(patches.flatMap((patch) => patch.nodes)).size).toBe(count);
-    for (const { columns } of patches) expect(columns * plan.shape.width).toBeLessThanOrEqual(width);
+    for (const { columns } of patches)
+      expect(plan.nameWidth + columns * plan.shape.width).toBeLessThanOrEqual(width);
   }
 });
 
@@ -36,4 +37,15 @@ it("names a group for nodes without the label", () => {
   const [first, ...others] = nodes(3, 1);
   if (first === undefined) throw new Error("there is no node");
   expect(layOut([{ ...first, labels: {} }, ...others], "rack", 950).groups[0]?.name).toBe("no rack");
+});
+
+it("gives each rack a row with its name before it where that fits, and large tiles to few nodes", () => {
+  const racks = layOut(nodes(64, 8), "rack", 510);
+  expect([racks.nameWidth > 0, racks.groups[0]?.patches[0]?.columns, racks.shape.cell]).toEqual([
+    true,
+    8,
+    11,
+  ]);
+  expect(layOut(nodes(12, 4), "rack", 510).shape.hasName).toBe(true);
+  expect(layOut(nodes(1000, 40), "rack", 510).nameWidth).toBe(0);
 });

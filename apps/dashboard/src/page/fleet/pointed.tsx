@@ -1,6 +1,6 @@
 import type { LiveGpu } from "@ringrift/protocol";
 import type { JSX } from "preact";
-import { fleet, fleetChange } from "../live.ts";
+import { fleet, fleetChange, summary } from "../live.ts";
 import { State } from "../sign.tsx";
 
 /** The tile under the pointer, or where the arrow keys are; its place within the map. */
@@ -36,6 +36,7 @@ export function Tip(props: {
       }}
     >
       <b>{node.id}</b> <State state={node.state} />
+      {summary.value?.drained?.includes(node.id) && ", drained"}
       {node.fault !== null && <div>{node.fault.summary}</div>}
       {node.jobs.length > 0 && <div class="dim">{node.jobs.join(", ")}</div>}
       <table>

@@ -1,7 +1,7 @@
 import type { LiveNode } from "@ringrift/protocol";
 import { expect, it } from "vitest";
 import { type Mode, modes, type Palette } from "./colours.ts";
-import { paintTile, tileShape } from "./tile.ts";
+import { paintTile, type TileLook, tileShape } from "./tile.ts";
 
 const palette: Palette = {
   scale: ["load"],
@@ -10,60 +10,70 @@ const palette: Palette = {
   unknown: "unknown",
   warning: "warning",
   critical: "critical",
+  waiting: "waiting",
   text: "text",
 };
+const idle = [0, 40, 0, 80, "ok"];
 
-/** What is drawn for a node with one GPU, with its colour: frame, inside, GPU, sign and name. */
+/** What is drawn for a node with one GPU: each shape with its colour. */
 function drawn(
   severity: string | null,
-  gpu: readonly (number | string | null)[] = [0, 40, 0, 80, "ok"],
+  gpu: readonly unknown[] = idle,
+  look: Partial<TileLook> = {},
 ): readonly string[] {
   const strokes: string[] = [];
-  let sign = "";
+  let shape = "";
   const nothing = (): void => undefined;
   const pen = {
-    ...{
-      fillStyle: "",
-      strokeStyle: "",
-      beginPath: nothing,
-      moveTo: nothing,
-      lineTo: nothing,
-      stroke: nothing,
-    },
+    ...{ fillStyle: "", strokeStyle: "", moveTo: nothing, lineTo: nothing, setLineDash: nothing },
+    beginPath: () => (shape = "cross"),
+    rect: () => (shape = "square"),
+    closePath: () => (shape = "triangle"),
+    stroke: () => shape === "cross" && strokes.push(`cross ${pen.strokeStyle}`),
+    fill: () => strokes.push(`${shape} ${pen.fillStyle}`),
     fillRect: () => strokes.push(pen.fillStyle),
-    strokeRect: () => strokes.push(`empty ${pen.strokeStyle}`),
-    rect: () => (sign = "square"),
-    closePath: () => (sign = "triangle"),
-    fill: () => strokes.push(`${sign} ${pen.fillStyle}`),
-    fillText: () => strokes.push(`name ${pen.fillStyle}`),
+    strokeRect: () => strokes.push(`frame ${pen.strokeStyle}`),
+    fillText: (text: string) => strokes.push(`${text} ${pen.fillStyle}`),
   };
-  const node = {
-    id: "gpu-1",
-    fault: severity === null ? null : { severity },
-    gpus: [gpu],
-  } as unknown as LiveNode;
+  const node = { id: "gpu-1", fault: severity === null ? null : { severity }, gpus: [gpu] };
   paintTile(
     pen as unknown as CanvasRenderingContext2D,
-    node,
+    node as unknown as LiveNode,
     { x: 0, y: 0 },
-    { shape: tileShape(1, 1), mode: modes[0] as Mode, palette },
+    tileShape(24, 1),
+    {
+      ...{ mode: modes[0] as Mode, palette, drained: new Set<string>(), waiting: new Set<string>() },
+      ...look,
+    },
   );
   return strokes;
 }
 
 it.each([
-  [null, ["line", "card", "load", "name text"]],
-  ["info", ["line", "card", "load", "name text"]],
-  ["warning", ["warning", "card", "load", "triangle warning", "name warning"]],
-  ["critical", ["critical", "card", "load", "square critical", "name critical"]],
+  [null, ["load", "gpu-1 unknown"]],
+  ["info", ["load", "gpu-1 unknown"]],
+  ["warning", ["load", "frame warning", "triangle warning", "gpu-1 warning"]],
+  ["critical", ["load", "frame critical", "square critical", "gpu-1 critical"]],
 ])("a node whose worst fault is %s is drawn as %j", (severity, strokes) => {
   expect(drawn(severity)).toEqual(strokes);
 });
 
 it.each([
-  [[0, 40, 0, 80, "warning"], "warning"],
-  [[0, 40, 0, 80, "critical"], "critical"],
-  [[null, 40, 0, 80, "ok"], "empty unknown"],
+  [[0, 40, 0, 80, "warning"], "triangle warning"],
+  [[0, 40, 0, 80, "critical"], "square critical"],
+  [[null, null, null, null, "critical"], "cross critical"],
+  [[null, 40, 0, 80, "ok"], "frame unknown"],
 ])("the GPU %j is drawn as %s", (gpu, stroke) => {
-  expect(drawn(null, gpu)[2]).toBe(stroke);
+  expect(drawn(null, gpu)[0]).toBe(stroke);
+});
+
+it("writes on a drained node that it is, and underlines one whose job stands still", () => {
+  const own = new Set(["gpu-1"]);
+  expect(drawn(null, idle, { drained: own })).toEqual([
+    "load",
+    "frame unknown",
+    "drained text",
+    "gpu-1 unknown",
+  ]);
+  expect(drawn(null, idle, { waiting: own })).toEqual(["waiting", "critical", "load", "gpu-1 unknown"]);
 });

@@ -1,69 +1,146 @@
-import { signs } from "@ringrift/protocol";
+import { computed } from "@preact/signals";
+import type { LiveHost } from "@ringrift/protocol";
 import type { JSX } from "preact";
-import { HostCpu } from "../curve/host-cpu.tsx";
+import { nodeLink } from "../address.ts";
+import { CheckList } from "../checks.tsx";
+import { DayLoad } from "../curve/day-load.tsx";
 import { UsableGpus } from "../curve/usable-gpus.tsx";
 import { Fleet } from "../fleet/fleet.tsx";
-import { summary } from "../live.ts";
-import { count, counted } from "../words.ts";
-import { FirstRunHost } from "./first-run.tsx";
+import { Hero } from "../hero.tsx";
+import { HostCard, OnlyHost } from "../host/host-card.tsx";
+import { home, isComplete, summary } from "../live.ts";
+import { Value } from "../sign.tsx";
+import { count, type Figure, figures } from "../words.ts";
+import { clusterHeadline } from "./headline.ts";
+import { Jobs } from "./jobs.tsx";
 import { Lately } from "./lately.tsx";
 import { Needs } from "./needs.tsx";
+import { Steps } from "./steps.tsx";
+import { Untold } from "./untold.tsx";
 
-/** What an operator sees first: whether somebody must come, for what, and what to do. */
+const isSmall = computed(() => home.value?.hosts != null);
+const hasNeeds = computed(() => (summary.value?.needs.length ?? 0) > 0);
+const hasGpus = computed(() => (summary.value?.counts.gpus ?? 0) > 0);
+/** The node of a cluster that has one. */
+const onlyId = computed(() => (home.value?.hosts?.length === 1 ? home.value.hosts[0]?.id : undefined));
+
+/**
+ * What an operator sees first: whether somebody must come, for what, and what to do. Each part follows its own data, so that a new
+ * value does not compose the map anew.
+ */
 export function Home(): JSX.Element {
-  const now = summary.value;
-  if (now === null) return <h1>Connecting…</h1>;
-  const { headline, counts, training, firstRun, needs, moreNeeds } = now;
-  const causes = needs.filter(({ handled }) => handled === null).length + moreNeeds;
-  const host = firstRun?.host ?? null;
+  if (!isComplete.value) return <h1>Connecting…</h1>;
   return (
     <>
-      <div class="hero">
-        <div>
-          <h1 class={headline.severity}>
-            <span aria-hidden="true">{signs[headline.severity]}</span> {firstRun?.title ?? headline.title}
-          </h1>
-          {firstRun !== undefined && <p>{firstRun.text}</p>}
-          <p>
-            {needs.some(({ nodes }) => nodes !== undefined) && causes > 0 && (
-              <>
-                <b>{counted(causes, "cause")}</b>
-                {" · "}
-              </>
-            )}
-            {counts.total > 0 && host === null && (
-              <>
-                <b>
-                  {count(counts.takeWork)} of {count(counts.total)}
-                </b>{" "}
-                {counts.total === 1 ? "node takes" : "nodes take"} work
-              </>
-            )}
-            {counts.gpus > 0 && (
-              <>
-                {" · "}
-                <b>
-                  {count(counts.usableGpus)} of {count(counts.gpus)}
-                </b>{" "}
-                GPUs usable
-              </>
-            )}
-          </p>
-          {!training.known && <p>Nobody decides whether training may run, so it may.</p>}
-          {training.text !== "" && <p class="warning">{training.text}</p>}
-        </div>
-        {firstRun === undefined ? <UsableGpus /> : host !== null && <HostCpu id={host.id} />}
-      </div>
-      {host === null ? (
-        <div class="board">
-          <Needs />
-          <Fleet />
-          <Lately />
+      <Top />
+      {isSmall.value ? (
+        <div class="columns">
+          <div>
+            <AllNeeds />
+            <Hosts />
+          </div>
+          <div>
+            <NextSteps />
+            <div class="card">
+              <Lately most={7} />
+            </div>
+          </div>
         </div>
       ) : (
-        <Needs />
+        <div class={hasNeeds.value ? "board troubled" : "board"}>
+          <div>
+            <AllNeeds />
+            <FleetJobs />
+            <NextSteps />
+          </div>
+          <div>
+            <Fleet />
+            <div class="card past">
+              {hasGpus.value && <UsableGpus />}
+              <Lately most={5} />
+            </div>
+          </div>
+        </div>
       )}
-      {firstRun !== undefined && <FirstRunHost {...firstRun} />}
+    </>
+  );
+}
+
+function Top(): JSX.Element | null {
+  if (summary.value === null) return null;
+  const of = onlyId.value === undefined ? "" : `node=${encodeURIComponent(onlyId.value)}&`;
+  return (
+    <>
+      <Hero headline={clusterHeadline(summary.value, home.value)}>
+        {!isSmall.value && hasGpus.value && <Totals />}
+        {isSmall.value && (hasGpus.value || of !== "") && (
+          <DayLoad of={of} series={hasGpus.value ? "gpuUse" : "cpuUse"} />
+        )}
+      </Hero>
+      <Untold needs={summary.value.needs} />
+    </>
+  );
+}
+
+function Totals(): JSX.Element {
+  const { gpus = 0, usableGpus = 0 } = summary.value?.counts ?? {};
+  const { busy = null, watts = null, celsius = null } = home.value?.gpus ?? {};
+  const totals: readonly (readonly [string, Figure])[] = [
+    ["GPUs usable", [count(usableGpus), `of ${count(gpus)}`]],
+    ["At work", busy === null ? ["unknown", ""] : [count(busy), "GPUs"]],
+    ["Power", figures.watts(watts)],
+    ["Hottest", figures.celsius(celsius)],
+  ];
+  return (
+    <dl class="totals">
+      {totals.map(([name, figure]) => (
+        <div key={name}>
+          <dt>{name}</dt>
+          <dd>
+            <Value of={figure} />
+          </dd>
+        </div>
+      ))}
+    </dl>
+  );
+}
+
+function AllNeeds(): JSX.Element {
+  return (
+    <Needs needs={summary.value?.needs ?? []} more={summary.value?.moreNeeds ?? 0} here={onlyId.value} />
+  );
+}
+
+function NextSteps(): JSX.Element {
+  return <Steps steps={home.value?.steps ?? []} isFolded={hasNeeds.value} />;
+}
+
+function FleetJobs(): JSX.Element | null {
+  return home.value && <Jobs home={home.value} />;
+}
+
+function Hosts(): JSX.Element {
+  const { jobs = [] } = home.value ?? {};
+  const hosts: readonly LiveHost[] = home.value?.hosts ?? [];
+  const checked = summary.value?.firstRun?.host ?? null;
+  const Card = hosts.length === 1 ? OnlyHost : HostCard;
+  return (
+    <>
+      {hosts.length === 0 && <p class="card dim">No agent has connected yet.</p>}
+      {hosts.map((host) => (
+        <Card key={host.id} host={host} jobs={jobs} />
+      ))}
+      {checked !== null && (
+        <section class="card" aria-labelledby="checks">
+          <div class="head">
+            <h2 id="checks">Checks</h2>
+            <a class="right" href={nodeLink(checked.id)}>
+              All of {checked.id}
+            </a>
+          </div>
+          <CheckList checks={checked.checks} />
+        </section>
+      )}
     </>
   );
 }

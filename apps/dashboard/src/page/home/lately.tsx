@@ -1,11 +1,15 @@
 import { computed } from "@preact/signals";
-import { type EventList, joinEvents } from "@ringrift/protocol";
+import { type EventList, joinEvents, type LiveJob, type StateTone } from "@ringrift/protocol";
 import type { JSX } from "preact";
+import { useMemo } from "preact/hooks";
 import { link, setQuery, view } from "../address.ts";
 import { useAnswer } from "../ask.ts";
-import { EventNode, eventText, eventTone } from "../event-text.tsx";
+import { daySeconds } from "../curve/history.ts";
+import { EventNode, eventNode, eventText, eventTone } from "../event-text.tsx";
+import { JobName } from "../host/work.tsx";
+import { home, summary } from "../live.ts";
 import { Sign } from "../sign.tsx";
-import { timeText } from "../words.ts";
+import { capitalized, count, counted, timeText } from "../words.ts";
 
 /** What an operator asks about in the morning. */
 const names = [
@@ -23,9 +27,12 @@ const names = [
   "NODE_EMPTY",
   "RECOVERY_STARTED",
   "RECOVERY_FINISHED",
+  "JOB_ENDED",
 ].join();
+/** They say nothing of a single server. */
+const ofServers = /^(LEADER|QUORUM)_/;
 const aroundSeconds = 900;
-const mostShown = 12;
+const mostAround = 12;
 const mostRead = 300;
 
 /** The moment on the curve that somebody asks about. */
@@ -34,14 +41,79 @@ const chosenTime = computed(() => {
   return Number.isNaN(time) ? null : time;
 });
 
+interface Line {
+  readonly key: string | number;
+  readonly time: number;
+  readonly tone: StateTone;
+  readonly text: JSX.Element;
+}
+
+/** That a job began and saved is no event, and explains what the tapes show. */
+function jobLines(job: LiveJob): readonly Line[] {
+  const line = (time: number, what: string): Line => ({
+    key: job.key + what,
+    time,
+    tone: "unknown",
+    text: (
+      <>
+        <JobName job={job} /> {what}
+      </>
+    ),
+  });
+  const { checkpoint = null } = job.progress ?? {};
+  return [
+    ...(job.startedAt === null
+      ? []
+      : [line(job.startedAt, job.gpus === 0 ? "began" : `began on ${counted(job.gpus, "GPU")}`)]),
+    ...(checkpoint === null ? [] : [line(checkpoint.at, `saved step ${count(checkpoint.step)}`)]),
+  ];
+}
+
 /** The last things that happened, or those around one moment. */
-export function Lately(): JSX.Element {
+export function Lately({ most }: { most: number }): JSX.Element {
   const at = chosenTime.value;
   const around = at === null ? "" : `&since=${at - aroundSeconds}&until=${at + aroundSeconds}`;
   const { value, problem } = useAnswer<EventList>(`v1/events?name=${names}&limit=${mostRead}${around}`);
-  const events = joinEvents(value?.events ?? []).slice(-mostShown);
+  const { hosts = null, jobs = [], hasPipeline = true } = home.value ?? {};
+  const { of: servers = 1 } = summary.value?.quorum ?? {};
+  const events = useMemo(
+    () =>
+      joinEvents(value?.events ?? []).filter(
+        ({ name }) =>
+          (servers > 1 || !ofServers.test(name)) && (hasPipeline || !name.startsWith("PIPELINE_")),
+      ),
+    [value, servers, hasPipeline],
+  );
+  const ofEvents = events.slice(-(at === null ? most : mostAround)).map(
+    (event): Line => ({
+      key: event.seq,
+      time: event.time,
+      tone: eventTone(event),
+      text: (
+        <>
+          {[null, hosts?.length === 1 && hosts[0]?.id].includes(eventNode(event)) ? (
+            capitalized(eventText(event))
+          ) : (
+            <>
+              <EventNode event={event} />
+              {/^(ALERT|JOB)_/.test(event.name) && ":"} {eventText(event)}
+            </>
+          )}
+        </>
+      ),
+    }),
+  );
+  const lines = [
+    ...ofEvents,
+    ...(at === null && hosts !== null
+      ? jobs.flatMap(jobLines).filter(({ time }) => time > Date.now() / 1000 - daySeconds)
+      : []),
+  ]
+    .sort((a, b) => a.time - b.time)
+    .slice(-(at === null ? most : mostAround))
+    .reverse();
   return (
-    <section class="card lately" aria-labelledby="lately">
+    <section class="lately" aria-labelledby="lately">
       <div class="head">
         <h2 id="lately">{at === null ? "Lately" : `Around ${timeText(at)}`}</h2>
         {at !== null && (
@@ -49,22 +121,23 @@ export function Lately(): JSX.Element {
             Show now
           </button>
         )}
+        <a class="right" href={link(["events"])}>
+          All events
+        </a>
       </div>
       {problem !== "" && <p class="critical">{problem}</p>}
-      {value !== null && events.length === 0 && (
+      {value !== null && lines.length === 0 && (
         <p class="dim">{at === null ? "Nothing has happened yet." : "Nothing happened within 15 minutes."}</p>
       )}
-      <ol>
-        {events.toReversed().map((event) => (
-          <li key={event.seq}>
-            <time class="dim">{timeText(event.time)}</time>
-            <span>
-              <Sign tone={eventTone(event)} /> <EventNode event={event} /> {eventText(event)}
-            </span>
+      <ol class="log">
+        {lines.map(({ key, time, tone, text }) => (
+          <li key={key}>
+            <time class="dim">{timeText(time)}</time>
+            <Sign tone={tone} />
+            <span>{text}</span>
           </li>
         ))}
       </ol>
-      <a href={link(["events"])}>All events</a>
     </section>
   );
 }

@@ -1,32 +1,33 @@
-import { asksForDrain, type LiveNeed } from "@ringrift/protocol";
+import { asksForDrain, jobOfSubject, type LiveNeed, type StateTone, toldText } from "@ringrift/protocol";
 import type { JSX } from "preact";
 import { useId } from "preact/hooks";
-import { link, nodeLink } from "../address.ts";
-import { Advice, typed } from "../advice.tsx";
-import { CopyButton } from "../copy-button.tsx";
+import { jobLink, link, nodeLink } from "../address.ts";
+import { Advice } from "../advice.tsx";
+import { CommandLine } from "../copy-button.tsx";
 import { DrainButtons, DrainedText } from "../drain.tsx";
-import { ClusterOrJob } from "../job/cluster-or-job.tsx";
-import { now, summary } from "../live.ts";
+import { dataTime, ownServer, readsFrom } from "../live.ts";
 import { openRow, rowKey } from "../open-row.ts";
 import { RespondButtons } from "../respond.tsx";
 import { Sign } from "../sign.tsx";
-import { counted, span, timeText } from "../words.ts";
+import { capitalized, counted, span, timeText } from "../words.ts";
+import { costText } from "./cost-text.ts";
+import { whyUntold } from "./untold.tsx";
 
-/** One row for each cause, the worst first. */
-export function Needs(): JSX.Element | null {
-  const { needs = [], moreNeeds = 0 } = summary.value ?? {};
+/** One row for each cause, the worst first. @param here The node of which the screen is, so that rows need not name it. */
+export function Needs(props: {
+  needs: readonly LiveNeed[];
+  more?: number;
+  here?: string | undefined /** Each row is folded, and what it costs is said elsewhere. */;
+  isBrief?: boolean;
+}): JSX.Element | null {
+  const { needs, more = 0, here, isBrief = false } = props;
   if (needs.length === 0) return null;
   return (
-    <section class="card needs" aria-labelledby="needs">
-      <h2 id="needs">
-        {headingOf(needs)} <small>one row for each cause, worst first</small>
-      </h2>
+    <section class="card needs" aria-label={headingOf(needs)}>
       {needs.map((need) => (
-        <Need key={rowKey(need)} need={need} />
+        <Need key={rowKey(need)} need={need} here={here} isBrief={isBrief} />
       ))}
-      {moreNeeds > 0 && (
-        <a href={link(["alerts"])}>and {counted(moreNeeds, "more row")} on the page of alerts</a>
-      )}
+      {more > 0 && <a href={link(["alerts"])}>and {counted(more, "more row")} on the page of alerts</a>}
     </section>
   );
 }
@@ -37,53 +38,63 @@ function headingOf(needs: readonly LiveNeed[]): string {
   return open.some(({ phase }) => phase === undefined) ? "Needs you" : "Being watched";
 }
 
-function Need({ need }: { need: LiveNeed }): JSX.Element {
-  const { node, nodes = [], shared, fault, since, others, jobs, command, alerts, handled, phase } = need;
+export function toneOf({ handled, fault, phase }: LiveNeed): StateTone {
+  return handled !== null || fault.severity === "info" || phase === "back" ? "unknown" : fault.severity;
+}
+
+/** Older servers give the action as one text. */
+export function stepsOf({ steps, fault, command }: LiveNeed): NonNullable<LiveNeed["steps"]> {
+  return steps ?? [{ text: fault.action, command }];
+}
+
+function Need({
+  need,
+  here,
+  isBrief,
+}: {
+  need: LiveNeed;
+  here: string | undefined;
+  isBrief: boolean;
+}): JSX.Element {
+  const { node, nodes = [], shared, fault, handled, drains = [] } = need;
   const of = node === null ? nodes : [node];
-  // Older servers do not tell them, and the page reads from any.
-  const { drains = [] } = need;
   const key = rowKey(need);
   const isOpen = openRow.value === key;
   const namesId = useId();
-  const tone = handled !== null || fault.severity === "info" || phase === "back" ? "unknown" : fault.severity;
-  return (
-    <article class={handled === null ? "need" : "need handled"}>
-      <Sign tone={tone} />
-      <b class="who">
-        {node !== null && <a href={nodeLink(node)}>{node}</a>}
-        {node === null && nodes.length === 0 && <ClusterOrJob subject={fault.subject} />}
+  const job = jobOfSubject(fault.subject ?? "");
+  const canDrain = here === undefined ? asksForDrain(fault) : /^Drain/.test(stepsOf(need)[0]?.text ?? "");
+  const head = (
+    <>
+      <Sign tone={toneOf(need)} />
+      <h2>
+        {node !== null && node !== here && (
+          <>
+            <a href={nodeLink(node)}>{node}</a>:{" "}
+          </>
+        )}
         {nodes.length > 0 && (
-          <button
-            type="button"
-            aria-expanded={isOpen}
-            aria-controls={namesId}
-            onClick={() => {
-              openRow.value = isOpen ? "" : key;
-            }}
-          >
-            {counted(nodes.length, "node")}
-          </button>
+          <>
+            <button
+              type="button"
+              aria-expanded={isOpen}
+              aria-controls={namesId}
+              onClick={() => {
+                openRow.value = isOpen ? "" : key;
+              }}
+            >
+              {counted(nodes.length, "node")}
+            </button>{" "}
+          </>
         )}
-        {tone !== "unknown" && (
-          <small class={tone} aria-hidden="true">
-            {fault.severity}
-          </small>
-        )}
-      </b>
-      <div class="what">
-        {[fault.summary, ...jobs].join(", ")}
-        {others.length > 0 && <div class="dim">also: {others.join("; ")}</div>}
-        {node === null && fault.evidence !== undefined && <div class="dim">{fault.evidence}</div>}
-        {shared !== undefined && <div class="dim">All with {shared}.</div>}
-        <div class="dim">{handled === null ? <Advice text={fault.action} /> : handledText(handled)}</div>
-        <DrainedText nodes={of} drains={drains} />
-      </div>
-      <time class="dim" title={timeText(since)}>
-        {phase === "new" && fault.severity !== "info" && "new, "}
-        {phase !== "back" && span(since, now.value)}
-      </time>
+        {job === null ? fault.summary : capitalized(fault.summary)}
+      </h2>
+      <Age need={need} />
+    </>
+  );
+  const body = (
+    <div class="body">
       {nodes.length > 0 && (
-        <div class="names" id={namesId} hidden={!isOpen}>
+        <div class="node-names" id={namesId} hidden={!isOpen}>
           {isOpen &&
             nodes.map((name) => (
               <a key={name} href={nodeLink(name)}>
@@ -93,21 +104,135 @@ function Need({ need }: { need: LiveNeed }): JSX.Element {
           <p class="dim">A node that joins later is a new alert.</p>
         </div>
       )}
+      <p>
+        {shared !== undefined && `All with ${shared}. `}
+        {!isBrief && <Cost need={need} />}
+      </p>
+      <p class="dim">{fault.evidence}</p>
+      {handled === null ? <ToDo need={need} /> : <p>{handledText(handled)}</p>}
+      <Also need={need} />
+      <DrainedText nodes={of} drains={drains} />
+      {(need.told !== undefined || need.untold === "not_sent") && (
+        <p class="dim">
+          <Told need={need} />
+        </p>
+      )}
       <div class="acts">
-        {(alerts.length > 0 || phase === undefined) && (
-          <RespondButtons
-            to={{ alerts, node, nodes, shared, kind: fault.kind, summary: fault.summary }}
-            isHandled={handled?.how === "acknowledged"}
-          />
+        {job !== null && (
+          <a class="button main" href={jobLink(job.id)}>
+            Open the job
+          </a>
         )}
-        <DrainButtons nodes={of} drains={drains} canDrain={asksForDrain(fault)} />
-        {command !== null && handled === null && <CopyButton command={typed(command)} />}
+        <DrainButtons nodes={of} drains={drains} canDrain={canDrain} />
+        <Answers need={need} />
       </div>
+    </div>
+  );
+  const look = handled === null ? "need" : "need handled";
+  return isBrief ? (
+    <details class="fold">
+      <summary class={look}>{head}</summary>
+      {body}
+    </details>
+  ) : (
+    <article class={look}>
+      {head}
+      {body}
     </article>
   );
 }
 
-function handledText({ how, by, reason, until }: NonNullable<LiveNeed["handled"]>): string {
+export function Age({ need: { since, phase, fault } }: { need: LiveNeed }): JSX.Element {
+  return (
+    <time class="dim" title={timeText(since)}>
+      {phase === "new" && fault.severity !== "info" && "new, "}
+      {phase !== "back" && span(since, dataTime.value)}
+    </time>
+  );
+}
+
+export function Cost({ need }: { need: LiveNeed }): JSX.Element {
+  return <>{costText(need, dataTime.value)}</>;
+}
+
+export function Told({ need }: { need: LiveNeed }): JSX.Element {
+  const { untold } = need;
+  return (
+    <>
+      {untold === undefined
+        ? toldText(need, dataTime.value)
+        : `Nobody ${need.phase === "new" ? "will get" : "got"} a message. ${whyUntold[untold]}`}
+    </>
+  );
+}
+
+/** Buttons to acknowledge and to silence it, and the way to its runbook. */
+export function Answers({ need }: { need: LiveNeed }): JSX.Element {
+  const { node, nodes = [], shared, fault, alerts, handled } = need;
+  const { kind, summary, severity } = fault;
+  const server = readsFrom.value === ownServer ? "" : readsFrom.value;
+  return (
+    <>
+      {alerts.length > 0 && (
+        <RespondButtons
+          to={{ alerts, node, nodes, shared, kind, summary }}
+          isHandled={handled?.how === "acknowledged"}
+        />
+      )}
+      {severity !== "info" && !kind.includes(":") && (
+        <a class="button" href={`${server}runbooks/${kind}`}>
+          Runbook
+        </a>
+      )}
+    </>
+  );
+}
+
+/** The steps up to the first one with a command, that command, and the rest. */
+function ToDo({ need }: { need: LiveNeed }): JSX.Element {
+  const steps = stepsOf(need);
+  const place = steps.findIndex(({ command }) => command !== null);
+  const command = steps[place]?.command ?? null;
+  const [first = "", rest = ""] = [steps.slice(0, place + 1), steps.slice(place + 1)].map((part) =>
+    part.map(({ text }) => text).join(" "),
+  );
+  return (
+    <div class="todo">
+      {first !== "" && (
+        <p>
+          <Advice text={first} />
+        </p>
+      )}
+      {command !== null && <CommandLine command={command} />}
+      {rest !== "" && (
+        <p class={first === "" ? "" : "dim"}>
+          <Advice text={rest} />
+        </p>
+      )}
+    </div>
+  );
+}
+
+/** The other faults of the node, each with what to do. */
+function Also({ need: { node, others, also = [] } }: { need: LiveNeed }): JSX.Element | null {
+  if (others.length === 0) return null;
+  const rest = others.slice(also.length).join("; ");
+  return (
+    <ul class="also" aria-label="Other faults">
+      {also.map(({ severity, summary, action }) => (
+        <li key={summary}>
+          <Sign tone={severity === "info" ? "unknown" : severity} /> {summary}.{" "}
+          <span class="dim">
+            <Advice text={action} />
+          </span>
+        </li>
+      ))}
+      {rest !== "" && <li>and {node === null ? rest : <a href={nodeLink(node)}>{rest}</a>}</li>}
+    </ul>
+  );
+}
+
+export function handledText({ how, by, reason, until }: NonNullable<LiveNeed["handled"]>): string {
   const end = until === null ? "" : ` until ${timeText(until)}`;
-  return `${how}${by === "" ? "" : ` by ${by}`}${end}${reason === "" ? "" : `: ${reason}`}`;
+  return `${capitalized(how)}${by === "" ? "" : ` by ${by}`}${end}${reason === "" ? "" : `: ${reason}`}`;
 }

@@ -1,4 +1,4 @@
-import { type AlertList, type AlertRow, type ReceiverList, toldText } from "@ringrift/protocol";
+import { type AlertList, type AlertRow, toldText } from "@ringrift/protocol";
 import type { JSX } from "preact";
 import { nodeLink, setQuery, view } from "../address.ts";
 import { Advice } from "../advice.tsx";
@@ -99,51 +99,14 @@ export function AlertsPage(): JSX.Element {
           </select>
         </label>
         <AlertsTable alerts={answer.value?.alerts ?? []} />
-        <Receivers />
       </Page>
       <Silences />
     </>
   );
 }
 
-export function AlertsTable({
-  alerts,
-  isPart = false,
-}: {
-  alerts: readonly AlertRow[];
-  isPart?: boolean;
-}): JSX.Element {
+function AlertsTable({ alerts }: { alerts: readonly AlertRow[] }): JSX.Element {
   return (
-    <Table
-      isPart={isPart}
-      label="alerts"
-      columns={columns}
-      rows={alerts}
-      keyOf={({ id }) => id}
-      empty="No alert is open."
-    />
-  );
-}
-
-/** Who gets messages, and whether they arrive. */
-function Receivers(): JSX.Element | null {
-  const { value } = useAnswer<ReceiverList>("v1/receivers", 30);
-  if (value === null) return null;
-  if (value.receivers.length === 0)
-    return (
-      <p class="dim">
-        No messages about alerts are sent yet. <Advice text="Run `ringrift notify add slack URL`." />
-      </p>
-    );
-  return (
-    <p class="dim">
-      Messages go to{" "}
-      {value.receivers
-        .map(({ name, state, answer }) =>
-          state === "fails" ? `${name} (fails: ${answer})` : state === "off" ? `${name} (off)` : name,
-        )
-        .join(", ")}
-      .
-    </p>
+    <Table label="alerts" columns={columns} rows={alerts} keyOf={({ id }) => id} empty="No alert is open." />
   );
 }

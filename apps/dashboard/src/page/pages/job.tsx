@@ -15,9 +15,11 @@ import { nodeLink } from "../address.ts";
 import { Advice } from "../advice.tsx";
 import { useAnswer } from "../ask.ts";
 import { CommandLine } from "../copy-button.tsx";
+import { useTitle } from "../frame/tab.ts";
 import { PastTime } from "../job/past-time.tsx";
 import { RankMap } from "../job/rank-map.tsx";
 import { now } from "../live.ts";
+import { Ring } from "../ring.tsx";
 import { type Column, Table } from "../table.tsx";
 import { counted, span } from "../words.ts";
 import { Faults, PastJobsTable } from "./jobs.tsx";
@@ -56,7 +58,8 @@ export function JobPage({ id }: { id: string }): JSX.Element {
         )}
         <Facts detail={detail} />
         <h1 class={headline.tone}>
-          <span aria-hidden="true">{signs[headline.tone]}</span> {headline.title}
+          <Ring tone={headline.tone} />
+          <span>{headline.title}</span>
         </h1>
         <p>{headline.more.join(" · ")}</p>
       </section>
@@ -71,6 +74,7 @@ export function JobPage({ id }: { id: string }): JSX.Element {
 
 function Facts({ detail: { job, ranks } }: { detail: JobDetail }): JSX.Element {
   const { kind, name, user, gpus, nodes, startedAt } = job;
+  useTitle(jobText(job));
   const facts = [
     ...(kind === "slurm" && name !== "" ? [name] : []),
     user ?? "unknown user",

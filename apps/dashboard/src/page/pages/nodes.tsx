@@ -2,6 +2,7 @@ import { computed } from "@preact/signals";
 import type { LiveNode } from "@ringrift/protocol";
 import type { JSX } from "preact";
 import { nodeLink } from "../address.ts";
+import { useTitle } from "../frame/tab.ts";
 import { fleet, fleetChange, summary } from "../live.ts";
 import { Sign, State } from "../sign.tsx";
 import { type Column, Table } from "../table.tsx";
@@ -76,6 +77,7 @@ const columns: readonly Column<LiveNode>[] = [
 export function NodesPage(): JSX.Element {
   fleetChange.value;
   const rank = ({ fault }: LiveNode): number => (fault === null ? 3 : urgency[fault.severity]);
+  useTitle("Nodes");
   return (
     <section class="card">
       <h1 class="title">Nodes</h1>

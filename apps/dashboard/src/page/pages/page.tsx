@@ -1,5 +1,6 @@
 import type { ComponentChildren, JSX } from "preact";
 import type { Answer } from "../ask.ts";
+import { useTitle } from "../frame/tab.ts";
 
 /** A page that shows one answer of the server. */
 export function Page(props: {
@@ -8,6 +9,7 @@ export function Page(props: {
   children: ComponentChildren;
 }): JSX.Element {
   const { title, answer, children } = props;
+  useTitle(title);
   return (
     <section class="card">
       <h1 class="title">{title}</h1>

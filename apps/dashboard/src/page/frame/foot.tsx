@@ -1,0 +1,32 @@
+import type { JSX } from "preact";
+import { showKeys } from "../keys.tsx";
+import { summary } from "../live.ts";
+import { Score } from "./score.tsx";
+
+export function Foot(): JSX.Element {
+  const now = summary.value;
+  return (
+    <footer>
+      {now !== null && (
+        <a href="#/cluster" class={now.quorum.held ? "" : "critical"}>
+          {now.quorum.have} of {now.quorum.of} {now.quorum.of === 1 ? "server" : "servers"} connected
+          {!now.quorum.held && `, ${now.quorum.need} needed`}
+          {now.leaderId === null ? ", no leader" : now.quorum.of > 1 && `, leader ${now.leaderId}`}
+        </a>
+      )}
+      <Score />
+      <a href="runbooks">Runbooks</a>
+      <a href="docs">API</a>
+      <a href="metrics">Metrics</a>
+      <a href="status">Status as JSON</a>
+      <button type="button" onClick={showKeys}>
+        Keys
+      </button>
+      {now !== null && (
+        <span>
+          Version {now.server.version} on {now.server.id}
+        </span>
+      )}
+    </footer>
+  );
+}

@@ -1,0 +1,31 @@
+import type { JSX } from "preact";
+import { Home } from "../home/home.tsx";
+import { AlertsPage } from "../pages/alerts.tsx";
+import { ClusterPage } from "../pages/cluster.tsx";
+import { DaemonsPage } from "../pages/daemons.tsx";
+import { EventsPage } from "../pages/events.tsx";
+import { JobsPage } from "../pages/jobs.tsx";
+import { MessagesPage } from "../pages/messages.tsx";
+import { NodesPage } from "../pages/nodes.tsx";
+import { PipelinePage } from "../pages/pipeline.tsx";
+
+export interface NamedPage {
+  readonly path: string;
+  readonly name: string;
+  readonly show: () => JSX.Element;
+  /** It is in the navigation only where the cluster has some. */
+  readonly needs?: "hasPipeline" | "hasDaemons";
+}
+
+/** In the order of the navigation. */
+export const pages: readonly NamedPage[] = [
+  { path: "", name: "Home", show: Home },
+  { path: "alerts", name: "Alerts", show: AlertsPage },
+  { path: "nodes", name: "Nodes", show: NodesPage },
+  { path: "jobs", name: "Jobs", show: JobsPage },
+  { path: "messages", name: "Messages", show: MessagesPage },
+  { path: "pipeline", name: "Pipeline", show: PipelinePage, needs: "hasPipeline" },
+  { path: "daemons", name: "Daemons", show: DaemonsPage, needs: "hasDaemons" },
+  { path: "events", name: "Events", show: EventsPage },
+  { path: "cluster", name: "Cluster", show: ClusterPage },
+];

@@ -1,0 +1,45 @@
+import { jobText, type LiveNeed } from "@ringrift/protocol";
+import { capitalized, count, counted, jobName, span, timeText } from "../words.ts";
+
+type HitJob = NonNullable<LiveNeed["cost"]>["jobs"][number];
+
+/** What a fault costs, in sentences: the jobs that it ended, holds up or puts at risk, and the GPUs that take no work. */
+export function costText({ jobs: ended, cost, node, nodes }: LiveNeed, now: number): string {
+  const { gpus = 0, jobs = [], moreJobs = 0 } = cost ?? {};
+  const stopped = jobs.filter(({ stoppedAt }) => stoppedAt !== null);
+  const running = jobs.filter(
+    (job) => job.stoppedAt === null && !ended.some((text) => text.startsWith(`${jobText(job)} `)),
+  );
+  const names = [...running.map(whose), ...(moreJobs > 0 ? [counted(moreJobs, "more job")] : [])];
+  const isOfJob = node === null && nodes === undefined;
+  const there = running.length + moreJobs === 1 ? "still runs there" : "still run there";
+  const out = `${nodes === undefined ? "The node with its" : "The nodes with their"} ${counted(gpus, "GPU")} ${nodes === undefined ? "takes" : "take"} no new work`;
+  return [
+    ...ended.map(capitalized),
+    ...stopped.flatMap((job) => stoppedText(job, now)),
+    ...(names.length === 0 || isOfJob ? [] : [`${names.join(", ")} ${there}`]),
+    ...(gpus === 0 ? [] : [out]),
+  ]
+    .map((text) => `${text}.`)
+    .join(" ");
+}
+
+function whose(job: HitJob): string {
+  return job.user === null || jobName(job).endsWith(` of ${job.user}`)
+    ? jobName(job)
+    : `${jobName(job)} of ${job.user}`;
+}
+
+function stoppedText(job: HitJob, now: number): readonly string[] {
+  const { gpus, savedAt } = job;
+  const since = job.stoppedAt ?? now;
+  const hours = (gpus * Math.max(0, now - since)) / 3600;
+  const lost =
+    hours < 0.1
+      ? ""
+      : `, which has cost ${hours < 10 ? hours.toFixed(1) : count(Math.round(hours))} GPU-hours`;
+  return [
+    `${whose(job)} has stood still since ${timeText(since, now)}${lost}`,
+    ...(savedAt === null ? [] : [`Its last checkpoint is ${span(savedAt, now)} old`]),
+  ];
+}

@@ -1,0 +1,168 @@
+import type { LiveHome, LiveHost, LiveNeed, LiveNodePage, LiveSummary, StateTone } from "@ringrift/protocol";
+import { stateText, stateTone } from "@ringrift/protocol";
+import { capitalized, count, counted, jobName, timeText } from "../words.ts";
+
+/** How things are, in a title and a line below it. What stands between two stars is bold. */
+export interface Headline {
+  readonly tone: StateTone;
+  readonly title: string;
+  readonly text: string;
+}
+
+type Facts = Pick<LiveHome, "hosts" | "gpus" | "runningJobs">;
+
+/**
+ * The server says how bad it is. Its title counts nodes; where there is more to say in as few words, this one names the thing.
+ *
+ * @param home Null from an older server.
+ */
+export function clusterHeadline(summary: LiveSummary, home: Facts | null): Headline {
+  const { headline, needs, counts, firstRun, training } = summary;
+  const tone = headline.severity;
+  const open = needs.filter(
+    ({ handled, phase, fault }) => !handled && phase !== "back" && fault.severity !== "info",
+  );
+  const [only] = home?.hosts?.length === 1 ? home.hosts : [];
+  const gate = training.known ? training.text : "Nobody decides whether training may run, so it may.";
+  const said = (title: string, ...texts: string[]): Headline => ({
+    tone,
+    title,
+    text: [...texts, gate].filter(Boolean).join(" "),
+  });
+  const named = tone === "ok" || tone === "unknown" || summary.moreNeeds > 0 ? null : faultsTitle(open, only);
+  const costs = waitingText(open, home?.runningJobs ?? 0);
+  if (named !== null && only !== undefined)
+    return said(named, costs, moreText(open), costs ? "" : workText(only));
+  if (named !== null) return said(named, `${headline.title}.`, costs);
+  if (firstRun !== undefined)
+    return said(firstRun.title, firstRun.text.replace(/^\d+ of \d+ checks/, "**$&**"));
+  const busy = home?.gpus.busy ?? null;
+  if (tone !== "ok" || needs.length > 0 || busy === null)
+    return said(headline.title, costs || countsText(summary));
+  const nodes =
+    counts.takeWork === counts.total
+      ? `All **${counted(counts.total, "node")}** take work.`
+      : `${headline.title}.`;
+  return said(busyTitle(busy, counts), only === undefined ? nodes : workText(only), "Nothing needs you.");
+}
+
+/** The same for the page of one node. */
+export function nodeHeadline({ host, needs, reasons }: LiveNodePage): Headline {
+  const open = needs.filter(({ phase }) => phase !== "back");
+  const [worst] = open;
+  if (worst !== undefined) {
+    const tone = worst.fault.severity === "critical" ? "critical" : "warning";
+    const texts = [workText(host, "The node"), waitingText(open, 0), moreText(open)];
+    return { tone, title: `${host.id}: ${shortText(worst)}`, text: texts.filter(Boolean).join(" ") };
+  }
+  const gpus = host.gpus ?? [];
+  const busy = gpus.filter(({ isBusy }) => isBusy).length;
+  const isKnown = gpus.length > 0 && gpus.every(({ isBusy }) => isBusy !== null);
+  const state = host.state === "evicted" ? "takes no work" : `is ${stateText(host.state)}`;
+  const texts = [
+    isKnown ? `${busyTitle(busy, { gpus: gpus.length, usableGpus: gpus.length })}.` : "",
+    host.silentSince === null
+      ? `${capitalized(checksText(host))}.`
+      : `No data since ${timeText(host.silentSince)}.`,
+    ...reasons.slice(0, 3).map((reason) => `${capitalized(reason.replace(/\.$/, ""))}.`),
+  ];
+  return { tone: stateTone(host.state), title: `${host.id} ${state}`, text: texts.filter(Boolean).join(" ") };
+}
+
+function busyTitle(
+  busy: number,
+  { gpus, usableGpus }: Pick<LiveSummary["counts"], "gpus" | "usableGpus">,
+): string {
+  const all = gpus === 1 ? "The GPU is" : `All ${count(gpus)} GPUs are`;
+  if (busy === 0) return usableGpus === gpus ? `${all} free` : "No GPU is at work";
+  return busy >= gpus
+    ? `${all} at work`
+    : `${count(busy)} of ${count(gpus)} GPUs ${busy === 1 ? "is" : "are"} at work`;
+}
+
+function countsText({ counts: { total, takeWork, gpus, usableGpus }, headline }: LiveSummary): string {
+  const nodes =
+    total < 2 || headline.title.includes("take work")
+      ? ""
+      : `**${count(takeWork)} of ${count(total)}** nodes take work. `;
+  return gpus === 0 ? nodes.trim() : `${nodes}**${count(usableGpus)} of ${count(gpus)}** GPUs are usable.`;
+}
+
+function checksText({ checks: { passed, all } }: LiveHost): string {
+  return `${passed === all ? "all" : `${passed} of`} ${counted(all, "check")} passed`;
+}
+
+function workText(host: LiveHost, name = `**${host.id}**`): string {
+  const { state, takesWork, silentSince } = host;
+  if (silentSince !== null) return `${name} has sent no data since ${timeText(silentSince)}.`;
+  if (!takesWork) return `${name} takes no new work.`;
+  return `${name} ${state === "healthy" ? "is healthy" : "takes work"}: ${checksText(host)}.`;
+}
+
+/** A fault without its details: "GPU 5 is lost", "job 88121 is stuck". */
+function shortText({ fault: { kind, summary } }: LiveNeed): string {
+  const [gpu] = /^(?:\d+ of )?\d+ GPUs|^GPU \d+\b(?!:)/.exec(summary) ?? [];
+  if (kind === "gpu_lost" && gpu !== undefined) return `${gpu} ${gpu.endsWith("s") ? "are" : "is"} lost`;
+  return summary.replace(/ \([^)]*\)/g, "").replace(/(?<= .*)[:;.] .*/, "");
+}
+
+/** Null where the server's title says more: it knows of servers, refused agents and many kinds of faults. */
+function faultsTitle(open: readonly LiveNeed[], only: LiveHost | undefined): string | null {
+  const [worst] = open;
+  const isOfCluster = ({ node, nodes, fault }: LiveNeed): boolean =>
+    !node && !nodes && !fault.subject?.startsWith("job:");
+  if (
+    worst === undefined ||
+    open.some((need) => isOfCluster(need) && need.fault.kind !== "messages_not_taken")
+  )
+    return null;
+  if (only !== undefined) {
+    const title = shortText(worst);
+    const stands = worst.node !== null && stoppedJobs([worst]).length > 0 ? ", a job stands still" : "";
+    // The name of a mount or a daemon keeps its spelling.
+    return title.replace(/^(job|the|no|an?|pod|container|work|messages|daemon)\b/, capitalized) + stands;
+  }
+  const critical = open.filter(({ fault }) => fault.severity === "critical");
+  const parts = { job_stuck: 0, gpu_lost: 0, node_down: 0 };
+  for (const { fault, nodes } of critical) {
+    const [several] = /^\d+(?= (of \d+ )?GPUs)/.exec(fault.summary) ?? [];
+    if (!(fault.kind in parts) || (nodes !== undefined && /GPUs/.test(fault.summary))) return null;
+    parts[fault.kind as keyof typeof parts] += Number(several ?? nodes?.length ?? 1);
+  }
+  const texts = [
+    [Math.max(parts.job_stuck, stoppedJobs(critical).length), "job", "stuck"] as const,
+    [parts.gpu_lost, "GPU", "lost"] as const,
+    [parts.node_down, "node", "down"] as const,
+  ].flatMap(([many, thing, state]) =>
+    many === 0 ? [] : `${counted(many, thing)} ${many === 1 ? "is" : "are"} ${state}`,
+  );
+  return texts.length === 0 ? null : new Intl.ListFormat("en-GB").format(texts);
+}
+
+function stoppedJobs(needs: readonly LiveNeed[]): NonNullable<LiveNeed["cost"]>["jobs"] {
+  const jobs = needs.flatMap(({ cost }) => cost?.jobs ?? []).filter(({ stoppedAt }) => stoppedAt !== null);
+  return [...new Map(jobs.map((job) => [`${job.kind} ${job.id}`, job])).values()];
+}
+
+/** "**128 GPUs** wait since 02:22. 11 other jobs run." */
+function waitingText(needs: readonly LiveNeed[], runningJobs: number): string {
+  const jobs = stoppedJobs(needs);
+  const [first] = jobs;
+  if (first === undefined) return "";
+  const gpus = jobs.reduce((total, job) => total + job.gpus, 0);
+  const who =
+    gpus === 0
+      ? `**${jobName(first)}** waits`
+      : `**${counted(gpus, "GPU")}** ${gpus === 1 ? "waits" : "wait"}`;
+  const others = runningJobs - jobs.length;
+  const rest = others <= 0 ? "" : ` **${counted(others, "other job")}** ${others === 1 ? "runs" : "run"}.`;
+  return `${who} since ${timeText(Math.max(...jobs.map(({ stoppedAt }) => stoppedAt ?? 0)))}.${rest}`;
+}
+
+function moreText(needs: readonly LiveNeed[]): string {
+  const others = needs
+    .flatMap((need) => need.others)
+    .map((text) => Number(/^(\d+) more faults?$/.exec(text)?.[1] ?? 1));
+  const more = others.reduce((total, each) => total + each, needs.length - 1);
+  return more === 0 ? "" : `There ${more === 1 ? "is" : "are"} **${counted(more, "more fault")}**.`;
+}

@@ -1,0 +1,47 @@
+import type { LiveNeed } from "@ringrift/protocol";
+import type { JSX } from "preact";
+import { link } from "../address.ts";
+import { Sign } from "../sign.tsx";
+
+export const whyUntold = {
+  no_receiver: "No receiver is set up.",
+  not_taken: "No receiver has taken it so far.",
+  not_sent: "The receivers get only critical alerts, or have quiet hours.",
+} as const;
+
+/** Says that nobody knows of these faults who does not look at the page, unless operators chose that. */
+export function Untold({ needs }: { needs: readonly LiveNeed[] }): JSX.Element {
+  const missed = needs.filter(
+    ({ untold, phase, fault }) =>
+      (untold === "no_receiver" || untold === "not_taken") &&
+      (phase !== "new" || fault.severity === "critical"),
+  );
+  const got = missed.every(({ phase }) => phase === "new") ? "will get" : "got";
+  const why = missed[0]?.untold;
+  const isAll =
+    missed.length === needs.filter(({ handled, phase }) => handled === null && phase !== "back").length;
+  const what =
+    missed.length > 1
+      ? `${isAll ? "" : `${missed.length} of `}these faults`
+      : isAll
+        ? "it"
+        : "one of these faults";
+  return (
+    <div role="status">
+      {why !== undefined && (
+        <div class="say action">
+          <Sign tone="warning" />
+          <p>
+            <b>
+              Nobody {got} a message about {what}.
+            </b>{" "}
+            {whyUntold[why]}
+          </p>
+          <a class="button main" href={link(["messages"])}>
+            {why === "no_receiver" ? "Choose who gets messages" : "See why"}
+          </a>
+        </div>
+      )}
+    </div>
+  );
+}

@@ -1,0 +1,146 @@
+import {
+  type AlertList,
+  type EventList,
+  type LiveNodePage,
+  type NamedCheck,
+  signs,
+  stateTone,
+} from "@ringrift/protocol";
+import type { JSX } from "preact";
+import { useState } from "preact/hooks";
+import { link } from "../address.ts";
+import { useAnswer } from "../ask.ts";
+import { CheckList } from "../checks.tsx";
+import { daySeconds, hourSeconds } from "../curve/history.ts";
+import { DrainButtons, DrainedText } from "../drain.tsx";
+import { useTitle } from "../frame/tab.ts";
+import { Hero } from "../hero.tsx";
+import { nodeHeadline } from "../home/headline.ts";
+import { Needs } from "../home/needs.tsx";
+import { GpuRows } from "../host/gpu-rows.tsx";
+import { gpusOf, useRecent } from "../host/hour.ts";
+import { DaemonsTable } from "../pages/daemons.tsx";
+import { EventsTable } from "../pages/events.tsx";
+import { Page } from "../pages/page.tsx";
+import { SilenceNodeButton } from "../respond.tsx";
+import { Curves } from "./curves.tsx";
+import { WorstFault } from "./worst-fault.tsx";
+
+/** All that is known of one node: what is wrong with it and what to do, its GPUs, and its past. */
+export function NodePage({ id }: { id: string }): JSX.Element {
+  const answer = useAnswer<LiveNodePage>(`v1/live/nodes/${encodeURIComponent(id)}`, 2);
+  if (answer.value !== null) return <Node page={answer.value} problem={answer.problem} />;
+  return (
+    <Page title={id} answer={answer}>
+      {null}
+    </Page>
+  );
+}
+
+function Node({ page, problem }: { page: LiveNodePage; problem: string }): JSX.Element {
+  const { host, needs, jobs, facts, daemons, drain, checks } = page;
+  const { id } = host;
+  const path = encodeURIComponent(id);
+  const recent = useRecent(id, hourSeconds);
+  const past = useAnswer<AlertList>(`v1/alerts?node=${path}&since=`, 10, 30 * daySeconds);
+  const alerts = past.value?.alerts ?? [];
+  const drains = drain === null ? [] : [drain];
+  const [worst, ...others] = needs;
+  useTitle(id);
+  return (
+    <>
+      {problem !== "" && (
+        <p role="alert" class="say bad">
+          {problem}
+        </p>
+      )}
+      <Hero
+        headline={nodeHeadline(page)}
+        above={
+          <p class="crumb">
+            <a href={link(["nodes"])}>Nodes</a> / {facts.join(" · ")}
+          </p>
+        }
+      >
+        <div class="acts">
+          <DrainButtons nodes={[id]} drains={drains} canDrain={page.isAgent && host.state !== "retired"} />
+          <SilenceNodeButton node={id} />
+        </div>
+      </Hero>
+      <div class="drained">
+        <DrainedText nodes={[id]} drains={drains} />
+      </div>
+      {worst !== undefined && <WorstFault need={worst} alerts={alerts} />}
+      <Needs needs={others} here={id} isBrief />
+      {gpusOf(host, recent).length > 0 && (
+        <section class="card gpus" aria-labelledby="gpus">
+          <div class="head">
+            <h2 id="gpus">GPUs</h2>
+            <span class="dim">{host.model}</span>
+          </div>
+          <GpuRows host={host} jobs={jobs} recent={recent} />
+        </section>
+      )}
+      {page.isAgent && <Curves page={page} recent={recent} alerts={alerts} problem={past.problem} />}
+      {daemons.length > 0 && (
+        <section class="card" aria-labelledby="daemons">
+          <h2 id="daemons">Daemons</h2>
+          <DaemonsTable isPart daemons={daemons.map((daemon) => ({ ...daemon, node: id }))} />
+        </section>
+      )}
+      {checks.length > 0 && <Checks checks={checks} />}
+      <Events path={path} />
+    </>
+  );
+}
+
+const results = {
+  critical: "found a fault",
+  warning: "with a warning",
+  unknown: "unknown",
+  ok: "passed",
+} as const;
+
+function Checks({ checks }: { checks: readonly NamedCheck[] }): JSX.Element {
+  const counts = (Object.keys(results) as (keyof typeof results)[])
+    .map((tone) => [tone, checks.filter(({ state }) => stateTone(state) === tone).length] as const)
+    .filter(([, many]) => many > 0);
+  return (
+    <details class="card fold">
+      <summary>
+        <h2>Checks</h2>
+        {counts.map(([tone, many]) => (
+          <span key={tone} class="dim">
+            <span class={tone} aria-hidden="true">
+              {signs[tone]}
+            </span>{" "}
+            {many} {results[tone]}
+          </span>
+        ))}
+      </summary>
+      <CheckList checks={checks} />
+    </details>
+  );
+}
+
+/** They are asked for once somebody opens them. */
+function Events({ path }: { path: string }): JSX.Element {
+  const [isOpen, setOpen] = useState(false);
+  return (
+    <details class="card fold" onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
+      <summary>
+        <h2>Events</h2>
+      </summary>
+      {isOpen && <LastEvents path={path} />}
+    </details>
+  );
+}
+
+function LastEvents({ path }: { path: string }): JSX.Element {
+  const { value, problem } = useAnswer<EventList>(`v1/events?node=${path}&limit=100`, 5);
+  return value === null ? (
+    <p class="dim">{problem || "Loading…"}</p>
+  ) : (
+    <EventsTable isPart events={value.events} />
+  );
+}

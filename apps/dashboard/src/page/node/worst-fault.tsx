@@ -1,0 +1,84 @@
+import type { AlertRow, LiveNeed } from "@ringrift/protocol";
+import type { ComponentChildren, JSX } from "preact";
+import { link } from "../address.ts";
+import { Advice } from "../advice.tsx";
+import { CommandLine } from "../copy-button.tsx";
+import { costText } from "../home/cost-text.ts";
+import { Age, Answers, handledText, stepsOf, Told, toneOf } from "../home/needs.tsx";
+import { dataTime } from "../live.ts";
+import { Sign } from "../sign.tsx";
+import { timeText } from "../words.ts";
+
+/** The worst fault of a node in full: what is known of it, and each step. @param alerts of the node, also past ones */
+export function WorstFault({ need, alerts }: { need: LiveNeed; alerts: readonly AlertRow[] }): JSX.Element {
+  const { fault, handled, told, untold } = need;
+  const steps = stepsOf(need);
+  const messages = (
+    <>
+      {untold !== undefined && <Sign tone="warning" />} <Told need={need} />{" "}
+      {untold !== undefined && <a href={link(["messages"])}>Choose who gets them</a>}
+    </>
+  );
+  const facts: readonly (readonly [string, ComponentChildren])[] = [
+    ["Since", timeText(need.since)],
+    ["Evidence", fault.evidence],
+    ["It costs", costText(need, dataTime.value)],
+    ["Before", beforeText(need, alerts)],
+    ["Messages", (told ?? untold) !== undefined && messages],
+    ["Answer", handled && handledText(handled)],
+  ];
+  return (
+    <article class="card worst">
+      <div>
+        <h2>
+          <Sign tone={toneOf(need)} /> {fault.summary} <Age need={need} />
+        </h2>
+        <dl>
+          {facts
+            .filter(([, fact]) => fact)
+            .map(([name, fact]) => (
+              <div key={name}>
+                <dt>{name}</dt>
+                <dd>{fact}</dd>
+              </div>
+            ))}
+        </dl>
+        <div class="acts">
+          <Answers need={need} />
+        </div>
+      </div>
+      {steps.length > 0 && (
+        <div>
+          <h2>What to do</h2>
+          <ol>
+            {steps.map(({ text, command }, index) => (
+              <li key={text}>
+                <span class="number" aria-hidden="true">
+                  {index + 1}
+                </span>
+                <div class="todo">
+                  <p>
+                    <Advice text={text} />
+                  </p>
+                  {command !== null && <CommandLine command={command} />}
+                </div>
+              </li>
+            ))}
+          </ol>
+        </div>
+      )}
+    </article>
+  );
+}
+
+function beforeText({ alerts: ids, fault }: LiveNeed, alerts: readonly AlertRow[]): string {
+  const { subject } = alerts.find(({ id }) => ids.includes(id)) ?? {};
+  const earlier = alerts.filter(({ kind, state }) => kind === fault.kind && state === "resolved");
+  const same = earlier.filter((alert) => alert.subject === subject);
+  const of = same.length > 0 ? same : earlier;
+  if (of.length === 0) return "";
+  const what =
+    same.length > 0 && subject !== "node" ? "The same part had this fault" : "The node had such a fault";
+  const last = timeText(Math.max(...of.map(({ since }) => since)));
+  return `${what} ${of.length === 1 ? "once" : `${of.length} times`} in the last 30 days. Last time: ${last}.`;
+}

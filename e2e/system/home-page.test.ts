@@ -1,0 +1,228 @@
+import { TrainingHost } from "@ringrift/local/training-host";
+import { TrainingRun } from "@ringrift/local/training-run";
+import type { Browser, Locator, Page } from "playwright-core";
+import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
+import { findFaults, openForAxe } from "../src/axe.ts";
+import { openPage, startBrowser } from "../src/browser.ts";
+import { type Cluster, startCluster } from "../src/cluster.ts";
+import { waitFor } from "../src/program.ts";
+import { type Sink, startSink } from "../src/sink.ts";
+
+const long = { timeout: 120_000 };
+const widths = [
+  ["light", 1366],
+  ["dark", 768],
+  ["light", 320],
+] as const;
+
+let browser: Browser;
+let cluster: Cluster;
+let url = "";
+const hosts: TrainingHost[] = [];
+
+beforeAll(async () => {
+  browser = await startBrowser();
+});
+afterEach(async () => {
+  await Promise.all(browser.contexts().map((context) => context.close()));
+});
+afterAll(async () => {
+  await browser?.close();
+});
+
+/** A cluster of so many nodes, each with two jobs and a free GPU, for the tests of one block. */
+function withNodes(agents: number, run?: TrainingRun): void {
+  beforeAll(async () => {
+    hosts.length = 0;
+    const jobs = [
+      { id: 88_121, name: "llama-sft", ...(run === undefined ? {} : { run }) },
+      { id: 88_122, name: "eval" },
+    ];
+    cluster = await startCluster({
+      servers: 1,
+      agents,
+      hostOf: (name, folder) => {
+        const host = new TrainingHost(folder, { name, jobs, freeGpus: 1 });
+        hosts.push(host);
+        return host;
+      },
+    });
+    url = cluster.servers[0]?.url ?? "";
+    await waitFor("the server", async () => ((await fetch(`${url}/ready`)).ok ? true : null));
+  });
+  afterAll(() => cluster?.stop());
+}
+
+const title = (page: Page, name: string | RegExp): Promise<void> =>
+  page.getByRole("heading", { level: 1, name }).waitFor(long);
+const gpuRow = (page: Page, number: number): Locator =>
+  page.getByRole("row").filter({ has: page.getByRole("rowheader", { name: `GPU ${number}` }) });
+const textOf = async (part: Locator): Promise<string> => (await part.innerText()).replace(/\s+/g, " ");
+
+/** Axe finds nothing, nothing reaches out of the screen, and on a phone a thumb hits each button. */
+async function expectUsable(page: Page, width: number): Promise<void> {
+  const found = await page.evaluate(`[...document.querySelectorAll("main *, nav *")]
+    .filter((each) => each.checkVisibility() && !each.closest("svg, .hidden, [aria-hidden]"))
+    .filter((each) => {
+      const { right, height } = each.getBoundingClientRect();
+      return right > innerWidth || (${width} <= 720 && each.matches("button, .button") && height < 44);
+    })
+    .map((each) => each.outerHTML.slice(0, 100))`);
+  expect({ ...(await findFaults(page)), found }).toEqual({ violations: [], wide: 0, found: [] });
+}
+
+describe("the page of one node with GPUs", () => {
+  const run = new TrainingRun(4);
+  let sink: Sink;
+  withNodes(1, run);
+  afterAll(() => sink?.close());
+
+  it("has a row for each GPU with its last minutes and whose work it is, and the node's own values", async () => {
+    const { page, complaints } = await openPage(browser, url);
+    await title(page, "7 of 8 GPUs are at work");
+    expect(await textOf(gpuRow(page, 0))).toMatch(/\d+ % 21 GiB 57 °C 702 W$/);
+    await gpuRow(page, 0).locator(".tape path.area[d^=M]").waitFor();
+    const groups = page.getByRole("rowgroup");
+    await groups.filter({ hasText: /llama-sft ada · Slurm job 88121.*step18,\d{3}.*GPU 0.*GPU 3/ }).waitFor();
+    await groups.filter({ hasText: /^eval .*GPU 4.*GPU 6/ }).waitFor();
+    await groups.filter({ hasText: /^FreeGPU 7/ }).waitFor();
+    const own = /CPU\d+ % of 192 cores.*Memory\d+ % of 2,048 GiB.*Disks[\d.]+ MB\/s.*Network[\d,.]+ Gb\/s/;
+    await page.locator(".figures").filter({ hasText: own }).waitFor(long);
+    expect(await page.getByRole("navigation").innerText()).not.toMatch(/Pipeline|Daemons/);
+    expect(complaints).toEqual([]);
+  });
+
+  it("keeps a next step until it is done or skipped", async () => {
+    const { page } = await openPage(browser, url);
+    const steps = page.getByRole("region", { name: "Next steps" });
+    await steps.getByText("2 of 4 done").waitFor(long);
+    await steps.getByText("Add a node").press("Enter");
+    await steps.getByText(/^ringrift start --host/).waitFor();
+    await steps.getByRole("button", { name: "Skip this step" }).press("Enter");
+    await page.reload();
+    await steps.getByText("3 of 4 done").waitFor();
+  });
+
+  it("shows a lost GPU without values, what it costs, what to do, and that nobody got a message", async () => {
+    const { page } = await openPage(browser, url);
+    await title(page, "7 of 8 GPUs are at work");
+    hosts[0]?.list([2], false);
+    hosts[0]?.log("NVRM: Xid (PCI:0000:12:00): 79, pid=10016, name=python3, GPU has fallen off the bus.");
+    run.holdUp(2, 90);
+    await title(page, "GPU 2 is lost");
+    await gpuRow(page, 2).getByText("Lost").waitFor();
+    expect(await textOf(gpuRow(page, 2))).toMatch(/^GPU 2 ■ Lost .+ ago\. No values since \d\d:\d\d$/);
+    await title(page, "GPU 2 is lost, a job stands still");
+    await page.getByText("Nobody got a message about it.").waitFor(long);
+    expect(await textOf(page.getByRole("article"))).toMatch(
+      /fell off the bus.*llama-sft of ada has stood still since .*Drain the node\. scontrol update.*Reboot agent-1\. This also ends job/,
+    );
+    expect(await page.title()).toMatch(/^GPU 2 is lost/);
+    expect(await page.locator("link[rel=icon]").getAttribute("href")).toContain("d93a2f");
+  });
+
+  it("has the fault on the node's curves, which the keyboard reads, for an hour and for 30 days", async () => {
+    const { page, complaints } = await openPage(browser, `${url}/#/nodes/agent-1`);
+    await title(page, "agent-1: GPU 2 is lost");
+    await page.getByText("ssh agent-1 sudo systemctl reboot").waitFor();
+    const curves = page.getByRole("region", { name: "Curves and faults" });
+    const pointer = curves.getByRole("slider");
+    for (const span of ["1 hour", "30 days"]) {
+      await curves.getByLabel(span).check();
+      await curves
+        .locator(".lane path.line[d^=M]")
+        .nth(6)
+        .waitFor({ state: "attached", ...long });
+      await curves
+        .getByRole("listitem")
+        .filter({ hasText: /GPU 2 .*fell off the bus.*still there/ })
+        .waitFor();
+      expect(await curves.locator(".lines .critical").count()).toBe(1);
+    }
+    expect(await pointer.getAttribute("aria-valuetext")).toMatch(/^now: GPU load \d+ %, Hottest GPU \d+ °C/);
+    await pointer.press("Home");
+    expect(await pointer.getAttribute("aria-valuetext")).toMatch(/: GPU load unknown/);
+    expect(complaints).toEqual([]);
+  });
+
+  it.each(widths)("can be used, %s and %i pixels wide", async (...look) => {
+    const page = await openForAxe(browser, url, look);
+    await title(page, "GPU 2 is lost");
+    await expectUsable(page, look[1]);
+    await page.getByRole("link", { name: "All of agent-1" }).click();
+    await page.getByRole("heading", { name: "Checks" }).click();
+    await page.getByRole("heading", { name: "Events" }).click();
+    await page.getByRole("region", { name: "Table of events" }).waitFor();
+    await expectUsable(page, look[1]);
+  });
+
+  it("says who got a message once there is a receiver", async () => {
+    sink = await startSink();
+    const { page } = await openPage(browser, url);
+    await page.getByRole("link", { name: "Choose who gets messages" }).click();
+    await page.getByText("ringrift notify add slack URL").waitFor();
+    const body = JSON.stringify({ type: "webhook", target: sink.url });
+    await fetch(`${url}/v1/receivers`, {
+      method: "POST",
+      headers: { "content-type": "application/json" },
+      body,
+    });
+    await page.getByRole("row", { name: /webhook/ }).waitFor();
+    await page.keyboard.press("h");
+    await page.getByText(/^Told webhook .+ ago\.$/).waitFor(long);
+    expect(await page.getByText("Nobody got a message").count()).toBe(0);
+  });
+
+  it("stands still with its last values while the server is away, and can still be read", async () => {
+    const page = await openForAxe(browser, url, ["light", 320]);
+    await gpuRow(page, 0).locator(".tape path.area[d^=M]").waitFor();
+    await cluster.servers[0]?.program.kill("SIGKILL");
+    await page.getByText(/^no data for \d+ s$/).waitFor();
+    const tape = (): Promise<string | null> => gpuRow(page, 0).locator(".tape path.area").getAttribute("d");
+    const before = await tape();
+    await page.getByText(/^no data for (1[2-9]|[2-9]\d) s$/).waitFor();
+    expect([await tape(), await page.title()]).toEqual([before, "No data · ringrift"]);
+    await expectUsable(page, 320);
+  });
+});
+
+describe("the page of three nodes", () => {
+  withNodes(3);
+
+  it("has a card for each node, with its GPUs and their work", async () => {
+    const { page } = await openPage(browser, url);
+    await title(page, "21 of 24 GPUs are at work");
+    const card = page.getByRole("region", { name: "agent-2" });
+    expect(await card.getByRole("listitem").count()).toBe(8);
+    expect(await textOf(card)).toMatch(
+      /8 × H100.*CPU.*llama-sft ada .*also on agent-1, agent-3.*eval .*Free$/,
+    );
+  });
+
+  it("gives each of many faults its advice, and shows no values of a node that does not answer", async () => {
+    const { page } = await openPage(browser, url);
+    await title(page, "21 of 24 GPUs are at work");
+    hosts[1]?.begin("many");
+    void cluster.agents[2]?.program.kill("SIGSTOP");
+    const silent = page.getByRole("region", { name: "agent-3" });
+    await silent.getByText(/^no data since/).waitFor(long);
+    expect(await textOf(silent)).toMatch(/(no data.*){9}Work unknown$/);
+    expect(await textOf(silent)).not.toMatch(/\d (%|W|°C)/);
+    const row = page.getByRole("article").filter({ hasText: "agent-2" });
+    await row
+      .filter({ hasText: /Check cable/ })
+      .filter({ hasText: /Check fans/ })
+      .waitFor(long);
+  });
+
+  it.each(widths)("can be used, %s and %i pixels wide", async (...look) => {
+    const page = await openForAxe(browser, url, look);
+    await title(page, /need/);
+    await expectUsable(page, look[1]);
+    for (const id of ["agent-2", "agent-3"]) {
+      await page.evaluate(`location.hash = "#/nodes/${id}"`);
+      await title(page, `${id}:`);
+      await expectUsable(page, look[1]);
+    }
+  });
+});
