@@ -57,6 +57,7 @@ const title = (page: Page, name: string | RegExp): Promise<void> =>
   page.getByRole("heading", { level: 1, name }).waitFor(long);
 const gpuRow = (page: Page, number: number): Locator =>
   page.getByRole("row").filter({ has: page.getByRole("rowheader", { name: `GPU ${number}` }) });
+// biome-ignore lint/performance/useDomNodeTextContent: it is what people see.
 const textOf = async (part: Locator): Promise<string> => (await part.innerText()).replace(/\s+/g, " ");
 
 /** Axe finds nothing, nothing reaches out of the screen, and on a phone a thumb hits each button. */
@@ -88,7 +89,7 @@ describe("the page of one node with GPUs", () => {
     await groups.filter({ hasText: /^FreeGPU 7/ }).waitFor();
     const own = /CPU\d+ % of 192 cores.*Memory\d+ % of 2,048 GiB.*Disks[\d.]+ MB\/s.*Network[\d,.]+ Gb\/s/;
     await page.locator(".figures").filter({ hasText: own }).waitFor(long);
-    expect(await page.getByRole("navigation").innerText()).not.toMatch(/Pipeline|Daemons/);
+    expect(await page.getByRole("navigation").textContent()).not.toMatch(/Pipeline|Daemons/);
     expect(complaints).toEqual([]);
   });
 
@@ -108,7 +109,7 @@ describe("the page of one node with GPUs", () => {
     await title(page, "7 of 8 GPUs are at work");
     hosts[0]?.list([2], false);
     hosts[0]?.log("NVRM: Xid (PCI:0000:12:00): 79, pid=10016, name=python3, GPU has fallen off the bus.");
-    run.holdUp(2, 90);
+    run.holdUp(2);
     await title(page, "GPU 2 is lost");
     await gpuRow(page, 2).getByText("Lost").waitFor();
     expect(await textOf(gpuRow(page, 2))).toMatch(/^GPU 2 ■ Lost .+ ago\. No values since \d\d:\d\d$/);

@@ -276,15 +276,15 @@ describe("the page", () => {
     await server(0).program.kill("SIGKILL");
     await text(page, /does not answer\. This page reads from/);
     await removeAgent("gpu-02", 1);
-    await text(page, "All 8 GPUs are at work");
+    await page.getByRole("table", { name: "GPUs of agent-1" }).waitFor();
     server(0).start();
     await page.getByText(/This page reads from/).waitFor({ state: "detached", timeout: 30_000 });
-    await text(page, "All 8 GPUs are at work");
+    await page.getByRole("table", { name: "GPUs of agent-1" }).waitFor();
   });
 
   it("turns grey and says how old it is when no server answers", async () => {
     const { page } = await openPage(browser, server(0).url);
-    await text(page, "All 8 GPUs are at work");
+    await page.getByRole("table", { name: "GPUs of agent-1" }).waitFor();
     await Promise.all(cluster.servers.map(({ program }) => program.kill("SIGKILL")));
     await text(page, /No server has answered for \d+ s\. This page shows how things were then\./);
     const filter = await page.evaluate('getComputedStyle(document.querySelector(".hero")).filter');
