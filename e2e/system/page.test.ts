@@ -220,7 +220,7 @@ describe("the page", () => {
     await page.keyboard.press("a");
     await page.getByLabel("Search alerts").fill("fell");
     await page.getByRole("button", { name: "Since" }).click();
-    expect(page.url()).toMatch(/#\/alerts\?q=fell&sort=Since$/);
+    await page.waitForURL(/#\/alerts\?q=fell&sort=Since$/);
     const colleague = await openPage(browser, page.url());
     expect(await colleague.page.getByLabel("Search alerts").inputValue()).toBe("fell");
     await text(colleague.page, "GPU 5 fell off the bus (Xid 79)");

@@ -44,10 +44,20 @@ export function go(hash: string): void {
   location.hash = hash;
 }
 
+const addressMs = 150;
+let timer = 0;
+
 /** Changes parts of the query; an empty text removes one. It adds no step to the browser's history. */
 export function setQuery(changes: Readonly<Record<string, string>>): void {
   const { path, query } = view.value;
   const next = Object.entries({ ...query, ...changes }).filter(([, value]) => value !== "");
-  history.replaceState(null, "", link(path, Object.fromEntries(next)));
-  view.value = read();
+  const shown = { path, query: Object.fromEntries(next) };
+  const before = location.hash;
+  view.value = shown;
+  // The browser does much for a new address. It waits until the change is drawn, and until people have stopped typing.
+  clearTimeout(timer);
+  timer = setTimeout(() => {
+    if (view.value === shown && location.hash === before)
+      history.replaceState(null, "", link(path, shown.query));
+  }, addressMs);
 }

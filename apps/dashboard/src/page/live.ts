@@ -16,6 +16,7 @@ export const otherServers: readonly string[] = servers.slice(1);
 /** The server sends something every second. */
 const silentMs = 2500;
 const staleMs = 5000;
+const bytesAtOnce = 100_000;
 const tryOwnMs = 5000;
 /**
  * Browsers allow six connections to a server for all tabs together. So a hidden tab closes its own
@@ -127,7 +128,12 @@ async function read(server: string, end: AbortController): Promise<void> {
       if (done) return;
       clearTimeout(timer);
       timer = setTimeout(() => end.abort(), silentMs);
-      parser.feed(decoder.decode(value, { stream: true }));
+      for (let first = 0; first < value.length; first += bytesAtOnce) {
+        // Thousands of nodes may come at once. The first screen and a hidden page have no frame to keep.
+        if (first > 0 && isComplete.peek() && !document.hidden)
+          await new Promise((resolve) => setTimeout(resolve));
+        parser.feed(decoder.decode(value.subarray(first, first + bytesAtOnce), { stream: true }));
+      }
     }
   } finally {
     clearTimeout(timer);
@@ -167,9 +173,15 @@ function takeNodes({ all, nodes }: LiveNodes): void {
   changed.shape ||= all;
   for (const node of nodes) {
     const known = fleet.get(node.id);
-    changed.shape ||= known === undefined || JSON.stringify(known.labels) !== JSON.stringify(node.labels);
+    changed.shape ||= known === undefined || !areSame(known.labels, node.labels);
     fleet.set(node.id, node);
   }
+}
+
+function areSame(a: LiveNode["labels"], b: LiveNode["labels"]): boolean {
+  for (const name in a) if (a[name] !== b[name]) return false;
+  for (const name in b) if (!(name in a)) return false;
+  return true;
 }
 
 function tellOfNodes(): void {

@@ -62,7 +62,8 @@ export function Fleet(): JSX.Element {
     [patches],
   );
   const [pointed, setPointed] = useState<PointedTile | null>(null);
-  const [scrolled, setScrolled] = useState(0);
+  // The tip follows its tile.
+  const [, setScrolled] = useState(0);
   const [firstBright] = openNodes.value;
   useEffect(() => {
     const map = room.current;
@@ -88,7 +89,7 @@ export function Fleet(): JSX.Element {
         onPointerMove={(event) => setPointed(tileAt(event, patches))}
         onPointerLeave={() => setPointed(null)}
         onBlur={() => setPointed(null)}
-        onScroll={(event) => setScrolled(event.currentTarget.scrollTop)}
+        onScroll={pointed === null ? undefined : (event) => setScrolled(event.currentTarget.scrollTop)}
         onClick={(event) => {
           const tile = tileAt(event, patches);
           if (tile !== null) go(nodeLink(tile.id));
@@ -117,7 +118,7 @@ export function Fleet(): JSX.Element {
         )}
       </div>
       {pointed !== null && room.current !== null && (
-        <Tip tile={pointed} height={patches.shape.height} map={room.current} scrolled={scrolled} />
+        <Tip tile={pointed} height={patches.shape.height} map={room.current} />
       )}
       <Legend>
         {names.length > 0 && (

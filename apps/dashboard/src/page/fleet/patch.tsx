@@ -12,71 +12,12 @@ export interface Look extends TileLook {
   readonly bright: ReadonlySet<string> | null;
 }
 
-/** Some rows of tiles: one canvas. Only tiles that changed are drawn again, and only near the screen. */
-export function Patch(props: {
-  nodes: readonly string[];
+interface Props {
+  readonly nodes: readonly string[];
   /** Tiles side by side. */
-  columns: number;
-  shape: TileShape;
-  look: ReadonlySignal<Look>;
-}): JSX.Element {
-  const { nodes, columns, shape, look } = props;
-  const canvas = useRef<HTMLCanvasElement>(null);
-  useEffect(() => {
-    const { current } = canvas;
-    const pen = current?.getContext("2d");
-    if (current === null || pen == null) return;
-    const painted: { look: Look | null; nodes: (LiveNode | undefined)[] } = { look: null, nodes: [] };
-    let isNear = false;
-    const paint = (): void => {
-      const now = look.peek();
-      if (now !== painted.look) {
-        painted.look = now;
-        painted.nodes = [];
-        prepare(pen, {
-          width: columns * shape.width,
-          height: Math.ceil(nodes.length / columns) * shape.height,
-          colour: now.palette.card,
-        });
-      }
-      for (const [index, id] of nodes.entries()) {
-        const node = fleet.get(id);
-        if (node === undefined || node === painted.nodes[index]) continue;
-        const [x, y] = [(index % columns) * shape.width, Math.floor(index / columns) * shape.height];
-        // The signs in the corners reach a little beyond the tile.
-        pen.fillStyle = now.palette.card;
-        pen.fillRect(x - 1, y - margin, shape.width, shape.height);
-        paintTile(pen, node, { x, y }, shape, now);
-        if (now.bright?.has(id) === false) {
-          pen.fillStyle = now.palette.card;
-          pen.globalAlpha = paleness;
-          pen.fillRect(x - 1, y - margin, shape.width, shape.height);
-          pen.globalAlpha = 1;
-        }
-        painted.nodes[index] = node;
-      }
-    };
-    const observer = new IntersectionObserver(
-      (entries) => {
-        isNear = entries.at(-1)?.isIntersecting ?? false;
-        if (isNear) paintSoon(paint);
-      },
-      { rootMargin: "500px", scrollMargin: "500px" },
-    );
-    observer.observe(current);
-    const stop = effect(() => {
-      fleetChange.value;
-      look.value;
-      if (isNear) paintSoon(paint);
-    });
-    return () => {
-      observer.disconnect();
-      stop();
-    };
-  }, [nodes, columns, shape, look]);
-  const width = columns * shape.width;
-  const height = Math.ceil(nodes.length / columns) * shape.height;
-  return <canvas ref={canvas} style={{ width: `${width}px`, height: `${height}px` }} data-first={nodes[0]} />;
+  readonly columns: number;
+  readonly shape: TileShape;
+  readonly look: ReadonlySignal<Look>;
 }
 
 /** How much of a pale tile the card covers. */
@@ -84,18 +25,100 @@ const paleness = 0.7;
 /** Above each tile, for its sign. */
 const margin = 3;
 
-/** An empty canvas with the dots of this screen, measured in CSS pixels. */
-function prepare(
-  pen: CanvasRenderingContext2D,
-  { width, height, colour }: { readonly width: number; readonly height: number; readonly colour: string },
-): void {
-  pen.canvas.width = width * devicePixelRatio;
-  pen.canvas.height = height * devicePixelRatio;
-  pen.fillStyle = colour;
-  pen.fillRect(0, 0, pen.canvas.width, pen.canvas.height);
-  pen.scale(devicePixelRatio, devicePixelRatio);
+/** Canvases are used again: to collect their memory would make a frame long. */
+const spare: HTMLCanvasElement[] = [];
+
+/** Some rows of tiles. They have a canvas only near the screen: the browser works on every canvas in every frame. */
+export function Patch(props: Props): JSX.Element {
+  const { nodes, columns, shape, look } = props;
+  const place = useRef<HTMLDivElement>(null);
+  const width = columns * shape.width;
+  const height = Math.ceil(nodes.length / columns) * shape.height;
+  useEffect(() => {
+    const { current } = place;
+    if (current === null) return;
+    let end: (() => void) | undefined;
+    const observer = new IntersectionObserver(
+      (entries) => {
+        end?.();
+        end = entries.at(-1)?.isIntersecting ? keepPainted(current, props, width, height) : undefined;
+      },
+      { root: current.closest(".map"), rootMargin: "100px" },
+    );
+    observer.observe(current);
+    return () => {
+      observer.disconnect();
+      end?.();
+    };
+  }, [nodes, columns, shape, look]);
+  return (
+    <div
+      ref={place}
+      class="patch"
+      style={{ width: `${width}px`, height: `${height}px` }}
+      data-first={nodes[0]}
+    />
+  );
+}
+
+/** Puts a canvas there, and draws the tiles again that change. @returns how to end it */
+function keepPainted(
+  place: HTMLElement,
+  { nodes, columns, shape, look }: Props,
+  width: number,
+  height: number,
+): () => void {
+  const canvas = spare.pop() ?? document.createElement("canvas");
+  const dots = { width: Math.round(width * devicePixelRatio), height: Math.round(height * devicePixelRatio) };
+  if (canvas.width !== dots.width || canvas.height !== dots.height) Object.assign(canvas, dots);
+  const pen = canvas.getContext("2d");
+  if (pen === null) return () => undefined;
+  pen.setTransform(devicePixelRatio, 0, 0, devicePixelRatio, 0, 0);
   pen.translate(1, margin);
   pen.font = "11px system-ui, sans-serif";
   pen.textAlign = "center";
   pen.textBaseline = "middle";
+  let painted: { readonly look: Look | null; readonly nodes: (LiveNode | undefined)[] } = {
+    look: null,
+    nodes: [],
+  };
+  let hasEnded = false;
+  const paint = (): void => {
+    if (hasEnded) return;
+    const now = look.peek();
+    const isNew = now !== painted.look;
+    if (isNew) {
+      painted = { look: now, nodes: [] };
+      // Until now it may have shown other nodes.
+      if (!canvas.isConnected) place.append(canvas);
+      pen.clearRect(-1, -margin, width, height);
+    }
+    for (const [index, id] of nodes.entries()) {
+      const node = fleet.get(id);
+      if (node === undefined || node === painted.nodes[index]) continue;
+      const [x, y] = [(index % columns) * shape.width, Math.floor(index / columns) * shape.height];
+      // The signs in the corners reach a little beyond the tile.
+      const room = [x - 1, y - margin, shape.width, shape.height] as const;
+      if (!isNew) pen.clearRect(...room);
+      paintTile(pen, node, { x, y }, shape, now);
+      if (now.bright?.has(id) === false) {
+        pen.fillStyle = now.palette.card;
+        pen.globalAlpha = paleness;
+        pen.fillRect(...room);
+        pen.globalAlpha = 1;
+      }
+      painted.nodes[index] = node;
+    }
+  };
+  const stop = effect(() => {
+    fleetChange.value;
+    look.value;
+    paintSoon(paint);
+  });
+  return () => {
+    stop();
+    hasEnded = true;
+    canvas.remove();
+    spare.push(canvas);
+  };
 }

@@ -16,14 +16,12 @@ export function Tip(props: {
   /** Of the tile. */
   height: number;
   map: HTMLElement;
-  /** By how much the map is scrolled. */
-  scrolled: number;
 }): JSX.Element | null {
-  const { tile, height, map, scrolled } = props;
+  const { tile, height, map } = props;
   fleetChange.value;
   const node = fleet.get(tile.id);
   if (node === undefined) return null;
-  const top = tile.top - scrolled;
+  const top = tile.top - map.scrollTop;
   const isBelow = map.getBoundingClientRect().top + top < innerHeight / 2;
   const place = map.offsetTop + top;
   return (

@@ -4,15 +4,15 @@ import type { TileShape } from "./tile.ts";
 
 /** The tile under the pointer; null beside the tiles. */
 export function tileAt(event: MouseEvent, plan: Plan): PointedTile | null {
-  const canvas = event.target;
-  if (!(canvas instanceof HTMLCanvasElement)) return null;
-  const patch = allPatches(plan).find(({ nodes }) => nodes[0] === canvas.dataset.first);
+  const place = event.target;
+  if (!(place instanceof HTMLElement)) return null;
+  const patch = allPatches(plan).find(({ nodes }) => nodes[0] === place.dataset.first);
   if (patch === undefined) return null;
   const { shape } = plan;
   const column = Math.floor(event.offsetX / shape.width);
   const index = Math.floor(event.offsetY / shape.height) * patch.columns + column;
   const id = column < patch.columns ? patch.nodes[index] : undefined;
-  return id === undefined ? null : placeOf(id, index, patch, shape, canvas);
+  return id === undefined ? null : placeOf(id, index, patch, shape, place);
 }
 
 const arrows: Readonly<Record<string, (columns: number) => number>> = {
@@ -38,11 +38,9 @@ export function tileBeside(event: KeyboardEvent, plan: Plan, from: PointedTile |
 /** Null for a node that is not on the map. */
 export function tileOf(id: string, plan: Plan, map: HTMLElement): PointedTile | null {
   const patch = allPatches(plan).find(({ nodes }) => nodes.includes(id));
-  const canvas = map.querySelector<HTMLCanvasElement>(
-    `canvas[data-first="${CSS.escape(patch?.nodes[0] ?? "")}"]`,
-  );
-  if (patch === undefined || canvas === null) return null;
-  return placeOf(id, patch.nodes.indexOf(id), patch, plan.shape, canvas);
+  const place = map.querySelector<HTMLElement>(`[data-first="${CSS.escape(patch?.nodes[0] ?? "")}"]`);
+  if (patch === undefined || place === null) return null;
+  return placeOf(id, patch.nodes.indexOf(id), patch, plan.shape, place);
 }
 
 function placeOf(
@@ -50,11 +48,11 @@ function placeOf(
   index: number,
   { columns }: PatchPlan,
   shape: TileShape,
-  canvas: HTMLCanvasElement,
+  place: HTMLElement,
 ): PointedTile {
   return {
     id,
-    left: canvas.offsetLeft + (index % columns) * shape.width,
-    top: canvas.offsetTop + Math.floor(index / columns) * shape.height,
+    left: place.offsetLeft + (index % columns) * shape.width,
+    top: place.offsetTop + Math.floor(index / columns) * shape.height,
   };
 }
