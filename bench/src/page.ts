@@ -3,10 +3,12 @@ import { openPage, startBrowser } from "@ringrift/e2e/browser";
 import { type LargeFleet, startLargeFleet } from "@ringrift/e2e/large-fleet";
 import type { Browser, Page } from "playwright-core";
 import { type Figure, median } from "./figure.ts";
+import { memoryGrowth } from "./page-memory.ts";
 import { sleep } from "./timed.ts";
 
 const loads = 7;
 const alerts = 9;
+const frameRuns = 5;
 const gpusOfEach = 8;
 
 /** What people wait for: the first screen, a new fault, and a map of ten thousand nodes that moves. */
@@ -22,6 +24,7 @@ export async function run(): Promise<Figure[]> {
     await thousand.close();
     const tenThousand = await startLargeFleet(10_000);
     figures.push(...(await longestFrames(browser, tenThousand)));
+    figures.push(await memoryGrowth(browser, tenThousand.url));
     await tenThousand.close();
     return figures;
   } finally {
@@ -70,7 +73,8 @@ async function newAlert(browser: Browser, fleet: LargeFleet): Promise<Figure> {
   const runs: number[] = [];
   for (let index = 0; index < alerts; index += 1) {
     await sleep(1_500);
-    const summary = `GPU ${index} fell off the bus`;
+    // Faults that differ only in a number would be one row.
+    const summary = `a GPU fell off the bus${" again".repeat(index)}`;
     const isThere = `document.querySelector(".needs")?.textContent.includes(${JSON.stringify(summary)})`;
     const shown = page.evaluate(frameWhere(isThere, "Date.now()"));
     fleet.fail(index, {
@@ -101,16 +105,18 @@ async function longestFrames(browser: Browser, { url }: LargeFleet): Promise<Fig
   await page.locator(".map canvas").first().waitFor();
   await sleep(3_000);
   const note = "10,000 nodes, each second a tenth of them with new values";
-  const scrolling = await longestFrame(page, "scrollTo(0, (turn * 40) % 6000)");
-  const colours = await longestFrame(
-    page,
-    `if (turn % 30 === 0) document.querySelectorAll('input[name="colour"]')[(turn / 30) % 4].click()`,
-  );
+  const acts = {
+    scroll: 'document.querySelector(".map").scrollTo(0, (turn * 40) % 6000)',
+    colour: `if (turn % 30 === 0) document.querySelectorAll('input[name="colour"]')[(turn / 30) % 4].click()`,
+  };
+  const figures: Figure[] = [];
+  for (const [name, act] of Object.entries(acts)) {
+    const runs: number[] = [];
+    for (let run = 0; run < frameRuns; run += 1) runs.push(await longestFrame(page, act));
+    figures.push({ name: `page_10000_nodes_${name}_frame_ms`, unit: "ms", value: median(runs), runs, note });
+  }
   await page.context().close();
-  return [
-    { name: "page_10000_nodes_scroll_frame_ms", unit: "ms", value: scrolling, note },
-    { name: "page_10000_nodes_colour_frame_ms", unit: "ms", value: colours, note },
-  ];
+  return figures;
 }
 
 /** Between two frames, in ten seconds in which each frame does something. */
