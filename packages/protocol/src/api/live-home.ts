@@ -53,6 +53,8 @@ const host = z.object({
   id: text,
   state: z.enum(nodeStates),
   takesWork: z.boolean(),
+  /** Its worst fault, however new; empty for none. */
+  fault: text,
   /** When a node was last heard that does not answer now, and so has no values. */
   silentSince: value,
   /** Such as `8 × H100 80GB HBM3`; empty without GPUs. */

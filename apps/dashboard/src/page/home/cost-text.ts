@@ -15,7 +15,8 @@ export function costText({ jobs: ended, cost, node, nodes }: LiveNeed, now: numb
   const there = running.length + moreJobs === 1 ? "still runs there" : "still run there";
   const out = `${nodes === undefined ? "The node with its" : "The nodes with their"} ${counted(gpus, "GPU")} ${nodes === undefined ? "takes" : "take"} no new work`;
   return [
-    ...ended.map(capitalized),
+    // It may go on elsewhere.
+    ...ended.map((text) => capitalized(text).replace(/ ended$/, " ended there")),
     ...stopped.flatMap((job) => stoppedText(job, now)),
     ...(names.length === 0 || isOfJob ? [] : [`${names.join(", ")} ${there}`]),
     ...(gpus === 0 ? [] : [out]),

@@ -132,7 +132,7 @@ it("says what a fault costs", () => {
   );
   const cost = { gpus: 8, jobs: [{ ...job, stoppedAt: null }], moreJobs: 0 };
   expect(costText({ ...lost, cost, jobs: ["job 6 ended"] }, now)).toBe(
-    "Job 6 ended. llama of ada still runs there. The node with its 8 GPUs takes no new work.",
+    "Job 6 ended there. llama of ada still runs there. The node with its 8 GPUs takes no new work.",
   );
   expect(costText({ ...lost, cost: { ...cost, gpus: 0 }, jobs: ["job 7 ran on it"] }, now)).toBe(
     "Job 7 ran on it.",

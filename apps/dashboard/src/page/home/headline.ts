@@ -58,12 +58,11 @@ export function nodeHeadline({ host, needs, reasons }: LiveNodePage): Headline {
   const gpus = host.gpus ?? [];
   const busy = gpus.filter(({ isBusy }) => isBusy).length;
   const isKnown = gpus.length > 0 && gpus.every(({ isBusy }) => isBusy !== null);
+  const checks = host.checks.all === 0 ? "" : `${capitalized(checksText(host))}.`;
   const state = host.state === "evicted" ? "takes no work" : `is ${stateText(host.state)}`;
   const texts = [
     isKnown ? `${busyTitle(busy, { gpus: gpus.length, usableGpus: gpus.length })}.` : "",
-    host.silentSince === null
-      ? `${capitalized(checksText(host))}.`
-      : `No data since ${timeText(host.silentSince)}.`,
+    host.silentSince === null ? checks : `No data since ${timeText(host.silentSince)}.`,
     ...reasons.slice(0, 3).map((reason) => `${capitalized(reason.replace(/\.$/, ""))}.`),
   ];
   return { tone: stateTone(host.state), title: `${host.id} ${state}`, text: texts.filter(Boolean).join(" ") };

@@ -48,7 +48,8 @@ function Row({ job }: { job: LiveJob }): JSX.Element {
   return (
     <tr>
       <td>
-        <Sign tone={job.tone} /> <JobName job={job} />
+        <Sign tone={job.tone} /> <JobName job={job} />{" "}
+        {job.kind === "slurm" && job.name !== "" && <small class="dim">{job.id}</small>}
       </td>
       <td>{job.user ?? unknown}</td>
       <td>{count(job.gpus)}</td>

@@ -151,7 +151,7 @@ export function Age({ need: { since, phase, fault } }: { need: LiveNeed }): JSX.
   );
 }
 
-export function Cost({ need }: { need: LiveNeed }): JSX.Element {
+function Cost({ need }: { need: LiveNeed }): JSX.Element {
   return <>{costText(need, dataTime.value)}</>;
 }
 
@@ -221,7 +221,7 @@ function Also({ need: { node, others, also = [] } }: { need: LiveNeed }): JSX.El
     <ul class="also" aria-label="Other faults">
       {also.map(({ severity, summary, action }) => (
         <li key={summary}>
-          <Sign tone={severity === "info" ? "unknown" : severity} /> {summary}.{" "}
+          <Sign tone={severity === "info" ? "unknown" : severity} /> {summary.replace(/\.?$/, ".")}{" "}
           <span class="dim">
             <Advice text={action} />
           </span>

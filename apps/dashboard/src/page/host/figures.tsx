@@ -47,6 +47,12 @@ export function hostFigures(
   ];
 }
 
+/** What stands behind a value: "of 128 cores", "· /data is 61 % full". */
+function besideText(of: string, value: number | null): string {
+  if (of === "" || (value !== null && of.startsWith("of "))) return of;
+  return `· ${of.replace(/^of /, "")}`;
+}
+
 /** CPU, memory, disks and network of a node, each with its last minutes. */
 export function Figures({
   host,
@@ -65,7 +71,7 @@ export function Figures({
           <div key={name} title={of}>
             <dt>{name}</dt>
             <dd>
-              <Value of={figure(now)} /> <small>{/^of |^$/.test(of) ? of : `· ${of}`}</small>
+              <Value of={figure(now)} /> <small>{besideText(of, now)}</small>
               <Plot
                 class="plot"
                 samples={samples}

@@ -137,7 +137,7 @@ function Values({
           class="mini"
           samples={recent.ofGpu(busId, "watts")}
           axis={axis}
-          range={{ low: 0, high: mostWatts }}
+          range={{ low: 0, high: 1.1 * mostWatts }}
         />
         <Value of={figures.watts(gpu.watts)} />
       </span>

@@ -1,7 +1,7 @@
 import { type LiveHost, type LiveJob, stateText, stateTone } from "@ringrift/protocol";
 import type { JSX } from "preact";
 import { nodeLink } from "../address.ts";
-import { summary } from "../live.ts";
+import { home, summary } from "../live.ts";
 import { Sign, Value } from "../sign.tsx";
 import { figures, timeText } from "../words.ts";
 import { Figures } from "./figures.tsx";
@@ -43,6 +43,12 @@ export function OnlyHost({ host, jobs }: Props): JSX.Element {
 /** One of a few nodes: its GPUs side by side, and below them whose work it is. */
 export function HostCard({ host, jobs }: Props): JSX.Element {
   const recent = useRecent(host.id, shownSeconds);
+  // The same width on all cards.
+  const most = Math.max(
+    1,
+    ...(home.value?.hosts ?? []).map(({ gpus }) => gpus?.length ?? 0),
+    gpusOf(host, recent).length,
+  );
   return (
     <section class="card host" aria-label={host.id}>
       <div class="head">
@@ -52,7 +58,7 @@ export function HostCard({ host, jobs }: Props): JSX.Element {
         <Remarks host={host} />
         <Figures class="brief" host={host} recent={recent} />
       </div>
-      <div class="groups">
+      <div class="groups" style={{ "--of-node": most }}>
         {groupGpus(gpusOf(host, recent), jobs).map((group) => (
           <div key={group.gpus[0]?.busId} class={group.kind} style={{ "--gpus": group.gpus.length }}>
             <ul>
@@ -72,12 +78,14 @@ export function HostCard({ host, jobs }: Props): JSX.Element {
   );
 }
 
-function Remarks({ host: { id, model, state, gpus, silentSince } }: { host: LiveHost }): JSX.Element {
-  const { drained = [], down = [] } = summary.value ?? {};
+function Remarks({ host: { id, model, state, fault, gpus, silentSince } }: { host: LiveHost }): JSX.Element {
+  const { drained = [], down = [], needs = [] } = summary.value ?? {};
+  const hasRow = needs.some(({ node, nodes }) => node === id || nodes?.includes(id));
   return (
     <>
       <span class="dim">{gpus === null ? "GPUs unknown" : model || "no GPU"}</span>
       {state !== "healthy" && <b class={stateTone(state)}>{stateText(state)}</b>}
+      {fault !== "" && !hasRow && <span class="dim">{fault}</span>}
       {silentSince !== null && <span class="dim">no data since {timeText(silentSince)}</span>}
       {drained.includes(id) && <span class="tag">{down.includes(id) ? "down in Slurm" : "drained"}</span>}
     </>

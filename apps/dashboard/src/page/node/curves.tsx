@@ -155,7 +155,7 @@ function MarkList({ marks }: { marks: readonly Mark[] }): JSX.Element {
             <time class="dim">{timeText(from)}</time>
             <Sign tone={tone} />
             <span>
-              {text}
+              {text.replace(/\.$/, "")}
               <span class="dim">
                 {to === null ? ", still there" : tone !== "unknown" && `, over after ${span(from, to)}`}
               </span>

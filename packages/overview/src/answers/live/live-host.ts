@@ -1,6 +1,14 @@
 // core: pure
 import { isAvailable, isGpuBusy, jobKey } from "@ringrift/cluster-monitor";
-import { type GpuStatus, type LiveHost, type NodeHealth, type Reading, stateTone } from "@ringrift/protocol";
+import {
+  type GpuStatus,
+  joinGpuFaults,
+  type LiveHost,
+  type NodeHealth,
+  type Reading,
+  stateTone,
+  worstFaultText,
+} from "@ringrift/protocol";
 import { namedChecks } from "../first-run/named-checks.ts";
 import { isSilent } from "./live-node.ts";
 
@@ -20,6 +28,7 @@ export function liveHost(node: NodeHealth, wallSeconds: number): LiveHost {
     id,
     state,
     takesWork: isAvailable(node),
+    fault: worstFaultText(joinGpuFaults(node.faults, gpus?.length ?? null)),
     silentSince: isNow || node.link === "alive" ? null : silentSince,
     model: modelText(gpus ?? []),
     gpus: gpus && hostGpus(node, gpus, wallSeconds),
