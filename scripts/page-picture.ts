@@ -16,12 +16,15 @@ try {
     demo.output,
   );
   const { page } = await openPage(browser, "http://127.0.0.1:8890/", {
-    viewport: { width: 1280, height: 640 },
+    viewport: { width: 1366, height: 800 },
   });
   await page.getByRole("article").filter({ hasText: "fell off the bus" }).waitFor();
   // Until the curve, the map and the events are there as well.
   await page.locator(".usable svg").waitFor();
-  await page.locator(".lately li").filter({ hasText: "gpu-03" }).waitFor();
+  await page
+    .locator(".lately li")
+    .filter({ hasText: /gpu-03.*fell off/ })
+    .waitFor();
   const path = fileURLToPath(new URL("../docs/live-page.png", import.meta.url));
   await page.screenshot({ path });
   console.log(`wrote ${path}`);
