@@ -7,12 +7,19 @@ type OwnHost = ReturnType<NonNullable<OverviewOptions["ownHost"]>>;
 
 /** What people need to know of this server's host to add another node. */
 export function ownHost(config: HealthServerConfig): OwnHost {
-  const addresses = Object.values(networkInterfaces()).flatMap((list) => list ?? []);
-  const address = addresses.find(({ family, internal }) => family === "IPv4" && !internal)?.address;
-  return {
-    address: address ?? null,
-    joinOptions: isLoopbackAddress(config.host) ? null : joinOptions(config),
-  };
+  return isLoopbackAddress(config.host)
+    ? { address: ownAddress(), joinOptions: null }
+    : { address: null, joinOptions: joinOptions(config) };
+}
+
+function ownAddress(): string | null {
+  try {
+    const addresses = Object.values(networkInterfaces()).flatMap((list) => list ?? []);
+    return addresses.find(({ family, internal }) => family === "IPv4" && !internal)?.address ?? null;
+  } catch {
+    // A sandbox may forbid the question.
+    return null;
+  }
 }
 
 /** Those of an agent with its files beside it. */

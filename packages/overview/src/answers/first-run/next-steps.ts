@@ -3,7 +3,7 @@ import type { LiveHome, NextStep, NodeHealth } from "@ringrift/protocol";
 
 /** The host of this server. */
 export interface OwnHost {
-  /** For other hosts; null where it has none. */
+  /** For other hosts, while they do not reach the server; null where it has none. */
   readonly address: string | null;
   /** With which an agent of another host joins; null where only this host reaches the server. */
   readonly joinOptions: string | null;
@@ -19,6 +19,11 @@ const message: NextStep = {
       command: 'ringrift notify add email "smtp://mail.example.org?from=gpu@example.org&to=you@example.org"',
     },
   ],
+};
+
+const ownAgent: Omit<NextStep, "title"> = {
+  text: "Start the agent on the host of this server.",
+  commands: [{ label: "", command: "ringrift agent" }],
 };
 
 const demo: NextStep = {
@@ -46,7 +51,12 @@ export interface StepFacts {
 
 /** The steps from the first start to a cluster that tells people of faults and stuck jobs, and which are done. */
 export function homeSteps({ nodes, hasSteps, ownHost, hasReceivers }: StepFacts): LiveHome["steps"] {
-  const watch = { ...addNode(ownHost), title: "Watch a node", name: "watch", isDone: nodes.length > 0 };
+  const watch = {
+    ...(ownHost.joinOptions === null ? ownAgent : addNode(ownHost)),
+    title: "Watch a node",
+    name: "watch",
+    isDone: nodes.length > 0,
+  };
   const tell = { ...message, title: "Get messages about faults", name: "message", isDone: hasReceivers };
   if (nodes.length === 0) return [watch, tell];
   if (nodes.every(({ gpus }) => gpus?.length === 0))
