@@ -6,7 +6,7 @@ import { Sign } from "../sign.tsx";
 export const whyUntold = {
   no_receiver: "No receiver is set up.",
   not_taken: "No receiver has taken it so far.",
-  not_sent: "The receivers get only critical alerts, or have quiet hours.",
+  not_sent: "The receivers may get only critical alerts, or have quiet hours.",
 } as const;
 
 /** Says that nobody knows of these faults who does not look at the page, unless operators chose that. */

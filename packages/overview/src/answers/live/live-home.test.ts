@@ -148,7 +148,8 @@ describe("a fault", () => {
       state,
       at: start + 300 - age,
     }));
-    const alerts = host.overview.alerts()?.map((alert) => ({ ...alert, told })) ?? [];
+    const alerts =
+      host.overview.alerts()?.map((alert) => ({ ...alert, severity: "warning" as const, told })) ?? [];
     const found = messagesOf(alerts, "own", start + 300);
     expect([Object.keys(found), found]).toMatchObject([Object.keys(expected), expected]);
   });

@@ -71,6 +71,7 @@ export function messagesOf(
     return all.some(({ at }) => wallSeconds - at > sendingSeconds) ? { untold: "not_taken" } : {};
   const isOverdue = (alert: AlertRow): boolean =>
     alert.told !== undefined &&
+    alert.severity === "warning" &&
     alert.returns === 0 &&
     wallSeconds - alert.since > (alertDelaySeconds(alert) ?? 0) + joiningSeconds;
   return alerts.some(isOverdue) ? { untold: "not_sent" } : {};
