@@ -264,6 +264,10 @@ describe("the page", () => {
     const ended = page.waitForEvent("requestfailed", isStream);
     await turn(true);
     await ended;
+    // Its tab is all that people see of it, and goes on saying how the cluster is.
+    const title = await page.title();
+    await page.waitForTimeout(7000);
+    expect(await page.title()).toBe(title);
     const begun = page.waitForRequest(isStream);
     await turn(false);
     await begun;

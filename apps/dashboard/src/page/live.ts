@@ -44,6 +44,8 @@ export const isClosed = signal(false);
 /** The server's time at its last message, in seconds since 1970: curves end there. */
 export const dataTime = signal(Math.floor(Date.now() / 1000));
 const heardAt = signal<number | null>(null);
+/** A hidden page asks nothing for a while, which is no silence of the server. */
+const isResting = signal(false);
 const clock = signal(Date.now());
 /** By which the server's clock is ahead of this one's, milliseconds. */
 let aheadMs = 0;
@@ -53,7 +55,7 @@ export const now = computed(() => Math.floor((clock.value + aheadMs) / 1000));
 /** Seconds since the last message of a server; null while the page is live. */
 export const silence = computed(() => {
   const since = heardAt.value === null ? clock.value - openedAt : clock.value - heardAt.value;
-  return since < staleMs ? null : Math.round(since / 1000);
+  return since < staleMs || isResting.value ? null : Math.round(since / 1000);
 });
 export const isSilent = computed(() => silence.value !== null);
 const openedAt = Date.now();
@@ -70,9 +72,10 @@ export async function follow(): Promise<never> {
     await read(server, end).catch(() => undefined);
     clearInterval(watch);
     if (end.signal.reason === "hidden") {
+      isResting.value = true;
       await untilShown();
-      // The hidden page asked nothing, so this was no silence.
       heardAt.value = Date.now();
+      isResting.value = false;
       continue;
     }
     const goesBack = end.signal.reason === "own";

@@ -4,6 +4,7 @@ import { useState } from "preact/hooks";
 import { change } from "./ask.ts";
 import { close, Dialog, show } from "./dialog.tsx";
 import { now } from "./live.ts";
+import { remember, remembered } from "./storage.ts";
 import { counted } from "./words.ts";
 
 /** What an operator answers to: some alerts, and how a silence would name them. */
@@ -18,8 +19,8 @@ export interface Answerable {
 }
 
 const nameKey = "ringrift-name";
-export const myName = (): string => localStorage.getItem(nameKey) ?? "";
-export const keepName = (name: string): void => localStorage.setItem(nameKey, name);
+export const myName = (): string => remembered(nameKey);
+export const keepName = (name: string): void => remember(nameKey, name);
 
 /** Several nodes as one silence names them; empty where they are too many for it. */
 function namesOf({ nodes = [] }: Answerable): string {

@@ -1,5 +1,6 @@
 import { computed } from "@preact/signals";
 import type { JSX } from "preact";
+import { useLayoutEffect, useRef } from "preact/hooks";
 import { view } from "../address.ts";
 import { OpenDialog } from "../dialog.tsx";
 import { isClosed, isSilent, otherServers, ownServer, readsFrom, silence, summary } from "../live.ts";
@@ -31,6 +32,15 @@ const secondPart = computed(() => view.value.path[1] ?? "");
 
 function Content(): JSX.Element {
   const [first, id] = [firstPart.value, secondPart.value];
+  const isFirst = useRef(true);
+  // Another page begins at its top, for the eye, the keyboard and a screen reader.
+  useLayoutEffect(() => {
+    if (!isFirst.current) {
+      document.querySelector("main")?.focus({ preventScroll: true });
+      scrollTo(0, 0);
+    }
+    isFirst.current = false;
+  }, [first, id]);
   if (isClosed.value)
     return (
       <section class="card">

@@ -5,15 +5,16 @@ import { useEffect } from "preact/hooks";
 import { link } from "../address.ts";
 import { Advice } from "../advice.tsx";
 import { CommandLine } from "../copy-button.tsx";
+import { remember, remembered } from "../storage.ts";
 
 const storageKey = "ringrift-steps-done";
 /** Names of the steps that this browser has seen done, or whose user does not want them. */
-const ticked = signal((localStorage.getItem(storageKey) ?? "").split(" "));
+const ticked = signal(remembered(storageKey).split(" "));
 
 function tick(name: string): void {
   if (ticked.value.includes(name)) return;
   ticked.value = [...ticked.value, name];
-  localStorage.setItem(storageKey, ticked.value.join(" "));
+  remember(storageKey, ticked.value.join(" "));
 }
 
 /** What to do after the first start; nothing once all is done. @param isFolded while a fault comes first */
