@@ -1,15 +1,18 @@
 import {
   type GpuStatus,
+  type JobProgress,
   type LiveNeed,
   liveHomeSchema,
   liveNodePageSchema,
+  type NodeHealth,
   type NodeJob,
   type OpenFault,
 } from "@ringrift/protocol";
 import { describe, expect, it } from "vitest";
 import { member } from "../../mesh-status.test.kit.ts";
 import { createHost, type Host, type HostPlan, lostGpu, start } from "../../overview.test.kit.ts";
-import { messagesOf } from "./need-effects.ts";
+import { liveHost } from "./live-host.ts";
+import { costOf, messagesOf } from "./need-effects.ts";
 
 const gpu = (index: number, more: Partial<GpuStatus> = {}): GpuStatus => ({
   ...{ index, uuid: `GPU-${index}`, busId: `0${index}`, name: "NVIDIA H100", state: "healthy", reason: "" },
@@ -88,6 +91,31 @@ describe("the first screen", () => {
     expect(gpus).toMatchObject({ busy: 2, watts: 1270 });
   });
 
+  it("knows nothing of the work on a node whose agent has ended, although the node takes work", () => {
+    const node = cluster(1).overview.fleet()[0] as NodeHealth;
+    const { silentSince, gpus } = liveHost(
+      { ...node, state: "degraded", link: "down", lastSeenSeconds: 30 },
+      start,
+    );
+    expect([silentSince, gpus?.[0]]).toMatchObject([start - 30, { tone: "unknown", jobs: null, use: null }]);
+  });
+
+  it("names the fullest of a node's large file systems", () => {
+    const mounts = { "/": [500e9, 300e9], "/data": [9000e9, 900e9], "/boot": [1e9, 1e6] };
+    const readings = Object.entries(mounts).flatMap(([mount, values]) =>
+      ["size", "available"].map((name, index) => ({
+        name: `filesystem_${name}_bytes`,
+        labels: { mount },
+        value: values[index],
+      })),
+    );
+    const node = {
+      ...cluster(1).overview.fleet()[0],
+      checks: [{ check: "disks", readings }],
+    } as unknown as NodeHealth;
+    expect(liveHost(node, start).disk).toEqual({ mount: "/data", use: 0.9 });
+  });
+
   it.each<[string, number, HostPlan, string[]]>([
     ["no node", 0, {}, ["watch", "message"]],
     ["one node", 1, {}, ["message", "node", "job"]],
@@ -105,6 +133,25 @@ describe("a fault", () => {
       gpus: 3,
       jobs: [{ name: "llama", gpus: 4, stoppedAt: null }],
     });
+  });
+
+  it.each([
+    ["gpu_lost", start - 60],
+    ["gpu_overheating", null],
+  ])("of kind %s has held up the stuck job on its node since %s", (kind, stoppedAt) => {
+    const { overview } = cluster(1);
+    const progress = { motion: "stuck", since: start - 60, checkpoint: null } as JobProgress;
+    const jobs = overview.home().jobs.map((row) => ({ ...row, progress }));
+    expect(costOf({ ...lostGpu, kind }, overview.fleet(), jobs).jobs).toMatchObject([{ stoppedAt }]);
+  });
+
+  it("is counted as an alert once it has lasted", () => {
+    const host = cluster(1);
+    host.report("gpu-1", { ...facts, state: "unhealthy", faults: [lostGpu] });
+    host.at(1);
+    const before = host.overview.home().home.alerts;
+    host.at(12);
+    expect([before, host.overview.home().home.alerts]).toEqual([0, 1]);
   });
 
   it("costs nothing while it is a warning", () => {
@@ -125,7 +172,15 @@ describe("a fault", () => {
 
   it("is untold without a receiver, but not beside an Alertmanager, which does not say whom it told", () => {
     expect(fail(cluster(1))?.untold).toBe("no_receiver");
-    expect(fail(cluster(1, { hasAlertmanager: () => true }))).not.toHaveProperty("untold");
+    const host = cluster(1, { hasAlertmanager: () => true });
+    fail(host, [{ ...lostGpu, severity: "warning" }]);
+    for (let second = 13; second < 300; second += 1) {
+      host.report("gpu-1", { ...facts, faults: [{ ...lostGpu, severity: "warning", ageSeconds: second }] });
+      host.at(second);
+    }
+    expect(host.overview.live(null).needs).toEqual([
+      expect.not.objectContaining({ untold: expect.anything() }),
+    ]);
   });
 
   it.each([
