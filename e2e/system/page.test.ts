@@ -366,6 +366,7 @@ describe("the page of a fleet", () => {
         await page.getByRole("region", { name: "Jobs" }).getByRole("link", { name: "sweep-3" }).waitFor();
         await page.getByRole("button", { name: "2 nodes" }).press("Enter");
         await text(page, "Bright: the nodes of the open row.");
+        await expect.poll(() => page.locator(".patch > canvas").count(), { timeout: 20_000 }).toBe(8);
         expect(await findFaults(page)).toEqual({ violations: [], wide: 0 });
       } finally {
         await fleet.close();

@@ -24,6 +24,7 @@ interface Props {
 const paleness = 0.7;
 /** Above each tile, for its sign. */
 const margin = 3;
+const mostAtOnce = 300;
 
 /** Canvases are used again: to collect their memory would make a frame long. */
 const spare: HTMLCanvasElement[] = [];
@@ -47,10 +48,12 @@ export function Patch(props: Props): JSX.Element {
     );
     observer.observe(current);
     return () => {
+      // What it has seen already could still be told, and would give the canvas back twice.
+      observer.takeRecords();
       observer.disconnect();
       end?.();
     };
-  }, [nodes, columns, shape, look]);
+  }, [nodes.join(), columns, JSON.stringify(shape), look]);
   return (
     <div
       ref={place}
@@ -113,7 +116,9 @@ function keepPainted(
   const stop = effect(() => {
     fleetChange.value;
     look.value;
-    paintSoon(paint);
+    // A small map fits into one frame, and so does not flicker.
+    if (fleet.size <= mostAtOnce) paint();
+    else paintSoon(paint);
   });
   return () => {
     stop();

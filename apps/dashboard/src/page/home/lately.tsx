@@ -96,7 +96,7 @@ export function Lately({ most }: { most: number }): JSX.Element {
           ) : (
             <>
               <EventNode event={event} />
-              {/^(ALERT|JOB)_/.test(event.name) && ":"} {eventText(event)}
+              {/^(ALERT_FIRING|JOB_)/.test(event.name) && ":"} {eventText(event)}
             </>
           )}
         </>
