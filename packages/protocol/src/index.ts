@@ -108,6 +108,7 @@ export {
   liveNodesSchema,
   liveSummarySchema,
 } from "./api/live.ts";
+export { type LiveAlerts, liveAlertsSchema } from "./api/live-alerts.ts";
 export {
   type LiveHome,
   type LiveHost,
@@ -155,10 +156,13 @@ export {
 } from "./api/pipeline.ts";
 export {
   type NewReceiver,
+  type ReceiverKind,
+  type ReceiverKinds,
   type ReceiverList,
   type ReceiverRow,
   type ReceiverSettings,
   type ReceiverTest,
+  receiverKindsSchema,
   receiverListSchema,
   receiverListSchemaName,
   receiverSettingsSchema,
@@ -174,6 +178,7 @@ export {
   resourceListSchemaName,
 } from "./api/resources.ts";
 export { type RuleTest, type RuleTestNode, ruleTestSchema, ruleTestSchemaName } from "./api/rule-test.ts";
+export { type Session, sessionSchema } from "./api/session.ts";
 export {
   type StatusDocument,
   type StatusHeadline,
@@ -393,6 +398,7 @@ export {
 } from "./messages/recovery.ts";
 export type { ServerClock } from "./messages/server-clock.ts";
 export type { Shape } from "./shape.ts";
+export { alertCountText, needsPerson, withoutExplained } from "./words/alert-count.ts";
 export { commandName, withCommandName } from "./words/command-text.ts";
 export {
   type Cause,
@@ -422,6 +428,7 @@ export {
   runText,
 } from "./words/progress-text.ts";
 export { doingText, groupRanks, type RankGroup, rankRow } from "./words/rank-groups.ts";
+export { getsText } from "./words/receiver-text.ts";
 export { refusedServerAdvice } from "./words/refusal-text.ts";
 export { shownFault } from "./words/shown-fault.ts";
 export { maxSilencedLength, silencedNodes, silenceText } from "./words/silence-text.ts";

@@ -1,9 +1,9 @@
-import { alertListSchema, ruleTestSchema } from "@ringrift/protocol";
+import { alertListSchema, needsPerson, ruleTestSchema, withoutExplained } from "@ringrift/protocol";
 import { type Command, Option } from "commander";
 import { getAnswer } from "../ask/client.ts";
 import { type CommandLine, examples } from "../command-line.ts";
 import { readTime } from "../option-value.ts";
-import { alertsScreen, needsPerson, withoutExplained } from "../screens/alerts-screen.ts";
+import { alertsScreen } from "../screens/alerts-screen.ts";
 import { momentText } from "../screens/moment.ts";
 import {
   addRowFilter,

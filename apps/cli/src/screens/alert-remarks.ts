@@ -8,7 +8,8 @@ import { dateTime } from "./table.ts";
  */
 export function remarksOf(alert: AlertRow, followers: number, now: number): string[] {
   const { node, evidence = "", action, acknowledged, silenced } = alert;
-  const { state, explainedBy, returns, quietSince } = alert;
+  const { state, explainedBy, returns, quietSince, firesAt } = alert;
+  const soon = firesAt === undefined ? "" : ` in ${durationText(Math.max(1, firesAt - now))}`;
   const told = toldText(alert, now);
   return [
     // Those of a node are on its own screen.
@@ -34,7 +35,7 @@ export function remarksOf(alert: AlertRow, followers: number, now: number): stri
           `It is gone now, for ${durationText(Math.max(0, now - quietSince))}. The alert ends after 10 quiet minutes.`,
         ]),
     ...(told === "" ? [] : [told]),
-    ...(state === "pending" ? ["Pending: it becomes an alert if it lasts."] : []),
+    ...(state === "pending" ? [`Pending: it becomes an alert${soon} if it lasts.`] : []),
   ];
 }
 

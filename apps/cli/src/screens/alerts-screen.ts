@@ -1,4 +1,4 @@
-import { type AlertList, type AlertRow, durationText } from "@ringrift/protocol";
+import { type AlertList, type AlertRow, alertCountText, durationText, needsPerson } from "@ringrift/protocol";
 import { remarksOf } from "./alert-remarks.ts";
 import { dateTime, glyphs, severityTones, table, tint } from "./table.ts";
 
@@ -9,21 +9,6 @@ export interface AlertsScreenOptions {
   readonly more: string;
 }
 
-/** True for an alert whose fault is there now, that nobody takes care of, and that no other one explains. */
-export function needsPerson(alert: AlertRow): boolean {
-  const { state, quietSince, acknowledged, silenced, explainedBy } = alert;
-  const isThere = state === "firing" && quietSince === undefined;
-  return isThere && acknowledged === null && silenced === null && explainedBy === null;
-}
-
-/** The alerts that stand for themselves: those that fire, and follow from no other one in the list. */
-export function withoutExplained(alerts: readonly AlertRow[]): readonly AlertRow[] {
-  const ids = new Set(alerts.flatMap(({ id, state }) => (state === "firing" ? [id] : [])));
-  return alerts.filter(
-    ({ state, explainedBy }) => state !== "pending" && (explainedBy === null || !ids.has(explainedBy)),
-  );
-}
-
 /** The screen of `ringrift alerts`: the open ones with who takes care of them, then those that are over. */
 export function alertsScreen({ alerts, timestamp }: AlertList, { open, more }: AlertsScreenOptions): string {
   const listed = alerts.filter(({ resolvedAt }) => resolvedAt === null);
@@ -31,10 +16,12 @@ export function alertsScreen({ alerts, timestamp }: AlertList, { open, more }: A
   const pending = open.filter(({ state }) => state === "pending").length;
   const isPendingListed = listed.some(({ state }) => state === "pending");
   const first = listed.find(needsPerson);
+  const { title, text } = alertCountText(open);
   const blocks = [
     listed.length === 0 ? "No alert is open." : openTable(listed, open, timestamp),
     ...(past.length === 0 ? [] : [pastTable(past)]),
     ...(more === "" ? [] : [more]),
+    ...(listed.length === 0 ? [] : [`${title}. ${text}`.trim()]),
     ...(pending === 0 || isPendingListed
       ? []
       : [

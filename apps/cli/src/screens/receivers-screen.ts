@@ -1,4 +1,4 @@
-import { durationText, type ReceiverList, type ReceiverRow, type ReceiverTest } from "@ringrift/protocol";
+import { getsText, type ReceiverList, type ReceiverRow, type ReceiverTest } from "@ringrift/protocol";
 import { cleanText } from "./clean-text.ts";
 import { glyphs, type Tone, table, tint } from "./table.ts";
 
@@ -30,20 +30,27 @@ export function newReceiverText({ receivers }: ReceiverList): string {
     .join("\n");
 }
 
-export function receiverTestText({ receiver, ok, answer, sender, milliseconds }: ReceiverTest): string {
+export function receiverTestText({
+  receiver,
+  ok,
+  answer,
+  advice,
+  sender,
+  milliseconds,
+}: ReceiverTest): string {
   const said = cleanText(answer);
   return ok
     ? `${sign("ok")} ${receiver} took the test message after ${milliseconds} ms: ${said}. ${sender} sent it.`
-    : `${sign("bad")} ${receiver} did not take the test message: ${said}. ${sender} sent it.`;
+    : `${sign("bad")} ${receiver} did not take the test message: ${said}. ${sender} sent it.${below(advice)}`;
 }
 
-function stateCell({ state, answer, waiting }: ReceiverRow): string {
+function stateCell({ state, answer, advice, waiting }: ReceiverRow): string {
   const waits = waiting === 0 ? "" : `\n${waiting} ${waiting === 1 ? "message waits" : "messages wait"}`;
   switch (state) {
     case "works":
       return `${sign("ok")} works${waits}`;
     case "fails":
-      return `${sign("bad")} fails: ${cleanText(answer)}${waits}`;
+      return `${sign("bad")} fails: ${cleanText(answer)}${below(advice)}${waits}`;
     case "off":
       return `${sign("dim")} off: Alertmanager sends messages`;
     case "unknown":
@@ -51,16 +58,8 @@ function stateCell({ state, answer, waiting }: ReceiverRow): string {
   }
 }
 
-function getsText({ type, severity, remindSeconds, quiet, timeZone }: ReceiverRow): string {
-  if (type === "alertmanager") return "all alerts";
-  if (type === "heartbeat") return "a call every minute";
-  return [
-    severity === "critical" ? "critical alerts" : "critical alerts and warnings",
-    ...(quiet === null || severity === "critical"
-      ? []
-      : [`no warnings ${quiet}${timeZone === null ? "" : ` ${timeZone}`}`]),
-    ...(remindSeconds === null ? [] : [`reminders every ${durationText(remindSeconds)}`]),
-  ].join(", ");
+function below(advice = ""): string {
+  return advice === "" ? "" : `\n${cleanText(advice)}`;
 }
 
 function sign(tone: Tone): string {

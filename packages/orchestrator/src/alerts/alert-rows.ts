@@ -2,6 +2,7 @@
 import type { Alert, AlertMessage, AlertRow, Notification, Silence } from "@ringrift/protocol";
 import { type OperatorDecisions, readDecisions } from "../decisions/value.ts";
 import { compareAlerts } from "./alert-limit.ts";
+import { delayOf } from "./alert-step.ts";
 import { type LabelledNode, labelsOf } from "./node-labels.ts";
 import { silenceOf } from "./silence-match.ts";
 
@@ -31,6 +32,9 @@ export function alertRows(
       const goneSince = goneSeconds === null ? null : nowSeconds - goneSeconds;
       return {
         ...rest,
+        ...(alert.state === "pending" && alert.explainedBy === null
+          ? { firesAt: Math.ceil(nowSeconds + Math.max(0, delayOf(alert) - presentSeconds)) }
+          : {}),
         resolvedAt: alert.state === "resolved" ? goneSince : null,
         ...(alert.state === "firing" && goneSince !== null ? { quietSince: goneSince } : {}),
         acknowledged: acknowledged.get(alert.id) ?? null,

@@ -109,7 +109,8 @@ function lasts(fault: OpenFault, presentSeconds: number, returns: number): boole
   return isFlapping || presentSeconds >= delaySeconds;
 }
 
-function delayOf(fault: OpenFault): number {
+/** How long a fault must last to be an alert. */
+export function delayOf(fault: Fault): number {
   const { alertAfterSeconds: own, severity, summary } = fault;
   if (own !== undefined || severity === "info") return own ?? 0;
   // An older agent does not say how long, and checks only once a minute. The kernel's errors need

@@ -43,6 +43,11 @@ export const alertRowSchema = faultSchema
     node: z.string().nullable().describe("Null for an alert of the whole cluster."),
     state: z.enum(alertStates).describe("`pending`: the fault has not lasted long enough yet."),
     since: seconds.describe("When the fault began."),
+    firesAt: seconds
+      .optional()
+      .describe(
+        "When a pending one becomes an alert, if its fault lasts. Not given while another alert explains it.",
+      ),
     resolvedAt: seconds.nullable().describe("Null until it is resolved."),
     quietSince: seconds
       .optional()

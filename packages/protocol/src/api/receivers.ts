@@ -24,12 +24,25 @@ export type NewReceiver = Pick<ReceiverSettings, "type" | "target"> & {
   readonly [Key in keyof ReceiverSettings]?: ReceiverSettings[Key] | undefined;
 };
 
+const advice = z.string().describe("What to do where it fails.");
+
 const row = receiverSettingsSchema
   .extend({
     /** `off`: an Alertmanager sends the messages. `unknown`: this server has sent nothing yet. */
     state: z.enum(["works", "fails", "off", "unknown"]),
     answer: z.string().describe("What it answered last."),
     waiting: z.number().describe("Messages that wait."),
+    // Older servers do not tell the rest.
+    title: z
+      .string()
+      .optional()
+      .describe("What people call it: its name, or for that of its type such as `E-mail`."),
+    advice: advice.optional(),
+    lastMessageAt: z
+      .number()
+      .optional()
+      .describe("When it last took a message, a test too, as far as this server knows."),
+    isInFile: z.boolean().optional().describe("The rules file names it, so it is changed there."),
   })
   .meta({ id: "Receiver" });
 /** A receiver, and whether messages reach it. */
@@ -48,8 +61,36 @@ export const receiverTestSchema = answer("ReceiverTest", receiverTestSchemaName,
   receiver: z.string(),
   ok: z.boolean(),
   answer: z.string().describe("What the receiver answered, or why there was no answer."),
+  advice: advice.optional(),
   sender: z.string().describe("The server that sent the message."),
   milliseconds: z.number(),
 });
 /** The answer of `POST /v1/receivers/{name}/test`. */
 export interface ReceiverTest extends Shape<typeof receiverTestSchema> {}
+
+const field = z.object({
+  name: z.string(),
+  label: z.string(),
+  example: z.string(),
+  isOptional: z.boolean().optional(),
+  isSecret: z.boolean().optional().describe("No answer holds it. Left empty in a change, it stays as it is."),
+});
+
+const kind = z.object({
+  type: z.string(),
+  title: z.string(),
+  needs: z.string().describe("What to have ready."),
+  hint: z.string().describe("Where to get that, and what to know first."),
+  fields: z.array(field).describe("Of which the server makes the target."),
+  remindSeconds: receiverSettingsSchema.shape.remindSeconds,
+  keepsList: z
+    .boolean()
+    .optional()
+    .describe("It gets all alerts or none: severity, quiet hours and reminders do not apply."),
+});
+/** A type of receiver, and what people enter for one. */
+export interface ReceiverKind extends Shape<typeof kind> {}
+
+export const receiverKindsSchema = z.object({ types: z.array(kind) }).meta({ id: "ReceiverTypes" });
+/** The answer of `GET /v1/receiver-types`. */
+export interface ReceiverKinds extends Shape<typeof receiverKindsSchema> {}

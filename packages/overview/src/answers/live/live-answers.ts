@@ -1,7 +1,8 @@
 import { composeJobs } from "@ringrift/cluster-monitor";
-import type { JobRow, LiveHome, LiveNodePage, NodeHealth, Scheduler } from "@ringrift/protocol";
+import type { JobRow, LiveAlerts, LiveHome, LiveNodePage, NodeHealth, Scheduler } from "@ringrift/protocol";
 import type { KnownCluster } from "../../memory/known-cluster.ts";
 import type { OverviewOptions } from "../../options.ts";
+import { composeLiveAlerts } from "./live-alerts.ts";
 import { composeLiveHome, type JobFacts } from "./live-home.ts";
 import type { NeedParts } from "./live-need.ts";
 import { composeLiveNodePage } from "./live-node-page.ts";
@@ -14,6 +15,8 @@ export interface LiveAnswers {
   home(): { readonly home: LiveHome; readonly jobs: readonly JobRow[] };
   /** Null where there is no such node. */
   nodePage(id: string, scheduler: Scheduler | null, jobs: readonly JobRow[]): LiveNodePage | null;
+  /** @param search Words that an alert must have to be shown. */
+  alertsPage(search: string, scheduler: Scheduler | null, jobs: readonly JobRow[]): LiveAlerts;
 }
 
 export function receiversOf({ receivers, hasAlertmanager }: OverviewOptions): NeedParts["receivers"] {
@@ -26,6 +29,15 @@ export function createLiveAnswers(options: OverviewOptions, known: KnownCluster)
   const fleet = (): readonly NodeHealth[] =>
     known.ownNodes().filter(({ role, retired }) => role === "agent" && retired === null);
   const jobFacts = (): JobFacts => ({ curves: known.jobCurves, aheadSeconds: wallSeconds() - nowSeconds() });
+  const needParts = (scheduler: Scheduler | null, jobs: readonly JobRow[]): Omit<NeedParts, "node"> => ({
+    alerts: known.alertRows(),
+    drains: known.memory.recovery.drains,
+    scheduler,
+    isAlone: fleet().length === 1,
+    jobs,
+    receivers: receiversOf(options),
+    wallSeconds: wallSeconds(),
+  });
   return {
     fleet,
     home: () => {
@@ -45,17 +57,14 @@ export function createLiveAnswers(options: OverviewOptions, known: KnownCluster)
     nodePage: (id, scheduler, jobs) => {
       const node = known.ownNodes().find((each) => each.id === id);
       if (node === undefined) return null;
-      return composeLiveNodePage(node, {
-        ...jobFacts(),
-        node: () => node,
-        alerts: known.alertRows(),
-        drains: known.memory.recovery.drains,
-        scheduler,
-        isAlone: fleet().length === 1,
-        jobs,
-        receivers: receiversOf(options),
-        wallSeconds: wallSeconds(),
-      });
+      return composeLiveNodePage(node, { ...jobFacts(), ...needParts(scheduler, jobs), node: () => node });
+    },
+    alertsPage: (search, scheduler, jobs) => {
+      const nodes = new Map(known.orchestrator.getNodes().map((node) => [node.id, node]));
+      return composeLiveAlerts(
+        { ...needParts(scheduler, jobs), node: (id) => nodes.get(id) ?? null },
+        search,
+      );
     },
   };
 }

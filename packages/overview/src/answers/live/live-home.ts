@@ -8,6 +8,7 @@ import {
   type LiveHome,
   type LiveJob,
   type NodeHealth,
+  needsPerson,
 } from "@ringrift/protocol";
 import type { JobCurves } from "../../memory/job-curves.ts";
 import { homeSteps, type OwnHost } from "../first-run/next-steps.ts";
@@ -85,10 +86,6 @@ export function liveJob(job: JobRow, { curves, aheadSeconds }: JobFacts): LiveJo
 /** A curve shows no more digits. */
 function brief(value: number | null): number | null {
   return value === null ? null : Number(value.toPrecision(4));
-}
-
-function needsPerson({ state, quietSince, acknowledged, silenced, explainedBy }: AlertRow): boolean {
-  return state === "firing" && (quietSince ?? acknowledged ?? silenced ?? explainedBy) === null;
 }
 
 function gpuTotals(nodes: readonly NodeHealth[]): LiveHome["gpus"] {

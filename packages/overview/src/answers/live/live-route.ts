@@ -2,6 +2,7 @@ import { schedulerOf } from "@ringrift/cluster-monitor";
 import { type EndpointsApp, routeAdder, StreamReaders } from "@ringrift/endpoints";
 import {
   type JobRow,
+  liveAlertsSchema,
   liveHomeSchema,
   liveNodePageSchema,
   liveNodesSchema,
@@ -11,6 +12,7 @@ import {
 } from "@ringrift/protocol";
 import type { Overview } from "../../overview.ts";
 import { unknownNode } from "../routes.ts";
+import { alertsUnknown } from "./live-alerts.ts";
 import { LiveFeed } from "./live-feed.ts";
 import { withSharedLabels } from "./shared-label.ts";
 
@@ -51,7 +53,10 @@ export function addLiveRoute(app: EndpointsApp, overview: Overview): void {
     feed.takeHome(found.home);
     jobs = found.jobs;
   });
-  const takeSummary = (): void => feed.takeSummary(withSharedLabels(overview.live(scheduler, jobs), nodes));
+  const takeSummary = (): void => {
+    const summary = overview.live(scheduler, jobs);
+    feed.takeSummary({ ...summary, needs: withSharedLabels(summary.needs, nodes) });
+  };
   let summaryIsNew = false;
   overview.onDecision(() => {
     if (readers.count === 0 || summaryIsNew) return;
@@ -74,6 +79,18 @@ export function addLiveRoute(app: EndpointsApp, overview: Overview): void {
       const page = overview.nodePage(id, scheduler, jobs);
       if (page === null) throw unknownNode(id, overview.identity);
       return page;
+    },
+  });
+  addRoute("GET /v1/live/alerts", {
+    does: "Gives what the page shows of the open alerts now.",
+    parameters: { q: "Only alerts with these words." },
+    answers: { 200: liveAlertsSchema },
+    handle: ({ q = "" }) => {
+      if (overview.alerts() === null) return alertsUnknown;
+      lookAtNodes();
+      lookAtJobs();
+      const page = overview.alertsPage(q, scheduler, jobs);
+      return { ...page, cards: withSharedLabels(page.cards, nodes) };
     },
   });
   addRoute("GET /v1/live", {

@@ -1,4 +1,4 @@
-import type { LiveSummary } from "@ringrift/protocol";
+import type { LiveNeed } from "@ringrift/protocol";
 import { expect, it } from "vitest";
 import { withSharedLabels } from "./shared-label.ts";
 
@@ -7,6 +7,6 @@ const fleet = [inRack("a", "r1"), inRack("b", "r1"), inRack("c", "r1"), inRack("
 
 it("names the label that the nodes of a row have in common and others have not", () => {
   const needs = [{ nodes: ["a", "b"] }, { nodes: ["a", "d"] }, { node: "a" }];
-  const summary = withSharedLabels({ needs } as unknown as LiveSummary, fleet);
-  expect(summary.needs.map(({ shared }) => shared)).toEqual(["rack=r1", undefined, undefined]);
+  const rows = withSharedLabels(needs as unknown as LiveNeed[], fleet);
+  expect(rows.map(({ shared }) => shared)).toEqual(["rack=r1", undefined, undefined]);
 });

@@ -1,15 +1,14 @@
 // core: pure
-import type { LiveSummary, NodeHealth } from "@ringrift/protocol";
+import type { LiveNeed, NodeHealth } from "@ringrift/protocol";
 
 type Labelled = Pick<NodeHealth, "id" | "labels">;
 
 /** Says in each row of several nodes what these have in common. */
-export function withSharedLabels(summary: LiveSummary, fleet: readonly Labelled[]): LiveSummary {
-  const needs = summary.needs.map((need) => {
+export function withSharedLabels(needs: readonly LiveNeed[], fleet: readonly Labelled[]): LiveNeed[] {
+  return needs.map((need) => {
     const shared = sharedLabel(need.nodes ?? [], fleet);
     return shared === null ? need : { ...need, shared };
   });
-  return { ...summary, needs };
 }
 
 /** The label that all of these nodes have and some others have not, as `rack=r7`; null for none. */

@@ -1,0 +1,90 @@
+import { applyProposal, proposalText } from "@ringrift/orchestrator";
+import { type LiveAlerts, type OpenFault, withoutExplained } from "@ringrift/protocol";
+import { expect, it } from "vitest";
+import { member } from "../../mesh-status.test.kit.ts";
+import { createHost, lostGpu, start } from "../../overview.test.kit.ts";
+
+type Host = ReturnType<typeof createHost>;
+
+const warning = (kind: string, alertAfterSeconds = 10): OpenFault => ({
+  kind,
+  subject: kind,
+  severity: "warning",
+  summary: `${kind} is wrong`,
+  action: "Look at it.",
+  alertAfterSeconds,
+  ageSeconds: 0,
+});
+
+/** A leader, 11 s after its nodes have reported these faults. */
+function leading(faultsOf: Readonly<Record<string, readonly OpenFault[]>>): Host {
+  const host = createHost({ members: Object.keys(faultsOf).map((id) => member(id)) });
+  for (const [id, faults] of Object.entries(faultsOf)) host.report(id, { faults });
+  host.at(0);
+  host.at(11);
+  return host;
+}
+
+const pageOf = ({ overview }: Host, search = ""): LiveAlerts => overview.alertsPage(search, null, []);
+
+function acknowledge({ overview }: Host, alerts: readonly string[]): void {
+  const value = applyProposal(
+    "",
+    proposalText({ type: "acknowledge", alerts, by: "Kim", reason: "", at: start }),
+  );
+  overview.onMeshEvent({ type: "agreed", agreed: { value, stamp: "1.1", confirmed: true } });
+}
+
+it("has each alert of the command on one card, and one card for the same fault on several nodes", () => {
+  const host = leading({ a: [lostGpu, warning("clock")], b: [warning("clock")], c: [warning("swap", 40)] });
+  const { headline, cards } = pageOf(host);
+  expect(headline).toMatchObject({ tone: "critical", title: "3 alerts need you" });
+  expect(cards.map(({ node, nodes, fault, others }) => [node ?? nodes, fault.kind, others])).toEqual([
+    ["a", "gpu_lost", []],
+    [["a", "b"], "clock", []],
+  ]);
+  const listed = withoutExplained(host.overview.alerts() ?? []).map(({ id }) => id);
+  expect(cards.flatMap(({ alerts }) => alerts).sort()).toEqual(listed.sort());
+  expect(host.overview.home().home.alerts).toBe(3);
+});
+
+it("keeps a fault that is no alert yet apart, until the time that it names", () => {
+  const host = leading({ a: [warning("late", 45), warning("soon", 30)] });
+  expect(pageOf(host)).toMatchObject({
+    headline: { tone: "unknown", title: "No alert is open" },
+    cards: [],
+    pending: [
+      { kind: "soon", firesAt: start + 30 },
+      { kind: "late", firesAt: start + 45 },
+    ],
+  });
+  host.at(29);
+  expect(pageOf(host).pending[0]).toMatchObject({ kind: "soon", firesAt: start + 30 });
+  host.at(30);
+  expect(pageOf(host)).toMatchObject({ cards: [{ fault: { kind: "soon" } }], pending: [{ kind: "late" }] });
+});
+
+it("counts an acknowledged alert apart, and has it on a card apart from the same fault elsewhere", () => {
+  const host = leading({ a: [lostGpu, warning("clock")], b: [warning("clock")] });
+  acknowledge(host, host.overview.alerts()?.flatMap(({ id, node }) => (node === "a" ? id : [])) ?? []);
+  const { headline, cards } = pageOf(host);
+  expect(headline).toEqual({ tone: "warning", title: "1 alert needs you", text: "2 more are acknowledged." });
+  expect(cards.map(({ node, handled }) => `${node} ${handled?.by}`).sort()).toEqual([
+    "a Kim",
+    "a Kim",
+    "b undefined",
+  ]);
+});
+
+it("leaves out handled cards first where there are too many, and a search finds them", () => {
+  const names = Array.from({ length: 52 }, (_, index) => `n${index}`);
+  const host = leading({
+    ...Object.fromEntries(names.map((id) => [id, [warning(`kind_${id}`)]])),
+    lost: [lostGpu],
+  });
+  acknowledge(host, pageOf(host).cards[0]?.alerts ?? []);
+  const { headline, cards, moreCards } = pageOf(host);
+  expect([headline.title, cards.length, moreCards]).toEqual(["52 alerts need you", 50, 3]);
+  expect(cards.filter(({ handled }) => handled !== null)).toEqual([]);
+  expect(pageOf(host, "FELL lost")).toMatchObject({ headline, cards: [{ node: "lost" }], moreCards: 0 });
+});
