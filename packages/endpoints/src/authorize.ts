@@ -41,6 +41,23 @@ export function authorizeChanges(token: string | null, byAnyUser: boolean = fals
   };
 }
 
+/** Whether the guard of changes lets this caller pass. */
+export async function mayChange(token: string | null, context: Call): Promise<boolean> {
+  if (token === null) return isFromHere(context) && (await isOwnUser(context.env.incoming.socket));
+  const given = bearerOf(context);
+  return given === undefined ? signedInUntil(token, context) !== null : isSameToken(given, token);
+}
+
+/** When the session of the calling page ends; null where it has none. */
+export function signedInUntil(token: string, context: Call): number | null {
+  const session = getCookie(context, sessionCookie(context.req.header("host") ?? "")) ?? "";
+  return isValidSession(session, token, Date.now() / 1000) ? Number.parseInt(session, 10) : null;
+}
+
+function bearerOf({ req }: Call): string | undefined {
+  return /^Bearer (.+)$/i.exec(req.header("authorization") ?? "")?.[1];
+}
+
 /** Guards what reads, where reading needs the token too. */
 export function authorizeReading(token: string, isOpen: (path: string, method: string) => boolean): Guard {
   return async (context, next) =>
@@ -69,10 +86,9 @@ export function refuseForeignPage(context: Context): Response | null {
 
 /** Null where the call has the token or a session. Callers on loopback need it too: behind a proxy on this host, every caller comes from loopback. */
 function refuseWithout(token: string, context: Call): Response | null {
-  const given = /^Bearer (.+)$/i.exec(context.req.header("authorization") ?? "")?.[1];
+  const given = bearerOf(context);
   if (given === undefined) {
-    const session = getCookie(context, sessionCookie(context.req.header("host") ?? "")) ?? "";
-    if (isValidSession(session, token, Date.now() / 1000)) return null;
+    if (signedInUntil(token, context) !== null) return null;
     context.header("www-authenticate", "Bearer");
     return problem(context, {
       status: 401,

@@ -54,3 +54,19 @@ it("says so where the server has no token", async () => {
   const answer = await server(null)("/v1/session", "POST", signIn("any"));
   expect(await answer.json()).toMatchObject({ status: 404, code: "TOKEN_NOT_CONFIGURED" });
 });
+
+it("says before anybody types whether the caller may change things, and until when", async () => {
+  const ask = server("secret");
+  const session = async (headers = {}): Promise<unknown> =>
+    (await ask("/v1/session", "GET", { headers })).json();
+  expect(await session()).toMatchObject({ mayChange: false, until: null, hasToken: true });
+  expect(await session({ authorization: "Bearer other" })).toMatchObject({ mayChange: false });
+  expect(await session({ authorization: "Bearer secret" })).toMatchObject({ mayChange: true, until: null });
+  const [cookie = ""] =
+    (await ask("/v1/session", "POST", signIn("secret"))).headers.get("set-cookie")?.split(";") ?? [];
+  expect(await session({ cookie })).toMatchObject({
+    mayChange: true,
+    until: Number(/=(\d+)/.exec(cookie)?.[1]),
+  });
+  expect(await session({ cookie: `${cookie}0` })).toMatchObject({ mayChange: false, until: null });
+});

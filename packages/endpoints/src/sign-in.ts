@@ -1,9 +1,9 @@
-import { RingRiftError } from "@ringrift/protocol";
+import { type NextStep, RingRiftError, sessionSchema } from "@ringrift/protocol";
 import type { HonoRequest } from "hono";
 import { deleteCookie, setCookie } from "hono/cookie";
 import type { CookieOptions } from "hono/utils/cookie";
 import { z } from "zod";
-import { isSameToken, refuseForeignPage } from "./authorize.ts";
+import { isSameToken, mayChange, refuseForeignPage, signedInUntil } from "./authorize.ts";
 import type { EndpointsApp } from "./endpoints-app.ts";
 import { problem } from "./problem.ts";
 import { routeAdder } from "./route.ts";
@@ -11,8 +11,18 @@ import { createSession, sessionCookie, sessionSeconds } from "./session.ts";
 
 export const signInBody = z.strictObject({ token: z.string().min(1).max(10_000) }).meta({ id: "SignIn" });
 
-/** Adds the routes by which a page signs in: it gets a cookie that no script can read. */
-export function addSignIn(app: EndpointsApp, token: string | null): void {
+const shortHelp: NextStep = {
+  title: "Sign in with the API token",
+  text: "It is in the file that `RINGRIFT_API_TOKEN_FILE` of the server names.",
+  commands: [],
+};
+
+/**
+ * Adds the routes by which a page signs in: it gets a cookie that no script can read.
+ *
+ * @param help How people get the token.
+ */
+export function addSignIn(app: EndpointsApp, token: string | null, help: NextStep = shortHelp): void {
   app.on(
     ["POST", "DELETE"],
     "/v1/session",
@@ -28,6 +38,16 @@ export function addSignIn(app: EndpointsApp, token: string | null): void {
       }),
     );
   const addRoute = routeAdder(app, "status", { TOKEN_WRONG: { status: 403, title: "Wrong token" } });
+  addRoute("GET /v1/session", {
+    does: "Says whether the caller may change things, and else what it needs.",
+    answers: { 200: sessionSchema },
+    handle: async (_, context) => ({
+      mayChange: await mayChange(token, context),
+      until: token === null ? null : signedInUntil(token, context),
+      hasToken: token !== null,
+      help,
+    }),
+  });
   addRoute("POST /v1/session", {
     does: "Signs a page in: it gets a cookie that stands for the API token.",
     body: signInBody,
@@ -40,7 +60,7 @@ export function addSignIn(app: EndpointsApp, token: string | null): void {
       if (token === null || !isSameToken(body.token.trim(), token))
         throw new RingRiftError("This is not the API token of the server.", {
           code: "TOKEN_WRONG",
-          nextStep: "It is the content of its RINGRIFT_API_TOKEN_FILE.",
+          nextStep: "Copy the whole content of its token file.",
         });
       const options = { ...cookieOptions(context.req), maxAge: sessionSeconds };
       const session = createSession(token, Date.now() / 1000);
