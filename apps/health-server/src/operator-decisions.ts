@@ -2,7 +2,7 @@ import type { EndpointsApp } from "@ringrift/endpoints";
 import type { EventLog } from "@ringrift/history";
 import type { Mesh } from "@ringrift/mesh";
 import type { AlertMessages } from "@ringrift/notify";
-import { type Proposal, tidyProposal } from "@ringrift/orchestrator";
+import { type AlertRules, type Proposal, tidyProposal } from "@ringrift/orchestrator";
 import type { Overview } from "@ringrift/overview";
 import type { RegularWork } from "@ringrift/program";
 import { addAlertRoutes } from "./alert-routes.ts";
@@ -21,13 +21,14 @@ export interface DecisionParts {
   readonly token: string | null;
   readonly wallSeconds: () => number;
   readonly messages: AlertMessages;
+  readonly rules: { readonly current: Pick<AlertRules, "receivers"> };
 }
 
 /**
  * Adds the routes of alerts, silences and receivers. The leader removes decisions that are over.
  */
 export function addOperatorDecisions(app: EndpointsApp, work: RegularWork, parts: DecisionParts): void {
-  const { mesh, overview, events, token, wallSeconds, messages } = parts;
+  const { mesh, overview, events, token, wallSeconds, messages, rules } = parts;
   const { alerts, operatorDecisions: decisions, orchestrator } = overview;
   const shared = {
     alerts,
@@ -37,7 +38,8 @@ export function addOperatorDecisions(app: EndpointsApp, work: RegularWork, parts
   };
   addAlertRoutes(app, { ...shared, pastAlerts: (since, node) => readPastAlerts(events, since, node) });
   addSilenceRoutes(app, { ...shared, decisions, nodes: () => orchestrator.getNodes() });
-  addReceiverRoutes(app, { ...shared, messages });
+  const isInFile = (name: string): boolean => rules.current.receivers.some((each) => each.name === name);
+  addReceiverRoutes(app, { ...shared, messages, isInFile });
   work.every(tidyEveryMs, () => {
     if (!mesh.status().isLeader || !overview.isSettled()) return;
     const proposal = tidyProposal(decisions(), alerts() ?? [], wallSeconds());

@@ -29,6 +29,7 @@ function setUp() {
   const app = createApp();
   addReceiverRoutes(app, {
     messages,
+    isInFile: (name) => name === "file",
     token: "token",
     wallSeconds: () => 1,
     propose: async (proposal) => {
@@ -47,7 +48,7 @@ function setUp() {
     });
     return [answer.status, (await answer.json()) as ReceiverList & { detail: string }];
   };
-  return { call };
+  return { call, targetOf: (name: string) => messages.settingsOf(name)?.target };
 }
 
 it("A receiver is added, shown without its secret, replaced and removed", async () => {
@@ -74,8 +75,27 @@ it("A receiver is added, shown without its secret, replaced and removed", async 
   expect((await call("DELETE", "/v1/receivers/slack"))[0]).toBe(404);
 });
 
-it("A receiver of the rules file can only be removed there", async () => {
+it("A change without a secret keeps the one there is, and no answer gives it away", async () => {
+  const { call, targetOf } = setUp();
+  await call("POST", "/v1/receivers", { type: "slack", fields: { target: " https://example.org/SECRET\n" } });
+  const [, changed] = await call("POST", "/v1/receivers", {
+    type: "slack",
+    fields: { target: "" },
+    severity: "critical",
+  });
+  expect([changed.receivers[0]?.severity, targetOf("slack")]).toEqual([
+    "critical",
+    "https://example.org/SECRET",
+  ]);
+  expect(await call("GET", "/v1/receivers/slack/fields")).toEqual([200, { fields: {} }]);
+  expect((await call("POST", "/v1/receivers", { type: "discord", name: "slack", fields: {} }))[0]).toBe(400);
+});
+
+it("A receiver of the rules file can only be changed and removed there", async () => {
   const { call } = setUp();
+  expect((await call("GET", "/v1/receivers"))[1].receivers).toMatchObject([{ isInFile: true }]);
+  const other = { name: "file", type: "ntfy", target: "https://ntfy.example.org/other" };
+  expect((await call("POST", "/v1/receivers", other))[0]).toBe(409);
   const [status, { detail }] = await call("DELETE", "/v1/receivers/file");
   expect(status).toBe(409);
   expect(detail).toBe(

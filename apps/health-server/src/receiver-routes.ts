@@ -1,29 +1,36 @@
 import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
-import { type AlertMessages, completeReceiver } from "@ringrift/notify";
+import { type AlertMessages, completeReceiver, receiverForms } from "@ringrift/notify";
 import {
   type ReceiverList,
   RingRiftError,
+  receiverKindsSchema,
   receiverListSchema,
   receiverListSchemaName,
   receiverSettingsSchema,
   receiverTestSchema,
 } from "@ringrift/protocol";
+import { z } from "zod";
 import type { AlertParts } from "./alert-routes.ts";
 import { decisionRefusals, refusedOrUndecided } from "./node-decision.ts";
 
+const fields = z.record(z.string(), z.string().max(500));
 const receiverBody = receiverSettingsSchema
+  .extend({ fields: fields.describe("In place of `target`: the fields that `/v1/receiver-types` names.") })
   .partial()
-  .required({ type: true, target: true })
+  .required({ type: true })
   .strict()
   .meta({ id: "ReceiverBody" });
+const fieldsAnswer = z.object({ fields }).meta({ id: "ReceiverFields" });
 
 export interface ReceiverParts extends Pick<AlertParts, "propose" | "token" | "wallSeconds"> {
   readonly messages: AlertMessages;
+  /** Whether the rules file names this receiver. */
+  isInFile(name: string): boolean;
 }
 
 /** Adds the routes by which an operator says who gets messages about alerts, and tries it. */
 export function addReceiverRoutes(app: EndpointsApp, parts: ReceiverParts): void {
-  const { messages, propose, token } = parts;
+  const { messages, propose, token, isInFile } = parts;
   const addRoute = routeAdder(app, "alerts and decisions", {
     ...decisionRefusals,
     RECEIVER_UNKNOWN: { status: 404, title: "No such receiver" },
@@ -31,7 +38,10 @@ export function addReceiverRoutes(app: EndpointsApp, parts: ReceiverParts): void
   });
   const list = (name?: string): ReceiverList => ({
     schema: receiverListSchemaName,
-    receivers: messages.rows().filter((row) => name === undefined || row.name === name),
+    receivers: messages
+      .rows()
+      .filter((row) => name === undefined || row.name === name)
+      .map((row) => ({ ...row, isInFile: isInFile(row.name) })),
     timestamp: parts.wallSeconds(),
   });
   const isKnown = (name: string): boolean => list(name).receivers.length > 0;
@@ -47,19 +57,35 @@ export function addReceiverRoutes(app: EndpointsApp, parts: ReceiverParts): void
     answers: { 200: receiverListSchema },
     handle: () => list(),
   });
+  addRoute("GET /v1/receiver-types", {
+    does: "Lists the types of receivers, and what people enter for each.",
+    answers: { 200: receiverKindsSchema },
+    handle: () => ({ types: receiverForms.list() }),
+  });
   addRoute("POST /v1/receivers", {
     does: "Adds a receiver of messages, or replaces the one of this name.",
     token,
     body: receiverBody,
     answers: { 200: receiverListSchema, ...refusedOrUndecided },
-    handle: async ({ body }) => {
-      const receiver = completeReceiver(body);
+    handle: async ({ body: { fields = {}, ...body } }) => {
+      const { type, name = type } = body;
+      if (isInFile(name)) refuseInFile(name, "Change");
+      const target = body.target ?? receiverForms.targetOf(type, fields, messages.settingsOf(name));
+      const receiver = completeReceiver({ ...body, target });
       await propose({ type: "set_receiver", receiver });
       return list(receiver.name);
     },
   });
   const onReceiver = { token, parameters: { name: "Name of the receiver." } };
   const noReceiver = "There is no such receiver.";
+  addRoute("GET /v1/receivers/:name/fields", {
+    ...onReceiver,
+    does: "Gives what was entered for a receiver, without its secrets.",
+    answers: { 200: fieldsAnswer, 404: noReceiver },
+    handle: ({ name }) => ({
+      fields: receiverForms.valuesOf(messages.settingsOf(name) ?? refuseUnknown(name)),
+    }),
+  });
   addRoute("DELETE /v1/receivers/:name", {
     ...onReceiver,
     does: "Removes a receiver.",
@@ -67,11 +93,7 @@ export function addReceiverRoutes(app: EndpointsApp, parts: ReceiverParts): void
     handle: async ({ name }) => {
       if (!isKnown(name)) refuseUnknown(name);
       await propose({ type: "remove_receiver", name });
-      if (!isKnown(name)) return list();
-      throw new RingRiftError(`The rules file of the servers names the receiver ${name}.`, {
-        code: "RECEIVER_IN_FILE",
-        nextStep: "Remove it there, and send each server SIGHUP.",
-      });
+      return isInFile(name) ? refuseInFile(name, "Remove") : list();
     },
   });
   addRoute("POST /v1/receivers/:name/test", {
@@ -80,5 +102,12 @@ export function addReceiverRoutes(app: EndpointsApp, parts: ReceiverParts): void
     does: "Sends a marked test message from this server, and says what the receiver answered.",
     answers: { 200: receiverTestSchema, 404: noReceiver },
     handle: async ({ name }) => (await messages.test(name)) ?? refuseUnknown(name),
+  });
+}
+
+function refuseInFile(name: string, verb: string): never {
+  throw new RingRiftError(`The rules file of the servers names the receiver ${name}.`, {
+    code: "RECEIVER_IN_FILE",
+    nextStep: `${verb} it there, and send each server SIGHUP.`,
   });
 }

@@ -1,4 +1,5 @@
 import { readFileSync } from "node:fs";
+import { resolve } from "node:path";
 import type { HealthServerConfig } from "@ringrift/config";
 import {
   addSignIn,
@@ -14,6 +15,7 @@ import { MetricsPage, ProcessMetrics, ReadingsExporter } from "@ringrift/metrics
 import type { AlertMessages } from "@ringrift/notify";
 import { addLiveRoute, addReadingRoutes, type Overview } from "@ringrift/overview";
 import type { ProgramContext, RegularWork } from "@ringrift/program";
+import type { NextStep } from "@ringrift/protocol";
 import { HealthCheckResult } from "@ringrift/protocol";
 import type { AcceptOrders } from "./accept-orders.ts";
 import { addApiRoutes } from "./api/api-routes.ts";
@@ -30,6 +32,7 @@ import { addRunbookRoutes } from "./runbook-route.ts";
 import type { ServerMemory } from "./server-memory.ts";
 import type { ServerRecovery } from "./server-recovery.ts";
 import { shownReadings } from "./shown-readings.ts";
+import { tokenHelp } from "./token-help.ts";
 
 /** Ticks that may be missed before /livez says that the main loop has stalled. */
 const beatStaleMs = 5000;
@@ -86,9 +89,9 @@ export async function serveServer(
     readToken: config.tokenToRead ? token : null,
     onError: (error, path) => log.error({ err: error, path }, "a request failed"),
   });
-  const decisionParts = { mesh, overview, events, token, wallSeconds, messages };
+  const decisionParts = { mesh, overview, events, token, wallSeconds, messages, rules };
   addPage(app, { servers });
-  addSignIn(app, token);
+  addSignIn(app, token, helpOf(config));
   addReadingRoutes(app, overview);
   addLiveRoute(app, overview);
   addApiRoutes(app, { version, publicUrl });
@@ -124,6 +127,11 @@ export async function serveServer(
       processMetrics.stop();
     },
   };
+}
+
+function helpOf({ nodeId, apiTokenFile, dataDir }: HealthServerConfig): NextStep {
+  const tokenFile = apiTokenFile === null ? null : resolve(apiTokenFile);
+  return tokenHelp({ server: nodeId, tokenFile, dataDir: resolve(dataDir), userId: process.getuid?.() ?? 0 });
 }
 
 function readToken({ apiTokenFile }: HealthServerConfig): string | null {

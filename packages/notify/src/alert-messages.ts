@@ -15,11 +15,12 @@ import {
 import { z } from "zod";
 import { composeMessage, type Message, type MessageContext, testMessage } from "./message.ts";
 import type { Outbox } from "./message-sender.ts";
-import { Notifier, type Outgoing } from "./notifier.ts";
+import { Notifier, type Outgoing, type ReceiverState } from "./notifier.ts";
 import type { MessageReason } from "./plan/due-message.ts";
 import { stepOutage } from "./plan/outage.ts";
 import type { AlertList, ListedAlert, ReceiverType } from "./receiver.ts";
-import { hiddenTarget } from "./settings.ts";
+import { ReceiverNews } from "./receiver-news.ts";
+import { hiddenTarget, titleOf } from "./settings.ts";
 
 /** Another server has what was sent to it within this time, even if this one is killed. */
 const shareMs = 150;
@@ -81,8 +82,10 @@ function subjectOf(receiver: string): string {
 export class AlertMessages extends HealthCheckBase {
   readonly #options: AlertMessagesOptions;
   readonly #notifier: Notifier;
+  readonly #news = new ReceiverNews();
   #outage: Notification | null;
   #settings: readonly ReceiverSettings[] = [];
+  #settingsAt = 0;
   #leaderSeenAt: number;
   #epoch: string | undefined;
   #steppedAt: number;
@@ -100,6 +103,11 @@ export class AlertMessages extends HealthCheckBase {
     this.#steppedAt = options.nowSeconds();
   }
 
+  /** With its secrets; undefined for a receiver that there is not. */
+  settingsOf(name: string): ReceiverSettings | undefined {
+    return this.#options.receivers().find((each) => each.name === name);
+  }
+
   /** Names of those who get messages. */
   readonly receivers = (): readonly string[] => {
     // Also before the first message, which otherwise would have no receiver.
@@ -109,13 +117,16 @@ export class AlertMessages extends HealthCheckBase {
 
   #renewReceivers(): void {
     const settings = this.#options.receivers();
-    if (settings !== this.#settings) this.#notifier.setReceivers(settings);
+    if (settings === this.#settings) return;
     this.#settings = settings;
+    this.#settingsAt = this.#options.nowSeconds();
+    this.#notifier.setReceivers(settings);
+    this.#news.setReceivers(settings, this.#settingsAt);
   }
 
   /** Sends what is due. Call it after each decision. */
   run(): void {
-    this.#renewReceivers();
+    this.#listen();
     const servers = this.#options.servers();
     if (servers.isWaking === true) {
       // That it saw no leader meanwhile does not mean that there was none.
@@ -145,42 +156,57 @@ export class AlertMessages extends HealthCheckBase {
   }
 
   rows(): readonly ReceiverRow[] {
-    this.#renewReceivers();
-    const outgoing = this.#outgoing();
-    return this.#notifier.states().map(({ settings, isOff, works, answer }) => {
-      const known = works === null ? this.#heardFromLeader(settings.name) : { works, answer };
+    this.#listen();
+    const { nowSeconds, wallSeconds } = this.#options;
+    const own = this.#outgoing();
+    // Every server knows which messages wait for the leader to send them.
+    const outboxes = this.#options.servers().isLeader
+      ? own.outboxes
+      : [this.#clusterOutbox(), ...own.outboxes];
+    return this.#notifier.states().map((receiver) => {
+      const { name, target } = receiver.settings;
       return {
-        ...settings,
-        target: hiddenTarget(settings.target),
-        state: isOff ? "off" : known.works === null ? "unknown" : known.works ? "works" : "fails",
-        answer: known.answer,
-        waiting: this.#notifier.waiting(settings.name, outgoing),
+        ...receiver.settings,
+        title: titleOf(receiver.settings),
+        target: hiddenTarget(target),
+        ...this.#news.stateOf({ name, ...receiver }, this.#ofSender(receiver), nowSeconds(), wallSeconds()),
+        ...(receiver.isOff ? { state: "off" } : {}),
+        waiting: this.#notifier.waiting(name, { ...own, outboxes }),
       };
     });
   }
 
-  /** Another server may send the messages: what the leader decided says how that goes. */
-  #heardFromLeader(name: string): { readonly works: boolean | null; readonly answer: string } {
-    const source = this.#options.alerts();
-    const fault = source.decided()?.faults.find(({ subject }) => subject === subjectOf(name));
+  /** Takes note of the receivers, and of the messages that they took. */
+  #listen(): void {
+    this.#renewReceivers();
+    this.#news.takeMessages(this.#options.alerts().notifications(), this.#options.nowSeconds());
+  }
+
+  /** Where another server sends the messages, what it decided says how that goes. */
+  #ofSender({ settings, getsList, works, answer }: ReceiverState): Pick<ReceiverState, "works" | "answer"> {
+    const { isLeader, leaderId } = this.#options.servers();
+    if (works !== null && (isLeader || leaderId === null)) return { works, answer };
+    const faults = this.#options.alerts().decided()?.faults;
+    const fault = faults?.find(({ subject }) => subject === subjectOf(settings.name));
     if (fault !== undefined) return { works: false, answer: fault.evidence ?? "" };
-    const wasTold = source
-      .notifications()
-      .some(({ deliveries }) =>
-        deliveries.some(({ receiver, state }) => receiver === name && state !== "sending"),
-      );
-    return { works: wasTold ? true : null, answer: "" };
+    // By now the leader would have said that its calls fail.
+    const isOld = this.#options.nowSeconds() - this.#settingsAt > 2 * failingSeconds;
+    return {
+      works: getsList && isOld && leaderId !== null && faults !== undefined ? true : null,
+      answer: "",
+    };
   }
 
   /** Null for a receiver that there is not. */
-  test(name: string): Promise<ReceiverTest | null> {
+  async test(name: string): Promise<ReceiverTest | null> {
     this.#renewReceivers();
-    const { cluster, pageUrl, nodeId, wallSeconds } = this.#options;
-    return this.#notifier.test(
-      name,
-      testMessage({ cluster, pageUrl, wallSeconds: wallSeconds() }, nodeId),
-      nodeId,
-    );
+    const { cluster, pageUrl, nodeId, nowSeconds, wallSeconds } = this.#options;
+    const message = testMessage({ cluster, pageUrl, wallSeconds: wallSeconds() }, nodeId);
+    const settings = this.#settings;
+    const result = await this.#notifier.test(name, message, nodeId);
+    // The test of a target that was replaced meanwhile says nothing of the new one.
+    if (result !== null && settings === this.#settings) this.#news.takeTest(result, nowSeconds());
+    return result;
   }
 
   #outgoing(): Outgoing {

@@ -14,4 +14,4 @@ export {
   stepNotifications,
 } from "./plan/step-notifications.ts";
 export type { Receiver, ReceiverType } from "./receiver.ts";
-export { completeReceiver } from "./settings.ts";
+export { completeReceiver, receiverForms } from "./settings.ts";

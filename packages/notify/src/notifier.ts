@@ -12,6 +12,7 @@ import type { SenderState } from "./plan/send-schedule.ts";
 import { isQuiet, readQuietHours } from "./quiet-hours.ts";
 import type { AlertList, ReceiverType } from "./receiver.ts";
 import { receiverType } from "./receivers/index.ts";
+import { repairAdvice } from "./repair-advice.ts";
 
 /** What there is to send at one moment. */
 export interface Outgoing {
@@ -93,7 +94,7 @@ export class Notifier {
     return this.#working.map((item) => {
       const { settings, messageSender, listSender } = item;
       const { works, answer } = (messageSender ?? listSender)?.state ?? unused;
-      return { settings, isOff: this.#isOff(item), works, answer };
+      return { settings, isOff: this.#isOff(item), getsList: listSender !== null, works, answer };
     });
   }
 
@@ -128,6 +129,7 @@ export class Notifier {
       receiver: name,
       ok,
       answer,
+      ...(ok ? {} : { advice: repairAdvice(answer) }),
       sender,
       milliseconds: Math.round(this.#nowMs() - from),
     });
@@ -175,6 +177,8 @@ export class Notifier {
 export interface ReceiverState extends Pick<SenderState, "works" | "answer"> {
   readonly settings: ReceiverSettings;
   readonly isOff: boolean;
+  /** The leader calls it every minute, whether there are alerts or not. */
+  readonly getsList: boolean;
 }
 
 interface FailingReceiver {

@@ -1,4 +1,4 @@
-import type { Alert, Fault } from "@ringrift/protocol";
+import type { Alert, Fault, ReceiverKind } from "@ringrift/protocol";
 import type { Message } from "./message.ts";
 
 /** One way to reach people. It is one folder below `receivers`, and one line in `receivers/index.ts`. */
@@ -8,6 +8,8 @@ export interface ReceiverType {
   /** What the target is, such as "the URL of an incoming webhook of Slack". */
   readonly target: string;
   readonly example: string;
+  /** How people set it up in the page. */
+  readonly form?: ReceiverForm;
   /** Reminders, unless a receiver is set up otherwise; null where the service reminds people itself. */
   readonly remindSeconds: number | null;
   /** It shows one message for each cause, however often it is told. */
@@ -19,6 +21,15 @@ export interface ReceiverType {
   /** @returns what is wrong with the target; null where it can be used */
   mistakeIn(target: string): string | null;
   open(target: string): Receiver;
+}
+
+export type FormValues = Readonly<Record<string, string>>;
+
+export interface ReceiverForm extends Omit<ReceiverKind, "type" | "remindSeconds"> {
+  /** The values of the fields that are no secrets. */
+  split(target: string): FormValues;
+  /** @param before The target that is changed, whose secrets stay; empty for a new one. */
+  join(values: FormValues, before: string): string;
 }
 
 /** @throws NotifyError when the message was not taken */

@@ -1,6 +1,16 @@
-import { type NewReceiver, nearestName, type ReceiverSettings, RingRiftError } from "@ringrift/protocol";
+import {
+  type NewReceiver,
+  nearestName,
+  type ReceiverKind,
+  type ReceiverSettings,
+  receiverSettingsSchema,
+} from "@ringrift/protocol";
+import { mistake } from "./mistake.ts";
 import { readQuietHours } from "./quiet-hours.ts";
+import type { FormValues } from "./receiver.ts";
 import { receiverType, receiverTypes } from "./receivers/index.ts";
+
+const longestTarget = receiverSettingsSchema.shape.target.maxLength ?? Number.POSITIVE_INFINITY;
 
 /** The settings of a new receiver with what was left out. @throws RingRiftError `BAD_RECEIVER` */
 export function completeReceiver(given: NewReceiver): ReceiverSettings {
@@ -14,7 +24,10 @@ export function completeReceiver(given: NewReceiver): ReceiverSettings {
       near === null ? `Choose one of ${names.join(", ")}.` : `Did you mean ${near}?`,
     );
   }
-  const wrong = type.mistakeIn(target);
+  const wrong =
+    target.length > longestTarget
+      ? `This is longer than ${longestTarget} characters.`
+      : type.mistakeIn(target);
   if (wrong !== null)
     throw mistake(wrong, `A ${name} receiver needs the ${type.target}, such as ${type.example}`);
   if (quiet !== null && readQuietHours(quiet) === null)
@@ -33,6 +46,36 @@ export function completeReceiver(given: NewReceiver): ReceiverSettings {
   };
 }
 
+/** The forms of the page: what people enter for each type, and the way between that and a target. */
+export const receiverForms = {
+  list: (): readonly ReceiverKind[] =>
+    receiverTypes.flatMap(({ type, remindSeconds, form }) => {
+      if (form === undefined) return [];
+      const { split, join, ...words } = form;
+      return { type, remindSeconds, ...words };
+    }),
+  /** Without secrets. */
+  valuesOf: ({ type, target }: ReceiverSettings): FormValues => receiverType(type)?.form?.split(target) ?? {},
+  /** @param before The receiver that is changed: secrets that are left empty stay. */
+  targetOf: (type: string, values: FormValues, before?: ReceiverSettings): string => {
+    // A blank at the end of a pasted address is a mistake. In a password it may be none.
+    const trimmed = Object.entries(values).map(([name, text]) => [
+      name,
+      name === "password" ? text : text.trim(),
+    ]);
+    return (
+      receiverType(type)?.form?.join(
+        Object.fromEntries(trimmed),
+        before?.type === type ? before.target : "",
+      ) ?? ""
+    );
+  },
+} as const;
+
+export function titleOf({ name, type }: ReceiverSettings): string {
+  return (name === type ? receiverType(type)?.form?.title : undefined) ?? name;
+}
+
 /** The target without what would let others send in its place. */
 export function hiddenTarget(target: string): string {
   const url = URL.parse(target);
@@ -47,8 +90,4 @@ function isTimeZone(name: string): boolean {
   } catch {
     return false;
   }
-}
-
-function mistake(message: string, nextStep: string): RingRiftError {
-  return new RingRiftError(message, { code: "BAD_RECEIVER", nextStep });
 }

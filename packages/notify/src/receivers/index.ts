@@ -12,11 +12,11 @@ import { teams } from "./webhook/teams.ts";
 /** Every way to reach people. */
 export const receiverTypes: readonly ReceiverType[] = [
   slack,
+  email,
+  pagerduty,
   teams,
   discord,
   ntfy,
-  email,
-  pagerduty,
   cloudEvents,
   alertmanager,
   heartbeat,

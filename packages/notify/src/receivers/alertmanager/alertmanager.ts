@@ -3,6 +3,7 @@ import type { Message } from "../../message.ts";
 import { NotifyError } from "../../notify-error.ts";
 import { mistakeInUrl, post } from "../../post.ts";
 import type { AlertList, ListedAlert, ReceiverType } from "../../receiver.ts";
+import { oneField } from "../../receiver-form.ts";
 
 /** Alertmanager takes an alert for resolved when it has not heard of it for this long. */
 const keptSeconds = 240;
@@ -15,6 +16,15 @@ export const alertmanager: ReceiverType = {
   type: "alertmanager",
   target: "URL of an Alertmanager (add each one of a cluster, never a load balancer)",
   example: "http://alertmanager:9093",
+  form: oneField(
+    { label: "URL", example: "http://alertmanager:9093" },
+    {
+      title: "Alertmanager",
+      needs: "its URL",
+      hint: "Add each one of a cluster, never a load balancer. The other receivers are off from then on, unless you keep them on.",
+      keepsList: true,
+    },
+  ),
   remindSeconds: null,
   removesDoubles: true,
   gapMs: 0,

@@ -2,6 +2,7 @@ import { Readable } from "node:stream";
 import { errorText } from "@ringrift/protocol";
 import { NotifyError } from "../../notify-error.ts";
 import type { ReceiverType } from "../../receiver.ts";
+import { emailForm } from "./email-form.ts";
 import { mistakeInEmailTarget, readEmailTarget } from "./email-target.ts";
 import { mailOf } from "./mail.ts";
 
@@ -16,6 +17,7 @@ export const email: ReceiverType = {
   type: "email",
   target: "mail server with its login, and who gets the mail",
   example: "smtp://user:password@mail.example.org:587?from=ringrift@example.org&to=ops@example.org",
+  form: emailForm,
   remindSeconds: day,
   removesDoubles: false,
   gapMs: 1000,

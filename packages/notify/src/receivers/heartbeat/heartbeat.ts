@@ -1,5 +1,6 @@
 import { mistakeInUrl, post } from "../../post.ts";
 import type { ReceiverType } from "../../receiver.ts";
+import { oneField } from "../../receiver-form.ts";
 
 /** Such services count the calls: healthchecks.io leaves some out from the sixth in a minute on, and may refuse the caller. */
 const keepGapMs = 60_000;
@@ -12,6 +13,15 @@ export const heartbeat: ReceiverType = {
   type: "heartbeat",
   target: "URL of a check that expects a call every few minutes",
   example: "https://hc-ping.com/SECRET",
+  form: oneField(
+    { label: "URL", example: "https://hc-ping.com/…" },
+    {
+      title: "Heartbeat",
+      needs: "a URL",
+      hint: "The leader calls it once a minute. That service warns you when the calls stop. It gets no alerts.",
+      keepsList: true,
+    },
+  ),
   remindSeconds: null,
   removesDoubles: false,
   gapMs: 0,

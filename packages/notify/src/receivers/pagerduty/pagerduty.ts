@@ -3,6 +3,7 @@ import type { Message } from "../../message.ts";
 import { plainBody } from "../../message-look.ts";
 import { mistakeInUrl, post } from "../../post.ts";
 import type { ReceiverType } from "../../receiver.ts";
+import { oneField } from "../../receiver-form.ts";
 
 const defaultHost = "events.pagerduty.com";
 const longestSummary = 1024;
@@ -14,6 +15,14 @@ export const pagerduty: ReceiverType = {
   target:
     "integration key of a PagerDuty service (Events API v2), or https://KEY@events.eu.pagerduty.com for the EU",
   example: "0123456789abcdef0123456789abcdef",
+  form: oneField(
+    { label: "Integration key", example: "32 letters and digits" },
+    {
+      title: "PagerDuty",
+      needs: "an integration key",
+      hint: "In PagerDuty: a service, Integrations, Events API v2. For the EU, enter `https://KEY@events.eu.pagerduty.com`. A test opens an incident, which you resolve there.",
+    },
+  ),
   remindSeconds: null,
   removesDoubles: true,
   gapMs: 0,

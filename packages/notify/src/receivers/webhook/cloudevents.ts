@@ -1,5 +1,6 @@
 import type { Message } from "../../message.ts";
 import type { ReceiverType } from "../../receiver.ts";
+import { oneField } from "../../receiver-form.ts";
 import { webhook } from "./webhook.ts";
 
 /** A program of your own gets every message as CloudEvents 1.0 JSON. */
@@ -7,6 +8,10 @@ export const cloudEvents: ReceiverType = webhook({
   type: "webhook",
   target: "URL of a program that takes CloudEvents",
   example: "https://example.org/gpu-alerts",
+  form: oneField(
+    { label: "URL", example: "https://…" },
+    { title: "Webhook", needs: "a URL", hint: "Your program gets CloudEvents 1.0 as JSON." },
+  ),
   contentType: "application/cloudevents+json",
   body: cloudEventBody,
 });

@@ -1,6 +1,7 @@
 import type { Message } from "../../message.ts";
 import { colourOf } from "../../message-look.ts";
 import type { ReceiverType } from "../../receiver.ts";
+import { oneField } from "../../receiver-form.ts";
 import { webhook } from "./webhook.ts";
 
 const longestDescription = 4000;
@@ -9,6 +10,14 @@ export const discord: ReceiverType = webhook({
   type: "discord",
   target: "URL of a webhook of a Discord channel",
   example: "https://discord.com/api/webhooks/0000/SECRET",
+  form: oneField(
+    { label: "Webhook URL", example: "https://discord.com/api/webhooks/…" },
+    {
+      title: "Discord",
+      needs: "a webhook URL",
+      hint: "In Discord: the settings of a channel, Integrations, Webhooks.",
+    },
+  ),
   gapMs: 500,
   body: discordBody,
   address: addressOf,

@@ -1,6 +1,7 @@
 import type { Message } from "../../message.ts";
 import { plainBody, toneOf } from "../../message-look.ts";
 import type { ReceiverType } from "../../receiver.ts";
+import { oneField } from "../../receiver-form.ts";
 import { webhook } from "./webhook.ts";
 
 const looks = {
@@ -14,6 +15,14 @@ export const ntfy: ReceiverType = webhook({
   type: "ntfy",
   target: "URL of an ntfy topic",
   example: "https://ntfy.sh/my-cluster-alerts",
+  form: oneField(
+    { label: "Topic URL", example: "https://ntfy.sh/…" },
+    {
+      title: "ntfy",
+      needs: "a topic",
+      hint: "Choose a topic that nobody guesses, and follow it in the ntfy app on your phone.",
+    },
+  ),
   body: ntfyBody,
   // A message as JSON goes to the server's root and names its topic.
   address: (target) => Object.assign(new URL(target), { pathname: "/" }).href,

@@ -1,6 +1,7 @@
 import type { Message } from "../../message.ts";
 import { colourOf } from "../../message-look.ts";
 import type { ReceiverType } from "../../receiver.ts";
+import { oneField } from "../../receiver-form.ts";
 import { webhook } from "./webhook.ts";
 
 /** Slack takes about one message a second; a section has at most 3,000 characters. */
@@ -11,6 +12,14 @@ export const slack: ReceiverType = webhook({
   type: "slack",
   target: "URL of an incoming webhook of Slack",
   example: "https://hooks.slack.com/services/T0000/B0000/SECRET",
+  form: oneField(
+    { label: "Webhook URL", example: "https://hooks.slack.com/services/…" },
+    {
+      title: "Slack",
+      needs: "a webhook URL",
+      hint: "In Slack: Apps, Incoming Webhooks, add one to a channel.",
+    },
+  ),
   gapMs,
   body: slackBody,
 });

@@ -1,6 +1,7 @@
 import type { Message } from "../../message.ts";
 import { type MessageTone, toneOf } from "../../message-look.ts";
 import type { ReceiverType } from "../../receiver.ts";
+import { oneField } from "../../receiver-form.ts";
 import { webhook } from "./webhook.ts";
 
 const colours: Readonly<Record<MessageTone, string>> = {
@@ -15,6 +16,14 @@ export const teams: ReceiverType = webhook({
   target: "URL of a Teams workflow that starts when a webhook request is received",
   example:
     "https://default0000.00.environment.api.powerplatform.com/powerautomate/automations/direct/workflows/SECRET",
+  form: oneField(
+    { label: "Workflow URL", example: "https://…" },
+    {
+      title: "Teams",
+      needs: "a workflow URL",
+      hint: "In Teams: Workflows, then one that starts when a webhook request is received.",
+    },
+  ),
   gapMs: 1000,
   body: teamsBody,
 });

@@ -1,12 +1,13 @@
 import type { Message } from "../../message.ts";
 import { mistakeInUrl, post } from "../../post.ts";
-import type { ReceiverType } from "../../receiver.ts";
+import type { ReceiverForm, ReceiverType } from "../../receiver.ts";
 
 /** A service that takes each message as one request. Only the form of its body differs. */
 export interface WebhookForm {
   readonly type: string;
   readonly target: string;
   readonly example: string;
+  readonly form: ReceiverForm;
   readonly contentType?: string;
   readonly gapMs?: number;
   readonly body: (message: Message, target: string) => unknown;
@@ -23,6 +24,7 @@ export function webhook(form: WebhookForm): ReceiverType {
     type,
     target,
     example,
+    form: form.form,
     gapMs,
     remindSeconds: fourHours,
     removesDoubles: false,

@@ -1,0 +1,60 @@
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { testMessage } from "./message.ts";
+import { Notifier } from "./notifier.ts";
+import { startMailServer } from "./receivers/email/mail-server.test.kit.ts";
+import { repairAdvice } from "./repair-advice.ts";
+import { completeReceiver } from "./settings.ts";
+
+/** It answers with the status that its path names. */
+const service = createServer((request, response) => response.writeHead(Number(request.url?.slice(1))).end());
+let host = "";
+beforeAll(async () => {
+  await new Promise<void>((resolve) => service.listen(0, "127.0.0.1", resolve));
+  host = `127.0.0.1:${(service.address() as AddressInfo).port}`;
+});
+afterAll(() => service.close());
+
+async function adviceOn(type: string, target: string): Promise<string | undefined> {
+  const notifier = new Notifier(() => 0);
+  notifier.setReceivers([completeReceiver({ type, target })]);
+  return (await notifier.test(type, testMessage({ cluster: "c", pageUrl: null, wallSeconds: 1 }, "s"), "s"))
+    ?.advice;
+}
+
+it.each([
+  ["http://HOST/404", "address or key is wrong"],
+  ["http://HOST/403", "address or key is wrong"],
+  ["http://HOST/301", "another address"],
+  ["http://HOST/429", "busy or down"],
+  ["http://HOST/503", "busy or down"],
+  ["https://HOST/200", "is for TLS"],
+  ["http://127.0.0.1:1/", "must reach it"],
+])("says what to do when the test of %s fails", async (target, advice) => {
+  expect(await adviceOn("slack", target.replace("HOST", host))).toContain(advice);
+});
+
+it.each([
+  ["smtp", "530 authentication required", "the password"],
+  ["smtp", "553 sender not allowed", "Check the addresses"],
+  ["smtp", "451 try later", "is busy"],
+  ["smtps", "", "is for TLS"],
+])("says what to do when a mail server is asked by %s and says '%s'", async (scheme, said, advice) => {
+  const mail = await startMailServer((command) => (command.startsWith("MAIL FROM") ? said : undefined));
+  const found = await adviceOn(
+    "email",
+    `${scheme}://127.0.0.1:${mail.port}?from=a@example.org&to=b@example.org`,
+  );
+  mail.close();
+  expect(found).toContain(advice);
+});
+
+it("has no advice for a test that is taken", async () => {
+  expect(await adviceOn("slack", `http://${host}/200`)).toBeUndefined();
+});
+
+it("does not take the port of a mail server for its answer", () => {
+  const answer = "The mail server did not take the message: connect ECONNREFUSED 10.0.0.1:587";
+  expect(repairAdvice(answer)).toContain("Check the name and the port");
+});
