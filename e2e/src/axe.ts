@@ -13,8 +13,13 @@ export const looks: readonly Look[] = [
 export async function openForAxe(browser: Browser, url: string, [colorScheme, width]: Look): Promise<Page> {
   const viewport = { width, height: 900 };
   const { page } = await openPage(browser, url, { colorScheme, viewport, bypassCSP: true });
-  await page.evaluate(readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8"));
+  await addAxe(page);
   return page;
+}
+
+/** To a page that was opened with `bypassCSP`. */
+export async function addAxe(page: Page): Promise<void> {
+  await page.evaluate(readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8"));
 }
 
 /** What axe finds, and by how many pixels the page is too wide. */

@@ -9,7 +9,7 @@ export interface Call {
   readonly at: number;
 }
 
-/** A service on a loopback port that takes everything, and remembers it. */
+/** A service on a loopback port that remembers all calls. It takes them, but for those of `/gone`. */
 export interface Sink {
   readonly url: string;
   readonly calls: readonly Call[];
@@ -25,7 +25,8 @@ export async function startSink(): Promise<Sink> {
     });
     request.on("end", () => {
       calls.push({ path: request.url ?? "", text, at: performance.now() });
-      response.end("ok");
+      response.statusCode = request.url === "/gone" ? 404 : 200;
+      response.end(response.statusCode === 200 ? "ok" : "no_service");
     });
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));

@@ -161,16 +161,11 @@ describe("the page of one node with GPUs", () => {
     sink = await startSink();
     const { page } = await openPage(browser, url);
     await page.getByRole("link", { name: "Choose who gets messages" }).click();
-    await page.getByText("ringrift notify add slack URL").waitFor();
-    const body = JSON.stringify({ type: "webhook", target: sink.url });
-    await fetch(`${url}/v1/receivers`, {
-      method: "POST",
-      headers: { "content-type": "application/json" },
-      body,
-    });
-    await page.getByRole("row", { name: /webhook/ }).waitFor();
-    await page.keyboard.press("h");
-    await page.getByText(/^Told webhook .+ ago\.$/).waitFor(long);
+    await page.getByRole("textbox", { name: "Webhook URL" }).fill(sink.url);
+    await page.keyboard.press("Enter");
+    await title(page, "Slack gets messages");
+    await page.getByRole("link", { name: "Home" }).click();
+    await page.getByText(/^Told slack .+ ago\.$/).waitFor(long);
     expect(await page.getByText("Nobody got a message").count()).toBe(0);
   });
 

@@ -127,19 +127,19 @@ describe("the page", () => {
     const row = page.getByRole("article").filter({ hasText: "gpu-02" });
     await row.getByRole("button", { name: "Acknowledge" }).click();
     const dialog = page.getByRole("dialog");
-    await dialog.getByLabel("Your name").fill("Kim");
-    await dialog.getByRole("button", { name: "Acknowledge" }).click();
     await dialog.getByLabel("API token").fill("wrong");
     await dialog.getByRole("button", { name: "Sign in" }).click();
     await text(page, /This is not the API token/);
     await dialog.getByLabel("API token").fill(token);
     await dialog.getByRole("button", { name: "Sign in" }).click();
-    await text(page, "Acknowledged by Kim");
-    await row.getByRole("button", { name: "Take back" }).click();
+    await dialog.getByLabel("Your name").fill("Kim");
+    await page.keyboard.press("Enter");
+    await text(page, /^Acknowledged by Kim$/);
+    await row.getByRole("button", { name: "Undo" }).click();
     await row.getByRole("button", { name: "Silence…" }).click();
-    await dialog.getByLabel("For how long").selectOption("4 hours");
+    await dialog.getByRole("button", { name: "Write a reason…" }).click();
     await dialog.getByLabel("Reason").fill("being repaired");
-    await dialog.getByRole("button", { name: "Silence" }).click();
+    await dialog.getByRole("button", { name: "4 hours" }).click();
     await text(page, /Silenced by Kim until .*: being repaired/);
     await waitFor("another server to know it", async () => {
       const { alerts } = (await (await fetch(`${server(1).url}/v1/alerts`)).json()) as AlertList;
@@ -152,11 +152,14 @@ describe("the page", () => {
     await page.getByRole("region", { name: "Silences" }).waitFor({ state: "detached" });
   });
 
-  it("goes on with a drain after somebody has signed in, and says why it cannot be done", async () => {
+  it("goes on with a drain after the sign-in has ended, and says why it cannot be done", async () => {
     const { page } = await openPage(browser, server(0).url);
     await page.getByRole("article").getByRole("button", { name: "Drain…" }).click();
     const dialog = page.getByRole("dialog");
+    await dialog.getByLabel("API token").fill(token);
+    await page.keyboard.press("Enter");
     await dialog.getByLabel("Reason").fill("new fans");
+    await page.context().clearCookies();
     await dialog.getByRole("button", { name: "Drain" }).click();
     await dialog.getByLabel("API token").fill(token);
     await dialog.getByRole("button", { name: "Sign in" }).click();
@@ -170,9 +173,9 @@ describe("the page", () => {
     const { page } = await openPage(browser, server(0).url);
     await page.getByRole("button", { name: "Silence all 2…" }).click();
     const dialog = page.getByRole("dialog");
-    await dialog.getByRole("button", { name: "Silence" }).click();
     await dialog.getByLabel("API token").fill(token);
     await dialog.getByRole("button", { name: "Sign in" }).click();
+    await dialog.getByRole("button", { name: "1 hour" }).click();
     const silenced = page.getByRole("article").filter({ hasText: /2 nodes.*Silenced/ });
     await silenced.waitFor();
     await addAgent("gpu-05", [lost]);
@@ -217,10 +220,10 @@ describe("the page", () => {
     await page.getByRole("link", { name: "gpu-02" }).first().click();
     await page.getByRole("heading", { name: "gpu-02" }).waitFor();
     await text(page, "ssh gpu-02 sudo systemctl reboot");
-    await page.keyboard.press("a");
+    await page.goto(`${server(0).url}/#/alerts?q=nothing`);
+    await text(page, "No open alert has these words.");
     await page.getByLabel("Search alerts").fill("fell");
-    await page.getByRole("button", { name: "Since" }).click();
-    await page.waitForURL(/#\/alerts\?q=fell&sort=Since$/);
+    await page.waitForURL(/#\/alerts\?q=fell$/);
     const colleague = await openPage(browser, page.url());
     expect(await colleague.page.getByLabel("Search alerts").inputValue()).toBe("fell");
     await text(colleague.page, "GPU 5 fell off the bus (Xid 79)");

@@ -1,6 +1,7 @@
+import { signal } from "@preact/signals";
 import { useEffect, useState } from "preact/hooks";
 import { dataTime, isSilent, ownServer, readsFrom } from "./live.ts";
-import { signIn } from "./sign-in.tsx";
+import { readSession, signIn } from "./sign-in.tsx";
 
 /** What a server said instead of what was asked for. */
 export class Refusal extends Error {
@@ -24,19 +25,24 @@ async function answerOf(response: Response): Promise<unknown> {
 }
 
 /** Reads from the server that the page follows now. */
-async function get<T>(path: string, signal: AbortSignal): Promise<T> {
-  return (await answerOf(await fetch(readsFrom.value + path, { signal }))) as T;
+async function get<T>(path: string, end: AbortSignal): Promise<T> {
+  return (await answerOf(await fetch(readsFrom.value + path, { signal: end }))) as T;
 }
+
+/** Counts what this page has changed, so that it reads the outcome at once. */
+const changes = signal(0);
 
 /** Asks the page's own server to do something, and people for the API token where that is needed. */
 export async function change<T>(method: "POST" | "DELETE", path: string, body: object = {}): Promise<T> {
-  return await asOperator(() =>
+  const answer = await asOperator<T>(() =>
     fetch(ownServer + path, {
       method,
       headers: { "content-type": "application/json" },
       ...(method === "POST" ? { body: JSON.stringify(body) } : {}),
     }),
   );
+  changes.value += 1;
+  return answer;
 }
 
 /** Reads what only operators may, such as the log of a daemon. */
@@ -55,6 +61,7 @@ async function asOperator<T>(ask: () => Promise<Response>): Promise<T> {
     );
   }
   if (response.status !== 401) return (await answerOf(response)) as T;
+  await readSession();
   await signIn();
   return await asOperator(ask);
 }
@@ -76,8 +83,14 @@ const limitMs = 30_000;
  * Reads a path, and again every so many seconds while the page is looked at.
  *
  * @param pastSeconds With it, the path ends in the name of a parameter, which gets the time so long before each question.
+ * @param news The path is read again when this changes.
  */
-export function useAnswer<T>(start: string, everySeconds = 5, pastSeconds?: number): Answer<T> {
+export function useAnswer<T>(
+  start: string,
+  everySeconds = 5,
+  pastSeconds?: number,
+  news?: string,
+): Answer<T> {
   const path = start + (pastSeconds ?? "");
   const [found, setFound] = useState<Answer<T> & { path: string }>({ path, value: null, problem: "" });
   const server = readsFrom.value;
@@ -117,7 +130,7 @@ export function useAnswer<T>(start: string, everySeconds = 5, pastSeconds?: numb
       end.abort();
       clearTimeout(timer);
     };
-  }, [path, everySeconds, server, isAway]);
+  }, [path, everySeconds, server, isAway, changes.value, news]);
   if (found.path !== path) return { value: null, problem: "" };
   // The frame says once that no server answers.
   return isAway && found.value !== null ? { value: found.value, problem: "" } : found;

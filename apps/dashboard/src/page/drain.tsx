@@ -1,9 +1,11 @@
 import { type Signal, signal } from "@preact/signals";
 import { type Drain, type DrainAnswer, drainAnswerText, drainsText } from "@ringrift/protocol";
-import type { JSX, TargetedEvent } from "preact";
+import type { JSX } from "preact";
 import { change, Refusal } from "./ask.ts";
-import { close, Dialog, show } from "./dialog.tsx";
+import { close, Dialog } from "./dialog.tsx";
+import { type Entered, Form, focus } from "./form.tsx";
 import { keepName, myName, NameField } from "./respond.tsx";
+import { showToOperator } from "./sign-in.tsx";
 import { counted, timeText } from "./words.ts";
 
 type Order = "drain" | "undrain";
@@ -75,7 +77,9 @@ interface Progress {
 function ask(order: Order, nodes: readonly string[], drained: readonly Drain[]): void {
   // Kept outside of the dialog, which closes while somebody signs in.
   const progress = signal<Progress>({ reason: "", done: [], problems: [], question: "", isBusy: false });
-  show(() => <DrainDialog order={order} nodes={nodes} drained={drained} progress={progress} />);
+  void showToOperator(() => (
+    <DrainDialog order={order} nodes={nodes} drained={drained} progress={progress} />
+  ));
 }
 
 async function send(
@@ -118,10 +122,8 @@ function DrainDialog(props: {
   const { order, nodes, drained, progress } = props;
   const { reason, done, problems, question, isBusy } = progress.value;
   const [first = ""] = nodes;
-  const submit = (event: TargetedEvent<HTMLFormElement, SubmitEvent>): void => {
-    event.preventDefault();
+  const submit = (given: Entered): void => {
     if (isBusy) return;
-    const given = Object.fromEntries(new FormData(event.currentTarget)) as Record<string, string>;
     if (given.by !== undefined) keepName(given.by);
     const why = given.reason ?? reason;
     progress.value = { ...progress.value, reason: why, isBusy: true };
@@ -146,7 +148,7 @@ function DrainDialog(props: {
       {done.length > 0 && question === "" ? (
         <EndButton name="Done" />
       ) : (
-        <form onSubmit={submit}>
+        <Form onSend={submit}>
           {question === "" && order === "drain" && (
             <>
               <p class="dim">No new jobs start there. Running jobs finish.</p>
@@ -169,13 +171,11 @@ function DrainDialog(props: {
             </button>
             {question !== "" && <EndButton name="Cancel" />}
           </div>
-        </form>
+        </Form>
       )}
     </Dialog>
   );
 }
-
-const focus = (button: HTMLButtonElement | null): void => button?.focus();
 
 /** It has the focus, so that Enter changes nothing more. */
 function EndButton({ name }: { name: string }): JSX.Element {

@@ -39,6 +39,9 @@ export const fleetShape = signal(0);
 
 /** Where the page reads now. */
 export const readsFrom = signal(ownServer);
+/** The address of a page on the server that answers. */
+export const onServer = (path: string): string => readsFrom.value + path;
+export const runbookLink = (kind: string): string => onServer(`runbooks/${encodeURIComponent(kind)}`);
 /** Whether the server wants people to sign in before they read. */
 export const isClosed = signal(false);
 /** The server's time at its last message, in seconds since 1970: curves end there. */

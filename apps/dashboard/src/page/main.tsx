@@ -3,8 +3,10 @@ import { Frame } from "./frame/frame.tsx";
 import { nameTab } from "./frame/tab.ts";
 import { listenForKeys } from "./keys.tsx";
 import { follow } from "./live.ts";
+import { readSession } from "./sign-in.tsx";
 
 nameTab();
 listenForKeys();
 render(<Frame />, document.body);
 void follow();
+void readSession();

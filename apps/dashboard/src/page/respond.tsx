@@ -1,9 +1,11 @@
 import { maxSilencedLength } from "@ringrift/protocol";
-import type { JSX, TargetedEvent } from "preact";
+import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { change } from "./ask.ts";
-import { close, Dialog, show } from "./dialog.tsx";
+import { close, Dialog } from "./dialog.tsx";
+import { type Entered, Form, focus, Problem } from "./form.tsx";
 import { now } from "./live.ts";
+import { showToOperator } from "./sign-in.tsx";
 import { remember, remembered } from "./storage.ts";
 import { counted } from "./words.ts";
 
@@ -28,52 +30,44 @@ function namesOf({ nodes = [] }: Answerable): string {
   return names.length > maxSilencedLength ? "" : names;
 }
 
+/** The servers refuse so many anyway, and say why. More do not fit into an address. */
+const mostIds = 1000;
+
+function answer({ alerts }: Answerable, act: "ack" | "unack", body: object): Promise<unknown> {
+  return change("POST", `v1/alerts/${alerts.slice(0, mostIds).join(",")}/${act}`, body);
+}
+
+function ask(to: Answerable, silences: boolean): Promise<void> {
+  return showToOperator(() => <RespondDialog to={to} silences={silences} />);
+}
+
 /** Buttons for who takes care of an alert, or does not want to hear of it. */
-export function RespondButtons({
-  to,
-  isHandled,
-}: {
-  to: Answerable;
-  isHandled: boolean;
-}): JSX.Element | null {
+export function RespondButtons({ to, isHandled }: { to: Answerable; isHandled: boolean }): JSX.Element {
   const [problem, setProblem] = useState("");
   if (to.alerts.length === 0) return <span class="dim">new</span>;
-  const acknowledge = async (): Promise<void> => {
-    if (myName() === "" && !isHandled) {
-      show(() => <RespondDialog to={to} silences={false} />);
-      return;
-    }
-    const act = isHandled ? "unack" : "ack";
-    await change("POST", `v1/alerts/${to.alerts.join(",")}/${act}`, { by: myName() }).then(
+  const undo = (): Promise<void> =>
+    answer(to, "unack", { by: myName() }).then(
       () => setProblem(""),
       (error: Error) => setProblem(error.message),
     );
-  };
   return (
     <>
-      <button type="button" onClick={acknowledge} title="Others see that you take care of it">
-        {isHandled ? "Take back" : "Acknowledge"}
+      <button type="button" class="answer" onClick={() => (isHandled ? undo() : ask(to, false))}>
+        {isHandled ? "Undo" : "Acknowledge"}
         {to.alerts.length > 1 && to.nodes?.length ? ` all ${to.alerts.length}` : ""}
       </button>
-      {!isHandled && (
-        <button type="button" onClick={() => show(() => <RespondDialog to={to} silences={true} />)}>
-          Silence{namesOf(to) !== "" && ` all ${to.nodes?.length}`}…
-        </button>
-      )}
-      {problem !== "" && (
-        <span role="alert" class="critical">
-          {problem}
-        </span>
-      )}
+      <button type="button" class="answer" onClick={() => ask(to, true)}>
+        Silence{namesOf(to) !== "" && ` all ${to.nodes?.length}`}…
+      </button>
+      {problem !== "" && <Problem text={problem} />}
     </>
   );
 }
 
 /** For work on a node, which may have no alert yet. */
 export function SilenceNodeButton({ node }: { node: string }): JSX.Element {
-  const to = { alerts: [], node, kind: "", summary: "" };
   return (
-    <button type="button" onClick={() => show(() => <RespondDialog to={to} silences={true} />)}>
+    <button type="button" onClick={() => ask({ alerts: [], node, kind: "", summary: "" }, true)}>
       Silence node…
     </button>
   );
@@ -83,95 +77,119 @@ export function NameField(): JSX.Element {
   return (
     <label>
       Your name
-      <input name="by" value={myName()} autocomplete="name" placeholder="so that others know whom to ask" />
+      <input
+        name="by"
+        defaultValue={myName()}
+        autocomplete="name"
+        placeholder="so that others know whom to ask"
+      />
     </label>
   );
 }
 
 const hour = 3600;
+const reasons = ["I look at it", "Part is ordered", "Can wait"].map((text) => [text, text] as const);
 
-function untilMorning(): number {
-  const morning = new Date(now.value * 1000);
+function durations(): readonly (readonly [string, number])[] {
+  const morning = new Date(now.peek() * 1000);
   morning.setHours(morning.getHours() < 9 ? 9 : 33, 0, 0, 0);
-  return Math.round(morning.getTime() / 1000 - now.value);
+  return [
+    ["1 hour", hour],
+    ["4 hours", 4 * hour],
+    ["Until 09:00", Math.round(morning.getTime() / 1000 - now.peek())],
+    ["1 day", 24 * hour],
+    ["7 days", 7 * 24 * hour],
+  ];
 }
 
-function RespondDialog({ to, silences }: { to: Answerable; silences: boolean }): JSX.Element {
-  const [problem, setProblem] = useState("");
-  const names = namesOf(to);
+function silence(to: Answerable, { what, pick }: Entered, who: object): Promise<unknown> {
   // The alert of nodes that stopped together is silenced with those of all its nodes.
   const kindOnNodes = to.kind === "nodes_down_together" ? "*_down" : to.kind;
-  const submit = async (event: TargetedEvent<HTMLFormElement, SubmitEvent>): Promise<void> => {
-    event.preventDefault();
-    const given = Object.fromEntries(new FormData(event.currentTarget)) as Record<string, string>;
-    const { by = "", reason = "", what, duration } = given;
+  return change("POST", "v1/silences", {
+    node: to.node ?? (what === "nodes" ? namesOf(to) : undefined),
+    kind: what === "node" ? undefined : what === "kind" ? to.kind : kindOnNodes,
+    label: what === "label" ? to.shared : undefined,
+    durationSeconds: Number(pick),
+    ...who,
+  });
+}
+
+/** One tap on a reason or a time sends it. Nobody has to type, but for a name the first time. */
+function RespondDialog({ to, silences }: { to: Answerable; silences: boolean }): JSX.Element {
+  const [problem, setProblem] = useState("");
+  const [isWriting, setWriting] = useState(false);
+  const send = (entered: Entered): void => {
+    const { by = myName(), reason = "", pick } = entered;
     keepName(by);
-    try {
-      if (silences)
-        await change("POST", "v1/silences", {
-          node: to.node ?? (what === "nodes" ? names : undefined),
-          kind: what === "node" ? undefined : what === "kind" ? to.kind : kindOnNodes,
-          label: what === "label" ? to.shared : undefined,
-          by,
-          reason,
-          durationSeconds: Number(duration),
-        });
-      else await change("POST", `v1/alerts/${to.alerts.join(",")}/ack`, { by, reason });
-      close();
-    } catch (error) {
-      setProblem(error instanceof Error ? error.message : String(error));
-    }
+    const sent = silences
+      ? silence(to, entered, { by, reason })
+      : answer(to, "ack", { by, reason: pick ?? reason });
+    sent.then(close, (error: Error) => setProblem(error.message));
   };
+  const picks = silences ? durations() : isWriting ? [] : reasons;
   return (
-    <Dialog title={silences ? "Silence" : "Acknowledge"}>
+    <Dialog title={silences ? "Silence" : "You take care of it"}>
       <p>
         <b>{to.node ?? (to.nodes?.length ? counted(to.nodes.length, "node") : "cluster")}</b> {to.summary}
       </p>
-      <form onSubmit={submit}>
-        {silences && (
-          <>
-            <label>
-              What
-              <select name="what">
-                {names !== "" && (
-                  <option value="nodes">alerts like this one on these {to.nodes?.length} nodes</option>
-                )}
-                {to.shared !== undefined && (
-                  <option value="label">alerts like this one on nodes with {to.shared}</option>
-                )}
-                {to.kind !== "" && (
-                  <option value="kind">
-                    alerts like this one
-                    {to.node === null ? (to.nodes?.length ? " on every node" : "") : ` on ${to.node}`}
-                  </option>
-                )}
-                {to.node !== null && <option value="node">every alert on {to.node}</option>}
-              </select>
-            </label>
-            <label>
-              For how long
-              <select name="duration">
-                <option value={hour}>1 hour</option>
-                <option value={4 * hour}>4 hours</option>
-                <option value={untilMorning()}>until 9:00</option>
-                <option value={24 * hour}>1 day</option>
-                <option value={7 * 24 * hour}>7 days</option>
-              </select>
-            </label>
-          </>
+      <p class="dim">
+        {silences
+          ? "Nobody gets messages about it. The page still shows it."
+          : "All see that it is yours, and reminders stop. A reason helps them."}
+      </p>
+      <Form onSend={send}>
+        {/* Enter in a field presses the first button of a form, and must choose nothing for people. */}
+        <button type="submit" hidden disabled={silences} />
+        {silences && <Scope to={to} />}
+        {(isWriting || myName() === "") && <NameField />}
+        {isWriting && (
+          <label>
+            Reason
+            <input name="reason" maxLength={200} ref={focus} />
+          </label>
         )}
-        <NameField />
-        <label>
-          Reason
-          <input name="reason" placeholder="optional" />
-        </label>
-        <p role="alert" class="critical">
-          {problem}
-        </p>
-        <button type="submit" class="main">
-          {silences ? "Silence" : "Acknowledge"}
-        </button>
-      </form>
+        <Problem text={problem} />
+        <div class="picks">
+          {picks.map(([text, value]) => (
+            <button key={text} type="submit" name="pick" value={value}>
+              {text}
+            </button>
+          ))}
+          {!isWriting && (
+            <button type="button" onClick={() => setWriting(true)}>
+              Write a reason…
+            </button>
+          )}
+          {!silences && (
+            <button type="submit" class="main">
+              Acknowledge{isWriting ? "" : " without a reason"}
+            </button>
+          )}
+        </div>
+      </Form>
     </Dialog>
+  );
+}
+
+/** Which alerts a silence is for; the fewest first. */
+function Scope({ to }: { to: Answerable }): JSX.Element {
+  const { node, nodes = [], shared, kind } = to;
+  return (
+    <label>
+      What
+      <select name="what">
+        {namesOf(to) !== "" && (
+          <option value="nodes">alerts like this one on these {nodes.length} nodes</option>
+        )}
+        {shared !== undefined && <option value="label">alerts like this one on nodes with {shared}</option>}
+        {kind !== "" && (
+          <option value="kind">
+            alerts like this one
+            {node === null ? nodes.length > 0 && " on every node" : ` on ${node}`}
+          </option>
+        )}
+        {node !== null && <option value="node">every alert on {node}</option>}
+      </select>
+    </label>
   );
 }

@@ -1,14 +1,42 @@
-import type { JSX, TargetedEvent } from "preact";
+import { signal } from "@preact/signals";
+import type { Session } from "@ringrift/protocol";
+import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { close, Dialog, show } from "./dialog.tsx";
+import { Form, Problem } from "./form.tsx";
+import { StepText } from "./home/steps.tsx";
 import { ownServer } from "./live.ts";
+
+/** What this page may do on its own server; null until that has answered. */
+export const session = signal<Session | null>(null);
+
+const limitMs = 3000;
+
+export async function readSession(): Promise<void> {
+  session.value = await fetch(`${ownServer}v1/session`, { signal: AbortSignal.timeout(limitMs) })
+    .then((answer) => (answer.ok ? answer.json() : session.value))
+    .catch(() => session.value);
+}
+
+export async function signOut(): Promise<void> {
+  await fetch(`${ownServer}v1/session`, { method: "DELETE" }).catch(() => null);
+  await readSession();
+}
+
+/** Shows a dialog that changes something. Who lacks the token hears that first, before typing anything. */
+export async function showToOperator(dialog: () => JSX.Element): Promise<void> {
+  if (session.value?.mayChange !== true) await readSession();
+  if (session.value?.mayChange === false) signIn().then(() => show(dialog), close);
+  else show(dialog);
+}
 
 /** Asks for the API token until it is right. @throws Error when the person closes the dialog. */
 export function signIn(): Promise<void> {
   return new Promise((resolve, reject) => {
     const before = show(() => (
-      <Dialog title="Sign in" onCancel={() => reject(new Error("You have not signed in."))}>
+      <Dialog title={signInTitle()} onCancel={() => reject(new Error("You have not signed in."))}>
         <SignInForm
+          isFocused
           onDone={() => {
             if (before === null) close();
             else show(before);
@@ -20,34 +48,48 @@ export function signIn(): Promise<void> {
   });
 }
 
-export function SignInForm({ onDone }: { onDone: () => void }): JSX.Element {
+export function signInTitle(): string {
+  return session.value?.help.title ?? "Sign in";
+}
+
+/** Where the token is and a field for it, or how to make one where the server has none. */
+export function SignInForm({ onDone, isFocused }: { onDone?: () => void; isFocused?: true }): JSX.Element {
   const [problem, setProblem] = useState("");
-  const submit = async (event: TargetedEvent<HTMLFormElement, SubmitEvent>): Promise<void> => {
-    event.preventDefault();
-    const token = String(new FormData(event.currentTarget).get("token"));
+  const { help, hasToken = true } = session.value ?? {};
+  const submit = async ({ token }: Readonly<Record<string, string>>): Promise<void> => {
     const answer = await fetch(`${ownServer}v1/session`, {
       method: "POST",
       headers: { "content-type": "application/json" },
       body: JSON.stringify({ token }),
     }).catch(() => null);
-    if (answer?.ok) onDone();
-    else setProblem((await answer?.json().catch(() => null))?.detail ?? "The server does not answer.");
+    if (!answer?.ok)
+      return setProblem((await answer?.json().catch(() => null))?.detail ?? "The server does not answer.");
+    await readSession();
+    if (session.value?.mayChange === false) setProblem("Allow cookies for this page, then sign in again.");
+    else onDone?.();
   };
   return (
-    <form onSubmit={submit}>
-      <label>
-        API token
-        <input name="token" type="password" autocomplete="current-password" required autofocus />
-      </label>
-      <p class="dim">
-        It is in the file that RINGRIFT_API_TOKEN_FILE of the server names. You stay signed in for 30 days.
-      </p>
-      <p role="alert" class="critical">
-        {problem}
-      </p>
-      <button type="submit" class="main">
-        Sign in
-      </button>
-    </form>
+    <Form onSend={submit}>
+      {help !== undefined && <StepText step={help} />}
+      {hasToken && (
+        <>
+          <label>
+            API token
+            <input
+              name="token"
+              type="password"
+              autocomplete="current-password"
+              required
+              autofocus={isFocused}
+            />
+            <small>You stay signed in for 30 days.</small>
+          </label>
+          <Problem text={problem} />
+          <button type="submit" class="main">
+            Sign in
+          </button>
+        </>
+      )}
+    </Form>
   );
 }

@@ -1,10 +1,13 @@
 import type { JSX } from "preact";
 import { showKeys } from "../keys.tsx";
-import { summary } from "../live.ts";
+import { onServer, summary } from "../live.ts";
+import { session, signOut } from "../sign-in.tsx";
+import { timeText } from "../words.ts";
 import { Score } from "./score.tsx";
 
 export function Foot(): JSX.Element {
   const now = summary.value;
+  const until = session.value?.until ?? null;
   return (
     <footer>
       {now !== null && (
@@ -15,7 +18,15 @@ export function Foot(): JSX.Element {
         </a>
       )}
       <Score />
-      <a href="runbooks">Runbooks</a>
+      {until !== null && (
+        <>
+          <span>Signed in until {timeText(until)}</span>
+          <button type="button" onClick={signOut}>
+            Sign out
+          </button>
+        </>
+      )}
+      <a href={onServer("manual")}>Manual</a>
       <a href="docs">API</a>
       <a href="metrics">Metrics</a>
       <a href="status">Status as JSON</a>

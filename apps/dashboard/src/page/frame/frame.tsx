@@ -45,7 +45,7 @@ function Content(): JSX.Element {
     return (
       <section class="card">
         <h1 class="title">Sign in to read</h1>
-        <SignInForm onDone={() => undefined} />
+        <SignInForm />
       </section>
     );
   if (first === "nodes" && id !== "") return <NodePage key={id} id={id} />;

@@ -1,11 +1,11 @@
 import type { JSX } from "preact";
+import { AlertsPage } from "../alerts/alerts.tsx";
 import { Home } from "../home/home.tsx";
-import { AlertsPage } from "../pages/alerts.tsx";
+import { MessagesPage } from "../messages/messages.tsx";
 import { ClusterPage } from "../pages/cluster.tsx";
 import { DaemonsPage } from "../pages/daemons.tsx";
 import { EventsPage } from "../pages/events.tsx";
 import { JobsPage } from "../pages/jobs.tsx";
-import { MessagesPage } from "../pages/messages.tsx";
 import { NodesPage } from "../pages/nodes.tsx";
 import { PipelinePage } from "../pages/pipeline.tsx";
 

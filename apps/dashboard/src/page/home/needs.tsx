@@ -1,11 +1,10 @@
 import { asksForDrain, jobOfSubject, type LiveNeed, type StateTone, toldText } from "@ringrift/protocol";
 import type { JSX } from "preact";
-import { useId } from "preact/hooks";
 import { jobLink, link, nodeLink } from "../address.ts";
 import { Advice } from "../advice.tsx";
 import { CommandLine } from "../copy-button.tsx";
 import { DrainButtons, DrainedText } from "../drain.tsx";
-import { dataTime, ownServer, readsFrom } from "../live.ts";
+import { dataTime, runbookLink } from "../live.ts";
 import { openRow, rowKey } from "../open-row.ts";
 import { RespondButtons } from "../respond.tsx";
 import { Sign } from "../sign.tsx";
@@ -56,13 +55,7 @@ function Need({
   here: string | undefined;
   isBrief: boolean;
 }): JSX.Element {
-  const { node, nodes = [], shared, fault, handled, drains = [] } = need;
-  const of = node === null ? nodes : [node];
-  const key = rowKey(need);
-  const isOpen = openRow.value === key;
-  const namesId = useId();
-  const job = jobOfSubject(fault.subject ?? "");
-  const canDrain = here === undefined ? asksForDrain(fault) : /^Drain/.test(stepsOf(need)[0]?.text ?? "");
+  const { node, nodes, fault, handled } = need;
   const head = (
     <>
       <Sign tone={toneOf(need)} />
@@ -72,35 +65,67 @@ function Need({
             <a href={nodeLink(node)}>{node}</a>:{" "}
           </>
         )}
-        {nodes.length > 0 && (
-          <>
-            <button
-              type="button"
-              aria-expanded={isOpen}
-              aria-controls={namesId}
-              onClick={() => {
-                openRow.value = isOpen ? "" : key;
-              }}
-            >
-              {counted(nodes.length, "node")}
-            </button>{" "}
-          </>
-        )}
-        {job === null ? fault.summary : capitalized(fault.summary)}
+        {isBrief ? nodes && `${counted(nodes.length, "node")}: ` : <NodesButton need={need} />}
+        {jobOfSubject(fault.subject ?? "") === null ? fault.summary : capitalized(fault.summary)}
       </h2>
       <Age need={need} />
     </>
   );
-  const body = (
+  const body = <NeedBody need={need} here={here} isBrief={isBrief} />;
+  const look = handled === null ? "need" : "need handled";
+  return isBrief ? (
+    <details class="fold">
+      <summary class={look}>{head}</summary>
+      {body}
+    </details>
+  ) : (
+    <article class={look}>
+      {head}
+      {body}
+    </article>
+  );
+}
+
+/** For a fault of several nodes: it shows their names in the body. */
+export function NodesButton({ need }: { need: LiveNeed }): JSX.Element | null {
+  const key = rowKey(need);
+  const isOpen = openRow.value === key;
+  return need.nodes === undefined ? null : (
+    <>
+      <button
+        type="button"
+        class="nodes-button"
+        aria-expanded={isOpen}
+        onClick={() => {
+          openRow.value = isOpen ? "" : key;
+        }}
+      >
+        {counted(need.nodes.length, "node")}
+      </button>{" "}
+    </>
+  );
+}
+
+/** What a fault costs, what to do, who knows of it, and the buttons. */
+export function NeedBody(props: {
+  need: LiveNeed;
+  here?: string | undefined;
+  isBrief?: boolean;
+}): JSX.Element {
+  const { need, here, isBrief } = props;
+  const { node, nodes = [], shared, fault, handled, drains = [] } = need;
+  const of = node === null ? nodes : [node];
+  const job = jobOfSubject(fault.subject ?? "");
+  const canDrain = here === undefined ? asksForDrain(fault) : /^Drain/.test(stepsOf(need)[0]?.text ?? "");
+  return (
     <div class="body">
-      {nodes.length > 0 && (
-        <div class="node-names" id={namesId} hidden={!isOpen}>
-          {isOpen &&
-            nodes.map((name) => (
-              <a key={name} href={nodeLink(name)}>
-                {name}
-              </a>
-            ))}
+      {nodes.length > 0 && (isBrief || openRow.value === rowKey(need)) && (
+        <div class="node-names">
+          {nodes.map((name) => (
+            <a key={name} href={nodeLink(name)}>
+              {name}
+            </a>
+          ))}
           <p class="dim">A node that joins later is a new alert.</p>
         </div>
       )}
@@ -118,27 +143,20 @@ function Need({
         </p>
       )}
       <div class="acts">
+        <Answers need={need} />
         {job !== null && (
           <a class="button main" href={jobLink(job.id)}>
             Open the job
           </a>
         )}
+        {fault.kind === "messages_not_taken" && (
+          <a class="button main" href={link(["messages"])}>
+            Repair the receiver
+          </a>
+        )}
         <DrainButtons nodes={of} drains={drains} canDrain={canDrain} />
-        <Answers need={need} />
       </div>
     </div>
-  );
-  const look = handled === null ? "need" : "need handled";
-  return isBrief ? (
-    <details class="fold">
-      <summary class={look}>{head}</summary>
-      {body}
-    </details>
-  ) : (
-    <article class={look}>
-      {head}
-      {body}
-    </article>
   );
 }
 
@@ -170,7 +188,6 @@ export function Told({ need }: { need: LiveNeed }): JSX.Element {
 export function Answers({ need }: { need: LiveNeed }): JSX.Element {
   const { node, nodes = [], shared, fault, alerts, handled } = need;
   const { kind, summary, severity } = fault;
-  const server = readsFrom.value === ownServer ? "" : readsFrom.value;
   return (
     <>
       {alerts.length > 0 && (
@@ -179,9 +196,9 @@ export function Answers({ need }: { need: LiveNeed }): JSX.Element {
           isHandled={handled?.how === "acknowledged"}
         />
       )}
-      {severity !== "info" && !kind.includes(":") && (
-        <a class="button" href={`${server}runbooks/${kind}`}>
-          Runbook
+      {severity !== "info" && (
+        <a class="button" href={runbookLink(kind)}>
+          All steps
         </a>
       )}
     </>

@@ -3,8 +3,9 @@ import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { nodeLink } from "../address.ts";
 import { change, getAsOperator, useAnswer } from "../ask.ts";
-import { Dialog, show } from "../dialog.tsx";
+import { Dialog } from "../dialog.tsx";
 import { State } from "../sign.tsx";
+import { showToOperator } from "../sign-in.tsx";
 import { type Column, Table } from "../table.tsx";
 import { percent, timeText } from "../words.ts";
 import { Page } from "./page.tsx";
@@ -27,7 +28,7 @@ const columns: readonly Column<StatusDaemon>[] = [
     name: "Log",
     value: () => "",
     show: (daemon) => (
-      <button type="button" onClick={() => show(() => <LogDialog daemon={daemon} />)}>
+      <button type="button" onClick={() => showToOperator(() => <LogDialog daemon={daemon} />)}>
         Log and restart…
       </button>
     ),

@@ -1,5 +1,6 @@
 import type { ComponentChildren, JSX } from "preact";
 import type { Answer } from "../ask.ts";
+import { Problem } from "../form.tsx";
 import { useTitle } from "../frame/tab.ts";
 
 /** A page that shows one answer of the server. */
@@ -13,11 +14,7 @@ export function Page(props: {
   return (
     <section class="card">
       <h1 class="title">{title}</h1>
-      {answer.problem !== "" && (
-        <p role="alert" class="critical">
-          {answer.problem}
-        </p>
-      )}
+      <Problem text={answer.problem} />
       {answer.value === null ? answer.problem === "" && <p class="dim">Loading…</p> : children}
     </section>
   );

@@ -2,6 +2,7 @@ import { type SilenceList, silenceText } from "@ringrift/protocol";
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { change, useAnswer } from "../ask.ts";
+import { Problem } from "../form.tsx";
 import { counted, timeText } from "../words.ts";
 
 /** What nobody hears of for a while, and how to end that. */
@@ -19,11 +20,7 @@ export function Silences(): JSX.Element | null {
   return (
     <section class="card" aria-label="Silences">
       <h2>Silences</h2>
-      {problem !== "" && (
-        <p role="alert" class="critical">
-          {problem}
-        </p>
-      )}
+      <Problem text={problem} />
       {silences.map((silence) => (
         <p key={silence.id} class="head">
           <span>
@@ -33,7 +30,7 @@ export function Silences(): JSX.Element | null {
               {silence.reason !== "" && `: ${silence.reason}`} ({counted(silence.alerts, "open alert")})
             </span>
           </span>
-          <button type="button" onClick={() => end(silence.id)}>
+          <button type="button" class="right" onClick={() => end(silence.id)}>
             End
           </button>
         </p>

@@ -1,0 +1,104 @@
+import { type AlertList, type AlertRow, jobOfSubject, jobText } from "@ringrift/protocol";
+import type { JSX } from "preact";
+import { useState } from "preact/hooks";
+import { jobLink, nodeLink, view } from "../address.ts";
+import { useAnswer } from "../ask.ts";
+import { Choices } from "../choices.tsx";
+import { Problem } from "../form.tsx";
+import { now, runbookLink } from "../live.ts";
+import { Sign } from "../sign.tsx";
+import { count, span, timeText } from "../words.ts";
+
+/** The node, the job or the cluster that an alert is about. */
+export function Where({
+  node,
+  subject = "",
+}: {
+  node: string | null;
+  subject?: string | undefined;
+}): JSX.Element {
+  const job = jobOfSubject(subject);
+  if (node !== null) return <a href={nodeLink(node)}>{node}</a>;
+  return job === null ? <span>cluster</span> : <a href={jobLink(job.id)}>{jobText(job)}</a>;
+}
+
+/** Faults that are no alerts yet. They have no buttons: most end by themselves. */
+export function Pending({ faults, more }: { faults: readonly AlertRow[]; more: number }): JSX.Element | null {
+  if (faults.length === 0) return null;
+  return (
+    <section class="card" aria-label="Not alerts yet">
+      <div class="head">
+        <h2>Not alerts yet</h2>
+        <span class="dim">They become alerts if they last.</span>
+      </div>
+      <ul class="entries">
+        {faults.map(({ id, node, kind, subject, severity, summary, since, firesAt }) => (
+          <li key={id}>
+            <Sign tone={severity === "info" ? "unknown" : severity} />
+            <div>
+              <a href={runbookLink(kind)}>
+                <b>{summary}</b>
+              </a>
+              <p class="dim">
+                <Where node={node} subject={subject} /> ·{" "}
+                {firesAt === undefined
+                  ? "follows from another alert"
+                  : `alert in ${span(now.value, Math.max(firesAt, now.value + 1))}, at ${timeText(firesAt)}`}
+              </p>
+              {firesAt !== undefined && (
+                <progress aria-hidden="true" value={now.value - since} max={firesAt - since} />
+              )}
+            </div>
+          </li>
+        ))}
+        {more > 0 && <li class="dim">and {count(more)} more</li>}
+      </ul>
+    </section>
+  );
+}
+
+const pasts = [
+  ["24 hours", { name: "24 hours", seconds: 86_400 }],
+  ["7 days", { name: "7 days", seconds: 604_800 }],
+  ["30 days", { name: "30 days", seconds: 2_592_000 }],
+] as const;
+const [firstShown, moreShown] = [8, 100];
+
+/** @param openNow Changes when an alert ends, so that this list is read again. */
+export function Over({ search, openNow }: { search: string; openNow: string }): JSX.Element {
+  const [chosen, { seconds }] = pasts.find(([key]) => key === view.value.query.past) ?? pasts[0];
+  const [most, setMost] = useState(firstShown);
+  const { value, problem } = useAnswer<AlertList>("v1/alerts?since=", 60, seconds, openNow);
+  const words = search.toLowerCase().split(" ");
+  const over = value?.alerts.filter(
+    ({ state, node, summary }) =>
+      state === "resolved" && words.every((word) => `${node} ${summary}`.toLowerCase().includes(word)),
+  );
+  return (
+    <section class="card" aria-label="Over">
+      <div class="head">
+        <h2>Over</h2>
+        <Choices name="past" label="Time" of={pasts} chosen={chosen} />
+      </div>
+      <Problem text={problem} />
+      {over?.length === 0 && <p class="dim">No alert ended in this time.</p>}
+      <ul class="log">
+        {over?.slice(0, most).map(({ id, node, kind, subject, summary, since, resolvedAt }) => (
+          <li key={id}>
+            <time class="dim">{timeText(resolvedAt ?? since)}</time>
+            <Sign tone="ok" />
+            <span>
+              <Where node={node} subject={subject} />: <a href={runbookLink(kind)}>{summary}</a>
+              <span class="dim">, lasted {span(since, resolvedAt ?? since)}</span>
+            </span>
+          </li>
+        ))}
+      </ul>
+      {over !== undefined && over.length > most && (
+        <button type="button" class="link" onClick={() => setMost(most + moreShown)}>
+          Show more of {count(over.length)}
+        </button>
+      )}
+    </section>
+  );
+}

@@ -1,0 +1,46 @@
+import type { ReceiverRow } from "@ringrift/protocol";
+import type { Headline } from "../home/headline.ts";
+
+const and = new Intl.ListFormat("en-GB");
+
+/** "slack gets", "slack and night get". */
+function said(rows: readonly ReceiverRow[], one: string, many: string): string {
+  const names = rows.length > 3 ? `${rows.length} receivers` : and.format(rows.map(titleOf));
+  return `${names} ${rows.length === 1 ? one : many}`;
+}
+
+export function titleOf({ title, name }: ReceiverRow): string {
+  return title ?? name;
+}
+
+/** Whether people hear of a fault. A heartbeat is told of none, and one that nobody has tried is not known to work. */
+export function receiversHeadline(all: readonly ReceiverRow[]): Headline {
+  const failing = all.filter(({ state }) => state === "fails");
+  const told = all.filter(({ type, state }) => type !== "heartbeat" && state !== "off");
+  const working = told.filter(({ state }) => state === "works");
+  const untried = told.filter(({ state }) => state === "unknown");
+  const works = working.length === 0 ? "" : `${said(working, "gets", "get")} messages`;
+  const text =
+    untried.length === 0
+      ? ""
+      : `${said(untried, "has", "have")} had none lately. A test shows whether they arrive.`;
+  if (told.length === 0)
+    return {
+      tone: "warning",
+      title: "Nobody gets a message when a GPU fails",
+      text: "Add a receiver, and the next alert reaches you.",
+    };
+  if (failing.length > 0)
+    return {
+      tone: working.length + untried.length === 0 ? "critical" : "warning",
+      title: `${said(failing, "gets", "get")} no messages`,
+      text: works === "" ? text : `${works}. ${text}`,
+    };
+  return works === ""
+    ? {
+        tone: "unknown",
+        title: `${said(untried, "is", "are")} set up`,
+        text: "A test shows whether messages arrive.",
+      }
+    : { tone: "ok", title: works, text };
+}

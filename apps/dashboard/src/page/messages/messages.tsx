@@ -1,0 +1,188 @@
+import {
+  getsText,
+  type ReceiverKind,
+  type ReceiverKinds,
+  type ReceiverList,
+  type ReceiverRow,
+} from "@ringrift/protocol";
+import type { JSX } from "preact";
+import { useEffect, useState } from "preact/hooks";
+import { Advice } from "../advice.tsx";
+import { getAsOperator, useAnswer } from "../ask.ts";
+import { Dialog, show } from "../dialog.tsx";
+import { type Entered, focus, Problem } from "../form.tsx";
+import { useTitle } from "../frame/tab.ts";
+import { Hero } from "../hero.tsx";
+import { onServer } from "../live.ts";
+import { Sign } from "../sign.tsx";
+import { readSession, SignInForm, session, signInTitle } from "../sign-in.tsx";
+import { capitalized, counted, timeText } from "../words.ts";
+import { receiversHeadline, titleOf } from "./headline.ts";
+import { ReceiverForm } from "./receiver-form.tsx";
+import { forgetTests, TestOutcome, test } from "./test.tsx";
+
+/** Who gets messages and whether they arrive. Here people add, test and repair receivers. */
+export function MessagesPage(): JSX.Element {
+  useTitle("Messages");
+  const { value, problem } = useAnswer<ReceiverList>("v1/receivers", 3);
+  const kinds = useAnswer<ReceiverKinds>("v1/receiver-types", 60).value?.types ?? [];
+  useEffect(() => {
+    void readSession();
+    return forgetTests;
+  }, []);
+  if (value === null) return problem === "" ? <p class="dim">Loading…</p> : <Problem text={problem} />;
+  const { receivers } = value;
+  const mayChange = session.value?.mayChange !== false;
+  return (
+    <>
+      <Hero headline={receiversHeadline(receivers)} />
+      <Problem text={problem} />
+      <div class="columns">
+        <div>
+          {receivers.length > 0 && (
+            <ul class="card entries" aria-label="Receivers">
+              {receivers.map((row) => (
+                <Receiver
+                  key={row.name}
+                  row={row}
+                  all={receivers}
+                  kind={mayChange ? kinds.find(({ type }) => type === row.type) : undefined}
+                />
+              ))}
+            </ul>
+          )}
+          {!mayChange && (
+            <section class="card" aria-label="Sign in">
+              <h2 class="head">
+                <span class="number">1</span> {signInTitle()}
+              </h2>
+              <SignInForm onDone={() => setTimeout(() => focus(document.querySelector(".kinds input")))} />
+            </section>
+          )}
+          <Add kinds={kinds} all={receivers} mayChange={mayChange} />
+        </div>
+        <Example />
+      </div>
+    </>
+  );
+}
+
+const tones = { works: "ok", fails: "critical", off: "unknown", unknown: "unknown" } as const;
+
+/** @param kind Undefined while the page may change nothing. */
+function Receiver(props: {
+  row: ReceiverRow;
+  all: readonly ReceiverRow[];
+  kind: ReceiverKind | undefined;
+}): JSX.Element {
+  const { row, all, kind } = props;
+  const { name, state, target, answer, advice = "", waiting, lastMessageAt, isInFile } = row;
+  const [problem, setProblem] = useState("");
+  const edit = async (of: ReceiverKind): Promise<void> => {
+    const { fields } = await getAsOperator<{ fields: Entered }>(`v1/receivers/${name}/fields`);
+    forgetTests();
+    show(() => (
+      <Dialog title={`Change ${titleOf(row)}`} onCancel={forgetTests}>
+        <ReceiverForm kind={of} all={all} before={{ ...row, fields }} />
+      </Dialog>
+    ));
+  };
+  const facts = [
+    capitalized(getsText(row)),
+    state === "off" && "off: the Alertmanager sends the messages",
+    lastMessageAt !== undefined && `last message ${timeText(lastMessageAt)}`,
+    waiting > 0 && counted(waiting, "message waits", "messages wait"),
+    isInFile && "set in the rules file",
+  ];
+  return (
+    <li>
+      <Sign tone={tones[state]} />
+      <div>
+        <b>{titleOf(row)}</b> <small class="dim">{target}</small>
+        <p class="dim">{facts.filter(Boolean).join(" · ")}</p>
+        {state === "fails" && (
+          <p>
+            <span class="critical">{answer}.</span> <Advice text={advice} />
+          </p>
+        )}
+        <Problem text={problem} />
+      </div>
+      {kind !== undefined && (
+        <div class="acts">
+          <button type="button" aria-label={`Test ${name}`} onClick={() => test(name)}>
+            Test
+          </button>
+          {!isInFile && (
+            <button
+              type="button"
+              aria-label={`Change ${name}`}
+              onClick={() => edit(kind).catch((error: Error) => setProblem(error.message))}
+            >
+              Change
+            </button>
+          )}
+        </div>
+      )}
+      <TestOutcome place={name} />
+    </li>
+  );
+}
+
+/** Who has not signed in reads what to have ready, and has nothing to type yet. */
+function Add(props: {
+  kinds: readonly ReceiverKind[];
+  all: readonly ReceiverRow[];
+  mayChange: boolean;
+}): JSX.Element {
+  const { kinds, all, mayChange } = props;
+  const [chosen, choose] = useState("");
+  const kind = kinds.find(({ type }) => type === chosen) ?? kinds[0];
+  return (
+    <section class="card" aria-label="Add a receiver">
+      <h2 class="head">
+        {mayChange ? (
+          "Add a receiver"
+        ) : (
+          <>
+            <span class="number">2</span> Choose where messages go <small>Have this ready.</small>
+          </>
+        )}
+      </h2>
+      <div class="kinds" role="radiogroup" aria-label="Where messages go">
+        {kinds.map(({ type, title, needs }) => (
+          <label key={type}>
+            <input
+              type="radio"
+              name="kind"
+              disabled={!mayChange}
+              checked={mayChange && type === kind?.type}
+              onChange={() => {
+                forgetTests();
+                choose(type);
+              }}
+            />
+            <b>{title}</b> <small class="dim">{needs}</small>
+          </label>
+        ))}
+      </div>
+      {mayChange && kind !== undefined && <ReceiverForm key={kind.type} kind={kind} all={all} />}
+    </section>
+  );
+}
+
+function Example(): JSX.Element {
+  return (
+    <section class="card todo" aria-label="What people read">
+      <h2>What people read</h2>
+      <pre>
+        <b>CRITICAL gpu-37: GPU 5 fell off the bus (Xid 79), since 02:14</b>
+        {"\nWhat to do: Drain the node, then reboot it.\nThe node takes no new work.\nJob 4711 ended."}
+      </pre>
+      <p class="dim">
+        One cause is one message, also for a whole rack. Warnings can wait for the morning, and critical
+        alerts never wait. If a server fails, another one sends the message.
+      </p>
+      <a href={onServer("manual/notifications")}>Messages in the manual</a>
+    </section>
+  );
+}
