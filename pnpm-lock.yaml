@@ -51,12 +51,18 @@ catalogs:
     fast-check:
       specifier: ^4.10.2
       version: 4.10.2
+    github-slugger:
+      specifier: ^2.0.0
+      version: 2.0.0
     hono:
       specifier: ^4.13.19
       version: 4.13.19
     knip:
       specifier: ^6.44.2
       version: 6.44.2
+    marked:
+      specifier: ^18.4.4
+      version: 18.4.4
     node:
       specifier: ^26.10.0
       version: 26.10.0
@@ -677,6 +683,12 @@ importers:
       '@ringrift/node-agent':
         specifier: workspace:*
         version: link:../apps/node-agent
+      github-slugger:
+        specifier: 'catalog:'
+        version: 2.0.0
+      marked:
+        specifier: 'catalog:'
+        version: 18.4.4
       rolldown:
         specifier: 'catalog:'
         version: 1.2.19
@@ -1594,6 +1606,9 @@ packages:
   get-tsconfig@4.14.3:
     resolution: {integrity: sha512-++QEw4DIY7WGoukz+/+A/8dGYPT9l9yIadnmSgZ8Rjr3YVSVDipQSO9CdnJo9ePqFqUUqh+wk9uIaoiAwsiPkA==}
 
+  github-slugger@2.0.0:
+    resolution: {integrity: sha512-IaOQ9puYtjrkq7Y0Ygl9KDZnrf/aiUJYUpVf89y8kyaxbRG7Y1SrX/jaumrv81vc61+kiMempujsM3Yw7w5qcw==}
+
   help-me@5.0.0:
     resolution: {integrity: sha512-7xgomUX6ADmcYzFik0HzAxh/73YlKR9bmFzf51CZwR+b6YtzU2m0u49hQCqV6SvlqIqsaxovfwdvbnsw3b/zpg==}
 
@@ -1709,6 +1724,11 @@ packages:
 
   magic-string@1.4.5:
     resolution: {integrity: sha512-oLLC2+YvQUfAa+vxoufE/yc1icb87M9iXIRqAoR/2EhE/8cb3SF/+Gi0c2By1B+5Vz2e2vQtUvHiu1+63Znh+w==}
+
+  marked@18.4.4:
+    resolution: {integrity: sha512-ckL5Z3LCJOwBqkBvc8CyXeLTQEuudO3UPs7aqAt//ffRQX8vsX/T5aIHmyl4ppMXUwQbZCRzGCQVtlYRgPbGkA==}
+    engines: {node: '>= 20'}
+    hasBin: true
 
   minimist@1.2.8:
     resolution: {integrity: sha512-2yyAR8qBkN3YuheJanUpWC5U3bb5osDywNB8RzDVlDwDHbocAJveqqj1u8+SVD7jkWT4yvsHCpWqqWqAxb0zCA==}
@@ -2669,6 +2689,8 @@ snapshots:
     dependencies:
       resolve-pkg-maps: 1.0.0
 
+  github-slugger@2.0.0: {}
+
   help-me@5.0.0: {}
 
   hono@4.13.19: {}
@@ -2759,6 +2781,8 @@ snapshots:
   magic-string@1.4.5:
     dependencies:
       '@jridgewell/sourcemap-codec': 1.6.0
+
+  marked@18.4.4: {}
 
   minimist@1.2.8: {}
 

@@ -45,8 +45,10 @@ catalog:
   eventsource-parser: ^4.1.3
   croner: ^11.0.1
   fast-check: ^4.10.2
+  github-slugger: ^2.0.0
   hono: ^4.13.19
   knip: ^6.44.2
+  marked: ^18.4.4
   nodemailer: ^10.6.7
   node: ^26.10.0
   pino: ^10.4.0

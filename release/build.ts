@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { recordBuild, stateOfSources } from "./last-build.ts";
+import { bundleManual } from "./manual/manual-bundle.ts";
 import { notices } from "./notices.ts";
 import { bundlePage } from "./page-bundle.ts";
 import { bundleProgram } from "./program-bundle.ts";
@@ -41,6 +42,7 @@ writeFolder(
   new Map([
     ...bundles.flatMap(({ files }) => [...files]),
     ...captures.map((name) => [name, readFileSync(source(`packages/probes/${name}`), "utf8")] as const),
+    ["manual.json", JSON.stringify(bundleManual())],
     ["THIRD-PARTY-LICENSES.txt", notices(new Set(bundles.flatMap(({ packages }) => [...packages])))],
   ]),
 );

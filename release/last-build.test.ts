@@ -37,6 +37,10 @@ it.each([
   ["a source is saved with the same length", () => write("packages/a/src/a.ts", "NEW")],
   ["a source is added", () => write("apps/b/src/page/b.css")],
   ["a source is removed", () => rmSync(join(root, "packages/a/src/a.ts"))],
+  ["a page of the manual is saved", () => write("docs/checks/gpu.md")],
+  ["the README is saved", () => write("README.md")],
+  ["the README of a package is saved", () => write("packages/a/README.md")],
+  ["a file that the manual links to is saved", () => write("deploy/prometheus/rules.test.yml")],
   ["the lockfile changes", () => write("pnpm-lock.yaml")],
   ["the programs are removed", () => rmSync(join(root, "dist"), { recursive: true })],
 ])("joins the programs again, once, after %s", (_, change) => {
@@ -44,8 +48,8 @@ it.each([
   expect([joinsAgain(), joinsAgain()]).toEqual([true, false]);
 });
 
-it("leaves the programs alone after a change of tests, texts and built libraries", () => {
-  for (const file of ["src/a.test.ts", "README.md", "dist/index.js", ".turbo/log"])
+it("leaves the programs alone after a change of tests, changelogs and built libraries", () => {
+  for (const file of ["src/a.test.ts", "CHANGELOG.md", "dist/index.js", ".turbo/log"])
     write(`packages/a/${file}`);
   expect(joinsAgain()).toBe(false);
 });

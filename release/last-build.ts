@@ -5,10 +5,19 @@ import { dirname, join } from "node:path";
 
 const root = join(import.meta.dirname, "..");
 const record = join(root, "node_modules/.cache/last-build");
-const sources = ["release", "packages", "apps", "package.json", "pnpm-lock.yaml", "tsconfig.base.json"];
+const manual = ["README.md", "LICENSE", "docs", "deploy"];
+const sources = [
+  "release",
+  "packages",
+  "apps",
+  "package.json",
+  "pnpm-lock.yaml",
+  "tsconfig.base.json",
+  ...manual,
+];
 const results = ["dist", "apps/cli/dist", "apps/health-server/dist", "apps/node-agent/dist"];
 /** Names that do not reach the programs. */
-const noSource = /^(?:\..*|node_modules|dist|testdata)$|\.test\.|\.md$/;
+const noSource = /^(?:\..*|node_modules|dist|testdata|CHANGELOG\.md)$|\.test\.(?!yml$)/;
 
 /** Joins the programs in `dist/` anew where they are not those of today's sources. */
 export function keepProgramsCurrent(): void {

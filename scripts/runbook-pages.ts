@@ -39,9 +39,9 @@ function listPage(): GeneratedPage {
       "# Faults and their runbooks",
       source,
       "A fault says what is wrong with one thing. `critical` needs a person now, `warning` needs one this week, `info` needs nobody. Each kind has a page that says how to confirm it and what to do. Every health-server serves the same pages at `/runbooks/KIND`.",
-      "A check can report a fault with another severity or a more exact action than its page. Your own checks report faults of the kind `custom:NAME`.",
+      "A check can report a fault with another severity or a more exact action than its page. Your own [checks](../custom-checks.md) and [rules](../rules.md) report faults of the kind `custom:NAME`.",
       "A check looks again before a fault counts, as its page says. Until then the fault has the severity `info`. What the kernel or a driver reports itself, such as Xid 79, counts at once and is an alert after the time of its severity: 10 s for `critical`, 60 s for `warning`. A fault that comes for the third time within 10 minutes counts at once too, and is an alert at once, unless it is of a kind that comes and goes with the load.",
-      "A fault becomes an alert when it has been there for the time in the third column. A break starts this time anew. For a node that does not answer, the time begins when the servers agree that it is down.",
+      'A fault becomes an alert when it has been there for the time under "alert after". A break starts this time anew. For a node that does not answer, the time begins when the servers agree that it is down.',
       ...tables,
     ].join("\n\n")}\n`,
   };

@@ -38,7 +38,8 @@ function hashes(): ReadonlyMap<string, string> {
 it.each([
   ["packages/protocol/src/new.ts", ["orchestrator#test", "health-server#test", "scorer#build"], []],
   ["packages/probes/fixtures/new.xml", ["node-agent#test", "local#test"], ["scorer#test"]],
-  ["packages/mesh/README.md", ["mesh#test"], ["overview#test"]],
+  ["packages/mesh/README.md", ["mesh#test", "health-server#test"], ["overview#test"]],
+  ["docs/new.md", ["health-server#test"], ["node-agent#test"]],
   ["apps/health-server/src/new.ts", ["cli#test"], ["node-agent#test"]],
   ["release/new.ts", ["cli#test", "dashboard#build"], []],
 ])("after a change of %s, turbo runs %j again, and keeps the result of %j", (file, again, kept) => {

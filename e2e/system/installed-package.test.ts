@@ -64,8 +64,8 @@ function sizeOf(place: string): number {
 }
 
 describe("the package ringrift", () => {
-  it("needs no registry, no root and 6 MB, and runs server, agent, history, page and a daemon", async () => {
-    expect(statSync(tarball).size).toBeLessThanOrEqual(1e6);
+  it("needs no registry, no root and 6 MB, and runs server, agent, history, page, manual and a daemon", async () => {
+    expect(statSync(tarball).size).toBeLessThanOrEqual(1.3e6);
     expect(sizeOf(join(bin, "../lib/node_modules/ringrift"))).toBeLessThanOrEqual(5e6);
 
     const [port, agentPort] = [await freePort(), await freePort()];
@@ -98,6 +98,7 @@ describe("the package ringrift", () => {
 
     const first = await begin();
     expect(await (await fetch(`${server}/`)).text()).toContain("<title>");
+    expect((await fetch(`${server}/manual/install`)).status).toBe(200);
     expect(first.output()).toContain(`ssh -L ${port}:127.0.0.1:${port} ada@10.0.0.5`);
     await waitFor("the daemon's log", async () =>
       (await ask("logs", "greeter", "--server", `http://127.0.0.1:${agentPort}`)).includes("good morning")
@@ -188,7 +189,7 @@ describe("the package ringrift", () => {
           recursive: true,
           encoding: "utf8",
         })
-          .filter((name) => /\.(?:js|cjs|html)$/.test(name))
+          .filter((name) => /\.(?:js|cjs|html)$|^manual/.test(name))
           .map((name) => [
             name,
             readFileSync(join(programs, "../lib/node_modules/ringrift/dist", name), "utf8"),

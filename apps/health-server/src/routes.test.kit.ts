@@ -2,8 +2,9 @@ import { createEndpoints, createLoopWatchdog, type EndpointsApp } from "@ringrif
 import { HealthCheckResult } from "@ringrift/protocol";
 
 /** An app to which a test adds the routes that it is about. */
-export function createApp(): EndpointsApp {
+export function createApp({ readToken = null }: { readonly readToken?: string | null } = {}): EndpointsApp {
   return createEndpoints({
+    readToken,
     health: () => new HealthCheckResult({ status: "healthy" }),
     gates: () => [],
     metrics: async () => ({ contentType: "text/plain", blocks: [] }),

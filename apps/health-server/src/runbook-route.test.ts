@@ -25,6 +25,43 @@ it("A kind that is not known is answered with the list of all, and never as HTML
   const { status, html } = await ask("/runbooks/%3Cscript%3Ealert(1)%3C%2Fscript%3E");
   expect(status).toBe(404);
   expect(html).toContain("There is no runbook for <code>&lt;script&gt;alert(1)&lt;/script&gt;</code>.");
-  for (const kind of Object.keys(faultCatalog)) expect(html).toContain(`href="/runbooks/${kind}"`);
+  for (const kind of Object.keys(faultCatalog)) expect(html).toContain(`href="../runbooks/${kind}"`);
   expect((await ask("/runbooks/constructor")).status).toBe(404);
+});
+
+const manualLinks = async (kind: string): Promise<string[]> => {
+  const { html } = await ask(`/runbooks/${kind}`);
+  return [...html.matchAll(/<li><a href="\.\.\/manual\/([^"]+)"/g)].map(([, page = ""]) => page);
+};
+
+it.each(["custom:scratch-space", "custom%3Ascratch-space"])(
+  "The alert of a user's own check or rule has a page: %s",
+  async (kind) => {
+    const { status, html } = await ask(`/runbooks/${kind}`);
+    expect(status).toBe(200);
+    expect(html).toContain("<h1>Your own check or rule: scratch-space</h1>");
+    expect(await manualLinks(kind)).toEqual(["custom-checks", "rules", "alerts"]);
+  },
+);
+
+it.each(["custom:", "custom:x%60.%20Run%20%60reboot", "other:scratch"])(
+  "No check or rule can have the kind %s, so it has no page",
+  async (kind) => {
+    expect((await ask(`/runbooks/${kind}`)).status).toBe(404);
+  },
+);
+
+it.each([
+  ["gpu_lost", ["recovery", "checks", "alerts", "rules"]],
+  ["job_stuck", ["training", "alerts", "rules"]],
+  ["stage_overdue", ["pipeline", "alerts", "rules"]],
+  ["daemon_crash_loop", ["packages/daemon-supervisor", "alerts", "rules"]],
+  ["gpu_program_error", ["rules"]],
+])("The page of %s leads on to %j", async (kind, pages) => {
+  expect(await manualLinks(kind)).toEqual(pages);
+});
+
+it("A page of the manual that the text of a fault names is a link", async () => {
+  const { html } = await ask("/runbooks/job_may_be_stuck");
+  expect(html).toContain('<a href="../manual/training">docs/training.md</a>');
 });

@@ -23,6 +23,7 @@ import type { ServerConnection } from "./connect-server.ts";
 import { addDaemonOrders } from "./daemon-orders.ts";
 import { addHistoryRoute } from "./history-route.ts";
 import { addHttpSdRoute } from "./http-sd-route.ts";
+import { addManualRoutes } from "./manual/manual-route.ts";
 import { addOperatorDecisions } from "./operator-decisions.ts";
 import { addPage } from "./page-route.ts";
 import { addRetireRoutes } from "./retire-routes.ts";
@@ -96,6 +97,7 @@ export async function serveServer(
   addLiveRoute(app, overview);
   addApiRoutes(app, { version, publicUrl });
   addRunbookRoutes(app);
+  addManualRoutes(app);
   addHttpSdRoute(app, overview);
   addHistoryRoute(app, { store, lastHour, wallSeconds });
   addDaemonOrders(app, decisionParts);

@@ -66,12 +66,12 @@ const openPaths: ReadonlySet<string> = new Set([
   "/ringrift.py",
 ]);
 /**
- * Runbooks say nothing of the cluster, and people open them from a message on their phone. Trainers only report, and their
- * route has its own guard.
+ * Runbooks and the manual say nothing of the cluster, and people open them from a message on their phone. Trainers only
+ * report, and their route has its own guard.
  */
 const isOpen = (path: string, method: string): boolean =>
   openPaths.has(path) ||
-  /^\/runbooks(?:\/|$)/.test(path) ||
+  /^\/(?:runbooks|manual)(?:\/|$)/.test(path) ||
   (method === "POST" && path.startsWith("/v1/pipeline/"));
 
 /** The endpoints that server and agent have in common. Each adds its own routes to this app. */

@@ -52,7 +52,7 @@ const describedCalls = async (): Promise<{ readonly call: string; readonly opera
 it("describes every route of the server, and no other", async () => {
   const served = (apps[0]?.routes ?? [])
     .filter(({ method }) => method !== "ALL")
-    .map(({ method, path }) => `${method} ${path.replace(/:(\w+)/g, "{$1}")}`);
+    .map(({ method, path }) => `${method} ${path.replace(/:(\w+)(?:\{.*?\})?/g, "{$1}")}`);
   const described = (await describedCalls()).filter(({ operation }) => operation.servers === undefined);
   expect(described.map(({ call }) => call).toSorted()).toEqual([...new Set(served)].toSorted());
 });

@@ -9,8 +9,9 @@ import { Hono } from "hono";
 import { etag } from "hono/etag";
 import { composeDocument } from "./openapi.ts";
 import type { ApiDocument } from "./openapi-document.ts";
-import { plainPageHeaders } from "./plain-page.ts";
+import type { PlainPage } from "./plain-page.ts";
 import { referencePage } from "./reference-page.ts";
+import { sendPage } from "./send-page.ts";
 
 /** Adds the description of all routes. It is made at the first request. */
 export function addApiRoutes(
@@ -19,7 +20,7 @@ export function addApiRoutes(
 ): void {
   let document: ApiDocument | undefined;
   let text: string | undefined;
-  let page = { url: "", html: "" };
+  let shown: { readonly url: string; readonly page: PlainPage } | undefined;
   const description = (): ApiDocument => {
     document ??= composeDocument([...describedRoutes(app), ...agentRoutes()], version);
     return document;
@@ -31,8 +32,8 @@ export function addApiRoutes(
     answers: { 200: { meaning: "A page without any script.", texts: ["text/html"] } },
     handle: (_, context) => {
       const url = (publicUrl ?? new URL(context.req.url).origin).replace(/\/$/, "");
-      if (page.url !== url) page = { url, html: referencePage(description(), url) };
-      return context.html(page.html, 200, plainPageHeaders);
+      if (shown?.url !== url) shown = { url, page: referencePage(description(), url) };
+      return sendPage(context, shown.page);
     },
   });
   addRoute("GET /openapi.json", {

@@ -31,7 +31,7 @@ const aboutToken =
 export function composeDocument(routes: readonly DescribedRoute[], version: string): ApiDocument {
   const paths: Record<string, Record<string, ApiOperation>> = {};
   for (const { call, part, facts } of routes) {
-    const [method = "", path = ""] = call.replace(/:(\w+)/g, "{$1}").split(" ");
+    const [method = "", path = ""] = call.replace(/:(\w+)(?:\{.*?\})?/g, "{$1}").split(" ");
     paths[path] = { ...paths[path], [method.toLowerCase()]: operation(`${method} ${path}`, part, facts) };
   }
   return {

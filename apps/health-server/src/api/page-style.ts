@@ -1,21 +1,96 @@
 // core: pure
+
+/** The colours are those of the live page, in `apps/dashboard/src/page/styles/1-base.css`. */
 export const pageStyle = `
-:root{color-scheme:light dark;--bg:#f6f7f9;--card:#fff;--ink:#16202b;--dim:#5d6b7a;--line:#e1e6ec;--code:#eef1f5;--link:#0b5cad;--get:#127a4b;--post:#a15c00;--delete:#b3261e}
-@media (prefers-color-scheme:dark){:root{--bg:#0f141a;--card:#181f27;--ink:#e8edf2;--dim:#98a6b5;--line:#2a3440;--code:#232d38;--link:#7db8f5;--get:#4cc38a;--post:#f0b155;--delete:#ff7b72}}
-*{box-sizing:border-box}html{scroll-padding-top:16px}body{margin:0;background:var(--bg);color:var(--ink);font:15px/1.5 system-ui,sans-serif}
-a{color:var(--link);text-decoration:none}a:hover{text-decoration:underline}.dim{color:var(--dim)}
-code{font:13px/1.5 ui-monospace,SFMono-Regular,Menlo,Consolas,monospace}p code,dd code,td:last-child code{background:var(--code);border-radius:4px;padding:1px 4px}
-pre{background:var(--code);border-radius:8px;padding:12px 14px;white-space:pre-wrap;overflow-wrap:anywhere;margin:6px 0 16px}
-nav{padding:10px 16px;border-bottom:1px solid var(--line);display:flex;flex-wrap:wrap;gap:4px 16px}nav h2{font-size:14px;margin:0}nav h2 a{color:var(--dim)}
-nav ul{display:none;list-style:none;margin:4px 0 18px;padding:0}nav li{padding:2px 0}nav li a{color:inherit}nav b{font-size:11px;display:inline-block;min-width:50px}
-main{padding:24px 16px 64px;max-width:960px;min-width:0}h1{font-size:28px;line-height:1.2;margin:0}header p{margin:6px 0 20px}
-section>h2{font-size:21px;margin:40px 0 8px}h3{font-size:16px;margin:0 0 6px;font-weight:600}h3 a{color:inherit}h3 code{font-size:15px;font-weight:600}
-h4{font-size:13px;color:var(--dim);margin:16px 0 4px;font-weight:600}article{background:var(--card);border:1px solid var(--line);border-radius:10px;padding:16px 18px;margin:14px 0}
-article p{margin:0 0 8px}article:target{border-color:var(--link)}.get{color:var(--get)}.post{color:var(--post)}.delete{color:var(--delete)}
-.mark{font-size:12px;font-weight:400;color:var(--dim);border:1px solid var(--line);border-radius:99px;padding:1px 8px;white-space:nowrap}
-dl{display:grid;grid-template-columns:auto 1fr;gap:2px 12px;margin:0}dt{font-weight:600;font-variant-numeric:tabular-nums}dd{margin:0}.s2{color:var(--get)}.s4,.s5{color:var(--dim)}
-table{width:100%;border-collapse:collapse;margin-top:8px;table-layout:fixed}td{padding:6px 12px 6px 0;border-top:1px solid var(--line);vertical-align:top;overflow-wrap:anywhere}
-td:first-child{width:32%}td:nth-child(2){width:26%;font-size:13px}
-@media (max-width:640px){td,td:first-child,td:nth-child(2){display:block;width:auto;border:0;padding:0}tr{display:block;border-top:1px solid var(--line);padding:7px 0}}
-@media (min-width:1000px){body{display:grid;grid-template-columns:330px 1fr}nav{display:block;position:sticky;top:0;height:100vh;overflow-y:auto;border:0;border-right:1px solid var(--line);padding:24px 20px}nav ul{display:block}main{padding:32px 40px 80px}}
+:root{color-scheme:light dark;--page:#eceff0;--card:#fcfdfd;--text:#0e181c;--dim:#51616a;--line:#d5dde0;--soft:#e9eeef;--pen:#0a6489;--ok:#0b7048;--warning:#8a5200;--critical:#bd2a20;--warn-soft:#f8efdf}
+@media (prefers-color-scheme:dark){:root{--page:#090d0f;--card:#11171a;--text:#e4ecef;--dim:#94a5ad;--line:#253138;--soft:#1a2328;--pen:#6ccbf0;--ok:#4cc796;--warning:#efb155;--critical:#ff8278;--warn-soft:#271e10}}
+*{box-sizing:border-box}
+html{scroll-padding-top:16px}
+body{margin:0;background:var(--page);color:var(--text);font:16px/1.55 system-ui,sans-serif;overflow-wrap:break-word;text-size-adjust:100%}
+a{color:inherit;text-underline-offset:3px;text-decoration-color:color-mix(in srgb,var(--dim) 75%,transparent)}
+a:hover{text-decoration-color:currentcolor}
+:focus-visible{outline:2px solid var(--pen);outline-offset:2px}
+b,strong{font-weight:600}
+.dim,.crumb,.s4,.s5{color:var(--dim)}.get,.s2{color:var(--ok)}.post{color:var(--warning)}.delete{color:var(--critical)}
+
+.top{display:flex;gap:16px;height:56px;padding:0 24px;background:var(--card);border-bottom:1px solid var(--line)}
+.top nav{display:flex}
+.top a{display:flex;align-items:center;text-decoration:none;white-space:nowrap;outline-offset:-4px}
+.name{font-weight:650}
+.top nav a{padding:0 11px;border:solid transparent;border-width:2px 0;color:var(--dim);font-size:14px;font-weight:500}
+.top nav a:hover,.top nav [aria-current]{color:var(--text)}
+.top nav [aria-current]{border-bottom-color:var(--text)}
+.sheet,footer{max-width:1320px;margin:auto}
+.sheet{display:grid;grid-template-columns:minmax(0,1fr) 264px;gap:24px;align-items:start;padding:24px 24px 0}
+main{padding:28px 36px;background:var(--card);border:1px solid var(--line);border-radius:10px}
+main:only-child{grid-column:1/-1}
+.side{position:sticky;top:0;max-height:100vh;overflow-y:auto;padding:12px 4px;font-size:14px}
+.side h2{margin:18px 0 4px;font-size:14px}
+.side ul{margin:0;padding:0;list-style:none}
+.side a{display:block;padding:4px 0;text-decoration:none}
+.side li a{color:var(--dim)}
+.side li a:hover,.side li [aria-current]{color:var(--text)}
+.side [aria-current]{font-weight:600}
+.side b{display:inline-block;min-width:50px;font-size:11px}
+.side code,h1 code,h3 code,pre code,a code,td:first-child code{padding:0;background:none}
+.jump{display:none}
+footer{display:flex;flex-wrap:wrap;gap:0 18px;padding:4px 24px 24px;color:var(--dim);font-size:13px}
+footer a{display:flex;align-items:center;min-height:44px}
+
+h1,h2,h3,h4{font-weight:650;line-height:1.25}
+h1{margin:0 0 16px;font-size:34px;line-height:1.12;letter-spacing:-.022em}
+h2{margin:36px 0 8px;font-size:21px}
+h3{margin:24px 0 6px;font-size:17px}
+h3 a{text-decoration:none}
+h4{margin:16px 0 4px;color:var(--dim);font-size:14px}
+p,ul,ol{max-width:46em;margin:0 0 14px}
+ul,ol{padding-left:22px}
+li{margin:4px 0}
+blockquote{margin:0;padding-left:14px;border-left:3px solid var(--line)}
+img{max-width:100%;border:1px solid var(--line);border-radius:7px}
+.crumb{margin-bottom:8px;font-size:14px}
+.say{padding:10px 16px;border:1px solid color-mix(in srgb,var(--warning) 35%,transparent);border-radius:10px;background:var(--warn-soft)}
+code{padding:1px 5px;border-radius:4px;background:var(--soft);font:.875em ui-monospace,monospace}
+pre{margin:0 0 16px;padding:12px 14px;overflow-x:auto;border-radius:7px;background:var(--soft);font:15px/1.4 ui-monospace,monospace}
+.scroll{margin-bottom:16px;overflow-x:auto}
+table{width:100%;border-collapse:collapse;font-size:14px}
+th{color:var(--dim);font-size:12px;font-weight:500;text-align:left}
+td,th{padding:8px 14px 8px 0;vertical-align:top}
+tbody tr{border-top:1px solid var(--line)}
+
+.runbook h2{margin:24px 0 4px;font-size:17px}
+.runbook h1{margin-bottom:6px}
+article{margin-top:20px;border-top:1px solid var(--line)}
+article:target h3{text-decoration:underline}
+article table{table-layout:fixed}
+article td:first-child{width:32%}
+article td:nth-child(2){width:26%}
+.mark{padding:1px 8px;border:1px solid var(--line);border-radius:99px;color:var(--dim);font-size:12px;font-weight:400;white-space:nowrap}
+dl{display:grid;grid-template-columns:auto minmax(0,1fr);gap:2px 12px;margin:0}
+dt{font-weight:600;font-variant-numeric:tabular-nums}
+dd{margin:0}
+
+@media (max-width:1000px){
+.sheet{display:block}
+.side{position:static;max-height:none;padding:0 16px}
+.side a{padding:11px 0}
+.jump:not(:has(+.runbook)){display:block;float:right;margin:-11px 0 -11px 12px;padding:11px 0;color:var(--dim);font-size:14px}
+}
+@media (max-width:720px){
+.top{height:52px;padding:0 4px}
+.top nav,.top nav a{flex:auto;justify-content:center}
+.top .name,thead{display:none}
+.sheet{padding:0}
+main{padding:18px 16px;border-width:0 0 1px;border-radius:0}
+footer{padding-inline:16px}
+h1{font-size:25px}
+h2{font-size:19px}
+table{font-size:15px}
+table,tbody,tr,td{display:block}
+tr{padding:10px 0}
+tbody tr td:nth-child(n){width:auto;padding:0}
+td:first-child{font-weight:600}
+td:empty{display:none}
+td[data-name]::before{content:attr(data-name) ": ";color:var(--dim)}
+}
 `;

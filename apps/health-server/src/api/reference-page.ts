@@ -1,10 +1,10 @@
 // core: pure
 import type { ApiDocument, ApiOperation, ApiResponse, JsonSchema } from "./openapi-document.ts";
-import { escapeHtml, inline, plainPage, prose } from "./plain-page.ts";
+import { escapeHtml, inline, type PlainPage, prose } from "./plain-page.ts";
 import { type SchemaField, schemaFields, typeText } from "./schema-fields.ts";
 
 /** The API description as one page for people, without any script. @param url where the reader finds this server */
-export function referencePage(document: ApiDocument, url: string): string {
+export function referencePage(document: ApiDocument, url: string): PlainPage {
   const { info, tags, components } = document;
   const operations = Object.entries(document.paths).flatMap(([path, methods]) =>
     Object.entries(methods).map(([method, operation]) => ({
@@ -25,7 +25,7 @@ export function referencePage(document: ApiDocument, url: string): string {
     ({ name, description, operations: own }) =>
       `<section><h2 id="${anchor(name)}">${capital(name)}</h2>${prose(description)}${own.map(({ call, operation }) => operationPart(call, operation, components.schemas)).join("")}</section>`,
   );
-  const main = `<header><h1>${escapeHtml(info.title)}</h1><p class="dim">Version ${escapeHtml(info.version)} · <a href="/openapi.json">openapi.json</a> · <a href="/">live page</a></p></header>
+  const main = `<header><h1>${escapeHtml(info.title)}</h1><p class="dim">Version ${escapeHtml(info.version)} · <a href="/openapi.json">openapi.json</a></p></header>
 ${prose(info.description)}
 <section><h2 id="examples">Try it</h2>${examples(url)}</section>
 <section><h2 id="token">Who may call</h2>${Object.values(components.securitySchemes)
@@ -34,8 +34,8 @@ ${prose(info.description)}
 ${sections.join("\n")}
 <section><h2 id="shapes">Shapes</h2><p>Parts that several answers have in common.</p>
 ${shapes.map((name) => shapePart(name, components.schemas[name] ?? {})).join("")}</section>`;
-  const nav = `<nav aria-label="Calls">${contents.join("")}<h2><a href="#shapes">Shapes</a></h2></nav>`;
-  return plainPage({ title: info.title, nav, main });
+  const nav = `${contents.join("")}<h2><a href="#shapes">Shapes</a></h2>`;
+  return { title: info.title, nav, main };
 }
 
 function examples(url: string): string {
@@ -48,7 +48,10 @@ function examples(url: string): string {
     ],
   ];
   return list
-    .map(([what, command]) => `<p>${escapeHtml(what)}</p><pre><code>${escapeHtml(command)}</code></pre>`)
+    .map(
+      ([what, command]) =>
+        `<p>${escapeHtml(what)}</p><pre tabindex="0"><code>${escapeHtml(command)}</code></pre>`,
+    )
     .join("");
 }
 

@@ -1,0 +1,114 @@
+import { createHash } from "node:crypto";
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { faultCatalog } from "@ringrift/protocol";
+import { beforeAll, expect, it } from "vitest";
+import { addApiRoutes } from "../api/api-routes.ts";
+import { pageStyle } from "../api/page-style.ts";
+import { addPage } from "../page-route.ts";
+import { createApp } from "../routes.test.kit.ts";
+import { addRunbookRoutes } from "../runbook-route.ts";
+import { addManualRoutes } from "./manual-route.ts";
+
+const repository = join(import.meta.dirname, "../../../..");
+/** Readers have no token, and come through a proxy that adds a path. */
+const proxy = "http://127.0.0.1/health/";
+const app = createApp({ readToken: "a-token-that-no-reader-has" });
+addPage(app, { servers: [] });
+addApiRoutes(app, { version: "1.2.3", publicUrl: null });
+addRunbookRoutes(app);
+addManualRoutes(app);
+
+async function ask(path: string) {
+  const answer = await app.request(`http://127.0.0.1/${path}`);
+  const body = Buffer.from(await answer.arrayBuffer());
+  const isPage = answer.headers.get("content-type")?.startsWith("text/html") === true && path !== "";
+  return { status: answer.status, headers: answer.headers, body, html: isPage ? body.toString() : "" };
+}
+
+const reached = new Map<string, Awaited<ReturnType<typeof ask>>>();
+const deadLinks: string[] = [];
+
+/** @returns what is wrong with a link; null for nothing */
+async function follow(from: string, link: string): Promise<string | null> {
+  const [address = "", anchor] = new URL(link, proxy + from).href.split("#");
+  if (!address.startsWith(proxy)) return "leaves the server";
+  const path = address.slice(proxy.length);
+  const target = reached.get(path) ?? (await ask(path));
+  reached.set(path, target);
+  if (target.status !== 200 && !link.startsWith("#")) return `gives ${target.status}`;
+  const hasAnchor = anchor === undefined || target.html.includes(` id="${decodeURIComponent(anchor)}"`);
+  return hasAnchor ? null : "has no such anchor";
+}
+
+beforeAll(async () => {
+  for (const path of ["manual", "manual/", "manual/no/such/page", "runbooks/none", "runbooks/custom:scratch"])
+    reached.set(path, await ask(path));
+  for (const [from, { html }] of reached)
+    for (const [, link = ""] of html.matchAll(/ (?:href(?!="(?:https:|data:))|src)="([^"]*)"/g)) {
+      const wrong = await follow(from, link);
+      if (wrong !== null) deadLinks.push(`${from}: ${link} ${wrong}`);
+    }
+});
+
+it("has every page, anchor and picture that a page links to, without a token and behind a proxy", () => {
+  expect(deadLinks).toEqual([]);
+});
+
+it("leads from its start page to every file of docs/, and to the runbook of each fault", () => {
+  const written = readdirSync(join(repository, "docs"), { recursive: true, encoding: "utf8" })
+    .filter((name) => name.endsWith(".md") && !name.startsWith("runbooks/"))
+    .map((name) => `manual/${name.replace(/(?:\/README)?\.md$/, "")}`);
+  const runbooks = Object.keys(faultCatalog).map((kind) => `runbooks/${kind}`);
+  const others = ["manual/about", "manual/apps/node-agent", "manual/packages/daemon-supervisor"];
+  expect([...written, ...runbooks, ...others].filter((path) => !reached.has(path))).toEqual([]);
+});
+
+it("gives each page one title, a way to the live page, a foot with the manual, and only its own style", () => {
+  for (const [path, { html, headers }] of reached) {
+    if (html === "") continue;
+    expect(html.match(/<h1[ >]/g), path).toHaveLength(1);
+    expect(html, path).toMatch(/<footer>.*>Live page<.*>Manual<.*<\/footer>/);
+    expect(html, path).not.toMatch(/<script| style="/);
+    const style = createHash("sha256").update(/<style>(.*)<\/style>/s.exec(html)?.[1] ?? "");
+    expect(headers.get("content-security-policy"), path).toContain(
+      `default-src 'none'; style-src 'sha256-${style.digest("base64")}'; img-src 'self' data:;`,
+    );
+  }
+});
+
+it.each([
+  ["live-page.png", "docs/live-page.png", "image/png"],
+  ["deploy/prometheus/alertmanager.yml", "deploy/prometheus/alertmanager.yml", "text/plain"],
+])("gives %s as it is in the repository", async (path, file, type) => {
+  const { headers, body } = await ask(`manual/${path}`);
+  expect(headers.get("content-type")).toContain(type);
+  expect(body.equals(readFileSync(join(repository, file)))).toBe(true);
+});
+
+it("finds a page by the name of its file too", async () => {
+  expect((await ask("manual/training.md")).html).toBe((await ask("manual/training")).html);
+});
+
+it.each(["%3Cb%3Ebold", "..%2Fpackage.json", "constructor"])(
+  "answers /manual/%s with the list of its pages",
+  async (name) => {
+    const { status, html } = await ask(`manual/${name}`);
+    expect(status).toBe(404);
+    expect(html).toContain("The manual has no page");
+    expect(html).toContain('href="../manual/install"');
+    expect(html).not.toContain("<b>bold");
+  },
+);
+
+it("opens no other path to a reader without the token", async () => {
+  for (const path of ["manuals", "manual/../status"]) expect((await ask(path)).status).toBe(401);
+});
+
+it("has the colours of the live page, light and dark", () => {
+  const colours = (style: string): string[] => style.replaceAll(" ", "").match(/--[\w-]+:#\w+/g) ?? [];
+  const live = readFileSync(join(repository, "apps/dashboard/src/page/styles/1-base.css"), "utf8");
+  expect(colours(pageStyle)).toEqual(
+    colours(live).filter((one) => pageStyle.includes(one.replace(/#.*/, ""))),
+  );
+});

@@ -1,0 +1,40 @@
+import { execFile } from "node:child_process";
+import { readFile } from "node:fs/promises";
+import { promisify } from "node:util";
+
+export interface ManualPage {
+  readonly title: string;
+  readonly sections: readonly { readonly id: string; readonly text: string }[];
+  /** Its links begin at the root of the server. */
+  readonly html: string;
+}
+
+/** A file that people copy, or a picture. */
+export type ManualFile = { readonly text: string } | { readonly type: string; readonly base64: string };
+
+/** What `release/manual` makes of the Markdown files, by path on the server. */
+export interface Manual {
+  readonly pages: Readonly<Record<string, ManualPage> & Record<"/manual" | "/runbooks", ManualPage>>;
+  readonly files: Readonly<Record<string, ManualFile>>;
+}
+
+let manual: Promise<Manual> | undefined;
+
+/** It is read for its first reader, so that a server starts without it. After a failure, the next call tries again. */
+export function readManual(): Promise<Manual> {
+  manual ??= manualText()
+    .then((text): Manual => JSON.parse(text))
+    .catch((error: unknown) => {
+      manual = undefined;
+      throw error;
+    });
+  return manual;
+}
+
+/** The file beside the programs. Where the sources run as they are, it is made now. */
+async function manualText(): Promise<string> {
+  if (!import.meta.url.endsWith(".ts"))
+    return await readFile(new URL("manual.json", import.meta.url), "utf8");
+  const bundler = `${import.meta.dirname}/../../../../release/manual/manual-bundle.ts`;
+  return (await promisify(execFile)(process.execPath, [bundler], { maxBuffer: 50e6 })).stdout;
+}

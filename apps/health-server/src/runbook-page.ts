@@ -1,0 +1,88 @@
+// core: pure
+import { type FaultKind, faultCatalog, faultsByPart, type Runbook, runbookOf } from "@ringrift/protocol";
+import { escapeHtml, inline, type PlainPage } from "./api/plain-page.ts";
+
+/** Only what can be a name, since the page repeats it within its advice. */
+const ownKind = /^custom:([\w-]{1,50})$/;
+
+/** What the pages of the manual answer, to which runbooks lead on. */
+const questions = {
+  training: "How to find the rank that holds up a job",
+  pipeline: "How stages are watched",
+  "packages/daemon-supervisor": "How daemons are started and restarted",
+  "custom-checks": "How your own checks work",
+  rules: "How to change an alert, or write a rule of your own",
+  recovery: "How to drain a node, and how it comes back",
+  checks: "What each check reads",
+  alerts: "How to acknowledge or silence an alert",
+} as const;
+type NextPage = keyof typeof questions;
+
+/** The page of a kind of fault; null for a kind that this version does not know. */
+export function runbookPage(kind: string): PlainPage | null {
+  const name = ownKind.exec(kind)?.[1];
+  if (name !== undefined) return pageOf(kind, ownRunbook(name), ["custom-checks", "rules", "alerts"]);
+  if (!Object.hasOwn(faultCatalog, kind)) return null;
+  return pageOf(kind, runbookOf(kind as FaultKind), nextPages(kind as FaultKind));
+}
+
+/** Checks and rules share their kinds. The page is open to everybody, so it does not say which of them exist. */
+function ownRunbook(name: string): Runbook {
+  return {
+    title: `Your own check or rule: ${name}`,
+    parts: [
+      {
+        heading: "What it means",
+        text: "A check or an alert rule that was written for this cluster has found a fault.",
+      },
+      {
+        heading: "How to tell",
+        text: `\`ringrift node NODE\` shows what was found. If it lists the check \`custom.${name}\`, the fault comes from that check on the node. If not, it comes from the rule \`${name}\` in the rules file of the servers.`,
+      },
+      {
+        heading: "What to do",
+        text: "Do what the alert says. If it names no step, read the check or the rule, or ask the person who wrote it. A rule can name a step in its `action`.",
+      },
+    ],
+  };
+}
+
+function nextPages(kind: FaultKind): NextPage[] {
+  const { severity, action, stopsWork, lookAgainSeconds } = faultCatalog[kind];
+  const fits: Record<NextPage, boolean> = {
+    training: kind in (faultsByPart.Jobs ?? {}),
+    pipeline: kind.startsWith("stage_"),
+    "packages/daemon-supervisor": kind.startsWith("daemon_"),
+    "custom-checks": kind.startsWith("metric_file_"),
+    recovery: stopsWork === true || /\bdrain\b/i.test(action),
+    checks: lookAgainSeconds !== undefined,
+    alerts: severity !== "info",
+    rules: true,
+  };
+  return (Object.keys(fits) as NextPage[]).filter((page) => fits[page]);
+}
+
+function pageOf(kind: string, { title, parts }: Runbook, next: readonly NextPage[]): PlainPage {
+  const sections = parts.map(({ heading, text }) => `<h2>${heading}</h2><p>${linked(inline(text))}</p>`);
+  const links = next.map((page) => `<li><a href="/manual/${page}">${questions[page]}</a></li>`);
+  const main = `<div class="runbook"><p class="crumb"><a href="/runbooks">Runbooks</a></p>
+<h1>${escapeHtml(title)}</h1><p class="dim"><code>${escapeHtml(kind)}</code></p>
+${sections.join("\n")}
+<h2>In the manual</h2><ul>${links.join("")}</ul></div>`;
+  return { title, main, nav: relatedFaults(kind) };
+}
+
+/** The texts of faults name pages by their file, since terminals show them too. */
+function linked(html: string): string {
+  return html.replace(/(?<= )docs\/([a-z-]+)\.md\b/g, '<a href="/manual/$1">$&</a>');
+}
+
+function relatedFaults(kind: string): string {
+  const [part, faults] = Object.entries(faultsByPart).find(([, own]) => kind in own) ?? [];
+  if (faults === undefined) return "";
+  const links = Object.keys(faults).map(
+    (other) =>
+      `<li><a href="/runbooks/${other}"${other === kind ? ' aria-current="page"' : ""}>${runbookOf(other as FaultKind).title}</a></li>`,
+  );
+  return `<h2>More faults: ${part}</h2><ul>${links.join("")}</ul>`;
+}

@@ -1,0 +1,54 @@
+import type { Browser } from "playwright-core";
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { findFaults, looks, openForAxe } from "../src/axe.ts";
+import { openPage, startBrowser } from "../src/browser.ts";
+import { type Cluster, startCluster } from "../src/cluster.ts";
+import { waitFor } from "../src/program.ts";
+
+const phone = { viewport: { width: 390, height: 800 } };
+let browser: Browser;
+let cluster: Cluster;
+let url = "";
+
+beforeAll(async () => {
+  [browser, cluster] = await Promise.all([startBrowser(), startCluster({ servers: 1, agents: 0 })]);
+  url = cluster.servers[0]?.url ?? "";
+  await waitFor("the server", async () => (await cluster.servers[0]?.status()) ?? null);
+});
+afterAll(async () => {
+  await browser?.close();
+  await cluster?.stop();
+});
+
+it.each([
+  "manual",
+  "manual/about",
+  "manual/training",
+  "manual/settings",
+  "runbooks",
+  "runbooks/gpu_lost",
+  "runbooks/none",
+  "docs",
+])("/%s has no fault for axe and fits the screen, light and dark", async (path) => {
+  for (const look of looks) {
+    const page = await openForAxe(browser, `${url}/${path}`, look);
+    expect(await findFaults(page)).toEqual({ violations: [], wide: 0 });
+    await page.close();
+  }
+});
+
+it("leads on a phone from a runbook to the manual, its picture and the live page, without internet", async () => {
+  const { page, complaints, origins } = await openPage(browser, `${url}/runbooks/gpu_lost`, phone);
+  const advice = await page.getByRole("heading", { name: "What to do" }).boundingBox();
+  expect(advice?.y).toBeLessThan(phone.viewport.height);
+  await page.getByRole("link", { name: "How to drain a node" }).click();
+  await page.waitForURL(`${url}/manual/recovery`);
+  await page.getByRole("contentinfo").getByRole("link", { name: "Manual" }).click();
+  await page.getByRole("link", { name: "About RingRift Health" }).click();
+  await page.waitForURL(`${url}/manual/about`);
+  expect(await page.evaluate("document.images[0].naturalWidth")).toBeGreaterThan(0);
+  expect(complaints).toEqual([]);
+  await page.getByRole("banner").getByRole("link", { name: "Live page" }).click();
+  await page.waitForURL(`${url}/`);
+  expect([...origins]).toEqual([url]);
+});

@@ -1,0 +1,70 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { expect, it, onTestFinished } from "vitest";
+import { bundleManual } from "./manual-bundle.ts";
+
+/** The manual of a folder without git, and the HTML of its `docs/a.md`. */
+function manualWith(page: string, others: Readonly<Record<string, string>> = {}) {
+  const root = mkdtempSync(join(tmpdir(), "ringrift-manual-"));
+  onTestFinished(() => rmSync(root, { recursive: true }));
+  const readme =
+    "# Product\n\nInstall it.\n\n## Manual\n\n| page |\n| --- |\n| [First](docs/a.md) |\n\n## Licence\n";
+  for (const [name, text] of Object.entries({ "README.md": readme, "docs/a.md": page, ...others })) {
+    mkdirSync(dirname(join(root, name)), { recursive: true });
+    writeFileSync(join(root, name), text);
+  }
+  const manual = bundleManual(root);
+  return { ...manual, html: manual.pages["/manual/a"]?.html ?? "" };
+}
+
+it("begins with the README's list of pages, and not with how to install", () => {
+  const { html } = manualWith("# A").pages["/manual"];
+  expect(html).toContain('<a href="/manual/a">First</a>');
+  expect(html).not.toMatch(/Install it|Licence/);
+});
+
+it("gives headings the anchors that GitHub gives them", () => {
+  const { pages } = manualWith("# A\n## Slurm & `kubectl`: who's [next](#a)?\n## Again\n## Again");
+  expect(pages["/manual/a"]?.sections.map(({ id }) => id)).toEqual([
+    "slurm--kubectl-whos-next",
+    "again",
+    "again-1",
+  ]);
+});
+
+it("takes the pictures and files that links lead to, and no others", () => {
+  const { files, pages } = manualWith(
+    "# A\n![Shown](shown.png) [units](../deploy/units) [b](../packages/b#use)",
+    {
+      "docs/shown.png": "picture",
+      "docs/unused.png": "picture",
+      "deploy/units/a.service": "[Unit]",
+      "packages/b/README.md": "# B",
+      "packages/c/README.md": "# C",
+    },
+  );
+  expect(files).toEqual({
+    "/manual/shown.png": { type: "image/png", base64: btoa("picture") },
+    "/manual/deploy/units/a.service": { text: "[Unit]" },
+  });
+  expect(Object.keys(pages).filter((path) => path.includes("packages"))).toEqual(["/manual/packages/b"]);
+});
+
+it.each([
+  ["a link to a source file", "[the code](../packages/b/src/b.ts)", "the code"],
+  ["an address that is an example", "<http://127.0.0.1:8790/>", "http://127.0.0.1:8790/"],
+  ["a picture from the internet", "![badge](https://example.org/badge.png)", "badge"],
+  ["HTML", "Type <b>NAME</b>", "Type &lt;b&gt;NAME&lt;/b&gt;"],
+])("shows %s as plain text", (_, markdown, text) => {
+  expect(manualWith(markdown, { "packages/b/src/b.ts": "" }).html).toBe(`<p>${text}</p>\n`);
+});
+
+it("keeps a link to a file that is missing, so that the test of links finds it", () => {
+  expect(manualWith("[gone](gone.md)").html).toContain('href="/manual/gone"');
+});
+
+it("leaves out which script has written a page", () => {
+  const { html } = manualWith("Written by `scripts/generate-docs.ts` from `a/b.ts`. Read this.");
+  expect(html).toBe("<p>Read this.</p>\n");
+});

@@ -1,0 +1,71 @@
+import { readdirSync, readFileSync } from "node:fs";
+import { basename, dirname, extname, join } from "node:path";
+import type { Manual, ManualFile, ManualPage } from "../../apps/health-server/src/manual/manual.ts";
+import { markdownPage } from "./markdown-page.ts";
+import { type Place, pictureTypes, placeOf } from "./places.ts";
+
+/** The manual of a repository as its servers show it: all pages of `docs/`, and what their links lead to. */
+export function bundleManual(root: string = join(import.meta.dirname, "../..")): Manual {
+  const read = (source: string): string => readFileSync(join(root, source), "utf8");
+  // A loop over a Map also meets what is added meanwhile.
+  const wanted = new Map<string, Place>();
+  const want = (source: string): string | null => {
+    const place = placeOf(root, source);
+    if (place !== null) wanted.set(place.path, place);
+    return place?.path ?? null;
+  };
+  const pageIn = (folder: string, markdown: string): ManualPage =>
+    markdownPage(markdown, (link) => {
+      if (/^(?:https?:|mailto:|#)/.test(link)) return link;
+      const [file = "", anchor] = link.split("#");
+      const path = want(join(folder, decodeURI(file)).replace(/\/$/, ""));
+      return path === null || anchor === undefined ? path : `${path}#${anchor}`;
+    });
+  const folderText = (folder: string): string => {
+    const links = namesIn(join(root, folder)).map((name) => {
+      const title = name.endsWith(".md") ? /^# (.+)/.exec(read(join(folder, name)))?.[1] : undefined;
+      return `- [${title ?? name}](${encodeURI(name)})`;
+    });
+    const name = basename(folder);
+    return `# ${folder.startsWith("docs/") ? name.charAt(0).toUpperCase() + name.slice(1) : folder}\n\n${links.join("\n")}`;
+  };
+
+  const pages: Record<string, ManualPage> = { "/manual": pageIn(".", startText(read("README.md"))) };
+  const files: Record<string, ManualFile> = {};
+  for (const name of namesIn(join(root, "docs"))) if (name.endsWith(".md")) want(`docs/${name}`);
+  for (const { source, path, form } of wanted.values()) {
+    if (form === "page") pages[path] = pageIn(dirname(source), read(source));
+    if (form === "folder") pages[path] = pageIn(source, folderText(source));
+    if (form === "text") files[path] = { text: read(source) };
+    if (form === "picture")
+      files[path] = {
+        type: pictureTypes[extname(source)] ?? "",
+        base64: readFileSync(join(root, source), "base64"),
+      };
+  }
+  // The start page links to the list of runbooks.
+  return { pages: pages as Manual["pages"], files };
+}
+
+function namesIn(folder: string): string[] {
+  return readdirSync(folder)
+    .filter((name) => !name.startsWith("."))
+    .sort();
+}
+
+/** The README begins with how to get the programs. Whoever reads this has them, and needs its table of pages. */
+function startText(readme: string): string {
+  const contents = /^## Manual\n[^#]*?((?:^\|.*\n)+)/m.exec(readme)?.[1];
+  if (contents === undefined)
+    throw new Error('README.md has no table below "## Manual". The start page of the manual is made of it.');
+  return `# Manual
+
+Do you have an alert? Its [runbook](docs/runbooks) says what it means and what to do.
+
+${contents}
+[About RingRift Health](README.md) says how it works, what its limits are, and which packages it has.
+`;
+}
+
+// A server that runs from its sources reads this output.
+if (import.meta.main) process.stdout.write(JSON.stringify(bundleManual()));
