@@ -31,6 +31,11 @@ describe("the words of a message", () => {
     }
   });
 
+  it("lead to a runbook also for a user's own check or rule", () => {
+    const { links } = composeMessage(notification({ kind: "custom:scratch" }), "new", context);
+    expect(links.at(-1)?.url).toBe("https://health.example.org/runbooks/custom%3Ascratch");
+  });
+
   it("name the date of a fault that is older than a day", () => {
     const { title } = composeMessage(notification({ since: began - 2 * 86_400 }), "new", context);
     expect(title).toContain("since 16 Dec, 02:14");

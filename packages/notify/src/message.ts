@@ -219,12 +219,8 @@ function linksOf(
     node === null
       ? { text: `Alert ${id}`, url: `${page}/#/alerts` }
       : { text: `Node ${node}`, url: `${page}/#/nodes/${encodeURIComponent(node)}` };
-  // A user's own rules and checks have no page.
-  const hasRunbook = !isOver && !kind.includes(":");
-  return [
-    where,
-    ...(hasRunbook ? [{ text: "What to do, step by step", url: `${page}/runbooks/${kind}` }] : []),
-  ];
+  const runbook = { text: "What to do, step by step", url: `${page}/runbooks/${encodeURIComponent(kind)}` };
+  return isOver ? [where] : [where, runbook];
 }
 
 /** "02:14", and with its date when that was not in the last day. */

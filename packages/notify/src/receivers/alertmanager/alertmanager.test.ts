@@ -7,6 +7,7 @@ import { alertmanager } from "./alertmanager.ts";
 
 interface Taken {
   readonly labels: { readonly alertname: string; readonly severity: string; readonly node?: string };
+  readonly annotations: { readonly runbook_url?: string };
   readonly endsAt: string;
 }
 
@@ -58,4 +59,12 @@ it("a refused request holds up no further alerts", async () => {
   const alerts = Array.from({ length: 1500 }, (_, index) => alert(`gpu-${index}`));
   await expect(keep(receiver, began, alerts)).rejects.toThrow("400");
   expect(requests.map(({ length }) => length)).toEqual([1000, 501]);
+});
+
+it("the alert of a user's own check or rule has a runbook", async () => {
+  const { receiver, requests } = await start();
+  const alerts = [alert("gpu-03", { kind: "custom:scratch" })];
+  await receiver.keep?.({ ...context, alerts, wallSeconds: began }, AbortSignal.timeout(30_000));
+  const sent = requests[0]?.find(({ labels }) => labels.node === "gpu-03");
+  expect(sent?.annotations.runbook_url).toBe("https://health.example.org/runbooks/custom%3Ascratch");
 });

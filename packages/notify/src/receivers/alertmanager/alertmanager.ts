@@ -118,7 +118,7 @@ function alertOf(alert: ListedAlert, { cluster, pageUrl, wallSeconds }: AlertLis
       summary: node === null ? summary : `${node}: ${summary}`,
       description: [evidence ?? "", action].filter((text) => text !== "").join("\n"),
       alert_id: alert.id,
-      ...(page === null || kind.includes(":") ? {} : { runbook_url: `${page}/runbooks/${kind}` }),
+      ...(page === null ? {} : { runbook_url: `${page}/runbooks/${encodeURIComponent(kind)}` }),
     },
     startsAt: isoTime(since),
     endsAt: isoTime(state === "resolved" ? ended : wallSeconds + keptSeconds),
