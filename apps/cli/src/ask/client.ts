@@ -53,6 +53,18 @@ export async function deleteJson(path: string, options: ClientOptions): Promise<
   return await askJson(path, options, { method: "DELETE" });
 }
 
+/** False also where the program does not answer. */
+export async function hasPage(path: string, options: ClientOptions): Promise<boolean> {
+  const url = new URL(path, options.server);
+  try {
+    const answer = await ask(url, options, { method: "GET" }, AbortSignal.timeout(options.timeoutMs));
+    await textOf(url, options, answer);
+    return isGood(answer.status);
+  } catch {
+    return false;
+  }
+}
+
 async function askJson(path: string, options: ClientOptions, question: Question): Promise<unknown> {
   const url = new URL(path, options.server);
   const answer = await ask(url, options, question, AbortSignal.timeout(options.timeoutMs));

@@ -1,6 +1,7 @@
 import { nodeDetailSchema } from "@ringrift/protocol";
 import type { Command } from "commander";
 import { getAnswer } from "../ask/client.ts";
+import { runbookAddresses } from "../ask/runbook-addresses.ts";
 import { type CommandLine, examples } from "../command-line.ts";
 import { nodeScreen } from "../screens/node-screen.ts";
 
@@ -12,7 +13,13 @@ export function addNode(program: Command, line: CommandLine): void {
     .addHelpText("after", examples("ringrift node gpu-7"))
     .action(async (id: string, { all = false }: { readonly all?: boolean }) => {
       const path = `/v1/nodes/${encodeURIComponent(id)}`;
-      const { value } = await line.ask((server) => getAnswer(path, nodeDetailSchema, server));
-      line.print({ json: value, screen: nodeScreen(value, all) });
+      const {
+        value: { detail, asked },
+      } = await line.ask(async (server) => ({
+        detail: await getAnswer(path, nodeDetailSchema, server),
+        asked: server,
+      }));
+      const runbooks = line.asJson ? [] : await runbookAddresses(detail.node.faults, asked);
+      line.print({ json: detail, screen: nodeScreen(detail, all, runbooks) });
     });
 }

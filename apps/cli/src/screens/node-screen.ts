@@ -19,8 +19,13 @@ import { age, dateTime, glyphs, megabytes, stateWord, table, tint, wrap } from "
  * The screen of `ringrift node ID`: what is wrong and what to do, its GPUs with their work, and the checks that found something, the worst first.
  *
  * @param all Also the other checks, each process on a GPU, and the GPUs' bus ids and names.
+ * @param runbooks Addresses. They are not wrapped, so that a terminal can open them.
  */
-export function nodeScreen({ node, drain }: Pick<NodeDetail, "node" | "drain">, all: boolean): string {
+export function nodeScreen(
+  { node, drain }: Pick<NodeDetail, "node" | "drain">,
+  all: boolean,
+  runbooks: readonly string[] = [],
+): string {
   const isAway = isDisconnected(node);
   const others = node.checks.filter(
     ({ state }) => isAway || state === "healthy" || state === "not_applicable",
@@ -34,6 +39,7 @@ export function nodeScreen({ node, drain }: Pick<NodeDetail, "node" | "drain">, 
     joinGpuFaults(node.faults, node.gpus?.length ?? null)
       .map((fault) => faultText(fault))
       .join("\n"),
+    runbooks.map((address) => `Runbook: ${address}`).join("\n"),
     gpusText(node, all),
     workText(node, all),
     checksText(checks),
