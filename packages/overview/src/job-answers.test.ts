@@ -121,6 +121,23 @@ it("says of a silent job how to see its steps, and that it has ended as soon as 
   expect(host.overview.job("4711")?.ranks).toMatchObject([{ doing: "", process: "has ended" }]);
 });
 
+it("gives a rank that makes steps no time for what it does, and counts one step as one", () => {
+  const host = createHost();
+  host.report("a", {
+    sentAt: start,
+    runs: [run(start, [rank(0, start, {}, { step: 301, stepSeconds: 1 })])],
+  });
+  host.at(14);
+  const detail = host.overview.job("4711");
+  expect(detail?.headline.title).toBe("Step 301, 1 step a second");
+  expect(detail?.headline.more).toContain("a restart now would lose 1 step");
+  expect(groupRanks(detail?.ranks ?? [])).toMatchObject([
+    { name: "rank 0", doing: "computing", doingSince: null },
+  ]);
+  host.at(40);
+  expect(host.overview.job("4711")?.ranks).toMatchObject([{ doingSince: start }]);
+});
+
 it("gives a rank that has ended no values of its GPU, and names a lost GPU by the number that it had", () => {
   const host = createHost();
   const values = { utilizationRatio: 0.99, powerWatts: 700 };

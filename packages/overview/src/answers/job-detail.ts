@@ -42,7 +42,7 @@ export function composeJobDetail(parts: JobDetailParts): JobDetail {
     nodes.flatMap((node) => (node.gpus ?? []).map((gpu) => [`${node.id} ${gpu.busId}`, gpu])),
   );
   const ranks = (job?.run.ranks ?? []).map((rank) =>
-    jobRank(rank, job as RunningJob, gpus.get(`${rank.node} ${rank.gpu}`), shown),
+    jobRank(rank, job as RunningJob, gpus.get(`${rank.node} ${rank.gpu}`), nowSeconds, shown),
   );
   const own = new Set(row.nodes.map(({ node }) => node));
   const isOwn = (alert: AlertRow): boolean =>
@@ -133,7 +133,7 @@ function savedText({ checkpoint, step }: JobProgress, wallSeconds: number): read
   const lost = (step ?? 0) - checkpoint.step;
   return [
     `last checkpoint ${durationText(Math.max(0, wallSeconds - checkpoint.at))} ago`,
-    ...(lost > 0 ? [`a restart now would lose ${lost} steps`] : []),
+    ...(lost > 0 ? [`a restart now would lose ${lost} ${lost === 1 ? "step" : "steps"}`] : []),
   ];
 }
 
@@ -150,6 +150,7 @@ function jobRank(
   rank: PlacedRank,
   { judged }: RunningJob,
   gpu: GpuStatus | undefined,
+  now: number,
   shown: (at: number) => number,
 ): JobRank {
   const { node, pid, isHeard, progress, load } = rank;
@@ -164,7 +165,7 @@ function jobRank(
     gpu: rank.gpuIndex,
     tone: isHolding ? motionTones[judged.motion] : isHeard ? "ok" : "unknown",
     doing: doingOf(rank, judged, isHolding),
-    doingSince: since === undefined ? null : shown(since),
+    doingSince: since === undefined || makesSteps(rank, judged, now) ? null : shown(since),
     process: processText(rank),
     step: progress?.step ?? null,
     ownSeconds: progress?.ownSeconds ?? null,
@@ -172,6 +173,14 @@ function jobRank(
     watts: used?.powerWatts ?? null,
     usualWatts: load?.usualWatts ?? null,
   };
+}
+
+/** A report may be so old. A rank that makes steps has gone on since then. */
+const reportSeconds = 30;
+
+function makesSteps({ progress }: PlacedRank, { motion, since }: JobProgress, now: number): boolean {
+  const isInLoop = progress?.phase === "data" || progress?.phase === "step";
+  return motion === "moving" && since === null && isInLoop && now - progress.phaseAt <= reportSeconds;
 }
 
 const working: Readonly<Record<RankWork["by"], string>> = {

@@ -35,7 +35,8 @@ export function heldUpText(
 export function rateText(stepsPerMinute: number | null): string {
   if (stepsPerMinute === null) return "";
   const isFast = stepsPerMinute >= 60;
-  return `${Number((isFast ? stepsPerMinute / 60 : stepsPerMinute).toPrecision(3))} steps a ${isFast ? "second" : "minute"}`;
+  const steps = Number((isFast ? stepsPerMinute / 60 : stepsPerMinute).toPrecision(3));
+  return `${steps} ${steps === 1 ? "step" : "steps"} a ${isFast ? "second" : "minute"}`;
 }
 
 /** Whether the job moves, in a few words: "stuck for 3 min: rank 37 is stopped". */
