@@ -106,16 +106,17 @@ it("says of a stuck job which rank holds it up, in every answer, until it moves 
   expect(host.overview.job("job 4711")?.headline.title).toBe("Step 401, 30 steps a minute");
 });
 
-it("says of a silent job how to see its steps, and that it has ended as soon as all ranks have", () => {
+it("says of a silent job what is known, and that it has ended as soon as all ranks have", () => {
   const host = createHost();
+  host.at(0);
   const headlineWith = (fields: Partial<NodeRank>): unknown => {
     host.report("a", { sentAt: start, full: true, runs: [run(start, [rank(0, start, fields)])] });
     return host.overview.job("4711")?.headline;
   };
   expect(headlineWith({ progress: null })).toEqual({
     tone: "unknown",
-    title: "Does not say how far it is",
-    more: ["one line in its script shows its steps: for batch in ringrift.watch(loader):"],
+    title: "Runs on a",
+    more: ["it does not report its steps"],
   });
   expect(headlineWith({ process: "ended" })).toMatchObject({ title: "Has ended" });
   expect(host.overview.job("4711")?.ranks).toMatchObject([{ doing: "", process: "has ended" }]);
@@ -136,6 +137,28 @@ it("gives a rank that makes steps no time for what it does, and counts one step 
   ]);
   host.at(40);
   expect(host.overview.job("4711")?.ranks).toMatchObject([{ doingSince: start }]);
+});
+
+it("says how many ranks report steps where not all do", () => {
+  const host = createHost();
+  host.report("a", {
+    sentAt: start,
+    runs: [run(start, [rank(0, start), rank(1, start, { progress: null })])],
+  });
+  expect(host.overview.job("4711")?.headline.more).toContain("1 of 2 ranks reports steps");
+  expect(host.overview.job("4711")?.withoutSteps).toBeUndefined();
+});
+
+it("does not tell a job with steps to report them when its reports are old", () => {
+  const host = createHost();
+  host.report("a", { sentAt: start, runs: [run(start, [rank(0, start)])] });
+  host.at(50);
+  expect(host.overview.job("4711")?.headline).toMatchObject({
+    tone: "unknown",
+    title: "Was last seen on a",
+    more: ["its steps are unknown now"],
+  });
+  expect(host.overview.job("4711")?.withoutSteps).toBeUndefined();
 });
 
 it("gives a rank that has ended no values of its GPU, and names a lost GPU by the number that it had", () => {

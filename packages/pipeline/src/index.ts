@@ -5,6 +5,7 @@ export { loadStages } from "./load-stages.ts";
 export { jobAdvice } from "./runs/job-advice.ts";
 export { joinRuns } from "./runs/join-runs.ts";
 export { type JudgedRun, judgeRun } from "./runs/judge-run.ts";
+export { gpusShowHang } from "./runs/motion-by-gpus.ts";
 export type { JobRun, PlacedRank } from "./runs/placed-rank.ts";
 export {
   type CommandSource,

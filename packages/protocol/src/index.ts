@@ -111,13 +111,13 @@ export {
 export { type LiveAlerts, liveAlertsSchema } from "./api/live-alerts.ts";
 export {
   type LiveHome,
-  type LiveHost,
   type LiveJob,
   type LiveNodePage,
   liveHomeSchema,
   liveNodePageSchema,
   liveNodePageSchemaName,
 } from "./api/live-home.ts";
+export type { LiveHost } from "./api/live-host.ts";
 export {
   maxMeshEntries,
   type StatusLeadership,

@@ -103,6 +103,15 @@ Continue the process on gpu-2.
 known from the trainer's status file`);
   });
 
+  it("says what is known of a job without steps, and the lines for its script without a prompt", () => {
+    const known = [{ tone: "ok", text: "gpu-1 has no fault now." }] as const;
+    const setup = [{ text: "Import it.", command: "import ringrift" }];
+    const withoutSteps = { known, hosts: [], moreHosts: 0, setup };
+    expect(jobDetailScreen({ ...detail, advice: [], withoutSteps }, false)).toContain(
+      "● gpu-1 has no fault now.\n\nTo see its steps:\nImport it.\n    import ringrift\n",
+    );
+  });
+
   it("has a line for each rank where all are wanted", () => {
     const lines = jobDetailScreen(detail, true).split("\n");
     expect(lines.filter((line) => /^[■●] rank /.test(line))).toHaveLength(16);

@@ -3,6 +3,7 @@ import {
   durationText,
   figureText,
   groupRanks,
+  type JobAdvice,
   type JobDetail,
   type JobRow,
   jobText,
@@ -34,7 +35,7 @@ const widestMap = 100;
  * @param all Each rank on a line of its own.
  */
 export function jobDetailScreen(detail: JobDetail, all: boolean): string {
-  const { job, headline, ranks, advice, knownFrom, timestamp } = detail;
+  const { job, headline, ranks, advice, withoutSteps, knownFrom, timestamp } = detail;
   const groups = groupRanks(ranks);
   const head = [headline.more.join(" · "), ownerText(job, timestamp)];
   const blocks = [
@@ -45,12 +46,19 @@ export function jobDetailScreen(detail: JobDetail, all: boolean): string {
     ranks.length === 0 ? jobNodesTable(job) : ranksTable(all ? ranks.map(rankRow) : groups, timestamp),
     groups.length > 1 && !all ? rankMap(detail) : "",
     momentsTable(detail),
-    advice
-      .map(({ text, command }) => `${wrap(text, 0)}${command === null ? "" : `\n  $ ${command}`}`)
-      .join("\n"),
+    (withoutSteps?.known ?? []).map(({ tone, text }) => wrap(signed(tone, text), 0)).join("\n"),
+    adviceText(advice, "$ "),
+    withoutSteps === undefined ? "" : `To see its steps:\n${adviceText(withoutSteps.setup, "  ")}`,
     knownFrom.length === 0 ? "" : tint(wrap(`known from ${knownFrom.join(", ")}`, 0), "dim"),
   ];
   return blocks.filter((text) => text !== "").join("\n\n");
+}
+
+/** @param prompt Stands before each command. */
+function adviceText(advice: readonly JobAdvice[], prompt: string): string {
+  return advice
+    .map(({ text, command }) => `${wrap(text, 0)}${command === null ? "" : `\n  ${prompt}${command}`}`)
+    .join("\n");
 }
 
 function nameText(job: Pick<JobRow, "kind" | "id" | "name">): string {

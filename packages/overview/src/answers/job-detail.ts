@@ -17,6 +17,9 @@ import {
   type RankWork,
   type StateTone,
 } from "@ringrift/protocol";
+import { jobParts } from "./without-steps/job-parts.ts";
+import { loadHeadline, lossHeadline } from "./without-steps/known-headline.ts";
+import { composeWithoutSteps } from "./without-steps/without-steps.ts";
 
 const shownSeconds = 1800;
 
@@ -52,7 +55,7 @@ export function composeJobDetail(parts: JobDetailParts): JobDetail {
   return {
     schema: jobDetailSchemaName,
     job: row,
-    headline: headlineOf(row, job, aheadSeconds, wallSeconds),
+    ...stateOf(parts),
     ranks: (isUnclear(job) ? markOdd(ranks) : ranks).toSorted(
       (a, b) => order.indexOf(a.tone) - order.indexOf(b.tone),
     ),
@@ -75,36 +78,62 @@ export function composeJobDetail(parts: JobDetailParts): JobDetail {
 
 const order: readonly StateTone[] = ["critical", "warning", "unknown", "ok"];
 
-const howToTell = "one line in its script shows its steps: for batch in ringrift.watch(loader):";
+/** The headline, and for a job without steps what is known in their place. */
+function stateOf(facts: JobDetailParts): Pick<JobDetail, "headline" | "withoutSteps"> {
+  const { row, job, nodes, nowSeconds, wallSeconds } = facts;
+  const ranks = job?.run.ranks ?? [];
+  if (row.endedAt !== null || (ranks.length > 0 && ranks.every(({ process }) => process === "ended")))
+    return { headline: { tone: "unknown", title: "Has ended", more: [] } };
+  const aheadSeconds = wallSeconds - nowSeconds;
+  const progress = progressOf(job, aheadSeconds);
+  const isKnown = job !== undefined && progress !== null && progress.motion !== "unknown";
+  const ofMotion = isKnown ? motionHeadline(progress, job, aheadSeconds, wallSeconds) : null;
+  const hasSteps = ranks.some((rank) => rank.progress !== null);
+  // It has imported ringrift.py.
+  const isStarting = ranks.some((rank) => rank.isStarting);
+  if (ofMotion !== null && (hasSteps || isStarting)) return { headline: ofMotion };
+  const parts = jobParts(row, nodes, wallSeconds);
+  // A loss explains why its GPUs look as in a hang, and that says more than their load.
+  const { tone, title } =
+    lossHeadline(parts) ??
+    (progress?.motion === "may_be_stuck" ? ofMotion : null) ??
+    loadHeadline(row, parts, wallSeconds);
+  if (hasSteps || isStarting) {
+    const why = hasSteps ? "its steps are unknown now" : "its loop has not begun";
+    return { headline: { tone: tone === "ok" ? "unknown" : tone, title, more: [why] } };
+  }
+  return {
+    headline: { tone, title, more: [...(ofMotion?.more ?? []), "it does not report its steps"] },
+    withoutSteps: composeWithoutSteps(row, job, parts, wallSeconds),
+  };
+}
 
-function headlineOf(
-  row: JobRow,
-  job: RunningJob | undefined,
+function motionHeadline(
+  progress: JobProgress,
+  job: RunningJob,
   aheadSeconds: number,
   wallSeconds: number,
 ): JobDetail["headline"] {
-  const progress = progressOf(job, aheadSeconds);
-  const ranks = job?.run.ranks ?? [];
-  const hasEnded =
-    row.endedAt !== null || (ranks.length > 0 && ranks.every(({ process }) => process === "ended"));
-  if (job === undefined || progress === null || hasEnded)
-    return {
-      tone: "unknown",
-      title: hasEnded ? "Has ended" : "Nothing is known of its ranks",
-      more: [],
-    };
   const { motion, loss } = progress;
   const text = motionText(progress, wallSeconds);
   return {
     tone: typeof loss === "string" && motionTones[motion] === "ok" ? "warning" : motionTones[motion],
     title: text.charAt(0).toUpperCase() + text.slice(1),
     more: [
-      ...(motion === "unknown" ? [howToTell] : []),
       ...waitingText(progress, job),
       ...lossText(progress, wallSeconds - aheadSeconds - (job.judged.invalidLossSince ?? 0)),
       ...savedText(progress, wallSeconds),
+      ...reportingText(job),
     ],
   };
+}
+
+/** Only where some ranks report their steps and others do not. */
+function reportingText({ run }: RunningJob): readonly string[] {
+  const alive = run.ranks.filter(({ process }) => process !== "ended");
+  const count = alive.filter(({ progress }) => progress !== null).length;
+  if (count === 0 || count === alive.length) return [];
+  return [`${count} of ${alive.length} ranks ${count === 1 ? "reports" : "report"} steps`];
 }
 
 /** How many ranks wait for the one that holds them up, or else what was seen. */

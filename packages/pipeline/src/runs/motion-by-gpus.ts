@@ -5,16 +5,22 @@ import { type Motion, motionAtWork, workOf } from "./run-work.ts";
 /** So long GPUs must be as they are in a job that stands still, for one that says nothing. */
 const gpusAloneSeconds = 180;
 
+/** Whether its GPUs can show that a job without steps hangs: all their loads are known, and they wait for one another. */
+export function gpusShowHang({ isOneRun }: JobRun, alive: readonly PlacedRank[]): boolean {
+  return (
+    isOneRun && alive.length > 1 && alive.every(({ load, isInteractive }) => load !== null && !isInteractive)
+  );
+}
+
 /** For a job that says nothing of its steps. */
-export function motionByGpus({ isOneRun }: JobRun, alive: readonly PlacedRank[], now: number): Motion {
+export function motionByGpus(run: JobRun, alive: readonly PlacedRank[], now: number): Motion {
   const loads = alive.flatMap(({ load }) => load ?? []);
   if (loads.length === 0 || loads.length < alive.length) return { motion: "unknown" };
   const lasting = loads.filter(({ at }) => now - at >= gpusAloneSeconds);
   const since = Math.max(...loads.map(({ at }) => at));
   const count = (kind: string): number => lasting.filter((load) => load.kind === kind).length;
   if (loads.every(({ kind }) => kind === "idle")) return { motion: "idle", since };
-  if (!isOneRun || alive.length < 2 || alive.some(({ isInteractive }) => isInteractive))
-    return { motion: "unknown" };
+  if (!gpusShowHang(run, alive)) return { motion: "unknown" };
   // Those that wait for the one at rest are at full use, with little power.
   const busy = count("full") + count("weak");
   const isUneven = count("idle") > 0 && busy > 0 && count("idle") + busy === loads.length;

@@ -4,6 +4,7 @@ import type { Shape } from "../shape.ts";
 import { stateTones } from "../words/state-text.ts";
 import { answer } from "./answer.ts";
 import { jobRowSchema, savedStepSchema } from "./jobs.ts";
+import { liveHostSchema } from "./live-host.ts";
 
 const maybeNumber = z.number().nullable();
 const text = z.string();
@@ -44,6 +45,15 @@ const advice = z.object({ text, command: text.nullable() });
 /** One thing to do, with the command for it. */
 export interface JobAdvice extends Shape<typeof advice> {}
 
+const withoutSteps = z.object({
+  known: z.array(z.object({ tone: z.enum(stateTones), text })).describe("Each is a sentence or two."),
+  hosts: z
+    .array(liveHostSchema)
+    .describe("At most 4 of its nodes, each with the GPUs of this job. Those that stand out come first."),
+  moreHosts: z.number().describe("Further nodes with GPUs of it."),
+  setup: z.array(advice).describe("What to do so that the job reports its steps."),
+});
+
 export const jobDetailSchemaName = "ringrift.job/1";
 export const jobDetailSchema = answer("JobDetail", jobDetailSchemaName, {
   job: jobRowSchema,
@@ -58,6 +68,11 @@ export const jobDetailSchema = answer("JobDetail", jobDetailSchemaName, {
   faults: z.array(nodeFault),
   advice: z.array(advice),
   knownFrom: z.array(text).describe("Where these facts come from."),
+  withoutSteps: withoutSteps
+    .optional()
+    .describe(
+      "Only for a running job of which no rank reports steps. Its title goes on from the job's name.",
+    ),
   timestamp: z.number(),
 });
 /** The answer of `GET /v1/jobs/{id}`. */

@@ -1,5 +1,4 @@
 import { z } from "zod";
-import { nodeStates } from "../health/health.ts";
 import { daemonHealthSchema } from "../messages/node-report.ts";
 import { drainSchema } from "../messages/recovery.ts";
 import type { Shape } from "../shape.ts";
@@ -9,6 +8,7 @@ import { namedCheckSchema, nextStepSchema } from "./first-run.ts";
 import { jobDetailSchema } from "./job-detail.ts";
 import { jobRowSchema } from "./jobs.ts";
 import { liveNeedSchema } from "./live.ts";
+import { liveHostSchema } from "./live-host.ts";
 
 const text = z.string();
 const value = z.number().nullable();
@@ -28,52 +28,10 @@ const job = jobRowSchema.omit({ nodes: true, memoryBytes: true }).extend({
 /** A job with its last 30 minutes. */
 export interface LiveJob extends Shape<typeof job> {}
 
-const gpu = z.object({
-  busId: text,
-  /** What people call it by; a lost GPU keeps its number. */
-  number: z.number(),
-  tone,
-  /** Its worst fault, or why nothing is known of it; empty for nothing. */
-  remark: text,
-  isHot: z.boolean(),
-  /** Seconds since 1970; null for a GPU that is not lost. */
-  lostAt: value,
-  use: value.describe("In percent."),
-  celsius: value,
-  watts: value,
-  memoryBytes: value,
-  memoryTotalBytes: value,
-  /** Keys of the jobs on it; null is unknown. */
-  jobs: z.array(text).nullable(),
-  /** Null is unknown. */
-  isBusy: z.boolean().nullable(),
-});
-
-const host = z.object({
-  id: text,
-  state: z.enum(nodeStates),
-  takesWork: z.boolean(),
-  /** Its worst fault, however new; empty for none. */
-  fault: text,
-  /** When a node was last heard that does not answer now, and so has no values. */
-  silentSince: value,
-  /** Such as `8 × H100 80GB HBM3`; empty without GPUs. */
-  model: text,
-  /** Null is unknown, `[]` a node without any. */
-  gpus: z.array(gpu).nullable(),
-  cpu: z.object({ cores: value, use: value }),
-  memory: z.object({ totalBytes: value, use: value }),
-  /** The fullest of its large file systems. */
-  disk: z.object({ mount: text, use: z.number() }).nullable(),
-  checks: z.object({ passed: z.number(), all: z.number() }),
-});
-/** One node with the values of now; null is unknown. */
-export interface LiveHost extends Shape<typeof host> {}
-
 export const liveHomeSchema = z
   .object({
     /** Each node of a small cluster; null for one that needs the map. */
-    hosts: z.array(host).nullable(),
+    hosts: z.array(liveHostSchema).nullable(),
     /** The worst and the largest ones. */
     jobs: z.array(job),
     runningJobs: z.number(),
@@ -90,7 +48,7 @@ export interface LiveHome extends Shape<typeof liveHomeSchema> {}
 
 export const liveNodePageSchemaName = "ringrift.live-node/1";
 export const liveNodePageSchema = answer("LiveNodePage", liveNodePageSchemaName, {
-  host,
+  host: liveHostSchema,
   needs: z.array(liveNeedSchema).describe("One for each fault, the worst first."),
   /** What is said of a node without a fault that is not well. */
   reasons: z.array(text),

@@ -70,20 +70,27 @@ export function homeSteps({ nodes, hasSteps, ownHost, hasReceivers }: StepFacts)
     watch,
     tell,
     { ...addNode(ownHost), title: "Add a node", name: "node", isDone: nodes.length > 1 },
-    { ...jobSteps(nodes[0]?.endpoint?.port ?? 8791), name: "job", isDone: hasSteps },
+    { ...jobSteps(nodes[0]?.endpoint?.port), name: "job", isDone: hasSteps },
   ];
 }
 
-function jobSteps(agentPort: number): NextStep {
+/** What a training script needs to report its steps. */
+export const watchLines = ["import ringrift", "for batch in ringrift.watch(loader):"] as const;
+
+/** Fetches the Python module from an agent; from that of the same node unless given. */
+export function fetchModule(host = "127.0.0.1", port = 8791): string {
+  const url = `http://${host.includes(":") ? `[${host}]` : host}:${port}/ringrift.py`;
+  // Some shells take brackets for a pattern.
+  return `curl -O ${host.includes(":") ? `"${url}"` : url}`;
+}
+
+function jobSteps(port: number | undefined): NextStep {
   return {
     title: "See the steps of a job",
     text: "With one line, a job shows its steps here, and which rank holds it up.",
     commands: [
-      {
-        label: "On the node, beside the script",
-        command: `curl -O http://127.0.0.1:${agentPort}/ringrift.py`,
-      },
-      { label: "In the script", command: "import ringrift\nfor batch in ringrift.watch(loader):" },
+      { label: "On the node, beside the script", command: fetchModule(undefined, port) },
+      { label: "In the script", command: watchLines.join("\n") },
     ],
   };
 }

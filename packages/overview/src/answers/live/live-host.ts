@@ -12,7 +12,7 @@ import {
 import { namedChecks } from "../first-run/named-checks.ts";
 import { isSilent } from "./live-node.ts";
 
-type HostGpu = NonNullable<LiveHost["gpus"]>[number];
+export type HostGpu = NonNullable<LiveHost["gpus"]>[number];
 
 /** Smaller file systems, such as /boot, hold no data of a job. */
 const largeBytes = 10 * 2 ** 30;
@@ -47,7 +47,7 @@ export function readingsOf({ checks }: NodeHealth, name: string): readonly Readi
 }
 
 /** "8 × H100 80GB HBM3", "2 × RTX 4090, 1 × T4". */
-function modelText(gpus: readonly GpuStatus[]): string {
+export function modelText(gpus: readonly GpuStatus[]): string {
   const names = gpus.map(({ name }) => name.replace(/^(NVIDIA |Tesla )?(GeForce )?/, ""));
   const known = [...new Set(names)].filter((name) => name !== "");
   // The name of a GPU that was lost before the agent started is unknown.
@@ -74,7 +74,7 @@ function fullestDisk(node: NodeHealth): LiveHost["disk"] {
   return first === undefined ? null : { mount: first.mount, use: first.use };
 }
 
-function hostGpus(node: NodeHealth, gpus: readonly GpuStatus[], wallSeconds: number): HostGpu[] {
+export function hostGpus(node: NodeHealth, gpus: readonly GpuStatus[], wallSeconds: number): HostGpu[] {
   // The driver counts GPUs by their bus ids, and counts anew when one is lost.
   const isCountedAnew = gpus.some(({ index }) => index === null);
   return gpus
