@@ -13,10 +13,11 @@ import { gpusOf, type HostGpu, type Recent } from "./hour.ts";
 import { lastValueAt, Tape } from "./tape.tsx";
 import { Work } from "./work.tsx";
 
-/** A row for each GPU with its last minutes, and beside them whose work it is. */
-export function GpuRows(props: { host: LiveHost; jobs: readonly LiveJob[]; recent: Recent }): JSX.Element {
+/** A row for each GPU with its last minutes, and beside them whose work it is. @param props.jobs Left out where all are of one job. */
+export function GpuRows(props: { host: LiveHost; jobs?: readonly LiveJob[]; recent: Recent }): JSX.Element {
   const { host, jobs, recent } = props;
   const gpus = gpusOf(host, recent);
+  const groups = jobs ? groupGpus(gpus, jobs) : [{ kind: "jobs", jobs: [], gpus } as const];
   const totals = [
     ["Memory", figures.gibibytes(sum(gpus.map((gpu) => gpu.memoryBytes)))],
     ["Hottest", figures.celsius(highest(gpus.map((gpu) => gpu.celsius)))],
@@ -38,9 +39,9 @@ export function GpuRows(props: { host: LiveHost; jobs: readonly LiveJob[]; recen
           ))}
         </div>
       </div>
-      {groupGpus(gpus, jobs).map((group) => (
+      {groups.map((group) => (
         <div key={group.gpus[0]?.busId} class="work" role="rowgroup" style={{ "--rows": group.gpus.length }}>
-          {group.kind !== "lost" && (
+          {jobs && group.kind !== "lost" && (
             <div class={`who ${group.kind}`} role="row">
               <div role="cell" aria-colspan={5}>
                 <Work group={group} />

@@ -1,50 +1,58 @@
 import { figureText, type JobDetail, signs } from "@ringrift/protocol";
 import type { ComponentChildren, JSX } from "preact";
 import { nodeLink } from "../address.ts";
-import { linePath } from "../curve/line.ts";
+import { lengthText } from "../curve/history.ts";
+import { Plot } from "../curve/plot.tsx";
+import { type Axis, known, partOf } from "../curve/samples.ts";
 import { counted, span, timeText } from "../words.ts";
-import { axisPart, axisSeconds, curveOf, faultsOnAxis } from "./time-axis.ts";
-
-const box = { width: 1000, height: 46 };
+import { axisOf, faultsOnAxis } from "./time-axis.ts";
 
 /** Progress, checkpoints and faults of the nodes above one another, so that one sees what came first. */
 export function PastTime({ detail }: { detail: JobDetail }): JSX.Element | null {
   const { job, headline, checkpoints, timestamp: now } = detail;
   const { progress } = job;
   const { shown, more } = faultsOnAxis(detail);
+  const axis = axisOf(detail);
   const stoppedAt = progress?.since ?? null;
-  const stopPart = stoppedAt === null ? 1 : axisPart(stoppedAt, now);
-  const saved = checkpoints.filter(({ at }) => at > now - axisSeconds).slice(-1);
+  const stopPart = stoppedAt === null ? 1 : partOf(stoppedAt, axis);
+  const saved = checkpoints.filter(({ at }) => at >= axis.from).slice(-1);
   const isTelling = progress !== null && progress.step !== null;
   if (!isTelling && shown.length === 0) return null;
   return (
     <section class="card" aria-labelledby="past">
       <h2 id="past">
-        The last 30 minutes <small>progress, checkpoints and faults of its nodes</small>
+        The last {lengthText(now - axis.from)} <small>progress, checkpoints and faults of its nodes</small>
       </h2>
       <div class="time" style={{ "--stop": stopPart }}>
         {isTelling && (
           <>
-            <Curve name="Step" value={String(progress.step)} detail={detail} column={1} />
+            <Curve name="Step" value={String(progress.step)} detail={detail} axis={axis} column={1} />
             <Curve
               name="Steps a minute"
               value={figureText(progress.stepsPerMinute) || "unknown"}
               detail={detail}
+              axis={axis}
               column={2}
             />
-            <Curve name="Loss" value={figureText(progress.loss) || "unknown"} detail={detail} column={3} />
+            <Curve
+              name="Loss"
+              value={figureText(progress.loss) || "unknown"}
+              detail={detail}
+              axis={axis}
+              column={3}
+            />
           </>
         )}
         {saved.map(({ step, at }) => (
           <Lane key={at} name="Checkpoint">
-            <Mark from={axisPart(at, now)}>
+            <Mark from={partOf(at, axis)}>
               <b aria-hidden="true">◆</b> step {step}, saved at {timeText(at, now)}
             </Mark>
           </Lane>
         ))}
         {shown.map(({ node, severity, summary, from, to }) => (
           <Lane key={`${node} ${summary} ${from}`} name={<a href={nodeLink(node)}>{node}</a>}>
-            <Mark from={axisPart(from, now)} to={axisPart(to ?? now, now)}>
+            <Mark from={partOf(from, axis)} to={partOf(to ?? now, axis)}>
               <b class={severity === "info" ? "unknown" : severity}>
                 {signs[severity === "info" ? "unknown" : severity]}
               </b>{" "}
@@ -55,7 +63,7 @@ export function PastTime({ detail }: { detail: JobDetail }): JSX.Element | null 
         ))}
         {stoppedAt !== null && <div class={`stop ${headline.tone}`} />}
         <div class="ends dim">
-          <span>{timeText(now - axisSeconds, now)}</span>
+          <span>{timeText(axis.from, now)}</span>
           {stoppedAt !== null && <b class={headline.tone}>since {timeText(stoppedAt, now)}</b>}
           <span>now</span>
         </div>
@@ -86,13 +94,18 @@ function Mark(props: { from: number; to?: number; children: ComponentChildren })
   );
 }
 
-function Curve(props: { name: string; value: string; detail: JobDetail; column: 1 | 2 | 3 }): JSX.Element {
-  const { points, timestamp } = props.detail;
-  const { values, places } = curveOf(points, props.column, timestamp, box.width);
-  const known = values.filter((value) => value !== null);
+function Curve(props: {
+  name: string;
+  value: string;
+  detail: JobDetail;
+  axis: Axis;
+  column: 1 | 2 | 3;
+}): JSX.Element {
+  const { points } = props.detail;
+  const values = points.map((point) => point[props.column]);
   // A rate that changes a little is no wave.
-  const low = props.column === 2 ? 0 : Math.min(...known);
-  const high = Math.max(...known);
+  const low = props.column === 2 ? 0 : Math.min(...known(values));
+  const high = Math.max(...known(values));
   // A curve that hardly changes stands in the middle and not at an edge.
   const room = Math.max((high - low) * 0.1, Math.abs(high) * 0.005, 1e-9);
   const range = { low: low - room, high: high + room };
@@ -104,10 +117,7 @@ function Curve(props: { name: string; value: string; detail: JobDetail; column: 
         </>
       }
     >
-      <svg viewBox={`0 0 ${box.width} ${box.height}`} preserveAspectRatio="none" aria-hidden="true">
-        <path class="area" d={linePath(values, range, box, true, places)} />
-        <path class="line" d={linePath(values, range, box, false, places)} />
-      </svg>
+      <Plot class="plot" samples={{ at: points.map(([at]) => at), values }} axis={props.axis} range={range} />
     </Lane>
   );
 }

@@ -34,7 +34,7 @@ export function RankMap({ ranks }: { ranks: readonly JobRank[] }): JSX.Element {
               {own.map(({ rank, pid, tone }) => (
                 <i key={pid} class={tone} aria-hidden={isSmall}>
                   {tone === "ok" ? "" : signs[tone]}
-                  {isSmall ? "" : ` ${rank ?? "?"}`}
+                  {isSmall ? "" : ` ${rank ?? ""}`}
                 </i>
               ))}
             </div>

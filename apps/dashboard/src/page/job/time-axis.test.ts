@@ -1,19 +1,16 @@
-import type { JobFault } from "@ringrift/protocol";
+import type { JobDetail, JobFault } from "@ringrift/protocol";
 import { expect, it } from "vitest";
-import { curveOf, faultsOnAxis } from "./time-axis.ts";
+import { axisOf, faultsOnAxis } from "./time-axis.ts";
 
 const now = 10_000;
 
-it("draws a young job at the end of the axis, and a gap where nobody asked it", () => {
-  const points = [
-    [now - 900, 1, 10, null],
-    [now - 870, 2, 11, 2.5],
-    [now - 300, 3, 12, 2.4],
-  ] as const;
-  const { values, places } = curveOf(points, 1, now, 3600);
-  expect(values).toEqual([1, 2, null, 3]);
-  expect(places.map(Math.round)).toEqual([1800, 1860, 0, 3000]);
-  expect(curveOf([[now - 5000, 1, 1, 1]], 3, now, 1800).values).toEqual([]);
+it("is short for a young job, and reaches back to a stop or a fault up to 30 minutes", () => {
+  const young = { job: {}, points: [[now - 100]], checkpoints: [], faults: [], timestamp: now };
+  const lengthWith = (more: object): number =>
+    now - axisOf({ ...young, ...more } as unknown as JobDetail).from;
+  expect(lengthWith({})).toBe(180);
+  expect(lengthWith({ job: { progress: { since: now - 400 } } })).toBe(600);
+  expect(lengthWith({ faults: [{ from: now - 9000 }] })).toBe(1800);
 });
 
 it("has room for few faults: those that last before those that are over", () => {

@@ -1,38 +1,23 @@
-import type { JobDetail, JobFault, JobPoint } from "@ringrift/protocol";
+import type { JobDetail, JobFault } from "@ringrift/protocol";
+import { type Axis, fittingAxis } from "../curve/samples.ts";
 
 /** The page shows so much of a job's past. */
-export const axisSeconds = 1800;
-/** Points that are further apart have a gap between them. */
-const gapSeconds = 150;
+const axisSeconds = 1800;
 const mostFaults = 8;
 
-/** One value of each point, and where it is on an axis of that width that ends now. */
-export function curveOf(
-  points: readonly JobPoint[],
-  column: 1 | 2 | 3,
-  now: number,
-  width: number,
-): { readonly values: readonly (number | null)[]; readonly places: readonly number[] } {
-  const values: (number | null)[] = [];
-  const places: number[] = [];
-  let last = Number.NaN;
-  for (const point of points) {
-    const [at] = point;
-    if (at < now - axisSeconds) continue;
-    if (at - last > gapSeconds) {
-      values.push(null);
-      places.push(0);
-    }
-    values.push(point[column]);
-    places.push(axisPart(at, now) * width);
-    last = at;
-  }
-  return { values, places };
-}
-
-/** Where a moment is on the axis: 0 is its begin, 1 is now. */
-export function axisPart(at: number, now: number): number {
-  return Math.min(1, Math.max(0, 1 - (now - at) / axisSeconds));
+/** As long as it needs to be for the curves, the stop, the last checkpoint and the faults. */
+export function axisOf({ job, points, checkpoints, faults, timestamp }: JobDetail): Axis {
+  const times = [
+    points[0]?.[0],
+    job.progress?.since,
+    checkpoints.at(-1)?.at,
+    ...faults.map(({ from }) => from),
+  ];
+  return fittingAxis(
+    [180, 300, 600, axisSeconds],
+    Math.min(...times.map((at) => at ?? timestamp)),
+    timestamp,
+  );
 }
 
 /** What the axis has room for: those that last, then the newest; in the order in which they began. */

@@ -1,12 +1,11 @@
 import type { AlertRow, LiveNeed } from "@ringrift/protocol";
 import type { ComponentChildren, JSX } from "preact";
 import { link } from "../address.ts";
-import { Advice } from "../advice.tsx";
-import { CommandLine } from "../copy-button.tsx";
 import { costText } from "../home/cost-text.ts";
 import { Age, Answers, handledText, stepsOf, Told, toneOf } from "../home/needs.tsx";
 import { dataTime } from "../live.ts";
 import { Sign } from "../sign.tsx";
+import { StepList } from "../step-list.tsx";
 import { timeText } from "../words.ts";
 
 /** The worst fault of a node in full: what is known of it, and each step. @param alerts of the node, also past ones */
@@ -50,21 +49,7 @@ export function WorstFault({ need, alerts }: { need: LiveNeed; alerts: readonly 
       {steps.length > 0 && (
         <div>
           <h2>What to do</h2>
-          <ol>
-            {steps.map(({ text, command }, index) => (
-              <li key={text}>
-                <span class="number" aria-hidden="true">
-                  {index + 1}
-                </span>
-                <div class="todo">
-                  <p>
-                    <Advice text={text} />
-                  </p>
-                  {command !== null && <CommandLine command={command} />}
-                </div>
-              </li>
-            ))}
-          </ol>
+          <StepList steps={steps} />
         </div>
       )}
     </article>

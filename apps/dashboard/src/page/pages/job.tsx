@@ -1,9 +1,10 @@
 import {
   doingText,
   groupRanks,
-  type JobAdvice,
   type JobDetail,
+  type JobOwner,
   jobText,
+  type LiveHost,
   type PastJobList,
   type RankGroup,
   rankRow,
@@ -11,17 +12,21 @@ import {
 } from "@ringrift/protocol";
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
-import { nodeLink } from "../address.ts";
-import { Advice } from "../advice.tsx";
+import { link, nodeLink } from "../address.ts";
 import { useAnswer } from "../ask.ts";
-import { CommandLine } from "../copy-button.tsx";
 import { useTitle } from "../frame/tab.ts";
+import { Hero } from "../hero.tsx";
+import type { Headline } from "../home/headline.ts";
+import { Answers, handledText, Told } from "../home/needs.tsx";
+import { GpuRows } from "../host/gpu-rows.tsx";
+import { useRecent } from "../host/hour.ts";
 import { PastTime } from "../job/past-time.tsx";
 import { RankMap } from "../job/rank-map.tsx";
-import { now } from "../live.ts";
-import { Ring } from "../ring.tsx";
+import { dataTime, summary } from "../live.ts";
+import { Sign } from "../sign.tsx";
+import { StepList } from "../step-list.tsx";
 import { type Column, Table } from "../table.tsx";
-import { counted, span } from "../words.ts";
+import { capitalized, counted, jobName, span } from "../words.ts";
 import { Faults, PastJobsTable } from "./jobs.tsx";
 import { Page } from "./page.tsx";
 
@@ -29,77 +34,145 @@ import { Page } from "./page.tsx";
 export function JobPage({ id }: { id: string }): JSX.Element {
   const answer = useAnswer<JobDetail>(`v1/jobs/${encodeURIComponent(id)}`, 2);
   const { value: past } = useAnswer<PastJobList>("v1/past-jobs", 15);
-  const detail = answer.value;
+  const { value: detail, problem } = answer;
   const ended = past?.jobs.filter((job) => job.id === id) ?? [];
-  const hasEnded = detail === null ? answer.problem !== "" : detail.job.endedAt !== null;
-  if (hasEnded && ended.length > 0)
+  const [last] = ended;
+  if (last && (problem !== "" || detail?.job.endedAt))
     return (
-      <div class="job">
-        <Page title={ended.map(jobText)[0] ?? ""} answer={{ value: past, problem: "" }}>
+      <>
+        <Top
+          job={last}
+          headline={{
+            tone: last.failed ? "critical" : "unknown",
+            title: `${last.name || jobText(last)} ${last.failed ? "failed" : "ended"} ${span(last.endedAt, dataTime.value)} ago`,
+            text: capitalized(last.why),
+          }}
+        />
+        <section class="card">
           <PastJobsTable jobs={ended} />
-          {detail !== null && <Faults job={detail.job} />}
-        </Page>
-      </div>
+          {detail?.job.endedAt && <Faults job={detail.job} />}
+        </section>
+      </>
     );
-  if (detail === null)
-    return (
-      <Page title={`Job ${id}`} answer={answer}>
-        {null}
-      </Page>
-    );
-  const { headline, advice, ranks } = detail;
+  if (detail !== null) return <Job detail={detail} problem={problem} />;
   return (
-    <div class="job">
-      <section class="title">
-        {answer.problem !== "" && (
-          <p role="alert" class="critical">
-            {answer.problem}
-          </p>
+    <Page title={`Job ${id}`} answer={answer}>
+      {null}
+    </Page>
+  );
+}
+
+function Top({
+  job,
+  headline,
+  facts = [],
+}: {
+  job: JobOwner;
+  headline: Headline;
+  facts?: readonly string[];
+}): JSX.Element {
+  useTitle(jobText(job));
+  return (
+    <Hero
+      headline={headline}
+      above={
+        <p class="crumb">
+          <a href={link(["jobs"])}>Jobs</a> / {[jobText(job), ...facts].filter(Boolean).join(" · ")}
+        </p>
+      }
+    />
+  );
+}
+
+function Job({ detail, problem }: { detail: JobDetail; problem: string }): JSX.Element {
+  const { job, headline, advice, ranks, withoutSteps } = detail;
+  const { kind, id, user, nodes, startedAt } = job;
+  const { title, more } = headline;
+  const tone = problem === "" ? headline.tone : "unknown";
+  const need = summary.value?.needs.find(({ fault }) => fault.subject === `job:${kind}:${id}`);
+  const ago = startedAt === null ? "" : ` ${span(startedAt, dataTime.value)} ago`;
+  const start = `**${user ?? "Somebody"}** started it${ago} on **${nodes.length > 1 ? counted(nodes.length, "node") : nodes[0]?.node}**`;
+  const { hosts = [], moreHosts = 0 } = withoutSteps ?? {};
+  return (
+    <>
+      {problem !== "" && (
+        <p role="alert" class="say bad">
+          {problem}
+        </p>
+      )}
+      {withoutSteps ? (
+        <Top
+          job={job}
+          headline={{
+            tone,
+            title: `${jobName(job)} ${title.charAt(0).toLowerCase()}${title.slice(1)}`,
+            text: `${[start, ...more.map(capitalized)].join(". ")}.`,
+          }}
+        />
+      ) : (
+        <Top
+          job={job}
+          facts={[kind === "slurm" ? job.name : "", start.replaceAll("**", "")]}
+          headline={{ tone, title, text: more.join(" · ") }}
+        />
+      )}
+      <div class="job">
+        {advice.length > 0 && (
+          <section class="card aside" aria-labelledby="todo">
+            <h2 id="todo">What to do</h2>
+            <StepList steps={advice} />
+            {need && (
+              <>
+                <p class="dim">{need.handled ? handledText(need.handled) : <Told need={need} />}</p>
+                <div class="acts">
+                  <Answers need={need} />
+                </div>
+              </>
+            )}
+          </section>
         )}
-        <Facts detail={detail} />
-        <h1 class={headline.tone}>
-          <Ring tone={headline.tone} />
-          <span>{headline.title}</span>
-        </h1>
-        <p>{headline.more.join(" · ")}</p>
-      </section>
-      <div class={advice.length > 0 ? "beside" : ""}>
-        {advice.length > 0 && <ToDo advice={advice} />}
-        {ranks.length > 0 && <Ranks detail={detail} />}
+        <div>
+          {ranks.length > 0 && (!withoutSteps || advice.length > 0) && <Ranks detail={detail} />}
+          {hosts.map((host) => (
+            <Gpus key={host.id} host={host} />
+          ))}
+          {moreHosts > 0 && (
+            <p class="card dim">and {counted(moreHosts, "more node")}. Those that stand out come first.</p>
+          )}
+          {withoutSteps && (
+            <section class="card known" aria-labelledby="known">
+              <h2 id="known">Known without its steps</h2>
+              {withoutSteps.known.map(({ tone, text }) => (
+                <p key={text}>
+                  <Sign tone={tone} /> {text}
+                </p>
+              ))}
+            </section>
+          )}
+        </div>
+        {withoutSteps && (
+          <section class="card aside" aria-labelledby="setup">
+            <h2 id="setup">See its steps</h2>
+            <StepList steps={withoutSteps.setup} />
+          </section>
+        )}
       </div>
       <PastTime detail={detail} />
-    </div>
+    </>
   );
 }
 
-function Facts({ detail: { job, ranks } }: { detail: JobDetail }): JSX.Element {
-  const { kind, name, user, gpus, nodes, startedAt } = job;
-  useTitle(jobText(job));
-  const facts = [
-    ...(kind === "slurm" && name !== "" ? [name] : []),
-    user ?? "unknown user",
-    `${ranks.length > 0 ? counted(ranks.length, "rank") : counted(gpus, "GPU")} on ${counted(nodes.length, "node")}`,
-    ...(startedAt === null ? [] : [`runs for ${span(startedAt, now.value)}`]),
-  ];
+function Gpus({ host }: { host: LiveHost }): JSX.Element {
+  const recent = useRecent(host.id, 600);
   return (
-    <p>
-      <b>{jobText(job)}</b> {facts.join(" · ")}
-    </p>
-  );
-}
-
-function ToDo({ advice }: { advice: readonly JobAdvice[] }): JSX.Element {
-  return (
-    <section class="card" aria-labelledby="todo">
-      <h2 id="todo">What to do</h2>
-      <ol>
-        {advice.map(({ text, command }) => (
-          <li key={text}>
-            <Advice text={text} />
-            {command !== null && <CommandLine command={command} />}
-          </li>
-        ))}
-      </ol>
+    <section class="card gpus" aria-label={host.id}>
+      <div class="head">
+        <h2>
+          Its GPUs on <a href={nodeLink(host.id)}>{host.id}</a>
+        </h2>
+        <span class="dim">{host.model}</span>
+      </div>
+      <GpuRows host={host} recent={recent} />
     </section>
   );
 }
@@ -125,7 +198,7 @@ const columns: readonly Column<RankGroup>[] = [
   },
   {
     name: "What it does",
-    value: (group) => doingText(group, now.value) || null,
+    value: (group) => doingText(group, dataTime.value) || null,
   },
   { name: "Step", value: ({ step }) => step || null },
   { name: "GPU load", value: ({ gpuUse }) => gpuUse || null },
@@ -137,14 +210,14 @@ function Ranks({ detail: { ranks, knownFrom } }: { detail: JobDetail }): JSX.Ele
   return (
     <section class="card" aria-labelledby="ranks">
       <div class="head">
-        <h2 id="ranks">
-          Ranks <small>by node</small>
-        </h2>
-        <button type="button" aria-pressed={isLong} onClick={() => setLong(!isLong)}>
-          A row for each
-        </button>
+        <h2 id="ranks">{counted(ranks.length, "rank")}</h2>
+        {ranks.length > 1 && (
+          <button type="button" class="right" aria-pressed={isLong} onClick={() => setLong(!isLong)}>
+            A row for each
+          </button>
+        )}
       </div>
-      <RankMap ranks={ranks} />
+      {ranks.length > 1 && ranks.some(({ rank }) => rank !== null) && <RankMap ranks={ranks} />}
       <Table
         isPart={!isLong}
         label="ranks"

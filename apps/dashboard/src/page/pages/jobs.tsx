@@ -161,10 +161,10 @@ export function PastJobsTable({ jobs }: { jobs: readonly PastJob[] }): JSX.Eleme
 
 export function JobsPage(): JSX.Element {
   return (
-    <div class="job">
+    <>
       <RunningJobs />
       <PastJobs />
-    </div>
+    </>
   );
 }
 
