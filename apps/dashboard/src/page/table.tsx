@@ -7,7 +7,7 @@ import { count } from "./words.ts";
 
 export interface Column<Row> {
   readonly name: string;
-  /** By which it is sorted and searched. */
+  /** By which it is sorted and searched. A column with null in every row is left out. */
   value(row: Row): string | number | null;
   /** The value, unless given. */
   show?(row: Row): ComponentChildren;
@@ -31,7 +31,10 @@ export function Table<Row>(props: {
   /** A short one beside others: without search and choices. */
   isPart?: boolean;
 }): JSX.Element {
-  const { label, columns, rows } = props;
+  const { label, rows } = props;
+  const columns = props.columns.filter(
+    (column) => column.choice || rows.length === 0 || rows.some((row) => column.value(row) !== null),
+  );
   const query: View["query"] = props.isPart ? {} : view.value.query;
   const [shown, setShown] = useState(rowsAtOnce);
   const found = sorted(filtered(rows, columns, query), columns, query.sort ?? "");

@@ -28,10 +28,10 @@ const ownerColumns: readonly Column<JobOwner>[] = [
     name: "Job",
     value: (job) => `${jobText(job)} ${job.name}`,
     show: (job) => (
-      <>
+      <div class="job-name">
         {job.id === "" ? jobText(job) : <a href={jobLink(job.id)}>{jobText(job)}</a>}
         {job.kind === "slurm" && <div class="dim">{job.name}</div>}
-      </>
+      </div>
     ),
   },
   { name: "User", value: ({ user }) => user, choice: true },
@@ -51,6 +51,15 @@ const columns: readonly Column<JobRow>[] = [
       );
     },
     choice: true,
+  },
+  {
+    name: "What is wrong",
+    isText: true,
+    value: (job) =>
+      [whyStill(job), ...job.nodes.map(({ node, fault }) => fault && `${node}: ${fault.summary}`)]
+        .filter(Boolean)
+        .join(" ") || null,
+    show: (job) => <Faults job={job} />,
   },
   { name: "Step", value: ({ progress }) => progress?.step ?? null, show: ({ progress }) => progress?.step },
   {
@@ -92,19 +101,15 @@ const columns: readonly Column<JobRow>[] = [
       </>
     ),
   },
-  {
-    name: "What is wrong",
-    isText: true,
-    value: ({ nodes }) =>
-      nodes.map((on) => (on.fault === null ? "" : `${on.node}: ${on.fault.summary}`)).join(" "),
-    show: (job) => <Faults job={job} />,
-  },
 ];
+
+function whyStill({ progress }: JobRow): string | undefined {
+  return progress?.heldUpBy ? heldUpText(progress.heldUpBy) : progress?.work;
+}
 
 /** The rank that holds the job up, then each of its nodes with a fault, the worst first. */
 export function Faults({ job }: { job: JobRow }): JSX.Element {
-  const held = job.progress?.heldUpBy ?? null;
-  const why = held === null ? job.progress?.work : heldUpText(held);
+  const why = whyStill(job);
   const faulty = job.nodes.filter(({ fault }) => fault !== null);
   return (
     <>

@@ -22,7 +22,7 @@ const columns: readonly Column<StatusStage>[] = [
   { name: "State", value: ({ state }) => state, show: ({ state }) => <State state={state} />, choice: true },
   {
     name: "Last signal",
-    value: ({ ageSeconds }) => ageSeconds ?? null,
+    value: ({ ageSeconds }) => ageSeconds ?? Number.POSITIVE_INFINITY,
     show: ({ ageSeconds }) => (ageSeconds == null ? "never" : `${span(0, ageSeconds)} ago`),
   },
   {
