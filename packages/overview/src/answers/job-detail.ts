@@ -83,7 +83,7 @@ function stateOf(facts: JobDetailParts): Pick<JobDetail, "headline" | "withoutSt
   const { row, job, nodes, nowSeconds, wallSeconds } = facts;
   const ranks = job?.run.ranks ?? [];
   if (row.endedAt !== null || (ranks.length > 0 && ranks.every(({ process }) => process === "ended")))
-    return { headline: { tone: "unknown", title: "Has ended", more: [] } };
+    return { headline: endHeadline(row) };
   const aheadSeconds = wallSeconds - nowSeconds;
   const progress = progressOf(job, aheadSeconds);
   const isKnown = job !== undefined && progress !== null && progress.motion !== "unknown";
@@ -105,6 +105,16 @@ function stateOf(facts: JobDetailParts): Pick<JobDetail, "headline" | "withoutSt
   return {
     headline: { tone, title, more: [...(ofMotion?.more ?? []), "it does not report its steps"] },
     withoutSteps: composeWithoutSteps(row, job, parts, wallSeconds),
+  };
+}
+
+/** With the worst fault that began when it ended on a node. */
+function endHeadline({ nodes }: JobRow): JobDetail["headline"] {
+  const hit = nodes.find(({ endedAt, fault }) => endedAt !== null && fault !== null);
+  return {
+    tone: hit?.fault?.severity === "critical" ? "critical" : "unknown",
+    title: "Has ended",
+    more: hit === undefined ? [] : [`${hit.node}: ${hit.fault?.summary}`],
   };
 }
 

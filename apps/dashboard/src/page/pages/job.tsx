@@ -37,15 +37,16 @@ export function JobPage({ id }: { id: string }): JSX.Element {
   const { value: detail, problem } = answer;
   const ended = past?.jobs.filter((job) => job.id === id) ?? [];
   const [last] = ended;
-  if (last && (problem !== "" || detail?.job.endedAt))
+  const end = detail?.job.endedAt ? detail.headline : undefined;
+  if (last && (problem !== "" || end))
     return (
       <>
         <Top
           job={last}
           headline={{
-            tone: last.failed ? "critical" : "unknown",
+            tone: last.failed ? "critical" : (end?.tone ?? "unknown"),
             title: `${last.name || jobText(last)} ${last.failed ? "failed" : "ended"} ${span(last.endedAt, dataTime.value)} ago`,
-            text: capitalized(last.why),
+            text: [last.why, ...(end?.more ?? [])].filter(Boolean).join(" · "),
           }}
         />
         <section class="card">
