@@ -105,7 +105,7 @@ function Curve(props: {
   const values = points.map((point) => point[props.column]);
   // A rate that changes a little is no wave.
   const low = props.column === 2 ? 0 : Math.min(...known(values));
-  const high = Math.max(...known(values));
+  const high = Math.max(...known(values)) || 1;
   // A curve that hardly changes stands in the middle and not at an edge.
   const room = Math.max((high - low) * 0.1, Math.abs(high) * 0.005, 1e-9);
   const range = { low: low - room, high: high + room };
