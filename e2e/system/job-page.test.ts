@@ -13,6 +13,7 @@ const stuck = /Stuck for .+: rank 6 waits for its data$/;
 let browser: Browser;
 let cluster: Cluster;
 let url = "";
+const hosts = new Map<string, TrainingHost>();
 
 beforeAll(async () => {
   const run = new TrainingRun(2 * gpus);
@@ -20,14 +21,17 @@ beforeAll(async () => {
   browser = await startBrowser();
   cluster = await startCluster({
     servers: 1,
-    agents: 2,
+    agents: 3,
     hostOf: (id, folder) => {
       const firstRank = id === "agent-1" ? 0 : gpus;
-      return new TrainingHost(folder, {
-        name: id,
-        gpus,
-        jobs: [{ id: 4711, name: "llama-sft", run, firstRank }],
-      });
+      const withoutSteps = [
+        { id: 4712, name: "bert" },
+        { id: 4713, name: "a_long_name_".repeat(12) },
+      ];
+      const jobs = id === "agent-3" ? withoutSteps : [{ id: 4711, name: "llama-sft", run, firstRank }];
+      const host = new TrainingHost(folder, { name: id, gpus, jobs });
+      hosts.set(id, host);
+      return host;
     },
   });
   url = cluster.servers[0]?.url ?? "";
@@ -71,4 +75,52 @@ describe("a job of which one rank gets no data", () => {
     await page.getByRole("heading", { name: stuck }).waitFor();
     expect(await findFaults(page)).toEqual({ violations: [], wide: 0 });
   });
+});
+
+describe("a job that reports no steps", () => {
+  const runs = { name: /^bert runs on 2 GPUs at \d+ %$/ };
+
+  it("begins with what is known, shows its own GPUs, and has lines to copy that bring its steps", async () => {
+    const permissions = ["clipboard-read", "clipboard-write"];
+    const { page, complaints } = await openPage(browser, `${url}/#/jobs/4712`, { permissions });
+    await page.getByRole("heading", runs).waitFor({ timeout: 30_000 });
+    await page.getByText("ada started it 2 days ago on agent-3.").waitFor();
+    expect(await page.getByRole("rowheader").allTextContents()).toEqual(["GPU 0", "GPU 1"]);
+    expect(await page.getByRole("main").textContent()).not.toContain("?");
+    const copied: string[] = [];
+    for (const button of await page.getByRole("button", { name: "Copy" }).elementHandles()) {
+      await button.press("Enter");
+      copied.push(String(await page.evaluate("navigator.clipboard.readText()")));
+    }
+    const [curl = "", ...lines] = copied;
+    expect(lines).toEqual(["import ringrift", "for batch in ringrift.watch(loader):"]);
+    expect(curl).toBe(`curl -O ${cluster.agents[2]?.url}/ringrift.py`);
+    expect(await (await fetch(`${cluster.agents[2]?.url}/ringrift.py`)).text()).toContain("def watch(");
+    expect(complaints).toEqual([]);
+  });
+
+  it.each(looks)("has a page without a fault that axe finds, %s and %i pixels wide", async (...look) => {
+    const page = await openForAxe(browser, `${url}/#/jobs/4713`, look);
+    await page.getByRole("rowheader", { name: "GPU 3" }).waitFor();
+    expect(await findFaults(page)).toEqual({ violations: [], wide: 0 });
+  });
+
+  it("does not push what is wrong with other jobs off the list with its long name", async () => {
+    const { page } = await openPage(browser, `${url}/#/jobs`, { viewport: { width: 1366, height: 900 } });
+    await page.getByRole("cell", { name: "rank 6 on agent-2 waits for its data" }).waitFor();
+    const cut =
+      "[...document.querySelectorAll('.scroll')].some((each) => each.scrollWidth > each.clientWidth)";
+    expect(await page.evaluate(cut)).toBe(false);
+  });
+
+  it("says at its top that a GPU was lost, also once it has ended", async () => {
+    const { page } = await openPage(browser, `${url}/#/jobs/4712`);
+    await page.getByRole("heading", runs).waitFor();
+    hosts.get("agent-3")?.begin("lost", [1]);
+    await page.getByRole("heading", { name: /^bert (ended|failed) .+ ago$/ }).waitFor({ timeout: 90_000 });
+    await page
+      .locator(".hero")
+      .getByText(/agent-3: GPU 1 .*fell off the bus/)
+      .waitFor();
+  }, 120_000);
 });
