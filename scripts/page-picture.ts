@@ -1,7 +1,15 @@
-// Takes the picture of the page for the README from the demo, while a node needs a person.
+// Takes the pictures for the README from the demo: while a node needs a person, and while a job is stuck.
 import { fileURLToPath } from "node:url";
 import { openPage, startBrowser } from "@ringrift/e2e/browser";
 import { startCommand, waitFor } from "@ringrift/e2e/program";
+
+type Page = Awaited<ReturnType<typeof openPage>>["page"];
+
+async function save(page: Page, name: string): Promise<void> {
+  const path = fileURLToPath(new URL(`../docs/${name}`, import.meta.url));
+  await page.screenshot({ path });
+  console.log(`wrote ${path}`);
+}
 
 const demo = startCommand(
   process.execPath,
@@ -25,9 +33,14 @@ try {
     .locator(".lately li")
     .filter({ hasText: /gpu-03.*fell off/ })
     .waitFor();
-  const path = fileURLToPath(new URL("../docs/live-page.png", import.meta.url));
-  await page.screenshot({ path });
-  console.log(`wrote ${path}`);
+  await save(page, "live-page.png");
+  await page.setViewportSize({ width: 1366, height: 840 });
+  // As where it is installed, and without the folder of this clone.
+  await page.evaluate("delete document.documentElement.dataset.command");
+  await page.goto("http://127.0.0.1:8890/#/jobs/88121");
+  await page.getByRole("heading", { name: /^Stuck for .+ rank 37/ }).waitFor({ timeout: 240_000 });
+  await page.getByRole("button", { name: "Acknowledge" }).waitFor();
+  await save(page, "stuck-job.png");
 } finally {
   await browser.close();
   await demo.kill("SIGINT");
