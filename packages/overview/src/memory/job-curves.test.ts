@@ -34,3 +34,20 @@ it("keeps each checkpoint once, and forgets a job that is over", () => {
   curves.record(new Map(), start + 30);
   expect([curves.points("a"), curves.checkpoints("a")]).toEqual([[], []]);
 });
+
+it("has an even rate where reports are rarer than points, no step after a stop, and keeps a stop that ended", () => {
+  const curves = new JobCurves();
+  // A step each second until 100 s, and again from 300 s on. The agent reports every 30 s.
+  const stepAt = (second: number): number => (second > 300 ? second : Math.min(second, 100));
+  for (let second = 10; second <= 370; second += 15) {
+    const last = stepAt(second - (second % 30));
+    const judged = { step: last > 300 ? last - 200 : last, stepAt: start + last, loss: 2, checkpoint: null };
+    curves.record(new Map([["a", { judged } as unknown as RunningJob]]), start + second);
+  }
+  const rates = (from: number, to: number): unknown[] => [
+    ...new Set(
+      curves.points("a").flatMap(([at, , rate]) => (at > start + from && at <= start + to ? [rate] : [])),
+    ),
+  ];
+  expect([rates(0, 100), rates(100, 300), rates(330, 360)]).toEqual([[60], [0], [60]]);
+});

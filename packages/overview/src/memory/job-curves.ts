@@ -4,6 +4,8 @@ import type { JobPoint } from "@ringrift/protocol";
 
 const everySeconds = 15;
 const keptSeconds = 1800;
+/** An agent has reported a step after this time. */
+const lateSeconds = 45;
 const maxJobs = 500;
 const maxCheckpoints = 20;
 
@@ -30,13 +32,13 @@ export class JobCurves {
     this.#at = now;
     for (const key of this.#curves.keys()) if (!jobs.has(key)) this.#curves.delete(key);
     for (const [key, { judged }] of jobs) {
-      const { step, loss, checkpoint } = judged;
+      const { step, checkpoint } = judged;
       if (step === null) continue;
       this.hasSeenSteps = true;
       const curve = this.#curves.get(key) ?? { points: [], checkpoints: [] };
       if (!this.#curves.has(key) && this.#curves.size >= maxJobs) continue;
       this.#curves.set(key, curve);
-      curve.points.push([now, step, typeof loss === "number" ? loss : null]);
+      addPoint(curve.points, judged, now);
       while ((curve.points[0]?.[0] ?? now) < now - keptSeconds) curve.points.shift();
       if (checkpoint !== null && curve.checkpoints.at(-1)?.step !== checkpoint.step)
         curve.checkpoints.push(checkpoint);
@@ -57,4 +59,16 @@ export class JobCurves {
       return [at, step, isKnown ? ((step - before) / (at - beforeAt)) * 60 : null, loss];
     });
   }
+}
+
+/** A new step stands at the time when it was made, not at that of its report. */
+function addPoint(points: Curve["points"], { step, stepAt, loss }: RunningJob["judged"], now: number): void {
+  const isNew = points.at(-1)?.[1] !== step;
+  const at = isNew ? Math.min(now, Math.max(stepAt ?? now, now - lateSeconds)) : now;
+  // That the job stood at its step a moment ago was only what was known then.
+  const isOutdated = ([lastAt, last]: Curve["points"][number]): boolean =>
+    lastAt >= at || (lastAt > now - lateSeconds && last === points.at(-2)?.[1]);
+  for (let last = points.at(-1); isNew && last !== undefined && isOutdated(last); last = points.at(-1))
+    points.pop();
+  points.push([at, step ?? 0, typeof loss === "number" ? loss : null]);
 }
