@@ -58,6 +58,7 @@ catalog:
   prom-client: ^15.1.3
   rolldown: ^1.2.19
   systeminformation: ^5.33.23
+  terser: ^5.51.4
   turbo: ^2.11.11
   typescript: ^7.0.2
   vitest: ^5.1.1

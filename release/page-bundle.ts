@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { rolldown } from "rolldown";
+import { minify } from "terser";
 import { packagesOf } from "./notices.ts";
 import type { Bundle } from "./program-bundle.ts";
 
@@ -13,7 +14,13 @@ export async function bundlePage(): Promise<Bundle> {
     input: main,
     platform: "browser",
     treeshake: { moduleSideEffects: (id) => id === main || id.includes("signals") },
-    transform: { target: "es2022" },
+    // Calls of `h` are shorter than those that tsconfig.json asks for.
+    tsconfig: false,
+    transform: {
+      target: "es2022",
+      jsx: { runtime: "classic", pragma: "h", pragmaFrag: "Fragment" },
+      inject: { h: ["preact", "h"], Fragment: ["preact", "Fragment"] },
+    },
   });
   const { output } = await bundle.generate({ format: "esm", minify: true, codeSplitting: false });
   await bundle.close();
@@ -22,12 +29,14 @@ export async function bundlePage(): Promise<Bundle> {
   const packages = packagesOf(moduleIds);
   if ([...packages].some((home) => home.endsWith("zod")))
     throw new Error("The page needs a value from a file with a schema, which doubles its size.");
+  // It takes the short names from the most frequent letters, which saves 1 kB after gzip.
+  const { code: script = code } = await minify(code, { module: true, compress: false });
   const page = readFileSync(join(source, "frame.html"), "utf8")
     .replace("<style></style>", () => `<style>${styles()}</style>`)
     // What would end the element early, within a text of the script.
     .replace(
       "<script></script>",
-      () => `<script>${code.trim().replaceAll("</script", "<\\/script")}</script>`,
+      () => `<script>${script.trim().replaceAll("</script", "<\\/script")}</script>`,
     );
   return { files: new Map([["page.html", page]]), packages };
 }
@@ -40,5 +49,6 @@ function styles(): string {
     .join("\n")
     .replace(/\/\*.*?\*\//gs, "")
     .replace(/\s+/g, " ")
-    .replace(/ ?([{};,>]) ?|(:) /g, "$1$2");
+    .replace(/ ?([{};,>]) ?|(:) /g, "$1$2")
+    .replaceAll(";}", "}");
 }
