@@ -12,6 +12,7 @@ import {
 import { z } from "zod";
 import type { AlertParts } from "./alert-routes.ts";
 import { decisionRefusals, refusedOrUndecided } from "./node-decision.ts";
+import { receiversHeadline } from "./receivers-headline.ts";
 
 const fields = z.record(z.string(), z.string().max(500));
 const receiverBody = receiverSettingsSchema
@@ -42,6 +43,7 @@ export function addReceiverRoutes(app: EndpointsApp, parts: ReceiverParts): void
       .rows()
       .filter((row) => name === undefined || row.name === name)
       .map((row) => ({ ...row, isInFile: isInFile(row.name) })),
+    headline: receiversHeadline(messages.rows()),
     timestamp: parts.wallSeconds(),
   });
   const isKnown = (name: string): boolean => list(name).receivers.length > 0;
@@ -60,7 +62,7 @@ export function addReceiverRoutes(app: EndpointsApp, parts: ReceiverParts): void
   addRoute("GET /v1/receiver-types", {
     does: "Lists the types of receivers, and what people enter for each.",
     answers: { 200: receiverKindsSchema },
-    handle: () => ({ types: receiverForms.list() }),
+    handle: () => ({ types: receiverForms.list(), example: receiverForms.example() }),
   });
   addRoute("POST /v1/receivers", {
     does: "Adds a receiver of messages, or replaces the one of this name.",

@@ -5,6 +5,7 @@ import {
   type ReceiverSettings,
   receiverSettingsSchema,
 } from "@ringrift/protocol";
+import { exampleLines } from "./example-message.ts";
 import { mistake } from "./mistake.ts";
 import { readQuietHours } from "./quiet-hours.ts";
 import type { FormValues } from "./receiver.ts";
@@ -54,6 +55,7 @@ export const receiverForms = {
       const { split, join, ...words } = form;
       return { type, remindSeconds, ...words };
     }),
+  example: exampleLines,
   /** Without secrets. */
   valuesOf: ({ type, target }: ReceiverSettings): FormValues => receiverType(type)?.form?.split(target) ?? {},
   /** @param before The receiver that is changed: secrets that are left empty stay. */

@@ -31,3 +31,8 @@ export function Problem({ text }: { text: string }): JSX.Element {
 
 /** As the `ref` of what gets the focus when it appears. */
 export const focus = (element: HTMLElement | null): void => element?.focus();
+
+/** In place of an answer that is not there yet. */
+export function Loading({ problem }: { problem: string }): JSX.Element {
+  return problem === "" ? <p class="dim">Loading…</p> : <Problem text={problem} />;
+}

@@ -1,4 +1,8 @@
 import { z } from "zod";
+import { stateTones } from "../words/state-text.ts";
+
+/** The first line of a screen of the page, and the one below it. */
+export const pageHeadline = z.object({ tone: z.enum(stateTones), title: z.string(), text: z.string() });
 
 /** An answer of the API, with its name in the API description and the one that it sends itself. */
 export function answer<Fields extends z.ZodRawShape>(id: string, schema: string, fields: Fields) {

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import type { Shape } from "../shape.ts";
-import { answer } from "./answer.ts";
+import { answer, pageHeadline } from "./answer.ts";
 
 export const receiverSettingsSchema = z.object({
   name: z.string().regex(/^[a-z0-9][a-z0-9-]{0,29}$/, "not 1 to 30 lower-case letters, digits and -"),
@@ -51,6 +51,7 @@ export interface ReceiverRow extends Shape<typeof row> {}
 export const receiverListSchemaName = "ringrift.receivers/1";
 export const receiverListSchema = answer("ReceiverList", receiverListSchemaName, {
   receivers: z.array(row),
+  headline: pageHeadline.optional().describe("Whether people hear of a fault, by all receivers."),
   timestamp: z.number(),
 });
 /** The answer of `GET /v1/receivers` and of the calls that change the list. It has no secrets. */
@@ -91,6 +92,11 @@ const kind = z.object({
 /** A type of receiver, and what people enter for one. */
 export interface ReceiverKind extends Shape<typeof kind> {}
 
-export const receiverKindsSchema = z.object({ types: z.array(kind) }).meta({ id: "ReceiverTypes" });
+export const receiverKindsSchema = z
+  .object({
+    types: z.array(kind),
+    example: z.array(z.string()).describe("The lines of a message, the title first."),
+  })
+  .meta({ id: "ReceiverTypes" });
 /** The answer of `GET /v1/receiver-types`. */
 export interface ReceiverKinds extends Shape<typeof receiverKindsSchema> {}

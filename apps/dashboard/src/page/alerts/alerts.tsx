@@ -3,12 +3,11 @@ import type { JSX } from "preact";
 import { useRef } from "preact/hooks";
 import { link, setQuery, view } from "../address.ts";
 import { useAnswer } from "../ask.ts";
-import { Problem } from "../form.tsx";
+import { Loading, Problem } from "../form.tsx";
 import { useTitle } from "../frame/tab.ts";
 import { Hero } from "../hero.tsx";
 import { Age, NeedBody, NodesButton, toneOf } from "../home/needs.tsx";
 import { Untold } from "../home/untold.tsx";
-import { receiversHeadline } from "../messages/headline.ts";
 import { rowKey } from "../open-row.ts";
 import { Sign } from "../sign.tsx";
 import { capitalized, counted } from "../words.ts";
@@ -23,17 +22,15 @@ export function AlertsPage(): JSX.Element {
   useTitle("Alerts");
   const { q = "" } = view.value.query;
   const answer = useAnswer<LiveAlerts>(`v1/live/alerts?q=${encodeURIComponent(q)}`, 2);
-  const receivers = useAnswer<ReceiverList>("v1/receivers", 10).value?.receivers;
+  const told = useAnswer<ReceiverList>("v1/receivers", 10).value?.headline;
   // The field of the search must not vanish while its answer is on the way.
   const page = useRef(answer.value);
   page.current = answer.value ?? page.current;
   const cards = useSteadyOrder(page.current?.cards ?? []);
   const hasSearch = useRef(false);
   hasSearch.current ||= q !== "" || cards.length >= leastForSearch;
-  if (page.current === null)
-    return answer.problem === "" ? <p class="dim">Loading…</p> : <Problem text={answer.problem} />;
+  if (page.current === null) return <Loading problem={answer.problem} />;
   const { headline, moreCards, pending, morePending } = page.current;
-  const told = receivers && receiversHeadline(receivers);
   const isUntold = cards.some(({ untold }) => untold === "no_receiver");
   return (
     <div class="alerts">

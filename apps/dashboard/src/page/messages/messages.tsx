@@ -10,14 +10,13 @@ import { useEffect, useState } from "preact/hooks";
 import { Advice } from "../advice.tsx";
 import { getAsOperator, useAnswer } from "../ask.ts";
 import { Dialog, show } from "../dialog.tsx";
-import { type Entered, focus, Problem } from "../form.tsx";
+import { type Entered, focus, Loading, Problem } from "../form.tsx";
 import { useTitle } from "../frame/tab.ts";
 import { Hero } from "../hero.tsx";
 import { onServer } from "../live.ts";
 import { Sign } from "../sign.tsx";
 import { readSession, SignInForm, session, signInTitle } from "../sign-in.tsx";
 import { capitalized, counted, timeText } from "../words.ts";
-import { receiversHeadline, titleOf } from "./headline.ts";
 import { ReceiverForm } from "./receiver-form.tsx";
 import { forgetTests, TestOutcome, test } from "./test.tsx";
 
@@ -25,17 +24,17 @@ import { forgetTests, TestOutcome, test } from "./test.tsx";
 export function MessagesPage(): JSX.Element {
   useTitle("Messages");
   const { value, problem } = useAnswer<ReceiverList>("v1/receivers", 3);
-  const kinds = useAnswer<ReceiverKinds>("v1/receiver-types", 60).value?.types ?? [];
+  const { types: kinds = [], example = [] } = useAnswer<ReceiverKinds>("v1/receiver-types", 60).value ?? {};
   useEffect(() => {
     void readSession();
     return forgetTests;
   }, []);
-  if (value === null) return problem === "" ? <p class="dim">Loading…</p> : <Problem text={problem} />;
-  const { receivers } = value;
+  if (value === null) return <Loading problem={problem} />;
+  const { receivers, headline = { tone: "unknown", title: "Messages", text: "" } } = value;
   const mayChange = session.value?.mayChange !== false;
   return (
     <>
-      <Hero headline={receiversHeadline(receivers)} />
+      <Hero headline={headline} />
       <Problem text={problem} />
       <div class="columns">
         <div>
@@ -61,7 +60,7 @@ export function MessagesPage(): JSX.Element {
           )}
           <Add kinds={kinds} all={receivers} mayChange={mayChange} />
         </div>
-        <Example />
+        <Example lines={example} />
       </div>
     </>
   );
@@ -76,13 +75,13 @@ function Receiver(props: {
   kind: ReceiverKind | undefined;
 }): JSX.Element {
   const { row, all, kind } = props;
-  const { name, state, target, answer, advice = "", waiting, lastMessageAt, isInFile } = row;
+  const { name, title = name, state, target, answer, advice = "", waiting, lastMessageAt, isInFile } = row;
   const [problem, setProblem] = useState("");
   const edit = async (of: ReceiverKind): Promise<void> => {
     const { fields } = await getAsOperator<{ fields: Entered }>(`v1/receivers/${name}/fields`);
     forgetTests();
     show(() => (
-      <Dialog title={`Change ${titleOf(row)}`} onCancel={forgetTests}>
+      <Dialog title={`Change ${title}`} onCancel={forgetTests}>
         <ReceiverForm kind={of} all={all} before={{ ...row, fields }} />
       </Dialog>
     ));
@@ -98,7 +97,7 @@ function Receiver(props: {
     <li>
       <Sign tone={tones[state]} />
       <div>
-        <b>{titleOf(row)}</b> <small class="dim">{target}</small>
+        <b>{title}</b> <small class="dim">{target}</small>
         <p class="dim">{facts.filter(Boolean).join(" · ")}</p>
         {state === "fails" && (
           <p>
@@ -170,17 +169,20 @@ function Add(props: {
   );
 }
 
-function Example(): JSX.Element {
+function Example({ lines: [title, ...lines] }: { lines: readonly string[] }): JSX.Element {
   return (
     <section class="card todo" aria-label="What people read">
       <h2>What people read</h2>
-      <pre>
-        <b>CRITICAL gpu-37: GPU 5 fell off the bus (Xid 79), since 02:14</b>
-        {"\nWhat to do: Drain the node, then reboot it.\nThe node takes no new work.\nJob 4711 ended."}
-      </pre>
+      <div class="example">
+        <p>
+          <b>{title}</b>
+        </p>
+        {lines.map((line) => (
+          <p key={line}>{line}</p>
+        ))}
+      </div>
       <p class="dim">
-        One cause is one message, also for a whole rack. Warnings can wait for the morning, and critical
-        alerts never wait. If a server fails, another one sends the message.
+        One cause is one message, also for a whole rack. If a server fails, another one sends it.
       </p>
       <a href={onServer("manual/notifications")}>Messages in the manual</a>
     </section>

@@ -1,6 +1,6 @@
 import type { ReceiverRow } from "@ringrift/protocol";
 import { expect, it } from "vitest";
-import { receiversHeadline } from "./headline.ts";
+import { receiversHeadline } from "./receivers-headline.ts";
 
 it.each([
   [[], "warning", "Nobody gets a message when a GPU fails"],

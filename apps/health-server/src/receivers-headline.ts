@@ -1,5 +1,5 @@
-import type { ReceiverRow } from "@ringrift/protocol";
-import type { Headline } from "../home/headline.ts";
+// core: pure
+import type { ReceiverList, ReceiverRow } from "@ringrift/protocol";
 
 const and = new Intl.ListFormat("en-GB");
 
@@ -9,12 +9,12 @@ function said(rows: readonly ReceiverRow[], one: string, many: string): string {
   return `${names} ${rows.length === 1 ? one : many}`;
 }
 
-export function titleOf({ title, name }: ReceiverRow): string {
+function titleOf({ title, name }: ReceiverRow): string {
   return title ?? name;
 }
 
 /** Whether people hear of a fault. A heartbeat is told of none, and one that nobody has tried is not known to work. */
-export function receiversHeadline(all: readonly ReceiverRow[]): Headline {
+export function receiversHeadline(all: readonly ReceiverRow[]): NonNullable<ReceiverList["headline"]> {
   const failing = all.filter(({ state }) => state === "fails");
   const told = all.filter(({ type, state }) => type !== "heartbeat" && state !== "off");
   const working = told.filter(({ state }) => state === "works");
@@ -28,7 +28,7 @@ export function receiversHeadline(all: readonly ReceiverRow[]): Headline {
     return {
       tone: "warning",
       title: "Nobody gets a message when a GPU fails",
-      text: "Add a receiver, and the next alert reaches you.",
+      text: "Add a receiver. Alerts that are open reach it at once.",
     };
   if (failing.length > 0)
     return {

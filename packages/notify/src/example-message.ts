@@ -1,0 +1,24 @@
+// core: pure
+import { createFault } from "@ringrift/protocol";
+import { composeMessage } from "./message.ts";
+
+/** 02:14 of some day in UTC. */
+const night = 2 * 3600 + 14 * 60;
+
+/** What people read of a lost GPU, made as each real message is. */
+export function exampleLines(): readonly string[] {
+  const { title, lines } = composeMessage(
+    {
+      ...createFault("gpu_lost", "gpu:0000:65:00.0", "GPU 5 fell off the bus (Xid 79)"),
+      ...{ id: "example", node: "gpu-37", nodes: 1, names: ["gpu-37"], isOver: false, deliveries: [] },
+      ...{ since: night, ageSeconds: 0, grownAt: 0, lastedSeconds: 0 },
+    },
+    "new",
+    {
+      ...{ cluster: "example", pageUrl: null, timeZone: "UTC", wallSeconds: night, isRepeat: false },
+      effects: ["The node takes no new work.", "Job 4711 ended."],
+      command: null,
+    },
+  );
+  return [title, ...lines];
+}
