@@ -13,20 +13,15 @@ export interface AlertsScreenOptions {
 export function alertsScreen({ alerts, timestamp }: AlertList, { open, more }: AlertsScreenOptions): string {
   const listed = alerts.filter(({ resolvedAt }) => resolvedAt === null);
   const past = alerts.filter(({ resolvedAt }) => resolvedAt !== null);
-  const pending = open.filter(({ state }) => state === "pending").length;
   const isPendingListed = listed.some(({ state }) => state === "pending");
   const first = listed.find(needsPerson);
-  const { title, text } = alertCountText(open);
+  const { title, text, pending } = alertCountText(open);
   const blocks = [
     listed.length === 0 ? "No alert is open." : openTable(listed, open, timestamp),
     ...(past.length === 0 ? [] : [pastTable(past)]),
     ...(more === "" ? [] : [more]),
     ...(listed.length === 0 ? [] : [`${title}. ${text}`.trim()]),
-    ...(pending === 0 || isPendingListed
-      ? []
-      : [
-          `${pending} new ${pending === 1 ? "fault becomes an alert" : "faults become alerts"} if ${pending === 1 ? "it lasts" : "they last"}: ringrift alerts --all`,
-        ]),
+    ...(pending === "" || isPendingListed ? [] : [`${pending}: ringrift alerts --all`]),
     ...(first === undefined
       ? []
       : [

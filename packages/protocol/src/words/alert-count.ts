@@ -17,7 +17,11 @@ export function withoutExplained(alerts: readonly AlertRow[]): readonly AlertRow
 }
 
 /** How many alerts need a person, and what is with the other open ones. The page and `ringrift alerts` both say it. */
-export function alertCountText(alerts: readonly AlertRow[]): { title: string; text: string } {
+export function alertCountText(alerts: readonly AlertRow[]): {
+  title: string;
+  text: string;
+  pending: string;
+} {
   const open = withoutExplained(alerts).filter(({ state }) => state === "firing");
   const others = Map.groupBy(open, standing);
   const count = (of: Standing): number => others.get(of)?.length ?? 0;
@@ -29,7 +33,13 @@ export function alertCountText(alerts: readonly AlertRow[]): { title: string; te
   return {
     title: needed === 0 ? none : `${needed} ${needed === 1 ? "alert needs" : "alerts need"} you`,
     text: sentences.join(" "),
+    pending: pendingText(alerts.filter(({ state }) => state === "pending").length),
   };
+}
+
+function pendingText(count: number): string {
+  if (count === 1) return "1 new fault becomes an alert if it lasts";
+  return count === 0 ? "" : `${count} new faults become alerts if they last`;
 }
 
 type Standing = "needed" | "acknowledged" | "silenced" | "being watched";

@@ -88,3 +88,13 @@ it("leaves out handled cards first where there are too many, and a search finds 
   expect(cards.filter(({ handled }) => handled !== null)).toEqual([]);
   expect(pageOf(host, "FELL lost")).toMatchObject({ headline, cards: [{ node: "lost" }], moreCards: 0 });
 });
+
+it("is not green without a leader, which alone can raise an alert", () => {
+  const host = leading({ a: [] });
+  expect(pageOf(host).headline).toEqual({ tone: "ok", title: "No alert is open", text: "" });
+  host.mesh.leaderId = null;
+  expect(pageOf(host).headline).toMatchObject({
+    tone: "unknown",
+    text: expect.stringContaining("no leader"),
+  });
+});

@@ -31,7 +31,10 @@ const byName = new Intl.Collator("en", { numeric: true }).compare;
  *
  * @param search Words that an alert must have to be shown. The headline counts all.
  */
-export function composeLiveAlerts(parts: NeedParts, search = ""): LiveAlerts {
+export function composeLiveAlerts(
+  parts: NeedParts & { readonly hasLeader: boolean },
+  search = "",
+): LiveAlerts {
   const { wallSeconds } = parts;
   const open = parts.alerts.filter(({ state }) => state !== "resolved");
   const followers = Map.groupBy(open, ({ explainedBy }) => explainedBy);
@@ -53,23 +56,30 @@ export function composeLiveAlerts(parts: NeedParts, search = ""): LiveAlerts {
   const pending = open
     .filter((alert) => alert.state === "pending" && fits(alert))
     .sort((a, b) => (a.firesAt ?? Number.MAX_VALUE) - (b.firesAt ?? Number.MAX_VALUE));
-  const worst = open.find(needsPerson)?.severity;
-  const calm = open.length === 0 ? "ok" : "unknown";
-  const { title, text } = alertCountText(open);
-  const joined = causes.some(({ alerts }) => alerts.length > 1)
-    ? "Nodes with the same fault share a card."
-    : "";
   return {
-    headline: {
-      tone: worst === undefined || worst === "info" ? calm : worst,
-      title,
-      text: `${text} ${joined}`.trim(),
-    },
+    headline: headlineOf(open, causes, parts.hasLeader),
     cards: causes.filter((cause) => shown.has(cause)).map((cause) => cardOf(cause, followers, parts)),
     moreCards: causes.length - shown.size,
     pending: pending.slice(0, mostPending),
     morePending: Math.max(0, pending.length - mostPending),
   };
+}
+
+function headlineOf(
+  open: readonly AlertRow[],
+  causes: readonly Cause[],
+  hasLeader: boolean,
+): LiveAlerts["headline"] {
+  const { title, text, pending } = alertCountText(open);
+  const worst = open.find(needsPerson)?.severity ?? "info";
+  const sentences = [
+    hasLeader ? "" : "There is no leader, so no alert begins or ends now.",
+    text,
+    pending === "" ? "" : `${pending}.`,
+    causes.some(({ alerts }) => alerts.length > 1) ? "Nodes with the same fault share a card." : "",
+  ];
+  const calm = open.length === 0 && hasLeader ? "ok" : "unknown";
+  return { tone: worst === "info" ? calm : worst, title, text: sentences.filter(Boolean).join(" ") };
 }
 
 function concernOf(alert: AlertRow, wallSeconds: number): Concern {

@@ -62,7 +62,11 @@ export function createLiveAnswers(options: OverviewOptions, known: KnownCluster)
     alertsPage: (search, scheduler, jobs) => {
       const nodes = new Map(known.orchestrator.getNodes().map((node) => [node.id, node]));
       return composeLiveAlerts(
-        { ...needParts(scheduler, jobs), node: (id) => nodes.get(id) ?? null },
+        {
+          ...needParts(scheduler, jobs),
+          node: (id) => nodes.get(id) ?? null,
+          hasLeader: options.mesh().leaderId !== null,
+        },
         search,
       );
     },
