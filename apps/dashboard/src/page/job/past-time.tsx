@@ -1,4 +1,4 @@
-import { figureText, type JobDetail, signs } from "@ringrift/protocol";
+import { figureText, type JobDetail, type JobPoint, signs } from "@ringrift/protocol";
 import type { ComponentChildren, JSX } from "preact";
 import { nodeLink } from "../address.ts";
 import { lengthText } from "../curve/history.ts";
@@ -101,7 +101,10 @@ function Curve(props: {
   axis: Axis;
   column: 1 | 2 | 3;
 }): JSX.Element {
-  const { points } = props.detail;
+  // A rate is that of the whole time since the point before it.
+  const points = props.detail.points.flatMap((point, index, all): JobPoint[] =>
+    props.column === 2 ? [[all[index - 1]?.[0] ?? point[0], 0, point[2], null], point] : [point],
+  );
   const values = points.map((point) => point[props.column]);
   // A rate that changes a little is no wave.
   const low = props.column === 2 ? 0 : Math.min(...known(values));

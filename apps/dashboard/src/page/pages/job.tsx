@@ -132,6 +132,22 @@ function Job({ detail, problem }: { detail: JobDetail; problem: string }): JSX.E
             )}
           </section>
         )}
+        {withoutSteps && (
+          <section class="card aside known" aria-labelledby="known">
+            <h2 id="known">Known without its steps</h2>
+            {withoutSteps.known.map(({ tone, text }) => (
+              <p key={text}>
+                <Sign tone={tone} /> {text}
+              </p>
+            ))}
+          </section>
+        )}
+        {withoutSteps && (
+          <section class="card aside" aria-labelledby="setup">
+            <h2 id="setup">See its steps</h2>
+            <StepList steps={withoutSteps.setup} />
+          </section>
+        )}
         <div>
           {ranks.length > 0 && (!withoutSteps || advice.length > 0) && <Ranks detail={detail} />}
           {hosts.map((host) => (
@@ -140,23 +156,7 @@ function Job({ detail, problem }: { detail: JobDetail; problem: string }): JSX.E
           {moreHosts > 0 && (
             <p class="card dim">and {counted(moreHosts, "more node")}. Those that stand out come first.</p>
           )}
-          {withoutSteps && (
-            <section class="card known" aria-labelledby="known">
-              <h2 id="known">Known without its steps</h2>
-              {withoutSteps.known.map(({ tone, text }) => (
-                <p key={text}>
-                  <Sign tone={tone} /> {text}
-                </p>
-              ))}
-            </section>
-          )}
         </div>
-        {withoutSteps && (
-          <section class="card aside" aria-labelledby="setup">
-            <h2 id="setup">See its steps</h2>
-            <StepList steps={withoutSteps.setup} />
-          </section>
-        )}
       </div>
       <PastTime detail={detail} />
     </>
