@@ -29,6 +29,7 @@ it("The list of receivers says who gets what, and which ones fail", () => {
     remindSeconds: null,
     state: "fails",
     answer: "events.pagerduty.com answered 400 invalid key",
+    advice: "Get a new key.",
     waiting: 2,
   };
   const screen = receiversScreen(list(slack, night));
@@ -36,8 +37,8 @@ it("The list of receivers says who gets what, and which ones fail", () => {
   expect(screen).toContain(
     "critical alerts and warnings, no warnings 22:00-07:00 Europe/Berlin, reminders every 4 h",
   );
-  expect(screen).toContain("■ fails: events.pagerduty.com answered 400 invalid key");
-  expect(screen).toContain("2 messages wait");
+  expect(screen).toContain("■ fails, 2 messages wait");
+  expect(screen).toMatch(/\n\nnight: events.pagerduty.com answered 400 invalid key\nGet a new key\.$/);
 });
 
 it("Without a receiver, the list says how to add one", () => {

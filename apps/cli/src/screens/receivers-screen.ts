@@ -7,10 +7,14 @@ const howToAdd = "ringrift notify add slack URL    (ringrift notify add --help n
 /** The screen of `ringrift notify`. */
 export function receiversScreen({ receivers }: ReceiverList): string {
   if (receivers.length === 0) return `No messages about alerts are sent yet. Add a receiver:\n  ${howToAdd}`;
-  return table(
+  const list = table(
     ["RECEIVER", "TYPE", "STATE", "GETS", "WHERE"],
     receivers.map((row) => [row.name, row.type, stateCell(row), getsText(row), row.target]),
   );
+  const failures = receivers
+    .filter(({ state }) => state === "fails")
+    .map(({ name, answer, advice }) => `${name}: ${cleanText(answer)}${below(advice)}`);
+  return [list, ...failures].join("\n\n");
 }
 
 /** What a new receiver will do, and how to try it. */
@@ -44,18 +48,17 @@ export function receiverTestText({
     : `${sign("bad")} ${receiver} did not take the test message: ${said}. ${sender} sent it.${below(advice)}`;
 }
 
-function stateCell({ state, answer, advice, waiting }: ReceiverRow): string {
-  const waits = waiting === 0 ? "" : `\n${waiting} ${waiting === 1 ? "message waits" : "messages wait"}`;
-  switch (state) {
-    case "works":
-      return `${sign("ok")} works${waits}`;
-    case "fails":
-      return `${sign("bad")} fails: ${cleanText(answer)}${below(advice)}${waits}`;
-    case "off":
-      return `${sign("dim")} off: Alertmanager sends messages`;
-    case "unknown":
-      return `${sign("dim")} no message about an alert lately${waits}`;
-  }
+const states = {
+  works: ["ok", "works"],
+  fails: ["bad", "fails"],
+  off: ["dim", "off: Alertmanager sends messages"],
+  unknown: ["dim", "no message about an alert lately"],
+} as const;
+
+function stateCell({ state, waiting }: ReceiverRow): string {
+  const [tone, text] = states[state];
+  const waits = waiting === 0 ? "" : `, ${waiting} ${waiting === 1 ? "message waits" : "messages wait"}`;
+  return `${sign(tone)} ${text}${waits}`;
 }
 
 function below(advice = ""): string {
