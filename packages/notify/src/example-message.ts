@@ -10,6 +10,7 @@ export function exampleLines(): readonly string[] {
   const { title, lines } = composeMessage(
     {
       ...createFault("gpu_lost", "gpu:0000:65:00.0", "GPU 5 fell off the bus (Xid 79)"),
+      action: "Drain the node, then reboot it.",
       ...{ id: "example", node: "gpu-37", nodes: 1, names: ["gpu-37"], isOver: false, deliveries: [] },
       ...{ since: night, ageSeconds: 0, grownAt: 0, lastedSeconds: 0 },
     },

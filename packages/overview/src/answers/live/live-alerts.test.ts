@@ -1,8 +1,9 @@
 import { applyProposal, proposalText } from "@ringrift/orchestrator";
-import { type LiveAlerts, type OpenFault, withoutExplained } from "@ringrift/protocol";
+import { type AlertRow, type LiveAlerts, type OpenFault, withoutExplained } from "@ringrift/protocol";
 import { expect, it } from "vitest";
 import { member } from "../../mesh-status.test.kit.ts";
 import { createHost, lostGpu, start } from "../../overview.test.kit.ts";
+import { composeLiveAlerts } from "./live-alerts.ts";
 
 type Host = ReturnType<typeof createHost>;
 
@@ -97,4 +98,23 @@ it("is not green without a leader, which alone can raise an alert", () => {
     tone: "unknown",
     text: expect.stringContaining("no leader"),
   });
+});
+
+it("has one card for nodes that stopped together, which names them and is found by each", () => {
+  const row = (id: string, node: string | null, kind: string, explainedBy: string | null): AlertRow => ({
+    ...{ ...lostGpu, id, node, kind, subject: kind, explainedBy, state: "firing", since: start },
+    ...{ resolvedAt: null, returns: 0, acknowledged: null, silenced: null },
+  });
+  const alerts = [
+    row("rack", null, "nodes_down_together", null),
+    ...["n10", "n2", "n1"].map((node) => row(node, node, "node_down", "rack")),
+    row("gpu", "n2", "gpu_lost", "n2"),
+  ];
+  const facts = { drains: [], scheduler: null, isAlone: false, jobs: [], node: () => null, hasLeader: true };
+  expect(composeLiveAlerts({ ...facts, alerts, receivers: "none", wallSeconds: start }, "n10")).toMatchObject(
+    {
+      headline: { title: "1 alert needs you" },
+      cards: [{ nodes: ["n1", "n2", "n10"], alerts: ["rack"] }],
+    },
+  );
 });
