@@ -1,6 +1,6 @@
 import { maxSilencedLength } from "@ringrift/protocol";
 import type { JSX } from "preact";
-import { useState } from "preact/hooks";
+import { useRef, useState } from "preact/hooks";
 import { change } from "./ask.ts";
 import { close, Dialog } from "./dialog.tsx";
 import { type Entered, Form, focus, Problem } from "./form.tsx";
@@ -118,13 +118,20 @@ function silence(to: Answerable, { what, pick }: Entered, who: object): Promise<
 function RespondDialog({ to, silences }: { to: Answerable; silences: boolean }): JSX.Element {
   const [problem, setProblem] = useState("");
   const [isWriting, setWriting] = useState(false);
+  const isSent = useRef(false);
   const send = (entered: Entered): void => {
+    // A second tap would make a second silence.
+    if (isSent.current) return;
+    isSent.current = true;
     const { by = myName(), reason = "", pick } = entered;
     keepName(by);
     const sent = silences
       ? silence(to, entered, { by, reason })
       : answer(to, "ack", { by, reason: pick ?? reason });
-    sent.then(close, (error: Error) => setProblem(error.message));
+    sent.then(close, (error: Error) => {
+      isSent.current = false;
+      setProblem(error.message);
+    });
   };
   const picks = silences ? durations() : isWriting ? [] : reasons;
   return (

@@ -20,7 +20,8 @@ export async function readSession(): Promise<void> {
 
 export async function signOut(): Promise<void> {
   await fetch(`${ownServer}v1/session`, { method: "DELETE" }).catch(() => null);
-  await readSession();
+  // Where reading needs the token, an open stream would go on.
+  location.reload();
 }
 
 /** Shows a dialog that changes something. Who lacks the token hears that first, before typing anything. */

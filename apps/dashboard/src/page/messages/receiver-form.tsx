@@ -104,7 +104,10 @@ function settingsOf(entered: Entered, { fields }: ReceiverKind, before: Receiver
     remindSeconds: Number(remind) || null,
     besideAlertmanager: beside === undefined ? before?.besideAlertmanager : beside !== "",
     // The hours that people choose are those of their own clock.
-    timeZone: before === undefined ? Intl.DateTimeFormat().resolvedOptions().timeZone : before.timeZone,
+    timeZone:
+      before === undefined || (quiet && quiet !== before.quiet)
+        ? Intl.DateTimeFormat().resolvedOptions().timeZone
+        : before.timeZone,
   };
 }
 
