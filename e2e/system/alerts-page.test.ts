@@ -40,6 +40,8 @@ const folder = mkdtempSync(join(tmpdir(), "ringrift-alerts-page-"));
 const tokenFile = join(folder, "token");
 let browser: Browser;
 let cluster: Cluster;
+/** A server without a token. To stop one cluster ends the programs of all. */
+let alone: Cluster | undefined;
 let sink: Sink;
 let agents: MeshAgent[] = [];
 /** Of a server that does not lead, and so sends no messages about alerts itself. */
@@ -79,6 +81,7 @@ afterAll(async () => {
   await browser?.close();
   await Promise.all(agents.map((agent) => agent.stop()));
   await cluster?.stop();
+  await alone?.stop();
   sink?.close();
   rmSync(folder, { recursive: true, force: true });
 });
@@ -282,13 +285,12 @@ describe("the page of messages", () => {
   });
 
   it("tells a visitor from another host how to make a token, where the server has none", async () => {
-    const alone = await startCluster({ servers: 1, agents: 0 });
+    alone = await startCluster({ servers: 1, agents: 0 });
     const path = `${alone.servers[0]?.url}/#/messages`;
     await waitFor("the server", () => fetch(path).catch(() => null));
     const { page } = await openPage(browser, path, { extraHTTPHeaders: { "x-forwarded-for": "192.0.2.1" } });
     await page.getByText(/export RINGRIFT_API_TOKEN_FILE=/).waitFor();
     expect(await page.locator("main input:enabled").count()).toBe(0);
     await (await openPage(browser, path)).page.getByRole("textbox", { name: "Webhook URL" }).waitFor();
-    await alone.stop();
   });
 });

@@ -85,8 +85,9 @@ async function eventsOf(server: Member): Promise<EventList["events"]> {
 }
 
 async function everyServerKnows(told: object): Promise<void> {
+  // A newer version may tell more of each.
   for (const server of cluster.servers)
-    await vi.waitFor(async () => expect(await toldTo(server)).toEqual(told));
+    await vi.waitFor(async () => expect(await toldTo(server)).toMatchObject(told));
 }
 
 it("programs of this version know all that those of the release left in their data directories", async () => {
