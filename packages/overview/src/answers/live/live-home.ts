@@ -77,7 +77,7 @@ export function liveJob(job: JobRow, { curves, aheadSeconds }: JobFacts): LiveJo
     key,
     tone,
     state: text,
-    nodes: (standsStill(job) ? nodes : nodes.slice(0, mostNodes)).map(({ node }) => node),
+    nodes: (standsStill(job) ? nodes : nodes.slice(0, mostNodes)).map(({ node }) => node).sort(byName),
     points: curves.points(key).map(([at, step, rate, loss]) => [shown(at), step, brief(rate), brief(loss)]),
     checkpoints: curves.checkpoints(key).map(({ step, at }) => ({ step, at: shown(at) })),
   };
