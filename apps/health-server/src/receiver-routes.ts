@@ -37,15 +37,15 @@ export function addReceiverRoutes(app: EndpointsApp, parts: ReceiverParts): void
     RECEIVER_UNKNOWN: { status: 404, title: "No such receiver" },
     RECEIVER_IN_FILE: { status: 409, title: "Refused" },
   });
-  const list = (name?: string): ReceiverList => ({
-    schema: receiverListSchemaName,
-    receivers: messages
-      .rows()
-      .filter((row) => name === undefined || row.name === name)
-      .map((row) => ({ ...row, isInFile: isInFile(row.name) })),
-    headline: receiversHeadline(messages.rows()),
-    timestamp: parts.wallSeconds(),
-  });
+  const list = (name?: string): ReceiverList => {
+    const rows = messages.rows().map((row) => ({ ...row, isInFile: isInFile(row.name) }));
+    return {
+      schema: receiverListSchemaName,
+      receivers: rows.filter((row) => name === undefined || row.name === name),
+      headline: receiversHeadline(rows),
+      timestamp: parts.wallSeconds(),
+    };
+  };
   const isKnown = (name: string): boolean => list(name).receivers.length > 0;
   const refuseUnknown = (name: string): never => {
     throw new RingRiftError(`There is no receiver ${name}.`, {
