@@ -28,6 +28,7 @@ it("knows nothing before a message or a test was taken, and then remembers when 
   news.takeMessages(message(5, "sending"), 100);
   expect(at(100)).toEqual({ state: "unknown", answer: "" });
   news.takeMessages(message(30), 100);
+  news.takeMessages(message(60), 100);
   news.takeMessages([], 5000);
   expect(at(5000)).toMatchObject({ state: "works", lastMessageAt: wall + 70 });
 });

@@ -118,3 +118,11 @@ it("has one card for nodes that stopped together, which names them and is found 
     },
   );
 });
+
+it("has no card for an alert that is over", () => {
+  const host = leading({ a: [warning("clock")] });
+  host.report("a", { faults: [] });
+  host.at(12);
+  expect(host.overview.alerts()).toMatchObject([{ state: "resolved" }]);
+  expect(pageOf(host)).toMatchObject({ headline: { tone: "ok" }, cards: [] });
+});
