@@ -29,6 +29,8 @@ export {
 } from "./link/credentials/keyring.ts";
 export type { MeshTls, MeshTlsFiles } from "./link/credentials/mesh-tls.ts";
 export { type RefusalReason, verifyCredentials } from "./link/handshake/auth.ts";
+export { joinToken } from "./link/joining/join-token.ts";
+export { answerJoin, askToJoin } from "./link/joining/joining.ts";
 export { steadyTime } from "./link/steady-time.ts";
 export type {
   LeadershipView,

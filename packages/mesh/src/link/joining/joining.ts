@@ -1,0 +1,145 @@
+import { createHmac, timingSafeEqual } from "node:crypto";
+import { MeshError } from "../../mesh-error.ts";
+import {
+  acceptedKey,
+  agentKey,
+  type Keyring,
+  type MeshKey,
+  nodeOfKid,
+  signingKey,
+} from "../credentials/keyring.ts";
+import { clusterKeys, endOf, secretOf, tokenParts } from "./join-token.ts";
+import { Sealing } from "./sealing.ts";
+
+/** What a host sends. It proves that it has a token, a key of this node, or both, and shows neither. */
+interface JoinCall {
+  readonly nodeId: string;
+  readonly publicKey: string;
+  readonly token?: { readonly ticket: string; readonly proof: string } | undefined;
+  readonly key?: { readonly kid: string; readonly proof: string } | undefined;
+}
+
+interface SealedAnswer {
+  readonly publicKey: string;
+  readonly sealed: string;
+}
+
+interface Welcome {
+  /** The text of the agent's key file. Only a token that has not ended gets it: a stolen key must not outlive its replacement. */
+  readonly keys: string | null;
+  /** What the server tells the host beside that. */
+  readonly facts: unknown;
+}
+
+interface Joining {
+  readonly call: JoinCall;
+  /** @throws MeshError `JOIN_NOT_PROVEN` where the answer is not that of a server of the cluster */
+  open(answer: SealedAnswer): Welcome;
+}
+
+/**
+ * The side of a host that joins.
+ *
+ * @param held What it has: a token, the keys of an earlier time, or both.
+ * @throws MeshError `BAD_TOKEN`
+ */
+export function askToJoin(
+  nodeId: string,
+  held: { readonly token?: string | undefined; readonly keyring?: Keyring | undefined },
+  nowMs: number,
+): Joining {
+  const sealing = new Sealing();
+  const asked = { nodeId, publicKey: sealing.publicKey };
+  const token = held.token === undefined ? null : tokenParts(held.token);
+  const signing = held.keyring === undefined ? null : signingKey(held.keyring, nowMs);
+  const key = signing !== null && nodeOfKid(signing.kid) === null ? agentKey(signing, nodeId) : signing;
+  return {
+    call: {
+      ...asked,
+      token: token === null ? undefined : { ticket: token.ticket, proof: proofOf(token.secret, asked) },
+      key: key === null ? undefined : { kid: key.kid, proof: proofOf(key.secret, asked) },
+    },
+    open: ({ publicKey, sealed }) => {
+      const secret = (token ?? key)?.secret;
+      const text = secret === undefined ? null : sealing.open(sealed, secret, publicKey);
+      if (text === null)
+        throw new MeshError("The answer does not come from a server of this cluster.", {
+          code: "JOIN_NOT_PROVEN",
+          nextStep: "Check the address, and what lies between the two hosts.",
+        });
+      return JSON.parse(text);
+    },
+  };
+}
+
+/**
+ * The side of a server.
+ *
+ * @param isTaken An agent with this name is connected. Then only who has its key gets one.
+ * @throws MeshError `JOIN_REFUSED`, `JOIN_TOKEN_ENDED` or `JOIN_NAME_TAKEN`
+ */
+export function answerJoin(
+  call: JoinCall,
+  {
+    keyring,
+    facts,
+    isTaken,
+  }: { readonly keyring: Keyring; readonly facts: unknown; readonly isTaken: boolean },
+  nowMs: number,
+): SealedAnswer {
+  const { nodeId, token } = call;
+  const ofKey = secretOfKey(call, keyring, nowMs);
+  const sources = clusterKeys(keyring, nowMs);
+  const secret =
+    token === undefined
+      ? ofKey
+      : sources.map((key) => secretOf(key, token.ticket)).find((each) => isProof(token.proof, each, call));
+  if (secret === undefined) throw refusal(token === undefined ? "key" : "token");
+  const getsKeys = token !== undefined && nowMs <= endOf(token.ticket);
+  if (ofKey === undefined && !getsKeys) throw refusal("ended");
+  if (ofKey === undefined && isTaken) throw refusal("taken");
+  const keys = getsKeys ? sources.map((key) => keyLine(agentKey(key, nodeId))).join("") : null;
+  const sealing = new Sealing();
+  const sealed = sealing.seal(JSON.stringify({ keys, facts } satisfies Welcome), secret, call.publicKey);
+  return { publicKey: sealing.publicKey, sealed };
+}
+
+function secretOfKey(call: JoinCall, keyring: Keyring, nowMs: number): Uint8Array | undefined {
+  const { key, nodeId } = call;
+  if (key === undefined || nodeOfKid(key.kid) !== nodeId) return undefined;
+  const secret = acceptedKey(keyring, key.kid, nowMs)?.secret;
+  return secret !== undefined && isProof(key.proof, secret, call) ? secret : undefined;
+}
+
+function proofOf(secret: Uint8Array, { nodeId, publicKey }: JoinCall): string {
+  return createHmac("sha256", secret)
+    .update(JSON.stringify(["ringrift-join", nodeId, publicKey]))
+    .digest("base64url");
+}
+
+function isProof(given: string, secret: Uint8Array, call: JoinCall): boolean {
+  const [one, other] = [Buffer.from(given), Buffer.from(proofOf(secret, call))];
+  return one.length === other.length && timingSafeEqual(one, other);
+}
+
+function keyLine({ kid, secret, notAfterMs }: MeshKey): string {
+  const end = notAfterMs === null ? "" : `:${new Date(notAfterMs).toISOString()}`;
+  return `${kid}:${Buffer.from(secret).toString("base64")}${end}\n`;
+}
+
+const newToken = "On a server of this cluster, `sudo ringrift up` prints a line with a new token.";
+const refusals = {
+  token: ["JOIN_REFUSED", "The token is not one of this cluster.", newToken],
+  key: ["JOIN_REFUSED", "The key of this host is not one of this cluster.", newToken],
+  ended: ["JOIN_TOKEN_ENDED", "The token is older than an hour.", newToken],
+  taken: [
+    "JOIN_NAME_TAKEN",
+    "Another host with this name is in the cluster.",
+    "Give this one a name of its own: add --set nodeId=NAME",
+  ],
+} as const;
+
+function refusal(why: keyof typeof refusals): MeshError {
+  const [code, message, nextStep] = refusals[why];
+  return new MeshError(message, { code, nextStep });
+}
