@@ -21,6 +21,7 @@ export interface ServerConnection {
   /** This server's own entry in the list of servers. */
   readonly own: ServerAddress | undefined;
   readonly tls: Credentials["tls"];
+  credentials(): Credentials;
   /** Reads keys, certificates and passwords again. */
   reload(): Credentials;
 }
@@ -44,7 +45,7 @@ export function connectServer(
   const self = findSelf(servers, { host, port, nodeId, localAddresses });
   const meshLog: MeshLog = (level, message, fields) => log[level](fields ?? {}, message);
   const credentialFiles = { keyFile: config.meshKeyFile, tls: config.meshTls };
-  const credentials = loadCredentials(credentialFiles, "taken");
+  let credentials = loadCredentials(credentialFiles, "taken");
   const elector =
     config.elector === "etcd"
       ? createEtcdElector({
@@ -78,10 +79,12 @@ export function connectServer(
     servers,
     own: servers.find(({ voter }) => voter === self),
     tls: credentials.tls,
+    credentials: () => credentials,
     reload: () => {
       const renewed = loadCredentials(credentialFiles);
       elector?.renew(loadEtcdAccess(config.etcdAccess));
       mesh.reload(renewed);
+      credentials = renewed;
       return renewed;
     },
   };

@@ -7,9 +7,19 @@ type OwnHost = ReturnType<NonNullable<OverviewOptions["ownHost"]>>;
 
 /** What people need to know of this server's host to add another node. */
 export function ownHost(config: HealthServerConfig): OwnHost {
-  return isLoopbackAddress(config.host)
-    ? { address: ownAddress(), joinOptions: null }
-    : { address: null, joinOptions: joinOptions(config) };
+  const up = upCommand(config);
+  if (!isLoopbackAddress(config.host))
+    return { address: null, joinOptions: joinOptions(config), inviteCommand: up };
+  const address = ownAddress();
+  return { address, joinOptions: null, inviteCommand: up && `${up} --address ${address ?? "ADDRESS"}` };
+}
+
+/** Undefined where the settings are not in a file of `ringrift up`, or hosts need a certificate. */
+function upCommand({ entries, meshTls }: HealthServerConfig): string | undefined {
+  const file = entries.find(({ setting }) => setting.key === "servers")?.source ?? "";
+  if (meshTls !== null) return undefined;
+  if (file.includes("/.config/ringrift/ringrift.yaml:")) return "ringrift up --foreground";
+  return file.startsWith("/etc/ringrift/ringrift.yaml:") ? "sudo ringrift up" : undefined;
 }
 
 function ownAddress(): string | null {

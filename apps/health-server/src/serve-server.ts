@@ -23,6 +23,7 @@ import type { ServerConnection } from "./connect-server.ts";
 import { addDaemonOrders } from "./daemon-orders.ts";
 import { addHistoryRoute } from "./history-route.ts";
 import { addHttpSdRoute } from "./http-sd-route.ts";
+import { addJoinRoutes } from "./join-routes.ts";
 import { addManualRoutes } from "./manual/manual-route.ts";
 import { addOperatorDecisions } from "./operator-decisions.ts";
 import { addPage } from "./page-route.ts";
@@ -99,6 +100,12 @@ export async function serveServer(
   addRunbookRoutes(app);
   addManualRoutes(app);
   addHttpSdRoute(app, overview);
+  addJoinRoutes(app, {
+    ...config,
+    credentials: connection.credentials,
+    node: (id) => overview.orchestrator.getNodeHealth(id),
+    wallSeconds,
+  });
   addHistoryRoute(app, { store, lastHour, wallSeconds });
   addDaemonOrders(app, decisionParts);
   addOperatorDecisions(app, work, decisionParts);

@@ -66,13 +66,13 @@ const openPaths: ReadonlySet<string> = new Set([
   "/ringrift.py",
 ]);
 /**
- * Runbooks and the manual say nothing of the cluster, and people open them from a message on their phone. Trainers only
- * report, and their route has its own guard.
+ * Runbooks, manual and downloads say nothing of the cluster, and people open runbooks from a message on their phone. Trainers only
+ * report, and hosts that join have a token of their own: these routes have their own guards.
  */
 const isOpen = (path: string, method: string): boolean =>
   openPaths.has(path) ||
-  /^\/(?:runbooks|manual)(?:\/|$)/.test(path) ||
-  (method === "POST" && path.startsWith("/v1/pipeline/"));
+  /^\/(?:runbooks|manual|downloads)(?:\/|$)/.test(path) ||
+  (method === "POST" && (path.startsWith("/v1/pipeline/") || path === "/v1/join"));
 
 /** The endpoints that server and agent have in common. Each adds its own routes to this app. */
 export function createEndpoints(sources: EndpointSources): EndpointsApp {

@@ -62,6 +62,8 @@ it("needs the token for every call that changes something, on server and agent",
   expect(open.map(({ call }) => call).filter((call) => !call.startsWith("GET "))).toEqual([
     "POST /v1/session",
     "DELETE /v1/session",
+    // It changes nothing, and has a token of its own.
+    "POST /v1/join",
   ]);
 });
 

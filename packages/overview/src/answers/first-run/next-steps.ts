@@ -7,6 +7,8 @@ export interface OwnHost {
   readonly address: string | null;
   /** With which an agent of another host joins; null where only this host reaches the server. */
   readonly joinOptions: string | null;
+  /** The command that prints a line for other hosts, where `ringrift up` looks after this server. */
+  readonly inviteCommand?: string | undefined;
 }
 
 const message: NextStep = {
@@ -95,8 +97,14 @@ function jobSteps(port: number | undefined): NextStep {
   };
 }
 
-function addNode({ address, joinOptions }: OwnHost): NextStep {
+function addNode({ address, joinOptions, inviteCommand }: OwnHost): NextStep {
   const title = "Add a node with GPUs";
+  if (inviteCommand !== undefined)
+    return {
+      title,
+      text: "On the host of the server, this prints the line to run on the new node.",
+      commands: [{ label: "", command: inviteCommand }],
+    };
   if (joinOptions === null)
     return {
       title,
