@@ -227,12 +227,21 @@ importers:
       '@ringrift/http-client':
         specifier: workspace:*
         version: link:../../packages/http-client
+      '@ringrift/mesh':
+        specifier: workspace:*
+        version: link:../../packages/mesh
       '@ringrift/program':
         specifier: workspace:*
         version: link:../../packages/program
       '@ringrift/protocol':
         specifier: workspace:*
         version: link:../../packages/protocol
+      yaml:
+        specifier: 'catalog:'
+        version: 2.9.1
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
     devDependencies:
       '@ringrift/probes':
         specifier: workspace:*

@@ -1,4 +1,5 @@
-import { readFileSync } from "node:fs";
+import { hash } from "node:crypto";
+import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { recordBuild, stateOfSources } from "./last-build.ts";
 import { bundleManual } from "./manual/manual-bundle.ts";
@@ -24,6 +25,7 @@ const bundles = await Promise.all([
     {
       cli: source("apps/cli/src/program.ts"),
       start: source("apps/local/src/start.ts"),
+      up: source("apps/local/src/up/verbs.ts"),
       demo: source("apps/local/src/demo.ts"),
       "demo-trainer": source("apps/local/src/demo/trainer.ts"),
       "health-server": source("apps/health-server/src/program.ts"),
@@ -37,15 +39,20 @@ const bundles = await Promise.all([
     bundleProgram({ [name]: source(`apps/${app}/src/main.ts`) }, false, { "./program.ts": `./${app}.js` }),
   ),
 ]);
-writeFolder(
-  join(root, "dist"),
-  new Map([
-    ...bundles.flatMap(({ files }) => [...files]),
-    ...captures.map((name) => [name, readFileSync(source(`packages/probes/${name}`), "utf8")] as const),
-    ["manual.json", JSON.stringify(bundleManual())],
-    ["THIRD-PARTY-LICENSES.txt", notices(new Set(bundles.flatMap(({ packages }) => [...packages])))],
-  ]),
-);
+const files = new Map([
+  ...bundles.flatMap(({ files }) => [...files]),
+  ...captures.map((name) => [name, readFileSync(source(`packages/probes/${name}`), "utf8")] as const),
+  ["manual.json", JSON.stringify(bundleManual())],
+  ["THIRD-PARTY-LICENSES.txt", notices(new Set(bundles.flatMap(({ packages }) => [...packages])))],
+]);
+// Builds share a version number. By this, `ringrift up` tells whether two are the same.
+const deployed = globSync("deploy/{archive,systemd}/*", { cwd: root }).sort();
+const content = [
+  [...files].sort(),
+  ...["package.json", ...deployed].map((path) => readFileSync(source(path), "utf8")),
+];
+files.set("build-id", hash("sha256", JSON.stringify(content)).slice(0, 16));
+writeFolder(join(root, "dist"), files);
 for (const [name, app] of Object.entries(programs))
   writeFolder(join(root, "apps", app, "dist"), new Map([["main.js", launcher(`../../../dist/${name}.js`)]]));
 recordBuild(sourcesBefore);

@@ -31,6 +31,7 @@ import { addScan } from "./commands/scan.ts";
 import { addSilence, addSilences, addUnsilence } from "./commands/silence.ts";
 import { addStatus } from "./commands/status.ts";
 import { addTop } from "./commands/top.ts";
+import { addDown, addUp } from "./commands/up.ts";
 import { version } from "./version.ts";
 
 /** In the order of the help text. */
@@ -66,6 +67,8 @@ const commands = [
   addScan,
   addDoctor,
   addConfig,
+  addUp,
+  addDown,
   addServices,
   addStart,
   addDemo,
@@ -80,6 +83,7 @@ export async function runCommand(): Promise<void> {
     .addHelpText(
       "after",
       examples(
+        "sudo ringrift up                 make this host a server, and watch it",
         "ringrift status",
         "ringrift top                     nodes and GPUs live; ? shows the keys",
         "ringrift nodes --server http://10.0.0.1:8790 --json",

@@ -2,19 +2,20 @@ import { createServer } from "node:net";
 import { RingRiftError } from "@ringrift/protocol";
 
 /** @throws RingRiftError when another program on this machine uses one of these ports */
-export async function needFreePorts(ports: readonly number[]): Promise<void> {
+export async function needFreePorts(ports: readonly number[], host: string = "127.0.0.1"): Promise<void> {
   for (const port of ports)
-    if (!(await isFree(port)))
+    if (!(await isFree(port, host)))
       throw new RingRiftError(`Port ${port} is in use by another program.`, {
         code: "PORT_IN_USE",
         nextStep: `If RingRift runs here already, ask it: ringrift status. Otherwise stop that program (ss -ltnp 'sport = :${port}' names it).`,
       });
 }
 
-function isFree(port: number): Promise<boolean> {
+function isFree(port: number, host: string): Promise<boolean> {
   return new Promise((resolve) => {
     const server = createServer();
-    server.once("error", () => resolve(false));
-    server.listen(port, "127.0.0.1", () => server.close(() => resolve(true)));
+    // An address that this host lacks is told by the program itself.
+    server.once("error", (error: NodeJS.ErrnoException) => resolve(error.code === "EADDRNOTAVAIL"));
+    server.listen(port, host, () => server.close(() => resolve(true)));
   });
 }

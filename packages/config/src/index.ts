@@ -9,7 +9,7 @@ export type {
 } from "./config.ts";
 export { ConfigError, type ConfigProblem } from "./config-error.ts";
 export { type ConfigInput, loadConfig } from "./load-config.ts";
-export type { Machine } from "./machine.ts";
+export { type Machine, thisMachine } from "./machine.ts";
 export { isLoopback } from "./parse-value.ts";
 export { printConfig, printConfigJson } from "./print-config.ts";
 export { acceptedText, type ProgramId, type Setting } from "./setting.ts";

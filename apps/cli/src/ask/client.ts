@@ -201,7 +201,7 @@ function refusal(url: URL, status: number, body: string): RingRiftError {
 function tokenAdvice(code: string | null): string {
   return code === "TOKEN_WRONG"
     ? "The token that was sent is not that server's. Compare the file of --token-file with the one that the server's RINGRIFT_API_TOKEN_FILE names."
-    : "The call needs the API token of that server; use sudo on a host of the cluster, or give its file with --token-file.";
+    : "The call needs the API token of that server; use sudo on a server, or give its file with --token-file.";
 }
 
 /** GETs an answer that has a schema. @throws as {@link getJson} */

@@ -4,7 +4,7 @@ import { HttpClient, loadClientTls } from "@ringrift/http-client";
 
 type Values = Readonly<Record<string, string | undefined>>;
 
-/** Where docs/install.md puts the settings of a host. */
+/** Where `ringrift up` puts the settings of a host. */
 const hostFile = "/etc/ringrift/ringrift.yaml";
 const variables = [
   "RINGRIFT_CONFIG",

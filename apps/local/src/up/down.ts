@@ -1,0 +1,110 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { loadConfig, type NodeAgentConfig } from "@ringrift/config";
+import { RingRiftError } from "@ringrift/protocol";
+import { Changes, isThere } from "./changes.ts";
+import { runningDaemons, whatIsMissing } from "./own-programs.ts";
+import { isRoot, type Places, systemPlaces, userPlaces } from "./places.ts";
+import { ofDebian, ofNpm, removeCopy } from "./program-copy.ts";
+import { run, tryToRun } from "./run.ts";
+import { hasSystemd, hasUser, isInUse, type Service, services, unitFile, user } from "./services.ts";
+
+interface DownOptions {
+  readonly data?: boolean;
+  readonly dryRun?: boolean;
+  readonly json?: boolean;
+}
+
+/** Takes away what `up` has made. Without `data`, all that `up` needs to bring the host back as it was stays. */
+export async function down({ data = false, dryRun = false, json = false }: DownOptions): Promise<void> {
+  const places = placesFor(dryRun);
+  const all = places === systemPlaces && hasSystemd() ? services() : [];
+  const agent = agentOf(places);
+  await needNoWork(agent, all);
+  const changes = new Changes(dryRun, json ? () => {} : console.log);
+  const wasNode =
+    agent !== null &&
+    all.some(isInUse) &&
+    !(all.some((each) => each.app === "health-server" && isInUse(each)) && agent.servers.length === 1);
+  // The agent first, so that it can say goodbye to a server that still listens.
+  for (const { name } of all.filter(isInUse).toReversed())
+    changes.make(`stop ${name}`, () => run("systemctl", "disable", "--quiet", "--now", name));
+  changes.remove(...all.filter(({ isMasked }) => !isMasked).map(unitFile));
+  if (data) removeData(places, all, changes);
+  if (!dryRun && all.length > 0) {
+    run("systemctl", "daemon-reload");
+    tryToRun("systemctl", "reset-failed", "ringrift-*");
+  }
+  const notes = [
+    ...(changes.made.length === 0 ? ["There is nothing to remove on this host."] : []),
+    ...(data ? packageNotes() : keptNotes(places)),
+    ...(wasNode
+      ? [`If the cluster goes on without this host, run on a server: sudo ringrift retire ${agent.nodeId}`]
+      : []),
+  ];
+  if (json) console.log(JSON.stringify({ schema: "ringrift.down/1", changes: changes.made, notes }, null, 2));
+  else for (const note of notes) console.log(note);
+}
+
+function placesFor(dryRun: boolean): Places {
+  if (isRoot()) return systemPlaces;
+  if (isThere(userPlaces().settings)) return userPlaces();
+  if (dryRun) return systemPlaces;
+  throw new RingRiftError("Only root can remove services.", { code: "SERVER_DENIED", nextStep: "Use sudo." });
+}
+
+/** Null without settings. A mistake in them must not keep people from removing all. */
+function agentOf({ settings }: Places): NodeAgentConfig | null {
+  const only = ["nodeId", "servers", "agentHost", "agentPort", "apiTokenFile"];
+  try {
+    return loadConfig("node-agent", { flags: { config: settings }, env: {}, only, withoutCredentials: true });
+  } catch {
+    return null;
+  }
+}
+
+/** Daemons are people's work, and a program in the foreground would write its files again. */
+async function needNoWork(agent: NodeAgentConfig | null, all: readonly Service[]): Promise<void> {
+  if (agent === null) return;
+  const daemons = await runningDaemons(agent);
+  if (daemons.length > 0)
+    throw new RingRiftError(`The agent runs daemons, so nothing was removed: ${daemons.join(", ")}.`, {
+      code: "DAEMONS_RUN",
+      nextStep: `When they may end, stop each: sudo ringrift daemon stop ${daemons[0]}`,
+    });
+  if (!all.some(({ startedAtMs }) => startedAtMs !== null) && (await whatIsMissing(agent)) !== null)
+    throw new RingRiftError(
+      `An agent that is no service answers on port ${agent.port}, so nothing was removed.`,
+      {
+        code: "RUNS_IN_FOREGROUND",
+        nextStep: "End it with Ctrl-C, then run this command again.",
+      },
+    );
+}
+
+function removeData(places: Places, all: readonly Service[], changes: Changes): void {
+  const ofSystem = places === systemPlaces;
+  changes.remove(
+    places.settingsFolder,
+    places.data,
+    ...(ofSystem ? ["/run/ringrift"] : []),
+    ...all.map((each) => `${unitFile(each)}.d`),
+  );
+  if (ofSystem && hasUser()) changes.make(`remove the user ${user}`, () => run("userdel", user));
+  removeCopy(places.program, places, changes);
+}
+
+function keptNotes({ settingsFolder, data }: Places): readonly string[] {
+  if (!isThere(settingsFolder)) return [];
+  return [
+    `The program, ${settingsFolder} and ${data} stay: \`ringrift up\` brings all back, and \`ringrift down --data\` removes them.`,
+  ];
+}
+
+function packageNotes(): readonly string[] {
+  if (existsSync(join(ofDebian, "bin")))
+    return ["The Debian package stays. To remove it: sudo apt purge ringrift"];
+  return ofNpm.some(isThere)
+    ? ["The npm package stays. To remove it: sudo npm uninstall --global ringrift"]
+    : [];
+}

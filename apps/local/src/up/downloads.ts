@@ -1,0 +1,91 @@
+import { chmodSync, copyFileSync, existsSync, mkdirSync, readdirSync, renameSync } from "node:fs";
+import { join } from "node:path";
+import { RingRiftError } from "@ringrift/protocol";
+import {
+  archiveName,
+  buildOf,
+  checksum,
+  installScript,
+  nodeLicence,
+  type Processor,
+  processors,
+  tarArguments,
+  valueIn,
+  versionOf,
+} from "./archive.ts";
+import { type Changes, textOf } from "./changes.ts";
+import { run, tryToRun } from "./run.ts";
+
+export type Archives = Partial<Record<Processor, string>>;
+
+/** The files of `--archive`, by processor. @throws RingRiftError for one that is not of this build */
+export function givenArchives(files: readonly string[], program: string): Archives {
+  const archives: Archives = {};
+  for (const file of files) {
+    const processor = processors.find((each) => file.endsWith(`-linux-${each}.tar.gz`));
+    const build = tryToRun("tar", "-xzOf", file, "--force-local", "--occurrence", "ringrift/dist/build-id");
+    if (processor === undefined || build !== buildOf(program))
+      throw new RingRiftError(
+        build === null || processor === undefined
+          ? `${file} cannot be read, or is no archive of RingRift.`
+          : `${file} is of another build than this program, RingRift ${versionOf(program)}.`,
+        {
+          code: "ARCHIVE_NOT_OURS",
+          nextStep: `Give the ${archiveName(program, "…")} that was built with it.`,
+        },
+      );
+    archives[processor] = file;
+  }
+  return archives;
+}
+
+/**
+ * Fills the folder from which a server hands out its own build: with what is there, what is given, and what it can pack of itself.
+ *
+ * @returns `install.sh`; null without any archive
+ */
+export function fillDownloads(
+  {
+    folder,
+    program,
+    given,
+    server,
+  }: { readonly folder: string; readonly program: string; readonly given: Archives; readonly server: string },
+  changes: Changes,
+): string | null {
+  const script = join(folder, "install.sh");
+  const old = textOf(script) ?? "";
+  const sums: Archives = {};
+  for (const processor of processors) {
+    const path = join(folder, archiveName(program, processor));
+    const kept =
+      valueIn(old, "build") === buildOf(program) && existsSync(path) ? valueIn(old, `sum_${processor}`) : "";
+    const write = kept === "" ? writerOf(program, processor, given) : null;
+    if (kept !== "") sums[processor] = kept;
+    if (write === null) continue;
+    sums[processor] = "not known yet";
+    changes.make(`hand out the archive for ${processor}`, () => {
+      mkdirSync(folder, { recursive: true });
+      write(`${path}.new`);
+      chmodSync(`${path}.new`, 0o644);
+      renameSync(`${path}.new`, path);
+      sums[processor] = checksum(path);
+    });
+  }
+  const names = Object.keys(sums).map((processor) => archiveName(program, processor));
+  const stale = (existsSync(folder) ? readdirSync(folder) : []).filter(
+    (name) => names.length === 0 || ![...names, "install.sh"].includes(name),
+  );
+  changes.remove(...stale.map((name) => join(folder, name)));
+  if (names.length === 0) return null;
+  const text = installScript(program, sums, server);
+  changes.write(script, text, 0o644, "hand out install.sh");
+  return text;
+}
+
+function writerOf(program: string, processor: Processor, given: Archives): ((file: string) => void) | null {
+  const source = given[processor];
+  if (source !== undefined) return (file) => copyFileSync(source, file);
+  if (processor !== process.arch || !existsSync(join(program, nodeLicence))) return null;
+  return (file) => run("tar", ...tarArguments(program, file));
+}

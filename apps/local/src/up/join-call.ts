@@ -1,0 +1,84 @@
+import { isIPv6 } from "node:net";
+import { connectionFault } from "@ringrift/http-client";
+import { askToJoin, type Keyring } from "@ringrift/mesh";
+import { RingRiftError } from "@ringrift/protocol";
+import { z } from "zod";
+import { askOwn } from "../ask-own.ts";
+
+const limitMs = 10_000;
+const sealedAnswer = z.object({ publicKey: z.string(), sealed: z.string() });
+const refusal = z.object({ code: z.string().regex(/^(?:JOIN_|HOST_UNKNOWN)/), detail: z.string() });
+const serverFacts = z.object({
+  clusterId: z.string(),
+  servers: z.array(z.string()),
+  installScript: z.string().nullable(),
+  isRetired: z.boolean(),
+});
+
+/** What a server tells a host that has a token or a key. `keys` is null without a valid token. */
+export type Welcome = z.output<typeof serverFacts> & { readonly keys: string | null };
+
+/** The address of a server's pages, from `10.0.0.1`, `name:9000`, that of its page or that of its mesh. @throws RingRiftError */
+export function serverUrl(text: string): URL {
+  const plain = text
+    .trim()
+    .replace(/^[\w.-]+=/, "")
+    .replace(/^ws/, (found, _, all) => (/^wss?:\/\//.test(all) ? "http" : found));
+  const host = isIPv6(plain) ? `[${plain}]` : plain;
+  const full = host.includes("://")
+    ? host
+    : `http://${/:\d+\/?$/.test(host) ? host : `${host.replace(/\/$/, "")}:8790`}`;
+  if (!URL.canParse(full) || !/^https?:/.test(full))
+    throw new RingRiftError(`"${text}" is no address of a server.`, {
+      code: "ADDRESS_NOT_REACHABLE",
+      nextStep: "Give one such as 10.0.0.1 or 10.0.0.1:8790.",
+    });
+  return new URL(new URL(full).origin);
+}
+
+/** @throws RingRiftError `SERVER_UNREACHABLE`, `SERVER_DENIED` with the server's reason, `SERVER_ANSWER_BAD`, and as `askToJoin` */
+export async function callServer(
+  server: URL,
+  nodeId: string,
+  held: { readonly token?: string | undefined; readonly keyring?: Keyring | undefined },
+): Promise<Welcome> {
+  const joining = askToJoin(nodeId, held, Date.now());
+  const { text } = await askOwn(new URL("/v1/join", server).href, limitMs, joining.call).catch(
+    (cause: unknown) => {
+      const { fault, reason } = connectionFault(cause);
+      throw new RingRiftError(
+        `No answer from ${server.origin}: ${fault === "timeout" ? `nothing within ${limitMs / 1000} s` : reason}.`,
+        {
+          code: "SERVER_UNREACHABLE",
+          nextStep:
+            fault === "hung_up"
+              ? "A server with mutual TLS takes no token. Give this host a certificate: docs/mutual-tls.md."
+              : `Check that \`sudo ringrift up\` ran there, and that no firewall closes its port ${server.port || "80"}.`,
+          cause,
+        },
+      );
+    },
+  );
+  const answer = jsonOf(text);
+  const refused = refusal.safeParse(answer).data;
+  if (refused !== undefined)
+    throw new RingRiftError(`${server.host} refused ${nodeId}. ${refused.detail.replace(/[^ -~]/g, "?")}`, {
+      code: "SERVER_DENIED",
+    });
+  const sealed = sealedAnswer.safeParse(answer).data;
+  if (sealed === undefined)
+    throw new RingRiftError(`${server.origin} is no RingRift server, or one that is too old for a token.`, {
+      code: "SERVER_ANSWER_BAD",
+      nextStep: "Check the address. Upgrade the servers first.",
+    });
+  const { keys, facts } = joining.open(sealed);
+  return { ...serverFacts.parse(facts), keys };
+}
+
+function jsonOf(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return null;
+  }
+}

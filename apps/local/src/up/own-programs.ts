@@ -1,0 +1,84 @@
+import { setTimeout as delay } from "node:timers/promises";
+import type { NodeAgentConfig } from "@ringrift/config";
+import { HttpClient, loadClientTls, readBody } from "@ringrift/http-client";
+import { z } from "zod";
+import { hostAndPort } from "./address.ts";
+import { textOf } from "./changes.ts";
+import { ownEntry, type ServiceConfig } from "./plan.ts";
+
+const longestAnswer = 64 * 1024 * 1024;
+const readiness = z.object({
+  gates: z.array(z.object({ name: z.string(), ok: z.boolean(), reason: z.string() })),
+});
+/** Only what is needed: the program that answers may be of another version. */
+const status = z.object({
+  headline: z.object({ severity: z.string() }),
+  daemons: z.array(z.object({ name: z.string(), pid: z.number().nullable() })),
+  nodes: z.array(
+    z.object({
+      id: z.string(),
+      role: z.string(),
+      link: z.string(),
+      state: z.string(),
+      gpus: z.object({ total: z.number() }).nullable(),
+      faults: z.array(z.object({ summary: z.string(), severity: z.string() })),
+    }),
+  ),
+});
+type OwnStatus = z.output<typeof status>;
+
+/** Where a program of this host answers. A certificate is for the address in the list. */
+export function ownUrl(config: ServiceConfig): string {
+  if (config.program === "health-server" && config.meshTls !== null) return ownEntry(config).origin;
+  return `http://${hostAndPort(["0.0.0.0", "::"].includes(config.host) ? "127.0.0.1" : config.host, config.port)}`;
+}
+
+/** Null while it does not answer. */
+export async function statusOf(config: ServiceConfig): Promise<OwnStatus | null> {
+  return await ask(config, "/status", status);
+}
+
+/** The names of the daemons that the agent of this host runs now. */
+export async function runningDaemons(agent: NodeAgentConfig): Promise<readonly string[]> {
+  return ((await statusOf(agent))?.daemons ?? []).filter(({ pid }) => pid !== null).map(({ name }) => name);
+}
+
+/** Why it cannot work yet; empty when it can, null while it does not answer. A daemon that is not ready is not its fault. */
+export async function whatIsMissing(config: ServiceConfig): Promise<readonly string[] | null> {
+  const answer = await ask(config, "/ready", readiness);
+  return (
+    answer?.gates
+      .filter(({ name, ok }) => !ok && name !== "daemons")
+      .map(({ name, reason }) => reason || name) ?? null
+  );
+}
+
+/** Asks until it is so, or the time is over. */
+export async function waitUntil(limitMs: number, isSo: () => Promise<boolean>): Promise<boolean> {
+  for (const end = performance.now() + limitMs; performance.now() < end; await delay(200))
+    if (await isSo()) return true;
+  return false;
+}
+
+async function ask<Value>(
+  config: ServiceConfig,
+  path: string,
+  schema: z.ZodType<Value>,
+): Promise<Value | null> {
+  const token = textOf(config.apiTokenFile ?? "")?.trim();
+  const headers = token === undefined ? {} : { authorization: `Bearer ${token}` };
+  let client: HttpClient | undefined;
+  try {
+    client = new HttpClient(config.meshTls === null ? undefined : loadClientTls(config.meshTls));
+    const answer = await client.ask(new URL(path, ownUrl(config)), {
+      method: "GET",
+      headers,
+      signal: AbortSignal.timeout(5000),
+    });
+    return schema.parse(JSON.parse(await readBody(answer, longestAnswer)));
+  } catch {
+    return null;
+  } finally {
+    client?.close();
+  }
+}

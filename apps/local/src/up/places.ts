@@ -1,0 +1,42 @@
+import { homedir } from "node:os";
+import { join } from "node:path";
+import { loadConfig } from "@ringrift/config";
+
+/** Where `up` puts things. */
+export interface Places {
+  /** The program is in `lib/ringrift` below it, and its commands in `bin`. */
+  readonly prefix: string;
+  readonly program: string;
+  readonly settingsFolder: string;
+  readonly settings: string;
+  readonly keys: string;
+  readonly apiToken: string;
+  readonly data: string;
+  /** What a server hands out. */
+  readonly downloads: string;
+}
+
+export const systemPlaces: Places = placesIn("/usr/local", "/etc/ringrift", "/var/lib/ringrift");
+
+/** Those of somebody who runs it in the foreground, without root. */
+export function userPlaces(): Places {
+  const { dataDir } = loadConfig("cli", { env: {} });
+  return placesIn(join(homedir(), ".local"), join(homedir(), ".config/ringrift"), dataDir);
+}
+
+export function isRoot(): boolean {
+  return process.getuid?.() === 0;
+}
+
+export function placesIn(prefix: string, settingsFolder: string, data: string): Places {
+  return {
+    prefix,
+    program: join(prefix, "lib/ringrift"),
+    settingsFolder,
+    settings: join(settingsFolder, "ringrift.yaml"),
+    keys: join(settingsFolder, "mesh.keys"),
+    apiToken: join(settingsFolder, "api.token"),
+    data,
+    downloads: join(data, "downloads"),
+  };
+}

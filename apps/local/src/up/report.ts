@@ -1,0 +1,82 @@
+import { joinToken, loadKeyring } from "@ringrift/mesh";
+import { sshTunnel } from "../ssh-tunnel.ts";
+import type { Changes } from "./changes.ts";
+import { showStatus } from "./first-look.ts";
+import { type Invitation, invitationLines, invite } from "./invitation.ts";
+import { type Places, systemPlaces } from "./places.ts";
+import { configsOf, invitingServer, isAlone, ownEntry, type Plan } from "./plan.ts";
+
+/** A host that is set up, and what there is to say of it. */
+export interface Outcome {
+  readonly plan: Plan;
+  readonly places: Places;
+  readonly changes: Changes;
+  readonly notes: readonly string[];
+  /** The `install.sh` that its server hands out. */
+  readonly script: string | null;
+}
+
+export interface Manner {
+  readonly quiet?: boolean;
+  readonly json?: boolean;
+}
+
+/** Prints the status, the addresses, and what to run on other hosts. @returns the last of these */
+export async function report(
+  { plan, places, changes, notes, script }: Outcome,
+  manner: Manner,
+): Promise<Invitation | null> {
+  const server = manner.quiet === true ? null : invitingServer(plan);
+  const invitation =
+    server === null
+      ? null
+      : invite(ownEntry(server), joinToken(loadKeyring(server.meshKeyFile ?? ""), Date.now()), script);
+  if (manner.json === true || manner.quiet === true) {
+    reportChanges(changes, notes, manner, invitation);
+    return invitation;
+  }
+  if (changes.made.length > 0) console.log("");
+  for (const config of configsOf(plan).slice(0, 1)) await showStatus(config, places.settings);
+  const up = places === systemPlaces ? "sudo ringrift up" : "ringrift up --foreground";
+  const parts = [
+    addressLines(plan, places, up),
+    ...notes.map((note) => [note]),
+    ...(invitation === null ? [] : [invitationLines(invitation, script, up)]),
+  ];
+  console.log(parts.flatMap((lines) => ["", ...lines]).join("\n"));
+  return invitation;
+}
+
+/** The end of a run that shows no status. The changes were printed as they were made. */
+export function reportChanges(
+  { made, isDry }: Changes,
+  notes: readonly string[],
+  { json }: Manner,
+  join: Invitation | null = null,
+): void {
+  if (json === true)
+    console.log(JSON.stringify({ schema: "ringrift.up/1", changes: made, notes, join }, null, 2));
+  else
+    for (const line of [...(isDry && made.length === 0 ? ["This host needs no change."] : []), ...notes])
+      console.log(line);
+}
+
+function addressLines({ server, agent, wasSetUp }: Plan, places: Places, up: string): readonly string[] {
+  const sudo = places === systemPlaces ? "sudo " : "";
+  const forCommands =
+    sudo === ""
+      ? [`  commands   export RINGRIFT_CONFIG=${places.settings} PATH=${places.prefix}/bin:$PATH`]
+      : [];
+  if (server === null)
+    return [...forCommands, `${agent?.nodeId} is watched. \`ringrift status\` shows the whole cluster.`];
+  return [
+    `  page       ${server.publicUrl ?? ownEntry(server).href}`,
+    ...(isAlone(server) ? sshTunnel(server.port, process.env).map((line) => `             ${line}`) : []),
+    ...(server.apiTokenFile === null ? [] : [`  API token  ${sudo}cat ${server.apiTokenFile}`]),
+    ...(wasSetUp ? [] : [`  messages   nobody gets any yet: ${sudo}ringrift notify add slack URL`]),
+    ...forCommands,
+    ...(isAlone(server)
+      ? ["", `Only this host reaches the server. To let others join, run: ${up} --address ADDRESS`]
+      : []),
+  ];
+}

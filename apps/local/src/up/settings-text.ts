@@ -1,0 +1,65 @@
+import { createRequire } from "node:module";
+import { ConfigError, settings } from "@ringrift/config";
+import { RingRiftError } from "@ringrift/protocol";
+
+export type SettingValues = Readonly<Record<string, string | readonly string[]>>;
+
+const heading =
+  "# Settings of RingRift on this host: docs/settings.md. After a change, run: sudo ringrift up\n";
+
+/** The text of a settings file with these values. All else stays as people wrote it. An empty value removes its key. */
+export function withSettings(text: string | null, values: SettingValues): string {
+  const { parseDocument, isMap } = yaml();
+  // Without types, a value is written as it is read.
+  const document = parseDocument(text ?? "", { schema: "failsafe" });
+  // Who reads it next says what is wrong, and where.
+  if (document.errors.length > 0 || !(document.contents === null || isMap(document.contents)))
+    return text ?? "";
+  const present = document.toJS() ?? {};
+  const changed = Object.entries(values).filter(
+    ([key, value]) => String(present[key] ?? "") !== String(value),
+  );
+  if (changed.length === 0) return text ?? "";
+  for (const [key, value] of changed) {
+    if (value === "") document.delete(key);
+    else document.set(key, typeof value === "string" ? value : document.createNode(value));
+  }
+  return `${text === null ? heading : ""}${document.toString({ lineWidth: 0 })}`;
+}
+
+/** The values that a settings file gives, each as one text. */
+export function valuesIn(text: string | null): Readonly<Record<string, string | undefined>> {
+  const document = yaml().parseDocument(text ?? "", { schema: "failsafe" });
+  const values = document.errors.length > 0 ? {} : (document.toJS() ?? {});
+  return Object.fromEntries(Object.entries(values).map(([key, value]) => [key, String(value)]));
+}
+
+/** The values of `--set key=value`. @throws RingRiftError, ConfigError */
+export function givenSettings(pairs: readonly string[]): SettingValues {
+  const values: Record<string, string> = {};
+  for (const pair of pairs) {
+    const [, key, value = ""] = /^([^=]+)=(.*)$/s.exec(pair) ?? [];
+    if (key === undefined)
+      throw new RingRiftError(`--set needs a key and a value, such as expectedGpus=8, and got "${pair}".`, {
+        code: "SETTING_WITHOUT_VALUE",
+      });
+    if (key === "dataDir")
+      throw new ConfigError([
+        {
+          key,
+          source: "--set",
+          value,
+          problem: "is always the same folder with `up`; mount another disk there",
+        },
+      ]);
+    const isList = settings.some(
+      (setting) => setting.key === key && ["labels", "list"].includes(setting.kind),
+    );
+    values[key] = isList && values[key] !== undefined ? `${values[key]},${value}` : value;
+  }
+  return values;
+}
+
+function yaml(): typeof import("yaml") {
+  return createRequire(import.meta.url)("yaml");
+}

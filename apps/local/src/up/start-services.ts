@@ -1,0 +1,130 @@
+import { existsSync, readdirSync } from "node:fs";
+import { join } from "node:path";
+import { RingRiftError } from "@ringrift/protocol";
+import type { Changes } from "./changes.ts";
+import { runningDaemons, waitUntil, whatIsMissing } from "./own-programs.ts";
+import { systemPlaces } from "./places.ts";
+import { configsOf, type Plan, type ServiceConfig } from "./plan.ts";
+import { removeOtherCopies } from "./program-copy.ts";
+import { run } from "./run.ts";
+import {
+  isOlderThan,
+  lastLines,
+  prepareUser,
+  type Service,
+  serviceOf,
+  services,
+  unitFile,
+  unitWithDaemons,
+  writeUnits,
+} from "./services.ts";
+
+/** The slowest first checks take 20 s. */
+const readyMs = 30_000;
+
+interface Start {
+  readonly config: ServiceConfig;
+  readonly service: Service;
+  /** The folder of the program that it is to run. */
+  readonly program: string;
+  /** This run has changed what it reads. */
+  readonly isChanged: boolean;
+}
+
+/** Lets systemd run the programs of the plan. @returns what people should know */
+export async function startServices(
+  plan: Plan,
+  units: readonly Service[],
+  { program, isChanged }: Pick<Start, "program" | "isChanged">,
+  changes: Changes,
+): Promise<readonly string[]> {
+  const configs = configsOf(plan);
+  prepareUser(configs.flatMap(secretsOf), changes);
+  const hasNewUnit = writeUnits(units, changes);
+  // Before the start, since systemd may find their commands first.
+  removeOtherCopies(program, changes);
+  const notes: string[] = [];
+  for (const config of configs) {
+    const service = serviceOf(config.program, units);
+    notes.push(
+      ...(await startService({ config, service, program, isChanged: isChanged || hasNewUnit }, changes)),
+    );
+  }
+  const daemons = join(systemPlaces.settingsFolder, "daemons.yaml");
+  if (
+    plan.agent?.daemonsFile === null &&
+    existsSync(daemons) &&
+    serviceOf("node-agent", units).name !== unitWithDaemons
+  )
+    notes.push(
+      `This agent does not run the daemons of ${daemons}. For that, enable ${unitWithDaemons}: docs/operating.md.`,
+    );
+  return notes;
+}
+
+/**
+ * Starts a service, or starts it again where its program, unit, settings or keys are newer than it. Then waits until it can work.
+ *
+ * @returns what people should know
+ * @throws RingRiftError when it does not come up
+ */
+async function startService(
+  { config, service, program, isChanged }: Start,
+  changes: Changes,
+): Promise<readonly string[]> {
+  const { name } = service;
+  const additions = `${unitFile(service)}.d`;
+  const files = [
+    join(program, "dist/build-id"),
+    unitFile(service),
+    ...(existsSync(additions) ? readdirSync(additions).map((file) => join(additions, file)) : []),
+    systemPlaces.settings,
+    ...secretsOf(config),
+  ];
+  const runs = service.startedAtMs !== null;
+  const wasReady = runs && (await whatIsMissing(config))?.length === 0;
+  if (!service.isEnabled)
+    changes.make(`start ${name} at each boot`, () => run("systemctl", "enable", "--quiet", name));
+  if (!runs || isChanged || isOlderThan(service, files)) {
+    const daemons =
+      runs && config.program === "node-agent" && name !== unitWithDaemons ? await runningDaemons(config) : [];
+    if (daemons.length > 0)
+      return [
+        `${name} runs on as it was, since a restart would end its daemons: ${daemons.join(", ")}. When they may end, run: sudo systemctl restart ${name}`,
+      ];
+    changes.make(`${runs ? "restart" : "start"} ${name}`, () => run("systemctl", "restart", name));
+  }
+  return changes.isDry ? [] : await waitForService(config, wasReady);
+}
+
+function secretsOf({ meshKeyFile, apiTokenFile, meshTls }: ServiceConfig): readonly string[] {
+  return [meshKeyFile, apiTokenFile, meshTls?.keyFile].filter((path) => path != null);
+}
+
+async function waitForService(config: ServiceConfig, wasReady: boolean): Promise<readonly string[]> {
+  const now = (): Service => serviceOf(config.program, services());
+  const { restarts } = now();
+  // The first of several servers waits for the others, and they are started after it.
+  const mayWait = config.servers.length > 1 && !wasReady;
+  let answeredAt: number | undefined;
+  await waitUntil(readyMs, async () => {
+    const missing = await whatIsMissing(config);
+    if (missing === null) return now().hasFailed || now().restarts > restarts;
+    answeredAt ??= performance.now();
+    return missing.length === 0 || (mayWait && performance.now() - answeredAt > 8000);
+  });
+  const [missing, service] = [await whatIsMissing(config), now()];
+  if (missing === null)
+    throw new RingRiftError(`${service.name} did not come up. The end of its log:\n${lastLines(service)}`, {
+      code: "SERVICE_FAILED",
+      nextStep: "Mend that, then run this command again.",
+    });
+  if (missing.length === 0) return [];
+  const problem = `${service.name} runs, but cannot work yet: ${missing.join("; ")}.`;
+  if (mayWait) return [`${problem} It goes on by itself when most servers run.`];
+  const nextStep =
+    config.program === "node-agent"
+      ? "This says why: sudo ringrift doctor"
+      : "This says why: ringrift leader";
+  throw new RingRiftError(problem, { code: "SERVICE_NOT_READY", nextStep });
+}

@@ -1,0 +1,127 @@
+import { readFileSync } from "node:fs";
+import { RingRiftError } from "@ringrift/protocol";
+import { needFreePorts } from "../free-ports.ts";
+import { onEnd } from "../on-end.ts";
+import { Changes } from "./changes.ts";
+import { fillDownloads, givenArchives } from "./downloads.ts";
+import { showArrivals } from "./first-look.ts";
+import { followServer } from "./follow-server.ts";
+import { runInForeground } from "./foreground.ts";
+import { whatIsMissing } from "./own-programs.ts";
+import { isRoot, type Places, systemPlaces, userPlaces } from "./places.ts";
+import { configsOf, invitingServer, makePlan, ownEntry, type Plan, type Wishes } from "./plan.ts";
+import { installProgram, thisProgram } from "./program-copy.ts";
+import { type Manner, type Outcome, report, reportChanges } from "./report.ts";
+import { hasSystemd, isInUse, type Service, serviceOf, services } from "./services.ts";
+import { startServices } from "./start-services.ts";
+
+interface UpOptions extends Wishes, Manner {
+  readonly archive?: readonly string[];
+  readonly foreground?: boolean;
+  readonly dryRun?: boolean;
+  /** False: set up for the foreground, but do not run. */
+  readonly run: boolean;
+}
+
+/** Makes this host a server or a node. It changes nothing before it knows that the settings are good and the token is right. */
+export async function up(options: UpOptions): Promise<void> {
+  // All users of the host may run the commands and read the settings.
+  process.umask(0o022);
+  const places = placesFor(options);
+  const units = options.foreground === true || !hasSystemd() ? null : services();
+  const token = options.token === "-" ? readFileSync(0, "utf8") : options.token;
+  const enabled = new Set(units?.filter(isInUse).map(({ app }) => app));
+  const plan = await makePlan({ ...options, token }, places, [...enabled]);
+  const changes = new Changes(options.dryRun === true, options.json === true ? () => {} : console.log);
+  const runsAlready = units === null && (await runsInForeground(plan, options));
+  const followed = units !== null && followsServer(options, plan) ? await followServer(plan, changes) : [];
+  if (followed === true) return changes.isDry ? reportChanges(changes, [], options) : undefined;
+  if (!runsAlready) await needPorts(plan, units);
+
+  const { script, isChanged, notes } = await setUp(plan, { places, units, changes }, options.archive ?? []);
+  const stale =
+    runsAlready && isChanged ? ["RingRift runs here already. The changes count from its next start."] : [];
+  const outcome = { plan, places, changes, script, notes: [...plan.notes, ...followed, ...notes, ...stale] };
+  if (changes.isDry || !options.run) reportChanges(changes, outcome.notes, options);
+  else if (units === null && !runsAlready) await runInForeground(outcome, options);
+  else await reportAndWatch(outcome, options);
+}
+
+/** @param units Null where systemd is not to run the programs. */
+async function setUp(
+  plan: Plan,
+  {
+    places,
+    units,
+    changes,
+  }: { readonly places: Places; readonly units: readonly Service[] | null; readonly changes: Changes },
+  archives: readonly string[],
+): Promise<Pick<Outcome, "script" | "notes"> & { readonly isChanged: boolean }> {
+  const server = invitingServer(plan);
+  const given = server === null ? {} : givenArchives(archives, thisProgram);
+  const program = installProgram(places, changes);
+  // Secrets first: settings that name a missing file would stop the next run.
+  const written = [
+    ...[...plan.secrets].map(([path, text]) => changes.write(path, text, 0o600)),
+    changes.write(places.settings, plan.settings, 0o644),
+  ];
+  const isChanged = program.isNew || written.includes(true);
+  const notes =
+    units === null ? [] : await startServices(plan, units, { program: program.folder, isChanged }, changes);
+  const downloads = {
+    folder: places.downloads,
+    program: changes.isDry ? thisProgram : program.folder,
+    given,
+  };
+  const script =
+    server === null ? null : fillDownloads({ ...downloads, server: ownEntry(server).origin }, changes);
+  return { script, notes, isChanged };
+}
+
+function placesFor({ foreground = false, dryRun = false, join, token }: UpOptions): Places {
+  if (token !== undefined && join === undefined)
+    throw new RingRiftError("--token needs --join with the address of a server.", { code: "ADDRESS_NEEDED" });
+  if (isRoot() || (dryRun && !foreground)) return systemPlaces;
+  if (foreground) return userPlaces();
+  if (!hasSystemd()) throw noSystemd();
+  throw new RingRiftError("Only root can set up services.", {
+    code: "SERVER_DENIED",
+    nextStep: "Use sudo. Without root, add --foreground.",
+  });
+}
+
+function noSystemd(): RingRiftError {
+  return new RingRiftError("This host runs no systemd, so nothing would keep the services running.", {
+    code: "NO_SYSTEMD",
+    nextStep: "Add --foreground. Then they run as long as this command does.",
+  });
+}
+
+/** @throws RingRiftError where it does not, and is not to */
+async function runsInForeground(plan: Plan, { foreground = false }: UpOptions): Promise<boolean> {
+  const runs = plan.wasSetUp && !(await Promise.all(configsOf(plan).map(whatIsMissing))).includes(null);
+  if (!runs && !foreground) throw noSystemd();
+  return runs;
+}
+
+async function needPorts(plan: Plan, units: readonly Service[] | null): Promise<void> {
+  for (const { program, host, port } of configsOf(plan))
+    if (units === null || serviceOf(program, units).startedAtMs === null) await needFreePorts([port], host);
+}
+
+/** A package manager upgrades its own copy, and `install.sh` brings the one that it has. */
+function followsServer({ join }: UpOptions, { server }: Plan): boolean {
+  return thisProgram === systemPlaces.program && server === null && join === undefined;
+}
+
+async function reportAndWatch(outcome: Outcome, manner: Manner): Promise<void> {
+  const invitation = await report(outcome, manner);
+  const { server } = outcome.plan;
+  const isPersonThere = process.stdout.isTTY && process.stdin.isTTY && manner.json !== true;
+  if (server === null || invitation === null || !isPersonThere) return;
+  console.log("\nHosts appear here as they join. Ctrl-C ends this list; RingRift runs on.");
+  const end = new AbortController();
+  onEnd(() => end.abort());
+  const tokenEnds = AbortSignal.timeout(Math.round(invitation.endsAt * 1000 - Date.now()));
+  await showArrivals(server, AbortSignal.any([end.signal, tokenEnds]));
+}

@@ -1,0 +1,2 @@
+export { down } from "./down.ts";
+export { up } from "./up.ts";
