@@ -4,7 +4,7 @@
 set -euo pipefail
 
 # program:package
-needed=(chromium:chromium promtool:prometheus prometheus:prometheus prometheus-alertmanager:prometheus-alertmanager amtool:prometheus-alertmanager etcd:etcd-server etcdctl:etcd-client openssl:openssl ip:iproute2 journalctl:systemd unshare:util-linux systemd-nspawn:systemd-container debootstrap:debootstrap chronyd:chrony containerd:containerd runc:runc munged:munge slurmctld:slurmctld slurmd:slurmd slurmdbd:slurmdbd mariadbd:mariadb-server srun:slurm-client python3:python3-minimal zsh:zsh fish:fish)
+needed=(chromium:chromium promtool:prometheus prometheus:prometheus prometheus-alertmanager:prometheus-alertmanager amtool:prometheus-alertmanager etcd:etcd-server etcdctl:etcd-client openssl:openssl ip:iproute2 journalctl:systemd unshare:util-linux systemd-nspawn:systemd-container debootstrap:debootstrap chronyd:chrony containerd:containerd runc:runc munged:munge slurmctld:slurmctld slurmd:slurmd slurmdbd:slurmdbd mariadbd:mariadb-server srun:slurm-client python3:python3-minimal lintian:lintian ansible-playbook:ansible-core ssh:openssh-client qemu-aarch64-static:qemu-user-static shellcheck:shellcheck zsh:zsh fish:fish)
 peers=(serf:serf prometheus-node-exporter:prometheus-node-exporter runsvdir:runit s6-svscan:s6 supervisord:supervisor)
 
 wanted=("${needed[@]}")
@@ -33,6 +33,7 @@ for entry in "${wanted[@]}"; do
 done
 # Libraries, and no programs.
 ls /usr/lib/*/faketime/libfaketime.so.1 >/dev/null 2>&1 || missing+=(libfaketime)
+[ -e /usr/aarch64-linux-gnu/lib/libstdc++.so.6 ] || missing+=(libstdc++6-arm64-cross)
 [ -d /usr/lib/python3/dist-packages/torch ] || missing+=(python3-torch)
 if [ "${#missing[@]}" -eq 0 ]; then exit 0; fi
 
