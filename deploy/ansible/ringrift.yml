@@ -1,0 +1,24 @@
+# Installs RingRift Health, or upgrades it: ansible-playbook -i hosts ringrift.yml
+# Put the folder that `pack:all` made beside this file. The inventory has one host in the group "server", and the others in "gpus".
+- name: The server
+  hosts: server
+  become: true
+  tasks:
+    - name: Copy the release
+      ansible.builtin.copy:
+        src: "{{ release | default('ringrift-0.1.0') }}/"
+        dest: /root/ringrift-release/
+        mode: "0644"
+    - name: Set it up
+      ansible.builtin.command: sh /root/ringrift-release/install.sh --json
+      register: up
+      changed_when: up.rc == 0 and (up.stdout | from_json).changes != []
+
+- name: The GPU hosts
+  hosts: gpus
+  become: true
+  tasks:
+    - name: Join
+      ansible.builtin.shell: "{{ (hostvars[groups.server[0]].up.stdout | from_json).join.installCommand | replace('sudo ', '') }} --json"
+      register: joined
+      changed_when: joined.rc == 0 and (joined.stdout | from_json).changes != []
