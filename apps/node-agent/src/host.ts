@@ -47,7 +47,7 @@ export class Host extends EventEmitter<HostSignals> {
     const { nowSeconds, wallSeconds } = clock;
     this.#memory = memory;
     this.#nowSeconds = nowSeconds;
-    this.#circuits = new Circuits(thresholds, nodeId);
+    this.#circuits = new Circuits(thresholds, nodeId, memory.stages.memory());
     this.delay = new OwnDelay(nowSeconds());
     this.report = createHostReport({
       nodeId,

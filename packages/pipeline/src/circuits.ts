@@ -1,6 +1,7 @@
 // core: pure
 import type { CircuitState, CircuitStatus, EventOccurrence, ThresholdValues } from "@ringrift/protocol";
 import { type Breaker, createBreaker } from "./breaker.ts";
+import type { PipelineMemory } from "./stage-memory.ts";
 
 const maxCircuits = 100;
 
@@ -16,10 +17,16 @@ export class Circuits {
   readonly #nodeId: string;
   readonly #circuits = new Map<string, Circuit>();
 
-  /** @param nodeId Where the breakers are. */
-  constructor(thresholds: ThresholdValues, nodeId: string) {
+  /**
+   * @param nodeId Where the breakers are.
+   * @param before The stages at the end of an earlier run. A restart is no success.
+   */
+  constructor(thresholds: ThresholdValues, nodeId: string, before: PipelineMemory = {}) {
     this.#thresholds = thresholds;
     this.#nodeId = nodeId;
+    for (const [name, { failuresInARow = 0, failureAt }] of Object.entries(before))
+      for (let left = Math.min(failuresInARow, thresholds.CIRCUIT_OPEN_FAILURES); left > 0; left -= 1)
+        this.record(name, false, false, failureAt ?? 0);
   }
 
   /** Forgets the breakers of stages that are not among these. The value says whether one is critical. */

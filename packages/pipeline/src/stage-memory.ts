@@ -28,6 +28,8 @@ const stage = z.object({
   lossAt: z.number().optional(),
   /** What went wrong last. */
   failure: z.string().optional(),
+  /** Since the last success. */
+  failuresInARow: z.int().min(0).optional(),
   /** The jobs that reported it, the last one first. */
   jobs: z.array(jobOwnerSchema).readonly().optional(),
 });

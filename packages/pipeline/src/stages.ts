@@ -137,13 +137,20 @@ function resultsIn(
   report: TrainerReport,
   before: StageMemory | undefined,
   nowSeconds: number,
-): Pick<StageMemory, "successAt" | "failureAt" | "failure"> {
-  const { successAt = null, failureAt = null, failure } = before ?? {};
-  if (report.success === false) return { successAt, failureAt: nowSeconds, failure: failureIn(report) };
+): Pick<StageMemory, "successAt" | "failureAt" | "failure" | "failuresInARow"> {
+  const { successAt = null, failureAt = null, failure, failuresInARow = 0 } = before ?? {};
+  if (report.success === false)
+    return {
+      successAt,
+      failureAt: nowSeconds,
+      failure: failureIn(report),
+      failuresInARow: failuresInARow + 1,
+    };
   return {
     successAt: report.success === true ? nowSeconds : successAt,
     failureAt,
     ...(failure === undefined ? {} : { failure }),
+    ...(report.success === true || failuresInARow === 0 ? {} : { failuresInARow }),
   };
 }
 
