@@ -8,6 +8,7 @@ import {
   verifyCredentials,
 } from "@ringrift/mesh";
 import { type Finding, failure, finding } from "./finding.ts";
+import { joinAgain } from "./refusal-words.ts";
 
 const check = "key or certificate";
 
@@ -47,6 +48,5 @@ export function checkCredentials(
   if (far === undefined)
     return { credentials, finding: finding(check, "ok", "none, and servers on this host need none") };
   const text = `there is none, and ${far.url} is on another host`;
-  const nextStep = "Copy the servers' keyring here and name it with RINGRIFT_MESH_KEY_FILE.";
-  return { credentials, finding: finding(check, "failed", text, nextStep) };
+  return { credentials, finding: finding(check, "failed", text, joinAgain) };
 }

@@ -1,6 +1,10 @@
 // core: pure
 import type { RefusalReason } from "@ringrift/mesh";
 
+/** How a node gets a key. */
+export const joinAgain =
+  "Run `sudo ringrift up` on a server, and the line that it prints here. Or name a key with RINGRIFT_MESH_KEY_FILE.";
+
 interface Words {
   readonly text: string;
   readonly nextStep: string;
@@ -23,7 +27,7 @@ const words: Partial<Readonly<Record<RefusalReason, Words>>> = {
   },
   key: {
     text: "does not hold the key that this agent signs with, or has another key of that name",
-    nextStep: "Copy the server's keyring here again, and look whether the key has expired at one of the two.",
+    nextStep: `${joinAgain} Also look whether the key has expired at one of the two.`,
   },
   certificate: {
     text: "and this agent do not accept each other's certificate",
@@ -40,7 +44,7 @@ const words: Partial<Readonly<Record<RefusalReason, Words>>> = {
   },
   not_loopback: {
     text: "is on another host, and this agent has neither key nor certificate",
-    nextStep: "Copy the servers' keyring here and name it with RINGRIFT_MESH_KEY_FILE.",
+    nextStep: joinAgain,
   },
   handshake_timeout: {
     text: "took the connection and then said nothing",

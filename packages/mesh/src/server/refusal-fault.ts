@@ -12,7 +12,8 @@ export interface OwnSettings {
 type Cause = readonly [why: string, action: string];
 
 const reload = "then run `systemctl reload ringrift-agent` there.";
-const copyKey = `Copy the servers' key file to the node, ${reload}`;
+const newKey =
+  "Give the node a new key: run `sudo ringrift up` on a server, and the line that it prints on the node.";
 
 /**
  * Why an agent is refused, and what to do; null for a refusal that passes by itself.
@@ -49,7 +50,7 @@ function causeOf(reason: RefusalReason, peer: PeerIdentity, own: OwnSettings): C
     case "refused_by_peer":
       return kid === null
         ? ["it rejects the certificate of a server", "Run `ringrift doctor` on the node."]
-        : [`it signs with another key ${plain(kid)} than the servers hold`, copyKey];
+        : [`it signs with another key ${plain(kid)} than the servers hold`, newKey];
     case "cluster":
       return [
         `it belongs to the cluster ${plain(peer.clusterId)}, not to ${own.clusterId}`,
@@ -72,10 +73,10 @@ function causeOf(reason: RefusalReason, peer: PeerIdentity, own: OwnSettings): C
 
 function keyCause(kid: string | null, { kids }: OwnSettings): Cause {
   if (kid === null)
-    return ["it signs with no key", `If its keys have an end, check the node's clock. ${copyKey}`];
+    return ["it signs with no key", `If its keys have an end, check the node's clock. ${newKey}`];
   return kids.includes(kid)
-    ? [`it signs with key ${kid}, which has expired by the servers' clock`, `Compare the clocks. ${copyKey}`]
-    : [`it signs with key ${plain(kid)}, which the servers do not hold`, copyKey];
+    ? [`it signs with key ${kid}, which has expired by the servers' clock`, `Compare the clocks. ${newKey}`]
+    : [`it signs with key ${plain(kid)}, which the servers do not hold`, newKey];
 }
 
 /** A name that nobody has proven goes into messages to people, so it must be no more than a name. */
