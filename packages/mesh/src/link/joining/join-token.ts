@@ -38,7 +38,7 @@ export function tokenParts(token: string): TokenParts {
   const [, ticket, secret] = /^([\w-]{27})\.([\w-]{22})$/.exec(token.trim()) ?? [];
   if (ticket === undefined || secret === undefined)
     throw new MeshError(
-      `This is no token to join with: it has ${token.trim().length} signs, and one has 50, with a dot in the middle.`,
+      `This is no token to join with: it has ${token.trim().length} characters, and one has 50, with a dot in the middle.`,
       {
         code: "BAD_TOKEN",
         nextStep: "Copy all of it from the line that `sudo ringrift up` prints on a server.",
