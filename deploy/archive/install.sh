@@ -42,8 +42,15 @@ prefix=/usr/local
 # The line that a server prints saves this file under such a name.
 case $server:${0##*/} in ?*:tmp.??????????) rm -f "$0" ;; esac
 
+# The line was cut. This host must not become a second cluster.
+case $server:" $* " in
+  :* | *" --join"*) ;;
+  *) [ -e /etc/ringrift/ringrift.yaml ] || fail "--join and --token are missing. Copy the whole line that the server has printed." ;;
+esac
+
 if [ -x /usr/lib/ringrift/bin/ringrift ]; then
-  echo "This host has the Debian package, which stays as it is. To upgrade it, install a newer one." >&2
+  [ "$(cat /usr/lib/ringrift/dist/build-id)" = "$build" ] || [ -n "$server" ] ||
+    fail "This host has the Debian package of another version. Install the one beside this file: sudo apt install ./ringrift_${version}_$(dpkg --print-architecture).deb"
   exec /usr/lib/ringrift/bin/ringrift up "$@"
 fi
 
@@ -62,6 +69,7 @@ fi
 
 # Not in /tmp where that can be helped: many hosts forbid programs there.
 for folder in "$prefix/lib" "$HOME" "${TMPDIR:-/tmp}"; do [ ! -w "$folder" ] || break; done
+find "$folder" -maxdepth 1 -name '.ringrift-??????' -user "$(id -u)" -mmin +120 -exec rm -rf {} +
 work=$(mktemp -d "$folder/.ringrift-XXXXXX")
 trap 'rm -rf "$work"' EXIT
 trap 'exit 130' HUP INT TERM
@@ -83,7 +91,11 @@ case " $* " in
   *" --foreground "*)
     "$work/ringrift/bin/ringrift" up --no-run "$@"
     rm -rf "$work"
-    exec "$installed/bin/ringrift" up --foreground
+    manner=
+    for word in "$@"; do case $word in --json | --quiet) manner=$word ;; esac done
+    exec "$installed/bin/ringrift" up --foreground ${manner:+"$manner"}
     ;;
 esac
+# Ctrl-C ends the list of hosts that join, and that is no failure.
+trap : INT
 "$work/ringrift/bin/ringrift" up "$@"

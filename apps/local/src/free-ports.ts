@@ -2,12 +2,16 @@ import { createServer } from "node:net";
 import { RingRiftError } from "@ringrift/protocol";
 
 /** @throws RingRiftError when another program on this machine uses one of these ports */
-export async function needFreePorts(ports: readonly number[], host: string = "127.0.0.1"): Promise<void> {
+export async function needFreePorts(
+  ports: readonly number[],
+  host: string = "127.0.0.1",
+  otherwise: string = "If RingRift runs here already, ask it: ringrift status",
+): Promise<void> {
   for (const port of ports)
     if (!(await isFree(port, host)))
       throw new RingRiftError(`Port ${port} is in use by another program.`, {
         code: "PORT_IN_USE",
-        nextStep: `If RingRift runs here already, ask it: ringrift status. Otherwise stop that program (ss -ltnp 'sport = :${port}' names it).`,
+        nextStep: `${otherwise}\nOr stop that program: ss -ltnp 'sport = :${port}' names it.`,
       });
 }
 

@@ -4,8 +4,9 @@ import { HttpClient, loadClientTls } from "@ringrift/http-client";
 
 type Values = Readonly<Record<string, string | undefined>>;
 
-/** Where `ringrift up` puts the settings of a host. */
-const hostFile = "/etc/ringrift/ringrift.yaml";
+const userFile = `${process.env.HOME}/.config/ringrift/ringrift.yaml`;
+/** Where `ringrift up` puts the settings: of a user without root, else of the host. */
+const hostFile = isReadable(userFile) ? userFile : "/etc/ringrift/ringrift.yaml";
 const variables = [
   "RINGRIFT_CONFIG",
   "RINGRIFT_SERVERS",

@@ -10,12 +10,12 @@ const add = (value: string, others: readonly string[] = []): readonly string[] =
 export function addUp(program: Command): void {
   hostVerb(program, "up")
     .description(
-      "set up this host for good: as a server that watches it, or with --join as a node of a cluster",
+      "set up this host, or upgrade it: as a server that watches it, or with --join as a node of a cluster",
     )
     .option("--join <server>", "address of a server, with :PORT where that is not 8790")
     .option(
       "--token <token>",
-      "for --join, from the line that `ringrift up` prints on a server; - reads it from the input",
+      "for --join, from the line that `ringrift up` prints on a server; - reads it from stdin",
     )
     .addOption(
       new Option(
@@ -41,7 +41,7 @@ export function addUp(program: Command): void {
 
 export function addDown(program: Command): void {
   hostVerb(program, "down")
-    .description("stop the services of this host and remove them; `up` brings them back")
+    .description("stop the services of this host and remove them; `up` makes them again")
     .option("--data", "also remove settings, keys, history, the user and the program")
     .addHelpText("after", examples("sudo ringrift down", "sudo ringrift down --data"));
 }

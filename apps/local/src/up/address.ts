@@ -45,10 +45,15 @@ export function chooseAddress(
       code: "ADDRESS_NOT_HERE",
       nextStep: `Its addresses are ${outerAddresses(network).join(", ") || "not known"}.`,
     });
-  const hasPublic = all.some((each) => !isIPv6(each) && isPublic(each));
+  const hasPublic = publicAddress(network) !== undefined;
   // On all addresses, it also answers on loopback and in the host's other networks.
   const listensOn = own !== undefined && (hasPublic || isIPv6(own)) ? own : "0.0.0.0";
   return { called, listensOn, isPublic: meant.some(isPublic) || (listensOn === "0.0.0.0" && hasPublic) };
+}
+
+/** One at which a program that listens on 0.0.0.0 is open to the internet. */
+export function publicAddress({ addresses }: HostNetwork): string | undefined {
+  return addresses.find(({ address }) => !isIPv6(address) && isPublic(address))?.address;
 }
 
 /** `host:port` of a URL. */

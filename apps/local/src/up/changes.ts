@@ -2,14 +2,18 @@ import {
   chownSync,
   lstatSync,
   mkdirSync,
+  readdirSync,
   readFileSync,
   realpathSync,
   renameSync,
+  rmdirSync,
   rmSync,
   statSync,
+  unlinkSync,
   writeFileSync,
 } from "node:fs";
-import { dirname } from "node:path";
+import { dirname, join } from "node:path";
+import { errorText, RingRiftError } from "@ringrift/protocol";
 
 /** Every change of the host goes through here, so that a dry run says the same as a real one. */
 export class Changes {
@@ -27,7 +31,17 @@ export class Changes {
     if (this.made.length === 0 && this.isDry) this.#say("Without --dry-run, this command would:");
     this.made.push(what);
     this.#say(`  ${what}`);
-    if (!this.isDry) change();
+    if (this.isDry) return;
+    try {
+      change();
+    } catch (cause) {
+      if (cause instanceof RingRiftError) throw cause;
+      throw new RingRiftError(`Could not ${what}: ${errorText(cause)}.`, {
+        code: "CHANGE_FAILED",
+        nextStep: "Fix that, then run this command again.",
+        cause,
+      });
+    }
   }
 
   /** @returns whether the file had another text */
@@ -41,7 +55,7 @@ export class Changes {
     const there = paths.filter(isThere);
     if (there.length === 0) return;
     this.make(`remove ${there.join(", ")}`, () => {
-      for (const path of there) rmSync(path, { recursive: true, force: true });
+      for (const path of there) removeAll(path);
     });
   }
 }
@@ -62,6 +76,17 @@ export function isThere(path: string): boolean {
     return true;
   } catch {
     return false;
+  }
+}
+
+/** A folder on which a disk is mounted stays, empty. */
+function removeAll(path: string): void {
+  const isFolder = lstatSync(path).isDirectory();
+  if (isFolder) for (const name of readdirSync(path)) removeAll(join(path, name));
+  try {
+    (isFolder ? rmdirSync : unlinkSync)(path);
+  } catch (error) {
+    if (!/EBUSY|ENOTEMPTY/.test(errorText(error))) throw error;
   }
 }
 

@@ -1,13 +1,22 @@
-import { existsSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync, lstatSync, readdirSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { loadConfig, type NodeAgentConfig } from "@ringrift/config";
 import { RingRiftError } from "@ringrift/protocol";
 import { Changes, isThere } from "./changes.ts";
 import { runningDaemons, whatIsMissing } from "./own-programs.ts";
 import { isRoot, type Places, systemPlaces, userPlaces } from "./places.ts";
-import { ofDebian, ofNpm, removeCopy } from "./program-copy.ts";
+import { linksInto, ofDebian, ofNpm } from "./program-copy.ts";
 import { run, tryToRun } from "./run.ts";
-import { hasSystemd, hasUser, isInUse, type Service, services, unitFile, user } from "./services.ts";
+import { hasUser, user } from "./service-user.ts";
+import {
+  hasSystemd,
+  isInUse,
+  processesOf,
+  type Service,
+  services,
+  unitFile,
+  unitWithDaemons,
+} from "./services.ts";
 
 interface DownOptions {
   readonly data?: boolean;
@@ -65,6 +74,12 @@ function agentOf({ settings }: Places): NodeAgentConfig | null {
 
 /** Daemons are people's work, and a program in the foreground would write its files again. */
 async function needNoWork(agent: NodeAgentConfig | null, all: readonly Service[]): Promise<void> {
+  const stopped = all.find(({ name, pid }) => name === unitWithDaemons && pid === 0);
+  if (stopped !== undefined && processesOf(stopped).length > 0)
+    throw new RingRiftError("Daemons of a stopped agent still run, so nothing was removed.", {
+      code: "DAEMONS_RUN",
+      nextStep: `When they may end, run: sudo systemctl kill ${unitWithDaemons}`,
+    });
   if (agent === null) return;
   const daemons = await runningDaemons(agent);
   if (daemons.length > 0)
@@ -77,13 +92,25 @@ async function needNoWork(agent: NodeAgentConfig | null, all: readonly Service[]
       `An agent that is no service answers on port ${agent.port}, so nothing was removed.`,
       {
         code: "RUNS_IN_FOREGROUND",
-        nextStep: "End it with Ctrl-C, then run this command again.",
+        nextStep: "End it with Ctrl-C, or with: pkill -f ringrift/dist/ringrift",
       },
     );
 }
 
 function removeData(places: Places, all: readonly Service[], changes: Changes): void {
   const ofSystem = places === systemPlaces;
+  const { settings, keys, apiToken, serverName, downloads, data, prefix } = places;
+  // A folder that is a link may hold more than our files.
+  const ours = [
+    settings,
+    keys,
+    apiToken,
+    serverName,
+    downloads,
+    join(data, "health-server"),
+    join(data, "node-agent"),
+  ];
+  changes.remove(...ours.filter((path) => isThere(path) && lstatSync(dirname(path)).isSymbolicLink()));
   changes.remove(
     places.settingsFolder,
     places.data,
@@ -91,13 +118,22 @@ function removeData(places: Places, all: readonly Service[], changes: Changes): 
     ...all.map((each) => `${unitFile(each)}.d`),
   );
   if (ofSystem && hasUser()) changes.make(`remove the user ${user}`, () => run("userdel", user));
-  removeCopy(places.program, places, changes);
+  // Of an install.sh that was killed.
+  const lib = join(prefix, "lib");
+  const unpacked = (existsSync(lib) ? readdirSync(lib) : []).filter((name) =>
+    /^\.ringrift-\w{6}$/.test(name),
+  );
+  changes.remove(
+    ...linksInto(places.program, places),
+    places.program,
+    ...unpacked.map((name) => join(lib, name)),
+  );
 }
 
 function keptNotes({ settingsFolder, data }: Places): readonly string[] {
   if (!isThere(settingsFolder)) return [];
   return [
-    `The program, ${settingsFolder} and ${data} stay: \`ringrift up\` brings all back, and \`ringrift down --data\` removes them.`,
+    `The program, ${settingsFolder} and ${data} stay: \`ringrift up\` starts again with them, and \`ringrift down --data\` removes them.`,
   ];
 }
 

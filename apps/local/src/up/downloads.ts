@@ -64,7 +64,7 @@ export function fillDownloads(
     if (kept !== "") sums[processor] = kept;
     if (write === null) continue;
     sums[processor] = "not known yet";
-    changes.make(`hand out the archive for ${processor}`, () => {
+    changes.make(`offer the archive for ${processor} to other hosts`, () => {
       mkdirSync(folder, { recursive: true });
       write(`${path}.new`);
       chmodSync(`${path}.new`, 0o644);
@@ -79,7 +79,7 @@ export function fillDownloads(
   changes.remove(...stale.map((name) => join(folder, name)));
   if (names.length === 0) return null;
   const text = installScript(program, sums, server);
-  changes.write(script, text, 0o644, "hand out install.sh");
+  changes.write(script, text, 0o644, "offer install.sh to other hosts");
   return text;
 }
 

@@ -3,22 +3,23 @@ import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import type { HealthServerConfig } from "@ringrift/config";
 import { Arrivals } from "./arrivals.ts";
+import type { ServiceConfig } from "./configs.ts";
 import { ownUrl, statusOf, waitUntil } from "./own-programs.ts";
-import type { ServiceConfig } from "./plan.ts";
 import { thisProgram } from "./program-copy.ts";
 
 /** What is not known by then is told as it is. */
 const firstStatusMs = 10_000;
 
-/** Shows the status as a program of this host has it. */
+/** Shows how this host is, as its own agent says. Without one, how the cluster is. */
 export async function showStatus(config: ServiceConfig, settings: string): Promise<void> {
   await waitUntil(
     firstStatusMs,
-    async () => ((await statusOf(config))?.headline.severity ?? "unknown") !== "unknown",
+    async () => (await statusOf(config))?.nodes.some(({ state }) => state !== "unknown") === true,
   );
+  const verb = config.program === "node-agent" ? ["node", config.nodeId] : ["status"];
   const args = [
     join(thisProgram, "dist/ringrift.js"),
-    "status",
+    ...verb,
     "--config",
     settings,
     "--server",

@@ -1,34 +1,77 @@
 import { spawnSync } from "node:child_process";
+import { RingRiftError } from "@ringrift/protocol";
 import { buildOf, valueIn } from "./archive.ts";
 import type { Changes } from "./changes.ts";
+import { keyringIn } from "./configs.ts";
 import { callServer, serverUrl } from "./join-call.ts";
-import { keyringIn, type Plan } from "./plan.ts";
+import type { Plan } from "./plan.ts";
 import { thisProgram } from "./program-copy.ts";
 
+const keeps = "so this host keeps its version";
+
 /**
- * Upgrades a node to the build that its server hands out, or takes it back to that. The answer is sealed with the key of this node, and
+ * Upgrades a node to the build that its servers hand out, or takes it back to that. An answer is sealed with the key of this node, and
  * holds the checksum of the archive.
  *
  * @returns whether that program has done all; else what people should know
+ * @throws RingRiftError where all servers refuse this node
  */
 export async function followServer({ agent }: Plan, changes: Changes): Promise<true | readonly string[]> {
   const keyring = keyringIn(agent?.meshKeyFile);
-  if (agent === null || keyring === undefined || agent.meshTls !== null) return [];
-  const ask = async (server: string) => await callServer(serverUrl(server), agent.nodeId, { keyring });
-  const welcome = await Promise.any(agent.servers.map(ask)).catch(() => null);
-  if (welcome === null) return ["No server said which version it has, so this host keeps its own."];
-  const script = welcome.installScript ?? "";
-  if (valueIn(script, "build") === buildOf(thisProgram)) return [];
-  if (valueIn(script, `sum_${process.arch}`) === "")
-    return [`The server hands out no archive for ${process.arch}, so this host keeps its version.`];
+  if (agent === null || agent.meshKeyFile === null || agent.meshTls !== null) return [];
+  if (keyring === undefined) return ["Only root can ask the servers whether they have another version."];
+  const answers = await Promise.allSettled(
+    agent.servers.map(serverUrl).map(async (server) => {
+      const { installScript } = await callServer(server, agent.nodeId, { keyring });
+      return { server: server.host, script: installScript ?? "" };
+    }),
+  );
+  const errors = answers.flatMap((each) => (each.status === "rejected" ? [each.reason] : []));
+  const isRefusal = (error: unknown): boolean =>
+    error instanceof RingRiftError && error.code === "SERVER_DENIED";
+  if (errors.length === answers.length && errors.every(isRefusal)) throw errors[0];
+  const offer = chooseOffer(
+    answers.flatMap((each) => (each.status === "fulfilled" ? [each.value] : [])),
+    buildOf(thisProgram),
+    process.arch,
+  );
+  if (!("script" in offer)) return offer;
   const words = process.argv.slice(2);
   const args = words.toSpliced(words.indexOf("up"), 1);
-  changes.make(
-    `fetch RingRift ${valueIn(script, "version")}, build ${valueIn(script, "build")}, from the server, and run its \`up\``,
-    () => {
-      process.exitCode =
-        spawnSync("sh", ["-c", script, "install.sh", ...args], { stdio: "inherit" }).status ?? 1;
-    },
-  );
+  changes.make(`fetch ${buildText(offer.script)} from ${offer.server}, and run its \`up\``, () => {
+    process.exitCode =
+      spawnSync("sh", ["-c", offer.script, "install.sh", ...args], { stdio: "inherit" }).status ?? 1;
+  });
   return true;
+}
+
+interface Offer {
+  readonly server: string;
+  /** Its `install.sh`; empty where it hands out nothing. */
+  readonly script: string;
+}
+
+/** What to fetch, else what to say. While servers differ, a node would go back and forth between them. */
+export function chooseOffer(
+  answers: readonly Offer[],
+  build: string,
+  processor: string,
+): Offer | readonly string[] {
+  if (answers.length === 0) return [`No server said which version it has, ${keeps}.`];
+  const offers = answers.filter(({ script }) => script !== "");
+  const builds = new Set(offers.map(({ script }) => valueIn(script, "build")));
+  if (builds.size > 1) {
+    const list = offers.map(({ server, script }) => `${server} has ${buildText(script)}`).join(", ");
+    return [`The servers differ, ${keeps}: ${list}. Upgrade all servers first.`];
+  }
+  if (builds.has(build)) return [];
+  return (
+    offers.find(({ script }) => valueIn(script, `sum_${processor}`) !== "") ?? [
+      `No server hands out an archive for ${processor}, ${keeps}.`,
+    ]
+  );
+}
+
+function buildText(script: string): string {
+  return `RingRift ${valueIn(script, "version")} (build ${valueIn(script, "build").slice(0, 8)})`;
 }

@@ -3,10 +3,11 @@ import { setTimeout as delay } from "node:timers/promises";
 import { exitCodes } from "@ringrift/program";
 import { onEnd } from "../on-end.ts";
 import { Program } from "../program.ts";
+import type { ServiceConfig } from "./configs.ts";
 import { showArrivals, withoutOurVariables } from "./first-look.ts";
 import { waitUntil, whatIsMissing } from "./own-programs.ts";
 import type { Places } from "./places.ts";
-import { configsOf, type ServiceConfig } from "./plan.ts";
+import { configsOf } from "./plan.ts";
 import { type Manner, type Outcome, report } from "./report.ts";
 
 const restartMs = 2000;
@@ -34,13 +35,14 @@ export async function runInForeground(outcome: Outcome, manner: Manner): Promise
   }
 }
 
-function programOf({ program, entries }: ServiceConfig, places: Places): Program {
+function programOf({ program, entries, nodeId }: ServiceConfig, places: Places): Program {
   const isLevelSet = entries.some(
     ({ setting, source }) => setting.key === "logLevel" && source !== "default",
   );
   return new Program(program, program, {
     ...withoutOurVariables(),
     RINGRIFT_CONFIG: places.settings,
+    RINGRIFT_NODE_ID: nodeId,
     RINGRIFT_DATA_DIR: places.data,
     RINGRIFT_LOG_LEVEL: isLevelSet ? undefined : "warn",
   });

@@ -4,7 +4,7 @@ import { HttpClient, loadClientTls, readBody } from "@ringrift/http-client";
 import { z } from "zod";
 import { hostAndPort } from "./address.ts";
 import { textOf } from "./changes.ts";
-import { ownEntry, type ServiceConfig } from "./plan.ts";
+import { ownEntry, type ServiceConfig } from "./configs.ts";
 
 const longestAnswer = 64 * 1024 * 1024;
 const readiness = z.object({
@@ -12,7 +12,6 @@ const readiness = z.object({
 });
 /** Only what is needed: the program that answers may be of another version. */
 const status = z.object({
-  headline: z.object({ severity: z.string() }),
   daemons: z.array(z.object({ name: z.string(), pid: z.number().nullable() })),
   nodes: z.array(
     z.object({
@@ -49,7 +48,7 @@ export async function whatIsMissing(config: ServiceConfig): Promise<readonly str
   return (
     answer?.gates
       .filter(({ name, ok }) => !ok && name !== "daemons")
-      .map(({ name, reason }) => reason || name) ?? null
+      .map(({ name, reason }) => (reason || name).replace(/\.$/, "")) ?? null
   );
 }
 

@@ -12,6 +12,8 @@ export interface Places {
   readonly keys: string;
   readonly apiToken: string;
   readonly data: string;
+  /** Holds the name of the server as a variable. Its data go by that name, so it must outlive the name of the host. */
+  readonly serverName: string;
   /** What a server hands out. */
   readonly downloads: string;
 }
@@ -37,6 +39,7 @@ export function placesIn(prefix: string, settingsFolder: string, data: string): 
     keys: join(settingsFolder, "mesh.keys"),
     apiToken: join(settingsFolder, "api.token"),
     data,
+    serverName: join(data, "server-name"),
     downloads: join(data, "downloads"),
   };
 }

@@ -64,14 +64,17 @@ export function removeOtherCopies(kept: string, changes: Changes): void {
   const others = [systemPlaces.program, ...ofNpm].filter(
     (folder) => folder !== kept && folder !== thisProgram,
   );
-  for (const folder of others) removeCopy(folder, systemPlaces, changes);
+  // In a dry run, those that the kept copy takes over still lead to the others.
+  const taken = kept === systemPlaces.program ? linksOf(systemPlaces).map(({ link }) => link) : [];
+  for (const folder of others)
+    changes.remove(...linksInto(folder, systemPlaces).filter((link) => !taken.includes(link)), folder);
 }
 
-export function removeCopy(folder: string, { prefix }: Places, changes: Changes): void {
-  const links = [...new Set([join(prefix, "bin"), ...commandFolders])].flatMap((each) =>
-    commands.map((name) => join(each, name)),
-  );
-  changes.remove(...links.filter((link) => targetOf(link)?.startsWith(`${folder}/`)), folder);
+/** The commands that start a copy. */
+export function linksInto(folder: string, { prefix }: Places): readonly string[] {
+  return [...new Set([join(prefix, "bin"), ...commandFolders])]
+    .flatMap((each) => commands.map((name) => join(each, name)))
+    .filter((link) => targetOf(link)?.startsWith(`${folder}/`));
 }
 
 function linksOf({ prefix, program }: Places): readonly { readonly link: string; readonly target: string }[] {

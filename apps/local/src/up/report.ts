@@ -1,10 +1,12 @@
+import { homedir } from "node:os";
 import { joinToken, loadKeyring } from "@ringrift/mesh";
 import { sshTunnel } from "../ssh-tunnel.ts";
 import type { Changes } from "./changes.ts";
+import { ownEntry } from "./configs.ts";
 import { showStatus } from "./first-look.ts";
 import { type Invitation, invitationLines, invite } from "./invitation.ts";
 import { type Places, systemPlaces } from "./places.ts";
-import { configsOf, invitingServer, isAlone, ownEntry, type Plan } from "./plan.ts";
+import { configsOf, invitingServer, isAlone, type Plan } from "./plan.ts";
 
 /** A host that is set up, and what there is to say of it. */
 export interface Outcome {
@@ -12,6 +14,8 @@ export interface Outcome {
   readonly places: Places;
   readonly changes: Changes;
   readonly notes: readonly string[];
+  /** systemd runs its programs. */
+  readonly isService: boolean;
   /** The `install.sh` that its server hands out. */
   readonly script: string | null;
 }
@@ -23,7 +27,7 @@ export interface Manner {
 
 /** Prints the status, the addresses, and what to run on other hosts. @returns the last of these */
 export async function report(
-  { plan, places, changes, notes, script }: Outcome,
+  { plan, places, changes, notes, script, isService }: Outcome,
   manner: Manner,
 ): Promise<Invitation | null> {
   const server = manner.quiet === true ? null : invitingServer(plan);
@@ -36,8 +40,8 @@ export async function report(
     return invitation;
   }
   if (changes.made.length > 0) console.log("");
-  for (const config of configsOf(plan).slice(0, 1)) await showStatus(config, places.settings);
-  const up = places === systemPlaces ? "sudo ringrift up" : "ringrift up --foreground";
+  for (const config of configsOf(plan).slice(-1)) await showStatus(config, places.settings);
+  const up = `${places === systemPlaces ? "sudo " : ""}ringrift up${isService ? "" : " --foreground"}`;
   const parts = [
     addressLines(plan, places, up),
     ...notes.map((note) => [note]),
@@ -63,16 +67,16 @@ export function reportChanges(
 
 function addressLines({ server, agent, wasSetUp }: Plan, places: Places, up: string): readonly string[] {
   const sudo = places === systemPlaces ? "sudo " : "";
-  const forCommands =
-    sudo === ""
-      ? [`  commands   export RINGRIFT_CONFIG=${places.settings} PATH=${places.prefix}/bin:$PATH`]
-      : [];
-  if (server === null)
-    return [...forCommands, `${agent?.nodeId} is watched. \`ringrift status\` shows the whole cluster.`];
+  const forCommands = sudo === "" ? [`  commands   export PATH=~/.local/bin:$PATH`] : [];
+  if (server === null) return [...forCommands, `${agent?.nodeId} is watched.`];
   return [
     `  page       ${server.publicUrl ?? ownEntry(server).href}`,
     ...(isAlone(server) ? sshTunnel(server.port, process.env).map((line) => `             ${line}`) : []),
-    ...(server.apiTokenFile === null ? [] : [`  API token  ${sudo}cat ${server.apiTokenFile}`]),
+    ...(server.apiTokenFile === null
+      ? []
+      : [
+          `  API token  ${sudo}cat ${sudo === "" ? server.apiTokenFile.replace(`${homedir()}/`, "~/") : server.apiTokenFile}`,
+        ]),
     ...(wasSetUp ? [] : [`  messages   nobody gets any yet: ${sudo}ringrift notify add slack URL`]),
     ...forCommands,
     ...(isAlone(server)

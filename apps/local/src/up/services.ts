@@ -1,14 +1,12 @@
-import { chmodSync, chownSync, existsSync, mkdirSync, readFileSync, statSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, readlinkSync, realpathSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { RingRiftError } from "@ringrift/protocol";
 import { type Changes, textOf } from "./changes.ts";
-import { systemPlaces } from "./places.ts";
-import type { App } from "./plan.ts";
+import type { App, Variables } from "./configs.ts";
 import { thisProgram } from "./program-copy.ts";
 import { run, tryToRun } from "./run.ts";
 
 const unitFolder = "/etc/systemd/system";
-export const user = "ringrift";
 export const unitWithDaemons = "ringrift-agent-with-daemons";
 /** The first of a program is the one that it gets, unless somebody has enabled another. */
 const units: Readonly<Record<string, App>> = {
@@ -22,6 +20,8 @@ export interface Service {
   readonly app: App;
   readonly isEnabled: boolean;
   readonly isMasked: boolean;
+  /** 0 while it has no process. */
+  readonly pid: number;
   /** When its process started, in ms since 1970; null while it has none. */
   readonly startedAtMs: number | null;
   /** It has ended, or systemd had to start it again so often. */
@@ -50,6 +50,7 @@ export function services(): readonly Service[] {
       app,
       isEnabled: facts.UnitFileState === "enabled",
       isMasked: facts.UnitFileState === "masked",
+      pid: Number(facts.MainPID),
       startedAtMs: facts.MainPID === "0" ? null : Date.now() - ageMs,
       hasFailed: facts.ActiveState === "failed",
       restarts: Number(facts.NRestarts ?? 0),
@@ -76,36 +77,36 @@ export function unitFile({ name }: Service): string {
   return join(unitFolder, `${name}.service`);
 }
 
-export function hasUser(): boolean {
-  return tryToRun("id", "-u", user) !== null;
+/** What people have added to its unit, as `systemctl edit` does. */
+export function additionsOf(service: Service): readonly string[] {
+  const folder = `${unitFile(service)}.d`;
+  const names = existsSync(folder) ? readdirSync(folder).filter((name) => name.endsWith(".conf")) : [];
+  return names.sort().map((name) => join(folder, name));
 }
 
-/** Makes the user of the services, and lets it read what root alone could. */
-export function prepareUser(secrets: readonly string[], changes: Changes): void {
-  const { data, settings, settingsFolder } = systemPlaces;
-  if (!hasUser())
-    changes.make(`create the user ${user}`, () => {
-      const group = tryToRun("getent", "group", user) === null ? ["--user-group"] : ["--gid", user];
-      run(
-        "useradd",
-        "--system",
-        ...group,
-        "--no-create-home",
-        "--home-dir",
-        data,
-        "--shell",
-        "/usr/sbin/nologin",
-        user,
-      );
-    });
-  if (changes.isDry) return;
-  mkdirSync(data, { recursive: true });
-  const isOfRootAlone = (path: string): boolean =>
-    statSync(path).uid === 0 && (statSync(path).mode & 0o044) === 0;
-  for (const folder of [data, settingsFolder].filter(isOfRootAlone)) chmodSync(folder, 0o755);
-  if (isOfRootAlone(settings)) chmodSync(settings, 0o644);
-  for (const path of secrets.filter(isOfRootAlone))
-    chownSync(path, Number(run("id", "-u", user)), Number(run("id", "-g", user)));
+/** Our settings among them. They win over the settings file. */
+export function addedVariables(service: Service): Variables {
+  const lines = additionsOf(service).flatMap((file) => textOf(file)?.match(/^\s*Environment=.*$/gm) ?? []);
+  const pairs = [...lines.join("\n").matchAll(/"(RINGRIFT_\w+)=([^"]*)"|\b(RINGRIFT_\w+)=("[^"]*"|\S*)/g)];
+  return Object.fromEntries(
+    pairs.map(([, one, quoted, other, plain = ""]) => [one ?? other, quoted ?? plain.replaceAll('"', "")]),
+  );
+}
+
+/** Whether its process runs another Node than this one, as that of a copy that is removed. */
+export function runsOtherThan({ pid }: Service, node: string): boolean {
+  try {
+    return readlinkSync(`/proc/${pid}/exe`) !== realpathSync(node);
+  } catch {
+    return false;
+  }
+}
+
+/** The processes that a stopped service has left running. */
+export function processesOf({ name }: Service): readonly string[] {
+  return readdirSync("/proc").filter(
+    (pid) => /^\d+$/.test(pid) && textOf(`/proc/${pid}/cgroup`)?.includes(`/${name}.service`),
+  );
 }
 
 /** All units, so that people can change to the one with daemons. @returns whether one was new */
@@ -128,6 +129,17 @@ export function isOlderThan({ startedAtMs }: Service, files: readonly string[]):
   return files.some((path) => (statSync(path, { throwIfNoEntry: false })?.ctimeMs ?? 0) > (startedAtMs ?? 0));
 }
 
+/** The end of its log, for people. */
 export function lastLines({ name }: Service): string {
-  return tryToRun("journalctl", "--unit", name, "--lines=12", "--no-pager", "--output=cat") ?? "";
+  const log = tryToRun("journalctl", "--unit", name, "--lines=12", "--no-pager", "--output=cat") ?? "";
+  return [...new Set(log.split("\n").map(plainLine))].map((line) => `  ${line}`).join("\n");
+}
+
+function plainLine(line: string): string {
+  try {
+    const { msg, nextStep = "" } = JSON.parse(line);
+    return `${msg} ${nextStep}`.trim();
+  } catch {
+    return line;
+  }
 }

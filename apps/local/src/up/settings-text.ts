@@ -12,6 +12,8 @@ export function withSettings(text: string | null, values: SettingValues): string
   const { parseDocument, isMap } = yaml();
   // Without types, a value is written as it is read.
   const document = parseDocument(text ?? "", { schema: "failsafe" });
+  // A file with nothing but `---`.
+  if (String(document.contents) === "") document.contents = null;
   // Who reads it next says what is wrong, and where.
   if (document.errors.length > 0 || !(document.contents === null || isMap(document.contents)))
     return text ?? "";
@@ -52,12 +54,23 @@ export function givenSettings(pairs: readonly string[]): SettingValues {
           problem: "is always the same folder with `up`; mount another disk there",
         },
       ]);
+    if (key === "servers" && value === "")
+      throw new ConfigError([{ key, source: "--set", value, problem: "must not be empty" }]);
     const isList = settings.some(
       (setting) => setting.key === key && ["labels", "list"].includes(setting.kind),
     );
     values[key] = isList && values[key] !== undefined ? `${values[key]},${value}` : value;
   }
   return values;
+}
+
+/** An error about a value of `--set` must not name a line of the file: that is not written yet. */
+export function withSource(error: unknown, pairs: readonly string[]): unknown {
+  if (!(error instanceof ConfigError)) return error;
+  const isGiven = (key: string): boolean => pairs.some((pair) => pair.startsWith(`${key}=`));
+  return new ConfigError(
+    error.problems.map((each) => (isGiven(each.key) ? { ...each, source: "--set" } : each)),
+  );
 }
 
 function yaml(): typeof import("yaml") {

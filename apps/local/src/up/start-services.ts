@@ -1,16 +1,19 @@
-import { existsSync, readdirSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { RingRiftError } from "@ringrift/protocol";
 import type { Changes } from "./changes.ts";
-import { runningDaemons, waitUntil, whatIsMissing } from "./own-programs.ts";
+import type { ServiceConfig } from "./configs.ts";
+import { ownUrl, runningDaemons, waitUntil, whatIsMissing } from "./own-programs.ts";
 import { systemPlaces } from "./places.ts";
-import { configsOf, type Plan, type ServiceConfig } from "./plan.ts";
-import { removeOtherCopies } from "./program-copy.ts";
+import { configsOf, type Plan } from "./plan.ts";
+import { ofNpm, removeOtherCopies } from "./program-copy.ts";
 import { run } from "./run.ts";
+import { prepareUser, takeData } from "./service-user.ts";
 import {
+  additionsOf,
   isOlderThan,
   lastLines,
-  prepareUser,
+  runsOtherThan,
   type Service,
   serviceOf,
   services,
@@ -29,6 +32,8 @@ interface Start {
   readonly program: string;
   /** This run has changed what it reads. */
   readonly isChanged: boolean;
+  /** It is no failure if it cannot work yet, unless it did before. */
+  readonly mayWait: boolean;
 }
 
 /** Lets systemd run the programs of the plan. @returns what people should know */
@@ -43,11 +48,24 @@ export async function startServices(
   const hasNewUnit = writeUnits(units, changes);
   // Before the start, since systemd may find their commands first.
   removeOtherCopies(program, changes);
+  // All before the first start, which may fail: the next run does what is enabled.
+  const fresh = configs
+    .map(({ program }) => serviceOf(program, units))
+    .flatMap(({ name, isEnabled }) => (isEnabled ? [] : [name]));
+  if (fresh.length > 0)
+    changes.make(`start ${fresh.join(" and ")} at each boot`, () =>
+      run("systemctl", "enable", "--quiet", ...fresh),
+    );
+  // The first of several servers waits for the others, and they are started after it.
+  const mayWait = (plan.server?.servers.length ?? 0) > 1;
   const notes: string[] = [];
   for (const config of configs) {
     const service = serviceOf(config.program, units);
     notes.push(
-      ...(await startService({ config, service, program, isChanged: isChanged || hasNewUnit }, changes)),
+      ...(await startService(
+        { config, service, program, mayWait, isChanged: isChanged || hasNewUnit },
+        changes,
+      )),
     );
   }
   const daemons = join(systemPlaces.settingsFolder, "daemons.yaml");
@@ -69,43 +87,40 @@ export async function startServices(
  * @throws RingRiftError when it does not come up
  */
 async function startService(
-  { config, service, program, isChanged }: Start,
+  { config, service, program, isChanged, mayWait }: Start,
   changes: Changes,
 ): Promise<readonly string[]> {
   const { name } = service;
-  const additions = `${unitFile(service)}.d`;
   const files = [
     join(program, "dist/build-id"),
     unitFile(service),
-    ...(existsSync(additions) ? readdirSync(additions).map((file) => join(additions, file)) : []),
+    ...additionsOf(service),
     systemPlaces.settings,
     ...secretsOf(config),
   ];
   const runs = service.startedAtMs !== null;
   const wasReady = runs && (await whatIsMissing(config))?.length === 0;
-  if (!service.isEnabled)
-    changes.make(`start ${name} at each boot`, () => run("systemctl", "enable", "--quiet", name));
-  if (!runs || isChanged || isOlderThan(service, files)) {
+  const node = ofNpm.includes(program) ? process.execPath : join(program, "bin/node");
+  if (!runs || isChanged || isOlderThan(service, files) || runsOtherThan(service, node)) {
     const daemons =
       runs && config.program === "node-agent" && name !== unitWithDaemons ? await runningDaemons(config) : [];
     if (daemons.length > 0)
       return [
         `${name} runs on as it was, since a restart would end its daemons: ${daemons.join(", ")}. When they may end, run: sudo systemctl restart ${name}`,
       ];
+    if (name !== unitWithDaemons) takeData(config.program, changes);
     changes.make(`${runs ? "restart" : "start"} ${name}`, () => run("systemctl", "restart", name));
   }
-  return changes.isDry ? [] : await waitForService(config, wasReady);
+  return changes.isDry ? [] : await waitForService(config, mayWait && !wasReady);
 }
 
 function secretsOf({ meshKeyFile, apiTokenFile, meshTls }: ServiceConfig): readonly string[] {
   return [meshKeyFile, apiTokenFile, meshTls?.keyFile].filter((path) => path != null);
 }
 
-async function waitForService(config: ServiceConfig, wasReady: boolean): Promise<readonly string[]> {
+async function waitForService(config: ServiceConfig, mayWait: boolean): Promise<readonly string[]> {
   const now = (): Service => serviceOf(config.program, services());
   const { restarts } = now();
-  // The first of several servers waits for the others, and they are started after it.
-  const mayWait = config.servers.length > 1 && !wasReady;
   let answeredAt: number | undefined;
   await waitUntil(readyMs, async () => {
     const missing = await whatIsMissing(config);
@@ -115,10 +130,13 @@ async function waitForService(config: ServiceConfig, wasReady: boolean): Promise
   });
   const [missing, service] = [await whatIsMissing(config), now()];
   if (missing === null)
-    throw new RingRiftError(`${service.name} did not come up. The end of its log:\n${lastLines(service)}`, {
-      code: "SERVICE_FAILED",
-      nextStep: "Mend that, then run this command again.",
-    });
+    throw new RingRiftError(
+      `${service.name} does not answer at ${ownUrl(config)}. The end of its log:\n${lastLines(service)}`,
+      {
+        code: "SERVICE_FAILED",
+        nextStep: "Fix that, then run this command again.",
+      },
+    );
   if (missing.length === 0) return [];
   const problem = `${service.name} runs, but cannot work yet: ${missing.join("; ")}.`;
   if (mayWait) return [`${problem} It goes on by itself when most servers run.`];

@@ -1,18 +1,20 @@
 import { readFileSync } from "node:fs";
 import { RingRiftError } from "@ringrift/protocol";
-import { needFreePorts } from "../free-ports.ts";
 import { onEnd } from "../on-end.ts";
 import { Changes } from "./changes.ts";
+import { ownEntry } from "./configs.ts";
 import { fillDownloads, givenArchives } from "./downloads.ts";
 import { showArrivals } from "./first-look.ts";
 import { followServer } from "./follow-server.ts";
 import { runInForeground } from "./foreground.ts";
 import { whatIsMissing } from "./own-programs.ts";
 import { isRoot, type Places, systemPlaces, userPlaces } from "./places.ts";
-import { configsOf, invitingServer, makePlan, ownEntry, type Plan, type Wishes } from "./plan.ts";
+import { configsOf, invitingServer, makePlan, type Plan, type Wishes } from "./plan.ts";
+import { needPorts } from "./ports.ts";
 import { installProgram, thisProgram } from "./program-copy.ts";
 import { type Manner, type Outcome, report, reportChanges } from "./report.ts";
-import { hasSystemd, isInUse, type Service, serviceOf, services } from "./services.ts";
+import { addedVariables, hasSystemd, isInUse, type Service, services } from "./services.ts";
+import { withSource } from "./settings-text.ts";
 import { startServices } from "./start-services.ts";
 
 interface UpOptions extends Wishes, Manner {
@@ -29,22 +31,43 @@ export async function up(options: UpOptions): Promise<void> {
   process.umask(0o022);
   const places = placesFor(options);
   const units = options.foreground === true || !hasSystemd() ? null : services();
-  const token = options.token === "-" ? readFileSync(0, "utf8") : options.token;
-  const enabled = new Set(units?.filter(isInUse).map(({ app }) => app));
-  const plan = await makePlan({ ...options, token }, places, [...enabled]);
+  const plan = await planFor(options, places, units ?? []);
   const changes = new Changes(options.dryRun === true, options.json === true ? () => {} : console.log);
   const runsAlready = units === null && (await runsInForeground(plan, options));
   const followed = units !== null && followsServer(options, plan) ? await followServer(plan, changes) : [];
   if (followed === true) return changes.isDry ? reportChanges(changes, [], options) : undefined;
-  if (!runsAlready) await needPorts(plan, units);
+  if (!runsAlready) await needPorts(plan, units, options);
 
   const { script, isChanged, notes } = await setUp(plan, { places, units, changes }, options.archive ?? []);
   const stale =
     runsAlready && isChanged ? ["RingRift runs here already. The changes count from its next start."] : [];
-  const outcome = { plan, places, changes, script, notes: [...plan.notes, ...followed, ...notes, ...stale] };
-  if (changes.isDry || !options.run) reportChanges(changes, outcome.notes, options);
-  else if (units === null && !runsAlready) await runInForeground(outcome, options);
+  const outcome = {
+    plan,
+    places,
+    changes,
+    script,
+    isService: units !== null,
+    notes: [...plan.notes, ...followed, ...notes, ...stale],
+  };
+  await finish(outcome, options, units === null && !runsAlready);
+}
+
+/** @param isToRun Nobody else runs the programs. */
+async function finish(outcome: Outcome, options: UpOptions, isToRun: boolean): Promise<void> {
+  const { changes, notes } = outcome;
+  // The run that follows prints the one JSON text.
+  if (!options.run && options.json === true) return;
+  if (changes.isDry || !options.run) reportChanges(changes, notes, options);
+  else if (isToRun) await runInForeground(outcome, options);
   else await reportAndWatch(outcome, options);
+}
+
+async function planFor(wishes: Wishes, places: Places, units: readonly Service[]): Promise<Plan> {
+  const token = wishes.token === "-" ? readFileSync(0, "utf8") : wishes.token;
+  const enabled = new Map(units.filter(isInUse).map((each) => [each.app, addedVariables(each)]));
+  return await makePlan({ ...wishes, token }, places, enabled).catch((error: unknown) => {
+    throw withSource(error, wishes.set ?? []);
+  });
 }
 
 /** @param units Null where systemd is not to run the programs. */
@@ -65,6 +88,8 @@ async function setUp(
     ...[...plan.secrets].map(([path, text]) => changes.write(path, text, 0o600)),
     changes.write(places.settings, plan.settings, 0o644),
   ];
+  if (plan.server !== null)
+    changes.write(places.serverName, `RINGRIFT_NODE_ID=${plan.server.nodeId}\n`, 0o644);
   const isChanged = program.isNew || written.includes(true);
   const notes =
     units === null ? [] : await startServices(plan, units, { program: program.folder, isChanged }, changes);
@@ -102,11 +127,6 @@ async function runsInForeground(plan: Plan, { foreground = false }: UpOptions): 
   const runs = plan.wasSetUp && !(await Promise.all(configsOf(plan).map(whatIsMissing))).includes(null);
   if (!runs && !foreground) throw noSystemd();
   return runs;
-}
-
-async function needPorts(plan: Plan, units: readonly Service[] | null): Promise<void> {
-  for (const { program, host, port } of configsOf(plan))
-    if (units === null || serviceOf(program, units).startedAtMs === null) await needFreePorts([port], host);
 }
 
 /** A package manager upgrades its own copy, and `install.sh` brings the one that it has. */

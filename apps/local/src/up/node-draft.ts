@@ -1,0 +1,81 @@
+import { isLoopbackAddress, RingRiftError } from "@ringrift/protocol";
+import { configOf, type Draft, keyringIn } from "./configs.ts";
+import { callServer, serverUrl, type Welcome } from "./join-call.ts";
+import type { Places } from "./places.ts";
+import { valuesIn, withSettings } from "./settings-text.ts";
+
+const keepsKey = "This host has joined before, and keeps its key.";
+
+/** Asks a server for the settings and the key of this node. @throws as `callServer` */
+export async function nodeDraft(
+  settings: string | null,
+  address: string,
+  token: string | undefined,
+  places: Places,
+): Promise<Draft> {
+  const server = serverUrl(address);
+  const present = valuesIn(settings);
+  const nodeId = nameOf(settings, places);
+  const keyring = keyringIn(present.meshKeyFile);
+  const oldServers =
+    keyring === undefined ? [] : (present.servers?.split(",").map((each) => serverUrl(each).host) ?? []);
+  const isMember = oldServers.includes(server.host);
+  if (token === undefined && !isMember)
+    throw new RingRiftError("--join needs --token.", {
+      code: "TOKEN_NEEDED",
+      nextStep: "On a server, `sudo ringrift up` prints the whole line.",
+    });
+  let welcome: Welcome;
+  try {
+    welcome = await callServer(server, nodeId, { token, keyring });
+  } catch (error) {
+    // A container starts again with the same line, also while its server is away.
+    if (!isMember || !(error instanceof RingRiftError) || error.code !== "SERVER_UNREACHABLE") throw error;
+    return { settings: settings ?? "", secrets: new Map(), notes: [`${error.message} ${keepsKey}`] };
+  }
+
+  const { keys, clusterId, isRetired } = welcome;
+  const servers = serversOf(welcome, server);
+  const values = {
+    servers,
+    clusterId: clusterId === "ringrift" && present.clusterId === undefined ? "" : clusterId,
+    // The key is for this name, also when the host gets another.
+    nodeId,
+    ...(keys === null ? {} : { meshKeyFile: places.keys }),
+  };
+  const hasMoved =
+    oldServers.length > 0 && !servers.some((each) => oldServers.includes(serverUrl(each).host));
+  const oldToken =
+    present.apiTokenFile === undefined ? "" : ` Also remove apiTokenFile from ${places.settings}.`;
+  const notes = [
+    ...(keys === null && token !== undefined ? [`The token is older than an hour. ${keepsKey}`] : []),
+    ...(isRetired
+      ? [`${nodeId} is retired. To count it again, run on a server: sudo ringrift unretire ${nodeId}`]
+      : []),
+    ...(hasMoved
+      ? [
+          `This host had the server ${oldServers[0]}. If that is another cluster, run \`sudo ringrift retire ${nodeId}\` there.${oldToken}`,
+        ]
+      : []),
+  ];
+  return {
+    settings: withSettings(settings, values),
+    secrets: new Map(keys === null ? [] : [[places.keys, keys]]),
+    notes,
+  };
+}
+
+/** A lone server may know itself by an address that is of no use here. */
+function serversOf({ servers }: Welcome, asked: URL): readonly string[] {
+  const isLone = servers.length === 1 || servers.some((each) => isLoopbackAddress(serverUrl(each).hostname));
+  return isLone ? [`${asked.origin.replace(/^http/, "ws")}/mesh`] : servers;
+}
+
+function nameOf(settings: string | null, places: Places): string {
+  const { nodeId } = configOf("node-agent", { settings: settings ?? "" }, places, { only: ["nodeId"] });
+  if (!/^localhost\b/.test(nodeId)) return nodeId;
+  throw new RingRiftError(`This host is called ${nodeId}, as many are.`, {
+    code: "NAME_NEEDED",
+    nextStep: "Give the node a name: add --set nodeId=NAME",
+  });
+}

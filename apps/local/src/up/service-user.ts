@@ -1,0 +1,52 @@
+import { chmodSync, existsSync, mkdirSync, statSync } from "node:fs";
+import { join } from "node:path";
+import type { Changes } from "./changes.ts";
+import type { App } from "./configs.ts";
+import { systemPlaces } from "./places.ts";
+import { run, tryToRun } from "./run.ts";
+
+export const user = "ringrift";
+
+export function hasUser(): boolean {
+  return tryToRun("id", "-u", user) !== null;
+}
+
+/** Makes the user of the services, and lets it read settings and secrets. */
+export function prepareUser(secrets: readonly string[], changes: Changes): void {
+  const { data, settings, settingsFolder } = systemPlaces;
+  if (!hasUser())
+    changes.make(`create the user ${user}`, () => {
+      const group = tryToRun("getent", "group", user) === null ? ["--user-group"] : ["--gid", user];
+      run(
+        "useradd",
+        "--system",
+        ...group,
+        "--no-create-home",
+        "--home-dir",
+        data,
+        "--shell",
+        "/usr/sbin/nologin",
+        user,
+      );
+    });
+  if (!changes.isDry) mkdirSync(data, { recursive: true });
+  for (const path of [data, settingsFolder, settings].filter((each) => existsSync(each) && !mayRead(each)))
+    changes.make(`let all users read ${path}`, () => chmodSync(path, path === settings ? 0o644 : 0o755));
+  for (const path of new Set(secrets))
+    if (!existsSync(path) || !mayRead(path))
+      changes.make(`give ${path} to the user ${user}`, () => run("chown", `${user}:`, path));
+}
+
+/** A program that root ran in the foreground has left files that the service could not read. systemd looks at the folder alone. */
+export function takeData(app: App, changes: Changes): void {
+  const folder = join(systemPlaces.data, app);
+  if (tryToRun("find", folder, "!", "-user", user, "-print", "-quit"))
+    changes.make(`give ${folder} to the user ${user}`, () => run("chown", "-hR", `${user}:`, folder));
+}
+
+function mayRead(path: string): boolean {
+  const { uid, gid, mode } = statSync(path);
+  const isAmong = (id: number, which: string): boolean =>
+    tryToRun("id", which, user)?.split(" ").includes(String(id)) === true;
+  return (mode & 0o004) !== 0 || isAmong(uid, "-u") || ((mode & 0o040) !== 0 && isAmong(gid, "-G"));
+}
