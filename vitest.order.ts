@@ -2,12 +2,13 @@ import { BaseSequencer, type TestSpecification } from "vitest/node";
 
 /** System tests that take minutes, the longest first. The end of CI's log lists them. */
 const longest = [
+  "install",
   "recovery",
   "slurm-site",
   "stuck-or-at-work",
   "libraries",
   "installed-package",
-  "install",
+  "takeover",
   "page",
   "training",
   "first-minute",

@@ -1,19 +1,18 @@
 import { execFileSync } from "node:child_process";
+import { hash } from "node:crypto";
 import {
-  copyFileSync,
+  cpSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
   realpathSync,
-  renameSync,
   rmSync,
-  symlinkSync,
   writeFileSync,
 } from "node:fs";
 import { homedir, tmpdir } from "node:os";
-import { basename, dirname, join } from "node:path";
+import { basename, dirname, join, resolve } from "node:path";
 import { type Program, startCommand, waitFor } from "../src/program.ts";
 
 const variables = {
@@ -31,8 +30,8 @@ export interface DebianPlan {
 }
 
 /**
- * A host with Debian's own systemd, booted in a container. It has Node, npm and an SSH server, and root may log in from one host to
- * another. Needs root, systemd-nspawn and debootstrap.
+ * A host with Debian's own systemd, booted in a container. It has Python, sudo and an SSH server, but no Node. Root may log in from
+ * one host to another. Needs root, systemd-nspawn and debootstrap.
  */
 export class DebianHost {
   readonly name: string;
@@ -71,8 +70,6 @@ export class DebianHost {
       "--keep-unit",
       "--link-journal=no",
       "--console=pipe",
-      `--bind-ro=${process.execPath}:/usr/local/bin/node`,
-      `--bind-ro=${npmFolder()}:/usr/local/lib/node_modules/npm`,
     ];
     this.#start = () => startCommand("sh", options, {});
     this.#container = this.#start();
@@ -112,9 +109,21 @@ export class DebianHost {
     return program.output().trim();
   }
 
-  /** Puts a file into the folder in which `run` begins. */
+  /** Puts a file or folder there. A name that is no full path is in the folder in which `run` begins. */
   copyIn(file: string, name: string): void {
-    copyFileSync(file, join(this.#folder, "root/root", name));
+    cpSync(file, this.path(name), { recursive: true });
+  }
+
+  /** Where the tests find a file of this host. */
+  path(name: string): string {
+    return join(this.#folder, "root", resolve("/root", name));
+  }
+
+  /** As people who installed the npm package have them. */
+  async addNodeAndNpm(node: string): Promise<void> {
+    this.copyIn(node, "/usr/local/bin/node");
+    this.copyIn(npmFolder(), "/usr/local/lib/node_modules/npm");
+    await this.run("ln -s ../lib/node_modules/npm/bin/npm-cli.js /usr/local/bin/npm");
   }
 
   async remove(): Promise<void> {
@@ -149,18 +158,22 @@ function groupTrees(): readonly string[] {
 /** The files of a fresh Debian. They take a minute to install, so later tests use them again. */
 function debian(): string {
   const release = /^VERSION_CODENAME=(.*)$/m.exec(readFileSync("/etc/os-release", "utf8"))?.[1] ?? "stable";
-  const root = join(process.env.XDG_CACHE_HOME ?? join(homedir(), ".cache"), "ringrift-debian", release);
+  const packages =
+    "systemd,systemd-sysv,dbus,ca-certificates,openssl,curl,procps,openssh-server,sudo,python3";
+  const cache = process.env.XDG_CACHE_HOME ?? join(homedir(), ".cache");
+  const root = join(cache, "ringrift-debian", `${release}-${hash("sha256", packages).slice(0, 8)}`);
   if (existsSync(root)) return root;
-  const fresh = `${root}.new`;
-  rmSync(fresh, { recursive: true, force: true });
-  mkdirSync(fresh, { recursive: true });
-  const packages = "systemd,systemd-sysv,dbus,ca-certificates,libatomic1,openssl,curl,procps,openssh-server";
-  run("debootstrap", "--variant=minbase", `--include=${packages}`, release, fresh, mirror());
-  symlinkSync("../lib/node_modules/npm/bin/npm-cli.js", join(fresh, "usr/local/bin/npm"));
-  run("chroot", fresh, "ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", "/root/.ssh/id_ed25519");
-  run("chroot", fresh, "cp", "/root/.ssh/id_ed25519.pub", "/root/.ssh/authorized_keys");
-  writeFileSync(join(fresh, "root/.ssh/config"), "StrictHostKeyChecking accept-new\n");
-  renameSync(fresh, root);
+  const install = `
+    [ ! -e "$1" ] || exit 0
+    rm -rf "$1.new"
+    debootstrap --variant=minbase --include=${packages} ${release} "$1.new" "$2"
+    chroot "$1.new" ssh-keygen -q -t ed25519 -N "" -f /root/.ssh/id_ed25519
+    cp "$1.new/root/.ssh/id_ed25519.pub" "$1.new/root/.ssh/authorized_keys"
+    echo "StrictHostKeyChecking accept-new" >"$1.new/root/.ssh/config"
+    mv "$1.new" "$1"`;
+  mkdirSync(dirname(root), { recursive: true });
+  // Several files of tests may come here at once.
+  run("flock", `${root}.lock`, "sh", "-e", "-c", install, "sh", root, mirror());
   return root;
 }
 

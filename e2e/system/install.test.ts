@@ -1,70 +1,31 @@
-import { readFileSync } from "node:fs";
-import { fileURLToPath } from "node:url";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, describe, expect, it } from "vitest";
 import { waitFor } from "../src/program.ts";
-import { DebianHost } from "./debian.ts";
-import { Network } from "./network.ts";
+import type { DebianHost } from "./debian.ts";
+import { DebianHosts, type Status } from "./debian-hosts.ts";
+import { commandsOf, laterRelease, lineIn, release, repository, version } from "./release.ts";
 
-const repository = fileURLToPath(new URL("../..", import.meta.url));
 const manual = (name: string): string => readFileSync(`${repository}/docs/${name}.md`, "utf8");
-const page = manual("install");
-
-/** The commands below a heading of the page, block by block and as they stand there. */
-function commands(heading: string, of: string = page): readonly string[] {
-  const section = of.split(/^## /m).find((text) => text.startsWith(heading)) ?? "";
-  return [...section.matchAll(/^```sh\n([\s\S]*?)^```$/gm)].map(([, block = ""]) => block);
-}
 
 const servers = ["server-1", "server-2", "server-3"];
-const gpuHosts = ["gpu-1", "gpu-2"];
+const gpuHosts = ["gpu-1", "gpu-2", "gpu-3", "gpu-4"];
 const names = [...servers, ...gpuHosts];
-const network = new Network(names.length, "10.0.0");
-const addresses = names.map((name, index) => `${network.address(index + 1)} ${name}\n`).join("");
-const hosts = new Map<string, DebianHost>();
+const hosts = new DebianHosts(names);
+const host = (name: string): DebianHost => hosts.host(name);
+/** Each server has an agent beside it. */
+const wholeCluster = (serverCount = 3): Promise<Status> =>
+  hosts.wholeCluster(2 * serverCount + gpuHosts.length);
+const failing = (name: string, command: string): Promise<string> =>
+  host(name).run(`${command} 2>&1 || echo "exit code $?"`);
+const later = laterRelease();
+afterAll(() => rmSync(later, { recursive: true }));
 
-function host(name: string): DebianHost {
-  const found = hosts.get(name);
-  if (found === undefined) throw new Error(`There is no host ${name}`);
-  return found;
-}
-
-async function runOn(group: readonly string[], script: string | undefined): Promise<readonly string[]> {
-  if (script === undefined) throw new Error("The page has no such commands");
-  return await Promise.all(group.map((name) => host(name).run(script)));
-}
-
-interface Fault {
-  readonly kind: string;
-  readonly summary: string;
-}
-
-interface Status {
-  readonly cluster: {
-    readonly leaderId: string | null;
-    readonly quorum: { readonly voters: readonly { readonly reachable: boolean }[] };
-  };
-  readonly nodes: readonly {
-    readonly id: string;
-    readonly link: string;
-    readonly faults: readonly Fault[];
-  }[];
-}
-
-/** What a server says once it has a leader, all servers and all agents. */
-async function wholeCluster(): Promise<Status> {
-  let seen = "";
-  return await waitFor(
-    "the whole cluster",
-    async () => {
-      seen = await host("server-2").run("ringrift status --json");
-      const status = JSON.parse(seen) as Status;
-      const { leaderId, quorum } = status.cluster;
-      const isWhole = leaderId !== null && quorum.voters.every(({ reachable }) => reachable);
-      const alive = status.nodes.filter(({ link }) => link === "alive");
-      return isWhole && alive.length === names.length ? status : null;
-    },
-    () => seen,
-  );
+async function timed(what: string, work: Promise<string>): Promise<string> {
+  const start = performance.now();
+  const printed = await work;
+  console.log(`${what}: ${((performance.now() - start) / 1000).toFixed(1)} s`);
+  return printed;
 }
 
 interface Check {
@@ -72,62 +33,124 @@ interface Check {
   readonly state: string;
 }
 
-/** Copies the package under both names of the page, that of a first and of a later version. */
-function copyPackages(to: DebianHost): void {
-  const manifest = readFileSync(`${repository}/package.json`, "utf8");
-  const { version } = JSON.parse(manifest) as { readonly version: string };
-  for (const name of new Set(page.match(/ringrift-[\d.]+\.tgz/g)))
-    to.copyIn(`${repository}/ringrift-${version}.tgz`, name);
-}
+describe("the commands of docs/install.md, on hosts without Node", () => {
+  let line = "";
 
-beforeAll(async () => {
-  for (const [index, name] of names.entries())
-    hosts.set(name, new DebianHost({ name, networkPath: network.path(index + 1), hosts: addresses }));
-  await Promise.all([...hosts.values()].map((each) => each.booted()));
-}, 400_000);
+  it("say in a dry run what they will do, and make a server", async () => {
+    const server = host("server-1");
+    server.copyIn(release, "ringrift-0.1.0");
+    const dry = await server.run("sh ringrift-0.1.0/install.sh --dry-run");
+    expect(await hosts.leftovers(["server-1"])).toBe("");
+    const printed = await timed("a server", server.run(`umask 077; ${commandsOf("install", "1. ")[0]}`));
+    expect(printed.split("\n\n")[0]).toBe(dry.replace(/.*would:\n */, ""));
+    expect(printed).toContain(
+      "page       http://10.0.0.1:8790/\n  API token  sudo cat /etc/ringrift/api.token",
+    );
+    line = lineIn(printed);
+  });
 
-afterAll(async () => {
-  await Promise.all([...hosts.values()].map((each) => each.remove()));
-  network.remove();
-});
+  it("refuse an old token, one of another cluster and a changed script, and change nothing", async () => {
+    const other = host("server-2");
+    other.copyIn(release, "release");
+    const foreign = /--token (\S+)/.exec(await other.run("sh release/install.sh"))?.[1];
+    await other.run("ringrift down --data");
+    const withToken = (token = ""): string => line.replace(/\S+$/, token);
+    expect(await failing("gpu-1", withToken(foreign))).toMatch(/not one of this cluster[\s\S]*exit code 77/);
+    await host("server-1").run("echo 'const { now } = Date; Date.now = () => now() - 3601_000;' > past.cjs");
+    const past = await host("server-1").run("NODE_OPTIONS='--require /root/past.cjs' ringrift up");
+    expect(await failing("gpu-1", lineIn(past))).toMatch(/older than an hour[\s\S]*exit code 77/);
+    expect(await hosts.leftovers(["gpu-1"])).toBe("");
 
-describe("the commands of docs/install.md, on three servers and two GPU hosts", () => {
-  it("lead to a cluster that is watched", async () => {
-    copyPackages(host("server-1"));
-    await runOn(["server-1"], commands("1. ")[0]);
-    for (const block of commands("2. ")) await runOn(["server-1"], block);
-    const { nodes } = await wholeCluster();
-    // The settings of the page expect GPUs, which these hosts lack.
-    const faults = nodes.filter(({ id }) => gpuHosts.includes(id)).flatMap((node) => node.faults);
-    expect(faults.filter(({ kind }) => kind === "gpus_missing")).toHaveLength(gpuHosts.length);
+    const downloads = "/var/lib/ringrift/downloads";
+    for (const [file, words] of [
+      [`ringrift-${version}-linux-${process.arch}.tar.gz`, "nothing was installed"],
+      ["install.sh", "did NOT match"],
+    ]) {
+      await host("server-1").run(`echo >> ${downloads}/${file}`);
+      expect(await failing("gpu-1", `(${line})`)).toContain(words);
+      await host("server-1").run(`truncate --size -1 ${downloads}/${file}`);
+    }
+    await host("gpu-1").run("rm /tmp/tmp.*");
+    expect(await hosts.leftovers(["gpu-1"])).toBe("");
+  });
+
+  it("let GPU hosts join with one line, and show them as they arrive", async () => {
+    const server = host("server-1");
+    await server.run(
+      "systemd-run --unit=terminal script --quiet --flush --command 'ringrift up' /root/screen",
+    );
+    const screen = (text: string): Promise<string> =>
+      waitFor(text, () => server.run(`grep -q '${text}' screen && cat screen`));
+    await screen("Hosts appear here");
+    expect(await timed("a GPU host", host("gpu-1").run(line))).toContain("gpu-1 is watched");
+    await hosts.run(gpuHosts.slice(1), `http_proxy=http://127.0.0.1:9; export http_proxy; ${line}`);
+    const shown = await screen("(5 connected)");
+    for (const name of gpuHosts) expect(shown).toContain(`${name} has joined: 8 GPUs, `);
+    await server.run("systemctl stop terminal");
+    await wholeCluster(1);
+    expect(await host("gpu-2").run("cut -d: -f1 /etc/ringrift/mesh.keys; ls /etc/ringrift")).toBe(
+      "k1/gpu-2\nmesh.keys\nringrift.yaml",
+    );
+  });
+
+  it("change nothing the second time", async () => {
+    const pids = "systemctl show --property=MainPID 'ringrift-*'";
+    const before = await hosts.run(["server-1", "gpu-1"], pids);
+    for (const [name, command] of [
+      ["server-1", "sh ringrift-0.1.0/install.sh"],
+      ["server-1", "ringrift up"],
+      ["gpu-1", line],
+      ["gpu-1", "ringrift up"],
+    ] as const)
+      expect(JSON.parse(await host(name).run(`${command} --json`))).toMatchObject({ changes: [], notes: [] });
+    expect(await hosts.run(["server-1", "gpu-1"], pids)).toEqual(before);
+  });
+
+  it("let no second host take a name, and no server join as a node", async () => {
+    expect(await failing("server-3", `${line} --set nodeId=gpu-1`)).toContain("Another host with this name");
+    expect(await failing("server-1", line)).toContain("This host is a server");
   });
 
   it("show the cluster, and a fault that comes and goes", async () => {
-    const [look, drill] = commands("3. ");
-    expect(await runOn(["server-2"], look)).toEqual([expect.stringContaining("quorum 3 of 3")]);
+    const script = `${commandsOf("install", "3. ")[0]
+      ?.trim()
+      .replace(/ +#.*$/, "")} || echo "exit code $?"`;
+    expect(await host("server-1").run(script)).toMatch(
+      /quorum 1 of 1[\s\S]*The leader has the alert[\s\S]*the alert is resolved[\s\S]*There is no receiver.*\nexit code 1/,
+    );
     expect(await host("gpu-1").run("curl -fs http://10.0.0.1:8790/")).toContain("</html>");
-    expect(await runOn(["server-2"], `${drill?.trim()} || echo "exit code $?"`)).toEqual([
-      expect.stringMatching(
-        /The leader has the alert[\s\S]*the alert is resolved[\s\S]*There is no receiver.*\nexit code 1/,
-      ),
-    ]);
   });
 
-  it("let every user of a GPU host ask, and those change things who have the token", async () => {
-    const gpuHost = host("gpu-1");
-    const asUser = (verb: string): Promise<string> =>
-      gpuHost.run(
-        `setpriv --reuid 1001 --regid 1001 --clear-groups env -u HOME ringrift ${verb} || echo "exit code $?"`,
-      );
+  it("let every user ask, and those change things who have the API token", async () => {
+    const asUser = (name: string, verb: string): Promise<string> =>
+      failing(name, `setpriv --reuid 1001 --regid 1001 --clear-groups env -u HOME ringrift ${verb}`);
     for (const verb of ["jobs", "jobs --config /etc/ringrift/ringrift.yaml", "status", "config print"])
-      expect(await asUser(verb)).not.toContain("exit code");
-    expect(await asUser("scan")).toMatch(/8 GPUs[\s\S]*exit code 2/);
+      for (const name of ["server-1", "gpu-1"]) expect(await asUser(name, verb)).not.toContain("exit code");
+    await hosts.run(["server-1", "gpu-1"], "sudo -u nobody ringrift up --dry-run");
+    expect(await asUser("gpu-1", "up")).toMatch(/Use sudo[\s\S]*exit code 77/);
     const silence = "silence --node gpu-2 --for 1m --reason test";
-    expect(await asUser(silence)).toMatch(/use sudo[\s\S]*exit code 77/);
-    await gpuHost.run(`ringrift ${silence}`);
+    expect(await asUser("server-1", silence)).toMatch(/use sudo[\s\S]*exit code 77/);
+    expect(await failing("gpu-1", `ringrift ${silence}`)).toMatch(/on a server[\s\S]*exit code 77/);
+    await host("server-1").run(`ringrift ${silence}`);
     // As the page does it.
-    const signIn = `curl -fsS -c cookies -d "{\\"token\\":\\"$(cat /etc/ringrift/api.token)\\"}" http://10.0.0.2:8790/v1/session`;
-    await gpuHost.run(`${signIn}; curl -fsS -b cookies -d '{}' http://10.0.0.2:8790/v1/nodes/gpu-2/accept`);
+    const signIn = `curl -fsS -c cookies -d "{\\"token\\":\\"$(cat /etc/ringrift/api.token)\\"}" http://10.0.0.1:8790/v1/session`;
+    await host("server-1").run(
+      `${signIn}; curl -fsS -b cookies -d '{}' http://10.0.0.1:8790/v1/nodes/gpu-2/accept`,
+    );
+  });
+});
+
+describe("the commands of docs/operating.md", () => {
+  it("make three servers of one, and each takes the token of another", async () => {
+    // One of the two is a node so far.
+    await host("server-3").run(lineIn(await host("server-1").run("ringrift up")));
+    const [printed = ""] = await hosts.run(
+      ["server-1"],
+      commandsOf("operating", "From one server to three")[0],
+    );
+    await hosts.run(gpuHosts, lineIn(printed).replace("--join 10.0.0.1", "--join 10.0.0.3"));
+    expect((await wholeCluster()).cluster.quorum.voters).toHaveLength(3);
+    expect(await host("gpu-4").run("grep -c /mesh$ /etc/ringrift/ringrift.yaml")).toBe("3");
   });
 
   it("know a server by each of its names", async () => {
@@ -145,17 +168,17 @@ describe("the commands of docs/install.md, on three servers and two GPU hosts", 
     const [server, rules] = [host("server-3"), manual("rules")];
     const [, example = ""] = /^```yaml\n([\s\S]*?)^```$/m.exec(rules) ?? [];
     await server.run(`cat > /etc/ringrift/rules.yaml <<'END'\n${example}END`);
-    const [first, again] = commands("# Alert rules", rules);
-    await runOn(["server-3"], first);
+    const [first, again] = commandsOf("rules", "# Alert rules");
+    await hosts.run(["server-3"], first);
     await wholeCluster();
     const logs = (on: DebianHost, unit: string, text: string): Promise<string> =>
       waitFor(`${text} in the log`, () => on.run(`journalctl -u ${unit} | grep -i '${text}'`));
-    await runOn(["server-3"], again);
+    await hosts.run(["server-3"], again);
     await logs(server, "ringrift-server", "reloaded");
     for (const name of ["custom-checks", "pipeline"])
-      await runOn(["gpu-1"], /`(systemctl reload .*?)`/.exec(manual(name))?.[1]);
+      await hosts.run(["gpu-1"], /`(systemctl reload .*?)`/.exec(manual(name))?.[1]);
     await logs(host("gpu-1"), "ringrift-agent", "reloaded");
-    await runOn(["server-3"], commands("Through a proxy", manual("notifications"))[0]);
+    await hosts.run(["server-3"], commandsOf("notifications", "Through a proxy")[0]);
     await wholeCluster();
     await server.run("ringrift notify add webhook https://alerts.invalid/x");
     expect(await server.run("ringrift notify test --server http://127.0.0.1:8790 || true")).toContain(
@@ -171,7 +194,7 @@ describe("the commands of docs/install.md, on three servers and two GPU hosts", 
       const socket = "/run/containerd/containerd.sock";
       require("node:http2").createServer().listen(socket, () => require("node:fs").chmodSync(socket, 0o600));`;
     await gpuHost.run(`
-      systemd-run --unit=containerd --property=RuntimeDirectory=containerd node -e '${containerd}'
+      systemd-run --unit=containerd --property=RuntimeDirectory=containerd /usr/local/lib/ringrift/bin/node -e '${containerd}'
       until [ -S /run/containerd/containerd.sock ]; do sleep 0.1; done
       systemctl restart ringrift-agent`);
     const scan = await gpuHost.run("ringrift scan --json || true");
@@ -205,23 +228,52 @@ describe("the commands of docs/install.md, on three servers and two GPU hosts", 
       "NRestarts=0",
       "Result=exit-code",
     ]);
-    await host("gpu-2").run("sed -i '$d' /etc/ringrift/ringrift.yaml; systemctl start ringrift-agent");
+    expect(await failing("gpu-2", "ringrift up")).toMatch(
+      /expectedGpu .*ringrift.yaml:\d[\s\S]*exit code 78/,
+    );
+    await host("gpu-2").run("sed -i '$d' /etc/ringrift/ringrift.yaml; ringrift up");
     await wholeCluster();
   });
 
-  it("upgrade one server after the other, and then the agents", async () => {
-    const [copy, upgrade, wait] = commands("Upgrade");
-    await runOn(["server-1"], copy);
-    for (const server of servers) {
-      await runOn([server], upgrade);
-      await runOn([server], wait);
-    }
-    await runOn(gpuHosts, upgrade);
+  it("know the settings that people have added to a unit", async () => {
+    const folder = "/etc/systemd/system/ringrift-agent.service.d";
+    const add = `mkdir ${folder}; printf '[Service]\\nEnvironment="A=b c" RINGRIFT_AGENT_PORT=8799\\n' > ${folder}/port.conf`;
+    await host("gpu-3").run(`${add}; ringrift up; curl -fs http://127.0.0.1:8799/ready`);
+    await host("gpu-3").run(`echo > ${folder}/port.conf; ringrift up`);
+  });
+
+  it("change the key of the cluster", async () => {
+    const added = await host("server-1").run('echo "k2:$(openssl rand -base64 32)"');
+    const keys = "/etc/ringrift/mesh.keys";
+    for (const name of servers) await host(name).run(`echo '${added}' >> ${keys}; ringrift up --quiet`);
+    const line = lineIn(await host("server-2").run(`sort --reverse --output ${keys} ${keys}; ringrift up`));
+    await hosts.run(gpuHosts.slice(1), line);
+    for (const name of servers) await host(name).run(`sed -i /^k1/d ${keys}; ringrift up --quiet`);
+    expect(await failing("gpu-1", "ringrift up")).toMatch(
+      /key of this host is not one of this cluster[\s\S]*exit code 77/,
+    );
+    await host("gpu-1").run(line);
+    await hosts.run(gpuHosts, "systemctl restart ringrift-agent; ringrift up");
     await wholeCluster();
+  });
+
+  it("upgrade one server after the other, and then the GPU hosts from them", async () => {
+    const [onServer, onGpuHost] = commandsOf("operating", "Upgrade");
+    for (const name of servers) {
+      host(name).copyIn(later, "ringrift-0.2.0");
+      await hosts.run([name], onServer);
+    }
+    await hosts.run(gpuHosts, onGpuHost);
+    await wholeCluster();
+    const running = await hosts.run(names, "curl -fsS http://127.0.0.1:8791/status");
+    expect(running.map((text) => JSON.parse(text).node.version)).toEqual(names.map(() => "0.2.0"));
+    expect(await host("server-1").run("ls /var/lib/ringrift/downloads")).toBe(
+      `install.sh\nringrift-0.2.0-linux-${process.arch}.tar.gz`,
+    );
   });
 
   it("have everything up again after all hosts were restarted", async () => {
-    await Promise.all([...hosts.values()].map((each) => each.reboot()));
+    await Promise.all(names.map((name) => host(name).reboot()));
     await wholeCluster();
   });
 
@@ -229,29 +281,79 @@ describe("the commands of docs/install.md, on three servers and two GPU hosts", 
     const gpuHost = host("gpu-1");
     const daemon = `daemons: [{ name: train, command: [sleep, "4242"] }]`;
     await gpuHost.run(`echo '${daemon}' > /etc/ringrift/daemons.yaml`);
-    await runOn(["gpu-1"], commands("Daemons")[0]);
+    await hosts.run(["gpu-1"], commandsOf("operating", "Daemons")[0]);
     const find = "pgrep --exact --full 'sleep 4242'";
     const before = await waitFor("the daemon", () => gpuHost.run(find));
     await gpuHost.run("systemctl restart ringrift-agent-with-daemons");
     await wholeCluster();
+    expect(await failing("gpu-1", "ringrift down")).toContain(
+      "The agent runs daemons, so nothing was removed: train.",
+    );
     expect(await gpuHost.run(find)).toBe(before);
   });
 
-  it("remove all files, processes and the user", async () => {
-    await runOn(["gpu-1"], commands("Daemons")[1]);
-    await runOn(names, commands("Removal")[0]);
-    const look = `
-      find / -xdev -name '*ringrift*' -not -path '/root/*'
-      pgrep --list-full 'node|sleep' || true
-      id ringrift 2>/dev/null || true`;
-    let left = "";
-    await waitFor(
-      "nothing to be left",
-      async () => {
-        left = (await runOn(names, look)).join("");
-        return left === "" ? true : null;
-      },
-      () => left,
-    );
+  it("keep the data of a server whose host gets another name, or that root ran in the foreground", async () => {
+    const server = host("server-3");
+    await server.run("hostname renamed; ringrift down; systemd-run --unit=front ringrift up --foreground");
+    await waitFor("the server", () => server.run("curl -fs http://127.0.0.1:8790/ready"));
+    await server.run("systemctl stop front; hostname server-3");
+    await server.run("touch /var/lib/ringrift/health-server/server-3-server/of-root; ringrift up --quiet");
+    expect(
+      await server.run(
+        "ls /var/lib/ringrift/health-server; find /var/lib/ringrift/*/* -path '*server*' -user root",
+      ),
+    ).toBe("server-3-server");
+    await wholeCluster();
   });
+
+  it("take a host down, and bring it back as it was", async () => {
+    await hosts.run(
+      ["server-2", "gpu-2"],
+      "ringrift down; ! ls /etc/systemd/system/ringrift-*.service; ! pgrep 'node|MainThread'",
+    );
+    await hosts.run(["server-2", "gpu-2"], "ringrift up");
+    await wholeCluster();
+  });
+
+  it("remove all files, processes and the user", async () => {
+    expect(
+      await failing("gpu-1", "systemctl stop ringrift-agent-with-daemons; ringrift down --data"),
+    ).toContain("still run");
+    await hosts.run(["gpu-1"], commandsOf("operating", "Daemons")[1]);
+    await host("gpu-1").run("while grep -qs with-daemons /proc/*/cgroup; do sleep 0.1; done");
+    await host("gpu-2").run(
+      "mv /etc/ringrift /srv/kept; ln -s /srv/kept /etc/ringrift; mount -t tmpfs none /var/lib/ringrift/node-agent",
+    );
+    await hosts.run(names, "sudo ringrift down --data");
+    await host("gpu-2").run(
+      "umount /var/lib/ringrift/node-agent; rmdir /srv/kept /var/lib/ringrift/node-agent /var/lib/ringrift",
+    );
+    expect(await hosts.leftovers(names)).toBe("");
+  });
+});
+
+it("the playbook sets up a server and GPU hosts, and changes nothing the second time", async () => {
+  const folder = host("server-3").path("/root");
+  writeFileSync(join(folder, "hosts"), "[server]\n10.0.0.1\n[gpus]\n10.0.0.4\n10.0.0.5\n");
+  const ssh = `-i ${folder}/.ssh/id_ed25519 -o UserKnownHostsFile=/dev/null -o StrictHostKeyChecking=no`;
+  const play = async (): Promise<string> => {
+    const args = [
+      "-i",
+      join(folder, "hosts"),
+      "-e",
+      `release=${release}`,
+      `--ssh-common-args=${ssh}`,
+      join(repository, "deploy/ansible/ringrift.yml"),
+    ];
+    const ansible = hosts.network.start(3, "ansible-playbook", args, {
+      ANSIBLE_HOME: join(later, "ansible"),
+      ANSIBLE_SSH_ARGS: "",
+      LC_ALL: "C.UTF-8",
+    });
+    expect(await ansible.exited, ansible.output()).toBe(0);
+    return ansible.output();
+  };
+  await play();
+  await hosts.wholeCluster(4);
+  expect((await play()).match(/changed=\d+/g)).toEqual(["changed=0", "changed=0", "changed=0"]);
 });
