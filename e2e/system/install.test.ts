@@ -322,11 +322,11 @@ describe("the commands of docs/operating.md", () => {
     await hosts.run(["gpu-1"], commandsOf("operating", "Daemons")[1]);
     await host("gpu-1").run("while grep -qs with-daemons /proc/*/cgroup; do sleep 0.1; done");
     await host("gpu-2").run(
-      "mv /etc/ringrift /srv/kept; ln -s /srv/kept /etc/ringrift; mount -t tmpfs none /var/lib/ringrift/node-agent",
+      "mv /etc/ringrift /srv/kept; ln -s /srv/kept /etc/ringrift; mkdir /var/lib/ringrift/disk; mount -t tmpfs none /var/lib/ringrift/disk; touch /var/lib/ringrift/disk/a",
     );
     await hosts.run(names, "sudo ringrift down --data");
     await host("gpu-2").run(
-      "umount /var/lib/ringrift/node-agent; rmdir /srv/kept /var/lib/ringrift/node-agent /var/lib/ringrift",
+      "ls -A /var/lib/ringrift/disk | xargs -r false; umount /var/lib/ringrift/disk; rmdir /srv/kept /var/lib/ringrift/disk /var/lib/ringrift",
     );
     expect(await hosts.leftovers(names)).toBe("");
   });

@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Listening, listen } from "@ringrift/endpoints";
 import { askToJoin, joinToken, type MeshTls } from "@ringrift/mesh";
+import type { StatusLink } from "@ringrift/protocol";
 import { afterAll, afterEach, expect, it } from "vitest";
 import { addJoinRoutes, type JoinParts } from "./join-routes.ts";
 import { createApp } from "./routes.test.kit.ts";
@@ -27,7 +28,8 @@ async function served(parts: Partial<JoinParts> = {}): Promise<string> {
     servers: ["ws://10.0.0.1:8790/mesh"],
     dataDir,
     credentials: () => ({ keyring, tls: null }),
-    node: () => undefined,
+    links: () => [],
+    isRetired: () => false,
     wallSeconds: () => 1000,
     ...parts,
   });
@@ -43,8 +45,7 @@ async function joinAt(server: string, nodeId = "gpu-1") {
 }
 
 it("gives a host its key, and what it must know of the cluster", async () => {
-  const node: JoinParts["node"] = () => ({ link: "down", retired: { at: 1, reason: "" } as never });
-  expect(await joinAt(await served({ node }))).toEqual({
+  expect(await joinAt(await served({ isRetired: (id) => id === "gpu-1" }))).toEqual({
     keys: expect.stringMatching(/^k1\/gpu-1:/),
     facts: {
       clusterId: "lab",
@@ -56,7 +57,7 @@ it("gives a host its key, and what it must know of the cluster", async () => {
 });
 
 it.each<[string, number, Partial<JoinParts>]>([
-  ["JOIN_NAME_TAKEN", 409, { node: () => ({ link: "alive", retired: null }) }],
+  ["JOIN_NAME_TAKEN", 409, { links: () => [{ peer: "gpu-1", kid: "k1/gpu-1" } as StatusLink] }],
   ["JOIN_TOKEN_ENDED", 403, { wallSeconds: () => 3601 }],
   ["JOIN_WITHOUT_KEYS", 409, { credentials: () => ({ keyring: null, tls: null }) }],
   ["JOIN_WITHOUT_KEYS", 409, { credentials: () => ({ keyring, tls: {} as MeshTls }) }],

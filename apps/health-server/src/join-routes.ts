@@ -2,8 +2,8 @@ import { open, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { type EndpointsApp, problem, routeAdder } from "@ringrift/endpoints";
-import { answerJoin, type Credentials } from "@ringrift/mesh";
-import { type NodeHealth, RingRiftError } from "@ringrift/protocol";
+import { answerJoin, type Credentials, type MeshStatus } from "@ringrift/mesh";
+import { RingRiftError } from "@ringrift/protocol";
 import type { Context } from "hono";
 import { z } from "zod";
 
@@ -36,7 +36,8 @@ export interface JoinParts {
   /** `ringrift up` puts what the server hands out into `downloads` there. */
   readonly dataDir: string;
   credentials(): Credentials;
-  node(id: string): Pick<NodeHealth, "link" | "retired"> | null | undefined;
+  links(): MeshStatus["links"];
+  isRetired(nodeId: string): boolean;
   wallSeconds(): number;
 }
 
@@ -66,14 +67,9 @@ export function addJoinRoutes(app: EndpointsApp, parts: JoinParts): void {
                 : "Give the host a certificate: docs/mutual-tls.md.",
           },
         );
-      const node = parts.node(body.nodeId);
       const installScript = await readFile(join(folder, "install.sh"), "utf8").catch(() => null);
-      const facts = { clusterId, servers, installScript, isRetired: node?.retired != null };
-      return answerJoin(
-        body,
-        { keyring, facts, isTaken: node?.link === "alive" },
-        parts.wallSeconds() * 1000,
-      );
+      const facts = { clusterId, servers, installScript, isRetired: parts.isRetired(body.nodeId) };
+      return answerJoin(body, { keyring, facts, links: parts.links }, parts.wallSeconds() * 1000);
     },
   });
 

@@ -103,7 +103,8 @@ export async function serveServer(
   addJoinRoutes(app, {
     ...config,
     credentials: connection.credentials,
-    node: (id) => overview.orchestrator.getNodeHealth(id),
+    links: () => mesh.status().links,
+    isRetired: (id) => overview.orchestrator.getNodeHealth(id)?.retired != null,
     wallSeconds,
   });
   addHistoryRoute(app, { store, lastHour, wallSeconds });

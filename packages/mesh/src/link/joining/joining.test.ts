@@ -20,7 +20,13 @@ function join(
   { keyring = cluster, at = now, isTaken = false, nodeId = "gpu-1" } = {},
 ) {
   const joining = askToJoin(nodeId, held, at);
-  return joining.open(answerJoin(joining.call, { keyring, facts: "facts", isTaken }, at));
+  return joining.open(
+    answerJoin(
+      joining.call,
+      { keyring, facts: "facts", links: () => [{ peer: isTaken ? nodeId : "other", kid: `k1/${nodeId}` }] },
+      at,
+    ),
+  );
 }
 const refused = (code: string): unknown => expect.objectContaining({ code });
 
@@ -57,7 +63,7 @@ it.each([token.slice(0, -1), `${token}x`, "", "a".repeat(50)])("says that %j is 
 
 it("shows a listener neither secret nor key, and lets nobody use the call again", () => {
   const joining = askToJoin("gpu-1", { token: `${token}\n` }, now);
-  const server = { keyring: cluster, facts: "facts", isTaken: false };
+  const server = { keyring: cluster, facts: "facts", links: () => [] };
   const answer = answerJoin(joining.call, server, now);
   const heard = JSON.stringify([
     joining.call,
@@ -76,7 +82,7 @@ it("takes no answer of a server that does not know the token", () => {
   const joining = askToJoin("gpu-1", { token }, now);
   const other = { keys: [key("k1", 9)] };
   const { call } = askToJoin("gpu-1", { token: joinToken(other, now).token }, now);
-  const answer = answerJoin(call, { keyring: other, facts: "", isTaken: false }, now);
+  const answer = answerJoin(call, { keyring: other, facts: "", links: () => [] }, now);
   expect(() => joining.open(answer)).toThrow(refused("JOIN_NOT_PROVEN"));
 });
 
@@ -85,6 +91,10 @@ it("gives the key of a connected node only to who has it already", () => {
   expect(() => join({ token }, { isTaken })).toThrow(refused("JOIN_NAME_TAKEN"));
   expect(() => join({ token, keyring: own }, { isTaken, nodeId: "gpu-2" })).toThrow(
     refused("JOIN_NAME_TAKEN"),
+  );
+  const renewed = { keys: [k2] };
+  expect(join({ ...joinToken(renewed, now), keyring: own }, { isTaken, keyring: renewed }).keys).toContain(
+    "k2/gpu-1:",
   );
   const guessed = { keys: [key("k1/gpu-1", 7)] };
   expect(() => join({ token, keyring: guessed }, { isTaken })).toThrow(refused("JOIN_NAME_TAKEN"));

@@ -31,6 +31,13 @@ interface Welcome {
   readonly facts: unknown;
 }
 
+interface JoinServer {
+  readonly keyring: Keyring;
+  readonly facts: unknown;
+  /** The open ones. For the name of a connected node, only who has its key gets one. */
+  links(): readonly { readonly peer: string; readonly kid: string | null }[];
+}
+
 interface Joining {
   readonly call: JoinCall;
   /** @throws MeshError `JOIN_NOT_PROVEN` where the answer is not that of a server of the cluster */
@@ -75,16 +82,11 @@ export function askToJoin(
 /**
  * The side of a server.
  *
- * @param isTaken An agent with this name is connected. Then only who has its key gets one.
  * @throws MeshError `JOIN_REFUSED`, `JOIN_TOKEN_ENDED` or `JOIN_NAME_TAKEN`
  */
 export function answerJoin(
   call: JoinCall,
-  {
-    keyring,
-    facts,
-    isTaken,
-  }: { readonly keyring: Keyring; readonly facts: unknown; readonly isTaken: boolean },
+  { keyring, facts, links }: JoinServer,
   nowMs: number,
 ): SealedAnswer {
   const { nodeId, token } = call;
@@ -97,7 +99,10 @@ export function answerJoin(
   if (secret === undefined) throw refusal(token === undefined ? "key" : "token");
   const getsKeys = token !== undefined && nowMs <= endOf(token.ticket);
   if (ofKey === undefined && !getsKeys) throw refusal("ended");
-  if (ofKey === undefined && isTaken) throw refusal("taken");
+  // A link outlives its key. Its node must be able to get a new one.
+  const isTaken = (): boolean =>
+    links().some(({ peer, kid }) => peer === nodeId && acceptedKey(keyring, kid, nowMs) !== null);
+  if (ofKey === undefined && isTaken()) throw refusal("taken");
   const keys = getsKeys ? sources.map((key) => keyLine(agentKey(key, nodeId))).join("") : null;
   const sealing = new Sealing();
   const sealed = sealing.seal(JSON.stringify({ keys, facts } satisfies Welcome), secret, call.publicKey);
@@ -134,8 +139,8 @@ const refusals = {
   ended: ["JOIN_TOKEN_ENDED", "The token is older than an hour.", newToken],
   taken: [
     "JOIN_NAME_TAKEN",
-    "Another host with this name is in the cluster.",
-    "Give this one a name of its own: add --set nodeId=NAME",
+    "Another host with this name is connected.",
+    "If that is this host, stop its agent first. Else give this one a name of its own: add --set nodeId=NAME",
   ],
 } as const;
 

@@ -1,0 +1,23 @@
+import { loadConfig, thisMachine } from "@ringrift/config";
+import { expect, it } from "vitest";
+import { ownHost } from "./own-host.ts";
+
+const open = "servers: ws://10.0.0.1:8790/mesh\nhealthServerHost: 0.0.0.0\nmeshKeyFile: /key\n";
+const tls = "servers: wss://10.0.0.1:8790/mesh\nmeshTlsCaFile: /a\nmeshTlsCertFile: /b\nmeshTlsKeyFile: /c\n";
+
+it.each([
+  ["/etc/ringrift/ringrift.yaml", open, "sudo ringrift up"],
+  [
+    "/etc/ringrift/ringrift.yaml",
+    "servers: ws://127.0.0.1:8790/mesh",
+    expect.stringMatching(/^sudo ringrift up --address \S/),
+  ],
+  ["/home/a/.config/ringrift/ringrift.yaml", open, "ringrift up --foreground"],
+  ["/srv/ringrift.yaml", open, undefined],
+  ["/etc/ringrift/ringrift.yaml", tls, undefined],
+])("names `up` for a new node only where that would work: %s with %j", (config, text, command) => {
+  const machine = { ...thisMachine(), readFile: () => text, fileMode: () => 0o600 };
+  expect(ownHost(loadConfig("health-server", { flags: { config }, env: {}, machine })).inviteCommand).toEqual(
+    command,
+  );
+});
