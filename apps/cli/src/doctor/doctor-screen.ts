@@ -21,7 +21,9 @@ export function doctorScreen({ host, user, findings }: Diagnosis): string {
       findings.map(({ check, state, text }) => [check, stateWord(state), text]),
     ),
     whatToDo(findings.map(({ check, nextStep }) => ({ check, action: nextStep }))),
-    counts.map(([count, state]) => `${count} ${state}`).join(", "),
+    counts
+      .map(([count, state]) => `${count} ${state}${state === "warning" && count > 1 ? "s" : ""}`)
+      .join(", "),
   ];
   return blocks.filter((block) => block !== null).join("\n\n");
 }
