@@ -38,7 +38,7 @@ esac
 here=$(dirname "$0")
 archive=ringrift-$version-linux-$cpu.tar.gz
 prefix=/usr/local
-[ "$(id -u)" = 0 ] || prefix=$HOME/.local
+[ "$(id -u)" = 0 ] || prefix=${HOME:?}/.local
 # The line that a server prints saves this file under such a name.
 case $server:${0##*/} in ?*:tmp.??????????) rm -f "$0" ;; esac
 
@@ -63,13 +63,14 @@ for each in "x64:$sum_x64" "arm64:$sum_arm64"; do
 done
 
 installed=$prefix/lib/ringrift
-if [ -n "$server" ] && [ "$(cat "$installed/dist/build-id" 2>/dev/null)" = "$build" ]; then
+if [ -n "$server" ] && [ "$(cat "$installed/dist/build-id" 2>/dev/null)" = "$build" ] && "$installed/bin/ringrift" --version >/dev/null 2>&1; then
   exec "$installed/bin/ringrift" up "$@"
 fi
 
 # Not in /tmp where that can be helped: many hosts forbid programs there.
-for folder in "$prefix/lib" "$HOME" "${TMPDIR:-/tmp}"; do [ ! -w "$folder" ] || break; done
-find "$folder" -maxdepth 1 -name '.ringrift-??????' -user "$(id -u)" -mmin +120 -exec rm -rf {} +
+for folder in "$prefix/lib" "${HOME:-}" "${TMPDIR:-/tmp}"; do [ ! -w "$folder" ] || break; done
+# What a killed run has left.
+find "$folder" -maxdepth 1 -name '.ringrift-??????' -user "$(id -u)" -mmin +120 -exec rm -rf {} + 2>/dev/null || true
 work=$(mktemp -d "$folder/.ringrift-XXXXXX")
 trap 'rm -rf "$work"' EXIT
 trap 'exit 130' HUP INT TERM

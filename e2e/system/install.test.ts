@@ -106,6 +106,14 @@ describe("the commands of docs/install.md, on hosts without Node", () => {
     expect(await hosts.run(["server-1", "gpu-1"], pids)).toEqual(before);
   });
 
+  it("repair a program that lacks a file, also when two run at once and have no home", async () => {
+    const install = "env -u HOME sh ringrift-0.1.0/install.sh --quiet";
+    const both = await host("server-1").run(
+      `rm /usr/local/lib/ringrift/dist/node-agent.js; ${install} & ${install}; wait $!`,
+    );
+    expect(both.match(/install RingRift/g)).toHaveLength(1);
+  });
+
   it("let no second host take a name, and no server join as a node", async () => {
     expect(await failing("server-3", `${line} --set nodeId=gpu-1`)).toContain("Another host with this name");
     expect(await failing("server-1", line)).toContain("This host is a server");
@@ -330,6 +338,15 @@ describe("the commands of docs/operating.md", () => {
     );
     expect(await hosts.leftovers(names)).toBe("");
   });
+});
+
+it("a person whose account is called ringrift keeps it", async () => {
+  const printed = await host("server-2").run(`
+    useradd --create-home ringrift
+    sh release/install.sh --quiet
+    ringrift down --data >/dev/null
+    userdel --remove ringrift`);
+  expect(printed).toContain("Who logs in as it can read their keys");
 });
 
 it("the playbook sets up a server and GPU hosts, and changes nothing the second time", async () => {

@@ -3,11 +3,12 @@ import { dirname, join } from "node:path";
 import { loadConfig, type NodeAgentConfig } from "@ringrift/config";
 import { RingRiftError } from "@ringrift/protocol";
 import { Changes, isThere } from "./changes.ts";
+import { lockHost } from "./lock.ts";
 import { runningDaemons, whatIsMissing } from "./own-programs.ts";
 import { isRoot, type Places, systemPlaces, userPlaces } from "./places.ts";
 import { linksInto, ofDebian, ofNpm } from "./program-copy.ts";
 import { run, tryToRun } from "./run.ts";
-import { hasUser, user } from "./service-user.ts";
+import { isOurUser, user } from "./service-user.ts";
 import {
   hasSystemd,
   isInUse,
@@ -27,6 +28,7 @@ interface DownOptions {
 /** Takes away what `up` has made. Without `data`, all that `up` needs to bring the host back as it was stays. */
 export async function down({ data = false, dryRun = false, json = false }: DownOptions): Promise<void> {
   const places = placesFor(dryRun);
+  if (!dryRun) await lockHost();
   const all = places === systemPlaces && hasSystemd() ? services() : [];
   const agent = agentOf(places);
   await needNoWork(agent, all);
@@ -117,7 +119,7 @@ function removeData(places: Places, all: readonly Service[], changes: Changes): 
     ...(ofSystem ? ["/run/ringrift"] : []),
     ...all.map((each) => `${unitFile(each)}.d`),
   );
-  if (ofSystem && hasUser()) changes.make(`remove the user ${user}`, () => run("userdel", user));
+  if (ofSystem && isOurUser()) changes.make(`remove the user ${user}`, () => run("userdel", user));
   // Of an install.sh that was killed.
   const lib = join(prefix, "lib");
   const unpacked = (existsSync(lib) ? readdirSync(lib) : []).filter((name) =>

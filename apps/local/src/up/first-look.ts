@@ -10,8 +10,8 @@ import { thisProgram } from "./program-copy.ts";
 /** What is not known by then is told as it is. */
 const firstStatusMs = 10_000;
 
-/** Shows how this host is, as its own agent says. Without one, how the cluster is. */
-export async function showStatus(config: ServiceConfig, settings: string): Promise<void> {
+/** Shows how this host is, as its own agent says. Without one, how the cluster is. @returns the number of its GPUs, if known */
+export async function showStatus(config: ServiceConfig, settings: string): Promise<number | undefined> {
   await waitUntil(
     firstStatusMs,
     async () => (await statusOf(config))?.nodes.some(({ state }) => state !== "unknown") === true,
@@ -26,6 +26,7 @@ export async function showStatus(config: ServiceConfig, settings: string): Promi
     ownUrl(config),
   ];
   spawnSync(process.execPath, args, { stdio: ["ignore", "inherit", "inherit"], env: withoutOurVariables() });
+  return (await statusOf(config))?.nodes.find(({ id }) => id === config.nodeId)?.gpus?.total;
 }
 
 /** Says which hosts join, until the signal. */

@@ -13,10 +13,15 @@ const keeps = "so this host keeps its version";
  * Upgrades a node to the build that its servers hand out, or takes it back to that. An answer is sealed with the key of this node, and
  * holds the checksum of the archive.
  *
+ * @param release Lets the program that comes change the host.
  * @returns whether that program has done all; else what people should know
  * @throws RingRiftError where all servers refuse this node
  */
-export async function followServer({ agent }: Plan, changes: Changes): Promise<true | readonly string[]> {
+export async function followServer(
+  { agent }: Plan,
+  changes: Changes,
+  release: () => void,
+): Promise<true | readonly string[]> {
   const keyring = keyringIn(agent?.meshKeyFile);
   if (agent === null || agent.meshKeyFile === null || agent.meshTls !== null) return [];
   if (keyring === undefined) return ["Only root can ask the servers whether they have another version."];
@@ -39,6 +44,7 @@ export async function followServer({ agent }: Plan, changes: Changes): Promise<t
   const words = process.argv.slice(2);
   const args = words.toSpliced(words.indexOf("up"), 1);
   changes.make(`fetch ${buildText(offer.script)} from ${offer.server}, and run its \`up\``, () => {
+    release();
     process.exitCode =
       spawnSync("sh", ["-c", offer.script, "install.sh", ...args], { stdio: "inherit" }).status ?? 1;
   });

@@ -58,7 +58,7 @@ export function invitationLines(
     "",
     `  ${command}`,
     "",
-    `Without systemd, add --foreground. For a new token, run this here: ${up}`,
+    `In a container or without root, leave out sudo and add --foreground. For a new token, run this here: ${up}`,
     ...(missing.length === 0 ? [] : [lacks]),
   ];
 }

@@ -71,6 +71,8 @@ it.each([
   [`${here}nodeId: gpu-1\n`, "k1/gpu-1"],
 ])("keeps a node a node: %j with the key %s", async (settings, kid) => {
   have(settings, kid);
+  // Of a trial with `ringrift start`.
+  if (kid.includes("/")) mkdirSync(join(places.data, "health-server"));
   expect(apps(await plan({}))).toEqual(["node-agent"]);
   await expect(plan({ address: "127.0.0.1" })).rejects.toMatchObject({ code: "HOST_IS_NODE" });
 });

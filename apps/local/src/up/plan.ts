@@ -57,10 +57,13 @@ export async function makePlan(
   const given = givenSettings(wishes.set ?? []);
   const settings = old === null && Object.keys(given).length === 0 ? null : withSettings(old, given);
   const hasServers = valuesIn(old).servers !== undefined;
-  const ran = both.filter((app) =>
-    enabled.size > 0 ? enabled.has(app) : hasServers && existsSync(join(places.data, app)),
-  );
   const byList = hasServers ? appsByList(settings ?? "", places) : null;
+  // The data of a server on a node are those of a trial with `ringrift start`.
+  const ran = both.filter((app) =>
+    enabled.size > 0
+      ? enabled.has(app)
+      : hasServers && existsSync(join(places.data, app)) && !(app === "health-server" && hasOwnKey(old)),
+  );
   const apps = appsOf(wishes, ran, byList);
 
   const needsDraft = ran.length === 0 || wishes.address !== undefined || given.healthServerPort !== undefined;
@@ -144,14 +147,17 @@ function appsOf(
 
 /** A host is a server where the list names it, and it has a key of the whole cluster. */
 function appsByList(settings: string, places: Places): readonly App[] {
-  const { meshKeyFile, meshTlsCertFile } = valuesIn(settings);
-  if (keyringIn(meshKeyFile)?.keys[0]?.kid.includes("/")) return ["node-agent"];
+  if (hasOwnKey(settings)) return ["node-agent"];
   const config = configOf("health-server", { settings }, places, {
     only: ["servers", "healthServerPort", "nodeId"],
   });
   if (!isInList({ ...config, host: "0.0.0.0" })) return ["node-agent"];
   // A certificate is that of one program.
-  return meshTlsCertFile === undefined ? both : ["health-server"];
+  return valuesIn(settings).meshTlsCertFile === undefined ? both : ["health-server"];
+}
+
+function hasOwnKey(settings: string | null): boolean {
+  return keyringIn(valuesIn(settings).meshKeyFile)?.keys[0]?.kid.includes("/") === true;
 }
 
 /** What would stop a program at its start, beyond its settings. */
@@ -159,10 +165,10 @@ function needToStart(plan: Plan): void {
   const { server, agent, secrets } = plan;
   if (server !== null && !isInList(server))
     throw new RingRiftError(
-      `This host has none of the addresses in its list of servers: ${server.servers.join(", ")}.`,
+      `The server would listen on ${server.host}, and would not find itself in its list of servers: ${server.servers.join(", ")}.`,
       {
         code: "SELF_NOT_IN_SERVERS",
-        nextStep: "If it has a new address, add: --address ADDRESS",
+        nextStep: "Say at which address other hosts reach it: add --address ADDRESS",
       },
     );
   if (server !== null && server.nodeId === agent?.nodeId)

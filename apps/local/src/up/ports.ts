@@ -4,6 +4,11 @@ import { whatIsMissing } from "./own-programs.ts";
 import { configsOf, type Plan, type Wishes } from "./plan.ts";
 import { type Service, serviceOf } from "./services.ts";
 
+const settingOf = {
+  "health-server": { key: "healthServerPort", free: 9790 },
+  "node-agent": { key: "agentPort", free: 9791 },
+} as const;
+
 /**
  * @param units Null where systemd is not to run the programs.
  * @throws RingRiftError where a program could not listen
@@ -15,19 +20,20 @@ export async function needPorts(
 ): Promise<void> {
   for (const config of configsOf(plan)) {
     const { program, host, port } = config;
-    const key = program === "node-agent" ? "agentPort" : "healthServerPort";
-    const another = `To take another port, add: --set ${key}=${program === "node-agent" ? 9791 : 9790}`;
-    const isOfBoth = plan.server?.port === plan.agent?.port;
-    if (isOfBoth || port < (units === null ? 1 : 1024))
-      throw new RingRiftError(
-        isOfBoth ? `Server and agent cannot both have port ${port}.` : `A service cannot have port ${port}.`,
-        {
-          code: "PORT_NOT_USABLE",
-          nextStep: another,
-        },
-      );
+    const { key, free } = settingOf[program];
+    const nextStep = `To take another port, add: --set ${key}=${free}`;
+    const refuse = (why: string): RingRiftError =>
+      new RingRiftError(`${why} port ${port}.`, { code: "PORT_NOT_USABLE", nextStep });
+    if (plan.server?.port === plan.agent?.port) throw refuse("Server and agent cannot both have");
+    if (port < (units === null ? 1 : 1024)) throw refuse("A service cannot have");
     const runs = units !== null && serviceOf(program, units).startedAtMs !== null;
-    const isMoved = set.some((pair) => pair.startsWith(`${key}=`)) && (await whatIsMissing(config)) === null;
-    if (!runs || isMoved) await needFreePorts([port], host, another);
+    const answers = (await whatIsMissing(config)) !== null;
+    const isMoved = !answers && set.some((pair) => pair.startsWith(`${key}=`));
+    if (!runs || isMoved)
+      await needFreePorts(
+        [port],
+        host,
+        answers ? "RingRift answers there already, as `ringrift start` does. End that first." : nextStep,
+      );
   }
 }

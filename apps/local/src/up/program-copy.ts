@@ -1,6 +1,7 @@
 import {
   existsSync,
   mkdirSync,
+  readdirSync,
   readlinkSync,
   realpathSync,
   renameSync,
@@ -88,11 +89,19 @@ function linksOf({ prefix, program }: Places): readonly { readonly link: string;
   return isHidden ? [...links, { link: "/usr/bin/ringrift", target: join(program, "bin/ringrift") }] : links;
 }
 
+/** The same build with the same Node, and no file of it is missing. */
 function isSameCopy(folder: string): boolean {
   const node = statSync(join(folder, "bin/node"), { throwIfNoEntry: false });
+  const files = [
+    ...commands.map((name) => join("bin", name)),
+    ...readdirSync(join(thisProgram, "dist"), { recursive: true, encoding: "utf8" }).map((name) =>
+      join("dist", name),
+    ),
+  ];
   return (
     textOf(join(folder, "dist/build-id")) === buildOf(thisProgram) &&
-    node?.size === statSync(process.execPath).size
+    node?.size === statSync(process.execPath).size &&
+    files.every((file) => existsSync(join(folder, file)))
   );
 }
 

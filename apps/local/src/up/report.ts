@@ -6,7 +6,7 @@ import { ownEntry } from "./configs.ts";
 import { showStatus } from "./first-look.ts";
 import { type Invitation, invitationLines, invite } from "./invitation.ts";
 import { type Places, systemPlaces } from "./places.ts";
-import { configsOf, invitingServer, isAlone, type Plan } from "./plan.ts";
+import { invitingServer, isAlone, type Plan } from "./plan.ts";
 
 /** A host that is set up, and what there is to say of it. */
 export interface Outcome {
@@ -40,10 +40,14 @@ export async function report(
     return invitation;
   }
   if (changes.made.length > 0) console.log("");
-  for (const config of configsOf(plan).slice(-1)) await showStatus(config, places.settings);
+  const shown = plan.agent ?? plan.server;
+  const gpus = shown === null ? undefined : await showStatus(shown, places.settings);
   const up = `${places === systemPlaces ? "sudo " : ""}ringrift up${isService ? "" : " --foreground"}`;
   const parts = [
     addressLines(plan, places, up),
+    ...(plan.server === null && gpus === 0
+      ? [["Its agent has found no GPU. If it has some, this says why: sudo ringrift doctor"]]
+      : []),
     ...notes.map((note) => [note]),
     ...(invitation === null ? [] : [invitationLines(invitation, script, up)]),
   ];

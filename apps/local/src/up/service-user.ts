@@ -7,12 +7,18 @@ import { run, tryToRun } from "./run.ts";
 
 export const user = "ringrift";
 
-export function hasUser(): boolean {
+/** A person may have an account of this name. */
+export function isOurUser(): boolean {
+  return tryToRun("getent", "passwd", user)?.split(":")[5] === systemPlaces.data;
+}
+
+function hasUser(): boolean {
   return tryToRun("id", "-u", user) !== null;
 }
 
-/** Makes the user of the services, and lets it read settings and secrets. */
-export function prepareUser(secrets: readonly string[], changes: Changes): void {
+/** Makes the user of the services, and lets it read settings and secrets. @returns what people should know */
+export function prepareUser(secrets: readonly string[], changes: Changes): readonly string[] {
+  const isOfOthers = hasUser() && !isOurUser();
   const { data, settings, settingsFolder } = systemPlaces;
   if (!hasUser())
     changes.make(`create the user ${user}`, () => {
@@ -35,6 +41,11 @@ export function prepareUser(secrets: readonly string[], changes: Changes): void 
   for (const path of new Set(secrets))
     if (!existsSync(path) || !mayRead(path))
       changes.make(`give ${path} to the user ${user}`, () => run("chown", `${user}:`, path));
+  return isOfOthers
+    ? [
+        `The services run as the user ${user} that this host had before. Who logs in as it can read their keys.`,
+      ]
+    : [];
 }
 
 /** A program that root ran in the foreground has left files that the service could not read. systemd looks at the folder alone. */

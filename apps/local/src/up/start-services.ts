@@ -44,7 +44,7 @@ export async function startServices(
   changes: Changes,
 ): Promise<readonly string[]> {
   const configs = configsOf(plan);
-  prepareUser(configs.flatMap(secretsOf), changes);
+  const notes = [...prepareUser(configs.flatMap(secretsOf), changes)];
   const hasNewUnit = writeUnits(units, changes);
   // Before the start, since systemd may find their commands first.
   removeOtherCopies(program, changes);
@@ -58,7 +58,6 @@ export async function startServices(
     );
   // The first of several servers waits for the others, and they are started after it.
   const mayWait = (plan.server?.servers.length ?? 0) > 1;
-  const notes: string[] = [];
   for (const config of configs) {
     const service = serviceOf(config.program, units);
     notes.push(
@@ -112,6 +111,19 @@ async function startService(
     changes.make(`${runs ? "restart" : "start"} ${name}`, () => run("systemctl", "restart", name));
   }
   return changes.isDry ? [] : await waitForService(config, mayWait && !wasReady);
+}
+
+/** @throws RingRiftError for a file that the sandbox of the server hides */
+export function needReadableSecrets({ server }: Plan, units: readonly Service[]): void {
+  // People may have opened the sandbox.
+  if (server === null || additionsOf(serviceOf(server.program, units)).length > 0) return;
+  const files = [...secretsOf(server), ...Object.values(server.meshTls ?? {})];
+  const hidden = files.find((path) => /^\/(?:root|home|tmp)\//.test(path));
+  if (hidden !== undefined)
+    throw new RingRiftError(`The server runs in a sandbox that hides ${hidden}.`, {
+      code: "FILE_HIDDEN",
+      nextStep: `Move the file to ${systemPlaces.settingsFolder}, and name it there in the settings.`,
+    });
 }
 
 function secretsOf({ meshKeyFile, apiTokenFile, meshTls }: ServiceConfig): readonly string[] {

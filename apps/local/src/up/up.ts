@@ -7,6 +7,7 @@ import { fillDownloads, givenArchives } from "./downloads.ts";
 import { showArrivals } from "./first-look.ts";
 import { followServer } from "./follow-server.ts";
 import { runInForeground } from "./foreground.ts";
+import { lockHost } from "./lock.ts";
 import { whatIsMissing } from "./own-programs.ts";
 import { isRoot, type Places, systemPlaces, userPlaces } from "./places.ts";
 import { configsOf, invitingServer, makePlan, type Plan, type Wishes } from "./plan.ts";
@@ -15,7 +16,7 @@ import { installProgram, thisProgram } from "./program-copy.ts";
 import { type Manner, type Outcome, report, reportChanges } from "./report.ts";
 import { addedVariables, hasSystemd, isInUse, type Service, services } from "./services.ts";
 import { withSource } from "./settings-text.ts";
-import { startServices } from "./start-services.ts";
+import { needReadableSecrets, startServices } from "./start-services.ts";
 
 interface UpOptions extends Wishes, Manner {
   readonly archive?: readonly string[];
@@ -30,15 +31,19 @@ export async function up(options: UpOptions): Promise<void> {
   // All users of the host may run the commands and read the settings.
   process.umask(0o022);
   const places = placesFor(options);
+  const release = options.dryRun === true ? () => {} : await lockHost();
   const units = options.foreground === true || !hasSystemd() ? null : services();
   const plan = await planFor(options, places, units ?? []);
   const changes = new Changes(options.dryRun === true, options.json === true ? () => {} : console.log);
   const runsAlready = units === null && (await runsInForeground(plan, options));
-  const followed = units !== null && followsServer(options, plan) ? await followServer(plan, changes) : [];
+  const followed =
+    units !== null && followsServer(options, plan) ? await followServer(plan, changes, release) : [];
   if (followed === true) return changes.isDry ? reportChanges(changes, [], options) : undefined;
   if (!runsAlready) await needPorts(plan, units, options);
+  if (units !== null) needReadableSecrets(plan, units);
 
   const { script, isChanged, notes } = await setUp(plan, { places, units, changes }, options.archive ?? []);
+  release();
   const stale =
     runsAlready && isChanged ? ["RingRift runs here already. The changes count from its next start."] : [];
   const outcome = {
