@@ -3,12 +3,12 @@ import { BaseSequencer, type TestSpecification } from "vitest/node";
 /** System tests that take minutes, the longest first. The end of CI's log lists them. */
 const longest = [
   "install",
+  "takeover",
   "recovery",
   "slurm-site",
   "stuck-or-at-work",
   "libraries",
   "installed-package",
-  "takeover",
   "page",
   "training",
   "first-minute",

@@ -4,11 +4,14 @@
   hosts: server
   become: true
   tasks:
-    - name: Copy the release
+    - name: Copy install.sh and the archives
       ansible.builtin.copy:
-        src: "{{ release | default('ringrift-0.1.0') }}/"
+        src: "{{ item }}"
         dest: /root/ringrift-release/
         mode: "0644"
+      with_fileglob:
+        - "{{ release | default('ringrift-0.1.0') }}/install.sh"
+        - "{{ release | default('ringrift-0.1.0') }}/*.tar.gz"
     - name: Set it up
       ansible.builtin.command: sh /root/ringrift-release/install.sh --json
       register: up

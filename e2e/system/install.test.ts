@@ -373,4 +373,4 @@ it("the playbook sets up a server and GPU hosts, and changes nothing the second 
   await play();
   await hosts.wholeCluster(4);
   expect((await play()).match(/changed=\d+/g)).toEqual(["changed=0", "changed=0", "changed=0"]);
-});
+}, 900_000);

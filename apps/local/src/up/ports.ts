@@ -21,7 +21,7 @@ export async function needPorts(
   for (const config of configsOf(plan)) {
     const { program, host, port } = config;
     const { key, free } = settingOf[program];
-    const nextStep = `To take another port, add: --set ${key}=${free}`;
+    const nextStep = `To take another port, add \`--set ${key}=${free}\`.`;
     const refuse = (why: string): RingRiftError =>
       new RingRiftError(`${why} port ${port}.`, { code: "PORT_NOT_USABLE", nextStep });
     if (plan.server?.port === plan.agent?.port) throw refuse("Server and agent cannot both have");
@@ -33,7 +33,7 @@ export async function needPorts(
       await needFreePorts(
         [port],
         host,
-        answers ? "RingRift answers there already, as `ringrift start` does. End that first." : nextStep,
+        answers ? "If that is `ringrift start`, end it with Ctrl-C." : nextStep,
       );
   }
 }

@@ -22,8 +22,8 @@ import {
   writeUnits,
 } from "./services.ts";
 
-/** The slowest first checks take 20 s. */
-const readyMs = 30_000;
+/** The slowest first checks take 20 s, and longer on a host that trains. */
+const readyMs = 60_000;
 
 interface Start {
   readonly config: ServiceConfig;
