@@ -28,6 +28,7 @@ it.each([
     "100.64.0.9",
   ],
   ["a public IPv6 address too", host("eth0 2001:db8::1", "eth0 10.0.0.1"), "10.0.0.1", "0.0.0.0"],
+  ["its default route over IPv6", host("eth0 fd00::1", "eth1 10.0.0.1"), "10.0.0.1", "0.0.0.0"],
   ["IPv6 alone", host("eth0 2001:db8::1", "eth0 fd00::1"), "fd00::1", "fd00::1"],
   ["a bridge as its main device", host("virbr0 10.0.0.1"), "10.0.0.1", "0.0.0.0"],
 ])(

@@ -44,6 +44,11 @@ it("makes a new host a server with an agent, a key and a token", async () => {
   expect(invitingServer(made)).toBeNull();
 });
 
+it("takes the address of a new server from a list that is set", async () => {
+  const { server } = await plan({ set: ["servers=ws://127.0.0.1:8790/mesh"] });
+  expect(server).toMatchObject({ host: "127.0.0.1", servers: ["ws://127.0.0.1:8790/mesh"] });
+});
+
 it("never replaces a key, and adds the token that settings written beforehand lack", async () => {
   have(here);
   expect([...(await plan({})).secrets.keys()]).toEqual([places.apiToken]);
