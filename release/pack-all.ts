@@ -1,7 +1,7 @@
 import { execFile, spawnSync } from "node:child_process";
 import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join, relative, resolve } from "node:path";
+import { join, relative } from "node:path";
 import { promisify } from "node:util";
 import {
   archiveName,
@@ -18,11 +18,11 @@ import { packDebian } from "./debian/debian-package.ts";
 import { fetchNode } from "./node-runtime.ts";
 
 /**
- * `node release/pack-all.ts [FOLDER]` builds all that people install into `ringrift-VERSION` there, or at the root of this repository: an
+ * `node release/pack-all.ts` builds all that people install into `ringrift-VERSION` at the root of this repository: an
  * archive and a Debian package for each processor, `install.sh`, the npm package, licences and checksums.
  */
 const root = join(import.meta.dirname, "..");
-const folder = resolve(process.argv[2] ?? root, `ringrift-${versionOf(root)}`);
+const folder = join(root, `ringrift-${versionOf(root)}`);
 const work = mkdtempSync(join(tmpdir(), "ringrift-all-"));
 const run = promisify(execFile);
 const hasDpkg = spawnSync("dpkg-deb", ["--version"]).status === 0;
