@@ -2,7 +2,10 @@ import { closeSync, constants, fstatSync, opendirSync, openSync, readSync, unlin
 import { join } from "node:path";
 import { parseProcessState } from "../host/processes.ts";
 import { readRecord } from "../owners/process-owners.ts";
+import { hasOwnNumber, writerOf } from "./file-process.ts";
 import { parseStatusFile, type RankStatus, statusFileBytes } from "./status-file.ts";
+
+export const statusFileName = /^[0-9a-f]{24}(?:\.start)?$/;
 
 /** More than any host has ranks, also where they crash and start again every few seconds. */
 const maxFiles = 4096;
@@ -20,6 +23,16 @@ export interface StatusFile {
   readonly uid: number;
   /** False for one that began and ended between two looks. */
   readonly wasSeen: boolean;
+}
+
+/** One pass over the folder. */
+interface Look {
+  readonly at: number;
+  readonly bootedAt: number;
+  /** Of all processes, by their numbers. */
+  readonly starts: () => ReadonlyMap<number, number>;
+  /** The processes that have a file. */
+  readonly taken: () => ReadonlySet<number>;
 }
 
 /** @param bootedAt When the kernel's monotonic clock was at 0, in seconds since 1970 */
@@ -66,14 +79,13 @@ export function createStatusFiles(folder: string, procRoot: string): ReadStatusF
   }
 
   /** The number of the process on the host, where it runs. */
-  function findProcess({ pid, startTicks }: RankStatus, all: () => ReadonlyMap<number, number>) {
-    const isOne = (candidate: number): boolean => {
-      const own = /^NSpid:.*\s(\d+)$/m.exec(readRecord(`${procRoot}/${candidate}/status`))?.[1];
-      return Number(own ?? candidate) === pid;
-    };
-    if (startOf(pid) === startTicks && isOne(pid)) return pid;
+  function findProcess(name: string, { pid, startTicks }: RankStatus, look: Look): number | null {
+    if (startOf(pid) === startTicks && hasOwnNumber(procRoot, pid, pid)) return pid;
     // In a container, it has another number.
-    return [...all()].find(([other, start]) => start === startTicks && isOne(other))?.[0] ?? null;
+    const twins = [...look.starts()].flatMap(([other, start]) =>
+      start === startTicks && hasOwnNumber(procRoot, other, pid) ? other : [],
+    );
+    return writerOf(name, twins, look.taken(), procRoot);
   }
 
   function isOwner(uid: number, pid: number): boolean {
@@ -82,18 +94,13 @@ export function createStatusFiles(folder: string, procRoot: string): ReadStatusF
   }
 
   /** Null for a file that says nothing of a process of its owner, undefined for one to be read again. */
-  function lookAt(
-    name: string,
-    before: StatusFile | undefined,
-    now: { readonly at: number; readonly bootedAt: number },
-    all: () => ReadonlyMap<number, number>,
-  ): StatusFile | null | undefined {
+  function lookAt(name: string, before: StatusFile | undefined, now: Look): StatusFile | null | undefined {
     // Asked first, so that what is read of a process that is gone are its last words.
     const isGone = before !== undefined && startOf(before.pid) !== before.status.startTicks;
     const read = readFile(name, now.bootedAt);
     if (read === null) return before && { ...before, goneAt: isGone ? now.at : null };
     const { status, uid } = read;
-    const pid = before?.pid ?? findProcess(status, all);
+    const pid = before?.pid ?? findProcess(name, status, now);
     if (before === undefined && pid !== null && !isOwner(uid, pid)) return null;
     const wasSeen = pid !== null;
     // One that ended while no agent ran is asked for by its own number.
@@ -108,10 +115,17 @@ export function createStatusFiles(folder: string, procRoot: string): ReadStatusF
       starts ??= new Map(pids.map((pid) => [pid, startOf(pid) ?? -1]));
       return starts;
     };
-    for (const name of list(folder, /^[0-9a-f]{24}(?:\.start)?$/, maxFiles)) {
+    const names = list(folder, statusFileName, maxFiles);
+    const taken = (): ReadonlySet<number> =>
+      new Set(
+        names
+          .map((name) => next.get(name) ?? known.get(name))
+          .flatMap((file) => (file?.goneAt === null ? file.pid : [])),
+      );
+    for (const name of names) {
       const before = known.get(name);
       const isSettled = before === null || typeof before?.goneAt === "number";
-      const file = isSettled ? before : lookAt(name, before, { at: now, bootedAt }, all);
+      const file = isSettled ? before : lookAt(name, before, { at: now, bootedAt, starts: all, taken });
       const isOld = now - (file?.goneAt ?? now) > keepSeconds;
       if (isOld) remove(join(folder, name));
       if (file !== undefined) next.set(name, isOld ? null : file);

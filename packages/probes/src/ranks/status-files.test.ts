@@ -1,0 +1,72 @@
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { createStatusFiles } from "./status-files.ts";
+
+const startTicks = 5000;
+let top = "";
+beforeEach(() => {
+  top = mkdtempSync(join(tmpdir(), "ringrift-files-"));
+  mkdirSync(join(top, "runs"));
+});
+afterEach(() => rmSync(top, { recursive: true }));
+
+const nameOf = (rank: number): string => String(rank).repeat(24);
+
+/** The file of a rank that is the first process of its container. */
+function write(rank: number): void {
+  const bytes = Buffer.alloc(512);
+  bytes.write("RINGRIFT");
+  bytes.writeUInt32LE(1, 12);
+  bytes.writeInt32LE(rank, 16);
+  bytes.writeBigUInt64LE(BigInt(startTicks), 24);
+  // Its counter at both ends, and the time of its phase.
+  for (const at of [32, 176, 72]) bytes.writeDoubleLE(1, at);
+  writeFileSync(join(top, "runs", nameOf(rank)), bytes);
+}
+
+/** @param rank Whose file it has open; null for none, and where the agent may not look. */
+function start(pid: number, rank: number | null): void {
+  const folder = join(top, "proc", String(pid));
+  const uid = process.geteuid?.();
+  mkdirSync(join(folder, "fd"), { recursive: true });
+  writeFileSync(join(folder, "stat"), `${pid} (python3) S ${"1 ".repeat(18)}${startTicks} 0\n`);
+  writeFileSync(join(folder, "status"), `Uid:\t${uid}\t${uid}\nNSpid:\t${pid}\t1\n`);
+  symlinkSync("socket:[1]", join(folder, "fd/3"));
+  if (rank !== null) symlinkSync(`/elsewhere/${nameOf(rank)}`, join(folder, "fd/4"));
+}
+
+function pidsByRank(): Record<string, number | null> {
+  const files = createStatusFiles(join(top, "runs"), join(top, "proc"))(0, 10);
+  return Object.fromEntries(files.map(({ status, pid, wasSeen }) => [status.rank, wasSeen ? pid : null]));
+}
+
+describe("ranks whose containers start in the same 10 ms", () => {
+  it.each([
+    [101, 102, 103],
+    [103, 101, 102],
+    [102, 103, 101],
+  ])("are each the process that has their file open: %i, %i, %i", (...pids) => {
+    for (const [rank, pid] of pids.entries()) {
+      write(rank);
+      start(pid, rank);
+    }
+    expect(pidsByRank()).toEqual({ ...pids });
+  });
+
+  it("are not taken for the one beside them when they have ended", () => {
+    write(0);
+    write(1);
+    start(102, 1);
+    expect(pidsByRank()).toEqual({ 0: null, 1: 102 });
+  });
+
+  it("stay two where their open files are hidden", () => {
+    write(0);
+    write(1);
+    start(101, null);
+    start(102, null);
+    expect(Object.values(pidsByRank()).sort()).toEqual([101, 102]);
+  });
+});
