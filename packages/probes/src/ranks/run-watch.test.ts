@@ -1,5 +1,6 @@
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import {
+  chmodSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -152,5 +153,18 @@ describe.skipIf(!hasPython)("the watch over real ranks", () => {
     folder = join(top, "new/runs");
     watch();
     expect(statSync(folder).mode.toString(8)).toBe("41777");
+  });
+
+  it.runIf(process.geteuid?.() === 0).each([
+    ["opens the folder that the kubelet has made for root", 0o755, "a".repeat(24), "41777"],
+    ["leaves a folder that somebody has closed", 0o700, "a".repeat(24), "40700"],
+    ["leaves a folder with other files", 0o755, "passwd", "40755"],
+  ])("%s", (_, mode, file, after) => {
+    folder = join(top, "runs");
+    mkdirSync(folder, { recursive: true });
+    chmodSync(folder, mode);
+    writeFileSync(join(folder, file), "");
+    watch();
+    expect(statSync(folder).mode.toString(8)).toBe(after);
   });
 });

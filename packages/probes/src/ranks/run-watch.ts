@@ -1,4 +1,4 @@
-import { chmodSync, mkdirSync } from "node:fs";
+import { chmodSync, mkdirSync, readdirSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import {
   type CheckReport,
@@ -20,7 +20,7 @@ import { createRankReader } from "./rank-reader.ts";
 import { type EndReason, type RunEnd, takeEndedRuns } from "./run-end.ts";
 import { RunEnds } from "./run-ends.ts";
 import { parseSlurmEnd } from "./slurm-end.ts";
-import { createStatusFiles } from "./status-files.ts";
+import { createStatusFiles, statusFileName } from "./status-files.ts";
 
 export interface RunWatchOptions {
   /** Where ranks keep their status files, as the host names it. It is made where that is possible. */
@@ -113,13 +113,22 @@ export function createRunWatch(options: RunWatchOptions): RunWatch {
 function makeSharedFolder(folder: string): void {
   try {
     const made = mkdirSync(folder, { recursive: true });
-    if (made === undefined) return;
+    if (made === undefined && !isMadeForMount(folder)) return;
     // Whatever the umask of the agent.
-    for (let path = dirname(folder); path.length >= made.length; path = dirname(path)) chmodSync(path, 0o755);
+    for (let path = dirname(folder); path.length >= (made ?? folder).length; path = dirname(path))
+      chmodSync(path, 0o755);
     chmodSync(folder, 0o1777);
   } catch {
     // Only root may do it. Then ringrift.py does nothing.
   }
+}
+
+/** Docker and the kubelet make a missing folder for root alone. Other rights, or other files, are somebody's choice. */
+function isMadeForMount(folder: string): boolean {
+  const { uid, mode } = statSync(folder);
+  return (
+    uid === 0 && (mode & 0o7777) === 0o755 && readdirSync(folder).every((name) => statusFileName.test(name))
+  );
 }
 
 const nodeRestarted: EndReason = { failed: true, reason: "The node restarted." };
