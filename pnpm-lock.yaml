@@ -288,6 +288,9 @@ importers:
       '@ringrift/protocol':
         specifier: workspace:*
         version: link:../../packages/protocol
+      '@ringrift/recovery':
+        specifier: workspace:*
+        version: link:../../packages/recovery
       hono:
         specifier: 'catalog:'
         version: 4.13.19

@@ -9,6 +9,7 @@ import {
   createSchedule,
   createTextfiles,
   type Probe,
+  type ProbeOptions,
   type ProbeOutcome,
   partsMemorySchema,
   type ScheduledCheck,
@@ -30,6 +31,7 @@ export interface HostChecksOptions
   readonly mesh: Mesh;
   /** Whether the agent itself was late at any time since then. */
   readonly wasLateSince: (seconds: number) => boolean;
+  readonly jobOfPod?: ProbeOptions["jobOfPod"];
   /** Where every outcome goes. */
   readonly report: HostReport;
   /** The report has something that should be sent before the next tick. */
@@ -95,6 +97,7 @@ export function createHostChecks(options: HostChecksOptions): HostChecks {
       processPatterns: config.processPatterns,
       timeoutSeconds: config.healthCheckTimeoutSeconds,
       clockOffsetSeconds: config.thresholds.CLOCK_OFFSET_SECONDS,
+      jobOfPod: options.jobOfPod,
       serverClocks: () => mesh.serverClocks(),
       nowSeconds,
     }),

@@ -10,12 +10,20 @@ import {
 } from "@ringrift/daemon-supervisor";
 import { Circuits, circuitFaults, type StageDefinition, stageFaults } from "@ringrift/pipeline";
 import type { ProgramContext } from "@ringrift/program";
-import type { EventOccurrence, Fault, SomeFacts } from "@ringrift/protocol";
+import {
+  type EventOccurrence,
+  errorText,
+  type Fault,
+  type JobOwner,
+  type SomeFacts,
+} from "@ringrift/protocol";
+import { readPodLabels } from "@ringrift/recovery";
 import type { AgentMemory } from "./agent-memory.ts";
 import { createDrills, type Drills } from "./drills.ts";
 import { createHostReport, type HostReport } from "./host-report.ts";
 import { createHostRuns, type HostRuns } from "./host-runs.ts";
 import { OwnDelay } from "./own-delay.ts";
+import { createPodJobs } from "./pod-jobs.ts";
 import { createStageSources, type StageSources } from "./stage-sources.ts";
 
 interface HostSignals {
@@ -31,6 +39,7 @@ export class Host extends EventEmitter<HostSignals> {
   readonly daemons: DaemonManager;
   readonly drills: Drills;
   readonly runs: HostRuns;
+  readonly jobOfPod: (pod: JobOwner) => Promise<string | null>;
   readonly delay: OwnDelay;
   readonly #memory: AgentMemory;
   readonly #circuits: Circuits;
@@ -71,8 +80,18 @@ export class Host extends EventEmitter<HostSignals> {
       },
       log: (level, message, fields) => log[level](fields ?? {}, message),
     });
+    this.jobOfPod = createPodJobs({
+      jobLabels: config.jobLabels ?? [],
+      readLabels: readPodLabels,
+      nowSeconds,
+      onError: (error) =>
+        log.warn(
+          `The labels of pods cannot be read, so only MASTER_ADDR says which pods are one job. The agent needs the right to get pods. ${errorText(error)}`,
+        ),
+    });
     this.runs = createHostRuns({
       ...config,
+      jobOfPod: this.jobOfPod,
       nowSeconds,
       wallSeconds,
       before: memory.condition?.ranks ?? [],

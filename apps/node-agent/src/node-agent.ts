@@ -40,7 +40,7 @@ export async function startNodeAgent(config: NodeAgentConfig, context: ProgramCo
   // Connect.
   const connection = connectAgent(config, context, memory, host);
   const { mesh, overview, work, trustFiles, publish } = connection;
-  const { report, wasLateSince } = host;
+  const { report, wasLateSince, jobOfPod } = host;
   const checks = createHostChecks({
     ...context,
     ...memory,
@@ -48,6 +48,7 @@ export async function startNodeAgent(config: NodeAgentConfig, context: ProgramCo
     mesh,
     report,
     wasLateSince,
+    jobOfPod,
     onChange: () => host.emit("change"),
   });
   const accepts = createAcceptOrder({

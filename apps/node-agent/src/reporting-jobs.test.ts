@@ -58,3 +58,22 @@ it("Operators may name any job, also one that is not on the node", async () => {
   expect(await jobOf({ user: null, isOperator: true }, "llama")).toMatchObject({ id: "4711" });
   expect(await jobOf({ user: null, isOperator: true }, "99")).toMatchObject({ kind: "slurm", id: "99" });
 });
+
+it("Pods of one job report for it, also by their own names", async () => {
+  for (const at of [1, 2]) {
+    const uid = String(at).repeat(32);
+    start(at + 6, `/kubepods/pod${uid}/container`);
+    mkdirSync(join(hostRoot, `var/log/pods/ml_worker-${at}_${uid}`), { recursive: true });
+  }
+  const job = { kind: "kubernetes", id: "ml/mixtral", name: "ml/mixtral", user: "ada" } as const;
+  const processes = [{ pid: 8, gpu: "", memoryBytes: null, command: "" }];
+  const jobOf = createReportingJobs({
+    hostRoot,
+    jobOfPod: async () => "mixtral",
+    gpuJobs: () => [{ ...job, startedAt: null, processes, omittedProcesses: 0 }],
+    nowSeconds: () => now,
+  });
+  for (const name of [null, "ml/mixtral", "ml/worker-1", "2".repeat(32)])
+    expect(await jobOf(own, name)).toEqual(job);
+  expect(await jobOf({ user: null, isOperator: true }, "ml/worker-2")).toEqual(job);
+});

@@ -1,7 +1,7 @@
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import type { ReportCaller } from "@ringrift/endpoints";
-import { createProcessOwners, gpuProcessRoot } from "@ringrift/probes";
+import { createProcessOwners, gpuProcessRoot, type ProbeOptions } from "@ringrift/probes";
 import { isJobCalled, type JobOwner, type NodeJob } from "@ringrift/protocol";
 
 /** Trainers report with every step, and their jobs last. */
@@ -10,14 +10,21 @@ const lookAgainSeconds = 5;
 const maxProcesses = 2000;
 const maxUsers = 100;
 
+/** A job of pods is also called by their names. */
+interface Work {
+  readonly owner: JobOwner;
+  readonly pod?: JobOwner;
+}
+
 interface Found {
   readonly at: number;
-  readonly owners: Promise<readonly JobOwner[]>;
+  readonly work: Promise<readonly Work[]>;
 }
 
 interface ReportingJobsOptions {
   /** Below which the host's files lie. */
   readonly hostRoot: string;
+  readonly jobOfPod?: ProbeOptions["jobOfPod"];
   readonly gpuJobs: () => readonly NodeJob[];
   readonly nowSeconds: () => number;
 }
@@ -25,6 +32,7 @@ interface ReportingJobsOptions {
 /** Finds the job that a caller reports for: one in which the caller has a process. */
 export function createReportingJobs({
   hostRoot,
+  jobOfPod,
   gpuJobs,
   nowSeconds,
 }: ReportingJobsOptions): (caller: ReportCaller, job: string | null) => Promise<JobOwner | null> {
@@ -34,42 +42,57 @@ export function createReportingJobs({
     etcRoot: join(hostRoot, "etc"),
     podLogsRoot: join(hostRoot, "var/log/pods"),
     hostRoot,
+    jobOfPod,
   });
   const known = new Map<number, Found>();
 
-  async function look(user: number): Promise<readonly JobOwner[]> {
-    const pids = processesOf(user, procRoot);
+  async function look(pids: readonly number[]): Promise<readonly Work[]> {
     const processes = await owners.read(new Set(pids), new AbortController().signal);
-    const found = new Map([...processes.values()].map(({ owner }) => [`${owner.kind} ${owner.id}`, owner]));
-    return [...found.values()].filter(({ kind }) => kind !== "unknown");
+    return unique([...processes.values()], (one) => one.pod ?? one.owner).filter(
+      ({ owner }) => owner.kind !== "unknown",
+    );
   }
 
-  function jobsOf(user: number, maxAgeSeconds: number): Promise<readonly JobOwner[]> {
+  async function onGpus(job: string): Promise<JobOwner | undefined> {
+    const pods = gpuJobs().filter(({ kind }) => kind === "kubernetes");
+    const pids = pods.flatMap(({ processes }) => processes.map(({ pid }) => pid));
+    return gpuJobs().find((one) => isJobCalled(one, job)) ?? called(await look(pids), job);
+  }
+
+  function workOf(user: number, maxAgeSeconds: number): Promise<readonly Work[]> {
     const before = known.get(user);
-    if (before !== undefined && nowSeconds() - before.at < maxAgeSeconds) return before.owners;
+    if (before !== undefined && nowSeconds() - before.at < maxAgeSeconds) return before.work;
     if (known.size >= maxUsers) known.clear();
-    const next = { at: nowSeconds(), owners: look(user) };
+    const next = { at: nowSeconds(), work: look(processesOf(user, procRoot)) };
     known.set(user, next);
-    return next.owners;
+    return next.work;
   }
 
   return async ({ user, isOperator }, job) => {
-    const named = (one: JobOwner): boolean => job !== null && isJobCalled(one, job);
-    if (job !== null && isOperator) return gpuJobs().find(named) ?? guessed(job);
+    if (job !== null && isOperator) return (await onGpus(job)) ?? guessed(job);
     if (user === null) return null;
     if (job === null) {
-      const own = await jobsOf(user, rememberedSeconds);
+      const work = await workOf(user, rememberedSeconds);
+      const own = unique(work, ({ owner }) => owner).map(({ owner }) => owner);
       // Most containers run as root, and few of them train.
       return onlyJob(
         user !== 0 ? own : own.filter((one) => one.kind === "user" || gpuJobs().some(isSame(one))),
       );
     }
     return (
-      (await jobsOf(user, rememberedSeconds)).find(named) ??
-      (await jobsOf(user, lookAgainSeconds)).find(named) ??
+      called(await workOf(user, rememberedSeconds), job) ??
+      called(await workOf(user, lookAgainSeconds), job) ??
       null
     );
   };
+}
+
+function unique(work: readonly Work[], by: (one: Work) => JobOwner): readonly Work[] {
+  return [...new Map(work.map((one) => [`${by(one).kind} ${by(one).id}`, one])).values()];
+}
+
+function called(work: readonly Work[], name: string): JobOwner | undefined {
+  return work.find(({ owner, pod = owner }) => isJobCalled(owner, name) || isJobCalled(pod, name))?.owner;
 }
 
 function processesOf(user: number, procRoot: string): readonly number[] {

@@ -75,6 +75,7 @@ export async function serveAgent(
     stages: memory.stages,
     jobOf: createReportingJobs({
       hostRoot: config.hostRoot,
+      jobOfPod: host.jobOfPod,
       gpuJobs: () => host.report.jobs(),
       nowSeconds: clock.nowSeconds,
     }),

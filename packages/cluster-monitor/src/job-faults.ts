@@ -1,11 +1,20 @@
 // core: pure
 import { jobAdvice } from "@ringrift/pipeline";
-import { createFault, type Fault, heldUpText, jobText, type OpenFault, stopsWork } from "@ringrift/protocol";
+import {
+  createFault,
+  type Fault,
+  type FaultKind,
+  heldUpText,
+  jobText,
+  type OpenFault,
+  stopsWork,
+} from "@ringrift/protocol";
 import type { RunningJob } from "./running-jobs.ts";
 
 /** More jobs that stand still have one cause, which is another fault. */
 const mostFaults = 50;
 const mostNamed = 3;
+const longestSummary = 300;
 
 /** A fault of a node that ends or holds up its jobs is found at most so long before or after they stop. */
 const causeSeconds = { before: 300, after: 50 } as const;
@@ -56,15 +65,19 @@ function faultOf({ owner, judged, run, nodes }: RunningJob): Fault | null {
       ? {}
       : { action: `${advice.text.replace(/\.$/, command === "" ? "." : ":")}${command}` }),
   };
-  if (motion === "stuck") return createFault("job_stuck", subject, `${name} is stuck: ${who}`, more);
+  const fault = (kind: FaultKind, summary: string, severity?: Fault["severity"]): Fault => ({
+    ...createFault(kind, subject, summary, { ...more, ...(severity && { severity }) }),
+    // Names in Kubernetes are long. A summary of the usual length would end before the pod, or before its reason.
+    ...(owner.kind === "kubernetes" && { summary: summary.slice(0, longestSummary) }),
+  });
+  if (motion === "stuck") return fault("job_stuck", `${name} is stuck: ${who}`);
   if (motion === "may_be_stuck" && work !== undefined)
-    return createFault("job_may_be_stuck", subject, `${name} works without a step: ${who}`, more);
+    return fault("job_may_be_stuck", `${name} works without a step: ${who}`);
   if (motion === "may_be_stuck") {
     const severity = heldUpBy === null ? "warning" : "critical";
     const why = heldUpBy === null ? "its GPUs are busy, but use little power" : who;
-    return createFault("job_may_be_stuck", subject, `${name} may be stuck: ${why}`, { ...more, severity });
+    return fault("job_may_be_stuck", `${name} may be stuck: ${why}`, severity);
   }
-  if (typeof loss === "string")
-    return createFault("loss_invalid", subject, `the loss of ${name} is ${loss}`, more);
+  if (typeof loss === "string") return fault("loss_invalid", `the loss of ${name} is ${loss}`);
   return null;
 }

@@ -140,3 +140,36 @@ describe("a job on several nodes", () => {
     ]);
   });
 });
+
+describe("a job whose ranks on one node have all ended", () => {
+  const ofPods = { kind: "kubernetes", id: "ml/mixtral", name: "ml/mixtral", world: 2 } as const;
+  const crashed = (pod: string, processAt: number): NodeRun =>
+    run([rank(1, 101, { pod, process: "ended", processAt, end: "ValueError" })], { ...ofPods, isOver: true });
+  const over = node({ id: "gpu-2", runs: [crashed("mixtral-1", now - 100)] });
+  const waiting = (fields: Partial<NodeRun> = {}): NodeHealth =>
+    node({ id: "gpu-1", runs: [run([rank(0, 100, { pod: "mixtral-0" })], { ...ofPods, ...fields })] });
+  const podsOf = (...nodes: readonly NodeHealth[]) =>
+    [...runningJobs(nodes, now).values()].map((job) => job.run.ranks.map(({ pod }) => pod));
+
+  it("is held up by them", () => {
+    expect(faultsOf([waiting(), over])).toMatchObject([
+      {
+        subject: "job:kubernetes:ml/mixtral",
+        summary: "job ml/mixtral is stuck: rank 1 in pod mixtral-1 has ended: ValueError (on gpu-2)",
+        action: expect.stringContaining("`kubectl logs --namespace ml mixtral-1`"),
+      },
+    ]);
+  });
+
+  it("is over once no rank runs anywhere", () => {
+    expect(podsOf(over)).toEqual([]);
+    expect(composeJobs([over], now).jobs).toEqual([]);
+  });
+
+  it("forgets them when it starts again, and when another pod takes their place", () => {
+    expect(podsOf(waiting({ startedAt: now - 50 }), over)).toEqual([["mixtral-0"]]);
+    expect(podsOf(waiting({ world: 1 }), over)).toEqual([["mixtral-0"]]);
+    for (const next of [run([rank(1, 1, { pod: "next" })], ofPods), crashed("next", now - 20)])
+      expect(podsOf(waiting(), over, node({ id: "gpu-3", runs: [next] }))).toEqual([["mixtral-0", "next"]]);
+  });
+});

@@ -17,9 +17,15 @@ export interface RunningJob {
 /** What the judgement needs to know of a node. */
 export type RunNode = Pick<NodeHealth, "id" | "runs" | "gpus" | "role" | "retired">;
 
+/** A job on one of its nodes. */
+interface Part {
+  readonly node: RunNode;
+  readonly run: NodeRun;
+}
+
 /** Every job with ranks, by its key. */
 export function runningJobs(nodes: Iterable<RunNode>, now: number): ReadonlyMap<string, RunningJob> {
-  const parts = new Map<string, { readonly node: RunNode; readonly run: NodeRun }[]>();
+  const parts = new Map<string, Part[]>();
   for (const node of nodes) {
     if (node.retired !== null) continue;
     for (const run of node.runs) {
@@ -29,7 +35,26 @@ export function runningJobs(nodes: Iterable<RunNode>, now: number): ReadonlyMap<
       else known.push({ node, run });
     }
   }
-  return new Map([...parts].map(([key, own]) => [key, joined(own, now)]));
+  const running = [...parts].filter(([, own]) => own.some(({ run }) => !run.isOver));
+  return new Map(running.map(([key, own]) => [key, joined(own, now)]));
+}
+
+/** The ranks that have ended on other nodes while these ran, and that nothing has replaced. */
+function awaited(over: readonly Part[], running: readonly Part[]): readonly Part[] {
+  if (over.length === 0) return [];
+  const numbers = new Set(running.flatMap(({ run }) => run.ranks.map(({ rank }) => rank)));
+  // Of a rank that has ended on one node after the other, the last end counts.
+  const endOf = ({ run }: Part): number => Math.max(...run.ranks.map(({ processAt }) => processAt));
+  return over
+    .toSorted((a, b) => endOf(b) - endOf(a))
+    .filter((part) =>
+      running.some(({ run }) => run.world === part.run.world && (run.startedAt ?? Infinity) < endOf(part)),
+    )
+    .map(({ node, run }) => {
+      const ranks = run.ranks.filter(({ rank }) => rank !== null && !numbers.has(rank));
+      for (const { rank } of ranks) numbers.add(rank);
+      return { node, run: { ...run, ranks } };
+    });
 }
 
 /** Nobody knows whether the work of unknown owners on several nodes belongs together. */
@@ -37,10 +62,8 @@ export function jobKey({ kind, id, user }: JobOwner, node: string): string {
   return JSON.stringify(kind === "unknown" ? [kind, user, node] : [kind, id]);
 }
 
-function joined(
-  parts: readonly { readonly node: RunNode; readonly run: NodeRun }[],
-  now: number,
-): RunningJob {
+function joined(all: readonly Part[], now: number): RunningJob {
+  const [parts, over] = [all.filter(({ run }) => !run.isOver), all.filter(({ run }) => run.isOver)];
   const runs = parts.map(({ run }) => run);
   const [first] = runs as [NodeRun];
   const { kind, id, user } = first;
@@ -50,7 +73,7 @@ function joined(
   const run: JobRun = {
     world,
     startedAt: starts.length === 0 ? null : Math.min(...starts),
-    ranks: parts.flatMap(placed(now)).sort(byRank),
+    ranks: [...parts, ...awaited(over, parts)].flatMap(placed(now)).sort(byRank),
     // Processes of one user, or of a container, may have nothing to do with one another.
     isOneRun: world === null ? kind === "slurm" : world > 1,
     kind,
@@ -67,8 +90,8 @@ function joined(
 
 const placed =
   (now: number) =>
-  ({ node, run }: { readonly node: RunNode; readonly run: NodeRun }): PlacedRank[] => {
-    const isHeard = now - run.seenAt <= heardSeconds;
+  ({ node, run }: Part): PlacedRank[] => {
+    const isHeard = run.isOver === true || now - run.seenAt <= heardSeconds;
     const indexOf = (busId: string | null): number | null => {
       const gpu = node.gpus?.find((each) => each.busId === busId);
       return gpu?.index ?? gpu?.formerIndex ?? null;

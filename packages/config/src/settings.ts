@@ -283,6 +283,13 @@ const fixedSettings = [
     meaning:
       "folder in which training scripts with ringrift.py show their steps; the same variable tells it to them; never on a disk or network drive",
   }),
+  setting("JOB_LABELS", {
+    kind: "list",
+    default: null,
+    programs: ["node-agent"],
+    meaning:
+      "labels of pods that name their job; they count before those of Job, JobSet, Kubeflow, Ray and Volcano",
+  }),
   setting("LABELS", {
     flag: "label",
     kind: "labels",

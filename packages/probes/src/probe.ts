@@ -8,6 +8,7 @@ import type {
   ServerClock,
   SignalState,
 } from "@ringrift/protocol";
+import type { JobOfPod } from "./owners/joined-pods.ts";
 import type { HostParts } from "./parts/host-parts.ts";
 
 /** What one run of one probe brings: its report and, where it knows them, parts of the node's own report. */
@@ -97,6 +98,8 @@ export interface ProbeOptions {
   readonly clockOffsetSeconds?: number;
   /** This host's clock beside those of the servers, where there is a mesh to ask. */
   readonly serverClocks?: () => readonly ServerClock[];
+  /** Names the job of a pod. Without it, each pod is a job of its own. */
+  readonly jobOfPod?: JobOfPod | undefined;
   /** Wall clock, seconds since 1970. */
   readonly nowSeconds: () => number;
 }

@@ -75,14 +75,19 @@ function ownerText({ user, gpus, nodes, startedAt }: JobRow, now: number): strin
 }
 
 function ranksTable(rows: readonly RankGroup[], now: number): string {
-  const nodesText = ({ ranks }: RankGroup): string => {
-    const nodes = new Set(ranks.map(({ node }) => node));
-    return nodes.size === 1 ? (ranks[0]?.node ?? "") : `${nodes.size} nodes`;
-  };
+  const places = (place: "node" | "pod") => ({
+    heading: place.toUpperCase(),
+    cell: ({ ranks }: RankGroup): string => {
+      const names = new Set(ranks.map((rank) => rank[place]));
+      return names.size === 1 ? (ranks[0]?.[place] ?? "") : `${names.size} ${place}s`;
+    },
+  });
+  const hasPods = rows.some(({ ranks }) => ranks.some(({ pod }) => pod !== undefined));
   return columnTable(
     [
       { heading: "RANK", cell: ({ tone, name }) => signed(tone, name) },
-      { heading: "NODE", cell: nodesText },
+      ...(hasPods ? [places("pod")] : []),
+      places("node"),
       { heading: "GPU", cell: ({ ranks }) => (ranks.length === 1 ? String(ranks[0]?.gpu ?? "") : "") },
       { heading: "STEP", cell: ({ step }) => step },
       { heading: "GPU LOAD", cell: ({ gpuUse }) => gpuUse },

@@ -15,7 +15,6 @@ import {
   type ClusterScore,
   type GpuList,
   type HealthCheckResult,
-  isJobCalled,
   type JobDetail,
   type JobList,
   type JobRow,
@@ -35,6 +34,7 @@ import { decideAll } from "../leader/decide.ts";
 import type { KnownCluster } from "../memory/known-cluster.ts";
 import type { OverviewOptions } from "../options.ts";
 import { statusFamilies } from "./families.ts";
+import { findJob } from "./find-job.ts";
 import { composeFirstRun } from "./first-run/first-run.ts";
 import { composeHeadline, waitingHeadline } from "./headline.ts";
 import { composeJobDetail } from "./job-detail.ts";
@@ -214,7 +214,7 @@ export function createAnswers(options: OverviewOptions, known: KnownCluster): An
       const nodes = sortedNodes();
       const running = runningJobs(nodes, nowSeconds());
       const { jobs } = composeJobs(nodes, nowSeconds(), wallSeconds(), running);
-      const row = jobs.find((job) => isJobCalled(job, name));
+      const row = findJob(jobs, running, name);
       if (row === undefined) return null;
       const key = jobKey(row, row.nodes[0]?.node ?? "");
       return composeJobDetail({

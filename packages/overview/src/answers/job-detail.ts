@@ -201,6 +201,7 @@ function jobRank(
     node,
     rank: rank.rank,
     pid,
+    ...(rank.pod === undefined ? {} : { pod: rank.pod }),
     gpu: rank.gpuIndex,
     tone: isHolding ? motionTones[judged.motion] : isHeard ? "ok" : "unknown",
     doing: doingOf(rank, judged, isHolding),

@@ -1,7 +1,7 @@
 // core: pure
 import { heldUpText, type JobProgress } from "@ringrift/protocol";
-import { type JobRun, type PlacedRank, phaseOf } from "./placed-rank.ts";
-import { ownReason, type Sign, signsOf } from "./rank-signs.ts";
+import { type JobRun, type PlacedRank, phaseOf, stillSince } from "./placed-rank.ts";
+import { aheadSeconds, ownReason, type Sign, signsOf } from "./rank-signs.ts";
 import { type RunWork, workText } from "./run-work.ts";
 import { unseenRanks } from "./unseen-ranks.ts";
 
@@ -22,7 +22,7 @@ export interface StandingOut {
 export function whoHoldsUp(run: JobRun, still: readonly PlacedRank[], now: number): StandingOut {
   const standing = new Set(still);
   // Notebooks and programs that only import ringrift.py may run beside the ranks.
-  const ranks = run.ranks
+  const ranks = suspects(run, still)
     .filter((rank) => standing.has(rank) || rank.isInteractive !== true)
     .map((rank) =>
       standing.has(rank) || !rank.isStarting || rank.process === "ended"
@@ -53,6 +53,17 @@ export function whoHoldsUp(run: JobRun, still: readonly PlacedRank[], now: numbe
   return { heldUpBy: null, evidence: isData ? ["all ranks wait for their data", ...evidence] : evidence };
 }
 
+/** In a sweep, a pod that makes steps or has ended long ago has nothing to do with one that hangs. */
+function suspects({ ranks, isOneRun, kind }: JobRun, still: readonly PlacedRank[]): readonly PlacedRank[] {
+  if (isOneRun || kind !== "kubernetes") return ranks;
+  const pods = new Set(still.map(({ pod }) => pod));
+  const stoppedAt = Math.max(...still.map(stillSince));
+  const goOn = ranks.some((rank) => rank.process !== "ended" && phaseOf(rank) && !pods.has(rank.pod));
+  const mayBeAwaited = (rank: PlacedRank): boolean =>
+    !goOn && (rank.process !== "ended" || rank.processAt > stoppedAt - aheadSeconds);
+  return ranks.filter((rank) => pods.has(rank.pod) || mayBeAwaited(rank));
+}
+
 /** The rank that works while a job makes no step, and what the others show. */
 export function whoWorks(ranks: readonly PlacedRank[], work: RunWork): StandingOut {
   return { heldUpBy: heldBy(work.ranks, () => work.why), evidence: [workText(work), ...waitingGpus(ranks)] };
@@ -76,8 +87,16 @@ export function whoStandsOut(ranks: readonly PlacedRank[], now: number): Standin
 function heldBy(ranks: readonly PlacedRank[], why: Sign["why"]): HeldUpBy | null {
   const [first] = ranks;
   if (first === undefined) return null;
-  const { node, rank, pid, gpuIndex: gpu } = first;
-  return { node, rank, pid, gpu, why: why(first), more: ranks.length - 1 };
+  const { node, rank, pid, pod, gpuIndex: gpu } = first;
+  return {
+    node,
+    rank,
+    pid,
+    ...(pod === undefined ? {} : { pod }),
+    gpu,
+    why: why(first),
+    more: ranks.length - 1,
+  };
 }
 
 function textOf(held: HeldUpBy): string {

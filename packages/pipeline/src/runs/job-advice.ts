@@ -17,7 +17,6 @@ export function jobAdvice(
   if (typeof loss === "string" && motion !== "stuck")
     return [{ text: faultCatalog.loss_invalid.action, command: null }];
   if (motion !== "stuck" && motion !== "may_be_stuck") return [];
-  const read: JobAdvice = { text: "Read the output of the job. It does not go on.", command: null };
   if (heldUpBy?.node === "")
     return [{ text: "Read the output of its launcher on each node.", command: null }, restart];
   const held = ranks.find(({ node, pid }) => node === heldUpBy?.node && pid === heldUpBy.pid);
@@ -25,7 +24,7 @@ export function jobAdvice(
   if (work !== undefined) return [findLine(held, "runs")];
   const { node, pid, process, isHeard } = held;
   const look: JobAdvice = { text: `Look at ${node}.`, command: `ringrift node ${node}` };
-  if (process === "ended" || isLost(held)) return [read, restart];
+  if (process === "ended" || isLost(held)) return [readOutput(id, held), restart];
   if (!isHeard) return [look, restart];
   if (process === "stopped")
     return [{ text: `Continue the process on ${node}.`, command: `kill -CONT ${pid}` }];
@@ -33,6 +32,12 @@ export function jobAdvice(
   const phases = new Set(ranks.map(phaseOf));
   const even: JobAdvice = { text: "Check that all ranks get the same number of batches.", command: null };
   return [findLine(held, "waits"), phases.has("done") && phases.has("step") ? even : look, restart];
+}
+
+function readOutput(job: string, { pod }: PlacedRank): JobAdvice {
+  if (pod === undefined) return { text: "Read the output of the job. It does not go on.", command: null };
+  const command = `kubectl logs --namespace ${job.split("/")[0]} ${pod}`;
+  return { text: "Read the output of its pod. The job does not go on.", command };
 }
 
 /** Where no rank stands out. */

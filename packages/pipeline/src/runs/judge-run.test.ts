@@ -235,3 +235,29 @@ describe("a job whose agents look for work", () => {
     expect(told([{ stops }, still(100, "data", 300), { stops }])).toBe("stuck: rank 1 waits for its data");
   });
 });
+
+describe("pods of one job whose processes have no numbers", () => {
+  type Fields = Parameters<typeof rankAt>[1];
+  const heldUpBy = (...pods: readonly Fields[]) => {
+    const ranks = pods.map((fields, at) => rankAt(at, { ...fields, rank: null, pod: `pod-${at}` }));
+    return judgeRun(runOf(ranks, { kind: "kubernetes", world: null, isOneRun: false }), now).heldUpBy?.pod;
+  };
+  const hangs: Fields = { progress: stillFor(100) };
+  const crashed = (secondsAgo: number): Fields => ({
+    process: "ended",
+    processAt: now - secondsAgo,
+    end: "ValueError",
+    progress: stillFor(secondsAgo),
+  });
+
+  it("are not blamed for a hang while they make steps, or long after their end", () => {
+    expect(heldUpBy({ progress: { phase: "data" } }, hangs, {})).toBe("pod-1");
+    expect(heldUpBy(crashed(100), hangs, {})).toBe("pod-1");
+    expect(heldUpBy(crashed(1200), hangs)).toBe("pod-1");
+  });
+
+  it("wait for one another where all stop at once", () => {
+    expect(heldUpBy(crashed(100), hangs, hangs)).toBe("pod-0");
+    expect(heldUpBy(hangs, hangs, { progress: stillFor(100, { phase: "data" }) })).toBe("pod-2");
+  });
+});

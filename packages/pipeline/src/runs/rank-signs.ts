@@ -7,7 +7,7 @@ const diskWaitSeconds = 10;
 /** So long a GPU must rest while the others work. */
 const gpuRestSeconds = 30;
 /** So long ranks may go on before they need the others. */
-const aheadSeconds = 60;
+export const aheadSeconds = 60;
 
 /** A way in which some ranks differ from the others. */
 export interface Sign {

@@ -29,6 +29,8 @@ export interface HostNames {
 /** A running process, and whose work it is. */
 export interface OwnedProcess extends RankNumber {
   readonly owner: JobOwner;
+  /** Its own pod, where the owner is a job of pods. */
+  readonly pod?: JobOwner;
   /** Program and script. */
   readonly command: string;
   /** True for the kernel of a notebook. */

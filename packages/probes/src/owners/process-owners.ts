@@ -6,6 +6,7 @@ import { followLinks } from "../host-root.ts";
 import { readKernelFile, readKernelRecord } from "../kernel-file.ts";
 import { seesHostFromContainer } from "./cgroup-owner.ts";
 import { commandName, isNotebook } from "./command-name.ts";
+import { isInNamedPod, type JobOfPod, joinPods } from "./joined-pods.ts";
 import { createMemoryTextReader } from "./memory-text.ts";
 import { plainText } from "./plain-text.ts";
 import {
@@ -27,6 +28,8 @@ export interface ProcessOwnersOptions {
   readonly podLogsRoot: string;
   /** Below which the host's files lie; `/`, the host itself or a container without them, unless given. */
   readonly hostRoot?: string;
+  /** With it, the pods of one run have one owner. Without it, each pod is its own. */
+  readonly jobOfPod?: JobOfPod | undefined;
 }
 
 export interface ProcessOwners {
@@ -42,7 +45,7 @@ interface NewProcess extends ProcessState {
 
 /** Finds whose work processes are. Each is read once: nobody else can own it while it runs. */
 export function createProcessOwners(options: ProcessOwnersOptions): ProcessOwners {
-  const { procRoot } = options;
+  const { procRoot, jobOfPod } = options;
   const memory = createMemoryTextReader();
   let known: ReadonlyMap<number, OwnedProcess> = new Map();
 
@@ -101,9 +104,18 @@ export function createProcessOwners(options: ProcessOwnersOptions): ProcessOwner
       const found = fresh.length === 0 ? [] : await readOwners(fresh, signal);
       for (const { pid, process, isSettled } of found) if (isSettled) settled.set(pid, process);
       known = settled;
-      return new Map([...settled, ...found.map(({ pid, process }) => [pid, process] as const)]);
+      const all = new Map([...settled, ...found.map(({ pid, process }) => [pid, process] as const)]);
+      return jobOfPod === undefined ? all : joinPods(all, await jobsOfPods([...all.values()], jobOfPod));
     },
   };
+}
+
+async function jobsOfPods(
+  processes: readonly OwnedProcess[],
+  jobOfPod: JobOfPod,
+): Promise<ReadonlyMap<string, string | null>> {
+  const pods = processes.filter(isInNamedPod).map(({ owner }) => owner);
+  return new Map(await Promise.all(pods.map(async (pod) => [pod.id, await jobOfPod(pod)] as const)));
 }
 
 /** Empty where the file is not there, or hidden from this user. */

@@ -7,6 +7,8 @@ export interface RankNumber {
   readonly world: number | null;
   /** Where the ranks meet: `MASTER_ADDR:MASTER_PORT`. */
   readonly meeting?: string;
+  /** Its own launcher has started all ranks of the run. */
+  readonly isWhole?: boolean;
 }
 
 /** Reads a `/proc/PID/environ`, of which the end may be missing. */
@@ -19,9 +21,12 @@ export function parseRankEnvironment(text: string): RankNumber {
   // A batch script has the numbers of its job, also where it starts one process.
   const isTask = names[0] !== "SLURM_PROCID" || read("SLURM_STEP_NUM_TASKS") !== undefined;
   const [address, port] = [isTask ? read("MASTER_ADDR") : undefined, numberOf("MASTER_PORT")];
+  const world = numberOf(names[1]) || null;
+  const isWhole = world !== null && world === (numberOf("LOCAL_WORLD_SIZE") ?? 1);
   return {
     rank: numberOf(names[0]),
-    world: numberOf(names[1]) || null,
+    world,
+    ...(isWhole && { isWhole }),
     ...(address === undefined || port === null
       ? {}
       : { meeting: `${plainText(address).slice(0, 190)}:${port}` }),

@@ -12,6 +12,8 @@ export interface RankReading extends RankNumber {
   /** Ticks after boot; with the pid it names one process for ever. */
   readonly startTicks: number;
   readonly owner: JobOwner;
+  /** Its own pod, where the owner is a job of pods. */
+  readonly pod?: JobOwner;
   readonly command: string;
   readonly startedAt: number | null;
   /** The kernel's letter for what its main thread does. */
@@ -173,6 +175,7 @@ export function toNodeRank(known: KnownRank): NodeRank {
   return {
     pid,
     rank,
+    ...(known.pod && { pod: known.pod.name.slice(known.pod.name.indexOf("/") + 1) }),
     gpu: gpus[0] ?? null,
     process,
     processAt,

@@ -1,5 +1,5 @@
 // core: pure
-import { endedRank, isSameRun, type KnownRank, recalledRank } from "./known-rank.ts";
+import { endedRank, isSameRun, type KnownRank, recalledRank, rememberedRank } from "./known-rank.ts";
 import type { StatusFile } from "./status-files.ts";
 
 /** A launcher starts the ranks of a node within so many hundredths of a second. */
@@ -26,8 +26,14 @@ export function missedRanks(
       .filter((other) => !all.some((one) => one.rank === rank && isSameRun(one, other)))
       .sort((a, b) => apart(a) - apart(b));
     if (peer === undefined || all.some((one) => one.pid === pid && one.startTicks === startTicks)) continue;
-    const missed = recalledRank({ ...peer, pid, startTicks, rank, gpus: [] }, now);
-    found.push(endedRank({ ...missed, world }, status, now));
+    const missed = recalledRank({ ...rememberedRank(peer), pid, startTicks, rank, gpus: [] }, now);
+    found.push(
+      endedRank(
+        { ...missed, world, ...(peer.meeting === undefined ? {} : { meeting: peer.meeting }) },
+        status,
+        now,
+      ),
+    );
   }
   return found;
 }

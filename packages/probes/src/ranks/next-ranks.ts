@@ -17,7 +17,7 @@ import { nextStops, saidAt } from "./rank-stops.ts";
 import type { RankStatus } from "./status-file.ts";
 
 /** People look at a run that goes on without one of its ranks for about so long. */
-const keepEndedSeconds = 3600;
+export const keepEndedSeconds = 3600;
 
 /** The start of a process is known to the second. */
 const startRounding = 0.5;

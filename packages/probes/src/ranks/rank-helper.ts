@@ -42,6 +42,7 @@ export function sortOutImporters(readings: readonly RankReading[], before: reado
 
 function takesPlaceOf(one: RankReading, other: RankReading): boolean {
   if (other.status === null || other === one || !isSameRun(one, other)) return false;
+  if (one.pod?.id !== other.pod?.id) return false;
   if (other.status.progress === null) return one.rank === other.rank && isOlder(other, one);
   // A rank that is started again has the number of one that has ended.
   const isTaken = one.rank === other.rank && other.status.end === null;

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { NodeJob } from "@ringrift/protocol";
 import { hostTrees } from "../host-root.ts";
+import type { JobOfPod } from "../owners/joined-pods.ts";
 import type { OwnedProcess } from "../owners/process-owner.ts";
 import { createProcessOwners, readRecord } from "../owners/process-owners.ts";
 import { createUsageReader } from "./job-usage.ts";
@@ -33,10 +34,13 @@ const longStillSeconds = 45;
 const shortLookSeconds = 0.5;
 
 /** Reads the processes of all ranks, and looks closer at the runs that make no step. */
-export function createRankReader(hostRoot: string): (known: Known, signal: AbortSignal) => Promise<Read> {
+export function createRankReader(
+  hostRoot: string,
+  jobOfPod: JobOfPod | undefined,
+): (known: Known, signal: AbortSignal) => Promise<Read> {
   const { procRoot, smiProcRoot, etcRoot, podLogsRoot } = hostTrees(hostRoot);
   const places = { procRoot, etcRoot, podLogsRoot, hostRoot };
-  const owners = createProcessOwners(places);
+  const owners = createProcessOwners({ ...places, jobOfPod });
   const readUsage = createUsageReader(places);
   let launchers: readonly RankReading[] = [];
 
@@ -70,7 +74,8 @@ export function createRankReader(hostRoot: string): (known: Known, signal: Abort
     );
     const roots = [...launchers, ...ranks]
       .filter((one) => still.some((other) => isSameRun(one, other)))
-      .map((one) => ({ pid: one.pid, owner: one.owner, isRank: ranks.includes(one) }));
+      // The other pods of a job have ranks of their own.
+      .map((one) => ({ pid: one.pid, owner: one.pod ?? one.owner, isRank: ranks.includes(one) }));
     const usage = await readUsage(roots, now, signal);
     // As after a start of the agent in the midst of an evaluation.
     if (usage.size > 0 || !still.some((one) => silentSeconds(one, now) > longStillSeconds)) return usage;

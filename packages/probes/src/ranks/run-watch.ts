@@ -3,6 +3,7 @@ import { dirname, join } from "node:path";
 import {
   type CheckReport,
   type GpuStatus,
+  maxRunsPerNode,
   type NodeJob,
   type NodeRun,
   type OpenFault,
@@ -10,8 +11,10 @@ import {
   slurmPath,
 } from "@ringrift/protocol";
 import { followLinks, hostTrees } from "../host-root.ts";
+import type { JobOfPod } from "../owners/joined-pods.ts";
 import { readRecord } from "../owners/process-owners.ts";
 import { createProgramRunner } from "../program-run.ts";
+import { endedParts } from "./ended-parts.ts";
 import type { GpuSample } from "./gpu-load.ts";
 import { isSameProcess, type KnownRank, recalledRank, rememberedRank } from "./known-rank.ts";
 import { missedRanks } from "./missed-ranks.ts";
@@ -29,6 +32,8 @@ export interface RunWatchOptions {
   readonly hostRoot: string;
   /** Wall clock, seconds since 1970. */
   readonly nowSeconds: () => number;
+  /** Names the job of a pod. Without it, each pod is a job of its own. */
+  readonly jobOfPod?: JobOfPod;
   /** The ranks that ran when the agent last ended. */
   readonly before: readonly RememberedRank[];
 }
@@ -59,7 +64,7 @@ export function createRunWatch(options: RunWatchOptions): RunWatch {
   const folder = followLinks(hostRoot, join(hostRoot, options.folder));
   makeSharedFolder(folder);
   const readStatusFiles = createStatusFiles(folder, procRoot);
-  const readRanks = createRankReader(hostRoot);
+  const readRanks = createRankReader(hostRoot, options.jobOfPod);
   // Slurm often lies on a file server. `env` looks for it there, so one that hangs does not stop this process.
   const askSlurm = createProgramRunner({
     program: "/usr/bin/env",
@@ -69,6 +74,8 @@ export function createRunWatch(options: RunWatchOptions): RunWatch {
     nowSeconds,
   });
   let known: readonly KnownRank[] = options.before.map((rank) => recalledRank(rank, nowSeconds()));
+
+  let parts: readonly NodeRun[] = [];
 
   const ends = new RunEnds(async (id, signal) => {
     const run = await askSlurm(["scontrol", "show", "job", id, "-o"], signal);
@@ -102,7 +109,12 @@ export function createRunWatch(options: RunWatchOptions): RunWatch {
         const hasRestarted = group.every(({ startedAt }) => startedAt !== null && startedAt < bootedAt - 5);
         ends.add(group, hasRestarted ? nodeRestarted : null, now);
       }
-      return { runs: toNodeRuns(known, now), ended: await ends.take(known, now, signal) };
+      const runs = toNodeRuns(known, now);
+      parts = endedParts(parts, ended, runs, now);
+      return {
+        runs: [...runs, ...parts].slice(0, maxRunsPerNode),
+        ended: await ends.take(known, now, signal),
+      };
     },
     remembered: () =>
       [...known.filter(({ process }) => process !== "ended"), ...ends.held].map(rememberedRank),

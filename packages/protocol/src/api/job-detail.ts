@@ -13,6 +13,7 @@ const rank = z.object({
   node: text,
   rank: maybeNumber,
   pid: z.number(),
+  pod: text.optional().describe("Only in a job of pods. Without the namespace."),
   gpu: maybeNumber.describe("The number that nvidia-smi shows. Null for none."),
   tone: z.enum(stateTones).describe("`ok`, or how the rank differs from the others."),
   doing: text.describe("Such as `loading data`. Empty where the rank does not say it."),

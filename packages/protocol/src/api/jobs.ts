@@ -40,6 +40,7 @@ const rankPlace = z.object({
   node: z.string(),
   rank: maybeNumber.describe("Null where nothing says which rank it is."),
   pid: z.number(),
+  pod: z.string().optional().describe("Only in a job of pods. Without the namespace."),
   gpu: maybeNumber.describe("The number that nvidia-smi shows. Null for none."),
 });
 /** Where one rank of a job runs. */

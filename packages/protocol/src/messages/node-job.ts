@@ -20,7 +20,7 @@ export const jobOwnerSchema = z
     kind: z.enum(jobKinds),
     /** Empty where the owner is unknown. */
     id: text,
-    /** Slurm's job name, or `namespace/pod`; empty where there is none, or it could not be read. */
+    /** Slurm's job name, `namespace/job` or `namespace/pod`; empty where there is none, or it could not be read. */
     name: text,
     /** As its node names the user, or the user's number there; null where unknown. */
     user: text.nullable(),
@@ -28,7 +28,7 @@ export const jobOwnerSchema = z
   .meta({
     id: "JobOwner",
     description:
-      "Whose work it is. `id` is the job id of Slurm, the UID of the pod, the id of the container or the name of the user.",
+      "Whose work it is. `id` is the job id of Slurm, `namespace/job` for a job of pods, the UID of any other pod, the id of the container or the name of the user.",
   });
 /** Whose work it is. Kind and id together are its identity, the same on every node. */
 export interface JobOwner extends Shape<typeof jobOwnerSchema> {}

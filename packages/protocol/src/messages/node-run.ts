@@ -93,6 +93,8 @@ const nodeRank = z.object({
   progress: rankProgress.nullable(),
   // An older server ignores the rest, so it takes none of it for a hang. An older agent sends none of it.
   startedAt: time.optional(),
+  /** Its pod without the namespace, where the job is one of pods. */
+  pod: text.optional(),
   /** It has imported ringrift.py, and has not begun a loop yet. */
   isStarting: z.boolean().optional(),
   /** Outside its loop, it waits for its loader to begin the next one. */
@@ -118,6 +120,8 @@ export const nodeRunSchema = jobOwnerSchema.extend({
   world: z.int().min(1).nullable(),
   /** Where its ranks meet: `MASTER_ADDR:MASTER_PORT`. */
   meeting: text.optional(),
+  /** It has ended on this node. Ranks on other nodes may still wait for it. */
+  isOver: z.boolean().optional(),
   ranks: z.array(nodeRank).max(maxRanksPerRun),
 });
 /** One owner's training on one node, rank by rank. */

@@ -5,13 +5,13 @@ import { durationText } from "./duration.ts";
 import { motionTones } from "./progress-text.ts";
 import { type StateTone, stateText } from "./state-text.ts";
 
-/** What people call it: "job 88121", "pod ml/trainer-0", "container 0f3c9a1b2d4e", "work of alice". */
+/** What people call it: "job 88121", "job ml/mixtral", "pod ml/trainer-0", "container 0f3c9a1b2d4e", "work of alice". */
 export function jobText({ kind, id, name }: Pick<JobOwner, "kind" | "id" | "name">): string {
   switch (kind) {
     case "slurm":
       return `job ${id}`;
     case "kubernetes":
-      return `pod ${name === "" ? id : name}`;
+      return id.includes("/") ? `job ${id}` : `pod ${name === "" ? id : name}`;
     case "container":
       return `container ${/^[0-9a-f]{64}$/.test(id) ? id.slice(0, 12) : id}`;
     case "user":
@@ -27,10 +27,11 @@ export function jobOfSubject(subject: string): Pick<JobOwner, "kind" | "id" | "n
   return id === undefined ? null : { kind: kind as JobKind, id, name: "" };
 }
 
-/** Whether people may call the job so: by its id, its name, or as the screens do. */
+/** Whether people may call the job so: by its id, its name, as the screens do, or without its namespace. */
 export function isJobCalled(job: Pick<JobOwner, "kind" | "id" | "name">, name: string): boolean {
   const text = jobText(job);
-  return [job.id, job.name, text, text.slice(text.indexOf(" ") + 1), `${job.kind}:${job.id}`].includes(name);
+  const names = [job.id, job.name, text, text.slice(text.indexOf(" ") + 1), `${job.kind}:${job.id}`];
+  return names.includes(name) || (job.kind === "kubernetes" && text.endsWith(`/${name}`));
 }
 
 /** What is wrong on a node of a job; where the job has ended there, the fault that began then. Empty for nothing. */

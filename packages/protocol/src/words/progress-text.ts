@@ -24,10 +24,17 @@ export function rankText({ rank, pid }: Pick<RankPlace, "rank" | "pid">): string
   return rank === null ? `process ${pid}` : `rank ${rank}`;
 }
 
+/** With its pod, as in "rank 1 in pod mixtral-1". */
+function rankInPodText(rank: Pick<RankPlace, "rank" | "pid" | "pod">): string {
+  return rankText(rank) + (rank.pod === undefined ? "" : ` in pod ${rank.pod}`);
+}
+
 /** "rank 37 on gpu-05 waits for its data". One that never came is on no node. */
 export function heldUpText(
-  held: Pick<RankPlace, "rank" | "pid" | "node"> & { readonly why: string },
+  held: Pick<RankPlace, "rank" | "pid" | "pod" | "node"> & { readonly why: string },
 ): string {
+  // Names of pods are long, and a narrow screen cuts the end.
+  if (held.pod !== undefined) return `${rankInPodText(held)} ${held.why} (on ${held.node})`;
   return `${rankText(held)}${held.node === "" ? "" : ` on ${held.node}`} ${held.why}`;
 }
 
@@ -47,7 +54,7 @@ export function motionText(progress: JobProgress, timestamp: number): string {
   switch (motion) {
     case "stuck":
     case "may_be_stuck": {
-      const who = heldUpBy === null ? "no rank stands out" : `${rankText(heldUpBy)} ${heldUpBy.why}`;
+      const who = heldUpBy === null ? "no rank stands out" : `${rankInPodText(heldUpBy)} ${heldUpBy.why}`;
       return `${motion === "stuck" ? "stuck" : "may be stuck"}${lasting}: ${who}`;
     }
     case "checkpoint":
@@ -67,7 +74,7 @@ export function motionText(progress: JobProgress, timestamp: number): string {
 
 /** "step 400, 1.5 steps a second, loss 1.93": how far a job is on one node; empty where its ranks do not say it. */
 export function runText(runs: readonly NodeRun[], { kind, id }: Pick<JobOwner, "kind" | "id">): string {
-  const ranks = runs.find((run) => run.kind === kind && run.id === id)?.ranks ?? [];
+  const ranks = runs.find((run) => run.kind === kind && run.id === id && !run.isOver)?.ranks ?? [];
   const progress = ranks.flatMap((rank) => rank.progress ?? []);
   if (progress.length === 0) return "";
   const slowest = Math.max(...progress.map(({ stepSeconds }) => stepSeconds ?? 0));

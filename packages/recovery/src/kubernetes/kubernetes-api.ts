@@ -33,7 +33,7 @@ interface KubernetesQuestion {
   readonly body?: object;
 }
 
-/** Null where there is no such node, or where it was changed since it was read. @throws SchedulerError */
+/** Null where there is no such node or pod, or where it was changed since it was read. @throws SchedulerError */
 export type AskKubernetes = <T>(
   schema: z.ZodType<T>,
   path: string,
@@ -76,7 +76,7 @@ export async function askKubernetes<T>(
       const { message, details } = statusSchema
         .catch({ message: "", details: { kind: "" } })
         .parse(parsed(text));
-      if ((status === 404 || status === 409) && details.kind === "nodes") return null;
+      if ((status === 404 || status === 409) && ["nodes", "pods"].includes(details.kind)) return null;
       const seconds = Number(headers["retry-after"]);
       const why = `answered ${status} ${message.slice(0, 300)}`.trim();
       throw failed(server, why, stepOf(status), seconds > 0 ? { retryAfterSeconds: seconds } : {});

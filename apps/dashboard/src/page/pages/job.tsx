@@ -194,7 +194,12 @@ const columns: readonly Column<RankGroup>[] = [
     show: ({ ranks }) => {
       const nodes = new Set(ranks.map(({ node }) => node));
       const [node = ""] = nodes;
-      return nodes.size === 1 ? <a href={nodeLink(node)}>{node}</a> : counted(nodes.size, "node");
+      return (
+        <>
+          {nodes.size === 1 ? <a href={nodeLink(node)}>{node}</a> : counted(nodes.size, "node")}
+          <div class="dim">{ranks.length === 1 && ranks[0]?.pod}</div>
+        </>
+      );
     },
   },
   {

@@ -1,0 +1,43 @@
+// core: pure
+import type { JobOwner } from "@ringrift/protocol";
+import type { OwnedProcess } from "./process-owner.ts";
+
+/** The name that the labels of a pod give its job; null for none, and where they are unknown. */
+export type JobOfPod = (pod: JobOwner) => Promise<string | null>;
+
+/** Each pod has such an address of its own. */
+const ownAddress = /^(?:localhost|127\.[\d.]+|::1?|0\.0\.0\.0):\d+$/;
+
+/**
+ * Gives the processes of pods to the job that their pod is a part of. Its id is `namespace/name`, the same on every node.
+ *
+ * @param labelled The names of jobs, by the UIDs of their pods.
+ */
+export function joinPods(
+  processes: ReadonlyMap<number, OwnedProcess>,
+  labelled: ReadonlyMap<string, string | null>,
+): ReadonlyMap<number, OwnedProcess> {
+  const byPod = Map.groupBy([...processes.values()].filter(isInNamedPod), ({ owner }) => owner.id);
+  const names = new Map([...byPod].map(([uid, own]) => [uid, nameOfJob(own, labelled.get(uid) ?? null)]));
+  return new Map(
+    [...processes].map(([pid, one]) => {
+      const name = isInNamedPod(one) ? (names.get(one.owner.id) ?? null) : null;
+      if (name === null) return [pid, one];
+      const id = `${one.owner.name.split("/")[0]}/${name}`.slice(0, 150);
+      return [pid, { ...one, owner: { ...one.owner, id, name: id }, pod: one.owner }];
+    }),
+  );
+}
+
+export function isInNamedPod({ owner }: OwnedProcess): boolean {
+  return owner.kind === "kubernetes" && owner.name !== "";
+}
+
+/** Null for a pod that is a job by itself. */
+function nameOfJob(processes: readonly OwnedProcess[], labelled: string | null): string | null {
+  // As in a sweep, where each pod of a Job is a whole run with its own rank 0.
+  if (processes.some(({ isWhole }) => isWhole)) return null;
+  // People copy the name into their shell.
+  const isShared = (meeting: string): boolean => /^[\w.:-]+$/.test(meeting) && !ownAddress.test(meeting);
+  return labelled ?? processes.flatMap(({ meeting }) => meeting ?? []).find(isShared) ?? null;
+}
