@@ -99,7 +99,7 @@ export function createDriveHealthProbe(options: DriveHealthOptions): Probe {
         const told = [...next].flatMap(([name, { health, errors }]) =>
           health === null ? [] : { name, health, errors },
         );
-        if (told.length === 0) return none("no drive tells its health here");
+        if (told.length === 0) return none(whyNoneTells(names, next));
         const faults = told.flatMap(({ name, health, errors }): Fault[] => {
           const count = errors.reduce((sum, one) => sum + one.count, 0);
           return [driveFault(name, health, count) ?? []].flat();
@@ -110,6 +110,13 @@ export function createDriveHealthProbe(options: DriveHealthOptions): Probe {
     },
     nowSeconds,
   );
+}
+
+/** A drive is known once a program has asked it, and the first run asks all that it can. */
+function whyNoneTells(names: readonly string[], known: ReadonlyMap<string, KnownDrive>): string {
+  if (names.length === 0 || known.size > 0) return "no drive tells its health here";
+  const missing = names.some((name) => name.startsWith("nvme")) ? "smartctl and nvme are" : "smartctl is";
+  return `${missing} not installed; install smartmontools to check the drives`;
 }
 
 function nextKnown(before: KnownDrive | undefined, health: DriveHealth | null, now: number): KnownDrive {

@@ -135,4 +135,13 @@ describe("the check of drives", () => {
     for (const probe of [create(), create(false), create(true, "/nowhere/smartctl")])
       expect((await run(probe)).state).toBe("not_applicable");
   });
+
+  it.each([
+    ["nvme0n1", "smartctl and nvme are not installed; install smartmontools to check the drives"],
+    ["sda", "smartctl is not installed; install smartmontools to check the drives"],
+    ["vda", "no drive tells its health here"],
+  ])("names the program that is missing for %s", async (drive, reason) => {
+    const { create, run } = host([drive]);
+    expect((await run(create(true, "/nowhere/smartctl"))).reason).toBe(reason);
+  });
 });
