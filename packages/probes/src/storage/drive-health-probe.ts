@@ -41,8 +41,10 @@ export function createDriveHealthProbe(options: DriveHealthOptions): Probe {
   /** What the drive says; undefined where no program is there to ask it. */
   async function ask(name: string, signal: AbortSignal): Promise<DriveHealth | null | undefined> {
     const device = join(hostRoot, "dev", name);
+    // smartctl finds the type of a drive only by a path that begins with /dev/.
+    const type = hostRoot === "/" ? [] : ["-d", name.startsWith("nvme") ? "nvme" : "sat,auto"];
     // A disk that sleeps is not woken. Whatever the exit code says stands in the JSON as well.
-    const run = await askAny(["--json=c", "-n", "standby", "-i", "-H", "-A", device], signal);
+    const run = await askAny(["--json=c", "-n", "standby", "-i", "-H", "-A", ...type, device], signal);
     if (run.kind === "exited") return parseDriveHealth(run.stdout);
     if (run.kind !== "missing") return null;
     if (!name.startsWith("nvme")) return undefined;

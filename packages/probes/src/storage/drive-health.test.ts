@@ -82,7 +82,7 @@ describe("a drive", () => {
 });
 
 describe("the check of drives", () => {
-  function host(drives: readonly string[]) {
+  function host(drives: readonly string[], hostRoot = "/") {
     const root = mkdtempSync(join(tmpdir(), "drives-"));
     onTestFinished(() => rmSync(root, { recursive: true }));
     for (const name of drives) mkdirSync(join(root, "class/block", name), { recursive: true });
@@ -92,7 +92,7 @@ describe("the check of drives", () => {
     const state = { now: 1000 };
     const create = (isRoot = true, program = smartctl) =>
       createDriveHealthProbe({
-        hostRoot: "/",
+        hostRoot,
         sysRoot: root,
         nowSeconds: () => state.now,
         isRoot,
@@ -116,6 +116,16 @@ describe("the check of drives", () => {
     state.now += 1;
     await run();
     expect(asked()).toHaveLength(3);
+  });
+
+  it("gives smartctl the type of each drive in a container, since it cannot tell it from the path", async () => {
+    const { say, run, asked } = host(["sda", "nvme0n1"], "/host");
+    say(nvme());
+    await run();
+    expect(asked().map((line) => line.split(" -A ")[1])).toEqual([
+      "-d nvme /host/dev/nvme0",
+      "-d sat,auto /host/dev/sda",
+    ]);
   });
 
   it("tells for a day that data was lost, but not what was lost before it looked", async () => {
