@@ -285,6 +285,17 @@ describe("loadConfig", () => {
     expect(config.warnings).toEqual([expect.stringContaining("mode 640")]);
   });
 
+  it.each([
+    ["440", 0],
+    ["444", 1],
+    ["460", 1],
+    ["442", 1],
+  ])("takes a secret file that is read-only for owner and group: mode %s has %i warnings", (mode, count) => {
+    const files = { "/k": { text: "", mode: Number.parseInt(mode, 8) } };
+    const config = loadConfig("cli", { env: { RINGRIFT_MESH_KEY_FILE: "/k" }, machine: machine(files) });
+    expect(config.warnings).toHaveLength(count);
+  });
+
   it("refuses values that contradict each other", () => {
     const contradictions: Record<string, string>[] = [
       { RINGRIFT_ERROR_RATE_WARNING: "0.6" },

@@ -68,7 +68,9 @@ function judgeFile(
     const mode = machine.fileMode(path);
     const octal = mode.toString(8).padStart(3, "0");
     const warning = `${key} (from ${source}): others may read or change ${path} (mode ${octal}); run chmod 600 on it.`;
-    return { problems: [], warnings: secret && (mode & 0o077) !== 0 ? [warning] : [] };
+    // Kubernetes makes a Secret 440 in a pod with fsGroup, and nobody can change that.
+    const isOpen = (mode & 0o077) !== 0 && mode !== 0o440;
+    return { problems: [], warnings: secret && isOpen ? [warning] : [] };
   } catch (error) {
     // The system's message repeats the path, which may be a secret given by mistake.
     const why = secret ? "cannot be read" : `cannot be read (${errorText(error)})`;
