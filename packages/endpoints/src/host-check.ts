@@ -10,6 +10,8 @@ const mostNames = 1000;
 export function checkHost(listenHost: string, urls: readonly string[]): MiddlewareHandler {
   const given = ["localhost", plainName(listenHost), ...urls.map(nameInUrl)];
   const names = new Set(given);
+  // Each with the address that was called: a name may count on one address and not on another.
+  const found = new Set<string>();
   return async (context, next) => {
     // Only HTTP/1.0 allows a call without Host, and no browser sends one. The URL then has the address listened on.
     const host = context.req.header("host") ?? new URL(context.req.url).host;
@@ -17,8 +19,9 @@ export function checkHost(listenHost: string, urls: readonly string[]): Middlewa
     // Looked up only now, and again for each unknown name: the network may name this host after this program started.
     const name = plainName(/^([\w.-]{1,253})(?::\d+)?$/.exec(host)?.[1] ?? "");
     const calledAt = (context.env as Partial<HttpBindings> | undefined)?.incoming?.socket.localAddress;
-    if (name !== "" && (await leadsHere(name, calledAt))) {
-      if (names.size < mostNames) names.add(name);
+    const call = `${name} ${calledAt}`;
+    if (found.has(call) || (name !== "" && (await leadsHere(name, calledAt)))) {
+      if (found.size < mostNames) found.add(call);
       return next();
     }
     const shown = host.slice(0, 100).replace(/[^ -~]/g, "?");

@@ -21,6 +21,22 @@ function searchDomains(resolvConf: string): readonly string[] {
   return lines.flatMap(([, list = ""]) => list.trim().split(/\s+/)).map(plainName);
 }
 
+/**
+ * The full name that this one stands for, if it were a Service in the namespace of this pod: `NAME`, `NAME.NAMESPACE` and
+ * `NAME.NAMESPACE.svc` are `NAME.NAMESPACE.svc.DOMAIN`. Null for other names, and outside Kubernetes.
+ */
+export function fullServiceName(name: string, resolvConf: string): string | null {
+  const domains = searchDomains(resolvConf);
+  for (const domain of domains) {
+    const [, namespace, ofCluster = ""] = /^([^.]+)\.(svc\..+)$/.exec(domain) ?? [];
+    if (!domains.includes(ofCluster) || namespace === undefined) continue;
+    if (!name.includes(".")) return `${name}.${domain}`;
+    const ending = [domain, `${namespace}.svc`, namespace].find((each) => name.endsWith(`.${each}`));
+    return ending === undefined ? null : name.slice(0, -ending.length) + domain;
+  }
+  return null;
+}
+
 /** The names that `/etc/hosts` gives to addresses of this host. */
 export function listedNames(hosts: string, isOwn: (address: string) => boolean): readonly string[] {
   return hosts.split("\n").flatMap((line) => {

@@ -3,7 +3,7 @@ import { readFile } from "node:fs/promises";
 import { hostname, networkInterfaces } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isLoopbackAddress } from "@ringrift/protocol";
-import { isOfSite, listedNames, ownNames, plainName } from "./host-names.ts";
+import { fullServiceName, isOfSite, listedNames, ownNames, plainName } from "./host-names.ts";
 
 const lookupMs = 2000;
 const mostLookups = 8;
@@ -19,8 +19,8 @@ export interface NameSources {
 }
 
 /**
- * Whether a name is one of this host: by the system, by `/etc/hosts`, as the name of the address that was called, or as an
- * alias at this site.
+ * Whether a name is one of this host: by the system, by `/etc/hosts`, as the name of the address that was called, as an
+ * alias at this site, or as a Service in the namespace of this pod.
  */
 export async function leadsHere(
   name: string,
@@ -36,6 +36,10 @@ export async function leadsHere(
   const own = new Set(ownNames(sources.hostName(), resolvConf));
   const listed = listedNames(hosts, isOwn);
   if (own.has(name) || listed.includes(name)) return true;
+  // A stranger may own the public name NAME.NAMESPACE. A browser comes by port-forward, on loopback; a Service never does.
+  const service = isLoopbackAddress(calledAt) ? null : fullServiceName(name, resolvConf);
+  // With the dot at its end no search domain is tried, so only the cluster answers.
+  if (service !== null && (await sources.addressesOf(`${service}.`)).length > 0) return true;
   const [short = ""] = plainName(sources.hostName()).split(".");
   const reverse = calledAt === undefined ? [] : await sources.namesOf(calledAt.replace(/^::ffff:/, ""));
   for (const each of [...reverse.map(plainName), ...listed.filter((one) => one.startsWith(`${short}.`))])
