@@ -28,6 +28,10 @@ export function loadClientTls({ caFile, certFile, keyFile }: ClientTlsFiles): Cl
   const own = { cert: readCertificate(certFile), key: read(keyFile) };
   try {
     tlsModule().createSecureContext(own);
+    // That accepts an empty key, and a key of another algorithm.
+    const crypto = cryptoModule();
+    if (!new crypto.X509Certificate(own.cert).checkPrivateKey(crypto.createPrivateKey(own.key)))
+      throw new Error("it is another key");
   } catch (cause) {
     throw bad(`The key ${keyFile} does not fit the certificate ${certFile}: ${errorText(cause)}.`, cause);
   }

@@ -136,6 +136,7 @@ describe("files of a client are refused, by name, when", () => {
     [{ caFile: "/nowhere/ca.pem" }, /ca\.pem cannot be read/],
     [{ certFile: file("expired"), keyFile: file("expired-key") }, /expired\.pem has expired/],
     [{ certFile: file("agent-1"), keyFile: file("server-1-key") }, /server-1-key\.pem does not fit/],
+    [{ certFile: file("agent-1"), keyFile: "/dev/null" }, /null does not fit/],
     [{ certFile: file("agent-1") }, /agent-1\.pem is given without its key/],
     [{ keyFile: file("agent-1-key") }, /agent-1-key\.pem is given without its certificate/],
   ])("%j", (files, message) => {

@@ -1,4 +1,4 @@
-import { randomBytes } from "node:crypto";
+import { generateKeyPairSync, randomBytes } from "node:crypto";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, type Server } from "node:https";
 import type { AddressInfo } from "node:net";
@@ -212,6 +212,17 @@ describe("certificate files are refused, by name, when", () => {
 
   it("not when a program starts with an expired one: it runs, and its check of the credentials shows it", () => {
     expect(loadMeshTls(files("expired"), "taken").notAfterMs).toBeLessThan(Date.now());
+  });
+
+  it("the key is empty, or of another algorithm", () => {
+    const directory = mkdtempSync(join(tmpdir(), "ringrift-tls-"));
+    onTestFinished(() => rmSync(directory, { recursive: true }));
+    const keyFile = join(directory, "key.pem");
+    const other = generateKeyPairSync("ed25519").privateKey.export({ type: "pkcs8", format: "pem" });
+    for (const key of ["", other]) {
+      writeFileSync(keyFile, key);
+      expect(() => loadMeshTls({ ...files("agent-1"), keyFile })).toThrow(/key\.pem does not fit/);
+    }
   });
 
   it("the key is another's, or a file holds no certificate", () => {

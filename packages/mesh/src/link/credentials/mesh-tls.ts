@@ -1,4 +1,4 @@
-import { X509Certificate } from "node:crypto";
+import { createPrivateKey, X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { isIP } from "node:net";
 import { createSecureContext, TLSSocket } from "node:tls";
@@ -48,6 +48,8 @@ export function loadMeshTls(
   }
   try {
     createSecureContext({ cert, key, ca });
+    // That accepts an empty key, and a key of another algorithm.
+    if (!leaf.checkPrivateKey(createPrivateKey(key))) throw new Error("it is another key");
   } catch (cause) {
     throw bad(`The key ${keyFile} does not fit the certificate ${certFile}: ${errorText(cause)}.`, cause);
   }
