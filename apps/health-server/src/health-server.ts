@@ -1,6 +1,6 @@
 import type { HealthServerConfig } from "@ringrift/config";
 import { createOverview, type Overview } from "@ringrift/overview";
-import { type ProgramContext, RegularWork, type Running } from "@ringrift/program";
+import { type ProgramContext, RegularWork, type Running, WatchedFiles } from "@ringrift/program";
 import type { NodeHealth } from "@ringrift/protocol";
 import type { RecoveryLimits } from "@ringrift/recovery";
 import { AcceptOrders } from "./accept-orders.ts";
@@ -36,6 +36,8 @@ export async function startHealthServer(
   const { nodeId, clusterId, elector, thresholds } = config;
   const work = new RegularWork();
   // Open.
+  const credentialFiles = new WatchedFiles(credentialPaths(config));
+  const rulesFile = new WatchedFiles([config.rulesFile]);
   const memory = openServerMemory(config, context);
   const { cluster, events, store, outage, damaged } = memory;
   // Connect.
@@ -112,12 +114,22 @@ export async function startHealthServer(
   work.every(livingHostsMs, () => void livingHosts.probe(agentsDown(connection, overview)));
   const ticker = setInterval(tick, tickMs);
   tick();
+  function reloadCredentials(): void {
+    const renewed = connection.reload();
+    report.renew();
+    look();
+    if (renewed.tls !== null) serving.listening.renewTls(renewed.tls);
+  }
+  credentialFiles.start(reloadCredentials, log);
+  rulesFile.start(() => rules.load(), log);
   const url = `${tls === null ? "http" : "https"}://${config.host}:${serving.listening.port}/`;
   log.info({ url, nodeId }, "health-server is up");
 
   return {
     stop: async () => {
       clearInterval(ticker);
+      credentialFiles.stop();
+      rulesFile.stop();
       cluster.save(overview.toSave());
       await cluster.flushed();
       await mesh.stop();
@@ -126,13 +138,18 @@ export async function startHealthServer(
       log.info("health-server stopped");
     },
     reload: async () => {
-      const renewed = connection.reload();
-      report.renew();
-      look();
-      if (renewed.tls !== null) serving.listening.renewTls(renewed.tls);
+      credentialFiles.markRead();
+      reloadCredentials();
+      rulesFile.markRead();
       rules.load();
     },
   };
+}
+
+function credentialPaths(config: HealthServerConfig): readonly (string | null)[] {
+  const { meshKeyFile, meshTls, elector, etcdAccess } = config;
+  const ofEtcd = elector === "etcd" ? [etcdAccess.passwordFile, ...Object.values(etcdAccess.tls)] : [];
+  return [meshKeyFile, ...Object.values(meshTls ?? {}), ...ofEtcd];
 }
 
 /** Composing only these nodes costs little in a large cluster. */

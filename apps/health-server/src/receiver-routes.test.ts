@@ -99,7 +99,7 @@ it("A receiver of the rules file can only be changed and removed there", async (
   const [status, { detail }] = await call("DELETE", "/v1/receivers/file");
   expect(status).toBe(409);
   expect(detail).toBe(
-    "The rules file of the servers names the receiver file. Remove it there, and send each server SIGHUP.",
+    "The rules file of the servers names the receiver file. Remove it there, on each server. They read the file again within a minute.",
   );
 });
 

@@ -110,6 +110,6 @@ export function addReceiverRoutes(app: EndpointsApp, parts: ReceiverParts): void
 function refuseInFile(name: string, verb: string): never {
   throw new RingRiftError(`The rules file of the servers names the receiver ${name}.`, {
     code: "RECEIVER_IN_FILE",
-    nextStep: `${verb} it there, and send each server SIGHUP.`,
+    nextStep: `${verb} it there, on each server. They read the file again within a minute.`,
   });
 }

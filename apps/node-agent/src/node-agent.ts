@@ -3,7 +3,7 @@ import type { NodeAgentConfig } from "@ringrift/config";
 import { loadDaemonsFile } from "@ringrift/daemon-supervisor";
 import { loadCredentials } from "@ringrift/mesh";
 import { loadStages } from "@ringrift/pipeline";
-import type { ProgramContext, Running, StopCause } from "@ringrift/program";
+import { type ProgramContext, type Running, type StopCause, WatchedFiles } from "@ringrift/program";
 import { errorText } from "@ringrift/protocol";
 import { createAcceptOrder } from "./accept-order.ts";
 import { openAgentMemory } from "./agent-memory.ts";
@@ -35,6 +35,8 @@ const noServerMs = 10_000;
 export async function startNodeAgent(config: NodeAgentConfig, context: ProgramContext): Promise<Running> {
   const { log } = context;
   // Open.
+  // The other files wait for SIGHUP: one that is saved half edited would stop daemons or checks.
+  const credentialFiles = new WatchedFiles([config.meshKeyFile, ...Object.values(config.meshTls ?? {})]);
   const memory = openAgentMemory(config, context);
   const host = new Host(config, context, memory);
   // Connect.
@@ -85,6 +87,8 @@ export async function startNodeAgent(config: NodeAgentConfig, context: ProgramCo
   work.every(askChecksMs, checks.poll);
   work.every(threadMs, host.askThread);
   work.every(runsMs, host.runs.look);
+  const reloadCredentials = (): void => mesh.reload(loadCredentials(trustFiles));
+  credentialFiles.start(reloadCredentials, log);
   log.info(
     { url: `http://${config.host}:${serving.address.port}/`, nodeId: config.nodeId },
     "node-agent is up",
@@ -105,6 +109,7 @@ export async function startNodeAgent(config: NodeAgentConfig, context: ProgramCo
   return {
     stop: async (cause) => {
       clearTimeout(noServerTimer);
+      credentialFiles.stop();
       checks.stop();
       host.stopStages();
       endpoint.stop();
@@ -122,7 +127,8 @@ export async function startNodeAgent(config: NodeAgentConfig, context: ProgramCo
     },
     reload: () =>
       reloadEach([
-        () => mesh.reload(loadCredentials(trustFiles)),
+        () => credentialFiles.markRead(),
+        reloadCredentials,
         () => checks.reload(),
         async () => {
           if (config.daemonsFile !== null) await host.daemons.reload(loadDaemonsFile(config.daemonsFile));

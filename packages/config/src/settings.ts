@@ -102,20 +102,22 @@ const fixedSettings = [
     default: null,
     secret: true,
     programs: ["health-server"],
-    meaning: "file with only the password of the etcd user; read again on SIGHUP",
+    meaning:
+      "file with only the password of the etcd user; read again within a minute of a change, and on SIGHUP",
   }),
   setting("ETCD_CA_FILE", {
     kind: "file",
     default: null,
     programs: ["health-server"],
     meaning:
-      "CA certificate that signs etcd's certificates (PEM file); without it the CAs of the system count; read again on SIGHUP",
+      "CA certificate that signs etcd's certificates (PEM file); without it the CAs of the system count; read again within a minute of a change, and on SIGHUP",
   }),
   setting("ETCD_CERT_FILE", {
     kind: "file",
     default: null,
     programs: ["health-server"],
-    meaning: "client certificate for an etcd that asks for one (PEM file); read again on SIGHUP",
+    meaning:
+      "client certificate for an etcd that asks for one (PEM file); read again within a minute of a change, and on SIGHUP",
   }),
   setting("ETCD_KEY_FILE", {
     kind: "file",
@@ -130,14 +132,14 @@ const fixedSettings = [
     secret: true,
     programs: everywhere,
     meaning:
-      "file with the keys of the mesh, one kid:base64key[:notAfter] a line; the first one signs, all are accepted; read again on SIGHUP",
+      "file with the keys of the mesh, one kid:base64key[:notAfter] a line; the first one signs, all are accepted; read again within a minute of a change, and on SIGHUP",
   }),
   setting("MESH_TLS_CERT_FILE", {
     kind: "file",
     default: null,
     programs: everywhere,
     meaning:
-      "certificate of this node (PEM file) with the name URI:ringrift://CLUSTER/ROLE/NODE; turns on mutual TLS for the mesh and HTTPS for a server; the cli uses it as client certificate; read again on SIGHUP",
+      "certificate of this node (PEM file) with the name URI:ringrift://CLUSTER/ROLE/NODE; turns on mutual TLS for the mesh and HTTPS for a server; the cli uses it as client certificate; read again within a minute of a change, and on SIGHUP",
   }),
   setting("MESH_TLS_KEY_FILE", {
     kind: "file",
@@ -310,7 +312,8 @@ const fixedSettings = [
     kind: "file",
     default: null,
     programs: ["health-server"],
-    meaning: "YAML file with your own alert rules; the same on every server; read again on SIGHUP",
+    meaning:
+      "YAML file with your own alert rules; the same on every server; read again within a minute of a change, and on SIGHUP",
   }),
   setting("LOG_LEVEL", {
     kind: "choice",

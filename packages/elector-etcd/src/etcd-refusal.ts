@@ -15,7 +15,8 @@ const meanings: readonly {
     text: /authentication failed/i,
     code: "ETCD_CREDENTIALS",
     problem: (user) => `does not take the user ${user} with this password`,
-    nextStep: "Check RINGRIFT_ETCD_USERNAME and the file of RINGRIFT_ETCD_PASSWORD_FILE, then send SIGHUP.",
+    nextStep:
+      "Check RINGRIFT_ETCD_USERNAME and the file of RINGRIFT_ETCD_PASSWORD_FILE. A changed file is read within a minute.",
   },
   {
     text: /user name is empty/i,

@@ -14,3 +14,4 @@ export {
 } from "./run-program.ts";
 export type { StopCause } from "./shutdown.ts";
 export { createStateFile, type StateFile } from "./state-file.ts";
+export { WatchedFiles } from "./watched-files.ts";

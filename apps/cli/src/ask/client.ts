@@ -162,7 +162,7 @@ const nextSteps: Partial<Readonly<Record<ConnectionFault, string>>> = {
   untrusted:
     "Name the authority that signs the servers' certificates: --mesh-tls-ca-file FILE or RINGRIFT_MESH_TLS_CA_FILE.",
   expired:
-    "Renew the certificate of that server and send it SIGHUP; `ringrift leader` shows when one expires.",
+    "Renew the certificate of that server. It reads the new one within a minute. `ringrift leader` shows when one expires.",
   not_yet_valid: "Check the clocks of this host and of that server.",
   wrong_name:
     "Use an address that the certificate names, or add this one to it as DNS or IP among its alternative names.",

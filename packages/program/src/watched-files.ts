@@ -1,0 +1,87 @@
+import { readFileSync, statSync } from "node:fs";
+import { readFile, stat } from "node:fs/promises";
+import { isDeepStrictEqual } from "node:util";
+import type { Logger } from "pino";
+
+const lookEveryMs = 30_000;
+
+/** One for each file; null where it cannot be read, or is no regular file. */
+type Contents = readonly (string | null)[];
+
+/**
+ * Files that belong together, and that a program reads again when they change. It compares their content: Kubernetes replaces
+ * a link above a file, and tells no watcher of the file itself.
+ *
+ * Make it before the program first reads the files, so that no change is missed.
+ */
+export class WatchedFiles {
+  readonly #paths: readonly string[];
+  #seen: Contents = [];
+  #taken: Contents = [];
+  #isLooking = false;
+  #timer: NodeJS.Timeout | undefined;
+
+  /** @param paths A null is a file that is not configured. */
+  constructor(paths: readonly (string | null)[]) {
+    this.#paths = paths.filter((path) => path !== null);
+    this.markRead();
+  }
+
+  /** For a program that reads the files now: their present content is then no change. */
+  markRead(): void {
+    this.#taken = this.#paths.map(contentNow);
+    this.#seen = this.#taken;
+  }
+
+  /** Calls `reload` once for each change, and logs what it throws. */
+  start(reload: () => void, log: Pick<Logger, "info" | "error">): void {
+    if (this.#paths.length === 0) return;
+    this.#timer = setInterval(() => this.#look(reload, log), lookEveryMs).unref();
+  }
+
+  stop(): void {
+    clearInterval(this.#timer);
+    this.#timer = undefined;
+  }
+
+  async #look(reload: () => void, log: Pick<Logger, "info" | "error">): Promise<void> {
+    // One read at a time: a disk that hangs then holds only one of Node's four threads.
+    if (this.#isLooking) return;
+    this.#isLooking = true;
+    const contents: (string | null)[] = [];
+    for (const path of this.#paths) contents.push(await content(path));
+    this.#isLooking = false;
+    // What differs from the last look may still be written.
+    const isSettled = isDeepStrictEqual(contents, this.#seen);
+    this.#seen = contents;
+    const files = this.#paths.filter((_, index) => contents[index] !== this.#taken[index]);
+    if (!isSettled || files.length === 0 || this.#timer === undefined) return;
+    this.#taken = contents;
+    try {
+      // A write to a full disk leaves an empty file, which would be a valid file without rules.
+      const empty = files.find((path) => contents[this.#paths.indexOf(path)] === "");
+      if (empty !== undefined) throw new Error(`The file ${empty} is empty.`);
+      reload();
+      log.info({ files }, "reloaded the changed files");
+    } catch (error) {
+      log.error({ files, err: error }, "reload failed, the old settings stay");
+    }
+  }
+}
+
+/** To read a pipe would take its content away, or wait for ever. */
+async function content(path: string): Promise<string | null> {
+  try {
+    return (await stat(path)).isFile() ? await readFile(path, "utf8") : null;
+  } catch {
+    return null;
+  }
+}
+
+function contentNow(path: string): string | null {
+  try {
+    return statSync(path).isFile() ? readFileSync(path, "utf8") : null;
+  } catch {
+    return null;
+  }
+}
