@@ -11,12 +11,13 @@ import {
   type ReadinessCheck,
 } from "@ringrift/endpoints";
 import type { LastHour } from "@ringrift/history";
+import type { MeshStatus } from "@ringrift/mesh";
 import { MetricsPage, ProcessMetrics, ReadingsExporter } from "@ringrift/metrics";
 import type { AlertMessages } from "@ringrift/notify";
 import { addLiveRoute, addReadingRoutes, type Overview } from "@ringrift/overview";
 import type { ProgramContext, RegularWork } from "@ringrift/program";
 import type { NextStep } from "@ringrift/protocol";
-import { HealthCheckResult } from "@ringrift/protocol";
+import { faultCatalog, HealthCheckResult } from "@ringrift/protocol";
 import type { AcceptOrders } from "./accept-orders.ts";
 import { addApiRoutes } from "./api/api-routes.ts";
 import type { ServerConnection } from "./connect-server.ts";
@@ -80,7 +81,7 @@ export async function serveServer(
   const token = readToken(config);
   const app = createEndpoints({
     health: () => new HealthCheckResult({ status: "healthy", timestamp: wallSeconds() }),
-    gates: () => gates(overview, mesh.status().elector?.detail ?? ""),
+    gates: () => gates(overview, mesh.status().elector),
     parts: { mesh, history: events, messages },
     metrics: (accept, withReadings) => page.read(accept, withReadings),
     status: () => overview.status(),
@@ -148,11 +149,13 @@ function readToken({ apiTokenFile }: HealthServerConfig): string | null {
   return apiTokenFile === null ? null : readFileSync(apiTokenFile, "utf8").trim();
 }
 
-function gates(overview: Overview, electorDetail: string): ReadinessCheck[] {
+function gates(overview: Overview, elector: MeshStatus["elector"]): ReadinessCheck[] {
   const { quorum, leaderId, epoch } = overview.cluster();
-  const leader = leaderId === null ? "no leader" : `${leaderId} leads in epoch ${epoch}`;
+  const why =
+    elector?.cannotSave === true ? `. ${elector.detail} ${faultCatalog.server_cannot_save.action}` : "";
+  const leader = leaderId === null ? `no leader${why}` : `${leaderId} leads in epoch ${epoch}`;
   return [
-    { name: "quorum", ok: quorum.held, reason: electorDetail },
+    { name: "quorum", ok: quorum.held, reason: elector?.detail ?? "" },
     { name: "leader", ok: leaderId !== null, reason: leader },
   ];
 }

@@ -98,11 +98,7 @@ export class ServerReport {
       faults.push(createFault(kind, "node", summary, { evidence }));
     };
     if (vote?.cannotSave === true)
-      add(
-        "server_cannot_save",
-        "The server cannot save its vote, so it does not vote",
-        files ?? vote.detail ?? "",
-      );
+      add("server_cannot_save", "The server cannot save its vote, so it does not vote", vote.detail ?? "");
     else if (files !== null) add("server_cannot_save", "The server cannot save its data", files);
     else if (history !== null) add("server_cannot_save", "The server cannot save its history", history);
     if (address !== null) add("address_missing", "The server cannot listen on its address", address);

@@ -64,7 +64,6 @@ export interface EtcdElector extends Elector {
 
 /** How often a server that cannot save its epoch tries again. */
 const diskRetryMs = 2_000;
-const cannotSaveText = "This server cannot save its epoch to disk. It does not lead until it can.";
 
 class KeyedElector implements EtcdElector {
   readonly kind = "etcd";
@@ -78,6 +77,7 @@ class KeyedElector implements EtcdElector {
   #timer: NodeJS.Timeout | null = null;
   /** When the disk last refused the epoch; null while it holds it. */
   #refusedAt: number | null = null;
+  #refusalText = "";
   #damagedFiles: readonly string[] = [];
   /** The view at the last call of `onChange`. */
   #published = "";
@@ -126,8 +126,8 @@ class KeyedElector implements EtcdElector {
         this.#open();
         this.#refusedAt = null;
         this.#options.log("info", "the disk holds this server's epoch again");
-      } catch {
-        this.#refusedAt = this.#now();
+      } catch (error) {
+        this.#noteRefusal(error);
       }
     }
     this.#step({ type: "tick" });
@@ -252,9 +252,15 @@ class KeyedElector implements EtcdElector {
     }
   }
 
-  #refuse(error: unknown): void {
+  #noteRefusal(error: unknown): void {
     this.#refusedAt = this.#now();
-    this.#options.log("error", cannotSaveText, {
+    // After the comma, Node names the system call and the path again.
+    this.#refusalText = `This server cannot save its epoch to disk in ${this.#options.dataDir} (${errorText(error).split(",")[0]}).`;
+  }
+
+  #refuse(error: unknown): void {
+    this.#noteRefusal(error);
+    this.#options.log("error", this.#refusalText, {
       dataDir: this.#options.dataDir,
       error: errorText(error),
       nextStep: "Make room on the disk of the data directory, or make it writable.",
@@ -325,7 +331,7 @@ class KeyedElector implements EtcdElector {
 
   #detail(at: number): string {
     const state = this.#state;
-    if (this.#refusedAt !== null) return cannotSaveText;
+    if (this.#refusedAt !== null) return this.#refusalText;
     const overtakenBy = this.#generation?.overtakenBy ?? null;
     if (overtakenBy !== null) return `other servers have moved on to the elector ${overtakenBy}`;
     if (state === null) return "not started";

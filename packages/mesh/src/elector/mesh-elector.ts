@@ -122,7 +122,7 @@ export class MeshElector implements Elector {
       this.#options.log("info", "the disk holds this server's vote again");
       this.#onChange();
     } catch (error) {
-      this.#refusal = { why: reasonOf(error), at: this.#options.now() };
+      this.#refusal = { why: reasonOf(error, this.#options.dataDir), at: this.#options.now() };
     }
   }
 
@@ -335,7 +335,7 @@ export class MeshElector implements Elector {
   /** The disk refuses the vote: this server promises nothing more until it takes it. */
   #refuse(error: unknown): void {
     const { dataDir, log, now } = this.#options;
-    this.#refusal = { why: reasonOf(error), at: now() };
+    this.#refusal = { why: reasonOf(error, dataDir), at: now() };
     log("error", this.#refusal.why, {
       dataDir,
       error: errorText(error),
@@ -356,9 +356,10 @@ export class MeshElector implements Elector {
 }
 
 /** The list of servers may be wrong too, and that shows only once its file can be read. */
-function reasonOf(error: unknown): string {
+function reasonOf(error: unknown, dataDir: string): string {
   if (error instanceof RingRiftError) return error.message;
-  return "This server cannot save its vote to disk. It does not vote until it can.";
+  // After the comma, Node names the system call and the path again.
+  return `This server cannot save its vote to disk in ${dataDir} (${errorText(error).split(",")[0]}).`;
 }
 
 interface PendingWrite extends AgreedStamp {

@@ -13,6 +13,7 @@ import {
   type AlertRow,
   type ClusterHealthSummary,
   type ClusterScore,
+  faultCatalog,
   type GpuList,
   type HealthCheckResult,
   type JobDetail,
@@ -41,7 +42,7 @@ import { composeJobDetail } from "./job-detail.ts";
 import { createLiveAnswers, type LiveAnswers, receiversOf } from "./live/live-answers.ts";
 import { composeLiveSummary } from "./live/live-summary.ts";
 import { statusMember } from "./mesh-view.ts";
-import { ownFaults } from "./own-faults.ts";
+import { ownFaults, unsavedVotes } from "./own-faults.ts";
 import { composePastJobs, maxPastJobs, pastJobSeconds } from "./past-jobs.ts";
 import {
   composeStatus,
@@ -111,7 +112,13 @@ export function createAnswers(options: OverviewOptions, known: KnownCluster): An
 
   function cluster(): StatusCluster {
     const mesh = known.meshInUse();
-    return statusCluster(identity, mesh, credentials(mesh));
+    const ofDisks = unsaved(mesh).map((text) => `${text}. ${faultCatalog.server_cannot_save.action}`);
+    return statusCluster(identity, { ...mesh, warnings: [...ofDisks, ...mesh.warnings] }, credentials(mesh));
+  }
+
+  function unsaved({ members }: MeshStatus): string[] {
+    const servers = members.filter(({ role }) => role === "server").sort(byRoleAndId);
+    return unsavedVotes(servers.flatMap(({ id }) => orchestrator.getNodeHealth(id) ?? []));
   }
 
   /** Why this server has not found the others yet, which says nothing of them; null where it should have. */
@@ -131,7 +138,15 @@ export function createAnswers(options: OverviewOptions, known: KnownCluster): An
     const alone = fresh === null ? whyAlone(mesh) : null;
     const decisionAgeSeconds = decision.last === null ? null : nowSeconds() - decision.last.at;
     const own =
-      alone !== null ? [] : ownFaults({ identity, mesh, decisionAgeSeconds, agreedFault: operators.fault });
+      alone !== null
+        ? []
+        : ownFaults({
+            identity,
+            mesh,
+            decisionAgeSeconds,
+            agreedFault: operators.fault,
+            unsaved: unsaved(mesh),
+          });
     const alerts = alertRows();
     const view = isCut
       ? { ...fresh, score: unknownScore }

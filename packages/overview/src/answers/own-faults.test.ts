@@ -1,6 +1,8 @@
+import type { MeshStatus } from "@ringrift/mesh";
+import { createFault } from "@ringrift/protocol";
 import { describe, expect, it } from "vitest";
 import { meshStatus } from "../mesh-status.test.kit.ts";
-import { type OwnFacts, ownFaults } from "./own-faults.ts";
+import { type OwnFacts, ownFaults, unsavedVotes } from "./own-faults.ts";
 
 const identity = { id: "coord-1", version: "1", startedAtSeconds: 0, clusterId: "c", elector: "mesh" };
 const server: OwnFacts = {
@@ -47,5 +49,35 @@ describe("what is wrong with a program's own connection", () => {
     expect(ownFaults({ ...server, agreedFault: "It is no JSON." })).toMatchObject([
       { kind: "decisions_unreadable", evidence: "It is no JSON." },
     ]);
+  });
+});
+
+describe("servers that cannot write to their data folder", () => {
+  const vote = "This server cannot save its vote to disk in /data (ENOSPC: no space left on device).";
+  const why = "s1 cannot save its vote to disk in /data (ENOSPC: no space left on device)";
+  const failing = (id: string, evidence: string) => ({
+    id,
+    faults: [{ ...createFault("server_cannot_save", "node", "", { evidence }), ageSeconds: 0 }],
+  });
+
+  it("are a reason for no leader only where they cannot save their vote", () => {
+    expect(unsavedVotes([failing("s1", vote), failing("s2", "The history file cannot be used.")])).toEqual([
+      why,
+    ]);
+  });
+
+  it("do not say that the others have no leader where they have one", () => {
+    const links = [{ says: { leaderId: "s2" } }] as unknown as MeshStatus["links"];
+    const mesh = meshStatus({ leaderId: null, statusAgeSeconds: 0, links });
+    const [fault] = ownFaults({ ...server, mesh, decisionAgeSeconds: null, unsaved: [why] });
+    expect(fault?.summary).toBe(`this server follows no leader: ${why}`);
+  });
+
+  it.each([true, false])("hide no server that is down (it is reached: %s)", (reachable) => {
+    const quorum = { configured: true, held: true, have: 2, need: 2, voters: [{ id: "s3", reachable }] };
+    const mesh = meshStatus({ leaderId: null, statusAgeSeconds: 0, quorum });
+    const [fault] = ownFaults({ ...server, mesh, decisionAgeSeconds: null, unsaved: [why] });
+    expect(fault?.summary).toBe(`the servers have no leader: ${why}`);
+    expect(fault?.action.includes("start the servers that are down")).toBe(!reachable);
   });
 });

@@ -1,21 +1,42 @@
 // core: pure
 import type { MeshStatus } from "@ringrift/mesh";
-import { createFault, type FaultKind, type OpenFault, refusedServerAdvice } from "@ringrift/protocol";
+import {
+  createFault,
+  type Fault,
+  type FaultKind,
+  faultCatalog,
+  type NodeHealth,
+  type OpenFault,
+  refusedServerAdvice,
+} from "@ringrift/protocol";
 import { leaderStaleSeconds } from "../memory/last-decision.ts";
 import type { Identity } from "../options.ts";
 
 export interface OwnFacts {
   readonly identity: Identity;
   readonly mesh: Pick<MeshStatus, "leaderId" | "statusAgeSeconds" | "refusingServers"> &
-    Partial<Pick<MeshStatus, "refusedPeers">>;
+    Partial<Pick<MeshStatus, "refusedPeers" | "quorum" | "links">>;
   /** Age of the last decision; null before the first. */
   readonly decisionAgeSeconds: number | null;
   /** Why the operators' decisions cannot be read here; null where they can. */
   readonly agreedFault: string | null;
+  /** The result of {@link unsavedVotes}. */
+  readonly unsaved?: readonly string[];
+}
+
+/** For each server that cannot vote because of its disk: "s1 cannot save its vote to disk in FOLDER (ERROR)". */
+export function unsavedVotes(servers: readonly Pick<NodeHealth, "id" | "faults">[]): string[] {
+  return servers.flatMap(({ id, faults }) => {
+    const evidence = faults.find(({ kind }) => kind === "server_cannot_save")?.evidence ?? "";
+    // The elector's sentence. A server that only cannot save other files still votes.
+    const [, why] = /^This server (cannot save .*)\.$/.exec(evidence) ?? [];
+    return why === undefined ? [] : `${id} ${why}`;
+  });
 }
 
 /** What is wrong with a program's own connection to the cluster. Pure. */
-export function ownFaults({ identity, mesh, decisionAgeSeconds, agreedFault }: OwnFacts): OpenFault[] {
+export function ownFaults(facts: OwnFacts): OpenFault[] {
+  const { identity, mesh, decisionAgeSeconds, agreedFault, unsaved = [] } = facts;
   const { leaderId, statusAgeSeconds } = mesh;
   const refusing = (mesh.refusingServers ?? []).map(({ name }) => name);
   const faults: OpenFault[] = [];
@@ -38,8 +59,9 @@ export function ownFaults({ identity, mesh, decisionAgeSeconds, agreedFault }: O
       ...createFault("no_leader", "cluster", summary, { action: refusedServerAdvice(refusing) }),
       ageSeconds: 0,
     });
-  } else if (isSilent && leaderId === null)
-    add("no_leader", "the servers have no leader", decisionAgeSeconds);
+  } else if (isSilent && leaderId === null && unsaved.length > 0)
+    faults.push({ ...noLeaderForDisks(unsaved, mesh), ageSeconds: Math.round(decisionAgeSeconds ?? 0) });
+  else if (isSilent && leaderId === null) add("no_leader", "the servers have no leader", decisionAgeSeconds);
   else if (isSilent)
     add(
       "leader_silent",
@@ -49,6 +71,22 @@ export function ownFaults({ identity, mesh, decisionAgeSeconds, agreedFault }: O
   if (agreedFault !== null)
     add("decisions_unreadable", "the operators' decisions cannot be read here", 0, agreedFault);
   return faults;
+}
+
+function noLeaderForDisks(
+  [first, ...others]: readonly string[],
+  { quorum, links = [] }: OwnFacts["mesh"],
+): Fault {
+  const isOneDown = quorum?.voters.some(({ reachable }) => !reachable) === true;
+  const action = `${faultCatalog.server_cannot_save.action}${isOneDown ? " Also start the servers that are down." : ""}`;
+  const more = others.length === 0 ? {} : { evidence: `${others.join(". ")}.` };
+  // A server that cannot vote follows no leader, though the others may have one.
+  const isLed = links.some(({ says }) => says?.leaderId != null);
+  // Not cut: its end is what people need.
+  return {
+    ...createFault("no_leader", "cluster", "", { action, ...more }),
+    summary: `${isLed ? "this server follows" : "the servers have"} no leader: ${first}`.slice(0, 500),
+  };
 }
 
 /** A refused agent tries again within half a minute. */

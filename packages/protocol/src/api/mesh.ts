@@ -117,7 +117,11 @@ export const statusMeshSchema = z
     refused: z.record(z.string(), z.number()).describe("Refused connections since the start, by reason."),
     /** The newest first. */
     refusedPeers: z.array(refusal),
-    warnings: z.array(z.string()).describe("Settings that differ between nodes and should not."),
+    warnings: z
+      .array(z.string())
+      .describe(
+        "Servers that cannot save their vote, and settings that differ between nodes and should not.",
+      ),
     proof,
     credentials: healthCheckResultSchema
       .nullable()

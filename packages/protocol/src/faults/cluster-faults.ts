@@ -95,7 +95,8 @@ export const clusterFaults: Readonly<Record<ClusterFaultKind, CatalogedFault>> =
   no_leader: {
     severity: "critical",
     meaning: "The servers have no leader, so nothing new is decided.",
-    howToTell: "`ringrift leader` shows no leader, and which servers are reached.",
+    howToTell:
+      "`ringrift leader` shows no leader, which servers are reached, and which cannot write to their data folder.",
     action:
       "Run `ringrift leader` and start the servers that are down: more than half of them must run and reach one another.",
     alertAfterSeconds: 30,

@@ -53,7 +53,8 @@ export const programFaults: Readonly<Record<ProgramFaultKind, CatalogedFault>> =
     meaning:
       "The server cannot write to its data folder. It answers, but does not vote while its vote cannot be saved. It votes again by itself.",
     howToTell: "`ringrift node SERVER` shows the error. `df -h` on its host shows whether the disk is full.",
-    action: "Free space in its data folder, or make the folder writable.",
+    action:
+      "Let the server's user write to the data folder, or free space there, or name another folder in RINGRIFT_DATA_DIR.",
   },
   server_file_damaged: {
     severity: "warning",
