@@ -93,6 +93,7 @@ export function createHostChecks(options: HostChecksOptions): HostChecks {
       nvidiaSmi: config.nvidiaSmi,
       expectedGpus: config.expectedGpus,
       kernelLog: config.kernelLog,
+      isInPod: Boolean(process.env.KUBERNETES_SERVICE_HOST),
       kernelLogMemory: join(dataDir, "kernel-log.json"),
       processPatterns: config.processPatterns,
       timeoutSeconds: config.healthCheckTimeoutSeconds,

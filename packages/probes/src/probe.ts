@@ -76,6 +76,8 @@ export interface ProbeOptions {
   readonly kernelLog?: string | null;
   /** Where to remember what was read of the kernel log; without it, each start reads it again. */
   readonly kernelLogMemory?: string | null;
+  /** This process runs in a pod of Kubernetes, where some advice differs. */
+  readonly isInPod?: boolean;
   /** The parts of the host as they were; without them, each start learns them anew. */
   readonly parts?: HostParts;
   /** Below which the host's files lie: `/` unless given, in a container the folder at which the host's `/` is mounted. */

@@ -120,6 +120,7 @@ export function createProbes(options: ProbeOptions): Probe[] {
     ...createKernelLogProbes({
       log: kernelLog,
       memoryFile: kernelLogMemory,
+      isInPod: options.isInPod ?? false,
       expectedGpus,
       roster,
       procRoot,

@@ -29,6 +29,7 @@ export function createHostProbes(config: NodeAgentConfig): HostProbes {
     nvidiaSmi: config.nvidiaSmi,
     expectedGpus: config.expectedGpus,
     kernelLog: config.kernelLog,
+    isInPod: Boolean(process.env.KUBERNETES_SERVICE_HOST),
     timeoutSeconds: config.healthCheckTimeoutSeconds,
     clockOffsetSeconds: config.thresholds.CLOCK_OFFSET_SECONDS,
     serverClocks: () => clocks,

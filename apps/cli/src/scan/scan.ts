@@ -16,6 +16,7 @@ export async function scanHost(config: CliConfig): Promise<Scan> {
       nvidiaSmi,
       expectedGpus,
       kernelLog,
+      isInPod: Boolean(process.env.KUBERNETES_SERVICE_HOST),
       processPatterns,
       timeoutSeconds: config.healthCheckTimeoutSeconds,
       nowSeconds,

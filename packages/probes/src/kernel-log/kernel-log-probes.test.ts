@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { createGpuRoster } from "../nvidia/gpu-roster.ts";
+import { createProbes } from "../registry.ts";
 import { runProbe } from "../run-probe.ts";
 import { bootId, emptyHost, nowSeconds, write, xid } from "./kernel-log.test.kit.ts";
 import { createKernelLogProbes } from "./kernel-log-probes.ts";
@@ -129,6 +130,18 @@ describe("the checks of the kernel log", () => {
       const ofGpus = await runProbe(xids, nowSeconds);
       expect(ofGpus).toMatchObject({ report: { state: "unknown" }, faults: [] });
     }
+  });
+
+  it.each([true, false])("ask for a privileged container only in a pod (%s)", async (isInPod) => {
+    const { folder } = emptyHost();
+    const options = { hostRoot: folder, nvidiaSmi: "nvidia-smi", expectedGpus: 8, isInPod, nowSeconds };
+    const probes = createProbes(options);
+    onTestFinished(() => {
+      for (const probe of probes) probe.close?.();
+    });
+    const xids = probes.find(({ name }) => name === "xid");
+    const [fault] = xids === undefined ? [] : (await runProbe(xids, nowSeconds)).faults;
+    expect(fault?.action).toMatch(isInPod ? /privileged: true/ : /RINGRIFT_KMSG/);
   });
 
   it("are healthy after an error that needs nothing, and degraded after a contained memory error", async () => {

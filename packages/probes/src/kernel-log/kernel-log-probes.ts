@@ -81,7 +81,7 @@ export function createKernelLogProbes(options: KernelLogProbesOptions): Probe[] 
         state: "unknown",
         when: "the log is there, or was asked for, and cannot be read, or its file has an unknown form",
         advice:
-          "Give the agent CAP_SYSLOG, or add its user to the group systemd-journal and set RINGRIFT_KMSG to journald.",
+          "Give the agent CAP_SYSLOG, or add its user to the group systemd-journal and set RINGRIFT_KMSG to journald. In Kubernetes, its container must be privileged.",
       },
       {
         state: "not_applicable",

@@ -24,6 +24,7 @@ export interface KernelLogOptions {
   readonly nowSeconds: () => number;
   /** The program that follows the journal; `journalctl` unless given. */
   readonly journalctl?: string;
+  readonly isInPod?: boolean;
 }
 
 /** Follows the kernel log for the checks that judge it. */
@@ -58,6 +59,7 @@ export function createKernelLog(options: KernelLogOptions): KernelLog {
     const memory = loaded === "damaged" ? null : loaded;
     const sourceOptions: SourceOptions = {
       bootId,
+      isInPod: options.isInPod ?? false,
       // Without a boot id it is not known whether the place is in this log.
       cursor: bootId === unknownBoot ? null : (memory?.cursor ?? null),
       clock: () => ({ wall: nowSeconds(), monotonic: monotonicSeconds() }),

@@ -8,6 +8,8 @@ import type { KernelLogSource, SourceOptions, SourceProblem, SourceRead } from "
 const recordBytes = 16_384;
 /** Some milliseconds of work; a kernel that writes more loses lines in the end, and they are counted. */
 const maxRecords = 2000;
+/** Kubernetes gives the host's devices only to such a container, whatever capabilities it has. */
+const inPod = { action: "Run the agent's container as root, with privileged: true in its securityContext." };
 
 /**
  * Reads `/dev/kmsg`. It is asked without waiting, since a waiting read would hold one of the four threads that all file
@@ -64,7 +66,8 @@ export function createKmsgSource(path: string, options: SourceOptions): KernelLo
         return readAll(file);
       } catch (error) {
         close();
-        return { lines: [], lost: 0, cursor: cursorNow(), problem: problemOf(path, error) };
+        const problem = { ...problemOf(path, error), ...(options.isInPod === true ? inPod : {}) };
+        return { lines: [], lost: 0, cursor: cursorNow(), problem };
       }
     },
     close,

@@ -30,4 +30,5 @@ export interface SourceOptions {
   /** Up to where an earlier start of the agent has read. */
   readonly cursor: KernelLogCursor | null;
   readonly clock: () => { readonly wall: number; readonly monotonic: number };
+  readonly isInPod?: boolean;
 }
