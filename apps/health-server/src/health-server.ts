@@ -59,7 +59,7 @@ export async function startHealthServer(
     saved: cluster.load(),
     receivers: people.receivers,
     hasAlertmanager: people.hasAlertmanager,
-    ownHost: () => ownHost(config),
+    ownHost: () => ownHost(config, process.env),
     moreFaults: people.faults,
   });
   const accepts = new AcceptOrders({ mesh, overview });

@@ -21,3 +21,18 @@ it.each([
     command,
   );
 });
+
+it.each([
+  ["/srv/ringrift.yaml", open, "10.96.0.1", true],
+  ["/srv/ringrift.yaml", open, "", false],
+  ["/srv/ringrift.yaml", open, undefined, false],
+  ["/srv/ringrift.yaml", "servers: ws://127.0.0.1:8790/mesh", "10.96.0.1", false],
+  ["/home/a/.config/ringrift/ringrift.yaml", open, "10.96.0.1", false],
+])(
+  "expects agents from Kubernetes only in a pod that nobody uses as a host: %s, %j, %j",
+  (config, text, api, is) => {
+    const machine = { ...thisMachine(), readFile: () => text, fileMode: () => 0o600 };
+    const settings = loadConfig("health-server", { flags: { config }, env: {}, machine });
+    expect(ownHost(settings, { KUBERNETES_SERVICE_HOST: api }).isInPod ?? false).toBe(is);
+  },
+);

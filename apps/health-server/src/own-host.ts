@@ -6,10 +6,13 @@ import { isLoopbackAddress } from "@ringrift/protocol";
 type OwnHost = ReturnType<NonNullable<OverviewOptions["ownHost"]>>;
 
 /** What people need to know of this server's host to add another node. */
-export function ownHost(config: HealthServerConfig): OwnHost {
+export function ownHost(config: HealthServerConfig, env: NodeJS.ProcessEnv = {}): OwnHost {
   const up = upCommand(config);
-  if (!isLoopbackAddress(config.host))
-    return { address: null, joinOptions: joinOptions(config), inviteCommand: up };
+  if (!isLoopbackAddress(config.host)) {
+    // People also rent a pod as their host. There the server is on loopback, or `ringrift up` runs it.
+    const isInPod = up === undefined && (env.KUBERNETES_SERVICE_HOST ?? "") !== "";
+    return { address: null, joinOptions: joinOptions(config), inviteCommand: up, isInPod };
+  }
   const address = ownAddress();
   return { address, joinOptions: null, inviteCommand: up && `${up} --address ${address ?? "ADDRESS"}` };
 }

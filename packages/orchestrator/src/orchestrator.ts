@@ -26,6 +26,7 @@ import {
 } from "@ringrift/protocol";
 import type { Retirement } from "./decisions/retirements.ts";
 import { countsOn, isAgentRefused, isAgentStopped, nodeHealth } from "./node-health.ts";
+import { withPodAdvice } from "./pod-advice.ts";
 import { eventReason } from "./reason.ts";
 import { RetiredNodes } from "./retired-nodes.ts";
 import type { AlertRules } from "./rules/alert-rule.ts";
@@ -35,6 +36,8 @@ export interface OrchestratorOptions {
   readonly emit: (occurrence: EventOccurrence) => void;
   readonly thresholds?: ThresholdValues;
   readonly maxNodes?: number;
+  /** The agents run in pods of Kubernetes, so advice names `kubectl`. */
+  readonly isInPod?: boolean;
 }
 
 const maxProviders = 1000;
@@ -49,6 +52,7 @@ export class HealthCheckOrchestrator {
   readonly rules: RuleFaults = new RuleFaults(() => this.#changed());
   readonly #thresholds: ThresholdValues;
   readonly #sink: OrchestratorOptions["emit"];
+  readonly #isInPod: boolean;
   readonly #monitor: ClusterMonitor;
   readonly #retired = new RetiredNodes();
   readonly #providersDown = new Map<string, string>();
@@ -63,6 +67,7 @@ export class HealthCheckOrchestrator {
   constructor(options: OrchestratorOptions) {
     this.#thresholds = options.thresholds ?? HealthThresholds;
     this.#sink = options.emit;
+    this.#isInPod = options.isInPod ?? false;
     this.#monitor = createClusterMonitor({
       reportStaleSeconds: this.#thresholds.REPORT_STALE_SECONDS,
       ...(options.maxNodes === undefined ? {} : { maxNodes: options.maxNodes }),
@@ -336,7 +341,7 @@ export class HealthCheckOrchestrator {
       why: retired?.reason ?? this.#providersDown.get(record.provider ?? "") ?? "",
       retired,
       hasFreshReport: isLinked ? this.#isFresh(record) : isAgentStopped(record) && countsOn(record),
-      changed: (fault) => this.rules.changed(fault),
+      changed: (fault) => this.rules.changed(this.#isInPod ? withPodAdvice(fault, record.id) : fault),
     });
   }
 

@@ -71,7 +71,8 @@ export class KnownCluster {
     this.nowSeconds = nowSeconds;
     this.wallSeconds = wallSeconds;
     this.isServer = identity.role === "server";
-    this.orchestrator = new HealthCheckOrchestrator({ thresholds, emit });
+    const isInPod = options.ownHost?.().isInPod ?? false;
+    this.orchestrator = new HealthCheckOrchestrator({ thresholds, emit, isInPod });
     this.decision = new LastDecision(thresholds);
     this.settling = new Settling(identity.startedAtSeconds);
     this.leadership = leadership;

@@ -34,7 +34,8 @@ export const clusterFaults: Readonly<Record<ClusterFaultKind, CatalogedFault>> =
     severity: "warning",
     meaning:
       "The agent of the node has ended, and its host still answers. Its last report counts for 5 minutes. After that, the state of the node is unknown. Its jobs run on.",
-    howToTell: "`systemctl status ringrift-agent` on the node shows how the agent ended.",
+    howToTell:
+      "`systemctl status ringrift-agent` on the node shows how the agent ended. In Kubernetes, `kubectl get pods -A -l app.kubernetes.io/name=ringrift --field-selector spec.nodeName=NODE` finds its pod.",
     action: "Start it again on the node: `systemctl restart ringrift-agent`",
   },
   agent_refused: {

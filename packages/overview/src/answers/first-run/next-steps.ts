@@ -9,6 +9,8 @@ export interface OwnHost {
   readonly joinOptions: string | null;
   /** The command that prints a line for other hosts, where `ringrift up` looks after this server. */
   readonly inviteCommand?: string | undefined;
+  /** The server runs in Kubernetes, which starts the agents. */
+  readonly isInPod?: boolean;
 }
 
 const message: NextStep = {
@@ -97,8 +99,20 @@ function jobSteps(port: number | undefined): NextStep {
   };
 }
 
-function addNode({ address, joinOptions, inviteCommand }: OwnHost): NextStep {
+function addNode({ address, joinOptions, inviteCommand, isInPod }: OwnHost): NextStep {
   const title = "Add a node with GPUs";
+  if (isInPod === true)
+    return {
+      title,
+      text: "Each node of Kubernetes gets an agent by itself, if it matches `agent.nodeSelector` of the Helm chart. This lists the agents:",
+      commands: [
+        {
+          label: "",
+          command:
+            "kubectl get pods -A -o wide -l app.kubernetes.io/name=ringrift,app.kubernetes.io/component=agent",
+        },
+      ],
+    };
   if (inviteCommand !== undefined)
     return {
       title,
