@@ -77,7 +77,8 @@ export const programFaults: Readonly<Record<ProgramFaultKind, CatalogedFault>> =
     meaning: "The key or the certificate of this program expires soon. It is critical once it has expired.",
     howToTell:
       "`ringrift node NODE` names the file's last day. `openssl x509 -enddate -noout -in FILE` reads it from a certificate.",
-    action: "Put the renewed files in place of the old ones and send the program SIGHUP.",
+    action:
+      "Put the renewed files in place of the old ones. The program reads them within a minute, or at once on SIGHUP.",
   },
   drill: {
     severity: "critical",
