@@ -1,4 +1,5 @@
 import { readdirSync, readlinkSync } from "node:fs";
+import { basename } from "node:path";
 import { readRecord } from "../owners/process-owners.ts";
 
 /** A trainer opens its status file early, so that it has one of the low numbers. */
@@ -26,8 +27,13 @@ export function writerOf(
   const writer =
     open.find(({ files }) => files.includes(name.slice(0, 24))) ??
     // One that ends has closed its file. And an agent without rights sees no open files.
-    open.find(({ pid, files }) => files.length === 0 && !taken.has(pid));
+    open.find(({ pid, files }) => files.length === 0 && !taken.has(pid) && mayBePython(`${procRoot}/${pid}`));
   return writer?.pid ?? null;
+}
+
+/** Every pod has a first process that only keeps its namespaces. */
+function mayBePython(folder: string): boolean {
+  return /python|pypy/i.test(orElse(() => basename(readlinkSync(`${folder}/exe`)), "python"));
 }
 
 /** Python keeps a file open while it is mapped. Unlike the list of mappings, these links never wait for a hung driver. */

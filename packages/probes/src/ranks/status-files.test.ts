@@ -62,6 +62,16 @@ describe("ranks whose containers start in the same 10 ms", () => {
     expect(pidsByRank()).toEqual({ 0: null, 1: 102 });
   });
 
+  it("are not taken for the first process of another pod", () => {
+    write(0);
+    start(101, null);
+    symlinkSync("/pause", join(top, "proc/101/exe"));
+    expect(pidsByRank()).toEqual({ 0: null });
+    start(102, null);
+    symlinkSync("/usr/bin/python3.11", join(top, "proc/102/exe"));
+    expect(pidsByRank()).toEqual({ 0: 102 });
+  });
+
   it("stay two where their open files are hidden", () => {
     write(0);
     write(1);
