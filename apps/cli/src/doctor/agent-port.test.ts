@@ -43,6 +43,14 @@ describe("the agent's port", () => {
     });
   });
 
+  it("may be taken by an agent that asks for the token", async () => {
+    body = JSON.stringify({ status: 401, code: "TOKEN_MISSING" });
+    expect(await checkPort({ host, port: port(), nodeId: "gpu-7" }, http, 5000)).toMatchObject({
+      finding: { state: "ok" },
+      agent: { id: "gpu-7" },
+    });
+  });
+
   it("must be of an address of this host", async () => {
     const { finding } = await look({ host: "192.0.2.1", port: 8791 });
     expect(finding).toMatchObject({

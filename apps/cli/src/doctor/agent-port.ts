@@ -5,6 +5,7 @@ import { z } from "zod";
 import { type Finding, finding } from "./finding.ts";
 
 const check = "agent's port";
+const closedSchema = z.object({ code: z.literal("TOKEN_MISSING") });
 /** So much of a status is the same in every version. */
 const agentSchema = z.object({
   node: z.object({ id: z.string(), role: z.literal("agent") }),
@@ -29,7 +30,7 @@ export interface RunningAgent {
 
 /** Whether the agent could listen, or listens already. */
 export async function checkPort(
-  { host, port }: { readonly host: string; readonly port: number },
+  { host, port, nodeId = "" }: { readonly host: string; readonly port: number; readonly nodeId?: string },
   http: HttpClient,
   timeoutMs: number,
 ): Promise<PortFinding> {
@@ -42,7 +43,7 @@ export async function checkPort(
       finding: finding(check, "failed", `${where}: ${errorText(problem)}`, steps(problem)),
       agent: null,
     };
-  const agent = await agentAt(host, port, http, timeoutMs);
+  const agent = await agentAt(host, port, nodeId, http, timeoutMs);
   return agent === null
     ? {
         finding: finding(
@@ -70,9 +71,11 @@ function tryListen(host: string, port: number): Promise<NodeJS.ErrnoException | 
   });
 }
 
+/** @param ownId Stands for an agent that tells nothing without the token, which no unknown program may get. */
 async function agentAt(
   host: string,
   port: number,
+  ownId: string,
   http: HttpClient,
   timeoutMs: number,
 ): Promise<RunningAgent | null> {
@@ -81,7 +84,9 @@ async function agentAt(
   const url = new URL(`http://${address.includes(":") ? `[${address}]` : address}:${port}/status`);
   try {
     const answer = await http.ask(url, { method: "GET", signal: AbortSignal.timeout(timeoutMs) });
-    const parsed = agentSchema.safeParse(JSON.parse(await readBody(answer, maxStatusBytes)));
+    const body: unknown = JSON.parse(await readBody(answer, maxStatusBytes));
+    if (closedSchema.safeParse(body).success) return { id: ownId, isRefused: false };
+    const parsed = agentSchema.safeParse(body);
     if (!parsed.success) return null;
     const { links = [], refusedPeers = [] } = parsed.data.cluster?.mesh ?? {};
     return { id: parsed.data.node.id, isRefused: links.length === 0 && refusedPeers.length > 0 };
