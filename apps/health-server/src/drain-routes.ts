@@ -123,7 +123,8 @@ async function nodeToChange({ overview, schedulers }: DrainRouteParts, id: strin
   if (schedulers.length === 0)
     throw new RingRiftError("This server cannot drain nodes: its host has no Slurm and no Kubernetes.", {
       code: "NO_SCHEDULER",
-      nextStep: "Use a server whose host has one, or drain the node with the job scheduler's own command.",
+      nextStep:
+        "Use a server whose host has one, or the job scheduler's own command. With the Helm chart, set servers.drain=true.",
     });
   const found = await findNode(schedulers, id);
   if (found !== null) return found;

@@ -143,7 +143,8 @@ async function findServer(line: CommandLine, token: string | null): Promise<stri
 
 const noScheduler = {
   problem: "No server that answers can drain nodes: none has Slurm or Kubernetes on its host.",
-  nextStep: "Drain the node with the job scheduler's own command.",
+  nextStep:
+    "Drain the node with the job scheduler's own command. With the Helm chart, set servers.drain=true.",
 };
 
 /** Asks the person at the terminal. @throws RingRiftError where that is not wanted, or nobody is there */

@@ -36,13 +36,18 @@ const demo: NextStep = {
   commands: [{ label: "", command: "ringrift demo" }],
 };
 
+/** Nobody reaches its page in the pod of a server. */
+function demoOn({ isInPod }: OwnHost): readonly NextStep[] {
+  return isInPod === true ? [] : [demo];
+}
+
 /**
  * What to do after the first start without GPUs, with the commands as people type them.
  *
  * @param hasReceivers Somebody gets messages already.
  */
 export function nextSteps(ownHost: OwnHost, hasReceivers: boolean): readonly NextStep[] {
-  return [addNode(ownHost), ...(hasReceivers ? [] : [message]), demo];
+  return [addNode(ownHost), ...(hasReceivers ? [] : [message]), ...demoOn(ownHost)];
 }
 
 export interface StepFacts {
@@ -68,7 +73,7 @@ export function homeSteps({ nodes, hasSteps, ownHost, hasReceivers }: StepFacts)
       watch,
       { ...addNode(ownHost), name: "gpus", isDone: false },
       tell,
-      { ...demo, name: "demo", isDone: false },
+      ...demoOn(ownHost).map((step) => ({ ...step, name: "demo", isDone: false })),
     ];
   return [
     watch,

@@ -147,7 +147,16 @@ function setupOf({ kind }: JobRow, parts: readonly JobPart[]): WithoutSteps["set
     container: [
       { text: "Give the container this folder of the node.", command: `--volume ${folder}:${folder}` },
     ],
-    kubernetes: [{ text: `Give the pod a \`hostPath\` volume for \`${folder}\`.`, command: null }],
+    kubernetes: [
+      {
+        text: "Give each pod this folder of its node, in `volumes`.",
+        command: `- { name: ringrift, hostPath: { path: ${folder} } }`,
+      },
+      {
+        text: "Give it to the container, in `volumeMounts`.",
+        command: `- { name: ringrift, mountPath: ${folder} }`,
+      },
+    ],
   };
   return [
     {
