@@ -98,7 +98,8 @@ export function connectAgent(
     host.renew(now);
     const delta = host.report.takeDelta(now);
     if (delta === null) return;
-    saveCondition({ ...host.report.toSave(), ranks: host.runs.remembered() });
+    const { remembered, rememberedEnds } = host.runs;
+    saveCondition({ ...host.report.toSave(), ranks: remembered(), endedRuns: rememberedEnds() });
     // The first report holds all that is known, and this program gets each of its own.
     overview.applyReport(nodeId, isFirst ? { ...delta, full: true } : delta);
     isFirst = false;

@@ -285,13 +285,14 @@ function unread(gpu: GpuStatus): GpuStatus {
 
 /** Jobs are the only facts with times by this program's clock. */
 function inWallTime(facts: SomeFacts, aheadSeconds: number): SomeFacts {
-  const { endedJobs, runs } = facts;
-  if (aheadSeconds === 0 || (endedJobs === undefined && runs === undefined)) return facts;
+  const { endedJobs, runs, endedRuns } = facts;
+  if (aheadSeconds === 0 || (endedJobs ?? runs ?? endedRuns) === undefined) return facts;
   return {
     ...facts,
     ...(endedJobs && {
       endedJobs: endedJobs.map((job) => ({ ...job, endedAt: job.endedAt + aheadSeconds })),
     }),
+    ...(endedRuns && { endedRuns: shiftRuns(endedRuns, aheadSeconds) }),
     ...(runs && { runs: shiftRuns(runs, aheadSeconds) }),
   };
 }

@@ -6,7 +6,7 @@ import type { HostReport } from "./host-report.ts";
 export interface HostRunsOptions extends Omit<RunWatchOptions, "folder"> {
   readonly nodeId: string;
   readonly runsFolder: string;
-  readonly report: Pick<HostReport, "gpus" | "jobs" | "faults" | "checks" | "setRuns">;
+  readonly report: Pick<HostReport, "gpus" | "jobs" | "faults" | "checks" | "set" | "setRuns">;
   /** What trainers say of their runs over HTTP. */
   readonly reported: () => readonly NodeRun[];
   readonly wallSeconds: () => number;
@@ -16,7 +16,7 @@ export interface HostRunsOptions extends Omit<RunWatchOptions, "folder"> {
 }
 
 /** The training runs of a host. */
-export interface HostRuns extends Pick<RunWatch, "remembered"> {
+export interface HostRuns extends Pick<RunWatch, "remembered" | "rememberedEnds"> {
   /** Takes how the ranks are now into the report. One look runs at a time: a slow one delays the next. */
   look(): Promise<void>;
 }
@@ -34,8 +34,9 @@ export function createHostRuns(options: HostRunsOptions): HostRuns {
       faults: report.faults(),
       checks: report.checks(),
     };
-    const { runs, ended } = await watch.look(facts, never);
+    const { runs, endedRuns, ended } = await watch.look(facts, never);
     report.setRuns(joinRuns(runs, reported()), nowSeconds());
+    report.set({ endedRuns });
     const ahead = wallSeconds() - nowSeconds();
     for (const end of ended) onEvent({ name: "JOB_ENDED", data: { nodeId, ...inWallTime(end, ahead) } });
     onChange();
@@ -43,6 +44,7 @@ export function createHostRuns(options: HostRunsOptions): HostRuns {
 
   return {
     remembered: watch.remembered,
+    rememberedEnds: watch.rememberedEnds,
     look: () => {
       looking ??= lookOnce()
         .catch(onError)

@@ -95,6 +95,7 @@ export class Host extends EventEmitter<HostSignals> {
       nowSeconds,
       wallSeconds,
       before: memory.condition?.ranks ?? [],
+      endedBefore: memory.condition?.endedRuns,
       report: this.report,
       reported: () => memory.stages.runs(nowSeconds()),
       onEvent: (event) => this.emit("event", event),

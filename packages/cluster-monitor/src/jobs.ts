@@ -94,9 +94,7 @@ function partsOn(node: NodeHealth, nowSeconds: number, wallSeconds: number): rea
   const onGpus = isKnown(node) ? (node.jobs ?? []) : [];
   const isSame = (job: JobOwner) => (other: JobOwner) => jobKey(other, "") === jobKey(job, "");
   // Training on the CPU holds no GPU, and its ranks report themselves.
-  const others = isRecent(node)
-    ? node.runs.filter((run) => !run.isOver && !onGpus.some(isSame(run))).map(asNodeJob)
-    : [];
+  const others = isRecent(node) ? node.runs.filter((run) => !onGpus.some(isSame(run))).map(asNodeJob) : [];
   const running = [...onGpus, ...others];
   // A job may have come back to the node under its old number.
   const ended = node.endedJobs.filter((job) => !running.some(isSame(job)));

@@ -37,13 +37,14 @@ export function withOlderAge(fault: OpenFault, earlier: NodeFacts["faults"]): Op
 
 /** The times of jobs by this program's clock: the node's own says how long ago they were, and nothing else. */
 export function inOwnTime(report: NodeReport, nowSeconds: number): NodeReport {
-  const { endedJobs = [], runs = [] } = report;
+  const { endedJobs = [], runs = [], endedRuns } = report;
   const aheadSeconds = nowSeconds - report.sentAt;
   return {
     ...report,
     ...(endedJobs.length === 0
       ? {}
       : { endedJobs: endedJobs.map((job) => ({ ...job, endedAt: job.endedAt + aheadSeconds })) }),
+    ...(endedRuns && { endedRuns: shiftRuns(endedRuns, aheadSeconds) }),
     ...(runs.length === 0 ? {} : { runs: shiftRuns(runs, aheadSeconds) }),
   };
 }

@@ -141,35 +141,82 @@ describe("a job on several nodes", () => {
   });
 });
 
-describe("a job whose ranks on one node have all ended", () => {
-  const ofPods = { kind: "kubernetes", id: "ml/mixtral", name: "ml/mixtral", world: 2 } as const;
-  const crashed = (pod: string, processAt: number): NodeRun =>
-    run([rank(1, 101, { pod, process: "ended", processAt, end: "ValueError" })], { ...ofPods, isOver: true });
-  const over = node({ id: "gpu-2", runs: [crashed("mixtral-1", now - 100)] });
-  const waiting = (fields: Partial<NodeRun> = {}): NodeHealth =>
-    node({ id: "gpu-1", runs: [run([rank(0, 100, { pod: "mixtral-0" })], { ...ofPods, ...fields })] });
-  const podsOf = (...nodes: readonly NodeHealth[]) =>
-    [...runningJobs(nodes, now).values()].map((job) => job.run.ranks.map(({ pod }) => pod));
+describe("a job of pods of which some have ended", () => {
+  const ofPods = { kind: "kubernetes", id: "ml/mixtral", name: "ml/mixtral", world: 3 } as const;
+  const inPod = (pod: string, number: number, startedAgo = 3600, stillSeconds = 100): NodeRank =>
+    rank(number, stillSeconds, { pod, startedAt: now - startedAgo });
+  const ended = (one: NodeRank, end = "ValueError"): NodeRank => ({
+    ...one,
+    process: "ended",
+    processAt: now - 90,
+    end,
+  });
+  const on = (id: string, ...ranks: readonly NodeRank[]): NodeHealth =>
+    node({ id, runs: [run(ranks, ofPods)] });
+  const killed = "killed, or crashed outside Python";
+  const over = node({
+    id: "gpu-2",
+    endedRuns: [run([ended(inPod("b", 1), killed), ended(inPod("b", 2))], { ...ofPods, seenAt: now - 80 })],
+  });
+  const waiting = on("gpu-1", inPod("a", 0));
+  const podsOf = (...nodes: readonly NodeHealth[]): readonly string[] =>
+    [...runningJobs(nodes, now).values()].map((job) => job.run.ranks.map(({ pod }) => pod).join(" "));
 
-  it("is held up by them", () => {
-    expect(faultsOf([waiting(), over])).toMatchObject([
+  it("is held up by the rank that failed, also where its node has no other rank", () => {
+    expect(faultsOf([waiting, over])).toMatchObject([
       {
         subject: "job:kubernetes:ml/mixtral",
-        summary: "job ml/mixtral is stuck: rank 1 in pod mixtral-1 has ended: ValueError (on gpu-2)",
-        action: expect.stringContaining("`kubectl logs --namespace ml mixtral-1`"),
+        summary: "job ml/mixtral is stuck: rank 2 in pod b has ended: ValueError (on gpu-2)",
+        action: expect.stringContaining("`kubectl logs --namespace ml b`"),
+      },
+    ]);
+  });
+
+  it("says that ranks are not seen where no node knows of their end", () => {
+    expect(faultsOf([waiting])).toMatchObject([
+      {
+        summary: "job ml/mixtral is stuck: no rank stands out",
+        evidence: expect.stringContaining("2 of 3 ranks are not seen"),
+        action: expect.stringContaining("`kubectl get pods --namespace ml`"),
       },
     ]);
   });
 
   it("is over once no rank runs anywhere", () => {
     expect(podsOf(over)).toEqual([]);
-    expect(composeJobs([over], now).jobs).toEqual([]);
   });
 
-  it("forgets them when it starts again, and when another pod takes their place", () => {
-    expect(podsOf(waiting({ startedAt: now - 50 }), over)).toEqual([["mixtral-0"]]);
-    expect(podsOf(waiting({ world: 1 }), over)).toEqual([["mixtral-0"]]);
-    for (const next of [run([rank(1, 1, { pod: "next" })], ofPods), crashed("next", now - 20)])
-      expect(podsOf(waiting(), over, node({ id: "gpu-3", runs: [next] }))).toEqual([["mixtral-0", "next"]]);
+  it("forgets them when it starts again, also on other nodes", () => {
+    expect(podsOf(on("gpu-1", inPod("new", 0, 50, 1)), over)).toEqual(["new"]);
+    expect(podsOf(on("gpu-1", inPod("new", 0, 50, 1), ended(inPod("old", 1))))).toEqual(["new"]);
+    expect(podsOf(node({ runs: [run([inPod("a", 0)], { ...ofPods, world: 1 })] }), over)).toEqual(["a"]);
   });
+
+  it("forgets one whose place another pod has taken", () => {
+    expect(podsOf(waiting, over, on("gpu-3", inPod("next", 1, 50, 1)))).toEqual(["a next b"]);
+  });
+
+  it("keeps one that failed before the others had their image", () => {
+    const early = ended({ ...inPod("early", 1, 95), progress: null });
+    expect(podsOf(on("gpu-1", inPod("late", 0, 50, 1), early))).toEqual(["late early"]);
+  });
+});
+
+it("A hang in a job of two runs is not blamed on the one that goes on", () => {
+  const inPhase = (one: NodeRank, phase: "data"): NodeRank => ({
+    ...one,
+    progress: one.progress && { ...one.progress, phase },
+  });
+  const stops = { working: 0, inLoop: 0, outside: 0 };
+  const work = { by: "processor", from: now - 100, at: now } as const;
+  const ranks = [
+    inPhase(rank(0, 1, { pod: "a-0", pid: 1, stops, work }), "data"),
+    rank(1, 1, { pod: "a-1", pid: 2, stops }),
+    rank(0, 100, { pod: "b-0", stops, thread: "waiting" }),
+    rank(1, 100, { pod: "b-1", stops, thread: "sleeping" }),
+  ];
+  const runs = [run(ranks, { kind: "kubernetes", id: "ml/ray", world: 2 })];
+  expect(faultsOf([node({ id: "gpu-1", runs })])).toMatchObject([
+    { summary: "job ml/ray is stuck: rank 1 in pod b-1 sleeps (on gpu-1)" },
+  ]);
 });

@@ -1,6 +1,7 @@
 // core: pure
 import { type JobRun, type JudgedRun, judgeRun, type PlacedRank } from "@ringrift/pipeline";
 import type { JobOwner, NodeHealth, NodeRun } from "@ringrift/protocol";
+import { presentRanks } from "./present-ranks.ts";
 
 /** An agent looks every few seconds, and reports a run at least four times a minute. */
 const heardSeconds = 45;
@@ -15,7 +16,7 @@ export interface RunningJob {
 }
 
 /** What the judgement needs to know of a node. */
-export type RunNode = Pick<NodeHealth, "id" | "runs" | "gpus" | "role" | "retired">;
+export type RunNode = Pick<NodeHealth, "id" | "runs" | "endedRuns" | "gpus" | "role" | "retired">;
 
 /** A job on one of its nodes. */
 interface Part {
@@ -25,36 +26,16 @@ interface Part {
 
 /** Every job with ranks, by its key. */
 export function runningJobs(nodes: Iterable<RunNode>, now: number): ReadonlyMap<string, RunningJob> {
-  const parts = new Map<string, Part[]>();
-  for (const node of nodes) {
-    if (node.retired !== null) continue;
-    for (const run of node.runs) {
-      const key = jobKey(run, node.id);
-      const known = parts.get(key);
-      if (known === undefined) parts.set(key, [{ node, run }]);
-      else known.push({ node, run });
-    }
-  }
-  const running = [...parts].filter(([, own]) => own.some(({ run }) => !run.isOver));
-  return new Map(running.map(([key, own]) => [key, joined(own, now)]));
-}
-
-/** The ranks that have ended on other nodes while these ran, and that nothing has replaced. */
-function awaited(over: readonly Part[], running: readonly Part[]): readonly Part[] {
-  if (over.length === 0) return [];
-  const numbers = new Set(running.flatMap(({ run }) => run.ranks.map(({ rank }) => rank)));
-  // Of a rank that has ended on one node after the other, the last end counts.
-  const endOf = ({ run }: Part): number => Math.max(...run.ranks.map(({ processAt }) => processAt));
-  return over
-    .toSorted((a, b) => endOf(b) - endOf(a))
-    .filter((part) =>
-      running.some(({ run }) => run.world === part.run.world && (run.startedAt ?? Infinity) < endOf(part)),
-    )
-    .map(({ node, run }) => {
-      const ranks = run.ranks.filter(({ rank }) => rank !== null && !numbers.has(rank));
-      for (const { rank } of ranks) numbers.add(rank);
-      return { node, run: { ...run, ranks } };
-    });
+  const counting = [...nodes].filter(({ retired }) => retired === null);
+  const byJob = (runsOf: (node: RunNode) => readonly NodeRun[]): ReadonlyMap<string, readonly Part[]> =>
+    Map.groupBy(
+      counting.flatMap((node) => runsOf(node).map((run) => ({ node, run }))),
+      ({ node, run }) => jobKey(run, node.id),
+    );
+  const ended = byJob(({ endedRuns = [] }) => endedRuns);
+  return new Map(
+    [...byJob(({ runs }) => runs)].map(([key, parts]) => [key, joined(parts, ended.get(key) ?? [], now)]),
+  );
 }
 
 /** Nobody knows whether the work of unknown owners on several nodes belongs together. */
@@ -62,22 +43,31 @@ export function jobKey({ kind, id, user }: JobOwner, node: string): string {
   return JSON.stringify(kind === "unknown" ? [kind, user, node] : [kind, id]);
 }
 
-function joined(all: readonly Part[], now: number): RunningJob {
-  const [parts, over] = [all.filter(({ run }) => !run.isOver), all.filter(({ run }) => run.isOver)];
+/** @param ended Its parts that have ended on their nodes. */
+function joined(parts: readonly Part[], ended: readonly Part[], now: number): RunningJob {
   const runs = parts.map(({ run }) => run);
   const [first] = runs as [NodeRun];
   const { kind, id, user } = first;
   const worlds = runs.flatMap(({ world }) => world ?? []);
   const starts = runs.flatMap(({ startedAt }) => startedAt ?? []);
   const world = worlds.length === 0 ? null : Math.max(...worlds);
+  const meeting = runs.find((run) => run.meeting !== undefined)?.meeting;
+  // One user may have several runs, each with the same numbers.
+  const isOwn = ({ run }: Part): boolean =>
+    run.world === world && (kind !== "user" || run.meeting === meeting);
+  const gone = new Set(
+    ended.filter(isOwn).flatMap((part) => placed(now)(part).map((rank) => ({ ...rank, isHeard: true }))),
+  );
+  const isOfPods = kind === "kubernetes";
+  const ranks = presentRanks([...parts.flatMap(placed(now)), ...gone], (rank) => isOfPods || gone.has(rank));
   const run: JobRun = {
     world,
     startedAt: starts.length === 0 ? null : Math.min(...starts),
-    ranks: [...parts, ...awaited(over, parts)].flatMap(placed(now)).sort(byRank),
+    ranks: ranks.toSorted(byRank),
     // Processes of one user, or of a container, may have nothing to do with one another.
-    isOneRun: world === null ? kind === "slurm" : world > 1,
+    isOneRun: world === null ? kind === "slurm" : world > 1 && !(isOfPods && hasTwins(ranks)),
     kind,
-    meeting: runs.find(({ meeting }) => meeting !== undefined)?.meeting,
+    meeting,
   };
   return {
     owner: { kind, id, name: runs.find(({ name }) => name !== "")?.name ?? "", user },
@@ -88,10 +78,17 @@ function joined(all: readonly Part[], now: number): RunningJob {
   };
 }
 
+/** Whether two pods have ranks with the same number, as those of a sweep or of one Ray cluster have. */
+function hasTwins(ranks: readonly PlacedRank[]): boolean {
+  return [...Map.groupBy(ranks, ({ rank }) => rank)].some(
+    ([number, own]) => number !== null && own.some(({ pod }) => pod !== own[0]?.pod),
+  );
+}
+
 const placed =
   (now: number) =>
   ({ node, run }: Part): PlacedRank[] => {
-    const isHeard = run.isOver === true || now - run.seenAt <= heardSeconds;
+    const isHeard = now - run.seenAt <= heardSeconds;
     const indexOf = (busId: string | null): number | null => {
       const gpu = node.gpus?.find((each) => each.busId === busId);
       return gpu?.index ?? gpu?.formerIndex ?? null;

@@ -6,6 +6,7 @@ import {
   faultSchema,
   isDrill,
   type NodeState,
+  nodeReportSchema,
   type OpenFault,
   rememberedJobSchema,
   rememberedRankSchema,
@@ -61,6 +62,7 @@ export const savedConditionSchema = z.object({
   jobs: z.array(rememberedJobSchema).optional(),
   endedJobs: z.array(endedJobSchema).optional(),
   ranks: z.array(rememberedRankSchema).optional(),
+  endedRuns: nodeReportSchema.shape.endedRuns,
   checks: z.record(z.string(), checkHistorySchema),
 });
 /** What an agent keeps on disk of its node. */

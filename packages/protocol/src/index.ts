@@ -410,6 +410,7 @@ export {
 } from "./words/concerns.ts";
 export { drainAnswerText, drainsText, drainText, schedulerNames } from "./words/drain-text.ts";
 export { durationText, readSpan, spanText } from "./words/duration.ts";
+export { endOrder } from "./words/end-text.ts";
 export { eventTitle, occurrenceText } from "./words/event-text.ts";
 export { figureText } from "./words/figure-text.ts";
 export { isJobCalled, jobFaultText, jobOfSubject, jobState, jobText } from "./words/job-text.ts";

@@ -134,8 +134,14 @@ function motionHeadline(
       ...lossText(progress, wallSeconds - aheadSeconds - (job.judged.invalidLossSince ?? 0)),
       ...savedText(progress, wallSeconds),
       ...reportingText(job),
+      ...comingText(progress),
     ],
   };
+}
+
+/** A pod may wait for a node or for its image. */
+function comingText({ motion, ranks, world }: JobProgress): readonly string[] {
+  return motion === "starting" && ranks < (world ?? 0) ? [`${ranks} of ${world} ranks seen`] : [];
 }
 
 /** Only where some ranks report their steps and others do not. */
@@ -152,6 +158,8 @@ function waitingText(
   { judged: { evidence }, run }: RunningJob,
 ): readonly string[] {
   if (heldUpBy === null || work !== undefined) return evidence;
+  // The other pods of a sweep wait for nobody.
+  if (heldUpBy.pod !== undefined && !run.isOneRun) return [];
   const isHeld = run.ranks.some(
     ({ node, pid, process, isHeard }) =>
       node === heldUpBy.node && pid === heldUpBy.pid && process !== "ended" && isHeard,

@@ -88,3 +88,19 @@ it("takes what Slurm knew later for the same end", () => {
   ]);
   expect(jobs).toMatchObject([{ endedAt: start + 2, gpus: 16, failed: true, why: late.reason }]);
 });
+
+it("names a rank that was killed before those that lost it, although its node saw that later", () => {
+  const why = (killedAt: number): string | undefined =>
+    composePastJobs([
+      ended("gpu-1", 30, {
+        failed: true,
+        first: { rank: 0, pid: 7, at: start, how: "Connection reset by peer" },
+      }),
+      ended("gpu-2", 32, {
+        failed: true,
+        first: { rank: 1, pid: 7, at: start + killedAt, how: "killed, or crashed outside Python" },
+      }),
+    ])[0]?.why;
+  expect(why(3)).toMatch(/^rank 1 on gpu-2 went first/);
+  expect(why(20)).toMatch(/^rank 0 on gpu-1 went first/);
+});

@@ -1,6 +1,7 @@
 // core: pure
 import {
   type EventDataByName,
+  endOrder,
   jobEndText,
   type ListedEvent,
   type PastJob,
@@ -11,6 +12,9 @@ export const pastJobSeconds = 7 * 86_400;
 export const maxPastJobs = 1000;
 /** The nodes of one job end it within this time. A job that starts again keeps its number. */
 const togetherSeconds = 600;
+
+/** An agent sees within this time that a process is gone. */
+const lookSeconds = 10;
 
 interface NodeEnd extends Omit<EventDataByName["JOB_ENDED"], "nodeId"> {
   readonly nodeId: string;
@@ -54,6 +58,11 @@ function isToldAgain(first: NodeEnd, next: NodeEnd): boolean {
   return first.nodeId === next.nodeId && isSameStart && !hasSlurmsWord(first) && hasSlurmsWord(next);
 }
 
+/** A rank that was killed has no last word, so its node knows of its end only at the next look. */
+function endTime({ first }: NodeEnd): number {
+  return (first?.at ?? 0) + (endOrder(first?.how) === 2 ? lookSeconds : 0);
+}
+
 function joined(ends: readonly NodeEnd[]): PastJob {
   const { job } = ends[0] as NodeEnd;
   const endedAt = Math.max(...ends.map(({ at }) => at));
@@ -68,7 +77,7 @@ function joined(ends: readonly NodeEnd[]): PastJob {
   // What went first is the cause more often than what followed.
   const [first] = ends
     .filter((end) => end.first !== null && (failed !== true || end.failed === true))
-    .toSorted((a, b) => (a.first?.at ?? 0) - (b.first?.at ?? 0));
+    .toSorted((a, b) => endTime(a) - endTime(b));
   const checkpoint =
     ends.flatMap((end) => end.checkpoint ?? []).toSorted((a, b) => b.step - a.step)[0] ?? null;
   const steps = ends.flatMap(({ step }) => step ?? []);

@@ -1,6 +1,6 @@
 // core: pure
 import { heldUpText, type JobProgress } from "@ringrift/protocol";
-import { type JobRun, type PlacedRank, phaseOf, stillSince } from "./placed-rank.ts";
+import { isLost, isSeveralRuns, type JobRun, type PlacedRank, phaseOf, stillSince } from "./placed-rank.ts";
 import { aheadSeconds, ownReason, type Sign, signsOf } from "./rank-signs.ts";
 import { type RunWork, workText } from "./run-work.ts";
 import { unseenRanks } from "./unseen-ranks.ts";
@@ -49,18 +49,26 @@ export function whoHoldsUp(run: JobRun, still: readonly PlacedRank[], now: numbe
   const isAlone = telling.length === 1 && unseenRanks(run) === null;
   const own = isAlone || still.length < telling.length ? heldBy(still, (rank) => ownReason(rank, now)) : null;
   if (own !== null) return { heldUpBy: own, evidence: [textOf(own), ...evidence] };
+  const unseenPods = run.ranks.some(({ pod }) => pod !== undefined) ? unseenRanks(run) : null;
+  if (unseenPods !== null)
+    evidence.unshift(
+      `${unseenPods.count} of ${run.world} ranks ${unseenPods.count === 1 ? "is" : "are"} not seen`,
+    );
   const isData = telling.length > 1 && telling.every((rank) => phaseOf(rank) === "data");
   return { heldUpBy: null, evidence: isData ? ["all ranks wait for their data", ...evidence] : evidence };
 }
 
 /** In a sweep, a pod that makes steps or has ended long ago has nothing to do with one that hangs. */
-function suspects({ ranks, isOneRun, kind }: JobRun, still: readonly PlacedRank[]): readonly PlacedRank[] {
-  if (isOneRun || kind !== "kubernetes") return ranks;
+function suspects(run: JobRun, still: readonly PlacedRank[]): readonly PlacedRank[] {
+  const { ranks } = run;
+  if (!isSeveralRuns(run)) return ranks;
   const pods = new Set(still.map(({ pod }) => pod));
   const stoppedAt = Math.max(...still.map(stillSince));
   const goOn = ranks.some((rank) => rank.process !== "ended" && phaseOf(rank) && !pods.has(rank.pod));
   const mayBeAwaited = (rank: PlacedRank): boolean =>
-    !goOn && (rank.process !== "ended" || rank.processAt > stoppedAt - aheadSeconds);
+    rank.process === "ended"
+      ? rank.processAt > stoppedAt - aheadSeconds && (!goOn || (rank.rank !== null && isLost(rank)))
+      : !goOn;
   return ranks.filter((rank) => pods.has(rank.pod) || mayBeAwaited(rank));
 }
 

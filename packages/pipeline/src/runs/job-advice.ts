@@ -6,7 +6,7 @@ import { isLost, type PlacedRank, phaseOf } from "./placed-rank.ts";
 /** What a person can do for a job that does not move, the first thing first. None of it ends the job. */
 export function jobAdvice(
   { kind, id }: Pick<JobOwner, "kind" | "id">,
-  { motion, heldUpBy, checkpoint, loss, work }: JudgedRun,
+  { motion, heldUpBy, checkpoint, loss, work, world }: JudgedRun,
   ranks: readonly PlacedRank[],
 ): readonly JobAdvice[] {
   const restart: JobAdvice = {
@@ -20,7 +20,7 @@ export function jobAdvice(
   if (heldUpBy?.node === "")
     return [{ text: "Read the output of its launcher on each node.", command: null }, restart];
   const held = ranks.find(({ node, pid }) => node === heldUpBy?.node && pid === heldUpBy.pid);
-  if (held === undefined) return forAllRanks(ranks);
+  if (held === undefined) return [...forMissingPods(id, ranks, world), ...forAllRanks(ranks)];
   if (work !== undefined) return [findLine(held, "runs")];
   const { node, pid, process, isHeard } = held;
   const look: JobAdvice = { text: `Look at ${node}.`, command: `ringrift node ${node}` };
@@ -31,13 +31,31 @@ export function jobAdvice(
   if (process === "disk_wait") return [look, findLine(held, "waits"), restart];
   const phases = new Set(ranks.map(phaseOf));
   const even: JobAdvice = { text: "Check that all ranks get the same number of batches.", command: null };
-  return [findLine(held, "waits"), phases.has("done") && phases.has("step") ? even : look, restart];
+  return [
+    findLine(held, "waits"),
+    phases.has("done") && phases.has("step") && (held.pod === undefined || held.rank !== null) ? even : look,
+    restart,
+  ];
 }
 
 function readOutput(job: string, { pod }: PlacedRank): JobAdvice {
   if (pod === undefined) return { text: "Read the output of the job. It does not go on.", command: null };
   const command = `kubectl logs --namespace ${job.split("/")[0]} ${pod}`;
   return { text: "Read the output of its pod. The job does not go on.", command };
+}
+
+function forMissingPods(
+  job: string,
+  ranks: readonly PlacedRank[],
+  world: number | null,
+): readonly JobAdvice[] {
+  if (ranks.length >= (world ?? 0) || ranks.every(({ pod }) => pod === undefined)) return [];
+  return [
+    {
+      text: "See which of its pods do not run.",
+      command: `kubectl get pods --namespace ${job.split("/")[0]}`,
+    },
+  ];
 }
 
 /** Where no rank stands out. */

@@ -10,7 +10,6 @@ export function joinRuns(seen: readonly NodeRun[], reported: readonly NodeRun[])
   const ownerOf = ({ kind, id }: NodeRun): string => `${kind} ${id}`;
   const further = new Map(reported.map((run) => [ownerOf(run), run]));
   const joined = seen.map((run) => {
-    if (run.isOver) return run;
     const other = further.get(ownerOf(run));
     further.delete(ownerOf(run));
     return other === undefined ? run : joinRun(run, other);

@@ -1,6 +1,14 @@
 // core: pure
 import { type RankProgress, type RankStops, rankPatience } from "@ringrift/protocol";
-import { isJob, type JobRun, type PlacedRank, phaseOf, stepsToStart, stillSince } from "./placed-rank.ts";
+import {
+  isJob,
+  isSeveralRuns,
+  type JobRun,
+  type PlacedRank,
+  phaseOf,
+  stepsToStart,
+  stillSince,
+} from "./placed-rank.ts";
 import { isAtWorkNow, type Motion, motionAtWork, type RunWork, workOf } from "./run-work.ts";
 import { hasPeers, unseenRanks } from "./unseen-ranks.ts";
 
@@ -37,7 +45,8 @@ export function motionBySteps(
   );
   const halted = telling.filter((rank) => now - sinceOf(rank) > usualSeconds);
   const since = Math.max(...halted.map(sinceOf));
-  const work = halted.length === 0 ? null : workOf(witnesses(run, telling, alive), since);
+  const work =
+    halted.length === 0 ? null : workOf(witnesses(run, telling, ofSameRuns(run, halted, alive)), since);
   const limitOf = patienceOf(run, telling);
   const isStill = (rank: PlacedRank): boolean => now - Math.max(sinceOf(rank), work?.at ?? 0) > limitOf(rank);
   const pause = telling.find(isPaused);
@@ -79,6 +88,17 @@ function unmarked(
   if (areDone && (work === null || !isAtWorkNow(work, now)))
     return { motion: "idle", since: work?.at ?? since };
   return work === null ? { motion: "moving" } : { motion: "moving", since, work };
+}
+
+/** In a job of several runs, a pod that makes steps does no work for one that stands still. */
+function ofSameRuns(
+  run: JobRun,
+  halted: readonly PlacedRank[],
+  alive: readonly PlacedRank[],
+): readonly PlacedRank[] {
+  if (!isSeveralRuns(run)) return alive;
+  const pods = new Set(halted.map(({ pod }) => pod));
+  return alive.filter((rank) => pods.has(rank.pod) || !isInLoop(rank));
 }
 
 /** The processes whose work the halted ranks may wait for. */

@@ -42,6 +42,11 @@ export function isJob({ kind }: JobRun): boolean {
   return kind !== "user" && kind !== "unknown";
 }
 
+/** Whether it is a job of pods that may have nothing to do with one another, as in a sweep. */
+export function isSeveralRuns({ kind, isOneRun }: JobRun): boolean {
+  return kind === "kubernetes" && !isOneRun;
+}
+
 /** Since when the rank has neither made a step nor begun another part of one. */
 export function stillSince({ progress, processAt, startedAt, isStarting }: NodeRank): number {
   if (isStarting === true) return startedAt ?? processAt;

@@ -1,5 +1,5 @@
 // core: pure
-import type { RankPhase } from "@ringrift/protocol";
+import { endOrder, type RankPhase } from "@ringrift/protocol";
 import { isLost, type PlacedRank, phaseOf, stepsToStart, stillSince } from "./placed-rank.ts";
 
 /** Shorter waits for a disk are ordinary. */
@@ -38,7 +38,7 @@ export function signsOf(ranks: readonly PlacedRank[], now: number): readonly Sig
     ? telling.filter(({ hasJoined }) => hasJoined === false)
     : [];
   return [
-    { ranks: some(ranks, isLost), why: endText, isSure: true },
+    { ranks: some(ranks, isLost).toSorted(causeFirst), why: endText, isSure: true },
     { ranks: some(running, ({ process }) => process === "stopped"), why: () => "is stopped", isSure: true },
     { ranks: startedAgain(telling), why: () => "was started again alone", isSure: true },
     { ranks: outside, why: () => "has not joined the others", isSure: true },
@@ -73,6 +73,11 @@ export function ownReason(rank: PlacedRank, now: number): string {
 
 function ownText(rank: PlacedRank): string {
   return ownWork[rank.opensLoader ? "data" : (phaseOf(rank) ?? "step")] ?? "";
+}
+
+/** A launcher ends the other ranks of its node when one fails. */
+function causeFirst(a: PlacedRank, b: PlacedRank): number {
+  return endOrder(a.end) - endOrder(b.end) || a.processAt - b.processAt;
 }
 
 function endText({ end, process }: PlacedRank): string {

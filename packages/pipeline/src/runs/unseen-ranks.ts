@@ -11,7 +11,8 @@ export interface UnseenRanks {
 
 /** Whether its processes wait for one another. Slurm names a number of tasks also to a script that starts one. */
 export function hasPeers({ world, meeting, ranks }: JobRun): boolean {
-  return (world ?? 0) > 1 && (meeting !== undefined || ranks.filter(phaseOf).length > 1);
+  const meets = meeting !== undefined || ranks.some(({ pod }) => pod !== undefined);
+  return (world ?? 0) > 1 && (meets || ranks.filter(phaseOf).length > 1);
 }
 
 /** Null for none, and where a rank has no number. */

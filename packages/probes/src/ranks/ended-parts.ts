@@ -1,30 +1,33 @@
 // core: pure
-import type { NodeRun } from "@ringrift/protocol";
+import { maxRanksPerRun, maxRunsPerNode, type NodeRun } from "@ringrift/protocol";
 import type { KnownRank } from "./known-rank.ts";
 import { keepEndedSeconds, toNodeRuns } from "./next-ranks.ts";
 
-const mostKept = 4;
-
 /**
- * The runs that have ended here and have ranks elsewhere. A launcher ends all ranks of its node or pod when one fails, and
- * those of the other nodes then wait for them.
+ * The ranks that have ended here, and for which ranks elsewhere may wait. A launcher ends all ranks of its node or pod when
+ * one fails, and those of the other nodes do not notice.
  *
- * @param ended The runs that have just ended.
+ * @param ended The ranks that have ended since.
  */
 export function endedParts(
   before: readonly NodeRun[],
-  ended: readonly (readonly KnownRank[])[],
-  running: readonly NodeRun[],
+  ended: readonly KnownRank[],
   now: number,
 ): readonly NodeRun[] {
-  const meets = ({ meeting, status }: KnownRank): boolean => meeting !== undefined || !!status?.isInGroup;
-  const fresh = toNodeRuns(ended.filter((group) => group.some(meets)).flat(), now).filter(
-    ({ world, ranks }) => ranks.length < (world ?? 0),
+  const fresh = toNodeRuns(ended.filter(mayBeAwaited), now).filter(
+    ({ world, ranks }) => world === null || ranks.length < world,
   );
-  const isIn = (runs: readonly NodeRun[], { kind, id }: NodeRun): boolean =>
-    runs.some((run) => run.kind === kind && run.id === id);
-  return [...before.filter((run) => !isIn(fresh, run)), ...fresh]
-    .filter((run) => !isIn(running, run) && run.ranks.some((rank) => now - rank.processAt < keepEndedSeconds))
-    .slice(-mostKept)
-    .map((run) => ({ ...run, seenAt: now, isOver: true }));
+  const parts = [...before, ...fresh].filter(({ ranks }) =>
+    ranks.some(({ processAt }) => now - processAt < keepEndedSeconds),
+  );
+  // All of them together make a report no longer than one run does.
+  const fits = (_: NodeRun, at: number): boolean =>
+    parts.slice(at).reduce((sum, { ranks }) => sum + ranks.length, 0) <= maxRanksPerRun;
+  return parts.filter(fits).slice(-maxRunsPerNode);
+}
+
+function mayBeAwaited({ world, meeting, status, pod, end }: KnownRank): boolean {
+  // Without numbers, as with JAX, its pod may also be a trial of a sweep that has finished.
+  if (world === null) return pod !== undefined && Boolean(end);
+  return meeting !== undefined || pod !== undefined || status?.isInGroup === true;
 }

@@ -25,3 +25,9 @@ it.each<[string, Partial<StatusFile>]>([
 ])("leaves out one of %s", (_, fields) => {
   expect(missed(fields)).toEqual([]);
 });
+
+it("gives none to a job of pods, whose other ranks are on other nodes", () => {
+  const ofPods = ranks.map((rank) => ({ ...rank, pod: rank.owner }));
+  const file = { pid: 101, uid: 7, goneAt: now, wasSeen: false, status: last };
+  expect(missedRanks(ofPods, [seen, file], now)).toEqual([]);
+});

@@ -1,5 +1,5 @@
 // core: pure
-import { endedRank, isSameRun, type KnownRank, recalledRank, rememberedRank } from "./known-rank.ts";
+import { endedRank, isSameRun, type KnownRank, recalledRank } from "./known-rank.ts";
 import type { StatusFile } from "./status-files.ts";
 
 /** A launcher starts the ranks of a node within so many hundredths of a second. */
@@ -21,19 +21,15 @@ export function missedRanks(
     const apart = (other: KnownRank): number => Math.abs(other.startTicks - startTicks);
     const all = [...ranks, ...found];
     const [peer] = ranks
+      // A job of pods lacks most numbers on each node, and the pods of all jobs may run as one user.
+      .filter((other) => other.pod === undefined)
       .filter((other) => other.process !== "ended" && other.world === world && apart(other) <= togetherTicks)
       .filter((other) => files.some((file) => file.wasSeen && file.pid === other.pid && file.uid === uid))
       .filter((other) => !all.some((one) => one.rank === rank && isSameRun(one, other)))
       .sort((a, b) => apart(a) - apart(b));
     if (peer === undefined || all.some((one) => one.pid === pid && one.startTicks === startTicks)) continue;
-    const missed = recalledRank({ ...rememberedRank(peer), pid, startTicks, rank, gpus: [] }, now);
-    found.push(
-      endedRank(
-        { ...missed, world, ...(peer.meeting === undefined ? {} : { meeting: peer.meeting }) },
-        status,
-        now,
-      ),
-    );
+    const missed = recalledRank({ ...peer, pid, startTicks, rank, gpus: [] }, now);
+    found.push(endedRank({ ...missed, world }, status, now));
   }
   return found;
 }

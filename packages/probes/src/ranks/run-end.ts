@@ -1,6 +1,6 @@
 // core: pure
-import type { EventDataByName } from "@ringrift/protocol";
-import { type KnownRank, killed } from "./known-rank.ts";
+import { type EventDataByName, endOrder } from "@ringrift/protocol";
+import type { KnownRank } from "./known-rank.ts";
 import { groupRanks, ownerOf } from "./next-ranks.ts";
 
 /** A launcher may start the ranks again, and ranks that end together are seen one after another. */
@@ -75,8 +75,7 @@ function worstOf(group: readonly KnownRank[], told: EndReason | null): boolean |
 
 /** Not what a rank does when its job is cancelled. */
 function hasOwnError({ end }: KnownRank): boolean {
-  if (!end || end === killed) return false;
-  return !isConsequence.test(end) && !/^KeyboardInterrupt|^SystemExit|^exit code|signal/i.test(end);
+  return endOrder(end) === 0 && !/^KeyboardInterrupt|^SystemExit|^exit code|signal/i.test(end ?? "");
 }
 
 function failedBy(group: readonly KnownRank[]): boolean | null {
@@ -84,9 +83,6 @@ function failedBy(group: readonly KnownRank[]): boolean | null {
   const telling = group.filter(({ status }) => status !== null);
   return telling.length > 0 && telling.every(({ end }) => end === "") ? false : null;
 }
-
-/** What a rank says when another one has left it. */
-const isConsequence = /connection|peer|broken pipe|socket|timed? ?out|nccl|gloo|SIGTERM/i;
 
 /** The rank that ended first; null where several may have been it. */
 function firstToEnd(group: readonly KnownRank[]): KnownRank | null {
@@ -96,9 +92,8 @@ function firstToEnd(group: readonly KnownRank[]): KnownRank | null {
     rank.status?.end == null ? Math.min(rank.aliveAt, rank.processAt) : rank.processAt;
   const candidates = ends.filter((rank) => earliest(rank) <= (ends[0]?.processAt ?? 0));
   if (candidates.length <= 1) return candidates[0] ?? null;
-  const isSilent = ({ end }: KnownRank): boolean => end === null || end === killed;
-  const cause = candidates.find((rank) => !isSilent(rank) && !isConsequence.test(rank.end ?? ""));
+  const cause = candidates.find(({ end }) => endOrder(end) === 0);
   if (cause !== undefined) return cause;
-  const silent = candidates.filter(isSilent);
+  const silent = candidates.filter(({ end }) => endOrder(end) === 1);
   return silent.length === 1 ? (silent[0] ?? null) : null;
 }

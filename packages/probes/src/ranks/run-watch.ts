@@ -3,7 +3,6 @@ import { dirname, join } from "node:path";
 import {
   type CheckReport,
   type GpuStatus,
-  maxRunsPerNode,
   type NodeJob,
   type NodeRun,
   type OpenFault,
@@ -36,6 +35,8 @@ export interface RunWatchOptions {
   readonly jobOfPod?: JobOfPod;
   /** The ranks that ran when the agent last ended. */
   readonly before: readonly RememberedRank[];
+  /** What `rememberedEnds` gave then. */
+  readonly endedBefore?: readonly NodeRun[] | undefined;
 }
 
 /** What the checks know of the host. */
@@ -51,8 +52,10 @@ export interface RunWatch {
   look(
     facts: HostFacts,
     signal: AbortSignal,
-  ): Promise<{ runs: readonly NodeRun[]; ended: readonly RunEnd[] }>;
+  ): Promise<{ runs: readonly NodeRun[]; endedRuns: readonly NodeRun[]; ended: readonly RunEnd[] }>;
   remembered(): readonly RememberedRank[];
+  /** The ranks that have ended, and for which others may wait. */
+  rememberedEnds(): readonly NodeRun[];
 }
 
 const slurmTimeoutMs = 5000;
@@ -75,7 +78,7 @@ export function createRunWatch(options: RunWatchOptions): RunWatch {
   });
   let known: readonly KnownRank[] = options.before.map((rank) => recalledRank(rank, nowSeconds()));
 
-  let parts: readonly NodeRun[] = [];
+  let parts = options.endedBefore ?? [];
 
   const ends = new RunEnds(async (id, signal) => {
     const run = await askSlurm(["scontrol", "show", "job", id, "-o"], signal);
@@ -109,12 +112,13 @@ export function createRunWatch(options: RunWatchOptions): RunWatch {
         const hasRestarted = group.every(({ startedAt }) => startedAt !== null && startedAt < bootedAt - 5);
         ends.add(group, hasRestarted ? nodeRestarted : null, now);
       }
-      const runs = toNodeRuns(known, now);
-      parts = endedParts(parts, ended, runs, now);
-      return {
-        runs: [...runs, ...parts].slice(0, maxRunsPerNode),
-        ended: await ends.take(known, now, signal),
-      };
+      parts = endedParts(parts, ended.flat(), now);
+      return { runs: toNodeRuns(known, now), endedRuns: parts, ended: await ends.take(known, now, signal) };
+    },
+    rememberedEnds: () => {
+      const ended = known.filter(({ process }) => process === "ended");
+      // At the last end, so that they stay the same while nothing happens.
+      return endedParts(parts, ended, Math.max(0, ...ended.map(({ processAt }) => processAt)));
     },
     remembered: () =>
       [...known.filter(({ process }) => process !== "ended"), ...ends.held].map(rememberedRank),

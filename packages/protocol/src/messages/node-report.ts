@@ -191,6 +191,8 @@ export const nodeFactsSchema = z.object({
   endedJobs: z.array(endedJobSchema).max(maxEndedJobs),
   /** The training runs on the node, rank by rank. */
   runs: z.array(nodeRunSchema).max(maxRunsPerNode),
+  /** Ranks that have ended here, and for which others may wait. Older versions do not say it. */
+  endedRuns: z.array(nodeRunSchema).max(maxRunsPerNode).optional(),
   resources: resources.nullable(),
   daemons: z.array(daemonHealthSchema).max(500),
   stages: z.array(stageReport).max(100),
@@ -227,6 +229,7 @@ export const unknownFacts: NodeFacts = {
   jobs: null,
   endedJobs: [],
   runs: [],
+  endedRuns: undefined,
   resources: null,
   daemons: [],
   stages: [],

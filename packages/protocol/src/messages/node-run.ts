@@ -120,8 +120,6 @@ export const nodeRunSchema = jobOwnerSchema.extend({
   world: z.int().min(1).nullable(),
   /** Where its ranks meet: `MASTER_ADDR:MASTER_PORT`. */
   meeting: text.optional(),
-  /** It has ended on this node. Ranks on other nodes may still wait for it. */
-  isOver: z.boolean().optional(),
   ranks: z.array(nodeRank).max(maxRanksPerRun),
 });
 /** One owner's training on one node, rank by rank. */

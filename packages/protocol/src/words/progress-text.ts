@@ -74,7 +74,7 @@ export function motionText(progress: JobProgress, timestamp: number): string {
 
 /** "step 400, 1.5 steps a second, loss 1.93": how far a job is on one node; empty where its ranks do not say it. */
 export function runText(runs: readonly NodeRun[], { kind, id }: Pick<JobOwner, "kind" | "id">): string {
-  const ranks = runs.find((run) => run.kind === kind && run.id === id && !run.isOver)?.ranks ?? [];
+  const ranks = runs.find((run) => run.kind === kind && run.id === id)?.ranks ?? [];
   const progress = ranks.flatMap((rank) => rank.progress ?? []);
   if (progress.length === 0) return "";
   const slowest = Math.max(...progress.map(({ stepSeconds }) => stepSeconds ?? 0));

@@ -1,0 +1,30 @@
+// core: pure
+import type { PlacedRank } from "@ringrift/pipeline";
+
+/** A pod may fail at its start while the others still fetch their image. */
+const startSeconds = 600;
+
+/**
+ * The ranks without those that have ended and no longer belong to the run: another process has taken their place, or the
+ * whole run has started again. Only a server sees that where it happens on another node.
+ *
+ * @param mayBeOld Whether a rank that has ended is in question.
+ */
+export function presentRanks(
+  ranks: readonly PlacedRank[],
+  mayBeOld: (rank: PlacedRank) => boolean,
+): readonly PlacedRank[] {
+  const isInQuestion = (rank: PlacedRank): boolean => rank.process === "ended" && mayBeOld(rank);
+  if (!ranks.some(isInQuestion)) return ranks;
+  const byNumber = Map.groupBy(ranks, ({ rank }) => rank);
+  const running = ranks.filter(({ process }) => process !== "ended");
+  const firstStart = running.reduce((first, { startedAt = 0 }) => Math.min(first, startedAt), Infinity);
+  const isOld = ({ rank, startedAt = 0, progress, processAt }: PlacedRank): boolean => {
+    const lastStep = progress?.stepAt ?? null;
+    const follows = ({ startedAt: next = 0 }: PlacedRank): boolean =>
+      next > Math.max(startedAt, (lastStep ?? 0) - 1);
+    const isReplaced = rank !== null && byNumber.get(rank)?.some(follows) === true;
+    return isReplaced || (running.length > 0 && firstStart > (lastStep ?? processAt + startSeconds));
+  };
+  return ranks.filter((rank) => !isInQuestion(rank) || !isOld(rank));
+}
