@@ -1,0 +1,73 @@
+{{- /* Short enough for the names and labels that Kubernetes makes of it. */}}
+{{- define "ringrift.name" -}}
+{{- ternary .Release.Name (print .Release.Name "-ringrift") (contains "ringrift" .Release.Name) | trunc 44 | trimSuffix "-" }}
+{{- end }}
+
+{{- /* For what belongs to no namespace. */}}
+{{- define "ringrift.clusterName" -}}{{ .Release.Namespace }}-{{ include "ringrift.name" . }}{{- end }}
+
+{{- define "ringrift.secret" -}}{{ .Values.existingSecret | default (include "ringrift.name" .) }}{{- end }}
+
+{{- /* Takes a list: the root, and the component. */}}
+{{- define "ringrift.selector" -}}
+{{- toJson (dict "app.kubernetes.io/instance" (first .).Release.Name "app.kubernetes.io/component" (last .)) }}
+{{- end }}
+{{- define "ringrift.labels" -}}
+{{- include "ringrift.selector" . | fromJson | merge (dict "app.kubernetes.io/name" "ringrift") | toJson }}
+{{- end }}
+
+{{- /* Takes a list: the root, the name, and the component. */}}
+{{- define "ringrift.metadata" -}}
+name: {{ index . 1 }}
+namespace: {{ (first .).Release.Namespace | quote }}
+labels: {{ include "ringrift.labels" (list (first .) (last .)) }}
+{{- end }}
+
+{{- define "ringrift.image" -}}
+image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
+imagePullPolicy: {{ .Values.image.pullPolicy }}
+# Without it, a wrong setting shows only as exit code 78.
+terminationMessagePolicy: FallbackToLogsOnError
+{{- end }}
+
+{{- /* Where pods run. Takes a list: the root, and the values of the servers or of the agent. */}}
+{{- define "ringrift.place" -}}
+enableServiceLinks: false
+imagePullSecrets: {{ toJson (first .).Values.image.pullSecrets }}
+nodeSelector:
+  kubernetes.io/os: linux
+  {{- range $key, $value := omit ((last .).nodeSelector | default dict) "kubernetes.io/os" }}
+  {{ quote $key }}: {{ quote $value }}
+  {{- end }}
+tolerations: {{ toJson (last .).tolerations }}
+{{- end }}
+
+{{- /* A virtual node runs no DaemonSet, and an upgrade would wait for it. */}}
+{{- define "ringrift.realNodes" -}}
+affinity:
+  nodeAffinity:
+    requiredDuringSchedulingIgnoredDuringExecution:
+      nodeSelectorTerms:
+        - matchExpressions:
+            - { key: type, operator: NotIn, values: [virtual-kubelet] }
+            - { key: eks.amazonaws.com/compute-type, operator: NotIn, values: [fargate] }
+{{- end }}
+
+{{- /* Takes a list: the root, and the variables of one program. The user's settings win. */}}
+{{- define "ringrift.env" -}}
+{{- $root := first . }}
+{{- $name := include "ringrift.name" $root }}
+{{- $servers := list }}
+{{- range $i := until (int $root.Values.servers.count) }}
+{{- $pod := printf "%s-server-%d" $name $i }}
+{{- $servers = append $servers (printf "%s=ws://%s.%s-servers.%s.svc:8790/mesh" $pod $pod $name $root.Release.Namespace) }}
+{{- end }}
+{{- $all := dict "RINGRIFT_CLUSTER_ID" $root.Release.Name "RINGRIFT_SERVERS" (join "," $servers) "RINGRIFT_DATA_DIR" "/var/lib/ringrift" "RINGRIFT_MESH_KEY_FILE" "/run/secrets/ringrift/mesh.keys" }}
+{{- range $key, $value := mergeOverwrite $all (last .) ($root.Values.settings | default dict) }}
+{{- /* YAML would write a large number with an exponent. */}}
+{{- $text := ternary (toJson $value) (toString $value) (kindIs "float64" $value) }}
+{{- if $text }}
+- { name: {{ $key }}, value: {{ quote $text }} }
+{{- end }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,64 @@
+{{- $name := include "ringrift.name" . }}
+{{- $agent := .Values.agent }}
+{{- /* Agents get the API token only where nobody may read without it. */}}
+{{- $needsToken := eq (toString .Values.settings.RINGRIFT_TOKEN_TO_READ) "true" }}
+apiVersion: apps/v1
+kind: DaemonSet
+metadata: {{- include "ringrift.metadata" (list . (print $name "-agent") "agent") | nindent 2 }}
+spec:
+  selector: { matchLabels: {{ include "ringrift.selector" (list . "agent") }} }
+  updateStrategy: { rollingUpdate: { maxUnavailable: {{ $agent.maxUnavailable }} } }
+  template:
+    metadata:
+      labels: {{ include "ringrift.labels" (list . "agent") }}
+    spec:
+      {{- include "ringrift.place" (list . $agent) | nindent 6 }}
+      {{- include "ringrift.realNodes" . | nindent 6 }}
+      serviceAccountName: {{ $name }}-agent
+      priorityClassName: {{ $agent.priorityClassName | default (include "ringrift.clusterName" .) }}
+      {{- with $agent.runtimeClassName }}
+      runtimeClassName: {{ . }}
+      {{- end }}
+      # Otherwise the agent would check the processes and the network of its own pod.
+      hostPID: true
+      hostNetwork: true
+      dnsPolicy: ClusterFirstWithHostNet
+      containers:
+        - name: agent
+          {{- include "ringrift.image" . | nindent 10 }}
+          args: [agent]
+          env:
+            # Nodes are drained by this name.
+            - { name: RINGRIFT_NODE_ID, valueFrom: { fieldRef: { fieldPath: spec.nodeName } } }
+            {{- $own := dict "RINGRIFT_HOST_ROOT" "/host" "RINGRIFT_JOB_LABELS" $agent.jobLabel }}
+            {{- $_ := set $own "RINGRIFT_EXPECTED_GPUS" (ternary "" $agent.expectedGpus (kindIs "invalid" $agent.expectedGpus)) }}
+            {{- $_ := set $own "RINGRIFT_API_TOKEN_FILE" (ternary "/run/secrets/ringrift/api-token" "" $needsToken) }}
+            {{- /* Without a runtime class, a node whose default runtime is NVIDIA's would start no agent while its driver is broken. */}}
+            {{- $_ := set $own "NVIDIA_VISIBLE_DEVICES" (ternary "" "all" (empty $agent.runtimeClassName)) }}
+            {{- include "ringrift.env" (list . $own) | trim | nindent 12 }}
+            {{- with $agent.extraEnv }}{{ toYaml . | nindent 12 }}{{ end }}
+          # It listens on the node's loopback, where only the kubelet and the node's own programs reach it.
+          {{- $port := .Values.settings.RINGRIFT_AGENT_PORT | default 8791 | int }}
+          readinessProbe: { httpGet: { host: 127.0.0.1, path: /readyz, port: {{ $port }} }, periodSeconds: 3, timeoutSeconds: 3, failureThreshold: 5 }
+          livenessProbe: { httpGet: { host: 127.0.0.1, path: /livez, port: {{ $port }} }, periodSeconds: 30, timeoutSeconds: 15, failureThreshold: 10 }
+          resources: {{ toJson $agent.resources }}
+          # For the kernel log, the GPUs, the drives, and the environment of ranks.
+          securityContext: { privileged: true, runAsUser: 0, runAsGroup: 0, readOnlyRootFilesystem: true }
+          volumeMounts:
+            - { name: host, mountPath: /host, readOnly: true, mountPropagation: HostToContainer }
+            - { name: runs, mountPath: /host/run/ringrift }
+            - { name: state, mountPath: /var/lib/ringrift }
+            - { name: secret, mountPath: /run/secrets/ringrift, readOnly: true }
+            {{- with $agent.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
+      volumes:
+        - { name: host, hostPath: { path: / } }
+        - { name: runs, hostPath: { path: /run/ringrift, type: DirectoryOrCreate } }
+        - { name: state, hostPath: { path: /var/lib/ringrift, type: DirectoryOrCreate } }
+        - name: secret
+          secret:
+            secretName: {{ include "ringrift.secret" . }}
+            defaultMode: 256
+            {{- if not $needsToken }}
+            items: [{ key: mesh.keys, path: mesh.keys }]
+            {{- end }}
+        {{- with $agent.extraVolumes }}{{ toYaml . | nindent 8 }}{{ end }}

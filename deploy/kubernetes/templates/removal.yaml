@@ -1,0 +1,64 @@
+{{- if not .Values.keepData }}
+{{- $name := include "ringrift.name" . }}
+{{- $hook := dict "helm.sh/hook" "post-delete" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded,hook-failed" }}
+# Runs after `helm uninstall`: it removes what the agents have written on their nodes.
+apiVersion: apps/v1
+kind: DaemonSet
+metadata: {{- include "ringrift.metadata" (list . (print $name "-removal") "removal") | nindent 2 }}
+  annotations: {{ merge (dict "helm.sh/hook-weight" "0") $hook | toJson }}
+spec:
+  selector: { matchLabels: {{ include "ringrift.selector" (list . "removal") }} }
+  template:
+    metadata:
+      labels: {{ include "ringrift.labels" (list . "removal") }}
+    spec:
+      {{- include "ringrift.place" (list . (dict "tolerations" (list (dict "operator" "Exists")))) | nindent 6 }}
+      {{- include "ringrift.realNodes" . | nindent 6 }}
+      automountServiceAccountToken: false
+      terminationGracePeriodSeconds: 1
+      containers:
+        - name: removal
+          {{- include "ringrift.image" . | nindent 10 }}
+          # Again and again, since an agent saves its state while it ends. A node that `ringrift up` has set up keeps its files.
+          command:
+            - sh
+            - -c
+            - |
+              trap "exit 0" TERM
+              while :; do
+                if [ ! -e /node/etc/ringrift ]; then
+                  rm -rf "/node/lib/ringrift/node-agent/$NODE" /node/run/ringrift/runs
+                  rmdir /node/lib/ringrift/node-agent /node/lib/ringrift /node/run/ringrift 2>/dev/null
+                fi
+                sleep 1 & wait
+              done
+          env: [{ name: NODE, valueFrom: { fieldRef: { fieldPath: spec.nodeName } } }]
+          securityContext: { privileged: true, runAsUser: 0, readOnlyRootFilesystem: true }
+          volumeMounts:
+            - { name: etc, mountPath: /node/etc, readOnly: true }
+            - { name: lib, mountPath: /node/lib, mountPropagation: HostToContainer }
+            - { name: run, mountPath: /node/run, mountPropagation: HostToContainer }
+      volumes:
+        - { name: etc, hostPath: { path: /etc } }
+        - { name: lib, hostPath: { path: /var/lib } }
+        - { name: run, hostPath: { path: /run } }
+---
+# Helm waits for a Job, and not for a DaemonSet.
+apiVersion: batch/v1
+kind: Job
+metadata: {{- include "ringrift.metadata" (list . (print $name "-removal") "removal-time") | nindent 2 }}
+  annotations: {{ merge (dict "helm.sh/hook-weight" "1") $hook | toJson }}
+spec:
+  activeDeadlineSeconds: 90
+  template:
+    metadata:
+      labels: {{ include "ringrift.labels" (list . "removal-time") }}
+    spec:
+      {{- include "ringrift.place" (list . (dict "tolerations" (list (dict "operator" "Exists")))) | nindent 6 }}
+      restartPolicy: Never
+      automountServiceAccountToken: false
+      containers:
+        - name: wait
+          {{- include "ringrift.image" . | nindent 10 }}
+          command: [sleep, "15"]
+{{- end }}

@@ -1,0 +1,88 @@
+{{- $name := include "ringrift.name" . }}
+{{- $servers := .Values.servers }}
+{{- $selector := include "ringrift.selector" (list . "server") }}
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: {{- include "ringrift.metadata" (list . (print $name "-server") "server") | nindent 2 }}
+spec:
+  serviceName: {{ $name }}-servers
+  replicas: {{ $servers.count }}
+  # All start at once. An upgrade goes one by one, and each has time to join the others before the next one stops.
+  podManagementPolicy: Parallel
+  minReadySeconds: 5
+  persistentVolumeClaimRetentionPolicy: { whenDeleted: {{ ternary "Retain" "Delete" .Values.keepData }}, whenScaled: Retain }
+  selector: { matchLabels: {{ $selector }} }
+  template:
+    metadata:
+      labels: {{ include "ringrift.labels" (list . "server") }}
+    spec:
+      {{- include "ringrift.place" (list . $servers) | nindent 6 }}
+      serviceAccountName: {{ $name }}
+      automountServiceAccountToken: {{ $servers.drain }}
+      priorityClassName: {{ $servers.priorityClassName | default (include "ringrift.clusterName" .) }}
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - { weight: 100, podAffinityTerm: { topologyKey: kubernetes.io/hostname, labelSelector: { matchLabels: {{ $selector }} } } }
+      securityContext: { runAsNonRoot: true, runAsUser: 1000, runAsGroup: 1000, fsGroup: 1000, fsGroupChangePolicy: OnRootMismatch, seccompProfile: { type: RuntimeDefault } }
+      containers:
+        - name: server
+          {{- include "ringrift.image" . | nindent 10 }}
+          args: [server]
+          env:
+            - { name: RINGRIFT_NODE_ID, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
+            {{- $own := dict "RINGRIFT_HEALTH_SERVER_HOST" "0.0.0.0" "RINGRIFT_API_TOKEN_FILE" "/run/secrets/ringrift/api-token" }}
+            {{- $_ := set $own "RINGRIFT_PUBLIC_URL" ($servers.publicUrl | default (printf "http://%s.%s.svc:8790" $name .Release.Namespace)) }}
+            {{- $_ := set $own "RINGRIFT_RULES_FILE" (ternary "" "/etc/ringrift-rules/rules.yaml" (empty $servers.rules)) }}
+            {{- include "ringrift.env" (list . $own) | trim | nindent 12 }}
+            {{- with $servers.extraEnv }}{{ toYaml . | nindent 12 }}{{ end }}
+          ports: [{ name: http, containerPort: 8790 }]
+          # Not /readyz: new servers elect no leader while one with the old list runs, and its restart would wait for them.
+          # People also need the page most when there is no quorum.
+          readinessProbe: { httpGet: { path: /livez, port: http }, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 5 }
+          livenessProbe: { httpGet: { path: /livez, port: http }, periodSeconds: 20, timeoutSeconds: 10, failureThreshold: 6 }
+          resources: {{ toJson $servers.resources }}
+          securityContext: { readOnlyRootFilesystem: true, allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
+          volumeMounts:
+            - { name: data, mountPath: /var/lib/ringrift }
+            - { name: secret, mountPath: /run/secrets/ringrift, readOnly: true }
+            {{- if $servers.rules }}
+            - { name: rules, mountPath: /etc/ringrift-rules, readOnly: true }
+            {{- end }}
+            {{- with $servers.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
+      volumes:
+        - { name: secret, secret: { secretName: {{ include "ringrift.secret" . }}, defaultMode: 256 } }
+        {{- if $servers.rules }}
+        - { name: rules, configMap: { name: {{ $name }}-rules } }
+        {{- end }}
+        {{- if not $servers.storage }}
+        - { name: data, emptyDir: {} }
+        {{- end }}
+        {{- with $servers.extraVolumes }}{{ toYaml . | nindent 8 }}{{ end }}
+  {{- if $servers.storage }}
+  volumeClaimTemplates:
+    - metadata: { name: data }
+      spec:
+        accessModes: [ReadWriteOnce]
+        {{- if not (kindIs "invalid" $servers.storageClass) }}
+        storageClassName: {{ quote $servers.storageClass }}
+        {{- end }}
+        resources: { requests: { storage: {{ $servers.storage }} } }
+  {{- end }}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: {{- include "ringrift.metadata" (list . (print $name "-server") "server") | nindent 2 }}
+spec:
+  maxUnavailable: 1
+  # A server that is not ready must not hold up the drain of its node.
+  unhealthyPodEvictionPolicy: AlwaysAllow
+  selector: { matchLabels: {{ $selector }} }
+{{- if $servers.rules }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata: {{- include "ringrift.metadata" (list . (print $name "-rules") "server") | nindent 2 }}
+data:
+  rules.yaml: {{ quote $servers.rules }}
+{{- end }}
