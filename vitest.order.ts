@@ -3,6 +3,7 @@ import { BaseSequencer, type TestSpecification } from "vitest/node";
 /** System tests that take minutes, the longest first. The end of CI's log lists them. */
 const longest = [
   "install",
+  "pods",
   "takeover",
   "recovery",
   "slurm-site",

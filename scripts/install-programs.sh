@@ -4,7 +4,7 @@
 set -euo pipefail
 
 # program:package
-needed=(chromium:chromium promtool:prometheus prometheus:prometheus prometheus-alertmanager:prometheus-alertmanager amtool:prometheus-alertmanager etcd:etcd-server etcdctl:etcd-client openssl:openssl ip:iproute2 journalctl:systemd unshare:util-linux systemd-nspawn:systemd-container debootstrap:debootstrap chronyd:chrony containerd:containerd runc:runc munged:munge slurmctld:slurmctld slurmd:slurmd slurmdbd:slurmdbd mariadbd:mariadb-server srun:slurm-client python3:python3-minimal lintian:lintian ansible-playbook:ansible-core ssh:openssh-client qemu-aarch64-static:qemu-user-static shellcheck:shellcheck zsh:zsh fish:fish)
+needed=(chromium:chromium promtool:prometheus prometheus:prometheus prometheus-alertmanager:prometheus-alertmanager amtool:prometheus-alertmanager etcd:etcd-server etcdctl:etcd-client openssl:openssl ip:iproute2 journalctl:systemd unshare:util-linux systemd-nspawn:systemd-container debootstrap:debootstrap chronyd:chrony containerd:containerd runc:runc munged:munge slurmctld:slurmctld slurmd:slurmd slurmdbd:slurmdbd mariadbd:mariadb-server srun:slurm-client python3:python3-minimal lintian:lintian ansible-playbook:ansible-core ssh:openssh-client qemu-aarch64-static:qemu-user-static shellcheck:shellcheck buildah:buildah podman:podman iptables:iptables busybox:busybox-static zsh:zsh fish:fish)
 peers=(serf:serf prometheus-node-exporter:prometheus-node-exporter runsvdir:runit s6-svscan:s6 supervisord:supervisor)
 
 wanted=("${needed[@]}")
@@ -16,14 +16,15 @@ if [ "${1:-}" = --peers ]; then
   [ -e "$pm2/node_modules/.bin/pm2" ] || npm install --prefix "$pm2" --no-fund --no-audit --ignore-scripts --loglevel=error pm2@7
 fi
 
-# Not packaged by Debian either. System tests look for it in that folder. Of the package, 62 MB to download, it needs nothing else.
+# Not packaged by Debian either. System tests look for them in that folder. They need nothing else of their packages, 160 MB to download.
 kubernetes=${XDG_CACHE_HOME:-$HOME/.cache}/ringrift-programs
-if [ ! -x "$kubernetes/kube-apiserver" ]; then
-  command -v micromamba >/dev/null || { echo "install-programs: micromamba is missing, which installs kube-apiserver from conda-forge" >&2; exit 1; }
+if [ ! -x "$kubernetes/helm" ]; then
+  command -v micromamba >/dev/null || { echo "install-programs: micromamba is missing, which installs Kubernetes from conda-forge" >&2; exit 1; }
   mkdir -p "$kubernetes"
   unpacked=$(mktemp -d -p "$kubernetes")
-  micromamba create --yes --quiet --root-prefix "$unpacked/root" --prefix "$unpacked/kubernetes" --override-channels --channel conda-forge --no-deps kubernetes-server=1.34
-  mv "$unpacked/kubernetes/bin/kube-apiserver" "$kubernetes/"
+  micromamba create --yes --quiet --root-prefix "$unpacked/root" --prefix "$unpacked/kubernetes" --override-channels --channel conda-forge --no-deps \
+    kubernetes-{server,node,client}=1.34 coredns kubernetes-helm=4
+  mv "$unpacked"/kubernetes/bin/{kube-{apiserver,controller-manager,scheduler,proxy},kubelet,kubectl,coredns,helm} "$kubernetes/"
   rm -rf "$unpacked"
 fi
 
@@ -34,6 +35,7 @@ done
 # Libraries, and no programs.
 ls /usr/lib/*/faketime/libfaketime.so.1 >/dev/null 2>&1 || missing+=(libfaketime)
 [ -e /usr/aarch64-linux-gnu/lib/libstdc++.so.6 ] || missing+=(libstdc++6-arm64-cross)
+[ -x /usr/lib/cni/bridge ] || missing+=(containernetworking-plugins)
 [ -d /usr/lib/python3/dist-packages/torch ] || missing+=(python3-torch)
 if [ "${#missing[@]}" -eq 0 ]; then exit 0; fi
 

@@ -21,6 +21,9 @@ const variables = {
   PATH: "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
 };
 
+const hostPackages =
+  "systemd,systemd-sysv,dbus,ca-certificates,openssl,curl,procps,openssh-server,sudo,python3";
+
 export interface DebianPlan {
   readonly name: string;
   /** Of its network, such as `/run/netns/a`. */
@@ -50,7 +53,7 @@ export class DebianHost {
     // What the host writes stays in memory: below a container's own root, the kernel refuses to keep it.
     run("mount", "-t", "tmpfs", "none", this.#folder);
     for (const part of ["root", "written", "work"]) mkdirSync(join(this.#folder, part));
-    const layers = `lowerdir=${debian()},upperdir=${this.#folder}/written,workdir=${this.#folder}/work`;
+    const layers = `lowerdir=${debian(hostPackages)},upperdir=${this.#folder}/written,workdir=${this.#folder}/work`;
     run("mount", "-t", "overlay", "none", "-o", layers, root);
     writeFileSync(join(root, "etc/hostname"), `${name}\n`);
     writeFileSync(join(root, "etc/hosts"), `127.0.0.1 localhost\n${hosts}`);
@@ -156,10 +159,8 @@ function groupTrees(): readonly string[] {
 }
 
 /** The files of a fresh Debian. They take a minute to install, so later tests use them again. */
-function debian(): string {
+export function debian(packages: string): string {
   const release = /^VERSION_CODENAME=(.*)$/m.exec(readFileSync("/etc/os-release", "utf8"))?.[1] ?? "stable";
-  const packages =
-    "systemd,systemd-sysv,dbus,ca-certificates,openssl,curl,procps,openssh-server,sudo,python3";
   const cache = process.env.XDG_CACHE_HOME ?? join(homedir(), ".cache");
   const root = join(cache, "ringrift-debian", `${release}-${hash("sha256", packages).slice(0, 8)}`);
   if (existsSync(root)) return root;
@@ -167,9 +168,11 @@ function debian(): string {
     [ ! -e "$1" ] || exit 0
     rm -rf "$1.new"
     debootstrap --variant=minbase --include=${packages} ${release} "$1.new" "$2"
-    chroot "$1.new" ssh-keygen -q -t ed25519 -N "" -f /root/.ssh/id_ed25519
-    cp "$1.new/root/.ssh/id_ed25519.pub" "$1.new/root/.ssh/authorized_keys"
-    echo "StrictHostKeyChecking accept-new" >"$1.new/root/.ssh/config"
+    if [ -e "$1.new/usr/sbin/sshd" ]; then
+      chroot "$1.new" ssh-keygen -q -t ed25519 -N "" -f /root/.ssh/id_ed25519
+      cp "$1.new/root/.ssh/id_ed25519.pub" "$1.new/root/.ssh/authorized_keys"
+      echo "StrictHostKeyChecking accept-new" >"$1.new/root/.ssh/config"
+    fi
     mv "$1.new" "$1"`;
   mkdirSync(dirname(root), { recursive: true });
   // Several files of tests may come here at once.
@@ -187,7 +190,7 @@ function mirror(): string {
   return found;
 }
 
-function npmFolder(): string {
+export function npmFolder(): string {
   const program = execFileSync("/bin/sh", ["-c", "command -v npm"], { encoding: "utf8" }).trim();
   return dirname(dirname(realpathSync(program)));
 }
