@@ -141,7 +141,7 @@ export function endedRank(before: KnownRank, status: RankStatus | null, now: num
 }
 
 /** Python notes its other ends. */
-export const killed = "killed, or crashed outside Python";
+const killed = "killed, or crashed outside Python";
 export const killedForMemory = "killed by the kernel: out of memory";
 
 export function rememberedRank(rank: KnownRank): RememberedRank {
