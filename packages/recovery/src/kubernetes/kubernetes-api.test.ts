@@ -48,6 +48,7 @@ it("an API behind a path is asked there, with the token", async () => {
 it("only Kubernetes itself can say that a node is not there, or was changed", async () => {
   for (const status of [404, 409])
     expect(await ask(refusal(status, { message: "no", details: { kind: "nodes" } }))).toBeNull();
+  expect(await ask(refusal(404, { details: { kind: "pods", name: "trainer-0" } }))).toBeNull();
   for (const body of ["not found", { details: null }, { details: { kind: "pods" } }])
     await expect(ask(refusal(404, body))).rejects.toThrow(SchedulerError);
 });

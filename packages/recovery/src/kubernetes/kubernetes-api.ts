@@ -18,7 +18,7 @@ export const roleStep =
   "Bind its account to the cluster role ringrift-recovery of deploy/kubernetes/recovery-role.yaml.";
 const statusSchema = z.object({
   message: z.string().default(""),
-  details: z.object({ kind: z.string().default("") }).default({ kind: "" }),
+  details: z.object({ kind: z.string().default(""), name: z.string().optional() }).default({ kind: "" }),
 });
 const connectionSteps: Partial<Record<ConnectionFault, string>> = {
   expired: "Renew the certificate of the API server.",
@@ -76,7 +76,8 @@ export async function askKubernetes<T>(
       const { message, details } = statusSchema
         .catch({ message: "", details: { kind: "" } })
         .parse(parsed(text));
-      if ((status === 404 || status === 409) && ["nodes", "pods"].includes(details.kind)) return null;
+      const isOfOne = details.kind === "nodes" || (details.kind === "pods" && "name" in details);
+      if ((status === 404 || status === 409) && isOfOne) return null;
       const seconds = Number(headers["retry-after"]);
       const why = `answered ${status} ${message.slice(0, 300)}`.trim();
       throw failed(server, why, stepOf(status), seconds > 0 ? { retryAfterSeconds: seconds } : {});
