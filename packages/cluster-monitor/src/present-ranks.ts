@@ -5,19 +5,19 @@ import type { PlacedRank } from "@ringrift/pipeline";
 const startSeconds = 600;
 
 /**
- * The ranks without those that have ended and no longer belong to the run: another process has taken their place, or the
+ * The ranks without those that have ended or are silent, and no longer belong to the run: another process has taken their place, or the
  * whole run has started again. Only a server sees that where it happens on another node.
  *
- * @param mayBeOld Whether a rank that has ended is in question.
+ * @param mayBeOld Whether such a rank is in question.
  */
 export function presentRanks(
   ranks: readonly PlacedRank[],
   mayBeOld: (rank: PlacedRank) => boolean,
 ): readonly PlacedRank[] {
-  const isInQuestion = (rank: PlacedRank): boolean => rank.process === "ended" && mayBeOld(rank);
+  const isInQuestion = (rank: PlacedRank): boolean => !isRunning(rank) && mayBeOld(rank);
   if (!ranks.some(isInQuestion)) return ranks;
   const byNumber = Map.groupBy(ranks, ({ rank }) => rank);
-  const running = ranks.filter(({ process }) => process !== "ended");
+  const running = ranks.filter(isRunning);
   const firstStart = running.reduce((first, { startedAt = 0 }) => Math.min(first, startedAt), Infinity);
   const isOld = ({ rank, startedAt = 0, progress, processAt }: PlacedRank): boolean => {
     const lastStep = progress?.stepAt ?? null;
@@ -27,4 +27,8 @@ export function presentRanks(
     return isReplaced || (running.length > 0 && firstStart > (lastStep ?? processAt + startSeconds));
   };
   return ranks.filter((rank) => !isInQuestion(rank) || !isOld(rank));
+}
+
+function isRunning({ process, isHeard }: PlacedRank): boolean {
+  return process !== "ended" && isHeard;
 }

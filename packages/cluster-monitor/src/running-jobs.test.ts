@@ -196,6 +196,12 @@ describe("a job of pods of which some have ended", () => {
     expect(podsOf(waiting, over, on("gpu-3", inPod("next", 1, 50, 1)))).toEqual(["a next b"]);
   });
 
+  it("forgets one on a silent node only when another pod has taken its place", () => {
+    const silent = node({ id: "gpu-2", runs: [run([inPod("lost", 1)], { ...ofPods, seenAt: now - 100 })] });
+    expect(podsOf(waiting, silent)).toEqual(["a lost"]);
+    expect(podsOf(waiting, silent, on("gpu-3", inPod("next", 1, 50, 1)))).toEqual(["a next"]);
+  });
+
   it("keeps one that failed before the others had their image", () => {
     const early = ended({ ...inPod("early", 1, 95), progress: null });
     expect(podsOf(on("gpu-1", inPod("late", 0, 50, 1), early))).toEqual(["late early"]);
