@@ -261,3 +261,9 @@ describe("pods of one job whose processes have no numbers", () => {
     expect(heldUpBy(hangs, hangs, { progress: stillFor(100, { phase: "data" }) })).toBe("pod-2");
   });
 });
+
+it("A job whose last rank is stopped stays stuck while the others are killed", () => {
+  const stopped = { process: "stopped", progress: stillFor(100) } as const;
+  expect(motionOf(stopped, stopped)).toBe("idle");
+  expect(motionOf({ process: "ended", progress: stillFor(100) }, stopped)).toBe("stuck");
+});

@@ -2,6 +2,7 @@
 import { type RankProgress, type RankStops, rankPatience } from "@ringrift/protocol";
 import {
   isJob,
+  isLost,
   isSeveralRuns,
   type JobRun,
   type PlacedRank,
@@ -55,7 +56,8 @@ export function motionBySteps(
   if (still.length > 0) {
     const stuckSince = Math.max(...still.map(stillSince));
     // Slurm can suspend a job.
-    if (alive.every(({ process }) => process === "stopped")) return { motion: "idle", since: stuckSince };
+    const isSuspended = alive.every(({ process }) => process === "stopped") && !run.ranks.some(isLost);
+    if (isSuspended) return { motion: "idle", since: stuckSince };
     return { motion: "stuck", since: stuckSince, still: halted };
   }
   if (work !== null && (isAtWorkNow(work, now) || !mayRest(run, telling, now))) {
