@@ -9,6 +9,7 @@ import { describe, expect, it } from "vitest";
 import { jobFaults } from "./job-faults.ts";
 import { composeJobs } from "./jobs.ts";
 import { node } from "./node-health.test.kit.ts";
+import { inOwnTime } from "./report-times.ts";
 import { runningJobs } from "./running-jobs.ts";
 
 const now = 1_800_000_000;
@@ -225,4 +226,21 @@ it("A hang in a job of two runs is not blamed on the one that goes on", () => {
   expect(faultsOf([node({ id: "gpu-1", runs })])).toMatchObject([
     { summary: "job ml/ray is stuck: rank 1 in pod b-1 sleeps (on gpu-1)" },
   ]);
+});
+
+it("Ranks that have ended elsewhere count for a user's run only where they met it, and by the server's clock", () => {
+  const ofUser = (meeting: string) => ({ kind: "user", id: "alice", world: 2, meeting }) as const;
+  const ranksWith = (meeting: string): readonly number[] => {
+    const ended = run([rank(1, 100, { process: "ended", processAt: now + 400 })], ofUser(meeting));
+    const report = { full: true, seq: 1, sentAt: now + 500, version: "", startedAt: 0, checks: [] };
+    const { endedRuns } = inOwnTime({ ...report, endedRuns: [ended] }, now);
+    const nodes = [
+      node({ id: "gpu-1", runs: [run([rank(0, 100)], ofUser("a:1"))] }),
+      node({ id: "gpu-2", endedRuns }),
+    ];
+    return [...runningJobs(nodes, now).values()].flatMap((job) =>
+      job.run.ranks.map(({ processAt }) => now - processAt),
+    );
+  };
+  expect([ranksWith("a:1"), ranksWith("b:1")]).toEqual([[3600, 100], [3600]]);
 });

@@ -47,3 +47,18 @@ describe("a process that has only imported ringrift.py", () => {
     expect(pids([launcher], launchers)).toEqual([]);
   });
 });
+
+it("takes a process that starts in another pod for a rank, also without a number", () => {
+  const pod = (id: string) => ({ kind: "kubernetes", id, name: id, user: null }) as const;
+  const looping = readingOf(0, { rank: null, pod: pod("a"), status: statusAt(5) });
+  const ranksWith = (id: string): number => {
+    const starting = readingOf(1, {
+      rank: null,
+      gpus: [],
+      pod: pod(id),
+      status: statusAt(0, { progress: null }),
+    });
+    return sortOutImporters([looping, starting], []).ranks.length;
+  };
+  expect([ranksWith("a"), ranksWith("b")]).toEqual([1, 2]);
+});
