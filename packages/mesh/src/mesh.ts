@@ -44,11 +44,14 @@ export interface MeshOptions {
   readonly role: NodeRole;
   /** The program's version, shown to the others. */
   readonly version: string;
-  /** The servers; for a server also the list of voters, itself included. */
+  /**
+   * Where to ask for the list of servers. Servers that have none yet begin a cluster with this one,
+   * and with another elector it is the list.
+   */
   readonly servers: readonly ServerAddress[];
-  /** A server's own voter id, one of `servers`; null for an agent. */
+  /** A server's own voter id, null for an agent. One that no list names waits to be added. */
   readonly self: string | null;
-  /** Directory of a server's vote; made when missing. An agent keeps nothing. */
+  /** Directory of a server's vote, and of the list that an agent has learnt; made when missing. */
   readonly dataDir: string;
   /** Null, and no TLS either: only peers on this machine are accepted. */
   readonly keyring: Keyring | null;
@@ -70,8 +73,8 @@ export interface MeshOptions {
    */
   readonly applyProposal?: (value: string, proposal: string) => string;
   /**
-   * For a server that was alone and now has another list: the proposals that add to the agreed
-   * value what only its own had. Without this function, servers that began without it replace it.
+   * For a server that comes to a cluster which began without its value: the proposals that add to
+   * the agreed value what only its own had. Without this function, servers that began without it replace it.
    */
   readonly missingProposals?: (own: string, agreed: string) => readonly string[];
   /** This node's whole report, sent on each connect to a server. */
@@ -124,6 +127,34 @@ export interface MeshQuorum {
   readonly voters: readonly { readonly id: string; readonly reachable: boolean }[];
 }
 
+/** A server of the list, or one that runs beside it, as this server sees it. */
+interface ServerView {
+  readonly voter: string;
+  /** Its node id; null while this server has never heard of it. */
+  readonly name: string | null;
+  /** Null for one that is in no list. */
+  readonly url: string | null;
+  /** Of its program; null while not known. */
+  readonly version: string | null;
+  readonly isSelf: boolean;
+  /** Whether the list of servers names it. */
+  readonly isListed: boolean;
+  /** `learning`: it has no vote yet. `waiting`: it runs, and is not in the list. */
+  readonly state: "leader" | "voting" | "learning" | "waiting" | "differs" | "unreachable";
+  /** How it differs from the others, as a clause with its name as subject, and what to change. */
+  readonly problem: { readonly summary: string; readonly action: string } | null;
+}
+
+/** To add a server, to remove one, or both. `reset` begins anew, with this server alone. */
+export type ServersChange =
+  | {
+      /** The `ws://` or `wss://` address of a server that runs. */
+      readonly add?: string | undefined;
+      /** Node id, voter id or address of a server of the list. */
+      readonly remove?: string | undefined;
+    }
+  | "reset";
+
 export interface MeshStatus {
   /** Node id of the leader; null when none is known. */
   readonly leaderId: string | null;
@@ -163,6 +194,8 @@ export interface MeshStatus {
   readonly refusedPeers: readonly RefusedPeer[];
   /** Servers: those of the list that run and refuse this one, with what people call them. */
   readonly refusingServers?: readonly { readonly voter: string; readonly name: string }[];
+  /** Servers: those of the list in its order, then those beside it. This server is among them. */
+  readonly servers?: readonly ServerView[];
   /** Frames dropped by what they were, since the start. */
   readonly dropped: Readonly<Record<string, number>>;
   readonly links: readonly LinkView[];
@@ -200,6 +233,8 @@ export type MeshEvent =
    * a value.
    */
   | { readonly type: "agreed"; readonly agreed: AgreedView }
+  /** The list of servers has changed. */
+  | { readonly type: "servers"; readonly servers: readonly ServerAddress[] }
   | { readonly type: "report"; readonly nodeId: string; readonly report: NodeReport }
   /** A link with another node is open: a good moment to compare what both know. */
   | { readonly type: "connected"; readonly nodeId: string; readonly role: NodeRole }
@@ -238,6 +273,18 @@ export interface Mesh {
   /** Takes over a WebSocket upgrade of the HTTP server. Only a running server accepts one. */
   handleUpgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void;
   status(): MeshStatus;
+  /** The list of servers, with the addresses at which this node reaches them. */
+  servers(): readonly ServerAddress[];
+  /**
+   * Changes the list of servers, on any server. Resolves once a majority of the new list has it.
+   *
+   * @throws RingRiftError, as a rejection. Nothing was changed: `NO_LEADER`, `BAD_SERVERS`,
+   *   `SERVER_UNKNOWN`, `SERVER_NOT_READY` (the new one does not answer, or differs),
+   *   `SERVERS_FIXED` (an older server, or another elector), `SERVERS_UNSAFE` (no majority would be
+   *   left; a reset beside a leader), `SERVERS_BUSY`, `NOT_A_SERVER`. Outcome unknown, look again:
+   *   `NOT_AGREED`, after 25 s at the latest.
+   */
+  changeServers(change: ServersChange): Promise<void>;
   /** How the connections with the servers do. */
   healthCheck(): HealthCheckResult;
   /** An agent's clock beside those of the servers it has a link to; of a server: none. */

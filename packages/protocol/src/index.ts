@@ -308,7 +308,9 @@ export {
   type ProposeFrame,
   type ReportFrame,
   type SentError,
+  type ServerList,
   type StatusFrame,
+  serverListSchema,
   type VerdictFrame,
   type VerdictMemberFrame,
 } from "./messages/frames.ts";

@@ -164,6 +164,14 @@ export class AgentPeer extends HealthCheckBase implements Mesh {
     };
   }
 
+  servers(): MeshOptions["servers"] {
+    return this.#options.servers;
+  }
+
+  async changeServers(): Promise<never> {
+    throw this.#notServer("cannot make this change");
+  }
+
   serverClocks(): ServerClock[] {
     return this.#clocks.view(this.#clock.now());
   }

@@ -245,6 +245,12 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
     };
   }
 
+  servers(): MeshOptions["servers"] {
+    return this.#options.servers;
+  }
+
+  async changeServers(): Promise<void> {}
+
   serverClocks(): readonly [] {
     return [];
   }

@@ -9,7 +9,7 @@ import { packedReportSchema } from "./packed-readings.ts";
 import { packedViewSchema } from "./packed-view.ts";
 
 /** Newest version of the mesh's frames that this code speaks; the hello names it. */
-export const frameVersion = 3;
+export const frameVersion = 4;
 /** Oldest version that it still speaks. Two peers use the newest one that both speak. */
 export const oldestFrameVersion = 1;
 /** Agents that speak an older version do not answer `ask`. */
@@ -146,26 +146,60 @@ const agreedCopy = agreedStamp.extend({ value: z.string().max(maxAgreedLength) }
 /** One voter's copy of the value that the voters agree on. */
 export interface AgreedCopy extends Shape<typeof agreedCopy> {}
 
+const serverEntry = z.object({
+  voter: nodeId,
+  url: z
+    .string()
+    .max(400)
+    .refine((url) => /^wss?:\/\/[^#]+$/.test(url) && URL.canParse(url)),
+});
+const serverEntries = z.array(serverEntry).min(1).max(7);
+
+export const serverListSchema = z.object({
+  /** Tells clusters apart: the first leader and its term. Empty while it is only a start command. */
+  origin: short,
+  /** The term in which the cluster began without any decision; 0 where it took some over. */
+  born: count,
+  /** Of the last leader that wrote it. */
+  term: count,
+  /** Rises with each change. */
+  version: count,
+  servers: serverEntries,
+  /** Voters whose address an operator has changed, so that the one in start commands is old. */
+  moved: nodeIds.optional(),
+  /** An operator has changed it, so it no longer follows the start commands. */
+  isOrdered: z.boolean().optional(),
+  /** An operator has begun this cluster anew. */
+  isReset: z.boolean().optional(),
+});
+/** The list of servers, as they agree on it. */
+export interface ServerList extends Shape<typeof serverListSchema> {}
+
+/** The sender's list; absent before version 4. */
+const listed = { list: serverListSchema.optional() };
 const stamp = agreedStamp.optional();
 const copy = agreedCopy.optional();
-const vote = { term: count, granted: z.boolean() };
-const heartbeat = { term: count, sentAt: z.number() };
+const vote = { ...listed, term: count, granted: z.boolean() };
+const heartbeat = { ...listed, term: count, sentAt: z.number() };
 
 export const electionMessageSchema = z.discriminatedUnion("type", [
   /** Would you vote for me in `term`? Changes nothing at the receiver. */
-  z.object({ type: z.literal("pre_vote"), term: count }),
+  z.object({ type: z.literal("pre_vote"), ...listed, term: count }),
   /** `voterTerm` and `copy` are the answering voter's own, for a voter that lost its disk. */
   z.object({ type: z.literal("pre_vote_reply"), ...vote, voterTerm: count, copy }),
   /** `transfer`: the leader itself asked for this election, so a voter need not refuse it. */
-  z.object({ type: z.literal("vote"), term: count, transfer: z.boolean(), stamp }),
+  z.object({ type: z.literal("vote"), ...listed, term: count, transfer: z.boolean(), stamp }),
   /** `quietMs`: time since this voter acknowledged a leader. `copy`: where it is newer. */
   z.object({ type: z.literal("vote_reply"), ...vote, quietMs: atLeastZero, copy }),
-  /** The leader's heartbeat. `sentAt` is on its own clock, `agreed` is what a majority holds. */
-  z.object({ type: z.literal("lead"), ...heartbeat, copy, agreed: stamp }),
+  /**
+   * The leader's heartbeat. `sentAt` is on its own clock, `agreed` is what a majority holds.
+   * `invites`: the receiver is about to be added to the list.
+   */
+  z.object({ type: z.literal("lead"), ...heartbeat, copy, agreed: stamp, invites: z.boolean().optional() }),
   /** A higher `term` than the leader's deposes it. `stamp` is what the voter has on disk. */
   z.object({ type: z.literal("lead_reply"), ...heartbeat, stamp }),
-  /** From a leader that is leaving to the voter that should follow it. */
-  z.object({ type: z.literal("timeout_now"), term: count }),
+  /** From a leader that is leaving to the voter that should follow it. `isFree`: no lease runs any more. */
+  z.object({ type: z.literal("timeout_now"), ...listed, term: count, isFree: z.boolean().optional() }),
 ]);
 /** Raft's election without its log. Stamps and copies are absent while nothing is agreed. */
 export type ElectionMessage = Shape<typeof electionMessageSchema>;
@@ -264,6 +298,17 @@ export const frameSchemas = {
     proposed.extend({ ok: z.literal(true), value: z.string().max(maxAgreedLength), stamp: epoch }),
     proposed.extend(sentError.shape),
   ]),
+  /** From version 4 on: a server's list, on each new link and after each change. `started`: that of its start command. */
+  servers: z.object({ type: z.literal("servers"), list: serverListSchema, started: nodeIds }),
+  /** A server asks the leader to add the server at a URL, to remove a voter, or both. */
+  change_servers: z.object({
+    type: z.literal("change_servers"),
+    id: count,
+    add: serverEntry.shape.url.optional(),
+    remove: nodeId.optional(),
+  }),
+  /** The answer, with the same `id`; without `error` it is done. */
+  changed_servers: z.object({ type: z.literal("changed_servers"), id: count, error: sentError.optional() }),
   /** A server asks an agent; `id` is the server's own and comes back in the answer. */
   ask: z.object({ type: z.literal("ask"), id: count, question: agentQuestionSchema }),
   answer: z.discriminatedUnion("ok", [
