@@ -203,14 +203,19 @@ export const mutants: readonly Mutant[] = [
     name: "a voter whose disk was lost votes at once",
     file: "joining-voter.ts",
     edits: [
-      ["const term = Math.max(0, ...heard);", "return { term: Math.max(0, ...heard), votedFor: null };"],
+      [
+        "if (isNewCluster(joiningVoter, now))",
+        "return { term, votedFor: null };\n  if (isNewCluster(joiningVoter, now))",
+      ],
     ],
   },
   {
     name: "a voter whose disk was lost hears one other and votes",
     schedules: "hundreds",
     file: "joining-voter.ts",
-    edits: [["return voters.length - majority(voters.length) + 1;", "return 1;"]],
+    edits: [
+      ["return Math.min(majority(joiningVoter.voters.length), othersOf(joiningVoter).length);", "return 1;"],
+    ],
   },
   {
     name: "a new cluster begins in term 1, whatever it has forgotten",

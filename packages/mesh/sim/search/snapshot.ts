@@ -33,6 +33,8 @@ export function copyOf(state: ElectionState): ElectionState {
     votes: new Map(state.votes),
     acked: new Map(state.acked),
     downLinks: new Set(state.downLinks),
+    linked: new Map(state.linked),
+    listHolders: new Map(state.listHolders),
   };
 }
 

@@ -14,8 +14,8 @@ export function stampOf({ copy }: ElectionState): AgreedStamp | undefined {
 }
 
 /** What a voter must have on disk from here on. */
-export function persisted({ term, votedFor, copy }: ElectionState): ElectionEffect {
-  return { type: "persist", term, votedFor, ...(copy.term === 0 ? {} : { copy }) };
+export function persisted({ term, votedFor, copy, list }: ElectionState): ElectionEffect {
+  return { type: "persist", term, votedFor, ...(copy.term === 0 ? {} : { copy }), ...(list && { list }) };
 }
 
 /** The voter's copy where it is newer than the one that the candidate asks with. */
@@ -33,7 +33,7 @@ export function restore(state: ElectionState): ElectionEffect[] {
   state.holders = new Map();
   state.restored = state.newest.term === 0;
   state.confirmed = state.restored;
-  if (state.restored) return [];
+  if (state.restored) return state.list === undefined ? [] : [persisted(state)];
   state.copy = { ...state.newest, term: state.term };
   return [persisted(state), ...confirmByMajority(state, 0)];
 }
@@ -59,7 +59,8 @@ export function valueFor(
   to: string,
 ): { readonly copy?: AgreedCopy; readonly agreed?: AgreedStamp } {
   const stamp = stampOf(state);
-  if (stamp === undefined) return {};
+  // A server of another cluster never answers.
+  if (stamp === undefined || !(state.voters.includes(to) || state.acked.has(to))) return {};
   return {
     ...(state.holders.has(to) ? {} : { copy: state.copy }),
     ...(state.confirmed ? { agreed: stamp } : {}),
@@ -107,7 +108,9 @@ export function replace(state: ElectionState, value: string): ElectionEffect[] {
 function confirmByMajority(state: ElectionState, now: number): ElectionEffect[] {
   if (state.confirmed) return [];
   const since = now - state.timing.electionTimeoutMinMs;
-  const holding = [...state.holders.values()].filter((sentAt) => sentAt > since).length;
+  const holding = [...state.holders].filter(
+    ([id, sentAt]) => sentAt > since && state.voters.includes(id),
+  ).length;
   if (1 + holding < majority(state.voters.length)) return [];
   state.confirmed = true;
   state.restored = true;

@@ -1,19 +1,29 @@
 import type { AgreedCopy, ElectionMessage } from "@ringrift/protocol";
 import { gather, persisted, stampOf } from "./agreed-value.ts";
 import type { ElectionEffect, ElectionState } from "./election-state.ts";
-import { becomeLeader } from "./leadership.ts";
+import { firstQuestion } from "./joining-voter.ts";
+import { becomeLeader, stepDown } from "./leadership.ts";
 import { majority } from "./quorum.ts";
 
 // Becoming leader: first a poll that changes nothing anywhere, then the vote.
 
 /** Asks whether a majority would vote for this voter, so that one without links does not raise the term. */
 export function poll(state: ElectionState, now: number): ElectionEffect[] {
+  if (!mayLead(state)) {
+    // Their answers bring the list, in which it may stand by now.
+    stepDown(state, now);
+    return broadcast(state, { type: "pre_vote", term: firstQuestion });
+  }
   if (state.voters.length === 1) return campaign(state, now, false);
   state.role = "pre_candidate";
   state.leaderId = null;
   state.votes = new Map([[state.self, state.heardLeaderAt]]);
   state.electionDueAt = now + roundMs(state, now);
   return broadcast(state, { type: "pre_vote", term: state.term + 1 });
+}
+
+export function mayLead({ voters, self, isAside }: ElectionState): boolean {
+  return voters.includes(self) && !isAside;
 }
 
 /** Votes for itself in a new term and asks the others to. */
@@ -32,6 +42,7 @@ export function campaign(state: ElectionState, now: number, transfer: boolean): 
 
 /** Counts one distinct voter's answer to the poll; a majority leads to the vote. */
 export function countPoll(state: ElectionState, from: string, now: number): ElectionEffect[] {
+  if (!state.voters.includes(from)) return [];
   state.votes.set(from, now);
   return won(state) ? campaign(state, now, false) : [];
 }
@@ -46,6 +57,7 @@ export function countVote(
   { quietMs, copy }: { readonly quietMs: number; readonly copy?: AgreedCopy | undefined },
   now: number,
 ): ElectionEffect[] {
+  if (!state.voters.includes(from)) return [];
   if (state.votes.has(from) || now >= state.electionDueAt) return [];
   gather(state, copy);
   state.votes.set(from, now - quietMs);

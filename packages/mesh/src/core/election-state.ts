@@ -1,6 +1,7 @@
-import { type AgreedCopy, type ElectionMessage, RingRiftError } from "@ringrift/protocol";
+import { type AgreedCopy, type ElectionMessage, RingRiftError, type ServerList } from "@ringrift/protocol";
 import { noCopy } from "./agreed-copy.ts";
 import { type ElectionTiming, validateTiming } from "./election-timing.ts";
+import { votersOf } from "./server-list.ts";
 
 type ElectionRole = "follower" | "pre_candidate" | "candidate" | "leader";
 
@@ -10,11 +11,13 @@ export interface PersistedVote {
   readonly votedFor: string | null;
   /** Its copy of the value that the voters agree on; absent before the first. */
   readonly copy?: AgreedCopy | undefined;
+  /** The list of servers. A voter without one counts by its start command, as those before version 4 of the frames. */
+  readonly list?: ServerList | undefined;
 }
 
 export interface ElectionOptions {
   readonly self: string;
-  /** Ids of all configured voters, `self` among them. */
+  /** Those of its start command. They are the voters while it has no list, and `self` must be among them then. */
   readonly voters: readonly string[];
   readonly timing: ElectionTiming;
   /** In [0, 1). */
@@ -27,6 +30,8 @@ export type ElectionEffect =
   | { readonly type: "send"; readonly to: string; readonly message: ElectionMessage }
   /** A majority is known to hold this copy: no later leader begins with less. */
   | { readonly type: "agreed"; readonly copy: AgreedCopy }
+  /** Its vote is no part of the history of this list. It is stepped no more, and joins as a new voter. */
+  | { readonly type: "rejoin"; readonly list: ServerList }
   | {
       readonly type: "role";
       readonly role: ElectionRole;
@@ -36,6 +41,10 @@ export type ElectionEffect =
 
 /** One voter. Only `step` changes it; everyone else reads. Instants are on this voter's clock. */
 export interface ElectionState extends ElectionOptions {
+  readonly started: readonly string[];
+  list: ServerList | undefined;
+  /** Those of the list. A server that is not among them follows and votes, and never campaigns. */
+  voters: readonly string[];
   term: number;
   votedFor: string | null;
   role: ElectionRole;
@@ -54,7 +63,13 @@ export interface ElectionState extends ElectionOptions {
   lastSentAt: number;
   /** Leader: before this an earlier leader's lease may still run. */
   leaseFrom: number;
+  /** The term that a leader has handed to this voter, with no lease left. */
+  handedTerm: number;
   downLinks: Set<string>;
+  /** Servers with a link, in the list or not, and whether each is about to be added. A leader sends them all its heartbeats. */
+  linked: Map<string, boolean>;
+  /** It is set otherwise than the majority, and does not campaign. */
+  isAside: boolean;
   /** On disk, or on its way there before anything else leaves. */
   copy: AgreedCopy;
   /** A majority is known to hold the copy. */
@@ -63,6 +78,8 @@ export interface ElectionState extends ElectionOptions {
   newest: AgreedCopy;
   /** Leader: voters that hold the copy, with the send time of the newest heartbeat that they answered so. */
   holders: Map<string, number>;
+  /** Leader: the same for its list. */
+  listHolders: Map<string, number>;
   /** Leader: a majority holds all that earlier leaders may have agreed on. */
   restored: boolean;
 }
@@ -81,13 +98,17 @@ export function createElection(
   persisted: PersistedVote,
   now: number,
 ): ElectionState {
-  const { self, voters, random } = options;
+  const { self, random } = options;
+  const { list } = persisted;
+  const voters = list === undefined ? options.voters : votersOf(list);
   const timing = validateTiming(options.timing);
-  checkVoters(self, voters);
-  const alone = voters.length === 1;
+  if (list === undefined) checkVoters(self, voters);
+  const alone = voters.length === 1 && voters[0] === self;
   const { electionTimeoutMinMs: min, electionTimeoutMaxMs: max } = timing;
   return {
     self,
+    started: options.voters,
+    list,
     voters: [...voters],
     timing,
     random,
@@ -104,11 +125,15 @@ export function createElection(
     ledSince: now,
     lastSentAt: now,
     leaseFrom: now,
+    handedTerm: 0,
     downLinks: new Set(),
+    linked: new Map(),
+    isAside: false,
     copy: persisted.copy ?? noCopy,
     confirmed: false,
     newest: noCopy,
     holders: new Map(),
+    listHolders: new Map(),
     restored: false,
   };
 }

@@ -1,9 +1,20 @@
-import type { ElectionMessage } from "@ringrift/protocol";
+import type { ElectionMessage, ServerList } from "@ringrift/protocol";
 import { confirm, keep, newerThan, persisted, stampOf } from "./agreed-value.ts";
-import { campaign, countPoll, countVote, hurry, poll } from "./campaign.ts";
+import { campaign, countPoll, countVote, hurry, mayLead, poll } from "./campaign.ts";
 import type { ElectionEffect, ElectionState } from "./election-state.ts";
-import { lastQuestion } from "./joining-voter.ts";
-import { acknowledge, contactAt, lead, resetElectionTimer, stepDown, transfer, write } from "./leadership.ts";
+import { firstQuestion, lastQuestion } from "./joining-voter.ts";
+import {
+  acknowledge,
+  changeList,
+  contactAt,
+  lead,
+  resetElectionTimer,
+  stepDown,
+  transfer,
+  write,
+} from "./leadership.ts";
+import { type ListChange, setList } from "./list-change.ts";
+import { isNewer, isOneCluster, yields } from "./server-list.ts";
 
 // Raft's election without its log. The caller carries out effects in order, and a `persist` is on
 // disk before anything after it starts. A caller that cannot persist must stop stepping.
@@ -17,7 +28,12 @@ export type ElectionInput =
    */
   | { readonly type: "link"; readonly peer: string; readonly up: boolean; readonly refused?: boolean }
   /** Hands leadership to another voter, if this voter leads and another one answers it. */
-  | { readonly type: "transfer" }
+  | { readonly type: "transfer"; readonly unwanted?: readonly string[] }
+  /** Whether a linked server is about to be added. It then gives up a cluster that is only itself. */
+  | { readonly type: "invite"; readonly peer: string; readonly isInvited: boolean }
+  | { readonly type: "aside"; readonly isAside: boolean }
+  /** Replace the list of servers; nothing happens unless that is safe now. */
+  | { readonly type: "change"; readonly change: ListChange }
   /** Replace the agreed value; nothing happens unless `mayWrite`. */
   | { readonly type: "write"; readonly value: string };
 
@@ -26,11 +42,17 @@ type MessageOf<Type extends ElectionMessage["type"]> = Extract<ElectionMessage, 
 /** Advances the voter by one input; `now` is monotonic milliseconds. */
 export function step(state: ElectionState, input: ElectionInput, now: number): ElectionEffect[] {
   const { role, leaderId, term } = state;
-  const effects = apply(state, input, now);
+  const effects = apply(state, input, now).map((effect) => withList(effect, state.list));
   if (state.role !== role || state.leaderId !== leaderId || state.term !== term) {
     effects.push({ type: "role", role: state.role, leaderId: state.leaderId, term: state.term });
   }
   return effects;
+}
+
+/** Every message carries the list of its sender. */
+function withList(effect: ElectionEffect, list: ServerList | undefined): ElectionEffect {
+  if (effect.type !== "send" || list === undefined) return effect;
+  return { ...effect, message: { ...effect.message, list } };
 }
 
 /** When the next tick matters; a later tick is safe, only slower. */
@@ -45,14 +67,69 @@ function apply(state: ElectionState, input: ElectionInput, now: number): Electio
     case "link":
       return onLink(state, input.peer, input.up, input.refused ?? false, now);
     case "transfer":
-      return transfer(state, now);
+      return transfer(state, now, input.unwanted);
+    case "invite":
+      if (state.linked.has(input.peer)) state.linked.set(input.peer, input.isInvited);
+      return [];
+    case "aside":
+      state.isAside = input.isAside;
+      return [];
+    case "change":
+      return changeList(state, input.change, now);
     case "write":
       return write(state, input.value, now);
     case "message": {
       const { from, message } = input;
+      if (from !== state.self && state.list !== undefined && message.list !== undefined)
+        return compareLists(state, from, message, { own: state.list, other: message.list }, now);
       if (from === state.self || !state.voters.includes(from)) return [];
       return receive(state, from, message, now);
     }
+  }
+}
+
+/** A message counts only where its sender has the same list, or a newer one of this cluster. */
+function compareLists(
+  state: ElectionState,
+  from: string,
+  message: ElectionMessage,
+  { own, other }: { readonly own: ServerList; readonly other: ServerList },
+  now: number,
+): ElectionEffect[] {
+  const isFromLeader = message.type === "lead";
+  const isInvited = isFromLeader && message.invites === true;
+  const wants = state.leaderId === null ? state.started : [];
+  if (yields(own, other, { self: state.self, isFromLeader, isInvited, wants })) {
+    stepDown(state, now);
+    return [{ type: "rejoin", list: other }];
+  }
+  if (!isOneCluster(own, other))
+    return message.type === "pre_vote" ? [refusePoll(state, from, message.term)] : [];
+  if (isNewer(own, other)) return answerOlder(state, from, message, now);
+  if (!isNewer(other, own)) return receive(state, from, message, now);
+  adoptHigherTerm(state, other.term, now);
+  // Votes that it has were counted by the old list.
+  if (state.role !== "follower") stepDown(state, now);
+  setList(state, other);
+  const taken = persisted(state);
+  const effects = receive(state, from, message, now);
+  return effects[0]?.type === "persist" ? effects : [taken, ...effects];
+}
+
+/** A server with an older list gets no vote and no follower. The refusal brings it the newer list. */
+function answerOlder(
+  state: ElectionState,
+  from: string,
+  message: ElectionMessage,
+  now: number,
+): ElectionEffect[] {
+  switch (message.type) {
+    case "pre_vote":
+    case "vote":
+    case "lead":
+      return [refusePoll(state, from, message.type === "pre_vote" ? message.term : firstQuestion)];
+    default:
+      return receive(state, from, message, now);
   }
 }
 
@@ -70,8 +147,14 @@ function onLink(
 ): ElectionEffect[] {
   if (up) {
     state.downLinks.delete(peer);
-    return [];
+    if (state.list === undefined) return [];
+    state.linked.set(peer, state.linked.get(peer) ?? false);
+    // Both learn at once whether they are of one cluster.
+    return [reply(peer, { type: "pre_vote", term: firstQuestion })];
   }
+  state.linked.delete(peer);
+  if (!state.voters.includes(peer))
+    for (const map of [state.acked, state.holders, state.listHolders]) map.delete(peer);
   if (!state.voters.includes(peer)) return [];
   state.downLinks.add(peer);
   if (refused && state.role === "follower" && peer === state.leaderId) {
@@ -102,7 +185,9 @@ function receive(
       return onLeadReply(state, from, message, now);
     case "timeout_now": {
       const leaderAsks = state.role === "follower" && from === state.leaderId && message.term === state.term;
-      return leaderAsks ? campaign(state, now, true) : [];
+      if (!leaderAsks || !mayLead(state)) return [];
+      if (message.isFree === true) state.handedTerm = state.term + 1;
+      return campaign(state, now, true);
     }
   }
 }
@@ -110,8 +195,13 @@ function receive(
 /** A poll changes neither term nor timer nor vote of the voter that answers it. */
 function answerPoll(state: ElectionState, from: string, term: number, now: number): ElectionEffect {
   const granted = term > state.term && !followsLiveLeader(state, now);
+  if (!granted) return refusePoll(state, from, term);
+  return reply(from, { type: "pre_vote_reply", term, granted, voterTerm: state.term });
+}
+
+function refusePoll(state: ElectionState, from: string, term: number): ElectionEffect {
   const copy = term === lastQuestion ? newerThan(state) : undefined;
-  return reply(from, { type: "pre_vote_reply", term, granted, voterTerm: state.term, copy });
+  return reply(from, { type: "pre_vote_reply", term, granted: false, voterTerm: state.term, copy });
 }
 
 function onPollReply(

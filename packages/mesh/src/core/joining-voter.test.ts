@@ -69,7 +69,8 @@ describe("a voter without a vote on disk", () => {
     const state = joiningVoter();
     stepJoiningVoter(state, answer("b", 0), 5);
     stepJoiningVoter(state, answer("c", 9), 6);
-    expect(stepJoiningVoter(state, { type: "tick" }, over)).toContainEqual({
+    stepJoiningVoter(state, answer("b", 0, 1), over);
+    expect(stepJoiningVoter(state, answer("c", 9, 1), over)).toContainEqual({
       type: "persist",
       term: 1_000,
       votedFor: "a",

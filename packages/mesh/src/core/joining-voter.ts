@@ -1,13 +1,15 @@
-import type { AgreedCopy, ElectionMessage } from "@ringrift/protocol";
+import type { AgreedCopy, ElectionMessage, ServerList } from "@ringrift/protocol";
 import { compareStamps, noCopy } from "./agreed-copy.ts";
 import type { ElectionEffect, PersistedVote } from "./election-state.ts";
 import { clockDriftAllowance, type ElectionTiming } from "./election-timing.ts";
 import { majority } from "./quorum.ts";
+import { difference, isLed, isNewer, isOneCluster, names, votersOf } from "./server-list.ts";
 
 // A voter without a saved vote may be new, or may have lost its disk after a vote. It must not vote twice in one term. So it
 // waits until every election is over in which a lost vote could count. Then it asks so many others for their terms that one of
 // them has voted in each election that was won, and starts at the highest. Where those may have lost their disks too, as in a
-// new cluster, the wall clock gives a term above all earlier ones.
+// new cluster, the wall clock gives a term above all earlier ones. Its start command only says where to ask: the others that
+// count are those of the newest list that it hears of.
 
 /** 2026-01-01 in seconds since 1970: first terms count from here, so that they stay short. */
 const firstTermZero = 1_767_225_600;
@@ -20,15 +22,24 @@ export function firstTermAt(wallMs: number): number {
 /** One voter that neither votes nor follows yet; only `stepJoiningVoter` changes it. */
 export interface JoiningVoter {
   readonly self: string;
-  readonly voters: readonly string[];
+  /** That of its start command, until another server has a better one. */
+  list?: ServerList | undefined;
+  /** A server with a vote has this list too. */
+  isListKnown: boolean;
+  /** Those of the list. */
+  voters: readonly string[];
+  /** Those of its start command: it begins a new cluster with no others. */
+  readonly firstVoters: readonly string[];
+  /** Servers with a link. It asks them too. */
+  readonly linked: Set<string>;
   readonly timing: ElectionTiming;
   /** What `firstTermAt` gave when it started. */
   readonly firstTerm: number;
   readonly bornAt: number;
   /** The highest term that each other voter has sent. */
   readonly terms: Map<string, number>;
-  /** Others that answered with theirs after the wait. Those that answered before may have voted since. */
-  readonly answeredLate: Set<string>;
+  /** The terms in answers after the wait. Those that answered before may have voted since. */
+  readonly lateTerms: Map<string, number>;
   /** Others that had no term when this voter first heard them, and others that this voter has answered. */
   readonly fresh: Set<string>;
   readonly answered: Set<string>;
@@ -40,22 +51,26 @@ export interface JoiningVoter {
 }
 
 // Questions are polls of terms in which no voter votes any more. The answer repeats the term, which shows the question.
-const firstQuestion = 0;
+export const firstQuestion = 0;
 export const lastQuestion = 1;
 
 export type JoiningVoterInput =
   | { readonly type: "tick" }
+  | { readonly type: "link"; readonly peer: string; readonly up: boolean }
   /** From now on the peer's answer is awaited for this long. */
   | { readonly type: "await"; readonly peer: string; readonly forMs: number }
   | { readonly type: "message"; readonly from: string; readonly message: ElectionMessage };
 
-export type JoiningVoterOptions = Pick<JoiningVoter, "self" | "voters" | "timing" | "firstTerm">;
+export type JoiningVoterOptions = Pick<JoiningVoter, "self" | "list" | "voters" | "timing" | "firstTerm">;
 
 export function createJoiningVoter(options: JoiningVoterOptions, now: number): JoiningVoter {
-  const heard = { terms: new Map(), answeredLate: new Set<string>(), fresh: new Set<string>() };
+  const heard = { terms: new Map(), lateTerms: new Map(), fresh: new Set<string>() };
   return {
     ...options,
     ...heard,
+    isListKnown: false,
+    firstVoters: options.voters,
+    linked: new Set(),
     bornAt: now,
     answered: new Set(),
     awaited: new Map(),
@@ -74,58 +89,93 @@ export function stepJoiningVoter(
     joiningVoter.awaited.set(input.peer, now + input.forMs);
     return [];
   }
+  if (input.type === "link") {
+    if (!input.up) joiningVoter.linked.delete(input.peer);
+    else if (joiningVoter.list !== undefined) joiningVoter.linked.add(input.peer);
+    return [];
+  }
   const effects =
     input.type === "message" ? hear(joiningVoter, input.from, input.message) : ask(joiningVoter, now);
   const vote = firstVote(joiningVoter, now);
   if (vote === null) return effects;
-  const { newest } = joiningVoter;
-  return [...effects, { type: "persist", ...vote, ...(newest.term === 0 ? {} : { copy: newest }) }];
+  const { newest, list } = joiningVoter;
+  const kept = { ...(newest.term === 0 ? {} : { copy: newest }), ...(list && { list }) };
+  return [...effects, { type: "persist", ...vote, ...kept }];
 }
 
-/** How many other voters must still send their term before it may vote; 0 when it only has to wait. */
-export function missing({ voters, terms }: JoiningVoter): number {
-  const heard = [...terms.values()];
-  const knowing = heard.filter((term) => term > 0).length;
-  const need = meetsEveryMajority(voters);
-  // Others without a term never send one. Where too few are left, there is none to wait for.
-  return voters.length - 1 - (heard.length - knowing) < need ? 0 : Math.max(0, need - knowing);
+/** How many other voters must still answer before it may vote; 0 when it only has to wait. */
+export function missing(joiningVoter: JoiningVoter): number {
+  const { terms } = joiningVoter;
+  const others = othersOf(joiningVoter);
+  const knowing = others.filter((id) => (terms.get(id) ?? 0) > 0).length;
+  const silent = others.filter((id) => !terms.has(id)).length;
+  return Math.max(0, Math.min(silent, needed(joiningVoter) - knowing));
 }
 
-/** So many voters have a member in every majority. */
-function meetsEveryMajority(voters: readonly string[]): number {
-  return voters.length - majority(voters.length) + 1;
+function othersOf({ voters, self }: JoiningVoter): string[] {
+  return voters.filter((id) => id !== self);
+}
+
+/** So many others have a member in every majority, also in those of a list with one server more or less. */
+function needed(joiningVoter: JoiningVoter): number {
+  return Math.min(majority(joiningVoter.voters.length), othersOf(joiningVoter).length);
+}
+
+/** Takes the other list where it is the better one. False for a server of another cluster. */
+function learn(joiningVoter: JoiningVoter, other: ServerList, isKnown: boolean): boolean {
+  const { list, self } = joiningVoter;
+  if (list === undefined) return true;
+  const isOwn = isOneCluster(list, other);
+  const isGuess = !isLed(list) && !joiningVoter.isListKnown;
+  const isBetter = isGuess || (isLed(other) && names(other, self) && !(isLed(list) && names(list, self)));
+  if (isOwn ? isNewer(other, list) : isKnown && isBetter) {
+    if (!isOwn) {
+      for (const heard of [joiningVoter.terms, joiningVoter.lateTerms]) heard.clear();
+      joiningVoter.newest = noCopy;
+    }
+    joiningVoter.list = other;
+    joiningVoter.voters = votersOf(other);
+  } else if (!isOwn) return false;
+  joiningVoter.isListKnown ||= isKnown;
+  return true;
 }
 
 function hear(joiningVoter: JoiningVoter, from: string, message: ElectionMessage): ElectionEffect[] {
-  const { self, voters, terms, answeredLate, fresh, answered } = joiningVoter;
-  if (from === self || !voters.includes(from)) return [];
-  const note = (term: number): void => {
-    if (term === 0 && !terms.has(from)) fresh.add(from);
-    terms.set(from, Math.max(term, terms.get(from) ?? 0));
-  };
-  switch (message.type) {
-    case "pre_vote":
-      answered.add(from);
-      return [
-        {
-          type: "send",
-          to: from,
-          message: { type: "pre_vote_reply", term: message.term, granted: false, voterTerm: 0 },
-        },
-      ];
-    case "pre_vote_reply":
-      if (message.term === lastQuestion && message.voterTerm > 0) answeredLate.add(from);
-      if (message.copy !== undefined && compareStamps(message.copy, joiningVoter.newest) > 0)
-        joiningVoter.newest = message.copy;
-      note(message.voterTerm);
-      return [];
-    case "vote":
-    case "lead":
-      note(message.term);
-      return [];
-    default:
-      return [];
+  const { self, answered, awaited } = joiningVoter;
+  if (from === self) return [];
+  const term = termOfSender(message);
+  const { list } = message;
+  const isOwn = list === undefined || learn(joiningVoter, list, isLed(list) || (term ?? 0) > 0);
+  const counts = isOwn && joiningVoter.voters.includes(from);
+  if (message.type === "pre_vote") {
+    if (counts) answered.add(from);
+    const answer = { type: "pre_vote_reply", term: message.term, granted: false, voterTerm: 0 } as const;
+    return counts || list !== undefined ? [send(joiningVoter, from, answer)] : [];
   }
+  if (term === null) return [];
+  awaited.delete(from);
+  if (counts) note(joiningVoter, from, term, message);
+  return [];
+}
+
+function note(joiningVoter: JoiningVoter, from: string, term: number, message: ElectionMessage): void {
+  const { terms, lateTerms, fresh } = joiningVoter;
+  if (term === 0 && !terms.has(from)) fresh.add(from);
+  terms.set(from, Math.max(term, terms.get(from) ?? 0));
+  if (message.type !== "pre_vote_reply") return;
+  if (message.term === lastQuestion) lateTerms.set(from, Math.max(term, lateTerms.get(from) ?? 0));
+  if (message.copy !== undefined && compareStamps(message.copy, joiningVoter.newest) > 0)
+    joiningVoter.newest = message.copy;
+}
+
+/** 0 for a sender without a vote; null where the message does not say. */
+function termOfSender(message: ElectionMessage): number | null {
+  if (message.type === "pre_vote_reply") return message.voterTerm;
+  return message.type === "vote" || message.type === "lead" ? message.term : null;
+}
+
+function send({ list }: JoiningVoter, to: string, message: ElectionMessage): ElectionEffect {
+  return { type: "send", to, message: { ...message, ...(list && { list }) } };
 }
 
 /** The longest election is over, even on the slowest clock. Answers to later questions know its outcome. */
@@ -137,29 +187,32 @@ function ask(joiningVoter: JoiningVoter, now: number): ElectionEffect[] {
   if (now < joiningVoter.askDueAt) return [];
   joiningVoter.askDueAt = now + joiningVoter.timing.heartbeatMs;
   const term = isWaitOver(joiningVoter, now) ? lastQuestion : firstQuestion;
-  return joiningVoter.voters
-    .filter((id) => id !== joiningVoter.self)
-    .map((to) => ({ type: "send", to, message: { type: "pre_vote", term } }));
+  const asked = new Set([...othersOf(joiningVoter), ...joiningVoter.linked]);
+  return [...asked].map((to) => send(joiningVoter, to, { type: "pre_vote", term }));
 }
 
 function firstVote(joiningVoter: JoiningVoter, now: number): PersistedVote | null {
-  const { self, voters, terms, answeredLate, firstTerm, bornAt } = joiningVoter;
-  const heard = [...terms.values()];
-  const term = Math.max(0, ...heard);
+  const { self, terms, lateTerms, firstTerm, bornAt, list } = joiningVoter;
+  const term = Math.max(list?.term ?? 0, ...terms.values());
   if (isNewCluster(joiningVoter, now))
     return { term: Math.max(term, firstTerm + Math.floor((now - bornAt) / 1_000)), votedFor: self };
-  if (term === 0 || missing(joiningVoter) > 0 || !isWaitOver(joiningVoter, now)) return null;
-  const need = meetsEveryMajority(voters);
-  const knowing = heard.filter((each) => each > 0).length;
-  if (knowing < need) return { term: Math.max(term, firstTerm), votedFor: self };
-  return answeredLate.size < need ? null : { term, votedFor: self };
+  if (term === 0 || !isWaitOver(joiningVoter, now)) return null;
+  const others = othersOf(joiningVoter);
+  const knowing = others.filter((id) => (lateTerms.get(id) ?? 0) > 0).length;
+  if (knowing > 0 && knowing >= needed(joiningVoter)) return { term, votedFor: self };
+  // Others have lost their disks too. Whoever is left may be the only one with the decisions.
+  if (!others.every((id) => lateTerms.has(id)) || !joiningVoter.voters.includes(self)) return null;
+  return { term: Math.max(term, firstTerm), votedFor: self };
 }
 
 /**
- * Whether a majority started without any saved vote. Each of the others must know this of this voter too. Otherwise they
- * would take it for an old voter once it has joined, and wait for the rest.
+ * Whether a majority started with the same list, and without any saved vote. Each of the others must know this of this voter
+ * too. Otherwise they would take it for an old voter once it has joined, and wait for the rest.
  */
-function isNewCluster({ voters, terms, fresh, answered, awaited }: JoiningVoter, now: number): boolean {
+function isNewCluster(joiningVoter: JoiningVoter, now: number): boolean {
+  const { self, voters, terms, fresh, answered, awaited, firstVoters, list } = joiningVoter;
+  if (!voters.includes(self) || difference(voters, firstVoters) > 0) return false;
+  if (list !== undefined && isLed(list)) return false;
   if ([...awaited].some(([id, until]) => now < until && !terms.has(id))) return false;
   const alike = [...fresh].filter((id) => answered.has(id)).length;
   return terms.size === fresh.size && alike >= majority(voters.length) - 1;

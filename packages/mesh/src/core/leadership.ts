@@ -1,7 +1,9 @@
-import type { AgreedStamp } from "@ringrift/protocol";
-import { countHolder, replace, restore, valueFor } from "./agreed-value.ts";
+import type { AgreedStamp, ServerList } from "@ringrift/protocol";
+import { countHolder, persisted, replace, restore, valueFor } from "./agreed-value.ts";
 import type { ElectionEffect, ElectionState } from "./election-state.ts";
+import { countListHolder, type ListChange, mayFollow, restoreList, setList } from "./list-change.ts";
 import { majority } from "./quorum.ts";
+import { votersOf } from "./server-list.ts";
 
 // What a leader does: it sends heartbeats, checks that a majority answers, keeps the lease, and hands over when it stops.
 
@@ -14,6 +16,8 @@ export function becomeLeader(state: ElectionState, now: number): ElectionEffect[
   // An earlier leader's lease rests on a majority's acknowledgements, so one of the voters here gave one of them.
   // Once all of these have been quiet for the shortest election time-out, that lease has run out.
   state.leaseFrom = Math.max(...state.votes.values()) + state.timing.electionTimeoutMinMs;
+  if (state.handedTerm === state.term) state.leaseFrom = now;
+  restoreList(state);
   return [...restore(state), ...sendHeartbeats(state, now)];
 }
 
@@ -44,11 +48,20 @@ export function resetElectionTimer(state: ElectionState, now: number): void {
 export function acknowledge(
   state: ElectionState,
   from: string,
-  { sentAt, stamp }: { readonly sentAt: number; readonly stamp?: AgreedStamp | undefined },
+  {
+    sentAt,
+    stamp,
+    list,
+  }: {
+    readonly sentAt: number;
+    readonly stamp?: AgreedStamp | undefined;
+    readonly list?: ServerList | undefined;
+  },
   now: number,
 ): ElectionEffect[] {
   if (sentAt < state.ledSince || sentAt > now) return [];
   state.acked.set(from, Math.max(sentAt, state.acked.get(from) ?? sentAt));
+  countListHolder(state, from, list, sentAt);
   return countHolder(state, from, stamp, sentAt, now);
 }
 
@@ -62,14 +75,27 @@ export function write(state: ElectionState, value: string, now: number): Electio
   return mayWrite(state, now) ? [...replace(state, value), ...sendHeartbeats(state, now)] : [];
 }
 
+/** Writes the next list and sends it to all at once; nothing where that is not safe now. */
+export function changeList(state: ElectionState, change: ListChange, now: number): ElectionEffect[] {
+  if (state.list === undefined || !mayWrite(state, now) || !mayFollow(state, votersOf(change), now))
+    return [];
+  setList(state, { ...state.list, ...change, version: state.list.version + 1 });
+  return [persisted(state), ...sendHeartbeats(state, now)];
+}
+
 /** Hands over to the voter that answered last, and leads no longer from this instant. */
-export function transfer(state: ElectionState, now: number): ElectionEffect[] {
+export function transfer(
+  state: ElectionState,
+  now: number,
+  unwanted: readonly string[] = [],
+): ElectionEffect[] {
   if (state.role !== "leader") return [];
-  const successor = bestConnected(state, now);
+  const successor = bestConnected(state, now).find((id) => !unwanted.includes(id));
   if (successor === undefined) return [];
   // Leading on until the successor wins would leave two lease holders when `timeout_now` arrives late.
   stepDown(state, now);
-  return [{ type: "send", to: successor, message: { type: "timeout_now", term: state.term } }];
+  const isFree = state.list !== undefined && now >= state.leaseFrom ? { isFree: true } : {};
+  return [{ type: "send", to: successor, message: { type: "timeout_now", term: state.term, ...isFree } }];
 }
 
 /** Whether this voter leads and may act at `now`; ask at the moment of each act, never earlier. */
@@ -99,20 +125,26 @@ function ackedAt(state: ElectionState, id: string, now: number): number {
   return id === state.self ? now : (state.acked.get(id) ?? Number.NEGATIVE_INFINITY);
 }
 
-function bestConnected(state: ElectionState, now: number): string | undefined {
+function bestConnected(state: ElectionState, now: number): string[] {
   return connectedVoters(state, now)
     .filter((id) => id !== state.self && !state.downLinks.has(id))
-    .sort((a, b) => ackedAt(state, b, now) - ackedAt(state, a, now))[0];
+    .sort((a, b) => ackedAt(state, b, now) - ackedAt(state, a, now));
 }
 
 function sendHeartbeats(state: ElectionState, now: number): ElectionEffect[] {
   state.heartbeatDueAt = now + state.timing.heartbeatMs;
   state.lastSentAt = now;
-  return state.voters
+  return [...new Set([...state.voters, ...state.linked.keys()])]
     .filter((id) => id !== state.self)
     .map((to) => ({
       type: "send",
       to,
-      message: { type: "lead", term: state.term, sentAt: now, ...valueFor(state, to) },
+      message: {
+        type: "lead",
+        term: state.term,
+        sentAt: now,
+        ...valueFor(state, to),
+        ...(state.linked.get(to) === true && { invites: true }),
+      },
     }));
 }
