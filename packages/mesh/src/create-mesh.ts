@@ -45,7 +45,7 @@ function electionTiming({ electionTiming = defaultElectionTiming }: MeshOptions)
   return validateTiming(electionTiming);
 }
 
-function checkOptions({ role, self, servers, nodeId, heartbeatIntervalMs }: MeshOptions): void {
+function checkOptions({ role, self, servers, nodeId, heartbeatIntervalMs, elector }: MeshOptions): void {
   if (!/^[A-Za-z0-9][A-Za-z0-9._-]{0,99}$/.test(nodeId))
     throw bad(
       `The node id "${nodeId}" is not one.`,
@@ -57,7 +57,9 @@ function checkOptions({ role, self, servers, nodeId, heartbeatIntervalMs }: Mesh
     throw bad(`${servers.length} servers are named.`, "Name 1 to 7.");
   if (role === "agent" && self !== null)
     throw bad(`An agent was given the voter id ${self}.`, "Agents do not vote.");
-  if (role === "server" && !servers.some((server) => server.voter === self))
+  // With the servers' own vote, it may wait to be added.
+  const mayWait = self !== null && elector === undefined;
+  if (role === "server" && !mayWait && !servers.some((server) => server.voter === self))
     throw bad(`The voter id ${self} is not among the servers.`, "Take it from findSelf.");
 }
 

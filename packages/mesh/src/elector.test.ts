@@ -1,5 +1,6 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { eventually, LocalCluster } from "../test/local-cluster.ts";
+import { eventually, LocalCluster, type LocalNode } from "../test/local-cluster.ts";
 import { noAgreedValue } from "./agreed.ts";
 import type { Epoch } from "./core/epoch.ts";
 import type { Elector } from "./elector.ts";
@@ -68,27 +69,36 @@ describe("a server whose leader another back end chooses", () => {
     expect(() => first.mesh.assertLeader()).toThrow(expect.objectContaining({ code: "NOT_LEADER" }));
   });
 
-  it("ends the leadership of a server that still votes over the mesh, and agents follow the newer generation", async () => {
+  it("steps aside while the others vote over the mesh, and takes over once most have changed", async () => {
     const old = await cluster.server(1);
     const other = await cluster.server(2);
     const agent = await cluster.agent(1);
     await eventually("the mesh has a leader", () => agent.mesh.status().leaderId !== null);
-    expect(agent.mesh.status().epoch).toMatch(/^1\./);
+    const { leaderId, epoch } = agent.mesh.status();
     const elector = outerElector("v3", { generation: 2, term: 1 }, () => true);
     const moved = await cluster.server(3, { elector });
-    for (const server of [old, other]) {
-      await eventually("it has heard of the other elector", () =>
-        (server.mesh.status().elector?.detail ?? "").includes("moved on to the elector etcd"),
-      );
-      expect(server.mesh.status().leaderId).toBeNull();
-      expect(() => server.mesh.assertLeader()).toThrow(expect.objectContaining({ code: "NOT_LEADER" }));
-    }
+    const problemAt = ({ mesh }: LocalNode): unknown => mesh.status().servers?.[2]?.problem;
+    await eventually("it is named", () => [old, other, moved].every((node) => problemAt(node) !== null));
+    for (const node of [old, other, moved])
+      expect(problemAt(node)).toEqual({
+        summary: "server-3 has the elector etcd, and the others the elector mesh",
+        action: "Set RINGRIFT_ELECTOR=mesh on server-3, and restart it.",
+      });
+    await sleep(2000);
+    expect(moved.mesh.status()).toMatchObject({ leaderId: null, epoch: "0.0" });
+    for (const { mesh } of [old, other, agent]) expect(mesh.status()).toMatchObject({ leaderId, epoch });
+
+    await other.mesh.stop();
+    await cluster.server(2, { elector: outerElector("v3", { generation: 2, term: 1 }, () => false) });
+    await eventually("it has heard of the other elector", () =>
+      (old.mesh.status().elector?.detail ?? "").includes("moved on to the elector etcd"),
+    );
+    expect(old.mesh.status().leaderId).toBeNull();
+    expect(() => old.mesh.assertLeader()).toThrow(expect.objectContaining({ code: "NOT_LEADER" }));
     await eventually("the agent follows", () => agent.mesh.status().epoch === "2.1");
-    expect(agent.mesh.status()).toMatchObject({ leaderId: "server-3", quorum: { held: true } });
-    // The status of the old servers is not used again.
+    // The status of the old server is not used again.
     await eventually("it is dropped", () => (agent.mesh.status().dropped.old_generation ?? 0) > 0);
-    expect(agent.mesh.status().leaderId).toBe("server-3");
-    expect(moved.mesh.status().isLeader).toBe(true);
+    expect(agent.mesh.status()).toMatchObject({ leaderId: "server-3", quorum: { held: true } });
     await eventually("the new server has seen the old epoch", () =>
       elector.heard.some(({ generation }) => generation === 1),
     );

@@ -10,6 +10,7 @@ import {
 } from "@ringrift/protocol";
 import { type AgreedView, noAgreedValue } from "./agreed.ts";
 import { limits } from "./limits.ts";
+import type { ServerAddress } from "./link/client/servers.ts";
 import { BoundedLog } from "./link/limits/bounded-log.ts";
 import type { MassFailureView, MemberView, MeshEvent, MeshLog, MeshQuorum } from "./mesh.ts";
 
@@ -79,7 +80,6 @@ export class EventHub {
     this.#emit({ type: "mass_failure", failure, previous });
   }
 
-  /** A link with another node is open. */
   refusal(event: Extract<MeshEvent, { type: "refused" | "blocked" }>): void {
     this.#emit(event);
   }
@@ -90,6 +90,16 @@ export class EventHub {
 
   history(nodeId: string, role: NodeRole, message: HistoryMessage): void {
     this.#emit({ type: "history", nodeId, role, message });
+  }
+
+  servers(servers: readonly ServerAddress[]): void {
+    this.#log("info", "the list of servers has changed", { servers: servers.map(({ voter }) => voter) });
+    this.#emit({ type: "servers", servers });
+  }
+
+  /** A server was removed. If it is added again, it is a new member. */
+  forget(id: string): void {
+    this.#links.delete(id);
   }
 
   view(view: LeaderView): void {

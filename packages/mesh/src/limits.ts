@@ -52,6 +52,10 @@ interface Limits {
   readonly refusalsShown: number;
   /** Full reports that this server asks its agents for, on behalf of a server that has started. */
   readonly fullReportsAsked: Rate;
+  /** Wait for the answer of a server that is to be added, milliseconds. It has half as long again to learn. */
+  readonly newServerMs: number;
+  /** Wait for the outcome of a change of the list, milliseconds. */
+  readonly listOrderMs: number;
   /** Proposals of this server that wait for their outcome. */
   readonly proposalsPending: number;
   /** Proposals of all servers that wait for their turn at the leader. */
@@ -99,6 +103,8 @@ export const limits: Limits = {
   changesLogged: { perSecond: 20, burst: 200 },
   refusalsShown: 20,
   fullReportsAsked: { perSecond: 50, burst: 50 },
+  newServerMs: 8_000,
+  listOrderMs: 24_000,
   proposalsPending: 16,
   proposalsQueued: 32,
   proposals: { perSecond: 10, burst: 40 },

@@ -8,8 +8,10 @@ import type { LocalPeer } from "../link/handshake/auth.ts";
 import type { HandshakeClock } from "../link/handshake/handshake.ts";
 import type { Refusals } from "../link/handshake/refusals.ts";
 import type { Link, LinkEnd } from "../link/link.ts";
+import { peerKey } from "../link/link-table.ts";
 import { isFault } from "../link/peer-fault.ts";
 import type { MeshOptions } from "../mesh.ts";
+import type { KnownServers } from "./known-servers.ts";
 
 const shortestSilenceMs = 5_000;
 const silentHeartbeats = 5;
@@ -18,6 +20,7 @@ export interface AgentLinksOptions {
   readonly mesh: MeshOptions;
   /** Milliseconds between two calls of `tick`. */
   readonly periodMs: number;
+  readonly known: KnownServers;
   readonly local: LocalPeer;
   readonly clock: HandshakeClock;
   readonly refusals: Refusals;
@@ -39,7 +42,7 @@ interface ServerEntry {
  */
 export class AgentLinks {
   readonly #options: AgentLinksOptions;
-  readonly #ranked: readonly ServerAddress[];
+  /** By URL, as the links. */
   readonly #entries = new Map<string, ServerEntry>();
   readonly #links = new Map<string, Link>();
   readonly #silentTicks: number;
@@ -47,8 +50,7 @@ export class AgentLinks {
 
   constructor(options: AgentLinksOptions) {
     this.#options = options;
-    const { servers, nodeId, heartbeatIntervalMs } = options.mesh;
-    this.#ranked = rankServers(servers, nodeId);
+    const { heartbeatIntervalMs } = options.mesh;
     this.#silentTicks =
       Math.max(shortestSilenceMs, silentHeartbeats * heartbeatIntervalMs) / options.periodMs;
   }
@@ -66,28 +68,28 @@ export class AgentLinks {
    * second.
    */
   connect(): void {
-    const now = this.#options.clock.now();
-    const wanted = serversToConnect(this.#ranked, ({ voter }) => {
-      const since = this.#entries.get(voter)?.linklessSince ?? null;
+    if (this.#stopped) return;
+    const { known, mesh, clock } = this.#options;
+    const now = clock.now();
+    const listed = serversToConnect(rankServers(known.addresses(), mesh.nodeId), ({ url }) => {
+      const since = this.#entries.get(url)?.linklessSince ?? null;
       return since === null ? 0 : now - since;
     });
-    for (const server of wanted) if (!this.#entries.has(server.voter)) this.#connect(server);
-    const kept = new Set(wanted.map(({ voter }) => voter));
-    for (const [voter, { connector }] of this.#entries) {
-      if (kept.has(voter)) continue;
-      this.#entries.delete(voter);
+    const linked = listed.filter(({ url }) => this.#links.has(url)).length;
+    const wanted = [...listed, ...known.otherHints({ any: linked > 0, all: linked === listed.length })];
+    const kept = new Set(wanted.map(({ url }) => url));
+    for (const [url, { connector }] of this.#entries) {
+      if (kept.has(url)) continue;
+      this.#entries.delete(url);
       connector.stop();
-      this.#links.get(voter)?.close();
+      this.#links.get(url)?.close();
     }
+    for (const server of wanted) if (!this.#entries.has(server.url)) this.#connect(server);
   }
 
   /** Ends the waits after refusals. */
   retry(): void {
     for (const { connector } of this.#entries.values()) connector.retry();
-  }
-
-  byVoter(): Iterable<readonly [voter: string, link: Link]> {
-    return this.#links;
   }
 
   all(): Link[] {
@@ -107,48 +109,52 @@ export class AgentLinks {
   }
 
   #connect(server: ServerAddress): void {
-    const { local, clock, refusals } = this.#options;
+    const { local, clock, refusals, known } = this.#options;
     const connector = new Connector({
-      server,
+      url: server.url,
+      voter: () => known.meantAt(server.url),
       local,
       clock,
       backOff: agentBackOff,
       random: Math.random,
       admit: () => null,
-      onLink: (link) => this.#open(server.voter, link),
+      onLink: (link) => this.#open(server.url, link),
       onConnectionRefused: () => undefined,
       onPeerRefused: (reason, peer) => refusals.add(reason, peer, server.url),
     });
-    this.#entries.set(server.voter, { connector, linklessSince: clock.now() });
+    this.#entries.set(server.url, { connector, linklessSince: clock.now() });
     connector.start();
   }
 
-  #open(voter: string, link: Link): void {
-    const { mesh, periodMs, dropped, onFrame, onOpen } = this.#options;
+  #open(url: string, link: Link): void {
+    const { mesh, periodMs, dropped, known, onFrame, onOpen } = this.#options;
+    const voter = peerKey(link.peer);
+    known.found(url, voter);
     link.listen(
       {
         onFrame: (frame) => onFrame(voter, link, frame),
         onPing: () => undefined,
         onDrop: (what) => dropped.add(what),
-        onEnd: (end, detail) => this.#closed(voter, link, end, detail),
+        onEnd: (end, detail) => this.#closed(url, link, end, detail),
       },
       mesh.heartbeatIntervalMs,
       periodMs,
     );
-    this.#links.set(voter, link);
-    const entry = this.#entries.get(voter);
+    this.#links.set(url, link);
+    const entry = this.#entries.get(url);
     if (entry !== undefined) entry.linklessSince = null;
     mesh.log("info", "a connection is open", { nodeId: link.peer.nodeId });
     onOpen(voter, link);
   }
 
-  #closed(voter: string, link: Link, end: LinkEnd, detail: string): void {
+  #closed(url: string, link: Link, end: LinkEnd, detail: string): void {
     const { mesh, refusals, clock, onLost } = this.#options;
-    if (this.#links.get(voter) === link) this.#links.delete(voter);
+    if (this.#links.get(url) === link) this.#links.delete(url);
     mesh.log("info", "a connection has ended", { nodeId: link.peer.nodeId, end, detail });
     if (isFault(end)) refusals.add(end, link.peer, detail);
-    onLost(voter);
-    const entry = this.#entries.get(voter);
+    const voter = peerKey(link.peer);
+    if (!this.all().some(({ peer }) => peer.voter === voter)) onLost(voter);
+    const entry = this.#entries.get(url);
     if (entry === undefined || this.#stopped) return;
     entry.linklessSince = clock.now();
     entry.connector.linkEnded();

@@ -6,6 +6,7 @@ import {
   type HistoryMessage,
   type NodeReport,
   type ServerClock,
+  type ServerList,
   type StatusFrame,
 } from "@ringrift/protocol";
 import { kindOf, parseEpoch } from "../core/epoch.ts";
@@ -16,23 +17,29 @@ import { Counts } from "../counts.ts";
 import { LeadershipRecord } from "../elector/leadership-record.ts";
 import { EventHub } from "../event-hub.ts";
 import { refuseUpgrade } from "../link/acceptor.ts";
+import type { ServerAddress } from "../link/client/servers.ts";
 import { type Credentials, describeCredentials } from "../link/credentials/credentials.ts";
 import { type LocalPeer, takeCredentials } from "../link/handshake/auth.ts";
 import type { HandshakeClock } from "../link/handshake/handshake.ts";
 import { warningsOf } from "../link/handshake/peer-timing.ts";
 import { Refusals } from "../link/handshake/refusals.ts";
 import type { Link } from "../link/link.ts";
+import { peerKey } from "../link/link-table.ts";
 import { everyTicks, startTicker, type Ticker } from "../link/ticker.ts";
 import type { MemberView, Mesh, MeshEvent, MeshOptions, MeshQuorum, MeshStatus } from "../mesh.ts";
 import { MeshError } from "../mesh-error.ts";
 import { AgentLinks } from "./agent-links.ts";
 import { Answers } from "./answers.ts";
 import { ClusterView, type KnownMember, type ServerMessage } from "./cluster-view.ts";
+import { KnownServers } from "./known-servers.ts";
 import { OwnReports } from "./own-reports.ts";
+import { ServersFile } from "./servers-file.ts";
 
 /** Time between two checks of which servers to connect to. */
 const connectMs = 1_000;
 const longestPeriodMs = 500;
+/** What only servers of this cluster may tell an agent. */
+const ofOwnCluster: ReadonlySet<Frame["type"]> = new Set(["retired", "accept"]);
 
 /**
  * The agent's side: it connects to servers, sends heartbeats and reports, and gets the cluster's
@@ -45,7 +52,9 @@ export class AgentPeer extends HealthCheckBase implements Mesh {
   readonly #hub: EventHub;
   readonly #refusals: Refusals;
   readonly #dropped = new Counts();
-  readonly #clusterView = new ClusterView();
+  readonly #known: KnownServers;
+  readonly #file: ServersFile;
+  #clusterView = new ClusterView();
   readonly #clocks = new ServerClocks();
   readonly #links: AgentLinks;
   readonly #answers: Answers;
@@ -74,11 +83,14 @@ export class AgentPeer extends HealthCheckBase implements Mesh {
       nodeId: options.nodeId,
       onCut: (cut) => this.#hub.reportCut(cut),
     });
+    this.#file = new ServersFile(options);
+    this.#known = new KnownServers(options.servers);
     const pingMs = options.heartbeatIntervalMs / pingsPerHeartbeat;
     this.#periodMs = pingMs / Math.ceil(pingMs / longestPeriodMs);
     this.#links = new AgentLinks({
       mesh: options,
       periodMs: this.#periodMs,
+      known: this.#known,
       local,
       clock,
       refusals: this.#refusals,
@@ -94,6 +106,7 @@ export class AgentPeer extends HealthCheckBase implements Mesh {
         this.recordError(`The connection with ${voter} ended.`);
         this.#clusterView.forget(voter);
         this.#clocks.forget(voter);
+        this.#known.forget(voter);
       },
     });
   }
@@ -107,6 +120,9 @@ export class AgentPeer extends HealthCheckBase implements Mesh {
   }
 
   async start(): Promise<void> {
+    const remembered = this.#file.read();
+    if (remembered !== null) this.#known.remember(remembered);
+    if (this.#known.differsFromHints()) this.#hub.servers(this.#known.addresses());
     this.#hub.member(this.#ownView());
     const { heartbeatIntervalMs } = this.#options;
     const heartbeatDue = everyTicks(heartbeatIntervalMs, this.#periodMs);
@@ -122,7 +138,7 @@ export class AgentPeer extends HealthCheckBase implements Mesh {
         if (heartbeat) this.#sendHeartbeats();
         // A heartbeat needs no ping beside it, and each write to a socket costs CPU time.
         else if (isPingDue) for (const link of this.#links.all()) link.ping();
-        if (clockDue()) for (const [voter, link] of this.#links.byVoter()) this.#askClock(voter, link);
+        if (clockDue()) for (const link of this.#links.all()) this.#askClock(peerKey(link.peer), link);
         this.#tell();
         this.#options.onWake?.(lagMs);
       },
@@ -160,12 +176,12 @@ export class AgentPeer extends HealthCheckBase implements Mesh {
       refusedPeers: this.#refusals.newest(),
       dropped: this.#dropped.snapshot(),
       links: this.#links.all().map((link) => link.view()),
-      warnings: warningsOf(this.#local.timing, this.#links.all()),
+      warnings: [...this.#known.warnings(), ...warningsOf(this.#local.timing, this.#links.all())],
     };
   }
 
-  servers(): MeshOptions["servers"] {
-    return this.#options.servers;
+  servers(): readonly ServerAddress[] {
+    return this.#known.addresses();
   }
 
   async changeServers(): Promise<never> {
@@ -237,8 +253,13 @@ export class AgentPeer extends HealthCheckBase implements Mesh {
   }
 
   #receive(voter: string, link: Link, frame: Frame): void {
-    if (frame.type === "status") {
-      this.#hear(voter, frame);
+    if (frame.type === "servers") {
+      this.#learn(voter, frame.list);
+    } else if (frame.type === "status") {
+      if (this.#known.trusts(voter, frame.quorum.voters)) this.#hear(voter, frame);
+      else this.#distrust(voter);
+    } else if (this.#known.isStranger(voter) && ofOwnCluster.has(frame.type)) {
+      this.#dropped.add("other_cluster");
     } else if (frame.type === "clock_reply") {
       const { now, wallMs } = this.#clock;
       this.#clocks.take({ voter, server: link.peer.nodeId }, frame, { now: now(), wallMs: wallMs() });
@@ -259,6 +280,26 @@ export class AgentPeer extends HealthCheckBase implements Mesh {
       this.#clusterView.forget(voter);
     }
     this.#tell();
+  }
+
+  #learn(voter: string, list: ServerList): void {
+    const before = JSON.stringify(this.#known.addresses());
+    const outcome = this.#known.hear(voter, list);
+    if (outcome === "kept") return;
+    // Its epochs begin anew.
+    if (outcome === "other_cluster") this.#clusterView = new ClusterView();
+    this.#file.keep(this.#known.toRemember());
+    if (JSON.stringify(this.#known.addresses()) === before) return;
+    this.#hub.servers(this.#known.addresses());
+    this.#links.connect();
+  }
+
+  #distrust(voter: string): void {
+    this.#dropped.add("other_cluster");
+    this.#clusterView.forget(voter);
+    // The last server of the known cluster may have gone since.
+    const list = this.#known.saidBy(voter);
+    if (list !== null) this.#learn(voter, list);
   }
 
   #hear(voter: string, status: StatusFrame): void {
@@ -307,7 +348,7 @@ export class AgentPeer extends HealthCheckBase implements Mesh {
 
   #quorum(latest: ServerMessage | null): MeshQuorum {
     if (latest !== null) return latest.status.quorum;
-    const voters = this.#options.servers.map(({ voter }) => voter);
+    const voters = this.#known.addresses().map(({ voter }) => voter);
     return { ...countQuorum(voters, []), voters: voters.map((id) => ({ id, reachable: false })) };
   }
 

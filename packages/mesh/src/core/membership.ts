@@ -30,7 +30,7 @@ export interface MembershipOptions {
 /** One observer's view of every other member; only `observe` changes it. */
 export interface Membership {
   readonly self: string;
-  readonly servers: readonly string[];
+  servers: readonly string[];
   readonly timing: MembershipTiming;
   readonly maxMembers: number;
   readonly members: Map<string, Member>;
@@ -77,6 +77,15 @@ export function observe(view: Membership, input: MembershipInput, now: number): 
         closes: new Map(member.closes).set(view.self, now),
         closedByHost: member.closedByHost || input.isCut !== true,
       }));
+  }
+}
+
+/** Takes another list of servers, and forgets the servers that it lacks. */
+export function setServers(view: Membership, servers: readonly string[]): void {
+  view.servers = servers;
+  for (const [id, member] of view.members) {
+    if (member.role === "server" && !servers.includes(id)) view.members.delete(id);
+    else view.members.set(id, { ...member, homes: servers.filter((server) => server !== id) });
   }
 }
 

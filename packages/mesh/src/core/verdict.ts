@@ -38,7 +38,7 @@ interface View {
 /** The cluster's list of members at one server; only `stepVerdict` changes it. */
 export interface Verdict {
   readonly self: string;
-  readonly servers: readonly string[];
+  servers: readonly string[];
   readonly viewFreshMs: number;
   readonly maxMembers: number;
   readonly members: Map<string, ClusterMember>;
@@ -99,13 +99,17 @@ function takeView(
   return changes;
 }
 
+export function forgetMember(verdict: Verdict, member: string): void {
+  verdict.members.delete(member);
+  verdict.views.delete(member);
+  verdict.flapping.delete(member);
+}
+
 function makeRoom(verdict: Verdict): boolean {
   if (verdict.views.size < verdict.maxMembers) return true;
   for (const { member, state } of verdict.members.values()) {
     if (state !== "left" && state !== "down") continue;
-    verdict.members.delete(member);
-    verdict.views.delete(member);
-    verdict.flapping.delete(member);
+    forgetMember(verdict, member);
     return verdict.views.size < verdict.maxMembers;
   }
   return false;

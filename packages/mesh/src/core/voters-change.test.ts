@@ -27,24 +27,24 @@ describe("a server's list of voters", () => {
       used(["a", "b", "c", "d"], false, ["a", "b", "c"]),
     );
     expect(changeVoters(three, ["a", "b"])).toEqual(used(["a", "b"], false, ["a", "b", "c"]));
-    expect(changeVoters(used(["a", "b", "c"], false), ["a", "b"])).toBe("too_soon");
+    expect(changeVoters(used(["a", "b", "c"], false), ["a", "b"])).toBeNull();
   });
 
   it("may go back to what it was before a change that came to nothing", () => {
     const changed = used(["a", "b", "c", "d"], false, ["a", "b", "c"]);
     expect(changeVoters(changed, ["a", "b", "c"])).toEqual(used(["a", "b", "c"]));
-    expect(changeVoters(changed, ["a", "b", "d"])).toBe("too_soon");
+    expect(changeVoters(changed, ["a", "b", "d"])).toBeNull();
   });
 
   it("may not change by two at once, nor put one server in another's place", () => {
-    expect(changeVoters(used(["a", "b", "c"]), ["a", "b", "c", "d", "e"])).toBe("too_far");
-    expect(changeVoters(used(["a", "b", "c"]), ["a", "b", "d"])).toBe("too_far");
+    expect(changeVoters(used(["a", "b", "c"]), ["a", "b", "c", "d", "e"])).toBeNull();
+    expect(changeVoters(used(["a", "b", "c"]), ["a", "b", "d"])).toBeNull();
   });
 
   it("may not name one server alone once there were several, whatever that one is called now", () => {
-    expect(changeVoters(used(["a", "b", "c"]), ["a"])).toBe("alone");
-    expect(changeVoters(used(["a", "b", "c"]), ["10.0.0.1:8790"])).toBe("alone");
-    expect(changeVoters(used(["a", "b"]), ["a"])).toBe("alone");
+    expect(changeVoters(used(["a", "b", "c"]), ["a"])).toBeNull();
+    expect(changeVoters(used(["a", "b", "c"]), ["10.0.0.1:8790"])).toBeNull();
+    expect(changeVoters(used(["a", "b"]), ["a"])).toBeNull();
   });
 
   it("may grow from one server to any number, which takes its whole cluster along", () => {

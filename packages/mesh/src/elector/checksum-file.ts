@@ -52,6 +52,19 @@ export function openChecksumFile<Value>(
   };
 }
 
+/** Reads without changing anything; null also where the file is damaged or the disk gives no answer. */
+export function peekChecksumFile<Value>(
+  path: string,
+  parse: (fields: Readonly<Record<string, unknown>>) => Value | null,
+): Value | null {
+  try {
+    const fields = checkedFields(readIfThere(path) ?? "");
+    return fields === null ? null : parse(fields);
+  } catch {
+    return null;
+  }
+}
+
 function checkedFields(text: string): Readonly<Record<string, unknown>> | null {
   try {
     const { body, sha256 }: { readonly body?: unknown; readonly sha256?: unknown } = JSON.parse(text);

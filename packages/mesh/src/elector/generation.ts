@@ -1,13 +1,14 @@
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { type ElectorKind, generationAtLeast, kindOf } from "../core/epoch.ts";
-import { type OnDamage, openChecksumFile } from "./checksum-file.ts";
+import { type OnDamage, openChecksumFile, peekChecksumFile } from "./checksum-file.ts";
 
 /**
  * This server's generation of leadership, kept in its data directory: it rises when the server is started with another
  * back end, and when other servers or the back end have a higher one.
  */
 export class Generation {
-  readonly #kind: ElectorKind;
+  #kind: ElectorKind;
   readonly #write: (value: number, term: number) => void;
   #value: number;
   #term: number;
@@ -24,6 +25,16 @@ export class Generation {
 
   get value(): number {
     return this.#value;
+  }
+
+  get kind(): ElectorKind {
+    return this.#kind;
+  }
+
+  /** Goes on in the next generation of this back end, as when one server becomes several. @throws when the disk refuses */
+  moveTo(kind: ElectorKind): void {
+    this.#kind = kind;
+    this.raise(this.#value);
   }
 
   /** The highest term that `noteTerm` was given in this generation. */
@@ -81,6 +92,14 @@ export function openGeneration(
   return new Generation(kind, file.read() ?? { generation: 0, term: 0 }, (value, highest) =>
     file.write({ format: 1, generation: value, term: highest }),
   );
+}
+
+/** The back end of the last start; null where that is not known. */
+export function keptKind(dataDir: string): ElectorKind | null {
+  const kept = peekChecksumFile(join(dataDir, "generation.json"), asKept);
+  // The first generation is not written.
+  if (kept === null) return existsSync(join(dataDir, "voters.json")) ? "standalone" : null;
+  return kindOf(kept.generation);
 }
 
 function asKept({ format, generation, term }: Readonly<Record<string, unknown>>): Kept | null {

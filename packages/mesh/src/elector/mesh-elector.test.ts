@@ -10,8 +10,6 @@ import { MeshElector } from "./mesh-elector.ts";
 let directory: string;
 let now: number;
 const electors = new Map<string, MeshElector>();
-/** The list that each uses: servers refuse links with those of another. */
-const lists = new Map<string, string>();
 /** Voters whose messages, in and out, are lost. */
 const cut = new Set<string>();
 /** For whom each voter voted, by voter and term, as its messages show. */
@@ -42,26 +40,26 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
-/** @param home whose data directory it uses */
-async function start(self: string, voters: readonly string[], home: string = self): Promise<MeshElector> {
+async function start(self: string, voters: readonly string[]): Promise<MeshElector> {
   const elector = new MeshElector({
     self,
-    voters,
-    dataDir: join(directory, home),
+    servers: voters.map((voter) => ({ voter, url: `ws://${voter}/mesh` })),
+    isOfCluster: () => true,
+    unwanted: () => [],
+    dataDir: join(directory, self),
     timing: defaultElectionTiming,
     now: () => now,
     wallMs: () => Date.UTC(2026, 5, 1),
     random: () => voters.indexOf(self) / voters.length,
     send: (to: string, message: ElectionMessage) => {
       noteVote(self, to, message);
-      const linked = lists.get(self) === lists.get(to) && !cut.has(self) && !cut.has(to);
+      const linked = !cut.has(self) && !cut.has(to);
       if (linked) electors.get(to)?.receive(self, message);
     },
     log: () => undefined,
   });
   await elector.start(() => undefined);
   electors.set(self, elector);
-  lists.set(self, voters.join());
   for (const peer of voters) if (peer !== self) elector.linkUp(peer);
   return elector;
 }
@@ -235,77 +233,4 @@ describe("a server whose disk refuses its vote", () => {
       expect(leads()).toBe(true);
     },
   );
-});
-
-describe("the list of servers", () => {
-  const [three, four, five] = [
-    ["a", "b", "c"],
-    ["a", "b", "c", "d"],
-    ["a", "b", "c", "d", "e"],
-  ];
-
-  /** Restarts these servers, one after the other, with this list. */
-  async function use(list: readonly string[], ids: readonly string[] = list): Promise<void> {
-    for (const id of ids) {
-      await electors.get(id)?.stop();
-      electors.delete(id);
-      await start(id, list);
-      pass(1_000);
-    }
-  }
-
-  it("grows from three to five and shrinks again by one at a time, with never two leaders and nothing agreed lost", async () => {
-    await use(three);
-    for (const list of [four, five, four, three]) {
-      pass(8_000);
-      const leader = leaderOf(list);
-      await leader.agree(`${list.length} servers come`, leader.agreed().stamp);
-      for (const id of electors.keys()) if (!list.includes(id)) electors.delete(id);
-      await use(list);
-      pass(8_000);
-      expect(leaderOf(list).agreed()).toMatchObject({
-        value: `${list.length} servers come`,
-        confirmed: true,
-      });
-    }
-  });
-
-  it("is refused where it changes by two at once, or puts one in another's place", async () => {
-    await use(three);
-    pass(8_000);
-    const error = {
-      code: "VOTERS_CHANGED",
-      message: expect.stringContaining("more than one server"),
-    };
-    await expect(start("a", five)).rejects.toMatchObject(error);
-    await expect(start("a", ["a", "b", "d"])).rejects.toMatchObject(error);
-  });
-
-  it("is refused where it leaves one server of several alone, also under another name", async () => {
-    await use(three);
-    pass(8_000);
-    const error = { code: "VOTERS_CHANGED", message: expect.stringContaining("was one of 3") };
-    await expect(start("a", ["a"])).rejects.toMatchObject(error);
-    await expect(start("10.0.0.1:8790", ["10.0.0.1:8790"], "a")).rejects.toMatchObject(error);
-  });
-
-  it("may grow from a single server that leads", async () => {
-    await use(["a"]);
-    pass(8_000);
-    await use(three);
-    pass(8_000);
-    leaderOf(three);
-  });
-
-  it("is refused where it changes again before a leader was known under the last", async () => {
-    await use(three);
-    pass(8_000);
-    await use(four, ["a"]);
-    const error = { code: "VOTERS_CHANGED", nextStep: expect.stringContaining("wait for a leader first") };
-    await expect(start("a", five)).rejects.toMatchObject(error);
-    await use(three, ["a"]);
-    await use(four);
-    pass(8_000);
-    await use(five, ["a"]);
-  });
 });

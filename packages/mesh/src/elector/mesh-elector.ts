@@ -1,5 +1,7 @@
-import { type AgreedStamp, type ElectionMessage, errorText, RingRiftError } from "@ringrift/protocol";
+import { setTimeout as sleep } from "node:timers/promises";
+import { type AgreedCopy, type ElectionMessage, errorText, type ServerList } from "@ringrift/protocol";
 import { type AgreedView, noAgreedValue } from "../agreed.ts";
+import { compareStamps } from "../core/agreed-copy.ts";
 import {
   createElection,
   type ElectionEffect,
@@ -11,32 +13,38 @@ import {
   step,
 } from "../core/election.ts";
 import type { ElectionTiming } from "../core/election-timing.ts";
-import type { ElectorKind, Epoch } from "../core/epoch.ts";
+import { type ElectorKind, type Epoch, kindOf } from "../core/epoch.ts";
 import {
   createJoiningVoter,
   firstTermAt,
   type JoiningVoter,
+  lastQuestion,
   missing,
   stepJoiningVoter,
 } from "../core/joining-voter.ts";
+import { holdsAll } from "../core/list-change.ts";
 import { countQuorum, majority, type Quorum } from "../core/quorum.ts";
+import { isOneCluster, names, resetList, startList, votersOf } from "../core/server-list.ts";
 import type { Elector, ElectorView } from "../elector.ts";
 import { refusalLastsMs } from "../link/client/back-off.ts";
 import type { MeshLog } from "../mesh.ts";
 import { MeshError } from "../mesh-error.ts";
-import { type Generation, openGeneration } from "./generation.ts";
-import { openVoteFile, type VoteFile } from "./vote-file.ts";
-import { openVotersFile, type VotersFile } from "./voters-file.ts";
+import { type PendingWrite, settleWrite, stampText } from "./pending-write.ts";
+import { kindOfList, VoterFiles } from "./voter-files.ts";
+import { waitsForOthers } from "./waiting-elector.ts";
 
 /** How often a server that cannot save its vote tries again. */
 const retryMs = 2_000;
 const mostDamagedFiles = 3;
 /** Longest wait at a stop for another server to take the lead. */
 const handOverMs = 300;
+/** The term after a reset is this far ahead of the wall clock's, and so above those of the other servers. */
+const resetTerms = 60;
 
 export interface MeshElectorOptions {
   readonly self: string;
-  readonly voters: readonly string[];
+  /** The list of the start command. */
+  readonly servers: ServerList["servers"];
   readonly dataDir: string;
   readonly timing: ElectionTiming;
   readonly now: () => number;
@@ -44,6 +52,10 @@ export interface MeshElectorOptions {
   readonly wallMs: () => number;
   readonly random: () => number;
   readonly send: (to: string, message: ElectionMessage) => void;
+  /** False for a linked server that has a list of another cluster. */
+  readonly isOfCluster: (peer: string) => boolean;
+  /** Servers that are set otherwise, and are not to lead. */
+  readonly unwanted: () => readonly string[];
   readonly log: MeshLog;
 }
 
@@ -53,12 +65,13 @@ export interface MeshElectorOptions {
  * after a restart.
  */
 export class MeshElector implements Elector {
-  readonly kind: ElectorKind;
   readonly #options: MeshElectorOptions;
   readonly #linked = new Set<string>();
   readonly #refusing = new Set<string>();
   readonly #withSameList = new Set<string>();
+  #list: ServerList;
   #voting: Voting | null = null;
+  #onCopy: ((copy: AgreedCopy) => void) | null = null;
   #write: PendingWrite | null = null;
   /** Why this server may not vote, and when it last tried; null while the disk holds its vote. */
   #refusal: { readonly why: string; readonly at: number } | null = null;
@@ -67,47 +80,73 @@ export class MeshElector implements Elector {
 
   constructor(options: MeshElectorOptions) {
     this.#options = options;
-    this.kind = options.voters.length === 1 ? "standalone" : "mesh";
+    this.#list = startList(options.servers);
   }
 
-  /**
-   * @throws MeshError `VOTERS_CHANGED` when the list must not be used; VotersError when it is not a
-   *   list.
-   */
+  get kind(): ElectorKind {
+    return kindOfList(this.#list);
+  }
+
+  /** The list of servers on disk, or the best one that a voter without a vote has heard of. */
+  get list(): ServerList {
+    return this.#list;
+  }
+
+  /** Whether it has no vote yet. */
+  get isJoining(): boolean {
+    return this.#voting?.joiningVoter != null;
+  }
+
+  /** Whether its last start had another back end. It neither votes nor leads before `begin`. */
+  get isWaiting(): boolean {
+    return this.#voting?.files.isAfterOtherElector === true;
+  }
+
   async start(onChange: () => void): Promise<void> {
     this.#onChange = onChange;
-    try {
-      this.#open();
-    } catch (error) {
-      if (error instanceof RingRiftError) throw error;
-      this.#refuse(error);
-    }
+    this.#onDisk(() => this.#open());
   }
 
-  /** Takes up the vote from the disk. @throws when the disk refuses, and as `start` */
+  begin(): void {
+    this.#onDisk(() => this.#voting?.files.generation.moveTo(this.kind));
+    this.#greetAll();
+  }
+
+  /** Takes up the vote from the disk. @throws when the disk refuses */
   #open(): void {
-    const { self, voters, dataDir, timing, now, wallMs, log } = this.#options;
+    const { self, servers, dataDir, now, log } = this.#options;
     const onDamage = (problem: string): void => {
       this.#damagedFiles = [...this.#damagedFiles, problem].slice(-mostDamagedFiles);
       log("error", problem);
     };
-    const voteFile = openVoteFile(dataDir, self, onDamage);
-    const vote = voteFile.read();
-    const votersFile = openVotersFile(dataDir, voters, onDamage);
-    const voting = { voteFile, votersFile, generation: openGeneration(dataDir, this.kind, onDamage) };
-    // Shows before the next election whether the disk can hold a vote.
-    if (vote !== null) voteFile.write(vote);
-    if (vote === null) {
-      const firstTerm = firstTermAt(wallMs());
-      const joiningVoter = createJoiningVoter({ self, voters, timing, firstTerm }, now());
-      this.#voting = { ...voting, state: null, joiningVoter };
-      for (const voter of voters) if (voter !== self) this.#await(voter, timing.electionTimeoutMaxMs);
-    } else this.#voting = { ...voting, state: this.#election(vote, now()), joiningVoter: null };
+    const started = startList(servers);
+    const files = new VoterFiles({ self, dataDir, started, onDamage });
+    if (files.vote === null) this.#beginJoining(files, started);
+    else this.#beginVoting(files, files.vote, now());
   }
 
-  #election(vote: PersistedVote, startedAt: number): ElectionState {
-    const { self, voters, timing, random } = this.#options;
-    return createElection({ self, voters, timing, random }, vote, startedAt);
+  #beginJoining(files: VoterFiles, list: ServerList): void {
+    const { self, timing, now, wallMs } = this.#options;
+    const voters = votersOf(list);
+    const joiningVoter = createJoiningVoter(
+      { self, list, voters, timing, firstTerm: firstTermAt(wallMs()) },
+      now(),
+    );
+    this.#voting = { files, state: null, joiningVoter };
+    this.#list = list;
+    for (const voter of voters) if (voter !== self) this.#await(voter, timing.electionTimeoutMaxMs);
+  }
+
+  #beginVoting(files: VoterFiles, vote: PersistedVote, startedAt: number): ElectionState {
+    const { self, servers, timing, random } = this.#options;
+    const state = createElection({ self, voters: votersOf({ servers }), timing, random }, vote, startedAt);
+    this.#voting = { files, state, joiningVoter: null };
+    this.#list = vote.list ?? this.#list;
+    return state;
+  }
+
+  #greetAll(): void {
+    for (const peer of this.#linked) this.#step({ type: "link", peer, up: true });
   }
 
   tick(): void {
@@ -120,13 +159,52 @@ export class MeshElector implements Elector {
       this.#open();
       this.#refusal = null;
       this.#options.log("info", "the disk holds this server's vote again");
+      this.#greetAll();
       this.#onChange();
     } catch (error) {
       this.#refusal = { why: reasonOf(error, this.#options.dataDir), at: this.#options.now() };
     }
   }
 
+  /** Gives the election an input that is no message and no tick. */
+  give(input: Extract<ElectionInput, { type: "change" | "transfer" | "invite" | "aside" }>): void {
+    this.#step(input);
+  }
+
+  /** Leader: whether the server has said lately that it holds the list and the decisions. */
+  isReady(voter: string): boolean {
+    const state = this.#able()?.state ?? null;
+    return state?.role === "leader" && holdsAll(state, voter, this.#options.now());
+  }
+
+  /** Makes this server the whole cluster, with the newest decisions of the servers that answer. @throws when the disk refuses */
+  async reset(own: ServerList["servers"][number]): Promise<void> {
+    const { send, wallMs, now } = this.#options;
+    const copies: AgreedCopy[] = [];
+    this.#onCopy = (copy) => copies.push(copy);
+    for (const peer of this.#linked) send(peer, { type: "pre_vote", term: lastQuestion, list: this.#list });
+    if (this.#linked.size > 0) await sleep(handOverMs);
+    this.#onCopy = null;
+    const voting = this.#able();
+    if (voting === null) throw new MeshError(this.view().detail, { code: "SERVERS_UNSAFE" });
+    const kept = voting.state === null ? voting.joiningVoter.newest : voting.state.copy;
+    const copy = copies.reduce((a, b) => (compareStamps(b, a) > 0 ? b : a), kept);
+    const term = Math.max(voting.state?.term ?? 0, copy.term, firstTermAt(wallMs())) + resetTerms;
+    const list = resetList(this.#list, own, term, copy.term > 0);
+    const vote = { term, votedFor: own.voter, list, ...(copy.term > 0 && { copy }) };
+    voting.files.save(vote);
+    this.#beginVoting(voting.files, vote, now());
+    this.#greetAll();
+    this.tick();
+  }
+
   receive(from: string, message: ElectionMessage): void {
+    if (
+      message.type === "pre_vote_reply" &&
+      message.copy &&
+      isOneCluster(message.list ?? this.#list, this.#list)
+    )
+      this.#onCopy?.(message.copy);
     this.#step({ type: "message", from, message });
   }
 
@@ -154,7 +232,7 @@ export class MeshElector implements Elector {
 
   /** The peer was refused for something else than its list. So it leads no cluster without this server. */
   hasSameList(peer: string): void {
-    if (!this.#options.voters.includes(peer)) return;
+    if (!names(this.#list, peer)) return;
     this.#withSameList.add(peer);
     this.#await(peer, 0);
   }
@@ -168,15 +246,15 @@ export class MeshElector implements Elector {
   view(): ElectorView {
     const state = this.#able()?.state ?? null;
     const leader = state?.leaderId ?? null;
-    const { self, voters } = this.#options;
-    const quorum = countQuorum(voters, [self, ...this.#linked]);
+    const { self, isOfCluster } = this.#options;
+    const quorum = countQuorum(votersOf(this.#list), [self, ...[...this.#linked].filter(isOfCluster)]);
     // A follower expects its leader to step down without a majority. A leader sees at once that its
     // connections ended.
     const known = leader !== null && (leader === self ? quorum.held : this.#linked.has(leader));
     return {
       leader: known ? leader : null,
       epoch: {
-        generation: this.#voting?.generation.value ?? 0,
+        generation: this.#voting?.files.generation.value ?? 0,
         term: this.#voting?.state?.term ?? 0,
       },
       quorum,
@@ -227,8 +305,10 @@ export class MeshElector implements Elector {
   }
 
   hearEpoch({ generation }: Epoch): void {
-    const own = this.#voting?.generation;
-    if (own === undefined || this.#refusal !== null) return;
+    const own = this.#voting?.files.generation;
+    if (own === undefined || this.#refusal !== null || this.isWaiting) return;
+    // One server or several: the list decides that, and a change of it reaches them one after the other.
+    if (kindOf(generation) !== "etcd" && kindOf(generation) !== own.kind) return;
     try {
       if (!own.hear(generation)) return;
     } catch (error) {
@@ -250,11 +330,11 @@ export class MeshElector implements Elector {
     const { self, now } = this.#options;
     const leads = (): boolean => this.#able()?.state?.leaderId === self;
     if (!leads() || this.#linked.size === 0) return;
-    this.#step({ type: "transfer" });
+    this.#step({ type: "transfer", unwanted: this.#options.unwanted() });
     const deadline = now() + handOverMs;
     // The successor needs this server's vote, so this server must still run.
     const succeeded = (): boolean => !leads() && (this.#able()?.state?.leaderId ?? null) !== null;
-    while (!succeeded() && now() < deadline) await pause(5);
+    while (!succeeded() && now() < deadline) await sleep(5);
   }
 
   async stop(): Promise<void> {
@@ -265,7 +345,7 @@ export class MeshElector implements Elector {
   /** The state of the election; null before the start and when this server may not vote. */
   #able(): Voting | null {
     if (this.#voting === null || this.#refusal !== null) return null;
-    return this.#voting.generation.overtakenBy === null ? this.#voting : null;
+    return !this.isWaiting && this.#voting.files.generation.overtakenBy === null ? this.#voting : null;
   }
 
   #step(input: ElectionInput): void {
@@ -275,61 +355,75 @@ export class MeshElector implements Elector {
     if (voting.joiningVoter === null) {
       this.#carryOut(step(voting.state, input, now), voting);
       this.#settleWrite();
-    } else if (input.type === "tick" || input.type === "message")
-      this.#carryOut(stepJoiningVoter(voting.joiningVoter, input, now), voting);
-  }
-
-  #carryOut(effects: readonly ElectionEffect[], voting: Voting): void {
-    for (const effect of effects) {
-      try {
-        if (effect.type === "persist") voting.voteFile.write(withoutType(effect));
-        if (effect.type === "role" && effect.leaderId !== null) voting.votersFile.noteInForce();
-      } catch (error) {
-        this.#refuse(error);
-        return;
-      }
-      if (effect.type === "send") this.#options.send(effect.to, effect.message);
-      else if (effect.type !== "persist") this.#onChange();
-      else if (voting.joiningVoter !== null) this.#join(withoutType(effect));
+    } else if (input.type === "tick" || input.type === "message" || input.type === "link") {
+      const effects = stepJoiningVoter(voting.joiningVoter, input, now);
+      this.#take(voting.joiningVoter.list);
+      this.#carryOut(effects, voting);
     }
   }
 
-  /** Resolves or rejects the pending write as soon as its outcome is known. */
+  #carryOut(effects: readonly ElectionEffect[], voting: Voting): void {
+    const { files } = voting;
+    for (const effect of effects) {
+      const isDone = this.#onDisk(() => {
+        if (effect.type === "persist") files.save(withoutType(effect));
+        if (effect.type === "role" && effect.leaderId !== null) files.noteInForce();
+        if (effect.type === "rejoin") files.giveUp(effect.list);
+      });
+      if (!isDone) return;
+      if (effect.type === "send") this.#options.send(effect.to, effect.message);
+      else if (effect.type === "rejoin") this.#rejoin(files, effect.list);
+      else if (effect.type !== "persist") this.#onChange();
+      else if (voting.joiningVoter !== null) this.#join(withoutType(effect));
+      else this.#take(effect.list);
+    }
+  }
+
+  #take(list: ServerList | undefined): void {
+    if (list === undefined || list === this.#list) return;
+    this.#list = list;
+    this.#onChange();
+  }
+
   #settleWrite(): void {
-    if (this.#write === null) return;
-    const { term, version, resolve, reject } = this.#write;
-    const state = this.#able()?.state ?? null;
-    const leads = state !== null && state.role === "leader" && state.term === term;
-    if (leads && !state.confirmed && state.copy.version === version) return;
-    this.#write = null;
-    if (leads && state.confirmed && state.copy.version === version)
-      resolve({ ...this.agreed(), confirmed: true });
-    else
-      reject(
-        new MeshError(
-          "The servers did not confirm the change: this server lost the lead before a majority had answered.",
-          {
-            code: "NOT_AGREED",
-            nextStep: "Check with `ringrift nodes`, then try again.",
-          },
-        ),
-      );
+    if (this.#write !== null && settleWrite(this.#write, this.#able()?.state ?? null)) this.#write = null;
   }
 
   /** A joining voter becomes an ordinary voter. */
   #join(vote: PersistedVote): void {
     if (this.#voting === null || this.#voting.joiningVoter === null) return;
-    const { joiningVoter, ...files } = this.#voting;
+    const { joiningVoter, files } = this.#voting;
     // Its first campaign is due as if it had been a voter since its start.
-    const state = this.#election(vote, joiningVoter.bornAt);
+    const state = this.#beginVoting(files, vote, joiningVoter.bornAt);
     // Voters that were there before know the cluster, so one of them should lead.
     if (joiningVoter.terms.size > joiningVoter.fresh.size)
       state.electionDueAt +=
         this.#options.now() - joiningVoter.bornAt + this.#options.timing.electionTimeoutMinMs;
-    this.#voting = { ...files, state, joiningVoter: null };
     this.#options.log("info", "this server votes from now on", { term: vote.term });
+    this.#greetAll();
     // A single voter leads at once.
     this.tick();
+  }
+
+  #rejoin(files: VoterFiles, list: ServerList): void {
+    this.#options.log("warn", "this server gives up its own list of servers, and joins the others", {
+      own: votersOf(this.#list),
+      others: votersOf(list),
+    });
+    this.#beginJoining(files, list);
+    this.#greetAll();
+    this.#onChange();
+  }
+
+  /** False where the disk has refused. */
+  #onDisk(act: () => void): boolean {
+    try {
+      act();
+      return true;
+    } catch (error) {
+      this.#refuse(error);
+      return false;
+    }
   }
 
   /** The disk refuses the vote: this server promises nothing more until it takes it. */
@@ -347,39 +441,25 @@ export class MeshElector implements Elector {
 
   #detail({ have, need }: Quorum): string {
     if (this.#refusal !== null) return this.#refusal.why;
-    const overtakenBy = this.#voting?.generation.overtakenBy ?? null;
+    if (this.isWaiting) return waitsForOthers;
+    const overtakenBy = this.#voting?.files.generation.overtakenBy ?? null;
     if (overtakenBy !== null) return `other servers have moved on to the elector ${overtakenBy}`;
     const unheard = this.#voting?.joiningVoter ? missing(this.#voting.joiningVoter) : 0;
     if (unheard > 0) return `This server has no saved vote. It votes after ${unheard} more servers answer.`;
-    return `${have} of ${this.#options.voters.length} voters reachable, ${need} needed`;
+    return `${have} of ${this.#list.servers.length} voters reachable, ${need} needed`;
   }
 }
 
-/** The list of servers may be wrong too, and that shows only once its file can be read. */
 function reasonOf(error: unknown, dataDir: string): string {
-  if (error instanceof RingRiftError) return error.message;
   // After the comma, Node names the system call and the path again.
   return `This server cannot save its vote to disk in ${dataDir} (${errorText(error).split(",")[0]}).`;
-}
-
-interface PendingWrite extends AgreedStamp {
-  readonly resolve: (agreed: AgreedView) => void;
-  readonly reject: (error: MeshError) => void;
 }
 
 function withoutType({ type: _, ...vote }: PersistedVote & { readonly type: "persist" }): PersistedVote {
   return vote;
 }
 
-function stampText({ term, version }: AgreedStamp): string {
-  return `${term}.${version}`;
-}
-
-type Voting = {
-  readonly voteFile: VoteFile;
-  readonly votersFile: VotersFile;
-  readonly generation: Generation;
-} & (
+type Voting = { readonly files: VoterFiles } & (
   | { readonly state: ElectionState; readonly joiningVoter: null }
   | { readonly state: null; readonly joiningVoter: JoiningVoter }
 );
@@ -395,10 +475,4 @@ function leaseAgeMs({ role, self, voters, acked }: ElectionState, now: number): 
     .sort((a, b) => b - a);
   const at = newestFirst[majority(voters.length) - 1] ?? Number.NEGATIVE_INFINITY;
   return Number.isFinite(at) ? now - at : null;
-}
-
-function pause(ms: number): Promise<void> {
-  return new Promise((resolve) => {
-    setTimeout(resolve, ms);
-  });
 }

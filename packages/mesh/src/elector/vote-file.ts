@@ -1,9 +1,9 @@
 import { join } from "node:path";
-import { type AgreedCopy, maxAgreedLength } from "@ringrift/protocol";
+import { type AgreedCopy, maxAgreedLength, serverListSchema } from "@ringrift/protocol";
 import type { PersistedVote } from "../core/election.ts";
 import { type OnDamage, openChecksumFile } from "./checksum-file.ts";
 
-/** The file with one voter's term, vote and copy of the agreed value. One file, so that none is older than the others. */
+/** The file with one voter's term, vote, list of servers and copy of the agreed value. One file, so that none is older than the others. */
 export interface VoteFile {
   readonly path: string;
   /** Null when there is none, or it is damaged: a voter without a vote joins the others anew. @throws when the disk gives no answer */
@@ -19,7 +19,7 @@ export function openVoteFile(dataDir: string, voter: string, onDamage: OnDamage)
   return {
     path,
     read: file.read,
-    write: ({ term, votedFor, copy }) => file.write({ format: 1, voter, term, votedFor, copy }),
+    write: ({ term, votedFor, copy, list }) => file.write({ format: 1, voter, term, votedFor, copy, list }),
   };
 }
 
@@ -27,8 +27,9 @@ function asVote(fields: Readonly<Record<string, unknown>>, own: string): Persist
   const { format, voter, term, votedFor, copy } = fields;
   if (format !== 1 || voter !== own || !isCount(term)) return null;
   if (votedFor !== null && typeof votedFor !== "string") return null;
-  if (copy === undefined) return { term, votedFor };
-  return isCopy(copy) ? { term, votedFor, copy } : null;
+  if (copy !== undefined && !isCopy(copy)) return null;
+  const { success, data: list } = serverListSchema.optional().safeParse(fields.list);
+  return success ? { term, votedFor, ...(copy && { copy }), ...(list && { list }) } : null;
 }
 
 function isCopy(copy: unknown): copy is AgreedCopy {

@@ -21,11 +21,15 @@ const betweenServers: ReadonlySet<FrameType> = new Set([
   "leader_view",
   "propose",
   "proposed",
+  "servers",
+  "change_servers",
+  "changed_servers",
   "newer_start",
   "history",
 ]);
 const toAgents: ReadonlySet<FrameType> = new Set([
   "status",
+  "servers",
   "retired",
   "accept",
   "ask",

@@ -1,19 +1,20 @@
-import { errorText, RingRiftError } from "@ringrift/protocol";
+import { errorText, RingRiftError, type ServerList } from "@ringrift/protocol";
 import type { AgreedView } from "../agreed.ts";
-import { type BroughtValue, openBroughtValue } from "../elector/brought-value.ts";
+import { type Brought, type BroughtValue, openBroughtValue } from "../elector/brought-value.ts";
 import type { MeshOptions } from "../mesh.ts";
 
 /** After these a proposal is made again. */
 const passing: ReadonlySet<string> = new Set(["NO_LEADER", "NOT_AGREED", "AGREED_MOVED", "PROPOSALS_FULL"]);
 
-/** Proposes what this server's value had when it was alone, and the agreed value lacks. */
+/** Proposes what this server's value had before it came to this cluster, and the agreed value lacks. */
 export class Bringing {
   readonly #options: MeshOptions;
   readonly #propose: (proposal: string) => Promise<unknown>;
   readonly #file: BroughtValue;
   /** Undefined until the file was read, null once nothing is left to do. */
-  #value: string | null | undefined;
+  #value: Brought | null | undefined;
   #left: readonly string[] | null = null;
+  #origin = "";
   #isBusy = false;
 
   constructor(options: MeshOptions, propose: (proposal: string) => Promise<unknown>) {
@@ -23,15 +24,21 @@ export class Bringing {
   }
 
   /** Makes the next proposal. Call it about ten times a second. */
-  async tick(agreed: () => AgreedView): Promise<void> {
+  async tick(agreed: () => AgreedView, { origin, born }: ServerList): Promise<void> {
+    if (origin !== this.#origin && !this.#isBusy) {
+      // In another cluster the file may be new.
+      this.#origin = origin;
+      this.#value = undefined;
+      this.#left = null;
+    }
     if (this.#value === null || this.#isBusy || !agreed().confirmed) return;
     this.#isBusy = true;
     try {
-      await this.#next(agreed().value);
+      await this.#next(agreed().value, born);
     } catch (error) {
       // The file stays for the next start.
       this.#value = null;
-      this.#options.log("error", "what this server kept when it was alone could not be taken over", {
+      this.#options.log("error", "the decisions that this server has brought could not be taken over", {
         error: errorText(error),
       });
     } finally {
@@ -39,10 +46,11 @@ export class Bringing {
     }
   }
 
-  async #next(agreed: string): Promise<void> {
+  async #next(agreed: string, born: number): Promise<void> {
     this.#value ??= this.#file.read();
     if (this.#value === null) return;
-    this.#left ??= this.#options.missingProposals?.(this.#value, agreed) ?? [];
+    const { value, term = -1 } = this.#value;
+    this.#left ??= term < born ? (this.#options.missingProposals?.(value, agreed) ?? []) : [];
     const [proposal, ...later] = this.#left;
     if (proposal === undefined) {
       this.#file.remove();
@@ -53,7 +61,7 @@ export class Bringing {
       await this.#propose(proposal);
     } catch (error) {
       if (error instanceof RingRiftError && passing.has(error.code)) return;
-      this.#options.log("error", "the servers refused a part of what this server kept when it was alone", {
+      this.#options.log("error", "the servers refused a part of the decisions that this server has brought", {
         error: errorText(error),
       });
     }

@@ -1,5 +1,6 @@
 import type { NodeRole, ObservationFrame, PeerIdentity, VerdictMemberFrame } from "@ringrift/protocol";
 import { compareEpochs, type Epoch } from "../core/epoch.ts";
+import { firstFence } from "../core/fence.ts";
 import { countAgents } from "../core/mass-failure.ts";
 import {
   createMembership,
@@ -12,10 +13,12 @@ import {
   observationOf,
   observations,
   observe,
+  setServers,
 } from "../core/membership.ts";
 import {
   type ClusterMember,
   createVerdict,
+  forgetMember,
   type Standing,
   stepVerdict,
   type Verdict,
@@ -73,11 +76,33 @@ export class MemberTable {
     return result;
   }
 
+  /** Takes another list of servers. Returns the node ids of those that are no members any more. */
+  setServers(servers: readonly string[]): string[] {
+    const gone = this.#verdict.servers.filter((id) => !servers.includes(id));
+    setServers(this.#membership, servers);
+    this.#verdict.servers = servers;
+    // The list may be that of another cluster, with lower epochs.
+    this.#verdict.fence = firstFence;
+    for (const id of gone) forgetMember(this.#verdict, id);
+    return gone.map((id) => this.nodeIdOf(id));
+  }
+
+  /** Another server may still speak of one that is no longer in the list, or already of one that is not yet. */
+  #known<Frame extends Pick<ClusterMember, "member" | "role">>(frames: readonly Frame[]): Frame[] {
+    return frames.filter(({ member, role }) => role === "agent" || this.#verdict.servers.includes(member));
+  }
+
+  /** Null while this server has never heard of it. */
+  nameOf(key: string): MemberName | null {
+    return this.#names.get(key) ?? null;
+  }
+
   introduce(peer: Pick<PeerIdentity, "voter" | "nodeId" | "programVersion">, address?: string): void {
     this.#names.set(peerKey(peer), { nodeId: peer.nodeId, version: peer.programVersion, address });
   }
 
-  hearObservations(from: string, frames: readonly ObservationFrame[], now: number): void {
+  hearObservations(from: string, all: readonly ObservationFrame[], now: number): void {
+    const frames = this.#known(all);
     for (const { programVersion, nodeId, address, ...observation } of frames) {
       const { member, role } = observation;
       const name = role === "agent" ? member : nodeId;
@@ -98,7 +123,7 @@ export class MemberTable {
   }
 
   adopt(epoch: Epoch, members: readonly VerdictMemberFrame[], now: number): void {
-    this.#note(stepVerdict(this.#verdict, { type: "adopt", epoch, members }, now));
+    this.#note(stepVerdict(this.#verdict, { type: "adopt", epoch, members: this.#known(members) }, now));
   }
 
   stand(standing: Standing, epoch: Epoch, now: number): void {

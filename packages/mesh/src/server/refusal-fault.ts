@@ -1,6 +1,7 @@
 // core: pure
 import { createFault, type Fault, type PeerIdentity } from "@ringrift/protocol";
 import type { RefusalReason } from "../link/handshake/auth.ts";
+import { plain } from "./differences.ts";
 
 /** What the refusing server has. */
 export interface OwnSettings {
@@ -77,9 +78,4 @@ function keyCause(kid: string | null, { kids }: OwnSettings): Cause {
   return kids.includes(kid)
     ? [`it signs with key ${kid}, which has expired by the servers' clock`, `Compare the clocks. ${newKey}`]
     : [`it signs with key ${plain(kid)}, which the servers do not hold`, newKey];
-}
-
-/** A name that nobody has proven goes into messages to people, so it must be no more than a name. */
-function plain(name: string): string {
-  return /^[\w.+-]{1,40}$/.test(name) ? name : "(unreadable)";
 }

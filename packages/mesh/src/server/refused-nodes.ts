@@ -1,4 +1,4 @@
-import { createFault, type Fault, type PeerIdentity, refusedServerAdvice } from "@ringrift/protocol";
+import type { Fault, PeerIdentity } from "@ringrift/protocol";
 import type { MeshElector } from "../elector/mesh-elector.ts";
 import type { EventHub } from "../event-hub.ts";
 import { refusalLastsMs } from "../link/client/back-off.ts";
@@ -18,6 +18,11 @@ const ofSettings: ReadonlySet<RefusalReason> = new Set([
   "certificate",
 ]);
 
+interface Claim {
+  readonly peer: PeerIdentity;
+  readonly reason: RefusalReason;
+}
+
 export interface RefusedNodesOptions {
   readonly local: LocalPeer;
   readonly hub: EventHub;
@@ -32,6 +37,8 @@ export class RefusedNodes {
   readonly #options: RefusedNodesOptions;
   /** By voter. */
   readonly #servers = new Map<string, { readonly name: string; readonly at: number }>();
+  /** What servers of the list said when this one refused them. Nothing proves it, so it only explains their refusals. */
+  readonly #claims = new Map<string, Claim>();
 
   constructor(options: RefusedNodesOptions) {
     this.#options = options;
@@ -44,6 +51,8 @@ export class RefusedNodes {
     if (peer === null) return;
     if (peer.voter !== null) {
       if (peer.votersDigest === votersDigest(local.voters)) ballots?.hasSameList(peer.voter);
+      if (local.voters.includes(peer.voter) && ofSettings.has(reason))
+        this.#claims.set(peer.voter, { peer, reason });
       return;
     }
     const kids = local.credentials.keyring?.keys.map(({ kid }) => kid) ?? [];
@@ -59,24 +68,32 @@ export class RefusedNodes {
    * @param name What people call that server.
    */
   outgoing(voter: string, reason: RefusalReason, name: string): void {
-    const { ballots, log, now } = this.#options;
-    if (!ofSettings.has(reason)) return;
-    const action = refusedServerAdvice([name]);
-    if (!this.refusingServers().some((server) => server.voter === voter))
-      log("warn", `${name} refuses this server. ${action}`);
+    const { local, ballots, log, now } = this.#options;
+    if (!ofSettings.has(reason) || !local.voters.includes(voter)) return;
+    if (!this.refuses(voter))
+      log("warn", `${name} refuses this server. \`ringrift servers\` says what to change.`);
     this.#servers.set(voter, { name, at: now() });
     ballots?.refusedBy(voter);
-    this.#tell(name, null, createFault("server_down", "node", "runs, and refuses other servers", { action }));
+  }
+
+  refuses(voter: string): boolean {
+    return this.refusingServers().some((server) => server.voter === voter);
+  }
+
+  claimOf(voter: string): Claim | null {
+    return this.#claims.get(voter) ?? null;
   }
 
   /** The server is connected, or runs no more. */
   forget(voter: string): void {
     this.#servers.delete(voter);
+    this.#claims.delete(voter);
   }
 
   refusingServers(): NonNullable<MeshStatus["refusingServers"]> {
     const since = this.#options.now() - refusalLastsMs;
-    return [...this.#servers].flatMap(([voter, { name, at }]) => (at >= since ? { voter, name } : []));
+    const listed = [...this.#servers].filter(([voter]) => this.#options.local.voters.includes(voter));
+    return listed.flatMap(([voter, { name, at }]) => (at >= since ? { voter, name } : []));
   }
 
   #tell(nodeId: string, address: string | null, fault: Fault): void {

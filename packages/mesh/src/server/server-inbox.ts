@@ -1,4 +1,4 @@
-import { type Frame, type NodeReport, unpackReport, unpackView } from "@ringrift/protocol";
+import { type Frame, type FrameType, type NodeReport, unpackReport, unpackView } from "@ringrift/protocol";
 import { parseEpoch } from "../core/epoch.ts";
 import type { Refusal } from "../core/membership.ts";
 import type { StartNumber } from "../core/start-number.ts";
@@ -9,16 +9,29 @@ import type { EventHub } from "../event-hub.ts";
 import type { Refusals } from "../link/handshake/refusals.ts";
 import type { Link, LinkEnd } from "../link/link.ts";
 import { peerKey } from "../link/link-table.ts";
+import type { ListOrders } from "./list-orders.ts";
 import type { MemberTable } from "./member-table.ts";
 import type { PassedReports } from "./passed-reports.ts";
 import type { Proposals } from "./proposals.ts";
 import type { Questions } from "./questions.ts";
+import type { ServerCircle } from "./server-circle.ts";
 import type { ServerLinks } from "./server-links.ts";
 import type { StatusPublisher } from "./status-publisher.ts";
 
 type FromServer = Extract<Frame, { type: "election" | "observations" | "verdict" | "leader_view" }>;
 
+const ofStrangers: ReadonlySet<FrameType> = new Set(["servers", "election", "leave", "newer_start"]);
+const ofGuests: ReadonlySet<FrameType> = new Set([
+  "propose",
+  "change_servers",
+  "proposed",
+  "changed_servers",
+]);
+
 export interface ServerInboxOptions {
+  readonly circle: ServerCircle;
+  /** Null with another elector. */
+  readonly orders: ListOrders | null;
   readonly start: StartNumber;
   readonly memberTable: MemberTable;
   readonly links: ServerLinks;
@@ -83,8 +96,15 @@ export class ServerInbox {
 
   /** @param message the frame as it came */
   receive(link: Link, frame: Frame, message: string | Buffer): void {
-    if (link.left) return;
+    if (link.left || !this.#counts(link, frame)) return;
     switch (frame.type) {
+      case "servers":
+        this.#options.circle.hear(link, frame);
+        break;
+      case "change_servers":
+      case "changed_servers":
+        this.#options.orders?.receive(link, frame);
+        break;
       case "heartbeat":
         this.#heartbeat(link, frame);
         break;
@@ -119,6 +139,11 @@ export class ServerInbox {
       case "leader_view":
         this.#fromServer(peerKey(link.peer), frame);
     }
+  }
+
+  #counts(link: Link, { type }: Frame): boolean {
+    const standing = link.peer.role === "agent" ? "member" : this.#options.circle.standingOf(link);
+    return standing === "member" || ofStrangers.has(type) || (standing === "guest" && ofGuests.has(type));
   }
 
   /** A ping shows that the peer's process runs. */

@@ -1,11 +1,10 @@
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
 import type { Frame, PeerIdentity } from "@ringrift/protocol";
+import { maxServers } from "../core/server-list.ts";
 import type { Counts } from "../counts.ts";
 import { limits } from "../limits.ts";
 import { Acceptor, type AcceptorOptions } from "../link/acceptor.ts";
-import { serverBackOff } from "../link/client/back-off.ts";
-import { Connector } from "../link/client/connector.ts";
 import type { LocalPeer, RefusalReason } from "../link/handshake/auth.ts";
 import type { HandshakeClock } from "../link/handshake/handshake.ts";
 import { timingWarning } from "../link/handshake/peer-timing.ts";
@@ -16,6 +15,7 @@ import { LinkTable, peerKey } from "../link/link-table.ts";
 import { isFault } from "../link/peer-fault.ts";
 import { tickMs } from "../link/ticker.ts";
 import type { MeshOptions } from "../mesh.ts";
+import { type DialOutcome, type DialTarget, ServerDialer } from "./server-dialer.ts";
 
 /**
  * After so many missed heartbeats a peer is not reached, and a new process of its node is accepted.
@@ -28,10 +28,11 @@ const shortestSilenceMs = 10_000;
 export interface ServerLinksOptions {
   readonly mesh: MeshOptions;
   readonly local: LocalPeer;
-  readonly voter: string;
   readonly clock: HandshakeClock;
   readonly refusals: Refusals;
   readonly dropped: Counts;
+  /** False for a server of another cluster. */
+  readonly isOfCluster: (link: Link) => boolean;
   /** `address`: of a peer that has connected to this server. */
   readonly onOpen: (link: Link, address: string | undefined) => void;
   /** `message`: the frame as it came. */
@@ -52,15 +53,16 @@ export interface ServerLinksOptions {
 export class ServerLinks {
   readonly #options: ServerLinksOptions;
   readonly #table: LinkTable;
-  readonly #connectors = new Map<string, Connector>();
+  readonly #dialer: ServerDialer;
   readonly #acceptor: Acceptor;
   readonly #agentLog: BoundedLog;
   readonly #silentTicks: number;
+  #called: string | null = null;
   #stopped = false;
 
   constructor(options: ServerLinksOptions) {
     this.#options = options;
-    const { mesh, local, voter, clock } = options;
+    const { mesh, local, clock } = options;
     this.#table = new LinkTable((missedHeartbeats * mesh.heartbeatIntervalMs) / tickMs);
     this.#silentTicks = Math.max(shortestSilenceMs, silentHeartbeats * mesh.heartbeatIntervalMs) / tickMs;
     this.#agentLog = new BoundedLog(mesh.log, limits.changesLogged, clock.now);
@@ -74,35 +76,37 @@ export class ServerLinks {
         options.onRefused(reason, peer, address);
       },
     });
-    for (const server of mesh.servers) {
-      if (server.voter === voter) continue;
-      const connector = new Connector({
-        server,
-        local,
-        clock,
-        backOff: serverBackOff,
-        random: Math.random,
-        admit: (peer) => this.#admit(peer),
-        onLink: (link) => this.#open(link),
-        onConnectionRefused: () => {
-          if (!this.#table.has(server.voter)) options.onHostRefused(server.voter);
-        },
-        onPeerRefused: (reason, peer, refusedBy) => {
-          options.refusals.add(reason, peer, server.url);
-          if (!this.#table.has(server.voter)) options.onVoterRefused(server.voter, reason, refusedBy);
-        },
-      });
-      this.#connectors.set(server.voter, connector);
-    }
+    this.#dialer = new ServerDialer({
+      local,
+      clock,
+      table: this.#table,
+      admit: (peer) => this.#admit(peer),
+      onLink: (link) => this.#open(link),
+      onHostRefused: ({ voter }) => {
+        if (!this.#table.has(voter)) options.onHostRefused(voter);
+      },
+      onRefused: ({ voter, url }, reason, peer, refusedBy) => {
+        options.refusals.add(reason, peer, url);
+        if (!this.#table.has(voter)) options.onVoterRefused(voter, reason, refusedBy);
+      },
+    });
   }
 
-  connect(): void {
-    for (const connector of this.#connectors.values()) connector.start();
+  /** Connects to these addresses from now on, and to `called`, where a server is to be added. */
+  connect(targets: readonly DialTarget[], called: string | null): void {
+    this.#called = called;
+    const asked = called === null ? [] : [{ voter: called, url: called, isSure: false }];
+    if (!this.#stopped) this.#dialer.dial([...targets, ...asked]);
+  }
+
+  /** What came of the call to this address; null until it was made and answered. */
+  outcomeOfCall(url: string): DialOutcome {
+    return url === this.#called ? this.#dialer.outcomeAt(url) : null;
   }
 
   /** Ends the waits after refusals. */
   retry(): void {
-    for (const connector of this.#connectors.values()) connector.retry();
+    this.#dialer.retry();
   }
 
   accept(request: IncomingMessage, socket: Duplex, head: Buffer): void {
@@ -135,9 +139,9 @@ export class ServerLinks {
     return this.#table.all();
   }
 
-  /** One link to each server. */
+  /** One link to each server of this cluster. */
   servers(): Link[] {
-    return oneOfEach(this.#table.peers("server"));
+    return oneOfEach(this.#table.peers("server")).filter(this.#options.isOfCluster);
   }
 
   /** Every link to a server: each needs its own heartbeats. */
@@ -152,7 +156,7 @@ export class ServerLinks {
   /** Opens no more connections, and closes every new one. */
   stopConnecting(): void {
     this.#stopped = true;
-    for (const connector of this.#connectors.values()) connector.stop();
+    this.#dialer.dial([]);
   }
 
   /** Sends `leave` on every link and closes it. True when there was one. */
@@ -171,6 +175,12 @@ export class ServerLinks {
   }
 
   #admit(peer: PeerIdentity): RefusalReason | null {
+    const { voters } = this.#options.local;
+    const isGuest = ({ voter }: PeerIdentity): boolean => voter !== null && !voters.includes(voter);
+    if (isGuest(peer) && !this.#table.has(peerKey(peer))) {
+      const guests = oneOfEach(this.#table.peers("server")).filter((link) => isGuest(link.peer));
+      if (guests.length >= 2 * maxServers) return "too_many";
+    }
     return this.#table.problemWith(peer);
   }
 
@@ -202,7 +212,7 @@ export class ServerLinks {
     if (end === "slow_peer") this.#options.dropped.add("slow_peer");
     const last = this.#table.remove(link);
     this.#log(link, "a connection has ended", { end, detail });
-    if (direction === "out") this.#connectors.get(peerKey(peer))?.linkEnded();
+    if (direction === "out") this.#dialer.linkEnded(link);
     if (last && !this.#stopped) this.#options.onLost(link, end);
   }
 

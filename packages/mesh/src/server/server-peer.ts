@@ -1,5 +1,6 @@
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
+import { setTimeout as sleep } from "node:timers/promises";
 import {
   type AgentAnswer,
   type AgentQuestion,
@@ -15,9 +16,12 @@ import { Standstill } from "../core/standstill.ts";
 import { Counts } from "../counts.ts";
 import { LeadershipRecord } from "../elector/leadership-record.ts";
 import { MeshElector } from "../elector/mesh-elector.ts";
+import { WaitingElector } from "../elector/waiting-elector.ts";
 import type { Elector } from "../elector.ts";
 import { EventHub } from "../event-hub.ts";
 import { refuseUpgrade } from "../link/acceptor.ts";
+import { listenFirstMs } from "../link/client/back-off.ts";
+import type { ServerAddress } from "../link/client/servers.ts";
 import { type Credentials, describeCredentials } from "../link/credentials/credentials.ts";
 import { type LocalPeer, takeCredentials } from "../link/handshake/auth.ts";
 import type { HandshakeClock } from "../link/handshake/handshake.ts";
@@ -27,17 +31,22 @@ import type { Link } from "../link/link.ts";
 import { peerKey } from "../link/link-table.ts";
 import { steadyTime } from "../link/steady-time.ts";
 import { everyTicks, startTicker, type Ticker } from "../link/ticker.ts";
-import type { MemberView, Mesh, MeshEvent, MeshOptions, MeshStatus } from "../mesh.ts";
+import type { MemberView, Mesh, MeshEvent, MeshOptions, MeshStatus, ServersChange } from "../mesh.ts";
 import { MeshError } from "../mesh-error.ts";
 import { Bringing } from "./bringing.ts";
 import { sendAll } from "./broadcast.ts";
+import { ListChanges } from "./list-changes.ts";
+import { ListOrders } from "./list-orders.ts";
 import { MemberTable } from "./member-table.ts";
 import { PassedReports } from "./passed-reports.ts";
 import { Proposals } from "./proposals.ts";
 import { Questions } from "./questions.ts";
 import { RefusedNodes } from "./refused-nodes.ts";
+import { Roster, type Standing } from "./roster.ts";
+import { ServerCircle } from "./server-circle.ts";
 import { ServerInbox } from "./server-inbox.ts";
 import { ServerLinks } from "./server-links.ts";
+import { ServerViews } from "./server-views.ts";
 import { StatusPublisher } from "./status-publisher.ts";
 
 const wholeVerdictMs = 10_000;
@@ -73,8 +82,13 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
   readonly #proposals: Proposals;
   readonly #questions: Questions;
   readonly #inbox: ServerInbox;
-  /** Other voters that the elector knows as reachable. */
-  readonly #reached = new Set<string>();
+  /** Null where the servers vote over the mesh. */
+  readonly #waiting: WaitingElector | null;
+  readonly #roster: Roster;
+  readonly #circle: ServerCircle;
+  readonly #views: ServerViews;
+  readonly #changes: ListChanges | null;
+  readonly #orders: ListOrders | null;
   readonly #refused: RefusedNodes;
   readonly #bringing: Bringing;
   /** It counts the time in which the machine slept. */
@@ -109,11 +123,20 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
     this.#memberTable.introduce(local);
     if (options.elector === undefined) {
       this.#ballots = this.#createBallots(local);
+      this.#waiting = null;
       this.#elector = this.#ballots;
     } else {
       this.#ballots = null;
-      this.#elector = options.elector;
+      this.#waiting = new WaitingElector(options.elector, {
+        ...options,
+        electors: () => this.#circle.electors(),
+        now: clock.now,
+      });
+      this.#elector = this.#waiting;
     }
+    const ballots = this.#ballots;
+    const roster = new Roster(voter, options.servers, ballots);
+    this.#roster = roster;
     const { now } = clock;
     const [memberTable, hub, refusals, dropped] = [
       this.#memberTable,
@@ -125,15 +148,18 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
     this.#links = new ServerLinks({
       mesh: options,
       local,
-      voter,
       clock,
       refusals,
       dropped,
+      isOfCluster: (link) => this.#circle.standingOf(link) !== "stranger",
       onOpen: (link, address) => this.#opened(link, address),
       onFrame: (link, frame, message) => this.#inbox.receive(link, frame, message),
       onPing: (link) => this.#inbox.hearPing(link),
       onLost: (link, end) => {
-        this.#noteReach();
+        if (link.peer.role === "server") {
+          roster.forget(peerKey(link.peer));
+          this.#circle.noteReach();
+        }
         this.#inbox.lost(link, end);
       },
       onHostRefused: (other) => {
@@ -146,7 +172,26 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
         this.#refused.outgoing(other, reason, name ?? memberTable.nodeIdOf(other)),
     });
     const shared = { memberTable, hub, links: this.#links, elector: this.#elector, now };
-    this.#publisher = new StatusPublisher({ ...shared, mesh: options, voter, start: local.start });
+    this.#circle = new ServerCircle({
+      ...shared,
+      local,
+      roster,
+      ballots,
+      onRisen: (link, standing) => this.#admit(link, standing),
+      onServers: () => this.#publisher.tellServers(),
+    });
+    this.#views = new ServerViews({ ...shared, local, voter, roster, ballots, refused: this.#refused });
+    const ofList = { ...shared, self: voter, roster, views: this.#views };
+    this.#changes = ballots && new ListChanges({ ...ofList, ballots });
+    this.#orders = ballots && this.#changes && new ListOrders({ ...ofList, ballots, changes: this.#changes });
+    this.#publisher = new StatusPublisher({
+      ...shared,
+      mesh: options,
+      voter,
+      start: local.start,
+      voters: () => local.voters,
+      reaches: (id) => this.#circle.reaches(id),
+    });
     this.#proposals = new Proposals({
       ...shared,
       mesh: options,
@@ -159,6 +204,8 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
     this.#inbox = new ServerInbox({
       ...shared,
       start: local.start,
+      circle: this.#circle,
+      orders: this.#orders,
       proposals: this.#proposals,
       questions: this.#questions,
       passed: new PassedReports({
@@ -181,6 +228,13 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
   async start(): Promise<void> {
     await this.#elector.start(() => this.#flush());
     this.#running = true;
+    this.#circle.sync();
+    this.#tickList();
+    const { voters } = this.#local;
+    // Others may count it as one of them, since its data folder is new or from a backup.
+    if (this.#ballots !== null && voters.join() === this.#voter) await sleep(listenFirstMs);
+    await this.#waiting?.hearOthers();
+    if (this.#stopping !== null) return;
     this.#hub.member(this.#publisher.ownView());
     const heartbeatDue = everyTicks(this.#options.heartbeatIntervalMs);
     const agentsDue = everyTicks(Math.max(agentStatusMs, this.#options.heartbeatIntervalMs));
@@ -191,11 +245,12 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
       const now = this.#clock.now();
       this.#standstill.tick(this.#steadyNow());
       this.#links.tick();
-      this.#noteReach();
+      this.#circle.noteReach();
       this.#ballots?.tick();
+      this.#waiting?.tick();
       if (membershipDue()) {
         this.#memberTable.tickMembership(lagMs, now);
-        void this.#bringing.tick(() => this.#elector.agreed());
+        this.#tickList();
       }
       if (verdictDue()) this.#memberTable.tickVerdict(now);
       this.#flush();
@@ -211,7 +266,6 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
     this.#ticker = startTicker(this.#clock.now, tick);
     // The first tick runs at once, so that a single server leads when this returns.
     tick(0);
-    this.#links.connect();
   }
 
   handleUpgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void {
@@ -223,7 +277,7 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
 
   status(): MeshStatus {
     const { leaderVoter, gate: _toAgents, ...head } = this.#publisher.head();
-    const { leaseAgeMs, detail, cannotSave = false, damagedFiles = [] } = this.#elector.view();
+    const { leader, leaseAgeMs, detail, cannotSave = false, damagedFiles = [] } = this.#elector.view();
     return {
       ...head,
       elector: { kind: this.#elector.kind, detail, cannotSave, damagedFiles },
@@ -239,17 +293,27 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
       refused: this.#refusals.counts(),
       refusedPeers: this.#refusals.newest(),
       refusingServers: this.#refused.refusingServers(),
+      servers: this.#views.all(leader),
       dropped: this.#dropped.snapshot(),
       links: this.#links.all().map((link) => link.view()),
       warnings: warningsOf(this.#local.timing, this.#links.all()),
     };
   }
 
-  servers(): MeshOptions["servers"] {
-    return this.#options.servers;
+  servers(): readonly ServerAddress[] {
+    return this.#roster.addresses();
   }
 
-  async changeServers(): Promise<void> {}
+  async changeServers(change: ServersChange): Promise<void> {
+    if (this.#orders !== null) return await this.#orders.give(change);
+    throw new MeshError(
+      `With the elector ${this.#elector.kind}, the list of servers is that of their start commands.`,
+      {
+        code: "SERVERS_FIXED",
+        nextStep: "Set the new RINGRIFT_SERVERS on each server, and restart them one by one.",
+      },
+    );
+  }
 
   serverClocks(): readonly [] {
     return [];
@@ -319,7 +383,7 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
     if (this.#running) await this.#elector.resign();
     this.#ticker?.stop();
     // A peer that hangs must not delay the stop, and one that answers needs only a moment.
-    if (this.#links.leave()) await pause(100);
+    if (this.#links.leave()) await sleep(100);
     this.#links.stop();
     this.#running = false;
     this.#proposals.stop();
@@ -327,10 +391,10 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
     await this.#elector.stop();
   }
 
-  #createBallots({ voters, timing }: LocalPeer): MeshElector {
+  #createBallots({ timing }: LocalPeer): MeshElector {
     return new MeshElector({
       self: this.#voter,
-      voters,
+      servers: this.#options.servers,
       timing: timing.election ?? defaultElectionTiming,
       dataDir: this.#options.dataDir,
       now: this.#steadyNow,
@@ -340,23 +404,43 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
         const sent = this.#links.of(to).some((link) => link.send({ type: "election", message }));
         if (!sent) this.#dropped.add("unreachable_voter");
       },
+      isOfCluster: (peer) =>
+        this.#links.of(peer).some((link) => this.#circle.standingOf(link) !== "stranger"),
+      unwanted: () => [...this.#views.differences().keys()],
       log: this.#options.log,
     });
   }
 
   #opened(link: Link, address: string | undefined): void {
     this.#refused.forget(peerKey(link.peer));
-    if (!this.#inbox.hello(link, address)) return;
-    this.#noteReach();
+    this.#circle.greet(link);
+    if (link.peer.role === "agent") this.#admit(link, "member", address);
+  }
+
+  #admit(link: Link, standing: Standing, address?: string): void {
+    if (standing === "member" && !this.#inbox.hello(link, address)) return;
     // The others get it at the next tick, since thousands may connect at once.
     this.#publisher.welcome(link);
     const report = link.peer.role === "server" ? this.#options.fullReport?.() : undefined;
     if (report !== undefined) link.send({ type: "report", nodeId: this.#options.nodeId, report });
-    this.#hub.connected(link.peer.nodeId, link.peer.role);
+    if (standing === "member") this.#hub.connected(link.peer.nodeId, link.peer.role);
+  }
+
+  #tickList(): void {
+    const { list } = this.#roster;
+    this.#links.connect(
+      this.#roster.targets(this.#elector.view().leader !== null),
+      this.#changes?.calling ?? null,
+    );
+    this.#ballots?.give({ type: "aside", isAside: this.#views.ofMajority() !== null });
+    this.#changes?.followStartCommands();
+    void this.#bringing.tick(() => this.#elector.agreed(), list);
+    if (this.#ballots?.isWaiting === true && this.#circle.electors().isShared) this.#ballots.begin();
   }
 
   #flush(): void {
     if (!this.#running) return;
+    this.#circle.sync();
     const { leaderId, epoch } = this.#publisher.head();
     this.#leadership.note(leaderId, epoch, this.#clock.now());
     this.#hub.agreed(this.#elector.agreed());
@@ -364,28 +448,10 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
   }
 
   #noteHealth(): void {
-    for (const { voter } of this.#options.servers) {
+    for (const voter of this.#local.voters) {
       if (voter === this.#voter) continue;
-      if (this.#links.reaches(voter)) this.recordSuccess();
+      if (this.#circle.reaches(voter)) this.recordSuccess();
       else this.recordError(`There is no connection with ${voter}.`);
     }
   }
-
-  /** Informs the elector which voters can be reached now and which cannot. */
-  #noteReach(): void {
-    for (const { voter } of this.#options.servers) {
-      if (voter === this.#voter || this.#links.reaches(voter) === this.#reached.has(voter)) continue;
-      if (this.#reached.delete(voter)) this.#ballots?.linkDown(voter, false);
-      else {
-        this.#reached.add(voter);
-        this.#ballots?.linkUp(voter);
-      }
-    }
-  }
-}
-
-function pause(ms: number): Promise<void> {
-  return new Promise((resolve) => {
-    setTimeout(resolve, ms);
-  });
 }

@@ -20,6 +20,9 @@ const fewMembers = 50;
 export interface StatusPublisherOptions {
   readonly mesh: MeshOptions;
   readonly voter: string;
+  readonly voters: () => readonly string[];
+  /** Whether a server of this cluster was heard lately. */
+  readonly reaches: (voter: string) => boolean;
   readonly start: StartNumber;
   readonly memberTable: MemberTable;
   readonly links: ServerLinks;
@@ -86,12 +89,9 @@ export class StatusPublisher {
 
   /** Leader and quorum as this server knows them now. */
   head(): StatusHead {
-    const { mesh, voter, links, elector, memberTable } = this.#options;
+    const { voters: ids, reaches, voter, elector, memberTable } = this.#options;
     const { leader, epoch, quorum } = elector.view();
-    const voters = mesh.servers.map(({ voter: id }) => ({
-      id,
-      reachable: id === voter || links.reaches(id),
-    }));
+    const voters = ids().map((id) => ({ id, reachable: id === voter || reaches(id) }));
     return {
       leaderVoter: leader,
       leaderId: leader === null ? null : memberTable.nodeIdOf(leader),
@@ -195,6 +195,11 @@ export class StatusPublisher {
       quorum: { have: head.quorum.have, need: head.quorum.need },
     });
     sendObservations(servers, servers.length > 0 ? memberTable.ownViews(now()) : []);
+  }
+
+  /** After a change of the list: a removed server is missing only in a whole status. */
+  tellServers(): void {
+    sendStatus(this.#options.links.agents(), this.head(), this.#viewsForAgents(), true);
   }
 
   /** Sends the agents the regular status. What changes is sent at once, by `flush`. */

@@ -7,10 +7,14 @@
 export interface BackOff {
   readonly firstMs: number;
   readonly capMs: number;
+  /** Where the host answers, and nothing listens there. */
+  readonly ofEnded?: BackOff;
 }
 
 /** Servers try often: without links between them there is no quorum. */
-export const serverBackOff: BackOff = { firstMs: 100, capMs: 1_000 };
+export const serverBackOff: BackOff = { firstMs: 100, capMs: 1_000, ofEnded: { firstMs: 100, capMs: 250 } };
+/** A server whose list is only itself listens for this long before it leads. By then those that count it as one of them have called. */
+export const listenFirstMs = 400;
 /**
  * Thousands of agents may connect to a server that has just started, and it accepts a few hundred a
  * second.

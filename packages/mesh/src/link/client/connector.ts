@@ -5,10 +5,11 @@ import { connectHandshake, type HandshakeClock } from "../handshake/handshake.ts
 import type { Link } from "../link.ts";
 import { type BackOff, backOffMs, busyBackOff, refusedBackOff, stableLinkMs } from "./back-off.ts";
 import { ClientSocket } from "./client-socket.ts";
-import type { ServerAddress } from "./servers.ts";
 
 export interface ConnectorOptions {
-  readonly server: ServerAddress;
+  readonly url: string;
+  /** The server that is meant; null for whichever has this address. */
+  readonly voter: () => string | null;
   readonly local: LocalPeer;
   readonly clock: HandshakeClock;
   readonly backOff: BackOff;
@@ -75,14 +76,23 @@ export class Connector {
     this.#timer = setTimeout(() => this.#connect(), waitMs);
   }
 
+  #waitAfter({ busy, retryAfterMs, refusedByHost }: ClientSocket, cause: RefusalReason | "closed"): number {
+    const { backOff, random } = this.#options;
+    if (busy) return retryAfterMs ?? backOffMs(busyBackOff, this.#turnedAway, random());
+    // A slow server may be faster soon. One that refuses will refuse again.
+    if (cause !== "closed" && cause !== "handshake_timeout")
+      return backOffMs(refusedBackOff, this.#failures, random());
+    return backOffMs(refusedByHost ? (backOff.ofEnded ?? backOff) : backOff, this.#failures, random());
+  }
+
   #connect(): void {
     this.#timer = null;
-    const { server, local, clock, admit } = this.#options;
-    const client = new ClientSocket(server.url, local.credentials);
+    const { url, voter, local, clock, admit } = this.#options;
+    const client = new ClientSocket(url, local.credentials);
     const { socket } = client;
     this.#socket = socket;
     const certified = (): ClientSocket["certified"] => client.certified;
-    connectHandshake(socket, { local, clock, certified, admit }, server.voter, {
+    connectHandshake(socket, { local, clock, certified, admit }, voter(), {
       onLink: (link) => {
         this.#linkedAt = clock.now();
         this.#turnedAway = 0;
@@ -93,16 +103,9 @@ export class Connector {
       },
       onRefused: (reason, peer, refusedBy) => {
         if (this.#stopped) return;
-        const { busy, retryAfterMs } = client;
+        const { busy } = client;
         const cause = client.insecure ? "not_loopback" : client.untrusted ? "certificate" : reason;
-        if (busy)
-          this.#retryIn(retryAfterMs ?? backOffMs(busyBackOff, this.#turnedAway, this.#options.random()));
-        else {
-          // A slow server may be faster soon. One that refuses will refuse again.
-          const isRefusal = cause !== "closed" && cause !== "handshake_timeout";
-          const backOff = isRefusal ? refusedBackOff : this.#options.backOff;
-          this.#retryIn(backOffMs(backOff, this.#failures, this.#options.random()));
-        }
+        this.#retryIn(this.#waitAfter(client, cause));
         // A full server has not failed, so later waits must not grow.
         if (busy) this.#turnedAway += 1;
         else this.#failures += 1;

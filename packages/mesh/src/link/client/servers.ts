@@ -1,5 +1,6 @@
 import { isIP } from "node:net";
-import { isLoopbackAddress } from "@ringrift/protocol";
+import { isLoopbackAddress, type ServerList } from "@ringrift/protocol";
+import { maxServers } from "../../core/server-list.ts";
 import { MeshError } from "../../mesh-error.ts";
 
 /** One server: its name in votes and its address. */
@@ -9,7 +10,6 @@ export interface ServerAddress {
   readonly url: string;
 }
 
-const maxServers = 7;
 const defaultPorts: Readonly<Record<string, string>> = { "ws:": "80", "wss:": "443" };
 const accepted = "Accepted: a comma list of ws://host:port/mesh or wss://…, each optionally as id=url.";
 
@@ -51,6 +51,16 @@ function parseEntry(entry: string): ServerAddress {
     throw bad(`"${entry}" in the list of servers is not a WebSocket URL.`);
   if (url.hash !== "" || url.username !== "") throw bad(`"${entry}" has a fragment or a user name.`);
   return { voter: match?.[1] ?? `${url.hostname}:${port}`, url: url.href };
+}
+
+/** An address in the settings of a node wins, since nodes may reach a server by different ways. */
+export function withOwnAddresses(
+  { servers, moved = [] }: ServerList,
+  own: readonly ServerAddress[],
+): ServerAddress[] {
+  return servers.map((entry) =>
+    moved.includes(entry.voter) ? entry : (own.find(({ voter }) => voter === entry.voter) ?? entry),
+  );
 }
 
 /** What identifies this server in the list of servers. */
@@ -106,6 +116,11 @@ function isOwn(url: URL, facts: SelfFacts): boolean {
 
 function bare(host: string): string {
   return host.replace(/^\[|\]$/g, "");
+}
+
+/** Whether only this machine reaches the address. */
+export function isLoopbackUrl(url: string): boolean {
+  return isLoopbackName(bare(new URL(url).hostname));
 }
 
 function isLoopbackName(host: string): boolean {

@@ -15,7 +15,8 @@ export interface LocalPeer {
   readonly nodeId: string;
   readonly instance: string;
   readonly voter: string | null;
-  readonly voters: readonly string[];
+  /** Of a server: those of its present list. */
+  voters: readonly string[];
   readonly start: StartNumber;
   readonly programVersion: string;
   readonly timing: PeerTiming;
@@ -214,10 +215,22 @@ export function claimProblem(local: LocalPeer, peer: PeerIdentity): RefusalReaso
   // An agent may have other addresses of the servers. Only voters need the same ids for one
   // another.
   if (local.role === "agent") return null;
-  if (peer.voter === local.voter || !local.voters.includes(peer.voter)) return "voter_unknown";
-  if (peer.votersDigest !== votersDigest(local.voters)) return "voters_differ";
-  if (!electionsFit(local.timing.election, peer.timing.election)) return "timing";
-  return null;
+  if (peer.voter === local.voter) return "voter_unknown";
+  return (
+    listProblem(local, peer) ?? (electionsFit(local.timing.election, peer.timing.election) ? null : "timing")
+  );
+}
+
+/** Servers that agree on their list talk with any server. All others count by their start commands, which must be the same. */
+export function listProblem(local: LocalPeer, peer: PeerIdentity): RefusalReason | null {
+  if (readsList(peer) && local.timing.election !== null && peer.timing.election !== null) return null;
+  if (!local.voters.includes(peer.voter ?? "")) return "voter_unknown";
+  return peer.votersDigest === votersDigest(local.voters) ? null : "voters_differ";
+}
+
+/** Whether the peer knows the frames about the list of servers. */
+export function readsList({ version }: Pick<PeerIdentity, "version">): boolean {
+  return version >= 4;
 }
 
 /**

@@ -92,21 +92,21 @@ export function acceptHandshake(
 
 /**
  * The connecting side: hello out, challenge in, proof out, welcome in. `voter` is the server to
- * reach.
+ * reach; null for whichever has this address.
  */
 export function connectHandshake(
   socket: WebSocket,
   { local, clock, certified, admit }: HandshakeTerms,
-  voter: string,
+  voter: string | null,
   handlers: HandshakeHandlers,
 ): void {
   const dialer = identityFor(local, clock.wallMs());
   const onChallenge: Step = (frame) => {
     if (frame.type === "refused") return { ...refusal("refused_by_peer"), refusedBy: frame.nodeId };
     if (frame.type !== "challenge") return refusal("bad_frame");
-    const isMeant = local.role === "agent" || frame.voter === voter;
+    const isMeant = local.role === "agent" || voter === null || frame.voter === voter;
     const problem = isMeant
-      ? (claimProblem(local, frame) ?? certificateProblem(local, frame, certified(), voter))
+      ? (claimProblem(local, frame) ?? certificateProblem(local, frame, certified(), voter ?? frame.voter))
       : "wrong_server";
     if (problem !== null) return refusal(problem, frame);
     const parties = { dialer, acceptor: frame };

@@ -119,6 +119,8 @@ export function kindOf(frame: Frame): FrameKind | null {
       return "membership";
     case "propose":
     case "proposed":
+    case "change_servers":
+    case "changed_servers":
       return "proposal";
     case "clock_query":
     case "clock_reply":

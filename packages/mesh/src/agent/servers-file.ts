@@ -1,0 +1,60 @@
+import { readFileSync } from "node:fs";
+import { mkdir, rename, rm, writeFile } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { errorText, serverListSchema } from "@ringrift/protocol";
+import type { MeshOptions } from "../mesh.ts";
+import type { Remembered } from "./known-servers.ts";
+
+/** The list that an agent has learnt. It holds for the settings with which it was learnt: others may name another cluster. */
+export class ServersFile {
+  readonly #path: string;
+  readonly #settings: string;
+  readonly #log: MeshOptions["log"];
+  /** Null for no file. */
+  #text: string | null = null;
+  #writing: Promise<void> = Promise.resolve();
+
+  constructor({ dataDir, servers, clusterId, log }: MeshOptions) {
+    this.#path = join(dataDir, "servers.json");
+    this.#settings = [clusterId, ...servers.map(({ url }) => url).sort()].join(" ");
+    this.#log = log;
+  }
+
+  /** Null also where it cannot be read: the servers of the settings tell the list again. */
+  read(): Remembered | null {
+    try {
+      this.#text = readFileSync(this.#path, "utf8");
+      const { format, settings, list, found } = JSON.parse(this.#text);
+      if (format !== 1 || settings !== this.#settings) return null;
+      const isEmpty = Array.isArray(found) && found.length === 0;
+      return {
+        list: serverListSchema.parse(list),
+        found: isEmpty ? [] : serverListSchema.shape.servers.parse(found),
+      };
+    } catch {
+      return null;
+    }
+  }
+
+  /** Does not wait, since a disk may hang. Null removes the file. */
+  keep(remembered: Remembered | null): void {
+    // Each election gives the list a new term, which is no reason for thousands of hosts to write.
+    const list = remembered && { ...remembered.list, term: 0 };
+    const text =
+      remembered && `${JSON.stringify({ format: 1, settings: this.#settings, ...remembered, list })}\n`;
+    if (text === this.#text) return;
+    this.#text = text;
+    this.#writing = this.#writing
+      .then(() => (text === this.#text ? this.#write(text) : undefined))
+      .catch((error: unknown) =>
+        this.#log("warn", "the list of servers could not be saved", { error: errorText(error) }),
+      );
+  }
+
+  async #write(text: string | null): Promise<void> {
+    if (text === null) return await rm(this.#path, { force: true });
+    await mkdir(dirname(this.#path), { recursive: true, mode: 0o700 });
+    await writeFile(`${this.#path}.new`, text, { flush: true });
+    await rename(`${this.#path}.new`, this.#path);
+  }
+}

@@ -1,0 +1,35 @@
+import type { AgreedStamp } from "@ringrift/protocol";
+import type { AgreedView } from "../agreed.ts";
+import type { ElectionState } from "../core/election.ts";
+import { MeshError } from "../mesh-error.ts";
+
+/** A value that the leader has written, and whose outcome somebody awaits. */
+export interface PendingWrite extends AgreedStamp {
+  readonly resolve: (agreed: AgreedView) => void;
+  readonly reject: (error: MeshError) => void;
+}
+
+/** Resolves or rejects the write where its outcome is known, and says whether it is. `state`: null where it may not vote. */
+export function settleWrite(
+  { term, version, resolve, reject }: PendingWrite,
+  state: ElectionState | null,
+): boolean {
+  if (state?.role === "leader" && state.term === term && state.copy.version === version) {
+    if (state.confirmed) resolve({ value: state.copy.value, stamp: stampText(state.copy), confirmed: true });
+    return state.confirmed;
+  }
+  reject(
+    new MeshError(
+      "The servers did not confirm the change: this server lost the lead before a majority had answered.",
+      {
+        code: "NOT_AGREED",
+        nextStep: "Check with `ringrift nodes`, then try again.",
+      },
+    ),
+  );
+  return true;
+}
+
+export function stampText({ term, version }: AgreedStamp): string {
+  return `${term}.${version}`;
+}

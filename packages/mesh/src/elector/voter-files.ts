@@ -1,0 +1,146 @@
+import { renameSync } from "node:fs";
+import { join } from "node:path";
+import type { ServerList } from "@ringrift/protocol";
+import type { PersistedVote } from "../core/election.ts";
+import type { ElectorKind } from "../core/epoch.ts";
+import { difference, isLed, startList, votersOf } from "../core/server-list.ts";
+import { changeVoters, type UsedVoters } from "../core/voters-change.ts";
+import { type BroughtValue, openBroughtValue } from "./brought-value.ts";
+import { type ChecksumFile, type OnDamage, openChecksumFile } from "./checksum-file.ts";
+import { type Generation, keptKind, openGeneration } from "./generation.ts";
+import { openVoteFile, type VoteFile } from "./vote-file.ts";
+
+export interface VoterFilesOptions {
+  readonly self: string;
+  readonly dataDir: string;
+  /** The list of the start command. */
+  readonly started: ServerList;
+  readonly onDamage: OnDamage;
+}
+
+/** What a voter keeps on disk. Each method throws when the disk refuses. */
+export class VoterFiles {
+  readonly generation: Generation;
+  readonly #options: VoterFilesOptions;
+  readonly #voteFile: VoteFile;
+  /** The voters once more, for the older versions, which read no list beside the vote. */
+  readonly #votersFile: ChecksumFile<UsedVoters>;
+  readonly #brought: BroughtValue;
+  #vote: PersistedVote | null;
+  #used: UsedVoters | null;
+
+  constructor(options: VoterFilesOptions) {
+    const { self, dataDir, started, onDamage } = options;
+    this.#options = options;
+    this.#voteFile = openVoteFile(dataDir, self, onDamage);
+    this.#votersFile = openChecksumFile(join(dataDir, "voters.json"), asUsed, onDamage);
+    this.#brought = openBroughtValue(dataDir, onDamage);
+    this.#used = this.#votersFile.read();
+    const vote = this.#voteFile.read();
+    if (vote === null) this.#bringFromOtherName();
+    this.#vote = vote && (vote.list !== undefined && isLed(vote.list) ? vote : this.#withStartList(vote));
+    const list = this.#vote?.list ?? started;
+    // After another elector it goes on counting in that one's generation, until most servers have changed too.
+    this.generation = openGeneration(
+      dataDir,
+      keptKind(dataDir) === "etcd" ? "etcd" : kindOfList(list),
+      onDamage,
+    );
+    // Shows before the next election whether the disk takes a file.
+    if (this.#vote !== null) this.save(this.#vote);
+    else this.#use({ voters: votersOf(started), inForce: false, before: null });
+  }
+
+  /** Null for a voter that has to join. */
+  get vote(): PersistedVote | null {
+    return this.#vote;
+  }
+
+  save(vote: PersistedVote): void {
+    const { list } = vote;
+    if (list !== undefined) this.#bringTo(list);
+    this.#voteFile.write(vote);
+    this.#vote = vote;
+    if (list === undefined) return;
+    if (!this.isAfterOtherElector) this.generation.moveTo(kindOfList(list));
+    const voters = votersOf(list);
+    if (this.#used === null || difference(this.#used.voters, voters) > 0)
+      this.#use({ voters, inForce: isLed(list), before: null });
+  }
+
+  get isAfterOtherElector(): boolean {
+    return this.generation.kind === "etcd";
+  }
+
+  /** A leader is known with the list. */
+  noteInForce(): void {
+    if (this.#used?.inForce === false) this.#use({ ...this.#used, inForce: true, before: null });
+  }
+
+  /** Gives up the vote for the cluster with this list. The file stays as `FILE.old`. */
+  giveUp(list: ServerList): void {
+    this.#bringTo(list);
+    renameSync(this.#voteFile.path, `${this.#voteFile.path}.old`);
+    this.#vote = null;
+  }
+
+  #use(used: UsedVoters): void {
+    this.#votersFile.write({ format: 1, ...used });
+    this.#used = used;
+  }
+
+  /** No leader has written a list yet, so the start command counts, unless two leaders could follow from it. */
+  #withStartList(vote: PersistedVote): PersistedVote {
+    const { started } = this.#options;
+    const before = this.#used;
+    const now = changeVoters(before, votersOf(started));
+    if (now === null) {
+      const known = [...started.servers, ...(vote.list?.servers ?? [])];
+      const servers = (before?.voters ?? []).map(
+        (id) => known.find(({ voter }) => voter === id) ?? { voter: id, url: likelyUrl(id, started) },
+      );
+      return { ...vote, list: startList(servers) };
+    }
+    // New servers may have begun without it.
+    if (before?.voters.length === 1 && now !== before) this.#brought.keep(vote.copy, "always");
+    this.#use(now);
+    return { ...vote, list: started };
+  }
+
+  /** The folder may be that of a server with another address: a moved one, or a backup. */
+  #bringFromOtherName(): void {
+    const { self, dataDir, onDamage } = this.#options;
+    const voters = this.#used?.voters ?? [];
+    for (const voter of voters.filter((id) => id !== self)) {
+      const copy = openVoteFile(dataDir, voter, onDamage).read()?.copy;
+      this.#brought.keep(copy, voters.length === 1 ? "always" : "if_younger");
+    }
+  }
+
+  #bringTo({ origin, born }: ServerList): void {
+    const { list, copy } = this.#vote ?? {};
+    if (list === undefined || copy === undefined || list.origin === origin) return;
+    const wasAlone = isLed(list) && votersOf(list).join() === this.#options.self;
+    if (wasAlone || copy.term < born) this.#brought.keep(copy, "always");
+  }
+}
+
+export function kindOfList({ servers }: ServerList): ElectorKind {
+  return servers.length === 1 ? "standalone" : "mesh";
+}
+
+/** An older version kept only the ids. Where this is wrong, the other server connects to this one. */
+function likelyUrl(voter: string, { servers }: ServerList): string {
+  const { protocol, port } = new URL(servers[0]?.url ?? "");
+  const url = `${protocol}//${/:\d+$/.test(voter) ? voter : `${voter}:${port}`}/mesh`;
+  return URL.canParse(url) ? url : `${protocol}//unknown.invalid/${voter}`;
+}
+
+function asUsed({ format, voters, inForce, before }: Readonly<Record<string, unknown>>): UsedVoters | null {
+  if (format !== 1 || typeof inForce !== "boolean" || !isList(voters)) return null;
+  return before === null || isList(before) ? { voters, inForce, before } : null;
+}
+
+function isList(voters: unknown): voters is string[] {
+  return Array.isArray(voters) && voters.every((id) => typeof id === "string");
+}

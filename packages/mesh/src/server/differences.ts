@@ -1,0 +1,148 @@
+// core: pure
+import type { PeerIdentity, ServerList } from "@ringrift/protocol";
+import { isLed, votersOf } from "../core/server-list.ts";
+import { hostOfVoter } from "../link/credentials/certificate.ts";
+import type { RefusalReason } from "../link/handshake/auth.ts";
+
+/** One server's part of a difference. */
+interface Side {
+  /** After "has": `the elector etcd`. */
+  readonly has: string;
+  /** How another server gets the same, with NAME for that server. */
+  readonly toGet: string;
+}
+
+/** In what another server differs from this one. */
+export interface Difference {
+  readonly own: Side;
+  readonly other: Side;
+}
+
+export interface Problem {
+  readonly summary: string;
+  readonly action: string;
+}
+
+type Settings = Pick<PeerIdentity, "clusterId" | "timing" | "programVersion">;
+
+const restart = "on NAME, and restart it.";
+
+/** Null where the two agree in what they say of themselves. */
+export function settingsDifference(own: Settings, other: Settings): Difference | null {
+  const sides = ({ clusterId, timing: { election, heartbeatMs } }: Settings): readonly Side[] => {
+    const elector = election === null ? "etcd" : "mesh";
+    return [
+      {
+        has: `the cluster id ${plain(clusterId)}`,
+        toGet: `Set RINGRIFT_CLUSTER_ID=${plain(clusterId)} ${restart}`,
+      },
+      { has: `the elector ${elector}`, toGet: `Set RINGRIFT_ELECTOR=${elector} ${restart}` },
+      {
+        has: `a heartbeat every ${heartbeatMs / 1000} s`,
+        toGet: `Set RINGRIFT_HEARTBEAT_INTERVAL=${heartbeatMs / 1000} ${restart}`,
+      },
+    ];
+  };
+  const others = sides(other);
+  const [first] = sides(own).flatMap((side, index) => {
+    const theirs = others[index];
+    return theirs === undefined || theirs.has === side.has ? [] : { own: side, other: theirs };
+  });
+  return first ?? null;
+}
+
+/** Of two servers that are not of one cluster. */
+export function listDifference(own: ServerList, other: ServerList): Difference {
+  const side = (list: ServerList, wrong: ServerList): Side => ({
+    has: `the list of servers ${votersOf(list).join(", ")}`,
+    toGet: `${isLed(wrong) ? "NAME belongs to another cluster. If that is gone, move its data folder away. " : ""}${setList(list)}`,
+  });
+  return { own: side(own, other), other: side(other, own) };
+}
+
+/** Of a server that has no link with this one. `other`: what it said when it tried to connect; null where it has not. */
+export function refusalDifference(
+  own: Settings & { readonly list: ServerList },
+  other: { readonly peer: PeerIdentity; readonly reason: RefusalReason } | null,
+): Difference {
+  const unknown = (what: string, toGet: string): Difference => ({
+    own: { has: "", toGet },
+    other: { has: what, toGet },
+  });
+  switch (other?.reason) {
+    case "cluster":
+      return (
+        settingsDifference(own, other.peer) ?? unknown("another cluster id", "Compare RINGRIFT_CLUSTER_ID.")
+      );
+    case "voter_unknown":
+    case "voters_differ":
+      return (
+        ((other.peer.timing.election === null) === (own.timing.election === null)
+          ? null
+          : settingsDifference(own, other.peer)) ?? {
+          own: { has: "", toGet: `It counts by its start command. ${setList(own.list)}` },
+          other: {
+            has: "another list of servers",
+            toGet: `Give NAME the RINGRIFT_SERVERS of the others, and restart it.`,
+          },
+        }
+      );
+    case "timing":
+      return unknown("other times of the election", "Give NAME the times of the others, and restart it.");
+    case "version":
+      return unknown("a version with another protocol", "Install the version of the others on NAME.");
+    case "certificate":
+      return unknown(
+        "a certificate that is not accepted",
+        "Check the dates, the authority and the name in the certificate of NAME.",
+      );
+    case "key":
+    case "refused_by_peer":
+      return unknown("another key", "Copy the key file of the others to NAME.");
+    default:
+      return unknown(
+        "another key, cluster id or list of servers",
+        "Give NAME the key file, RINGRIFT_CLUSTER_ID and RINGRIFT_SERVERS of the others, and restart it.",
+      );
+  }
+}
+
+/** What to say of the other server, where this one is with the majority. */
+export function problemOfOther(name: string, { own, other }: Difference): Problem {
+  return worded(name, other.has, own.has, own.toGet);
+}
+
+/** What to say of this server. `others`: who differs from it, where they are no majority either. */
+export function problemOfSelf(name: string, { own, other }: Difference, others: string | null): Problem {
+  const [has, theyHave] = own.has === "" ? [other.has, ""] : [own.has, other.has];
+  if (others === null) return worded(name, has, theyHave, other.toGet);
+  const summary =
+    theyHave === "" ? `${name} has ${has} than ${others}` : `${name} has ${has}, and ${others} ${theyHave}`;
+  const action = `Make them the same. If ${others} is right: ${other.toGet.replaceAll("NAME", name)}`;
+  return { summary, action };
+}
+
+function worded(name: string, has: string, othersHave: string, toGet: string): Problem {
+  const rest =
+    othersHave !== "" ? `, and the others ${othersHave}` : /^(an)?other/.test(has) ? " than the others" : "";
+  return { summary: `${name} has ${has}${rest}`, action: toGet.replaceAll("NAME", name) };
+}
+
+/** What a server says that the list does not name. */
+export function notListed(name: string, list: ServerList, url: string | null): Problem {
+  const summary = `${name} is not in the list of servers, which is ${votersOf(list).join(", ")}`;
+  const action = isLed(list)
+    ? `To add it, run: ringrift servers add ${url ?? "ADDRESS"}. If it was removed, stop it.`
+    : `It waits for these servers. If it is one of them, name its entry in RINGRIFT_SERVERS: ${name}=ws://HOST:PORT/mesh.`;
+  return { summary, action };
+}
+
+function setList({ servers }: ServerList): string {
+  const entries = servers.map(({ voter, url }) => (hostOfVoter(voter) === null ? `${voter}=${url}` : url));
+  return `Set RINGRIFT_SERVERS=${entries.join(",")} ${restart}`;
+}
+
+/** A name that nobody has proven goes into messages to people, so it must be no more than a name. */
+export function plain(name: string): string {
+  return /^[\w.+-]{1,40}$/.test(name) ? name : "(unreadable)";
+}

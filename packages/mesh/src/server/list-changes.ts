@@ -1,0 +1,290 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import type { PeerIdentity } from "@ringrift/protocol";
+import { type ListGoal, nextList } from "../core/next-list.ts";
+import { majority } from "../core/quorum.ts";
+import { difference, maxServers, names, votersOf } from "../core/server-list.ts";
+import type { MeshElector } from "../elector/mesh-elector.ts";
+import { limits } from "../limits.ts";
+import { isLoopbackUrl, type ServerAddress } from "../link/client/servers.ts";
+import { readsList } from "../link/handshake/auth.ts";
+import { peerKey } from "../link/link-table.ts";
+import { MeshError } from "../mesh-error.ts";
+import type { Roster } from "./roster.ts";
+import type { ServerLinks } from "./server-links.ts";
+import type { ServerViews } from "./server-views.ts";
+
+/** An operator's change, with the server to remove as a voter id. */
+export interface ListOrder {
+  readonly add?: string | undefined;
+  readonly remove?: string | undefined;
+}
+
+export interface ListChangesOptions {
+  readonly self: string;
+  readonly ballots: MeshElector;
+  readonly roster: Roster;
+  readonly links: ServerLinks;
+  readonly views: ServerViews;
+  /** Monotonic milliseconds. */
+  readonly now: () => number;
+}
+
+const lookMs = 10;
+/** A server that answers has answered a heartbeat by then, and a new leader has its lease. */
+const settleMs = 3_000;
+
+/** The leader's part in a change of the list: it carries out orders, and follows the start commands until the first one. */
+export class ListChanges {
+  readonly #options: ListChangesOptions;
+  #isBusy = false;
+  /** The address of the server that an order is to add. */
+  #calling: string | null = null;
+
+  constructor(options: ListChangesOptions) {
+    this.#options = options;
+  }
+
+  get calling(): string | null {
+    return this.#calling;
+  }
+
+  /** @throws MeshError `SERVERS_FIXED` while a server of the list counts by its start command */
+  needAllToAgree(): void {
+    const [peer] = this.#fixing();
+    if (peer === undefined) return;
+    const why = readsList(peer) ? "has another elector" : `runs an older build (${peer.programVersion})`;
+    throw new MeshError(
+      `${peer.nodeId} ${why}, and counts by its start command. So the list cannot change.`,
+      {
+        code: "SERVERS_FIXED",
+        nextStep: readsList(peer)
+          ? `Set the elector of the others on ${peer.nodeId}.`
+          : `Upgrade ${peer.nodeId} first.`,
+      },
+    );
+  }
+
+  #fixing(): PeerIdentity[] {
+    return this.#peers().filter((peer) => !readsList(peer) || peer.timing.election === null);
+  }
+
+  #peers(): PeerIdentity[] {
+    return this.#options.links.allOfServers().map(({ peer }) => peer);
+  }
+
+  /**
+   * Doing it again changes nothing more.
+   *
+   * @throws MeshError as `changeServers`, and `LEADER_MOVED` where the next leader has to go on
+   */
+  async carryOut({ add, remove }: ListOrder): Promise<void> {
+    if (this.#isBusy)
+      throw new MeshError("Another change of the list is under way; nothing was changed.", {
+        code: "SERVERS_BUSY",
+        nextStep: "Try again in a moment.",
+      });
+    this.#isBusy = true;
+    try {
+      this.needAllToAgree();
+      this.#needRoom({ add, remove });
+      const coming = add === undefined ? [] : [await this.#welcome(add, remove)];
+      await this.#reach({ add: coming, remove: remove === undefined ? [] : [remove] });
+    } finally {
+      this.#isBusy = false;
+      this.#calling = null;
+      this.#invite([]);
+    }
+  }
+
+  #needRoom({ add, remove }: ListOrder): void {
+    const servers = this.#options.roster.addresses();
+    const staying = servers.filter(({ voter }) => voter !== remove);
+    if (add === undefined) {
+      if (staying.length === 0)
+        throw refusal("SERVERS_UNSAFE", "This is the last server", "Add another one first.");
+      return;
+    }
+    if (staying.length === maxServers && !staying.some(({ url }) => url === add))
+      throw refusal(
+        "BAD_SERVERS",
+        `The list has ${maxServers} servers, and holds no more`,
+        "Remove one first.",
+      );
+    const hidden = isLoopbackUrl(add) ? undefined : staying.find(({ url }) => isLoopbackUrl(url));
+    if (hidden !== undefined)
+      throw refusal(
+        "BAD_SERVERS",
+        `Other hosts cannot reach ${this.#options.views.called(hidden.voter)} at ${hidden.url}`,
+        "First give it an address of its host: `sudo ringrift up --address ADDRESS`, or in RINGRIFT_SERVERS.",
+      );
+    if (isLoopbackUrl(add) && !staying.every(({ url }) => isLoopbackUrl(url)))
+      throw refusal(
+        "BAD_SERVERS",
+        `Other hosts cannot reach ${add}`,
+        "Give the address at which they reach the server.",
+      );
+  }
+
+  /** Calls the server at this address, and waits until it has learnt the list and the decisions. */
+  async #welcome(url: string, replaced: string | undefined): Promise<ServerAddress> {
+    const { roster, links, ballots, self, now } = this.#options;
+    const listed = roster.addresses().find((server) => server.url === url);
+    if (listed !== undefined && (listed.voter === self || links.reaches(listed.voter))) {
+      const kept = roster.list.servers.find(({ voter }) => voter === listed.voter) ?? listed;
+      return listed.voter === replaced ? await this.#onceReady(kept, now() + limits.newServerMs) : kept;
+    }
+    const deadline = now() + limits.newServerMs;
+    this.#calling = url;
+    await this.#until(() => links.outcomeOfCall(url) !== null, deadline);
+    const outcome = links.outcomeOfCall(url);
+    if (outcome === null)
+      throw refusal(
+        "SERVER_NOT_READY",
+        `No server answers at ${url}`,
+        "Start it first, and check its address and port.",
+      );
+    if ("refusal" in outcome)
+      throw refusal(
+        "SERVER_NOT_READY",
+        `The server at ${url} and this cluster refuse each other`,
+        "It needs the version, the key and the cluster id of the other servers, and a name and an address of its own.",
+      );
+    const voter = peerKey(outcome.peer);
+    const known = ballots.list.servers.find((server) => server.voter === voter);
+    if (known !== undefined && voter !== replaced && known.url !== url)
+      throw refusal(
+        "BAD_SERVERS",
+        `${outcome.peer.nodeId} is in the list already, at ${known.url}`,
+        `If it has moved, run: ringrift servers replace ${voter} ${url}`,
+      );
+    if (known === undefined && listed !== undefined && listed.voter !== replaced)
+      throw refusal(
+        "BAD_SERVERS",
+        `${url} is the address of ${this.#options.views.called(listed.voter)}`,
+        `Run: ringrift servers replace ${listed.voter} ${url}`,
+      );
+    return await this.#onceReady({ voter, url }, deadline + limits.newServerMs / 2);
+  }
+
+  async #onceReady(server: ServerAddress, deadline: number): Promise<ServerAddress> {
+    const { ballots, links, roster, self, views } = this.#options;
+    const { voter } = server;
+    const isReady = (): boolean => {
+      this.#invite([voter]);
+      return voter === self || ballots.isReady(voter);
+    };
+    if (await this.#until(isReady, deadline)) return server;
+    const peer = links.of(voter)[0]?.peer;
+    const name = views.called(voter);
+    const isStranger = peer !== undefined && roster.standingOf(peer) === "stranger";
+    throw isStranger
+      ? refusal(
+          "SERVER_NOT_READY",
+          `${name} belongs to another cluster`,
+          "Start it with an empty data folder.",
+        )
+      : refusal(
+          "SERVER_NOT_READY",
+          `${name} has not learnt the list and the decisions`,
+          "It must reach most servers, and be able to write to its disk. `ringrift leader` there says what it lacks.",
+        );
+  }
+
+  async #reach(goal: ListGoal): Promise<void> {
+    const { ballots, self, views, now } = this.#options;
+    const isReady = (voter: string): boolean => ballots.isReady(voter);
+    const isHeld = (voters: readonly string[]): boolean =>
+      voters.filter(isReady).length >= majority(voters.length);
+    for (;;) {
+      const isSettled = (): boolean =>
+        isHeld(votersOf(ballots.list)) && goal.add.every(({ voter }) => isReady(voter));
+      if (!(await this.#until(isSettled, now() + settleMs))) throw unconfirmed();
+      const next = nextList(ballots.list, goal, isReady);
+      if (next === null) return;
+      const voters = votersOf(next);
+      if (!(await this.#until(() => isHeld(voters), now() + settleMs))) {
+        const silent = voters.filter((voter) => !isReady(voter)).map((voter) => views.called(voter));
+        const why = `Too few servers would be left, since ${silent.join(" and ")} ${silent.length === 1 ? "does" : "do"} not answer`;
+        throw refusal("SERVERS_UNSAFE", why, `Start or remove ${silent[0]} first.`);
+      }
+      this.needAllToAgree();
+      if (voters.includes(self)) {
+        const { version } = ballots.list;
+        const isWritten = (): boolean => {
+          ballots.give({ type: "change", change: { ...next, isOrdered: true } });
+          return ballots.list.version > version;
+        };
+        if (!(await this.#until(isWritten, now() + settleMs))) throw unconfirmed();
+        continue;
+      }
+      const lagging = voters.filter((voter) => !isReady(voter));
+      ballots.give({ type: "transfer", unwanted: [...lagging, ...views.differences().keys()] });
+      ballots.give({ type: "transfer", unwanted: lagging });
+      throw leaderMoved();
+    }
+  }
+
+  /** False when the time is over. @throws MeshError `LEADER_MOVED` */
+  async #until(holds: () => boolean, deadline: number): Promise<boolean> {
+    const { ballots, self, now } = this.#options;
+    for (; now() < deadline; await sleep(lookMs)) {
+      if (ballots.view().leader !== self) throw leaderMoved();
+      if (holds()) return true;
+    }
+    return false;
+  }
+
+  #invite(voters: readonly string[]): void {
+    for (const peer of this.#peers().map(peerKey))
+      this.#options.ballots.give({ type: "invite", peer, isInvited: voters.includes(peer) });
+  }
+
+  /** Makes a step towards the list with which most servers were started. Call it about ten times a second. */
+  followStartCommands(): void {
+    const { ballots, roster, self } = this.#options;
+    const { list } = ballots;
+    if (this.#isBusy || list.isOrdered === true || !ballots.leaseHeld() || this.#fixing().length > 0) return;
+    const started = new Map(this.#peers().map((peer) => [peerKey(peer), roster.saidBy(peer)?.started ?? []]));
+    started.set(self, votersOf({ servers: roster.started }));
+    const voters = votersOf(list);
+    const sharing = (wish: readonly string[]): string[] =>
+      [...started].flatMap(([id, each]) => (difference(each, wish) === 0 ? id : []));
+    const isWish = (wish: readonly string[]): boolean =>
+      sharing(wish).filter((id) => voters.includes(id) && wish.includes(id)).length >=
+      majority(voters.length);
+    const wish = [...started.values()].find(isWish) ?? voters;
+    const wishing = sharing(wish);
+    // Of two servers that are alone, one gives way.
+    this.#invite(
+      wishing.filter((id) => wish.includes(id) && !names(list, id) && (voters.length > 1 || self < id)),
+    );
+    if (difference(wish, voters) === 0) return;
+    if (!wishing.includes(self) || !wish.includes(self)) {
+      // Only a server with that start command has the addresses.
+      const unwanted = voters.filter(
+        (id) => !wishing.includes(id) || !wish.includes(id) || !ballots.isReady(id),
+      );
+      ballots.give({ type: "transfer", unwanted });
+      return;
+    }
+    const add = roster.started.filter(({ voter }) => !names(list, voter));
+    const remove = voters.filter((id) => !wish.includes(id));
+    const next = nextList(list, { add, remove }, (voter) => ballots.isReady(voter));
+    if (next !== null) ballots.give({ type: "change", change: next });
+  }
+}
+
+function refusal(code: string, why: string, nextStep: string): MeshError {
+  return new MeshError(`${why}; nothing was changed.`, { code, nextStep });
+}
+
+export function leaderMoved(): MeshError {
+  return new MeshError("Another server leads by now.", { code: "LEADER_MOVED" });
+}
+
+export function unconfirmed(): MeshError {
+  return new MeshError("The servers did not confirm the change of their list.", {
+    code: "NOT_AGREED",
+    nextStep: "Check with `ringrift servers`, then try again.",
+  });
+}

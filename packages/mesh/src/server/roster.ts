@@ -1,0 +1,92 @@
+import type { Frame, PeerIdentity, ServerList } from "@ringrift/protocol";
+import { isLed, isOneCluster, names, startList, votersOf } from "../core/server-list.ts";
+import type { MeshElector } from "../elector/mesh-elector.ts";
+import { type ServerAddress, withOwnAddresses } from "../link/client/servers.ts";
+import { votersDigest } from "../link/handshake/auth.ts";
+import { peerKey } from "../link/link-table.ts";
+import type { DialTarget } from "./server-dialer.ts";
+
+export type ServersFrame = Extract<Frame, { type: "servers" }>;
+
+/**
+ * What a linked server is to this one. A guest is of this cluster and not in its list: it gets all that members get, and only its
+ * part in the election and its requests count. With a stranger, only lists are compared.
+ */
+export type Standing = "member" | "guest" | "stranger";
+
+/** This server's list, and what the linked servers say of theirs. */
+export class Roster {
+  readonly #self: string;
+  readonly #started: ServerList;
+  readonly #ballots: MeshElector | null;
+  readonly #said = new Map<string, ServersFrame & { readonly instance: string }>();
+
+  /** @param ballots null with another elector: then the list is that of the start command */
+  constructor(self: string, started: readonly ServerAddress[], ballots: MeshElector | null) {
+    this.#self = self;
+    this.#started = startList(started);
+    this.#ballots = ballots;
+  }
+
+  get list(): ServerList {
+    return this.#ballots?.list ?? this.#started;
+  }
+
+  get started(): readonly ServerAddress[] {
+    return this.#started.servers;
+  }
+
+  frame(): ServersFrame {
+    return {
+      type: "servers",
+      list: { ...this.list, servers: this.#passedOn() },
+      started: votersOf(this.#started),
+    };
+  }
+
+  /** A server that is alone is where its start command says. */
+  #passedOn(): readonly ServerAddress[] {
+    return this.list.servers.length === 1 ? this.addresses() : this.list.servers;
+  }
+
+  /** The list, with the addresses by which this server reaches them. */
+  addresses(): readonly ServerAddress[] {
+    return withOwnAddresses(this.list, this.started);
+  }
+
+  hear(peer: PeerIdentity, frame: ServersFrame): void {
+    this.#said.set(peerKey(peer), { ...frame, instance: peer.instance });
+  }
+
+  forget(voter: string): void {
+    this.#said.delete(voter);
+  }
+
+  /** Null for a server that has not said it, as those of an older version. */
+  saidBy(peer: PeerIdentity): ServersFrame | null {
+    const said = this.#said.get(peerKey(peer));
+    return said?.instance === peer.instance ? said : null;
+  }
+
+  standingOf(peer: PeerIdentity): Standing {
+    const { list } = this;
+    const said = this.saidBy(peer);
+    const isOwn =
+      said === null ? peer.votersDigest === votersDigest(votersOf(list)) : isOneCluster(list, said.list);
+    if (!isOwn) return "stranger";
+    return names(list, peerKey(peer)) ? "member" : "guest";
+  }
+
+  /** Where to connect. The start command counts while it may still be followed, and while nobody is known to lead. */
+  targets(hasLeader: boolean): DialTarget[] {
+    const { list } = this;
+    const isSure = isLed(list) || this.#ballots === null;
+    const asksStarted = list.isOrdered !== true || !hasLeader;
+    return [
+      ...this.started.flatMap((each) =>
+        asksStarted && !names(list, each.voter) ? { ...each, isSure: false } : [],
+      ),
+      ...this.addresses().map((each) => ({ ...each, isSure })),
+    ].filter(({ voter }) => voter !== this.#self);
+  }
+}

@@ -1,0 +1,121 @@
+import type { PeerIdentity } from "@ringrift/protocol";
+import { serverBackOff } from "../link/client/back-off.ts";
+import { Connector } from "../link/client/connector.ts";
+import type { ServerAddress } from "../link/client/servers.ts";
+import type { LocalPeer, RefusalReason } from "../link/handshake/auth.ts";
+import type { HandshakeClock } from "../link/handshake/handshake.ts";
+import type { Link } from "../link/link.ts";
+import { type LinkTable, peerKey } from "../link/link-table.ts";
+
+/** An address to connect to. */
+export interface DialTarget extends ServerAddress {
+  /** False where the voter id is a guess: then whichever server has the address is taken. */
+  readonly isSure: boolean;
+}
+
+/** What came of the attempts at one address; null before the first answer. */
+export type DialOutcome = { readonly peer: PeerIdentity } | { readonly refusal: RefusalReason } | null;
+
+export interface ServerDialerOptions {
+  readonly local: LocalPeer;
+  readonly clock: HandshakeClock;
+  readonly table: Pick<LinkTable, "of">;
+  readonly admit: (peer: PeerIdentity) => RefusalReason | null;
+  readonly onLink: (link: Link) => void;
+  readonly onHostRefused: (target: DialTarget) => void;
+  readonly onRefused: (
+    target: DialTarget,
+    reason: RefusalReason,
+    peer: PeerIdentity | null,
+    by?: string,
+  ) => void;
+}
+
+interface Dial {
+  readonly connector: Connector;
+  target: DialTarget;
+  outcome: DialOutcome;
+  link: Link | null;
+}
+
+/** Keeps one connection to each address of other servers. */
+export class ServerDialer {
+  readonly #options: ServerDialerOptions;
+  /** By URL. */
+  readonly #dials = new Map<string, Dial>();
+
+  constructor(options: ServerDialerOptions) {
+    this.#options = options;
+  }
+
+  /** Connects to these addresses from now on. Of two targets with one address the later counts. Open links stay. */
+  dial(targets: readonly DialTarget[]): void {
+    const wanted = new Map(targets.map((target) => [target.url, target]));
+    for (const [url, dial] of this.#dials) {
+      const target = wanted.get(url);
+      const isSame = target?.voter === dial.target.voter && target.isSure === dial.target.isSure;
+      if (target !== undefined && (isSame || dial.link !== null)) dial.target = target;
+      else {
+        dial.connector.stop();
+        this.#dials.delete(url);
+      }
+    }
+    for (const [url, target] of wanted) if (!this.#dials.has(url)) this.#start(target);
+  }
+
+  outcomeAt(url: string): DialOutcome {
+    return this.#dials.get(url)?.outcome ?? null;
+  }
+
+  /** Ends the waits after refusals. */
+  retry(): void {
+    for (const { connector } of this.#dials.values()) connector.retry();
+  }
+
+  linkEnded(link: Link): void {
+    for (const dial of this.#dials.values()) {
+      if (dial.link !== link) continue;
+      dial.link = null;
+      dial.outcome = null;
+      dial.connector.linkEnded();
+    }
+  }
+
+  #start(target: DialTarget): void {
+    const { local, clock, onLink, onHostRefused, onRefused } = this.#options;
+    const connector = new Connector({
+      url: target.url,
+      voter: () => (dial.target.isSure ? dial.target.voter : null),
+      local,
+      clock,
+      backOff: serverBackOff,
+      random: Math.random,
+      admit: (peer) => this.#admit(dial, peer),
+      onLink: (link) => {
+        dial.link = link;
+        dial.outcome = { peer: link.peer };
+        onLink(link);
+      },
+      onConnectionRefused: () => onHostRefused(dial.target),
+      onPeerRefused: (reason, peer, by) => {
+        dial.outcome = { refusal: reason };
+        onRefused(dial.target, reason, peer, by);
+      },
+    });
+    const dial: Dial = { connector, target, outcome: null, link: null };
+    this.#dials.set(target.url, dial);
+    connector.start();
+  }
+
+  #admit(dial: Dial, peer: PeerIdentity): RefusalReason | null {
+    const { table, admit } = this.#options;
+    const isReached = table
+      .of(peerKey(peer))
+      .some((link) => link.direction === "out" && link.peer.instance === peer.instance);
+    if (dial.target.isSure || dial.target.voter === peer.voter || !isReached) return admit(peer);
+    // A second address of the same server. Their links would replace one another for ever.
+    dial.outcome = { peer };
+    dial.connector.stop();
+    return "duplicate_node";
+  }
+}

@@ -1,0 +1,150 @@
+import { majority } from "../core/quorum.ts";
+import { names } from "../core/server-list.ts";
+import type { MeshElector } from "../elector/mesh-elector.ts";
+import type { LocalPeer } from "../link/handshake/auth.ts";
+import { peerKey } from "../link/link-table.ts";
+import type { MeshStatus } from "../mesh.ts";
+import {
+  type Difference,
+  listDifference,
+  notListed,
+  type Problem,
+  problemOfOther,
+  problemOfSelf,
+  refusalDifference,
+  settingsDifference,
+} from "./differences.ts";
+import type { MemberTable } from "./member-table.ts";
+import type { RefusedNodes } from "./refused-nodes.ts";
+import type { Roster } from "./roster.ts";
+import type { ServerLinks } from "./server-links.ts";
+
+type ServerView = NonNullable<MeshStatus["servers"]>[number];
+
+export interface ServerViewsOptions {
+  readonly local: LocalPeer;
+  readonly voter: string;
+  readonly roster: Roster;
+  readonly links: ServerLinks;
+  readonly refused: RefusedNodes;
+  readonly memberTable: MemberTable;
+  readonly ballots: MeshElector | null;
+}
+
+/** Says how each server stands, and who is set otherwise than the majority. */
+export class ServerViews {
+  readonly #options: ServerViewsOptions;
+
+  constructor(options: ServerViewsOptions) {
+    this.#options = options;
+  }
+
+  /** The other servers of the list that differ from this one. */
+  differences(): Map<string, Difference> {
+    const { roster, voter } = this.#options;
+    const others = roster.list.servers.map((server) => server.voter).filter((id) => id !== voter);
+    return new Map(
+      others.flatMap((id) => {
+        const difference = this.#differenceOf(id);
+        return difference === null ? [] : [[id, difference]];
+      }),
+    );
+  }
+
+  /** The difference that a majority of the list has with this server; null where they have none in common. */
+  ofMajority(differences = this.differences()): Difference | null {
+    const all = [...differences.values()];
+    const need = majority(this.#options.roster.list.servers.length);
+    return all.find(({ other }) => all.filter((each) => each.other.has === other.has).length >= need) ?? null;
+  }
+
+  all(leader: string | null): ServerView[] {
+    const { roster, links, voter: self } = this.#options;
+    const { list } = roster;
+    const differences = this.differences();
+    const agreeing = list.servers.filter(
+      ({ voter }) => voter === self || (links.reaches(voter) && !differences.has(voter)),
+    );
+    const isWithMajority = agreeing.length >= majority(list.servers.length);
+    const problemOf = (voter: string): Problem | null => {
+      if (voter === self) return this.#ownProblem(isWithMajority ? new Map() : differences);
+      const difference = differences.get(voter);
+      return difference !== undefined && isWithMajority
+        ? problemOfOther(this.called(voter), difference)
+        : null;
+    };
+    const stateOf = (voter: string, problem: Problem | null): ServerView["state"] => {
+      if (voter === leader) return "leader";
+      if (!names(list, voter)) return "waiting";
+      if (problem !== null || differences.has(voter)) return "differs";
+      if (voter !== self && !links.reaches(voter)) return "unreachable";
+      return this.#isLearning(voter) ? "learning" : "voting";
+    };
+    const urls = new Map([...roster.started, ...roster.addresses()].map(({ voter, url }) => [voter, url]));
+    const linked = links.allOfServers().map(({ peer }) => peerKey(peer));
+    return [...new Set([...list.servers.map(({ voter }) => voter), self, ...linked])].map((voter) => {
+      const problem = problemOf(voter);
+      const [isSelf, isListed] = [voter === self, names(list, voter)];
+      const url = urls.get(voter) ?? null;
+      return {
+        voter,
+        ...this.#identityOf(voter),
+        url,
+        isSelf,
+        isListed,
+        state: stateOf(voter, problem),
+        problem,
+      };
+    });
+  }
+
+  #isLearning(voter: string): boolean {
+    const { ballots, links, voter: self } = this.#options;
+    // A server without a vote has no term.
+    return voter === self
+      ? ballots?.isJoining === true
+      : /\.0$/.test(links.of(voter)[0]?.view().says?.epoch ?? "");
+  }
+
+  #ownProblem(differences: Map<string, Difference>): Problem | null {
+    const { roster, voter, local } = this.#options;
+    const common = this.ofMajority(differences);
+    if (common !== null) return problemOfSelf(local.nodeId, common, null);
+    const [[other, difference] = []] = differences;
+    if (other !== undefined && difference !== undefined)
+      return problemOfSelf(local.nodeId, difference, this.called(other));
+    if (names(roster.list, voter)) return null;
+    return notListed(
+      local.nodeId,
+      roster.list,
+      roster.started.find((each) => each.voter === voter)?.url ?? null,
+    );
+  }
+
+  #differenceOf(voter: string): Difference | null {
+    const { local, roster, links, refused } = this.#options;
+    const peer = links.of(voter)[0]?.peer;
+    if (peer === undefined)
+      return refused.refuses(voter)
+        ? refusalDifference({ ...local, list: roster.list }, refused.claimOf(voter))
+        : null;
+    const said = roster.saidBy(peer);
+    const isStranger = said !== null && roster.standingOf(peer) === "stranger";
+    return isStranger ? listDifference(roster.list, said.list) : settingsDifference(local, peer);
+  }
+
+  #identityOf(voter: string): Pick<ServerView, "name" | "version"> {
+    const { links, memberTable, refused } = this.#options;
+    const peer = links.of(voter)[0]?.peer;
+    if (peer !== undefined) return { name: peer.nodeId, version: peer.programVersion };
+    const known = memberTable.nameOf(voter);
+    if (known !== null) return { name: known.nodeId, version: known.version || null };
+    const said = refused.refusingServers().find((each) => each.voter === voter)?.name;
+    return { name: said === undefined || said === voter ? null : said, version: null };
+  }
+
+  /** What people call it. */
+  called(voter: string): string {
+    return this.#identityOf(voter).name ?? this.#options.refused.claimOf(voter)?.peer.nodeId ?? voter;
+  }
+}
