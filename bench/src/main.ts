@@ -25,6 +25,10 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
     measures: "a killed, frozen or stopped leader until a majority names the next, beside etcd",
     load: () => import("./failover.ts"),
   },
+  servers: {
+    measures: "the longest time without a leader while the list of servers grows, changes and shrinks",
+    load: () => import("./list-changes.ts"),
+  },
   scale: {
     measures: "what 5,000 agents cost one server",
     load: () => import("./scale.ts"),

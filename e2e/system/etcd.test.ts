@@ -54,17 +54,24 @@ describe("three servers whose leader etcd chooses", () => {
   it("begin a higher generation when they move from the mesh to etcd, and the old one is followed no more", async () => {
     const before = await agreedLeader(all, cluster.servers);
     expect(before.epoch).toMatch(/^1\./);
-    const [first, ...others] = cluster.servers;
-    if (first === undefined) throw new Error("no server");
-    await first.program.kill("SIGTERM");
-    first.start({ RINGRIFT_ELECTOR: "etcd", RINGRIFT_ETCD_ENDPOINTS: endpoints() });
-    // Servers that still vote over the mesh name nobody, and agents follow etcd's leader.
-    const moved = await agreedLeader([first, ...cluster.agents], [first]);
-    await leaderless(others, true);
-    for (const server of others) {
+    const [first, second, third] = cluster.servers;
+    if (first === undefined || second === undefined || third === undefined) throw new Error("no server");
+    const move = async (server: Member): Promise<void> => {
       await server.program.kill("SIGTERM");
       server.start({ RINGRIFT_ELECTOR: "etcd", RINGRIFT_ETCD_ENDPOINTS: endpoints() });
-    }
+    };
+    await move(first);
+    // One that differs takes the lead from nobody.
+    await expect
+      .poll(async () => JSON.stringify(await first.status()))
+      .toContain("the elector etcd");
+    await leaderless([first], false);
+    expect((await agreedLeader([second, third, ...cluster.agents], [second, third])).epoch).toMatch(/^1\./);
+    await move(second);
+    // The server that still votes over the mesh names nobody, and agents follow etcd's leader.
+    const moved = await agreedLeader([first, second, ...cluster.agents], [first, second]);
+    await leaderless([third], true);
+    await move(third);
     const after = await agreedLeader(all, cluster.servers);
     expect(after.epoch).toMatch(/^2\.\d+$/);
     expect(compareEpochs(moved.epoch, before.epoch)).toBeGreaterThan(0);
