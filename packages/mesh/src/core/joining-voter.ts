@@ -121,13 +121,17 @@ function needed(joiningVoter: JoiningVoter): number {
   return Math.min(majority(joiningVoter.voters.length), othersOf(joiningVoter).length);
 }
 
-/** Takes the other list where it is the better one. False for a server of another cluster. */
-function learn(joiningVoter: JoiningVoter, other: ServerList, isKnown: boolean): boolean {
+/** Takes the sender's list where it is the better one. False for a server of another cluster. */
+function learn(joiningVoter: JoiningVoter, other: ServerList, message: ElectionMessage): boolean {
   const { list, self } = joiningVoter;
   if (list === undefined) return true;
+  const hasVote = (termOfSender(message) ?? 0) > 0;
+  const isKnown = hasVote || isLed(other);
   const isOwn = isOneCluster(list, other);
   const isGuess = !isLed(list) && !joiningVoter.isListKnown;
-  const isBetter = isGuess || (isLed(other) && names(other, self) && !(isLed(list) && names(list, self)));
+  const isWanted = names(other, self) || (message.type === "lead" && message.invites === true);
+  // A sender without a vote may only repeat the list that this voter has just given up.
+  const isBetter = isGuess || (hasVote && isLed(other) && isWanted && !(isLed(list) && names(list, self)));
   if (isOwn ? isNewer(other, list) : isKnown && isBetter) {
     if (!isOwn) {
       for (const heard of [joiningVoter.terms, joiningVoter.lateTerms]) heard.clear();
@@ -145,7 +149,7 @@ function hear(joiningVoter: JoiningVoter, from: string, message: ElectionMessage
   if (from === self) return [];
   const term = termOfSender(message);
   const { list } = message;
-  const isOwn = list === undefined || learn(joiningVoter, list, isLed(list) || (term ?? 0) > 0);
+  const isOwn = list === undefined || learn(joiningVoter, list, message);
   const counts = isOwn && joiningVoter.voters.includes(from);
   if (message.type === "pre_vote") {
     if (counts) answered.add(from);
@@ -155,6 +159,9 @@ function hear(joiningVoter: JoiningVoter, from: string, message: ElectionMessage
   if (term === null) return [];
   awaited.delete(from);
   if (counts) note(joiningVoter, from, term, message);
+  // Also of a server that is not in the list: it may have the only copy that is left.
+  if (message.type === "pre_vote_reply" && (list === undefined ? counts : isOwn))
+    gather(joiningVoter, message.copy);
   return [];
 }
 
@@ -162,10 +169,12 @@ function note(joiningVoter: JoiningVoter, from: string, term: number, message: E
   const { terms, lateTerms, fresh } = joiningVoter;
   if (term === 0 && !terms.has(from)) fresh.add(from);
   terms.set(from, Math.max(term, terms.get(from) ?? 0));
-  if (message.type !== "pre_vote_reply") return;
-  if (message.term === lastQuestion) lateTerms.set(from, Math.max(term, lateTerms.get(from) ?? 0));
-  if (message.copy !== undefined && compareStamps(message.copy, joiningVoter.newest) > 0)
-    joiningVoter.newest = message.copy;
+  if (message.type === "pre_vote_reply" && message.term === lastQuestion)
+    lateTerms.set(from, Math.max(term, lateTerms.get(from) ?? 0));
+}
+
+function gather(joiningVoter: JoiningVoter, copy: AgreedCopy | undefined): void {
+  if (copy !== undefined && compareStamps(copy, joiningVoter.newest) > 0) joiningVoter.newest = copy;
 }
 
 /** 0 for a sender without a vote; null where the message does not say. */
@@ -192,8 +201,8 @@ function ask(joiningVoter: JoiningVoter, now: number): ElectionEffect[] {
 }
 
 function firstVote(joiningVoter: JoiningVoter, now: number): PersistedVote | null {
-  const { self, terms, lateTerms, firstTerm, bornAt, list } = joiningVoter;
-  const term = Math.max(list?.term ?? 0, ...terms.values());
+  const { self, terms, lateTerms, firstTerm, bornAt, list, newest } = joiningVoter;
+  const term = Math.max(list?.term ?? 0, newest.term, ...terms.values());
   if (isNewCluster(joiningVoter, now))
     return { term: Math.max(term, firstTerm + Math.floor((now - bornAt) / 1_000)), votedFor: self };
   if (term === 0 || !isWaitOver(joiningVoter, now)) return null;
