@@ -70,7 +70,7 @@ describe("three servers whose leader etcd chooses", () => {
     await move(second);
     // The server that still votes over the mesh names nobody, and agents follow etcd's leader.
     const moved = await agreedLeader([first, second, ...cluster.agents], [first, second]);
-    await leaderless([third], true);
+    await leaderless([third], false);
     await move(third);
     const after = await agreedLeader(all, cluster.servers);
     expect(after.epoch).toMatch(/^2\.\d+$/);

@@ -62,8 +62,10 @@ describe("a server whose leader another back end chooses", () => {
     );
     await eventually("the follower names it", () => second.mesh.status().leaderId === "server-1");
     expect(first.mesh.status().epoch).toBe("0.40");
-    await eventually("the third reaches all", () => third.mesh.status().quorum.have === 3);
-    expect(third.mesh.status()).toMatchObject({ leaderId: null, quorum: { held: true } });
+    await eventually("the third reaches all", () =>
+      third.mesh.status().quorum.voters.every(({ reachable }) => reachable),
+    );
+    expect(third.mesh.status()).toMatchObject({ leaderId: null, quorum: { held: false, have: 1 } });
     expect(() => first.mesh.assertLeader()).not.toThrow();
     leads = false;
     expect(() => first.mesh.assertLeader()).toThrow(expect.objectContaining({ code: "NOT_LEADER" }));

@@ -1,3 +1,5 @@
+import { cpSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
 import { describe, it } from "vitest";
 import { ChangingCluster, knows } from "../test/changing-cluster.ts";
 import { allList } from "../test/formed-cluster.ts";
@@ -122,6 +124,25 @@ describe.concurrent("an operator's change of the list", () => {
         message: expect.stringContaining(text),
       });
     expect(mesh.servers()).toEqual(cluster.list([1, 2, 3]));
+  });
+
+  it("begins anew from a backup that is older than the last reset", async ({ onTestFinished }) => {
+    const cluster = await ChangingCluster.of(onTestFinished);
+    await cluster.form([1]);
+    const { dataDir } = cluster.node(1).options;
+    cpSync(dataDir, `${dataDir}.backup`, { recursive: true });
+    const agent = await cluster.local.agent(1, { servers: cluster.list([1]) });
+    await cluster.start(2, [1]);
+    await cluster.node(1).mesh.changeServers({ add: cluster.url(2) });
+    await cluster.node(1).mesh.changeServers({ remove: "v1" });
+    await cluster.node(2).mesh.changeServers("reset");
+    await eventually("the agent follows", () => agent.mesh.status().leaderId === "server-2");
+    for (const number of [1, 2]) await cluster.stop(number, "lost");
+    cpSync(`${dataDir}.backup`, dataDir, { recursive: true });
+    // Terms count in seconds.
+    await sleep(2000);
+    await (await cluster.start(1, [1])).mesh.changeServers("reset");
+    await knows(agent, [1]);
   });
 
   it("begins anew on the last server, and those that come back step aside", async ({

@@ -4,6 +4,8 @@ import { compareEpochs, type Epoch, parseEpoch } from "../core/epoch.ts";
 
 /** An older status is no longer used, milliseconds. */
 const staleMs = 5_000;
+/** A generation that was silent for this long is over: its servers may have been restored from a backup. */
+const generationMs = 30_000;
 
 /** The last status of one server, and when it came. */
 export interface ServerMessage {
@@ -34,7 +36,7 @@ export class ClusterView {
   /** Takes a status. False when it is of an older generation: that server does not know the new elector yet. */
   hear(voter: string, status: StatusFrame, now: number): boolean {
     const epoch = parseEpoch(status.epoch);
-    if (epoch.generation < this.#generation) return false;
+    if (epoch.generation < this.#generation && now - (this.#lastHeardAt ?? now) < generationMs) return false;
     this.#generation = epoch.generation;
     this.#messages.set(voter, { voter, status, epoch, at: now });
     this.#lastHeardAt = now;

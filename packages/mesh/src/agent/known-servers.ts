@@ -68,7 +68,8 @@ export class KnownServers {
     const isOwn = known === null || isOneCluster(known, list);
     if (known !== null && !(isOwn ? isNewer(list, known) : this.#takesOver(known, list))) return "kept";
     this.#list = list;
-    return known === null || (isOwn && known.origin === list.origin) ? "newer" : "other_cluster";
+    const isReset = list.isReset === true && list.servers.length === 1 && list.version !== known?.version;
+    return known === null || (known.origin === list.origin && !isReset) ? "newer" : "other_cluster";
   }
 
   /** A server that has lost its disk and leads alone is no majority of the cluster that it was in. */

@@ -96,7 +96,8 @@ export function resetList(
   // A removed server must not take over the cluster that has removed it.
   const goesOn = isLed(old) && names(old, own.voter);
   const { origin, born } = goesOn ? old : { origin: originOf(own.voter, term), born: hasValue ? 0 : term };
-  const version = old.version + resetVersions;
+  // By the term too, since the list may be from a backup that is older than an earlier reset.
+  const version = Math.max(old.version, term * resetVersions) + resetVersions;
   return { origin, born, term, version, servers: [own], isOrdered: true, isReset: true };
 }
 

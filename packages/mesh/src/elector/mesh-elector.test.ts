@@ -44,7 +44,7 @@ async function start(self: string, voters: readonly string[]): Promise<MeshElect
   const elector = new MeshElector({
     self,
     servers: voters.map((voter) => ({ voter, url: `ws://${voter}/mesh` })),
-    isOfCluster: () => true,
+    mayVote: () => true,
     unwanted: () => [],
     dataDir: join(directory, self),
     timing: defaultElectionTiming,

@@ -52,8 +52,8 @@ export interface MeshElectorOptions {
   readonly wallMs: () => number;
   readonly random: () => number;
   readonly send: (to: string, message: ElectionMessage) => void;
-  /** False for a linked server that has a list of another cluster. */
-  readonly isOfCluster: (peer: string) => boolean;
+  /** False for a linked server of another cluster, or with another elector. */
+  readonly mayVote: (peer: string) => boolean;
   /** Servers that are set otherwise, and are not to lead. */
   readonly unwanted: () => readonly string[];
   readonly log: MeshLog;
@@ -246,8 +246,8 @@ export class MeshElector implements Elector {
   view(): ElectorView {
     const state = this.#able()?.state ?? null;
     const leader = state?.leaderId ?? null;
-    const { self, isOfCluster } = this.#options;
-    const quorum = countQuorum(votersOf(this.#list), [self, ...[...this.#linked].filter(isOfCluster)]);
+    const { self, mayVote } = this.#options;
+    const quorum = countQuorum(votersOf(this.#list), [self, ...[...this.#linked].filter(mayVote)]);
     // A follower expects its leader to step down without a majority. A leader sees at once that its
     // connections ended.
     const known = leader !== null && (leader === self ? quorum.held : this.#linked.has(leader));
@@ -364,6 +364,7 @@ export class MeshElector implements Elector {
 
   #carryOut(effects: readonly ElectionEffect[], voting: Voting): void {
     const { files } = voting;
+    const list = this.#list;
     for (const effect of effects) {
       const isDone = this.#onDisk(() => {
         if (effect.type === "persist") files.save(withoutType(effect));
@@ -375,8 +376,10 @@ export class MeshElector implements Elector {
       else if (effect.type === "rejoin") this.#rejoin(files, effect.list);
       else if (effect.type !== "persist") this.#onChange();
       else if (voting.joiningVoter !== null) this.#join(withoutType(effect));
-      else this.#take(effect.list);
+      else this.#list = effect.list ?? this.#list;
     }
+    // After the messages that bring the others the list: what follows may speak of a new server.
+    if (this.#list !== list) this.#onChange();
   }
 
   #take(list: ServerList | undefined): void {

@@ -129,10 +129,15 @@ function worded(name: string, has: string, othersHave: string, toGet: string): P
 }
 
 /** What a server says that the list does not name. */
-export function notListed(name: string, list: ServerList, url: string | null): Problem {
-  const summary = `${name} is not in the list of servers, which is ${votersOf(list).join(", ")}`;
+export function notListed(
+  name: string,
+  list: ServerList,
+  called: readonly string[],
+  url: string | null,
+): Problem {
+  const summary = `${name} is not in the list of servers, which is ${called.join(", ")}`;
   const action = isLed(list)
-    ? `To add it, run: ringrift servers add ${url ?? "ADDRESS"}. If it was removed, stop it.`
+    ? `To add it, run \`ringrift servers add ${url ?? "ADDRESS"}\`. If it was removed, stop it.`
     : `It waits for these servers. If it is one of them, name its entry in RINGRIFT_SERVERS: ${name}=ws://HOST:PORT/mesh.`;
   return { summary, action };
 }

@@ -1,8 +1,10 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import type { ServerList } from "@ringrift/protocol";
 import { majority } from "../core/quorum.ts";
 import { names, votersOf } from "../core/server-list.ts";
 import type { MeshElector } from "../elector/mesh-elector.ts";
 import type { EventHub } from "../event-hub.ts";
+import { listenFirstMs } from "../link/client/back-off.ts";
 import { type LocalPeer, listProblem, readsList } from "../link/handshake/auth.ts";
 import type { Link } from "../link/link.ts";
 import { peerKey } from "../link/link-table.ts";
@@ -11,6 +13,9 @@ import type { MemberTable } from "./member-table.ts";
 import type { Roster, ServersFrame, Standing } from "./roster.ts";
 import type { ServerLinks } from "./server-links.ts";
 
+/** Longest wait for the servers of the start command. */
+const longestListenMs = 3_000;
+
 export interface ServerCircleOptions {
   readonly local: LocalPeer;
   readonly roster: Roster;
@@ -18,6 +23,8 @@ export interface ServerCircleOptions {
   readonly memberTable: MemberTable;
   readonly hub: EventHub;
   readonly ballots: MeshElector | null;
+  /** Monotonic milliseconds. */
+  readonly now: () => number;
   /** A server has become a guest or a member. */
   readonly onRisen: (link: Link, standing: Standing) => void;
   /** After the parts of this server have taken a list with other servers or addresses. */
@@ -46,6 +53,23 @@ export class ServerCircle {
   reaches(voter: string): boolean {
     const { links } = this.#options;
     return links.reaches(voter) && links.of(voter).some((link) => this.standingOf(link) !== "stranger");
+  }
+
+  mayVote(voter: string): boolean {
+    const votes = (link: Link): boolean =>
+      this.standingOf(link) !== "stranger" && link.peer.timing.election !== null;
+    return this.#options.links.of(voter).some(votes);
+  }
+
+  /** Gives the others time to say that this server is one of them. Its data folder may be new, or from a backup. */
+  async listenFirst(): Promise<void> {
+    const { links, roster, now } = this.#options;
+    const isAnswered = (): boolean =>
+      links.hasTriedAll &&
+      links.allOfServers().every(({ peer }) => !readsList(peer) || roster.saidBy(peer) !== null);
+    const end = now() + longestListenMs;
+    await sleep(listenFirstMs);
+    while (!isAnswered() && now() < end) await sleep(20);
   }
 
   /** A link is open. The list is the first thing that the peer gets. */

@@ -35,6 +35,8 @@ interface Dial {
   readonly connector: Connector;
   target: DialTarget;
   outcome: DialOutcome;
+  /** The host has said that nothing listens there. */
+  isTried: boolean;
   link: Link | null;
 }
 
@@ -67,6 +69,11 @@ export class ServerDialer {
     return this.#dials.get(url)?.outcome ?? null;
   }
 
+  /** Whether the host of each address has answered, if only that nothing listens. */
+  get hasTriedAll(): boolean {
+    return [...this.#dials.values()].every(({ isTried, outcome }) => isTried || outcome !== null);
+  }
+
   /** Ends the waits after refusals. */
   retry(): void {
     for (const { connector } of this.#dials.values()) connector.retry();
@@ -96,13 +103,16 @@ export class ServerDialer {
         dial.outcome = { peer: link.peer };
         onLink(link);
       },
-      onConnectionRefused: () => onHostRefused(dial.target),
+      onConnectionRefused: () => {
+        dial.isTried = true;
+        onHostRefused(dial.target);
+      },
       onPeerRefused: (reason, peer, by) => {
         dial.outcome = { refusal: reason };
         onRefused(dial.target, reason, peer, by);
       },
     });
-    const dial: Dial = { connector, target, outcome: null, link: null };
+    const dial: Dial = { connector, target, outcome: null, isTried: false, link: null };
     this.#dials.set(target.url, dial);
     connector.start();
   }

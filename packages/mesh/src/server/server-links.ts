@@ -104,6 +104,10 @@ export class ServerLinks {
     return url === this.#called ? this.#dialer.outcomeAt(url) : null;
   }
 
+  get hasTriedAll(): boolean {
+    return this.#dialer.hasTriedAll;
+  }
+
   /** Ends the waits after refusals. */
   retry(): void {
     this.#dialer.retry();

@@ -20,7 +20,6 @@ import { WaitingElector } from "../elector/waiting-elector.ts";
 import type { Elector } from "../elector.ts";
 import { EventHub } from "../event-hub.ts";
 import { refuseUpgrade } from "../link/acceptor.ts";
-import { listenFirstMs } from "../link/client/back-off.ts";
 import type { ServerAddress } from "../link/client/servers.ts";
 import { type Credentials, describeCredentials } from "../link/credentials/credentials.ts";
 import { type LocalPeer, takeCredentials } from "../link/handshake/auth.ts";
@@ -231,8 +230,7 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
     this.#circle.sync();
     this.#tickList();
     const { voters } = this.#local;
-    // Others may count it as one of them, since its data folder is new or from a backup.
-    if (this.#ballots !== null && voters.join() === this.#voter) await sleep(listenFirstMs);
+    if (this.#ballots !== null && voters.join() === this.#voter) await this.#circle.listenFirst();
     await this.#waiting?.hearOthers();
     if (this.#stopping !== null) return;
     this.#hub.member(this.#publisher.ownView());
@@ -404,8 +402,7 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
         const sent = this.#links.of(to).some((link) => link.send({ type: "election", message }));
         if (!sent) this.#dropped.add("unreachable_voter");
       },
-      isOfCluster: (peer) =>
-        this.#links.of(peer).some((link) => this.#circle.standingOf(link) !== "stranger"),
+      mayVote: (peer) => this.#circle.mayVote(peer),
       unwanted: () => [...this.#views.differences().keys()],
       log: this.#options.log,
     });

@@ -80,7 +80,10 @@ export class ServerViews {
       if (voter !== self && !links.reaches(voter)) return "unreachable";
       return this.#isLearning(voter) ? "learning" : "voting";
     };
-    const urls = new Map([...roster.started, ...roster.addresses()].map(({ voter, url }) => [voter, url]));
+    const said = links.allOfServers().flatMap(({ peer }) => roster.saidBy(peer)?.list.servers ?? []);
+    const urls = new Map(
+      [...said, ...roster.started, ...roster.addresses()].map(({ voter, url }) => [voter, url]),
+    );
     const linked = links.allOfServers().map(({ peer }) => peerKey(peer));
     return [...new Set([...list.servers.map(({ voter }) => voter), self, ...linked])].map((voter) => {
       const problem = problemOf(voter);
@@ -117,6 +120,7 @@ export class ServerViews {
     return notListed(
       local.nodeId,
       roster.list,
+      roster.list.servers.map((each) => this.called(each.voter)),
       roster.started.find((each) => each.voter === voter)?.url ?? null,
     );
   }
