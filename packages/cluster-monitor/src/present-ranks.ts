@@ -9,10 +9,12 @@ const startSeconds = 600;
  * whole run has started again. Only a server sees that where it happens on another node.
  *
  * @param mayBeOld Whether such a rank is in question.
+ * @param world The size of the run, where a rank with a higher number is of an earlier one.
  */
 export function presentRanks(
   ranks: readonly PlacedRank[],
   mayBeOld: (rank: PlacedRank) => boolean,
+  world: number | null = null,
 ): readonly PlacedRank[] {
   const isInQuestion = (rank: PlacedRank): boolean => !isRunning(rank) && mayBeOld(rank);
   if (!ranks.some(isInQuestion)) return ranks;
@@ -20,6 +22,7 @@ export function presentRanks(
   const running = ranks.filter(isRunning);
   const firstStart = running.reduce((first, { startedAt = 0 }) => Math.min(first, startedAt), Infinity);
   const isOld = ({ rank, startedAt = 0, progress, processAt }: PlacedRank): boolean => {
+    if (rank !== null && world !== null && rank >= world) return true;
     const lastStep = progress?.stepAt ?? null;
     const follows = ({ startedAt: next = 0 }: PlacedRank): boolean =>
       next > Math.max(startedAt, (lastStep ?? 0) - 1);

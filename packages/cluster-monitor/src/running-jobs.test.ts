@@ -193,6 +193,21 @@ describe("a job of pods of which some have ended", () => {
     expect(podsOf(node({ runs: [run([inPod("a", 0)], { ...ofPods, world: 1 })] }), over)).toEqual(["a"]);
   });
 
+  it("has the size and the start of its new pods when it is created again", () => {
+    const again = { ...ofPods, world: 2 };
+    const [a, b] = [inPod("new-a", 0, 50, 1), inPod("new-b", 1, 40, 1)];
+    const runOf = (...nodes: readonly NodeHealth[]) => [...runningJobs(nodes, now).values()][0]?.run;
+    const expected = { world: 2, startedAt: now - 50, ranks: [{ pod: "new-a" }, { pod: "new-b" }] };
+    const besideOld = node({ id: "gpu-1", runs: [run([a, b, ended(inPod("old", 1))], again)] });
+    const silent = node({ id: "gpu-2", runs: [run([inPod("lost", 2)], { ...ofPods, seenAt: now - 100 })] });
+    expect(runOf(besideOld, silent)).toMatchObject(expected);
+    // It made steps until the end of its grace period.
+    const late = ended(inPod("old", 2, 3600, 20));
+    expect(runOf(node({ runs: [run([a, b, late], { ...again, startedAt: now - 50 })] }))).toMatchObject(
+      expected,
+    );
+  });
+
   it("forgets one whose place another pod has taken", () => {
     expect(podsOf(waiting, over, on("gpu-3", inPod("next", 1, 50, 1)))).toEqual(["a next b"]);
   });

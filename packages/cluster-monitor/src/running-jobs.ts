@@ -48,18 +48,21 @@ function joined(parts: readonly Part[], ended: readonly Part[], now: number): Ru
   const runs = parts.map(({ run }) => run);
   const [first] = runs as [NodeRun];
   const { kind, id, user } = first;
-  const worlds = runs.flatMap(({ world }) => world ?? []);
-  const starts = runs.flatMap(({ startedAt }) => startedAt ?? []);
+  const isOfPods = kind === "kubernetes";
+  const seen = parts.map((part) => ({ run: part.run, ranks: placed(now)(part) }));
+  const present = isOfPods ? withoutFormerPods(seen) : seen;
+  const worlds = present.flatMap(({ run }) => run.world ?? []);
+  const starts = present.flatMap(({ run }) => run.startedAt ?? []);
   const world = worlds.length === 0 ? null : Math.max(...worlds);
-  const meeting = runs.find((run) => run.meeting !== undefined)?.meeting;
+  const meeting = present.find(({ run }) => run.meeting !== undefined)?.run.meeting;
   // One user may have several runs, each with the same numbers.
   const isOwn = ({ run }: Part): boolean =>
     run.world === world && (kind !== "user" || run.meeting === meeting);
   const gone = new Set(
     ended.filter(isOwn).flatMap((part) => placed(now)(part).map((rank) => ({ ...rank, isHeard: true }))),
   );
-  const isOfPods = kind === "kubernetes";
-  const ranks = presentRanks([...parts.flatMap(placed(now)), ...gone], (rank) => isOfPods || gone.has(rank));
+  const all = [...seen.flatMap(({ ranks }) => ranks), ...gone];
+  const ranks = presentRanks(all, (rank) => isOfPods || gone.has(rank), isOfPods ? world : null);
   const run: JobRun = {
     world,
     startedAt: starts.length === 0 ? null : Math.min(...starts),
@@ -76,6 +79,24 @@ function joined(parts: readonly Part[], ended: readonly Part[], now: number): Ru
     run,
     judged: judgeRun(run, now),
   };
+}
+
+interface PlacedPart {
+  readonly run: NodeRun;
+  readonly ranks: readonly PlacedRank[];
+}
+
+/** A job that was created again has its size and its start from its new pods. */
+function withoutFormerPods(parts: readonly PlacedPart[]): readonly PlacedPart[] {
+  const all = parts.flatMap(({ ranks }) => ranks);
+  const present = new Set(presentRanks(all, () => true));
+  return parts.flatMap((part) => {
+    const ranks = part.ranks.filter((rank) => present.has(rank));
+    if (ranks.length === part.ranks.length) return part;
+    if (ranks.length === 0) return [];
+    const starts = ranks.flatMap(({ startedAt }) => startedAt ?? []);
+    return { ranks, run: starts.length === 0 ? part.run : { ...part.run, startedAt: Math.min(...starts) } };
+  });
 }
 
 /** Whether two pods have ranks with the same number, as those of a sweep or of one Ray cluster have. */

@@ -157,3 +157,15 @@ it("takes a notebook for one, but not the ranks that it has started", () => {
     undefined,
   ]);
 });
+
+it("takes size and start of a job of pods that was created again from its new pods", () => {
+  const ofPods = { owner: { ...owner, kind: "kubernetes", id: "ml/llama" } } as const;
+  // The old pods go on for their grace period, while the new ones start.
+  const status = statusAt(40, { phaseAt: now + 20 });
+  const old = [2, 3].map((rank) => readingOf(rank, { ...ofPods, world: 4, status }));
+  const next = readingOf(0, { ...ofPods, pid: 300, startTicks: 9000, startedAt: now + 1, world: 2 });
+  const before = look([], now + 20, { readings: [...old, next] });
+  expect(toNodeRuns(look(before, now + 30, { readings: [next] }), now + 30)).toMatchObject([
+    { world: 2, startedAt: now + 1 },
+  ]);
+});

@@ -128,9 +128,10 @@ export function toNodeRuns(ranks: readonly KnownRank[], seenAt: number): readonl
           (rank.process !== "ended" || rank.status !== null || telling.length === 0) &&
           !group.some((other) => isHelper(rank, other) || isLeftOver(rank, other)),
       );
-      const starts = members.flatMap(({ startedAt }) => startedAt ?? []);
-      const worlds = members.flatMap(({ world }) => world ?? []);
-      const [meeting] = members.flatMap((rank) => rank.meeting ?? []);
+      const present = members.filter((rank) => !isOfFormerPods(rank, members));
+      const starts = present.flatMap(({ startedAt }) => startedAt ?? []);
+      const worlds = present.flatMap(({ world }) => world ?? []);
+      const [meeting] = present.flatMap((rank) => rank.meeting ?? []);
       return {
         ...ownerOf(group),
         command: (telling[0] ?? members[0])?.command ?? "",
@@ -141,6 +142,16 @@ export function toNodeRuns(ranks: readonly KnownRank[], seenAt: number): readonl
         ranks: members.toSorted(byNumber).slice(0, maxRanksPerRun).map(toNodeRank),
       };
     });
+}
+
+/** Whether a rank has ended, and its job of pods was created again with another size. */
+function isOfFormerPods(rank: KnownRank, all: readonly KnownRank[]): boolean {
+  if (rank.owner.kind !== "kubernetes" || rank.process !== "ended") return false;
+  const running = all.filter(({ process, world }) => process !== "ended" && world !== null);
+  return (
+    running.length > 0 &&
+    running.every(({ world, startTicks }) => world !== rank.world && startTicks > rank.startTicks)
+  );
 }
 
 /** Not every process of a job lets its environment be read, where its name stands. */
