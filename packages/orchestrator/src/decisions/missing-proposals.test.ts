@@ -14,6 +14,9 @@ const own = decided(
   receiver("night", "https://127.0.0.1/night"),
   { type: "retire", node: "gpu-9", reason: "sold", at: 5 },
   { type: "silence", id: "4fa1", node: "gpu-1,gpu-2", by: "root", reason: "new switch", at: 10, until: 20 },
+  { type: "acknowledge", alerts: ["aaaaaaaaaa", "bbbbbbbbbb"], by: "ana", reason: "on it", at: 11 },
+  { type: "acknowledge", alerts: ["cccccccccc"], by: "bo", reason: "", at: 12 },
+  { type: "accept", node: "gpu-4", order: "one" },
 );
 
 it("A cluster that began empty gets all that the lone server had", () => {
@@ -34,4 +37,14 @@ it("What operators decided in the meantime stays", () => {
   const { receivers, retired } = readDecisions(missingProposals(own, agreed).reduce(applyProposal, agreed));
   expect(receivers.map(({ target }) => target)).toEqual(["https://127.0.0.1/new", "https://127.0.0.1/night"]);
   expect([...retired.keys()]).toEqual(["gpu-3", "gpu-9"]);
+});
+
+it("An acknowledgement or an order of the meantime is not replaced", () => {
+  const agreed = decided(
+    { type: "acknowledge", alerts: ["aaaaaaaaaa"], by: "cy", reason: "", at: 30 },
+    { type: "accept", node: "gpu-4", order: "two" },
+  );
+  const after = readDecisions(missingProposals(own, agreed).reduce(applyProposal, agreed));
+  expect([...after.acknowledged.values()].map(({ by }) => by)).toEqual(["cy", "ana", "bo"]);
+  expect([...after.accepts]).toEqual([["gpu-4", "two"]]);
 });

@@ -1,20 +1,24 @@
 // core: pure
 import { type Proposal, proposalText } from "./proposal.ts";
-import { readDecisions } from "./value.ts";
+import { type OperatorDecisions, readDecisions } from "./value.ts";
 
 /**
- * The proposals that add the receivers, silences and retired nodes of `own` to `agreed`. Where both
- * have one of a name, the agreed one is the newer.
+ * The proposals that add the decisions of `own` to `agreed`. Where both have one of a name, the
+ * agreed one is the newer.
  *
  * @throws RingRiftError `DECISIONS_UNREADABLE`
  */
 export function missingProposals(own: string, agreed: string): readonly string[] {
   const [from, to] = [readDecisions(own), readDecisions(agreed)];
   const proposals: Proposal[] = [
-    // First, so that no receiver gets what is silenced.
+    // First, so that no receiver gets what is silenced or acknowledged.
     ...from.silences
       .filter(({ id }) => !to.silences.some((other) => other.id === id))
       .map((silence) => ({ type: "silence" as const, ...silence })),
+    ...missingAcknowledgements(from, to),
+    ...[...from.accepts]
+      .filter(([node]) => !to.accepts.has(node))
+      .map(([node, order]) => ({ type: "accept" as const, node, order })),
     ...[...from.retired]
       .filter(([node]) => !to.retired.has(node))
       .map(([node, { reason, at }]) => ({ type: "retire" as const, node, reason, at })),
@@ -23,4 +27,16 @@ export function missingProposals(own: string, agreed: string): readonly string[]
       .map((receiver) => ({ type: "set_receiver" as const, receiver })),
   ];
   return proposals.map(proposalText);
+}
+
+/** One proposal for all alerts that were acknowledged together. */
+function missingAcknowledgements(from: OperatorDecisions, to: OperatorDecisions): Proposal[] {
+  const missing = [...from.acknowledged].filter(([id]) => !to.acknowledged.has(id));
+  const together = Map.groupBy(missing, ([, { by, reason, at }]) => JSON.stringify([by, reason, at]));
+  return [...together.values()].flatMap((group) => {
+    const alerts = group.map(([id]) => id);
+    return group
+      .slice(0, 1)
+      .map(([, { by, reason, at }]) => ({ type: "acknowledge", alerts, by, reason, at }));
+  });
 }
