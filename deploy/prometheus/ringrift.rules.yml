@@ -25,7 +25,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Health-server {{ $labels.instance }} does not answer"
-          description: The others go on while more than half of them are left. Check its host and network, then start it again.
+          description: The others go on while more than half of them are left. Check its host and network, then start it again. If it is gone for good, start a new server and run `ringrift servers replace OLD NEW`.
           runbook_url: http://ringrift:8790/runbooks/server_down
       - alert: RingriftNoLeader
         expr: max without (instance) (ringrift_quorum_held{job="ringrift-servers"}) == 0
@@ -33,7 +33,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: The health-servers have no leader
-          description: Nothing new is decided, and no server sends alerts. Start the servers that are down. More than half of them must run and reach one another.
+          description: Nothing new is decided, and no server sends alerts. Start the servers that are down. More than half of them must run and reach one another. If half of them or more are gone for good, run `ringrift servers reset` on one that is left.
           runbook_url: http://ringrift:8790/runbooks/no_leader
       - alert: RingriftAgentDown
         expr: label_replace(up{job="ringrift-agents"} == 0, "node", "$1", "instance", "(.*)")

@@ -31,7 +31,7 @@ tests:
           - exp_labels: { severity: warning, job: ringrift-servers, instance: s2 }
             exp_annotations:
               summary: Health-server s2 does not answer
-              description: The others go on while more than half of them are left. Check its host and network, then start it again.
+              description: The others go on while more than half of them are left. Check its host and network, then start it again. If it is gone for good, start a new server and run `ringrift servers replace OLD NEW`.
               runbook_url: http://ringrift:8790/runbooks/server_down
 
   - name: All servers down is critical, also when Prometheus forgot them

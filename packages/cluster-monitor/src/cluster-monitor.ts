@@ -77,6 +77,8 @@ export interface ClusterMonitor {
   applyMembers(members: readonly MemberSighting[], nowSeconds: number): void;
   /** Takes over one member's change, between two whole lists. */
   applyMember(member: MemberSighting, nowSeconds: number): void;
+  /** Drops the servers that were removed from the list of servers. */
+  forgetServers(isRemoved: (id: string) => boolean): void;
   /**
    * Merges a report; one that is older than what is known, or of a node past the bound, is dropped and counted.
    *
@@ -288,6 +290,9 @@ export function createClusterMonitor({
       for (const member of members) applyMember(member, nowSeconds);
       forgetBriefStays(nowSeconds);
       refused.tidy(nowSeconds);
+    },
+    forgetServers: (isRemoved) => {
+      for (const [id, { role }] of entries) if (role === "server" && isRemoved(id)) entries.delete(id);
     },
     applyReport,
     applyRefusal: (refusal, nowSeconds) => {

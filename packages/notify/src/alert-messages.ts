@@ -45,6 +45,8 @@ export interface ServerFacts {
   readonly leaderId: string | null;
   /** It stood still, and has not heard the others since. They may have sent what is due here. */
   readonly isWaking?: boolean;
+  /** It is not in the list of servers, or differs from the others. They may have a leader that it does not see. */
+  readonly standsAside?: boolean;
   /** Of the newest leader, as `generation.term`. */
   readonly epoch?: string;
   /** Servers and agents, with this server. */
@@ -128,7 +130,7 @@ export class AlertMessages extends HealthCheckBase {
   run(): void {
     this.#listen();
     const servers = this.#options.servers();
-    if (servers.isWaking === true) {
+    if (servers.isWaking === true || servers.standsAside === true) {
       // That it saw no leader meanwhile does not mean that there was none.
       if (this.#outage?.isOver !== false) this.#leaderSeenAt = this.#options.nowSeconds();
       return;

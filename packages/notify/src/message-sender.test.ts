@@ -301,6 +301,19 @@ describe("the messages to a receiver", () => {
 });
 
 describe("without a leader for a minute", () => {
+  it("a server that stands aside says nothing, and waits its minute once it takes part", async () => {
+    const server = new Server();
+    const target = await service();
+    server.add("ops", target.url);
+    Object.assign(server.facts, { isLeader: false, leaderId: null, standsAside: true });
+    await server.until(() => server.now > 1600, 30);
+    Object.assign(server.facts, { standsAside: false });
+    const joinedAt = server.now;
+    await server.until(() => server.now > joinedAt + 50);
+    expect(target.titles).toEqual([]);
+    await server.until(() => target.titles.length === 1);
+  });
+
   it("each server says so once, and once that there is one again", async () => {
     const server = new Server();
     const target = await service();

@@ -40,6 +40,13 @@ export interface OrchestratorOptions {
   readonly isInPod?: boolean;
 }
 
+/** What the list of servers says of a server, by its node id. */
+interface ServerStanding {
+  readonly isRemoved: (id: string) => boolean;
+  /** Why it may run without a connection; null where nothing explains that. */
+  readonly whyApart: (id: string) => string | null;
+}
+
 const maxProviders = 1000;
 
 /**
@@ -58,6 +65,7 @@ export class HealthCheckOrchestrator {
   readonly #providersDown = new Map<string, string>();
   readonly #lastState = new Map<string, NodeState>();
   readonly #lastLink = new Map<string, LinkState>();
+  #whyApart: ServerStanding["whyApart"] = () => null;
   #nowSeconds = 0;
   /** Until the mesh has listed its members for the first time, none of them is offline. */
   #isSettled = false;
@@ -115,6 +123,13 @@ export class HealthCheckOrchestrator {
     for (const member of members) this.#linkTransition(member);
     this.tick(nowSeconds);
     this.#forgetTheForgotten(members);
+  }
+
+  /** Forgets the servers that were removed. One that is apart is unknown, and not offline. */
+  applyServers({ isRemoved, whyApart }: ServerStanding): void {
+    this.#changed();
+    this.#monitor.forgetServers(isRemoved);
+    this.#whyApart = whyApart;
   }
 
   /**
@@ -290,7 +305,7 @@ export class HealthCheckOrchestrator {
   #stateOf(record: NodeRecord): NodeState {
     if (this.#retired.of(record.id) !== null) return "retired";
     if (record.provider !== null && this.#providersDown.has(record.provider)) return "provider_down";
-    if (isAgentRefused(record)) return "unknown";
+    if (isAgentRefused(record) || this.#apart(record) !== null) return "unknown";
     if (record.link === "left") return "offline";
     if (!record.sighted) return this.#isSettled ? "offline" : "unknown";
     if (record.link === "down") return this.#downState(record);
@@ -301,6 +316,11 @@ export class HealthCheckOrchestrator {
     // whether it is down.
     if (known !== "healthy") return known;
     return record.link === "suspect" || this.#hasRuleFault(record) ? "degraded" : known;
+  }
+
+  /** Why a server has no connection, though it may run. */
+  #apart({ id, role, link }: NodeRecord): string | null {
+    return role === "server" && link !== "alive" ? this.#whyApart(id) : null;
   }
 
   /**
@@ -331,7 +351,9 @@ export class HealthCheckOrchestrator {
     const isNotHeardYet =
       !known.sighted && !this.#isSettled && known.link === "down" && !isAgentRefused(known);
     const linkReason = "This server has just started and has not heard the node yet.";
-    const record = isNotHeardYet ? { ...known, link: "suspect" as const, linkReason } : known;
+    const heard = isNotHeardYet ? { ...known, link: "suspect" as const, linkReason } : known;
+    const apart = this.#apart(known);
+    const record = apart === null ? heard : { ...known, linkReason: apart };
     const isLinked = record.link === "alive" || record.link === "suspect";
     const retired = this.#retired.of(record.id);
     const found = this.rules.of(record, this.#nowSeconds);

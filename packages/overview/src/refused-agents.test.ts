@@ -133,37 +133,3 @@ it("A second host with a name is told, but not an agent that meets its own old c
   host.at(10);
   expect(title(host)).toBe("1 agent is refused: two hosts call themselves a. All 3 nodes take work");
 });
-
-describe("a server that refuses this one", () => {
-  const refusingServers = [{ voter: "10.0.0.1:8790", name: "s1" }];
-  const voters = ["10.0.0.1:8790", "b", "c"].map((id, index) => ({ id, reachable: index > 0 }));
-  const quorum = { configured: true, held: true, have: 2, need: 2, voters };
-  const advice = expect.stringMatching(/^Start s1 again with the new list/);
-
-  it("is the one fault of a new server, from its start on", () => {
-    const host = createHost({ startedAtSeconds: start, members: [] });
-    Object.assign(host.mesh, { isLeader: false, leaderId: null, refusingServers, quorum });
-    host.at(2);
-    const { headline, faults } = host.overview.status();
-    expect(headline.title).toMatch(/^This server does not lead, because s1 refuses it/);
-    expect(faults).toMatchObject([{ kind: "no_leader", action: advice }]);
-  });
-
-  it("is said to run, where it is a known node", () => {
-    const host = createLeader();
-    host.mesh.members = [...host.mesh.members, member("s1", { role: "server", link: "down" })];
-    host.at(2);
-    refuse(host, "s1", null, createFault("server_down", "node", "runs, and refuses other servers"));
-    host.at(3);
-    expect(host.overview.node("s1")?.faults).toMatchObject([{ summary: "runs, and refuses other servers" }]);
-  });
-
-  it("is not said to be without an answer by a leader", () => {
-    const host = createLeader();
-    Object.assign(host.mesh, { refusingServers, quorum });
-    host.at(2);
-    expect(host.overview.status().faults).toMatchObject([
-      { summary: "1 of 3 servers runs and refuses the others", action: advice },
-    ]);
-  });
-});

@@ -30,6 +30,8 @@ export interface AlertFacts {
   readonly clusterFaults: readonly OpenFault[];
   /** False while agents may still be connecting: a node that is not listed may come yet. */
   readonly isSettled: boolean;
+  /** The names of all servers of the list; null or absent while one is not known. */
+  readonly servers?: ReadonlySet<string> | null;
   /**
    * Milliseconds since 1970 by the host's clock, for the dates and ids of new alerts. Ages do not
    * depend on it.
@@ -84,8 +86,15 @@ export function stepAlerts(before: readonly Alert[], facts: AlertFacts, elapsedS
     const groupAlertId = groupAlertOf.get(id) ?? (step.hasFiredForOutage(id) ? null : undecided?.id);
     step.take(id, faults, visibilityOfNode(node, rules), groupAlertId ?? null);
   }
-  for (const node of step.notTaken())
-    step.take(node, [], visibilityOfMissing(facts.isSettled), groupAlertOf.get(node) ?? null);
+  for (const node of step.notTaken()) {
+    const isRemovedServer = facts.servers?.has(node) === false && step.isOfServer(node);
+    step.take(
+      node,
+      [],
+      visibilityOfMissing(facts.isSettled, isRemovedServer),
+      groupAlertOf.get(node) ?? null,
+    );
+  }
   return limitAlerts(step.alerts, step.events);
 }
 
@@ -115,6 +124,11 @@ class Step {
   /** True for a node that was down before: it is not one of those that stop answering now. */
   hasFiredForOutage(node: string): boolean {
     return this.#before.get(node)?.some(({ kind, told }) => told && isDown(kind)) ?? false;
+  }
+
+  /** True for a node with an alert that only servers have. */
+  isOfServer(node: string): boolean {
+    return this.#before.get(node)?.some(({ kind }) => kind.startsWith("server_")) ?? false;
   }
 
   /** Nodes with alerts that have not been taken. */

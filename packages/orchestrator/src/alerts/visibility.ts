@@ -54,6 +54,7 @@ const needNodes: ReadonlySet<string> = new Set([
   "nodes_never_reported",
   "many_nodes_silent",
   "server_down",
+  "server_differs",
   "job_stuck",
   "job_may_be_stuck",
   "loss_invalid",
@@ -71,10 +72,12 @@ export function visibilityOfNode(node: AlertNode, rules?: Pick<RuleFaults, "isKn
   const partsKnown = isHeard && arePartsKnown(node);
   // Its host answers, so the node itself is not down.
   const isAgentAway = node.faults.some(({ kind }) => isOfAbsentAgent(kind));
+  // It differs, which is a fault of the cluster.
+  const isServerApart = node.role === "server" && node.state === "unknown" && node.link !== "suspect";
   return {
     wouldList: (kind) => {
       if (!isOfWholeNode(kind) && !isOfAbsentAgent(kind)) return partsKnown && (rules?.isKnown(kind) ?? true);
-      const isJudged = node.state === "offline" || isAgentAway;
+      const isJudged = node.state === "offline" || isAgentAway || isServerApart;
       return isHeard || (isJudged && kind !== "node_sends_no_reports");
     },
     removed: null,
@@ -85,7 +88,8 @@ export function visibilityOfNode(node: AlertNode, rules?: Pick<RuleFaults, "isKn
  * For a node that left the list: it was forgotten, or a server that has just started does not see
  * it yet.
  */
-export function visibilityOfMissing(isSettled: boolean): Visibility {
+export function visibilityOfMissing(isSettled: boolean, isRemovedServer = false): Visibility {
+  if (isRemovedServer) return visibilityOfRemoved("The server was removed from the list of servers.");
   return isSettled
     ? visibilityOfRemoved("The node is no longer part of the cluster.")
     : { wouldList: () => false, removed: null };

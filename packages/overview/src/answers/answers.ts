@@ -33,6 +33,7 @@ import {
 } from "@ringrift/protocol";
 import { decideAll } from "../leader/decide.ts";
 import type { KnownCluster } from "../memory/known-cluster.ts";
+import { differingVoters, ownDifference } from "../memory/listed-servers.ts";
 import type { OverviewOptions } from "../options.ts";
 import { statusFamilies } from "./families.ts";
 import { findJob } from "./find-job.ts";
@@ -42,7 +43,7 @@ import { composeJobDetail } from "./job-detail.ts";
 import { createLiveAnswers, type LiveAnswers, receiversOf } from "./live/live-answers.ts";
 import { composeLiveSummary } from "./live/live-summary.ts";
 import { statusMember } from "./mesh-view.ts";
-import { ownFaults, unsavedVotes } from "./own-faults.ts";
+import { ownFaults, unsavedVotes, withoutOwn } from "./own-faults.ts";
 import { composePastJobs, maxPastJobs, pastJobSeconds } from "./past-jobs.ts";
 import {
   composeStatus,
@@ -122,19 +123,23 @@ export function createAnswers(options: OverviewOptions, known: KnownCluster): An
   }
 
   /** Why this server has not found the others yet, which says nothing of them; null where it should have. */
-  function whyAlone({ refusingServers = [] }: MeshStatus): string | null {
+  function whyAlone(mesh: MeshStatus): string | null {
     if (options.isWaking?.() === true) return "stood still and does not know the cluster yet";
-    const isStarting = known.isStarting() && refusingServers.length === 0;
+    const isStarting = known.isStarting() && ownDifference(mesh) === null;
     return isStarting ? "has just started and does not know the cluster yet" : null;
   }
 
   /** What there is to say of the cluster at this moment. */
-  function situation(): Pick<StatusParts, "headline" | "view" | "ownFaults" | "alerts" | "firstRun"> {
+  function situation(): Pick<
+    StatusParts,
+    "headline" | "view" | "ownFaults" | "alerts" | "firstRun" | "differing"
+  > {
     const mesh = options.mesh();
     const fresh = decision.fresh(nowSeconds());
     // Without a quorum the last score does not count. Most quorums are back within seconds, as in
     // an upgrade.
-    const isCut = fresh !== null && !mesh.quorum.held && mesh.leaderId === null;
+    const isCut =
+      fresh !== null && !mesh.quorum.held && mesh.leaderId === null && ownDifference(mesh) === null;
     const alone = fresh === null ? whyAlone(mesh) : null;
     const decisionAgeSeconds = decision.last === null ? null : nowSeconds() - decision.last.at;
     const own =
@@ -148,9 +153,10 @@ export function createAnswers(options: OverviewOptions, known: KnownCluster): An
             unsaved: unsaved(mesh),
           });
     const alerts = alertRows();
-    const view = isCut
+    const decided = isCut
       ? { ...fresh, score: unknownScore }
       : (fresh ?? decideAll(known.facts(mesh), () => decision.gateDecision));
+    const view = withoutOwn(decided, own);
     const waiting = isCut ? "does not reach most of the servers" : alone;
     const headline =
       waiting === null
@@ -166,7 +172,7 @@ export function createAnswers(options: OverviewOptions, known: KnownCluster): An
             hasReceivers: receiversOf(options) !== "none",
           })
         : undefined;
-    return { headline, view, ownFaults: own, alerts, firstRun };
+    return { headline, view, ownFaults: own, alerts, firstRun, differing: differingVoters(mesh) };
   }
 
   function status(): StatusDocument {

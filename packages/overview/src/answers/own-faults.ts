@@ -5,16 +5,18 @@ import {
   type Fault,
   type FaultKind,
   faultCatalog,
+  isSameFault,
+  type LeaderView,
   type NodeHealth,
   type OpenFault,
-  refusedServerAdvice,
 } from "@ringrift/protocol";
 import { leaderStaleSeconds } from "../memory/last-decision.ts";
+import { ownDifference } from "../memory/listed-servers.ts";
 import type { Identity } from "../options.ts";
 
 export interface OwnFacts {
   readonly identity: Identity;
-  readonly mesh: Pick<MeshStatus, "leaderId" | "statusAgeSeconds" | "refusingServers"> &
+  readonly mesh: Pick<MeshStatus, "leaderId" | "statusAgeSeconds" | "servers"> &
     Partial<Pick<MeshStatus, "refusedPeers" | "quorum" | "links">>;
   /** Age of the last decision; null before the first. */
   readonly decisionAgeSeconds: number | null;
@@ -38,7 +40,7 @@ export function unsavedVotes(servers: readonly Pick<NodeHealth, "id" | "faults">
 export function ownFaults(facts: OwnFacts): OpenFault[] {
   const { identity, mesh, decisionAgeSeconds, agreedFault, unsaved = [] } = facts;
   const { leaderId, statusAgeSeconds } = mesh;
-  const refusing = (mesh.refusingServers ?? []).map(({ name }) => name);
+  const difference = ownDifference(mesh);
   const faults: OpenFault[] = [];
   const add = (kind: FaultKind, summary: string, ageSeconds: number | null, evidence?: string): void => {
     const fault = createFault(kind, "cluster", summary, evidence === undefined ? {} : { evidence });
@@ -52,14 +54,9 @@ export function ownFaults(facts: OwnFacts): OpenFault[] {
         isRefused(mesh) ? "the servers refuse this agent" : "this agent reaches no server",
         statusAgeSeconds,
       );
-    // A leader that hands over is followed within a moment, in which its last decision stands.
-  } else if (isSilent && leaderId === null && refusing.length > 0) {
-    const summary = `this server does not lead, because ${refusing.join(" and ")} ${refusing.length === 1 ? "refuses" : "refuse"} it`;
-    faults.push({
-      ...createFault("no_leader", "cluster", summary, { action: refusedServerAdvice(refusing) }),
-      ageSeconds: 0,
-    });
-  } else if (isSilent && leaderId === null && unsaved.length > 0)
+  } else if (difference !== null) faults.push(difference);
+  // A leader that hands over is followed within a moment, in which its last decision stands.
+  else if (isSilent && leaderId === null && unsaved.length > 0)
     faults.push({ ...noLeaderForDisks(unsaved, mesh), ageSeconds: Math.round(decisionAgeSeconds ?? 0) });
   else if (isSilent && leaderId === null) add("no_leader", "the servers have no leader", decisionAgeSeconds);
   else if (isSilent)
@@ -71,6 +68,12 @@ export function ownFaults(facts: OwnFacts): OpenFault[] {
   if (agreedFault !== null)
     add("decisions_unreadable", "the operators' decisions cannot be read here", 0, agreedFault);
   return faults;
+}
+
+/** The view without the faults that this program has said of itself. */
+export function withoutOwn(view: LeaderView, own: readonly OpenFault[]): LeaderView {
+  if (own.length === 0) return view;
+  return { ...view, faults: view.faults.filter((fault) => !own.some((other) => isSameFault(fault, other))) };
 }
 
 function noLeaderForDisks(

@@ -34,6 +34,8 @@ export interface StatusParts {
   readonly alerts: readonly AlertRow[];
   readonly firstRun: FirstRun | undefined;
   readonly cluster: StatusCluster;
+  /** Voters that run, and do not count because they differ. */
+  readonly differing?: readonly string[];
   readonly nodes: readonly NodeHealth[];
   readonly gate: CurrentGate;
   readonly thresholds: ThresholdValues;
@@ -55,7 +57,7 @@ export function composeStatus(parts: StatusParts): StatusDocument {
     },
     headline: parts.headline,
     ...view.score,
-    reasons: [...ofSpareServers(cluster), ...view.score.reasons],
+    reasons: [...ofSpareServers(cluster, parts.differing ?? []), ...view.score.reasons],
     faults: [...ownFaults, ...view.faults],
     counts: view.counts,
     cluster,
@@ -70,7 +72,7 @@ export function composeStatus(parts: StatusParts): StatusDocument {
 }
 
 /** A quorum that is still held looks as good as a whole one. */
-function ofSpareServers({ quorum }: StatusCluster): string[] {
+function ofSpareServers({ quorum }: StatusCluster, differing: readonly string[]): string[] {
   const { held, have, need, voters } = quorum;
   const missing = voters.filter(({ reachable }) => !reachable).map(({ id }) => id);
   // Without a quorum the score says so.
@@ -81,7 +83,10 @@ function ofSpareServers({ quorum }: StatusCluster): string[] {
       ? "If one more fails, the cluster has no leader."
       : `The cluster still has a leader if ${spare} more fail.`;
   const verb = missing.length === 1 ? "does" : "do";
-  return [`${missing.length} of ${voters.length} servers ${verb} not answer: ${missing.join(", ")}. ${more}`];
+  const what = missing.some((id) => differing.includes(id)) ? "vote" : "answer";
+  return [
+    `${missing.length} of ${voters.length} servers ${verb} not ${what}: ${missing.join(", ")}. ${more}`,
+  ];
 }
 
 /** Who leads, by what majority, and how every link is. Pure. */

@@ -10,12 +10,12 @@ import {
   type NodeCounts,
   type NodeHealth,
   type OpenFault,
-  refusedServerAdvice,
   type ViewNode,
 } from "@ringrift/protocol";
 import { type SystemHealth, type SystemInputs, UnifiedHealthManager } from "@ringrift/scorer";
 import { withQuestions } from "../memory/gate-questions.ts";
 import type { ClusterFacts } from "../memory/known-cluster.ts";
+import { differences, differingVoters, standsAside } from "../memory/listed-servers.ts";
 
 /** How many expected agents have never come; 0 while they had no time to. */
 function neverReported({ nodes, expectedNodes, isSettled }: ClusterFacts): number {
@@ -125,32 +125,26 @@ export function clusterFaults(facts: ClusterFacts): OpenFault[] {
     const summary = `${suspects} of ${agents} agents stopped answering at the same time`;
     faults.push(open(createFault("many_nodes_silent", "cluster", summary), ageSeconds));
   }
-  const all = [...faults, ...unseenServers(facts), ...facts.moreFaults];
+  // To a server that stands aside, all others look wrong.
+  const ofServers = standsAside(mesh) ? [] : [...differences(mesh), ...unseenServers(facts)];
+  const all = [...faults, ...ofServers, ...facts.moreFaults];
   const { rules } = facts;
   return rules === undefined ? all : all.map((fault) => rules.changed(fault));
 }
 
 /** A server that was never seen has no node that could say that it is missing. */
 function unseenServers({ mesh, nodes }: ClusterFacts): readonly OpenFault[] {
-  const { quorum, leaderId, refusingServers = [] } = mesh;
-  const unreachable = quorum.voters.filter(({ reachable }) => !reachable).map(({ id }) => id);
-  const known = nodes.filter(({ role, link }) => role === "server" && link !== "alive").length;
-  if (unreachable.length <= known || !quorum.held) return [];
-  const share = `${unreachable.length} of ${quorum.voters.length} servers`;
-  const isOne = unreachable.length === 1;
-  const evidence = unreachable.join(", ");
-  if (refusingServers.length < unreachable.length)
-    return [
-      open(
-        createFault("server_down", "cluster", `${share} ${isOne ? "does" : "do"} not answer`, { evidence }),
-        0,
-      ),
-    ];
-  // Without a leader each server says it of itself.
-  if (leaderId === null) return [];
-  const action = refusedServerAdvice(refusingServers.map(({ name }) => name));
-  const summary = `${share} ${isOne ? "runs and refuses" : "run and refuse"} the others`;
-  return [open(createFault("server_down", "cluster", summary, { evidence, action }), 0)];
+  const { quorum, servers = [] } = mesh;
+  const differing = differingVoters(mesh);
+  const unreachable = quorum.voters.filter(({ id, reachable }) => !reachable && !differing.includes(id));
+  const known = nodes.filter(
+    ({ id, role, link }) =>
+      role === "server" && link !== "alive" && !servers.some(({ name, problem }) => name === id && problem),
+  );
+  if (unreachable.length <= known.length || !quorum.held) return [];
+  const summary = `${unreachable.length} of ${quorum.voters.length} servers ${unreachable.length === 1 ? "does" : "do"} not answer`;
+  const evidence = unreachable.map(({ id }) => id).join(", ");
+  return [open(createFault("server_down", "cluster", summary, { evidence }), 0)];
 }
 
 function open(fault: Omit<OpenFault, "ageSeconds">, ageSeconds: number): OpenFault {

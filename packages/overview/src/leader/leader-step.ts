@@ -3,6 +3,7 @@ import { decisionEvents } from "@ringrift/orchestrator";
 import type { EventOccurrence, LeaderView, NodeReport, RecoveryMemory } from "@ringrift/protocol";
 import type { ClusterMemory } from "../memory/cluster-memory.ts";
 import type { ClusterFacts, KnownCluster } from "../memory/known-cluster.ts";
+import { listedNames, serverStanding, standsAside } from "../memory/listed-servers.ts";
 import { decidedBefore } from "../memory/saved-overview.ts";
 import { type DatedView, offlineNodes, statesOf } from "../memory/shared-view.ts";
 import type { OverviewOptions } from "../options.ts";
@@ -66,7 +67,8 @@ export function createLeaderStep(
       if (isLeader) share(decide(facts));
     }
     if (isAwake) recordGate();
-    if (isLeader || isAlone) events.recordPending();
+    // The others keep the history of the cluster, and would take over what this server saw from outside.
+    if (isLeader || (isAlone && !standsAside(mesh))) events.recordPending();
     callListeners();
   }
   const stepSoon = isServer ? paced(() => step()) : () => undefined;
@@ -143,6 +145,7 @@ export function createLeaderStep(
       nodes: orchestrator.getNodes(),
       clusterFaults: clusterFaults(cluster),
       isSettled: cluster.isSettled,
+      servers: listedNames(cluster.mesh),
       wallMs: Math.floor(wallSeconds() * 1000),
       receivers: options.receivers?.() ?? [],
       handled: (alerts: typeof memory.alerts) => handledAlerts(known.alertRows(alerts)),
@@ -192,7 +195,11 @@ export function createLeaderStep(
     tick: () => {
       const mesh = options.mesh();
       settling.note(mesh.refused.too_many ?? 0, nowSeconds());
-      const members = mesh.members.filter((member) => known.isOwn(member));
+      // Agents connect only to the servers of the list, and only to those that take them.
+      if (standsAside(mesh)) settling.restart(nowSeconds());
+      const standing = serverStanding(mesh, identity.id);
+      orchestrator.applyServers(standing);
+      const members = standing.members.filter((member) => known.isOwn(member));
       if (!events.isWaking()) orchestrator.applyMembers(members, nowSeconds(), known.isSettled());
       if (known.jobCurves.isDue(nowSeconds())) known.jobCurves.record(known.runningJobs(), nowSeconds());
       step(mesh);

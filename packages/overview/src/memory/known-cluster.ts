@@ -17,6 +17,7 @@ import { ClusterMemory } from "./cluster-memory.ts";
 import { JobCurves } from "./job-curves.ts";
 import { type CurrentGate, gateNow, LastDecision } from "./last-decision.ts";
 import type { Leadership } from "./leadership.ts";
+import { standsAside } from "./listed-servers.ts";
 import { meshWithout } from "./mesh-in-use.ts";
 import { Settling } from "./settling.ts";
 import { fillFromView, viewAt } from "./shared-view.ts";
@@ -41,7 +42,7 @@ export interface ClusterFacts {
   readonly justLeft: { readonly online: number; readonly total: number };
   /** False while agents may still be connecting for the first time. */
   readonly isSettled: boolean;
-  /** False for an agent, a single server, and a server that may not have found the others yet. */
+  /** False for an agent, a single server, and a server that stands aside or may not have found the others yet. */
   readonly isQuorumNeeded: boolean;
   readonly thresholds: ThresholdValues;
   /** What the rules of a user change. */
@@ -142,6 +143,8 @@ export class KnownCluster {
     const { identity, expectedNodes, moreFaults, thresholds } = this.#options;
     const { alerts, notifications, stopped, returned, recovery } = this.memory;
     const nodes = this.ownNodes();
+    // A lone server may have got others since its start.
+    const isLone = (mesh.elector?.kind ?? identity.elector) === "standalone";
     return {
       nodes,
       mesh: this.meshInUse(mesh),
@@ -154,7 +157,7 @@ export class KnownCluster {
       recovery,
       justLeft: this.orchestrator.justLeft(),
       isSettled: this.isSettled(),
-      isQuorumNeeded: this.isServer && identity.elector !== "standalone" && !this.isStarting(),
+      isQuorumNeeded: this.isServer && !isLone && !this.isStarting() && !standsAside(mesh),
       thresholds,
       rules: this.orchestrator.rules,
     };

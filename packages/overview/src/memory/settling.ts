@@ -22,6 +22,11 @@ export class Settling {
     this.#turnedAway = turnedAway;
   }
 
+  /** Waits for the agents as after a start. */
+  restart(now: number): void {
+    this.#since = now;
+  }
+
   isSettled(now: number): boolean {
     return now - this.#since >= settleSeconds;
   }

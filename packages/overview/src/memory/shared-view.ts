@@ -41,8 +41,9 @@ export function fillFromView(
   if (!nodes.some(({ state }) => state === "unknown")) return nodes;
   const listed = new Map(view.nodes.map((node) => [node.id, node]));
   return nodes.map((node) => {
-    // Of an agent that it refuses, this program knows more than any earlier view.
-    if (node.state !== "unknown" || node.faults.some(({ kind }) => kind === "agent_refused")) return node;
+    if (node.state !== "unknown") return node;
+    // Of a server that differs and an agent that it refuses, this program knows more than any earlier view.
+    if (node.role === "server" || node.faults.some(({ kind }) => kind === "agent_refused")) return node;
     const found = listed.get(node.id);
     // It has come back since the leader decided that, and will say itself how it is.
     if (found?.state === "offline" && node.link === "alive") return node;

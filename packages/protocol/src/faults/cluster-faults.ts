@@ -11,6 +11,7 @@ type ClusterFaultKind =
   | "nodes_never_reported"
   | "provider_down"
   | "server_down"
+  | "server_differs"
   | "no_leader"
   | "no_server_reached"
   | "leader_silent"
@@ -88,10 +89,21 @@ export const clusterFaults: Readonly<Record<ClusterFaultKind, CatalogedFault>> =
   server_down: {
     severity: "warning",
     meaning: "A health-server does not answer. The others go on while more than half of them are left.",
-    howToTell: "`ringrift leader` lists the servers and shows which ones are reached.",
-    action: "Check its host and network, then start it again.",
+    howToTell: "`ringrift servers` lists the servers and shows which ones are reached.",
+    action:
+      "Check its host and network, then start it again. If it is gone for good, start a new server and run `ringrift servers replace OLD NEW`.",
     alertAfterSeconds: 120,
     explains: "node",
+  },
+  server_differs: {
+    severity: "warning",
+    meaning:
+      "A health-server runs with other settings than most servers, such as another election method, timing, cluster id or key. It does not vote, and it sends no notifications. The others go on while more than half of the servers agree. A server that is not in the list of servers shows this fault too, but only on its own screens.",
+    howToTell: "`ringrift servers` names the server and says how it differs.",
+    action:
+      "Give it the settings of the other servers, then start it again. If it is not in the list and should be, run `ringrift servers add URL`.",
+    // As long as a server that is down: a change of settings goes from server to server.
+    alertAfterSeconds: 120,
   },
   no_leader: {
     severity: "critical",
@@ -99,7 +111,7 @@ export const clusterFaults: Readonly<Record<ClusterFaultKind, CatalogedFault>> =
     howToTell:
       "`ringrift leader` shows no leader, which servers are reached, and which cannot write to their data folder.",
     action:
-      "Run `ringrift leader` and start the servers that are down: more than half of them must run and reach one another.",
+      "Run `ringrift leader` and start the servers that are down: more than half of them must run and reach one another. If half of them or more are gone for good, run `ringrift servers reset` on one that is left.",
     alertAfterSeconds: 30,
   },
   no_server_reached: {

@@ -9,8 +9,8 @@ export function schedulerOfJobs(jobs: Iterable<{ readonly kind: JobKind }>): Sch
   return null;
 }
 
-/** For a part or node that is gone for good: nobody should type it before that is certain. */
-const endsTheFault = /^ringrift (?:accept|retire)\b/;
+/** For a part, node or server that is gone for good: nobody should type it before that is certain. */
+const endsTheFault = /^ringrift (?:accept|retire|servers (?:replace|remove|reset))\b/;
 
 /** True for a fault whose node should get no new jobs. */
 export function asksForDrain({ action }: Pick<Fault, "action">): boolean {
