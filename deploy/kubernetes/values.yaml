@@ -15,7 +15,8 @@ settings: {}
 keepData: false
 
 servers:
-  count: 3 # 1, 3, 5 or 7. Beyond 3 it changes by one in each upgrade
+  count: 3 # 1, 3, 5 or 7
+  listed: null # once `ringrift servers` has changed the list: the number of servers in it. Null: the list follows count
   storage: 1Gi # for each server. Empty: no volume, and its history ends with its pod
   storageClass: null # null: the default class
   drain: false # true: the servers may cordon nodes

@@ -130,8 +130,11 @@ describe("the Helm chart without values", { timeout: long }, () => {
 
   it.each([
     ["server.count=1", "The chart has no value server."],
-    ["servers.count=1", "they cannot become one again"],
-    ["servers.count=5", "First use --set servers.count=4"],
+    [
+      "servers.count=1",
+      "1 of 3 servers cannot elect a leader. First run: ringrift servers remove ringrift-server-2;",
+    ],
+    ["servers.count=5,servers.listed=3", "new servers do not join by themselves"],
     ["agent.runtimeClassName=nvidia", "has no RuntimeClass nvidia"],
   ])("refuses %s", async (value, why) => {
     await expect(run(`${upgrade} --set ${value}`)).rejects.toThrow(why);
@@ -223,6 +226,14 @@ describe("one server of the last release", { timeout: long }, () => {
     await soon("ringrift drain gpu-1 --reason fans").toContain("gpu-1");
     expect(await run("kubectl get node gpu-1 --output 'jsonpath={.spec.unschedulable}'")).toBe("true");
     await run("ringrift undrain gpu-1");
+  });
+
+  it("becomes one again", async () => {
+    await soon("ringrift status").toContain("quorum 3 of 3");
+    await run(manual("Fewer servers"));
+    await soon("ringrift leader").toMatch(/^leader +ringrift-server-0$/m);
+    await expectDecisions();
+    await soon("ringrift members").not.toMatch(/ringrift-server-[12]/);
   });
 
   it("leaves nothing when it is removed", remove);

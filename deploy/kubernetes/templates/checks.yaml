@@ -3,18 +3,25 @@
 {{- if or (lt $count 1) (gt $count 7) }}
 {{- fail "servers.count must be 1 to 7. With 3, one server may fail." }}
 {{- end }}
-{{- /* Servers refuse such a list, since the old and the new one could each elect a leader. */}}
-{{- $running := lookup "apps/v1" "StatefulSet" .Release.Namespace (print (include "ringrift.name" .) "-server") }}
-{{- $before := dig "spec" "replicas" 0 $running | int }}
-{{- if and (gt $before 1) (eq $count 1) }}
-{{- fail (printf "%d servers run, and they cannot become one again. Keep --set servers.count=%d, or install anew." $before $before) }}
-{{- else if and (gt $before 1) (gt (max (sub $count $before) (sub $before $count)) 1) }}
-{{- fail (printf "%d servers run, and their number changes by one in each upgrade. First use --set servers.count=%d --wait." $before (add $before (ternary 1 -1 (gt $count $before)))) }}
+{{- $name := include "ringrift.name" . }}
+{{- $before := lookup "apps/v1" "StatefulSet" .Release.Namespace (print $name "-server") | dig "spec" "replicas" 0 | int }}
+{{- $listed := int .Values.servers.listed }}
+{{- /* Once `ringrift servers` has changed the list, it no longer follows the pods, and the chart cannot read it. */}}
+{{- if and $listed (gt $count $listed) }}
+{{- fail (printf "servers.listed is %d, so new servers do not join by themselves. Add --set servers.listed=%d. After the upgrade, run for each new pod: ringrift servers add ws://POD.%s-servers.%s.svc:8790/mesh" $listed $count $name .Release.Namespace) }}
+{{- /* Kubernetes ends the pods at once, and only a majority of the present list can remove them from it. */}}
+{{- else if or (lt $count $listed) (and (not $listed) (le (mul 2 $count) $before)) }}
+{{- $steps := list }}
+{{- range $i := untilStep (sub (max $before $listed) 1 | int) (sub $count 1 | int) -1 }}
+{{- $steps = append $steps (printf "ringrift servers remove %s-server-%d" $name $i) }}
+{{- end }}
+{{- $why := ternary (printf "servers.listed is %d, so the list of servers does not follow servers.count" $listed) (printf "%d of %d servers cannot elect a leader" $count $before) (gt $listed 0) }}
+{{- fail (printf "%s. First run: %s. Then upgrade with --set servers.count=%d --set servers.listed=%d" $why (join "; " $steps) $count $count) }}
 {{- end }}
 {{- $known := dict "" (list "image" "existingSecret" "settings" "keepData" "servers" "agent" "serviceMonitor" "global" "enabled") }}
 {{- $shared := list "resources" "priorityClassName" "nodeSelector" "tolerations" "extraEnv" "extraVolumes" "extraVolumeMounts" }}
 {{- $_ := set $known "image" (list "repository" "tag" "pullPolicy" "pullSecrets") }}
-{{- $_ := set $known "servers" (concat $shared (list "count" "storage" "storageClass" "drain" "publicUrl" "rules")) }}
+{{- $_ := set $known "servers" (concat $shared (list "count" "listed" "storage" "storageClass" "drain" "publicUrl" "rules")) }}
 {{- $_ := set $known "agent" (concat $shared (list "runtimeClassName" "expectedGpus" "jobLabel" "maxUnavailable")) }}
 {{- $_ := set $known "serviceMonitor" (list "enabled" "labels") }}
 {{- range $group, $names := $known }}

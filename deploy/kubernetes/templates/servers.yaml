@@ -37,8 +37,7 @@ spec:
             {{- include "ringrift.env" (list . $own) | trim | nindent 12 }}
             {{- with $servers.extraEnv }}{{ toYaml . | nindent 12 }}{{ end }}
           ports: [{ name: http, containerPort: 8790 }]
-          # Not /readyz: new servers elect no leader while one with the old list runs, and its restart would wait for them.
-          # People also need the page most when there is no quorum.
+          # Not /readyz: people need the page most when there is no quorum, and an upgrade that brings it back must not wait for it.
           readinessProbe: { httpGet: { path: /livez, port: http }, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 5 }
           livenessProbe: { httpGet: { path: /livez, port: http }, periodSeconds: 20, timeoutSeconds: 10, failureThreshold: 6 }
           resources: {{ toJson $servers.resources }}
