@@ -2,7 +2,7 @@ import type { EndpointsApp } from "@ringrift/endpoints";
 import type { EventLog } from "@ringrift/history";
 import type { Mesh } from "@ringrift/mesh";
 import type { AlertMessages } from "@ringrift/notify";
-import { type AlertRules, type Proposal, tidyProposal } from "@ringrift/orchestrator";
+import { type AlertRules, FormerAlerts, type Proposal, tidyProposal } from "@ringrift/orchestrator";
 import type { Overview } from "@ringrift/overview";
 import type { RegularWork } from "@ringrift/program";
 import { addAlertRoutes } from "./alert-routes.ts";
@@ -13,6 +13,8 @@ import { addSilenceRoutes } from "./silence-routes.ts";
 
 /** So often the leader removes what operators said of alerts that are over. */
 const tidyEveryMs = 30_000;
+/** So long after its start, a server looks for its acknowledged alerts under other ids. */
+const formerAlertsSeconds = 600;
 
 export interface DecisionParts {
   readonly mesh: Mesh;
@@ -40,6 +42,13 @@ export function addOperatorDecisions(app: EndpointsApp, work: RegularWork, parts
   addSilenceRoutes(app, { ...shared, decisions, nodes: () => orchestrator.getNodes() });
   const isInFile = (name: string): boolean => rules.current.receivers.some((each) => each.name === name);
   addReceiverRoutes(app, { ...shared, messages, isInFile });
+  const former = new FormerAlerts(alerts() ?? []);
+  const until = wallSeconds() + formerAlertsSeconds;
+  work.every(1000, () => {
+    if (wallSeconds() > until || overview.decided() === null) return;
+    const proposal = former.next(decisions(), alerts() ?? []);
+    if (proposal !== null) shared.propose(proposal).catch(() => undefined);
+  });
   work.every(tidyEveryMs, () => {
     if (!mesh.status().isLeader || !overview.isSettled()) return;
     const proposal = tidyProposal(decisions(), alerts() ?? [], wallSeconds());

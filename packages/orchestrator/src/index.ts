@@ -18,6 +18,7 @@ export { type AlertFacts, type AlertStep, stepAlerts } from "./alerts/step-alert
 export type { AlertNode } from "./alerts/visibility.ts";
 export { maxAcknowledged } from "./decisions/acknowledgements.ts";
 export { decisionEvents } from "./decisions/decision-events.ts";
+export { FormerAlerts } from "./decisions/former-alerts.ts";
 export { missingProposals } from "./decisions/missing-proposals.ts";
 export { operatorSchema, reasonSchema } from "./decisions/operator-text.ts";
 export { applyProposal, type Proposal, proposalText } from "./decisions/proposal.ts";
