@@ -1,5 +1,7 @@
 import type { MeshStatus } from "@ringrift/mesh";
+import { createFault } from "@ringrift/protocol";
 import { describe, expect, it } from "vitest";
+import { standsAside } from "./memory/listed-servers.ts";
 import { savedOverviewSchema } from "./memory/saved-overview.ts";
 import { member } from "./mesh-status.test.kit.ts";
 import { createHost, type Host, type HostPlan, start } from "./overview.test.kit.ts";
@@ -102,7 +104,7 @@ describe("a server that differs or is not in the list, on itself", () => {
     const host = createHost({ id: "s3", startedAtSeconds: start });
     Object.assign(host.mesh, { isLeader: false, leaderId: null });
     host.overview.onMeshEvent({ type: "leader", leaderId: null, previous: null, term: 3 });
-    list(host, { s1: down, s2: down, s3: own });
+    list(host, { s1: { state: "differs" }, s2: { state: "differs" }, s3: own });
     return host;
   }
 
@@ -120,6 +122,26 @@ describe("a server that differs or is not in the list, on itself", () => {
       ]);
     }
     expect([firing(host), host.names()]).toEqual([[], []]);
+  });
+
+  it("also says that there is no leader where too few others run to have one", () => {
+    const host = createAside(differs);
+    list(host, { s1: { state: "differs" }, s2: down, s3: differs });
+    pass(host, 2, 202);
+    expect(standsAside(host.mesh)).toBe(false);
+    expect(host.overview.status().faults.map(({ kind }) => kind)).toEqual(["server_differs", "no_leader"]);
+    expect(host.overview.alerts()?.flatMap(({ node }) => node ?? [])).toEqual(["s2"]);
+  });
+
+  it("does not blame the agents that it refuses", () => {
+    const host = createAside(differs);
+    host.mesh.members = host.mesh.members.map((one) => (one.id === "a" ? { ...one, link: "suspect" } : one));
+    host.at(1);
+    const fault = createFault("agent_refused", "node", "its agent is refused");
+    const refusal = { nodeId: "a", address: null, fault, lastsSeconds: 40 };
+    host.overview.onMeshEvent({ type: "refused", refusal });
+    host.at(10);
+    expect(host.overview.node("a")?.faults).toEqual([]);
   });
 
   it("says it once beside the leader's view", () => {
@@ -176,6 +198,15 @@ describe("a server that was removed", () => {
     pass(host, 142, 142);
     expect([ids(host), firing(host)]).toEqual([["s1", "s2", "a"], []]);
   });
+});
+
+it("A new server whose report comes before its membership is no agent", () => {
+  const host = createHost({ id: "s1" });
+  list(host, { s1: {}, s2: {} });
+  host.mesh.members = host.mesh.members.filter(({ id }) => id !== "s2");
+  host.overview.onMeshEvent({ type: "servers", servers: [] });
+  host.report("s2");
+  expect(host.overview.node("s2")).toMatchObject({ role: "server", state: "healthy" });
 });
 
 it("A server that started alone needs a quorum once it has others", () => {

@@ -11,13 +11,13 @@ import {
   type OpenFault,
 } from "@ringrift/protocol";
 import { leaderStaleSeconds } from "../memory/last-decision.ts";
-import { ownDifference } from "../memory/listed-servers.ts";
+import { ownDifference, standsAside } from "../memory/listed-servers.ts";
 import type { Identity } from "../options.ts";
 
 export interface OwnFacts {
   readonly identity: Identity;
   readonly mesh: Pick<MeshStatus, "leaderId" | "statusAgeSeconds" | "servers"> &
-    Partial<Pick<MeshStatus, "refusedPeers" | "quorum" | "links">>;
+    Partial<Pick<MeshStatus, "refusedPeers" | "quorum" | "links" | "isLeader">>;
   /** Age of the last decision; null before the first. */
   readonly decisionAgeSeconds: number | null;
   /** Why the operators' decisions cannot be read here; null where they can. */
@@ -41,12 +41,14 @@ export function ownFaults(facts: OwnFacts): OpenFault[] {
   const { identity, mesh, decisionAgeSeconds, agreedFault, unsaved = [] } = facts;
   const { leaderId, statusAgeSeconds } = mesh;
   const difference = ownDifference(mesh);
-  const faults: OpenFault[] = [];
+  const faults: OpenFault[] = difference === null ? [] : [difference];
   const add = (kind: FaultKind, summary: string, ageSeconds: number | null, evidence?: string): void => {
     const fault = createFault(kind, "cluster", summary, evidence === undefined ? {} : { evidence });
     faults.push({ ...fault, ageSeconds: Math.round(ageSeconds ?? 0) });
   };
-  const isSilent = decisionAgeSeconds === null || decisionAgeSeconds > leaderStaleSeconds;
+  const isStale = decisionAgeSeconds === null || decisionAgeSeconds > leaderStaleSeconds;
+  // That it hears no leader follows from its difference.
+  const isSilent = isStale && !standsAside({ isLeader: false, ...mesh });
   if (identity.role === "agent") {
     if (statusAgeSeconds === null || statusAgeSeconds > leaderStaleSeconds)
       add(
@@ -54,9 +56,8 @@ export function ownFaults(facts: OwnFacts): OpenFault[] {
         isRefused(mesh) ? "the servers refuse this agent" : "this agent reaches no server",
         statusAgeSeconds,
       );
-  } else if (difference !== null) faults.push(difference);
-  // A leader that hands over is followed within a moment, in which its last decision stands.
-  else if (isSilent && leaderId === null && unsaved.length > 0)
+    // A leader that hands over is followed within a moment, in which its last decision stands.
+  } else if (isSilent && leaderId === null && unsaved.length > 0)
     faults.push({ ...noLeaderForDisks(unsaved, mesh), ageSeconds: Math.round(decisionAgeSeconds ?? 0) });
   else if (isSilent && leaderId === null) add("no_leader", "the servers have no leader", decisionAgeSeconds);
   else if (isSilent)

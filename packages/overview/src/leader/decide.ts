@@ -139,7 +139,9 @@ function unseenServers({ mesh, nodes }: ClusterFacts): readonly OpenFault[] {
   const unreachable = quorum.voters.filter(({ id, reachable }) => !reachable && !differing.includes(id));
   const known = nodes.filter(
     ({ id, role, link }) =>
-      role === "server" && link !== "alive" && !servers.some(({ name, problem }) => name === id && problem),
+      role === "server" &&
+      link !== "alive" &&
+      !servers.some(({ name, state }) => name === id && state === "differs"),
   );
   if (unreachable.length <= known.length || !quorum.held) return [];
   const summary = `${unreachable.length} of ${quorum.voters.length} servers ${unreachable.length === 1 ? "does" : "do"} not answer`;

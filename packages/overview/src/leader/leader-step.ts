@@ -1,4 +1,4 @@
-import type { AgreedView, MeshEvent } from "@ringrift/mesh";
+import type { AgreedView, MeshEvent, MeshStatus } from "@ringrift/mesh";
 import { decisionEvents } from "@ringrift/orchestrator";
 import type { EventOccurrence, LeaderView, NodeReport, RecoveryMemory } from "@ringrift/protocol";
 import type { ClusterMemory } from "../memory/cluster-memory.ts";
@@ -43,6 +43,7 @@ export function createLeaderStep(
   const { isServer, leadership, orchestrator, decision, memory, operators, settling, wallSeconds } = known;
   const meshEvents = new MeshEvents();
   const listeners: (() => void)[] = [];
+  let isAside = false;
   if (options.saved != null) {
     const decided = decidedBefore(options.saved);
     orchestrator.restoreNodes(options.saved.nodes, statesOf(decided?.view));
@@ -82,6 +83,16 @@ export function createLeaderStep(
     callListeners();
   }
 
+  function hearMembers(mesh: MeshStatus): void {
+    isAside = standsAside(mesh);
+    // Agents connect only to the servers of the list, and only to those that take them.
+    if (isAside) settling.restart(nowSeconds());
+    const standing = serverStanding(mesh, identity.id);
+    orchestrator.applyServers(standing);
+    const members = standing.members.filter((member) => known.isOwn(member));
+    if (!events.isWaking()) orchestrator.applyMembers(members, nowSeconds(), known.isSettled());
+  }
+
   function hearOperators(next: AgreedView): void {
     const { confirmed: wasConfirmed, decisions: before } = operators;
     if (!operators.take(next)) return;
@@ -117,8 +128,12 @@ export function createLeaderStep(
       case "member":
         if (known.isOwn(event.member)) orchestrator.applyMember(event.member, nowSeconds());
         break;
+      case "servers":
+        hearMembers(options.mesh());
+        break;
       case "refused":
-        orchestrator.applyRefusal(event.refusal, nowSeconds());
+        // Else it would advise to give the agents its own wrong settings.
+        if (!isAside) orchestrator.applyRefusal(event.refusal, nowSeconds());
         break;
       case "blocked":
         orchestrator.refused.block(event.address, nowSeconds());
@@ -195,12 +210,7 @@ export function createLeaderStep(
     tick: () => {
       const mesh = options.mesh();
       settling.note(mesh.refused.too_many ?? 0, nowSeconds());
-      // Agents connect only to the servers of the list, and only to those that take them.
-      if (standsAside(mesh)) settling.restart(nowSeconds());
-      const standing = serverStanding(mesh, identity.id);
-      orchestrator.applyServers(standing);
-      const members = standing.members.filter((member) => known.isOwn(member));
-      if (!events.isWaking()) orchestrator.applyMembers(members, nowSeconds(), known.isSettled());
+      hearMembers(mesh);
       if (known.jobCurves.isDue(nowSeconds())) known.jobCurves.record(known.runningJobs(), nowSeconds());
       step(mesh);
     },

@@ -6,11 +6,16 @@ type Servers = Pick<MeshStatus, "servers">;
 type ServerRow = NonNullable<MeshStatus["servers"]>[number];
 
 /**
- * True for a server that is not in the list, or that differs from the others. They may have a
- * leader and agents of which it knows nothing.
+ * True for a server that is not in the list, or that differs from enough servers to elect a leader.
+ * They may have a leader and agents of which it knows nothing.
  */
 export function standsAside({ servers = [], isLeader }: Pick<MeshStatus, "servers" | "isLeader">): boolean {
-  return !isLeader && servers.some((row) => row.isSelf && (!row.isListed || row.problem !== null));
+  const own = servers.find(({ isSelf }) => isSelf);
+  if (isLeader || own === undefined) return false;
+  if (!own.isListed) return true;
+  const listed = servers.filter(({ isListed }) => isListed);
+  const running = listed.filter(({ isSelf, state }) => !isSelf && state !== "unreachable");
+  return own.problem !== null && running.length > listed.length / 2;
 }
 
 /** How this server differs from the others; null where it does not. */
@@ -25,7 +30,7 @@ export function differences({ servers = [] }: Servers): readonly OpenFault[] {
 
 /** The voters that run, and do not count because they differ. */
 export function differingVoters({ servers = [] }: Servers): readonly string[] {
-  return servers.flatMap(({ voter, problem }) => (problem === null ? [] : voter));
+  return servers.flatMap(({ voter, state }) => (state === "differs" ? voter : []));
 }
 
 function faultOf({ voter, name, problem }: ServerRow): OpenFault[] {
@@ -47,7 +52,7 @@ export function listedNames({ servers = [] }: Servers): ReadonlySet<string> | nu
 
 /** What the list of servers means for the table of nodes. */
 interface ServerStanding {
-  /** Without the removed servers, and always with this one. */
+  /** Without the removed servers, and always with this one and those that it reaches. */
   readonly members: readonly MemberView[];
   readonly isRemoved: (server: string) => boolean;
   /** Why a server that may run has no connection with this one; null where nothing explains that. */
@@ -63,18 +68,23 @@ export function serverStanding(mesh: MeshStatus, ownId: string): ServerStanding 
   // A server that was heard has its name in its row. So one that is no member either is not the one without a name.
   const isRemoved = (id: string): boolean =>
     id !== ownId && rowOf(id) === undefined && (areAllNamed || !isMember(id));
-  const own = servers.find(({ isSelf }) => isSelf);
-  const ownWhy = standsAside(mesh) ? (own?.problem?.summary ?? null) : null;
+  const ownWhy = servers.find(({ isSelf }) => isSelf)?.problem?.summary ?? null;
+  const isAside = standsAside(mesh);
+  // A server that has just been added reports before it is a member, and would count as an agent.
+  const others = servers.flatMap((row) => {
+    const id = row.isSelf ? ownId : row.name;
+    const isThere = row.isSelf || (row.isListed && row.state !== "unreachable" && row.state !== "differs");
+    return id !== null && isThere && !isMember(id) ? memberOf(row, id) : [];
+  });
   return {
-    members: [
-      ...members.filter(({ id, role }) => role === "agent" || !isRemoved(id)),
-      ...(isMember(ownId) ? [] : [ownMember(ownId, own?.version ?? "")]),
-    ],
+    members: [...members.filter(({ id, role }) => role === "agent" || !isRemoved(id)), ...others],
     isRemoved,
-    whyApart: (id) => rowOf(id)?.problem?.summary ?? ownWhy,
+    whyApart: (id) =>
+      rowOf(id)?.problem?.summary ?? (isAside || rowOf(id)?.state === "differs" ? ownWhy : null),
   };
 }
 
-function ownMember(id: string, version: string): MemberView {
-  return { id, role: "server", link: "alive", lastSeenSeconds: 0, reason: "", unreachableFrom: [], version };
+function memberOf({ version }: ServerRow, id: string): MemberView {
+  const alive = { role: "server", link: "alive", lastSeenSeconds: 0 } as const;
+  return { ...alive, id, reason: "", unreachableFrom: [], version: version ?? "" };
 }
