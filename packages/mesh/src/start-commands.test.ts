@@ -86,12 +86,26 @@ describe.concurrent("a server with a wrong list or data folder", () => {
     await cluster.settled(three, "later receiver silence");
   });
 
-  it("takes the decisions of a folder to its new address", async ({ onTestFinished }) => {
+  it("does not lead alone on a copy of the folder of one of three", async ({ expect, onTestFinished }) => {
+    const cluster = await ChangingCluster.of(onTestFinished);
+    await cluster.form(three);
+    const { dataDir } = cluster.node(1).options;
+    cpSync(dataDir, `${dataDir}.copy`, { recursive: true });
+    await knows(await cluster.start(4, [4], { dataDir: `${dataDir}.copy` }), three);
+    expect(cluster.overlaps).toEqual([]);
+  });
+
+  it("takes the decisions of a folder to its new address, once it is reset", async ({
+    expect,
+    onTestFinished,
+  }) => {
     const cluster = await ChangingCluster.of(onTestFinished);
     await cluster.form(three);
     const { dataDir } = cluster.node(1).options;
     for (const number of three) await cluster.stop(number);
-    await cluster.start(4, [4], { dataDir });
+    for (const _ of ["first", "second"]) await cluster.start(4, [4], { dataDir });
+    expect(cluster.leader()).toBe(0);
+    await cluster.node(4).mesh.changeServers("reset");
     await cluster.settled([4]);
   });
 

@@ -121,7 +121,7 @@ export class MeshElector implements Elector {
     };
     const started = startList(servers);
     const files = new VoterFiles({ self, dataDir, started, onDamage });
-    if (files.vote === null) this.#beginJoining(files, started);
+    if (files.vote === null) this.#beginJoining(files, files.firstList);
     else this.#beginVoting(files, files.vote, now());
   }
 

@@ -21,6 +21,8 @@ export interface VoterFilesOptions {
 /** What a voter keeps on disk. Each method throws when the disk refuses. */
 export class VoterFiles {
   readonly generation: Generation;
+  /** The list with which a voter without a vote begins to ask. */
+  readonly firstList: ServerList;
   readonly #options: VoterFilesOptions;
   readonly #voteFile: VoteFile;
   /** The voters once more, for the older versions, which read no list beside the vote. */
@@ -37,9 +39,9 @@ export class VoterFiles {
     this.#brought = openBroughtValue(dataDir, onDamage);
     this.#used = this.#votersFile.read();
     const vote = this.#voteFile.read();
-    if (vote === null) this.#bringFromOtherName();
+    this.firstList = vote === null ? this.#takeOverFolder() : started;
     this.#vote = vote && (vote.list !== undefined && isLed(vote.list) ? vote : this.#withStartList(vote));
-    const list = this.#vote?.list ?? started;
+    const list = this.#vote?.list ?? this.firstList;
     // After another elector it goes on counting in that one's generation, until most servers have changed too.
     this.generation = openGeneration(
       dataDir,
@@ -48,7 +50,8 @@ export class VoterFiles {
     );
     // Shows before the next election whether the disk takes a file.
     if (this.#vote !== null) this.save(this.#vote);
-    else this.#use({ voters: votersOf(started), inForce: false, before: null });
+    else if (list === started) this.#use({ voters: votersOf(started), inForce: false, before: null });
+    else if (this.#used !== null) this.#use(this.#used);
   }
 
   /** Null for a voter that has to join. */
@@ -94,27 +97,39 @@ export class VoterFiles {
     const { started } = this.#options;
     const before = this.#used;
     const now = changeVoters(before, votersOf(started));
-    if (now === null) {
-      const known = [...started.servers, ...(vote.list?.servers ?? [])];
-      const servers = (before?.voters ?? []).map(
-        (id) => known.find(({ voter }) => voter === id) ?? { voter: id, url: likelyUrl(id, started) },
-      );
-      return { ...vote, list: startList(servers) };
-    }
+    if (now === null) return { ...vote, list: this.#usedList(vote.list) };
     // New servers may have begun without it.
     if (before?.voters.length === 1 && now !== before) this.#brought.keep(vote.copy, "always");
     this.#use(now);
     return { ...vote, list: started };
   }
 
-  /** The folder may be that of a server with another address: a moved one, or a backup. */
-  #bringFromOtherName(): void {
-    const { self, dataDir, onDamage } = this.#options;
-    const voters = this.#used?.voters ?? [];
-    for (const voter of voters.filter((id) => id !== self)) {
-      const copy = openVoteFile(dataDir, voter, onDamage).read()?.copy;
-      this.#brought.keep(copy, voters.length === 1 ? "always" : "if_younger");
-    }
+  /** The voters that it used last, with the best addresses that it has. */
+  #usedList(kept: ServerList | undefined): ServerList {
+    const { started } = this.#options;
+    const known = [...started.servers, ...(kept?.servers ?? [])];
+    return startList(
+      (this.#used?.voters ?? []).map(
+        (id) => known.find(({ voter }) => voter === id) ?? { voter: id, url: likelyUrl(id, started) },
+      ),
+    );
+  }
+
+  /**
+   * The folder may be that of a server with another name: a moved one, or a backup. Keeps its decisions, and gives the list to begin
+   * with. One of several servers does not go on alone, since the others may still have a leader.
+   */
+  #takeOverFolder(): ServerList {
+    const { self, dataDir, started, onDamage } = this.#options;
+    const { voters = [], inForce = false } = this.#used ?? {};
+    const votes = voters.flatMap((id) =>
+      id === self ? [] : (openVoteFile(dataDir, id, onDamage).read() ?? []),
+    );
+    for (const { copy } of votes) this.#brought.keep(copy, voters.length === 1 ? "always" : "if_younger");
+    const wouldLeadAlone = votersOf(started).join() === self && voters.length > 1 && inForce;
+    if (!wouldLeadAlone) return started;
+    const kept = votes[0]?.list;
+    return kept !== undefined && isLed(kept) ? kept : this.#usedList(kept);
   }
 
   #bringTo({ origin, born }: ServerList): void {
