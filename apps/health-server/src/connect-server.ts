@@ -13,13 +13,15 @@ import {
 } from "@ringrift/mesh";
 import { applyProposal, missingProposals } from "@ringrift/orchestrator";
 import type { ProgramContext } from "@ringrift/program";
+import { isOwnEntry, ownVoter } from "./own-voter.ts";
 import type { ServerReport } from "./server-report.ts";
 
 export interface ServerConnection {
   readonly mesh: Mesh;
-  readonly servers: readonly ServerAddress[];
-  /** This server's own entry in the list of servers. */
-  readonly own: ServerAddress | undefined;
+  /** Those of the settings. The present ones are `mesh.servers()`. */
+  readonly given: readonly ServerAddress[];
+  /** Where others reach this server, as far as its settings say it. */
+  readonly ownUrl: string | undefined;
   readonly tls: Credentials["tls"];
   credentials(): Credentials;
   /** Reads keys, certificates and passwords again. */
@@ -42,7 +44,10 @@ export function connectServer(
   const localAddresses = Object.values(networkInterfaces()).flatMap((list) =>
     (list ?? []).map(({ address }) => address),
   );
-  const self = findSelf(servers, { host, port, nodeId, localAddresses });
+  const facts = { host, port, nodeId, localAddresses };
+  // With etcd the settings are the list, so no server can be added to it later.
+  const self = config.elector === "etcd" ? findSelf(servers, facts) : ownVoter(servers, facts, dataDir);
+  const own = servers.find(({ voter }) => voter === self) ?? servers.find((each) => isOwnEntry(each, facts));
   const meshLog: MeshLog = (level, message, fields) => log[level](fields ?? {}, message);
   const credentialFiles = { keyFile: config.meshKeyFile, tls: config.meshTls };
   let credentials = loadCredentials(credentialFiles, "taken");
@@ -76,8 +81,8 @@ export function connectServer(
   });
   return {
     mesh,
-    servers,
-    own: servers.find(({ voter }) => voter === self),
+    given: servers,
+    ownUrl: own?.url ?? listeningUrl(config),
     tls: credentials.tls,
     credentials: () => credentials,
     reload: () => {
@@ -88,4 +93,9 @@ export function connectServer(
       return renewed;
     },
   };
+}
+
+function listeningUrl({ host, port, meshTls }: HealthServerConfig): string | undefined {
+  if (host === "0.0.0.0" || host === "::") return undefined;
+  return `${meshTls === null ? "ws" : "wss"}://${host.includes(":") ? `[${host}]` : host}:${port}/mesh`;
 }

@@ -1,4 +1,4 @@
-import type { HealthServerConfig } from "@ringrift/config";
+import { type HealthServerConfig, learntServersWriter, serverEntries } from "@ringrift/config";
 import { createOverview, type Overview } from "@ringrift/overview";
 import { type ProgramContext, RegularWork, type Running, WatchedFiles } from "@ringrift/program";
 import type { NodeHealth } from "@ringrift/protocol";
@@ -43,12 +43,22 @@ export async function startHealthServer(
   // Connect.
   const report = new ServerReport({ version, startedAt: startedAtSeconds, thresholds, clock });
   const connection = connectServer(config, context, memory.dataDir, report);
-  const { mesh, own, tls } = connection;
-  const people = new ServerMessages({ config, clock, page: own?.url, mesh, file: outage });
+  const { mesh, ownUrl, tls } = connection;
+  const people = new ServerMessages({ config, clock, page: ownUrl, mesh, file: outage });
   const livingHosts = new LivingHosts();
   const overview = createOverview({
     ...clock,
-    identity: { id: nodeId, role: "server", version, startedAtSeconds, clusterId, elector },
+    identity: {
+      id: nodeId,
+      role: "server",
+      version,
+      startedAtSeconds,
+      clusterId,
+      get elector() {
+        if (elector === "etcd") return elector;
+        return mesh.servers().length > 1 ? "mesh" : "standalone";
+      },
+    },
     mesh: () => livingHosts.addTo(mesh.status()),
     isWaking: () => mesh.isWaking(),
     expectedNodes: config.expectedNodes,
@@ -59,12 +69,16 @@ export async function startHealthServer(
     saved: cluster.load(),
     receivers: people.receivers,
     hasAlertmanager: people.hasAlertmanager,
-    ownHost: () => ownHost(config, process.env),
+    ownHost: () => ownHost({ ...config, servers: serverEntries(mesh.servers()) }, process.env),
     moreFaults: people.faults,
   });
   const accepts = new AcceptOrders({ mesh, overview });
+  const showServers = learntServersWriter(config, (err) =>
+    log.warn({ err }, "commands on this host cannot learn the list of servers"),
+  );
   mesh.onEvent((event) => {
     overview.onMeshEvent(event);
+    if (event.type === "servers") void showServers(event.servers);
     if (event.type === "agreed") accepts.take(overview.operatorDecisions().accepts);
   });
   const rules = new ServerRules({
@@ -97,6 +111,7 @@ export async function startHealthServer(
     });
   look();
   await mesh.start();
+  void showServers(mesh.servers());
   const saveIfDue = savesWhenDue(cluster, overview, clock);
   function tick(): void {
     report.gateAsked = overview.wasGateAsked();

@@ -25,7 +25,7 @@ async function served(parts: Partial<JoinParts> = {}): Promise<string> {
   const app = createApp();
   addJoinRoutes(app, {
     clusterId: "lab",
-    servers: ["ws://10.0.0.1:8790/mesh"],
+    servers: () => ["ws://10.0.0.1:8790/mesh"],
     dataDir,
     credentials: () => ({ keyring, tls: null }),
     links: () => [],

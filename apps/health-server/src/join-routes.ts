@@ -32,7 +32,8 @@ const isDownload = /^(?:install\.sh|ringrift-[\w.+-]+\.tar\.gz)$/;
 
 export interface JoinParts {
   readonly clusterId: string;
-  readonly servers: readonly string[];
+  /** The present list, as the setting `servers` has it. */
+  servers(): readonly string[];
   /** `ringrift up` puts what the server hands out into `downloads` there. */
   readonly dataDir: string;
   credentials(): Credentials;
@@ -43,7 +44,7 @@ export interface JoinParts {
 
 /** Adds what `ringrift up` and `install.sh` of other hosts call. */
 export function addJoinRoutes(app: EndpointsApp, parts: JoinParts): void {
-  const { clusterId, servers } = parts;
+  const { clusterId } = parts;
   const folder = join(parts.dataDir, "downloads");
   const addRoute = routeAdder(app, "cluster", refusals);
   addRoute("POST /v1/join", {
@@ -68,7 +69,8 @@ export function addJoinRoutes(app: EndpointsApp, parts: JoinParts): void {
           },
         );
       const installScript = await readFile(join(folder, "install.sh"), "utf8").catch(() => null);
-      const facts = { clusterId, servers, installScript, isRetired: parts.isRetired(body.nodeId) };
+      const isRetired = parts.isRetired(body.nodeId);
+      const facts = { clusterId, servers: parts.servers(), installScript, isRetired };
       return answerJoin(body, { keyring, facts, links: parts.links }, parts.wallSeconds() * 1000);
     },
   });

@@ -16,7 +16,7 @@ export function assertAgent(orchestrator: Overview["orchestrator"], node: string
   if (known.role === "server")
     throw new RingRiftError(`${node} is a health-server, and this is for agents only.`, {
       code: "NODE_IS_SERVER",
-      nextStep: "To remove a server, delete it from RINGRIFT_SERVERS on every node.",
+      nextStep: `To remove a server, run: ringrift servers remove ${node}`,
     });
 }
 

@@ -3,7 +3,7 @@ import { addPage } from "./page-route.ts";
 import { createApp } from "./routes.test.kit.ts";
 
 const app = createApp();
-addPage(app, { servers: [{ url: "wss://coord-1:8790/mesh" }, { url: "ws://127.0.0.1:8890/mesh" }] });
+addPage(app, { servers: () => [{ url: "wss://coord-1:8790/mesh" }, { url: "ws://127.0.0.1:8890/mesh" }] });
 app.get("/v1/nodes", (context) => context.json([]));
 
 it("may read from the servers of the list, and from nowhere else", async () => {
@@ -11,6 +11,23 @@ it("may read from the servers of the list, and from nowhere else", async () => {
   expect(headers.get("content-security-policy")).toContain(
     "connect-src 'self' https://coord-1:8790 http://127.0.0.1:8890;",
   );
+});
+
+it("follows a change of the list", async () => {
+  const changing = createApp();
+  let url = "ws://10.0.0.1:8790/mesh";
+  addPage(changing, { servers: () => [{ url }] });
+  const etag = (await changing.request("/")).headers.get("etag") ?? "";
+  url = "ws://10.0.0.2:8790/mesh";
+  const page = await changing.request("/", { headers: { "if-none-match": etag } });
+  expect(page.headers.get("content-security-policy")).toContain("connect-src 'self' http://10.0.0.2:8790;");
+  expect(await page.text()).toContain('data-servers="http://10.0.0.2:8790"');
+  const mayRead = async (origin: string): Promise<boolean> =>
+    (await changing.request("/v1/x", { headers: { origin } })).headers.has("access-control-allow-origin");
+  expect([await mayRead("http://10.0.0.1:8790"), await mayRead("http://10.0.0.2:8790")]).toEqual([
+    false,
+    true,
+  ]);
 });
 
 it("is not sent again while it is the same", async () => {

@@ -4,17 +4,17 @@ import { commandName, isLoopbackAddress } from "@ringrift/protocol";
 import { cors } from "hono/cors";
 
 /** Adds the page. It may read from the other servers, so that it goes on when this one stops. */
-export function addPage(
-  app: EndpointsApp,
-  { servers }: { readonly servers: readonly { readonly url: string }[] },
-): void {
-  const origins = servers.map(({ url }) => originOf(url));
-  const page = readPage(origins, commandName(process.env));
+export function addPage(app: EndpointsApp, mesh: { servers(): readonly { readonly url: string }[] }): void {
+  const origins = (): readonly string[] => mesh.servers().map(({ url }) => originOf(url));
+  const pageNow = () => ({ origins: origins().join(), page: readPage(origins(), commandName(process.env)) });
+  let shown = pageNow();
   const addRoute = routeAdder(app, "status");
   addRoute("GET /", {
     does: "Shows the live page.",
     answers: { 200: { meaning: "A page that renews itself.", texts: ["text/html"] } },
     handle: (_, context) => {
+      if (shown.origins !== origins().join()) shown = pageNow();
+      const { page } = shown;
       context.header("vary", "Accept-Encoding");
       context.header("etag", page.etag);
       context.header("cache-control", "no-cache");
@@ -26,11 +26,12 @@ export function addPage(
       return context.body(page.gzip);
     },
   });
-  const friends = new Set(origins.flatMap(alsoLocalhost));
+  const isFriend = (origin: string): boolean =>
+    origin !== "" && origins().flatMap(alsoLocalhost).includes(origin);
   app.use(
     "/v1/*",
     // Without credentials: what changes something goes to the page's own server.
-    cors({ origin: (origin) => (friends.has(origin) ? origin : null), allowMethods: ["GET"] }),
+    cors({ origin: (origin) => (isFriend(origin) ? origin : null), allowMethods: ["GET"] }),
   );
 }
 

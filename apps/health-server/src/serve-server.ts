@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
-import type { HealthServerConfig } from "@ringrift/config";
+import { type HealthServerConfig, serverEntries } from "@ringrift/config";
 import {
   addSignIn,
   createEndpoints,
@@ -34,6 +34,7 @@ import type { ServerRules } from "./rules/server-rules.ts";
 import { addRunbookRoutes } from "./runbook-route.ts";
 import type { ServerMemory } from "./server-memory.ts";
 import type { ServerRecovery } from "./server-recovery.ts";
+import { addServerRoutes } from "./server-routes.ts";
 import { shownReadings } from "./shown-readings.ts";
 import { tokenHelp } from "./token-help.ts";
 
@@ -67,7 +68,7 @@ export async function serveServer(
   { connection, memory, overview, rules, messages, accepts, recovery, lastHour, work }: ServingParts,
 ): Promise<Serving> {
   const { host, port, publicUrl } = config;
-  const { mesh, servers, tls } = connection;
+  const { mesh, given, tls } = connection;
   const { store, events } = memory;
   const { wallSeconds } = clock;
   const beat = createLoopWatchdog(() => performance.now(), beatStaleMs);
@@ -87,13 +88,13 @@ export async function serveServer(
     status: () => overview.status(),
     beat,
     host,
-    servers,
+    servers: () => [...mesh.servers(), ...given],
     publicUrl,
     readToken: config.tokenToRead ? token : null,
     onError: (error, path) => log.error({ err: error, path }, "a request failed"),
   });
   const decisionParts = { mesh, overview, events, token, wallSeconds, messages, rules };
-  addPage(app, { servers });
+  addPage(app, mesh);
   addSignIn(app, token, helpOf(config));
   addReadingRoutes(app, overview);
   addLiveRoute(app, overview);
@@ -103,6 +104,7 @@ export async function serveServer(
   addHttpSdRoute(app, overview);
   addJoinRoutes(app, {
     ...config,
+    servers: () => serverEntries(mesh.servers()),
     credentials: connection.credentials,
     links: () => mesh.status().links,
     isRetired: (id) => overview.orchestrator.getNodeHealth(id)?.retired != null,
@@ -120,6 +122,11 @@ export async function serveServer(
     wallSeconds,
   });
   addRetireRoutes(app, decisionParts);
+  addServerRoutes(app, {
+    mesh,
+    token,
+    onChange: (change) => log.info({ change }, "an operator has changed the list of servers"),
+  });
   accepts.addRoute(app, token);
   recovery.addRoutes(app, token);
 

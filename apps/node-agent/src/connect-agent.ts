@@ -1,14 +1,7 @@
 import type { NodeAgentConfig } from "@ringrift/config";
 import { answerQuestion } from "@ringrift/endpoints";
 import { EventExchange } from "@ringrift/history";
-import {
-  createMesh,
-  loadCredentials,
-  type Mesh,
-  type MeshTlsFiles,
-  parseServers,
-  type ServerAddress,
-} from "@ringrift/mesh";
+import { createMesh, loadCredentials, type Mesh, type MeshTlsFiles, parseServers } from "@ringrift/mesh";
 import { LagRecord } from "@ringrift/metrics";
 import { createOverview, type Overview } from "@ringrift/overview";
 import { type ProgramContext, RegularWork } from "@ringrift/program";
@@ -18,7 +11,6 @@ import type { Host } from "./host.ts";
 
 export interface AgentConnection {
   readonly mesh: Mesh;
-  readonly servers: readonly ServerAddress[];
   readonly overview: Overview;
   /** Done whenever the mesh wakes this program up. */
   readonly work: RegularWork;
@@ -71,7 +63,9 @@ export function connectAgent(
       version,
       startedAtSeconds,
       clusterId,
-      elector: config.servers.length > 1 ? "mesh" : "standalone",
+      get elector() {
+        return mesh.servers().length > 1 ? "mesh" : "standalone";
+      },
     },
     mesh: () => mesh.status(),
     expectedNodes: 0,
@@ -106,7 +100,7 @@ export function connectAgent(
     mesh.sendReport(delta);
   }
   host.on("change", onceSoon(publish));
-  return { mesh, servers, overview, work, lag, trustFiles, publish };
+  return { mesh, overview, work, lag, trustFiles, publish };
 }
 
 /** One run for all that happens in the same moment. */

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { NodeAgentConfig } from "@ringrift/config";
+import { learntServersWriter, type NodeAgentConfig } from "@ringrift/config";
 import { loadDaemonsFile } from "@ringrift/daemon-supervisor";
 import { loadCredentials } from "@ringrift/mesh";
 import { loadStages } from "@ringrift/pipeline";
@@ -60,7 +60,11 @@ export async function startNodeAgent(config: NodeAgentConfig, context: ProgramCo
     acceptParts: checks.acceptParts,
     confirm: (order) => host.set({ acceptedOrder: order }),
   });
+  const showServers = learntServersWriter(config, (err) =>
+    log.warn({ err }, "commands on this host cannot learn the list of servers"),
+  );
   mesh.onEvent((event) => {
+    if (event.type === "servers") void showServers(event.servers);
     if (event.type === "accept") accepts.take(event.order);
   });
   const serving = await serveAgent(config, context, { memory, host, connection, checks });
@@ -70,6 +74,7 @@ export async function startNodeAgent(config: NodeAgentConfig, context: ProgramCo
   // A report without the runs of before would end what is known of them.
   await Promise.race([host.runs.look(), sleep(firstLookMs, undefined, { ref: false })]);
   await mesh.start();
+  void showServers(mesh.servers());
   await host.daemons.start();
   const endpoint = watchOwnEndpoint(serving.address, (found) => report.set({ endpoint: found }));
   function tick(): void {
@@ -96,8 +101,9 @@ export async function startNodeAgent(config: NodeAgentConfig, context: ProgramCo
   const noServerTimer = setTimeout(() => {
     if (overview.cluster().ageSeconds !== null) return;
     const { refused } = mesh.status();
+    const urls = mesh.servers().map(({ url }) => url);
     if (refused.refused_by_peer === undefined && refused.key === undefined)
-      log.warn(`No server has answered yet: ${config.servers.join(", ")}. Check the address and its port.`);
+      log.warn(`No server has answered yet: ${urls.join(", ")}. Check the address and its port.`);
     else log.warn("The servers refuse this agent. `ringrift doctor` with its settings says why.");
   }, noServerMs);
 

@@ -11,7 +11,7 @@ export interface OwnEndpointOptions {
   /** Where the agent listens. */
   readonly host: string;
   readonly port: number;
-  readonly servers: readonly Pick<ServerAddress, "url">[];
+  servers(): readonly Pick<ServerAddress, "url">[];
 }
 
 /** Tells where this agent's pages are asked for, once it is known and whenever it has changed. */
@@ -39,7 +39,7 @@ export async function ownEndpoint({ host, port, servers }: OwnEndpointOptions): 
   const bound = (await lookup(host).catch(() => null))?.address ?? host;
   const isEverywhere = bound === "0.0.0.0" || bound === "::";
   if (!isEverywhere && !isLoopbackAddress(bound)) return { host: bound, port };
-  for (const { url } of servers) {
+  for (const { url } of servers()) {
     const towards = await addressTowards(new URL(url), bound === "0.0.0.0" ? 4 : 0);
     if (towards === null) continue;
     if (isEverywhere) return { host: towards, port };

@@ -17,7 +17,7 @@ const status = {
 
 async function pageOf(isClosed: boolean): Promise<string> {
   const app: EndpointsApp = new Hono();
-  const servers = [{ url: "ws://10.0.0.1:8790/mesh" }];
+  const servers = () => [{ url: "ws://10.0.0.1:8790/mesh" }];
   addOwnPage(app, { status: () => status, servers, isClosed });
   return await (await app.request("/")).text();
 }

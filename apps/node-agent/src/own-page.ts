@@ -7,7 +7,7 @@ type Markup = HtmlEscapedString | Promise<HtmlEscapedString>;
 
 export interface OwnPageParts {
   status(): StatusDocument;
-  readonly servers: readonly { readonly url: string }[];
+  servers(): readonly { readonly url: string }[];
   /** Only who has the token may read, and this page cannot ask for it. */
   readonly isClosed: boolean;
 }
@@ -33,7 +33,7 @@ function pageOf({ status, servers, isClosed }: OwnPageParts): Markup {
 <style>${style}</style></head><body>
 ${now === null ? html`<h1>This is an agent. Reading needs the API token.</h1>` : html`<h1>${now.headline.title}</h1>`}
 <ul>${(node?.faults ?? []).map(faultItem)}</ul>
-<p>The page of the cluster: ${servers.map(({ url }) => html`<a href="${pageUrl(url)}">${pageUrl(url)}</a> `)}</p>
+<p>The page of the cluster: ${servers().map(({ url }) => html`<a href="${pageUrl(url)}">${pageUrl(url)}</a> `)}</p>
 <p>On this node: <code>${typed("ringrift scan")}</code></p>
 </body></html>`;
 }

@@ -43,7 +43,8 @@ export async function serveAgent(
   { memory, host, connection, checks }: ServingParts,
 ): Promise<Serving> {
   const { nodeId, publicUrl, tokenToRead } = config;
-  const { mesh, servers, overview, lag } = connection;
+  const { mesh, overview, lag } = connection;
+  const servers = () => mesh.servers();
   const processMetrics = new ProcessMetrics("node-agent", version, lag);
   const page = new MetricsPage({
     families: [overview.families, () => checks.families(), () => processMetrics.families()],

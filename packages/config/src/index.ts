@@ -8,6 +8,7 @@ export type {
   NodeAgentConfig,
 } from "./config.ts";
 export { ConfigError, type ConfigProblem } from "./config-error.ts";
+export { learntServers, learntServersWriter, serverEntries } from "./learnt-servers.ts";
 export { type ConfigInput, loadConfig } from "./load-config.ts";
 export { type Machine, thisMachine } from "./machine.ts";
 export { isLoopback } from "./parse-value.ts";

@@ -69,7 +69,7 @@ const fixedSettings = [
     defaultText: "ws://127.0.0.1:8790/mesh; for a health-server its own address",
     programs: everywhere,
     meaning:
-      "addresses of all servers, separated by commas; a server lists itself, too; write NODE_ID=URL if the address of a server can change or is not the same on every server",
+      "addresses of servers, separated by commas; programs learn the present list from them, and `ringrift servers` changes it; servers that begin a cluster together all list all; write NODE_ID=URL if the address of a server can change or is not the same on every server",
   }),
   setting("ELECTOR", {
     kind: "choice",
@@ -82,7 +82,7 @@ const fixedSettings = [
     choices: ["standalone", "mesh", "etcd"],
     programs: ["health-server"],
     meaning:
-      "how the leader is chosen: one server alone, an election between the servers, or an existing etcd; the same on every server",
+      "how the leader is chosen: one server alone (until another is added), an election between the servers, or an existing etcd; the same on every server",
   }),
   setting("ETCD_ENDPOINTS", {
     kind: "endpoints",
@@ -337,6 +337,9 @@ export const settings: readonly Setting[] = [...fixedSettings, ...thresholdSetti
 /** The variable that names the YAML file, as `--config` does. */
 export const configFileEnv = "RINGRIFT_CONFIG";
 
+/** The data directory of root and of the services. */
+export const systemDataDir = "/var/lib/ringrift";
+
 /** The settings that one program takes. */
 export function settingsOf(program: ProgramId): readonly Setting[] {
   return settings.filter((entry) => entry.programs.includes(program));
@@ -351,7 +354,7 @@ function ownServer({ program, get }: DefaultFacts): SettingValue {
 }
 
 function dataDirectory({ machine, env }: DefaultFacts): SettingValue {
-  if (machine.isRoot) return "/var/lib/ringrift";
+  if (machine.isRoot) return systemDataDir;
   const state = env.XDG_STATE_HOME;
   // The XDG specification has relative paths ignored.
   if (state?.startsWith("/")) return `${state}/ringrift`;

@@ -31,7 +31,7 @@ const build = (
     beat: createLoopWatchdog(() => now, 1000),
     onError: (_error, path) => errors.push(path),
     host: "Listen.example",
-    servers: [{ url: "ws://coord-1.example:8790/mesh" }],
+    servers: () => [{ url: "ws://coord-1.example:8790/mesh" }],
     publicUrl: "https://health.example/",
     readToken,
   });

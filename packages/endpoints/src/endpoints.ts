@@ -46,7 +46,7 @@ export interface EndpointSources {
   /** The address or name that this program listens on. */
   readonly host?: string;
   /** Callers may use the host names of these URLs, beside addresses and this host's own names. */
-  readonly servers?: readonly { readonly url: string }[];
+  servers?(): readonly { readonly url: string }[];
   /**
    * The address where people open this program, when it is not its own. Its host name is accepted.
    */
@@ -121,10 +121,11 @@ export function createEndpoints(sources: EndpointSources): EndpointsApp {
       },
     });
   // The routes above answer under any host name: load balancers ask with names of their own.
-  const urls = (sources.servers ?? []).map(({ url }) => url);
-  app.use(
-    checkHost(sources.host ?? "localhost", sources.publicUrl == null ? urls : [...urls, sources.publicUrl]),
-  );
+  const urls = (): readonly string[] => [
+    ...(sources.servers?.() ?? []).map(({ url }) => url),
+    ...(sources.publicUrl == null ? [] : [sources.publicUrl]),
+  ];
+  app.use(checkHost(sources.host ?? "localhost", urls));
 
   if (sources.readToken != null) app.use(authorizeReading(sources.readToken, isOpen));
 

@@ -7,15 +7,14 @@ import { problem } from "./problem.ts";
 const mostNames = 1000;
 
 /** Refuses calls whose `Host` is neither an address, nor a name of this host, nor `listenHost`, nor the host of one of these URLs. */
-export function checkHost(listenHost: string, urls: readonly string[]): MiddlewareHandler {
-  const given = ["localhost", plainName(listenHost), ...urls.map(nameInUrl)];
-  const names = new Set(given);
+export function checkHost(listenHost: string, urls: () => readonly string[]): MiddlewareHandler {
+  const names = new Set(["localhost", plainName(listenHost)]);
   // Each with the address that was called: a name may count on one address and not on another.
   const found = new Set<string>();
   return async (context, next) => {
     // Only HTTP/1.0 allows a call without Host, and no browser sends one. The URL then has the address listened on.
     const host = context.req.header("host") ?? new URL(context.req.url).host;
-    if (isKnownHost(host, names)) return next();
+    if (isKnownHost(host, names) || isKnownHost(host, new Set(urls().map(nameInUrl)))) return next();
     // Looked up only now, and again for each unknown name: the network may name this host after this program started.
     const name = plainName(/^([\w.-]{1,253})(?::\d+)?$/.exec(host)?.[1] ?? "");
     const calledAt = (context.env as Partial<HttpBindings> | undefined)?.incoming?.socket.localAddress;

@@ -178,6 +178,7 @@ export {
   resourceListSchemaName,
 } from "./api/resources.ts";
 export { type RuleTest, type RuleTestNode, ruleTestSchema, ruleTestSchemaName } from "./api/rule-test.ts";
+export { type ServerRow, type ServersAnswer, serversAnswerSchema, serversSchemaName } from "./api/servers.ts";
 export { type Session, sessionSchema } from "./api/session.ts";
 export {
   type StatusDocument,

@@ -14,7 +14,7 @@ const repository = join(import.meta.dirname, "../../../..");
 /** Readers have no token, and come through a proxy that adds a path. */
 const proxy = "http://127.0.0.1/health/";
 const app = createApp({ readToken: "a-token-that-no-reader-has" });
-addPage(app, { servers: [] });
+addPage(app, { servers: () => [] });
 addApiRoutes(app, { version: "1.2.3", publicUrl: null });
 addRunbookRoutes(app);
 addManualRoutes(app);

@@ -1,0 +1,68 @@
+import { type EndpointsApp, type Refusals, routeAdder } from "@ringrift/endpoints";
+import type { Mesh, MeshStatus } from "@ringrift/mesh";
+import { type ServersAnswer, serversAnswerSchema, serversSchemaName } from "@ringrift/protocol";
+import { z } from "zod";
+import { emptyBody, refusedOrUndecided } from "./node-decision.ts";
+
+type Change = Parameters<Mesh["changeServers"]>[0];
+
+const text = z.string().min(1).max(400);
+const changeBody = z
+  .strictObject({
+    add: text.optional().describe("Address of a server that runs, such as `ws://10.0.0.2:8790/mesh`."),
+    remove: text.optional().describe("Node id, voter id or address of a server of the list."),
+  })
+  .refine(({ add, remove }) => add !== undefined || remove !== undefined, "give add, remove or both")
+  .meta({ id: "ServersChange", description: "With both fields, one server replaces the other." });
+
+const refused = { status: 409, title: "Refused" } as const;
+const refusals: Refusals = {
+  BAD_SERVERS: { status: 400, title: "Refused" },
+  SERVER_UNKNOWN: { status: 404, title: "No such server" },
+  SERVER_NOT_READY: refused,
+  SERVERS_FIXED: refused,
+  SERVERS_UNSAFE: refused,
+  SERVERS_BUSY: refused,
+  NO_LEADER: { status: 503, title: "Not possible now", retryAfterSeconds: 1 },
+  NOT_AGREED: { status: 504, title: "Outcome unknown" },
+};
+
+export interface ServerRouteParts {
+  readonly mesh: Pick<Mesh, "changeServers"> & { status(): Pick<MeshStatus, "leaderId" | "servers"> };
+  readonly token: string | null;
+  /** Hears of each change that an operator has made through this server. */
+  onChange(change: Change): void;
+}
+
+/** Adds the routes that show and change the list of servers. */
+export function addServerRoutes(app: EndpointsApp, { mesh, token, onChange }: ServerRouteParts): void {
+  const addRoute = routeAdder(app, "cluster", refusals);
+  const answer = (): ServersAnswer => {
+    const { leaderId, servers = [] } = mesh.status();
+    return { schema: serversSchemaName, leaderId, servers };
+  };
+  const change = async (wanted: Change): Promise<ServersAnswer> => {
+    await mesh.changeServers(wanted);
+    onChange(wanted);
+    return answer();
+  };
+  addRoute("GET /v1/servers", {
+    does: "Lists the servers of the cluster, and those that wait to be added.",
+    answers: { 200: serversAnswerSchema },
+    handle: answer,
+  });
+  addRoute("POST /v1/servers", {
+    does: "Adds, removes or replaces a server. It may take 25 s.",
+    token,
+    body: changeBody,
+    answers: { 200: serversAnswerSchema, 404: "The list has no such server.", ...refusedOrUndecided },
+    handle: ({ body }) => change(body),
+  });
+  addRoute("POST /v1/servers/reset", {
+    does: "Makes this server the whole cluster. Only for when all other servers are lost.",
+    token,
+    body: emptyBody,
+    answers: { 200: serversAnswerSchema, ...refusedOrUndecided },
+    handle: () => change("reset"),
+  });
+}
