@@ -28,6 +28,7 @@ import { addDemo, addServices, addStart } from "./commands/programs.ts";
 import { addResources } from "./commands/resources.ts";
 import { addRetire, addUnretire } from "./commands/retire.ts";
 import { addScan } from "./commands/scan.ts";
+import { addServers } from "./commands/servers.ts";
 import { addSilence, addSilences, addUnsilence } from "./commands/silence.ts";
 import { addStatus } from "./commands/status.ts";
 import { addTop } from "./commands/top.ts";
@@ -45,6 +46,7 @@ const commands = [
   addJobs,
   addJob,
   addLeader,
+  addServers,
   addMembers,
   addDaemons,
   addPipeline,

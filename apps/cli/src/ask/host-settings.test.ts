@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { learntServersWriter } from "@ringrift/config";
 import { afterAll, expect, it } from "vitest";
 import { askingSettings } from "./host-settings.ts";
 
@@ -27,6 +28,16 @@ it("the file of this host names the servers and the token, whatever is wrong wit
   const wanted = { servers: ["http://10.0.0.1:8790"], tokenFile: "/hidden", notices: [] };
   expect(read(servers + rest)).toMatchObject(wanted);
   expect(read(servers + rest, { config: file })).toMatchObject(wanted);
+});
+
+it("the servers that the agent of this host has learnt go before those of its settings", async () => {
+  const agent = { program: "node-agent", dataDir: folder, servers: ["ws://10.0.0.1:8790/mesh"] } as const;
+  await learntServersWriter(agent, () => expect.unreachable())([
+    { voter: "b", url: "ws://10.0.0.2:8790/mesh" },
+  ]);
+  const env = { RINGRIFT_DATA_DIR: folder };
+  expect(read(servers, {}, env).servers).toEqual(["http://10.0.0.2:8790", "http://10.0.0.1:8790"]);
+  expect(read(servers, {}, { ...env, RINGRIFT_SERVERS: "ws://b:1/mesh" }).servers).toEqual(["http://b:1"]);
 });
 
 it("a variable and a file that is named go before it", () => {

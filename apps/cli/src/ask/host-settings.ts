@@ -1,5 +1,5 @@
 import { accessSync, constants } from "node:fs";
-import { type CliConfig, ConfigError, loadConfig } from "@ringrift/config";
+import { type CliConfig, ConfigError, learntServers, loadConfig } from "@ringrift/config";
 import { HttpClient, loadClientTls } from "@ringrift/http-client";
 
 type Values = Readonly<Record<string, string | undefined>>;
@@ -10,15 +10,18 @@ const hostFile = isReadable(userFile) ? userFile : "/etc/ringrift/ringrift.yaml"
 const variables = [
   "RINGRIFT_CONFIG",
   "RINGRIFT_SERVERS",
+  "RINGRIFT_DATA_DIR",
+  "XDG_STATE_HOME",
   "RINGRIFT_MESH_TLS_CA_FILE",
   "RINGRIFT_MESH_TLS_CERT_FILE",
   "RINGRIFT_MESH_TLS_KEY_FILE",
 ];
-const only = ["servers", "meshTlsCaFile", "meshTlsCertFile", "meshTlsKeyFile", "apiTokenFile"];
+const only = ["servers", "dataDir", "meshTlsCaFile", "meshTlsCertFile", "meshTlsKeyFile", "apiTokenFile"];
 
 /** All that it takes to ask the servers. */
 export interface AskingSettings {
   readonly http: HttpClient;
+  /** Those that the services of this host have learnt, then the rest of the settings. */
   readonly servers: readonly string[];
   /** The one that the YAML file names. This user may have no right to read it. */
   readonly tokenFile: string | null;
@@ -57,11 +60,12 @@ export function askingSettings(
     config = load(undefined);
     notice(`${file} has a mistake, so it is not used. To see which, run: ringrift config check`);
   }
-  const { tlsFiles, servers, apiTokenFile } = config;
+  const { tlsFiles, apiTokenFile } = config;
+  const servers = [...new Set([...learntServers(config), ...config.servers].map(pagesOf))];
   // The node's own certificate is for its services. People need only the authority.
   const hasOwn = [tlsFiles.certFile, tlsFiles.keyFile].every((path) => path === null || isReadable(path));
   const tls = loadClientTls(hasOwn ? tlsFiles : { ...tlsFiles, certFile: null, keyFile: null });
-  return { http: new HttpClient(tls), servers: servers.map(pagesOf), tokenFile: apiTokenFile };
+  return { http: new HttpClient(tls), servers, tokenFile: apiTokenFile };
 }
 
 function isReadable(path: string): boolean {

@@ -1,5 +1,5 @@
 import { hostname, userInfo } from "node:os";
-import type { NodeAgentConfig } from "@ringrift/config";
+import { learntServers, type NodeAgentConfig } from "@ringrift/config";
 import { type ClientTls, HttpClient, loadClientTls } from "@ringrift/http-client";
 import { parseServers, type ServerAddress } from "@ringrift/mesh";
 import type { ServerClock } from "@ringrift/protocol";
@@ -33,7 +33,7 @@ export interface Diagnosis {
 /** Looks at all that an agent needs here, without starting one and without a place in the mesh. */
 export async function examineHost(question: DoctorQuestion): Promise<Diagnosis> {
   const { config, findings: settings } = readSettings(question);
-  const servers = parseServers(config.servers.join(","));
+  const servers = parseServers(learntServers(config).join(","));
   const { credentials, finding: credentialsCheck } = checkCredentials(config, servers, Date.now() / 1000);
   const http = new HttpClient(clientTls(config));
   const probes = createHostProbes(config);

@@ -1,0 +1,113 @@
+import { text } from "node:stream/consumers";
+import type { ServerRow } from "@ringrift/protocol";
+import { expect, it, onTestFinished } from "vitest";
+import { ringrift, SmallServer } from "../cli.test.kit.ts";
+
+function row(host: number, fields: Partial<ServerRow> = {}): ServerRow {
+  const voter = `10.0.0.${host}:8790`;
+  const state = host === 1 ? "leader" : "voting";
+  const known = { name: `coord-${host}`, url: `ws://${voter}/mesh`, version: "0.1.0" };
+  return { voter, ...known, isSelf: host === 1, isListed: true, state, problem: null, ...fields };
+}
+
+/** @param after The list after a change, or the status that refuses it. */
+async function server(before: readonly ServerRow[] | 404, after: readonly ServerRow[] | 503 = []) {
+  const posts: string[] = [];
+  const small = new SmallServer(async (request, response) => {
+    const isPost = request.method === "POST";
+    if (isPost) posts.push(`${request.url} ${await text(request)}`);
+    const servers = isPost ? after : before;
+    if (typeof servers === "number")
+      return response.writeHead(servers).end(JSON.stringify({ code: "NO", detail: "Not now." }));
+    const leaderId = servers.find(({ state }) => state === "leader")?.name ?? null;
+    return response.end(JSON.stringify({ schema: "ringrift.servers/1", leaderId, servers }));
+  });
+  onTestFinished(() => small.kill());
+  return { url: await small.start(), posts };
+}
+
+const three = [row(1), row(2), row(3)];
+const survivor = [row(1, { state: "voting" }), row(2, { state: "unreachable" })];
+
+it("lists the servers, and what to do about each", async () => {
+  const problem = { summary: "coord-5 has another elector", action: "Set RINGRIFT_ELECTOR=mesh there." };
+  const { url } = await server([
+    row(1),
+    row(2),
+    row(3, { state: "unreachable", version: null }),
+    row(4, { state: "waiting", isListed: false, url: null }),
+    row(5, { state: "differs", isListed: false, url: null, problem }),
+  ]);
+  expect((await ringrift([url], "servers")).stdout).toMatchInlineSnapshot(`
+    "NAME     ADDRESS                  STATE              VERSION
+    coord-1  ws://10.0.0.1:8790/mesh  ● leader           0.1.0
+    coord-2  ws://10.0.0.2:8790/mesh  ● voting           0.1.0
+    coord-3  ws://10.0.0.3:8790/mesh  ■ does not answer  unknown
+    coord-4                           ○ not in the list  0.1.0
+    coord-5                           ■ differs          0.1.0
+
+    The cluster has 3 servers. No more server may fail.
+
+    coord-3 does not answer. Start it, or set up another server: ringrift servers replace coord-3 ADDRESS
+
+    coord-4 runs, and is not in the list. Stop it, or add it: ringrift servers add ADDRESS
+
+    coord-5 has another elector. Set RINGRIFT_ELECTOR=mesh there.
+    "
+  `);
+});
+
+it("passes over a server that is too old, or that waits, and says so where there is no other", async () => {
+  const old = await server(404);
+  const waiting = await server([row(4, { isSelf: true, isListed: false, state: "waiting" })]);
+  expect((await ringrift([old.url, waiting.url, (await server(three)).url], "servers")).stdout).toContain(
+    "has 3 servers",
+  );
+  expect((await ringrift([old.url, waiting.url], "servers")).stdout).toContain("coord-4");
+  expect(await ringrift([old.url], "servers", "add", "10.0.0.2")).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining("upgrade all servers first"),
+  });
+});
+
+it("adds a server by its host, and warns of two", async () => {
+  const { url, posts } = await server([row(1)], [row(1), row(2)]);
+  expect((await ringrift([url], "servers", "add", "10.0.0.2")).stdout).toMatch(
+    /^coord-2 was added.*needs both/s,
+  );
+  expect((await ringrift([url], "servers", "add", "ftp://x")).code).toBe(64);
+  expect(posts).toEqual(['/v1/servers {"add":"ws://10.0.0.2:8790/mesh"}']);
+});
+
+it("replaces a server by its address, and says that it can be stopped", async () => {
+  const { url, posts } = await server(three, [row(1), row(2), row(4)]);
+  expect((await ringrift([url], "servers", "replace", "10.0.0.3", "10.0.0.4")).stdout).toMatch(
+    /^coord-4 was added. coord-3 was removed. You can stop it now.*1 of them may fail/s,
+  );
+  expect(posts).toEqual(['/v1/servers {"add":"ws://10.0.0.4:8790/mesh","remove":"10.0.0.3:8790"}']);
+});
+
+it("sends a change to one server only", async () => {
+  const [first, second] = [await server(three, 503), await server(three, 503)];
+  expect((await ringrift([first.url, second.url], "servers", "remove", "coord-3")).code).toBe(1);
+  expect([...first.posts, ...second.posts]).toHaveLength(1);
+});
+
+it("resets only with --yes where there is no terminal, and names the server and the danger", async () => {
+  const { url, posts } = await server(survivor, [row(1)]);
+  const { code, stderr } = await ringrift([url], "servers", "reset");
+  expect([code, posts]).toEqual([64, []]);
+  expect(stderr).toMatch(/makes coord-1 .*removes coord-2.*two leaders.*--yes/s);
+  expect((await ringrift([url], "servers", "reset", "--yes")).stdout).toContain(
+    "coord-1 is the whole cluster",
+  );
+  expect(posts).toEqual(["/v1/servers/reset {}"]);
+});
+
+it("resets no server that it would have to guess, and none beside a leader", async () => {
+  const all = [await server(survivor), await server(survivor), await server(three)];
+  const urls = all.map(({ url }) => url);
+  expect((await ringrift(urls, "servers", "reset", "--yes")).stderr).toContain("--server URL");
+  expect((await ringrift(urls.slice(2), "servers", "reset", "--yes")).stderr).toContain("needs no reset");
+  expect(all.flatMap(({ posts }) => posts)).toEqual([]);
+});

@@ -1,0 +1,177 @@
+import { createInterface } from "node:readline/promises";
+import { exitCodes } from "@ringrift/program";
+import { RingRiftError, type ServerRow, type ServersAnswer, serversAnswerSchema } from "@ringrift/protocol";
+import { type Command, CommanderError } from "commander";
+import { type ClientOptions, getAnswer, postJson } from "../ask/client.ts";
+import type { FirstAnswer } from "../ask/first-answer.ts";
+import { isOfThisHost, meshAddress } from "../ask/server-address.ts";
+import { type TokenOption, tokenOption } from "../ask/token-file.ts";
+import { type CommandLine, examples, notice } from "../command-line.ts";
+import { changedScreen, serverName, serversScreen } from "../screens/servers-screen.ts";
+
+const path = "/v1/servers";
+/** A server answers within 25 s, at the latest that the outcome is not known. */
+const longestChangeMs = 30_000;
+const aboutAddress = "An address is a host, host:port or a URL. The server must run already.";
+
+export function addServers(program: Command, line: CommandLine): void {
+  const servers = program
+    .command("servers")
+    .description("list the servers of the cluster, and add, remove or replace one while it runs")
+    .addHelpText(
+      "after",
+      examples(
+        "ringrift servers",
+        "ringrift servers add 10.0.0.2",
+        "ringrift servers replace coord-2 10.0.0.4",
+      ),
+    )
+    .action(async () => {
+      const { value } = await askForList(line);
+      line.print({ json: value, screen: serversScreen(value) });
+    });
+  servers
+    .command("add <address>")
+    .description("add a server to the cluster; at most 7")
+    .addOption(tokenOption())
+    .addHelpText("after", `\n${aboutAddress}\n${examples("ringrift servers add 10.0.0.2")}`)
+    .action((add: string, options: TokenOption) => change(line, options, { add }));
+  servers
+    .command("remove <name>")
+    .description("remove a server by its name or address, also the leader or one that is down")
+    .addOption(tokenOption())
+    .addHelpText("after", examples("ringrift servers remove coord-3"))
+    .action((remove: string, options: TokenOption) => change(line, options, { remove }));
+  servers
+    .command("replace <name> <address>")
+    .description("add a server in place of another")
+    .addOption(tokenOption())
+    .addHelpText("after", `\n${aboutAddress}\n${examples("ringrift servers replace coord-2 10.0.0.4")}`)
+    .action((remove: string, add: string, options: TokenOption) => change(line, options, { add, remove }));
+  servers
+    .command("reset")
+    .description("make one server the whole cluster, after all others are lost for good")
+    .option("--yes", "do not ask back")
+    .addOption(tokenOption())
+    .addHelpText(
+      "after",
+      `
+It acts on the server of this host, or on that of --server. That server keeps the receivers, silences and retired nodes that it has, and agents follow it.
+If the other servers still run and are only cut off, the cluster has two leaders until they meet.
+${examples("sudo ringrift servers reset")}`,
+    )
+    .action((options: TokenOption & { readonly yes?: boolean }) => reset(line, options));
+}
+
+async function getList(server: ClientOptions): Promise<ServersAnswer> {
+  return await getAnswer(path, serversAnswerSchema, server).catch((error: unknown) => {
+    if (!(error instanceof RingRiftError) || error.code !== "NOT_FOUND") throw error;
+    // The next server may be newer.
+    throw new RingRiftError(`${server.server} is an agent, or a server too old to show or change its list.`, {
+      code: "NOT_NOW",
+      nextStep: "Ask a server, and upgrade all servers first. Until then, this shows them: ringrift leader",
+    });
+  });
+}
+
+/** Prefers a server of the list that knows the leader: one that waits or is cut off knows less. */
+async function askForList(line: CommandLine): Promise<Pick<FirstAnswer<ServersAnswer>, "server" | "value">> {
+  let second: Pick<FirstAnswer<ServersAnswer>, "server" | "value"> | undefined;
+  try {
+    return await line.ask(async (server) => {
+      const value = await getList(server);
+      if (value.leaderId !== null && value.servers.some(({ isSelf, isListed }) => isSelf && isListed))
+        return value;
+      second ??= { server: server.server, value };
+      throw new Error("it knows no leader");
+    });
+  } catch (error) {
+    if (second === undefined) throw error;
+    return second;
+  }
+}
+
+async function change(
+  line: CommandLine,
+  options: TokenOption,
+  wanted: { readonly add?: string; readonly remove?: string },
+): Promise<void> {
+  const { value: before, server } = await askForList(line);
+  const listed = before.servers.filter(({ isListed }) => isListed);
+  const isSecure = listed.some(({ url }) => url?.startsWith("wss:"));
+  const add = wanted.add === undefined ? undefined : meshAddress(wanted.add, isSecure);
+  if (add === null)
+    throw usage(`"${wanted.add}" is no address of a server. Give one such as 10.0.0.2 or 10.0.0.2:8790.`);
+  const removed = wanted.remove === undefined ? undefined : findServer(listed, wanted.remove, isSecure);
+  const answer = await post(line, options, server, path, { add, remove: removed?.voter ?? wanted.remove });
+  line.print({ json: answer, screen: changedScreen(answer, { added: add, removed }) });
+}
+
+function findServer(listed: readonly ServerRow[], text: string, isSecure: boolean): ServerRow | undefined {
+  const address = meshAddress(text, isSecure);
+  return (
+    listed.find(({ name, voter }) => name === text || voter === text) ??
+    listed.find(({ url }) => url !== null && url === address)
+  );
+}
+
+/** Only one server gets the change: a second one would try to make it again. */
+async function post(
+  line: CommandLine,
+  options: TokenOption,
+  server: string,
+  to: string,
+  body: object,
+): Promise<ServersAnswer> {
+  return await line.change(
+    options,
+    async (asked) => serversAnswerSchema.parse(await postJson(to, asked, body)),
+    { server, timeoutMs: longestChangeMs },
+  );
+}
+
+async function reset(line: CommandLine, options: TokenOption & { readonly yes?: boolean }): Promise<void> {
+  const server = await serverToReset(line.servers());
+  const { servers, leaderId } = await getList(server);
+  const self = servers.find(({ isSelf }) => isSelf);
+  const name = self === undefined ? server.server : serverName(self);
+  const others = servers.filter(({ isSelf, isListed }) => isListed && !isSelf).map(serverName);
+  if (leaderId !== null && others.length > 0)
+    throw new RingRiftError(`The cluster has the leader ${leaderId}, so it needs no reset.`, {
+      code: "SERVERS_UNSAFE",
+      nextStep: "To take a server out, run: ringrift servers remove NAME",
+    });
+  if (options.yes !== true)
+    await confirm(
+      `This makes ${name} (${server.server}) the whole cluster, and agents follow it.`,
+      ...(others.length === 0 ? [] : [`It removes ${others.join(", ")}.`]),
+      "Go on only if all other servers are lost for good. If they still run, the cluster has two leaders.",
+    );
+  const answer = await post(line, options, server.server, `${path}/reset`, {});
+  line.print({ json: answer, screen: `${name} is the whole cluster now.\n\n${serversScreen(answer)}` });
+}
+
+/** The only one, or that of this host. Never the first that answers. */
+async function serverToReset(servers: readonly ClientOptions[]): Promise<ClientOptions> {
+  const areHere = await Promise.all(
+    servers.map(({ server }) => servers.length === 1 || isOfThisHost(server)),
+  );
+  const [only, second] = servers.filter((_, index) => areHere[index]);
+  if (only !== undefined && second === undefined) return only;
+  throw usage("Run this on the host of the server that is to go on alone, or name it with --server URL.");
+}
+
+async function confirm(...warning: readonly string[]): Promise<void> {
+  notice(warning.join("\n"));
+  if (!process.stdin.isTTY) throw usage("Nothing was changed. Run it on a terminal, or add --yes.");
+  const terminal = createInterface({ input: process.stdin, output: process.stderr });
+  // Ctrl-C and Ctrl-D mean no.
+  const reply = await terminal.question("Type yes to go on: ").catch(() => "");
+  terminal.close();
+  if (reply.trim().toLowerCase() !== "yes")
+    throw new RingRiftError("Nothing was changed.", { code: "REFUSED" });
+}
+
+function usage(text: string): CommanderError {
+  return new CommanderError(exitCodes.usage, "servers", text);
+}

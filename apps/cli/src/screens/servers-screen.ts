@@ -1,0 +1,80 @@
+import type { ServerRow, ServersAnswer, StateTone } from "@ringrift/protocol";
+import { signed, table, wrap } from "./table.ts";
+
+const states: Readonly<Record<ServerRow["state"], readonly [StateTone, string]>> = {
+  leader: ["ok", "leader"],
+  voting: ["ok", "voting"],
+  learning: ["warning", "learning"],
+  waiting: ["unknown", "not in the list"],
+  differs: ["critical", "differs"],
+  unreachable: ["critical", "does not answer"],
+};
+
+export function serverName({ name, voter }: ServerRow): string {
+  return name ?? voter;
+}
+
+/** The screen of `ringrift servers`. */
+export function serversScreen(answer: ServersAnswer): string {
+  const { servers } = answer;
+  const rows = servers.map((row) => [
+    serverName(row),
+    row.url ?? "",
+    signed(...states[row.state]),
+    row.version ?? "unknown",
+  ]);
+  const remarks = [toleranceText(answer), ...servers.flatMap(remarkOf)];
+  return [table(["NAME", "ADDRESS", "STATE", "VERSION"], rows), ...remarks.map((text) => wrap(text, 0))].join(
+    "\n\n",
+  );
+}
+
+/** What one change did. */
+interface Changed {
+  readonly added?: string | undefined;
+  readonly removed?: ServerRow | undefined;
+}
+
+/** The list after a change, and what is left to do. */
+export function changedScreen(answer: ServersAnswer, { added, removed }: Changed): string {
+  const listed = answer.servers.filter(({ isListed }) => isListed);
+  const come = listed.find(({ url }) => url === added);
+  const stillRuns = removed !== undefined && removed.state !== "unreachable" && removed.url !== added;
+  const lines = [
+    ...(added === undefined ? [] : [`${come === undefined ? added : serverName(come)} was added.`]),
+    ...(removed === undefined || removed.url === added ? [] : [`${serverName(removed)} was removed.`]),
+    ...(stillRuns ? ["You can stop it now."] : []),
+  ];
+  return `${lines.join(" ")}\n\n${serversScreen({ ...answer, servers: listed })}`;
+}
+
+function toleranceText({ servers, leaderId }: ServersAnswer): string {
+  const listed = servers.filter(({ isListed }) => isListed);
+  const count = listed.length;
+  const need = Math.floor(count / 2) + 1;
+  const have = listed.filter(({ state }) => state !== "unreachable" && state !== "differs").length;
+  const has = `The cluster has ${count} ${count === 1 ? "server" : "servers"}`;
+  if (leaderId === null && have < need)
+    return `${has}. A leader needs ${need}, and ${have} can vote. Start the others. If they are lost for good, see: ringrift servers reset --help`;
+  if (count === 1) return `${has}. With 3, one may fail.`;
+  if (count === 2 && have === 2)
+    return `${has} and needs both. That is fine for a short time, but less safe than 1 or 3.`;
+  const spare = Math.max(0, have - need);
+  const more = have < count ? "more " : "";
+  return `${has}. ${spare === 0 ? `No ${more}server` : `${spare} ${more}of them`} may fail.`;
+}
+
+function remarkOf(row: ServerRow): readonly string[] {
+  const { problem, state, url } = row;
+  const name = serverName(row);
+  if (problem !== null) return [`${problem.summary.replace(/\.?$/, ".")} ${problem.action}`];
+  if (state === "waiting")
+    return [
+      `${name} runs, and is not in the list. Stop it, or add it: ringrift servers add ${url ?? "ADDRESS"}`,
+    ];
+  if (state === "unreachable")
+    return [
+      `${name} does not answer. Start it, or set up another server: ringrift servers replace ${name} ADDRESS`,
+    ];
+  return [];
+}
