@@ -1,13 +1,15 @@
 import { existsSync, lstatSync, readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { loadConfig, type NodeAgentConfig } from "@ringrift/config";
+import { learntServers, loadConfig, type NodeAgentConfig } from "@ringrift/config";
 import { RingRiftError } from "@ringrift/protocol";
-import { Changes, isThere } from "./changes.ts";
+import { Changes, isThere, textOf } from "./changes.ts";
+import { configOf } from "./configs.ts";
 import { lockHost } from "./lock.ts";
 import { runningDaemons, whatIsMissing } from "./own-programs.ts";
 import { isRoot, type Places, systemPlaces, userPlaces } from "./places.ts";
 import { linksInto, ofDebian, ofNpm } from "./program-copy.ts";
 import { run, tryToRun } from "./run.ts";
+import { isOwnEntry } from "./server-list.ts";
 import { isOurUser, user } from "./service-user.ts";
 import {
   hasSystemd,
@@ -18,6 +20,7 @@ import {
   unitFile,
   unitWithDaemons,
 } from "./services.ts";
+import { valuesIn } from "./settings-text.ts";
 
 interface DownOptions {
   readonly data?: boolean;
@@ -33,10 +36,7 @@ export async function down({ data = false, dryRun = false, json = false }: DownO
   const agent = agentOf(places);
   await needNoWork(agent, all);
   const changes = new Changes(dryRun, json ? () => {} : console.log);
-  const wasNode =
-    agent !== null &&
-    all.some(isInUse) &&
-    !(all.some((each) => each.app === "health-server" && isInUse(each)) && agent.servers.length === 1);
+  const forCluster = all.some(isInUse) ? clusterNotes(agent, all, places) : [];
   // The agent first, so that it can say goodbye to a server that still listens.
   for (const { name } of all.filter(isInUse).toReversed())
     changes.make(`stop ${name}`, () => run("systemctl", "disable", "--quiet", "--now", name));
@@ -49,12 +49,41 @@ export async function down({ data = false, dryRun = false, json = false }: DownO
   const notes = [
     ...(changes.made.length === 0 ? ["There is nothing to remove on this host."] : []),
     ...(data ? packageNotes() : keptNotes(places)),
-    ...(wasNode
-      ? [`If the cluster goes on without this host, run on a server: sudo ringrift retire ${agent.nodeId}`]
-      : []),
+    ...forCluster,
   ];
   if (json) console.log(JSON.stringify({ schema: "ringrift.down/1", changes: changes.made, notes }, null, 2));
   else for (const note of notes) console.log(note);
+}
+
+/** What the cluster must be told if this host does not come back. */
+function clusterNotes(
+  agent: NodeAgentConfig | null,
+  all: readonly Service[],
+  places: Places,
+): readonly string[] {
+  if (agent === null) return [];
+  const servers = learntServers({ dataDir: places.data, servers: agent.servers });
+  const isServer = all.some((each) => each.app === "health-server" && isInUse(each));
+  const name = isServer ? listedServer(servers, places) : null;
+  if (name !== null && servers.length === 1) return [];
+  const steps = [...(name === null ? [] : [`servers remove ${name}`]), `retire ${agent.nodeId}`];
+  return steps.map(
+    (step) => `If the cluster goes on without this host, run on a server: sudo ringrift ${step}`,
+  );
+}
+
+/** The name of this host's server; null where the list does not have it. */
+function listedServer(servers: readonly string[], places: Places): string | null {
+  try {
+    const settings = textOf(places.settings) ?? "";
+    const { nodeId, port } = configOf("health-server", { settings }, places, {
+      only: ["nodeId", "healthServerPort"],
+    });
+    const { healthServerHost: host = "0.0.0.0" } = valuesIn(settings);
+    return servers.some((entry) => isOwnEntry(entry, { host, port, nodeId })) ? nodeId : null;
+  } catch {
+    return null;
+  }
 }
 
 function placesFor(dryRun: boolean): Places {

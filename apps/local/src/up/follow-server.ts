@@ -1,4 +1,5 @@
 import { spawnSync } from "node:child_process";
+import { learntServers } from "@ringrift/config";
 import { RingRiftError } from "@ringrift/protocol";
 import { buildOf, valueIn } from "./archive.ts";
 import type { Changes } from "./changes.ts";
@@ -26,10 +27,12 @@ export async function followServer(
   if (agent === null || agent.meshKeyFile === null || agent.meshTls !== null) return [];
   if (keyring === undefined) return ["Only root can ask the servers whether they have another version."];
   const answers = await Promise.allSettled(
-    agent.servers.map(serverUrl).map(async (server) => {
-      const { installScript } = await callServer(server, agent.nodeId, { keyring });
-      return { server: server.host, script: installScript ?? "" };
-    }),
+    learntServers(agent)
+      .map(serverUrl)
+      .map(async (server) => {
+        const { installScript } = await callServer(server, agent.nodeId, { keyring });
+        return { server: server.host, script: installScript ?? "" };
+      }),
   );
   const errors = answers.flatMap((each) => (each.status === "rejected" ? [each.reason] : []));
   const isRefusal = (error: unknown): boolean =>

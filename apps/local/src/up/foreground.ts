@@ -5,7 +5,7 @@ import { onEnd } from "../on-end.ts";
 import { Program } from "../program.ts";
 import type { ServiceConfig } from "./configs.ts";
 import { showArrivals, withoutOurVariables } from "./first-look.ts";
-import { waitUntil, whatIsMissing } from "./own-programs.ts";
+import { isWaitingToBeAdded, waitUntil, whatIsMissing } from "./own-programs.ts";
 import type { Places } from "./places.ts";
 import { configsOf } from "./plan.ts";
 import { type Manner, type Outcome, report } from "./report.ts";
@@ -51,7 +51,11 @@ function programOf({ program, entries, nodeId }: ServiceConfig, places: Places):
 async function watch(outcome: Outcome, manner: Manner, ended: AbortSignal): Promise<void> {
   const { plan } = outcome;
   for (const config of configsOf(plan))
-    await waitUntil(readyMs, async () => ended.aborted || (await whatIsMissing(config))?.length === 0);
+    await waitUntil(
+      readyMs,
+      async () =>
+        ended.aborted || (await whatIsMissing(config))?.length === 0 || (await isWaitingToBeAdded(config)),
+    );
   if (ended.aborted) return;
   await report(outcome, manner);
   if (manner.json === true) return;

@@ -2,6 +2,7 @@ import { isLoopbackAddress, RingRiftError } from "@ringrift/protocol";
 import { configOf, type Draft, keyringIn } from "./configs.ts";
 import { callServer, serverUrl, type Welcome } from "./join-call.ts";
 import type { Places } from "./places.ts";
+import { entriesOf, presentServers } from "./server-list.ts";
 import { valuesIn, withSettings } from "./settings-text.ts";
 
 const keepsKey = "This host has joined before, and keeps its key.";
@@ -18,7 +19,11 @@ export async function nodeDraft(
   const nodeId = nameOf(settings, places);
   const keyring = keyringIn(present.meshKeyFile);
   const oldServers =
-    keyring === undefined ? [] : (present.servers?.split(",").map((each) => serverUrl(each).host) ?? []);
+    keyring === undefined
+      ? []
+      : [...presentServers(settings, places), ...entriesOf(present.servers)].map(
+          (each) => serverUrl(each).host,
+        );
   const isMember = oldServers.includes(server.host);
   if (token === undefined && !isMember)
     throw new RingRiftError("--join needs --token.", {

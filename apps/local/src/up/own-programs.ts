@@ -24,6 +24,7 @@ const status = z.object({
     }),
   ),
 });
+const serverList = z.object({ servers: z.array(z.object({ isSelf: z.boolean(), state: z.string() })) });
 type OwnStatus = z.output<typeof status>;
 
 /** Where a program of this host answers. A certificate is for the address in the list. */
@@ -50,6 +51,12 @@ export async function whatIsMissing(config: ServiceConfig): Promise<readonly str
       .filter(({ name, ok }) => !ok && name !== "daemons")
       .map(({ name, reason }) => (reason || name).replace(/\.$/, "")) ?? null
   );
+}
+
+/** True for a server that runs, and that the list of its cluster does not name. */
+export async function isWaitingToBeAdded(config: ServiceConfig): Promise<boolean> {
+  const list = config.program === "health-server" ? await ask(config, "/v1/servers", serverList) : null;
+  return list?.servers.some(({ isSelf, state }) => isSelf && state === "waiting") === true;
 }
 
 /** Asks until it is so, or the time is over. */

@@ -1,6 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { learntServersWriter } from "@ringrift/config";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import type { App } from "./configs.ts";
 import { type Places, placesIn } from "./places.ts";
@@ -57,6 +58,45 @@ it("never replaces a key, and adds the token that settings written beforehand la
 it("makes no token that the other servers do not have", async () => {
   have("servers: ws://127.0.0.1:8790/mesh,ws://192.0.2.1:8790/mesh\n");
   expect((await plan({ address: "127.0.0.1" })).secrets.size).toBe(0);
+});
+
+const entry = (host: number, name = ""): string => `${name}ws://198.51.100.${host}:8790/mesh`;
+
+/** Gives the list of a server that gets the address 198.51.100.9. */
+async function listAt9(
+  set: readonly string[],
+  ...enabled: readonly App[]
+): Promise<readonly string[] | undefined> {
+  writeFileSync(places.serverName, "RINGRIFT_NODE_ID=new\n");
+  const made = await plan({ address: "198.51.100.9", set: ["tokenToRead=false", ...set] }, ...enabled);
+  return made.server?.servers;
+}
+
+it.each<[readonly number[], readonly number[], readonly App[]]>([
+  [[1], [1], []],
+  [[1], [1], ["node-agent"]],
+  [[1, 2, 3], [1, 2, 3], []],
+  [[1, 9], [1], []],
+  [[1, 2, 3, 4, 5, 6, 7], [1, 2, 3, 4, 5, 6], []],
+])("makes a further server of copied files with the servers %j", async (copied, kept, enabled) => {
+  have(`servers: ${copied.map((host) => entry(host))}\n`);
+  expect(await listAt9([], ...enabled)).toEqual([...kept.map((host) => entry(host)), entry(9, "new=")]);
+});
+
+it("adds a further server to a list that is set without it", async () => {
+  have(`servers: ${entry(1)}\n`);
+  expect(await listAt9([`servers=${entry(2)}`])).toEqual([entry(2), entry(9, "new=")]);
+});
+
+it("moves a lone server, but does not let the first of three go on alone", async () => {
+  have(`servers: ${entry(1)}\n`);
+  expect(await listAt9([], "health-server")).toEqual([entry(9, "new=")]);
+  const show = learntServersWriter(
+    { program: "health-server", dataDir: places.data, servers: [entry(1)] },
+    () => expect.unreachable(),
+  );
+  await show([1, 2, 3].map((host) => ({ voter: `198.51.100.${host}:8790`, url: entry(host) })));
+  expect(await listAt9([], "health-server")).toEqual([entry(1), entry(2), entry(3), entry(9, "new=")]);
 });
 
 it("leaves a host as it is that has services, or had some", async () => {

@@ -57,7 +57,7 @@ export async function makePlan(
   const given = givenSettings(wishes.set ?? []);
   const settings = old === null && Object.keys(given).length === 0 ? null : withSettings(old, given);
   const hasServers = valuesIn(old).servers !== undefined;
-  const byList = hasServers ? appsByList(settings ?? "", places) : null;
+  const byList = hasServers ? appsByList(settings ?? "", places, wishes.address) : null;
   // The data of a server on a node are those of a trial with `ringrift start`.
   const ran = both.filter((app) =>
     enabled.size > 0
@@ -70,7 +70,7 @@ export async function makePlan(
   let draft: Draft = { settings: settings ?? "", secrets: new Map(), notes: [] };
   if (wishes.join !== undefined) draft = await nodeDraft(settings, wishes.join, wishes.token, places);
   else if (needsDraft && apps.includes("health-server"))
-    draft = await serverDraft(settings, wishes.address, given, places);
+    draft = await serverDraft(settings, wishes.address, given, places, ran.includes("health-server"));
 
   const config = <Program extends App>(app: Program) =>
     apps.includes(app) ? configOf(app, draft, places, { variables: enabled.get(app) }) : null;
@@ -113,7 +113,7 @@ export function invitingServer({ server }: Plan): HealthServerConfig | null {
     : server;
 }
 
-export function isAlone({ host }: HealthServerConfig): boolean {
+export function isAlone({ host }: Pick<HealthServerConfig, "host">): boolean {
   return isLoopbackAddress(host) || host === "localhost";
 }
 
@@ -141,17 +141,22 @@ function appsOf(
   if (byList?.includes("health-server")) return byList;
   throw new RingRiftError("This host is a node of a cluster, and runs no server.", {
     code: "HOST_IS_NODE",
-    nextStep: "To begin a cluster of its own here, first run: sudo ringrift down --data",
+    nextStep:
+      "To make it a further server, copy /etc/ringrift from a server first. To begin a cluster of its own here, first run: sudo ringrift down --data",
   });
 }
 
-/** A host is a server where the list names it, and it has a key of the whole cluster. */
-function appsByList(settings: string, places: Places): readonly App[] {
+/**
+ * A host is a server where it has a key of the whole cluster, and the list names it or it gets an
+ * address at which the servers can reach it.
+ */
+function appsByList(settings: string, places: Places, address: string | undefined): readonly App[] {
   if (hasOwnKey(settings)) return ["node-agent"];
   const config = configOf("health-server", { settings }, places, {
     only: ["servers", "healthServerPort", "nodeId"],
   });
-  if (!isInList({ ...config, host: "0.0.0.0" })) return ["node-agent"];
+  const isReachable = address !== undefined && !isAlone({ host: address });
+  if (!isReachable && !isInList({ ...config, host: "0.0.0.0" })) return ["node-agent"];
   // A certificate is that of one program.
   return valuesIn(settings).meshTlsCertFile === undefined ? both : ["health-server"];
 }

@@ -5,6 +5,7 @@ import type { Changes } from "./changes.ts";
 import { ownEntry } from "./configs.ts";
 import { showStatus } from "./first-look.ts";
 import { type Invitation, invitationLines, invite } from "./invitation.ts";
+import { isWaitingToBeAdded } from "./own-programs.ts";
 import { type Places, systemPlaces } from "./places.ts";
 import { invitingServer, isAlone, type Plan } from "./plan.ts";
 
@@ -27,10 +28,12 @@ export interface Manner {
 
 /** Prints the status, the addresses, and what to run on other hosts. @returns the last of these */
 export async function report(
-  { plan, places, changes, notes, script, isService }: Outcome,
+  { plan, places, changes, notes: ofSetUp, script, isService }: Outcome,
   manner: Manner,
 ): Promise<Invitation | null> {
-  const server = manner.quiet === true ? null : invitingServer(plan);
+  const waiting = await waitingNotes(plan, places);
+  const notes = [...ofSetUp, ...waiting];
+  const server = manner.quiet === true || waiting.length > 0 ? null : invitingServer(plan);
   const invitation =
     server === null
       ? null
@@ -53,6 +56,17 @@ export async function report(
   ];
   console.log(parts.flatMap((lines) => ["", ...lines]).join("\n"));
   return invitation;
+}
+
+async function waitingNotes({ server }: Plan, places: Places): Promise<readonly string[]> {
+  if (server === null || !(await isWaitingToBeAdded(server))) return [];
+  const servers = `${places === systemPlaces ? "sudo " : ""}ringrift servers`;
+  const { protocol, hostname, port, origin } = ownEntry(server);
+  const address = protocol === "http:" && port === "8790" ? hostname.replace(/^\[|\]$/g, "") : origin;
+  return [
+    `This server waits until it is added to the cluster. Run on any server: ${servers} add ${address}`,
+    `If it comes in place of another: ${servers} replace NAME ${address}`,
+  ];
 }
 
 /** The end of a run that shows no status. The changes were printed as they were made. */

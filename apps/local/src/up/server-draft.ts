@@ -5,6 +5,7 @@ import { configOf, type Draft } from "./configs.ts";
 import { hostNetwork, serverAddress } from "./host-network.ts";
 import { serverUrl } from "./join-call.ts";
 import type { Places } from "./places.ts";
+import { entriesOf, isOwnEntry, presentServers, withOwnEntry } from "./server-list.ts";
 import { type SettingValues, valuesIn, withSettings } from "./settings-text.ts";
 
 const publicNote =
@@ -15,12 +16,14 @@ const publicNote =
  *
  * @param address Where people want it to be from now on.
  * @param given What they set in this run. It wins over all else.
+ * @param hasRun False where the settings may be copied from another server.
  */
 export async function serverDraft(
   settings: string | null,
   address: string | undefined,
   given: SettingValues,
   places: Places,
+  hasRun: boolean,
 ): Promise<Draft> {
   const present = valuesIn(settings);
   const hasCertificate = present.meshTlsCertFile !== undefined;
@@ -29,24 +32,61 @@ export async function serverDraft(
     present.servers === undefined || isOneOfSeveral ? undefined : serverUrl(present.servers).hostname;
   const { called, listensOn, isPublic } = await serverAddress(address ?? before);
   const isMoved = address !== undefined || given.healthServerPort !== undefined;
+  const canMove = address !== undefined || !isOneOfSeveral;
+  const servers =
+    present.servers === undefined || (isMoved && canMove)
+      ? serversWith({ called, listensOn, hasRun, isGiven: given.servers !== undefined }, settings, places)
+      : null;
 
   // Several servers share their secrets. Only the first may make them.
   const isFirst = given.servers !== undefined && present.meshKeyFile === undefined && !hasCertificate;
-  const wanted = !isOneOfSeveral || isFirst ? secretsOf(present, places) : [];
+  const isLone = servers === null ? !isOneOfSeveral : servers.length === 1;
+  const wanted = isLone || isFirst ? secretsOf(present, places) : [];
   const secrets = new Map(
     wanted.filter(({ path }) => !existsSync(path)).map(({ path, text }) => [path, text]),
   );
   const isOpen = isPublic && !hasCertificate;
   const values = {
-    ...(present.servers === undefined || (isMoved && !isOneOfSeveral)
-      ? { servers: [entryOf(called, settings, places)] }
-      : {}),
     healthServerHost: address === undefined ? (present.healthServerHost ?? listensOn) : listensOn,
     ...Object.fromEntries(wanted.map(({ key, path }) => [key, path])),
     ...(isOpen && present.tokenToRead === undefined ? { tokenToRead: "true" } : {}),
+    ...Object.fromEntries(Object.entries(given).filter(([key]) => key !== "servers")),
   };
+  const listed = servers === null ? settings : withSettings(settings, { servers });
   const notes = isOpen && present.tokenToRead !== "false" ? [publicNote] : [];
-  return { settings: withSettings(settings, { ...values, ...given }), secrets, notes };
+  return { settings: withSettings(listed, values), secrets, notes };
+}
+
+interface NewPlace {
+  readonly called: string;
+  readonly listensOn: string;
+  readonly hasRun: boolean;
+  /** The list of the settings was set in this run. */
+  readonly isGiven: boolean;
+}
+
+/** The setting `servers` of a server that is new or has moved. Null where it stays as it is. */
+function serversWith(
+  { called, listensOn, hasRun, isGiven }: NewPlace,
+  settings: string | null,
+  places: Places,
+): readonly string[] | null {
+  const present = valuesIn(settings);
+  const only = ["nodeId", "healthServerPort"];
+  const { nodeId, port } = configOf("health-server", { settings: settings ?? "" }, places, { only });
+  const own = entryOf(called, nodeId, present);
+  const written = entriesOf(present.servers);
+  const isNamed = written.some((entry) => isOwnEntry(entry, { host: listensOn, port, nodeId }));
+  const hasSecrets = present.meshKeyFile !== undefined || present.meshTlsCertFile !== undefined;
+  if (isGiven) return isNamed || !hasSecrets ? null : withOwnEntry(written, own, nodeId);
+  // The settings of the first server name it alone, also after others were added.
+  const known = presentServers(settings, places);
+  if (known.length > 1) return isNamed && written.length > 1 ? null : withOwnEntry(known, own, nodeId);
+  const isOfOtherHost = (entry: string): boolean =>
+    !isOwnEntry(entry, { host: "0.0.0.0", port: Number(serverUrl(entry).port), nodeId });
+  // A server that has run alone here moves. One that was removed from a cluster does not begin its own.
+  const isOfOthers = hasRun ? known.join() !== written.join() || written.length > 1 : hasSecrets;
+  return isOfOthers && known.every(isOfOtherHost) ? withOwnEntry(known, own, nodeId) : [own];
 }
 
 /** Those that the settings do not have in another place, each with a new text. */
@@ -58,9 +98,9 @@ function secretsOf(present: ReturnType<typeof valuesIn>, { keys, apiToken }: Pla
 }
 
 /** This server in a list of servers. By its address alone, it finds itself there only where that is one of this host. */
-function entryOf(called: string, settings: string | null, places: Places): string {
-  const { meshTlsCertFile, healthServerPort = 8790 } = valuesIn(settings);
+function entryOf(called: string, nodeId: string, present: ReturnType<typeof valuesIn>): string {
+  const { meshTlsCertFile, healthServerPort = 8790 } = present;
   const url = `${meshTlsCertFile === undefined ? "ws" : "wss"}://${hostAndPort(called, healthServerPort)}/mesh`;
   if (hostNetwork().addresses.some(({ address }) => address === called)) return url;
-  return `${configOf("health-server", { settings: settings ?? "" }, places, { only: ["nodeId"] }).nodeId}=${url}`;
+  return `${nodeId}=${url}`;
 }

@@ -1,9 +1,10 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { learntServers } from "@ringrift/config";
 import { RingRiftError } from "@ringrift/protocol";
 import type { Changes } from "./changes.ts";
 import type { ServiceConfig } from "./configs.ts";
-import { ownUrl, runningDaemons, waitUntil, whatIsMissing } from "./own-programs.ts";
+import { isWaitingToBeAdded, ownUrl, runningDaemons, waitUntil, whatIsMissing } from "./own-programs.ts";
 import { systemPlaces } from "./places.ts";
 import { configsOf, type Plan } from "./plan.ts";
 import { ofNpm, removeOtherCopies } from "./program-copy.ts";
@@ -57,7 +58,9 @@ export async function startServices(
       run("systemctl", "enable", "--quiet", ...fresh),
     );
   // The first of several servers waits for the others, and they are started after it.
-  const mayWait = (plan.server?.servers.length ?? 0) > 1;
+  const mayWait =
+    plan.server !== null &&
+    [plan.server.servers, learntServers(plan.server)].some(({ length }) => length > 1);
   for (const config of configs) {
     const service = serviceOf(config.program, units);
     notes.push(
@@ -138,7 +141,8 @@ async function waitForService(config: ServiceConfig, mayWait: boolean): Promise<
     const missing = await whatIsMissing(config);
     if (missing === null) return now().hasFailed || now().restarts > restarts;
     answeredAt ??= performance.now();
-    return missing.length === 0 || (mayWait && performance.now() - answeredAt > 8000);
+    if (missing.length === 0 || (await isWaitingToBeAdded(config))) return true;
+    return mayWait && performance.now() - answeredAt > 8000;
   });
   const [missing, service] = [await whatIsMissing(config), now()];
   if (missing === null)
@@ -149,7 +153,7 @@ async function waitForService(config: ServiceConfig, mayWait: boolean): Promise<
         nextStep: "Fix that, then run this command again.",
       },
     );
-  if (missing.length === 0) return [];
+  if (missing.length === 0 || (await isWaitingToBeAdded(config))) return [];
   const problem = `${service.name} runs, but cannot work yet: ${missing.join("; ")}.`;
   if (mayWait) return [`${problem} It goes on by itself when most servers run.`];
   const nextStep =

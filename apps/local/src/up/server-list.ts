@@ -1,0 +1,41 @@
+import { learntServers } from "@ringrift/config";
+import { findSelf, parseServers, type SelfFacts } from "@ringrift/mesh";
+import { hostNetwork } from "./host-network.ts";
+import { serverUrl } from "./join-call.ts";
+import type { Places } from "./places.ts";
+import { valuesIn } from "./settings-text.ts";
+
+const mostServers = 7;
+
+/** The list of a settings file, or the present one where a service of this host has learnt it. */
+export function presentServers(settings: string | null, { data }: Places): readonly string[] {
+  return learntServers({ dataDir: data, servers: entriesOf(valuesIn(settings).servers) });
+}
+
+export function entriesOf(setting: string | readonly string[] | undefined): readonly string[] {
+  return String(setting ?? "")
+    .split(",")
+    .map((entry) => entry.trim())
+    .filter((entry) => entry !== "");
+}
+
+/** Whether a server of this host would take this entry for its own. */
+export function isOwnEntry(entry: string, server: Omit<SelfFacts, "localAddresses">): boolean {
+  const localAddresses = hostNetwork().addresses.map(({ address }) => address);
+  try {
+    return findSelf(parseServers(entry), { ...server, localAddresses }) !== "";
+  } catch {
+    return false;
+  }
+}
+
+/**
+ * A list with the entry of this server. It stands in place of one with its name or its address. The
+ * others tell the server where to ask, and keep it from leading alone.
+ */
+export function withOwnEntry(entries: readonly string[], own: string, nodeId: string): readonly string[] {
+  const isOwn = (entry: string): boolean =>
+    entry.startsWith(`${nodeId}=`) || serverUrl(entry).host === serverUrl(own).host;
+  const others = entries.filter((entry) => !isOwn(entry));
+  return [...others.slice(0, mostServers - 1), own];
+}
