@@ -69,7 +69,7 @@ const fixedSettings = [
     defaultText: "ws://127.0.0.1:8790/mesh; for a health-server its own address",
     programs: everywhere,
     meaning:
-      "addresses of servers, separated by commas; programs learn the present list from them, and `ringrift servers` changes it; servers that begin a cluster together all list all; write NODE_ID=URL if the address of a server can change or is not the same on every server",
+      "addresses of servers, separated by commas; programs learn the present list from them, and `ringrift servers` changes it; to begin a cluster, each server lists itself, and the others; write NODE_ID=URL if the address of a server can change or is not the same on every server",
   }),
   setting("ELECTOR", {
     kind: "choice",
