@@ -4,6 +4,7 @@ import { BaseSequencer, type TestSpecification } from "vitest/node";
 const longest = [
   "install",
   "pods",
+  "server-list",
   "takeover",
   "recovery",
   "slurm-site",

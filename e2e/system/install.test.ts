@@ -152,10 +152,9 @@ describe("the commands of docs/operating.md", () => {
   it("make three servers of one, and each takes the token of another", async () => {
     // One of the two is a node so far.
     await host("server-3").run(lineIn(await host("server-1").run("ringrift up")));
-    const [printed = ""] = await hosts.run(
-      ["server-1"],
-      commandsOf("operating", "From one server to three")[0],
-    );
+    const [, newServer] = commandsOf("operating", "Servers");
+    await host("server-1").run(`${newServer}${commandsOf("operating", "From one server to three")[0]}`);
+    const printed = await host("server-1").run("ringrift up");
     await hosts.run(gpuHosts, lineIn(printed).replace("--join 10.0.0.1", "--join 10.0.0.3"));
     expect((await wholeCluster()).cluster.quorum.voters).toHaveLength(3);
     expect(await host("gpu-4").run("grep -c /mesh$ /etc/ringrift/ringrift.yaml")).toBe("3");
