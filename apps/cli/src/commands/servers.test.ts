@@ -79,6 +79,13 @@ it("adds a server by its host, and warns of two", async () => {
   expect(posts).toEqual(['/v1/servers {"add":"ws://10.0.0.2:8790/mesh"}']);
 });
 
+it("says where a server was in the list before", async () => {
+  const { url } = await server(three, three);
+  expect((await ringrift([url], "servers", "add", "10.0.0.2")).stdout).toMatch(
+    /^coord-2 was in the list already/,
+  );
+});
+
 it("replaces a server by its address, and says that it can be stopped", async () => {
   const { url, posts } = await server(three, [row(1), row(2), row(4)]);
   expect((await ringrift([url], "servers", "replace", "10.0.0.3", "10.0.0.4")).stdout).toMatch(

@@ -104,7 +104,7 @@ async function change(
     throw usage(`"${wanted.add}" is no address of a server. Give one such as 10.0.0.2 or 10.0.0.2:8790.`);
   const removed = wanted.remove === undefined ? undefined : findServer(listed, wanted.remove, isSecure);
   const answer = await post(line, options, server, path, { add, remove: removed?.voter ?? wanted.remove });
-  line.print({ json: answer, screen: changedScreen(answer, { added: add, removed }) });
+  line.print({ json: answer, screen: changedScreen(answer, { before: listed, added: add, removed }) });
 }
 
 function findServer(listed: readonly ServerRow[], text: string, isSecure: boolean): ServerRow | undefined {

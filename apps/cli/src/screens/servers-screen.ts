@@ -29,21 +29,24 @@ export function serversScreen(answer: ServersAnswer): string {
   );
 }
 
-/** What one change did. */
-interface Changed {
+/** What one change was to do. */
+interface Change {
+  readonly before: readonly ServerRow[];
   readonly added?: string | undefined;
   readonly removed?: ServerRow | undefined;
 }
 
 /** The list after a change, and what is left to do. */
-export function changedScreen(answer: ServersAnswer, { added, removed }: Changed): string {
+export function changedScreen(answer: ServersAnswer, { before, added, removed }: Change): string {
   const listed = answer.servers.filter(({ isListed }) => isListed);
   const come = listed.find(({ url }) => url === added);
-  const stillRuns = removed !== undefined && removed.state !== "unreachable" && removed.url !== added;
+  const name = come === undefined ? added : serverName(come);
+  const wasThere = before.some(({ url }) => url === added) && removed?.url !== added;
+  const isGone = removed !== undefined && removed.url !== added && removed.voter !== come?.voter;
   const lines = [
-    ...(added === undefined ? [] : [`${come === undefined ? added : serverName(come)} was added.`]),
-    ...(removed === undefined || removed.url === added ? [] : [`${serverName(removed)} was removed.`]),
-    ...(stillRuns ? ["You can stop it now."] : []),
+    ...(added === undefined ? [] : [`${name} ${wasThere ? "was in the list already" : "was added"}.`]),
+    ...(isGone ? [`${serverName(removed)} was removed.`] : []),
+    ...(isGone && removed.state !== "unreachable" ? ["You can stop it now."] : []),
   ];
   return `${lines.join(" ")}\n\n${serversScreen({ ...answer, servers: listed })}`;
 }
