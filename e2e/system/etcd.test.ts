@@ -62,9 +62,7 @@ describe("three servers whose leader etcd chooses", () => {
     };
     await move(first);
     // One that differs takes the lead from nobody.
-    await expect
-      .poll(async () => JSON.stringify(await first.status()))
-      .toContain("the elector etcd");
+    await expect.poll(async () => JSON.stringify(await first.status())).toContain("the elector etcd");
     await leaderless([first], false);
     expect((await agreedLeader([second, third, ...cluster.agents], [second, third])).epoch).toMatch(/^1\./);
     await move(second);

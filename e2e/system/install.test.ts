@@ -307,7 +307,7 @@ describe("the commands of docs/operating.md", () => {
     await server.run("touch /var/lib/ringrift/health-server/server-3-server/of-root; ringrift up --quiet");
     expect(
       await server.run(
-        "ls /var/lib/ringrift/health-server; find /var/lib/ringrift/*/* -path '*server*' -user root",
+        "ls --hide '*.json' /var/lib/ringrift/health-server; find /var/lib/ringrift/*/* -path '*server*' -user root",
       ),
     ).toBe("server-3-server");
     await wholeCluster();

@@ -86,7 +86,13 @@ describe("the commands of docs/operating.md for the list of servers", () => {
   it("make five of three", async () => {
     await server(1).run(withFunction(commands("From one server to three", 1)));
     await clusterOf(1, 2, 3, 4, 5);
+  });
+
+  it("take back a host with an empty disk, and remove dead servers", async () => {
     await lose(4, 5);
+    await server(1).run(withFunction("new_server 10.0.0.4"));
+    await waitFor("the server", () => server(1).run("ringrift servers | grep 'server-4-server .*voting'"));
+    await lose(4);
     await server(2).run("ringrift servers remove server-4-server; ringrift servers remove 10.0.0.5");
     await clusterOf(1, 2, 3);
   });
