@@ -116,7 +116,8 @@ export function createElection(
     votedFor: persisted.votedFor,
     role: "follower",
     leaderId: null,
-    heardLeaderAt: alone ? Number.NEGATIVE_INFINITY : now,
+    // Finite, since its votes carry it once the list has grown.
+    heardLeaderAt: alone ? now - max : now,
     leaderRefused: false,
     electionDueAt: alone ? now : now + min + random() * (max - min),
     heartbeatDueAt: now,

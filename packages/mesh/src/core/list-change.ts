@@ -1,7 +1,7 @@
 import type { ServerList } from "@ringrift/protocol";
 import type { ElectionState } from "./election-state.ts";
 import { majority } from "./quorum.ts";
-import { difference, isLed, isSame, originOf, votersOf } from "./server-list.ts";
+import { difference, firstOrigin, isLed, isSame, maxServers, votersOf } from "./server-list.ts";
 
 // The list of servers changes without a log (arXiv 2102.11960). Majorities of two lists meet where the lists differ by one server.
 // So a leader changes one server at a time, and only once no older list can elect a leader: a majority has the present one, and
@@ -20,7 +20,9 @@ export function setList(state: ElectionState, list: ServerList): void {
 export function restoreList(state: ElectionState): void {
   const { list, self, term, newest } = state;
   if (list === undefined) return;
-  const first = isLed(list) ? {} : { origin: originOf(self, term), born: newest.term === 0 ? term : 0 };
+  const first = isLed(list)
+    ? {}
+    : { origin: firstOrigin(list, self, term), born: newest.term === 0 ? term : 0 };
   setList(state, { ...list, ...first, term });
 }
 
@@ -52,6 +54,8 @@ export function isHeldBy(state: ElectionState, voters: readonly string[], now: n
 
 /** Whether the list in force may be followed by one of these voters. A leader hands over before it is removed. */
 export function mayFollow(state: ElectionState, voters: readonly string[], now: number): boolean {
+  // No server could read a longer list, and a repeated voter would count twice.
+  if (voters.length > maxServers || new Set(voters).size < voters.length) return false;
   if (!voters.includes(state.self) || difference(state.voters, voters) > 1) return false;
   // Without a majority of the next list, the cluster would have no leader.
   return isHeldBy(state, state.voters, now) && isHeldBy(state, voters, now);

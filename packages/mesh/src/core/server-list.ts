@@ -39,7 +39,29 @@ export function difference(one: readonly string[], other: readonly string[]): nu
 
 /** Whether two lists are of one cluster. Those with the same voters are, since their majorities meet. */
 export function isOneCluster(a: ServerList, b: ServerList): boolean {
-  return (isLed(a) && a.origin === b.origin) || difference(votersOf(a), votersOf(b)) === 0;
+  if (isLed(a) && a.origin === b.origin) return true;
+  return difference(votersOf(a), votersOf(b)) === 0 || beganWith(a, b) || beganWith(b, a);
+}
+
+/**
+ * Whether a cluster began with the voters of an earlier, unchanged list. That list may have another origin: a first leader can fail
+ * before a majority has its list, and the next one names the cluster again.
+ */
+function beganWith(list: ServerList, first: ServerList): boolean {
+  return first.version === 0 && first.term < list.term && list.origin.endsWith(` ${markOf(first)}`);
+}
+
+/** The voters in a few letters, whatever their order (FNV-1a). */
+function markOf(list: ServerList): string {
+  let hash = 0x811c9dc5;
+  for (const letter of votersOf(list).sort().join(" "))
+    hash = Math.imul(hash ^ letter.charCodeAt(0), 0x01000193);
+  return `#${(hash >>> 0).toString(36)}`;
+}
+
+/** The origin that the first leader of a start command's list gives its cluster. */
+export function firstOrigin(list: ServerList, leader: string, term: number): string {
+  return `${originOf(leader, term)} ${markOf(list)}`;
 }
 
 /**
@@ -80,10 +102,11 @@ export function yields(
   const isAlone = own.servers.length === 1 && names(own, self);
   if (isOneCluster(own, other)) return isNewer(other, own) && (isAlone || own.term > other.term);
   if (!isInvited && !names(other, self)) return false;
-  // An operator has said that the others are gone, so only a majority of them proves the opposite.
-  if (isAlone) return own.isReset !== true || isFromLeader;
-  if (!isLed(own) || !names(own, self)) return true;
-  return isFromLeader && own.isOrdered !== true && difference(wants, votersOf(other)) === 0;
+  if (!isLed(own) || (isAlone && own.version === 0)) return true;
+  // An operator has reset or changed its list. Any old data folder can name this server, so only a leader proves the opposite.
+  if (!isFromLeader) return false;
+  if (isAlone || !names(own, self)) return true;
+  return own.isOrdered !== true && difference(wants, votersOf(other)) === 0;
 }
 
 /** The list with which one server begins anew. The others take it for a later list of their cluster. */
