@@ -4,14 +4,16 @@ import { runDay } from "../packages/mesh/sim/day.ts";
 import { type Departure, failoverMs } from "../packages/mesh/sim/failover.ts";
 import { huntMutants } from "../packages/mesh/sim/hunt-mutants.ts";
 import { mutants } from "../packages/mesh/sim/mutants.ts";
+import { operations } from "../packages/mesh/sim/operations.ts";
 import { termsWithRoom } from "../packages/mesh/sim/search/mail.ts";
 import { search } from "../packages/mesh/sim/search/search.ts";
 import { explainFailure, simulate } from "../packages/mesh/sim/simulation.ts";
 
-const usage = `Usage: pnpm sim [--seeds N] [--nodes M] [--from S] [--jobs J]
+const usage = `Usage: pnpm sim [--seeds N] [--nodes M] [--from S] [--jobs J] [--changes]
        pnpm sim --mutants [--seeds N]
        pnpm sim --exhaustive [--terms T] [--nodes M]
        pnpm sim --failover [--seeds N]
+       pnpm sim --operations [--seeds N]
        pnpm sim --detection [--hours H] [--agents N] [--from S]
 
 Runs seeded schedules of crashes, pauses, partitions and bad networks over the election and checks its invariants.
@@ -19,11 +21,13 @@ Runs seeded schedules of crashes, pauses, partitions and bad networks over the e
   --nodes M   voters, 1 to 7; default 3, 4 and 5 in turn
   --from S    first seed, default 1
   --jobs J    in so many processes, default 1
+  --changes   with spare servers and changes of the list of servers; it begins with 1 to 5 voters in turn
   --mutants   puts one bug after another into the cores and shows which schedule of each size catches it
   --exhaustive  follows every order of events among 2 to 5 voters, default 3: loss, duplication, reordering, crashes,
               restarts, time-outs, hand-overs, and whatever message that binds nobody
   --terms T   as far as term T, default 3; with more voters than 3 at most 2
   --failover  from a leader's end to the next, in virtual time
+  --operations  the longest time without a lease holder while the list grows, shrinks or loses a dead server
   --detection a day of restarts, stops of 4 s, 10 min of 20 % loss and stuck servers: nobody who lives may be declared down
   --hours H   of the day, default 24
   --agents N  that three servers watch, default 1000`;
@@ -35,17 +39,19 @@ const { values } = parseArgs({
     nodes: { type: "string" },
     from: { type: "string", default: "1" },
     jobs: { type: "string", default: "1" },
+    changes: { type: "boolean", default: false },
     mutants: { type: "boolean", default: false },
     exhaustive: { type: "boolean", default: false },
     terms: { type: "string", default: "3" },
     failover: { type: "boolean", default: false },
+    operations: { type: "boolean", default: false },
     detection: { type: "boolean", default: false },
     hours: { type: "string", default: "24" },
     agents: { type: "string", default: "1000" },
     help: { type: "boolean", default: false },
   },
 });
-const nothing: Totals = { elections: 0, steps: 0, commands: 0, slowestHealMs: 0 };
+const nothing: Totals = { elections: 0, steps: 0, commands: 0, lists: 0, lostDisks: 0, slowestHealMs: 0 };
 const startedAt = performance.now();
 const seeds = count("seeds", values.seeds, 1, 100_000_000);
 if (values.help) console.log(usage);
@@ -53,6 +59,7 @@ else if (values.mutants) await hunt();
 else if (values.exhaustive) exhaustive();
 else if (values.detection) detection();
 else if (values.failover) failover();
+else if (values.operations) operate();
 else await schedules();
 
 function count(name: string, text: string, low: number, high: number): number {
@@ -70,6 +77,8 @@ interface Totals {
   readonly elections: number;
   readonly steps: number;
   readonly commands: number;
+  readonly lists: number;
+  readonly lostDisks: number;
   readonly slowestHealMs: number;
 }
 
@@ -78,12 +87,14 @@ function sum(a: Totals, b: Totals): Totals {
     elections: a.elections + b.elections,
     steps: a.steps + b.steps,
     commands: a.commands + b.commands,
+    lists: a.lists + b.lists,
+    lostDisks: a.lostDisks + b.lostDisks,
     slowestHealMs: Math.max(a.slowestHealMs, b.slowestHealMs),
   };
 }
 
-function told({ elections, steps, commands }: Totals): string {
-  return `${elections} elections, ${steps} packets, ${commands} commands`;
+function told({ elections, steps, commands, lists, lostDisks }: Totals): string {
+  return `${elections} elections, ${steps} packets, ${commands} commands, ${lists} changes of the list, ${lostDisks} lost disks`;
 }
 
 async function schedules(): Promise<void> {
@@ -104,7 +115,8 @@ function range(from: number): Totals {
   let totals = nothing;
   for (let done = 0; done < seeds; done += 1) {
     const seed = from + done;
-    const options = { seed, nodes: nodes ?? 3 + (seed % 3) };
+    const { changes } = values;
+    const options = { seed, changes, nodes: nodes ?? (changes ? 1 + (seed % 5) : 3 + (seed % 3)) };
     const result = simulate(options);
     if (result.failure !== null) {
       console.error(explainFailure(options));
@@ -121,9 +133,10 @@ function range(from: number): Totals {
 async function shared(from: number, jobs: number): Promise<Totals> {
   const sizes = Array.from({ length: jobs }, (_, job) => Math.floor((seeds + job) / jobs));
   const nodes = values.nodes === undefined ? [] : ["--nodes", values.nodes];
+  const flags = values.changes ? [...nodes, "--changes"] : nodes;
   let next = from;
   const parts = sizes.map((size) => {
-    const child = fork(import.meta.filename, ["--from", `${next}`, "--seeds", `${size}`, ...nodes]);
+    const child = fork(import.meta.filename, ["--from", `${next}`, "--seeds", `${size}`, ...flags]);
     next += size;
     return new Promise<Totals>((resolve) => {
       child.once("message", (totals) => resolve(totals as Totals));
@@ -202,5 +215,12 @@ function failover(): void {
           `${at(0.99)} ms (p99), ${at(1)} ms (worst of ${seeds})`,
       );
     }
+  }
+}
+
+function operate(): void {
+  for (const [name, run] of operations) {
+    const times = Array.from({ length: seeds }, (_, seed) => run(seed).seen.longestLeaderlessMs);
+    console.log(`${name}: at most ${Math.max(...times)} ms without a lease holder (worst of ${seeds})`);
   }
 }

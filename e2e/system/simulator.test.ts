@@ -9,8 +9,12 @@ async function sim(...flags: readonly string[]): Promise<string> {
   return (await promisify(execFile)(process.execPath, ["scripts/sim.ts", ...flags], { cwd: root })).stdout;
 }
 
-test.concurrent("3,000 schedules of faults hold every invariant", async () => {
-  expect(await sim("--seeds", "3000")).toContain("3000 schedules from seed 1 hold");
+test.concurrent("1,500 schedules of faults hold every invariant", async () => {
+  expect(await sim("--seeds", "1500")).toContain("1500 schedules from seed 1 hold");
+});
+
+test.concurrent("1,000 schedules with changes of the list of servers hold them, too", async () => {
+  expect(await sim("--changes", "--seeds", "1000")).toContain("1000 schedules from seed 1 hold");
 });
 
 test.concurrent("every order of events among three voters to term 3 holds the rules of voting", async () => {

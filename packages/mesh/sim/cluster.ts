@@ -5,6 +5,7 @@ import type { Packet } from "./packet.ts";
 import { createSeededRandom, type SeededRandom } from "./seeded-random.ts";
 import { createSimulatedClock, type SimulatedClock } from "./simulated-clock.ts";
 import { createSimulatedVoter, type SimulatedVoter } from "./simulated-voter.ts";
+import { drawStartCommands, idsOf } from "./start-commands.ts";
 
 /** Voters on a fair network and sound disks, for scenarios with faults of their own. */
 export interface Cluster {
@@ -26,22 +27,23 @@ const tickMs = 50;
 
 export function createCluster(
   seed: number,
-  nodes: number,
+  /** So many voters with one start command, or the start command of each server. Only the former start at once. */
+  nodes: number | ReadonlyMap<string, readonly string[]>,
   log: (text: () => string) => void = () => {},
 ): Cluster {
   const random = createSeededRandom(seed);
   const queue = createEventQueue();
-  const ids = Array.from({ length: nodes }, (_, index) => `v${index + 1}`);
+  const commands = typeof nodes === "number" ? drawStartCommands(idsOf(nodes), false, random) : nodes;
   const network = createNetwork<Packet>(queue, random, (from, to, packet) =>
     voters.find((voter) => voter.id === to)?.receive(from, packet),
   );
   const clocks = new Map<string, SimulatedClock>();
   const writeMs = new Map<string, number>();
-  const voters: SimulatedVoter[] = ids.map((self) => {
+  const voters: SimulatedVoter[] = [...commands].map(([self, command]) => {
     const clock = createSimulatedClock({ offsetMs: random.between(0, 1e6), rate: 1 }, queue.now);
     clocks.set(self, clock);
     return createSimulatedVoter(
-      { self, voters: ids, timing: defaultElectionTiming, random: random.next },
+      { self, voters: command, timing: defaultElectionTiming, random: random.next },
       clock,
       {
         realNow: queue.now,
@@ -55,7 +57,7 @@ export function createCluster(
       },
     );
   });
-  for (const voter of voters) voter.start();
+  if (typeof nodes === "number") for (const voter of voters) voter.start();
   return {
     queue,
     random,

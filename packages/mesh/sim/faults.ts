@@ -17,33 +17,48 @@ export interface FaultTargets {
   readonly network: Network<Packet>;
   readonly queue: EventQueue;
   readonly random: SeededRandom;
+  /** When all faults end, milliseconds of virtual time. */
+  readonly endsAt: number;
   readonly log: (text: () => string) => void;
   readonly setSlowDisks: (slow: boolean) => void;
+  /** Whether the schedule promises to outlast a torn vote file, and the loss of this disk, now. */
+  readonly mayTear: () => boolean;
+  readonly mayWipe: (voter: SimulatedVoter) => boolean;
   /** A sender outside the configuration sends a message to a voter. */
   readonly intrude: (from: string, voter: SimulatedVoter, message: ElectionMessage) => void;
 }
 
 /** One kind of trouble; each call makes one instance of it, drawn from the seed. */
-type Fault = (targets: FaultTargets) => void;
+export type Fault = (targets: FaultTargets) => void;
 
 const crash: Fault = (targets) => {
-  const { voters, exposed, random, log } = targets;
+  const { exposed, random, log, mayTear } = targets;
   const voter = random.pick(exposed);
   if (!voter.exists()) return;
-  // A majority must stay able to run, and joining voters must reach those that they wait for. Otherwise the end of the run proves nothing.
-  const broken = voters.filter((other) => other.broken()).length;
-  const mayTear = broken + 1 <= (voters.length - 1) / 2 && !voters.some((other) => other.empty());
-  const outcome = mayTear && random.chance(0.1) ? "torn" : random.chance(0.5) ? "new" : "old";
+  const outcome = mayTear() && random.chance(0.1) ? "torn" : random.chance(0.5) ? "new" : "old";
   voter.crash(outcome);
   log(() => `${voter.id} crashes${voter.broken() ? " and its vote file is torn: it votes no more" : ""}`);
   goesDown(targets, voter);
 };
 
 /** A data directory is lost. */
-const wipe: Fault = (targets) => {
-  const { voters, exposed, random } = targets;
-  if (voters.some((voter) => voter.broken())) return;
-  loseDisk(targets, random.pick(exposed));
+export const wipe: Fault = (targets) => {
+  const voter = targets.random.pick(targets.exposed);
+  if (targets.mayWipe(voter)) loseDisk(targets, voter);
+};
+
+/** One voter misses the leader's next writes. Then another, which has them, loses its disk. */
+const wipeHolder: Fault = (targets) => {
+  const { voters, network, queue, random, log } = targets;
+  const leader = voters.find((voter) => voter.holdsLease());
+  const others = voters.filter((voter) => voter !== leader && leader?.state()?.voters.includes(voter.id));
+  if (leader === undefined || others.length < 2) return;
+  const behind = random.pick(others);
+  const holder = random.pick(others.filter((voter) => voter !== behind));
+  log(() => `cut: ${leader.id} no longer reaches ${behind.id}`);
+  network.cut(leader.id, behind.id);
+  const at = queue.now() + random.between(200, 900);
+  if (at < targets.endsAt) queue.add(at, () => targets.mayWipe(holder) && loseDisk(targets, holder));
 };
 
 /** All servers lose their disks at once, or all but one. */
@@ -54,7 +69,7 @@ const wipeMost: Fault = (targets) => {
   for (const voter of voters) if (voter !== spared) loseDisk(targets, voter);
 };
 
-function loseDisk(targets: FaultTargets, voter: SimulatedVoter): void {
+export function loseDisk(targets: FaultTargets, voter: SimulatedVoter): void {
   const existed = voter.exists();
   voter.crash("wiped");
   targets.network.forget(voter.id);
@@ -63,22 +78,34 @@ function loseDisk(targets: FaultTargets, voter: SimulatedVoter): void {
 }
 
 /** The others find out, and later it is started again. */
-function goesDown({ voters, network, queue, random }: FaultTargets, voter: SimulatedVoter): void {
+export function goesDown(
+  { voters, network, queue, random }: FaultTargets,
+  voter: SimulatedVoter,
+  longestMs = 4_000,
+): void {
   for (const other of voters) {
     queue.add(queue.now() + random.between(1, 60), () => {
       const refused = !voter.exists() && !network.isCut(other.id, voter.id);
       if (other !== voter) other.give({ type: "link", peer: voter.id, up: false, refused });
     });
   }
-  queue.add(queue.now() + random.between(20, 4_000), () => start(voter, voters));
+  queue.add(queue.now() + random.between(20, longestMs), () => start(voter, voters));
 }
 
 /** Starts a stopped voter, and the others see its link again. */
 export function start(voter: SimulatedVoter, voters: readonly SimulatedVoter[]): void {
   if (voter.exists()) return;
   voter.start();
-  if (!voter.exists()) return;
-  for (const other of voters) if (other !== voter) other.give({ type: "link", peer: voter.id, up: true });
+  link(voter, voters);
+}
+
+/** Both ends see a link, wherever both processes exist. */
+export function link(voter: SimulatedVoter, voters: readonly SimulatedVoter[]): void {
+  for (const other of voters) {
+    if (other === voter || !other.exists() || !voter.exists()) continue;
+    other.give({ type: "link", peer: voter.id, up: true });
+    voter.give({ type: "link", peer: other.id, up: true });
+  }
 }
 
 const pause: Fault = ({ exposed, clocks, queue, random, log }) => {
@@ -117,7 +144,7 @@ const deafLeader: Fault = ({ voters, network, log }) => {
   for (const voter of voters) network.cut(voter.id, leader.id);
 };
 
-const heal: Fault = ({ network, setSlowDisks, log }) => {
+export const heal: Fault = ({ network, setSlowDisks, log }) => {
   log(() => "network and disks heal");
   network.heal();
   setSlowDisks(false);
@@ -141,6 +168,22 @@ const slowDisks: Fault = ({ setSlowDisks, log }) => {
   setSlowDisks(true);
 };
 
+/** All servers crash at once while their disks stall. */
+const powerCut: Fault = (targets) => {
+  const { voters, queue, random, log } = targets;
+  const at = queue.now() + random.between(200, 1_500);
+  if (at >= targets.endsAt) return;
+  slowDisks(targets);
+  queue.add(at, () => {
+    log(() => "all servers lose power");
+    targets.setSlowDisks(false);
+    for (const voter of voters.filter((each) => each.exists())) {
+      voter.crash("old");
+      goesDown(targets, voter);
+    }
+  });
+};
+
 const transfer: Fault = ({ voters, log }) => {
   log(() => "the leader is asked to hand over");
   leaderOf(voters)?.give({ type: "transfer" });
@@ -153,6 +196,22 @@ const falseRefusal: Fault = ({ voters, log }) => {
   log(() => `connections to ${leader.id} are refused though it lives`);
   for (const voter of voters)
     if (voter !== leader) voter.give({ type: "link", peer: leader.id, up: false, refused: true });
+};
+
+/** The others replace a leader whose lease still runs, and its successor hands over at once. */
+const hastyHandOver: Fault = (targets) => {
+  const { voters, network, queue, random, log } = targets;
+  const old = voters.find((voter) => voter.holdsLease());
+  if (old === undefined) return;
+  log(() => `cut: ${old.id} is alone, and its successor will hand over`);
+  for (const voter of voters) {
+    network.cut(old.id, voter.id);
+    network.cut(voter.id, old.id);
+  }
+  falseRefusal(targets);
+  queue.add(queue.now() + random.between(100, 400), () =>
+    leaderOf(voters.filter((voter) => voter !== old))?.give({ type: "transfer" }),
+  );
 };
 
 const receiverCrash: Fault = ({ receivers, random }) => random.pick(receivers).crash();
@@ -186,7 +245,7 @@ function leaderOf(voters: readonly SimulatedVoter[]): SimulatedVoter | undefined
 }
 
 /** Faults that keep to the exposed voters. */
-const confined: readonly Fault[] = [
+export const confinedFaults: readonly Fault[] = [
   crash,
   crash,
   pause,
@@ -201,8 +260,9 @@ const confined: readonly Fault[] = [
   intruder,
   rumour,
 ];
-const faults: readonly Fault[] = [
-  ...confined,
+/** All faults but the loss of several disks at once. */
+export const commonFaults: readonly Fault[] = [
+  ...confinedFaults,
   clog,
   clog,
   deafLeader,
@@ -210,16 +270,19 @@ const faults: readonly Fault[] = [
   slowDisks,
   transfer,
   falseRefusal,
-  wipeMost,
+  hastyHandOver,
+  wipeHolder,
+  powerCut,
 ];
+export const allFaults: readonly Fault[] = [...commonFaults, wipeMost];
 
-/** Makes one fault after another until `until`, milliseconds of virtual time. */
-export function scheduleFaults(targets: FaultTargets, until: number): void {
+/** Makes one fault after another until all faults end. */
+export function scheduleFaults(targets: FaultTargets, faults: readonly Fault[]): void {
   const { queue, random } = targets;
   const next = queue.now() + random.between(30, 1_600);
-  if (next >= until) return;
+  if (next >= targets.endsAt) return;
   queue.add(next, () => {
-    random.pick(targets.exposed.length < targets.voters.length ? confined : faults)(targets);
-    scheduleFaults(targets, until);
+    random.pick(faults)(targets);
+    scheduleFaults(targets, faults);
   });
 }

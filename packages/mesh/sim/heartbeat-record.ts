@@ -3,8 +3,8 @@ import type { Fact } from "./invariant.ts";
 /** Follows heartbeats and their answers from outside, in real time. */
 export interface HeartbeatRecord {
   readonly see: (fact: Fact) => void;
-  /** How many voters, the leader among them, have answered a heartbeat that left at `since` or later. */
-  readonly answeredSince: (leader: string, since: number) => number;
+  /** How many of these voters, the leader among them, have answered a heartbeat that left at `since` or later. */
+  readonly answeredSince: (leader: string, since: number, voters: readonly string[]) => number;
 }
 
 export function createHeartbeatRecord(): HeartbeatRecord {
@@ -24,9 +24,10 @@ export function createHeartbeatRecord(): HeartbeatRecord {
       const newest = inner(answered, fact.to);
       if (left !== undefined) newest.set(fact.from, Math.max(left, newest.get(fact.from) ?? left));
     },
-    answeredSince: (leader, since) => {
+    answeredSince: (leader, since, voters) => {
       let count = 1;
-      for (const left of answered.get(leader)?.values() ?? []) if (left >= since) count += 1;
+      for (const [id, left] of answered.get(leader) ?? [])
+        if (left >= since && voters.includes(id)) count += 1;
       return count;
     },
   };

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { registerHooks } from "node:module";
 import { fileURLToPath } from "node:url";
-import { type Mutant, mutants, mutate } from "./mutants.ts";
+import { filesOf, type Mutant, mutants, mutate } from "./mutants.ts";
 import type { SearchOptions, SearchResult } from "./search/search.ts";
 import type { SimulationOptions, SimulationResult } from "./simulation.ts";
 
@@ -32,7 +32,7 @@ interface Searcher {
 
 const mark = "?mutant=";
 
-export function sourceOf({ file }: Mutant): URL {
+export function sourceOf(file: string): URL {
   return new URL(`../src/core/${file}`, import.meta.url);
 }
 
@@ -61,8 +61,9 @@ export async function huntMutants(
     load: (url, context, next) => {
       const [file = url, name] = url.split(mark);
       const mutant = mutants.find((each) => each.name === decodeURIComponent(name ?? ""));
-      if (mutant === undefined || file !== sourceOf(mutant).href) return next(url, context);
-      const source = mutate(readFileSync(fileURLToPath(file), "utf8"), mutant);
+      const edited = mutant && filesOf(mutant).find((each) => sourceOf(each).href === file);
+      if (mutant === undefined || edited === undefined) return next(url, context);
+      const source = mutate(readFileSync(fileURLToPath(file), "utf8"), mutant, edited);
       return { format: "module-typescript", source, shortCircuit: true };
     },
   });
@@ -106,11 +107,12 @@ async function searchFor(mutant: Mutant): Promise<Caught> {
 async function scheduleFor(mutant: Mutant, seeds: number): Promise<Caught> {
   const { simulate, explainFailure }: Simulator = await import(mutated("./simulation.ts", mutant));
   for (let seed = 1; seed <= seeds; seed += 1) {
-    for (const nodes of [3, 4, 5]) {
-      const { failure } = simulate({ seed, nodes });
+    for (const nodes of mutant.changes ? [3] : [3, 4, 5]) {
+      const options = { seed, nodes, changes: mutant.changes === true };
+      const { failure } = simulate(options);
       if (failure === null) continue;
       const by = `seed ${seed}, ${nodes} voters`;
-      return { invariant: failure.invariant, by, explanation: explainFailure({ seed, nodes }) };
+      return { invariant: failure.invariant, by, explanation: explainFailure(options) };
     }
   }
   return null;

@@ -18,6 +18,8 @@ export type Fact =
   | { readonly type: "agreed"; readonly voter: string; readonly copy: AgreedCopy }
   /** Its data directory is lost, and with it all that it knew. */
   | { readonly type: "wiped"; readonly voter: string }
+  /** From here on its process counts majorities among these voters; its disk may be behind. */
+  | { readonly type: "counts_by"; readonly voter: string; readonly voters: readonly string[] }
   /** The voter calls itself the leader of `term`. */
   | { readonly type: "leads"; readonly voter: string; readonly term: number }
   /** After every step: who may act as leader at this instant. */

@@ -3,13 +3,15 @@ import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
 import { type Hunt, sourceOf } from "./hunt-mutants.ts";
-import { mutants, mutate } from "./mutants.ts";
+import { filesOf, mutants, mutate } from "./mutants.ts";
 
 const script = fileURLToPath(new URL("./hunt-mutants.ts", import.meta.url));
 
 test.each(mutants)("the core can still have this bug: $name", (mutant) => {
-  const source = readFileSync(sourceOf(mutant), "utf8");
-  expect(mutate(source, mutant)).not.toBe(source);
+  for (const file of filesOf(mutant)) {
+    const source = readFileSync(sourceOf(file), "utf8");
+    expect(mutate(source, mutant, file)).not.toBe(source);
+  }
 });
 
 // A system test hunts all of them, with `pnpm sim --mutants`.

@@ -5,8 +5,10 @@ export interface Mutant {
   readonly name: string;
   /** Seen from `src/core`; a file of another package only where its sources are what the simulator loads. */
   readonly file: string;
-  /** Each text occurs exactly once in the file and is replaced by the other. */
-  readonly edits: readonly (readonly [string, string])[];
+  /** Each text occurs exactly once in the file and is replaced by the other. An edit may name another file. */
+  readonly edits: readonly (readonly [before: string, after: string, file?: string])[];
+  /** It shows only where the list of servers changes. */
+  readonly changes?: true;
   /** The smallest search of every order of events that sees it; none for bugs in times, in progress and beside the vote. */
   readonly search?: SearchOptions;
   /** How often random schedules see it: in dozens when absent. */
@@ -114,7 +116,14 @@ export const mutants: readonly Mutant[] = [
     name: "unknown voters may vote and lead",
     search: { nodes: 3, maxTerm: 1 },
     file: "election.ts",
-    edits: [["if (from === state.self || !state.voters.includes(from)) return [];", ""]],
+    edits: [
+      ["if (from === state.self || !state.voters.includes(from)) return [];", ""],
+      [
+        "if (!state.voters.includes(from)) return [];\n  if (state.votes.has",
+        "if (state.votes.has",
+        "campaign.ts",
+      ],
+    ],
   },
   {
     name: "no check-quorum",
@@ -258,20 +267,91 @@ export const mutants: readonly Mutant[] = [
     edits: [["term === lastQuestion ? newerThan(state) : undefined", "undefined"]],
   },
   {
+    name: "a leader that hands over forgets the lease of the leader before",
+    file: "leadership.ts",
+    edits: [["state.list !== undefined && now >= state.leaseFrom", "state.list !== undefined"]],
+  },
+  {
+    name: "two servers come or go at once",
+    changes: true,
+    schedules: "hundreds",
+    file: "list-change.ts",
+    edits: [["difference(state.voters, voters) > 1", "difference(state.voters, voters) > 2"]],
+  },
+  {
+    name: "the list changes before a majority holds it",
+    changes: true,
+    file: "list-change.ts",
+    edits: [["isHeldBy(state, state.voters, now) && ", ""]],
+  },
+  {
+    // A heartbeat brings list and value together. So the rule matters only where a server can hold the list alone.
+    name: "the list changes before a majority holds the decisions",
+    changes: true,
+    schedules: "hundreds",
+    file: "list-change.ts",
+    edits: [
+      [" && (state.copy.term === 0 || isRecent(state.holders.get(id)))", ""],
+      ["state.holders.has(to) ? {}", "state.holders.has(to) || state.confirmed ? {}", "agreed-value.ts"],
+    ],
+  },
+  {
+    name: "a leader changes a list that is not written in its own term",
+    changes: true,
+    schedules: "hundreds",
+    file: "list-change.ts",
+    edits: [["{ ...list, ...first, term }", "{ ...list, ...first, term: list.term || term }"]],
+  },
+  {
+    name: "a candidate with an older list gets votes",
+    changes: true,
+    file: "election.ts",
+    edits: [
+      [
+        "if (isNewer(own, other)) return answerOlder(state, from, message, now);",
+        `if (/^(pre_)?vote/.test(message.type)) return receive(state, from, message, now);
+  if (isNewer(own, other)) return answerOlder(state, from, message, now);`,
+      ],
+    ],
+  },
+  {
+    name: "a server without a vote joins with the first list that it hears of",
+    changes: true,
+    file: "joining-voter.ts",
+    edits: [
+      [
+        "if (term === 0 || !isWaitOver(joiningVoter, now)) return null;",
+        "return terms.size > 0 && term > 0 ? { term, votedFor: self } : null;",
+      ],
+    ],
+  },
+  {
+    name: "a first leader's unfinished list is taken for another cluster",
+    changes: true,
+    schedules: "hundreds",
+    file: "server-list.ts",
+    edits: [[" || beganWith(a, b) || beganWith(b, a)", ""]],
+  },
+  {
     name: "an unknown kind of election message ends the link",
     file: "../../../protocol/src/messages/frame-codec.ts",
     edits: [["if (unknownKind !== null)", "if (unknownKind === value)"]],
   },
 ];
 
+/** The files that the bug is in. */
+export function filesOf({ file, edits }: Mutant): string[] {
+  return [...new Set(edits.map(([, , other = file]) => other))];
+}
+
 /**
- * The source with the bug in it.
+ * The source of one of its files with the bug in it.
  *
  * @throws {RangeError} when the core has changed so that the bug no longer fits
  */
-export function mutate(source: string, { name, edits }: Mutant): string {
+export function mutate(source: string, { name, edits, file: main }: Mutant, file: string): string {
   let changed = source;
-  for (const [before, after] of edits) {
+  for (const [before, after] of edits.filter(([, , other = main]) => other === file)) {
     const found = changed.split(before).length - 1;
     if (found !== 1) throw new RangeError(`"${name}": ${found} places hold "${before}" instead of one.`);
     changed = changed.replace(before, () => after);

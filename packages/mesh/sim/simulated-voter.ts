@@ -1,4 +1,4 @@
-import type { AgreedCopy } from "@ringrift/protocol";
+import type { AgreedCopy, ServerList } from "@ringrift/protocol";
 import {
   createElection,
   type ElectionEffect,
@@ -17,10 +17,18 @@ import {
   type JoiningVoter,
   stepJoiningVoter,
 } from "../src/core/joining-voter.ts";
+import { holdsAll } from "../src/core/list-change.ts";
+import { startList, votersOf } from "../src/core/server-list.ts";
 import { createEffectLine } from "./effect-line.ts";
 import type { Fact } from "./invariant.ts";
+import { serversOf } from "./lists.ts";
 import type { Packet } from "./packet.ts";
 import type { SimulatedClock } from "./simulated-clock.ts";
+
+export interface VoterOptions extends ElectionOptions {
+  /** It is of the release before: it has no list, and counts by its start command. */
+  readonly isWithoutList?: boolean;
+}
 
 /** The world that one voter lives in. */
 export interface VoterWorld {
@@ -52,6 +60,14 @@ export interface SimulatedVoter {
   readonly empty: () => boolean;
   /** Null while it does not exist or has not joined the others yet. */
   readonly state: () => ElectionState | null;
+  /** Null while it has no readable vote. */
+  readonly disk: () => PersistedVote | null;
+  /** An operator puts this vote into the data folder of a stopped voter. */
+  readonly setDisk: (vote: PersistedVote) => void;
+  /** The list that its process has, also while it joins. */
+  readonly list: () => ServerList | undefined;
+  /** Whether it leads, and the peer has said lately that it holds its list and value. */
+  readonly knowsHolder: (peer: string) => boolean;
   readonly holdsLease: () => boolean;
   /** Since when it has led without a pause, real time; null when it does not lead or does not run. */
   readonly leadsSince: () => number | null;
@@ -69,14 +85,18 @@ export interface SimulatedVoter {
 const maxInbox = 500;
 /** Effects that wait for the disk. */
 const maxWaiting = 2_000;
+/** A server whose list is only itself waits so long for links before its first tick. */
+const loneWaitMs = 300;
 
 /** What votes, or what first finds out whether it may; `joining` while its first vote is on its way to the disk. */
 type Mind =
   | { readonly kind: "voter"; readonly state: ElectionState }
-  | { readonly kind: "joining_voter"; readonly joiningVoter: JoiningVoter; joining: boolean };
+  | { readonly kind: "joining_voter"; readonly joiningVoter: JoiningVoter; joining: boolean }
+  /** It has given up its vote, and waits until the disk has dropped it. */
+  | { readonly kind: "leaving" };
 
 export function createSimulatedVoter(
-  options: ElectionOptions,
+  { isWithoutList = false, ...options }: VoterOptions,
   clock: SimulatedClock,
   world: VoterWorld,
 ): SimulatedVoter {
@@ -88,13 +108,17 @@ export function createSimulatedVoter(
   let frozen = false;
   let inbox: (() => void)[] = [];
   let tickAt = Number.POSITIVE_INFINITY;
+  let firstTickAt = 0;
+  let countsBy: readonly string[] = [];
+  const links = new Set<string>();
   const queueName = `the disk queue of ${self}`;
 
   const election = createEffectLine<ElectionEffect>({
-    isWrite: (effect) => effect.type === "persist",
+    isWrite: (effect) => effect.type === "persist" || effect.type === "rejoin",
     wait: (done) => world.at(world.realNow() + world.writeMs(), done),
     store: (effect) => {
       if (effect.type === "persist") storeVote(effect);
+      if (effect.type === "rejoin") rejoin(effect.list);
     },
     act: (effect) => {
       if (effect.type === "send") world.send(effect.to, { kind: "election", message: effect.message });
@@ -103,12 +127,32 @@ export function createSimulatedVoter(
     },
   });
 
-  const storeVote = ({ term, votedFor, copy }: PersistedVote): void => {
-    voteFile = { term, votedFor, copy };
+  const storeVote = ({ term, votedFor, copy, list }: PersistedVote): void => {
+    if (list !== undefined && list.version > 0 && list !== disk()?.list)
+      world.log(() => `${self} stores ${described(list)}`);
+    voteFile = { term, votedFor, copy, list };
     world.see({ type: "vote_on_disk", voter: self, vote: voteFile });
     if (mind?.kind !== "joining_voter") return;
     world.log(() => `${self} joins in term ${term}`);
-    mind = { kind: "voter", state: createElection(options, voteFile, mind.joiningVoter.bornAt) };
+    become({ kind: "voter", state: createElection(options, voteFile, mind.joiningVoter.bornAt) });
+  };
+  const disk = (): PersistedVote | null => (voteFile === "torn" ? null : voteFile);
+
+  const rejoin = (list: ServerList): void => {
+    world.log(() => `${self} gives up its vote for ${described(list)}`);
+    voteFile = null;
+    world.see({ type: "wiped", voter: self });
+    join(list);
+  };
+  const join = (list: ServerList | undefined): void => {
+    const voters = list === undefined ? options.voters : votersOf(list);
+    const firstTerm = firstTermAt(world.wallMs());
+    const joiningVoter = createJoiningVoter({ ...options, list, voters, firstTerm }, clock.now());
+    become({ kind: "joining_voter", joiningVoter, joining: false });
+  };
+  const become = (next: Mind): void => {
+    mind = next;
+    for (const peer of links) give({ type: "link", peer, up: true });
     scheduleTick();
   };
 
@@ -126,9 +170,9 @@ export function createSimulatedVoter(
 
   const stateNow = (): ElectionState | null => (mind?.kind === "voter" ? mind.state : null);
   const scheduleTick = (): void => {
-    if (mind === null || frozen) return;
+    if (mind === null || mind.kind === "leaving" || frozen) return;
     const dueAt = mind.kind === "voter" ? nextTickAt(mind.state) : mind.joiningVoter.askDueAt;
-    const due = Math.max(clock.realAt(dueAt), world.realNow()) + world.tickLateMs();
+    const due = Math.max(clock.realAt(dueAt), world.realNow(), firstTickAt) + world.tickLateMs();
     if (due >= tickAt) return;
     tickAt = due;
     world.at(due, () => {
@@ -137,10 +181,17 @@ export function createSimulatedVoter(
       if (!frozen) stepElection({ type: "tick" });
     });
   };
+  const stepVoter = (state: ElectionState, input: ElectionInput): void => {
+    const effects = step(state, input, clock.now());
+    if (state.voters !== countsBy) world.see({ type: "counts_by", voter: self, voters: state.voters });
+    countsBy = state.voters;
+    if (effects[0]?.type === "rejoin") mind = { kind: "leaving" };
+    election.push(effects);
+  };
   const stepElection = (input: ElectionInput): void => {
-    if (mind === null) return;
-    if (mind.kind === "voter") election.push(step(mind.state, input, clock.now()));
-    else if (!mind.joining && (input.type === "tick" || input.type === "message")) {
+    if (mind === null || mind.kind === "leaving") return;
+    if (mind.kind === "voter") stepVoter(mind.state, input);
+    else if (!mind.joining && (input.type === "tick" || input.type === "message" || input.type === "link")) {
       const effects = stepJoiningVoter(mind.joiningVoter, input, clock.now());
       mind.joining = effects.some((effect) => effect.type === "persist");
       election.push(effects);
@@ -150,6 +201,7 @@ export function createSimulatedVoter(
   };
   const give = (input: ElectionInput): void => {
     if (mind === null) return;
+    if (input.type === "link") links[input.up ? "add" : "delete"](input.peer);
     if (!frozen) stepElection(input);
     else if (inbox.length < maxInbox) inbox.push(() => stepElection(input));
   };
@@ -161,6 +213,15 @@ export function createSimulatedVoter(
     broken: () => voteFile === "torn",
     empty: () => voteFile === null,
     state: stateNow,
+    disk,
+    setDisk: (vote) => {
+      voteFile = vote;
+    },
+    list: () => (mind?.kind === "joining_voter" ? mind.joiningVoter.list : stateNow()?.list),
+    knowsHolder: (peer) => {
+      const state = stateNow();
+      return state?.role === "leader" && holdsAll(state, peer, clock.now());
+    },
     leadsSince: () => {
       const state = stateNow();
       return state?.role === "leader" && !frozen && leadsTerm === state.term ? leadsSince : null;
@@ -193,18 +254,16 @@ export function createSimulatedVoter(
       leadsTerm = null;
       frozen = false;
       inbox = [];
+      links.clear();
       tickAt = Number.POSITIVE_INFINITY;
       clock.wake();
     },
     start: () => {
       if (mind !== null || voteFile === "torn") return;
-      if (voteFile !== null) mind = { kind: "voter", state: createElection(options, voteFile, clock.now()) };
-      else {
-        const firstTerm = firstTermAt(world.wallMs());
-        const joiningVoter = createJoiningVoter({ ...options, firstTerm }, clock.now());
-        mind = { kind: "joining_voter", joiningVoter, joining: false };
-      }
-      scheduleTick();
+      const list = isWithoutList ? undefined : (voteFile?.list ?? startList(serversOf(options.voters)));
+      firstTickAt = list?.servers.length === 1 ? world.realNow() + loneWaitMs : 0;
+      if (voteFile === null) join(list);
+      else become({ kind: "voter", state: createElection(options, { ...voteFile, list }, clock.now()) });
     },
     pause: () => {
       frozen = true;
@@ -219,4 +278,8 @@ export function createSimulatedVoter(
       scheduleTick();
     },
   };
+}
+
+function described(list: ServerList): string {
+  return `the list ${votersOf(list).join(" ")} of ${list.term}.${list.version}`;
 }

@@ -15,6 +15,17 @@ test.each([
   }
 });
 
+test.each([1, 2, 3, 4, 5])("a list of %i voters changes, and every invariant holds", (nodes) => {
+  let lists = 0;
+  for (let seed = 1; seed <= 12; seed += 1) {
+    const options = { seed, nodes, changes: true };
+    const result = simulate(options);
+    if (result.failure !== null) expect.fail(explainFailure(options));
+    lists += result.lists;
+  }
+  expect(lists).toBeGreaterThan(12);
+});
+
 test("one seed is one schedule", () => {
   const lines = (): string[] => {
     const trace: string[] = [];

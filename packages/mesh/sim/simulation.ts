@@ -1,6 +1,7 @@
 import { defaultElectionTiming, type ElectionMessage } from "../src/core/election.ts";
+import { limitsOfChangingList, limitsOfFixedList } from "./disk-limits.ts";
 import { createEventQueue } from "./event-queue.ts";
-import { type FaultTargets, scheduleFaults, start } from "./faults.ts";
+import { allFaults, confinedFaults, type FaultTargets, link, scheduleFaults, start } from "./faults.ts";
 import { createJudge, type Fact, type Invariant } from "./invariant.ts";
 import { agreedValueIsNeverLost } from "./invariants/agreed-value-is-never-lost.ts";
 import { commandsAreFenced } from "./invariants/commands-are-fenced.ts";
@@ -9,6 +10,7 @@ import { leaderHasAMajority } from "./invariants/leader-has-a-majority.ts";
 import { leaderWithoutQuorumStepsDown } from "./invariants/leader-without-quorum-steps-down.ts";
 import { majorityKeepsItsLeader } from "./invariants/majority-keeps-its-leader.ts";
 import { noLeaseWithoutQuorum } from "./invariants/no-lease-without-quorum.ts";
+import { oneHistoryOfLists } from "./invariants/one-history-of-lists.ts";
 import {
   followedWithinMs,
   leaderWithinMs,
@@ -20,18 +22,22 @@ import { oneVotePerTerm } from "./invariants/one-vote-per-term.ts";
 import { statusRaisesNoTerm } from "./invariants/status-raises-no-term.ts";
 import { strangersChangeNothing } from "./invariants/strangers-change-nothing.ts";
 import { termNeverFalls } from "./invariants/term-never-falls.ts";
+import { crashFirstLeader, faultsWithChanges } from "./list-faults.ts";
 import { createNetwork } from "./network.ts";
 import type { Packet } from "./packet.ts";
 import { createSeededRandom } from "./seeded-random.ts";
 import { createSimulatedClock, type SimulatedClock, uptimeStepMs } from "./simulated-clock.ts";
 import { createSimulatedReceiver } from "./simulated-receiver.ts";
 import { createSimulatedVoter, type SimulatedVoter } from "./simulated-voter.ts";
+import { drawStartCommands, idsOf } from "./start-commands.ts";
 import { type Reading, readNewer, readUnknownKind } from "./version-skew.ts";
 
 export interface SimulationOptions {
   readonly seed: number;
-  /** Voters, 1 to 7. */
+  /** Voters at the start, 1 to 7. */
   readonly nodes: number;
+  /** Spare servers run too, and the list of servers changes. */
+  readonly changes?: boolean;
   /** Virtual milliseconds with faults; 20,000 when unset. */
   readonly faultyMs?: number;
   /** Faults touch only a minority that does not lead, once a leader is settled; unset, in every fifth seed. */
@@ -55,6 +61,9 @@ export interface SimulationResult {
   readonly commands: number;
   /** How often a voter heard that a majority holds its copy of the agreed value. */
   readonly agreed: number;
+  /** Changes of the list that reached a disk, less those that a later leader overruled. */
+  readonly lists: number;
+  readonly lostDisks: number;
   /** From the end of all faults to one leader that every voter follows; null when that was not reached. */
   readonly healedMs: number | null;
 }
@@ -71,13 +80,14 @@ const newYear2026 = Date.UTC(2026, 0, 1);
 const versionSkewEvery = 21;
 const minorityEvery = 5;
 
-function invariantsFor(voters: readonly string[]): readonly Invariant[] {
+function invariantsFor(voters: readonly string[], changes: boolean): readonly Invariant[] {
   return [
     oneLeaderPerTerm,
     leaderHasAMajority(voters),
     termNeverFalls,
     oneVotePerTerm,
-    agreedValueIsNeverLost(voters),
+    agreedValueIsNeverLost(changes ? null : voters),
+    oneHistoryOfLists,
     commandsAreFenced,
     oneLeaseHolder,
     leaderWithoutQuorumStepsDown(voters, longestSilentLeadMs),
@@ -91,25 +101,27 @@ function invariantsFor(voters: readonly string[]): readonly Invariant[] {
 }
 
 /** Runs one schedule, the same for the same options; `log` gets one line per notable event. */
-export function simulate(
-  options: SimulationOptions,
-  log: (line: string) => void = () => {},
-): SimulationResult {
+export function simulate(options: SimulationOptions, log?: (line: string) => void): SimulationResult {
   const random = createSeededRandom(options.seed);
   const queue = createEventQueue();
-  const ids = Array.from({ length: options.nodes }, (_, index) => `v${index + 1}`);
-  const judge = createJudge(invariantsFor(ids));
+  const { changes = false } = options;
+  const founders = idsOf(options.nodes);
+  const commands = drawStartCommands(founders, changes, random);
+  const ids = [...commands.keys()];
+  const judge = createJudge(invariantsFor(founders, changes));
   const faultyMs = options.faultyMs ?? 20_000;
   const mixedVersions = options.seed % versionSkewEvery === 0;
-  const count = { steps: 0, elections: 0, commands: 0, agreed: 0 };
+  const count = { steps: 0, elections: 0, commands: 0, agreed: 0, lists: 0, lostDisks: 0 };
   let failure: Failure | null = null;
   let slow = false;
 
-  const note = (text: () => string): void => log(`${queue.now().toFixed(1).padStart(9)} ms  ${text()}`);
+  const note = (text: () => string): void => log?.(`${queue.now().toFixed(1).padStart(9)} ms  ${text()}`);
   const see = (fact: Fact): void => {
     if (fact.type === "leads") count.elections += 1;
     if (fact.type === "command_accepted") count.commands += 1;
     if (fact.type === "agreed") count.agreed += 1;
+    if (fact.type === "wiped") count.lostDisks += 1;
+    if (fact.type === "vote_on_disk") count.lists = Math.max(count.lists, fact.vote.list?.version ?? 0);
     judge.see(fact);
     const violation = judge.violation();
     if (violation !== null && failure === null) failure = { ...violation, at: queue.now() };
@@ -158,14 +170,15 @@ export function simulate(
   };
 
   const clocks = new Map<string, SimulatedClock>();
-  const voters: SimulatedVoter[] = ids.map((self) => {
+  const voters: SimulatedVoter[] = [...commands].map(([self, command]) => {
     const clock = createSimulatedClock(
       { offsetMs: random.between(0, 1e6), rate: random.between(slowestRate, fastestRate) },
       queue.now,
     );
     clocks.set(self, clock);
+    const isWithoutList = mixedVersions && !changes && !isNewer(self);
     return createSimulatedVoter(
-      { self, voters: ids, timing: defaultElectionTiming, random: random.next },
+      { self, voters: command, timing: defaultElectionTiming, random: random.next, isWithoutList },
       clock,
       {
         realNow: queue.now,
@@ -184,7 +197,7 @@ export function simulate(
             packet.message.type !== "lead" &&
             packet.message.type !== "lead_reply"
           )
-            note(() => `${self} -> ${to} ${JSON.stringify(packet.message)}`);
+            note(() => `${self} -> ${to} ${JSON.stringify({ ...packet.message, list: undefined })}`);
           see({ type: "sent", at: queue.now(), from: self, to, packet });
           network.send(self, to, packet);
         },
@@ -209,7 +222,7 @@ export function simulate(
       for (const other of ids) network.send(voter.id, other, { kind: "status", epoch, leaderId: voter.id });
   };
   for (const voter of voters) {
-    queue.add(random.between(0, 500), () => voter.start());
+    queue.add(random.between(0, 500), () => start(voter, voters));
     queue.add(random.between(0, actMs), () => act(voter, 0));
   }
   const intrude = (from: string, voter: SimulatedVoter, message: ElectionMessage): void => {
@@ -237,10 +250,14 @@ export function simulate(
     log: note,
     setSlowDisks,
     intrude,
+    endsAt: faultyMs,
+    ...(changes ? limitsOfChangingList(voters, founders) : limitsOfFixedList(voters)),
   };
   const sound = (): boolean => failure === null;
-  if (options.minorityOnly ?? options.seed % minorityEvery === 0) scheduleMinorityFaults();
-  else scheduleFaults(targets, faultyMs);
+  if (changes && random.chance(0.1)) crashFirstLeader(targets);
+  if (changes) scheduleFaults(targets, faultsWithChanges);
+  else if (options.minorityOnly ?? options.seed % minorityEvery === 0) scheduleMinorityFaults();
+  else scheduleFaults(targets, allFaults);
   queue.runUntil(faultyMs, sound);
   const healedMs = sound() ? heal() : null;
   return { seed: options.seed, failure, ...count, healedMs };
@@ -252,7 +269,7 @@ export function simulate(
     see({ type: "settled", leader: leader.id });
     const others = voters.filter((voter) => voter !== leader);
     const exposed = others.slice(0, Math.floor((voters.length - 1) / 2));
-    if (exposed.length > 0) scheduleFaults({ ...targets, exposed }, faultyMs);
+    if (exposed.length > 0) scheduleFaults({ ...targets, exposed }, confinedFaults);
   }
 
   function heal(): number | null {
@@ -262,7 +279,8 @@ export function simulate(
     for (const voter of voters) {
       clocks.get(voter.id)?.wake();
       voter.resume();
-      start(voter, voters);
+      voter.start();
+      link(voter, voters);
     }
     const live = voters.filter((voter) => !voter.broken());
     let leaderAfterMs: number | null = null;
@@ -273,7 +291,8 @@ export function simulate(
       const leader = live.find((voter) => voter.holdsLease());
       if (leader === undefined) continue;
       leaderAfterMs ??= queue.now() - faultyMs;
-      if (live.every((voter) => voter.state()?.leaderId === leader.id))
+      const listed = live.filter(({ id }) => leader.state()?.voters.includes(id));
+      if (listed.every((voter) => voter.state()?.leaderId === leader.id))
         agreedAfterMs = queue.now() - faultyMs;
     }
     if (sound()) see({ type: "healed", leaderAfterMs, agreedAfterMs });
@@ -294,6 +313,6 @@ export function explainFailure(options: SimulationOptions, lines = 60): string {
   });
   if (failure === null) return `Seed ${options.seed} with ${options.nodes} voters holds every invariant.`;
   const head = `Seed ${options.seed} with ${options.nodes} voters breaks "${failure.invariant}" at ${failure.at.toFixed(1)} ms: ${failure.detail}`;
-  const repeat = `Repeat: pnpm sim --from ${options.seed} --seeds 1 --nodes ${options.nodes}`;
+  const repeat = `Repeat: pnpm sim --from ${options.seed} --seeds 1 --nodes ${options.nodes}${options.changes ? " --changes" : ""}`;
   return [head, ...trace, repeat].join("\n");
 }

@@ -6,8 +6,10 @@ import type { Invariant } from "../invariant.ts";
 /**
  * Versions count the writes: who comes later has at least as many behind it, and the same of them. Where a majority has lost its
  * disks at once, what was agreed in the terms until then cannot be kept.
+ *
+ * @param voters null where the list changes: no lost disk is an excuse there
  */
-export function agreedValueIsNeverLost(voters: readonly string[]): Invariant {
+export function agreedValueIsNeverLost(voters: readonly string[] | null): Invariant {
   return {
     name: "an agreed value is never lost, and none is agreed beside it",
     sees: ["agreed", "vote_on_disk", "wiped"],
@@ -31,7 +33,7 @@ export function agreedValueIsNeverLost(voters: readonly string[]): Invariant {
         }
         if (fact.type === "wiped") {
           remembering.delete(fact.voter);
-          if (voters.length - remembering.size >= majority(voters.length)) {
+          if (voters !== null && voters.length - remembering.size >= majority(voters.length)) {
             lostUntil = highestTerm;
             agreed = [];
           }

@@ -2,6 +2,7 @@ import type { LinkState } from "@ringrift/protocol";
 import { expect, test } from "vitest";
 import type { ElectionMessage } from "../../src/core/election.ts";
 import { createJudge, type Fact, type Invariant } from "../invariant.ts";
+import { listOf } from "../lists.ts";
 import { agreedValueIsNeverLost } from "./agreed-value-is-never-lost.ts";
 import { commandsAreFenced } from "./commands-are-fenced.ts";
 import { everythingIsBounded } from "./everything-is-bounded.ts";
@@ -10,6 +11,7 @@ import { leaderWithoutQuorumStepsDown } from "./leader-without-quorum-steps-down
 import { majorityKeepsItsLeader } from "./majority-keeps-its-leader.ts";
 import { noLeaseWithoutQuorum } from "./no-lease-without-quorum.ts";
 import { noLiveMemberDown } from "./no-live-member-down.ts";
+import { oneHistoryOfLists } from "./one-history-of-lists.ts";
 import { oneLeaderAfterHealing } from "./one-leader-after-healing.ts";
 import { oneLeaderPerTerm } from "./one-leader-per-term.ts";
 import { oneLeaseHolder } from "./one-lease-holder.ts";
@@ -42,6 +44,12 @@ const voted = (voter: string, term: number, votedFor: string): Fact => ({
   voter,
   vote: { term, votedFor },
 });
+const stored = (voter: string, voters: string, term: number, version: number): Fact => ({
+  type: "vote_on_disk",
+  voter,
+  vote: { term, votedFor: "a", list: listOf(voters, term, version) },
+});
+const grown = [stored("a", "abc", 1, 0), leads("a", 1), stored("a", "abcd", 1, 1)];
 const accepted = (receiver: string, term: number): Fact => ({
   type: "command_accepted",
   receiver,
@@ -74,6 +82,22 @@ const cases: readonly (readonly [Invariant, readonly Fact[], Fact])[] = [
   [oneLeaderPerTerm, [leads("v1", 1), leads("v2", 2), sent("v2", "v1", lead(2))], leads("v2", 1)],
   [leaderHasAMajority(voters), [voted("v1", 1, "v1"), voted("v2", 1, "v1"), leads("v1", 1)], leads("v1", 2)],
   [leaderHasAMajority(voters), [voted("v1", 1, "v1"), voted("v1", 1, "v1")], leads("v1", 1)],
+  [leaderHasAMajority(voters), [stored("a", "abc", 1, 0), stored("d", "abc", 1, 0)], leads("a", 1)],
+  [
+    oneHistoryOfLists,
+    [...grown, stored("b", "abc", 2, 0), leads("b", 2), stored("b", "bc", 2, 1), stored("b", "b", 2, 2)],
+    stored("a", "abcde", 1, 2),
+  ],
+  [oneHistoryOfLists, [...grown, stored("a", "abcde", 1, 2), stored("b", "abc", 2, 0)], leads("b", 2)],
+  [
+    noLeaseWithoutQuorum(voters, 800),
+    [
+      sent("v1", "v2", lead(1, 77), 1_000),
+      answered("v2", "v1", 77),
+      { type: "counts_by", voter: "v1", voters: ["v1", "v3"] },
+    ],
+    instant(1_001, ["v1"]),
+  ],
   [termNeverFalls, [voted("v1", 3, "v1"), sent("v1", "v2", lead(3))], sent("v1", "v2", lead(2))],
   [
     termNeverFalls,

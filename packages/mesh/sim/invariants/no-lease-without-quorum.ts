@@ -1,4 +1,3 @@
-import { majority } from "../../src/core/quorum.ts";
 import type { Invariant } from "../invariant.ts";
 import { watchQuorum } from "./quorum-watch.ts";
 
@@ -6,12 +5,10 @@ import { watchQuorum } from "./quorum-watch.ts";
 export function noLeaseWithoutQuorum(voters: readonly string[], longestLeaseMs: number): Invariant {
   return watchQuorum(
     "no leader acts without a quorum for longer than the lease",
-    ({ at, leaseHolders }, answeredSince) => {
-      for (const holder of leaseHolders) {
-        const have = answeredSince(holder, at - longestLeaseMs);
-        if (have < majority(voters.length)) return `${holder} holds a lease with ${have} of ${voters.length}`;
-      }
-      return null;
+    voters,
+    ({ at, leaseHolders }, isAnswered) => {
+      const alone = leaseHolders.find((holder) => !isAnswered(holder, at - longestLeaseMs));
+      return alone === undefined ? null : `${alone} holds a lease without a majority's answer`;
     },
   );
 }

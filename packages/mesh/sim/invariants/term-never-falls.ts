@@ -1,3 +1,4 @@
+import { firstQuestion } from "../../src/core/joining-voter.ts";
 import type { Invariant } from "../invariant.ts";
 import { ownTerm } from "../own-term.ts";
 
@@ -20,7 +21,9 @@ export const termNeverFalls: Invariant = {
         onDisk.delete(fact.voter);
       }
       if (fact.type !== "sent" || fact.packet.kind !== "election") return null;
-      return see(highest, fact.from, ownTerm(fact.packet.message));
+      const { message } = fact.packet;
+      const isQuestion = message.type === "pre_vote" && message.term === firstQuestion;
+      return isQuestion ? null : see(highest, fact.from, ownTerm(message));
     };
   },
 };
