@@ -106,7 +106,8 @@ async function searchFor(mutant: Mutant): Promise<Caught> {
 
 async function scheduleFor(mutant: Mutant, seeds: number): Promise<Caught> {
   const { simulate, explainFailure }: Simulator = await import(mutated("./simulation.ts", mutant));
-  for (let seed = 1; seed <= seeds; seed += 1) {
+  const { firstSeed = 1 } = mutant;
+  for (let seed = firstSeed; seed < firstSeed + seeds; seed += 1) {
     for (const nodes of mutant.changes ? [3] : [3, 4, 5]) {
       const options = { seed, nodes, changes: mutant.changes === true };
       const { failure } = simulate(options);
