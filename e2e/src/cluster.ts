@@ -46,6 +46,8 @@ export interface Member {
 export interface Cluster {
   readonly servers: readonly Member[];
   readonly agents: readonly Member[];
+  /** Starts a further server of this version, whose settings name only the first ones. */
+  furtherServer(id: string): Promise<Member>;
   /** The way on which `from` dials `to`; only in a cluster that was started with `proxied`. */
   path(from: Member, to: Member): FaultProxy;
   stop(): Promise<void>;
@@ -129,6 +131,15 @@ export async function startCluster(plan: ClusterPlan): Promise<Cluster> {
   return {
     servers,
     agents,
+    furtherServer: async (id) => {
+      const port = await freePort();
+      const env = {
+        ...(await environment(id)),
+        RINGRIFT_HEALTH_SERVER_PORT: String(port),
+        ...plan.serverEnv,
+      };
+      return member("health-server", id, port, env, todaysPrograms, plan.node);
+    },
     path: (from, to) => {
       const proxy = proxies.get(`${from.id} ${to.id}`);
       if (proxy === undefined) throw new Error(`there is no proxy from ${from.id} to ${to.id}`);

@@ -57,7 +57,7 @@ function apartFromThisMachine(env: Readonly<Record<string, string>>): Record<str
 /** The file that Node runs for a program: `programs` itself where that is no folder. */
 export function mainOf(app: App, programs: string = todaysPrograms): string {
   if (programs.endsWith(".ts")) return programs;
-  return programs === todaysPrograms ? join(programs, files[app]) : join(programs, app, "dist/main.js");
+  return programs.endsWith("/dist") ? join(programs, files[app]) : join(programs, app, "dist/main.js");
 }
 
 /** Starts any program found on PATH, with exactly these variables beside PATH and HOME. */

@@ -122,15 +122,6 @@ describe("the commands of docs/operating.md for the list of servers", () => {
     await expectDecisions(server(2));
   });
 
-  it("bring a cluster back from the backup", async () => {
-    await lose(2);
-    await server(2).run(commands("All servers are lost"));
-    await reset(server(2));
-    await clusterOf(2);
-    await expectDecisions(server(2));
-    await server(2).run("systemctl is-active ringrift-agent");
-  });
-
   it("let a survivor go on alone, but only after a yes", async () => {
     await server(2).run(withFunction("new_server 10.0.0.3; ringrift servers add 10.0.0.3"));
     await clusterOf(2, 3);
@@ -140,6 +131,15 @@ describe("the commands of docs/operating.md for the list of servers", () => {
     await reset(server(2));
     await clusterOf(2);
     await expectDecisions(server(2));
+  });
+
+  it("bring a cluster back from a backup that is older than that reset", async () => {
+    await lose(2);
+    await server(2).run(commands("All servers are lost"));
+    await reset(server(2));
+    await clusterOf(2);
+    await expectDecisions(server(2));
+    await server(2).run("systemctl is-active ringrift-agent");
   });
 
   it("bring it back from the backup on another host, which the GPU hosts join", async () => {

@@ -129,6 +129,7 @@ export async function startHealthServer(
   work.every(livingHostsMs, () => void livingHosts.probe(agentsDown(connection, overview)));
   const ticker = setInterval(tick, tickMs);
   tick();
+  serving.open();
   function reloadCredentials(): void {
     const renewed = connection.reload();
     report.renew();

@@ -55,6 +55,8 @@ interface ServingParts {
 
 export interface Serving {
   readonly listening: Listening;
+  /** Requests wait until this is called: a lone server hears the others out before it leads. */
+  open(): void;
   readonly beat: LoopWatchdog;
   /** Why it cannot listen on its address; null where it does. */
   addressProblem(): string | null;
@@ -132,12 +134,14 @@ export async function serveServer(
 
   let addressProblem: string | null = null;
   const onUpgrade = mesh.handleUpgrade.bind(mesh);
-  const listening = await listenOnceThere({ app, host, port, tls, onUpgrade }, (problem) => {
+  const { promise: opened, resolve: open } = Promise.withResolvers<void>();
+  const listening = await listenOnceThere({ app, opened, host, port, tls, onUpgrade }, (problem) => {
     addressProblem = problem;
     if (problem !== null) log.error(problem);
   });
   return {
     listening,
+    open,
     beat,
     addressProblem: () => addressProblem,
     stop: async () => {

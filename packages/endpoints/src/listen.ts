@@ -31,6 +31,8 @@ export interface ListenOptions {
    * whether it is valid.
    */
   readonly tls?: ListenTls | null;
+  /** Requests wait until it resolves. Upgrades do not. */
+  readonly opened?: Promise<void>;
   /** Takes over WebSocket upgrades; any upgrade is refused when absent. */
   readonly onUpgrade?: (request: IncomingMessage, socket: Duplex, head: Buffer) => void;
 }
@@ -55,11 +57,16 @@ function tlsOptions(tls: ListenTls): ServerOptions {
  * @throws RingRiftError `PORT_IN_USE`, `PORT_DENIED` or `LISTEN_FAILED`, naming host and port.
  */
 export async function listen(options: ListenOptions): Promise<Listening> {
-  const { app, host, port } = options;
+  const { app, host, port, opened = Promise.resolve() } = options;
+  let isOpen = false;
+  void opened.then(() => {
+    isOpen = true;
+  });
   const server = await new Promise<Server>((resolve, reject) => {
     const http = serve(
       {
-        fetch: app.fetch,
+        fetch: (request, env) =>
+          isOpen ? app.fetch(request, env) : opened.then(() => app.fetch(request, env)),
         hostname: host,
         port,
         ...(options.tls == null

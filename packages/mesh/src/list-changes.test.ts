@@ -117,6 +117,7 @@ describe.concurrent("an operator's change of the list", () => {
       [{ add: cluster.url(5) }, "SERVER_NOT_READY", "No server answers"],
       [{ add: cluster.url(4) }, "SERVER_NOT_READY", "refuse each other"],
       [{ remove: "server-2" }, "SERVERS_UNSAFE", "server-3 does not answer"],
+      [{ remove: "server-3", add: cluster.url(2) }, "BAD_SERVERS", "server-2 is in the list already"],
       ["reset", "SERVERS_UNSAFE", "have a leader"],
     ] as const)
       await expect(mesh.changeServers(change)).rejects.toMatchObject({

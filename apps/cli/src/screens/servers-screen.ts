@@ -57,6 +57,9 @@ function toleranceText({ servers, leaderId }: ServersAnswer): string {
   const need = Math.floor(count / 2) + 1;
   const have = listed.filter(({ state }) => state !== "unreachable" && state !== "differs").length;
   const has = `The cluster has ${count} ${count === 1 ? "server" : "servers"}`;
+  // Those that differ from this server may have a leader.
+  if (leaderId === null && listed.some(({ state }) => state === "differs"))
+    return `${has}. This one knows no leader.`;
   if (leaderId === null && have < need)
     return `${has}. A leader needs ${need}, and ${have} can vote. Start the others. If they are lost for good, see: ringrift servers reset --help`;
   if (count === 1) return `${has}. With 3, one may fail.`;

@@ -48,7 +48,7 @@ export function holdsAll(state: ElectionState, id: string, now: number): boolean
 }
 
 /** Whether a majority of these voters holds this leader's list and value. */
-export function isHeldBy(state: ElectionState, voters: readonly string[], now: number): boolean {
+function isHeldBy(state: ElectionState, voters: readonly string[], now: number): boolean {
   return voters.filter((id) => holdsAll(state, id, now)).length >= majority(voters.length);
 }
 

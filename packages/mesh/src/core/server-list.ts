@@ -124,6 +124,6 @@ export function resetList(
   return { origin, born, term, version, servers: [own], isOrdered: true, isReset: true };
 }
 
-export function originOf(leader: string, term: number): string {
+function originOf(leader: string, term: number): string {
   return `${leader} ${term}`;
 }

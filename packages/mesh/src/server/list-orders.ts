@@ -42,13 +42,19 @@ export class ListOrders {
   }
 
   async give(change: ServersChange): Promise<void> {
-    const { ballots, changes, now } = this.#options;
+    const { ballots, changes, roster, views, now } = this.#options;
     changes.needAllToAgree();
     if (change === "reset") return await this.#reset();
     const order = {
       add: change.add === undefined ? undefined : urlOf(change.add),
       remove: change.remove === undefined ? undefined : this.#voterCalled(change.remove),
     };
+    const there = roster.addresses().find(({ url, voter }) => url === order.add && voter !== order.remove);
+    if (there !== undefined && order.remove !== undefined)
+      throw new MeshError(`${views.called(there.voter)} is in the list already; nothing was changed.`, {
+        code: "BAD_SERVERS",
+        nextStep: `To go on with one server less: ringrift servers remove ${views.called(order.remove)}`,
+      });
     const deadline = now() + limits.listOrderMs;
     let askedAt: number | null = null;
     for (

@@ -120,7 +120,8 @@ function bare(host: string): string {
 
 /** Whether only this machine reaches the address. */
 export function isLoopbackUrl(url: string): boolean {
-  return isLoopbackName(bare(new URL(url).hostname));
+  const host = bare(new URL(url).hostname);
+  return isLoopbackName(host) || host === "0.0.0.0" || host === "::";
 }
 
 function isLoopbackName(host: string): boolean {
