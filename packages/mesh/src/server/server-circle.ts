@@ -78,6 +78,13 @@ export class ServerCircle {
     if (link.peer.role === "server") this.#weigh();
   }
 
+  /** The last link of a peer is gone. */
+  lost({ peer }: Link): void {
+    if (peer.role !== "server") return;
+    this.#options.roster.forget(peerKey(peer));
+    this.noteReach();
+  }
+
   hear(link: Link, frame: ServersFrame): void {
     this.#options.roster.hear(link.peer, frame);
     this.#weigh();

@@ -32,20 +32,16 @@ import { steadyTime } from "../link/steady-time.ts";
 import { everyTicks, startTicker, type Ticker } from "../link/ticker.ts";
 import type { MemberView, Mesh, MeshEvent, MeshOptions, MeshStatus, ServersChange } from "../mesh.ts";
 import { MeshError } from "../mesh-error.ts";
-import { Bringing } from "./bringing.ts";
 import { sendAll } from "./broadcast.ts";
-import { ListChanges } from "./list-changes.ts";
-import { ListOrders } from "./list-orders.ts";
+import { ListKeeping } from "./list-keeping.ts";
 import { MemberTable } from "./member-table.ts";
 import { PassedReports } from "./passed-reports.ts";
 import { Proposals } from "./proposals.ts";
 import { Questions } from "./questions.ts";
 import { RefusedNodes } from "./refused-nodes.ts";
-import { Roster, type Standing } from "./roster.ts";
-import { ServerCircle } from "./server-circle.ts";
+import type { Standing } from "./roster.ts";
 import { ServerInbox } from "./server-inbox.ts";
 import { ServerLinks } from "./server-links.ts";
-import { ServerViews } from "./server-views.ts";
 import { StatusPublisher } from "./status-publisher.ts";
 
 const wholeVerdictMs = 10_000;
@@ -83,13 +79,8 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
   readonly #inbox: ServerInbox;
   /** Null where the servers vote over the mesh. */
   readonly #waiting: WaitingElector | null;
-  readonly #roster: Roster;
-  readonly #circle: ServerCircle;
-  readonly #views: ServerViews;
-  readonly #changes: ListChanges | null;
-  readonly #orders: ListOrders | null;
+  readonly #list: ListKeeping;
   readonly #refused: RefusedNodes;
-  readonly #bringing: Bringing;
   /** It counts the time in which the machine slept. */
   readonly #steadyNow = steadyTime();
   readonly #standstill = new Standstill({
@@ -128,14 +119,12 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
       this.#ballots = null;
       this.#waiting = new WaitingElector(options.elector, {
         ...options,
-        electors: () => this.#circle.electors(),
+        electors: () => this.#list.circle.electors(),
         now: clock.now,
       });
       this.#elector = this.#waiting;
     }
     const ballots = this.#ballots;
-    const roster = new Roster(voter, options.servers, ballots);
-    this.#roster = roster;
     const { now } = clock;
     const [memberTable, hub, refusals, dropped] = [
       this.#memberTable,
@@ -150,15 +139,12 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
       clock,
       refusals,
       dropped,
-      isOfCluster: (link) => this.#circle.standingOf(link) !== "stranger",
+      isOfCluster: (link) => this.#list.circle.standingOf(link) !== "stranger",
       onOpen: (link, address) => this.#opened(link, address),
       onFrame: (link, frame, message) => this.#inbox.receive(link, frame, message),
       onPing: (link) => this.#inbox.hearPing(link),
       onLost: (link, end) => {
-        if (link.peer.role === "server") {
-          roster.forget(peerKey(link.peer));
-          this.#circle.noteReach();
-        }
+        this.#list.circle.lost(link);
         this.#inbox.lost(link, end);
       },
       onHostRefused: (other) => {
@@ -171,25 +157,24 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
         this.#refused.outgoing(other, reason, name ?? memberTable.nodeIdOf(other)),
     });
     const shared = { memberTable, hub, links: this.#links, elector: this.#elector, now };
-    this.#circle = new ServerCircle({
+    this.#list = new ListKeeping({
       ...shared,
+      mesh: options,
       local,
-      roster,
+      voter,
       ballots,
+      refused: this.#refused,
+      propose: (proposal) => this.propose(proposal),
       onRisen: (link, standing) => this.#admit(link, standing),
       onServers: () => this.#publisher.tellServers(),
     });
-    this.#views = new ServerViews({ ...shared, local, voter, roster, ballots, refused: this.#refused });
-    const ofList = { ...shared, self: voter, roster, views: this.#views };
-    this.#changes = ballots && new ListChanges({ ...ofList, ballots });
-    this.#orders = ballots && this.#changes && new ListOrders({ ...ofList, ballots, changes: this.#changes });
     this.#publisher = new StatusPublisher({
       ...shared,
       mesh: options,
       voter,
       start: local.start,
       voters: () => local.voters,
-      reaches: (id) => this.#circle.reaches(id),
+      reaches: (id) => this.#list.circle.reaches(id),
     });
     this.#proposals = new Proposals({
       ...shared,
@@ -198,13 +183,12 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
       dropped,
       assertLeader: () => this.assertLeader(),
     });
-    this.#bringing = new Bringing(options, (proposal) => this.propose(proposal));
     this.#questions = new Questions({ nodeId: options.nodeId, links: this.#links, dropped, now });
     this.#inbox = new ServerInbox({
       ...shared,
       start: local.start,
-      circle: this.#circle,
-      orders: this.#orders,
+      circle: this.#list.circle,
+      orders: this.#list.orders,
       proposals: this.#proposals,
       questions: this.#questions,
       passed: new PassedReports({
@@ -227,10 +211,10 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
   async start(): Promise<void> {
     await this.#elector.start(() => this.#flush());
     this.#running = true;
-    this.#circle.sync();
-    this.#tickList();
+    this.#list.circle.sync();
+    this.#list.tick();
     const { voters } = this.#local;
-    if (this.#ballots !== null && voters.join() === this.#voter) await this.#circle.listenFirst();
+    if (this.#ballots !== null && voters.join() === this.#voter) await this.#list.circle.listenFirst();
     await this.#waiting?.hearOthers();
     if (this.#stopping !== null) return;
     this.#hub.member(this.#publisher.ownView());
@@ -243,12 +227,12 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
       const now = this.#clock.now();
       this.#standstill.tick(this.#steadyNow());
       this.#links.tick();
-      this.#circle.noteReach();
+      this.#list.circle.noteReach();
       this.#ballots?.tick();
       this.#waiting?.tick();
       if (membershipDue()) {
         this.#memberTable.tickMembership(lagMs, now);
-        this.#tickList();
+        this.#list.tick();
       }
       if (verdictDue()) this.#memberTable.tickVerdict(now);
       this.#flush();
@@ -291,7 +275,7 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
       refused: this.#refusals.counts(),
       refusedPeers: this.#refusals.newest(),
       refusingServers: this.#refused.refusingServers(),
-      servers: this.#views.all(leader),
+      servers: this.#list.views.all(leader),
       dropped: this.#dropped.snapshot(),
       links: this.#links.all().map((link) => link.view()),
       warnings: warningsOf(this.#local.timing, this.#links.all()),
@@ -299,18 +283,11 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
   }
 
   servers(): readonly ServerAddress[] {
-    return this.#roster.addresses();
+    return this.#list.roster.addresses();
   }
 
   async changeServers(change: ServersChange): Promise<void> {
-    if (this.#orders !== null) return await this.#orders.give(change);
-    throw new MeshError(
-      `With the elector ${this.#elector.kind}, the list of servers is that of their start commands.`,
-      {
-        code: "SERVERS_FIXED",
-        nextStep: "Set the new RINGRIFT_SERVERS on each server, and restart them one by one.",
-      },
-    );
+    await this.#list.change(change);
   }
 
   serverClocks(): readonly [] {
@@ -402,15 +379,15 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
         const sent = this.#links.of(to).some((link) => link.send({ type: "election", message }));
         if (!sent) this.#dropped.add("unreachable_voter");
       },
-      mayVote: (peer) => this.#circle.mayVote(peer),
-      unwanted: () => [...this.#views.differences().keys()],
+      mayVote: (peer) => this.#list.circle.mayVote(peer),
+      unwanted: () => [...this.#list.views.differences().keys()],
       log: this.#options.log,
     });
   }
 
   #opened(link: Link, address: string | undefined): void {
     this.#refused.forget(peerKey(link.peer));
-    this.#circle.greet(link);
+    this.#list.circle.greet(link);
     if (link.peer.role === "agent") this.#admit(link, "member", address);
   }
 
@@ -423,21 +400,9 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
     if (standing === "member") this.#hub.connected(link.peer.nodeId, link.peer.role);
   }
 
-  #tickList(): void {
-    const { list } = this.#roster;
-    this.#links.connect(
-      this.#roster.targets(this.#elector.view().leader !== null),
-      this.#changes?.calling ?? null,
-    );
-    this.#ballots?.give({ type: "aside", isAside: this.#views.ofMajority() !== null });
-    this.#changes?.followStartCommands();
-    void this.#bringing.tick(() => this.#elector.agreed(), list);
-    if (this.#ballots?.isWaiting === true && this.#circle.electors().isShared) this.#ballots.begin();
-  }
-
   #flush(): void {
     if (!this.#running) return;
-    this.#circle.sync();
+    this.#list.circle.sync();
     const { leaderId, epoch } = this.#publisher.head();
     this.#leadership.note(leaderId, epoch, this.#clock.now());
     this.#hub.agreed(this.#elector.agreed());
@@ -447,7 +412,7 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
   #noteHealth(): void {
     for (const voter of this.#local.voters) {
       if (voter === this.#voter) continue;
-      if (this.#circle.reaches(voter)) this.recordSuccess();
+      if (this.#list.circle.reaches(voter)) this.recordSuccess();
       else this.recordError(`There is no connection with ${voter}.`);
     }
   }

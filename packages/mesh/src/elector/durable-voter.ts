@@ -1,0 +1,355 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { type AgreedCopy, type ElectionMessage, errorText, type ServerList } from "@ringrift/protocol";
+import { compareStamps } from "../core/agreed-copy.ts";
+import {
+  createElection,
+  type ElectionEffect,
+  type ElectionInput,
+  type ElectionState,
+  type PersistedVote,
+  step,
+} from "../core/election.ts";
+import type { ElectionTiming } from "../core/election-timing.ts";
+import type { ElectorKind } from "../core/epoch.ts";
+import {
+  createJoiningVoter,
+  firstTermAt,
+  type JoiningVoter,
+  lastQuestion,
+  stepJoiningVoter,
+} from "../core/joining-voter.ts";
+import { holdsAll } from "../core/list-change.ts";
+import { isOneCluster, names, resetList, startList, votersOf } from "../core/server-list.ts";
+import { refusalLastsMs } from "../link/client/back-off.ts";
+import type { MeshLog } from "../mesh.ts";
+import { MeshError } from "../mesh-error.ts";
+import { kindOfList, VoterFiles } from "./voter-files.ts";
+
+/** How often a server that cannot save its vote tries again. */
+const retryMs = 2_000;
+const mostDamagedFiles = 3;
+/** Linked servers have answered by then. */
+const answerMs = 300;
+/** The term after a reset is this far ahead of the wall clock's, and so above those of the other servers. */
+const resetTerms = 60;
+
+export interface DurableVoterOptions {
+  readonly self: string;
+  /** The list of the start command. */
+  readonly servers: ServerList["servers"];
+  readonly dataDir: string;
+  readonly timing: ElectionTiming;
+  readonly now: () => number;
+  /** Milliseconds since 1970. */
+  readonly wallMs: () => number;
+  readonly random: () => number;
+  readonly send: (to: string, message: ElectionMessage) => void;
+  /** False for a linked server of another cluster, or with another elector. */
+  readonly mayVote: (peer: string) => boolean;
+  /** Servers that are set otherwise, and are not to lead. */
+  readonly unwanted: () => readonly string[];
+  readonly log: MeshLog;
+}
+
+/**
+ * Carries out the steps of the election. It saves the vote before it sends
+ * it, and neither votes nor leads while it cannot save. Once it can, it goes on from the disk, as
+ * after a restart.
+ */
+export abstract class DurableVoter {
+  protected readonly options: DurableVoterOptions;
+  protected readonly linked = new Set<string>();
+  readonly #refusing = new Set<string>();
+  readonly #withSameList = new Set<string>();
+  #list: ServerList;
+  protected voting: Voting | null = null;
+  #onCopy: ((copy: AgreedCopy) => void) | null = null;
+  /** Why this server may not vote, and when it last tried; null while the disk holds its vote. */
+  protected refusal: { readonly why: string; readonly at: number } | null = null;
+  protected damagedFiles: readonly string[] = [];
+  protected onChange: () => void = () => undefined;
+
+  constructor(options: DurableVoterOptions) {
+    this.options = options;
+    this.#list = startList(options.servers);
+  }
+
+  get kind(): ElectorKind {
+    return kindOfList(this.#list);
+  }
+
+  /** The list of servers on disk, or the best one that a voter without a vote has heard of. */
+  get list(): ServerList {
+    return this.#list;
+  }
+
+  /** Whether it has no vote yet. */
+  get isJoining(): boolean {
+    return this.voting?.joiningVoter != null;
+  }
+
+  /** Whether its last start had another back end. It neither votes nor leads before `begin`. */
+  get isWaiting(): boolean {
+    return this.voting?.files.isAfterOtherElector === true;
+  }
+
+  async start(onChange: () => void): Promise<void> {
+    this.onChange = onChange;
+    this.onDisk(() => this.#open());
+  }
+
+  begin(): void {
+    this.onDisk(() => this.voting?.files.generation.moveTo(this.kind));
+    this.#greetAll();
+  }
+
+  /** Takes up the vote from the disk. @throws when the disk refuses */
+  #open(): void {
+    const { self, servers, dataDir, now, log } = this.options;
+    const onDamage = (problem: string): void => {
+      this.damagedFiles = [...this.damagedFiles, problem].slice(-mostDamagedFiles);
+      log("error", problem);
+    };
+    const started = startList(servers);
+    const files = new VoterFiles({ self, dataDir, started, onDamage });
+    if (files.vote === null) this.#beginJoining(files, files.firstList);
+    else this.#beginVoting(files, files.vote, now());
+  }
+
+  #beginJoining(files: VoterFiles, list: ServerList): void {
+    const { self, timing, now, wallMs } = this.options;
+    const voters = votersOf(list);
+    const joiningVoter = createJoiningVoter(
+      { self, list, voters, timing, firstTerm: firstTermAt(wallMs()) },
+      now(),
+    );
+    this.voting = { files, state: null, joiningVoter };
+    this.#list = list;
+    for (const voter of voters) if (voter !== self) this.#await(voter, timing.electionTimeoutMaxMs);
+  }
+
+  #beginVoting(files: VoterFiles, vote: PersistedVote, startedAt: number): ElectionState {
+    const { self, servers, timing, random } = this.options;
+    const state = createElection({ self, voters: votersOf({ servers }), timing, random }, vote, startedAt);
+    this.voting = { files, state, joiningVoter: null };
+    this.#list = vote.list ?? this.#list;
+    return state;
+  }
+
+  #greetAll(): void {
+    for (const peer of this.linked) this.step({ type: "link", peer, up: true });
+  }
+
+  tick(): void {
+    if (this.refusal !== null && this.options.now() - this.refusal.at >= retryMs) this.#retry();
+    this.step({ type: "tick" });
+  }
+
+  #retry(): void {
+    try {
+      this.#open();
+      this.refusal = null;
+      this.options.log("info", "the disk holds this server's vote again");
+      this.#greetAll();
+      this.onChange();
+    } catch (error) {
+      this.refusal = { why: reasonOf(error, this.options.dataDir), at: this.options.now() };
+    }
+  }
+
+  /** Gives the election an input that is no message and no tick. */
+  give(input: Extract<ElectionInput, { type: "change" | "transfer" | "invite" | "aside" }>): void {
+    this.step(input);
+  }
+
+  /** Leader: whether the server has said lately that it holds the list and the decisions. */
+  isReady(voter: string): boolean {
+    const state = this.able()?.state ?? null;
+    return state?.role === "leader" && holdsAll(state, voter, this.options.now());
+  }
+
+  /** Makes this server the whole cluster, with the newest decisions of the servers that answer. @throws when the disk refuses */
+  async reset(own: ServerList["servers"][number]): Promise<void> {
+    const { send, wallMs, now } = this.options;
+    const copies: AgreedCopy[] = [];
+    this.#onCopy = (copy) => copies.push(copy);
+    for (const peer of this.linked) send(peer, { type: "pre_vote", term: lastQuestion, list: this.#list });
+    if (this.linked.size > 0) await sleep(answerMs);
+    this.#onCopy = null;
+    const voting = this.able();
+    if (voting === null)
+      throw new MeshError(this.refusal?.why ?? "This server does not vote now.", { code: "SERVERS_UNSAFE" });
+    const kept = voting.state === null ? voting.joiningVoter.newest : voting.state.copy;
+    const copy = copies.reduce((a, b) => (compareStamps(b, a) > 0 ? b : a), kept);
+    const term = Math.max(voting.state?.term ?? 0, copy.term, firstTermAt(wallMs())) + resetTerms;
+    const list = resetList(this.#list, own, term, copy.term > 0);
+    const vote = { term, votedFor: own.voter, list, ...(copy.term > 0 && { copy }) };
+    voting.files.save(vote);
+    this.#beginVoting(voting.files, vote, now());
+    this.#greetAll();
+    this.tick();
+  }
+
+  receive(from: string, message: ElectionMessage): void {
+    if (
+      message.type === "pre_vote_reply" &&
+      message.copy &&
+      isOneCluster(message.list ?? this.#list, this.#list)
+    )
+      this.#onCopy?.(message.copy);
+    this.step({ type: "message", from, message });
+  }
+
+  linkUp(peer: string): void {
+    this.linked.add(peer);
+    this.#refusing.delete(peer);
+    this.#await(peer, this.options.timing.electionTimeoutMaxMs);
+    this.step({ type: "link", peer, up: true });
+  }
+
+  /** `refused`: the peer's host answered a reconnection with "connection refused". */
+  linkDown(peer: string, refused: boolean): void {
+    this.linked.delete(peer);
+    // One that refused this server a moment ago is being restarted with the new list.
+    if (refused && !this.#refusing.has(peer)) this.#await(peer, 0);
+    this.step({ type: "link", peer, up: false, refused });
+  }
+
+  /** The peer runs, and refuses this server. It may lead with another list, so no new cluster begins beside it. */
+  refusedBy(peer: string): void {
+    if (this.#withSameList.has(peer)) return;
+    this.#refusing.add(peer);
+    this.#await(peer, refusalLastsMs);
+  }
+
+  /** The peer was refused for something else than its list. So it leads no cluster without this server. */
+  hasSameList(peer: string): void {
+    if (!names(this.#list, peer)) return;
+    this.#withSameList.add(peer);
+    this.#await(peer, 0);
+  }
+
+  #await(peer: string, forMs: number): void {
+    const joiningVoter = this.voting?.joiningVoter ?? null;
+    if (joiningVoter !== null)
+      stepJoiningVoter(joiningVoter, { type: "await", peer, forMs }, this.options.now());
+  }
+
+  /** After all that may change what it leads or has confirmed. */
+  protected abstract onStep(): void;
+
+  async stop(): Promise<void> {
+    this.voting = null;
+    this.onStep();
+  }
+
+  /** The state of the election; null before the start and when this server may not vote. */
+  protected able(): Voting | null {
+    if (this.voting === null || this.refusal !== null) return null;
+    return !this.isWaiting && this.voting.files.generation.overtakenBy === null ? this.voting : null;
+  }
+
+  protected step(input: ElectionInput): void {
+    const voting = this.able();
+    if (voting === null) return;
+    const now = this.options.now();
+    if (voting.joiningVoter === null) {
+      this.#carryOut(step(voting.state, input, now), voting);
+      this.onStep();
+    } else if (input.type === "tick" || input.type === "message" || input.type === "link") {
+      const effects = stepJoiningVoter(voting.joiningVoter, input, now);
+      this.#take(voting.joiningVoter.list);
+      this.#carryOut(effects, voting);
+    }
+  }
+
+  #carryOut(effects: readonly ElectionEffect[], voting: Voting): void {
+    const { files } = voting;
+    const list = this.#list;
+    for (const effect of effects) {
+      const isDone = this.onDisk(() => {
+        if (effect.type === "persist") files.save(withoutType(effect));
+        if (effect.type === "role" && effect.leaderId !== null) files.noteInForce();
+        if (effect.type === "rejoin") files.giveUp(effect.list);
+      });
+      if (!isDone) return;
+      if (effect.type === "send") this.options.send(effect.to, effect.message);
+      else if (effect.type === "rejoin") this.#rejoin(files, effect.list);
+      else if (effect.type !== "persist") this.onChange();
+      else if (voting.joiningVoter !== null) this.#join(withoutType(effect));
+      else this.#list = effect.list ?? this.#list;
+    }
+    // After the messages that bring the others the list: what follows may speak of a new server.
+    if (this.#list !== list) this.onChange();
+  }
+
+  #take(list: ServerList | undefined): void {
+    if (list === undefined || list === this.#list) return;
+    this.#list = list;
+    this.onChange();
+  }
+
+  /** A joining voter becomes an ordinary voter. */
+  #join(vote: PersistedVote): void {
+    if (this.voting === null || this.voting.joiningVoter === null) return;
+    const { joiningVoter, files } = this.voting;
+    // Its first campaign is due as if it had been a voter since its start.
+    const state = this.#beginVoting(files, vote, joiningVoter.bornAt);
+    // Voters that were there before know the cluster, so one of them should lead.
+    if (joiningVoter.terms.size > joiningVoter.fresh.size)
+      state.electionDueAt +=
+        this.options.now() - joiningVoter.bornAt + this.options.timing.electionTimeoutMinMs;
+    this.options.log("info", "this server votes from now on", { term: vote.term });
+    this.#greetAll();
+    // A single voter leads at once.
+    this.tick();
+  }
+
+  #rejoin(files: VoterFiles, list: ServerList): void {
+    this.options.log("warn", "this server gives up its own list of servers, and joins the others", {
+      own: votersOf(this.#list),
+      others: votersOf(list),
+    });
+    this.#beginJoining(files, list);
+    this.#greetAll();
+    this.onChange();
+  }
+
+  /** False where the disk has refused. */
+  protected onDisk(act: () => void): boolean {
+    try {
+      act();
+      return true;
+    } catch (error) {
+      this.#refuse(error);
+      return false;
+    }
+  }
+
+  /** The disk refuses the vote: this server promises nothing more until it takes it. */
+  #refuse(error: unknown): void {
+    const { dataDir, log, now } = this.options;
+    this.refusal = { why: reasonOf(error, dataDir), at: now() };
+    log("error", this.refusal.why, {
+      dataDir,
+      error: errorText(error),
+      nextStep: "Make room on the disk of the data directory, or make it writable.",
+    });
+    this.onStep();
+    this.onChange();
+  }
+}
+
+function reasonOf(error: unknown, dataDir: string): string {
+  // After the comma, Node names the system call and the path again.
+  return `This server cannot save its vote to disk in ${dataDir} (${errorText(error).split(",")[0]}).`;
+}
+
+function withoutType({ type: _, ...vote }: PersistedVote & { readonly type: "persist" }): PersistedVote {
+  return vote;
+}
+
+type Voting = { readonly files: VoterFiles } & (
+  | { readonly state: ElectionState; readonly joiningVoter: null }
+  | { readonly state: null; readonly joiningVoter: JoiningVoter }
+);

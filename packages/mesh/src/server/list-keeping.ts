@@ -1,0 +1,63 @@
+import type { Elector } from "../elector.ts";
+import type { MeshOptions, ServersChange } from "../mesh.ts";
+import { MeshError } from "../mesh-error.ts";
+import { Bringing } from "./bringing.ts";
+import { ListChanges } from "./list-changes.ts";
+import { ListOrders } from "./list-orders.ts";
+import type { RefusedNodes } from "./refused-nodes.ts";
+import { Roster } from "./roster.ts";
+import { ServerCircle, type ServerCircleOptions } from "./server-circle.ts";
+import { ServerViews } from "./server-views.ts";
+
+export interface ListKeepingOptions extends Omit<ServerCircleOptions, "roster"> {
+  readonly mesh: MeshOptions;
+  readonly voter: string;
+  readonly elector: Elector;
+  readonly refused: RefusedNodes;
+  readonly propose: (proposal: string) => Promise<unknown>;
+}
+
+/** Connects the parts of a server that deal with the list of servers, and gives them ticks. */
+export class ListKeeping {
+  readonly roster: Roster;
+  readonly circle: ServerCircle;
+  readonly views: ServerViews;
+  /** Null with another elector. */
+  readonly orders: ListOrders | null;
+  readonly #changes: ListChanges | null;
+  readonly #bringing: Bringing;
+  readonly #options: ListKeepingOptions;
+
+  constructor(options: ListKeepingOptions) {
+    const { mesh, voter, ballots, propose } = options;
+    this.#options = options;
+    this.roster = new Roster(voter, mesh.servers, ballots);
+    const parts = { ...options, roster: this.roster };
+    this.circle = new ServerCircle(parts);
+    this.views = new ServerViews(parts);
+    const ofOrders = ballots && { ...parts, self: voter, ballots, views: this.views };
+    const changes = ofOrders && new ListChanges(ofOrders);
+    this.#changes = changes;
+    this.orders = ofOrders && changes && new ListOrders({ ...ofOrders, changes });
+    this.#bringing = new Bringing(mesh, propose);
+  }
+
+  /** Call it about ten times a second. */
+  tick(): void {
+    const { links, elector, ballots } = this.#options;
+    links.connect(this.roster.targets(elector.view().leader !== null), this.#changes?.calling ?? null);
+    ballots?.give({ type: "aside", isAside: this.views.ofMajority() !== null });
+    this.#changes?.followStartCommands();
+    void this.#bringing.tick(() => elector.agreed(), this.roster.list);
+    if (ballots?.isWaiting === true && this.circle.electors().isShared) ballots.begin();
+  }
+
+  async change(change: ServersChange): Promise<void> {
+    if (this.orders !== null) return await this.orders.give(change);
+    const { kind } = this.#options.elector;
+    throw new MeshError(`With the elector ${kind}, the list of servers is that of their start commands.`, {
+      code: "SERVERS_FIXED",
+      nextStep: "Set the new RINGRIFT_SERVERS on each server, and restart them one by one.",
+    });
+  }
+}
