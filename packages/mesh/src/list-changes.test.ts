@@ -124,6 +124,10 @@ describe.concurrent("an operator's change of the list", () => {
         code,
         message: expect.stringContaining(text),
       });
+    await cluster.start(5, [1], { heartbeatIntervalMs: 300 });
+    await expect(mesh.changeServers({ add: cluster.url(5) })).rejects.toThrow(
+      "server-5 has a heartbeat every 0.3 s",
+    );
     expect(mesh.servers()).toEqual(cluster.list([1, 2, 3]));
   });
 

@@ -2,7 +2,8 @@
 import type { ServerList } from "@ringrift/protocol";
 import { majority } from "../core/quorum.ts";
 import { isLed, isNewer, isOneCluster, names, votersOf } from "../core/server-list.ts";
-import { type ServerAddress, withOwnAddresses } from "../link/client/servers.ts";
+import { withOwnAddresses } from "../link/client/own-addresses.ts";
+import type { ServerAddress } from "../link/client/servers.ts";
 import { hostOfVoter } from "../link/credentials/certificate.ts";
 
 /** What an agent keeps over a restart. */

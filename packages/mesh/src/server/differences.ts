@@ -101,8 +101,8 @@ export function refusalDifference(
       return unknown("another key", "Copy the key file of the others to NAME.");
     default:
       return unknown(
-        "another key, cluster id or list of servers",
-        "Give NAME the key file, RINGRIFT_CLUSTER_ID and RINGRIFT_SERVERS of the others, and restart it.",
+        "a key, cluster id, list of servers or name that does not fit",
+        "Give NAME the key file, RINGRIFT_CLUSTER_ID and RINGRIFT_SERVERS of the others, and a RINGRIFT_NODE_ID that no other node has. Then restart it.",
       );
   }
 }
@@ -117,7 +117,9 @@ export function problemOfSelf(name: string, { own, other }: Difference, others: 
   const [has, theyHave] = own.has === "" ? [other.has, ""] : [own.has, other.has];
   if (others === null) return worded(name, has, theyHave, other.toGet);
   const summary =
-    theyHave === "" ? `${name} has ${has} than ${others}` : `${name} has ${has}, and ${others} ${theyHave}`;
+    theyHave === ""
+      ? `${name} and ${others} refuse each other: one has ${has}`
+      : `${name} has ${has}, and ${others} ${theyHave}`;
   const action = `Make them the same. If ${others} is right: ${other.toGet.replaceAll("NAME", name)}`;
   return { summary, action };
 }
@@ -136,9 +138,10 @@ export function notListed(
   url: string | null,
 ): Problem {
   const summary = `${name} is not in the list of servers, which is ${called.join(", ")}`;
+  const add = `run \`ringrift servers add ${url ?? "ADDRESS"}\``;
   const action = isLed(list)
-    ? `To add it, run \`ringrift servers add ${url ?? "ADDRESS"}\`. If it was removed, stop it.`
-    : `It waits for these servers. If it is one of them, name its entry in RINGRIFT_SERVERS: ${name}=ws://HOST:PORT/mesh.`;
+    ? `To add it, ${add}. If it was removed, stop it.`
+    : `To add it to a cluster, ${add} there. If it is one of this list, name its entry in RINGRIFT_SERVERS: ${name}=ws://HOST:PORT/mesh.`;
   return { summary, action };
 }
 

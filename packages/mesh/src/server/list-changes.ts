@@ -9,6 +9,7 @@ import { isLoopbackUrl, type ServerAddress } from "../link/client/servers.ts";
 import { readsList } from "../link/handshake/auth.ts";
 import { peerKey } from "../link/link-table.ts";
 import { MeshError } from "../mesh-error.ts";
+import { problemOfOther } from "./differences.ts";
 import type { Roster } from "./roster.ts";
 import type { ServerLinks } from "./server-links.ts";
 import type { ServerViews } from "./server-views.ts";
@@ -173,7 +174,12 @@ export class ListChanges {
       this.#invite([voter]);
       return voter === self || ballots.isReady(voter);
     };
-    if (await this.#until(isReady, deadline)) return server;
+    if (await this.#until(isReady, deadline)) {
+      const difference = views.differenceOf(voter);
+      if (difference === null) return server;
+      const { summary, action } = problemOfOther(views.called(voter), difference);
+      throw refusal("SERVER_NOT_READY", summary, action);
+    }
     const peer = links.of(voter)[0]?.peer;
     const name = views.called(voter);
     const isStranger = peer !== undefined && roster.standingOf(peer) === "stranger";

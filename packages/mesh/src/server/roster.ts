@@ -1,7 +1,8 @@
 import type { Frame, PeerIdentity, ServerList } from "@ringrift/protocol";
 import { isLed, isOneCluster, names, startList, votersOf } from "../core/server-list.ts";
 import type { MeshElector } from "../elector/mesh-elector.ts";
-import { type ServerAddress, withOwnAddresses } from "../link/client/servers.ts";
+import { withOwnAddresses } from "../link/client/own-addresses.ts";
+import type { ServerAddress } from "../link/client/servers.ts";
 import { votersDigest } from "../link/handshake/auth.ts";
 import { peerKey } from "../link/link-table.ts";
 import type { DialTarget } from "./server-dialer.ts";
@@ -41,6 +42,7 @@ export class Roster {
       type: "servers",
       list: { ...this.list, servers: this.#passedOn() },
       started: votersOf(this.#started),
+      url: this.started.find(({ voter }) => voter === this.#self)?.url,
     };
   }
 

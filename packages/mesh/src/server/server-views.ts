@@ -45,7 +45,7 @@ export class ServerViews {
     const others = roster.list.servers.map((server) => server.voter).filter((id) => id !== voter);
     return new Map(
       others.flatMap((id) => {
-        const difference = this.#differenceOf(id);
+        const difference = this.differenceOf(id);
         return difference === null ? [] : [[id, difference]];
       }),
     );
@@ -80,7 +80,10 @@ export class ServerViews {
       if (voter !== self && !links.reaches(voter)) return "unreachable";
       return this.#isLearning(voter) ? "learning" : "voting";
     };
-    const said = links.allOfServers().flatMap(({ peer }) => roster.saidBy(peer)?.list.servers ?? []);
+    const said = links.allOfServers().flatMap(({ peer }) => {
+      const url = roster.saidBy(peer)?.url;
+      return url === undefined ? [] : { voter: peerKey(peer), url };
+    });
     const urls = new Map(
       [...said, ...roster.started, ...roster.addresses()].map(({ voter, url }) => [voter, url]),
     );
@@ -125,7 +128,7 @@ export class ServerViews {
     );
   }
 
-  #differenceOf(voter: string): Difference | null {
+  differenceOf(voter: string): Difference | null {
     const { local, roster, links, refused } = this.#options;
     const peer = links.of(voter)[0]?.peer;
     if (peer === undefined)

@@ -299,7 +299,13 @@ export const frameSchemas = {
     proposed.extend(sentError.shape),
   ]),
   /** From version 4 on: a server's list, on each new link and after each change. `started`: that of its start command. */
-  servers: z.object({ type: z.literal("servers"), list: serverListSchema, started: nodeIds }),
+  servers: z.object({
+    type: z.literal("servers"),
+    list: serverListSchema,
+    started: nodeIds,
+    /** The sender's address, where its start command has it. */
+    url: serverEntry.shape.url.optional(),
+  }),
   /** A server asks the leader to add the server at a URL, to remove a voter, or both. */
   change_servers: z.object({
     type: z.literal("change_servers"),

@@ -1,5 +1,5 @@
 import { isIP } from "node:net";
-import { isLoopbackAddress, type ServerList } from "@ringrift/protocol";
+import { isLoopbackAddress } from "@ringrift/protocol";
 import { maxServers } from "../../core/server-list.ts";
 import { MeshError } from "../../mesh-error.ts";
 
@@ -51,16 +51,6 @@ function parseEntry(entry: string): ServerAddress {
     throw bad(`"${entry}" in the list of servers is not a WebSocket URL.`);
   if (url.hash !== "" || url.username !== "") throw bad(`"${entry}" has a fragment or a user name.`);
   return { voter: match?.[1] ?? `${url.hostname}:${port}`, url: url.href };
-}
-
-/** An address in the settings of a node wins, since nodes may reach a server by different ways. */
-export function withOwnAddresses(
-  { servers, moved = [] }: ServerList,
-  own: readonly ServerAddress[],
-): ServerAddress[] {
-  return servers.map((entry) =>
-    moved.includes(entry.voter) ? entry : (own.find(({ voter }) => voter === entry.voter) ?? entry),
-  );
 }
 
 /** What identifies this server in the list of servers. */
