@@ -27,7 +27,7 @@ spec:
               trap "exit 0" TERM
               while :; do
                 if [ ! -e /node/etc/ringrift ]; then
-                  rm -rf "/node/lib/ringrift/node-agent/$NODE" /node/run/ringrift/runs
+                  rm -rf "/node/lib/ringrift/node-agent/$NODE" /node/lib/ringrift/node-agent/learnt-servers.json* /node/run/ringrift/runs
                   rmdir /node/lib/ringrift/node-agent /node/lib/ringrift /node/run/ringrift 2>/dev/null
                 fi
                 sleep 1 & wait
