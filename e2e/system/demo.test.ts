@@ -48,10 +48,9 @@ function folders(): readonly string[] {
 
 describe("the demo", () => {
   it("shows a dozen healthy hosts, then a GPU that falls off the bus until it is repaired", async () => {
-    const { nodes } = await status();
-    const agents = nodes.filter(({ role }) => role === "agent");
-    expect(agents).toHaveLength(12);
-    expect(agents.map(({ gpus }) => gpus?.total)).toEqual(Array.from({ length: 12 }, () => 8));
+    const totals = async (): Promise<unknown[]> =>
+      (await status()).nodes.filter(({ role }) => role === "agent").map(({ gpus }) => gpus?.total);
+    await expect.poll(totals, { interval: 500 }).toEqual(Array.from({ length: 12 }, () => 8));
     // nvidia-smi and the kernel log are read by two checks, and either may be first.
     await waitFor("the lost GPU, with what the kernel says of it", async () => {
       const node = (await status()).nodes.find(({ id }) => id === "gpu-03");

@@ -108,7 +108,8 @@ describe("the page", () => {
     expect(await row.textContent()).toMatch(/GPU 5 fell off the bus.*Drain the node\..*Reboot gpu-02\./);
     expect(await page.title()).toMatch(/^1 GPU is lost/);
     expect(complaints).toEqual([]);
-    expect([...origins]).toEqual([url]);
+    // It reads on from another server while its own is slow.
+    expect([...origins].filter((origin) => !cluster.servers.some((each) => each.url === origin))).toEqual([]);
   });
 
   it("has one row for the same fault on two nodes, which opens with the keyboard to show their names", async () => {

@@ -144,7 +144,13 @@ describe("the Helm chart without values", { timeout: long }, () => {
     await run(`${upgrade} --set agent.jobLabel=${ownLabel}`);
     await train(...hungRuns);
     await waitUntilNamed(hungRuns);
-    const subjects = async () => (await ask<AlertList>("alerts")).alerts.map(({ subject }) => subject).sort();
+    // Both nodes are the machine of the tests, which may be overloaded.
+    const subjects = async (): Promise<string[]> =>
+      (await ask<AlertList>("alerts")).alerts
+        .flatMap(({ subject, kind }) =>
+          kind === "overloaded" ? [] : subject === "node" ? `${kind}` : subject,
+        )
+        .sort();
     await expect.poll(subjects).toEqual(hungRuns.map((one) => `job:kubernetes:${idOf(one)}`).sort());
     expect(await run("ringrift job mixtral")).toMatch(
       /rank 2 in pod mixtral-2-\w+ waits for its data\n +3 ranks wait/,

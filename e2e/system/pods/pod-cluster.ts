@@ -21,7 +21,7 @@ export class PodCluster {
 
   async ready(): Promise<void> {
     const { output } = this.#program;
-    await waitFor("Kubernetes", async () => (/^ready$/m.test(output()) ? true : null), output);
+    await waitFor("Kubernetes", async () => (/^ready$/m.test(output()) ? true : null), output, 600_000);
   }
 
   /**
