@@ -69,14 +69,18 @@ describe.concurrent("an operator's change of the list", () => {
     const cluster = await ChangingCluster.of(onTestFinished);
     await cluster.form([1, 2, 3]);
     await cluster.stop(3, "lost");
-    const servers = [{ voter: "v3", url: cluster.url(4) }];
+    const own = { voter: "v3", url: cluster.url(4) };
+    const servers = [...cluster.list([1, 2]), own];
     const moved = await cluster.start(4, [], { self: "v3", nodeId: "server-3", servers });
+    await expect
+      .poll(() => cluster.node(1).mesh.status().servers?.[2]?.problem?.action)
+      .toBe(`If it has moved, run \`ringrift servers replace server-3 ${cluster.url(4)}\`.`);
     await cluster.node(1).mesh.changeServers({ remove: "v3", add: cluster.url(4) });
     await eventually("it has the decisions", () => moved.mesh.status().agreed?.value === "receiver silence");
     await eventually("all have the address", () => cluster.node(2).mesh.servers()[2]?.url === cluster.url(4));
     const agent = await cluster.local.agent(1, { servers: cluster.list([1, 2, 3]) });
     await allList([moved], "agent-1", "alive");
-    expect(agent.mesh.servers()[2]).toEqual(servers[0]);
+    expect(agent.mesh.servers()[2]).toEqual(own);
   });
 
   it("shrinks three to one, the leader first, with epochs that never fall", async ({
@@ -129,6 +133,22 @@ describe.concurrent("an operator's change of the list", () => {
       "server-5 has a heartbeat every 0.3 s",
     );
     expect(mesh.servers()).toEqual(cluster.list([1, 2, 3]));
+  });
+
+  it("says where to give it, when a lone server is told to add one of a cluster", async ({
+    expect,
+    onTestFinished,
+  }) => {
+    const cluster = await ChangingCluster.of(onTestFinished);
+    await cluster.form([1, 2, 3]);
+    const { mesh } = await cluster.start(4, [4]);
+    await expect(mesh.changeServers({ add: cluster.url(1) })).rejects.toMatchObject({
+      message: "server-1 belongs to another cluster, of 3 servers; nothing was changed.",
+      nextStep: expect.stringContaining(`run on server-1: \`ringrift servers add ${cluster.url(4)}\``),
+    });
+    expect(mesh.status().servers?.map(({ voter }) => voter)).toEqual(["v4"]);
+    await cluster.node(1).mesh.changeServers({ add: cluster.url(4) });
+    await cluster.settled([1, 2, 3, 4]);
   });
 
   it("begins anew from a backup that is older than the last reset", async ({ onTestFinished }) => {

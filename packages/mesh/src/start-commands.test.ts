@@ -72,6 +72,32 @@ describe.concurrent("a server with a wrong list or data folder", () => {
     expect(cluster.overlaps).toEqual([]);
   });
 
+  it.for([
+    ["server-1", "server-1 runs under the new id new, and does not vote"],
+    ["another", "server-1 has given its address to another, which does not vote"],
+  ] as const)(
+    "does not lead alone at its old address under a new id: %s",
+    async ([nodeId, summary], context) => {
+      const cluster = await ChangingCluster.of(context.onTestFinished);
+      await cluster.form(three);
+      await cluster.stop(1, "lost");
+      const url = cluster.url(1);
+      const returned = await cluster.start(1, [], { nodeId, self: "new", servers: [{ voter: "new", url }] });
+      await knows(returned, three);
+      const { mesh } = cluster.node(2);
+      const action = `Run \`ringrift servers replace server-1 ${url}\`.`;
+      for (const each of [mesh, returned.mesh])
+        await context.expect
+          .poll(() => each.status().servers?.flatMap(({ problem }) => problem ?? []))
+          .toEqual([{ summary, action }]);
+      await mesh.changeServers({ remove: "server-1", add: url });
+      await eventually("it votes", () => mesh.status().quorum.have === 3);
+      context
+        .expect([returned.mesh.status().agreed?.value, cluster.overlaps])
+        .toEqual(["receiver silence", []]);
+    },
+  );
+
   it("does not bring back the time when it was alone, from a backup", async ({ onTestFinished }) => {
     const cluster = await ChangingCluster.of(onTestFinished);
     await cluster.form([1]);

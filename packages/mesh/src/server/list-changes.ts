@@ -10,6 +10,7 @@ import { readsList } from "../link/handshake/auth.ts";
 import { peerKey } from "../link/link-table.ts";
 import { MeshError } from "../mesh-error.ts";
 import { problemOfOther } from "./differences.ts";
+import { successors } from "./misplaced.ts";
 import type { Roster } from "./roster.ts";
 import type { ServerLinks } from "./server-links.ts";
 import type { ServerViews } from "./server-views.ts";
@@ -168,9 +169,10 @@ export class ListChanges {
   }
 
   async #onceReady(server: ServerAddress, deadline: number): Promise<ServerAddress> {
-    const { ballots, links, roster, self, views } = this.#options;
+    const { ballots, self, views } = this.#options;
     const { voter } = server;
     const isReady = (): boolean => {
+      this.#needFree(voter);
       this.#invite([voter]);
       return voter === self || ballots.isReady(voter);
     };
@@ -180,20 +182,29 @@ export class ListChanges {
       const { summary, action } = problemOfOther(views.called(voter), difference);
       throw refusal("SERVER_NOT_READY", summary, action);
     }
+    throw refusal(
+      "SERVER_NOT_READY",
+      `${views.called(voter)} has not learnt the list and the decisions`,
+      "It must reach most servers, and be able to write to its disk. `ringrift leader` there says what it lacks.",
+    );
+  }
+
+  /** The command may have been given on the wrong side, so emptying that server is the last advice. */
+  #needFree(voter: string): void {
+    const { links, roster, self } = this.#options;
     const peer = links.of(voter)[0]?.peer;
-    const name = views.called(voter);
-    const isStranger = peer !== undefined && roster.standingOf(peer) === "stranger";
-    throw isStranger
-      ? refusal(
-          "SERVER_NOT_READY",
-          `${name} belongs to another cluster`,
-          "Start it with an empty data folder.",
-        )
-      : refusal(
-          "SERVER_NOT_READY",
-          `${name} has not learnt the list and the decisions`,
-          "It must reach most servers, and be able to write to its disk. `ringrift leader` there says what it lacks.",
-        );
+    const other = peer === undefined ? null : roster.otherCluster(peer);
+    if (peer === undefined || other === null) return;
+    const [own, second] = roster.addresses();
+    const join =
+      own?.voter === self && second === undefined
+        ? `To add this server to that cluster, run on ${peer.nodeId}: \`ringrift servers add ${own.url}\`. `
+        : "";
+    throw refusal(
+      "SERVER_NOT_READY",
+      `${peer.nodeId} belongs to another cluster, of ${other.servers.length} servers`,
+      `${join}If that cluster is gone, start ${peer.nodeId} with an empty data folder.`,
+    );
   }
 
   async #reach(goal: ListGoal): Promise<void> {
@@ -240,16 +251,22 @@ export class ListChanges {
     return false;
   }
 
+  /** Also those that have an address of the list: such a server must not lead alone. */
   #invite(voters: readonly string[]): void {
+    const invited = [...voters, ...[...successors(this.#options).values()].map(peerKey)];
     for (const peer of this.#peers().map(peerKey))
-      this.#options.ballots.give({ type: "invite", peer, isInvited: voters.includes(peer) });
+      this.#options.ballots.give({ type: "invite", peer, isInvited: invited.includes(peer) });
   }
 
   /** Makes a step towards the list with which most servers were started. Call it about ten times a second. */
   followStartCommands(): void {
     const { ballots, roster, self } = this.#options;
     const { list } = ballots;
-    if (this.#isBusy || list.isOrdered === true || !ballots.leaseHeld() || this.#fixing().length > 0) return;
+    if (this.#isBusy || !ballots.leaseHeld() || this.#fixing().length > 0) return;
+    if (list.isOrdered === true) {
+      this.#invite([]);
+      return;
+    }
     const started = new Map(this.#peers().map((peer) => [peerKey(peer), roster.saidBy(peer)?.started ?? []]));
     started.set(self, votersOf({ servers: roster.started }));
     const voters = votersOf(list);

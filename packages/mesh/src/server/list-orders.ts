@@ -141,14 +141,19 @@ export class ListOrders {
     const { ballots, roster, links, self } = this.#options;
     const { leader, quorum } = ballots.view();
     const isAlone = leader === self && ballots.list.servers.length === 1;
-    const isLed = leader !== null || links.servers().some((link) => link.view().says?.leaderId != null);
+    const wasLed = links.servers().some((link) => link.view().says?.leaderId != null);
     const isAboutToElect = quorum.held && !ballots.isJoining && names(ballots.list, self);
-    if (!isAlone && (isLed || isAboutToElect))
+    if (!isAlone && leader !== null)
+      throw new MeshError("The servers have a leader; nothing was changed.", {
+        code: "SERVERS_UNSAFE",
+        nextStep: "To take servers out of a cluster that works: ringrift servers remove NAME",
+      });
+    if (!isAlone && (wasLed || isAboutToElect))
       throw new MeshError(
-        `The servers ${isLed ? "have a leader" : "have a majority, and elect a leader"}; nothing was changed.`,
+        "Other servers answered a moment ago, and may have a leader; nothing was changed.",
         {
           code: "SERVERS_UNSAFE",
-          nextStep: "To take servers out of a cluster that works: ringrift servers remove NAME",
+          nextStep: "Check with `ringrift servers`. If they are lost for good, try again in half a minute.",
         },
       );
     const own = [...roster.addresses(), ...roster.started].find(({ voter }) => voter === self);

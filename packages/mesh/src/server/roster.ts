@@ -79,6 +79,13 @@ export class Roster {
     return names(list, peerKey(peer)) ? "member" : "guest";
   }
 
+  /** The list of a server that is one of several in another cluster; else null. */
+  otherCluster(peer: PeerIdentity): ServerList | null {
+    const list = this.saidBy(peer)?.list;
+    if (list === undefined || this.standingOf(peer) !== "stranger") return null;
+    return isLed(list) && list.servers.length > 1 && names(list, peerKey(peer)) ? list : null;
+  }
+
   /** Where to connect. The start command counts while it may still be followed, and while nobody is known to lead. */
   targets(hasLeader: boolean): DialTarget[] {
     const { list } = this;

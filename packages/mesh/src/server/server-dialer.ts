@@ -37,6 +37,8 @@ interface Dial {
   outcome: DialOutcome;
   /** The host has said that nothing listens there. */
   isTried: boolean;
+  /** This server has answered its own call. */
+  isOwn: boolean;
   link: Link | null;
 }
 
@@ -67,6 +69,16 @@ export class ServerDialer {
 
   outcomeAt(url: string): DialOutcome {
     return this.#dials.get(url)?.outcome ?? null;
+  }
+
+  isOwnAddress(url: string): boolean {
+    return this.#dials.get(url)?.isOwn === true;
+  }
+
+  /** Whether the host has said that nothing listens there, and no server has answered since. */
+  isClosedAt(url: string): boolean {
+    const dial = this.#dials.get(url);
+    return dial?.isTried === true && dial.outcome === null;
   }
 
   /** Whether the host of each address has answered, if only that nothing listens. */
@@ -100,6 +112,8 @@ export class ServerDialer {
       admit: (peer) => this.#admit(dial, peer),
       onLink: (link) => {
         dial.link = link;
+        dial.isTried = false;
+        dial.isOwn = false;
         dial.outcome = { peer: link.peer };
         onLink(link);
       },
@@ -109,10 +123,11 @@ export class ServerDialer {
       },
       onPeerRefused: (reason, peer, by) => {
         dial.outcome = { refusal: reason };
-        onRefused(dial.target, reason, peer, by);
+        dial.isOwn = by === local.nodeId;
+        if (!dial.isOwn) onRefused(dial.target, reason, peer, by);
       },
     });
-    const dial: Dial = { connector, target, outcome: null, isTried: false, link: null };
+    const dial: Dial = { connector, target, outcome: null, isTried: false, isOwn: false, link: null };
     this.#dials.set(target.url, dial);
     connector.start();
   }
@@ -122,8 +137,9 @@ export class ServerDialer {
     const isReached = table
       .of(peerKey(peer))
       .some((link) => link.direction === "out" && link.peer.instance === peer.instance);
-    if (dial.target.isSure || dial.target.voter === peer.voter || !isReached) return admit(peer);
+    if (dial.target.voter === peer.voter || !isReached) return admit(peer);
     // A second address of the same server. Their links would replace one another for ever.
+    if (dial.target.isSure) return "wrong_server";
     dial.outcome = { peer };
     dial.connector.stop();
     return "duplicate_node";

@@ -104,6 +104,17 @@ export class ServerLinks {
     return url === this.#called ? this.#dialer.outcomeAt(url) : null;
   }
 
+  /** The server that answers at this address: a linked one, or this one. */
+  serverAt(url: string): Pick<PeerIdentity, "nodeId" | "voter"> | null {
+    if (this.#dialer.isOwnAddress(url)) return this.#options.local;
+    const outcome = this.#dialer.outcomeAt(url);
+    return outcome !== null && "peer" in outcome && this.has(peerKey(outcome.peer)) ? outcome.peer : null;
+  }
+
+  isClosedAt(url: string): boolean {
+    return this.#dialer.isClosedAt(url);
+  }
+
   get hasTriedAll(): boolean {
     return this.#dialer.hasTriedAll;
   }

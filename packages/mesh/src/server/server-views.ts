@@ -15,6 +15,7 @@ import {
   settingsDifference,
 } from "./differences.ts";
 import type { MemberTable } from "./member-table.ts";
+import { misplacement, successors } from "./misplaced.ts";
 import type { RefusedNodes } from "./refused-nodes.ts";
 import type { Roster } from "./roster.ts";
 import type { ServerLinks } from "./server-links.ts";
@@ -71,7 +72,7 @@ export class ServerViews {
       const difference = differences.get(voter);
       return difference !== undefined && isWithMajority
         ? problemOfOther(this.called(voter), difference)
-        : null;
+        : misplacement(this.#options, voter, this.called(voter));
     };
     const stateOf = (voter: string, problem: Problem | null): ServerView["state"] => {
       if (voter === leader) return "leader";
@@ -87,7 +88,7 @@ export class ServerViews {
     const urls = new Map(
       [...said, ...roster.started, ...roster.addresses()].map(({ voter, url }) => [voter, url]),
     );
-    const linked = links.allOfServers().map(({ peer }) => peerKey(peer));
+    const linked = this.#comers();
     return [...new Set([...list.servers.map(({ voter }) => voter), self, ...linked])].map((voter) => {
       const problem = problemOf(voter);
       const [isSelf, isListed] = [voter === self, names(list, voter)];
@@ -102,6 +103,20 @@ export class ServerViews {
         problem,
       };
     });
+  }
+
+  /** The linked servers that could be added as they are. */
+  #comers(): string[] {
+    const { links, roster } = this.#options;
+    const toReplace = this.#successors();
+    return links
+      .allOfServers()
+      .flatMap(({ peer }) => (roster.otherCluster(peer) === null ? peerKey(peer) : []))
+      .filter((voter) => !toReplace.includes(voter));
+  }
+
+  #successors(): string[] {
+    return [...successors(this.#options).values()].map(peerKey);
   }
 
   #isLearning(voter: string): boolean {
@@ -119,7 +134,8 @@ export class ServerViews {
     const [[other, difference] = []] = differences;
     if (other !== undefined && difference !== undefined)
       return problemOfSelf(local.nodeId, difference, this.called(other));
-    if (names(roster.list, voter)) return null;
+    // The row of the server whose address it has says what to do.
+    if (names(roster.list, voter) || this.#successors().includes(voter)) return null;
     return notListed(
       local.nodeId,
       roster.list,

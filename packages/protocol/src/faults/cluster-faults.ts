@@ -98,7 +98,7 @@ export const clusterFaults: Readonly<Record<ClusterFaultKind, CatalogedFault>> =
   server_differs: {
     severity: "warning",
     meaning:
-      "A health-server runs with other settings than most servers, such as another election method, timing, cluster id or key. The others go on while more than half of the servers agree, and it sends no notifications then. A server that is not in the list of servers shows this fault too, but only on its own screens.",
+      "A health-server runs with other settings than most servers, such as another election method, timing, cluster id or key, or under another id or address than their list has. The others go on while more than half of the servers agree, and it sends no notifications then. A server that is not in the list of servers shows this fault too, but only on its own screens.",
     howToTell: "`ringrift servers` names the server and says how it differs.",
     action:
       "Give it the settings of the other servers, then start it again. If it is not in the list and should be, run `ringrift servers add URL`.",

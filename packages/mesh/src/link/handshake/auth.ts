@@ -221,9 +221,18 @@ export function claimProblem(local: LocalPeer, peer: PeerIdentity): RefusalReaso
   );
 }
 
+/** Whether a server talks with this other one, though its list does not name it. */
+export function isNewToList(local: LocalPeer, peer: PeerIdentity): boolean {
+  return local.role === "server" && agreeOnLists(local, peer) && !local.voters.includes(peer.voter ?? "");
+}
+
+function agreeOnLists(local: LocalPeer, peer: PeerIdentity): boolean {
+  return readsList(peer) && local.timing.election !== null && peer.timing.election !== null;
+}
+
 /** Servers that agree on their list talk with any server. All others count by their start commands, which must be the same. */
 export function listProblem(local: LocalPeer, peer: PeerIdentity): RefusalReason | null {
-  if (readsList(peer) && local.timing.election !== null && peer.timing.election !== null) return null;
+  if (agreeOnLists(local, peer)) return null;
   if (!local.voters.includes(peer.voter ?? "")) return "voter_unknown";
   return peer.votersDigest === votersDigest(local.voters) ? null : "voters_differ";
 }

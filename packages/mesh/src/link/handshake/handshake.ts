@@ -15,6 +15,7 @@ import {
   certificateProblem,
   claimProblem,
   identityFor,
+  isNewToList,
   knowsKey,
   type LocalPeer,
   type Parties,
@@ -64,7 +65,8 @@ export function acceptHandshake(
       (knowsKey(local.credentials.keyring, frame, clock.wallMs()) ? null : "key");
     const claim = claimProblem(local, frame);
     // With these credentials it would get the name in a challenge too.
-    if (unproven === null && (claim === "voter_unknown" || claim === "voters_differ"))
+    const isOfList = claim === "voter_unknown" || claim === "voters_differ";
+    if (unproven === null && claim !== null && (isOfList || frame.instance === local.instance))
       return { ...refusal(claim, frame), ownName: local.nodeId };
     const problem = claim ?? unproven;
     if (problem !== null) return refusal(problem, frame);
@@ -91,19 +93,21 @@ export function acceptHandshake(
 }
 
 /**
- * The connecting side: hello out, challenge in, proof out, welcome in. `voter` is the server to
+ * The connecting side: hello out, challenge in, proof out, welcome in. `meant` is the server to
  * reach; null for whichever has this address.
  */
 export function connectHandshake(
   socket: WebSocket,
   { local, clock, certified, admit }: HandshakeTerms,
-  voter: string | null,
+  meant: string | null,
   handlers: HandshakeHandlers,
 ): void {
   const dialer = identityFor(local, clock.wallMs());
   const onChallenge: Step = (frame) => {
     if (frame.type === "refused") return { ...refusal("refused_by_peer"), refusedBy: frame.nodeId };
     if (frame.type !== "challenge") return refusal("bad_frame");
+    // A server with a new id must hear that the list has its address, or it would lead alone.
+    const voter = isNewToList(local, frame) ? null : meant;
     const isMeant = local.role === "agent" || voter === null || frame.voter === voter;
     const problem = isMeant
       ? (claimProblem(local, frame) ?? certificateProblem(local, frame, certified(), voter ?? frame.voter))
