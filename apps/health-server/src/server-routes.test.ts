@@ -12,7 +12,7 @@ async function served(code?: string) {
   const app = createApp();
   const made: unknown[] = [];
   const mesh = {
-    status: () => ({ leaderId: "a", servers: [] }),
+    status: () => ({ leaderId: "a", quorum: { have: 1 }, servers: [] }),
     changeServers: async () => {
       if (code !== undefined) throw new RingRiftError("No.", { code, nextStep: "Do this." });
     },
@@ -34,6 +34,7 @@ it("everybody may read the list, and a change needs the token", async () => {
   expect(await (await fetch(url)).json()).toEqual({
     schema: "ringrift.servers/1",
     leaderId: "a",
+    voting: 1,
     servers: [],
   });
   const change = { add: "ws://b:8790/mesh", remove: "c" };

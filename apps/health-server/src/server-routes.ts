@@ -28,7 +28,9 @@ const refusals: Refusals = {
 };
 
 export interface ServerRouteParts {
-  readonly mesh: Pick<Mesh, "changeServers"> & { status(): Pick<MeshStatus, "leaderId" | "servers"> };
+  readonly mesh: Pick<Mesh, "changeServers"> & {
+    status(): Pick<MeshStatus, "leaderId" | "servers"> & { readonly quorum: { readonly have: number } };
+  };
   readonly token: string | null;
   /** Hears of each change that an operator has made through this server. */
   onChange(change: Change): void;
@@ -38,8 +40,8 @@ export interface ServerRouteParts {
 export function addServerRoutes(app: EndpointsApp, { mesh, token, onChange }: ServerRouteParts): void {
   const addRoute = routeAdder(app, "cluster", refusals);
   const answer = (): ServersAnswer => {
-    const { leaderId, servers = [] } = mesh.status();
-    return { schema: serversSchemaName, leaderId, servers };
+    const { leaderId, quorum, servers = [] } = mesh.status();
+    return { schema: serversSchemaName, leaderId, voting: quorum.have, servers };
   };
   const change = async (wanted: Change): Promise<ServersAnswer> => {
     await mesh.changeServers(wanted);

@@ -20,7 +20,8 @@ async function server(before: readonly ServerRow[] | 404, after: readonly Server
     if (typeof servers === "number")
       return response.writeHead(servers).end(JSON.stringify({ code: "NO", detail: "Not now." }));
     const leaderId = servers.find(({ state }) => state === "leader")?.name ?? null;
-    return response.end(JSON.stringify({ schema: "ringrift.servers/1", leaderId, servers }));
+    const voting = servers.filter(({ state }) => state === "leader" || state === "voting").length;
+    return response.end(JSON.stringify({ schema: "ringrift.servers/1", leaderId, voting, servers }));
   });
   onTestFinished(() => small.kill());
   return { url: await small.start(), posts };
@@ -46,7 +47,7 @@ it("lists the servers, and what to do about each", async () => {
     coord-4                           ○ not in the list  0.1.0
     coord-5                           ■ differs          0.1.0
 
-    The cluster has 3 servers. No more server may fail.
+    The cluster has 3 servers. No further server may fail.
 
     coord-3 does not answer. Start it, or set up another server: ringrift servers replace coord-3 ADDRESS
 
@@ -55,6 +56,21 @@ it("lists the servers, and what to do about each", async () => {
     coord-5 has another elector. Set RINGRIFT_ELECTOR=mesh there.
     "
   `);
+});
+
+it("advises no change of the list where no leader could make it", async () => {
+  const waiting = [
+    row(1, { isSelf: false, state: "unreachable" }),
+    row(4, { isSelf: true, isListed: false, state: "waiting" }),
+  ];
+  for (const [rows, advice] of [
+    [survivor, "Start the others"],
+    [waiting, "Ask another one"],
+  ] as const) {
+    const { stdout } = await ringrift([(await server(rows)).url], "servers");
+    expect(stdout).toContain(advice);
+    expect(stdout).not.toMatch(/servers (replace|add)/);
+  }
 });
 
 it("passes over a server that is too old, or that waits, and says so where there is no other", async () => {

@@ -69,7 +69,8 @@ async function getList(server: ClientOptions): Promise<ServersAnswer> {
     // The next server may be newer.
     throw new RingRiftError(`${server.server} is an agent, or a server too old to show or change its list.`, {
       code: "NOT_NOW",
-      nextStep: "Ask a server, and upgrade all servers first. Until then, this shows them: ringrift leader",
+      nextStep:
+        "Ask a server. If this is one, upgrade all servers first. Until then, this shows them: ringrift leader",
     });
   });
 }

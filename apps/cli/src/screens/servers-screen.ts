@@ -20,10 +20,16 @@ export function serversScreen(answer: ServersAnswer): string {
   const rows = servers.map((row) => [
     serverName(row),
     row.url ?? "",
-    signed(...states[row.state]),
+    // The remark names the one that is set otherwise.
+    row.state === "differs" && row.problem === null
+      ? signed("unknown", "differs from this one")
+      : signed(...states[row.state]),
     row.version ?? "unknown",
   ]);
-  const remarks = [toleranceText(answer), ...servers.flatMap(remarkOf)];
+  const remarks = [
+    toleranceText(answer),
+    ...servers.flatMap((row) => remarkOf(row, answer.leaderId !== null)),
+  ];
   return [table(["NAME", "ADDRESS", "STATE", "VERSION"], rows), ...remarks.map((text) => wrap(text, 0))].join(
     "\n\n",
   );
@@ -42,21 +48,23 @@ export function changedScreen(answer: ServersAnswer, { before, added, removed }:
   const come = listed.find(({ url }) => url === added);
   const name = come === undefined ? added : serverName(come);
   const wasThere = before.some(({ url }) => url === added) && removed?.url !== added;
-  const isGone = removed !== undefined && removed.url !== added && removed.voter !== come?.voter;
+  const isGone = removed !== undefined && serverName(removed) !== name && removed.voter !== come?.voter;
   const lines = [
     ...(added === undefined ? [] : [`${name} ${wasThere ? "was in the list already" : "was added"}.`]),
     ...(isGone ? [`${serverName(removed)} was removed.`] : []),
-    ...(isGone && removed.state !== "unreachable" ? ["You can stop it now."] : []),
+    ...(isGone && removed.state !== "unreachable" && removed.url !== added ? ["You can stop it now."] : []),
   ];
   return `${lines.join(" ")}\n\n${serversScreen({ ...answer, servers: listed })}`;
 }
 
-function toleranceText({ servers, leaderId }: ServersAnswer): string {
+function toleranceText({ servers, leaderId, voting: have }: ServersAnswer): string {
   const listed = servers.filter(({ isListed }) => isListed);
   const count = listed.length;
   const need = Math.floor(count / 2) + 1;
-  const have = listed.filter(({ state }) => state !== "unreachable" && state !== "differs").length;
   const has = `The cluster has ${count} ${count === 1 ? "server" : "servers"}`;
+  // Its list may be no more than the hint of its settings.
+  if (leaderId === null && !listed.some(({ isSelf }) => isSelf))
+    return "This server knows no leader. Ask another one. If all others are lost for good, see: ringrift servers reset --help";
   // Those that differ from this server may have a leader.
   if (leaderId === null && listed.some(({ state }) => state === "differs"))
     return `${has}. This one knows no leader.`;
@@ -66,15 +74,18 @@ function toleranceText({ servers, leaderId }: ServersAnswer): string {
   if (count === 2 && have === 2)
     return `${has} and needs both. That is fine for a short time, but less safe than 1 or 3.`;
   const spare = Math.max(0, have - need);
-  const more = have < count ? "more " : "";
-  return `${has}. ${spare === 0 ? `No ${more}server` : `${spare} ${more}of them`} may fail.`;
+  const [further, more] = have < count ? ["further ", "more "] : ["", ""];
+  return `${has}. ${spare === 0 ? `No ${further}server` : `${spare} ${more}of them`} may fail.`;
 }
 
-function remarkOf(row: ServerRow): readonly string[] {
+function remarkOf(row: ServerRow, hasLeader: boolean): readonly string[] {
   const { problem, state, url } = row;
   const name = serverName(row);
   if (problem !== null) return [`${problem.summary.replace(/\.?$/, ".")} ${problem.action}`];
-  if (state === "waiting")
+  // Without a leader the list cannot change.
+  if (!hasLeader) return [];
+  // What the asked server has to do stands in a problem.
+  if (state === "waiting" && !row.isSelf)
     return [
       `${name} runs, and is not in the list. Stop it, or add it: ringrift servers add ${url ?? "ADDRESS"}`,
     ];

@@ -26,6 +26,7 @@ export interface ServerRow extends Shape<typeof serverRow> {}
 export const serversSchemaName = "ringrift.servers/1";
 export const serversAnswerSchema = answer("ServersAnswer", serversSchemaName, {
   leaderId: z.string().nullable().describe("Null while there is no leader."),
+  voting: z.int().describe("How many servers of the list answer and can vote."),
   servers: z.array(serverRow).describe("Those of the list in its order, then those that run beside it."),
 });
 /** The answer of `GET /v1/servers`, and of the calls that change the list. */
