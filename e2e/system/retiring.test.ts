@@ -141,7 +141,7 @@ describe("a node that is gone on purpose", () => {
     });
     expect(await ringrift("retire", "server-2", "--server", server.url)).toMatchObject({
       code: 1,
-      output: expect.stringContaining("RINGRIFT_SERVERS"),
+      output: expect.stringContaining("ringrift servers remove server-2"),
     });
     await Promise.all(cluster.servers.slice(1).map((other) => other.program.kill("SIGKILL")));
     await seenBy(server, "no leader", ({ cluster: { leaderId } }) => leaderId === null);
