@@ -98,6 +98,24 @@ describe.concurrent("a server with a wrong list or data folder", () => {
     },
   );
 
+  it("stops leading alone at its old address under a new id, once the others are back", async ({
+    expect,
+    onTestFinished,
+  }) => {
+    const cluster = await ChangingCluster.of(onTestFinished);
+    await cluster.form(three);
+    await cluster.stop(1, "lost");
+    for (const number of [2, 3]) await cluster.stop(number);
+    const returned = await cluster.start(1, [], {
+      self: "new",
+      servers: [{ voter: "new", url: cluster.url(1) }],
+    });
+    await eventually("it leads", () => cluster.leader() === 1);
+    for (const number of [2, 3]) await cluster.start(number, three);
+    await knows(returned, three);
+    expect(returned.mesh.status().isLeader).toBe(false);
+  });
+
   it("does not bring back the time when it was alone, from a backup", async ({ onTestFinished }) => {
     const cluster = await ChangingCluster.of(onTestFinished);
     await cluster.form([1]);
