@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { eventId } from "@ringrift/protocol";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type Cluster, type Member, startCluster } from "../src/cluster.ts";
+import { type Cluster, freePort, type Member, startCluster } from "../src/cluster.ts";
 import { allEvents } from "../src/event-lists.ts";
 import { MeshAgent } from "../src/mesh-agent.ts";
 import { waitFor } from "../src/program.ts";
@@ -37,8 +37,12 @@ function pathsOf(server: Member): ReturnType<Cluster["path"]>[] {
 
 /** An agent records 300 events at one server and loses its disk. @returns the events' identities */
 async function recordAt(server: Member, id: string): Promise<readonly string[]> {
-  const address = `${server.url.replace("http", "ws")}/mesh`;
-  const agent = new MeshAgent({ id, servers: address, dataDir: directory });
+  // It would learn the addresses of the others, so its settings give them one where nothing listens.
+  const nowhere = `ws://127.0.0.1:${await freePort()}`;
+  const servers = cluster.servers.map(
+    (each) => `${each.id}=${each === server ? each.url.replace("http", "ws") : `${nowhere}/${each.id}`}/mesh`,
+  );
+  const agent = new MeshAgent({ id, servers: servers.join(","), dataDir: directory });
   await agent.start();
   const data = { nodeId: id, gpu: "0000:01:00.0", action: "None: this is a test." };
   for (let count = 1; count <= 300; count += 1)
