@@ -22,8 +22,8 @@ const config: ViteUserConfig = defineConfig({
   test: {
     exclude: [...configDefaults.exclude, "**/dist/**"],
     // The limits catch what hangs. They are no measure of speed: a busy machine may take its time.
-    testTimeout: 300_000,
-    hookTimeout: 300_000,
+    testTimeout: 600_000,
+    hookTimeout: 600_000,
     expect: { poll: { timeout: 200_000 } },
     // Most tests wait for processes, sockets and clocks.
     maxWorkers: Math.max(4, availableParallelism()),
