@@ -110,6 +110,22 @@ it("replaces a server by its address, and says that it can be stopped", async ()
   expect(posts).toEqual(['/v1/servers {"add":"ws://10.0.0.4:8790/mesh","remove":"10.0.0.3:8790"}']);
 });
 
+it("says that the old server is gone, and not to stop it, where the new one has its address", async () => {
+  const before = [row(1), row(2), row(3, { state: "differs" })];
+  const { url } = await server(before, [row(1), row(2), row(3, { voter: "new", name: "new" })]);
+  expect((await ringrift([url], "servers", "replace", "coord-3", "10.0.0.3")).stdout).toMatch(
+    /^new was added\. coord-3 was removed\.\n/,
+  );
+});
+
+it("does not blame the others on the screen of a server that differs", async () => {
+  const problem = { summary: "coord-1 has another key", action: "Copy the key file." };
+  const { url } = await server([row(1, { state: "differs", problem }), row(2, { state: "differs" })]);
+  expect((await ringrift([url], "servers")).stdout).toMatch(
+    /^coord-1 .*■ differs .*\ncoord-2 .*○ differs from this one /m,
+  );
+});
+
 it("sends a change to one server only", async () => {
   const [first, second] = [await server(three, 503), await server(three, 503)];
   expect((await ringrift([first.url, second.url], "servers", "remove", "coord-3")).code).toBe(1);
