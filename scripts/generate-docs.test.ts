@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { checkPage, staleness } from "./generate-docs.ts";
+import { staleness } from "./generate-docs.ts";
 import { markdownTable } from "./generated-page.ts";
 
 describe("markdownTable", () => {
@@ -7,22 +7,6 @@ describe("markdownTable", () => {
     expect(markdownTable(["a", "b"], [["x|y", "one\ntwo"]])).toBe(
       "| a | b |\n| --- | --- |\n| x\\|y | one two |",
     );
-  });
-});
-
-describe("a check's page", () => {
-  it("says what is read, when it is in which state and what to do", () => {
-    const { path, text } = checkPage({
-      name: "files",
-      title: "Open files",
-      reads: "/proc/sys/fs/file-nr",
-      intervalSeconds: 30,
-      timeoutSeconds: 5,
-      cost: "under 0.1 ms",
-      rules: [{ state: "degraded", when: "over 80% are open", advice: "Look who holds them." }],
-    });
-    expect(path).toBe("docs/checks/files.md");
-    expect(text).toContain("| degraded | over 80% are open | Look who holds them. |");
   });
 });
 

@@ -1,0 +1,32 @@
+import type { Probe } from "@ringrift/probes";
+import { type CatalogedReading, readingCatalog } from "@ringrift/protocol";
+import { type GeneratedPage, manualPage } from "../generated-page.ts";
+
+const introduction = [
+  "`ringrift scan` runs all checks of a host once. A check is as bad as its worst [fault](../runbooks/README.md): a critical one makes it unhealthy, a warning degraded. It is `unknown` when it cannot look, and `not_applicable` when the host lacks the part. Its message then says why.",
+  "`RINGRIFT_HEALTH_CHECK_INTERVAL` shortens each interval that is not fixed. The times of a run are those of two virtual cores (`npx --yes pnpm@12 bench probes`). Each metric also has the label `node`. You can add [your own checks](../custom-checks.md).",
+];
+
+/** All checks of a host: what each reads, which faults it finds and which metrics it gives. */
+export function checksPage(checks: readonly Probe[]): GeneratedPage {
+  return manualPage("docs/checks/README.md", "the check in packages/probes/src", [
+    "# The checks of a host",
+    ...introduction,
+    ...checks.map(checkEntry),
+  ]);
+}
+
+export function checkEntry(check: Probe): string {
+  const { name, title, reads, intervalSeconds, keepsInterval, timeoutSeconds, cost } = check;
+  const readings = readingCatalog[name] ?? [];
+  const every = `${intervalSeconds} s${keepsInterval === true ? " (fixed)" : ""}`;
+  return [
+    `## \`${name}\``,
+    `**${title}.** Reads ${reads}. Runs every ${every}, for at most ${timeoutSeconds} s. Takes ${cost}.`,
+    ...(readings.length === 0 ? [] : [readings.map(metricLine).join("\n")]),
+  ].join("\n\n");
+}
+
+function metricLine({ name, labels, meaning }: CatalogedReading): string {
+  return `- \`ringrift_${name}${labels.length === 0 ? "" : `{${labels}}`}\`: ${meaning}`;
+}
