@@ -22,6 +22,8 @@ export function serverEntries(servers: Servers): readonly string[] {
  * Gives the function that leaves the present list of servers where the commands of all users of
  * this host find it. The other data of a service are its own. Nothing is written while the settings
  * are right.
+ *
+ * The file is `learnt-servers.json`, and all users may read it.
  */
 export function learntServersWriter(
   { program, dataDir, servers: given }: ServerSettings & { readonly program: Service },

@@ -28,6 +28,9 @@ export interface ConfigInput {
 /**
  * The configuration of one program: flags before environment before YAML file before defaults.
  *
+ * The file is a flat map. Its keys are the names of the variables in camel case, without `RINGRIFT_`.
+ * Settings of other versions are refused by name.
+ *
  * @throws ConfigError naming every unknown name and every bad value at once.
  *
  * @example

@@ -2,7 +2,11 @@ import type { Config, ConfigEntry } from "./config.ts";
 
 type Printed = Pick<Config, "program" | "entries" | "warnings">;
 
-/** Every setting with its value and source, one a line, in columns. */
+/**
+ * Every setting with its value and source, one a line, in columns.
+ *
+ * Secrets are masked.
+ */
 export function printConfig(config: Printed): string {
   const rows = config.entries.map((entry) => [entry.setting.key, valueText(entry), entry.source] as const);
   const keyWidth = Math.max(...rows.map(([key]) => key.length));

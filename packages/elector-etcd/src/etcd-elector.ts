@@ -50,6 +50,14 @@ export interface EtcdElectorOptions {
 /**
  * Leadership by a key in etcd: give it to `createMesh` as `elector`.
  *
+ * A server takes the key in a transaction that succeeds only while there is none. Each server reads the
+ * keys twice a second, and watches them. A server that is back from a crash waits for its old lease to
+ * end.
+ *
+ * When etcd does not answer a write in time, the outcome is unknown (`NOT_AGREED`). The write may still
+ * happen, but never over a newer value. A server that starts while etcd does not answer has no agreed
+ * value.
+ *
  * @throws EtcdError `ETCD_ENDPOINTS` when an endpoint is no http(s) URL
  */
 export function createEtcdElector(options: EtcdElectorOptions): EtcdElector {

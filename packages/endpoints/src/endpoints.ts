@@ -74,7 +74,12 @@ const isOpen = (path: string, method: string): boolean =>
   /^\/(?:runbooks|manual|downloads)(?:\/|$)/.test(path) ||
   (method === "POST" && (path.startsWith("/v1/pipeline/") || path === "/v1/join"));
 
-/** The endpoints that server and agent have in common. Each adds its own routes to this app. */
+/**
+ * The endpoints that server and agent have in common. Each adds its own routes to this app.
+ *
+ * `/health` is 200 while the process answers. `/livez` fails while the main loop stands still. `/ready`
+ * and `/readyz` are 503 while one readiness check fails, and while there is none.
+ */
 export function createEndpoints(sources: EndpointSources): EndpointsApp {
   const app: EndpointsApp = new Hono<{ Bindings: HttpBindings }>();
 

@@ -101,6 +101,9 @@ export function describedRoutes(app: EndpointsApp): readonly DescribedRoute[] {
  * Gives the function that adds routes to an app. The declaration of a route is all that it needs:
  * its guard, the check of its input and its place on `/docs` come from there.
  *
+ * The token is checked first, then the parameters, then the body. While no token is configured, only root
+ * and the user of the program may call a route that needs one, on its own host.
+ *
  * @param refusals How errors of these routes are answered.
  */
 export function routeAdder(app: EndpointsApp, part: Part, refusals: Refusals = {}): AddRoute {

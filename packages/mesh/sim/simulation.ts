@@ -100,7 +100,13 @@ function invariantsFor(voters: readonly string[], changes: boolean): readonly In
   ];
 }
 
-/** Runs one schedule, the same for the same options; `log` gets one line per notable event. */
+/**
+ * Runs one schedule, the same for the same options; `log` gets one line per notable event.
+ *
+ * No schedule has needed these rules, so unit tests alone hold them: a wiped voter waits for the end of
+ * all rounds, a restored copy has the term of the restoring leader, and old answers do not count for a
+ * write.
+ */
 export function simulate(options: SimulationOptions, log?: (line: string) => void): SimulationResult {
   const random = createSeededRandom(options.seed);
   const queue = createEventQueue();

@@ -12,6 +12,12 @@ import { ServerPeer } from "./server/server-peer.ts";
 /**
  * This node's part in the mesh. It opens and accepts no connection before `start`.
  *
+ * An agent connects to three servers, and to a further one for each that has not answered for 10 s. It
+ * tries again after random waits, which grow from 0.5 s to 30 s.
+ *
+ * A message has at most 256 KiB. A peer that sends too much, or reads nothing for 5 s, is disconnected.
+ * Servers whose election times would let two leases overlap refuse one another.
+ *
  * @throws ElectionTimingError on election times that contradict one another; MeshError
  *   `BAD_MESH_OPTIONS` on options that do
  */

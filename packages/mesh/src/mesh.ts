@@ -55,7 +55,12 @@ export interface MeshOptions {
   readonly dataDir: string;
   /** Null, and no TLS either: only peers on this machine are accepted. */
   readonly keyring: Keyring | null;
-  /** Mutual TLS: peers are who their certificates say. */
+  /**
+   * Mutual TLS: peers are who their certificates say.
+   *
+   * Each certificate names one node as `URI:ringrift://CLUSTER/ROLE/NODE`. That of a server must also have
+   * its voter id as node id, or its host as a DNS name or address.
+   */
   readonly tls?: MeshTls | null;
   /** Milliseconds between an agent's heartbeats, 50-60,000, the same on all nodes of a cluster. */
   readonly heartbeatIntervalMs: number;
@@ -64,7 +69,11 @@ export interface MeshOptions {
    * network.
    */
   readonly electionTiming?: ElectionTiming;
-  /** How a server chooses the leader. By default the servers vote over the mesh. */
+  /**
+   * How a server chooses the leader. By default the servers vote over the mesh.
+   *
+   * With another elector, no frame of the mesh can make a leader.
+   */
   readonly elector?: Elector;
   /**
    * Gives the agreed value that follows from a proposal. Only the leader calls it, with the newest
@@ -170,7 +179,11 @@ export interface MeshStatus {
   readonly elector:
     | ({ readonly kind: ElectorKind } & Pick<ElectorView, "detail" | "cannotSave" | "damagedFiles">)
     | null;
-  /** Agents: age of the newest status of a server, null before the first. Servers: 0. */
+  /**
+   * Agents: age of the newest status of a server, null before the first. Servers: 0.
+   *
+   * An agent whose newest status is older than 5 s shows no leader and no quorum.
+   */
   readonly statusAgeSeconds: number | null;
   /** Leader: age of the majority's newest acknowledgement. Others: null. */
   readonly leaseAgeMs: number | null;
@@ -270,7 +283,12 @@ export type MeshEvent =
 export interface Mesh {
   /** Reads the vote, then connects. @throws MeshError when a file is unreadable or corrupt. */
   start(): Promise<void>;
-  /** Takes over a WebSocket upgrade of the HTTP server. Only a running server accepts one. */
+  /**
+   * Takes over a WebSocket upgrade of the HTTP server. Only a running server accepts one.
+   *
+   * With mutual TLS, let the HTTP server ask for certificates without requiring them (`requestCert: true,
+   * rejectUnauthorized: false`). The mesh checks them. A refused peer learns only that it was refused.
+   */
   handleUpgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void;
   status(): MeshStatus;
   /** The list of servers, with the addresses at which this node reaches them. */
@@ -320,6 +338,8 @@ export interface Mesh {
    * Proposes a change of the agreed value, on any server. The leader applies it to the newest
    * value. Resolves to the result once that outlives the leader.
    *
+   * A proposal has at most 8 Ki characters. A server makes 10 a second, and 16 of them may wait at once.
+   *
    * @throws RingRiftError, as a rejection. Nothing was changed: `NO_LEADER`, `PROPOSALS_FULL`,
    *   `NO_PROPOSALS`, `NOT_A_SERVER`, `AGREED_MOVED`, `AGREED_TOO_LONG`, `BAD_AGREED_VALUE`,
    *   `PROPOSAL_REFUSED`, and the code of what `applyProposal` threw. Outcome unknown, look again:
@@ -328,6 +348,9 @@ export interface Mesh {
   propose(proposal: string): Promise<AgreedView>;
   /**
    * Asks an agent that has a connection to this server.
+   *
+   * A server asks 50 questions a second. 16 may be open to one agent, and 256 in all. Questions and
+   * answers wait behind all other frames.
    *
    * @throws RingRiftError, as a rejection. Nothing was done: `NOT_CONNECTED`, `AGENT_TOO_OLD`,
    *   `QUESTIONS_FULL`, `AGENT_BUSY`, `NOT_A_SERVER`, and the code of what the agent's
@@ -347,6 +370,8 @@ export interface Mesh {
   isWaking(): boolean;
   /**
    * Takes new keys and a new certificate for the handshakes from now on; open links stay.
+   *
+   * A peer that was refused tries again within 2 s.
    *
    * @throws MeshError `BAD_MESH_OPTIONS` when they do not fit this node; then nothing is changed
    */

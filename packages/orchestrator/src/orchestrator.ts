@@ -156,6 +156,7 @@ export class HealthCheckOrchestrator {
     if (record !== null) this.#stateTransition(record);
   }
 
+  /** A report costs the same, however many nodes there are. */
   applyReport(nodeId: string, report: NodeReport, nowSeconds: number): void {
     this.#changed(nowSeconds);
     const isTaken = this.#monitor.applyReport(nodeId, report, nowSeconds);

@@ -42,6 +42,15 @@ export interface Overview extends LeaderStep, People, Answers {
   urgentPart(): string;
 }
 
+/**
+ * Makes the overview of one program. Give it each event of the mesh, and call `tick` once a second.
+ *
+ * A quorum counts only where one is needed and known. Retired nodes are listed, but not counted, scored or
+ * measured. A server that was removed from the list is forgotten, and its alerts end.
+ *
+ * A server that differs from the others, or is not in their list, calls no server down and records no
+ * events of the cluster while they may have a leader. Once it takes part, it waits 60 s for the agents.
+ */
 export function createOverview(options: OverviewOptions): Overview {
   const { identity, eventLog, nowSeconds } = options;
   const { wallSeconds = nowSeconds, isWaking = () => false } = options;

@@ -62,6 +62,9 @@ export interface ProgramDefinition<P extends ServiceId> {
  * Runs a program from its command line to its exit: options, configuration, log, signals and exit
  * codes.
  *
+ * Each program gets `--help`, `--version`, `--config FILE`, an option for each setting, `config print` and
+ * `config check`. A stop exits with 0, one that takes more than 10 s with 1, and a second Ctrl-C with 130.
+ *
  * @example
  * const [program, name] = ["node-agent", "ringrift-node-agent"] as const;
  * await runProgram({ program, name, version, description: "Watches this host.", start });

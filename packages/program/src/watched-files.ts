@@ -33,7 +33,12 @@ export class WatchedFiles {
     this.#seen = this.#taken;
   }
 
-  /** Calls `reload` once for each change, and logs what it throws. */
+  /**
+   * Calls `reload` once for each change, and logs what it throws.
+   *
+   * It looks every 30 s. A change counts once two looks in a row find the same content. A file that became
+   * empty is refused.
+   */
   start(reload: () => void, log: Pick<Logger, "info" | "error">): void {
     if (this.#paths.length === 0) return;
     this.#timer = setInterval(() => this.#look(reload, log), lookEveryMs).unref();

@@ -11,6 +11,13 @@ const currentSeconds = 120;
 /**
  * Every value that the checks of GPUs, CPU, memory, disks and network took in the last hour, in memory. `wallSeconds` is the
  * server's clock, in seconds since 1970, and so are all times that it gives.
+ *
+ * Each run of a check is one entry, at most one a second. An entry is null where the check had no value.
+ * Values of GPUs are whole numbers, the use of CPU and memory has four decimals, and rates have three
+ * digits.
+ *
+ * Rates leave out what lies over another device: partitions, RAID, LVM, bonds, VLANs, bridges, and IP over
+ * InfiniBand where the ports are counted. The first run after the start of an agent has no rate.
  */
 export class LastHour {
   readonly #nodes = new Map<string, NodeRuns>();

@@ -24,7 +24,13 @@ import { createTrimmer } from "./trimmer.ts";
 export interface SqliteStore extends EventStore {
   /** Stores the averages of a minute soon. */
   addMinute(minute: HistoryMinute): void;
-  /** Averages over steps of whole minutes, about 1,500 of them at most; of whole hours where the minutes of a node do not reach. @throws HistoryError */
+  /**
+   * Averages over steps of whole minutes, about 1,500 of them at most; of whole hours where the minutes of a node do not reach.
+   *
+   * A question about a node for more than 8 days gets hours too.
+   *
+   * @throws HistoryError
+   */
   series(query: SeriesQuery): Promise<Omit<HistoryAnswer, "schema">>;
   /**
    * When a value of nodes was past a limit, by one-minute averages. It reads the newest hours first, for 15 s at most: `from` is how

@@ -79,7 +79,12 @@ export function createJoiningVoter(options: JoiningVoterOptions, now: number): J
   };
 }
 
-/** Takes one input. A `persist` among the effects is the vote with which it becomes an ordinary voter. */
+/**
+ * Takes one input. A `persist` among the effects is the vote with which it becomes an ordinary voter.
+ *
+ * A vote that was lost with a disk may be given again where it made no leader, since no majority knows of
+ * it.
+ */
 export function stepJoiningVoter(
   joiningVoter: JoiningVoter,
   input: JoiningVoterInput,

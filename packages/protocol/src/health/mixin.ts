@@ -49,6 +49,9 @@ export type WithHealthCheck<Base extends Constructor> = Omit<Base, "prototype"> 
  * Gives any class `healthCheck()` from counts of successes and errors in a sliding window, because lifetime counters hide a
  * fresh outage.
  *
+ * The class is also unhealthy while `isRunning()` is false, and degraded after `INACTIVITY_SECONDS`
+ * without a call where `expectsActivity()` is true. A value exactly at a limit is within it.
+ *
  * @example
  * class Sync extends HealthCheckMixin(EventEmitter) {}
  * const sync = new Sync();

@@ -21,6 +21,7 @@ export interface RecoveryLimits {
   readonly memorySeconds: number;
 }
 
+/** The limits that servers use when they drain nodes without a person. */
 export const recoveryLimits: RecoveryLimits = {
   newLeaderSeconds: 600,
   drainsPerHour: 6,
