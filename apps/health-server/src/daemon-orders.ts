@@ -30,7 +30,7 @@ export function addDaemonOrders(app: EndpointsApp, parts: DaemonOrderParts): voi
   const onDaemon = { token, parameters: { id, name: "Name of the daemon." } };
   addRoute("GET /v1/nodes/:id/daemons/:name/logs", {
     ...onDaemon,
-    does: "Gives the last lines that a daemon on any node wrote.",
+    does: "Gives the last lines that a daemon on any node wrote, as many as fit into 256 KiB.",
     parameters: { ...onDaemon.parameters, lines: logLines },
     answers: { 200: daemonLogsSchema, ...fromAgent },
     handle: async ({ id, name, lines }, context) =>
@@ -68,7 +68,7 @@ const fromAgent = {
   404: "There is no such node or daemon.",
   501: "The agent is too old for this.",
   503: "The node has no connection to this server.",
-  504: "The node did not answer in time.",
+  504: "The node did not answer within 10 s. It may still do it.",
 } as const;
 
 const busy = { status: 503, title: "Not possible now", retryAfterSeconds: 1 } as const;

@@ -12,10 +12,13 @@ export function addCheck(program: Command, line: CommandLine): void {
     .description("print one line and an exit code for Nagios, Icinga and similar tools")
     .addHelpText(
       "after",
-      examples(
-        "ringrift check --server http://10.0.0.1:8790",
-        "ringrift check node gpu-7   exit code 0 OK, 1 WARNING, 2 CRITICAL, 3 UNKNOWN",
-      ),
+      `
+CRITICAL: a fault is critical, something pauses training, or there is no leader.
+WARNING: there are warnings. UNKNOWN: nothing is known.
+${examples(
+  "ringrift check --server http://10.0.0.1:8790",
+  "ringrift check node gpu-7   exit code 0 OK, 1 WARNING, 2 CRITICAL, 3 UNKNOWN",
+)}`,
     );
   check
     .command("cluster", { isDefault: true })

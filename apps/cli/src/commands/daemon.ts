@@ -24,10 +24,13 @@ export function addDaemon(program: Command, line: CommandLine): void {
     .description("start, stop or restart a daemon, of this host or of any node")
     .addHelpText(
       "after",
-      examples(
-        "ringrift daemon restart trainer --token-file token",
-        "ringrift daemon start data_sync --node gpu-7",
-      ),
+      `
+Without --node it asks the agent of this host, or that of --server.
+Exit code 1: the daemon is stuck, or its start was refused.
+${examples(
+  "ringrift daemon restart trainer --token-file token",
+  "ringrift daemon start data_sync --node gpu-7",
+)}`,
     );
   for (const [act, description] of acts) {
     daemon

@@ -12,6 +12,7 @@ export function addDoctor(program: Command, line: CommandLine): void {
       `
 It reads the agent's settings from /etc/ringrift/ringrift.yaml or --config, and RINGRIFT_..., and asks the servers named there (--server is not asked). It opens a
 test connection to each server and closes it again. The cluster does not list this host. --timeout is for each answer.
+Run it as root or as the agent's user. A server counts and logs a test connection that it refuses.
 Exit code 0: no check failed. Exit code 1: a check failed or gave no result.
 ${examples("ringrift doctor --config agent.yaml", "sudo -u ringrift ringrift doctor --json")}`,
     )

@@ -32,7 +32,11 @@ export function addDrain(program: Command, line: CommandLine): void {
     .addOption(tokenOption())
     .addHelpText(
       "after",
-      examples('ringrift drain gpu-7 --reason "new fans"', 'ringrift drain gpu-7 gpu-8 --reason "rack r12"'),
+      `
+A node that is drained already stays as it is. Where nobody can answer, as in a
+script, draining more than a tenth of all nodes needs --yes.
+Exit code 0: every node is drained.
+${examples('ringrift drain gpu-7 --reason "new fans"', 'ringrift drain gpu-7 gpu-8 --reason "rack r12"')}`,
     )
     .action(
       async (

@@ -46,7 +46,10 @@ export function addDrill(program: Command, line: CommandLine): void {
     .addOption(tokenOption())
     .addHelpText(
       "after",
-      examples("ringrift drill", "ringrift drill xid79", "ringrift drill xid79 --node gpu-7 --for 5m"),
+      `
+Without a name it lists the drills. Each drill sends its own message. A restart
+of the agent ends it. Exit code 1: the alert did not come, or no message arrived.
+${examples("ringrift drill", "ringrift drill xid79", "ringrift drill xid79 --node gpu-7 --for 5m")}`,
     )
     .action(async (name: string | undefined, options: Options) => {
       if (name === undefined) {

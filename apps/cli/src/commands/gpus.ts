@@ -24,7 +24,11 @@ export function addGpus(program: Command, line: CommandLine): void {
     .option("--all", "every GPU")
     .addHelpText(
       "after",
-      examples("ringrift gpus --bad", "ringrift gpus --server http://127.0.0.1:8791   this host"),
+      `
+A ? is a value that is unknown now. A wide terminal shows more values.
+GPU 5 is called "was 5" when nvidia-smi does not list it any more, since another
+GPU may have got its number.
+${examples("ringrift gpus --bad", "ringrift gpus --server http://127.0.0.1:8791   this host")}`,
     )
     .action(async ({ all = false, ...filter }: Options) => {
       const { value } = await line.ask((server) => getAnswer("/v1/gpus", gpuListSchema, server));

@@ -37,7 +37,10 @@ export function addLogs(program: Command, line: CommandLine): void {
     .addOption(tokenOption())
     .addHelpText(
       "after",
-      examples("ringrift logs trainer --lines 20", "ringrift logs trainer --node gpu-7 --follow"),
+      `
+Without --node it asks the agent of this host, or that of --server. It also finds
+a daemon that only another node has.
+${examples("ringrift logs trainer --lines 20", "ringrift logs trainer --node gpu-7 --follow")}`,
     )
     .action(async (name: string, options: Options) => {
       if (options.node !== undefined) return await showNodeLog(line, options.node, name, options);

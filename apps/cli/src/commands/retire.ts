@@ -11,7 +11,13 @@ export function addRetire(program: Command, line: CommandLine): void {
     .description("mark a node as removed on purpose, so that the cluster no longer counts it")
     .option("--reason <text>", "why, one line of at most 200 characters, shown with the node")
     .addOption(tokenOption())
-    .addHelpText("after", examples('ringrift retire gpu-7 --reason "sent back" --token-file token'))
+    .addHelpText(
+      "after",
+      `
+The node is then in no count, score, alert or list of daemons, and causes no events.
+A number in RINGRIFT_EXPECTED_NODES stays as it is. A server cannot be retired.
+${examples('ringrift retire gpu-7 --reason "sent back" --token-file token')}`,
+    )
     .action(async (id: string, options: TokenOption & { readonly reason?: string }) => {
       const { reason } = options;
       await sendRetirement(line, `/v1/nodes/${encodeURIComponent(id)}/retire`, options, { reason });
@@ -23,7 +29,12 @@ export function addUnretire(program: Command, line: CommandLine): void {
     .command("unretire <id>")
     .description("put a retired node back into use")
     .addOption(tokenOption())
-    .addHelpText("after", examples("ringrift unretire gpu-7 --token-file token"))
+    .addHelpText(
+      "after",
+      `
+Its state is unknown until it reports.
+${examples("ringrift unretire gpu-7 --token-file token")}`,
+    )
     .action(async (id: string, options: TokenOption) =>
       sendRetirement(line, `/v1/nodes/${encodeURIComponent(id)}/unretire`, options, {}),
     );
