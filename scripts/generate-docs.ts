@@ -1,8 +1,9 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { settings } from "@ringrift/config";
-import { createProbes } from "@ringrift/probes";
 import { thresholds } from "@ringrift/protocol";
+import { checkList } from "./checks/check-list.ts";
+import { readingsOfChecks } from "./checks/readings-of-checks.ts";
 import { clusterDashboard } from "./deploy/grafana/cluster.ts";
 import { dashboardPage } from "./deploy/grafana/dashboard.ts";
 import { gpuDashboard } from "./deploy/grafana/gpu.ts";
@@ -29,17 +30,21 @@ export function staleness(page: GeneratedPage, current: string | null): string |
   ].join("\n");
 }
 
-function main(check: boolean): void {
-  const probes = createProbes({ nvidiaSmi: "nvidia-smi", expectedGpus: null, nowSeconds: () => 0 });
-  const pages: readonly GeneratedPage[] = [
-    settingsPage(settings),
-    thresholdsPage(thresholds),
-    faultsPage(),
-    faultRules(),
-    ...[clusterDashboard, nodeDashboard, gpuDashboard].map(dashboardPage),
-    checksPage(probes),
-  ];
-  for (const page of pages) {
+/** All that is made of the sources. The list of checks comes first, and is written before the others read it. */
+async function* generatedPages(): AsyncGenerator<GeneratedPage> {
+  yield checkList(repositoryRoot);
+  const { checks } = await import("../packages/probes/src/checks.ts");
+  yield readingsOfChecks(checks);
+  yield checksPage(checks);
+  yield faultsPage();
+  yield settingsPage(settings);
+  yield thresholdsPage(thresholds);
+  yield faultRules();
+  yield* [clusterDashboard, nodeDashboard, gpuDashboard].map(dashboardPage);
+}
+
+async function main(check: boolean): Promise<void> {
+  for await (const page of generatedPages()) {
     const path = join(repositoryRoot, page.path);
     const stale = staleness(page, existsSync(path) ? readFileSync(path, "utf8") : null);
     if (stale === null) continue;
@@ -52,7 +57,7 @@ function main(check: boolean): void {
     writeFileSync(path, page.text);
     console.log(`wrote ${page.path}`);
   }
-  if (check && process.exitCode !== 1) console.log(`docs: ${pages.length} pages are up to date`);
+  if (check && process.exitCode !== 1) console.log("docs: all is up to date");
 }
 
-if (import.meta.main) main(process.argv.includes("--check"));
+if (import.meta.main) await main(process.argv.includes("--check"));

@@ -1,5 +1,6 @@
-import type { Probe } from "@ringrift/probes";
-import { type CatalogedReading, readingCatalog } from "@ringrift/protocol";
+import type { CatalogedReading } from "@ringrift/protocol";
+import type { Check } from "../../packages/probes/src/check.ts";
+import { ownReadings } from "../checks/readings-of-checks.ts";
 import { type GeneratedPage, manualPage } from "../generated-page.ts";
 
 const introduction = [
@@ -8,25 +9,27 @@ const introduction = [
 ];
 
 /** All checks of a host: what each reads, which faults it finds and which metrics it gives. */
-export function checksPage(checks: readonly Probe[]): GeneratedPage {
+export function checksPage(checks: readonly Check<never>[]): GeneratedPage {
   return manualPage("docs/checks/README.md", "the check in packages/probes/src", [
     "# The checks of a host",
     ...introduction,
-    ...checks.map(checkEntry),
+    ...checks.map((check, at) => checkEntry(check, ownReadings(check, checks.slice(0, at)))),
   ]);
 }
 
-export function checkEntry(check: Probe): string {
-  const { name, title, reads, intervalSeconds, keepsInterval, timeoutSeconds, cost } = check;
-  const readings = readingCatalog[name] ?? [];
+function checkEntry(check: Check<never>, own: readonly CatalogedReading[]): string {
+  const { name, title, reads, intervalSeconds, keepsInterval, timeoutSeconds, cost, faults, readings } =
+    check;
+  const links = faults.map((kind) => `[\`${kind}\`](../runbooks/README.md#${kind})`);
   const every = `${intervalSeconds} s${keepsInterval === true ? " (fixed)" : ""}`;
   return [
     `## \`${name}\``,
     `**${title}.** Reads ${reads}. Runs every ${every}, for at most ${timeoutSeconds} s. Takes ${cost}.`,
-    ...(readings.length === 0 ? [] : [readings.map(metricLine).join("\n")]),
+    ...(links.length === 0 ? [] : [`Faults: ${links.join(", ")}.`]),
+    ...(readings.length === 0 ? [] : [readings.map((one) => metricLine(one, own.includes(one))).join("\n")]),
   ].join("\n\n");
 }
 
-function metricLine({ name, labels, meaning }: CatalogedReading): string {
-  return `- \`ringrift_${name}${labels.length === 0 ? "" : `{${labels}}`}\`: ${meaning}`;
+function metricLine({ name, labels, meaning }: CatalogedReading, isOwn: boolean): string {
+  return `- \`ringrift_${name}${labels.length === 0 ? "" : `{${labels}}`}\`: ${isOwn ? meaning : "as above"}`;
 }

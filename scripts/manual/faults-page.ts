@@ -26,7 +26,7 @@ export function faultsPage(): GeneratedPage {
   ]);
 }
 
-export function faultEntry(kind: string, fault: CatalogedFault): string {
+function faultEntry(kind: string, fault: CatalogedFault): string {
   const { meaning, howToTell, action } = fault;
   return [
     `### \`${kind}\``,

@@ -38,7 +38,7 @@ export function settingsPage(table: readonly Setting[]): GeneratedPage {
   ]);
 }
 
-export function settingLine(setting: Setting): string {
+function settingLine(setting: Setting): string {
   const { key, env, flag, programs, meaning, kind } = setting;
   const value = setting.default === null ? setting.defaultText : `\`${setting.default}\``;
   return [

@@ -29,7 +29,7 @@ export interface ProbeOutcome {
   readonly lookAgainSeconds?: number | undefined;
 }
 
-/** One line of a check's page: in which state it is when, and what to do then. */
+/** In which state a check is when, and what to do then. */
 export interface CheckRule {
   readonly state: SignalState;
   readonly when: string;
@@ -46,7 +46,7 @@ export interface Probe {
   /** An agent that is told to look more often does not do so here: it changes slowly, or other hosts are asked. */
   readonly keepsInterval?: boolean;
   readonly timeoutSeconds: number;
-  /** For its page of documentation, worst first. */
+  /** What the catalogue says of the kinds of faults that it finds. */
   readonly rules: readonly CheckRule[];
   /** What a run costs, for people. */
   readonly cost: string;

@@ -1,5 +1,5 @@
 // core: pure
-import { createCustomFault, type FaultSeverity } from "@ringrift/protocol";
+import { type CatalogedReading, createCustomFault, type FaultSeverity } from "@ringrift/protocol";
 import { withWholeText } from "../check-faults.ts";
 import { clip, type Judgement, type Measure } from "../judgement.ts";
 
@@ -37,6 +37,10 @@ const units: Readonly<Record<string, { readonly reading: string; readonly factor
   c: { reading: "custom_check_count_total", factor: 1 },
   "": { reading: "custom_check_value", factor: 1 },
 };
+
+export const customReadings: readonly CatalogedReading[] = [
+  ...new Set(Object.values(units).map(({ reading }) => reading)),
+].map((name) => ({ name, labels: ["check", "label"], meaning: "performance data of your own check" }));
 
 /**
  * Judges one run by its exit code. The text is the reason, the performance data become readings.

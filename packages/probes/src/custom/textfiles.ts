@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { createFault, errorText } from "@ringrift/protocol";
+import { type CatalogedReading, createFault, errorText } from "@ringrift/protocol";
+import { reading } from "../check.ts";
 import { withWholeText } from "../check-faults.ts";
 import { hostProbe } from "../host/host-probe.ts";
 import type { Judgement } from "../judgement.ts";
@@ -22,6 +23,11 @@ interface FileReading {
   readonly families: readonly TextFamily[];
   readonly problem: string | null;
 }
+
+export const textfileReadings: readonly CatalogedReading[] = [
+  reading("textfile_age_seconds", "age of a metric file", "file"),
+  reading("textfile_series", "number of series in a metric file", "file"),
+];
 
 const maxFiles = 64;
 const maxFileBytes = 512 * 1024;
@@ -87,18 +93,6 @@ export function createTextfiles(folder: string, nowSeconds: () => number): Textf
       reads: `${folder}: every *.prom file, as Prometheus text`,
       intervalSeconds: 15,
       timeoutSeconds: 5,
-      rules: [
-        {
-          state: "degraded",
-          when: `a file is older than ${staleSeconds / 3600} hour, broken, or beyond the bounds (${maxFiles} files, ${maxFileBytes / 1024} KiB each, ${maxSeries} series)`,
-          advice: "Look at what writes the file: it should write a new one and rename it over the old.",
-        },
-        {
-          state: "unknown",
-          when: "the folder cannot be read",
-          advice: "Check RINGRIFT_METRICS_DIR and its permissions.",
-        },
-      ],
       cost: "reading and parsing the files",
       async check() {
         current = [];
@@ -106,7 +100,7 @@ export function createTextfiles(folder: string, nowSeconds: () => number): Textf
           .filter((file) => file.endsWith(".prom") && !isLeftoverFile(file))
           .sort();
         const readings = all.slice(0, maxFiles).map((file) => readFile(folder, file, nowSeconds()));
-        const families = joinFamilies(readings.flatMap((reading) => reading.families));
+        const families = joinFamilies(readings.flatMap(({ families }) => families));
         let left = maxSeries;
         current = families.map((family) => {
           const samples = family.samples.slice(0, left);

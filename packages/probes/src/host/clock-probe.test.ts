@@ -2,8 +2,9 @@ import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from "node:
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
+import { startCheck } from "../check.test.kit.ts";
 import { runProbe } from "../run-probe.ts";
-import { type ClockOptions, createClockProbe } from "./clock-probe.ts";
+import { type ClockOptions, clockCheck } from "./clock-probe.ts";
 import { createKernelClock } from "./kernel-clock.ts";
 
 function folder(): string {
@@ -14,22 +15,24 @@ function folder(): string {
 
 const wall = 1_700_000_000;
 
-function host(options: Partial<ClockOptions> = {}): ClockOptions & { readonly runRoot: string } {
+function host(options: Partial<ClockOptions> = {}): ClockOptions {
   const root = folder();
   const runRoot = join(root, "run");
   return {
-    roots: { procRoot: join(root, "proc"), sysRoot: join(root, "sys"), runRoot, stateRoot: root },
+    procRoot: join(root, "proc"),
+    sysRoot: join(root, "sys"),
+    stateRoot: root,
     runRoot,
     nowSeconds: () => wall,
     wallSeconds: () => wall,
     steadySeconds: () => 0,
-    limitSeconds: 0.5,
+    clockOffsetSeconds: 0.5,
     ...options,
   };
 }
 
 const reportOf = async (options: ClockOptions) =>
-  (await runProbe(createClockProbe(options), () => wall)).report;
+  (await runProbe(startCheck(clockCheck, options), () => wall)).report;
 
 describe("the clock's probe", () => {
   it("takes the marker of systemd-timesyncd for as long as the kernel would", async () => {
@@ -52,7 +55,8 @@ describe("the clock's probe", () => {
 
   it("sees the clock being set", async () => {
     const clock = { wall, steady: 0 };
-    const probe = createClockProbe(
+    const probe = startCheck(
+      clockCheck,
       host({ wallSeconds: () => clock.wall, steadySeconds: () => clock.steady }),
     );
     await runProbe(probe, () => wall);

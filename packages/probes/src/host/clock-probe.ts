@@ -1,12 +1,11 @@
 import { existsSync, statSync } from "node:fs";
 import { join } from "node:path";
 import type { ServerClock } from "@ringrift/protocol";
+import { type Check, reading, type Started } from "../check.ts";
 import type { HostTrees } from "../host-root.ts";
 import { readIfPossible, readKernelFile } from "../kernel-file.ts";
 import { parseCount } from "../number-text.ts";
-import type { Probe } from "../probe.ts";
 import { type ClockFacts, judgeClock, type TimeService } from "./clock.ts";
-import { hostProbe } from "./host-probe.ts";
 import { createKernelClock } from "./kernel-clock.ts";
 import { askTimeService } from "./time-service.ts";
 
@@ -17,14 +16,13 @@ const askEverySeconds = 60;
 
 type ClockRoots = Pick<HostTrees, "procRoot" | "sysRoot" | "runRoot" | "stateRoot">;
 
-export interface ClockOptions {
-  readonly roots: ClockRoots;
+export interface ClockOptions extends ClockRoots {
   readonly nowSeconds: () => number;
   /** The clock that is judged, and one that is never set; in seconds. */
-  readonly wallSeconds: () => number;
-  readonly steadySeconds: () => number;
+  readonly wallSeconds?: () => number;
+  readonly steadySeconds?: () => number;
   /** Steps and distances above it are faults. */
-  readonly limitSeconds: number;
+  readonly clockOffsetSeconds: number;
   readonly serverClocks?: (() => readonly ServerClock[]) | undefined;
   /** Asks the kernel by way of timedatectl. */
   readonly kernelClock?: ReturnType<typeof createKernelClock>;
@@ -71,8 +69,36 @@ function ageOf(path: string, wallSeconds: number): number | null {
   }
 }
 
-export function createClockProbe(options: ClockOptions): Probe {
-  const { roots, nowSeconds, wallSeconds, steadySeconds, limitSeconds, serverClocks = () => [] } = options;
+export const clockCheck: Check<ClockOptions> = {
+  name: "clock",
+  title: "Clock",
+  reads:
+    "chronyd (UDP 323) or ntpd (UDP 123) on this host, /run/systemd/timesync, clocksource in /sys, timedatectl where no service is known, the servers' time over the mesh: is the clock kept, and right",
+  intervalSeconds: 30,
+  timeoutSeconds: 5,
+  cost: "under 0.1 ms; once a minute one datagram to chronyd or ntpd; timedatectl every 15 minutes at most",
+  faults: ["clock_wrong", "clock_not_synchronized"],
+  readings: [
+    reading("clock_synchronized", "1 while the clock follows a time source"),
+    reading("clock_offset_seconds", "how far the clock is ahead of its time source"),
+    reading(
+      "clock_error_bound_seconds",
+      "largest possible error of the clock, as its time service reports it",
+    ),
+    reading("clock_step_seconds", "how far the clock was set forward or back since the last run"),
+    reading("clock_server_offset_seconds", "how far the clock is ahead of a server's clock", "server"),
+    reading(
+      "clock_server_offset_uncertainty_seconds",
+      "largest possible error of the difference to a server's clock",
+      "server",
+    ),
+  ],
+  start,
+};
+
+function start(options: ClockOptions): Started {
+  const { nowSeconds, clockOffsetSeconds, serverClocks = () => [] } = options;
+  const { wallSeconds = () => Date.now() / 1000, steadySeconds = () => performance.now() / 1000 } = options;
   const kernelClock = options.kernelClock ?? createKernelClock(nowSeconds);
   let last: { readonly wall: number; readonly steady: number } | null = null;
   let asked: { readonly at: number; readonly answer: ClockFacts["answer"] } | null = null;
@@ -90,7 +116,7 @@ export function createClockProbe(options: ClockOptions): Probe {
     signal: AbortSignal,
   ): Promise<Pick<ClockFacts, "synchronized" | "answer">> {
     if (service === "systemd-timesyncd")
-      return { synchronized: timesyncReached(roots, wallSeconds()), answer: null };
+      return { synchronized: timesyncReached(options, wallSeconds()), answer: null };
     if (service === null) {
       const kernel = hasSystemd ? await kernelClock(signal) : null;
       return { synchronized: kernel?.synchronized ?? null, answer: null };
@@ -98,70 +124,28 @@ export function createClockProbe(options: ClockOptions): Probe {
     const answer = await ask(service, signal);
     if (answer !== null || service !== "chronyd")
       return { synchronized: answer?.synchronized ?? null, answer };
-    const stat = (await readKernelFile(join(roots.procRoot, "stat"), signal)) ?? "";
+    const stat = (await readKernelFile(join(options.procRoot, "stat"), signal)) ?? "";
     const bootedAt = parseCount(/^btime (\d+)$/m.exec(stat)?.[1]) ?? Number.POSITIVE_INFINITY;
-    return { synchronized: chronyReached(roots, wallSeconds(), bootedAt), answer };
+    return { synchronized: chronyReached(options, wallSeconds(), bootedAt), answer };
   }
 
-  return hostProbe(
-    {
-      name: "clock",
-      title: "Clock",
-      reads:
-        "chronyd (UDP 323) or ntpd (UDP 123) on this host, /run/systemd/timesync, clocksource in /sys, timedatectl where no service is known, the servers' time over the mesh: is the clock kept, and right",
-      intervalSeconds: 30,
-      timeoutSeconds: 5,
-      rules: [
-        {
-          state: "degraded",
-          when: `the clock was set by more than ${limitSeconds} s between two runs (RINGRIFT_CLOCK_OFFSET)`,
-          advice: "Look at the time service and at suspended virtual machines.",
-        },
-        {
-          state: "degraded",
-          when: `the clock is further than that from most servers' clocks, beyond half of the message's way there and back, or from the time service's source`,
-          advice: "Look at the time service (chronyc tracking, timedatectl).",
-        },
-        {
-          state: "degraded",
-          when: `the time service follows no source: chronyd or ntpd says so, or systemd-timesyncd has not heard from one since boot or for ${Math.round(keptSeconds / 3600)} hours`,
-          advice: "Check its servers and UDP port 123.",
-        },
-        {
-          state: "degraded",
-          when: "systemd runs this host, no time service is seen, and the kernel says that its clock is not kept",
-          advice: "Install chrony.",
-        },
-        {
-          state: "unknown",
-          when: "systemd runs this host, no time service is seen, and timedatectl does not answer",
-          advice: "Run timedatectl.",
-        },
-        {
-          state: "not_applicable",
-          when: "neither a time service nor systemd nor a server's time is here, as in a container",
-          advice: "Nothing: the host keeps the clock.",
-        },
-      ],
-      cost: "under 0.1 ms; once a minute one datagram to chronyd or ntpd; timedatectl every 15 minutes at most",
-      async check(signal) {
-        const now = { wall: wallSeconds(), steady: steadySeconds() };
-        const stepSeconds = last === null ? null : now.wall - last.wall - (now.steady - last.steady);
-        last = now;
-        const service = await runningService(roots, signal);
-        const hasSystemd = existsSync(join(roots.runRoot, "systemd/system"));
-        const source = "devices/system/clocksource/clocksource0/current_clocksource";
-        const facts = {
-          service,
-          ...(await synchronizationOf(service, hasSystemd, signal)),
-          hasSystemd,
-          clockSource: (await readIfPossible(join(roots.sysRoot, source), signal))?.trim() ?? null,
-          stepSeconds,
-          servers: serverClocks(),
-        };
-        return { judgement: judgeClock(facts, limitSeconds, nowSeconds()) };
-      },
+  return {
+    async check(signal) {
+      const now = { wall: wallSeconds(), steady: steadySeconds() };
+      const stepSeconds = last === null ? null : now.wall - last.wall - (now.steady - last.steady);
+      last = now;
+      const service = await runningService(options, signal);
+      const hasSystemd = existsSync(join(options.runRoot, "systemd/system"));
+      const source = "devices/system/clocksource/clocksource0/current_clocksource";
+      const facts = {
+        service,
+        ...(await synchronizationOf(service, hasSystemd, signal)),
+        hasSystemd,
+        clockSource: (await readIfPossible(join(options.sysRoot, source), signal))?.trim() ?? null,
+        stepSeconds,
+        servers: serverClocks(),
+      };
+      return { judgement: judgeClock(facts, clockOffsetSeconds, nowSeconds()) };
     },
-    nowSeconds,
-  );
+  };
 }

@@ -2,12 +2,11 @@ import { statSync } from "node:fs";
 import { connect } from "node:net";
 import { join } from "node:path";
 import { createFault, type Fault } from "@ringrift/protocol";
+import { type Check, type Clock, reading, type Started } from "../check.ts";
 import { noResult } from "../check-faults.ts";
 import { followLinks } from "../host-root.ts";
 import type { Judgement } from "../judgement.ts";
-import type { Probe } from "../probe.ts";
 import { createHeldSockets, type HeldSocket, type SocketRoots } from "./held-socket.ts";
-import { hostProbe } from "./host-probe.ts";
 
 /** What the socket of one runtime answered. */
 export interface RuntimeAnswer {
@@ -187,67 +186,43 @@ function fileAt(path: string): string | null {
   }
 }
 
-export function createContainerRuntimeProbe(
-  roots: SocketRoots,
-  nowSeconds: () => number,
-  systemctl?: string,
-): Probe {
+interface RuntimeNeeds extends SocketRoots, Clock {
+  readonly systemctl?: string;
+}
+
+export const containerRuntimeCheck: Check<RuntimeNeeds> = {
+  name: "container-runtime",
+  title: "Container runtime",
+  reads:
+    "/run/docker.sock, /run/containerd/containerd.sock, /run/crio/crio.sock, and the sockets of cri-dockerd, k3s, RKE2, k0s and MicroK8s: does the runtime answer",
+  intervalSeconds: 30,
+  timeoutSeconds: 10,
+  cost: "under 0.3 ms a runtime; where its service does not run, systemctl every 15 minutes at most",
+  faults: ["container_runtime_down"],
+  readings: [reading("container_runtime_up", "1 while the container runtime answers", "runtime")],
+  start,
+};
+
+function start(roots: RuntimeNeeds): Started {
+  const { nowSeconds, systemctl } = roots;
   const { runRoot, hostRoot } = roots;
   const heldBySystemd = createHeldSockets(roots, nowSeconds, systemctl);
-  return hostProbe(
-    {
-      name: "container-runtime",
-      title: "Container runtime",
-      reads:
-        "/run/docker.sock, /run/containerd/containerd.sock, /run/crio/crio.sock, and the sockets of cri-dockerd, k3s, RKE2, k0s and MicroK8s: does the runtime answer",
-      intervalSeconds: 30,
-      timeoutSeconds: 10,
-      rules: [
-        {
-          state: "unhealthy",
-          when: `docker does not answer a ping, or containerd or CRI-O the greeting of gRPC, within ${answerMs / 1000} s, nobody listens at a socket that is there, or its service has failed`,
-          advice: "systemctl status docker containerd crio; look for a hung disk or GPU driver.",
-        },
-        {
-          state: "unknown",
-          when: "the agent's user may not open the socket",
-          advice: "Add it to the group that owns the socket.",
-        },
-        {
-          state: "unknown",
-          when: "systemd may hold the socket, and systemctl does not tell",
-          advice: "Run: systemctl status docker.socket docker.service",
-        },
-        {
-          state: "healthy",
-          when: "systemd holds the socket and the service is stopped; the reason says so. The check does not connect, because that would start the service",
-          advice: "Nothing, if somebody stopped it on purpose.",
-        },
-        {
-          state: "degraded",
-          when: "nobody listens at the socket of MicroK8s, or at that of cri-dockerd, k3s, RKE2 or k0s beside another runtime",
-          advice: "Start it. If it is no longer used, delete its socket.",
-        },
-        { state: "not_applicable", when: "no socket of a runtime is there", advice: "Nothing." },
-      ],
-      cost: "under 0.3 ms a runtime; where its service does not run, systemctl every 15 minutes at most",
-      async check(signal) {
-        const answers: RuntimeAnswer[] = [];
-        const asked = new Set<string>();
-        for (const runtime of runtimes) {
-          // Podman offers its socket under docker's name, by an absolute link.
-          const path = followLinks(hostRoot, join(runRoot, runtime.socket));
-          const file = fileAt(path);
-          // People link the usual place to the socket of k3s, for programs that know no other.
-          if (file === null || asked.has(file)) continue;
-          asked.add(file);
-          const held = await heldBySystemd(path, signal);
-          if (held === null) answers.push(await askRuntime(path, runtime));
-          else answers.push({ runtime: runtime.runtime, answer: held.state, service: held.service });
-        }
-        return { judgement: judgeRuntimes(answers) };
-      },
+  return {
+    async check(signal) {
+      const answers: RuntimeAnswer[] = [];
+      const asked = new Set<string>();
+      for (const runtime of runtimes) {
+        // Podman offers its socket under docker's name, by an absolute link.
+        const path = followLinks(hostRoot, join(runRoot, runtime.socket));
+        const file = fileAt(path);
+        // People link the usual place to the socket of k3s, for programs that know no other.
+        if (file === null || asked.has(file)) continue;
+        asked.add(file);
+        const held = await heldBySystemd(path, signal);
+        if (held === null) answers.push(await askRuntime(path, runtime));
+        else answers.push({ runtime: runtime.runtime, answer: held.state, service: held.service });
+      }
+      return { judgement: judgeRuntimes(answers) };
     },
-    nowSeconds,
-  );
+  };
 }

@@ -1,10 +1,10 @@
 import { join } from "node:path";
+import { type Check, reading, type Started } from "../check.ts";
+import type { Host } from "../host.ts";
 import { type Judgement, percent } from "../judgement.ts";
 import { requireKernelFile } from "../kernel-file.ts";
 import { fieldsOf, parseCount } from "../number-text.ts";
-import type { Probe } from "../probe.ts";
 import { badInput } from "../probe-error.ts";
-import { hostProbe } from "./host-probe.ts";
 import { sampler } from "./sample.ts";
 
 /** Time since boot in ticks, summed over all cores. */
@@ -71,34 +71,33 @@ export function judgeCpu(before: CpuTimes, after: CpuTimes): Judgement {
   };
 }
 
-export function createCpuProbe(procRoot: string, nowSeconds: () => number): Probe {
+export const cpuCheck: Check<Pick<Host, "procRoot">> = {
+  name: "cpu",
+  title: "CPU",
+  reads: "/proc/stat, twice: how much of the cores' time was work",
+  intervalSeconds: 10,
+  timeoutSeconds: 5,
+  cost: "under 0.1 ms",
+  faults: [],
+  readings: [
+    reading("cpu_utilization_ratio", "share of the cores' time that was neither idle nor waiting for a disk"),
+    reading("cpu_steal_ratio", "share of the cores' time that the hypervisor gave to other virtual machines"),
+    reading("cpu_cores", "cores that are online"),
+  ],
+  start,
+};
+
+function start({ procRoot }: Pick<Host, "procRoot">): Started {
   const read = sampler(async (signal) =>
     parseCpuTimes(await requireKernelFile(join(procRoot, "stat"), signal)),
   );
-  return hostProbe(
-    {
-      name: "cpu",
-      title: "CPU",
-      reads: "/proc/stat, twice: how much of the cores' time was work",
-      intervalSeconds: 10,
-      timeoutSeconds: 5,
-      rules: [
-        {
-          state: "unknown",
-          when: "the counters did not move between two readings",
-          advice: "Look at /proc/stat twice; a copied tree or a frozen container stands still.",
-        },
-        { state: "healthy", when: "always else: a busy processor does its work", advice: "Nothing." },
-      ],
-      cost: "under 0.1 ms",
-      async check(signal) {
-        const { before, after } = await read(signal);
-        return {
-          judgement: judgeCpu(before, after),
-          resources: { cpuCores: after.cores, cpuUtilizationRatio: cpuUtilization(before, after) },
-        };
-      },
+  return {
+    async check(signal) {
+      const { before, after } = await read(signal);
+      return {
+        judgement: judgeCpu(before, after),
+        resources: { cpuCores: after.cores, cpuUtilizationRatio: cpuUtilization(before, after) },
+      };
     },
-    nowSeconds,
-  );
+  };
 }

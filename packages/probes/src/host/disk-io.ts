@@ -1,11 +1,11 @@
 import { join } from "node:path";
 import { createFault, type Fault } from "@ringrift/protocol";
+import { type Check, reading, type Started } from "../check.ts";
+import type { Host } from "../host.ts";
 import type { Judgement, Measure } from "../judgement.ts";
 import { requireKernelFile } from "../kernel-file.ts";
 import { fieldsOf, parseCount } from "../number-text.ts";
-import type { Probe } from "../probe.ts";
 import { badInput } from "../probe-error.ts";
-import { hostProbe } from "./host-probe.ts";
 import { sampler } from "./sample.ts";
 
 /** Counters of one block device since boot. */
@@ -162,38 +162,37 @@ function measuresOf(disk: string, now: DiskCounters, work: Work | null, seconds:
   ];
 }
 
-export function createDiskIoProbe(procRoot: string, nowSeconds: () => number): Probe {
+export const diskIoCheck: Check<Pick<Host, "procRoot" | "nowSeconds">> = {
+  name: "disk-io",
+  title: "Disk latency",
+  reads: "/proc/diskstats, twice: how long requests take, per disk",
+  intervalSeconds: 15,
+  timeoutSeconds: 5,
+  cost: "under 0.1 ms",
+  faults: ["disk_hung", "disk_slow"],
+  readings: [
+    reading("disk_reads_completed_total", "reads of a disk since boot", "disk"),
+    reading("disk_writes_completed_total", "writes of a disk since boot", "disk"),
+    reading("disk_read_bytes_total", "bytes read from a disk since boot", "disk"),
+    reading("disk_written_bytes_total", "bytes written to a disk since boot", "disk"),
+    reading("disk_requests_in_flight", "requests that a disk has not finished yet", "disk"),
+    reading("disk_request_mean_seconds", "mean time of a disk request since the last run", "disk"),
+    reading("disk_busy_ratio", "share of the time in which a disk was busy, since the last run", "disk"),
+  ],
+  start,
+};
+
+function start({ procRoot, nowSeconds }: Pick<Host, "procRoot" | "nowSeconds">): Started {
   let last: DiskSample | null = null;
   const read = sampler<DiskSample>(async (signal) => {
     const disks = parseDisks(await requireKernelFile(join(procRoot, "diskstats"), signal));
     last = diskSample(last, disks, nowSeconds());
     return last;
   });
-  return hostProbe(
-    {
-      name: "disk-io",
-      title: "Disk latency",
-      reads: "/proc/diskstats, twice: how long requests take, per disk",
-      intervalSeconds: 15,
-      timeoutSeconds: 5,
-      rules: [
-        {
-          state: "unhealthy",
-          when: `requests wait and none was finished for 30 s`,
-          advice: "Read dmesg for I/O errors; drain the host, the disk or its controller hangs.",
-        },
-        {
-          state: "degraded",
-          when: `a request takes over ${slow.seconds} s on average, over at least ${slow.requests} requests`,
-          advice: "Look at the disk's own health (smartctl -a, nvme smart-log) and at who writes (iotop).",
-        },
-      ],
-      cost: "under 0.1 ms",
-      async check(signal) {
-        const { before, after } = await read(signal);
-        return { judgement: judgeDiskIo(before, after) };
-      },
+  return {
+    async check(signal) {
+      const { before, after } = await read(signal);
+      return { judgement: judgeDiskIo(before, after) };
     },
-    nowSeconds,
-  );
+  };
 }

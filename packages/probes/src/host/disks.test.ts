@@ -3,9 +3,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { startCheck } from "../check.test.kit.ts";
 import { runProbe } from "../run-probe.ts";
 import type { Space } from "./disk-space.ts";
-import { createDisksProbe, mountAsker } from "./disks.ts";
+import { disksCheck, mountAsker } from "./disks.ts";
 import { type Mount, parseMounts } from "./mounts.ts";
 
 const mountinfo = readFileSync(
@@ -179,7 +180,7 @@ describe("the check of disks", () => {
       if (state.broken) throw new Error("EIO");
       return { totalBytes: 200 * gib, availableBytes: state.free, inodes: null };
     };
-    const probe = createDisksProbe({ procRoot, hostRoot: "/" }, () => state.now, readSpace);
+    const probe = startCheck(disksCheck, { procRoot, hostRoot: "/", nowSeconds: () => state.now, readSpace });
     return { procRoot, state, mountAll, run: () => runProbe(probe, () => state.now) };
   }
 
@@ -231,7 +232,9 @@ describe("the check of disks", () => {
       return { totalBytes: 2, availableBytes: 1, inodes: null };
     };
     await expect(
-      createDisksProbe({ procRoot, hostRoot: "/" }, () => start, readSpace).run(timeOut.signal),
+      startCheck(disksCheck, { procRoot, hostRoot: "/", nowSeconds: () => start, readSpace }).run(
+        timeOut.signal,
+      ),
     ).rejects.toThrow("time-out");
     expect(asked).toEqual(["/"]);
   });
@@ -275,31 +278,13 @@ describe("the check of disks", () => {
     ]);
   });
 
-  it("names its limits and its times on its page", () => {
-    const { rules, intervalSeconds, timeoutSeconds } = createDisksProbe(
-      { procRoot: "/proc", hostRoot: "/" },
-      () => start,
-    );
-    expect([intervalSeconds, timeoutSeconds]).toEqual([60, 20]);
-    expect(rules.map(({ state, when }) => `${state}: ${when}`)).toEqual([
-      "unhealthy: a file system does not answer for 30 s, gives only I/O errors, or was made read-only by the kernel",
-      "unhealthy: under 3.0% and 2.0 GiB are left, or no inode",
-      "degraded: under 10% and 20.0 GiB are left, or under 5.0% of inodes",
-      "degraded: at the rate of the last hour it is full within 4 hours",
-      "degraded: /dev/shm, /boot or a /tmp in memory is full, or a /run or / in memory is nearly full: none stops the jobs that run",
-      "healthy: the volume of one pod or container is full, or fails and lies on no NVMe drive or array; the reason says so",
-      "unknown: the free space of a file system cannot be read, or not yet",
-      "not_applicable: no block file system is mounted here",
-    ]);
-  });
-
   it("knows a filesystem without a number of inodes", async () => {
     const procRoot = mkdtempSync(join(tmpdir(), "disks-"));
     onTestFinished(() => rmSync(procRoot, { recursive: true }));
     mkdirSync(join(procRoot, "self"));
     // procfs has neither blocks nor inodes.
     writeFileSync(join(procRoot, "self/mountinfo"), line(1, "/proc", "sda1"));
-    const probe = createDisksProbe({ procRoot, hostRoot: "/" }, () => start);
+    const probe = startCheck(disksCheck, { procRoot, hostRoot: "/", nowSeconds: () => start });
     const { report } = await runProbe(probe, () => start);
     expect(report).toMatchObject({ state: "unknown", reason: "/proc reports no size" });
     expect(report.readings.find(({ name }) => name === "filesystem_inodes")).toMatchObject({
@@ -313,7 +298,7 @@ describe("the check of disks", () => {
     onTestFinished(() => rmSync(procRoot, { recursive: true }));
     mkdirSync(join(procRoot, "self"));
     writeFileSync(join(procRoot, "self/mountinfo"), line(1, procRoot, "sda1"));
-    const probe = createDisksProbe({ procRoot, hostRoot: "/" }, () => start);
+    const probe = startCheck(disksCheck, { procRoot, hostRoot: "/", nowSeconds: () => start });
     const { report } = await runProbe(probe, () => start);
     const { blocks, bavail, bsize, files } = statfsSync(procRoot);
     const value = (name: string) => report.readings.find((reading) => reading.name === name)?.value;

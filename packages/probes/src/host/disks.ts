@@ -1,24 +1,18 @@
 import { stat, statfs } from "node:fs/promises";
 import { join } from "node:path";
+import type { CatalogedReading } from "@ringrift/protocol";
 import { errorText } from "@ringrift/protocol";
-import { byteText, percent } from "../judgement.ts";
+import { type Check, type Clock, reading, type Started } from "../check.ts";
 import { readIfPossible } from "../kernel-file.ts";
-import type { Probe } from "../probe.ts";
 import { withoutNetworkFolders } from "../storage/network-file-systems.ts";
 import {
   type CheckedMount,
-  hungSeconds,
   judgeDisks,
-  low,
-  lowInodeRatio,
   type MountAnswer,
-  nearlyFull,
   nextLookSeconds,
   type Space,
-  soonSeconds,
 } from "./disk-space.ts";
 import { remember, type SpaceHistory, secondsUntilFull } from "./fill-rate.ts";
-import { hostProbe } from "./host-probe.ts";
 import { type MountPlaces, readMountTable } from "./mount-table.ts";
 import { isInMemory, type Mount, parseMounts, withSeenElsewhere } from "./mounts.ts";
 
@@ -110,11 +104,44 @@ async function readSpaceOf(path: string): Promise<Space> {
   };
 }
 
-export function createDisksProbe(
-  places: MountPlaces,
-  nowSeconds: () => number,
-  readSpace: ReadSpace = readSpaceOf,
-): Probe {
+function ofMount(name: string, meaning: string): CatalogedReading {
+  return reading(`filesystem_${name}`, meaning, "device", "mount");
+}
+
+/** Network file systems have these too. */
+export const spaceReadings: readonly CatalogedReading[] = [
+  ofMount("size_bytes", "size of a file system"),
+  ofMount("available_bytes", "free space of a file system for programs without root rights"),
+  ofMount("error", "1 while a file system does not answer"),
+];
+
+interface DisksNeeds extends MountPlaces, Clock {
+  readonly readSpace?: ReadSpace;
+}
+
+export const disksCheck: Check<DisksNeeds> = {
+  name: "disks",
+  title: "Disks",
+  reads:
+    "/proc/self/mountinfo and statfs of each block filesystem, and of /dev/shm, /run and /tmp: space, inodes, read-only",
+  intervalSeconds: 60,
+  timeoutSeconds: 20,
+  cost: "0.1 ms, and as much a mount for its call in a thread",
+  // By then several looks have found the same call open, and the agent's threads free.
+  isSaidOutright: ({ kind }) => kind === "disk_hung",
+  faults: ["disk_full", "disk_filling", "inodes_low", "filesystem_read_only", "disk_hung"],
+  readings: [
+    ...spaceReadings,
+    ofMount("inodes", "number of inodes of a file system"),
+    ofMount("inodes_free", "free inodes of a file system"),
+    ofMount("read_only", "1 while a file system is read-only"),
+    ofMount("full_in_seconds", "time until a file system is full, if it keeps filling as fast as now"),
+  ],
+  start,
+};
+
+function start(places: DisksNeeds): Started {
+  const { nowSeconds, readSpace = readSpaceOf } = places;
   const ask = mountAsker((mountPoint) => readSpace(join(places.hostRoot, mountPoint)), nowSeconds);
   let mountText = "";
   let mounts: readonly Mount[] = [];
@@ -131,76 +158,25 @@ export function createDisksProbe(
     kept.set(mount.device, history);
     return { mount, answer, fullInSeconds: mount.readOnly ? null : secondsUntilFull(history) };
   }
-  return hostProbe(
-    {
-      name: "disks",
-      title: "Disks",
-      reads:
-        "/proc/self/mountinfo and statfs of each block filesystem, and of /dev/shm, /run and /tmp: space, inodes, read-only",
-      intervalSeconds: 60,
-      timeoutSeconds: 20,
-      rules: [
-        {
-          state: "unhealthy",
-          when: `a file system does not answer for ${hungSeconds} s, gives only I/O errors, or was made read-only by the kernel`,
-          advice: "Move jobs away, read dmesg for I/O errors, then fsck.",
-        },
-        {
-          state: "unhealthy",
-          when: `under ${percent(nearlyFull.ratio)} and ${byteText(nearlyFull.bytes)} are left, or no inode`,
-          advice: "Free space or inodes; old checkpoints are the usual cause.",
-        },
-        {
-          state: "degraded",
-          when: `under ${percent(low.ratio)} and ${byteText(low.bytes)} are left, or under ${percent(lowInodeRatio)} of inodes`,
-          advice: "Free space or inodes (du -xh --max-depth=2, df -i).",
-        },
-        {
-          state: "degraded",
-          when: `at the rate of the last hour it is full within ${soonSeconds / 3600} hours`,
-          advice: "Find what writes (du, lsof +D) and free space before it is full.",
-        },
-        {
-          state: "degraded",
-          when: "/dev/shm, /boot or a /tmp in memory is full, or a /run or / in memory is nearly full: none stops the jobs that run",
-          advice: "Delete the files that ended jobs left in /dev/shm, or old kernels.",
-        },
-        {
-          state: "healthy",
-          when: "the volume of one pod or container is full, or fails and lies on no NVMe drive or array; the reason says so",
-          advice: "Tell its owner.",
-        },
-        {
-          state: "unknown",
-          when: "the free space of a file system cannot be read, or not yet",
-          advice:
-            "Read the reason. A container sees the host's later mounts only if the host's / is mounted with rslave.",
-        },
-        { state: "not_applicable", when: "no block file system is mounted here", advice: "Nothing." },
-      ],
-      cost: "0.1 ms, and as much a mount for its call in a thread",
-      // By then several looks have found the same call open, and the agent's threads free.
-      isSaidOutright: ({ kind }) => kind === "disk_hung",
-      async check(signal) {
-        const own = await readMountTable(places, signal);
-        const first = (await readIfPossible(join(places.procRoot, "1/mountinfo"), signal)) ?? "";
-        const text = own + first;
-        if (text !== mountText)
-          mounts = withSeenElsewhere(parseMounts(withoutNetworkFolders(own)), parseMounts(first));
-        mountText = text;
-        const checked: CheckedMount[] = [];
-        const kept = new Map<string, SpaceHistory>();
-        for (const mount of mounts.slice(0, maxMounts)) {
-          signal.throwIfAborted();
-          checked.push(forecast(await ask(mount), kept));
-        }
-        histories = kept;
-        return {
-          judgement: judgeDisks(checked, mounts.length - checked.length),
-          lookAgainSeconds: nextLookSeconds(checked),
-        };
-      },
+  return {
+    async check(signal) {
+      const own = await readMountTable(places, signal);
+      const first = (await readIfPossible(join(places.procRoot, "1/mountinfo"), signal)) ?? "";
+      const text = own + first;
+      if (text !== mountText)
+        mounts = withSeenElsewhere(parseMounts(withoutNetworkFolders(own)), parseMounts(first));
+      mountText = text;
+      const checked: CheckedMount[] = [];
+      const kept = new Map<string, SpaceHistory>();
+      for (const mount of mounts.slice(0, maxMounts)) {
+        signal.throwIfAborted();
+        checked.push(forecast(await ask(mount), kept));
+      }
+      histories = kept;
+      return {
+        judgement: judgeDisks(checked, mounts.length - checked.length),
+        lookAgainSeconds: nextLookSeconds(checked),
+      };
     },
-    nowSeconds,
-  );
+  };
 }

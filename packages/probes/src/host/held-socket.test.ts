@@ -3,8 +3,9 @@ import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
+import { startCheck } from "../check.test.kit.ts";
 import { runProbe } from "../run-probe.ts";
-import { createContainerRuntimeProbe } from "./container-runtime.ts";
+import { containerRuntimeCheck } from "./container-runtime.ts";
 
 const listening = "Id=docker.socket\nActiveState=active\nSubState=listening\n\n";
 
@@ -36,7 +37,7 @@ async function host({ inContainer = false, listensAt = "docker.sock" } = {}) {
     etcRoot: join(root, "etc"),
     sysRoot: join(root, "sys"),
   };
-  const probe = createContainerRuntimeProbe(roots, () => state.now, systemctl);
+  const probe = startCheck(containerRuntimeCheck, { ...roots, nowSeconds: () => state.now, systemctl });
   return {
     root,
     state,

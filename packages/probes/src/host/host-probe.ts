@@ -2,24 +2,34 @@ import { type Judgement, toFinding } from "../judgement.ts";
 import type { Probe, ProbeOutcome } from "../probe.ts";
 
 /** A probe of this host: its description, and one function that reads and judges. */
-export interface HostProbe extends Omit<Probe, "run" | "poll" | "close"> {
+export interface HostProbe extends Omit<Probe, "run" | "poll" | "close" | "rules"> {
+  readonly rules?: Probe["rules"];
   check(signal: AbortSignal): Promise<Checked>;
 }
 
-interface Checked extends Omit<ProbeOutcome, "report" | "faults"> {
+/** What one look has found. */
+export interface Checked extends Omit<ProbeOutcome, "report" | "faults"> {
   readonly judgement: Judgement;
 }
 
 /** The probe that reports what `check` found. */
 export function hostProbe(parts: HostProbe, nowSeconds: () => number): Probe {
-  const { check, ...described } = parts;
-  const { name, reads } = parts;
+  const { check, rules = [], ...described } = parts;
   return {
     ...described,
+    rules,
     async run(signal) {
       const startedAt = nowSeconds();
-      const { judgement, ...rest } = await check(signal);
-      return { ...toFinding(name, reads, judgement, nowSeconds(), startedAt), ...rest };
+      return outcomeOf(parts, await check(signal), startedAt, nowSeconds());
     },
   };
+}
+
+export function outcomeOf(
+  { name, reads }: Pick<Probe, "name" | "reads">,
+  { judgement, ...rest }: Checked,
+  startedAt: number,
+  now: number,
+): ProbeOutcome {
+  return { ...toFinding(name, reads, judgement, now, startedAt), ...rest };
 }

@@ -1,6 +1,8 @@
 import { readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { Fault } from "@ringrift/protocol";
+import { type Check, type Clock, reading, type Started } from "../check.ts";
+import type { Host } from "../host.ts";
 import { cardFaults, judgeRdmaCards, lackingCards, partOfCard } from "../parts/card-lacks.ts";
 import { cardAt, isLent, type Slots } from "../parts/cards.ts";
 import { hasBondedRdma } from "../parts/ethernet.ts";
@@ -8,12 +10,9 @@ import type { HostParts } from "../parts/host-parts.ts";
 import type { Part, ShortPart } from "../parts/known-parts.ts";
 import type { ReadSlots } from "../parts/pci-cards.ts";
 import { replacedPorts } from "../parts/replaced-ports.ts";
-import type { Probe } from "../probe.ts";
 import { bridgesOf } from "./fabric-manager.ts";
 import { countDrops, flappingPorts, type LinkDrops } from "./flapping-ports.ts";
-import { hostProbe } from "./host-probe.ts";
 import { type InfinibandPort, isMeantToWork, judgeInfiniband, partOfPort } from "./infiniband.ts";
-import { manyErrors } from "./infiniband-counters.ts";
 import { createSpareFinder, readPorts, withFreshAdapters } from "./infiniband-ports.ts";
 import { knownPorts, updatePorts } from "./known-ports.ts";
 import { isPassing } from "./rdma-devices.ts";
@@ -51,90 +50,74 @@ function checkRdmaCards(slots: Slots, parts: HostParts): readonly Fault[] {
   return cardFaults(lackingCards(cards, parts.known("rdma-card")), slots.isBooting);
 }
 
-export function createInfinibandProbe(
-  sysRoot: string,
-  parts: HostParts,
-  nowSeconds: () => number,
-  readSlots?: ReadSlots,
-): Probe {
+interface InfinibandNeeds extends Pick<Host, "sysRoot" | "parts">, Clock {
+  readonly readSlots?: ReadSlots;
+}
+
+export const infinibandCheck: Check<InfinibandNeeds> = {
+  name: "infiniband",
+  title: "InfiniBand and RoCE ports",
+  reads:
+    "/sys/class/infiniband: state, rate, traffic and error counters of every port, and whether each card on the PCI bus has its RDMA device",
+  intervalSeconds: 30,
+  timeoutSeconds: 10,
+  cost: "about 0.5 ms a port, in a thread",
+  comparesParts: true,
+  faults: ["port_down", "port_not_ready", "port_slow", "port_errors", "port_flapping", "card_unusable"],
+  readings: [
+    reading("infiniband_port_up", "1 while an InfiniBand port is active", "port"),
+    reading("infiniband_port_rate_bytes_per_second", "speed of an InfiniBand link", "port"),
+    reading(
+      "infiniband_bytes_total",
+      "bytes that an InfiniBand, RoCE or EFA port moved, RDMA included",
+      "port",
+      "direction",
+    ),
+    reading("infiniband_symbol_errors_total", "bad symbols that an InfiniBand port received", "port"),
+    reading("infiniband_link_recoveries_total", "how often an InfiniBand link recovered from errors", "port"),
+    reading("infiniband_link_downs_total", "how often an InfiniBand link went down", "port"),
+    reading("infiniband_receive_errors_total", "bad packets that an InfiniBand port received", "port"),
+    reading("infiniband_transmit_discards_total", "packets that an InfiniBand port could not send", "port"),
+    reading(
+      "infiniband_link_integrity_errors_total",
+      "how often the errors of an InfiniBand link passed their limit",
+      "port",
+    ),
+  ],
+  start,
+};
+
+function start({ sysRoot, parts, nowSeconds, readSlots }: InfinibandNeeds): Started {
   let before: readonly InfinibandPort[] = [];
   let drops: LinkDrops = new Map();
   const deviceOf = ({ id }: Part): string => join(sysRoot, "class/infiniband", dirname(id));
   const isSpare = createSpareFinder(sysRoot, parts, nowSeconds);
-  return hostProbe(
-    {
-      name: "infiniband",
-      title: "InfiniBand and RoCE ports",
-      reads:
-        "/sys/class/infiniband: state, rate, traffic and error counters of every port, and whether each card on the PCI bus has its RDMA device",
-      intervalSeconds: 30,
-      timeoutSeconds: 10,
-      rules: [
-        {
-          state: "unhealthy",
-          when: "a port that was active before, or whose like on the other cards are active, is down or missing. Virtual devices, and the ports that lead to the NVSwitches of B200 and B300, do not count",
-          advice: "Check cable, transceiver and switch port; restart jobs on other hosts.",
-        },
-        {
-          state: "degraded",
-          when: "an InfiniBand or EFA card has no driver, no RDMA device or no verbs device, 5 minutes after boot. Ethernet cards count as RoCE cards where a host with GPUs has four equal ones",
-          advice:
-            "Load the module that the fault names. If the card is not in use, run `ringrift accept NODE`.",
-        },
-        {
-          state: "degraded",
-          when: "a RoCE port that was never active here is switched on and has no link, while its like are active",
-          advice: "Check its cable. If it needs none, run `ringrift accept NODE`.",
-        },
-        {
-          state: "degraded",
-          when: "a port waits for a subnet manager",
-          advice: "Check that a subnet manager runs (sminfo).",
-        },
-        {
-          state: "degraded",
-          when: "a port runs slower than it ever did here, or than most others of its kind, or has fallen back to one lane or to SDR",
-          advice: "Reseat the cable; look at mlxlink.",
-        },
-        {
-          state: "degraded",
-          when: `a link went down three times within an hour, went down or was recovered since the last run, or ${manyErrors} new errors of another kind`,
-          advice: "Replace cable or transceiver.",
-        },
-        {
-          state: "unknown",
-          when: "a value of a port cannot be read",
-          advice: "Look at the driver (dmesg | grep mlx).",
-        },
-      ],
-      cost: "about 0.5 ms a port, in a thread",
-      async check(signal) {
-        const { ports: read, unreached } = await readPorts(sysRoot, before, isSpare, signal);
-        const slots = await readSlots?.(signal);
-        const ports = withRoles(await withFreshAdapters(sysRoot, read, before, signal), slots, parts);
-        const seen = ports.map(partOfPort);
-        const replaced = replacedPorts(knownPorts(parts), seen, (port) =>
-          hasBondedRdma(join(deviceOf(port), "device")),
-        );
-        // Older agents have saved devices that come and go.
-        const isForgotten = (port: Part): boolean =>
-          replaced.has(port.id) || (!seen.some(({ id }) => id === port.id) && isPassing(deviceOf(port)));
-        const short = updatePorts(parts, seen, unreached, isForgotten).filter(
-          (port) => !isAway(sysRoot, slots, port) && isMeantToWork(port, ports),
-        );
-        const ofCards = slots?.isKnown ? checkRdmaCards(slots, parts) : [];
-        drops = countDrops(drops, ports, before, nowSeconds());
-        const flapping = flappingPorts(drops, ports, short);
-        const judgement = judgeInfiniband(
-          ports,
-          short.filter(({ part, now }) => now !== 0 || !flapping.names.has(part.id)),
-          before.filter(({ name }) => !flapping.names.has(name)),
-          ofCards,
-        );
-        before = ports;
-        return { judgement: { ...judgement, faults: [...judgement.faults, ...flapping.faults] } };
-      },
+  return {
+    async check(signal) {
+      const { ports: read, unreached } = await readPorts(sysRoot, before, isSpare, signal);
+      const slots = await readSlots?.(signal);
+      const ports = withRoles(await withFreshAdapters(sysRoot, read, before, signal), slots, parts);
+      const seen = ports.map(partOfPort);
+      const replaced = replacedPorts(knownPorts(parts), seen, (port) =>
+        hasBondedRdma(join(deviceOf(port), "device")),
+      );
+      // Older agents have saved devices that come and go.
+      const isForgotten = (port: Part): boolean =>
+        replaced.has(port.id) || (!seen.some(({ id }) => id === port.id) && isPassing(deviceOf(port)));
+      const short = updatePorts(parts, seen, unreached, isForgotten).filter(
+        (port) => !isAway(sysRoot, slots, port) && isMeantToWork(port, ports),
+      );
+      const ofCards = slots?.isKnown ? checkRdmaCards(slots, parts) : [];
+      drops = countDrops(drops, ports, before, nowSeconds());
+      const flapping = flappingPorts(drops, ports, short);
+      const judgement = judgeInfiniband(
+        ports,
+        short.filter(({ part, now }) => now !== 0 || !flapping.names.has(part.id)),
+        before.filter(({ name }) => !flapping.names.has(name)),
+        ofCards,
+      );
+      before = ports;
+      return { judgement: { ...judgement, faults: [...judgement.faults, ...flapping.faults] } };
     },
-    nowSeconds,
-  );
+  };
 }

@@ -3,11 +3,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { CheckReport } from "@ringrift/protocol";
 import { describe, expect, it, onTestFinished } from "vitest";
+import { startCheck } from "../check.test.kit.ts";
 import { conclusionOf } from "../judgement.test.kit.ts";
 import { createHostParts } from "../parts/host-parts.ts";
 import { runProbe } from "../run-probe.ts";
 import { type InfinibandPort, judgeInfiniband, parsePortState, partOfPort } from "./infiniband.ts";
-import { createInfinibandProbe } from "./infiniband-probe.ts";
+import { infinibandCheck } from "./infiniband-probe.ts";
 
 describe("InfiniBand ports", () => {
   const port = (fields: Partial<InfinibandPort> = {}): InfinibandPort => ({
@@ -85,7 +86,7 @@ describe("the ports of sysfs", () => {
     const up = { state: "4: ACTIVE", phys_state: "5: LinkUp", rate: "400 Gb/sec (4X NDR)" };
     const polling = { state: "1: DOWN", phys_state: "2: Polling", rate: "2.5 Gb/sec (1X SDR)" };
     const zero = Object.fromEntries(counters.map((name) => [`counters/${name}`, "0"]));
-    const probe = createInfinibandProbe(root, createHostParts(), nowSeconds);
+    const probe = startCheck(infinibandCheck, { sysRoot: root, parts: createHostParts(), nowSeconds });
     const report = async () => (await runProbe(probe, nowSeconds)).report;
     return { root, write, up, polling, zero, report };
   }

@@ -1,11 +1,11 @@
 import { join } from "node:path";
 import { createFault, type FaultKind } from "@ringrift/protocol";
+import { type Check, reading } from "../check.ts";
+import type { Host } from "../host.ts";
 import { type Judgement, percent } from "../judgement.ts";
 import { readKernelFile, requireKernelFile } from "../kernel-file.ts";
 import { fieldsOf, parseCount } from "../number-text.ts";
-import type { Probe } from "../probe.ts";
 import { badInput } from "../probe-error.ts";
-import { hostProbe } from "./host-probe.ts";
 
 /** How much is in use of what the kernel gives to all processes together. */
 export interface LimitUse {
@@ -17,21 +17,17 @@ export interface LimitUse {
 const scarce = 0.8;
 const nearlyNone = 0.95;
 
-interface LimitCheck extends Pick<Probe, "name" | "title" | "reads"> {
+interface Limit {
   readonly fault: FaultKind;
   /** What is counted, after its number. */
   readonly things: string;
   readonly reading: string;
   readonly nearlyNoneAdvice: string;
   readonly scarceAdvice: string;
-  /** Null where the kernel has no such limit. */
-  read(signal: AbortSignal): Promise<LimitUse | null>;
 }
 
-export function judgeLimit(
-  use: LimitUse | null,
-  check: Pick<LimitCheck, "fault" | "things" | "reading" | "nearlyNoneAdvice" | "scarceAdvice">,
-): Judgement {
+/** @param use Null where the kernel has no such limit. */
+export function judgeLimit(use: LimitUse | null, check: Limit): Judgement {
   if (use === null)
     return { faults: [], absence: "not_applicable", reason: `the kernel counts no ${check.things} here` };
   const { used, limit } = use;
@@ -51,36 +47,6 @@ export function judgeLimit(
       { name: `${check.reading}_limit`, value: limit },
     ],
   };
-}
-
-function limitProbe(check: LimitCheck, nowSeconds: () => number): Probe {
-  const { name, title, reads } = check;
-  return hostProbe(
-    {
-      name,
-      title,
-      reads,
-      intervalSeconds: 30,
-      timeoutSeconds: 5,
-      rules: [
-        {
-          state: "unhealthy",
-          when: `over ${percent(nearlyNone)} of the limit are in use`,
-          advice: check.nearlyNoneAdvice,
-        },
-        {
-          state: "degraded",
-          when: `over ${percent(scarce)} of the limit are in use`,
-          advice: check.scarceAdvice,
-        },
-      ],
-      cost: "under 0.1 ms",
-      async check(signal) {
-        return { judgement: judgeLimit(await check.read(signal), check) };
-      },
-    },
-    nowSeconds,
-  );
 }
 
 /** @throws ProbeError when the text is not a /proc/sys/fs/file-nr. */
@@ -104,45 +70,61 @@ export function parseConntrack(countText: string | null, limitText: string | nul
   return { used, limit };
 }
 
-export function createFilesProbe(procRoot: string, nowSeconds: () => number): Probe {
-  return limitProbe(
-    {
-      name: "files",
-      title: "Open files",
-      reads: "/proc/sys/fs/file-nr: files open on the whole host, of the kernel's limit",
-      fault: "open_files_low",
-      things: "open files",
-      reading: "open_files",
-      nearlyNoneAdvice:
-        "Find who holds them (lsof | awk '{print $1}' | sort | uniq -c | sort -n) and restart it.",
-      scarceAdvice: "Find who holds them with lsof, or raise fs.file-max.",
-      read: async (signal) =>
-        parseOpenFiles(await requireKernelFile(join(procRoot, "sys/fs/file-nr"), signal)),
-    },
-    nowSeconds,
-  );
-}
+const openFiles: Limit = {
+  fault: "open_files_low",
+  things: "open files",
+  reading: "open_files",
+  nearlyNoneAdvice:
+    "Find who holds them (lsof | awk '{print $1}' | sort | uniq -c | sort -n) and restart it.",
+  scarceAdvice: "Find who holds them with lsof, or raise fs.file-max.",
+};
 
-export function createConntrackProbe(procRoot: string, nowSeconds: () => number): Probe {
-  const folder = join(procRoot, "sys/net/netfilter");
-  return limitProbe(
-    {
-      name: "conntrack",
-      title: "Connection tracking",
-      reads:
-        "/proc/sys/net/netfilter/nf_conntrack_count and nf_conntrack_max: entries of the firewall's table",
-      fault: "connections_low",
-      things: "tracked connections",
-      reading: "conntrack_entries",
-      nearlyNoneAdvice:
-        "New connections are about to be dropped: raise net.netfilter.nf_conntrack_max, or find who opens them (ss -s).",
-      scarceAdvice: "Find who opens so many connections (ss -s).",
-      read: async (signal) =>
-        parseConntrack(
-          await readKernelFile(join(folder, "nf_conntrack_count"), signal),
-          await readKernelFile(join(folder, "nf_conntrack_max"), signal),
-        ),
+export const filesCheck: Check<Pick<Host, "procRoot">> = {
+  name: "files",
+  title: "Open files",
+  reads: "/proc/sys/fs/file-nr: files open on the whole host, of the kernel's limit",
+  intervalSeconds: 30,
+  timeoutSeconds: 5,
+  cost: "under 0.1 ms",
+  faults: [openFiles.fault],
+  readings: [
+    reading("open_files", "open files of all programs"),
+    reading("open_files_limit", "number of files that can be open at the same time"),
+  ],
+  start: ({ procRoot }) => ({
+    async check(signal) {
+      const text = await requireKernelFile(join(procRoot, "sys/fs/file-nr"), signal);
+      return { judgement: judgeLimit(parseOpenFiles(text), openFiles) };
     },
-    nowSeconds,
-  );
-}
+  }),
+};
+
+const connections: Limit = {
+  fault: "connections_low",
+  things: "tracked connections",
+  reading: "conntrack_entries",
+  nearlyNoneAdvice:
+    "New connections are about to be dropped: raise net.netfilter.nf_conntrack_max, or find who opens them (ss -s).",
+  scarceAdvice: "Find who opens so many connections (ss -s).",
+};
+
+export const conntrackCheck: Check<Pick<Host, "procRoot">> = {
+  name: "conntrack",
+  title: "Connection tracking",
+  reads: "/proc/sys/net/netfilter/nf_conntrack_count and nf_conntrack_max: entries of the firewall's table",
+  intervalSeconds: 30,
+  timeoutSeconds: 5,
+  cost: "under 0.1 ms",
+  faults: [connections.fault],
+  readings: [
+    reading("conntrack_entries", "connections that the firewall tracks now"),
+    reading("conntrack_entries_limit", "number of connections that the firewall can track"),
+  ],
+  start: ({ procRoot }) => ({
+    async check(signal) {
+      const read = (name: string) => readKernelFile(join(procRoot, "sys/net/netfilter", name), signal);
+      const use = parseConntrack(await read("nf_conntrack_count"), await read("nf_conntrack_max"));
+      return { judgement: judgeLimit(use, connections) };
+    },
+  }),
+};

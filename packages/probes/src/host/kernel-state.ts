@@ -1,14 +1,13 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { createFault, type Fault } from "@ringrift/protocol";
+import { type Check, type Clock, reading, type Started } from "../check.ts";
 import { followLinks, type HostTrees } from "../host-root.ts";
 import type { Judgement } from "../judgement.ts";
 import { requireKernelFile } from "../kernel-file.ts";
 import { parseCount } from "../number-text.ts";
-import type { Probe } from "../probe.ts";
 import { badInput } from "../probe-error.ts";
 import { findKernelCrashes, type KernelCrash } from "../storage/kernel-crashes.ts";
-import { hostProbe } from "./host-probe.ts";
 
 /** Bits of the kernel's taint mask that mean a fault. Foreign modules (bits 0, 12, 13), as GPU drivers are, do not. */
 const faultBits: readonly (readonly [bit: number, meaning: string])[] = [
@@ -75,53 +74,41 @@ export function judgeKernel(
 
 export type KernelPlaces = Pick<HostTrees, "procRoot" | "sysRoot" | "runRoot" | "stateRoot" | "hostRoot">;
 
-export function createKernelStateProbe(places: KernelPlaces, nowSeconds: () => number): Probe {
+export const kernelCheck: Check<KernelPlaces & Clock> = {
+  name: "kernel",
+  title: "Kernel state",
+  reads:
+    "/proc/sys/kernel/tainted, /run/reboot-required, and the records of crashes in /sys/fs/pstore, /var/lib/systemd/pstore and /var/crash: kernel faults since boot, a crash before it, and updates that wait for a reboot",
+  intervalSeconds: 60,
+  timeoutSeconds: 5,
+  cost: "under 0.1 ms",
+  faults: ["kernel_fault", "kernel_crashed"],
+  readings: [
+    reading("kernel_taint_mask", "taint mask of the kernel; 0 is a clean kernel"),
+    reading("reboot_required", "1 while updates wait for a reboot"),
+  ],
+  start,
+};
+
+function start(places: KernelPlaces & Clock): Started {
+  const { nowSeconds } = places;
   const { procRoot, sysRoot, runRoot, stateRoot, hostRoot } = places;
   const pstore = [join(sysRoot, "fs/pstore"), join(stateRoot, "systemd/pstore")];
   const kdump = followLinks(hostRoot, join(hostRoot, "var/crash"));
   let crashes: readonly KernelCrash[] = [];
   let lookedAt = Number.NEGATIVE_INFINITY;
-  return hostProbe(
-    {
-      name: "kernel",
-      title: "Kernel state",
-      reads:
-        "/proc/sys/kernel/tainted, /run/reboot-required, and the records of crashes in /sys/fs/pstore, /var/lib/systemd/pstore and /var/crash: kernel faults since boot, a crash before it, and updates that wait for a reboot",
-      intervalSeconds: 60,
-      timeoutSeconds: 5,
-      rules: [
-        {
-          state: "degraded",
-          when: "the taint mask has a machine check (bit 4), a bad page (5), an oops (7) or a soft lockup (14)",
-          advice: "Read dmesg for what happened, drain the host and reboot it.",
-        },
-        {
-          state: "degraded",
-          when: `the kernel crashed in the last ${crashDays} days, and its record is still there`,
-          advice: "Read the record for the reason, then move it away.",
-        },
-        {
-          state: "healthy",
-          when: "updates wait for a reboot, or the kernel has warned; the reason says so",
-          advice: "Reboot when the host is free.",
-        },
-      ],
-      cost: "under 0.1 ms",
-      async check(signal) {
-        const mask = parseCount(
-          (await requireKernelFile(join(procRoot, "sys/kernel/tainted"), signal)).trim(),
-        );
-        if (mask === null) throw badInput("/proc/sys/kernel/tainted", "one number");
-        const rebootRequired =
-          existsSync(join(runRoot, "reboot-required")) || existsSync(join(runRoot, "reboot-needed"));
-        const now = nowSeconds();
-        if (now - lookedAt >= lookAtCrashesSeconds || now < lookedAt) {
-          crashes = await findKernelCrashes(pstore, kdump, now - crashDays * 86_400);
-          lookedAt = now;
-        }
-        return { judgement: judgeKernel(mask, rebootRequired, crashes) };
-      },
+  return {
+    async check(signal) {
+      const mask = parseCount((await requireKernelFile(join(procRoot, "sys/kernel/tainted"), signal)).trim());
+      if (mask === null) throw badInput("/proc/sys/kernel/tainted", "one number");
+      const rebootRequired =
+        existsSync(join(runRoot, "reboot-required")) || existsSync(join(runRoot, "reboot-needed"));
+      const now = nowSeconds();
+      if (now - lookedAt >= lookAtCrashesSeconds || now < lookedAt) {
+        crashes = await findKernelCrashes(pstore, kdump, now - crashDays * 86_400);
+        lookedAt = now;
+      }
+      return { judgement: judgeKernel(mask, rebootRequired, crashes) };
     },
-    nowSeconds,
-  );
+  };
 }

@@ -1,11 +1,9 @@
 import { join } from "node:path";
 import { createFault, type Fault } from "@ringrift/protocol";
+import type { Check, Started } from "../check.ts";
 import type { HostTrees } from "../host-root.ts";
-import { percent } from "../judgement.ts";
 import { listKernelFolder, readIfPossible } from "../kernel-file.ts";
 import { fieldsOf, parseCount } from "../number-text.ts";
-import type { Probe } from "../probe.ts";
-import { hostProbe } from "./host-probe.ts";
 
 type LimitRoots = Pick<HostTrees, "procRoot" | "sysRoot">;
 type Read = (path: string) => Promise<string>;
@@ -115,43 +113,38 @@ function faultsOf({ subject, things, used, limit, action }: Limit): Fault[] {
   return [createFault("kernel_limit", `limit:${subject}`, summary, { action })];
 }
 
-export function createLimitsProbe({ procRoot, sysRoot }: LimitRoots, nowSeconds: () => number): Probe {
-  return hostProbe(
-    {
-      name: "limits",
-      title: "Limits of the kernel",
-      reads:
-        "/proc and /sys/fs/cgroup: threads, neighbour tables, TCP memory, keys of root, and tasks of the services that start jobs, each of its limit",
-      intervalSeconds: 300,
-      keepsInterval: true,
-      timeoutSeconds: 5,
-      rules: [
-        {
-          state: "degraded",
-          when: `over ${percent(nearRatio)} of a limit are in use`,
-          advice: "Raise the setting that the fault names, or find what uses so much.",
-        },
-        { state: "not_applicable", when: "the kernel shows none of these limits", advice: "Nothing." },
-      ],
-      cost: "under 1 ms",
-      async check(signal) {
-        const read: Read = async (path) => (await readIfPossible(join(procRoot, path), signal))?.trim() ?? "";
-        const limits = [
-          await threads(read),
-          await neighbours(read, "ipv4", "arp_cache"),
-          await neighbours(read, "ipv6", "ndisc_cache"),
-          await socketMemory(read),
-          ...(await rootKeys(read)),
-          ...(await groupTasks(sysRoot, signal)),
-        ].filter(({ used, limit }) => used !== null && limit !== null);
-        if (limits.length === 0)
-          return {
-            judgement: { faults: [], absence: "not_applicable", reason: "the kernel shows no limits here" },
-          };
-        const reason = `${limits.length} ${limits.length === 1 ? "limit has" : "limits have"} room`;
-        return { judgement: { faults: limits.flatMap(faultsOf), reason } };
-      },
+export const limitsCheck: Check<LimitRoots> = {
+  name: "limits",
+  title: "Limits of the kernel",
+  reads:
+    "/proc and /sys/fs/cgroup: threads, neighbour tables, TCP memory, keys of root, and tasks of the services that start jobs, each of its limit",
+  intervalSeconds: 300,
+  keepsInterval: true,
+  timeoutSeconds: 5,
+  cost: "under 1 ms",
+  faults: ["kernel_limit"],
+  readings: [],
+  start,
+};
+
+function start({ procRoot, sysRoot }: LimitRoots): Started {
+  return {
+    async check(signal) {
+      const read: Read = async (path) => (await readIfPossible(join(procRoot, path), signal))?.trim() ?? "";
+      const limits = [
+        await threads(read),
+        await neighbours(read, "ipv4", "arp_cache"),
+        await neighbours(read, "ipv6", "ndisc_cache"),
+        await socketMemory(read),
+        ...(await rootKeys(read)),
+        ...(await groupTasks(sysRoot, signal)),
+      ].filter(({ used, limit }) => used !== null && limit !== null);
+      if (limits.length === 0)
+        return {
+          judgement: { faults: [], absence: "not_applicable", reason: "the kernel shows no limits here" },
+        };
+      const reason = `${limits.length} ${limits.length === 1 ? "limit has" : "limits have"} room`;
+      return { judgement: { faults: limits.flatMap(faultsOf), reason } };
     },
-    nowSeconds,
-  );
+  };
 }

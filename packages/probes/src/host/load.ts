@@ -1,12 +1,12 @@
 import { join } from "node:path";
 import { createFault, type Fault } from "@ringrift/protocol";
+import { type Check, reading, type Started } from "../check.ts";
+import type { Host } from "../host.ts";
 import type { Judgement } from "../judgement.ts";
 import { requireKernelFile } from "../kernel-file.ts";
 import { fieldsOf, parseCount, parseDecimal } from "../number-text.ts";
-import type { Probe } from "../probe.ts";
 import { badInput } from "../probe-error.ts";
 import { parseCpuTimes } from "./cpu.ts";
-import { hostProbe } from "./host-probe.ts";
 
 export interface Load {
   readonly load1: number;
@@ -65,28 +65,26 @@ function loadFault({ load1, load15, runnable }: Load, cores: number, evidence: s
   return createFault("overloaded", "node", summary, { evidence, action });
 }
 
-export function createLoadProbe(procRoot: string, nowSeconds: () => number): Probe {
-  return hostProbe(
-    {
-      name: "load",
-      title: "Load",
-      reads: "/proc/loadavg: tasks that run or wait",
-      intervalSeconds: 15,
-      timeoutSeconds: 5,
-      rules: [
-        {
-          state: "degraded",
-          when: `over ${overwhelmedPerCore} waiting tasks per core, over 15 minutes, and still more than one`,
-          advice: "Find what waits (ps -eo state,pid,cmd | grep '^[RD]') and move jobs away.",
-        },
-      ],
-      cost: "under 0.1 ms",
-      async check(signal) {
-        const load = parseLoad(await requireKernelFile(join(procRoot, "loadavg"), signal));
-        const { cores } = parseCpuTimes(await requireKernelFile(join(procRoot, "stat"), signal));
-        return { judgement: judgeLoad(load, cores) };
-      },
+export const loadCheck: Check<Pick<Host, "procRoot">> = {
+  name: "load",
+  title: "Load",
+  reads: "/proc/loadavg: tasks that run or wait",
+  intervalSeconds: 15,
+  timeoutSeconds: 5,
+  cost: "under 0.1 ms",
+  faults: ["overloaded"],
+  readings: [
+    reading("load_average", "tasks that ran or waited, averaged over 1, 5 or 15 minutes", "minutes"),
+  ],
+  start,
+};
+
+function start({ procRoot }: Pick<Host, "procRoot">): Started {
+  return {
+    async check(signal) {
+      const load = parseLoad(await requireKernelFile(join(procRoot, "loadavg"), signal));
+      const { cores } = parseCpuTimes(await requireKernelFile(join(procRoot, "stat"), signal));
+      return { judgement: judgeLoad(load, cores) };
     },
-    nowSeconds,
-  );
+  };
 }

@@ -1,13 +1,12 @@
 import { arch, cpus, release } from "node:os";
 import { join } from "node:path";
+import type { Check, Clock, Started } from "../check.ts";
 import { followLinks, type HostTrees } from "../host-root.ts";
 import type { Judgement } from "../judgement.ts";
 import { readIfPossible } from "../kernel-file.ts";
 import type { LatestGpuReport } from "../nvidia/latest-gpu-report.ts";
 import type { HostParts } from "../parts/host-parts.ts";
 import { type HostIdentity, hostProfile, profileParts } from "../parts/host-profile.ts";
-import type { Probe } from "../probe.ts";
-import { hostProbe } from "./host-probe.ts";
 
 /** What the host is. Empty texts are left out: they are unknown, not blank. */
 export interface MachineFacts {
@@ -46,7 +45,22 @@ export interface MachineOptions extends Pick<HostTrees, "procRoot" | "sysRoot" |
 /** Firmware changes only with a reset of its card or a reboot. */
 const firmwareEverySeconds = 3600;
 
-export function createMachineProbe(options: MachineOptions, nowSeconds: () => number): Probe {
+export const machineCheck: Check<MachineOptions & Clock> = {
+  name: "machine",
+  title: "Machine",
+  reads:
+    "/etc/os-release, /sys/class/dmi/id, kernel, CPU model, firmware and the parts that other checks see: what this host is",
+  intervalSeconds: 3600,
+  timeoutSeconds: 5,
+  cost: "about 2 ms in its first run and once an hour, else 0.1 ms",
+  comparesParts: true,
+  faults: [],
+  readings: [],
+  start,
+};
+
+function start(options: MachineOptions & Clock): Started {
+  const { nowSeconds } = options;
   const { procRoot, sysRoot, etcRoot, hostRoot, parts, latest } = options;
   let identity: HostIdentity | null = null;
   let identityAt = 0;
@@ -75,40 +89,21 @@ export function createMachineProbe(options: MachineOptions, nowSeconds: () => nu
     };
   }
 
-  return hostProbe(
-    {
-      name: "machine",
-      title: "Machine",
-      reads:
-        "/etc/os-release, /sys/class/dmi/id, kernel, CPU model, firmware and the parts that other checks see: what this host is",
-      intervalSeconds: 3600,
-      timeoutSeconds: 5,
-      rules: [
-        {
-          state: "unknown",
-          when: "the system does not describe itself",
-          advice:
-            "Nothing. The servers compare this report with those of like nodes, and people see what changed.",
-        },
-      ],
-      cost: "about 2 ms in its first run and once an hour, else 0.1 ms",
-      isOutdated: () => waitsForGpus && latest.peek() !== null,
-      async check(signal) {
-        waitsForGpus = latest.peek() === null;
-        const cards = parts.known("infiniband").map(({ id }) => id.split(/[/:]/)[0] ?? "");
-        const isOld =
-          cards.join() !== cardNames || Math.abs(nowSeconds() - identityAt) >= firmwareEverySeconds;
-        if (identity === null || isOld) {
-          identity = await readIdentity(cards, signal);
-          [identityAt, cardNames] = [nowSeconds(), cards.join()];
-        }
-        const { kernel, cpuModel, hardware } = identity;
-        const osRelease = await readIfPossible(followLinks(hostRoot, join(etcRoot, "os-release")), signal);
-        const distribution = parseDistribution(osRelease ?? "");
-        const judgement = judgeMachine({ distribution, kernel, architecture: arch(), cpuModel, hardware });
-        return { judgement: { ...judgement, details: { ...judgement.details, profile: profile() } } };
-      },
+  return {
+    isOutdated: () => waitsForGpus && latest.peek() !== null,
+    async check(signal) {
+      waitsForGpus = latest.peek() === null;
+      const cards = parts.known("infiniband").map(({ id }) => id.split(/[/:]/)[0] ?? "");
+      const isOld = cards.join() !== cardNames || Math.abs(nowSeconds() - identityAt) >= firmwareEverySeconds;
+      if (identity === null || isOld) {
+        identity = await readIdentity(cards, signal);
+        [identityAt, cardNames] = [nowSeconds(), cards.join()];
+      }
+      const { kernel, cpuModel, hardware } = identity;
+      const osRelease = await readIfPossible(followLinks(hostRoot, join(etcRoot, "os-release")), signal);
+      const distribution = parseDistribution(osRelease ?? "");
+      const judgement = judgeMachine({ distribution, kernel, architecture: arch(), cpuModel, hardware });
+      return { judgement: { ...judgement, details: { ...judgement.details, profile: profile() } } };
     },
-    nowSeconds,
-  );
+  };
 }

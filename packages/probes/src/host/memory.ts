@@ -1,8 +1,7 @@
 import { createFault } from "@ringrift/protocol";
+import { type Check, reading, type Started } from "../check.ts";
 import { byteText, type Judgement, percent } from "../judgement.ts";
-import type { Probe } from "../probe.ts";
 import { badInput } from "../probe-error.ts";
-import { hostProbe } from "./host-probe.ts";
 import { createMemoryReader, type MemoryInfo, type MemoryRoots } from "./usable-memory.ts";
 
 const lowAvailableRatio = 0.05;
@@ -60,39 +59,28 @@ export function memoryUsedRatio(info: MemoryInfo): number | null {
   return Math.min(1, Math.max(0, 1 - available / total));
 }
 
-export function createMemoryProbe(roots: MemoryRoots, nowSeconds: () => number): Probe {
+export const memoryCheck: Check<MemoryRoots> = {
+  name: "memory",
+  title: "Memory",
+  reads:
+    "/proc/meminfo: MemAvailable of MemTotal, without huge pages and NUMA nodes of GPUs, and with the cache that ZFS gives back",
+  intervalSeconds: 10,
+  timeoutSeconds: 5,
+  cost: "under 0.1 ms",
+  faults: ["memory_low"],
+  readings: [
+    reading("memory_total_bytes", "memory of the host, without huge pages and the memory of GPUs"),
+    reading("memory_available_bytes", "memory that programs can still get without swapping"),
+  ],
+  start,
+};
+
+function start(roots: MemoryRoots): Started {
   const read = createMemoryReader(roots);
-  return hostProbe(
-    {
-      name: "memory",
-      title: "Memory",
-      reads:
-        "/proc/meminfo: MemAvailable of MemTotal, without huge pages and NUMA nodes of GPUs, and with the cache that ZFS gives back",
-      intervalSeconds: 10,
-      timeoutSeconds: 5,
-      rules: [
-        {
-          state: "unhealthy",
-          when: `under ${percent(exhaustedAvailableRatio)} of memory is available`,
-          advice: "Find the largest processes before the OOM killer does.",
-        },
-        {
-          state: "degraded",
-          when: `under ${percent(lowAvailableRatio)} of memory is available`,
-          advice: "Find the largest processes (ps -eo rss,pid,cmd --sort=-rss | head).",
-        },
-        {
-          state: "unknown",
-          when: "the kernel does not say what is available (before 3.14)",
-          advice: "Update the kernel.",
-        },
-      ],
-      cost: "under 0.1 ms",
-      async check(signal) {
-        const info = await read(signal);
-        return { judgement: judgeMemory(info), resources: { memoryUsedRatio: memoryUsedRatio(info) } };
-      },
+  return {
+    async check(signal) {
+      const info = await read(signal);
+      return { judgement: judgeMemory(info), resources: { memoryUsedRatio: memoryUsedRatio(info) } };
     },
-    nowSeconds,
-  );
+  };
 }

@@ -1,13 +1,13 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { createFault, type Fault } from "@ringrift/protocol";
-import { type HostTrees, readFirstProcess } from "../host-root.ts";
-import { type Judgement, type Measure, percent } from "../judgement.ts";
+import { type Check, reading, type Started } from "../check.ts";
+import type { Host } from "../host.ts";
+import { readFirstProcess } from "../host-root.ts";
+import type { Judgement, Measure } from "../judgement.ts";
 import { listKernelFolder, requireKernelFile } from "../kernel-file.ts";
 import { fieldsOf, parseCount } from "../number-text.ts";
-import type { Probe } from "../probe.ts";
 import { badInput } from "../probe-error.ts";
-import { hostProbe } from "./host-probe.ts";
 import { sampler } from "./sample.ts";
 
 const directions = ["receive", "transmit"] as const;
@@ -136,10 +136,44 @@ async function readPhysical(sysRoot: string, signal: AbortSignal): Promise<Reado
   return physical;
 }
 
-export function createNetworkProbe(
-  places: Pick<HostTrees, "procRoot" | "sysRoot" | "hostRoot">,
-  nowSeconds: () => number,
-): Probe {
+export const networkCheck: Check<Pick<Host, "procRoot" | "sysRoot" | "hostRoot">> = {
+  name: "network",
+  title: "Network",
+  reads: "/proc/net/dev, twice, and /sys/class/net: new errors and drops per interface",
+  intervalSeconds: 30,
+  timeoutSeconds: 5,
+  cost: "under 0.1 ms",
+  faults: ["port_errors"],
+  readings: [
+    reading(
+      "network_bytes_total",
+      "bytes that a network interface moved since it came up",
+      "interface",
+      "direction",
+    ),
+    reading(
+      "network_packets_total",
+      "packets that a network interface moved since it came up",
+      "interface",
+      "direction",
+    ),
+    reading(
+      "network_errors_total",
+      "bad packets of a network interface since it came up",
+      "interface",
+      "direction",
+    ),
+    reading(
+      "network_drops_total",
+      "packets that a network interface dropped since it came up",
+      "interface",
+      "direction",
+    ),
+  ],
+  start,
+};
+
+function start(places: Pick<Host, "procRoot" | "sysRoot" | "hostRoot">): Started {
   const { procRoot, sysRoot } = places;
   let names = "";
   let physical: ReadonlySet<string> | null = null;
@@ -152,37 +186,10 @@ export function createNetworkProbe(
     names = current;
     return { interfaces, physical };
   });
-  return hostProbe(
-    {
-      name: "network",
-      title: "Network",
-      reads: "/proc/net/dev, twice, and /sys/class/net: new errors and drops per interface",
-      intervalSeconds: 30,
-      timeoutSeconds: 5,
-      rules: [
-        {
-          state: "degraded",
-          when: `since the last run over ${percent(bad.errorRatio)} of packets had errors (${bad.errors} or more)`,
-          advice: "Check cable, transceiver and switch port (ethtool -S).",
-        },
-        {
-          state: "degraded",
-          when: `since the last run over ${percent(bad.dropRatio)} of packets were dropped (${bad.drops} or more). Received ones count from ${leastReceived} packets on`,
-          advice: "Look at ring buffers (ethtool -g) and at who sends so much.",
-        },
-        { state: "unknown", when: "all interfaces are new or were reset", advice: "Wait for the next run." },
-        {
-          state: "not_applicable",
-          when: "no interface has a device behind it, as in a container",
-          advice: "Nothing.",
-        },
-      ],
-      cost: "under 0.1 ms",
-      async check(signal) {
-        const { before, after } = await read(signal);
-        return { judgement: judgeNetwork(before, after) };
-      },
+  return {
+    async check(signal) {
+      const { before, after } = await read(signal);
+      return { judgement: judgeNetwork(before, after) };
     },
-    nowSeconds,
-  );
+  };
 }

@@ -1,11 +1,11 @@
 import { join } from "node:path";
 import { createFault, type Fault } from "@ringrift/protocol";
+import { type Check, reading, type Started } from "../check.ts";
+import type { Host } from "../host.ts";
 import { type Judgement, type Measure, percent } from "../judgement.ts";
 import { readKernelFile } from "../kernel-file.ts";
 import { fieldsOf, parseDecimal } from "../number-text.ts";
-import type { Probe } from "../probe.ts";
 import { badInput } from "../probe-error.ts";
-import { hostProbe } from "./host-probe.ts";
 
 const resources = ["cpu", "memory", "io"] as const;
 type Resource = (typeof resources)[number];
@@ -74,46 +74,39 @@ function measuresOf(resource: Resource, stall: Stall | null): Measure[] {
   }));
 }
 
-export function createPressureProbe(procRoot: string, nowSeconds: () => number): Probe {
+export const pressureCheck: Check<Pick<Host, "procRoot">> = {
+  name: "pressure",
+  title: "Pressure stall",
+  reads: "/proc/pressure: time in which tasks waited for cores, memory or disks",
+  intervalSeconds: 30,
+  timeoutSeconds: 5,
+  cost: "under 0.1 ms",
+  faults: ["memory_pressure", "disk_pressure"],
+  readings: [
+    reading(
+      "pressure_stalled_ratio",
+      "share of the last minute in which tasks waited for a resource",
+      "resource",
+      "kind",
+    ),
+  ],
+  start,
+};
+
+function start({ procRoot }: Pick<Host, "procRoot">): Started {
   const read = async (resource: Resource, signal: AbortSignal): Promise<Stall | null> => {
     const path = join(procRoot, "pressure", resource);
     const text = await readKernelFile(path, signal);
     return text === null ? null : parseStall(text, path);
   };
-  return hostProbe(
-    {
-      name: "pressure",
-      title: "Pressure stall",
-      reads: "/proc/pressure: time in which tasks waited for cores, memory or disks",
-      intervalSeconds: 30,
-      timeoutSeconds: 5,
-      rules: [
-        {
-          state: "degraded",
-          when: `all tasks waited for memory over ${percent(fullMemoryLimit)} of the last minute`,
-          advice: "Find what uses memory most (pidstat -r 5) and move it.",
-        },
-        {
-          state: "degraded",
-          when: `all tasks waited for disks over ${percent(fullIoLimit)} of the last minute`,
-          advice: "Find what uses the disks most (pidstat -d 5) and move it.",
-        },
-        {
-          state: "not_applicable",
-          when: "the kernel keeps no pressure stall information",
-          advice: "Boot with psi=1.",
-        },
-      ],
-      cost: "under 0.1 ms",
-      async check(signal) {
-        const [cpu, memory, io] = [
-          await read("cpu", signal),
-          await read("memory", signal),
-          await read("io", signal),
-        ];
-        return { judgement: judgePressure({ cpu, memory, io }) };
-      },
+  return {
+    async check(signal) {
+      const [cpu, memory, io] = [
+        await read("cpu", signal),
+        await read("memory", signal),
+        await read("io", signal),
+      ];
+      return { judgement: judgePressure({ cpu, memory, io }) };
     },
-    nowSeconds,
-  );
+  };
 }

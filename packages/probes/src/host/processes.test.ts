@@ -3,11 +3,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it, onTestFinished } from "vitest";
+import { startCheck } from "../check.test.kit.ts";
 import { concluded } from "../judgement.test.kit.ts";
 import { runProbe } from "../run-probe.ts";
 import { watchedHost } from "./host-files.test.kit.ts";
 import { chooseProcesses, type KnownProcess, nextKnown } from "./process-table.ts";
-import { createProcessesProbe, judgeProcesses, parseProcessState } from "./processes.ts";
+import { judgeProcesses, parseProcessState, processesCheck } from "./processes.ts";
 
 const concludeProcesses = concluded(judgeProcesses);
 
@@ -96,7 +97,12 @@ describe("processes", () => {
         mkdirSync(join(root, pid), { recursive: true });
         writeFileSync(join(root, pid, "stat"), `${pid} ${text} ${"0 ".repeat(17)}${parent} 0\n`);
       }
-      const probe = createProcessesProbe(root, [], 40, () => 0);
+      const probe = startCheck(processesCheck, {
+        procRoot: root,
+        processPatterns: [],
+        ownPid: 40,
+        nowSeconds: () => 0,
+      });
       await runProbe(probe, () => 0);
       return (await runProbe(probe, () => 0)).report.state;
     };

@@ -1,12 +1,12 @@
 import { join } from "node:path";
 import { createFault, type Fault } from "@ringrift/protocol";
+import { type Check, reading, type Started } from "../check.ts";
 import { noResult } from "../check-faults.ts";
+import type { Host } from "../host.ts";
 import { clip, type Judgement, type Measure } from "../judgement.ts";
 import { listKernelFolder, readKernelRecord, readWaitingFile } from "../kernel-file.ts";
 import { parseCount } from "../number-text.ts";
-import type { Probe } from "../probe.ts";
 import { ProbeError } from "../probe-error.ts";
-import { hostProbe } from "./host-probe.ts";
 import {
   chooseProcesses,
   type KnownProcess,
@@ -152,12 +152,33 @@ async function readCommand(
   }
 }
 
-export function createProcessesProbe(
-  procRoot: string,
-  patterns: readonly string[],
-  ownPid: number | null,
-  nowSeconds: () => number,
-): Probe {
+export const processesCheck: Check<Pick<Host, "procRoot" | "processPatterns" | "ownPid">> = {
+  name: "processes",
+  title: "Processes",
+  reads:
+    "/proc/<pid>/stat and, with patterns, /proc/<pid>/cmdline: new and suspect processes, others in turn",
+  intervalSeconds: 15,
+  timeoutSeconds: 20,
+  cost: "2 microseconds a process, and 10 for each that is read: new and blocked ones, a sixteenth of the others",
+  faults: ["process_missing", "process_stuck", "many_zombies"],
+  readings: [
+    reading("processes", "number of processes"),
+    reading(
+      "processes_zombie",
+      "processes that ended, but whose parent has not read their exit code (zombies)",
+    ),
+    reading("processes_uninterruptible", "processes in uninterruptible sleep now"),
+    reading("processes_stuck", "processes in uninterruptible sleep in two runs in a row"),
+    reading("processes_matching", "processes whose command line holds an expected part", "pattern"),
+  ],
+  start,
+};
+
+function start({
+  procRoot,
+  processPatterns: patterns,
+  ownPid,
+}: Pick<Host, "procRoot" | "processPatterns" | "ownPid">): Started {
   let table: ProcessTable = new Map();
   let after = 0;
   const matchesAny = ({ command }: KnownProcess): boolean =>
@@ -210,50 +231,13 @@ export function createProcessesProbe(
     return next;
   }
 
-  return hostProbe(
-    {
-      name: "processes",
-      title: "Processes",
-      reads:
-        "/proc/<pid>/stat and, with patterns, /proc/<pid>/cmdline: new and suspect processes, others in turn",
-      intervalSeconds: 15,
-      timeoutSeconds: 20,
-      rules: [
-        {
-          state: "unhealthy",
-          when: "no process holds an expected part in its command line (RINGRIFT_PROCESS_PATTERNS)",
-          advice: "Start what is missing, or correct the pattern.",
-        },
-        {
-          state: "unknown",
-          when: "an expected process is missing, and some command lines could not be read",
-          advice: "Run the agent as root, or look for processes in state D.",
-        },
-        {
-          state: "unknown",
-          when: "the kernel hides the processes of other users from the agent",
-          advice: showAll,
-        },
-        {
-          state: "degraded",
-          when: "a process is in uninterruptible sleep in two runs in a row, and has not woken between them",
-          advice: "Find what it waits for (cat /proc/PID/stack): a hung disk, network mount or GPU driver.",
-        },
-        {
-          state: "degraded",
-          when: `${manyZombies} zombies or more`,
-          advice: "Tell the owner of their parent: it does not collect its children.",
-        },
-      ],
-      cost: "2 microseconds a process, and 10 for each that is read: new and blocked ones, a sixteenth of the others",
-      async check(signal) {
-        const pids = await listPids(procRoot, signal);
-        table = await readTable(pids.slice(0, maxProcesses), signal);
-        const skipped = Math.max(0, pids.length - maxProcesses);
-        // Every host and container has a first process.
-        return { judgement: judgeProcesses(table, patterns, skipped, !table.has(1)) };
-      },
+  return {
+    async check(signal) {
+      const pids = await listPids(procRoot, signal);
+      table = await readTable(pids.slice(0, maxProcesses), signal);
+      const skipped = Math.max(0, pids.length - maxProcesses);
+      // Every host and container has a first process.
+      return { judgement: judgeProcesses(table, patterns, skipped, !table.has(1)) };
     },
-    nowSeconds,
-  );
+  };
 }

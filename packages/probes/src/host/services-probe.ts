@@ -1,13 +1,12 @@
 import { existsSync, lstatSync } from "node:fs";
 import { join } from "node:path";
+import { type Check, type Clock, reading, type Started } from "../check.ts";
 import type { HostTrees } from "../host-root.ts";
 import type { Slots } from "../parts/cards.ts";
 import type { HostParts } from "../parts/host-parts.ts";
 import type { ReadSlots } from "../parts/pci-cards.ts";
-import type { Probe } from "../probe.ts";
 import { createEnabledUnits, isMasked, type UnitRoots } from "./enabled-units.ts";
 import { fabricManager, needsFabricManager } from "./fabric-manager.ts";
-import { hostProbe } from "./host-probe.ts";
 import { createProcessFinder } from "./named-process.ts";
 import { isRunning, judgeServices, type Unit } from "./services.ts";
 import { slurmd, startedSlurmd, talosKubelet } from "./started-units.ts";
@@ -55,7 +54,24 @@ function lackedBy(unit: string, slots: Slots): string | null {
   return unit.startsWith("nvidia-") && hasNoGpu ? "NVIDIA GPU" : null;
 }
 
-export function createServicesProbe(options: ServicesOptions, nowSeconds: () => number): Probe {
+export const servicesCheck: Check<ServicesOptions & Clock> = {
+  name: "services",
+  title: "systemd units",
+  reads:
+    "/etc/systemd/system/*.wants, /run/systemd/units and control groups in /sys/fs/cgroup: do enabled units of interest run, and the fabric manager where the PCI bus shows that it is needed",
+  intervalSeconds: 30,
+  timeoutSeconds: 5,
+  cost: "under 0.5 ms",
+  comparesParts: true,
+  faults: ["service_down"],
+  readings: [
+    reading("systemd_unit_running", "1 while an enabled systemd unit has a running process", "unit"),
+  ],
+  start,
+};
+
+function start(options: ServicesOptions & Clock): Started {
+  const { nowSeconds } = options;
   const { runRoot, sysRoot, procRoot, parts, readSlots } = options;
   const readEnabled = createEnabledUnits(unitsOfInterest, options);
   const findFabricManager = createProcessFinder("nv-fabricmanager", procRoot, nowSeconds);
@@ -115,57 +131,15 @@ export function createServicesProbe(options: ServicesOptions, nowSeconds: () => 
     return isAccepted ? units.filter((unit) => unit !== manager) : units;
   }
 
-  return hostProbe(
-    {
-      name: "services",
-      title: "systemd units",
-      reads:
-        "/etc/systemd/system/*.wants, /run/systemd/units and control groups in /sys/fs/cgroup: do enabled units of interest run, and the fabric manager where the PCI bus shows that it is needed",
-      intervalSeconds: 30,
-      timeoutSeconds: 5,
-      rules: [
-        {
-          state: "degraded",
-          when: `an enabled unit does not run; looked at are ${unitsOfInterest.join(", ")}`,
-          advice: "systemctl status UNIT; journalctl -u UNIT -e",
-        },
-        {
-          state: "degraded",
-          when: "slurmd is not enabled, ran before and does not run now, or the kubelet of Talos does not run, 5 minutes after boot",
-          advice: "Start it. If slurmd is stopped on purpose, run `ringrift accept NODE`.",
-        },
-        {
-          state: "degraded",
-          when: "the host has NVSwitches, and the fabric manager runs neither as a unit nor in a container",
-          advice: "Install it in the version of the driver, and start it.",
-        },
-        {
-          state: "unknown",
-          when: "the control group of an enabled unit cannot be made out, or the agent cannot see the processes among which the fabric manager would be",
-          advice: "Look at /sys/fs/cgroup. In Kubernetes, give the agent hostPID.",
-        },
-        {
-          state: "healthy",
-          when: "a unit of NVIDIA does not run on a host without the GPU or the NVSwitch that it is for; the reason says so",
-          advice: "Disable it.",
-        },
-        {
-          state: "not_applicable",
-          when: "systemd does not run this host, or none of the units is enabled",
-          advice: "Nothing.",
-        },
-      ],
-      cost: "under 0.5 ms",
-      async check(signal) {
-        const hasSystemd = existsSync(join(runRoot, "systemd/system"));
-        const read = await (hasSystemd ? readUnits(signal) : talosKubelet(sysRoot, signal));
-        const units = withoutAccepted(await withCards(await withBoot(read, signal), signal));
-        if (hasSystemd || units.length > 0) return { judgement: judgeServices(units) };
-        return {
-          judgement: { faults: [], absence: "not_applicable", reason: "systemd does not run this host" },
-        };
-      },
+  return {
+    async check(signal) {
+      const hasSystemd = existsSync(join(runRoot, "systemd/system"));
+      const read = await (hasSystemd ? readUnits(signal) : talosKubelet(sysRoot, signal));
+      const units = withoutAccepted(await withCards(await withBoot(read, signal), signal));
+      if (hasSystemd || units.length > 0) return { judgement: judgeServices(units) };
+      return {
+        judgement: { faults: [], absence: "not_applicable", reason: "systemd does not run this host" },
+      };
     },
-    nowSeconds,
-  );
+  };
 }

@@ -1,10 +1,9 @@
 import { join } from "node:path";
 import { createFault, type Fault } from "@ringrift/protocol";
+import { type Check, type Clock, reading, type Started } from "../check.ts";
 import { byteText, type Judgement, percent } from "../judgement.ts";
 import { readIfPossible } from "../kernel-file.ts";
 import { parseCount } from "../number-text.ts";
-import type { Probe } from "../probe.ts";
-import { hostProbe } from "./host-probe.ts";
 import { memoryUsedRatio } from "./memory.ts";
 import { sampler } from "./sample.ts";
 import { createMemoryReader, type MemoryInfo, type MemoryRoots } from "./usable-memory.ts";
@@ -77,7 +76,24 @@ export function judgeSwap(before: SwapSample, after: SwapSample, isZram = false)
   };
 }
 
-export function createSwapProbe(roots: MemoryRoots, nowSeconds: () => number): Probe {
+export const swapCheck: Check<MemoryRoots & Clock> = {
+  name: "swap",
+  title: "Swap",
+  reads: "/proc/meminfo (SwapFree of SwapTotal) and /proc/vmstat (pages moved)",
+  intervalSeconds: 30,
+  timeoutSeconds: 5,
+  cost: "under 0.1 ms",
+  faults: ["swapping", "swap_low"],
+  readings: [
+    reading("swap_total_bytes", "size of the swap space"),
+    reading("swap_free_bytes", "swap space that is free"),
+    reading("swap_pages_per_second", "pages moved to and from the swap space per second, since the last run"),
+  ],
+  start,
+};
+
+function start(roots: MemoryRoots & Clock): Started {
+  const { nowSeconds } = roots;
   const { procRoot } = roots;
   const readMemory = createMemoryReader(roots);
   const read = sampler<SwapSample>(async (signal) => {
@@ -85,34 +101,12 @@ export function createSwapProbe(roots: MemoryRoots, nowSeconds: () => number): P
     const vmstat = await readIfPossible(join(procRoot, "vmstat"), signal);
     return { info, pages: vmstat === null ? null : parseSwapPages(vmstat), atSeconds: nowSeconds() };
   });
-  return hostProbe(
-    {
-      name: "swap",
-      title: "Swap",
-      reads: "/proc/meminfo (SwapFree of SwapTotal) and /proc/vmstat (pages moved)",
-      intervalSeconds: 30,
-      timeoutSeconds: 5,
-      rules: [
-        {
-          state: "degraded",
-          when: `over ${thrashingPagesPerSecond} pages a second are moved, or ${thrashingPagesPerSecond * zramFactor} where the swap is zram`,
-          advice: "Free memory or move a job: the host is short of memory.",
-        },
-        {
-          state: "degraded",
-          when: `over ${percent(nearlyFullRatio)} of swap and ${percent(tightMemoryRatio)} of memory are used`,
-          advice: "Free memory or move a job.",
-        },
-        { state: "not_applicable", when: "the host has no swap", advice: "Nothing." },
-      ],
-      cost: "under 0.1 ms",
-      async check(signal) {
-        const { before, after } = await read(signal);
-        const isBusy = (swapRate(before, after) ?? 0) > thrashingPagesPerSecond;
-        const devices = isBusy ? await readIfPossible(join(procRoot, "swaps"), signal) : null;
-        return { judgement: judgeSwap(before, after, isAllZram(devices ?? "")) };
-      },
+  return {
+    async check(signal) {
+      const { before, after } = await read(signal);
+      const isBusy = (swapRate(before, after) ?? 0) > thrashingPagesPerSecond;
+      const devices = isBusy ? await readIfPossible(join(procRoot, "swaps"), signal) : null;
+      return { judgement: judgeSwap(before, after, isAllZram(devices ?? "")) };
     },
-    nowSeconds,
-  );
+  };
 }

@@ -40,7 +40,7 @@ async function faultsOf(paths: readonly string[], mountPoint: string, lines: rea
   const kernelLog = createKernelLog({ ...options, roster: createGpuRoster() });
   const evidence = await kernelLog.poll();
   kernelLog.close();
-  return judgeKernelLog(evidence, { logWanted: true, gpus: false }, nowSeconds()).faults.map(
+  return judgeKernelLog(evidence, { logWanted: true }, nowSeconds()).faults.map(
     ({ severity, kind, subject }) => `${severity} ${kind} ${subject}`,
   );
 }

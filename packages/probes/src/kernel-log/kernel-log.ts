@@ -34,6 +34,8 @@ export interface KernelLogOptions {
 
 /** Follows the kernel log for the checks that judge it. */
 export interface KernelLog {
+  /** The user has named this log, so that it must be there. */
+  readonly isWanted: boolean;
   /** Reads what is new and remembers it. Callers share a read that runs. Never rejects. */
   poll(): Promise<KernelLogEvidence>;
   close(): void;
@@ -106,6 +108,7 @@ export function createKernelLog(options: KernelLogOptions): KernelLog {
   }
 
   return {
+    isWanted: options.log !== null,
     poll: () => {
       polling ??= read().finally(() => {
         polling = null;

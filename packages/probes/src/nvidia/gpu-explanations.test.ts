@@ -1,14 +1,16 @@
 import { appendFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
+import { startCheck } from "../check.test.kit.ts";
 import { emptyHost, nowSeconds } from "../kernel-log/kernel-log.test.kit.ts";
-import { createKernelLogProbes } from "../kernel-log/kernel-log-probes.ts";
+import { createKernelLog } from "../kernel-log/kernel-log.ts";
+import { kernelLogCheck } from "../kernel-log/kernel-log-checks.ts";
 import { createHostParts } from "../parts/host-parts.ts";
 import type { Probe } from "../probe.ts";
 import { runProbe } from "../run-probe.ts";
 import { unsupportedFault } from "./driver-support.ts";
-import { createGpuPresenceProbe } from "./gpu-presence.ts";
-import { createGpuProbe } from "./gpu-probe.ts";
+import { gpuPresenceCheck } from "./gpu-presence.ts";
+import { gpuCheck } from "./gpu-probe.ts";
 import { createGpuRoster } from "./gpu-roster.ts";
 import { createLatestGpuReport } from "./latest-gpu-report.ts";
 import { startCauses, startFault } from "./start-causes.ts";
@@ -44,9 +46,12 @@ function host({ isContainer = false, expectedGpus = null as number | null } = {}
     nowSeconds,
   };
   const latest = createLatestGpuReport();
-  const gpu = createGpuProbe({ ...options, nvidiaSmi: join(folder, "smi"), latest, isContainer });
-  const presence = createGpuPresenceProbe(options);
-  const [, kernelLog] = createKernelLogProbes({ ...options, log, memoryFile: null }) as [Probe, Probe];
+  const gpu = startCheck(gpuCheck, { ...options, nvidiaSmi: join(folder, "smi"), latest, isContainer });
+  const presence = startCheck(gpuPresenceCheck, options);
+  const kernelLog = startCheck(kernelLogCheck, {
+    ...options,
+    kernelLog: createKernelLog({ ...options, log, memoryFile: null }),
+  });
   onTestFinished(() => kernelLog.close?.());
   const faultsOf = async (probe: Probe) => (await runProbe(probe, nowSeconds)).faults;
   return {

@@ -1,10 +1,8 @@
 import { join } from "node:path";
-import { hostProbe } from "../host/host-probe.ts";
+import { type Check, gpuReading, type Started } from "../check.ts";
 import { parseProcessState } from "../host/processes.ts";
-import { byteText } from "../judgement.ts";
 import { readIfPossible } from "../kernel-file.ts";
-import type { Probe } from "../probe.ts";
-import { judgeGpuMemory, ownMemoryBytes, type ProcessView } from "./gpu-memory.ts";
+import { judgeGpuMemory, type ProcessView } from "./gpu-memory.ts";
 import type { LatestGpuReport } from "./latest-gpu-report.ts";
 import type { GpuFacts } from "./smi-parse.ts";
 
@@ -16,79 +14,59 @@ const maxLookedAt = 512;
 export interface GpuMemoryOptions {
   readonly latest: LatestGpuReport;
   /** This process' own view of processes, which is that of the nvidia-smi it starts. */
-  readonly ownProcRoot: string;
+  readonly smiProcRoot: string;
   readonly nowSeconds: () => number;
 }
 
-export function createGpuMemoryProbe({ latest, ownProcRoot, nowSeconds }: GpuMemoryOptions): Probe {
+export const gpuMemoryCheck: Check<GpuMemoryOptions> = {
+  name: "gpu-memory",
+  title: "GPU memory without a process",
+  reads:
+    "what the gpu check got from nvidia-smi, and /proc: does the memory in use belong to processes that live",
+  intervalSeconds: 30,
+  timeoutSeconds: 30,
+  cost: "a file of /proc for each process on a GPU; nvidia-smi is not run again",
+  faults: ["gpu_memory_held"],
+  readings: [gpuReading("memory_unowned_bytes", "GPU memory in use that belongs to no running process")],
+  start,
+};
+
+function start({ latest, smiProcRoot: ownProcRoot, nowSeconds }: GpuMemoryOptions): Started {
   /** Processes that have ended, with the time when that was seen. */
   let ended: ReadonlyMap<number, number> = new Map();
-  return hostProbe(
-    {
-      name: "gpu-memory",
-      title: "GPU memory without a process",
-      reads:
-        "what the gpu check got from nvidia-smi, and /proc: does the memory in use belong to processes that live",
-      intervalSeconds: 30,
-      timeoutSeconds: 30,
-      rules: [
-        {
-          state: "degraded",
-          when: `over ${byteText(ownMemoryBytes)} of a GPU are in use beyond what its running processes hold, in three runs in a row`,
-          advice:
-            "Find the process that holds the GPU (fuser -v /dev/nvidia*) and ask its owner to end it. If there is none, drain the node and reset the GPU.",
-        },
-        {
-          state: "unknown",
-          when: "such memory is there, and a container's own process numbers or an error hide who holds it",
-          advice: "Let the agent see all processes (hostPID, --pid=host, CAP_SYS_PTRACE).",
-        },
-        {
-          state: "unknown",
-          when: "nvidia-smi gave no answer; see the check gpu",
-          advice: "Do what the check gpu says.",
-        },
-        {
-          state: "not_applicable",
-          when: "no NVIDIA hardware is here and none is expected, the GPUs have no memory of their own, or the driver does not list all that use it (WSL, MIG)",
-          advice: "Nothing.",
-        },
-      ],
-      cost: "a file of /proc for each process on a GPU; nvidia-smi is not run again",
-      async check(signal) {
-        const { report, absent, isForeignDriver = false, at } = await latest.read(signal);
-        if (absent)
-          return {
-            judgement: {
-              faults: [],
-              absence: "not_applicable",
-              reason: "no NVIDIA GPU here and none is expected",
-            },
-          };
-        if (report === null || nowSeconds() - at > staleSeconds)
-          return {
-            judgement: {
-              faults: [],
-              absence: "unknown",
-              reason: "nvidia-smi gave no answer",
-              reportedBy: "gpu",
-            },
-          };
-        const found = await readProcessView(ownProcRoot, report.gpus, signal);
-        ended = new Map([...found.gone].map((pid) => [pid, ended.get(pid) ?? nowSeconds()]));
-        // The memory of one that ended after nvidia-smi answered may be free by now.
-        const view = {
-          ...found,
-          isForeignDriver,
-          gone: new Set([...found.gone].filter((pid) => (ended.get(pid) ?? at) < at)),
+  return {
+    async check(signal) {
+      const { report, absent, isForeignDriver = false, at } = await latest.read(signal);
+      if (absent)
+        return {
+          judgement: {
+            faults: [],
+            absence: "not_applicable",
+            reason: "no NVIDIA GPU here and none is expected",
+          },
         };
-        const judgement = judgeGpuMemory(report.gpus, view);
-        const measures = judgement.measures?.map((measure) => ({ ...measure, observedAt: at }));
-        return { judgement: { ...judgement, measures: measures ?? [] } };
-      },
+      if (report === null || nowSeconds() - at > staleSeconds)
+        return {
+          judgement: {
+            faults: [],
+            absence: "unknown",
+            reason: "nvidia-smi gave no answer",
+            reportedBy: "gpu",
+          },
+        };
+      const found = await readProcessView(ownProcRoot, report.gpus, signal);
+      ended = new Map([...found.gone].map((pid) => [pid, ended.get(pid) ?? nowSeconds()]));
+      // The memory of one that ended after nvidia-smi answered may be free by now.
+      const view = {
+        ...found,
+        isForeignDriver,
+        gone: new Set([...found.gone].filter((pid) => (ended.get(pid) ?? at) < at)),
+      };
+      const judgement = judgeGpuMemory(report.gpus, view);
+      const measures = judgement.measures?.map((measure) => ({ ...measure, observedAt: at }));
+      return { judgement: { ...judgement, measures: measures ?? [] } };
     },
-    nowSeconds,
-  );
+  };
 }
 
 async function readProcessView(

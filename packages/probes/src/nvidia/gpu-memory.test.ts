@@ -2,10 +2,11 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
+import { startCheck } from "../check.test.kit.ts";
 import { concluded } from "../judgement.test.kit.ts";
 import { runProbe } from "../run-probe.ts";
 import { judgeGpuMemory, type ProcessView } from "./gpu-memory.ts";
-import { createGpuMemoryProbe } from "./gpu-memory-probe.ts";
+import { gpuMemoryCheck } from "./gpu-memory-probe.ts";
 import { createLatestGpuReport } from "./latest-gpu-report.ts";
 import { type GpuFacts, parseSmi } from "./smi-parse.ts";
 
@@ -132,7 +133,7 @@ describe("the check of GPU memory", () => {
   const statesOf = async (pid: number, ownProcRoot: string) => {
     const latest = createLatestGpuReport();
     const gpus = [facts(40, { processes: [process(pid, 39.5)] })];
-    const probe = createGpuMemoryProbe({ latest, ownProcRoot, nowSeconds: now });
+    const probe = startCheck(gpuMemoryCheck, { latest, smiProcRoot: ownProcRoot, nowSeconds: now });
     const states: string[] = [];
     for (const _ of ["first", "second"]) {
       latest.set({ report: { ...report, gpus }, absent: false, at: clock });
@@ -160,7 +161,7 @@ describe("the check of GPU memory", () => {
 
   it("waits for the first answer of nvidia-smi, and does not take an old one", async () => {
     const latest = createLatestGpuReport();
-    const probe = createGpuMemoryProbe({ latest, ownProcRoot: procTree(), nowSeconds: now });
+    const probe = startCheck(gpuMemoryCheck, { latest, smiProcRoot: procTree(), nowSeconds: now });
     const first = runProbe(probe, now);
     latest.set({ report: null, absent: true, at: clock });
     expect((await first).report.state).toBe("not_applicable");

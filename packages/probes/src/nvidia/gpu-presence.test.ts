@@ -1,10 +1,11 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
+import { startCheck } from "../check.test.kit.ts";
 import { hostFolder } from "../parts/host-parts.test.kit.ts";
 import { createHostParts } from "../parts/host-parts.ts";
 import { runProbe } from "../run-probe.ts";
-import { createGpuPresenceProbe } from "./gpu-presence.ts";
+import { gpuPresenceCheck } from "./gpu-presence.ts";
 import { createGpuRoster } from "./gpu-roster.ts";
 
 const busIds = ["0000:10:00.0", "0000:11:00.0"];
@@ -25,7 +26,7 @@ function start() {
   parts.update("gpu", known);
   const roster = createGpuRoster();
   const nowSeconds = () => 1;
-  const probe = createGpuPresenceProbe({
+  const probe = startCheck(gpuPresenceCheck, {
     procRoot,
     sysRoot,
     parts,

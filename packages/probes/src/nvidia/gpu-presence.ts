@@ -1,10 +1,9 @@
 import { existsSync } from "node:fs";
 import { open, readlink } from "node:fs/promises";
 import { basename, join } from "node:path";
-import { hostProbe } from "../host/host-probe.ts";
+import type { Check, Started } from "../check.ts";
 import { listKernelFolder, readIfPossible } from "../kernel-file.ts";
 import type { HostParts } from "../parts/host-parts.ts";
-import type { Probe } from "../probe.ts";
 import { busKey } from "./bus-id.ts";
 import { hasOtherDriver } from "./gpu-absence.ts";
 import { expectedGpusOf } from "./gpu-parts.ts";
@@ -17,7 +16,6 @@ export interface GpuPresenceOptions {
   readonly sysRoot: string;
   readonly parts: HostParts;
   readonly roster: GpuRoster;
-  readonly nowSeconds: () => number;
 }
 
 /** Where a GPU shows, with what is wrong when it no longer does. */
@@ -34,8 +32,22 @@ const places = Object.keys(absences) as Place[];
  * missing only where this process saw it before: a container may see GPUs of others, or never see
  * its own.
  */
-export function createGpuPresenceProbe(options: GpuPresenceOptions): Probe {
-  const { procRoot, sysRoot, parts, roster, nowSeconds } = options;
+export const gpuPresenceCheck: Check<GpuPresenceOptions> = {
+  name: "gpu-presence",
+  title: "GPUs on the PCI bus",
+  reads: "/sys/bus/pci/devices and /proc/driver/nvidia/gpus: whether every GPU is still there",
+  // So that a GPU is an alert 70 s after it went: it must be gone for 60 s.
+  intervalSeconds: 8,
+  timeoutSeconds: 5,
+  cost: "0.1 ms a GPU; nvidia-smi is not run",
+  comparesParts: true,
+  faults: ["gpu_lost", "gpu_driver_failed"],
+  readings: [],
+  start,
+};
+
+function start(options: GpuPresenceOptions): Started {
+  const { procRoot, sysRoot, parts, roster } = options;
   const seen = new Map<string, ReadonlySet<Place>>();
   let missingBefore = "";
   let missingKnown = "";
@@ -52,49 +64,31 @@ export function createGpuPresenceProbe(options: GpuPresenceOptions): Probe {
     missingBefore = missing;
   }
 
-  return hostProbe(
-    {
-      name: "gpu-presence",
-      title: "GPUs on the PCI bus",
-      reads: "/sys/bus/pci/devices and /proc/driver/nvidia/gpus: whether every GPU is still there",
-      // So that a GPU is an alert 70 s after it went: it must be gone for 60 s.
-      intervalSeconds: 8,
-      timeoutSeconds: 5,
-      rules: [
-        {
-          state: "unhealthy",
-          when: "a GPU that worked has left the PCI bus or does not answer there, or its driver no longer shows it",
-          advice: "Read the kernel log for lines with the bus id. Drain the node and reboot it.",
-        },
-        { state: "not_applicable", when: "no GPU has worked here yet", advice: "Nothing." },
-      ],
-      cost: "0.1 ms a GPU; nvidia-smi is not run",
-      async check(signal) {
-        const expected = expectedGpusOf(parts.known("gpu"), []);
-        const reason = "no NVIDIA GPU has worked here yet";
-        if (expected.size === 0) return { judgement: { faults: [], absence: "not_applicable", reason } };
-        const entries = (await listKernelFolder(join(procRoot, "driver/nvidia/gpus"), signal)) ?? [];
-        const inDriver = new Set(entries.map(busKey));
-        const lost = [];
-        for (const [busId, gpu] of expected) {
-          const device = join(sysRoot, "bus/pci/devices", busId);
-          const now = await placesOf(device, inDriver.has(busId), signal);
-          const before = seen.get(busId) ?? new Set<Place>();
-          // Without any entry the driver itself is gone, as while it is upgraded.
-          const missing = places.find(
-            (place) => before.has(place) && !now.has(place) && (place !== "driver" || inDriver.size > 0),
-          );
-          seen.set(busId, new Set([...before, ...now]));
-          if (missing !== undefined && !hasOtherDriver(await driverOf(device)))
-            lost.push(missingGpu(gpu, missing, roster));
-        }
-        requestQueryIfChanged(lost.map(({ status }) => status.busId).join());
-        const faults = lost.map(({ fault }) => fault);
-        return { judgement: { faults, reason: `${expected.size} GPUs are there` } };
-      },
+  return {
+    async check(signal) {
+      const expected = expectedGpusOf(parts.known("gpu"), []);
+      const reason = "no NVIDIA GPU has worked here yet";
+      if (expected.size === 0) return { judgement: { faults: [], absence: "not_applicable", reason } };
+      const entries = (await listKernelFolder(join(procRoot, "driver/nvidia/gpus"), signal)) ?? [];
+      const inDriver = new Set(entries.map(busKey));
+      const lost = [];
+      for (const [busId, gpu] of expected) {
+        const device = join(sysRoot, "bus/pci/devices", busId);
+        const now = await placesOf(device, inDriver.has(busId), signal);
+        const before = seen.get(busId) ?? new Set<Place>();
+        // Without any entry the driver itself is gone, as while it is upgraded.
+        const missing = places.find(
+          (place) => before.has(place) && !now.has(place) && (place !== "driver" || inDriver.size > 0),
+        );
+        seen.set(busId, new Set([...before, ...now]));
+        if (missing !== undefined && !hasOtherDriver(await driverOf(device)))
+          lost.push(missingGpu(gpu, missing, roster));
+      }
+      requestQueryIfChanged(lost.map(({ status }) => status.busId).join());
+      const faults = lost.map(({ fault }) => fault);
+      return { judgement: { faults, reason: `${expected.size} GPUs are there` } };
     },
-    nowSeconds,
-  );
+  };
 }
 
 /** A driver that was changed may no longer take a GPU. Then no reboot brings it back. */

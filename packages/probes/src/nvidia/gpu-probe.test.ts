@@ -3,11 +3,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { startCheck } from "../check.test.kit.ts";
 import { createHostParts } from "../parts/host-parts.ts";
 import { createProgramRunner } from "../program-run.ts";
 import { runProbe } from "../run-probe.ts";
 import { watchedProbe } from "../watched-probe.ts";
-import { createGpuProbe } from "./gpu-probe.ts";
+import { gpuCheck } from "./gpu-probe.ts";
 import { createGpuRoster } from "./gpu-roster.ts";
 import { createLatestGpuReport } from "./latest-gpu-report.ts";
 
@@ -66,7 +67,7 @@ function probe(
   latest = createLatestGpuReport(),
 ) {
   const roster = createGpuRoster();
-  return createGpuProbe({
+  return startCheck(gpuCheck, {
     nvidiaSmi,
     expectedGpus,
     ...places,
@@ -96,7 +97,7 @@ describe("the GPU probe with a real program", () => {
     // The libraries of a container say nothing of its host.
     for (const isContainer of [false, true]) {
       const [parts, latest] = [createHostParts(), createLatestGpuReport()];
-      await runProbe(createGpuProbe({ ...options, parts, latest, isContainer }), nowSeconds);
+      await runProbe(startCheck(gpuCheck, { ...options, parts, latest, isContainer }), nowSeconds);
       expect(roster.hasWrongLibraries).toBe(!isContainer);
     }
   });

@@ -1,7 +1,6 @@
 import { errorText } from "@ringrift/protocol";
-import { hostProbe } from "../host/host-probe.ts";
+import { type Check, type Clock, gpuReading, reading, type Started } from "../check.ts";
 import type { GpuJobs } from "../owners/gpu-jobs.ts";
-import type { Probe } from "../probe.ts";
 import type { ProgramRun } from "../program-run.ts";
 import { withoutUnusedFabric } from "./fabric-mode.ts";
 import { explainGpus } from "./gpu-explanations.ts";
@@ -22,7 +21,7 @@ import { type GpuFacts, parseSmi, type SmiReport } from "./smi-parse.ts";
 import { createSmi } from "./smi-program.ts";
 import { patience, SmiSilence } from "./smi-silence.ts";
 
-export interface GpuProbeOptions extends GpuPresenceOptions {
+export interface GpuProbeOptions extends GpuPresenceOptions, Clock {
   readonly nvidiaSmi: string;
   readonly expectedGpus: number | null;
   readonly latest: LatestGpuReport;
@@ -30,6 +29,7 @@ export interface GpuProbeOptions extends GpuPresenceOptions {
   readonly readJobs?: GpuJobs;
   /** Time for one call of nvidia-smi; 20 s unless given. Where it was not enough, the next ones get more. */
   readonly smiTimeoutMs?: number;
+  readonly timeoutScale?: number;
   /** Where device nodes are; /dev unless given. */
   readonly devRoot?: string;
   /** Where the files of the host are; `/` unless given. */
@@ -46,7 +46,133 @@ const nvlinkEverySeconds = 300;
 /** Older drivers tell of a damaged infoROM only where nvidia-smi has no arguments. */
 const remarksEverySeconds = 3600;
 
-export function createGpuProbe(options: GpuProbeOptions): Probe {
+export const gpuCheck: Check<GpuProbeOptions> = {
+  name: "gpu",
+  title: "NVIDIA GPUs",
+  reads:
+    "nvidia-smi -q -x, /sys/bus/pci/devices and /proc/driver/nvidia: every GPU of the host; /proc: whose work is on them",
+  intervalSeconds: 30,
+  timeoutSeconds: standardSmiSeconds * patience.most + marginSeconds,
+  cost: "what nvidia-smi takes: 0.1 s to seconds, one call at a time; one more each 5 min where there are NVLinks, and each hour",
+  startsProgram: true,
+  comparesParts: true,
+  faults: [
+    "gpu_lost",
+    "gpus_missing",
+    "gpu_needs_reset",
+    "gpu_broken",
+    "gpu_memory_errors",
+    "gpu_repair_pending",
+    "gpu_overheating",
+    "gpu_slowed",
+    "gpu_pcie_lanes_missing",
+    "gpu_pcie_slow",
+    "gpu_differs",
+    "gpu_odd",
+    "gpu_inforom_corrupt",
+    "gpu_unlicensed",
+    "nvlink_down",
+    "nvlink_errors",
+    "nvlink_fabric_error",
+    "gpu_driver_failed",
+    "gpu_driver_hung",
+  ],
+  readings: [
+    reading("gpus", "GPUs that nvidia-smi lists"),
+    reading("gpus_expected", "GPUs that this node should have"),
+    gpuReading("utilization_ratio", "share of the time in which a GPU ran a kernel"),
+    gpuReading("memory_used_bytes", "GPU memory in use"),
+    gpuReading("memory_total_bytes", "size of the GPU memory"),
+    gpuReading("memory_free_bytes", "free GPU memory"),
+    gpuReading("memory_reserved_bytes", "GPU memory that driver and firmware keep for themselves"),
+    gpuReading(
+      "bar1_used_bytes",
+      "part of the BAR1 window that is in use; through it the host reads GPU memory",
+    ),
+    gpuReading("bar1_total_bytes", "size of the BAR1 window, through which the host reads GPU memory"),
+    gpuReading("memory_utilization_ratio", "share of the time in which GPU memory was read or written"),
+    gpuReading("encoder_utilization_ratio", "load of the GPU's video encoder"),
+    gpuReading("decoder_utilization_ratio", "load of the GPU's video decoder"),
+    gpuReading("temperature_celsius", "temperature of the GPU chip"),
+    gpuReading("temperature_slowdown_margin_celsius", "degrees left until the GPU slows down"),
+    gpuReading("temperature_slowdown_celsius", "temperature at which the GPU slows down"),
+    gpuReading("temperature_shutdown_celsius", "temperature at which the GPU shuts down"),
+    gpuReading("memory_temperature_celsius", "temperature of the GPU memory"),
+    gpuReading("fan_speed_ratio", "fan speed as a share of the highest speed"),
+    gpuReading("power_watts", "power that the GPU draws; some GPUs report an average"),
+    gpuReading("power_instant_watts", "power that the GPU draws at this moment"),
+    gpuReading("power_limit_watts", "power limit of the GPU now"),
+    gpuReading("power_limit_default_watts", "power limit of the GPU after a reboot"),
+    gpuReading("power_limit_min_watts", "lowest power limit that can be set on the GPU"),
+    gpuReading("power_limit_max_watts", "highest power limit that can be set on the GPU"),
+    gpuReading("memory_power_watts", "power that the GPU memory draws"),
+    gpuReading("module_power_watts", "power that the whole module draws, GPU and CPU together"),
+    gpuReading("sm_clock_hertz", "clock of the GPU's multiprocessors"),
+    gpuReading("sm_clock_max_hertz", "highest clock of the GPU's multiprocessors"),
+    gpuReading("memory_clock_hertz", "clock of the GPU memory"),
+    gpuReading("memory_clock_max_hertz", "highest clock of the GPU memory"),
+    gpuReading("graphics_clock_hertz", "clock of the GPU's graphics engine"),
+    gpuReading("video_clock_hertz", "clock of the GPU's video engines"),
+    gpuReading("performance_state", "performance state of the GPU, from 0 (fastest) to 15 (slowest)"),
+    gpuReading("persistence_mode", "1 while the driver stays loaded when no program uses the GPU"),
+    gpuReading("throttle", "1 while the GPU runs slower for this reason", "reason"),
+    gpuReading(
+      "throttle_seconds_total",
+      "how long the GPU ran slower for this reason, since the driver was loaded",
+      "reason",
+    ),
+    gpuReading("ecc_enabled", "1 while the GPU corrects memory errors (ECC)"),
+    gpuReading(
+      "ecc_errors_total",
+      "memory errors of the GPU, since the driver was loaded (volatile) or in its whole life (aggregate)",
+      "kind",
+      "scope",
+      "location",
+    ),
+    gpuReading("retired_pages", "pages of GPU memory that were taken out of use", "cause"),
+    gpuReading("remapped_rows", "rows of GPU memory that were replaced by spare ones", "cause"),
+    gpuReading(
+      "row_remap_banks",
+      "memory banks of the GPU, by how many spare rows they have left",
+      "available",
+    ),
+    gpuReading("row_remap_failure", "1 after a bad row of GPU memory could not be replaced"),
+    gpuReading("reset_pending", "1 while a repair of GPU memory waits for a reset", "for"),
+    gpuReading("recovery_action", "1 for the action that the driver recommends", "action"),
+    gpuReading(
+      "pcie_link_generation",
+      "PCIe generation of the GPU's link now; it is lower while the GPU is idle",
+    ),
+    gpuReading("pcie_link_generation_max", "highest PCIe generation that GPU and slot support"),
+    gpuReading("pcie_link_width_lanes", "PCIe lanes that the GPU uses now"),
+    gpuReading("pcie_link_width_max_lanes", "PCIe lanes that the GPU has"),
+    gpuReading("pcie_replays_total", "PCIe packets that had to be sent again"),
+    gpuReading("pcie_transmit_bytes_per_second", "PCIe traffic from the GPU to the host"),
+    gpuReading("pcie_receive_bytes_per_second", "PCIe traffic from the host to the GPU"),
+    gpuReading("nvlink_active", "1 while an NVLink is up", "link"),
+    gpuReading("nvlink_bytes_per_second", "speed of all NVLinks of the GPU together"),
+    gpuReading(
+      "nvlink_errors_total",
+      "errors of all NVLinks of the GPU together, by the driver's names",
+      "kind",
+    ),
+    gpuReading("fabric_ready", "1 while the GPU is a healthy part of its NVLink fabric"),
+    gpuReading("processes", "processes that use the GPU"),
+    gpuReading("processes_memory_bytes", "GPU memory of all processes together"),
+    gpuReading(
+      "process_memory_bytes",
+      "GPU memory of one process; only the eight largest have a series",
+      "pid",
+      "process",
+    ),
+    gpuReading("processes_left_out", "processes on the GPU beyond the eight largest"),
+    gpuReading("mig_memory_used_bytes", "memory in use in a MIG device", "mig", "gpu_instance"),
+    gpuReading("mig_memory_total_bytes", "memory of a MIG device", "mig", "gpu_instance"),
+  ],
+  start,
+};
+
+function start(options: GpuProbeOptions): Started {
   const {
     nvidiaSmi,
     expectedGpus,
@@ -57,7 +183,8 @@ export function createGpuProbe(options: GpuProbeOptions): Probe {
     latest,
     readJobs = async () => null,
     nowSeconds,
-    smiTimeoutMs = standardSmiSeconds * 1000,
+    timeoutScale = 1,
+    smiTimeoutMs = standardSmiSeconds * 1000 * timeoutScale,
     devRoot = "/dev",
     hostRoot = "/",
     isContainer = isInContainer(hostRoot),
@@ -132,121 +259,68 @@ export function createGpuProbe(options: GpuProbeOptions): Probe {
     return await readMissingGpus(hardware, named, { procRoot, devRoot }, signal);
   }
 
-  return hostProbe(
-    {
-      name: "gpu",
-      title: "NVIDIA GPUs",
-      reads:
-        "nvidia-smi -q -x, /sys/bus/pci/devices and /proc/driver/nvidia: every GPU of the host; /proc: whose work is on them",
-      intervalSeconds: 30,
-      timeoutSeconds: standardSmiSeconds * patience.most + marginSeconds,
-      rules: [
-        {
-          state: "unhealthy",
-          when: "a GPU is lost, nvidia-smi does not list a GPU that is on the PCI bus, or fewer GPUs answer than expected",
-          advice: "Read the kernel log for lines with the bus id. Drain the node and reboot it.",
-        },
-        {
-          state: "unhealthy",
-          when: "the driver cannot use a GPU for a known reason, such as a power cable or missing firmware; a GPU that it does not support is a warning while others work",
-          advice: "Do what the fault says: a reboot does not help.",
-        },
-        {
-          state: "unhealthy",
-          when: "nvidia-smi has not answered for 2 minutes",
-          advice: "The GPU driver hangs: drain the node and reboot it.",
-        },
-        {
-          state: "unhealthy",
-          when: "a GPU asks for a reset or reboot, has memory beyond repair, uncorrected ECC errors, or is at its slowdown limit",
-          advice: "Drain, then reset or replace the GPU; check its cooling.",
-        },
-        {
-          state: "degraded",
-          when: "a row remap or page retirement waits, spare memory runs out, the GPU is warm, slowed, has a slow or narrow PCIe link under load, or differs from the others of its model; its NVLinks are down or damage data, it is not in the NVLink clique of the others, or it has a damaged infoROM or no licence",
-          advice: "Drain and reset when it suits; check cooling, power, settings and slot.",
-        },
-        {
-          state: "degraded",
-          when: "for 5 minutes a GPU is far from the others of its model: it corrects memory errors, repeats PCIe packets or has a slower NVLink, or it has less than 80 % of the clock, half the power or a lower PCIe generation while they work for the same job at 90 % load or more",
-          advice: "Look for locked clocks. Else drain when it suits, and reset the GPU or have it inspected.",
-        },
-        {
-          state: "unknown",
-          when: "nvidia-smi hangs or fails while the hardware is there, prints an error in place of a value that says whether a GPU is safe, or leaves it out",
-          advice: "Run nvidia-smi -q on the host; a hung driver needs a reboot.",
-        },
-        {
-          state: "not_applicable",
-          when: "no NVIDIA hardware is here and none is expected, or the driver gives no values, as on a Jetson",
-          advice: "Nothing.",
-        },
-      ],
-      cost: "what nvidia-smi takes: 0.1 s to seconds, one call at a time; one more each 5 min where there are NVLinks, and each hour",
-      startsProgram: true,
-      isOutdated: () => answeredRequests !== roster.queryRequests,
-      async check(signal) {
-        answeredRequests = roster.queryRequests;
-        const noAnswer = { report: null, absent: false };
-        const hardware = await readGpuHardware(procRoot, sysRoot, signal).catch((error: unknown) => {
-          latest.set({ ...noAnswer, at: nowSeconds() });
-          throw error;
-        });
-        const run = await askGpus(signal);
-        const { report: bare, fault } = reportOf(run);
-        const report = bare === null ? null : await withRemarks(bare, signal);
-        const read = { report, fault };
-        const seenAt = nowSeconds();
-        roster.hasWrongLibraries = !isContainer && saysWrongLibraries(run);
-        enrol(roster, report?.gpus ?? [], seenAt);
-        await askNvlinks(run, report, signal);
-        const hasAnswered = read.report !== null || saysNoDevices(run);
-        const unlisted = await readUnlisted(run, read.report, hardware, signal);
-        const now = gpuParts(read.report, hardware, unlisted);
-        // Without nvidia-smi the GPUs are unknown, unless the host has none left.
-        if (hasAnswered || isWithoutGpus(hardware)) parts.update("gpu", now);
-        const known = parts.known("gpu");
-        const accepted = new Set(known.filter(({ size }) => size === 0).map(({ place }) => place));
-        const missing = unlisted.filter((busId) => !accepted.has(busId));
-        const seen = expectedGpusOf(known, hasAnswered ? now : []);
-        const listed = report?.gpus.length === 0 ? null : report;
-        const jobs = await readJobs(listed?.gpus ?? null, signal);
-        const explained = await explainGpus(
-          { run, hardware, listed: listed?.gpus.map(({ busId }) => busId) ?? [], missing, seen, isContainer },
-          options,
-          signal,
-        );
-        const judged = judgeHostGpus({
-          explained,
-          run,
-          ...read,
-          hardware,
-          missing,
-          expectedGpus,
-          seen,
-          nvlinks,
-          odd: oddGpus({ gpus: listed?.gpus ?? [], jobs, nvlinkSpeed: nvlinks.slowest, now: seenAt }),
-          silentSeconds: silence.seconds,
-          isContainer,
-        });
-        const absent = judged.judgement.absence === "not_applicable" && judged.gpus?.length === 0;
-        latest.set({
-          report: listed,
-          absent,
-          isForeignDriver: isForeignDriver(read.report, hardware),
-          at: seenAt,
-        });
-        return {
-          judgement: judged.judgement,
-          gpus: judged.gpus,
-          jobs: absent ? [] : jobs,
-          resources: { gpuUtilizationRatio: judged.utilizationRatio },
-          lookAgainSeconds: silence.lookAgainSeconds,
-        };
-      },
+  return {
+    isOutdated: () => answeredRequests !== roster.queryRequests,
+    async check(signal) {
+      answeredRequests = roster.queryRequests;
+      const noAnswer = { report: null, absent: false };
+      const hardware = await readGpuHardware(procRoot, sysRoot, signal).catch((error: unknown) => {
+        latest.set({ ...noAnswer, at: nowSeconds() });
+        throw error;
+      });
+      const run = await askGpus(signal);
+      const { report: bare, fault } = reportOf(run);
+      const report = bare === null ? null : await withRemarks(bare, signal);
+      const read = { report, fault };
+      const seenAt = nowSeconds();
+      roster.hasWrongLibraries = !isContainer && saysWrongLibraries(run);
+      enrol(roster, report?.gpus ?? [], seenAt);
+      await askNvlinks(run, report, signal);
+      const hasAnswered = read.report !== null || saysNoDevices(run);
+      const unlisted = await readUnlisted(run, read.report, hardware, signal);
+      const now = gpuParts(read.report, hardware, unlisted);
+      // Without nvidia-smi the GPUs are unknown, unless the host has none left.
+      if (hasAnswered || isWithoutGpus(hardware)) parts.update("gpu", now);
+      const known = parts.known("gpu");
+      const accepted = new Set(known.filter(({ size }) => size === 0).map(({ place }) => place));
+      const missing = unlisted.filter((busId) => !accepted.has(busId));
+      const seen = expectedGpusOf(known, hasAnswered ? now : []);
+      const listed = report?.gpus.length === 0 ? null : report;
+      const jobs = await readJobs(listed?.gpus ?? null, signal);
+      const explained = await explainGpus(
+        { run, hardware, listed: listed?.gpus.map(({ busId }) => busId) ?? [], missing, seen, isContainer },
+        options,
+        signal,
+      );
+      const judged = judgeHostGpus({
+        explained,
+        run,
+        ...read,
+        hardware,
+        missing,
+        expectedGpus,
+        seen,
+        nvlinks,
+        odd: oddGpus({ gpus: listed?.gpus ?? [], jobs, nvlinkSpeed: nvlinks.slowest, now: seenAt }),
+        silentSeconds: silence.seconds,
+        isContainer,
+      });
+      const absent = judged.judgement.absence === "not_applicable" && judged.gpus?.length === 0;
+      latest.set({
+        report: listed,
+        absent,
+        isForeignDriver: isForeignDriver(read.report, hardware),
+        at: seenAt,
+      });
+      return {
+        judgement: judged.judgement,
+        gpus: judged.gpus,
+        jobs: absent ? [] : jobs,
+        resources: { gpuUtilizationRatio: judged.utilizationRatio },
+        lookAgainSeconds: silence.lookAgainSeconds,
+      };
     },
-    nowSeconds,
-  );
+  };
 }
 
 function enrol(roster: GpuRoster, gpus: readonly GpuFacts[], seenAt: number): void {

@@ -1,9 +1,10 @@
 import { describe, expect, it } from "vitest";
+import { startCheck } from "../check.test.kit.ts";
 import { runProbe } from "../run-probe.ts";
 import { watchedProbe } from "../watched-probe.ts";
 import { hostFolder } from "./host-parts.test.kit.ts";
 import { createHostParts } from "./host-parts.ts";
-import { createPartsProbe } from "./parts-probe.ts";
+import { partsCheck } from "./parts-probe.ts";
 
 const nowSeconds = () => 1000;
 const gibibyte = 1024 ** 3;
@@ -40,7 +41,7 @@ function host() {
   /** An agent that starts now, and what its first check finds. */
   const start = () => {
     const parts = createHostParts(folder.partsFile());
-    const probe = createPartsProbe({ hostRoot: "/", procRoot, sysRoot, parts, nowSeconds });
+    const probe = startCheck(partsCheck, { hostRoot: "/", procRoot, sysRoot, parts, nowSeconds });
     const check = async () => {
       const { faults, report } = await runProbe(probe, nowSeconds);
       return faults.length === 0 ? report.state : faults.map(({ kind, summary }) => `${kind}: ${summary}`);

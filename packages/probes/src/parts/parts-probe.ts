@@ -1,11 +1,10 @@
 import { existsSync, readFileSync, readlinkSync } from "node:fs";
 import { basename, join } from "node:path";
 import { createFault, type Fault } from "@ringrift/protocol";
+import type { Check, Started } from "../check.ts";
 import { noResult } from "../check-faults.ts";
-import { hostProbe } from "../host/host-probe.ts";
 import { type MountPlaces, readMountTable } from "../host/mount-table.ts";
 import { byteText, counted } from "../judgement.ts";
-import type { Probe } from "../probe.ts";
 import { checkCards } from "./card-check.ts";
 import { cardAt, isLent, type Slots } from "./cards.ts";
 import { createDriveReader } from "./drives.ts";
@@ -32,7 +31,30 @@ export interface PartsProbeOptions extends MountPlaces {
 }
 
 /** Parts that no other check looks after: a host that comes back with less of them is told. */
-export function createPartsProbe(options: PartsProbeOptions): Probe {
+export const partsCheck: Check<PartsProbeOptions> = {
+  name: "parts",
+  title: "Parts of the host",
+  reads:
+    "/sys/class/net, /sys/class/nvme, /sys/bus/pci and /proc: Ethernet ports, NVMe drives, mounts, memory size and CPUs, compared with what this host had, and whether its cards have their drivers and full PCIe links",
+  intervalSeconds: 30,
+  timeoutSeconds: 10,
+  cost: "under 1 ms",
+  comparesParts: true,
+  faults: [
+    "port_down",
+    "port_slow",
+    "drive_missing",
+    "mount_missing",
+    "memory_missing",
+    "cpus_missing",
+    "card_unusable",
+    "pcie_link_slow",
+  ],
+  readings: [],
+  start,
+};
+
+function start(options: PartsProbeOptions): Started {
   const { sysRoot, parts, nowSeconds, readSlots = createSlotReader(options) } = options;
   const checkMemory = createMemoryCheck(options, parts);
   const readPorts = createEthernetReader(sysRoot);
@@ -53,90 +75,51 @@ export function createPartsProbe(options: PartsProbeOptions): Probe {
     return faults;
   }
 
-  return hostProbe(
-    {
-      name: "parts",
-      title: "Parts of the host",
-      reads:
-        "/sys/class/net, /sys/class/nvme, /sys/bus/pci and /proc: Ethernet ports, NVMe drives, mounts, memory size and CPUs, compared with what this host had, and whether its cards have their drivers and full PCIe links",
-      intervalSeconds: 30,
-      timeoutSeconds: 10,
-      rules: [
-        {
-          state: "degraded",
-          when: "an Ethernet port is down, slower or missing, an NVMe drive is missing or smaller, a file system is not mounted, or the host has less memory or fewer CPUs than it had, also before the last reboot",
-          advice: "Repair the part. If the change is wanted, run `ringrift accept NODE`.",
+  return {
+    async check(signal) {
+      const text = await readMountTable(options, signal);
+      if (text !== mountText) mounts = lastingMounts(text, (device) => isRemovable(sysRoot, device));
+      mountText = text;
+      const memory = await checkMemory(signal);
+      const [ethernet, drives] = [await readPorts(signal), await readDrives(signal)];
+      const ports = [...ethernet.plain, ...ethernet.bonded];
+      const slots = await readSlots(signal);
+      const shortPorts = findShortPorts(sysRoot, parts, ethernet, slots.isBooting);
+      const lent = slots.cards.filter(isLent);
+      const shortDrives = parts
+        .update("drive", drives)
+        .filter(({ part }) => cardAt(part.place, lent) === undefined);
+      const shortMounts = parts.update("mount", mounts.parts).filter(({ part }) => !mounts.all.has(part.id));
+      const cards = checkCards(slots, parts, [...shortPorts, ...shortDrives], (address) =>
+        existsSync(join(sysRoot, "bus/pci/devices", address)),
+      );
+      const portFaults = shortPorts.map((port) =>
+        cards.explain(port, portFault(port, isBondMember(sysRoot, port.part.name))),
+      );
+      const driveFaults = shortDrives.map((drive) => cards.explain(drive, driveFault(drive)));
+      const found = [
+        counted(ports.length, "Ethernet port"),
+        counted(drives.length, "NVMe drive"),
+        counted(mounts.parts.length, "mount"),
+      ].join(", ");
+      return {
+        judgement: {
+          faults: [
+            ...joinPartFaults(portFaults, "Ethernet ports are down or slow"),
+            ...joinPartFaults(driveFaults, "NVMe drives are missing or smaller"),
+            ...joinPartFaults(shortMounts.map(mountFault), "file systems are not mounted"),
+            ...memory.faults,
+            ...(await checkProcessors(sysRoot, parts, signal)),
+            ...cards.faults,
+            ...(await checkLinks(slots, signal)),
+            ...ports.filter(isUnread).map(({ name }) => unread(`port:${name}`, `Ethernet port ${name}`)),
+            ...drives.filter(isUnread).map(({ id, name }) => unread(`drive:${id}`, `NVMe drive ${name}`)),
+          ],
+          reason: `${found} and ${memory.size === null ? "unknown" : byteText(memory.size)} of memory, as before`,
         },
-        {
-          state: "degraded",
-          when: "a member of a bond is down, 5 minutes after boot",
-          advice: "Check cable, transceiver and switch port.",
-        },
-        {
-          state: "degraded",
-          when: "a network card, an NVMe controller, an NVSwitch or an AMD GPU has no driver or no device, 5 minutes after boot, or one of the last two has left the bus. Cards for virtual machines, DPDK or SPDK do not count",
-          advice: "Load the driver. If the card is not in use, run `ringrift accept NODE`.",
-        },
-        {
-          state: "degraded",
-          when: "the PCIe link of an RDMA card does less than card and slot can, or that of another network card, an NVMe drive, an AMD GPU or a PCIe switch above them or above a GPU does less than before or than its like. Links are read every 10 minutes",
-          advice: "Reseat the card. If the link is meant to be so, run `ringrift accept NODE`.",
-        },
-        {
-          state: "unknown",
-          when: "the state of a port or a drive cannot be read",
-          advice: "Read the messages of its driver (dmesg).",
-        },
-      ],
-      cost: "under 1 ms",
-      async check(signal) {
-        const text = await readMountTable(options, signal);
-        if (text !== mountText) mounts = lastingMounts(text, (device) => isRemovable(sysRoot, device));
-        mountText = text;
-        const memory = await checkMemory(signal);
-        const [ethernet, drives] = [await readPorts(signal), await readDrives(signal)];
-        const ports = [...ethernet.plain, ...ethernet.bonded];
-        const slots = await readSlots(signal);
-        const shortPorts = findShortPorts(sysRoot, parts, ethernet, slots.isBooting);
-        const lent = slots.cards.filter(isLent);
-        const shortDrives = parts
-          .update("drive", drives)
-          .filter(({ part }) => cardAt(part.place, lent) === undefined);
-        const shortMounts = parts
-          .update("mount", mounts.parts)
-          .filter(({ part }) => !mounts.all.has(part.id));
-        const cards = checkCards(slots, parts, [...shortPorts, ...shortDrives], (address) =>
-          existsSync(join(sysRoot, "bus/pci/devices", address)),
-        );
-        const portFaults = shortPorts.map((port) =>
-          cards.explain(port, portFault(port, isBondMember(sysRoot, port.part.name))),
-        );
-        const driveFaults = shortDrives.map((drive) => cards.explain(drive, driveFault(drive)));
-        const found = [
-          counted(ports.length, "Ethernet port"),
-          counted(drives.length, "NVMe drive"),
-          counted(mounts.parts.length, "mount"),
-        ].join(", ");
-        return {
-          judgement: {
-            faults: [
-              ...joinPartFaults(portFaults, "Ethernet ports are down or slow"),
-              ...joinPartFaults(driveFaults, "NVMe drives are missing or smaller"),
-              ...joinPartFaults(shortMounts.map(mountFault), "file systems are not mounted"),
-              ...memory.faults,
-              ...(await checkProcessors(sysRoot, parts, signal)),
-              ...cards.faults,
-              ...(await checkLinks(slots, signal)),
-              ...ports.filter(isUnread).map(({ name }) => unread(`port:${name}`, `Ethernet port ${name}`)),
-              ...drives.filter(isUnread).map(({ id, name }) => unread(`drive:${id}`, `NVMe drive ${name}`)),
-            ],
-            reason: `${found} and ${memory.size === null ? "unknown" : byteText(memory.size)} of memory, as before`,
-          },
-        };
-      },
+      };
     },
-    nowSeconds,
-  );
+  };
 }
 
 function isUnread({ size }: Part): boolean {

@@ -6,7 +6,6 @@ export function recheckedProbe(probe: Probe, parts: HostParts): Probe {
   let judged = parts.acceptances;
   return {
     ...probe,
-    comparesParts: true,
     isOutdated: () => judged !== parts.acceptances || probe.isOutdated?.() === true,
     run: (signal) => {
       judged = parts.acceptances;

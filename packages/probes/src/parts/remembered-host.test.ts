@@ -1,7 +1,8 @@
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { createInfinibandProbe } from "../host/infiniband-probe.ts";
+import { startCheck } from "../check.test.kit.ts";
+import { infinibandCheck } from "../host/infiniband-probe.ts";
 import { createProbes } from "../registry.ts";
 import { runProbe } from "../run-probe.ts";
 import { hostFolder } from "./host-parts.test.kit.ts";
@@ -129,7 +130,7 @@ describe("InfiniBand ports of a host", () => {
       const { write, sysRoot } = hostFolder();
       const files = Object.entries({ ...recorded, ...changes });
       write(Object.fromEntries(files.map(([path, text]) => [`sys/class/infiniband/${path}`, text])));
-      const probe = createInfinibandProbe(sysRoot, createHostParts(), nowSeconds);
+      const probe = startCheck(infinibandCheck, { sysRoot, parts: createHostParts(), nowSeconds });
       return (await runProbe(probe, nowSeconds)).faults.map(({ summary }) => summary);
     };
     expect(await faultsAfter({})).toEqual([]);

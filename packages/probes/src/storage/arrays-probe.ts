@@ -1,12 +1,25 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { hostProbe } from "../host/host-probe.ts";
+import type { Check, Started } from "../check.ts";
+import type { Host } from "../host.ts";
 import { listKernelFolder, readIfPossible, readWaitingFile } from "../kernel-file.ts";
-import type { HostParts } from "../parts/host-parts.ts";
-import type { Probe } from "../probe.ts";
 import { judgeArrays, parseArrays, type RaidArray, type ZfsPool } from "./arrays.ts";
 
-export function createArraysProbe(procRoot: string, parts: HostParts, nowSeconds: () => number): Probe {
+export const arraysCheck: Check<Pick<Host, "procRoot" | "parts">> = {
+  name: "arrays",
+  title: "RAID arrays and ZFS pools",
+  reads: "/proc/mdstat and /proc/spl/kstat/zfs/*/state: do arrays and pools have all their drives",
+  intervalSeconds: 60,
+  keepsInterval: true,
+  timeoutSeconds: 5,
+  cost: "under 0.1 ms, with ZFS 0.3 ms",
+  comparesParts: true,
+  faults: ["array_degraded"],
+  readings: [],
+  start,
+};
+
+function start({ procRoot, parts }: Pick<Host, "procRoot" | "parts">): Started {
   const pools = join(procRoot, "spl/kstat/zfs");
 
   async function readPools(signal: AbortSignal): Promise<readonly ZfsPool[]> {
@@ -19,48 +32,19 @@ export function createArraysProbe(procRoot: string, parts: HostParts, nowSeconds
     return found;
   }
 
-  return hostProbe(
-    {
-      name: "arrays",
-      title: "RAID arrays and ZFS pools",
-      reads: "/proc/mdstat and /proc/spl/kstat/zfs/*/state: do arrays and pools have all their drives",
-      intervalSeconds: 60,
-      keepsInterval: true,
-      timeoutSeconds: 5,
-      rules: [
-        {
-          state: "unhealthy",
-          when: "an array or a pool lost more drives than it can, or an array that worked before is not active",
-          advice: "Drain the node. Check the cables and the controller of the drives.",
-        },
-        {
-          state: "degraded",
-          when: "an array or a pool works without a drive, or with a spare in place of one that failed",
-          advice:
-            "Replace the drive. If the array was made without it on purpose, run `ringrift accept NODE`.",
-        },
-        {
-          state: "healthy",
-          when: "an array restores its copy to a new drive; the reason says how far it is",
-          advice: "Wait.",
-        },
-        { state: "not_applicable", when: "there is no array and no pool", advice: "Nothing." },
-      ],
-      cost: "under 0.1 ms, with ZFS 0.3 ms",
-      async check(signal) {
-        const mdstat = join(procRoot, "mdstat");
-        // It may wait for an array that is being changed, so a thread reads it. Most hosts have none.
-        const text = existsSync(mdstat) ? await readWaitingFile(mdstat, signal) : null;
-        const arrays = parseArrays(text ?? "");
-        parts.update("array", arrays.map(toPart));
-        const known = parts.known("array");
-        const accepted = new Map(known.filter((part) => part.accepted).map(({ id, size }) => [id, size]));
-        const worked = new Set(known.filter(({ size }) => size > 0).map(({ id }) => id));
-        return { judgement: judgeArrays(arrays, await readPools(signal), accepted, worked) };
-      },
+  return {
+    async check(signal) {
+      const mdstat = join(procRoot, "mdstat");
+      // It may wait for an array that is being changed, so a thread reads it. Most hosts have none.
+      const text = existsSync(mdstat) ? await readWaitingFile(mdstat, signal) : null;
+      const arrays = parseArrays(text ?? "");
+      parts.update("array", arrays.map(toPart));
+      const known = parts.known("array");
+      const accepted = new Map(known.filter((part) => part.accepted).map(({ id, size }) => [id, size]));
+      const worked = new Set(known.filter(({ size }) => size > 0).map(({ id }) => id));
+      return { judgement: judgeArrays(arrays, await readPools(signal), accepted, worked) };
     },
-    nowSeconds,
-  );
+  };
 }
 
 function toPart({ name, state, drives }: RaidArray) {

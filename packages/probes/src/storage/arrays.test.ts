@@ -2,11 +2,12 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
+import { startCheck } from "../check.test.kit.ts";
 import { concluded } from "../judgement.test.kit.ts";
 import { createHostParts } from "../parts/host-parts.ts";
 import { runProbe } from "../run-probe.ts";
 import { judgeArrays, parseArrays } from "./arrays.ts";
-import { createArraysProbe } from "./arrays-probe.ts";
+import { arraysCheck } from "./arrays-probe.ts";
 
 const conclude = concluded(judgeArrays);
 const mdstat = (...arrays: readonly string[]): string =>
@@ -95,7 +96,7 @@ describe("the check of arrays", () => {
     const procRoot = mkdtempSync(join(tmpdir(), "arrays-"));
     onTestFinished(() => rmSync(procRoot, { recursive: true }));
     const parts = createHostParts();
-    const probe = createArraysProbe(procRoot, parts, () => 1000);
+    const probe = startCheck(arraysCheck, { procRoot, parts, nowSeconds: () => 1000 });
     const look = async (array: string) => {
       writeFileSync(join(procRoot, "mdstat"), mdstat(array));
       return (await runProbe(probe, () => 1000)).report.state;

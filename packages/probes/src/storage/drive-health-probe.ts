@@ -1,9 +1,8 @@
 import { readlinkSync } from "node:fs";
 import { join } from "node:path";
 import type { Fault } from "@ringrift/protocol";
-import { hostProbe } from "../host/host-probe.ts";
+import type { Check, Started } from "../check.ts";
 import { listKernelFolder, readIfPossible } from "../kernel-file.ts";
-import type { Probe } from "../probe.ts";
 import { createProgramRunner } from "../program-run.ts";
 import { type DriveHealth, driveFault, parseDriveHealth } from "./drive-health.ts";
 
@@ -31,7 +30,21 @@ export interface DriveHealthOptions {
   readonly programs?: { readonly smartctl: string; readonly nvme: string };
 }
 
-export function createDriveHealthProbe(options: DriveHealthOptions): Probe {
+export const driveHealthCheck: Check<DriveHealthOptions> = {
+  name: "drive-health",
+  title: "Health of drives",
+  reads: "smartctl, or nvme, for each drive of the host once an hour: what the drive says of itself",
+  intervalSeconds: 120,
+  keepsInterval: true,
+  timeoutSeconds: 30,
+  startsProgram: true,
+  cost: "20 ms a drive and hour, in the program",
+  faults: ["drive_failing"],
+  readings: [],
+  start,
+};
+
+function start(options: DriveHealthOptions): Started {
   const { hostRoot, sysRoot, nowSeconds, isRoot = process.getuid?.() === 0 } = options;
   const { smartctl, nvme } = options.programs ?? { smartctl: "smartctl", nvme: "nvme" };
   const askAny = createProgramRunner({ program: smartctl, timeoutMs, nowSeconds });
@@ -57,66 +70,38 @@ export function createDriveHealthProbe(options: DriveHealthOptions): Probe {
     return own.kind === "missing" ? undefined : own.kind === "exited" ? parseDriveHealth(own.stdout) : null;
   }
 
-  return hostProbe(
-    {
-      name: "drive-health",
-      title: "Health of drives",
-      reads: "smartctl, or nvme, for each drive of the host once an hour: what the drive says of itself",
-      intervalSeconds: 120,
-      keepsInterval: true,
-      timeoutSeconds: 30,
-      startsProgram: true,
-      rules: [
-        {
-          state: "unhealthy",
-          when: "a drive takes no more writes",
-          advice: "Drain the node and replace the drive.",
-        },
-        {
-          state: "degraded",
-          when: "a drive says that it fails, has too few spare blocks, lost data in the last day, has bad blocks that cost data, or is worn out",
-          advice: "Move the data and have the drive replaced.",
-        },
-        {
-          state: "not_applicable",
-          when: "neither smartctl nor nvme is installed, the agent does not run as root, or no drive tells its health, as in a virtual machine",
-          advice: "Install smartmontools, if you want this check.",
-        },
-      ],
-      cost: "20 ms a drive and hour, in the program",
-      async check(signal) {
-        const none = (reason: string) => ({
-          judgement: { faults: [], absence: "not_applicable" as const, reason },
-        });
-        if (!isRoot) return none("only root may ask drives for their health");
-        const names = await listDrives(sysRoot, signal);
-        const next = new Map([...known].filter(([name]) => names.includes(name)));
-        const startedAt = nowSeconds();
-        const isFirst = known.size === 0;
-        for (const name of names) {
-          const before = next.get(name);
-          if (before !== undefined && startedAt - before.askedAt < askEverySeconds) continue;
-          const health = await ask(name, signal);
-          if (health === undefined) continue;
-          next.set(name, nextKnown(before, health, nowSeconds()));
-          // One a run, so that later ones are spread over the hour.
-          if (!isFirst || nowSeconds() - startedAt > mostSeconds) break;
-        }
-        known = next;
-        const told = [...next].flatMap(([name, { health, errors }]) =>
-          health === null ? [] : { name, health, errors },
-        );
-        if (told.length === 0) return none(whyNoneTells(names, next));
-        const faults = told.flatMap(({ name, health, errors }): Fault[] => {
-          const count = errors.reduce((sum, one) => sum + one.count, 0);
-          return [driveFault(name, health, count) ?? []].flat();
-        });
-        const reason = told.length === 1 ? "1 drive is well" : `${told.length} drives are well`;
-        return { judgement: { faults, reason, details: { drives: told } } };
-      },
+  return {
+    async check(signal) {
+      const none = (reason: string) => ({
+        judgement: { faults: [], absence: "not_applicable" as const, reason },
+      });
+      if (!isRoot) return none("only root may ask drives for their health");
+      const names = await listDrives(sysRoot, signal);
+      const next = new Map([...known].filter(([name]) => names.includes(name)));
+      const startedAt = nowSeconds();
+      const isFirst = known.size === 0;
+      for (const name of names) {
+        const before = next.get(name);
+        if (before !== undefined && startedAt - before.askedAt < askEverySeconds) continue;
+        const health = await ask(name, signal);
+        if (health === undefined) continue;
+        next.set(name, nextKnown(before, health, nowSeconds()));
+        // One a run, so that later ones are spread over the hour.
+        if (!isFirst || nowSeconds() - startedAt > mostSeconds) break;
+      }
+      known = next;
+      const told = [...next].flatMap(([name, { health, errors }]) =>
+        health === null ? [] : { name, health, errors },
+      );
+      if (told.length === 0) return none(whyNoneTells(names, next));
+      const faults = told.flatMap(({ name, health, errors }): Fault[] => {
+        const count = errors.reduce((sum, one) => sum + one.count, 0);
+        return [driveFault(name, health, count) ?? []].flat();
+      });
+      const reason = told.length === 1 ? "1 drive is well" : `${told.length} drives are well`;
+      return { judgement: { faults, reason, details: { drives: told } } };
     },
-    nowSeconds,
-  );
+  };
 }
 
 /** A drive is known once a program has asked it, and the first run asks all that it can. */

@@ -2,9 +2,10 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
+import { startCheck } from "../check.test.kit.ts";
 import { runProbe } from "../run-probe.ts";
 import { driveFault, parseDriveHealth } from "./drive-health.ts";
-import { createDriveHealthProbe } from "./drive-health-probe.ts";
+import { driveHealthCheck } from "./drive-health-probe.ts";
 
 /** What smartctl 7 prints of an NVMe drive. */
 const nvme = (
@@ -91,7 +92,7 @@ describe("the check of drives", () => {
     const say = (text: string): void => writeFileSync(join(root, "answer"), text);
     const state = { now: 1000 };
     const create = (isRoot = true, program = smartctl) =>
-      createDriveHealthProbe({
+      startCheck(driveHealthCheck, {
         hostRoot,
         sysRoot: root,
         nowSeconds: () => state.now,

@@ -2,7 +2,8 @@ import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from "node:
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { createKernelStateProbe } from "../host/kernel-state.ts";
+import { startCheck } from "../check.test.kit.ts";
+import { kernelCheck } from "../host/kernel-state.ts";
 import { runProbe } from "../run-probe.ts";
 
 const now = 1_800_000_000;
@@ -27,7 +28,7 @@ async function look(...files: readonly (readonly [path: string, text: string, ho
     hostRoot: root,
   };
   const { report, faults } = await runProbe(
-    createKernelStateProbe(places, () => now),
+    startCheck(kernelCheck, { ...places, nowSeconds: () => now }),
     () => now,
   );
   return {

@@ -5,9 +5,10 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { startCheck } from "../check.test.kit.ts";
 import { listPids, processEntry } from "../marked-process.ts";
 import { runProbe } from "../run-probe.ts";
-import { createNetworkMountsProbe } from "./network-mounts-probe.ts";
+import { networkMountsCheck } from "./network-mounts-probe.ts";
 
 const folder = (): string => {
   const path = mkdtempSync(join(tmpdir(), "network-mounts-"));
@@ -30,11 +31,11 @@ function host(paths: readonly string[]) {
   );
   writeFileSync(join(root, "proc/self/mountinfo"), lines.join("\n"));
   const state = { now: 1000 };
-  const probe = createNetworkMountsProbe({
+  const probe = startCheck(networkMountsCheck, {
     procRoot: join(root, "proc"),
     hostRoot: "/",
     nowSeconds: () => state.now,
-    timeoutMs: 300,
+    timeoutScale: 300 / 8000,
     program,
   });
   const asked = (): string[] => readFileSync(join(root, "asked"), "utf8").trim().split("\n");
@@ -87,8 +88,8 @@ describe("an agent in a container", () => {
     );
     writeFileSync(join(root, "proc/self/mountinfo"), line("0:40", `${root}/early`, "nas1:/a"));
     mkdirSync(join(root, "early"));
-    const options = { procRoot: join(root, "proc"), hostRoot: root, nowSeconds: () => 1000, timeoutMs: 5000 };
-    const { report, faults } = await runProbe(createNetworkMountsProbe(options), () => 1000);
+    const options = { procRoot: join(root, "proc"), hostRoot: root, nowSeconds: () => 1000, timeoutScale: 1 };
+    const { report, faults } = await runProbe(startCheck(networkMountsCheck, options), () => 1000);
     expect(report.readings).toContainEqual(
       expect.objectContaining({ labels: { mount: "/early", device: "nas1:/a" }, value: expect.any(Number) }),
     );
@@ -136,9 +137,9 @@ describe("a real file system whose server stops", () => {
     mkdirSync(join(procRoot, "self"));
     writeFileSync(join(procRoot, "self/mountinfo"), `90 1 0:90 / ${place} rw - nfs4 nas9:/sets rw\n`);
     const nowSeconds = () => performance.now() / 1000;
-    const options = { procRoot, hostRoot: "/", nowSeconds, timeoutMs: 300 };
-    const look = async (create = createNetworkMountsProbe) => {
-      const { report, faults } = await runProbe(create(options), nowSeconds);
+    const options = { procRoot, hostRoot: "/", nowSeconds, timeoutScale: 300 / 8000 };
+    const look = async (check = networkMountsCheck) => {
+      const { report, faults } = await runProbe(startCheck(check, options), nowSeconds);
       return `${report.state} ${faults.map(({ kind }) => kind).join()}`;
     };
     const asking = (): number[] =>
@@ -158,11 +159,11 @@ describe("a real file system whose server stops", () => {
     const watch = setInterval(() => {
       for (const pid of asking()) seen.add(pid);
     }, 20);
-    expect(await look(next.createNetworkMountsProbe)).toBe("unknown check_gave_no_result");
+    expect(await look(next.networkMountsCheck)).toBe("unknown check_gave_no_result");
     clearInterval(watch);
     expect([...seen, ...asking()]).toEqual([first, first]);
     rmSync(`${place}.hold`);
     await vi.waitFor(() => expect(asking()).toEqual([]));
-    expect(await look(next.createNetworkMountsProbe)).toBe("healthy ");
+    expect(await look(next.networkMountsCheck)).toBe("healthy ");
   });
 });

@@ -1,11 +1,10 @@
 import { join } from "node:path";
-import { within } from "../host/disks.ts";
-import { hostProbe } from "../host/host-probe.ts";
+import type { Check, Started } from "../check.ts";
+import { spaceReadings, within } from "../host/disks.ts";
 import { type MountPlaces, mountsBelow } from "../host/mount-table.ts";
 import { readFirstProcess } from "../host-root.ts";
 import { readIfPossible, requireKernelFile } from "../kernel-file.ts";
 import { isPassingPlace } from "../parts/lasting-mounts.ts";
-import type { Probe } from "../probe.ts";
 import { createMountAsker } from "./mount-asker.ts";
 import { type NetworkMount, networkMounts } from "./network-file-systems.ts";
 import {
@@ -14,7 +13,6 @@ import {
   isProven,
   judgeNetworkMounts,
   type LastAnswer,
-  silentSeconds,
 } from "./network-mounts.ts";
 
 /** Once so many file systems of one server hang, the others are not asked. */
@@ -23,16 +21,35 @@ const lookAgainSeconds = 15;
 /** A server that answers does so long before. The next one then need not wait. */
 const usualMs = 250;
 
+/** How long one `stat` may take. */
+const answerMs = 8000;
+
 export interface NetworkMountsOptions extends MountPlaces {
   readonly nowSeconds: () => number;
-  readonly timeoutMs: number;
+  readonly timeoutScale: number;
   /** Replaced by tests. */
   readonly program?: string;
 }
 
-export function createNetworkMountsProbe(options: NetworkMountsOptions): Probe {
+export const networkMountsCheck: Check<NetworkMountsOptions> = {
+  name: "network-mounts",
+  title: "Network file systems",
+  reads:
+    "/proc/self/mountinfo and `stat -f` of each network file system (NFS, Lustre, Ceph, GPFS, WEKA, BeeGFS, SMB and others): does it answer, space, inodes",
+  intervalSeconds: 30,
+  keepsInterval: true,
+  timeoutSeconds: 30,
+  startsProgram: true,
+  cost: "up to 10 ms a server, most of it to start `stat`",
+  isSaidOutright: isProven,
+  faults: ["network_mount_down", "disk_full", "inodes_low"],
+  readings: spaceReadings,
+  start,
+};
+
+function start(options: NetworkMountsOptions): Started {
   const { procRoot, nowSeconds } = options;
-  const asker = createMountAsker(options);
+  const asker = createMountAsker({ ...options, timeoutMs: answerMs * options.timeoutScale });
   let mountText = "";
   let mounts: readonly NetworkMount[] = [];
   /** How many are mounted on the host only. */
@@ -68,80 +85,45 @@ export function createNetworkMountsProbe(options: NetworkMountsOptions): Probe {
     await Promise.all(open);
   }
 
-  return hostProbe(
-    {
-      name: "network-mounts",
-      title: "Network file systems",
-      reads:
-        "/proc/self/mountinfo and `stat -f` of each network file system (NFS, Lustre, Ceph, GPFS, WEKA, BeeGFS, SMB and others): does it answer, space, inodes",
-      intervalSeconds: 30,
-      keepsInterval: true,
-      timeoutSeconds: 30,
-      startsProgram: true,
-      rules: [
-        {
-          state: "unhealthy",
-          when: `a file system has not answered for ${silentSeconds} s, or every access to it fails`,
-          advice: "Check the file server and the network to it. A stale one must be mounted again.",
-        },
-        {
-          state: "degraded",
-          when: "a file system is almost full or has almost no inodes, by the limits of the check `disks`",
-          advice: "Free space on the server.",
-        },
-        {
-          state: "unknown",
-          when: "a file system has not answered yet, the agent's user may not ask it, or its container does not see it",
-          advice: "Read the reason.",
-        },
-        {
-          state: "not_applicable",
-          when: "no network file system is mounted here, or only some that autofs unmounts after use: these are never asked",
-          advice: "Nothing.",
-        },
-      ],
-      cost: "up to 10 ms a server, most of it to start `stat`",
-      isSaidOutright: isProven,
-      async check(signal) {
-        const first = await readFirstProcess(options, "mountinfo", signal);
-        const own = first
-          ? await readIfPossible(join(procRoot, "self/mountinfo"), signal)
-          : await requireKernelFile(join(procRoot, "self/mountinfo"), signal);
-        const text = `${own ?? first}\n${first}`;
-        if (text !== mountText) {
-          mounts = networkMounts(mountsBelow(options.hostRoot, own ?? first ?? ""));
-          const seen = new Set(mounts.map(({ device }) => device));
-          unseen = networkMounts(first ?? "").filter(
-            ({ device, path }) => !seen.has(device) && !isPassingPlace(path),
-          ).length;
-          asker.keep(mounts);
-        }
-        mountText = text;
-        const told = new Map(
-          mounts.flatMap(({ path }) => {
-            const last = answers.get(path);
-            return last === undefined ? [] : [[path, last]];
-          }),
-        );
-        const open: Promise<void>[] = [];
-        for (const group of Map.groupBy(mounts, ({ server }) => server).values()) {
-          const asking = askServer(dueMounts(group, answers, nowSeconds()), signal, told);
-          open.push(asking);
-          await within(asking, usualMs);
-        }
-        await Promise.all(open);
-        signal.throwIfAborted();
-        answers = told;
-        const asked = mounts.flatMap((mount): AskedNetworkMount[] => {
-          const answer = told.get(mount.path)?.answer;
-          return answer === undefined ? [] : [{ mount, answer }];
-        });
-        return {
-          judgement: judgeNetworkMounts(asked, unseen),
-          lookAgainSeconds: asked.some(({ answer }) => answer.kind === "hung") ? lookAgainSeconds : undefined,
-        };
-      },
+  return {
+    async check(signal) {
+      const first = await readFirstProcess(options, "mountinfo", signal);
+      const own = first
+        ? await readIfPossible(join(procRoot, "self/mountinfo"), signal)
+        : await requireKernelFile(join(procRoot, "self/mountinfo"), signal);
+      const text = `${own ?? first}\n${first}`;
+      if (text !== mountText) {
+        mounts = networkMounts(mountsBelow(options.hostRoot, own ?? first ?? ""));
+        const seen = new Set(mounts.map(({ device }) => device));
+        unseen = networkMounts(first ?? "").filter(
+          ({ device, path }) => !seen.has(device) && !isPassingPlace(path),
+        ).length;
+        asker.keep(mounts);
+      }
+      mountText = text;
+      const told = new Map(
+        mounts.flatMap(({ path }) => {
+          const last = answers.get(path);
+          return last === undefined ? [] : [[path, last]];
+        }),
+      );
+      const open: Promise<void>[] = [];
+      for (const group of Map.groupBy(mounts, ({ server }) => server).values()) {
+        const asking = askServer(dueMounts(group, answers, nowSeconds()), signal, told);
+        open.push(asking);
+        await within(asking, usualMs);
+      }
+      await Promise.all(open);
+      signal.throwIfAborted();
+      answers = told;
+      const asked = mounts.flatMap((mount): AskedNetworkMount[] => {
+        const answer = told.get(mount.path)?.answer;
+        return answer === undefined ? [] : [{ mount, answer }];
+      });
+      return {
+        judgement: judgeNetworkMounts(asked, unseen),
+        lookAgainSeconds: asked.some(({ answer }) => answer.kind === "hung") ? lookAgainSeconds : undefined,
+      };
     },
-    nowSeconds,
-  );
+  };
 }

@@ -1,4 +1,4 @@
-import { faultCatalog } from "@ringrift/protocol";
+import { type FaultKind, faultCatalog } from "@ringrift/protocol";
 import { type FaultRule, unnamed, type Wording } from "./fault-rule.ts";
 import { fixedText } from "./fixed-text.ts";
 import { gpuDriverRules } from "./gpu-rules/gpu-rules.ts";
@@ -9,6 +9,9 @@ const rules: readonly FaultRule[] = [...hostRules, ...gpuDriverRules];
 
 /** Kinds of faults of the host in the kernel log; each is one series of a metric. */
 export const hostFaultNames: readonly string[] = [...new Set(rules.map(({ name }) => name))];
+
+/** The kinds of the catalogue as which they are reported. */
+export const hostFaultKinds: readonly FaultKind[] = [...new Set(rules.map(({ kind }) => kind))];
 
 /** The rule by which an open fault was found; undefined for one that another version saved. */
 export function ruleOf({ key }: Pick<LoggedFault, "key">): FaultRule | undefined {

@@ -72,7 +72,7 @@ export function judgeXids(
 /** Judges the faults of the host in the log, without those of its GPUs. */
 export function judgeKernelLog(
   evidence: KernelLogEvidence,
-  expected: KernelLogExpectation,
+  expected: Pick<KernelLogExpectation, "logWanted">,
   nowSeconds: number,
 ): Judgement {
   const { faults, problem } = evidence;

@@ -19,7 +19,7 @@ function host(disks: Readonly<Record<string, DiskFacts>> = {}) {
   const after = (at: number, ...messages: readonly string[]) => {
     for (const message of messages) faults.take({ position: `${at}`, bootId: "boot", at, message }, at);
     faults.settle(at);
-    return judgeKernelLog(evidence, { logWanted: true, gpus: true }, at).faults.map(
+    return judgeKernelLog(evidence, { logWanted: true }, at).faults.map(
       ({ severity, subject }) => `${severity} ${subject}`,
     );
   };

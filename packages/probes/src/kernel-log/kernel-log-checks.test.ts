@@ -1,14 +1,17 @@
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
+import { startCheck } from "../check.test.kit.ts";
 import { createGpuRoster } from "../nvidia/gpu-roster.ts";
 import { createProbes } from "../registry.ts";
 import { runProbe } from "../run-probe.ts";
 import { bootId, emptyHost, nowSeconds, write, xid } from "./kernel-log.test.kit.ts";
-import { createKernelLogProbes } from "./kernel-log-probes.ts";
+import { createKernelLog, type KernelLogOptions } from "./kernel-log.ts";
+import { kernelLogCheck, type LogNeeds, xidCheck } from "./kernel-log-checks.ts";
 
 describe("the checks of the kernel log", () => {
-  function openProbes(options: Parameters<typeof createKernelLogProbes>[0]) {
-    const probes = createKernelLogProbes(options);
+  function openProbes(options: KernelLogOptions & Omit<LogNeeds, "kernelLog">) {
+    const host = { ...options, kernelLog: createKernelLog(options) };
+    const probes = [xidCheck, kernelLogCheck].map((check) => startCheck(check, host));
     onTestFinished(() => {
       for (const probe of probes) probe.close?.();
     });

@@ -1,0 +1,62 @@
+import { type CatalogedReading, type FaultKind, faultCatalog, statusOfFaults } from "@ringrift/protocol";
+import { type Checked, hostProbe, outcomeOf } from "./host/host-probe.ts";
+import type { CheckRule, Probe } from "./probe.ts";
+
+type Described = Omit<Probe, "rules" | "confirmRuns" | "isOutdated" | "run" | "poll" | "close">;
+
+/**
+ * A check of ours. The manual's page of checks and the servers' catalogue of readings are made of it.
+ *
+ * @typeParam Needs What it takes of the `Host`. What is optional there and no part of `Host` is for tests.
+ */
+export interface Check<Needs> extends Described {
+  /** The kinds that it reports. Their words stand in the catalogue of faults. */
+  readonly faults: readonly FaultKind[];
+  readonly readings: readonly CatalogedReading[];
+  /** Called once for a host, so that it can keep what it saw between runs. */
+  readonly start: (host: Needs) => Started;
+}
+
+/** A check at work on one host. */
+export interface Started extends Pick<Probe, "isOutdated" | "close"> {
+  check(signal: AbortSignal): Promise<Checked>;
+  /** What cannot wait for the next run; null when there is nothing new. */
+  poll?(): Promise<Checked | null>;
+}
+
+/** What every check gets. */
+export interface Clock {
+  /** Wall clock, seconds since 1970. */
+  readonly nowSeconds: () => number;
+}
+
+/** @param labels Those beside `node`. */
+export function reading(name: string, meaning: string, ...labels: string[]): CatalogedReading {
+  return { name, labels, meaning };
+}
+
+/** A reading that each GPU has. */
+export function gpuReading(name: string, meaning: string, ...labels: string[]): CatalogedReading {
+  return reading(`gpu_${name}`, meaning, "gpu", "uuid", ...labels);
+}
+
+/** The check, started on a host. */
+export function probeOf<Needs>(check: Check<Needs>, host: NoInfer<Needs> & Clock): Probe {
+  const { faults, readings: _, start, ...described } = check;
+  const { poll, ...started } = start(host);
+  const probe = hostProbe({ ...described, ...started, rules: faults.map(ruleOf) }, host.nowSeconds);
+  if (poll === undefined) return probe;
+  return {
+    ...probe,
+    async poll() {
+      const startedAt = host.nowSeconds();
+      const checked = await poll();
+      return checked === null ? null : outcomeOf(check, checked, startedAt, host.nowSeconds());
+    },
+  };
+}
+
+function ruleOf(kind: FaultKind): CheckRule {
+  const fault = faultCatalog[kind];
+  return { state: statusOfFaults([fault]), when: fault.meaning, advice: fault.action };
+}

@@ -1,0 +1,67 @@
+import { readdirSync, readFileSync } from "node:fs";
+import { fileURLToPath } from "node:url";
+import { faultCatalog, faultsByPart, readingCatalog } from "@ringrift/protocol";
+import { describe, expect, it } from "vitest";
+import { startCheck, undeclared } from "./check.test.kit.ts";
+import { checks } from "./checks.ts";
+import { createHost } from "./host.ts";
+import { gpuMeasures } from "./nvidia/gpu-measures.ts";
+import { gpuCheck } from "./nvidia/gpu-probe.ts";
+import { createNvlinkWatch } from "./nvidia/nvlink.ts";
+import { parseSmi } from "./nvidia/smi-parse.ts";
+import { createHostParts } from "./parts/host-parts.ts";
+import { createProbes } from "./registry.ts";
+import { runProbe } from "./run-probe.ts";
+
+const fixture = (path: string) => fileURLToPath(new URL(`../fixtures/${path}`, import.meta.url));
+const nowSeconds = () => 1000;
+const options = { nvidiaSmi: "/nowhere/nvidia-smi", expectedGpus: null, nowSeconds };
+
+describe("a check's own file", () => {
+  it.each([
+    ["this host", {}],
+    ["a tree of files", { procRoot: fixture("proc"), sysRoot: fixture("sys") }],
+  ])("names every reading and fault that it brings on %s", async (_, roots) => {
+    const host = createHost({ ...options, ...roots, processPatterns: ["init"] });
+    const probes = checks.map((check) => startCheck(check, host));
+    const outcomes = await Promise.all(probes.map((probe) => runProbe(probe, nowSeconds)));
+    for (const probe of probes) probe.close?.();
+    expect(outcomes.flatMap(({ report }) => report.readings).length).toBeGreaterThan(10);
+  });
+
+  it("names every reading of every GPU", () => {
+    const gpus = readdirSync(fixture("xml")).flatMap(
+      (file) => parseSmi(readFileSync(fixture(`xml/${file}`), "utf8")).gpus,
+    );
+    const watch = createNvlinkWatch(createHostParts());
+    const head = "GPU 0: X (UUID: GPU-1)\n";
+    watch.take(`${head} Link 0: 25 GB/s\n`, 0);
+    watch.takeErrors(`${head} Link 0: CRC Errors: 0\n`, 0);
+    const links = watch.measures({ gpu: "0", uuid: "GPU-1" });
+    expect(links).toHaveLength(3);
+    expect(undeclared(gpuCheck, [], [...gpus.flatMap(gpuMeasures), ...links])).toEqual([]);
+  });
+});
+
+describe("all checks together", () => {
+  it("find every kind of fault of a host", () => {
+    const parts = Object.entries(faultsByPart).filter(([part]) => !/Agents|Cluster|Daemons|Jobs/.test(part));
+    const found: readonly string[] = checks.flatMap(({ faults }) => faults);
+    const others = parts.flatMap(([, faults]) => Object.keys(faults)).filter((kind) => !found.includes(kind));
+    expect(others).toEqual(["check_gave_no_result", "metric_file_stale"]);
+  });
+
+  it("give servers the meaning of each reading, and have no name twice", () => {
+    const cataloged = Object.values(readingCatalog).flat();
+    expect(cataloged).toEqual(expect.arrayContaining(checks.flatMap(({ readings }) => readings)));
+    for (const named of [checks, cataloged])
+      expect(new Set(named.map(({ name }) => name)).size).toBe(named.length);
+  });
+});
+
+it("a probe has the words of the catalogue as its rules", () => {
+  const { meaning, action } = faultCatalog.overloaded;
+  expect(createProbes(options).find(({ name }) => name === "load")?.rules).toEqual([
+    { state: "degraded", when: meaning, advice: action },
+  ]);
+});

@@ -1,0 +1,123 @@
+import { type Check, gpuReading, reading, type Started } from "../check.ts";
+import type { Checked } from "../host/host-probe.ts";
+import type { Host } from "../host.ts";
+import { readGpuHardware } from "../nvidia/pci-devices.ts";
+import { hostFaultKinds } from "./core/host-fault.ts";
+import { judgeKernelLog, judgeXids, type KernelLogEvidence } from "./core/judge-kernel-log.ts";
+
+export type LogNeeds = Pick<
+  Host,
+  "kernelLog" | "expectedGpus" | "roster" | "procRoot" | "sysRoot" | "nowSeconds"
+>;
+
+/** More lines of a fault that is already reported wait at least this long. */
+const recountSeconds = 5;
+
+const ofLog = { intervalSeconds: 30, timeoutSeconds: 5, cost: "microseconds a new line" } as const;
+
+export const xidCheck: Check<LogNeeds> = {
+  name: "xid",
+  title: "GPU errors in the kernel log",
+  reads: "kernel log: Xid and SXid lines of the NVIDIA driver",
+  ...ofLog,
+  isSaidOutright: () => true,
+  faults: [
+    "gpu_lost",
+    "gpu_needs_reset",
+    "gpu_broken",
+    "nvlink_fabric_error",
+    "gpu_error",
+    "gpu_program_error",
+    "gpu_fails_programs",
+  ],
+  readings: [
+    gpuReading("xid_errors_total", "errors of the GPU in the kernel log, by Xid number", "xid"),
+    reading(
+      "nvswitch_sxid_errors_total",
+      "errors of an NVSwitch in the kernel log, by SXid number",
+      "switch",
+      "sxid",
+    ),
+  ],
+  start(host) {
+    const { kernelLog, roster, procRoot, sysRoot } = host;
+    let gpus = (host.expectedGpus ?? 0) > 0;
+    const watch = watching(host, {
+      changesOf: ({ faults }) => faults.changes.gpu + roster.changes,
+      countOf: ({ faults }) => faults.counted.gpu,
+      judge: (view, now) => ({
+        judgement: judgeXids(view, { logWanted: kernelLog.isWanted, gpus }, roster, now),
+        gpuErrors: view.faults.errors(now),
+      }),
+    });
+    return {
+      ...watch,
+      async check(signal) {
+        if (!gpus) {
+          const { pciGpus, driverLoaded } = await readGpuHardware(procRoot, sysRoot, signal);
+          gpus = driverLoaded || (pciGpus?.length ?? 0) > 0;
+        }
+        return await watch.check(signal);
+      },
+    };
+  },
+};
+
+export const kernelLogCheck: Check<LogNeeds> = {
+  name: "kernel-log",
+  title: "Faults of the host in the kernel log",
+  reads:
+    "kernel log: lines of the kernel and its drivers; for a disk with errors, /sys/class/block and the mounts; for a module that did not load, /sys/module",
+  ...ofLog,
+  // A file server may be away for some seconds.
+  isSaidOutright: ({ kind }) => kind !== "network_mount_down",
+  faults: hostFaultKinds,
+  readings: [
+    reading("kernel_log_faults_total", "events in the kernel log that are a fault", "kind"),
+    reading("kernel_log_lines_total", "lines of the kernel log that the agent read since its start"),
+    reading(
+      "kernel_log_lost_lines_total",
+      "lines of the kernel log that were overwritten before the agent read them",
+    ),
+    reading(
+      "kernel_log_suppressed_errors_total",
+      "errors that were counted but not reported, because there were too many",
+    ),
+    reading("kernel_log_untold_errors_total", "old name of kernel_log_suppressed_errors_total; it will go"),
+  ],
+  start: (host) => ({
+    ...watching(host, {
+      changesOf: ({ faults }) => faults.changes.host,
+      countOf: ({ faults }) => faults.counted.host,
+      judge: (view, now) => ({
+        judgement: judgeKernelLog(view, { logWanted: host.kernelLog.isWanted }, now),
+      }),
+    }),
+    close: () => host.kernelLog.close(),
+  }),
+};
+
+interface Watched {
+  changesOf(view: KernelLogEvidence): number;
+  countOf(view: KernelLogEvidence): number;
+  judge(view: KernelLogEvidence, now: number): Checked;
+}
+
+/** Judges the log at each run, and between runs as soon as it has something new. */
+function watching({ kernelLog, nowSeconds }: LogNeeds, { changesOf, countOf, judge }: Watched): Started {
+  let reported = { changes: 0, count: 0, at: Number.NEGATIVE_INFINITY };
+  const isWorthReporting = (view: KernelLogEvidence): boolean =>
+    changesOf(view) !== reported.changes ||
+    (countOf(view) !== reported.count && nowSeconds() - reported.at >= recountSeconds);
+  const report = (view: KernelLogEvidence): Checked => {
+    reported = { changes: changesOf(view), count: countOf(view), at: nowSeconds() };
+    return judge(view, reported.at);
+  };
+  return {
+    check: async () => report(await kernelLog.poll()),
+    async poll() {
+      const view = await kernelLog.poll();
+      return isWorthReporting(view) ? report(view) : null;
+    },
+  };
+}
