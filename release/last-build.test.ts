@@ -39,6 +39,7 @@ it.each([
   ["a source is removed", () => rmSync(join(root, "packages/a/src/a.ts"))],
   ["a page of the manual is saved", () => write("docs/checks/gpu.md")],
   ["the README is saved", () => write("README.md")],
+  ["the changelog is saved", () => write("CHANGELOG.md")],
   ["the README of a package is saved", () => write("packages/a/README.md")],
   ["a file that the manual links to is saved", () => write("deploy/prometheus/rules.test.yml")],
   ["the lockfile changes", () => write("pnpm-lock.yaml")],
@@ -48,8 +49,7 @@ it.each([
   expect([joinsAgain(), joinsAgain()]).toEqual([true, false]);
 });
 
-it("leaves the programs alone after a change of tests, changelogs and built libraries", () => {
-  for (const file of ["src/a.test.ts", "CHANGELOG.md", "dist/index.js", ".turbo/log"])
-    write(`packages/a/${file}`);
+it("leaves the programs alone after a change of tests and built libraries", () => {
+  for (const file of ["src/a.test.ts", "dist/index.js", ".turbo/log"]) write(`packages/a/${file}`);
   expect(joinsAgain()).toBe(false);
 });

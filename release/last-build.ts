@@ -5,7 +5,7 @@ import { dirname, join } from "node:path";
 
 const root = join(import.meta.dirname, "..");
 const record = join(root, "node_modules/.cache/last-build");
-const manual = ["README.md", "LICENSE", "docs", "deploy"];
+const manual = ["README.md", "CHANGELOG.md", "LICENSE", "docs", "deploy"];
 const sources = [
   "release",
   "packages",
@@ -17,7 +17,7 @@ const sources = [
 ];
 const results = ["dist", "apps/cli/dist", "apps/health-server/dist", "apps/node-agent/dist"];
 /** Names that do not reach the programs. */
-const noSource = /^(?:\..*|node_modules|dist|testdata|CHANGELOG\.md)$|\.test\.(?!yml$)/;
+const noSource = /^(?:\..*|node_modules|dist|testdata)$|\.test\.(?!yml$)/;
 
 /** Joins the programs in `dist/` anew where they are not those of today's sources. */
 export function keepProgramsCurrent(): void {
