@@ -39,17 +39,19 @@ const bundles = await Promise.all([
     bundleProgram({ [name]: source(`apps/${app}/src/main.ts`) }, false, { "./program.ts": `./${app}.js` }),
   ),
 ]);
+const manual = bundleManual();
 const files = new Map([
   ...bundles.flatMap(({ files }) => [...files]),
   ...captures.map((name) => [name, readFileSync(source(`packages/probes/${name}`), "utf8")] as const),
-  ["manual.json", JSON.stringify(bundleManual())],
+  ["manual.json", JSON.stringify(manual)],
   ["THIRD-PARTY-LICENSES.txt", notices(new Set(bundles.flatMap(({ packages }) => [...packages])))],
 ]);
 // Builds share a version number. By this, `ringrift up` tells whether two are the same.
 const deployed = globSync("deploy/{archive,systemd}/*", { cwd: root }).sort();
+const shown = Object.values(manual.files).map((file) => file.source);
 const content = [
   [...files].sort(),
-  ...["package.json", ...deployed].map((path) => readFileSync(source(path), "utf8")),
+  ...["package.json", ...deployed, ...shown].map((path) => readFileSync(source(path), "base64")),
 ];
 files.set("build-id", hash("sha256", JSON.stringify(content)).slice(0, 16));
 writeFolder(join(root, "dist"), files);

@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import {
   type Manifest,
@@ -54,7 +54,8 @@ export function packAlone(name: string, destination: string, work: string): stri
   const [, ...siblings] = withSiblings(name);
   const own = unpack(name, folder, work);
   const inner = siblings.map((other) => unpack(other, join(folder, "node_modules", other), work));
-  if (!isProgram(name))
+  if (isProgram(name)) addManual(folder);
+  else
     writeManifest(folder, {
       ...readManifest(join(folder, "package.json")),
       dependencies: Object.assign({}, ...[own, ...inner].map(({ dependencies }) => dependencies)),
@@ -62,6 +63,13 @@ export function packAlone(name: string, destination: string, work: string): stri
     });
   run(folder, "npm", "pack", "--pack-destination", destination);
   return join(destination, fileOf(name));
+}
+
+/** A program reads the manual and its files beside its `dist`, as in the package `ringrift`. */
+function addManual(folder: string): void {
+  const parts = ["docs", "deploy", "CHANGELOG.md"];
+  for (const part of parts) cpSync(join(repositoryRoot, part), join(folder, part), { recursive: true });
+  writeManifest(folder, { ...readManifest(join(folder, "package.json")), files: ["dist", ...parts] });
 }
 
 /** @returns the manifest as pnpm wrote it. The unpacked one has no dependencies and no scripts. */

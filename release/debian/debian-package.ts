@@ -48,8 +48,11 @@ export async function packDebian(program: string, processor: Processor, destinat
   const date = new Date().toUTCString().replace("GMT", "+0000");
   write(
     "usr/share/doc/ringrift/changelog.gz",
-    `ringrift (${version}) stable; urgency=medium\n\n  * RingRift Health ${version} with Node ${nodeVersion}.\n\n -- ${maintainer}  ${date}\n`,
+    `ringrift (${version}) stable; urgency=medium\n\n  * RingRift Health ${version} with Node ${nodeVersion}.\n  * CHANGELOG.md beside this file says what changed.\n\n -- ${maintainer}  ${date}\n`,
   );
+  // The programs read these below /usr/lib, since many systems leave out /usr/share/doc.
+  for (const name of ["docs", "deploy", "CHANGELOG.md", "README.md"])
+    symlinkSync(`../../../lib/ringrift/${name}`, join(tree, "usr/share/doc/ringrift", name));
   write("usr/share/lintian/overrides/ringrift", beside("lintian-overrides"));
 
   const files = readdirSync(tree, { recursive: true, withFileTypes: true })
@@ -85,5 +88,5 @@ function manPage(command: string, version: string, help: string): string {
     )
     .replace(/^[.']/gm, "\\&$&");
   const name = `${command} \\- health monitoring for GPU training clusters`;
-  return `.TH ${command.toUpperCase()} 1 "" "RingRift Health ${version}"\n.SH NAME\n${name}\n.SH DESCRIPTION\n.nf\n${text}.fi\n.SH "SEE ALSO"\nEach server shows the manual at /manual.\n`;
+  return `.TH ${command.toUpperCase()} 1 "" "RingRift Health ${version}"\n.SH NAME\n${name}\n.SH DESCRIPTION\n.nf\n${text}.fi\n.SH "SEE ALSO"\nThe command\n.B ringrift manual\nprints the manual. Each server also shows it at /manual.\n`;
 }

@@ -45,8 +45,8 @@ it("takes the pictures and files that links lead to, and no others", () => {
     },
   );
   expect(files).toEqual({
-    "/manual/shown.png": { type: "image/png", base64: btoa("picture") },
-    "/manual/deploy/units/a.service": { text: "[Unit]" },
+    "/manual/shown.png": { source: "docs/shown.png", type: "image/png" },
+    "/manual/deploy/units/a.service": { source: "deploy/units/a.service", type: "text/plain; charset=UTF-8" },
   });
   expect(Object.keys(pages).filter((path) => path.includes("packages"))).toEqual(["/manual/packages/b"]);
 });
@@ -64,7 +64,7 @@ it("keeps a link to a file that is missing, so that the test of links finds it",
   expect(manualWith("[gone](gone.md)").html).toContain('href="/manual/gone"');
 });
 
-it("leaves out which script has written a page", () => {
-  const { html } = manualWith("Written by `scripts/generate-docs.ts` from `a/b.ts`. Read this.");
+it("leaves out comments", () => {
+  const { html } = manualWith("<!-- Change it in a/b.ts. -->\n\nRead this.");
   expect(html).toBe("<p>Read this.</p>\n");
 });

@@ -36,12 +36,8 @@ export function bundleManual(root: string = join(import.meta.dirname, "../..")):
   for (const { source, path, form } of wanted.values()) {
     if (form === "page") pages[path] = pageIn(dirname(source), read(source));
     if (form === "folder") pages[path] = pageIn(source, folderText(source));
-    if (form === "text") files[path] = { text: read(source) };
-    if (form === "picture")
-      files[path] = {
-        type: pictureTypes[extname(source)] ?? "",
-        base64: readFileSync(join(root, source), "base64"),
-      };
+    if (form === "file")
+      files[path] = { source, type: pictureTypes[extname(source)] ?? "text/plain; charset=UTF-8" };
   }
   // The start page links to the list of runbooks.
   return { pages: pages as Manual["pages"], files };
@@ -60,7 +56,7 @@ function startText(readme: string): string {
     throw new Error('README.md has no table below "## Manual". The start page of the manual is made of it.');
   return `# Manual
 
-Do you have an alert? Its [runbook](docs/runbooks) says what it means and what to do.
+Do you have an alert? Its [runbook](docs/runbooks) says what it means and what to do. Do you upgrade? The [changelog](CHANGELOG.md) says what to do first, and what is new.
 
 ${contents}
 [About RingRift Health](README.md) says how it works, what its limits are, and which packages it has.

@@ -3,9 +3,6 @@ import { Marked, type Token, type Tokens } from "marked";
 import { escapeHtml } from "../../apps/health-server/src/api/plain-page.ts";
 import type { ManualPage } from "../../apps/health-server/src/manual/manual.ts";
 
-/** Whoever reads a server's page does not change the repository. */
-const noteOfGenerator = /^Written by `scripts\/generate-docs\.ts`.*?\.(?: |$)/m;
-
 /**
  * A page of Markdown as HTML, with the anchors that GitHub gives its headings.
  *
@@ -50,7 +47,7 @@ export function markdownPage(markdown: string, addressOf: (link: string) => stri
       },
     },
   });
-  const html = marked.parse(markdown.replace(noteOfGenerator, ""), { async: false });
+  const html = marked.parse(markdown, { async: false });
   return {
     title: headings[0]?.text ?? "Manual",
     sections: headings.filter(({ depth }) => depth === 2).map(({ id, text }) => ({ id, text })),

@@ -1,5 +1,5 @@
 import { statSync } from "node:fs";
-import { extname, join } from "node:path";
+import { join } from "node:path";
 
 /** Where a server has a file or a folder of the repository. */
 export interface Place {
@@ -7,8 +7,8 @@ export interface Place {
   readonly source: string;
   /** On the server, such as `/manual/install`. */
   readonly path: string;
-  /** A server makes its runbooks itself, and has no page for a file that is missing. */
-  readonly form: "page" | "folder" | "picture" | "text" | "runbook" | "missing";
+  /** A file is shown as it lies in the package. A server has no page for one that is missing. */
+  readonly form: "page" | "folder" | "file" | "missing";
 }
 
 export const pictureTypes: Readonly<Record<string, string>> = {
@@ -32,16 +32,15 @@ export function placeOf(root: string, source: string): Place | null {
 }
 
 function formOf(source: string, isFolder: boolean): Place["form"] | null {
-  if (/^docs\/runbooks\/(?!README)/.test(source)) return "runbook";
   if (/^(?:(?:apps|packages)\/[^/]+\/)?README\.md$/.test(source)) return "page";
-  if (!/^(?:docs\/|deploy(?:\/|$)|LICENSE$)/.test(source)) return null;
+  if (!/^(?:docs\/|deploy(?:\/|$)|LICENSE$|CHANGELOG\.md$)/.test(source)) return null;
   if (isFolder) return "folder";
-  if (source.endsWith(".md")) return "page";
-  return extname(source) in pictureTypes ? "picture" : "text";
+  return source.endsWith(".md") ? "page" : "file";
 }
 
 function pathOf(source: string): string {
   if (source === "README.md") return "/manual/about";
+  if (source === "CHANGELOG.md") return "/manual/changelog";
   const name = source.replace(/^docs\//, "").replace(/(?:\/README)?\.md$/, "");
   return /^runbooks(?:\/|$)/.test(name) ? `/${name}` : `/manual/${name}`;
 }

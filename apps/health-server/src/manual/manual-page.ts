@@ -12,7 +12,7 @@ export function manualPage({ title, sections, html }: ManualPage, above: string)
   };
 }
 
-/** Links to the pages above this one, such as the list of checks above a check. */
+/** Links to the pages above this one, such as the list of decisions above a decision. */
 export function crumbs({ pages }: Manual, path: string): string {
   const links = Object.entries(pages)
     .filter(([above]) => path.startsWith(`${above}/`))

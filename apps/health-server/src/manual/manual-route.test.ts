@@ -84,17 +84,44 @@ it.each([
   expect(body.equals(readFileSync(join(repository, file)))).toBe(true);
 });
 
-it("finds a page by the name of its file too", async () => {
-  expect((await ask("manual/training.md")).html).toBe((await ask("manual/training")).html);
+it.each([
+  ["training.md", "manual/training"],
+  ["docs/rules.md", "manual/rules"],
+  ["docs/checks/README.md", "manual/checks"],
+  ["CHANGELOG.md", "manual/changelog"],
+  ["docs", "manual"],
+])("finds a page by the name of its file too: %s", async (file, path) => {
+  const titleOf = async (asked: string) => /<h1.*<\/h1>/.exec((await ask(asked)).html)?.[0] ?? asked;
+  expect(await titleOf(`manual/${file}`)).toBe(await titleOf(path));
 });
 
-it.each(["%3Cb%3Ebold", "..%2Fpackage.json", "constructor"])(
+it.each([
+  ["checks/gpu", "manual/checks#gpu"],
+  ["docs/checks/kernel-log.md", "manual/checks#kernel-log"],
+  ["runbooks", "runbooks"],
+  ["runbooks/", "runbooks"],
+  ["runbooks/gpu_lost", "runbooks/gpu_lost"],
+  ["docs/runbooks/README.md", "runbooks"],
+  ["docs/runbooks/gpu_lost.md", "runbooks/gpu_lost"],
+])("leads from /manual/%s to /%s, also behind a proxy", async (from, to) => {
+  const location = (await ask(`manual/${from}`)).headers.get("location") ?? "";
+  expect(new URL(location, `${proxy}manual/${from}`).href).toBe(proxy + to);
+  expect(await follow("", to)).toBeNull();
+});
+
+it("shows what changed, and none of its comments", () => {
+  const html = reached.get("manual/changelog")?.html;
+  expect(html).toContain("Before you upgrade");
+  expect(html).not.toContain(".changeset");
+});
+
+it.each(["%3Cb%3Ebold", "..%2Fpackage.json", "constructor", "checks/none", "runbooks/%2F%2Fexample.org"])(
   "answers /manual/%s with the list of its pages",
   async (name) => {
     const { status, html } = await ask(`manual/${name}`);
     expect(status).toBe(404);
     expect(html).toContain("The manual has no page");
-    expect(html).toContain('href="../manual/install"');
+    expect(html).toContain('../manual/install"');
     expect(html).not.toContain("<b>bold");
   },
 );

@@ -1,5 +1,6 @@
 import { execFile } from "node:child_process";
 import { readFile } from "node:fs/promises";
+import { join } from "node:path";
 import { promisify } from "node:util";
 
 export interface ManualPage {
@@ -10,7 +11,11 @@ export interface ManualPage {
 }
 
 /** A file that people copy, or a picture. */
-export type ManualFile = { readonly text: string } | { readonly type: string; readonly base64: string };
+export interface ManualFile {
+  /** Its path in the package. */
+  readonly source: string;
+  readonly type: string;
+}
 
 /** What `release/manual` makes of the Markdown files, by path on the server. */
 export interface Manual {
@@ -18,6 +23,9 @@ export interface Manual {
   readonly files: Readonly<Record<string, ManualFile>>;
 }
 
+const isSource = import.meta.url.endsWith(".ts");
+/** The folder of the package, in whose `dist` the programs lie, or the repository. */
+const root = join(import.meta.dirname, isSource ? "../../../.." : "..");
 let manual: Promise<Manual> | undefined;
 
 /** It is read for its first reader, so that a server starts without it. After a failure, the next call tries again. */
@@ -31,10 +39,14 @@ export function readManual(): Promise<Manual> {
   return manual;
 }
 
+/** @returns null where the package lacks it */
+export async function readManualFile({ source }: ManualFile): Promise<Buffer<ArrayBuffer> | null> {
+  return await readFile(join(root, source)).catch(() => null);
+}
+
 /** The file beside the programs. Where the sources run as they are, it is made now. */
 async function manualText(): Promise<string> {
-  if (!import.meta.url.endsWith(".ts"))
-    return await readFile(new URL("manual.json", import.meta.url), "utf8");
-  const bundler = `${import.meta.dirname}/../../../../release/manual/manual-bundle.ts`;
+  if (!isSource) return await readFile(new URL("manual.json", import.meta.url), "utf8");
+  const bundler = join(root, "release/manual/manual-bundle.ts");
   return (await promisify(execFile)(process.execPath, [bundler], { maxBuffer: 50e6 })).stdout;
 }

@@ -10,7 +10,7 @@ export const commands = ["ringrift", "ringrift-health-server", "ringrift-node-ag
 /** Only a copy with this file has a Node that runs on other hosts. */
 export const nodeLicence = "NODE-LICENSE.txt";
 /** `dist` is first, so that who looks for the build need not unpack Node. */
-const parts = ["dist", "deploy", "package.json", "LICENSE", nodeLicence];
+const parts = ["dist", "deploy", "docs", "CHANGELOG.md", "README.md", "package.json", "LICENSE", nodeLicence];
 
 /** Writes a copy of the program with a Node inside, which all may read and only its owner may change. */
 export function writeProgram(from: string, node: string, to: string): void {

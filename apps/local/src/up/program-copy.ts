@@ -94,8 +94,11 @@ function isSameCopy(folder: string): boolean {
   const node = statSync(join(folder, "bin/node"), { throwIfNoEntry: false });
   const files = [
     ...commands.map((name) => join("bin", name)),
-    ...readdirSync(join(thisProgram, "dist"), { recursive: true, encoding: "utf8" }).map((name) =>
-      join("dist", name),
+    "CHANGELOG.md",
+    ...["dist", "deploy", "docs"].flatMap((part) =>
+      readdirSync(join(thisProgram, part), { recursive: true, encoding: "utf8" }).map((name) =>
+        join(part, name),
+      ),
     ),
   ];
   return (
@@ -117,7 +120,7 @@ function replaceCopy(folder: string): void {
     if (tryToRun(join(fresh, "bin/ringrift"), "--version") === null)
       throw new RingRiftError(`The Node ${process.execPath} does not run from ${dirname(folder)}.`, {
         code: "NODE_NOT_MOVABLE",
-        nextStep: "Use install.sh, which brings its own: docs/install.md.",
+        nextStep: "Use install.sh, which brings its own. See `ringrift manual install`.",
       });
     run("sync", "--file-system", fresh);
     if (isThere(folder)) renameSync(folder, old);
