@@ -91,6 +91,7 @@ it("runs a server and a node without systemd, root and Node, and leaves nothing"
   const node = start(2, `${lineIn(again).replace("sudo sh", "exec sh")} --foreground --set nodeId=gpu-1`);
   await printed(server, "gpu-1 has joined");
   await printed(node, "Running;");
+  expect(await ended(2, "ringrift manual changelog")).toMatch(/^0 What changed/);
 
   await run("pkill", ["-KILL", "--parent", String(node.pid)]);
   await printed(node, "node-agent has ended, and starts again.");

@@ -99,6 +99,8 @@ describe("the package ringrift", () => {
     const first = await begin();
     expect(await (await fetch(`${server}/`)).text()).toContain("<title>");
     expect((await fetch(`${server}/manual/install`)).status).toBe(200);
+    expect((await fetch(`${server}/manual/live-page.png`)).status).toBe(200);
+    expect(await ask("manual", "changelog")).toContain("Before you upgrade");
     expect(first.output()).toContain(`ssh -L ${port}:127.0.0.1:${port} ada@10.0.0.5`);
     await waitFor("the daemon's log", async () =>
       (await ask("logs", "greeter", "--server", `http://127.0.0.1:${agentPort}`)).includes("good morning")
@@ -196,6 +198,8 @@ describe("the package ringrift", () => {
           ]),
       );
     expect(filesOf(ofGit)).toEqual(filesOf(bin));
+    const { stdout } = await run(join(ofGit, "ringrift"), ["manual", "changelog"], { env: inNewHome() });
+    expect(stdout).toContain("Before you upgrade");
     expect(readdirSync(home).filter((name) => name !== ".npm")).toEqual(["data"]);
   });
 

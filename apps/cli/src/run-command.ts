@@ -19,6 +19,7 @@ import { addGpus } from "./commands/gpus.ts";
 import { addJob, addJobs } from "./commands/jobs.ts";
 import { addLeader } from "./commands/leader.ts";
 import { addLogs } from "./commands/logs.ts";
+import { addManual } from "./commands/manual.ts";
 import { addMembers } from "./commands/members.ts";
 import { addNode } from "./commands/node.ts";
 import { addNodes } from "./commands/nodes.ts";
@@ -74,6 +75,7 @@ const commands = [
   addServices,
   addStart,
   addDemo,
+  addManual,
   addCompletion,
 ];
 
@@ -96,6 +98,7 @@ export async function runCommand(): Promise<void> {
         "ringrift logs trainer --follow   what a daemon of this host writes",
         "ringrift scan                    this host, without any server",
         "ringrift doctor                  what an agent would need here",
+        "ringrift manual                  the manual, and what changed in this version",
       ),
     )
     .configureHelp({ showGlobalOptions: true })

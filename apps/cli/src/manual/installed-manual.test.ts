@@ -1,0 +1,69 @@
+import { readFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { faultCatalog } from "@ringrift/protocol";
+import { expect, it } from "vitest";
+import { ringrift } from "../cli.test.kit.ts";
+import { InstalledManual } from "./installed-manual.ts";
+
+const root = resolve(import.meta.dirname, "../../../..");
+const manual = new InstalledManual(root);
+const noServer = ["http://127.0.0.1:1"];
+
+it("lists the pages without a server, and says where they are on this host", async () => {
+  const { code, stdout } = await ringrift(noServer, "manual");
+  expect(code).toBe(0);
+  expect(stdout).toMatch(/^changelog +What changed$/m);
+  for (const folder of ["docs", "deploy"]) expect(stdout).toContain(`  ${join(root, folder)}\n`);
+});
+
+it("prints each page without comments, and each link to a page as a command that works", () => {
+  const names = new Set([...manual.contents().matchAll(/^([a-z-]+) {2}/gm)].map(([, name = ""]) => name));
+  expect(names).toContain("install");
+  for (const name of names) {
+    const text = manual.text(name);
+    expect(text, name).not.toMatch(/<!--|\]\(|^```/m);
+    for (const [, next = ""] of text.matchAll(/\(`ringrift manual (\S+)`\)/g)) names.add(next);
+  }
+});
+
+it.each([
+  ["docs/rules.md", "rules"],
+  ["docs/mutual-tls.md.", "mutual-tls"],
+  ["/manual/rules", "rules"],
+  ["docs/runbooks/README.md", "runbooks"],
+  ["docs/runbooks/gpu_lost.md", "gpu_lost"],
+  ["runbooks#gpu_lost", "gpu_lost"],
+  ["checks/gpu", "gpu"],
+  ["CHANGELOG.md", "changelog"],
+  ["custom:scratch", "custom-checks"],
+])("takes %s for %s", (typed, name) => {
+  expect(manual.text(typed)).toBe(manual.text(name));
+});
+
+it("prints the section of a fault or a check, and no other", () => {
+  for (const kind of Object.keys(faultCatalog))
+    expect(manual.text(kind).match(/^.+(?=\n[=.-]+$)/gm)).toEqual([kind]);
+  expect(manual.text("cpu")).toContain("ringrift_cpu_cores");
+  expect(manual.text("cpu")).not.toContain("ringrift_load_average");
+});
+
+it("prints a file to copy as it is, and the files of a folder with their place", async () => {
+  const role = join(root, "deploy/kubernetes/recovery-role.yaml");
+  expect((await ringrift(noServer, "manual", "recovery-role.yaml")).stdout).toBe(readFileSync(role, "utf8"));
+  expect(manual.text("deploy/kubernetes").split("\n")).toContain(role);
+});
+
+it.each([
+  ["ruels", "Did you mean rules? `ringrift manual` lists"],
+  ["GpuLost", "Did you mean gpu_lost?"],
+  ["../package.json", 'no page "../package.json".\n`ringrift manual` lists'],
+  ["runbooks#none", "Its sections are: gpu, memory"],
+])("answers %s with what there is", async (name, hint) => {
+  const { code, stdout, stderr } = await ringrift(noServer, "manual", name);
+  expect([code, stdout]).toEqual([1, ""]);
+  expect(stderr).toContain(hint);
+});
+
+it("says so where the manual is not installed", () => {
+  expect(() => new InstalledManual(import.meta.dirname)).toThrow("The manual is missing in ");
+});

@@ -1,0 +1,131 @@
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { basename, dirname, join, relative } from "node:path";
+import { nearestName, RingRiftError } from "@ringrift/protocol";
+import { table, wrap } from "../screens/table.ts";
+import { anchorsOf, type Block, blocksOf, sectionOf } from "./markdown.ts";
+import { pageScreen } from "./page-screen.ts";
+
+/** The pages whose sections have names of their own, and the depth of these sections. */
+const catalogs = { runbooks: 3, checks: 2 } as const;
+
+/** The manual and the files to copy, as they lie in the folder of the package. */
+export class InstalledManual {
+  readonly #root: string;
+  /** Paths in the package, by the name of the page. */
+  readonly #pages: ReadonlyMap<string, string>;
+  /** Paths in the package. */
+  readonly #files: readonly string[];
+
+  /** @throws RingRiftError where the manual is missing */
+  constructor(root: string) {
+    if (!["docs", "deploy", "CHANGELOG.md"].every((part) => existsSync(join(root, part))))
+      throw new RingRiftError(`The manual is missing in ${root}.`, {
+        code: "PROGRAM_MISSING",
+        nextStep: "Install RingRift again. Each server also shows the manual at /manual.",
+      });
+    const filesIn = (folder: string): string[] =>
+      readdirSync(join(root, folder), { recursive: true, withFileTypes: true })
+        .filter((entry) => entry.isFile())
+        .map((entry) => relative(root, join(entry.parentPath, entry.name)))
+        .sort();
+    const pages = [...filesIn("docs").filter((path) => path.endsWith(".md")), "CHANGELOG.md"];
+    this.#root = root;
+    this.#pages = new Map(pages.map((path) => [nameOf(path), path]));
+    this.#files = filesIn("deploy");
+  }
+
+  /** The pages, and where they are on this host. */
+  contents(): string {
+    const rows = [...new Set([...this.#pages.keys()].map((name) => name.replace(/\/.*/, "")))]
+      .sort()
+      .map((name) => [name, this.#titleOf(name)]);
+    const places = [
+      ["pages, as Markdown", "docs"],
+      ["files for systemd, Kubernetes, Prometheus, Grafana and Ansible", "deploy"],
+    ].map(([what, folder = ""]) => `${wrap(`The ${what}:`, 0)}\n  ${join(this.#root, folder)}`);
+    const how =
+      "`ringrift manual PAGE` prints a page. It also takes the kind of a fault (gpu_lost), the name of a check (gpu), or the name of a file (recovery-role.yaml).";
+    return [table(["PAGE", "TITLE"], rows), wrap(how, 0), places.join("\n")].join("\n\n");
+  }
+
+  /**
+   * A page or a section for a terminal, a file as it is, or what a folder has.
+   *
+   * @param typed A name, or a path as messages of released versions and links write it.
+   * @throws RingRiftError for a name that the manual does not have
+   */
+  text(typed: string): string {
+    const [path = "", anchor] = typed.split("#");
+    const name = path.startsWith("custom:") ? "custom-checks" : nameOf(path);
+    if (this.#pages.has(name)) return this.#pageText(name, anchor);
+    const entries = this.#entries();
+    const entry = entries.find(({ page, id }) => name === id || name === `${page}/${id}`);
+    if (entry !== undefined) return this.#pageText(entry.page, entry.id);
+    const file = this.#files.find((one) => [one.toLowerCase(), basename(one).toLowerCase()].includes(name));
+    if (file !== undefined) return this.#read(file).trimEnd();
+    const files = this.#files.filter((one) => one.startsWith(`${name}/`));
+    if (files.length > 0) return files.map((one) => join(this.#root, one)).join("\n");
+    const pages = [...this.#pages.keys()].filter((one) => one.startsWith(`${name}/`));
+    if (pages.length > 0) return pages.map((one) => `${one}\n${wrap(this.#titleOf(one), 4)}`).join("\n");
+
+    const names = [
+      ...this.#pages.keys(),
+      ...entries.map(({ id }) => id),
+      ...this.#files.map((one) => basename(one)),
+    ];
+    const near = nearestName(name, names) ?? nearestName(basename(name), names);
+    throw new RingRiftError(`The manual has no page "${typed.slice(0, 100)}".`, {
+      code: "NO_SUCH_PAGE",
+      nextStep: `${near === null ? "" : `Did you mean ${near}? `}\`ringrift manual\` lists the pages.`,
+    });
+  }
+
+  #pageText(name: string, anchor: string | undefined): string {
+    const all = this.#blocksOf(name);
+    const blocks = anchor === undefined ? all : sectionOf(all, anchor);
+    if (blocks.length === 0)
+      throw new RingRiftError(`The page ${name} has no section "${anchor?.slice(0, 100)}".`, {
+        code: "NO_SUCH_PAGE",
+        nextStep: `Its sections are: ${anchorsOf(all, 2).join(", ")}.`,
+      });
+    return pageScreen(blocks, (target) => this.#wayTo(name, target));
+  }
+
+  #wayTo(page: string, target: string): string | null {
+    if (/^\w+:/.test(target)) return target;
+    const [file = "", anchor] = target.split("#");
+    const own = this.#pages.get(page) ?? "";
+    const path = file === "" ? own : join(dirname(own), file);
+    const name = nameOf(path);
+    if (this.#pages.has(name))
+      return `\`ringrift manual ${name}${anchor === undefined ? "" : `#${anchor}`}\``;
+    if (existsSync(join(this.#root, path))) return join(this.#root, path);
+    // Servers show the READMEs of programs and packages.
+    return /^(?:apps|packages)\/[^/]+$/.test(name) ? `/manual/${name} on a server` : null;
+  }
+
+  #entries(): readonly { readonly page: string; readonly id: string }[] {
+    return Object.entries(catalogs).flatMap(([page, depth]) =>
+      anchorsOf(this.#blocksOf(page), depth).map((id) => ({ page, id })),
+    );
+  }
+
+  #titleOf(name: string): string {
+    const title = this.#blocksOf(name).find((block) => block.form === "heading");
+    return title?.text ?? name.charAt(0).toUpperCase() + name.slice(1);
+  }
+
+  #blocksOf(name: string): readonly Block[] {
+    const path = this.#pages.get(name);
+    return path === undefined ? [] : blocksOf(this.#read(path));
+  }
+
+  #read(path: string): string {
+    return readFileSync(join(this.#root, path), "utf8");
+  }
+}
+
+/** `rules` of `docs/rules.md` and of `/manual/rules`, also with the full stop of the sentence that it was copied from. */
+function nameOf(path: string): string {
+  return path.toLowerCase().replace(/^\/?(?:manual\/)?(?:docs\/)?|(?:\/readme)?(?:\.md)?\/?\.?$/g, "");
+}
