@@ -1,4 +1,4 @@
-# docs/kubernetes.md explains the values that people change.
+# `ringrift manual kubernetes` explains the values that people change. Each server shows the same at /manual/kubernetes.
 image:
   repository: localhost/ringrift
   tag: "" # empty: the version of this chart
@@ -8,7 +8,7 @@ image:
 # The name of your own Secret with the keys mesh.keys and api-token. Empty: the chart makes one and keeps it.
 existingSecret: ""
 
-# Variables of docs/settings.md for all programs, such as RINGRIFT_LOG_LEVEL: debug.
+# Variables for all programs, such as RINGRIFT_LOG_LEVEL: debug. `ringrift manual settings` lists them.
 settings: {}
 
 # True: `helm uninstall` leaves the servers' volumes and the agents' files.
@@ -21,7 +21,7 @@ servers:
   storageClass: null # null: the default class
   drain: false # true: the servers may cordon nodes
   publicUrl: "" # where people open the page, such as an Ingress
-  rules: "" # the text of a rules file: docs/rules.md
+  rules: "" # the text of a rules file, see `ringrift manual rules`
   resources: { requests: { cpu: 50m, memory: 192Mi }, limits: { memory: 2Gi } }
   priorityClassName: "" # empty: the chart's own, which takes no other pod's place
   nodeSelector: {}

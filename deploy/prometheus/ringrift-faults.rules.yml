@@ -1,4 +1,4 @@
-# Written by scripts/generate-docs.ts from scripts/deploy/fault-expressions.ts and packages/protocol/src/faults.
+# Alerts of Prometheus for the faults that RingRift Health finds.
 #
 # Load this file only if your health-servers do NOT send their alerts to Alertmanager themselves. With both, people are told twice.
 # Replace http://ringrift:8790 by the address of one of your servers: that is where the runbooks are.

@@ -15,7 +15,7 @@ const server = "http://ringrift:8790";
 export function faultRules(): GeneratedPage {
   return {
     path: "deploy/prometheus/ringrift-faults.rules.yml",
-    text: `# Written by scripts/generate-docs.ts from scripts/deploy/fault-expressions.ts and packages/protocol/src/faults.
+    text: `# Alerts of Prometheus for the faults that RingRift Health finds.
 #
 # Load this file only if your health-servers do NOT send their alerts to Alertmanager themselves. With both, people are told twice.
 # Replace ${server} by the address of one of your servers: that is where the runbooks are.

@@ -65,7 +65,7 @@ export function addJoinRoutes(app: EndpointsApp, parts: JoinParts): void {
             nextStep:
               tls === null
                 ? "Set it up with `sudo ringrift up`."
-                : "Give the host a certificate: docs/mutual-tls.md.",
+                : "Give the host a certificate. See `ringrift manual mutual-tls`.",
           },
         );
       const installScript = await readFile(join(folder, "install.sh"), "utf8").catch(() => null);

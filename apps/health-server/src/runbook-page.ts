@@ -72,9 +72,9 @@ ${sections.join("\n")}
   return { title, main, nav: relatedFaults(kind) };
 }
 
-/** The texts of faults name pages by their file, since terminals show them too. */
+/** The texts of faults name pages by the command that prints them, since terminals show them too. */
 function linked(html: string): string {
-  return html.replace(/(?<= )docs\/([a-z-]+)\.md\b/g, '<a href="/manual/$1">$&</a>');
+  return html.replace(/<code>ringrift manual ([a-z-]+)<\/code>/g, '<a href="/manual/$1">$&</a>');
 }
 
 function relatedFaults(kind: string): string {

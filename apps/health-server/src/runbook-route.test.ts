@@ -63,5 +63,5 @@ it.each([
 
 it("A page of the manual that the text of a fault names is a link", async () => {
   const { html } = await ask("/runbooks/job_may_be_stuck");
-  expect(html).toContain('<a href="../manual/training">docs/training.md</a>');
+  expect(html).toContain('<a href="../manual/training"><code>ringrift manual training</code></a>');
 });

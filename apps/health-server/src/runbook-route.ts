@@ -11,7 +11,7 @@ export function addRunbookRoutes(app: EndpointsApp): void {
   app.use("/runbooks/*", etag());
   const addRoute = routeAdder(app, "status");
   addRoute("GET /runbooks", {
-    does: "Lists the runbooks of all kinds of faults.",
+    does: "Shows the runbooks of all kinds of faults on one page.",
     answers: { 200: { meaning: "A page without any script.", texts: ["text/html"] } },
     handle: async (_, context) => sendPage(context, await listPage("")),
   });

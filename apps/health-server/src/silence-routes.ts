@@ -38,7 +38,7 @@ const silenceBody = z
     node: patternOf(maxSilencedLength).describe(
       "One node or several, such as `gpu-1,gpu-2`. In node, kind and label, `*` stands for any text. All that you give must fit.",
     ),
-    kind: pattern.describe("A name of docs/runbooks/README.md."),
+    kind: pattern.describe("The kind of a fault. `/runbooks` lists them."),
     label: pattern.describe("A label of the nodes, such as `rack=r12`."),
     by: operatorSchema.default("").describe("Your name."),
     reason: reasonSchema.default(""),

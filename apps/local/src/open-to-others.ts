@@ -48,7 +48,7 @@ export async function openToOthers(host: string, port: string): Promise<Opened> 
     nextSteps: `To add a node with GPUs, install the same package there, then:
   here      scp "${keys}" NODE:mesh.keys
   there     ringrift agent --servers ${address} --mesh-key-file mesh.keys
-For services that stay, and one line for each node, see docs/install.md.`,
+For services that stay, and one line for each node, see \`ringrift manual install\`.`,
   };
 }
 

@@ -27,7 +27,7 @@ metadata:
   labels: {{ include "ringrift.labels" (list . "server") | fromJson | merge (deepCopy .Values.serviceMonitor.labels) | toJson }}
 spec:
   selector: { matchLabels: {{ include "ringrift.selector" (list . "server") }} }
-  # The rules and dashboards of deploy/ use these two names of jobs. One server has the values of all nodes.
+  # The rules and dashboards of RingRift use these two names of jobs. One server has the values of all nodes.
   endpoints:
     {{- range $job := list "ringrift-servers" "ringrift-nodes" }}
     - port: http

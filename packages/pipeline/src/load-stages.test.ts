@@ -34,7 +34,7 @@ describe("the file of stages", () => {
         expect.objectContaining({
           code: "STAGES_INVALID",
           message: expect.stringContaining(`${file}${place}`),
-          nextStep: expect.stringContaining("docs/pipeline.md"),
+          nextStep: expect.stringContaining("`ringrift manual pipeline`"),
         }),
       );
   });

@@ -52,6 +52,6 @@ export function loadStages(file: string | null): readonly StageDefinition[] {
 function invalid(mistakes: readonly string[]): RingRiftError {
   return new RingRiftError(mistakes.join("\n"), {
     code: "STAGES_INVALID",
-    nextStep: "See docs/pipeline.md for the form of the file.",
+    nextStep: "See `ringrift manual pipeline` for the form of the file.",
   });
 }

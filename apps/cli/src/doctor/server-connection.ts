@@ -113,7 +113,7 @@ async function refused(
           ? "it closed the connection without an answer"
           : connectionFault(answer.error).reason;
       const step = check.startsWith("ws:")
-        ? "A server with mutual TLS needs a wss:// address and a certificate. See docs/mutual-tls.md."
+        ? "A server with mutual TLS needs a wss:// address and a certificate. See `ringrift manual mutual-tls`."
         : "Check that the server has mutual TLS. Without it, its address begins with ws://.";
       return finding(check, "failed", reason, step);
     }

@@ -16,7 +16,7 @@ export function findRule(text: string, { rules }: AlertRules): TestedRule | stri
   if (Object.hasOwn(faultCatalog, text) || text.startsWith("custom:")) return { kind: text };
   if (/^[\w-]+$/.test(text)) {
     const near = nearestName(text, [...rules.map(({ name }) => name), ...Object.keys(faultCatalog)]);
-    const hint = near === null ? "docs/runbooks lists the kinds." : `Did you mean ${near}?`;
+    const hint = near === null ? "`ringrift manual runbooks` lists the kinds." : `Did you mean ${near}?`;
     return `This server has no rule called ${text}, and there is no such kind of fault. ${hint}`;
   }
   const condition = readCondition(text);

@@ -52,7 +52,7 @@ export async function callServer(
           code: "SERVER_UNREACHABLE",
           nextStep:
             fault === "hung_up"
-              ? "Check address and port. A server with mutual TLS takes no token, but a certificate: docs/mutual-tls.md."
+              ? "Check address and port. A server with mutual TLS takes no token, but a certificate. See `ringrift manual mutual-tls`."
               : `Check that \`sudo ringrift up\` ran there, and that no firewall closes its port ${server.port || "80"}.`,
           cause,
         },

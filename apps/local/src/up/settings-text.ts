@@ -5,7 +5,7 @@ import { RingRiftError } from "@ringrift/protocol";
 export type SettingValues = Readonly<Record<string, string | readonly string[]>>;
 
 const heading =
-  "# Settings of RingRift on this host: docs/settings.md. After a change, run: sudo ringrift up\n";
+  "# Settings of RingRift on this host. `ringrift manual settings` lists them. After a change, run: sudo ringrift up\n";
 
 /** The text of a settings file with these values. All else stays as people wrote it. An empty value removes its key. */
 export function withSettings(text: string | null, values: SettingValues): string {

@@ -77,7 +77,7 @@ export async function startServices(
     serviceOf("node-agent", units).name !== unitWithDaemons
   )
     notes.push(
-      `This agent does not run the daemons of ${daemons}. For that, enable ${unitWithDaemons}: docs/operating.md.`,
+      `This agent does not run the daemons of ${daemons}. For that, enable ${unitWithDaemons}. See \`ringrift manual operating\`.`,
     );
   return notes;
 }

@@ -59,7 +59,7 @@ export function readCondition(text: string): RuleCondition | Mistake {
   if (known !== undefined) return readReading(reading, known, rest);
   if (name === "" || rest === "") return { mistake: `it is no condition; ${conditionExamples}` };
   return {
-    mistake: `${name} is no reading.${hint(name, [...readingLabels.keys()], "docs/checks")}`,
+    mistake: `${name} is no reading.${hint(name, [...readingLabels.keys()], "`ringrift manual checks`")}`,
   };
 }
 

@@ -7,7 +7,8 @@ export class RulesError extends RingRiftError {
   constructor(mistakes: readonly string[]) {
     super(mistakes.join("\n"), {
       code: "RULES_INVALID",
-      nextStep: "See docs/rules.md for the form of the file. `ringrift-health-server config check` tries it.",
+      nextStep:
+        "See `ringrift manual rules` for the form of the file. `ringrift-health-server config check` tries it.",
     });
     this.mistakes = mistakes;
   }

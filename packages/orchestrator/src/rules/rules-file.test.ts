@@ -89,7 +89,7 @@ rule: {}
 `),
   ).toEqual([
     "rules.yaml:13:1: rule is unknown; faults, rules, receivers is accepted. Did you mean rules?",
-    "rules.yaml:2:3: faults.gpu_slow is no kind of fault. Did you mean gpu_slowed? See docs/runbooks",
+    "rules.yaml:2:3: faults.gpu_slow is no kind of fault. Did you mean gpu_slowed? See `ringrift manual runbooks`",
     'rules.yaml:3:15: faults.swap_low.severity is "wrning"; info (no alert), warning or critical is accepted. Did you mean warning?',
     'rules.yaml:3:33: faults.swap_low.after is "soon"; a time such as 30m, 2h, 3d or 2w, at most 1d, is accepted',
     "rules.yaml:4:3: faults.no_leader cannot be changed, because no leader is there to judge it",

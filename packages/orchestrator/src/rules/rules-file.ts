@@ -88,7 +88,7 @@ function readChange(places: YamlPlaces, entry: YamlEntry): FaultChange {
   else if (!Object.hasOwn(faultCatalog, key) && !key.startsWith("custom:"))
     places.mistake(
       entry,
-      `is no kind of fault.${didYouMean(key, Object.keys(faultCatalog))} See docs/runbooks`,
+      `is no kind of fault.${didYouMean(key, Object.keys(faultCatalog))} See \`ringrift manual runbooks\``,
     );
   if (entry.text !== null) return { severity: readSeverity(places, entry) };
   const fields = fieldsOf(places, entry, changeKeys);

@@ -72,6 +72,6 @@ function invalid(where: string, what: string): ProbeError {
   return new ProbeError(
     "CHECKS_INVALID",
     `${where}: ${what}`,
-    "See docs/custom-checks.md for the form of the file and of a check's program.",
+    "See `ringrift manual custom-checks` for the form of the file and of a check's program.",
   );
 }

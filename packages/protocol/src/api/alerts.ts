@@ -61,7 +61,7 @@ export const alertRowSchema = faultSchema
   .meta({
     id: "AlertRow",
     description:
-      "A fault that lasts, with what operators said of it. `kind` is a name of docs/runbooks/README.md, and `action` says what to do next.",
+      "A fault that lasts, with what operators said of it. `kind` is a name that `/runbooks` of a server lists, and `action` says what to do next.",
   });
 /** One alert as people and scripts see it. */
 export interface AlertRow extends Shape<typeof alertRowSchema> {}

@@ -45,7 +45,7 @@ export const openFaultSchema = faultSchema
   .meta({
     id: "OpenFault",
     description:
-      "What is wrong with one thing now. `kind` is a name of docs/runbooks/README.md, `subject` is the part, and `action` says what to do next.",
+      "What is wrong with one thing now. `kind` is a name that `/runbooks` of a server lists, `subject` is the part, and `action` says what to do next.",
   });
 /** A fault with the time since it was found. */
 export interface OpenFault extends Shape<typeof openFaultSchema> {}

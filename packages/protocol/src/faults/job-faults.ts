@@ -19,7 +19,7 @@ export const jobFaults: Readonly<Record<JobFaultKind, CatalogedFault>> = {
     meaning:
       "A job is at work, but has made no step for 30 minutes, or for 3 times its longest such stop. It may be in an endless loop. Or a job does not say how far it is, and its GPUs look as if it stood still. Either one GPU has been at 0 % for 3 minutes while the others are at 100 %: then the others wait for its rank, and the alert is critical. Or all GPUs are at 100 % and use far less power than usual: then all ranks wait, and no rank stands out.",
     howToTell:
-      "`ringrift job ID` shows which rank works, and load and power of each GPU. The output of the job shows whether its steps go on. With `ringrift.py` in the job, a hang is told after a minute: see docs/training.md.",
+      "`ringrift job ID` shows which rank works, and load and power of each GPU. The output of the job shows whether its steps go on. With `ringrift.py` in the job, a hang is told after a minute: see `ringrift manual training`.",
     action: "Look at its ranks: `ringrift job ID`",
     alertAfterSeconds: 2,
   },

@@ -55,7 +55,7 @@ export function badKubeconfig(why: string, cause?: unknown): SchedulerError {
   return new SchedulerError(`The file of KUBECONFIG cannot be used: ${why}.`, {
     code: "SCHEDULER_FAILED",
     nextStep:
-      "Write one file with the address, the authority and the token of a service account: docs/recovery.md.",
+      "Write one file with the address, the authority and the token of a service account. See `ringrift manual recovery`.",
     cause,
   });
 }

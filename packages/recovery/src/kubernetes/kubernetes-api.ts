@@ -15,7 +15,7 @@ const timeoutMs = 10_000;
 const maxAnswerBytes = 64 * 1024 * 1024;
 
 export const roleStep =
-  "Bind its account to the cluster role ringrift-recovery of deploy/kubernetes/recovery-role.yaml.";
+  "Bind its account to the cluster role ringrift-recovery. `ringrift manual recovery-role.yaml` prints that role.";
 const statusSchema = z.object({
   message: z.string().default(""),
   details: z.object({ kind: z.string().default(""), name: z.string().optional() }).default({ kind: "" }),

@@ -1,0 +1,88 @@
+import { globSync, readFileSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { type Cluster, startCluster } from "./cluster.ts";
+import { startProgram, todaysPrograms } from "./program.ts";
+import { unpackReleased, unpackReleasedPackage } from "./released.ts";
+
+const root = join(todaysPrograms, "..");
+const [first, second] = [unpackReleased(), unpackReleasedPackage()];
+const clusters: Cluster[] = [];
+let server = "";
+let releasedServers: readonly string[] = [];
+
+beforeAll(async () => {
+  for (const programs of [todaysPrograms, first, join(second, "package/dist")])
+    clusters.push(await startCluster({ servers: 1, agents: 0, programs: () => programs }));
+  [server = "", ...releasedServers] = clusters.map(({ servers }) => servers[0]?.url ?? "");
+});
+afterAll(async () => {
+  for (const cluster of clusters) await cluster.stop();
+  for (const folder of [first, second]) rmSync(folder, { recursive: true });
+});
+
+/** What people read: the programs, which have no comments, and the files that they copy. */
+const texts = "{dist/*.{js,html,py},deploy/**/*.{service,sh,yml,yaml,json,txt,tpl}}";
+
+function found(folder: string, files: string, pattern: RegExp): string[] {
+  const matches = globSync(files, { cwd: folder }).flatMap(
+    (file) => readFileSync(join(folder, file), "utf8").match(pattern) ?? [],
+  );
+  return [...new Set(matches)];
+}
+
+async function expectInManual(name: string): Promise<void> {
+  const program = startProgram("cli", ["manual", name], {});
+  expect(await program.exited, program.output()).toBe(0);
+}
+
+it("no text names a file of the repository, which an installed host does not have", () => {
+  const inRepository =
+    /(?<![\w/.-])(?:\.\.?\/)*(?:(?:docs|deploy|apps|packages|scripts|release|e2e|bench)\/[\w./-]*|[A-Z]+\.md)/g;
+  const noTexts = [
+    // Paths by which programs read their own package.
+    /^deploy\/(?:archive\/(?:launcher|install)\.sh|systemd\/)$|^(?:CHANGELOG|README)\.md$/,
+    // Those of programs that run from their sources.
+    /^release\/manual\/manual-bundle\.ts$|\/packages\/probes\/fixtures\/$/,
+    // The end of a link to a page of the server.
+    /^packages\/daemon-supervisor$/,
+    // An API of Kubernetes.
+    /^apps\/v1$/,
+  ];
+  const named = found(root, texts, inRepository).filter((path) => !noTexts.some((one) => one.test(path)));
+  expect(named, "Write `ringrift manual PAGE` in place of these").toEqual([]);
+});
+
+it("each `ringrift manual PAGE` of a text prints that page", async () => {
+  const names = found(root, `{${texts},CHANGELOG.md}`, /(?<=ringrift manual )[a-z][\w./#-]*\w(?=\\?`)/g);
+  expect(names).toContain("rules");
+  for (const name of names) await expectInManual(name);
+});
+
+it("each file that a message of a release names is found by the command and by a server", async () => {
+  const named = /(?<![\w/])(?:docs|deploy)\/[\w/-]+(?:\.md|\.yaml)?(?![\w/-]|\.mjs)/g;
+  const paths = new Set([...found(first, `*/${texts}`, named), ...found(second, `*/${texts}`, named)]);
+  expect([...paths]).toEqual(
+    expect.arrayContaining(["docs/runbooks", "deploy/kubernetes/recovery-role.yaml"]),
+  );
+  for (const path of paths) {
+    await expectInManual(path);
+    expect((await fetch(`${server}/manual/${path}`)).status, path).toBe(200);
+  }
+});
+
+it("each runbook that a server or a rule of a release links to has its page", async () => {
+  const links = new Set(found(second, "*/deploy/prometheus/*", /\/runbooks[\w/]*/g));
+  for (const released of releasedServers)
+    for (const page of ["/runbooks", "/runbooks/gpu_lost"]) {
+      const html = await (await fetch(released + page)).text();
+      for (const link of html.match(/(?<=href=")\/runbooks[^"]*/g) ?? []) links.add(link);
+    }
+  expect(links.size).toBeGreaterThan(80);
+  for (const link of links) {
+    const answer = await fetch(server + link);
+    const [, anchor] = link.split("#");
+    expect(answer.status, link).toBe(200);
+    expect(await answer.text(), link).toContain(anchor === undefined ? "<h1" : ` id="${anchor}"`);
+  }
+});
