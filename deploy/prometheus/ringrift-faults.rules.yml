@@ -75,7 +75,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "NVLink fabric error: GPU {{ $labels.gpu }} of {{ $labels.node }}"
-          description: "The GPU could not join the NVLink fabric, or an NVSwitch failed. GPUs cannot exchange data at full speed. What to do: Check the fabric manager (systemctl status nvidia-fabricmanager). Drain the node, then reboot it."
+          description: "The GPU could not join the NVLink fabric, or an NVSwitch failed. GPUs cannot exchange data at full speed. It is a warning when the GPU is only in another NVLink clique than the others. What to do: Check the fabric manager (systemctl status nvidia-fabricmanager). Drain the node, then reboot it."
           runbook_url: http://ringrift:8790/runbooks/nvlink_fabric_error
       - alert: GpuMemoryHeld
         expr: "max without (job, instance) (ringrift_gpu_memory_unowned_bytes) > 2 * 1024^3"
@@ -83,7 +83,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "GPU memory held: GPU {{ $labels.gpu }} of {{ $labels.node }}"
-          description: "Much memory of the GPU is in use, but no running process owns it. New jobs run out of memory. What to do: Find the process that holds the GPU (fuser -v /dev/nvidia*) and ask its owner to end it. If there is none, drain the node and reset the GPU."
+          description: "Over 2 GiB of the GPU's memory are in use, but no running process owns them. New jobs run out of memory. What to do: Find the process that holds the GPU (fuser -v /dev/nvidia*) and ask its owner to end it. If there is none, drain the node and reset the GPU."
           runbook_url: http://ringrift:8790/runbooks/gpu_memory_held
       - alert: GpuDriverFailed
         expr: 'sum without (kind) (max without (job, instance) (increase(ringrift_kernel_log_faults_total{kind=~"gpu_driver|gpu_taken"}[15m]))) > 0'
@@ -91,7 +91,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "GPU driver failed: {{ $labels.node }}"
-          description: "The GPU driver could not start, or cannot use one GPU. Where the fault names a cause, such as a power cable, missing firmware or a GPU that the driver does not support, a reboot does not help: do what the fault says. What to do: Drain the node, then reboot it. If it happens again, install the driver again."
+          description: "The GPU driver could not start, or cannot use one GPU. Where the fault names a cause, such as a power cable, missing firmware or a GPU that the driver does not support, a reboot does not help: do what the fault says. A GPU that it does not support is a warning while others work. What to do: Drain the node, then reboot it. If it happens again, install the driver again."
           runbook_url: http://ringrift:8790/runbooks/gpu_driver_failed
       - alert: MemoryLow
         expr: "max without (job, instance) (ringrift_memory_available_bytes) / max without (job, instance) (ringrift_memory_total_bytes) < 0.02"
@@ -123,7 +123,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Swapping: {{ $labels.node }}"
-          description: "The node moves much memory to disk and back, which slows every job. What to do: Free memory or move a job."
+          description: "The node moves over 1,000 pages of memory a second to and from swap (25,000 with zram), which slows every job. What to do: Free memory or move a job."
           runbook_url: http://ringrift:8790/runbooks/swapping
       - alert: MemoryPressure
         expr: 'max without (job, instance, resource, kind) (ringrift_pressure_stalled_ratio{resource="memory", kind="full"}) > 0.1'
@@ -131,7 +131,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Memory pressure: {{ $labels.node }}"
-          description: "All tasks of the node had to wait for memory for a large part of the last minute. What to do: Find what uses most memory (pidstat -r 5) and move it."
+          description: "All tasks of the node had to wait for memory for over 10 % of the last minute. What to do: Find what uses most memory (pidstat -r 5) and move it."
           runbook_url: http://ringrift:8790/runbooks/memory_pressure
       - alert: DiskFull
         expr: "max without (job, instance) (ringrift_filesystem_available_bytes) / max without (job, instance) (ringrift_filesystem_size_bytes) < 0.03 and max without (job, instance) (ringrift_filesystem_available_bytes) < 2 * 1024^3"
@@ -139,7 +139,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "Disk full: {{ $labels.mount }} of {{ $labels.node }}"
-          description: "Almost no space is left on a file system: under 3 % and 2 GiB. It is a warning under 10 % and 20 GiB, and on a file system of another host, /dev/shm and /boot. What to do: Delete old checkpoints. Find large folders with: du -xh --max-depth=2"
+          description: "Almost no space is left on a file system: under 3 % and 2 GiB. It is a warning under 10 % and 20 GiB, and on a file system of another host, /dev/shm and /boot. The volume of one pod or container does not count. What to do: Delete old checkpoints. Find large folders with: du -xh --max-depth=2"
           runbook_url: http://ringrift:8790/runbooks/disk_full
       - alert: DiskFilling
         expr: "max without (job, instance) (ringrift_filesystem_full_in_seconds) < 4 * 3600"
@@ -155,7 +155,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Inodes low: {{ $labels.mount }} of {{ $labels.node }}"
-          description: "A file system has almost no inodes left, so that it soon takes no new files. It is critical once none is left. What to do: Delete small files that nobody needs (df -i shows the file system)."
+          description: "A file system has under 5 % of its inodes left, so that it soon takes no new files. It is critical once none is left. What to do: Delete small files that nobody needs (df -i shows the file system)."
           runbook_url: http://ringrift:8790/runbooks/inodes_low
       - alert: NetworkMountDown
         expr: "max without (job, instance) (ringrift_filesystem_error) == 1"
@@ -163,7 +163,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "Network mount down: {{ $labels.mount }} of {{ $labels.node }}"
-          description: "A file system of another host does not answer, or refuses this node. Programs that use it hang or fail. What to do: Check the file server and the network to it. If other nodes reach it, mount it again on this one (umount -l MOUNT, mount MOUNT)."
+          description: "A file system of another host has not answered for 45 s, or refuses this node. Programs that use it hang or fail. What to do: Check the file server and the network to it. If other nodes reach it, mount it again on this one (umount -l MOUNT, mount MOUNT)."
           runbook_url: http://ringrift:8790/runbooks/network_mount_down
       - alert: FilesystemReadOnly
         expr: 'sum without (kind) (max without (job, instance) (increase(ringrift_kernel_log_faults_total{kind=~"read_only"}[15m]))) > 0'
@@ -187,7 +187,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Disk slow: {{ $labels.disk }} of {{ $labels.node }}"
-          description: "Requests to a disk take over 0.5 s on average. What to do: Check the drive (smartctl -a, nvme smart-log) and who writes (iotop)."
+          description: "Requests to a disk take over 0.5 s on average, over at least 20 requests. What to do: Check the drive (smartctl -a, nvme smart-log) and who writes (iotop)."
           runbook_url: http://ringrift:8790/runbooks/disk_slow
       - alert: DiskErrors
         expr: 'sum without (kind) (max without (job, instance) (increase(ringrift_kernel_log_faults_total{kind=~"io_error"}[15m]))) > 0'
@@ -203,7 +203,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Array degraded: {{ $labels.node }}"
-          description: "A RAID array or a ZFS pool lost a drive and works without it. It is critical once data cannot be read. What to do: Replace the drive soon: one more that fails can cost the data."
+          description: "A RAID array or a ZFS pool lost a drive and works without it, or with a spare. It is critical once data cannot be read. What to do: Replace the drive soon: one more that fails can cost the data."
           runbook_url: http://ringrift:8790/runbooks/array_degraded
       - alert: DiskPressure
         expr: 'max without (job, instance, resource, kind) (ringrift_pressure_stalled_ratio{resource="io", kind="full"}) > 0.8'
@@ -211,7 +211,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Disk pressure: {{ $labels.node }}"
-          description: "All tasks of the node had to wait for disks for most of the last minute. What to do: Find what uses the disks most (pidstat -d 5) and move it."
+          description: "All tasks of the node had to wait for disks for over 80 % of the last minute. What to do: Find what uses the disks most (pidstat -d 5) and move it."
           runbook_url: http://ringrift:8790/runbooks/disk_pressure
       - alert: PortErrors
         expr: "max without (job, instance) (increase(ringrift_network_errors_total[5m])) >= 10 and max without (job, instance) (rate(ringrift_network_errors_total[5m]) / rate(ringrift_network_packets_total[5m])) > 0.001"
@@ -219,7 +219,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Port errors: {{ $labels.interface }} of {{ $labels.node }}"
-          description: "A network port lost or damaged many packets since the last check. What to do: Check cable, transceiver and switch port (ethtool -S, mlxlink)."
+          description: "Since the last check, over 0.1 % of the packets of a port had errors (at least 10), or over 5 % were dropped (at least 100, and of 10,000 or more received). An InfiniBand link went down, recovered, or had 100 other errors. What to do: Check cable, transceiver and switch port (ethtool -S, mlxlink)."
           runbook_url: http://ringrift:8790/runbooks/port_errors
       - alert: PortHung
         expr: 'sum without (kind) (max without (job, instance) (increase(ringrift_kernel_log_faults_total{kind=~"port_hung"}[15m]))) > 0'
@@ -235,7 +235,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Port flapping: {{ $labels.node }}"
-          description: "A network link goes up and down. What to do: Check cable, transceiver and switch port (ethtool, mlxlink)."
+          description: "A network link goes up and down. For InfiniBand, that is 3 times within an hour. What to do: Check cable, transceiver and switch port (ethtool, mlxlink)."
           runbook_url: http://ringrift:8790/runbooks/port_flapping
       - alert: ConnectionsLow
         expr: "max without (job, instance) (ringrift_conntrack_entries) / max without (job, instance) (ringrift_conntrack_entries_limit) > 0.8"
@@ -243,7 +243,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Connections low: {{ $labels.node }}"
-          description: "The firewall can track few more connections. From 95 % of its limit on, it is critical: new connections soon fail. What to do: Find what opens so many connections (ss -s), or raise net.netfilter.nf_conntrack_max."
+          description: "The firewall tracks over 80 % of the connections that it can. Over 95 % it is critical: new connections soon fail. What to do: Find what opens so many connections (ss -s), or raise net.netfilter.nf_conntrack_max."
           runbook_url: http://ringrift:8790/runbooks/connections_low
       - alert: Overloaded
         expr: 'max without (job, instance, minutes) (ringrift_load_average{minutes="15"}) / max without (job, instance) (ringrift_cpu_cores) > 10'
@@ -259,7 +259,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Open files low: {{ $labels.node }}"
-          description: "The node can open few more files. From 95 % of the kernel's limit on, it is critical. What to do: Find what holds them with lsof, or raise fs.file-max."
+          description: "Over 80 % of the files that the kernel allows are open. Over 95 % it is critical. What to do: Find what holds them with lsof, or raise fs.file-max."
           runbook_url: http://ringrift:8790/runbooks/open_files_low
       - alert: ProcessMissing
         expr: "max without (job, instance) (ringrift_processes_matching) == 0"
@@ -291,7 +291,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Service down: {{ $labels.unit }} of {{ $labels.node }}"
-          description: "A service does not run: a systemd unit that is enabled, or one that the node needs. What to do: Run: systemctl status UNIT"
+          description: "A service does not run: an enabled unit that the check `services` watches, a slurmd that ran before, the kubelet of Talos, or the fabric manager of a node with NVSwitches. What to do: Run: systemctl status UNIT"
           runbook_url: http://ringrift:8790/runbooks/service_down
       - alert: ContainerRuntimeDown
         expr: "max without (job, instance) (ringrift_container_runtime_up) == 0"
@@ -299,7 +299,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "Container runtime down: {{ $labels.runtime }} of {{ $labels.node }}"
-          description: "The container runtime does not answer, so that no container starts. What to do: Run: systemctl status docker containerd crio. A runtime that hangs often waits for a disk or the GPU driver."
+          description: "The container runtime does not answer within 2 s, or its service has failed, so that no container starts. A socket that may be left over is a warning. A stopped service that systemd starts on demand is no fault. What to do: Run: systemctl status docker containerd crio. A runtime that hangs often waits for a disk or the GPU driver."
           runbook_url: http://ringrift:8790/runbooks/container_runtime_down
       - alert: ClockWrong
         expr: "abs(max without (job, instance) (ringrift_clock_offset_seconds)) > 0.5"
@@ -307,7 +307,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Clock wrong: {{ $labels.node }}"
-          description: "The clock of the node is wrong, or was set by a large step. What to do: Look at the time service (chronyc tracking, timedatectl)."
+          description: "The clock of the node is over 0.5 s (RINGRIFT_CLOCK_OFFSET) away from most servers or from its time source, or was set by such a step. What to do: Look at the time service (chronyc tracking, timedatectl)."
           runbook_url: http://ringrift:8790/runbooks/clock_wrong
       - alert: ClockNotSynchronized
         expr: "max without (job, instance) (ringrift_clock_synchronized) == 0"
@@ -315,7 +315,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Clock not synchronized: {{ $labels.node }}"
-          description: "No time source keeps the clock of the node right. What to do: Install chrony, or check its servers and UDP port 123."
+          description: "No time source keeps the clock of the node right. systemd-timesyncd has 9 hours to reach one again. What to do: Install chrony, or check its servers and UDP port 123."
           runbook_url: http://ringrift:8790/runbooks/clock_not_synchronized
       - alert: KernelFault
         expr: 'sum without (kind) (max without (job, instance) (increase(ringrift_kernel_log_faults_total{kind=~"kernel_bug|cpu_stall"}[15m]))) > 0'
@@ -323,7 +323,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "Kernel fault: {{ $labels.node }}"
-          description: "The kernel had an internal error or a CPU that made no progress. It is a warning when it only shows in the kernel's state. What to do: Save the output of dmesg. Drain the node, then reboot it."
+          description: "The kernel had an internal error or a CPU that made no progress. It is a warning when it only shows in the kernel's taint mask (bit 4, 5, 7 or 14). What to do: Save the output of dmesg. Drain the node, then reboot it."
           runbook_url: http://ringrift:8790/runbooks/kernel_fault
       - alert: HardwareError
         expr: 'sum without (kind) (max without (job, instance) (increase(ringrift_kernel_log_faults_total{kind=~"machine_check|pcie_uncorrected|card_failed"}[15m]))) > 0'

@@ -61,7 +61,7 @@ const advice: Readonly<Record<string, string>> = {
   "microk8s-containerd": "Run: microk8s inspect; systemctl status snap.microk8s.daemon-containerd",
 };
 
-const answerMs = 2000;
+export const answerMs = 2000;
 const maxAnswerBytes = 4096;
 
 const askAsRoot = "Add the agent's user to the group that owns the socket, or run the agent as root.";

@@ -59,6 +59,7 @@ export function judgeCpu(before: CpuTimes, after: CpuTimes): Judgement {
       faults: [],
       absence: "unknown",
       reason: "CPU counters did not move forward between two readings",
+      action: "Read /proc/stat twice. It stands still in a copy of files, and in a frozen container.",
       details,
       measures,
     };
@@ -74,7 +75,7 @@ export function judgeCpu(before: CpuTimes, after: CpuTimes): Judgement {
 export const cpuCheck: Check<Pick<Host, "procRoot">> = {
   name: "cpu",
   title: "CPU",
-  reads: "/proc/stat, twice: how much of the cores' time was work",
+  reads: "/proc/stat, twice: how much of the cores' time was work. A busy processor is no fault",
   intervalSeconds: 10,
   timeoutSeconds: 5,
   cost: "under 0.1 ms",

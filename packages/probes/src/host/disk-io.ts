@@ -31,7 +31,7 @@ export interface DiskSample {
 /** The kernel counts sectors of 512 bytes whatever the disk's own are. */
 const sectorBytes = 512;
 /** Mean time of a request from which a disk is slow, and how many it takes to say so. */
-const slow = { seconds: 0.5, requests: 20 };
+export const slow = { seconds: 0.5, requests: 20 };
 /** A disk that finishes nothing for this long while requests wait may have stalled; the second look is 15 s later. */
 const stalledSeconds = 15;
 const maxDisks = 64;

@@ -130,7 +130,7 @@ function faultsOf({ mount, answer, fullInSeconds = null, pool }: CheckedMount): 
     return [{ ...noResult(subject, summary), severity: "info" }];
   }
   if (answer.kind === "failed")
-    return [noResult(subject, `The free space of ${name} could not be read: ${answer.reason}`)];
+    return [noResult(subject, `The free space of ${name} could not be read: ${answer.reason}`, seeMounts)];
   if (mount.readOnly) return [];
   const { space } = answer;
   // One in memory may have no limit.
@@ -166,6 +166,9 @@ function roomOf({ availableBytes, totalBytes }: Space): string {
   if (availableBytes === 0) return `0 of ${byteText(totalBytes)} free`;
   return `${byteText(availableBytes)} of ${byteText(totalBytes)} free (${percent(availableBytes / totalBytes)})`;
 }
+
+const seeMounts =
+  "Run `df` on the node. An agent in a container sees later mounts only if the host's / is mounted with rslave.";
 
 const maxPathLength = 32;
 

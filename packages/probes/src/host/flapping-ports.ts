@@ -5,7 +5,7 @@ import { joinPartFaults } from "../parts/part-faults.ts";
 import type { InfinibandPort } from "./infiniband.ts";
 import { shortName } from "./infiniband-counters.ts";
 
-const flapping = { drops: 3, withinSeconds: 3600 } as const;
+export const flapping = { drops: 3, withinSeconds: 3600 } as const;
 
 /** When each port lost its link within the last hour, by its name. */
 export type LinkDrops = ReadonlyMap<string, readonly number[]>;

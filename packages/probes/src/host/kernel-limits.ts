@@ -14,8 +14,8 @@ export interface LimitUse {
 }
 
 /** Shares of a limit above which it is scarce, and above which what asks for more is about to be refused. */
-const scarce = 0.8;
-const nearlyNone = 0.95;
+export const scarce = 0.8;
+export const nearlyNone = 0.95;
 
 interface Limit {
   readonly fault: FaultKind;

@@ -33,7 +33,7 @@ function readTaints(mask: number): { readonly faults: string[]; readonly notes: 
 }
 
 /** Older ones no longer say how the node is. */
-const crashDays = 7;
+export const crashDays = 7;
 /** Records come at boot, and a person moves them away. */
 const lookAtCrashesSeconds = 300;
 
@@ -78,7 +78,7 @@ export const kernelCheck: Check<KernelPlaces & Clock> = {
   name: "kernel",
   title: "Kernel state",
   reads:
-    "/proc/sys/kernel/tainted, /run/reboot-required, and the records of crashes in /sys/fs/pstore, /var/lib/systemd/pstore and /var/crash: kernel faults since boot, a crash before it, and updates that wait for a reboot",
+    "/proc/sys/kernel/tainted, /run/reboot-required, and the records of crashes in /sys/fs/pstore, /var/lib/systemd/pstore and /var/crash: kernel faults since boot, a crash before it, and updates that wait for a reboot, which are no fault",
   intervalSeconds: 60,
   timeoutSeconds: 5,
   cost: "under 0.1 ms",

@@ -19,7 +19,7 @@ interface Limit {
   readonly action: string;
 }
 
-const nearRatio = 0.9;
+export const nearRatio = 0.9;
 /** The kernel lets nothing grow so far beyond its limit. Then the count has things that the limit is not for. */
 const beyondRatio = 1.1;
 /** The groups without which no job starts. Those of single pods and users are their owners' matter. */

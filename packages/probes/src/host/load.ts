@@ -17,7 +17,7 @@ export interface Load {
 }
 
 /** Waiting tasks per core, over 15 minutes, from which a host no longer keeps up with anything. */
-const overwhelmedPerCore = 10;
+export const overwhelmedPerCore = 10;
 
 /** @throws ProbeError when the text is not a /proc/loadavg. */
 export function parseLoad(text: string): Load {

@@ -28,7 +28,12 @@ export function parseDistribution(text: string): string {
 export function judgeMachine(facts: MachineFacts): Judgement {
   const known = Object.entries(facts).filter(([, text]) => text.trim() !== "");
   if (known.length === 0) {
-    return { faults: [], absence: "unknown", reason: "the operating system does not describe this host" };
+    return {
+      faults: [],
+      absence: "unknown",
+      reason: "the operating system does not describe this host",
+      action: "Nothing is broken. The servers only cannot compare this node with others.",
+    };
   }
   return {
     faults: [],

@@ -4,8 +4,8 @@ import { byteText, type Judgement, percent } from "../judgement.ts";
 import { badInput } from "../probe-error.ts";
 import { createMemoryReader, type MemoryInfo, type MemoryRoots } from "./usable-memory.ts";
 
-const lowAvailableRatio = 0.05;
-const exhaustedAvailableRatio = 0.02;
+export const lowAvailableRatio = 0.05;
+export const exhaustedAvailableRatio = 0.02;
 
 /**
  * Judges MemAvailable: what programs can still get. "Free" is near nothing on any host that has read files, and says

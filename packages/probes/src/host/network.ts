@@ -32,9 +32,9 @@ export interface NetworkSample {
 }
 
 /** A cable or port is judged by its share of bad packets, once there are enough of them to mean something. */
-const bad = { errorRatio: 0.001, errors: 10, dropRatio: 0.05, drops: 100 };
+export const bad = { errorRatio: 0.001, errors: 10, dropRatio: 0.05, drops: 100 };
 /** The kernel also counts what it has no use for as dropped: foreign protocols and VLANs, and all on the spare member of a bond. That is little. */
-const leastReceived = 10_000;
+export const leastReceived = 10_000;
 
 /** @throws ProbeError when the text is not a /proc/net/dev. */
 export function parseInterfaces(text: string): Map<string, InterfaceCounters> {
@@ -80,7 +80,7 @@ export function judgeNetwork(before: NetworkSample, after: NetworkSample): Judge
     return {
       faults: [],
       absence: "not_applicable",
-      reason: "no network interface with a device behind it",
+      reason: "no network interface with a device behind it, as in a container",
     };
   }
   const faults: Fault[] = [];
@@ -99,7 +99,12 @@ export function judgeNetwork(before: NetworkSample, after: NetworkSample): Judge
   }
   const rest = { faults, details: { interfaces: names, unmeasured }, measures };
   if (unmeasured.length === names.length * directions.length)
-    return { ...rest, absence: "unknown", reason: "all interfaces are new or were reset since the last run" };
+    return {
+      ...rest,
+      absence: "unknown",
+      reason: "all interfaces are new or were reset since the last run",
+      action: "Wait for the next run.",
+    };
   const interfaces = `${names.length} ${names.length === 1 ? "interface" : "interfaces"}`;
   return { ...rest, reason: `${interfaces} without new errors` };
 }

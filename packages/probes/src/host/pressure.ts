@@ -19,8 +19,8 @@ export interface Stall {
 export type Pressure = Readonly<Record<Resource, Stall | null>>;
 
 /** Stalling all tasks for memory is thrashing; waiting for disks or cores is often plain work. */
-const fullMemoryLimit = 0.1;
-const fullIoLimit = 0.8;
+export const fullMemoryLimit = 0.1;
+export const fullIoLimit = 0.8;
 
 /** @throws ProbeError when the text is not a file of /proc/pressure. */
 export function parseStall(text: string, source: string): Stall {

@@ -15,7 +15,7 @@ import {
   type ProcessTable,
 } from "./process-table.ts";
 
-const manyZombies = 50;
+export const manyZombies = 50;
 const maxProcesses = 20_000;
 const maxNamed = 5;
 

@@ -12,7 +12,7 @@ import { isRunning, judgeServices, type Unit } from "./services.ts";
 import { slurmd, startedSlurmd, talosKubelet } from "./started-units.ts";
 
 /** Units that a training host needs, where they are enabled. */
-const unitsOfInterest: readonly string[] = [
+const watched: readonly string[] = [
   "chrony",
   "chronyd",
   "containerd",
@@ -37,8 +37,9 @@ const unitsOfInterest: readonly string[] = [
   "snap.microk8s.daemon-kubelite",
   "ssh",
   "sshd",
-].map((name) => `${name}.service`);
+];
 
+const unitsOfInterest: readonly string[] = watched.map((name) => `${name}.service`);
 /** It lets the GPUs of a rack share memory. It comes with the driver, and ends at once where it has no list of nodes. */
 const imex = "nvidia-imex.service";
 
@@ -57,8 +58,7 @@ function lackedBy(unit: string, slots: Slots): string | null {
 export const servicesCheck: Check<ServicesOptions & Clock> = {
   name: "services",
   title: "systemd units",
-  reads:
-    "/etc/systemd/system/*.wants, /run/systemd/units and control groups in /sys/fs/cgroup: do enabled units of interest run, and the fabric manager where the PCI bus shows that it is needed",
+  reads: `/etc/systemd/system/*.wants, /run/systemd/units and control groups in /sys/fs/cgroup: do these units run where they are enabled: ${watched.join(", ")}`,
   intervalSeconds: 30,
   timeoutSeconds: 5,
   cost: "under 0.5 ms",

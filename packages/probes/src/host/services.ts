@@ -29,7 +29,11 @@ export function parsePopulated(text: string): boolean | null {
 /** Judges the units that are enabled here. */
 export function judgeServices(all: readonly Unit[]): Judgement {
   if (all.length === 0)
-    return { faults: [], absence: "not_applicable", reason: "none of the units of interest is enabled here" };
+    return {
+      faults: [],
+      absence: "not_applicable",
+      reason: "none of the units that this check watches is enabled here",
+    };
   const units = all.filter(({ lacked }) => lacked === undefined);
   const dead = units.filter(({ running }) => running === false).map(({ name }) => name);
   const unsure = units.filter(({ running }) => running === null).map(({ name }) => name);

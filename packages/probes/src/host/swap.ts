@@ -8,13 +8,13 @@ import { memoryUsedRatio } from "./memory.ts";
 import { sampler } from "./sample.ts";
 import { createMemoryReader, type MemoryInfo, type MemoryRoots } from "./usable-memory.ts";
 
-const nearlyFullRatio = 0.95;
+export const nearlyFullRatio = 0.95;
 /** Pages that nobody needs fill the swap of any host in time. That hurts only once the memory is this full, too. */
-const tightMemoryRatio = 0.9;
+export const tightMemoryRatio = 0.9;
 /** Pages moved per second, in and out together, from which a host works for its swap and not for its jobs (4 MiB/s). */
-const thrashingPagesPerSecond = 1000;
+export const thrashingPagesPerSecond = 1000;
 /** Swap in zram is compressed memory: a page takes microseconds there. */
-const zramFactor = 25;
+export const zramFactor = 25;
 
 export interface SwapSample {
   readonly info: MemoryInfo;

@@ -6,7 +6,7 @@ import type { GpuFacts, Temperatures } from "./smi-parse.ts";
 import type { Cell } from "./smi-value.ts";
 
 /** Degrees below its slowdown limit at which a GPU is too warm. */
-const warmMarginCelsius = 5;
+export const warmMarginCelsius = 5;
 /** HBM slows down here; drivers that give only margins do not tell the limit. */
 const memoryLimitCelsius = 95;
 /** No GPU that gives only margins may be this hot, so the sensor of its margin is wrong. */

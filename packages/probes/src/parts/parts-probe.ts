@@ -21,7 +21,7 @@ import { findShortPorts } from "./short-ports.ts";
 import { type PciLink, slowLinkFaults } from "./slow-links.ts";
 
 /** Links rarely change, and each card is asked for its own. */
-const linksEverySeconds = 600;
+export const linksEverySeconds = 600;
 
 export interface PartsProbeOptions extends MountPlaces {
   readonly sysRoot: string;

@@ -11,7 +11,7 @@ type Identity = Pick<Card, "address" | "kind" | "model">;
 
 const maxCards = 256;
 /** Drivers are loaded one after another, and that of a GPU may be built first. */
-const bootSeconds = 300;
+export const bootSeconds = 300;
 
 /** The folders that a driver makes in that of its card. They stay while their device is in the namespace of a pod. */
 const deviceFolders: Readonly<Partial<Record<CardKind, readonly string[]>>> = {

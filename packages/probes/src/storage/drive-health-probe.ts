@@ -106,7 +106,7 @@ function start(options: DriveHealthOptions): Started {
 
 /** A drive is known once a program has asked it, and the first run asks all that it can. */
 function whyNoneTells(names: readonly string[], known: ReadonlyMap<string, KnownDrive>): string {
-  if (names.length === 0 || known.size > 0) return "no drive tells its health here";
+  if (names.length === 0 || known.size > 0) return "no drive tells its health here, as in a virtual machine";
   const missing = names.some((name) => name.startsWith("nvme")) ? "smartctl and nvme are" : "smartctl is";
   return `${missing} not installed; install smartmontools to check the drives`;
 }

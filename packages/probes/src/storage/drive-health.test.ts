@@ -160,7 +160,7 @@ describe("the check of drives", () => {
   it.each([
     ["nvme0n1", "smartctl and nvme are not installed; install smartmontools to check the drives"],
     ["sda", "smartctl is not installed; install smartmontools to check the drives"],
-    ["vda", "no drive tells its health here"],
+    ["vda", "no drive tells its health here, as in a virtual machine"],
   ])("names the program that is missing for %s", async (drive, reason) => {
     const { create, run } = host([drive]);
     expect((await run(create(true, "/nowhere/smartctl"))).reason).toBe(reason);

@@ -43,7 +43,11 @@ export function dueMounts(
 export function judgeNetworkMounts(all: readonly AskedNetworkMount[], unseen = 0): Judgement {
   const asked = all.filter(({ answer }) => answer.kind !== "hidden");
   if (asked.length + unseen === 0)
-    return { faults: [], absence: "not_applicable", reason: "no network file system is mounted here" };
+    return {
+      faults: [],
+      absence: "not_applicable",
+      reason: "no network file system is mounted here (those that autofs unmounts after use are not asked)",
+    };
   const servers = Map.groupBy(asked, ({ mount }) => mount.server);
   const answering =
     asked.length === 1 ? "1 network file system answers" : `${asked.length} network file systems answer`;

@@ -23,3 +23,10 @@ export interface CatalogedFault {
   /** Whose alerts follow from it: others of its node, or those of nodes that stopped with it. */
   readonly explains?: "node" | "nodes";
 }
+
+/** The faults of one part of the system. Their keys are the kinds. */
+export function faultsOfPart<Kind extends string>(
+  faults: Record<Kind, CatalogedFault>,
+): Readonly<Record<Kind, CatalogedFault>> {
+  return faults;
+}

@@ -1,30 +1,8 @@
 // core: pure
-import type { CatalogedFault } from "./cataloged-fault.ts";
-
-type ClusterFaultKind =
-  | "node_down"
-  | "agent_stopped"
-  | "agent_refused"
-  | "name_taken"
-  | "nodes_down_together"
-  | "node_not_back"
-  | "nodes_never_reported"
-  | "provider_down"
-  | "node_differs"
-  | "node_outdated"
-  | "server_down"
-  | "server_differs"
-  | "no_leader"
-  | "no_server_reached"
-  | "leader_silent"
-  | "node_sends_no_reports"
-  | "full_report_missing"
-  | "many_nodes_silent"
-  | "decisions_unreadable"
-  | "messages_not_taken";
+import { faultsOfPart } from "./cataloged-fault.ts";
 
 /** Faults that the servers find: nodes that do not answer, and the servers among themselves. */
-export const clusterFaults: Readonly<Record<ClusterFaultKind, CatalogedFault>> = {
+export const clusterFaults = faultsOfPart({
   node_down: {
     severity: "critical",
     meaning: "The node does not answer, and most servers confirmed it.",
@@ -183,4 +161,4 @@ export const clusterFaults: Readonly<Record<ClusterFaultKind, CatalogedFault>> =
     action: "Correct the receiver with `ringrift notify add`, then run `ringrift notify test`.",
     alertAfterSeconds: 300,
   },
-};
+});

@@ -1,17 +1,8 @@
 // core: pure
-import type { CatalogedFault } from "./cataloged-fault.ts";
-
-type DaemonFaultKind =
-  | "daemon_crash_loop"
-  | "daemon_not_started"
-  | "daemon_failed"
-  | "daemon_impaired"
-  | "daemon_stuck"
-  | "stage_overdue"
-  | "stage_failing";
+import { faultsOfPart } from "./cataloged-fault.ts";
 
 /** Faults of daemons and of the stages of the training pipeline. */
-export const daemonFaults: Readonly<Record<DaemonFaultKind, CatalogedFault>> = {
+export const daemonFaults = faultsOfPart({
   daemon_crash_loop: {
     severity: "warning",
     meaning:
@@ -60,4 +51,4 @@ export const daemonFaults: Readonly<Record<DaemonFaultKind, CatalogedFault>> = {
     howToTell: "`ringrift pipeline` shows the stage, its node and the error.",
     action: "Read the trainer's output on this node.",
   },
-};
+});

@@ -1,28 +1,12 @@
 // core: pure
-import type { CatalogedFault } from "./cataloged-fault.ts";
-
-type DiskFaultKind =
-  | "disk_full"
-  | "disk_filling"
-  | "inodes_low"
-  | "filesystem_read_only"
-  | "filesystem_damaged"
-  | "disk_hung"
-  | "disk_slow"
-  | "disk_errors"
-  | "disk_pressure"
-  | "drive_missing"
-  | "drive_failing"
-  | "array_degraded"
-  | "mount_missing"
-  | "network_mount_down";
+import { faultsOfPart } from "./cataloged-fault.ts";
 
 /** Faults of disks, file systems and mounts. */
-export const diskFaults: Readonly<Record<DiskFaultKind, CatalogedFault>> = {
+export const diskFaults = faultsOfPart({
   disk_full: {
     severity: "critical",
     meaning:
-      "Almost no space is left on a file system: under 3 % and 2 GiB. It is a warning under 10 % and 20 GiB, and on a file system of another host, /dev/shm and /boot.",
+      "Almost no space is left on a file system: under 3 % and 2 GiB. It is a warning under 10 % and 20 GiB, and on a file system of another host, /dev/shm and /boot. The volume of one pod or container does not count.",
     howToTell: "`df -h` on the node shows the file system with its free space.",
     action: "Delete old checkpoints. Find large folders with: du -xh --max-depth=2",
     lookAgainSeconds: 15,
@@ -38,7 +22,7 @@ export const diskFaults: Readonly<Record<DiskFaultKind, CatalogedFault>> = {
   inodes_low: {
     severity: "warning",
     meaning:
-      "A file system has almost no inodes left, so that it soon takes no new files. It is critical once none is left.",
+      "A file system has under 5 % of its inodes left, so that it soon takes no new files. It is critical once none is left.",
     howToTell: "`df -i` on the node shows the file system with its free inodes.",
     action: "Delete small files that nobody needs (df -i shows the file system).",
     lookAgainSeconds: 15,
@@ -62,7 +46,7 @@ export const diskFaults: Readonly<Record<DiskFaultKind, CatalogedFault>> = {
   },
   disk_hung: {
     severity: "critical",
-    meaning: "A disk or a file system does not answer.",
+    meaning: "A disk or a file system has not answered for 30 s, or gives only I/O errors.",
     howToTell: "`timeout -s KILL 5 df MOUNT` on the node ends without an answer.",
     action: "Drain the node. Read dmesg for I/O errors of the disk and its controller.",
     lookAgainSeconds: 15,
@@ -70,7 +54,7 @@ export const diskFaults: Readonly<Record<DiskFaultKind, CatalogedFault>> = {
   },
   disk_slow: {
     severity: "warning",
-    meaning: "Requests to a disk take over 0.5 s on average.",
+    meaning: "Requests to a disk take over 0.5 s on average, over at least 20 requests.",
     howToTell:
       "`iostat -x 5 2` on the node: the columns `r_await` and `w_await` show the milliseconds of a request.",
     action: "Check the drive (smartctl -a, nvme smart-log) and who writes (iotop).",
@@ -87,7 +71,7 @@ export const diskFaults: Readonly<Record<DiskFaultKind, CatalogedFault>> = {
   },
   disk_pressure: {
     severity: "warning",
-    meaning: "All tasks of the node had to wait for disks for most of the last minute.",
+    meaning: "All tasks of the node had to wait for disks for over 80 % of the last minute.",
     howToTell: "`cat /proc/pressure/io` on the node: `avg60` of the line `full` is high.",
     action: "Find what uses the disks most (pidstat -d 5) and move it.",
     lookAgainSeconds: 30,
@@ -106,7 +90,7 @@ export const diskFaults: Readonly<Record<DiskFaultKind, CatalogedFault>> = {
   drive_failing: {
     severity: "warning",
     meaning:
-      "The drive says itself that it fails, loses data or is worn out. It is critical once it takes no more writes.",
+      "The drive says itself that it fails, loses data, has too few spare blocks or is worn out. It is critical once it takes no more writes.",
     howToTell:
       "`smartctl -a DEVICE`, or `nvme smart-log DEVICE`, on the node shows `FAILED`, a critical warning, or uncorrected errors.",
     action: "Move the data and have the drive replaced.",
@@ -115,9 +99,9 @@ export const diskFaults: Readonly<Record<DiskFaultKind, CatalogedFault>> = {
   array_degraded: {
     severity: "warning",
     meaning:
-      "A RAID array or a ZFS pool lost a drive and works without it. It is critical once data cannot be read.",
+      "A RAID array or a ZFS pool lost a drive and works without it, or with a spare. It is critical once data cannot be read.",
     howToTell:
-      "`cat /proc/mdstat` on the node shows `_` in the place of a drive, such as `[U_]`. For ZFS, `zpool status -x` names the pool.",
+      "`cat /proc/mdstat` on the node shows `_` in the place of a drive, such as `[U_]`. For ZFS, `zpool status -x` names the pool. If an array lacks a drive on purpose, run `ringrift accept NODE`.",
     action: "Replace the drive soon: one more that fails can cost the data.",
     lookAgainSeconds: 15,
   },
@@ -132,7 +116,7 @@ export const diskFaults: Readonly<Record<DiskFaultKind, CatalogedFault>> = {
   network_mount_down: {
     severity: "critical",
     meaning:
-      "A file system of another host does not answer, or refuses this node. Programs that use it hang or fail.",
+      "A file system of another host has not answered for 45 s, or refuses this node. Programs that use it hang or fail.",
     howToTell:
       "`timeout -s KILL 10 stat -f MOUNT` on the node ends without an answer, or says `Stale file handle`.",
     action:
@@ -140,4 +124,4 @@ export const diskFaults: Readonly<Record<DiskFaultKind, CatalogedFault>> = {
     lookAgainSeconds: 15,
     alertAfterSeconds: 60,
   },
-};
+});

@@ -1,33 +1,8 @@
 // core: pure
-import type { CatalogedFault } from "./cataloged-fault.ts";
-
-type GpuFaultKind =
-  | "gpu_lost"
-  | "gpus_missing"
-  | "gpu_needs_reset"
-  | "gpu_broken"
-  | "gpu_memory_errors"
-  | "gpu_repair_pending"
-  | "gpu_overheating"
-  | "gpu_slowed"
-  | "gpu_pcie_lanes_missing"
-  | "gpu_pcie_slow"
-  | "gpu_differs"
-  | "gpu_odd"
-  | "gpu_inforom_corrupt"
-  | "gpu_unlicensed"
-  | "nvlink_down"
-  | "nvlink_errors"
-  | "nvlink_fabric_error"
-  | "gpu_memory_held"
-  | "gpu_error"
-  | "gpu_program_error"
-  | "gpu_fails_programs"
-  | "gpu_driver_failed"
-  | "gpu_driver_hung";
+import { faultsOfPart } from "./cataloged-fault.ts";
 
 /** Faults of GPUs, their memory, their links and their driver. */
-export const gpuFaults: Readonly<Record<GpuFaultKind, CatalogedFault>> = {
+export const gpuFaults = faultsOfPart({
   gpu_lost: {
     severity: "critical",
     meaning: "The GPU does not answer any more. It fell off the bus, or nvidia-smi no longer lists it.",
@@ -185,7 +160,7 @@ export const gpuFaults: Readonly<Record<GpuFaultKind, CatalogedFault>> = {
   nvlink_fabric_error: {
     severity: "critical",
     meaning:
-      "The GPU could not join the NVLink fabric, or an NVSwitch failed. GPUs cannot exchange data at full speed.",
+      "The GPU could not join the NVLink fabric, or an NVSwitch failed. GPUs cannot exchange data at full speed. It is a warning when the GPU is only in another NVLink clique than the others.",
     howToTell:
       "`nvidia-smi -q | grep -A 3 Fabric` on the node shows anything but `Completed` and `Success`, or `dmesg -T | grep SXid` shows an error.",
     action:
@@ -195,7 +170,8 @@ export const gpuFaults: Readonly<Record<GpuFaultKind, CatalogedFault>> = {
   },
   gpu_memory_held: {
     severity: "warning",
-    meaning: "Much memory of the GPU is in use, but no running process owns it. New jobs run out of memory.",
+    meaning:
+      "Over 2 GiB of the GPU's memory are in use, but no running process owns them. New jobs run out of memory.",
     howToTell: "`nvidia-smi` on the node shows memory in use, but no process of this GPU.",
     action:
       "Find the process that holds the GPU (fuser -v /dev/nvidia*) and ask its owner to end it. If there is none, drain the node and reset the GPU.",
@@ -232,7 +208,7 @@ export const gpuFaults: Readonly<Record<GpuFaultKind, CatalogedFault>> = {
   gpu_driver_failed: {
     severity: "critical",
     meaning:
-      "The GPU driver could not start, or cannot use one GPU. Where the fault names a cause, such as a power cable, missing firmware or a GPU that the driver does not support, a reboot does not help: do what the fault says.",
+      "The GPU driver could not start, or cannot use one GPU. Where the fault names a cause, such as a power cable, missing firmware or a GPU that the driver does not support, a reboot does not help: do what the fault says. A GPU that it does not support is a warning while others work.",
     howToTell:
       "`nvidia-smi` on the node fails or lacks the GPU, and `dmesg -T | grep -E 'NVRM|nvidia|amdgpu'` shows why.",
     action: "Drain the node, then reboot it. If it happens again, install the driver again.",
@@ -247,4 +223,4 @@ export const gpuFaults: Readonly<Record<GpuFaultKind, CatalogedFault>> = {
     stopsWork: true,
     looks: 1,
   },
-};
+});

@@ -1,28 +1,8 @@
 // core: pure
-import type { CatalogedFault } from "./cataloged-fault.ts";
-
-type HostFaultKind =
-  | "check_gave_no_result"
-  | "overloaded"
-  | "open_files_low"
-  | "process_missing"
-  | "process_stuck"
-  | "many_zombies"
-  | "service_down"
-  | "container_runtime_down"
-  | "clock_wrong"
-  | "clock_not_synchronized"
-  | "kernel_fault"
-  | "kernel_crashed"
-  | "iommu_fault"
-  | "interrupts_lost"
-  | "clock_source_slow"
-  | "hardware_error"
-  | "cpu_overheating"
-  | "metric_file_stale";
+import { faultsOfPart } from "./cataloged-fault.ts";
 
 /** Faults of a node as a machine: its checks, processes, services, clock, kernel and processor. */
-export const hostFaults: Readonly<Record<HostFaultKind, CatalogedFault>> = {
+export const hostFaults = faultsOfPart({
   check_gave_no_result: {
     severity: "warning",
     meaning:
@@ -42,7 +22,7 @@ export const hostFaults: Readonly<Record<HostFaultKind, CatalogedFault>> = {
   },
   open_files_low: {
     severity: "warning",
-    meaning: "The node can open few more files. From 95 % of the kernel's limit on, it is critical.",
+    meaning: "Over 80 % of the files that the kernel allows are open. Over 95 % it is critical.",
     howToTell:
       "`cat /proc/sys/fs/file-nr` on the node: the first number is the open files, the last one the limit.",
     action: "Find what holds them with lsof, or raise fs.file-max.",
@@ -76,7 +56,8 @@ export const hostFaults: Readonly<Record<HostFaultKind, CatalogedFault>> = {
   },
   service_down: {
     severity: "warning",
-    meaning: "A service does not run: a systemd unit that is enabled, or one that the node needs.",
+    meaning:
+      "A service does not run: an enabled unit that the check `services` watches, a slurmd that ran before, the kubelet of Talos, or the fabric manager of a node with NVSwitches.",
     howToTell: "`systemctl is-active UNIT` on the node does not print `active`.",
     action: "Run: systemctl status UNIT",
     lookAgainSeconds: 15,
@@ -84,7 +65,8 @@ export const hostFaults: Readonly<Record<HostFaultKind, CatalogedFault>> = {
   },
   container_runtime_down: {
     severity: "critical",
-    meaning: "The container runtime does not answer, so that no container starts.",
+    meaning:
+      "The container runtime does not answer within 2 s, or its service has failed, so that no container starts. A socket that may be left over is a warning. A stopped service that systemd starts on demand is no fault.",
     howToTell: "`timeout 10 docker ps` or `timeout 10 crictl ps` on the node fails or prints nothing.",
     action:
       "Run: systemctl status docker containerd crio. A runtime that hangs often waits for a disk or the GPU driver.",
@@ -93,7 +75,8 @@ export const hostFaults: Readonly<Record<HostFaultKind, CatalogedFault>> = {
   },
   clock_wrong: {
     severity: "warning",
-    meaning: "The clock of the node is wrong, or was set by a large step.",
+    meaning:
+      "The clock of the node is over 0.5 s (RINGRIFT_CLOCK_OFFSET) away from most servers or from its time source, or was set by such a step.",
     howToTell:
       "`chronyc tracking` on the node shows how far the clock is off. `ringrift doctor` there compares it with the clocks of the servers.",
     action: "Look at the time service (chronyc tracking, timedatectl).",
@@ -101,7 +84,8 @@ export const hostFaults: Readonly<Record<HostFaultKind, CatalogedFault>> = {
   },
   clock_not_synchronized: {
     severity: "warning",
-    meaning: "No time source keeps the clock of the node right.",
+    meaning:
+      "No time source keeps the clock of the node right. systemd-timesyncd has 9 hours to reach one again.",
     howToTell: "`timedatectl` on the node shows `System clock synchronized: no`.",
     action: "Install chrony, or check its servers and UDP port 123.",
     lookAgainSeconds: 60,
@@ -110,14 +94,15 @@ export const hostFaults: Readonly<Record<HostFaultKind, CatalogedFault>> = {
   kernel_fault: {
     severity: "critical",
     meaning:
-      "The kernel had an internal error or a CPU that made no progress. It is a warning when it only shows in the kernel's state.",
+      "The kernel had an internal error or a CPU that made no progress. It is a warning when it only shows in the kernel's taint mask (bit 4, 5, 7 or 14).",
     howToTell: "`dmesg -T --level=emerg,alert,crit,err,warn` on the node shows the error.",
     action: "Save the output of dmesg. Drain the node, then reboot it.",
     looks: 1,
   },
   kernel_crashed: {
     severity: "warning",
-    meaning: "The kernel crashed, and the node started again. Nobody has looked at the reason since.",
+    meaning:
+      "The kernel crashed in the last 7 days, and the node started again. Nobody has looked at the reason since.",
     howToTell:
       "`ls -R /var/lib/systemd/pstore /sys/fs/pstore /var/crash` on the node lists what the kernel left behind.",
     action:
@@ -176,4 +161,4 @@ export const hostFaults: Readonly<Record<HostFaultKind, CatalogedFault>> = {
     lookAgainSeconds: 60,
     alertAfterSeconds: 300,
   },
-};
+});

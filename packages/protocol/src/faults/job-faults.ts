@@ -1,10 +1,8 @@
 // core: pure
-import type { CatalogedFault } from "./cataloged-fault.ts";
-
-type JobFaultKind = "job_stuck" | "job_may_be_stuck" | "loss_invalid";
+import { faultsOfPart } from "./cataloged-fault.ts";
 
 /** Faults of training jobs, which may run on many nodes. */
-export const jobFaults: Readonly<Record<JobFaultKind, CatalogedFault>> = {
+export const jobFaults = faultsOfPart({
   job_stuck: {
     severity: "critical",
     meaning:
@@ -30,4 +28,4 @@ export const jobFaults: Readonly<Record<JobFaultKind, CatalogedFault>> = {
     action: "Go back to its last checkpoint, with a lower learning rate or without the bad data.",
     alertAfterSeconds: 30,
   },
-};
+});

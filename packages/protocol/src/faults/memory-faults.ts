@@ -1,16 +1,8 @@
 // core: pure
-import type { CatalogedFault } from "./cataloged-fault.ts";
-
-type MemoryFaultKind =
-  | "memory_low"
-  | "out_of_memory"
-  | "swap_low"
-  | "swapping"
-  | "memory_pressure"
-  | "memory_missing";
+import { faultsOfPart } from "./cataloged-fault.ts";
 
 /** Faults of the memory and the swap space of a node. */
-export const memoryFaults: Readonly<Record<MemoryFaultKind, CatalogedFault>> = {
+export const memoryFaults = faultsOfPart({
   memory_low: {
     severity: "critical",
     meaning:
@@ -38,7 +30,8 @@ export const memoryFaults: Readonly<Record<MemoryFaultKind, CatalogedFault>> = {
   },
   swapping: {
     severity: "warning",
-    meaning: "The node moves much memory to disk and back, which slows every job.",
+    meaning:
+      "The node moves over 1,000 pages of memory a second to and from swap (25,000 with zram), which slows every job.",
     howToTell: "`vmstat 1 5` on the node: the columns `si` and `so` stay above 0.",
     action: "Free memory or move a job.",
     lookAgainSeconds: 30,
@@ -47,7 +40,7 @@ export const memoryFaults: Readonly<Record<MemoryFaultKind, CatalogedFault>> = {
   },
   memory_pressure: {
     severity: "warning",
-    meaning: "All tasks of the node had to wait for memory for a large part of the last minute.",
+    meaning: "All tasks of the node had to wait for memory for over 10 % of the last minute.",
     howToTell: "`cat /proc/pressure/memory` on the node: `avg60` of the line `full` is high.",
     action: "Find what uses most memory (pidstat -r 5) and move it.",
     lookAgainSeconds: 30,
@@ -62,4 +55,4 @@ export const memoryFaults: Readonly<Record<MemoryFaultKind, CatalogedFault>> = {
       "Look for the module that is missing (`dmidecode -t memory`). If the change is wanted, run `ringrift accept NODE`.",
     lookAgainSeconds: 15,
   },
-};
+});

@@ -1,22 +1,12 @@
 // core: pure
-import type { CatalogedFault } from "./cataloged-fault.ts";
-
-type NetworkFaultKind =
-  | "port_down"
-  | "port_not_ready"
-  | "port_slow"
-  | "port_errors"
-  | "port_flapping"
-  | "port_hung"
-  | "volume_disconnected"
-  | "connections_low";
+import { faultsOfPart } from "./cataloged-fault.ts";
 
 /** Faults of network ports and connections. */
-export const networkFaults: Readonly<Record<NetworkFaultKind, CatalogedFault>> = {
+export const networkFaults = faultsOfPart({
   port_down: {
     severity: "critical",
     meaning:
-      "A port that was up before, or whose like are up, is down or missing: an InfiniBand or RoCE port, or with severity warning an Ethernet port or a RoCE port that never had a link.",
+      "A port is down or missing, and it was up before or the same ports of the other cards are up. It is a warning for Ethernet, also in a bond, and for a RoCE port that never had a link. Virtual devices and ports that lead to NVSwitches do not count.",
     howToTell: "`ibstat`, or `ip -br link` for Ethernet, on the node shows the port as down or not at all.",
     action:
       "Check cable, transceiver and switch port (ibstat, mlxlink -d DEVICE). If the port is not in use any more, run `ringrift accept NODE`.",
@@ -32,14 +22,16 @@ export const networkFaults: Readonly<Record<NetworkFaultKind, CatalogedFault>> =
   },
   port_slow: {
     severity: "warning",
-    meaning: "A port runs at a lower rate than before, or than most others of its kind.",
+    meaning:
+      "A port runs at a lower rate than before, or than most others of its kind, or has fallen back to one lane or to SDR.",
     howToTell: "`ibstat`, or `ethtool PORT` for Ethernet, on the node shows the rate of the port.",
     action: "Reseat the cable and look at the port with mlxlink.",
     lookAgainSeconds: 15,
   },
   port_errors: {
     severity: "warning",
-    meaning: "A network port lost or damaged many packets since the last check.",
+    meaning:
+      "Since the last check, over 0.1 % of the packets of a port had errors (at least 10), or over 5 % were dropped (at least 100, and of 10,000 or more received). An InfiniBand link went down, recovered, or had 100 other errors.",
     howToTell:
       "Run `ip -s link show PORT`, or `perfquery` for InfiniBand, on the node twice: the error counters grow.",
     action: "Check cable, transceiver and switch port (ethtool -S, mlxlink).",
@@ -48,7 +40,7 @@ export const networkFaults: Readonly<Record<NetworkFaultKind, CatalogedFault>> =
   },
   port_flapping: {
     severity: "warning",
-    meaning: "A network link goes up and down.",
+    meaning: "A network link goes up and down. For InfiniBand, that is 3 times within an hour.",
     howToTell: "`dmesg -T | grep -i link` on the node shows the port going down and up.",
     action: "Check cable, transceiver and switch port (ethtool, mlxlink).",
     looks: 1,
@@ -75,7 +67,7 @@ export const networkFaults: Readonly<Record<NetworkFaultKind, CatalogedFault>> =
   connections_low: {
     severity: "warning",
     meaning:
-      "The firewall can track few more connections. From 95 % of its limit on, it is critical: new connections soon fail.",
+      "The firewall tracks over 80 % of the connections that it can. Over 95 % it is critical: new connections soon fail.",
     howToTell:
       "`sysctl net.netfilter.nf_conntrack_count net.netfilter.nf_conntrack_max` on the node shows the connections and their limit.",
     action: "Find what opens so many connections (ss -s), or raise net.netfilter.nf_conntrack_max.",
@@ -83,4 +75,4 @@ export const networkFaults: Readonly<Record<NetworkFaultKind, CatalogedFault>> =
     looksToEnd: 2,
     alertAfterSeconds: 60,
   },
-};
+});

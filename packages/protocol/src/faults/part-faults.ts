@@ -1,14 +1,12 @@
 // core: pure
-import type { CatalogedFault } from "./cataloged-fault.ts";
-
-type PartFaultKind = "card_unusable" | "cpus_missing" | "pcie_link_slow" | "kernel_limit";
+import { faultsOfPart } from "./cataloged-fault.ts";
 
 /** Faults of what is in the slots and sockets of a node, and of what its kernel has room for. */
-export const partFaults: Readonly<Record<PartFaultKind, CatalogedFault>> = {
+export const partFaults = faultsOfPart({
   card_unusable: {
     severity: "warning",
     meaning:
-      "Programs cannot use a card: it is on the PCI bus without its driver or its device, or an NVSwitch or an AMD GPU has left the bus.",
+      "Programs cannot use a card: 5 minutes after boot it is on the PCI bus without its driver or its device, or an NVSwitch or an AMD GPU has left the bus. Cards for virtual machines, DPDK or SPDK do not count. Ethernet cards need an RDMA device where a node with GPUs has four equal ones.",
     howToTell:
       "`lspci -k -s ADDRESS` on the node shows the card without `Kernel driver in use`, or not at all. `ibv_devices` lists the RDMA devices that programs find.",
     action:
@@ -20,7 +18,7 @@ export const partFaults: Readonly<Record<PartFaultKind, CatalogedFault>> = {
   pcie_link_slow: {
     severity: "warning",
     meaning:
-      "The PCIe link of a network card, a drive, an AMD GPU or a PCIe switch has fewer lanes or a lower speed than both its ends can do. Data moves more slowly.",
+      "The PCIe link of an RDMA card has fewer lanes or a lower speed than both its ends can do. For another network card, a drive, an AMD GPU or a PCIe switch, it does less than before or than equal ones. Links are read every 10 minutes.",
     howToTell: "`lspci -vv -s ADDRESS` on the node shows less under `LnkSta` than under `LnkCap`.",
     action:
       "Drain the node when it suits you, then switch it off and on. If the link stays slow, reseat the card and its riser. If it is meant to be so, run `ringrift accept NODE`.",
@@ -45,4 +43,4 @@ export const partFaults: Readonly<Record<PartFaultKind, CatalogedFault>> = {
     lookAgainSeconds: 60,
     alertAfterSeconds: 300,
   },
-};
+});

@@ -1,19 +1,8 @@
 // core: pure
-import type { CatalogedFault } from "./cataloged-fault.ts";
-
-type ProgramFaultKind =
-  | "agent_cannot_save"
-  | "agent_file_damaged"
-  | "agent_slow"
-  | "report_cut"
-  | "server_cannot_save"
-  | "server_file_damaged"
-  | "address_missing"
-  | "credentials_expiring"
-  | "drill";
+import { faultsOfPart } from "./cataloged-fault.ts";
 
 /** Faults of the agents and servers themselves: their files, addresses and credentials. */
-export const programFaults: Readonly<Record<ProgramFaultKind, CatalogedFault>> = {
+export const programFaults = faultsOfPart({
   agent_cannot_save: {
     severity: "warning",
     meaning: "The agent cannot write to its data folder. Its checks and daemons keep running.",
@@ -86,4 +75,4 @@ export const programFaults: Readonly<Record<ProgramFaultKind, CatalogedFault>> =
     howToTell: "The text of the alert begins with DRILL.",
     action: "Nothing: this is a drill. It ends by itself.",
   },
-};
+});

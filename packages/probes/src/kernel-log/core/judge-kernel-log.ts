@@ -109,7 +109,11 @@ function whatIsKnown(
 ): Pick<Judgement, "reason" | "absence" | "action"> {
   if (problem === null) return { reason: quiet };
   const { reason, action, absent } = problem;
-  return { reason, action, absence: absent && !isWanted ? "not_applicable" : "unknown" };
+  if (!absent || isWanted) return { reason, action, absence: "unknown" };
+  return {
+    reason: `${reason}. A container has no kernel log: the host's own agent reads it`,
+    absence: "not_applicable",
+  };
 }
 
 function detailsOf(
