@@ -11,6 +11,7 @@ export interface DaemonManagerOptions {
   readonly definitions: readonly DaemonDefinition[];
   /** Named in every event. */
   readonly nodeId: string;
+  /** Gets changes only, and never a daemon's output. The last line of an exec check is the reason of its result. */
   readonly onEvent: (event: EventOccurrence) => void;
   readonly log: (level: LogLevel, message: string, fields?: Readonly<Record<string, unknown>>) => void;
   /** Monotonic milliseconds. */
@@ -60,12 +61,17 @@ export interface DaemonManager {
   /** Kills all runs at once and returns, for a process that cannot wait. */
   abandon(): void;
   /**
-   * Starts a daemon, or runs a job now, and forgets its past crashes.
+   * Starts a daemon, or runs a job now, and forgets its past crashes. Resolves when the program runs, was refused or waits for
+   * something. Like a stop or a restart, it waits for a reload that is under way, and the last request counts.
    *
    * @throws RingRiftError `DAEMON_UNKNOWN`, `SUPERVISOR_NOT_RUNNING`
    */
   startDaemon(name: string): Promise<void>;
-  /** Stops a daemon until it is started by name. @throws RingRiftError `DAEMON_UNKNOWN` */
+  /**
+   * Stops a daemon until it is started by name. Its reason then says whether it had to be killed.
+   *
+   * @throws RingRiftError `DAEMON_UNKNOWN`
+   */
   stopDaemon(name: string): Promise<void>;
   /** @throws RingRiftError `DAEMON_UNKNOWN`, `SUPERVISOR_NOT_RUNNING` */
   restartDaemon(name: string): Promise<void>;
@@ -87,8 +93,10 @@ export interface DaemonManager {
    */
   followLogs(name: string, follower: (line: LogLine) => void): () => void;
   /**
-   * Restarts changed daemons, stops removed ones and starts added ones. @throws RingRiftError
-   * `DAEMONS_INVALID`
+   * Restarts changed daemons, stops removed ones and starts added ones. Limits of logs change without a restart. A daemon that
+   * cannot be killed stays listed as `stuck`, and its new definition starts when it is gone.
+   *
+   * @throws RingRiftError `DAEMONS_INVALID`
    */
   reload(definitions: readonly DaemonDefinition[]): Promise<void>;
   /** What must outlive this supervisor, by daemon. */

@@ -30,7 +30,8 @@ export function readDefinitions(
 
 /**
  * Defines a service inside this process. `options` are keys of the daemons file:
- * name, critical, dependsOn, restart, stop, readiness, liveness, schedule.
+ * name, critical, dependsOn, restart, stop, readiness, liveness, schedule. Its checks have no target. It is ready when `start` has
+ * resolved, which must be within `readiness.withinSeconds`. If `stop` takes longer than its grace time, it is `stuck` until then.
  * @throws RingRiftError `DAEMONS_INVALID` naming key and reason.
  *
  * @example

@@ -7,6 +7,7 @@ export interface JobSchedule {
   readonly timeZone: string | null;
 }
 
+/** croner has no dependencies, and knows time zones and the hours that summer time skips or repeats. */
 function cronOf({ cron, timeZone }: JobSchedule): Cron {
   return new Cron(cron, { paused: true, ...(timeZone === null ? {} : { timezone: timeZone }) });
 }

@@ -1,3 +1,4 @@
+// This parser is small, has no dependencies, refuses half a document, and expands no entities.
 import { parseXml, XmlElement, XmlText } from "@rgrove/parse-xml";
 import { errorText } from "@ringrift/protocol";
 import { ProbeError } from "../probe-error.ts";
