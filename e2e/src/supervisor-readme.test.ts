@@ -5,11 +5,12 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { freePort } from "./cluster.ts";
 import { type Program, startCommand, waitFor } from "./program.ts";
 
-const readme = readFileSync(new URL("../../packages/daemon-supervisor/README.md", import.meta.url), "utf8");
-const [example = "", , loader = ""] = [...readme.matchAll(/^```\w+\n([\s\S]*?)^```$/gm)].map(
-  ([, code]) => code,
-);
-const [, yaml = ""] = [...readme.matchAll(/^```\w+\n([\s\S]*?)^```$/gm)].map(([, code]) => code);
+function firstBlock(path: string): string {
+  const page = readFileSync(new URL(`../../${path}`, import.meta.url), "utf8");
+  return /^```\w+\n([\s\S]*?)^```$/m.exec(page)?.[1] ?? "";
+}
+const example = firstBlock("packages/daemon-supervisor/README.md");
+const yaml = firstBlock("docs/daemons.md");
 
 // Within this package, so that the example finds the supervisor as an installed one would.
 const folder = mkdtempSync(fileURLToPath(new URL("../readme-", import.meta.url)));
@@ -58,12 +59,16 @@ describe("the README of the daemon supervisor", () => {
     await expect(fetch(`http://127.0.0.1:${port}/`)).rejects.toThrow();
   });
 
-  it("shows a daemons file and code that loads it", async () => {
+  it("runs the file of docs/daemons.md with the same manager", async () => {
     writeFileSync(join(folder, "daemons.yaml"), yaml.replaceAll("8000", String(port)));
+    const loader = example
+      .replace("readDefinitions }", "loadDaemonsFile }")
+      .replace(/const \{ definitions \}.*?^\}\);/ms, 'const definitions = loadDaemonsFile("daemons.yaml");');
+    expect(loader).not.toContain("readDefinitions");
     const program = run("second.mjs", loader);
     await waitFor(
       "the worker",
-      async () => (/DAEMON_STARTED worker/.test(program.output()) ? true : null),
+      async () => (/DAEMON_STARTED[\s\S]*worker/.test(program.output()) ? true : null),
       program.output,
     );
     expect(await program.kill("SIGTERM")).toBe(0);

@@ -10,7 +10,7 @@ interface Described {
   readonly default?: unknown;
 }
 
-/** Every key of one daemon as the README writes it (`liveness.passes`), with its default where the schema has one. */
+/** Every key of one daemon as docs/daemons.md writes it (`liveness.passes`), with its default where the schema has one. */
 function keysOf(schema: Described, path: string): { key: string; default: unknown }[] {
   const inner = schema.properties === undefined && schema.items?.properties ? schema.items : schema;
   const keys = Object.entries(inner.properties ?? {}).flatMap(([name, value]) =>
@@ -21,12 +21,30 @@ function keysOf(schema: Described, path: string): { key: string; default: unknow
 
 const described = z.toJSONSchema(fileSchema, { io: "input", unrepresentable: "any" }) as Described;
 const keys = keysOf(described.properties?.daemons?.items ?? {}, "");
+
+/** The keys of one table with their defaults. A row may have several keys, and each health check has its own column. */
+function defaultsOf(table: string): (readonly [string, string])[] {
+  const [head = [], , ...lines] = table.split("\n").map((line) =>
+    line
+      .replaceAll("`", "")
+      .split("|")
+      .slice(1, -2)
+      .map((cell) => cell.trim()),
+  );
+  return lines.flatMap(([names = "", ...cells]) =>
+    head[1] === "default"
+      ? names.split(", ").map((name, place) => [name, cells[0]?.split(", ")[place] ?? ""] as const)
+      : cells.flatMap((cell, place) =>
+          cell === "–" ? [] : [[`${head[place + 1]}.${names}`, cell] as const],
+        ),
+  );
+}
+
 const rows = new Map(
-  readFileSync(new URL("../../README.md", import.meta.url), "utf8")
-    .split("\n")
-    .map((line) => line.split("|").map((cell) => cell.trim()))
-    .filter((cells) => cells.length === 5 && cells[1]?.startsWith("`"))
-    .map((cells) => [cells[1]?.replaceAll("`", "") ?? "", cells[2] ?? ""] as const),
+  readFileSync(new URL("../../../../docs/daemons.md", import.meta.url), "utf8")
+    .split("\n\n")
+    .filter((block) => block.startsWith("| key |"))
+    .flatMap(defaultsOf),
 );
 
 it("finds the keys of the file at all", () => {
@@ -35,14 +53,12 @@ it("finds the keys of the file at all", () => {
   );
 });
 
-it("has a line in the README for every key, and none for a key that does not exist", () => {
-  const documented = [...rows.keys()].filter((key) => key !== "dependsOn");
-  expect(documented.toSorted()).toEqual(keys.map(({ key }) => key).toSorted());
+it("has a line in docs/daemons.md for every key, and none for a key that does not exist", () => {
+  expect([...rows.keys()].toSorted()).toEqual(keys.map(({ key }) => key).toSorted());
 });
 
-it("has the same defaults in the README as in the schema", () => {
+it("has the same defaults in docs/daemons.md as in the schema", () => {
   const plain = keys.filter((one) => ["number", "string", "boolean"].includes(typeof one.default));
   expect(plain.length).toBeGreaterThan(20);
-  for (const { key, default: value } of plain)
-    expect([key, rows.get(key)?.replaceAll("`", "")]).toEqual([key, String(value)]);
+  for (const { key, default: value } of plain) expect([key, rows.get(key)]).toEqual([key, String(value)]);
 });
