@@ -50,9 +50,6 @@ export async function packDebian(program: string, processor: Processor, destinat
     "usr/share/doc/ringrift/changelog.gz",
     `ringrift (${version}) stable; urgency=medium\n\n  * RingRift Health ${version} with Node ${nodeVersion}.\n  * CHANGELOG.md beside this file says what changed.\n\n -- ${maintainer}  ${date}\n`,
   );
-  // The programs read these below /usr/lib, since many systems leave out /usr/share/doc.
-  for (const name of ["docs", "deploy", "CHANGELOG.md", "README.md"])
-    symlinkSync(`../../../lib/ringrift/${name}`, join(tree, "usr/share/doc/ringrift", name));
   write("usr/share/lintian/overrides/ringrift", beside("lintian-overrides"));
 
   const files = readdirSync(tree, { recursive: true, withFileTypes: true })
@@ -64,6 +61,10 @@ export async function packDebian(program: string, processor: Processor, destinat
     "DEBIAN/md5sums",
     files.map((file) => `${hash("md5", readFileSync(file))}  ${relative(tree, file)}\n`).join(""),
   );
+  // The programs read these below /usr/lib, since many systems leave out /usr/share/doc. The links come last, since the list of files
+  // above would follow them.
+  for (const name of ["docs", "deploy", "CHANGELOG.md", "README.md"])
+    symlinkSync(`../../../lib/ringrift/${name}`, join(tree, "usr/share/doc/ringrift", name));
   const facts = `Version: ${version}\nArchitecture: ${architecture}\nMaintainer: ${maintainer}\nInstalled-Size: ${kibibytes}\n`;
   write("DEBIAN/control", beside("control").replace("\n", `\n${facts}`));
   for (const script of ["postinst", "prerm", "postrm"]) write(`DEBIAN/${script}`, beside(script), 0o755);
