@@ -59,7 +59,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "GPU slowed: GPU {{ $labels.gpu }} of {{ $labels.node }}"
-          description: "The clocks of the GPU are lower than they should be, usually because of its power supply or of locked clocks. What to do: Check the power supplies and power cables of the chassis."
+          description: "The clocks of the GPU are lower than they should be, usually because of its power supply or of locked clocks. It also counts under load below a third of the highest clock, or in a power-saving state. What to do: Check the power supplies and power cables of the chassis."
           runbook_url: http://ringrift:8790/runbooks/gpu_slowed
       - alert: GpuPcieSlow
         expr: "max without (job, instance) (ringrift_gpu_pcie_link_generation) < max without (job, instance) (ringrift_gpu_pcie_link_generation_max) and max without (job, instance) (ringrift_gpu_utilization_ratio) >= 0.8"
@@ -235,7 +235,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Port flapping: {{ $labels.node }}"
-          description: "A network link goes up and down. For InfiniBand, that is 3 times within an hour. What to do: Check cable, transceiver and switch port (ethtool, mlxlink)."
+          description: "A network link went down 3 times: within an hour for InfiniBand, or within 10 minutes in the kernel log. What to do: Check cable, transceiver and switch port (ethtool, mlxlink)."
           runbook_url: http://ringrift:8790/runbooks/port_flapping
       - alert: ConnectionsLow
         expr: "max without (job, instance) (ringrift_conntrack_entries) / max without (job, instance) (ringrift_conntrack_entries_limit) > 0.8"
@@ -331,7 +331,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "Hardware error: {{ $labels.node }}"
-          description: "The memory, a processor or a PCIe device reported errors. It is a warning while all of them were corrected. What to do: Drain the node and have the hardware inspected (rasdaemon, ipmitool sel list)."
+          description: "The memory, a processor or a PCIe device reported errors. It is a warning while all of them were corrected. Those count from 100 an hour for PCIe, and from 20 for memory. What to do: Drain the node and have the hardware inspected (rasdaemon, ipmitool sel list)."
           runbook_url: http://ringrift:8790/runbooks/hardware_error
       - alert: CpuOverheating
         expr: 'sum without (kind) (max without (job, instance) (increase(ringrift_kernel_log_faults_total{kind=~"overheating"}[15m]))) > 0'

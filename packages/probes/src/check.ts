@@ -13,6 +13,8 @@ export interface Check<Needs> extends Described {
   /** The kinds that it reports. Their words stand in the catalogue of faults. */
   readonly faults: readonly FaultKind[];
   readonly readings: readonly CatalogedReading[];
+  /** What else its entry in the manual should say. */
+  readonly notes?: string;
   /** Called once for a host, so that it can keep what it saw between runs. */
   readonly start: (host: Needs) => Started;
 }
@@ -42,7 +44,7 @@ export function gpuReading(name: string, meaning: string, ...labels: string[]): 
 
 /** The check, started on a host. */
 export function probeOf<Needs>(check: Check<Needs>, host: NoInfer<Needs> & Clock): Probe {
-  const { faults, readings: _, start, ...described } = check;
+  const { faults, readings: _, notes: __, start, ...described } = check;
   const { poll, ...started } = start(host);
   const probe = hostProbe({ ...described, ...started, rules: faults.map(ruleOf) }, host.nowSeconds);
   if (poll === undefined) return probe;

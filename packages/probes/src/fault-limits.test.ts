@@ -48,7 +48,7 @@ const limits: Partial<Record<FaultKind, readonly number[]>> = {
     leastReceived,
     manyErrors,
   ],
-  port_flapping: [flapping.drops],
+  port_flapping: [flapping.drops, 10],
   connections_low: [percent(scarce), percent(nearlyNone)],
   open_files_low: [percent(scarce), percent(nearlyNone)],
   card_unusable: [bootSeconds / 60],

@@ -75,7 +75,8 @@ export function judgeCpu(before: CpuTimes, after: CpuTimes): Judgement {
 export const cpuCheck: Check<Pick<Host, "procRoot">> = {
   name: "cpu",
   title: "CPU",
-  reads: "/proc/stat, twice: how much of the cores' time was work. A busy processor is no fault",
+  reads: "/proc/stat, twice: how much of the cores' time was work",
+  notes: "A busy processor is no fault.",
   intervalSeconds: 10,
   timeoutSeconds: 5,
   cost: "under 0.1 ms",

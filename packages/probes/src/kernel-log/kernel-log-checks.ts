@@ -20,6 +20,8 @@ export const xidCheck: Check<LogNeeds> = {
   title: "GPU errors in the kernel log",
   reads: "kernel log: Xid and SXid lines of the NVIDIA driver",
   ...ofLog,
+  notes:
+    "A reboot ends a fault, and so does a reset that it asked for. Otherwise it ends 10 minutes after a program's error, a day after one that needs a reset, or a week after a worse one. After a repair, `echo 'ringrift: cleared BUS_ID' > /dev/kmsg` ends it. In its third boot within 30 days, a fault asks for an inspection.",
   isSaidOutright: () => true,
   faults: [
     "gpu_lost",
@@ -69,6 +71,8 @@ export const kernelLogCheck: Check<LogNeeds> = {
   reads:
     "kernel log: lines of the kernel and its drivers; for a disk with errors, /sys/class/block and the mounts; for a module that did not load, /sys/module",
   ...ofLog,
+  notes:
+    "A fault ends with a repair, with a reboot or with time. `echo 'ringrift: cleared all' > /dev/kmsg` ends all. A fault that follows from another is not shown.",
   // A file server may be away for some seconds.
   isSaidOutright: ({ kind }) => kind !== "network_mount_down",
   faults: hostFaultKinds,

@@ -55,6 +55,8 @@ export const gpuCheck: Check<GpuProbeOptions> = {
   timeoutSeconds: standardSmiSeconds * patience.most + marginSeconds,
   cost: "what nvidia-smi takes: 0.1 s to seconds, one call at a time; one more each 5 min where there are NVLinks, and each hour",
   startsProgram: true,
+  notes:
+    "A GPU is not missing if a virtual machine has it, this container lacks it, or the driver excludes it. `N/A`, MIG, a power cap and persistence mode off are no faults.",
   comparesParts: true,
   faults: [
     "gpu_lost",

@@ -39,6 +39,8 @@ export const partsCheck: Check<PartsProbeOptions> = {
   intervalSeconds: 30,
   timeoutSeconds: 10,
   cost: "under 1 ms",
+  notes:
+    "A missing or smaller part is a fault until it is whole, is replaced by one in its place or of its model, or is accepted. The agent does not remember removable devices, network disks of clouds, virtual functions, loop devices, bind mounts, mounts on demand, and what containers own.",
   comparesParts: true,
   faults: [
     "port_down",

@@ -69,7 +69,7 @@ export const gpuFaults = faultsOfPart({
   gpu_slowed: {
     severity: "warning",
     meaning:
-      "The clocks of the GPU are lower than they should be, usually because of its power supply or of locked clocks.",
+      "The clocks of the GPU are lower than they should be, usually because of its power supply or of locked clocks. It also counts under load below a third of the highest clock, or in a power-saving state.",
     howToTell: "`nvidia-smi -q -d PERFORMANCE` on the node shows which reason for a slowdown is active.",
     action: "Check the power supplies and power cables of the chassis.",
     looks: 3,
@@ -101,7 +101,7 @@ export const gpuFaults = faultsOfPart({
   gpu_differs: {
     severity: "warning",
     meaning:
-      "The GPU has another power limit, ECC mode, memory size, clock or PCIe width than the other GPUs of its model in the node. Jobs that use them all run at the speed of the slowest.",
+      "The GPU has another power limit, ECC mode, compute mode, memory size, clock or PCIe width than the other GPUs of its model in the node. Jobs that use them all run at the speed of the slowest.",
     howToTell:
       "`nvidia-smi --query-gpu=index,power.limit,ecc.mode.current,memory.total,clocks.max.sm --format=csv` on the node shows the GPUs side by side.",
     action:
@@ -140,7 +140,8 @@ export const gpuFaults = faultsOfPart({
   },
   nvlink_down: {
     severity: "warning",
-    meaning: "An NVLink of the GPU went down or did not recover from an error.",
+    meaning:
+      "An NVLink of the GPU went down or did not recover from an error. Among four or more GPUs of one model, all links should be up if most are.",
     howToTell:
       "`nvidia-smi nvlink --status` on the node shows a link as inactive, or `dmesg -T | grep NVRM` shows Xid 74 or lines about links.",
     action:
@@ -199,7 +200,7 @@ export const gpuFaults = faultsOfPart({
   gpu_fails_programs: {
     severity: "warning",
     meaning:
-      "Three different programs made errors on the same GPU within a week (Xid 13, 31 or 43). One program is at fault for its own errors; for those of three the GPU may be.",
+      "Three different programs made errors on the same GPU within a week (Xid 13, 31 or 43). One program is at fault for its own errors; for those of three the GPU may be. All Python jobs count as one program. An error on several GPUs at once counts for none.",
     howToTell:
       "`ringrift node NODE` names the programs. `dmesg -T | grep Xid` on the node shows their errors.",
     action: "Drain the node and test the GPU (dcgmi diag -r 3). If the test fails, have the GPU replaced.",

@@ -6,7 +6,7 @@ export const networkFaults = faultsOfPart({
   port_down: {
     severity: "critical",
     meaning:
-      "A port is down or missing, and it was up before or the same ports of the other cards are up. It is a warning for Ethernet, also in a bond, and for a RoCE port that never had a link. Virtual devices and ports that lead to NVSwitches do not count.",
+      "A port is down or missing, and it was up before or most ports of four or more equal cards are up. It is a warning for Ethernet, also in a bond, and for a RoCE port that never had a link. Virtual devices and ports that lead to NVSwitches do not count.",
     howToTell: "`ibstat`, or `ip -br link` for Ethernet, on the node shows the port as down or not at all.",
     action:
       "Check cable, transceiver and switch port (ibstat, mlxlink -d DEVICE). If the port is not in use any more, run `ringrift accept NODE`.",
@@ -40,7 +40,8 @@ export const networkFaults = faultsOfPart({
   },
   port_flapping: {
     severity: "warning",
-    meaning: "A network link goes up and down. For InfiniBand, that is 3 times within an hour.",
+    meaning:
+      "A network link went down 3 times: within an hour for InfiniBand, or within 10 minutes in the kernel log.",
     howToTell: "`dmesg -T | grep -i link` on the node shows the port going down and up.",
     action: "Check cable, transceiver and switch port (ethtool, mlxlink).",
     looks: 1,
