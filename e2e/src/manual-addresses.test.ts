@@ -44,8 +44,6 @@ it("no text names a file of the repository, which an installed host does not hav
     /^deploy\/(?:archive\/(?:launcher|install)\.sh|systemd\/)$|^(?:CHANGELOG|README)\.md$/,
     // Those of programs that run from their sources.
     /^release\/manual\/manual-bundle\.ts$|\/packages\/probes\/fixtures\/$/,
-    // The end of a link to a page of the server.
-    /^packages\/daemon-supervisor$/,
     // An API of Kubernetes.
     /^apps\/v1$/,
   ];

@@ -9,7 +9,7 @@ const ownKind = /^custom:([\w-]{1,50})$/;
 const questions = {
   training: "How to find the rank that holds up a job",
   pipeline: "How stages are watched",
-  "packages/daemon-supervisor": "How daemons are started and restarted",
+  daemons: "How daemons are started and restarted",
   "custom-checks": "How your own checks work",
   rules: "How to change an alert, or write a rule of your own",
   recovery: "How to drain a node, and how it comes back",
@@ -52,7 +52,7 @@ function nextPages(kind: FaultKind): NextPage[] {
   const fits: Record<NextPage, boolean> = {
     training: kind in (faultsByPart.Jobs ?? {}),
     pipeline: kind.startsWith("stage_"),
-    "packages/daemon-supervisor": kind.startsWith("daemon_"),
+    daemons: kind.startsWith("daemon_"),
     "custom-checks": kind.startsWith("metric_file_"),
     recovery: stopsWork === true || /\bdrain\b/i.test(action),
     checks: lookAgainSeconds !== undefined,

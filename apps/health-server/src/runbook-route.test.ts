@@ -55,7 +55,7 @@ it.each([
   ["gpu_lost", ["recovery", "checks", "alerts", "rules"]],
   ["job_stuck", ["training", "alerts", "rules"]],
   ["stage_overdue", ["pipeline", "alerts", "rules"]],
-  ["daemon_crash_loop", ["packages/daemon-supervisor", "alerts", "rules"]],
+  ["daemon_crash_loop", ["daemons", "alerts", "rules"]],
   ["gpu_program_error", ["rules"]],
 ])("The page of %s leads on to %j", async (kind, pages) => {
   expect(await manualLinks(kind)).toEqual(pages);

@@ -19,7 +19,8 @@ export function pageScreen(blocks: readonly Block[], wayTo: (target: string) => 
   const plain = (text: string): string =>
     withoutMarks(
       text.replace(link, (_, picture: string, words: string, target: string) => {
-        const way = wayTo(target);
+        // The name of a fault or of a check is the way to it.
+        const way = words === `\`${target.split("#")[1]}\`` ? null : wayTo(target);
         return `${picture === "" ? "" : "Picture: "}${words}${way === null ? "" : ` (${way})`}`;
       }),
     ).replace(/`[^`]+`/g, (command) =>
