@@ -16,7 +16,15 @@ export function addConfig(program: Command, line: CommandLine): void {
     });
   config
     .command("check")
-    .description("exit 0 or 78")
+    .description("check the settings; exit code 78 means a mistake")
+    .addHelpText(
+      "after",
+      [
+        "\nIt does not read the files of checks, stages, daemons and rules. These commands do:",
+        "  $ ringrift agent config check --config /etc/ringrift/ringrift.yaml",
+        "  $ ringrift server config check --config /etc/ringrift/ringrift.yaml",
+      ].join("\n"),
+    )
     .action(() => {
       line.config(true);
       process.stdout.write("The configuration is good.\n");
