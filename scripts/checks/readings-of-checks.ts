@@ -6,11 +6,8 @@ import type { GeneratedPage } from "../generated-page.ts";
 
 type WithReadings = Pick<Check<never>, "name" | "readings">;
 
-/** A reading that several checks bring is described at the first of them. */
-export function ownReadings(
-  { readings }: WithReadings,
-  earlier: readonly WithReadings[],
-): CatalogedReading[] {
+/** A reading that several checks bring stands under the first of them. */
+function ownReadings({ readings }: WithReadings, earlier: readonly WithReadings[]): CatalogedReading[] {
   return readings.filter((one) => !earlier.some((check) => check.readings.includes(one)));
 }
 

@@ -1,6 +1,5 @@
 import type { CatalogedReading } from "@ringrift/protocol";
 import type { Check } from "../../packages/probes/src/check.ts";
-import { ownReadings } from "../checks/readings-of-checks.ts";
 import { type GeneratedPage, manualPage } from "../generated-page.ts";
 
 const introduction = [
@@ -13,11 +12,11 @@ export function checksPage(checks: readonly Check<never>[]): GeneratedPage {
   return manualPage("docs/checks/README.md", "the check in packages/probes/src", [
     "# The checks of a host",
     ...introduction,
-    ...checks.map((check, at) => checkEntry(check, ownReadings(check, checks.slice(0, at)))),
+    ...checks.map(checkEntry),
   ]);
 }
 
-function checkEntry(check: Check<never>, own: readonly CatalogedReading[]): string {
+function checkEntry(check: Check<never>): string {
   const { name, title, reads, intervalSeconds, keepsInterval, timeoutSeconds, cost, faults, readings } =
     check;
   const links = faults.map((kind) => `[\`${kind}\`](../runbooks/README.md#${kind})`);
@@ -27,10 +26,10 @@ function checkEntry(check: Check<never>, own: readonly CatalogedReading[]): stri
     `**${title}.** Reads ${reads}. Runs every ${every}, for at most ${timeoutSeconds} s. Costs ${cost}.`,
     ...(check.notes === undefined ? [] : [check.notes]),
     ...(links.length === 0 ? [] : [`Faults: ${links.join(", ")}.`]),
-    ...(readings.length === 0 ? [] : [readings.map((one) => metricLine(one, own.includes(one))).join("\n")]),
+    ...(readings.length === 0 ? [] : [readings.map(metricLine).join("\n")]),
   ].join("\n\n");
 }
 
-function metricLine({ name, labels, meaning }: CatalogedReading, isOwn: boolean): string {
-  return `- \`ringrift_${name}${labels.length === 0 ? "" : `{${labels}}`}\`: ${isOwn ? meaning : "as above"}`;
+function metricLine({ name, labels, meaning }: CatalogedReading): string {
+  return `- \`ringrift_${name}${labels.length === 0 ? "" : `{${labels}}`}\`: ${meaning}`;
 }

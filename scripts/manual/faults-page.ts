@@ -21,6 +21,9 @@ export function faultsPage(): GeneratedPage {
     ...introduction,
     ...Object.entries(faultsByPart).flatMap(([part, faults]) => [
       `## ${part}`,
+      Object.keys(faults)
+        .map((kind) => `[\`${kind}\`](#${kind})`)
+        .join(", "),
       ...Object.entries(faults).map(([kind, fault]) => faultEntry(kind, fault)),
     ]),
   ]);

@@ -32,7 +32,7 @@ main:only-child{grid-column:1/-1}
 .side li a:hover,.side li [aria-current]{color:var(--text)}
 .side [aria-current]{font-weight:600}
 .side b{display:inline-block;min-width:50px;font-size:11px}
-.side code,h1 code,h3 code,pre code,a code,td:first-child code{padding:0;background:none}
+.side code,h1 code,h2 code,h3 code,pre code,a code,td:first-child code{padding:0;background:none}
 .jump{display:none}
 footer{display:flex;flex-wrap:wrap;gap:0 18px;padding:4px 24px 24px;color:var(--dim);font-size:13px}
 footer a{display:flex;align-items:center;min-height:44px}
@@ -61,6 +61,7 @@ tbody tr{border-top:1px solid var(--line)}
 .runbook h2{margin:24px 0 4px;font-size:17px}
 .runbook h1{margin-bottom:6px}
 article{margin-top:20px;border-top:1px solid var(--line)}
+h2 code,h3 code,strong code{font-size:1em;font-weight:700}
 article:target h3{text-decoration:underline}
 article table{table-layout:fixed}
 article td:first-child{width:32%}
