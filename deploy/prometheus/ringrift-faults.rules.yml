@@ -27,7 +27,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "GPU broken: GPU {{ $labels.gpu }} of {{ $labels.node }}"
-          description: "The GPU has a hardware fault that a reset does not repair, such as memory without spare rows. What to do: Drain the node and have the GPU replaced."
+          description: "The GPU has a hardware fault that a reset does not repair, such as memory without spare rows. It is a warning while the GPU is only worn. What to do: Drain the node and have the GPU replaced."
           runbook_url: http://ringrift:8790/runbooks/gpu_broken
       - alert: GpuMemoryErrors
         expr: 'max without (job, instance, location) (ringrift_gpu_ecc_errors_total{kind="uncorrected", scope="volatile"}) > 0'
@@ -43,7 +43,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "GPU repair pending: GPU {{ $labels.gpu }} of {{ $labels.node }}"
-          description: "The GPU found bad memory and replaces it at its next reset. What to do: Drain the node when it suits you, then reset the GPU."
+          description: "The GPU found bad memory and replaces it at its next reset, or its driver asks for a repair that can wait. What to do: Drain the node when it suits you, then reset the GPU."
           runbook_url: http://ringrift:8790/runbooks/gpu_repair_pending
       - alert: GpuOverheating
         expr: "max without (job, instance) (ringrift_gpu_temperature_slowdown_margin_celsius) <= 0"
@@ -51,7 +51,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "GPU overheating: GPU {{ $labels.gpu }} of {{ $labels.node }}"
-          description: "The GPU is so hot that it slows down. It is a warning from 5 °C below that limit. What to do: Check fans, airflow, inlet temperature and power limit."
+          description: "The GPU is so hot that it slows down. It is a warning from 5 °C below that limit, and when only its memory is too hot. What to do: Check fans, airflow, inlet temperature and power limit."
           runbook_url: http://ringrift:8790/runbooks/gpu_overheating
       - alert: GpuSlowed
         expr: 'max without (job, instance, reason) (ringrift_gpu_throttle{reason="hw_power_brake_slowdown"}) == 1'
@@ -59,7 +59,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "GPU slowed: GPU {{ $labels.gpu }} of {{ $labels.node }}"
-          description: "The clocks of the GPU are lower than they should be, usually because of its power supply or of locked clocks. It also counts under load below a third of the highest clock, or in a power-saving state. What to do: Check the power supplies and power cables of the chassis."
+          description: "The clocks of the GPU are lower than they should be, usually because of its power supply or of locked clocks. Under load, a clock below a third of the highest counts too, and so does a power-saving state. What to do: Check the power supplies and power cables of the chassis."
           runbook_url: http://ringrift:8790/runbooks/gpu_slowed
       - alert: GpuPcieSlow
         expr: "max without (job, instance) (ringrift_gpu_pcie_link_generation) < max without (job, instance) (ringrift_gpu_pcie_link_generation_max) and max without (job, instance) (ringrift_gpu_utilization_ratio) >= 0.8"
@@ -75,7 +75,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "NVLink fabric error: GPU {{ $labels.gpu }} of {{ $labels.node }}"
-          description: "The GPU could not join the NVLink fabric, or an NVSwitch failed. GPUs cannot exchange data at full speed. It is a warning when the GPU is only in another NVLink clique than the others. What to do: Check the fabric manager (systemctl status nvidia-fabricmanager). Drain the node, then reboot it."
+          description: "The GPU could not join the NVLink fabric, or an NVSwitch failed. GPUs cannot exchange data at full speed. It is a warning when the fabric is only limited or not ready, or the GPU is in another NVLink clique than the others. What to do: Check the fabric manager (systemctl status nvidia-fabricmanager). Drain the node, then reboot it."
           runbook_url: http://ringrift:8790/runbooks/nvlink_fabric_error
       - alert: GpuMemoryHeld
         expr: "max without (job, instance) (ringrift_gpu_memory_unowned_bytes) > 2 * 1024^3"
@@ -107,7 +107,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Out of memory: {{ $labels.node }}"
-          description: "The kernel killed a process because the memory was full. What to do: Give the job more memory, or let it use less."
+          description: "The kernel killed a process because the memory was full. It is info when the process only hit its own limit. What to do: Give the job more memory, or let it use less."
           runbook_url: http://ringrift:8790/runbooks/out_of_memory
       - alert: SwapLow
         expr: "max without (job, instance) (ringrift_swap_free_bytes) / max without (job, instance) (ringrift_swap_total_bytes) < 0.05"
@@ -139,7 +139,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "Disk full: {{ $labels.mount }} of {{ $labels.node }}"
-          description: "Almost no space is left on a file system: under 3 % and 2 GiB. It is a warning under 10 % and 20 GiB, and on a file system of another host, /dev/shm and /boot. The volume of one pod or container does not count. What to do: Delete old checkpoints. Find large folders with: du -xh --max-depth=2"
+          description: "Almost no space is left on a file system: under 3 % and 2 GiB. It is a warning under 10 % and 20 GiB, and on a file system of another host, /boot, /dev/shm and a /tmp in memory. The volume of one pod or container does not count. What to do: Delete old checkpoints. Find large folders with: du -xh --max-depth=2"
           runbook_url: http://ringrift:8790/runbooks/disk_full
       - alert: DiskFilling
         expr: "max without (job, instance) (ringrift_filesystem_full_in_seconds) < 4 * 3600"
@@ -163,7 +163,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "Network mount down: {{ $labels.mount }} of {{ $labels.node }}"
-          description: "A file system of another host has not answered for 45 s, or refuses this node. Programs that use it hang or fail. What to do: Check the file server and the network to it. If other nodes reach it, mount it again on this one (umount -l MOUNT, mount MOUNT)."
+          description: "A file system of another host has not answered for 45 s, or refuses this node. Programs that use it hang or fail. It is a warning when only the kernel log shows it. What to do: Check the file server and the network to it. If other nodes reach it, mount it again on this one (umount -l MOUNT, mount MOUNT)."
           runbook_url: http://ringrift:8790/runbooks/network_mount_down
       - alert: FilesystemReadOnly
         expr: 'sum without (kind) (max without (job, instance) (increase(ringrift_kernel_log_faults_total{kind=~"read_only"}[15m]))) > 0'
@@ -219,7 +219,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Port errors: {{ $labels.interface }} of {{ $labels.node }}"
-          description: "Since the last check, over 0.1 % of the packets of a port had errors (at least 10), or over 5 % were dropped (at least 100, and of 10,000 or more received). An InfiniBand link went down, recovered, or had 100 other errors. What to do: Check cable, transceiver and switch port (ethtool -S, mlxlink)."
+          description: "Since the last check, over 0.1 % and at least 10 packets of a port had errors, or over 5 % and at least 100 were dropped. Received drops count from 10,000 packets. For InfiniBand, one loss or recovery of the link counts, or 100 other errors. What to do: Check cable, transceiver and switch port (ethtool -S, mlxlink)."
           runbook_url: http://ringrift:8790/runbooks/port_errors
       - alert: PortHung
         expr: 'sum without (kind) (max without (job, instance) (increase(ringrift_kernel_log_faults_total{kind=~"port_hung"}[15m]))) > 0'
@@ -235,7 +235,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Port flapping: {{ $labels.node }}"
-          description: "A network link went down 3 times: within an hour for InfiniBand, or within 10 minutes in the kernel log. What to do: Check cable, transceiver and switch port (ethtool, mlxlink)."
+          description: "A network link went down 3 times: within an hour for InfiniBand, otherwise at most 10 minutes apart. It is critical while such an InfiniBand port is down. What to do: Check cable, transceiver and switch port (ethtool, mlxlink)."
           runbook_url: http://ringrift:8790/runbooks/port_flapping
       - alert: ConnectionsLow
         expr: "max without (job, instance) (ringrift_conntrack_entries) / max without (job, instance) (ringrift_conntrack_entries_limit) > 0.8"
@@ -331,7 +331,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "Hardware error: {{ $labels.node }}"
-          description: "The memory, a processor or a PCIe device reported errors. It is a warning while all of them were corrected. Those count from 100 an hour for PCIe, and from 20 for memory. What to do: Drain the node and have the hardware inspected (rasdaemon, ipmitool sel list)."
+          description: "The memory, a processor or a PCIe device reported errors. It is a warning while all were corrected, and when a card or controller has failed. Corrected errors count from 100 for PCIe and from 20 for memory, until an hour passes without one. What to do: Drain the node and have the hardware inspected (rasdaemon, ipmitool sel list)."
           runbook_url: http://ringrift:8790/runbooks/hardware_error
       - alert: CpuOverheating
         expr: 'sum without (kind) (max without (job, instance) (increase(ringrift_kernel_log_faults_total{kind=~"overheating"}[15m]))) > 0'

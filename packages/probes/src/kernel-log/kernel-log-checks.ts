@@ -21,7 +21,7 @@ export const xidCheck: Check<LogNeeds> = {
   reads: "kernel log: Xid and SXid lines of the NVIDIA driver",
   ...ofLog,
   notes:
-    "A reboot ends a fault, and so does a reset that it asked for. Otherwise it ends 10 minutes after a program's error, a day after one that needs a reset, or a week after a worse one. After a repair, `echo 'ringrift: cleared BUS_ID' > /dev/kmsg` ends it. In its third boot within 30 days, a fault asks for an inspection.",
+    "A reboot ends every fault but `gpu_fails_programs`, and a reset ends those that asked for one. Otherwise a fault ends a day after an error that needs a reset, a week after a worse one, and 10 minutes after a lighter one. After a repair, `echo 'ringrift: cleared BUS_ID' > /dev/kmsg` ends it. An error that needs a reset or a reboot asks for an inspection in its third boot, unless it stayed away for 30 days.",
   isSaidOutright: () => true,
   faults: [
     "gpu_lost",

@@ -61,8 +61,8 @@ export const clusterFaults = faultsOfPart({
   },
   provider_down: {
     severity: "critical",
-    meaning: "An operator marked the provider of the node as down.",
-    howToTell: "`ringrift node NODE` shows the provider and the reason that the operator gave.",
+    meaning: "A program that uses our packages has marked the provider of the node as down.",
+    howToTell: "`ringrift node NODE` shows the provider and the reason.",
     action: "Ask the provider when it is back.",
     explains: "node",
   },

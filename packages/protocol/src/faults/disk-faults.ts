@@ -6,7 +6,7 @@ export const diskFaults = faultsOfPart({
   disk_full: {
     severity: "critical",
     meaning:
-      "Almost no space is left on a file system: under 3 % and 2 GiB. It is a warning under 10 % and 20 GiB, and on a file system of another host, /dev/shm and /boot. The volume of one pod or container does not count.",
+      "Almost no space is left on a file system: under 3 % and 2 GiB. It is a warning under 10 % and 20 GiB, and on a file system of another host, /boot, /dev/shm and a /tmp in memory. The volume of one pod or container does not count.",
     howToTell: "`df -h` on the node shows the file system with its free space.",
     action: "Delete old checkpoints. Find large folders with: du -xh --max-depth=2",
     lookAgainSeconds: 15,
@@ -46,7 +46,7 @@ export const diskFaults = faultsOfPart({
   },
   disk_hung: {
     severity: "critical",
-    meaning: "A disk or a file system has not answered for 30 s, or gives only I/O errors.",
+    meaning: "A disk or a file system has not answered for 30 s.",
     howToTell: "`timeout -s KILL 5 df MOUNT` on the node ends without an answer.",
     action: "Drain the node. Read dmesg for I/O errors of the disk and its controller.",
     lookAgainSeconds: 15,
@@ -116,7 +116,7 @@ export const diskFaults = faultsOfPart({
   network_mount_down: {
     severity: "critical",
     meaning:
-      "A file system of another host has not answered for 45 s, or refuses this node. Programs that use it hang or fail.",
+      "A file system of another host has not answered for 45 s, or refuses this node. Programs that use it hang or fail. It is a warning when only the kernel log shows it.",
     howToTell:
       "`timeout -s KILL 10 stat -f MOUNT` on the node ends without an answer, or says `Stale file handle`.",
     action:

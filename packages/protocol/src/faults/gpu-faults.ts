@@ -35,7 +35,8 @@ export const gpuFaults = faultsOfPart({
   },
   gpu_broken: {
     severity: "critical",
-    meaning: "The GPU has a hardware fault that a reset does not repair, such as memory without spare rows.",
+    meaning:
+      "The GPU has a hardware fault that a reset does not repair, such as memory without spare rows. It is a warning while the GPU is only worn.",
     howToTell:
       "`nvidia-smi -q -d ROW_REMAPPER` on the node shows `Remapping Failure Occurred: Yes`, or `dmesg -T | grep Xid` shows the error.",
     action: "Drain the node and have the GPU replaced.",
@@ -50,14 +51,16 @@ export const gpuFaults = faultsOfPart({
   },
   gpu_repair_pending: {
     severity: "warning",
-    meaning: "The GPU found bad memory and replaces it at its next reset.",
+    meaning:
+      "The GPU found bad memory and replaces it at its next reset, or its driver asks for a repair that can wait.",
     howToTell: "`nvidia-smi -q -d ROW_REMAPPER,PAGE_RETIREMENT` on the node shows `Pending: Yes`.",
     action: "Drain the node when it suits you, then reset the GPU.",
     looks: 1,
   },
   gpu_overheating: {
     severity: "critical",
-    meaning: "The GPU is so hot that it slows down. It is a warning from 5 °C below that limit.",
+    meaning:
+      "The GPU is so hot that it slows down. It is a warning from 5 °C below that limit, and when only its memory is too hot.",
     howToTell:
       "`nvidia-smi -q -d TEMPERATURE` on the node shows the temperature and the limit at which the GPU slows down.",
     action: "Check fans, airflow, inlet temperature and power limit.",
@@ -69,7 +72,7 @@ export const gpuFaults = faultsOfPart({
   gpu_slowed: {
     severity: "warning",
     meaning:
-      "The clocks of the GPU are lower than they should be, usually because of its power supply or of locked clocks. It also counts under load below a third of the highest clock, or in a power-saving state.",
+      "The clocks of the GPU are lower than they should be, usually because of its power supply or of locked clocks. Under load, a clock below a third of the highest counts too, and so does a power-saving state.",
     howToTell: "`nvidia-smi -q -d PERFORMANCE` on the node shows which reason for a slowdown is active.",
     action: "Check the power supplies and power cables of the chassis.",
     looks: 3,
@@ -79,7 +82,7 @@ export const gpuFaults = faultsOfPart({
   },
   gpu_pcie_lanes_missing: {
     severity: "warning",
-    meaning: "The GPU uses fewer PCIe lanes than GPU and slot have, so that data moves slowly.",
+    meaning: "Under load, the GPU uses fewer PCIe lanes than GPU and slot have, so that data moves slowly.",
     howToTell:
       "`nvidia-smi --query-gpu=index,pcie.link.width.current,pcie.link.width.max --format=csv` on the node shows the lanes in use and the lanes that there are.",
     action: "Drain the node and reseat the GPU or its riser.",
@@ -141,7 +144,7 @@ export const gpuFaults = faultsOfPart({
   nvlink_down: {
     severity: "warning",
     meaning:
-      "An NVLink of the GPU went down or did not recover from an error. Among four or more GPUs of one model, all links should be up if most are.",
+      "An NVLink of the GPU went down or did not recover from an error. Among four or more GPUs, it also counts when one has fewer active links than most, or when their board has none.",
     howToTell:
       "`nvidia-smi nvlink --status` on the node shows a link as inactive, or `dmesg -T | grep NVRM` shows Xid 74 or lines about links.",
     action:
@@ -161,7 +164,7 @@ export const gpuFaults = faultsOfPart({
   nvlink_fabric_error: {
     severity: "critical",
     meaning:
-      "The GPU could not join the NVLink fabric, or an NVSwitch failed. GPUs cannot exchange data at full speed. It is a warning when the GPU is only in another NVLink clique than the others.",
+      "The GPU could not join the NVLink fabric, or an NVSwitch failed. GPUs cannot exchange data at full speed. It is a warning when the fabric is only limited or not ready, or the GPU is in another NVLink clique than the others.",
     howToTell:
       "`nvidia-smi -q | grep -A 3 Fabric` on the node shows anything but `Completed` and `Success`, or `dmesg -T | grep SXid` shows an error.",
     action:

@@ -140,7 +140,7 @@ export const hostFaults = faultsOfPart({
   hardware_error: {
     severity: "critical",
     meaning:
-      "The memory, a processor or a PCIe device reported errors. It is a warning while all of them were corrected. Those count from 100 an hour for PCIe, and from 20 for memory.",
+      "The memory, a processor or a PCIe device reported errors. It is a warning while all were corrected, and when a card or controller has failed. Corrected errors count from 100 for PCIe and from 20 for memory, until an hour passes without one.",
     howToTell: "`dmesg -T | grep -iE 'hardware error|edac|aer'` on the node shows which part reports errors.",
     action: "Drain the node and have the hardware inspected (rasdaemon, ipmitool sel list).",
     looks: 1,

@@ -15,7 +15,8 @@ export const memoryFaults = faultsOfPart({
   },
   out_of_memory: {
     severity: "warning",
-    meaning: "The kernel killed a process because the memory was full.",
+    meaning:
+      "The kernel killed a process because the memory was full. It is info when the process only hit its own limit.",
     howToTell: "`dmesg -T | grep -i 'killed process'` on the node names the process.",
     action: "Give the job more memory, or let it use less.",
     looks: 1,

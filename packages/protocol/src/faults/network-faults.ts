@@ -31,7 +31,7 @@ export const networkFaults = faultsOfPart({
   port_errors: {
     severity: "warning",
     meaning:
-      "Since the last check, over 0.1 % of the packets of a port had errors (at least 10), or over 5 % were dropped (at least 100, and of 10,000 or more received). An InfiniBand link went down, recovered, or had 100 other errors.",
+      "Since the last check, over 0.1 % and at least 10 packets of a port had errors, or over 5 % and at least 100 were dropped. Received drops count from 10,000 packets. For InfiniBand, one loss or recovery of the link counts, or 100 other errors.",
     howToTell:
       "Run `ip -s link show PORT`, or `perfquery` for InfiniBand, on the node twice: the error counters grow.",
     action: "Check cable, transceiver and switch port (ethtool -S, mlxlink).",
@@ -41,7 +41,7 @@ export const networkFaults = faultsOfPart({
   port_flapping: {
     severity: "warning",
     meaning:
-      "A network link went down 3 times: within an hour for InfiniBand, or within 10 minutes in the kernel log.",
+      "A network link went down 3 times: within an hour for InfiniBand, otherwise at most 10 minutes apart. It is critical while such an InfiniBand port is down.",
     howToTell: "`dmesg -T | grep -i link` on the node shows the port going down and up.",
     action: "Check cable, transceiver and switch port (ethtool, mlxlink).",
     looks: 1,
