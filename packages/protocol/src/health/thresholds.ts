@@ -52,7 +52,7 @@ export const thresholds = {
     "NODE_EVICTED_FAILURES",
     "count",
     [5, 2, 100],
-    "failed checks in a row after which a node takes no work",
+    "failed checks in a row after which a node is evicted",
   ),
   NODE_RECOVERY_PASSES: row(
     "NODE_RECOVERY_PASSES",
