@@ -80,6 +80,6 @@ it("A bad file is refused at a start with its line, its key and the next step, e
   const program = startProgram("node-agent", [], { RINGRIFT_STAGES_FILE: bad });
   expect(await program.exited).toBe(78);
   expect(program.output()).toMatch(
-    /bad\.yaml:3: stages\.exports\.limt: .*Did you mean limit\?.*docs\/pipeline\.md/s,
+    /bad\.yaml:3: stages\.exports\.limt: .*Did you mean limit\?.*ringrift manual pipeline/s,
   );
 });
