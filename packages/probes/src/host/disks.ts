@@ -2,8 +2,9 @@ import { stat, statfs } from "node:fs/promises";
 import { join } from "node:path";
 import type { CatalogedReading } from "@ringrift/protocol";
 import { errorText } from "@ringrift/protocol";
-import { type Check, type Clock, reading, type Started } from "../check.ts";
+import { type Check, type Clock, probeOf, reading, type Started } from "../check.ts";
 import { readIfPossible } from "../kernel-file.ts";
+import type { Probe } from "../probe.ts";
 import { withoutNetworkFolders } from "../storage/network-file-systems.ts";
 import {
   type CheckedMount,
@@ -139,6 +140,11 @@ export const disksCheck: Check<DisksNeeds> = {
   ],
   start,
 };
+
+/** This check alone, to replay the mounts and the free space that somebody has captured. */
+export function createDisksProbe(places: MountPlaces, nowSeconds: () => number, readSpace: ReadSpace): Probe {
+  return probeOf(disksCheck, { ...places, nowSeconds, readSpace });
+}
 
 function start(places: DisksNeeds): Started {
   const { nowSeconds, readSpace = readSpaceOf } = places;
