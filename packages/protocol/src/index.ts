@@ -420,6 +420,7 @@ export { figureText } from "./words/figure-text.ts";
 export { isJobCalled, jobFaultText, jobOfSubject, jobState, jobText } from "./words/job-text.ts";
 export { joinEvents } from "./words/join-events.ts";
 export { isSameFault, joinGpuFaults } from "./words/joined-faults.ts";
+export { naturalOrder } from "./words/natural-order.ts";
 export { definedNames, nearestName } from "./words/nearest-name.ts";
 export { asksForDrain, nextCommand, schedulerOfJobs } from "./words/next-command.ts";
 export { pauseReasonText } from "./words/pause-reason.ts";

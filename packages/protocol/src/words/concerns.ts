@@ -1,4 +1,5 @@
 // core: pure
+
 import type { AlertRow } from "../api/alerts.ts";
 import { isDrill } from "../faults/drill.ts";
 import { alertDelaySeconds, type Fault, type OpenFault } from "../faults/fault.ts";
@@ -6,6 +7,7 @@ import { byUrgency } from "../faults/fault-severity.ts";
 import type { LinkState, NodeRole, NodeState } from "../health/health.ts";
 import { commonSummary, summaryPattern } from "./common-summary.ts";
 import { isSameFault, joinGpuFaults } from "./joined-faults.ts";
+import { naturalOrder } from "./natural-order.ts";
 import { shownFault } from "./shown-fault.ts";
 
 /** One thing that a person should know of. */
@@ -31,8 +33,6 @@ export interface Cause extends Concern {
   /** Its open alerts. */
   readonly alerts: readonly AlertRow[];
 }
-
-const byName = new Intl.Collator("en", { numeric: true }).compare;
 
 interface FaultyNode {
   readonly id: string;
@@ -134,7 +134,7 @@ export function joinIncidents(concerns: readonly Concern[], wallSeconds: number)
   return [...Map.groupBy(concerns, groupOf).values()].flatMap((group): Cause[] => {
     const [first] = group;
     if (first === undefined) return [];
-    const nodes = group.flatMap(({ id }) => id ?? []).sort(byName);
+    const nodes = group.flatMap(({ id }) => id ?? []).sort(naturalOrder);
     const { incident } = first;
     if (incident !== null) {
       const ageSeconds = Math.max(0, Math.round(wallSeconds - incident.since));

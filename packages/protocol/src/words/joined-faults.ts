@@ -1,7 +1,9 @@
 // core: pure
+
 import type { Fault, OpenFault } from "../faults/fault.ts";
 import type { FaultKind } from "../faults/fault-catalog.ts";
 import { byUrgency } from "../faults/fault-severity.ts";
+import { naturalOrder } from "./natural-order.ts";
 
 /** What is wrong with several GPUs: "3 of 8 GPUs" stands before it. */
 const several: Partial<Readonly<Record<FaultKind, string>>> = {
@@ -93,7 +95,7 @@ function sharedText(faults: readonly Fault[]): string | null {
 /** "GPU 0, GPU 3" */
 function gpuNames(faults: readonly Fault[]): string {
   const names = faults.map(({ summary }) => /^GPU \S+/.exec(summary)?.[0] ?? "");
-  return names.sort(new Intl.Collator("en", { numeric: true }).compare).join(", ");
+  return names.sort(naturalOrder).join(", ");
 }
 
 type Identity = Pick<Fault, "kind" | "subject" | "parts">;

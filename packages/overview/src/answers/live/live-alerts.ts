@@ -7,6 +7,7 @@ import {
   joinIncidents,
   type LiveAlerts,
   type LiveNeed,
+  naturalOrder,
   needsPerson,
   withoutExplained,
 } from "@ringrift/protocol";
@@ -23,8 +24,6 @@ export const alertsUnknown: LiveAlerts = {
   pending: [],
   morePending: 0,
 };
-
-const byName = new Intl.Collator("en", { numeric: true }).compare;
 
 /**
  * The page of alerts. Its cards hold the alerts that `ringrift alerts` lists, and no others.
@@ -106,7 +105,7 @@ function cardOf(
   const nodes =
     cause.nodes.length > 0
       ? cause.nodes
-      : [...new Set(following.flatMap(({ node }) => node ?? []))].sort(byName);
+      : [...new Set(following.flatMap(({ node }) => node ?? []))].sort(naturalOrder);
   // The other faults of its nodes have cards of their own.
   return { ...needOf({ ...cause, nodes }, { ...parts, alerts: [] }), others: [], also: [] };
 }

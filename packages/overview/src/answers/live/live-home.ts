@@ -1,4 +1,5 @@
 // core: pure
+
 import { isGpuBusy, jobKey } from "@ringrift/cluster-monitor";
 import {
   type AlertRow,
@@ -8,6 +9,7 @@ import {
   type LiveHome,
   type LiveJob,
   type NodeHealth,
+  naturalOrder,
   needsPerson,
 } from "@ringrift/protocol";
 import type { JobCurves } from "../../memory/job-curves.ts";
@@ -38,8 +40,6 @@ export interface HomeFacts extends JobFacts {
   readonly wallSeconds: number;
 }
 
-const byName = new Intl.Collator("en", { numeric: true }).compare;
-
 /** What the first screen shows beside the faults: the nodes of a small cluster, jobs and next steps. */
 export function composeLiveHome(facts: HomeFacts): LiveHome {
   const { nodes, wallSeconds } = facts;
@@ -49,7 +49,7 @@ export function composeLiveHome(facts: HomeFacts): LiveHome {
     .sort((a, b) => Number(standsStill(b)) - Number(standsStill(a)));
   return {
     hosts: isSmall
-      ? nodes.toSorted((a, b) => byName(a.id, b.id)).map((node) => liveHost(node, wallSeconds))
+      ? nodes.toSorted((a, b) => naturalOrder(a.id, b.id)).map((node) => liveHost(node, wallSeconds))
       : null,
     jobs: running.slice(0, isSmall ? mostOfHosts : mostOfFleet).map((job) => liveJob(job, facts)),
     runningJobs: running.length,
@@ -77,7 +77,7 @@ export function liveJob(job: JobRow, { curves, aheadSeconds }: JobFacts): LiveJo
     key,
     tone,
     state: text,
-    nodes: (standsStill(job) ? nodes : nodes.slice(0, mostNodes)).map(({ node }) => node).sort(byName),
+    nodes: (standsStill(job) ? nodes : nodes.slice(0, mostNodes)).map(({ node }) => node).sort(naturalOrder),
     points: curves.points(key).map(([at, step, rate, loss]) => [shown(at), step, brief(rate), brief(loss)]),
     checkpoints: curves.checkpoints(key).map(({ step, at }) => ({ step, at: shown(at) })),
   };
