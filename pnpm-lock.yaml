@@ -617,9 +617,6 @@ importers:
 
   packages/probes:
     dependencies:
-      '@rgrove/parse-xml':
-        specifier: 'catalog:'
-        version: 4.2.3
       '@ringrift/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -629,6 +626,10 @@ importers:
       zod:
         specifier: 'catalog:'
         version: 4.6.7
+    devDependencies:
+      '@rgrove/parse-xml':
+        specifier: 'catalog:'
+        version: 4.2.3
 
   packages/program:
     dependencies:

@@ -90,14 +90,13 @@ export function lackingParts(gpu: GpuFacts, alike: readonly GpuFacts[]): Lacking
   const notApplicable = new Set<string>();
   // What more than half of them have, one of the first few has too.
   for (const { safety } of alike.slice(0, Math.floor(alike.length / 2) + 1)) {
-    for (const [place, { part, absence }] of safety) {
-      if (absence !== null || gpu.safety.get(place)?.absence === null) continue;
+    safety.forEach(({ part, absence }, place) => {
+      if (absence !== null || gpu.safety.get(place)?.absence === null) return;
       const own = absenceAt(gpu, place);
-      if (own === "unknown" || place.startsWith("mig_devices/")) continue;
+      if (own === "unknown" || place.startsWith("mig_devices/")) return;
       const known = alike.filter((other) => other.safety.get(place)?.absence === null);
-      if (known.length * 2 <= alike.length + 1) continue;
-      (own === "not_applicable" ? notApplicable : unread).add(part);
-    }
+      if (known.length * 2 > alike.length + 1) (own === "not_applicable" ? notApplicable : unread).add(part);
+    });
   }
   return { unread: [...unread], notApplicable: [...notApplicable] };
 }

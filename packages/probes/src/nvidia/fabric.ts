@@ -1,5 +1,6 @@
 // core: pure
-import { descend, type SmiElement, textAt } from "./smi-document.ts";
+import { descend, textAt } from "./smi-document.ts";
+import type { SmiElement } from "./smi-elements.ts";
 import { absent, cellFault, isErrorText } from "./smi-value.ts";
 
 /** How far the GPU has joined its NVLink fabric; null where it has none. */

@@ -7,10 +7,12 @@ import type { Cell } from "./smi-value.ts";
 /** Every reading of one GPU, in base units; a cell without a value stays without one. */
 export function gpuMeasures(facts: GpuFacts): Measure[] {
   const labels = { gpu: String(facts.index), uuid: facts.uuid };
-  const measure = (name: string, cell: Cell<number>, more: Readonly<Record<string, string>> = {}): Measure =>
-    cell.value === null
-      ? { name, labels: { ...labels, ...more }, value: null, absence: cell.absence }
-      : { name, labels: { ...labels, ...more }, value: cell.value };
+  const measure = (name: string, cell: Cell<number>, more?: Readonly<Record<string, string>>): Measure => {
+    const all = more === undefined ? labels : { ...labels, ...more };
+    return cell.value === null
+      ? { name, labels: all, value: null, absence: cell.absence }
+      : { name, labels: all, value: cell.value };
+  };
   const slowdownMargin = margin(facts.temperatures, "slowdown");
   return [
     measure("gpu_utilization_ratio", facts.utilization),

@@ -1,5 +1,6 @@
 // core: pure
-import { descend, type SmiElement, textAt } from "./smi-document.ts";
+import { descend, textAt } from "./smi-document.ts";
+import type { SmiElement } from "./smi-elements.ts";
 import { type Cell, quantity, quantityWithin } from "./smi-value.ts";
 
 /** A process with a context on a GPU. */

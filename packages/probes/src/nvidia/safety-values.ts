@@ -1,5 +1,6 @@
 // core: pure
-import { descend, type SmiElement } from "./smi-document.ts";
+import { descend } from "./smi-document.ts";
+import type { SmiElement } from "./smi-elements.ts";
 import { type Absence, absent, isErrorText } from "./smi-value.ts";
 
 /** One cell that says whether a GPU is safe and fast. */

@@ -1,15 +1,6 @@
-// This parser is small, has no dependencies, refuses half a document, and expands no entities.
-import { parseXml, XmlElement, XmlText } from "@rgrove/parse-xml";
 import { errorText } from "@ringrift/protocol";
 import { ProbeError } from "../probe-error.ts";
-
-/** One element with the text of its own and its child elements in order. */
-export interface SmiElement {
-  readonly name: string;
-  readonly id: string | null;
-  readonly text: string;
-  readonly children: readonly SmiElement[];
-}
+import { readElements, type SmiElement } from "./smi-elements.ts";
 
 export interface SmiXml {
   readonly root: SmiElement;
@@ -21,7 +12,6 @@ const opening = "<nvidia_smi_log";
 const closing = "</nvidia_smi_log>";
 /** Long parts that are not judged. */
 const unread = ["accounted_processes", "supported_clocks"] as const;
-const maxDepth = 20;
 
 /**
  * The document in the output of `nvidia-smi -q -x`.
@@ -33,20 +23,19 @@ export function parseSmiXml(output: string): SmiXml {
   if (start < 0) throw badOutput("nvidia-smi printed no XML document");
   if (end < start) throw badOutput("the XML of nvidia-smi is cut off");
   const body = escapeNames(unread.reduce(withoutElement, output.slice(start, end + closing.length)));
-  let root: XmlElement | null;
+  let root: SmiElement;
   try {
-    root = parseXml(body).root;
+    root = readElements(body);
   } catch (error) {
-    throw badOutput(`the XML of nvidia-smi is malformed: ${errorText(error).split("\n")[0] ?? ""}`);
+    throw badOutput(`the XML of nvidia-smi is malformed: ${errorText(error)}`);
   }
-  if (root === null) throw badOutput("the XML of nvidia-smi is empty");
   // Some drivers print the definition of the document with it.
   const before = output
     .slice(0, start)
     .replace(/<!DOCTYPE[^[>]*\[[\s\S]*\]>/, "")
     .replace(/<[?!][^>]*>/g, "");
   return {
-    root: toElement(root, 0),
+    root,
     notices: `${before}\n${output.slice(end + closing.length)}`.trim(),
   };
 }
@@ -82,23 +71,21 @@ function withoutElement(text: string, name: string): string {
   }
 }
 
-function toElement(element: XmlElement, depth: number): SmiElement {
-  if (depth > maxDepth) throw badOutput(`the XML of nvidia-smi nests deeper than ${maxDepth} levels`);
-  const texts = element.children.filter((child) => child instanceof XmlText).map((child) => child.text);
-  const elements = element.children.filter((child) => child instanceof XmlElement);
-  return {
-    name: element.name,
-    id: element.attributes.id ?? null,
-    text: texts.join(" ").trim(),
-    children: elements.map((child) => toElement(child, depth + 1)),
-  };
-}
-
 /** The element at `path` below `element`; null where a name is missing. */
 export function descend(element: SmiElement, ...path: readonly string[]): SmiElement | null {
-  let current: SmiElement | undefined = element;
-  for (const name of path) current = current?.children.find((child) => child.name === name);
-  return current ?? null;
+  let current: SmiElement | null = element;
+  for (let depth = 0; current !== null && depth < path.length; depth += 1)
+    current = childOf(current, path[depth]);
+  return current;
+}
+
+// Thousands of times for each document, and without optimizing compilers: hence a loop over indexes.
+function childOf({ children }: SmiElement, name: string | undefined): SmiElement | null {
+  for (let index = 0; index < children.length; index += 1) {
+    const child = children[index];
+    if (child?.name === name) return child ?? null;
+  }
+  return null;
 }
 
 /** The text at `path` below `element`; null where there is none. */
@@ -107,12 +94,14 @@ export function textAt(element: SmiElement, ...path: readonly string[]): string 
 }
 
 /** Text that stands between elements, where nvidia-smi writes messages in the middle of its document. */
-export function mixedTexts(element: SmiElement): string[] {
-  if (element.children.length === 0) return [];
-  return [...(element.text === "" ? [] : [element.text]), ...element.children.flatMap(mixedTexts)];
+export function mixedTexts(element: SmiElement, found: string[] = []): string[] {
+  if (element.children.length === 0) return found;
+  if (element.text !== "") found.push(element.text);
+  element.children.forEach((child) => void mixedTexts(child, found));
+  return found;
 }
 
-/** Every text of the element and below it. */
-export function allTexts(element: SmiElement): string[] {
-  return [...(element.text === "" ? [] : [element.text]), ...element.children.flatMap(allTexts)];
+/** Every text of the element and below it, a line for each. */
+export function allText({ text, children }: SmiElement): string {
+  return children.length === 0 ? text : `${text}\n${children.map(allText).join("\n")}`;
 }

@@ -3,7 +3,8 @@ import { type Fabric, parseFabric } from "./fabric.ts";
 import { integratedBusId, isGuest } from "./gpu-model.ts";
 import { type GpuProcess, parseGpuProcesses } from "./gpu-processes.ts";
 import { type SafetyValues, safetyValues } from "./safety-values.ts";
-import { allTexts, descend, mixedTexts, parseSmiXml, type SmiElement, textAt } from "./smi-document.ts";
+import { allText, descend, mixedTexts, parseSmiXml, textAt } from "./smi-document.ts";
+import type { SmiElement } from "./smi-elements.ts";
 import { powerPlaces, type SmiReading, smiReadings } from "./smi-readings.ts";
 import {
   absent,
@@ -165,8 +166,7 @@ function gpuFacts(gpu: SmiElement, index: number): GpuFacts {
     vbios: at("vbios_version") ?? "",
     fault: gpu.children
       .filter(isDriverText)
-      .flatMap(allTexts)
-      .reduce<CellFault | null>((found, text) => found ?? cellFault(text), null),
+      .reduce<CellFault | null>((found, child) => found ?? cellFault(allText(child)), null),
     utilization: quantityWithin(at("utilization", "gpu_util"), ["%"], 0, 1),
     memoryUsedBytes: bytes(at("fb_memory_usage", "used")),
     memoryTotalBytes: bytes(at("fb_memory_usage", "total")),

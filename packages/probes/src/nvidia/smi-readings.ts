@@ -1,5 +1,6 @@
 // core: pure
-import { type SmiElement, textAt } from "./smi-document.ts";
+import { textAt } from "./smi-document.ts";
+import type { SmiElement } from "./smi-elements.ts";
 import { type Cell, firstKnown, flag, quantityWithin } from "./smi-value.ts";
 
 /** One more value of a GPU, as a metric without the `ringrift_` before it. */
@@ -13,7 +14,7 @@ interface Row {
   readonly name: string;
   readonly labels?: Readonly<Record<string, string>>;
   /** Where it stands, in every version; the first place with a value is taken. */
-  readonly places: readonly string[];
+  readonly places: readonly (readonly string[])[];
   readonly units: readonly string[] | "flag" | "state";
   readonly max?: number;
 }
@@ -25,7 +26,11 @@ const watts = ["W"];
 const megahertz = ["MHz"];
 const celsius = ["C"];
 
-const row = (name: string, units: Row["units"], ...places: string[]): Row => ({ name, units, places });
+const row = (name: string, units: Row["units"], ...places: string[]): Row => ({
+  name,
+  units,
+  places: places.map((place) => place.split("/")),
+});
 const labelled = (
   name: string,
   label: string,
@@ -123,7 +128,7 @@ const rows: readonly Row[] = [
 /** The values of a GPU that are not judged; one whose element is missing is left out. */
 export function smiReadings(gpu: SmiElement): SmiReading[] {
   return rows.flatMap(({ name, labels = {}, places, units }) => {
-    const texts = places.map((place) => textAt(gpu, ...place.split("/"))).filter((text) => text !== null);
+    const texts = places.map((place) => textAt(gpu, ...place)).filter((text) => text !== null);
     if (texts.length === 0) return [];
     return [{ name, labels, cell: firstKnown(texts.map((text) => cellOf(text, units))) }];
   });

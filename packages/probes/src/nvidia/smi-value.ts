@@ -42,11 +42,8 @@ export function isErrorText(text: string): boolean {
 
 /** Why `text` is no value. Anything that is not plainly "does not exist here" is unknown. */
 export function absent(text: string | null): { value: null; absence: Absence; text: string | null } {
-  const bare =
-    text
-      ?.trim()
-      .replace(/^\[(.*)\]$/, "$1")
-      .toLowerCase() ?? "";
+  const word = text?.trim().toLowerCase() ?? "";
+  const bare = word.startsWith("[") && word.endsWith("]") ? word.slice(1, -1) : word;
   return { value: null, absence: notApplicable.has(bare) ? "not_applicable" : "unknown", text };
 }
 
@@ -111,6 +108,7 @@ export function flag(text: string | null): Cell<boolean> {
  */
 export function firstKnown<Value>(cells: readonly Cell<Value>[]): Cell<Value> {
   const known = cells.find((cell) => cell.value !== null);
+  if (known !== undefined) return known;
   const said = cells.filter((cell) => cell.absence !== undefined && cell.text !== null);
-  return known ?? said.find((cell) => cell.absence === "unknown") ?? said[0] ?? absent(null);
+  return said.find((cell) => cell.absence === "unknown") ?? said[0] ?? absent(null);
 }

@@ -1,0 +1,93 @@
+// core: pure
+
+/** One element with the text of its own and its child elements in order. */
+export interface SmiElement {
+  readonly name: string;
+  readonly id: string | null;
+  readonly text: string;
+  readonly children: readonly SmiElement[];
+}
+
+interface OpenElement extends SmiElement {
+  text: string;
+  readonly children: SmiElement[];
+}
+
+const maxDepth = 20;
+const none: readonly SmiElement[] = [];
+const entities: Readonly<Record<string, string>> = { amp: "&", lt: "<", gt: ">", quot: '"', apos: "'" };
+const xmlName = String.raw`[A-Za-z_][\w.:-]*`;
+const attribute = String.raw`\s+${xmlName}\s*=\s*(?:"[^<"]*"|'[^<']*')`;
+/** Nine in ten elements hold only a value. */
+const plainValue = new RegExp(String.raw`\s*<(${xmlName})>([^<]*)</\1>`, "y");
+/** Text, and then an end tag, a start tag, text that is taken as it is, or a remark. */
+const otherPart = new RegExp(
+  String.raw`([^<]*)<(?:/(${xmlName})\s*|(${xmlName})((?:${attribute})*)\s*(/?)|!\[CDATA\[(.*?)\]\]|!--.*?--|\?.*?\?)>`,
+  "sy",
+);
+
+/**
+ * The root of the XML that nvidia-smi writes, from its start tag to its end tag. A parser for all XML took a quarter of an
+ * agent's CPU time. Entities that a document defines are never expanded.
+ *
+ * @throws SyntaxError where it is not well-formed
+ */
+export function readElements(xml: string): SmiElement {
+  const outside: OpenElement = { name: "", id: null, text: "", children: [] };
+  const open: OpenElement[] = [outside];
+  let inner = outside;
+  for (let at = 0; at < xml.length; ) {
+    plainValue.lastIndex = at;
+    const value = plainValue.exec(xml);
+    if (value !== null) {
+      at = plainValue.lastIndex;
+      inner.children.push({ name: value[1] ?? "", id: null, text: decode(value[2] ?? ""), children: none });
+      continue;
+    }
+    otherPart.lastIndex = at;
+    const part = otherPart.exec(xml);
+    if (part === null) throw new SyntaxError(`a tag in <${inner.name}> cannot be read`);
+    at = otherPart.lastIndex;
+    takePart(part, inner, open);
+    inner = open.at(-1) ?? outside;
+  }
+  if (inner !== outside) throw new SyntaxError(`<${inner.name}> has no end`);
+  const [root, ...more] = outside.children;
+  if (root === undefined || more.length > 0) throw new SyntaxError("it is not one document");
+  return root;
+}
+
+/** @param open The elements that have begun and not ended; `inner` is the last of them. */
+function takePart(part: RegExpExecArray, inner: OpenElement, open: OpenElement[]): void {
+  const { 1: text = "", 2: ended, 3: name, 4: attributes = "", 5: slash, 6: asItIs = "" } = part;
+  addText(inner, decode(text));
+  addText(inner, asItIs.trim());
+  if (ended !== undefined && open.pop()?.name !== ended)
+    throw new SyntaxError(`</${ended}> does not end <${inner.name}>`);
+  if (name === undefined) return;
+  if (open.length > maxDepth) throw new SyntaxError(`it nests deeper than ${maxDepth} levels`);
+  const element: OpenElement = { name, id: idIn(attributes), text: "", children: [] };
+  inner.children.push(element);
+  if (slash === "") open.push(element);
+}
+
+function addText(element: OpenElement, text: string): void {
+  if (text !== "") element.text = element.text === "" ? text : `${element.text}\n${text}`;
+}
+
+function idIn(attributes: string): string | null {
+  const id = attributes === "" ? undefined : /\sid\s*=\s*(["'])(.*?)\1/s.exec(attributes)?.[2];
+  return id === undefined ? null : decode(id);
+}
+
+function decode(text: string): string {
+  const trimmed = text.trim();
+  return trimmed.includes("&") ? trimmed.replace(/&(?:(#?\w+);)?/g, letterOf) : trimmed;
+}
+
+function letterOf(written: string, name: string = ""): string {
+  if (Object.hasOwn(entities, name)) return entities[name] ?? "";
+  const code = /^#(?:\d+|x[\da-f]+)$/i.test(name) ? Number(`0${name.slice(1)}`) : 0;
+  if (code > 0 && code <= 0x10ffff) return String.fromCodePoint(code);
+  throw new SyntaxError(`${written.slice(0, 40)} stands for no letter`);
+}
