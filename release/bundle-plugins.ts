@@ -54,12 +54,15 @@ const systemParts: Plugin = {
       : null,
 };
 
-/** What libraries require for parts that we do not use: trace ids in metrics, and logs that another thread writes. */
+/** What libraries require for parts that we do not use: trace ids and other kinds of metrics, and logs that another thread writes. */
 const unused = ["@opentelemetry/api", "thread-stream", "pump", "pino-abstract-transport"];
 const withoutUnused: Plugin = {
   name: "without-unused",
   resolveId: (id, importer = "") =>
-    unused.includes(id) || (id === "sonic-boom" && importer.includes("/pino-pretty/"))
+    unused.includes(id) ||
+    (importer.endsWith("/prom-client/index.js") &&
+      !/registry|counter|histogram|validation|bucket/.test(id)) ||
+    (id === "sonic-boom" && importer.includes("/pino-pretty/"))
       ? `\0unused ${id}`
       : null,
   load: (id) => (id.startsWith("\0unused ") ? "module.exports = {};" : null),

@@ -1,18 +1,16 @@
 import { writeExposition } from "@ringrift/metrics";
 import type { CheckReport } from "@ringrift/protocol";
-import { expect, it, vi } from "vitest";
+import { expect, it } from "vitest";
 import { type CheckMetrics, createCheckMetrics } from "./check-metrics.ts";
 
 function run(check: string, state: CheckReport["state"], durationSeconds: number): CheckReport {
   return { check, state, durationSeconds, reason: "", details: {}, readings: [], observedAt: 1_800_000_000 };
 }
 
-/** The page shows a change a moment later. */
 async function pageHas(metrics: CheckMetrics, lines: readonly string[]): Promise<void> {
-  await vi.waitFor(() => {
-    const page = writeExposition(metrics.families(), "text").split("\n");
-    expect(page.filter((line) => line.startsWith("ringrift_"))).toEqual(lines);
-  });
+  await metrics.refresh();
+  const page = writeExposition(metrics.families(), "text").split("\n");
+  expect(page.filter((line) => line.startsWith("ringrift_"))).toEqual(lines);
 }
 
 it("Runs are counted by duration, and failures from the first run on", async () => {
@@ -41,7 +39,8 @@ it("Runs are counted by duration, and failures from the first run on", async () 
 it("A check that is no longer run has no counts", async () => {
   const metrics = createCheckMetrics();
   metrics.observe(run("raid", "healthy", 1));
-  await vi.waitFor(() => expect(metrics.families()[0]?.samples).not.toEqual([]));
+  await metrics.refresh();
+  expect(metrics.families()[0]?.samples).not.toEqual([]);
   metrics.forget("raid");
   await pageHas(metrics, []);
 });

@@ -7,6 +7,8 @@ export interface CheckMetrics {
   observe(report: CheckReport): void;
   /** Takes out the counts of a check that is not run any more. */
   forget(check: string): void;
+  /** Brings `families` up to date. */
+  refresh(): Promise<void>;
   families(): readonly MetricFamily[];
 }
 
@@ -26,28 +28,24 @@ export function createCheckMetrics(): CheckMetrics {
     ...labels,
   });
 
-  let isQueued = false;
-  /** The registry is read after a change and not for a page, which would have to wait. Many checks end in one turn. */
-  function refreshSoon(): void {
-    if (isQueued) return;
-    isQueued = true;
-    setImmediate(() => {
-      isQueued = false;
-      void reader.refresh();
-    });
-  }
+  /** Null after a change. To read the registry costs more than all counting, so it waits for a scrape. */
+  let reading: Promise<void> | null = null;
 
   return {
     observe: ({ check, state, durationSeconds }) => {
       durations.observe({ check }, durationSeconds);
       // It exists from a check's first run on, so that a rate can be taken from its first failure.
       failures.inc({ check }, state === "unhealthy" || state === "unknown" ? 1 : 0);
-      refreshSoon();
+      reading = null;
     },
     forget: (check) => {
       durations.remove({ check });
       failures.remove({ check });
-      refreshSoon();
+      reading = null;
+    },
+    refresh: () => {
+      reading ??= reader.refresh();
+      return reading;
     },
     families: () => reader.families(),
   };

@@ -61,6 +61,8 @@ export interface HostChecks extends Pick<HealthCheckable, "healthCheck"> {
    * Resolves once it is saved.
    */
   acceptParts(): Promise<void>;
+  /** Brings the counts in `families` up to date. */
+  refreshCounts(): Promise<void>;
   /** What is counted of the checks, and what others have left to be passed on. */
   families(): MetricFamily[];
 }
@@ -222,6 +224,7 @@ export function createHostChecks(options: HostChecksOptions): HostChecks {
       for (const { name, comparesParts } of probes) if (comparesParts === true) report.forgetFailures(name);
       await parts.accept();
     },
+    refreshCounts: metrics.refresh,
     families: () => [
       ...metrics.families(),
       ...(textfiles?.families() ?? []).map((family) => ({ ...family, keepsName: true })),

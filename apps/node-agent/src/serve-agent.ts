@@ -48,7 +48,7 @@ export async function serveAgent(
   const processMetrics = new ProcessMetrics("node-agent", version, lag);
   const page = new MetricsPage({
     families: [overview.families, () => checks.families(), () => processMetrics.families()],
-    exporter: new ReadingsExporter(),
+    exporter: new ReadingsExporter({ keepLines: true }),
     readings: () => [{ node: nodeId, readings: host.report.checks().flatMap((check) => check.readings) }],
   });
   overview.onDecision(() => page.clear());
@@ -59,7 +59,10 @@ export async function serveAgent(
     health: () => new HealthCheckResult({ status: "healthy", timestamp: clock.wallSeconds() }),
     gates: () => gates(overview, host, checks),
     parts: { mesh, history: memory.events, supervisor: host.daemons, checks },
-    metrics: (accept, withReadings) => page.read(accept, withReadings),
+    metrics: async (accept, withReadings) => {
+      await checks.refreshCounts();
+      return page.read(accept, withReadings);
+    },
     status: () => overview.status(),
     beat,
     host: config.host,

@@ -47,6 +47,8 @@ export function writeExposition(families: readonly MetricFamily[], format: Expos
 }
 
 const samplesPerPart = 1000;
+const plainLabelName = /^(?!__)[a-zA-Z_][a-zA-Z0-9_]*$/;
+const plainLabelValue = /^[\w .:/+-]*$/;
 
 interface Merged {
   readonly name: string;
@@ -170,13 +172,13 @@ function isSorted(names: readonly string[]): boolean {
 
 /** A label name that the formats accept; a leading double underscore is theirs. */
 function labelName(name: string): string {
-  if (/^(?!__)[a-zA-Z_][a-zA-Z0-9_]*$/.test(name)) return name;
+  if (plainLabelName.test(name)) return name;
   const cleaned = name.replace(/[^a-zA-Z0-9_]/g, "_").replace(/^_+/, "_");
   return /^[a-zA-Z_]/.test(cleaned) ? cleaned : `_${cleaned}`;
 }
 
 function escapeLabel(value: string): string {
-  if (/^[\w .:/-]*$/.test(value)) return value;
+  if (plainLabelValue.test(value)) return value;
   return escapeBackslashes(value.toWellFormed()).replaceAll('"', '\\"');
 }
 

@@ -42,9 +42,10 @@ interface RegistryValue {
 }
 
 function sampleOf(family: string, { value, labels, metricName }: RegistryValue): MetricSample {
-  const texts = Object.entries(labels).map(([label, text]) => [label, labelValue(text)]);
+  const texts: Record<string, string> = {};
+  for (const label in labels) texts[label] = labelValue(labels[label]);
   const suffix = metricName?.startsWith(family) ? metricName.slice(family.length) : "";
-  return { labels: Object.fromEntries(texts), value, ...(suffix === "" ? {} : { suffix }) };
+  return suffix === "" ? { labels: texts, value } : { labels: texts, value, suffix };
 }
 
 function labelValue(value: string | number | undefined): string {

@@ -34,10 +34,12 @@ export function writeNodeText({ node, readings }: NodeReadings, before?: NodeTex
       : seriesOf(node, readings);
   const lines = new Map<string, string>();
   for (const { name, places, starts } of series) {
-    const texts: string[] = [];
-    for (let index = 0; index < places.length; index += 1)
-      texts.push(`${starts[index]}${readings[places[index] ?? -1]?.value}\n`);
-    lines.set(name, texts.join(""));
+    const isKept = (place: number): boolean => readings[place]?.value === before?.readings[place]?.value;
+    const kept = series === before?.series && places.every(isKept) ? before.lines.get(name) : undefined;
+    lines.set(
+      name,
+      kept ?? places.map((place, index) => `${starts[index]}${readings[place]?.value}\n`).join(""),
+    );
   }
   return { readings, series, lines };
 }
@@ -86,9 +88,16 @@ function isSame(
   return true;
 }
 
-/** By identity: a server keeps equal labels of a node's reports as one object. */
 function isSameSeries(one: Reading, other: Reading): boolean {
-  return one.labels === other.labels && one.name === other.name && hasLine(one) === hasLine(other);
+  // A server keeps equal labels of a node's reports as one object.
+  const hasSameLabels = one.labels === other.labels || isSameLabels(one.labels, other.labels);
+  return hasSameLabels && one.name === other.name && hasLine(one) === hasLine(other);
+}
+
+function isSameLabels(one: Reading["labels"], other: Reading["labels"]): boolean {
+  for (const name in one) if (one[name] !== other[name]) return false;
+  for (const name in other) if (one[name] !== other[name]) return false;
+  return true;
 }
 
 const taken: readonly string[] = ["node", "le", "quantile"];
