@@ -47,6 +47,7 @@ export interface Finding {
 const maxLabelLength = 200;
 const maxSourceLength = 100;
 const maxTextLength = 1000;
+const noLabels: Reading["labels"] = {};
 
 /**
  * The judgement with time, source and duration, as the check reports it. Surplus readings are
@@ -63,6 +64,7 @@ export function toFinding(
   const kept = measures.slice(0, maxReadingsPerCheck);
   const dropped = measures.length - kept.length;
   const { faults, state, reason } = conclude(check, judgement);
+  const source = sourceOf(reads);
   return {
     faults: dropped > 0 ? [...faults, readingsCut(check, dropped)] : faults,
     report: {
@@ -70,7 +72,7 @@ export function toFinding(
       state,
       reason: clip(reason, maxTextLength),
       details: { ...judgement.details, ...(dropped > 0 ? { readingsDropped: dropped } : {}) },
-      readings: kept.map((measure) => toReading(measure, sourceOf(reads), observedAt)),
+      readings: kept.map((measure) => toReading(measure, source, observedAt)),
       observedAt,
       durationSeconds: Math.max(0, observedAt - startedAt),
     },
@@ -106,18 +108,22 @@ function sourceOf(reads: string): string {
   return clip(reads.split(":", 1)[0] ?? "", maxSourceLength);
 }
 
-function toReading(measure: Measure, source: string, observedAt: number): Reading {
-  const labels: Record<string, string> = {};
-  for (const [key, text] of Object.entries(measure.labels ?? {})) labels[key] = clip(text, maxLabelLength);
-  const value = measure.value !== null && Number.isFinite(measure.value) ? measure.value : null;
-  return {
-    name: measure.name,
-    labels,
-    source,
-    observedAt: measure.observedAt ?? observedAt,
-    value,
-    ...(value === null ? { absence: measure.absence ?? "unknown" } : {}),
-  };
+function toReading(measure: Measure, source: string, reportedAt: number): Reading {
+  const { name, value, absence = "unknown", observedAt = reportedAt } = measure;
+  const labels = clipLabels(measure.labels ?? noLabels);
+  return value !== null && Number.isFinite(value)
+    ? { name, labels, source, observedAt, value }
+    : { name, labels, source, observedAt, value: null, absence };
+}
+
+/** The same object where all are short enough: many readings share one. */
+function clipLabels(labels: Reading["labels"]): Reading["labels"] {
+  if (!Object.values(labels).some(isTooLong)) return labels;
+  return Object.fromEntries(Object.entries(labels).map(([key, text]) => [key, clip(text, maxLabelLength)]));
+}
+
+function isTooLong(label: string): boolean {
+  return label.length > maxLabelLength;
 }
 
 /** `text` in at most `limit` characters, with an ellipsis where it was cut. */

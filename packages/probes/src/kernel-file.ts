@@ -1,5 +1,5 @@
-import { closeSync, openSync, readdirSync, readSync } from "node:fs";
-import { open } from "node:fs/promises";
+import { close, closeSync, open, openSync, read, readdirSync, readSync } from "node:fs";
+import { promisify } from "node:util";
 import { errorText } from "@ringrift/protocol";
 import { ProbeError } from "./probe-error.ts";
 
@@ -41,11 +41,11 @@ function readOpen(path: string, isRecord: boolean): string {
 }
 
 /** Null where there is no such file. That comes as an error, and to note where it was thrown costs more than the read. */
-function untraced<T>(path: string, read: () => T): T | null {
+function untraced<T>(path: string, ask: () => T): T | null {
   const { stackTraceLimit } = Error;
   Error.stackTraceLimit = 0;
   try {
-    return read();
+    return ask();
   } catch (error) {
     Error.stackTraceLimit = stackTraceLimit;
     return absentOr(error, path);
@@ -57,8 +57,8 @@ function untraced<T>(path: string, read: () => T): T | null {
 /** Kernel files end at a line's end where a read does, so that no letter is cut in two. */
 function readRest(file: number, path: string, start: string, size: number): string {
   let text = start;
-  for (let read = size; read > 0; read = readSync(file, buffer, 0, buffer.length, null)) {
-    text += buffer.toString("utf8", 0, read);
+  for (let length = size; length > 0; length = readSync(file, buffer, 0, buffer.length, null)) {
+    text += buffer.toString("utf8", 0, length);
     if (text.length > maxFileBytes) throw tooLong(path);
   }
   return text;
@@ -74,22 +74,25 @@ export function readWaitingRecord(path: string, signal: AbortSignal): Promise<st
   return readInThread(path, true, signal);
 }
 
+// Without `node:fs/promises`, whose handle of a file costs more than the read.
+const [openFile, readPart, closeFile] = [promisify(open), promisify(read), promisify(close)];
+
 async function readInThread(path: string, isRecord: boolean, signal: AbortSignal): Promise<string | null> {
   signal.throwIfAborted();
   try {
-    const file = await open(path, "r");
+    const file = await openFile(path, "r");
     try {
       const chunk = Buffer.allocUnsafe(4096);
       let text = "";
       for (;;) {
-        const { bytesRead } = await file.read(chunk, 0, chunk.length, null);
+        const { bytesRead } = await readPart(file, chunk, 0, chunk.length, null);
         if (bytesRead === 0) return text;
         text += chunk.toString("utf8", 0, bytesRead);
         if (isRecord && bytesRead < chunk.length) return text;
         if (text.length > maxFileBytes) throw tooLong(path);
       }
     } finally {
-      await file.close();
+      await closeFile(file);
     }
   } catch (error) {
     return absentOr(error, path);
@@ -115,8 +118,8 @@ function absentOr(error: unknown, path: string): null {
  * @example
  * const state = await orProblem(readKernelFile(path, signal));
  */
-export async function orProblem<T>(read: Promise<T>): Promise<T | ProbeError> {
-  return read.catch((error: unknown) => {
+export async function orProblem<T>(answer: Promise<T>): Promise<T | ProbeError> {
+  return answer.catch((error: unknown) => {
     if (error instanceof ProbeError) return error;
     throw error;
   });

@@ -37,7 +37,7 @@ async function readPort(
   const port = basename(name);
   let problem: string | null = null;
   const read = async (file: string): Promise<string | null | ProbeError> => {
-    const answer = await orProblem(readWaitingRecord(join(device, "ports", port, file), signal));
+    const answer = await orProblem(readWaitingRecord(`${device}/ports/${port}/${file}`, signal));
     if (answer instanceof ProbeError) problem ??= answer.message;
     return answer;
   };

@@ -126,8 +126,8 @@ function measuresOf(
 async function listPids(procRoot: string, signal: AbortSignal): Promise<number[]> {
   const names = (await listKernelFolder(procRoot, signal)) ?? [];
   // Names come in the alphabet's order; numbers are sorted without a call for each pair.
-  const pids = Float64Array.from(names, Number).filter(Number.isInteger).sort();
-  if (pids.length > 0) return [...pids];
+  const pids = new Int32Array(names.map(Number).filter(Number.isInteger)).sort();
+  if (pids.length > 0) return Array.from(pids);
   throw new ProbeError(
     "PROBE_UNREADABLE",
     `${procRoot} lists no processes.`,
@@ -179,7 +179,8 @@ function start({
   processPatterns: patterns,
   ownPid,
 }: Pick<Host, "procRoot" | "processPatterns" | "ownPid">): Started {
-  let table: ProcessTable = new Map();
+  // Changed in place: a copy of thousands of entries for each run was most of what this check costs.
+  const table = new Map<number, KnownProcess>();
   let after = 0;
   const matchesAny = ({ command }: KnownProcess): boolean =>
     command !== null && patterns.some((pattern) => command.includes(pattern));
@@ -210,31 +211,28 @@ function start({
     }
   }
 
-  async function readTable(pids: readonly number[], signal: AbortSignal): Promise<ProcessTable> {
+  async function renewTable(pids: readonly number[], signal: AbortSignal): Promise<void> {
     const chosen = chooseProcesses(pids, table, after, matchesAny);
-    const next = new Map<number, KnownProcess>();
-    const fresh = new Set(chosen.chosen);
-    for (const pid of pids) {
-      const before = table.get(pid);
-      if (!fresh.has(pid)) {
-        if (before !== undefined) next.set(pid, before);
+    const listed = new Set(pids);
+    for (const pid of table.keys()) if (!listed.has(pid)) table.delete(pid);
+    for (const pid of chosen.chosen) {
+      const state = readState(pid);
+      if (state === null) {
+        table.delete(pid);
         continue;
       }
-      const state = readState(pid);
-      if (state === null) continue;
       // A program by which the agent asks a device hangs with it, and the check that started it says so.
       const isAsking = state.letter === "D" && state.parent === ownPid;
-      const known = nextKnown(before, isAsking ? { ...state, letter: "S" } : state);
-      next.set(pid, patterns.length === 0 ? known : await withCommand(known, chosen.part.has(pid), signal));
+      const known = nextKnown(table.get(pid), isAsking ? { ...state, letter: "S" } : state);
+      table.set(pid, patterns.length === 0 ? known : await withCommand(known, chosen.part.has(pid), signal));
     }
     after = chosen.after;
-    return next;
   }
 
   return {
     async check(signal) {
       const pids = await listPids(procRoot, signal);
-      table = await readTable(pids.slice(0, maxProcesses), signal);
+      await renewTable(pids.slice(0, maxProcesses), signal);
       const skipped = Math.max(0, pids.length - maxProcesses);
       // Every host and container has a first process.
       return { judgement: judgeProcesses(table, patterns, skipped, !table.has(1)) };

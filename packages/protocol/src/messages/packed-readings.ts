@@ -64,25 +64,26 @@ function packReadings({ readings }: CheckReport): PackedReadings {
   const [names, sources, times] = [new Places<string>(), new Places<string>(), new Places<number>()];
   const ofLabels = new Places<string>();
   const sets: Reading["labels"][] = [];
-  const places = readings.map((reading) => {
-    const label = ofLabels.of(JSON.stringify(reading.labels));
-    sets[label] ??= reading.labels;
-    return {
-      name: names.of(reading.name),
-      label,
-      source: sources.of(reading.source),
-      time: times.of(reading.observedAt),
-    };
-  });
+  // Many readings share one object.
+  const known = new Map<Reading["labels"], number>();
+  const placeOfLabels = ({ labels }: Reading): number => {
+    const place = known.get(labels) ?? ofLabels.of(JSON.stringify(labels));
+    known.set(labels, place);
+    sets[place] ??= labels;
+    return place;
+  };
+  const places = {
+    name: readings.map((reading) => names.of(reading.name)),
+    label: readings.map(placeOfLabels),
+    source: readings.map((reading) => sources.of(reading.source)),
+    time: readings.map((reading) => times.of(reading.observedAt)),
+  };
   return {
     names: names.all,
     labels: sets,
     sources: sources.all,
     times: times.all,
-    name: places.map((each) => each.name),
-    label: places.map((each) => each.label),
-    source: places.map((each) => each.source),
-    time: places.map((each) => each.time),
+    ...places,
     value: readings.map((reading) => reading.value ?? reading.absence ?? "unknown"),
   };
 }
