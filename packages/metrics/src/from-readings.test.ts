@@ -93,6 +93,19 @@ describe("ReadingsExporter", () => {
     ]);
   });
 
+  it.each([
+    ["another name", [reading("z", 1, { gpu: "0" }), reading("y", 1)]],
+    ["one label more", [reading("x", 1, { gpu: "0", link: "3" }), reading("y", 1)]],
+    ["one label less", [reading("x", 1), reading("y", 1)]],
+    ["one reading less", [reading("x", 1, { gpu: "0" })]],
+    ["one other value", [reading("x", 1, { gpu: "0" }), reading("y", 2)]],
+  ])("keeps no old line after %s", (_, readings) => {
+    const exporter = new ReadingsExporter({ keepLines: true });
+    written(exporter, [{ node: "a", readings: [reading("x", 1, { gpu: "0" }), reading("y", 1)] }]);
+    const nodes = [{ node: "a", readings }];
+    expect(written(exporter, nodes)).toBe(written(new ReadingsExporter(), nodes));
+  });
+
   it("writes what the plain writer writes for the same series, also when it has written them before", () => {
     const text = fc.string({ unit: fc.constantFrom("a", " ", '"', "\\", "\n", "\r", "é", "\u2028", "}") });
     const series = fc.record({
