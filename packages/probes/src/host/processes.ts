@@ -179,7 +179,7 @@ function start({
   processPatterns: patterns,
   ownPid,
 }: Pick<Host, "procRoot" | "processPatterns" | "ownPid">): Started {
-  // Changed in place: a copy of thousands of entries for each run was most of what this check costs.
+  // Changed in place: a host has thousands of processes, and each run reads few of them.
   const table = new Map<number, KnownProcess>();
   let after = 0;
   const matchesAny = ({ command }: KnownProcess): boolean =>

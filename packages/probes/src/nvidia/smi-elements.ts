@@ -27,8 +27,8 @@ const otherPart = new RegExp(
 );
 
 /**
- * The root of the XML that nvidia-smi writes, from its start tag to its end tag. A parser for all XML took a quarter of an
- * agent's CPU time. Entities that a document defines are never expanded.
+ * The root of the XML that nvidia-smi writes, from its start tag to its end tag. A parser for all XML costs an agent too
+ * much CPU time. Entities that a document defines are never expanded.
  *
  * @throws SyntaxError where it is not well-formed
  */

@@ -1,5 +1,4 @@
 // core: pure
-
 import type { AlertRow } from "../api/alerts.ts";
 import { isDrill } from "../faults/drill.ts";
 import { alertDelaySeconds, type Fault, type OpenFault } from "../faults/fault.ts";

@@ -1,5 +1,4 @@
 // core: pure
-
 import type { Fault, OpenFault } from "../faults/fault.ts";
 import type { FaultKind } from "../faults/fault-catalog.ts";
 import { byUrgency } from "../faults/fault-severity.ts";

@@ -1,5 +1,4 @@
 // core: pure
-
 import { isGpuBusy, jobKey } from "@ringrift/cluster-monitor";
 import {
   type AlertRow,
