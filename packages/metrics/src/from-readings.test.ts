@@ -95,6 +95,7 @@ describe("ReadingsExporter", () => {
 
   it.each([
     ["another name", [reading("z", 1, { gpu: "0" }), reading("y", 1)]],
+    ["other names throughout", [reading("v", 1, { gpu: "0" }), reading("w", 1)]],
     ["one label more", [reading("x", 1, { gpu: "0", link: "3" }), reading("y", 1)]],
     ["one label less", [reading("x", 1), reading("y", 1)]],
     ["one reading less", [reading("x", 1, { gpu: "0" })]],
