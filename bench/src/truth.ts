@@ -9,7 +9,11 @@ import { TrainingHost } from "@ringrift/local/training-host";
 import { type Figure, median } from "./figure.ts";
 import { sleep } from "./timed.ts";
 
-const pauseRuns = 20;
+const pauseRuns = 3;
+/** The leader waits for so long before a trigger pauses training, which is not its speed. */
+const holdSeconds = 30;
+/** The first line names no more nodes. */
+const mostNamed = 3;
 const simulatedAgents = 2_000;
 
 /** How soon all programs say the same, and how often one of them says what is not true. */
@@ -17,14 +21,15 @@ export async function run(): Promise<Figure[]> {
   return [await pauseEverywhere(), await lostGpuNamed(), await rollingRestart(), await restartOfAll()];
 }
 
-/** The fifth failed report of a trainer until all servers and all agents say that training is paused. */
+/** The fifth failed report of a trainer until all servers and all agents say that training is paused, without the wait. */
 async function pauseEverywhere(): Promise<Figure> {
-  const soon = {
+  const env = {
     RINGRIFT_RESUME_QUIET: "1",
-    RINGRIFT_CIRCUIT_HALF_OPEN: "1",
+    // The circuit must stay open for longer than the wait.
+    RINGRIFT_CIRCUIT_HALF_OPEN: `${holdSeconds + 5}`,
     RINGRIFT_ERROR_BURST: "1000",
   };
-  return await withCluster({ servers: 3, agents: 5, serverEnv: soon, agentEnv: soon }, async (cluster) => {
+  return await withCluster({ servers: 3, agents: 5, serverEnv: env, agentEnv: env }, async (cluster) => {
     const all = [...cluster.servers, ...cluster.agents];
     const [agent] = cluster.agents;
     if (agent === undefined) throw new Error("no agent");
@@ -33,13 +38,15 @@ async function pauseEverywhere(): Promise<Figure> {
       for (let failure = 1; failure <= 4; failure += 1) await reportTraining(agent, false);
       const from = performance.now();
       await reportTraining(agent, false);
+      await sleep((holdSeconds - 1) * 1000);
       const moments = await Promise.all(all.map((member) => gateIs(member, 409)));
-      seconds.push((Math.max(...moments) - from) / 1000);
-      await sleep(1_500);
+      seconds.push((Math.max(...moments) - from) / 1000 - holdSeconds);
+      await sleep(from + (holdSeconds + 6) * 1000 - performance.now());
       await reportTraining(agent, true);
       await Promise.all(all.map((member) => gateIs(member, 200)));
     }
-    return { name: "pause_everywhere_seconds", unit: "s", value: median(seconds), runs: seconds };
+    const note = `after the ${holdSeconds} s for which a trigger must hold`;
+    return { name: "pause_everywhere_seconds", unit: "s", value: median(seconds), runs: seconds, note };
   });
 }
 
@@ -72,7 +79,7 @@ async function lostGpuNamed(): Promise<Figure> {
   };
   return await withCluster({ servers: 3, agents: 5, hostOf }, async (cluster) => {
     const seconds: number[] = [];
-    for (const [index, agent] of cluster.agents.entries()) {
+    for (const [index, agent] of cluster.agents.slice(0, mostNamed).entries()) {
       await sleep(1_000 + Math.random() * 1_000);
       const from = performance.now();
       hosts[index]?.begin("lost", [index]);
