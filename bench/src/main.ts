@@ -1,5 +1,7 @@
 import { parseArgs } from "node:util";
 import { type Figure, jsonLine, table } from "./figure.ts";
+import { installPeers } from "./peers/install.ts";
+import { putPeersOnPath } from "./peers/programs.ts";
 
 interface Options {
   /** How long a benchmark goes on whose length people may choose. */
@@ -104,7 +106,11 @@ Close other programs first: a busy machine shows in every figure.`;
 const { values, positionals: wanted } = parseArgs({
   args: process.argv.slice(2).filter((argument) => argument !== "--"),
   allowPositionals: true,
-  options: { help: { type: "boolean", short: "h" }, minutes: { type: "string" } },
+  options: {
+    help: { type: "boolean", short: "h" },
+    minutes: { type: "string" },
+    "install-peers": { type: "boolean" },
+  },
 });
 if (values.help === true) {
   console.log(usage);
@@ -120,6 +126,8 @@ if (unknown !== undefined) {
   console.error(`There is no benchmark "${unknown}".\n\n${usage}`);
   process.exit(64);
 }
+putPeersOnPath();
+if (values["install-peers"] === true) process.exit(installPeers() ? 0 : 1);
 for (const name of wanted.length > 0 ? wanted : names) {
   const benchmark = benchmarks[name];
   if (benchmark === undefined) continue;

@@ -1,7 +1,9 @@
-import { type ChildProcess, execFile, execFileSync, spawn } from "node:child_process";
+import { type ChildProcess, execFile, spawn } from "node:child_process";
 import { copyFileSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { pm2, pm2Version } from "./pm2.ts";
+import { packageVersion } from "./peers/debian-folder.ts";
+import { isInstalled, type ProgramName } from "./peers/programs.ts";
+import { pm2 } from "./pm2.ts";
 import type { SupervisedPrograms, Supervisor } from "./supervised-programs.ts";
 import { sleep, versionOf } from "./timed.ts";
 
@@ -10,25 +12,21 @@ const patienceMs = 15_000;
 type Make = (folder: string, programs: SupervisedPrograms) => Promise<Supervisor>;
 
 /** The well-known ones, with their defaults. */
-const known: readonly {
-  readonly name: string;
-  readonly version: () => string | null;
-  readonly make: Make;
-}[] = [
-  { name: "supervisord", version: () => versionOf("supervisord", "--version"), make: supervisord },
-  { name: "runit", version: () => packageVersion("runit"), make: runit },
-  { name: "s6", version: () => packageVersion("s6"), make: s6 },
-  { name: "pm2", version: pm2Version, make: pm2 },
+const known: readonly { readonly name: ProgramName; readonly make: Make }[] = [
+  { name: "supervisord", make: supervisord },
+  { name: "runit", make: runit },
+  { name: "s6", make: s6 },
+  { name: "pm2", make: pm2 },
 ];
 
 /** Those that are installed. */
 export function otherSupervisors(): Make[] {
-  return known.flatMap(({ version, make }) => (version() === null ? [] : [make]));
+  return known.flatMap(({ name, make }) => (isInstalled(name) ? [make] : []));
 }
 
 /** What to say of those that are not. */
 export function missingSupervisors(): string[] {
-  return known.flatMap(({ name, version }) => (version() === null ? [`${name} is not installed`] : []));
+  return known.flatMap(({ name }) => (isInstalled(name) ? [] : [`${name} is not installed`]));
 }
 
 function run(command: string, args: readonly string[]): Promise<void> {
@@ -80,7 +78,8 @@ function s6(folder: string, programs: SupervisedPrograms): Promise<Supervisor> {
     name: "s6",
     supervise: "s6-supervise",
     up: (service) => run("s6-svc", ["-u", service]),
-    down: (service) => run("s6-svc", ["-wD", "-T", "5000", "-d", service]),
+    // With -w it would call a program in /usr/bin, which an unpacked copy lacks.
+    down: (service) => run("s6-svc", ["-d", service]),
   });
 }
 
@@ -110,7 +109,8 @@ async function oneEach(
   await sleep(500);
   return {
     name,
-    version: packageVersion(name) ?? "unknown",
+    // Neither tells its version itself.
+    version: packageVersion(name),
     start: (program) => up(service(program)),
     startAll: async () => {
       for (const program of programs.names) await up(service(program));
@@ -121,17 +121,4 @@ async function oneEach(
       for (const child of children) child.kill("SIGKILL");
     },
   };
-}
-
-/** Neither tells its version itself; null when it is not installed. */
-function packageVersion(name: string): string | null {
-  try {
-    const text = execFileSync("dpkg-query", ["--show", name], {
-      encoding: "utf8",
-      stdio: ["ignore", "pipe", "ignore"],
-    });
-    return text.trim().split("\t")[1] ?? null;
-  } catch {
-    return null;
-  }
 }

@@ -1,21 +1,14 @@
 import { execFile } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
-import { homedir } from "node:os";
 import { join } from "node:path";
+import { pm2Folder } from "./peers/programs.ts";
 import type { SupervisedPrograms, Supervisor } from "./supervised-programs.ts";
 
-/** Where `scripts/install-programs.sh --peers` puts it: it is no dependency of ours. */
-const folder = join(process.env.XDG_CACHE_HOME ?? join(homedir(), ".cache"), "ringrift-peers", "pm2");
 const patienceMs = 60_000;
 
-/** Null when it is not installed. */
-export function pm2Version(): string | null {
-  try {
-    const text = readFileSync(join(folder, "node_modules/pm2/package.json"), "utf8");
-    return (JSON.parse(text) as { readonly version: string }).version;
-  } catch {
-    return null;
-  }
+function pm2Version(): string {
+  const text = readFileSync(join(pm2Folder, "node_modules/pm2/package.json"), "utf8");
+  return (JSON.parse(text) as { readonly version: string }).version;
 }
 
 /** With its defaults, and a home of its own, so that it meets no other of this user's. */
@@ -24,13 +17,13 @@ export async function pm2(place: string, programs: SupervisedPrograms): Promise<
   const env = { ...process.env, PM2_HOME: home, CI: "1" };
   const ask = (...args: readonly string[]): Promise<void> =>
     new Promise((resolve) => {
-      const command = join(folder, "node_modules/.bin/pm2");
+      const command = join(pm2Folder, "node_modules/.bin/pm2");
       execFile(command, args, { env, timeout: patienceMs }, () => resolve());
     });
   await ask("ping");
   return {
     name: "pm2",
-    version: pm2Version() ?? "unknown",
+    version: pm2Version(),
     start: (program) => ask("start", programs.path(program), "--name", program, "--interpreter", "none"),
     startAll: async () => {
       const apps = programs.names.map((name) => ({ name, script: programs.path(name), interpreter: "none" }));
