@@ -10,7 +10,7 @@ import {
   nodeCountsSchema,
   type ViewNode,
 } from "./leader-view.ts";
-import { type Notification, notificationFields } from "./notification.ts";
+import { notificationFields } from "./notification.ts";
 import { type RecoveryMemory, recoveryMemorySchema } from "./recovery.ts";
 
 const count = z.int().min(0);
@@ -49,7 +49,6 @@ const node = z.tuple([
 
 /** Place of its text, then `ownFields`. They are checked when the alert is whole again. */
 const alert = z.tuple([count], z.union([id, z.number(), z.boolean(), z.null()]));
-type PackedAlert = Shape<typeof alert>;
 /** What an alert has besides its text. */
 const ownFields: readonly Exclude<keyof Alert, keyof Fault>[] = [
   "id",
@@ -67,9 +66,7 @@ const ownFields: readonly Exclude<keyof Alert, keyof Fault>[] = [
 
 /** Place of its text, and all else. There are few of them. */
 const notification = z.tuple([count, notificationFields]);
-type PackedNotification = Shape<typeof notification>;
 
-/** As many nodes as may come back within a day. */
 const maxReturned = 1000;
 
 export const packedViewSchema = z.object({
@@ -93,7 +90,10 @@ export const packedViewSchema = z.object({
   omitted: count,
   isSettled: z.boolean(),
 });
-/** A {@link LeaderView} in which each text stands once, however many nodes have the same fault. */
+/**
+ * A {@link LeaderView} as older servers send, read and store it: cut to one frame, with each text
+ * once. It never changes. New data goes into `leaderViewSchema` alone.
+ */
 export interface PackedView extends Shape<typeof packedViewSchema> {}
 
 /** A view must fit into one frame. Alerts come first: they are lost with the leader. */
@@ -108,22 +108,30 @@ const spelledMark = "N\u2060ODE";
 export function packView(view: LeaderView): PackedView {
   const texts = new Texts();
   const { gate, score, counts, isSettled } = view;
-  const faults = view.faults.slice(0, 100).map((fault) => texts.packFault(fault, null));
-  const notifications = view.notifications.map((each) => packNotification(each, texts));
+  const packFaults = (faults: readonly OpenFault[], name: string | null): PackedFault[] =>
+    faults.map((fault) => [texts.place(fault, name), fault.ageSeconds]);
+  const faults = packFaults(view.faults.slice(0, 100), null);
+  const notifications = view.notifications.map((each): Shape<typeof notification> => {
+    const { kind, subject, severity, summary, action, evidence, alertAfterSeconds, parts, signs, ...rest } =
+      each;
+    texts.length += JSON.stringify(rest).length;
+    return [texts.place(each, each.node), rest];
+  });
   const recovery = view.recovery === undefined ? undefined : fittingRecovery(view.recovery);
-  const returned = view.returned?.slice(-maxReturned).map(([id, age]): [string, number] => [id, age]);
+  const returned = view.returned?.slice(-maxReturned);
   const recoveryLength = JSON.stringify([recovery, returned]).length;
   texts.length += recoveryLength;
-  const alerts: PackedAlert[] = [];
+  const alerts: Shape<typeof alert>[] = [];
   for (const each of view.alerts) {
     if (texts.length > maxAlertsLength + recoveryLength) break;
-    alerts.push(packAlert(each, texts));
+    texts.length += (each.node?.length ?? 4) + (each.explainedBy?.length ?? 4) + 50;
+    alerts.push([texts.place(each, each.node), ...ownFields.map((field) => each[field])]);
   }
   const nodes: PackedView["nodes"][number][] = [];
   for (const { id: name, role, state, stoppedSeconds, faults: own } of view.nodes) {
     if (texts.length > maxLength) break;
     texts.length += name.length + 40;
-    nodes.push([name, role, state, stoppedSeconds, own.map((fault) => texts.packFault(fault, name))]);
+    nodes.push([name, role, state, stoppedSeconds, packFaults(own, name)]);
   }
   const omitted = view.omitted + view.nodes.length - nodes.length;
   return {
@@ -136,8 +144,8 @@ export function packView(view: LeaderView): PackedView {
     nodes,
     alerts,
     notifications,
-    ...(recovery === undefined ? {} : { recovery }),
-    ...(returned === undefined ? {} : { returned }),
+    recovery,
+    returned,
     omitted,
     isSettled,
   };
@@ -168,10 +176,10 @@ function fittingRecovery({ isKnown, drains, past, undrained }: RecoveryMemory): 
 }
 
 export function unpackView(packed: PackedView): LeaderView {
-  const { gate, score, counts, omitted, isSettled, recovery, returned } = packed;
+  const { advice, texts, ...same } = packed;
   const textOf = (place: number, name: string | null): Fault[] => {
-    const [adviceAt = -1, ofSubject = "", ofSummary = "", ofEvidence = null] = packed.texts[place] ?? [];
-    const shared = packed.advice[adviceAt];
+    const [adviceAt = -1, ofSubject = "", ofSummary = "", ofEvidence = null] = texts[place] ?? [];
+    const shared = advice[adviceAt];
     if (shared === undefined) return [];
     const more = ofEvidence === null ? {} : { evidence: ofEvidence };
     return [withName({ ...shared, subject: ofSubject, summary: ofSummary, ...more }, name)];
@@ -179,13 +187,7 @@ export function unpackView(packed: PackedView): LeaderView {
   const faultOf = ([place, ageSeconds]: PackedFault, name: string | null): OpenFault[] =>
     textOf(place, name).map((text) => ({ ...text, ageSeconds }));
   return {
-    gate,
-    score,
-    counts,
-    omitted,
-    isSettled,
-    ...(recovery === undefined ? {} : { recovery }),
-    ...(returned === undefined ? {} : { returned }),
+    ...same,
     faults: packed.faults.flatMap((fault) => faultOf(fault, null)),
     nodes: packed.nodes.map(
       ([name, role, state, stoppedSeconds, faults]): ViewNode => ({
@@ -213,70 +215,33 @@ class Texts {
   readonly advice: Advice[] = [];
   length = 0;
   readonly #places = new Map<string, number>();
-  readonly #advicePlaces = new Map<string, number>();
 
-  packFault({ ageSeconds, signs: _, ...text }: OpenFault, name: string | null): PackedFault {
-    return [this.place(text, name), ageSeconds];
+  /** Where the text of a fault, alert or notification stands. */
+  place(fault: Fault & Pick<OpenFault, "backSeconds">, name: string | null): number {
+    const { subject, summary, action, evidence = null } = withoutName(fault, name);
+    const { kind, severity, alertAfterSeconds, parts, backSeconds } = fault;
+    const shared = this.#placeIn(this.advice, {
+      kind,
+      severity,
+      action,
+      alertAfterSeconds,
+      parts,
+      backSeconds,
+    });
+    this.length += 14;
+    return this.#placeIn(this.all, [shared, subject, summary, evidence]);
   }
 
-  /** Where the text stands. */
-  place(fault: Fault, name: string | null): number {
-    const { subject: of, summary: what, evidence: seen = null, ...shared } = withoutName(fault, name);
-    const packed: PackedText = [this.#adviceAt(shared), of, what, seen];
-    const key = JSON.stringify(packed);
+  #placeIn<Item>(list: Item[], item: Item): number {
+    const key = JSON.stringify(item);
     let place = this.#places.get(key);
     if (place === undefined) {
-      place = this.all.length;
-      this.all.push(packed);
+      place = list.push(item) - 1;
       this.#places.set(key, place);
       this.length += key.length;
     }
-    this.length += 14;
     return place;
   }
-
-  #adviceAt(shared: Advice): number {
-    const key = JSON.stringify(shared);
-    let place = this.#advicePlaces.get(key);
-    if (place === undefined) {
-      place = this.advice.length;
-      this.advice.push(shared);
-      this.#advicePlaces.set(key, place);
-      this.length += key.length;
-    }
-    return place;
-  }
-}
-
-function packAlert(unpacked: Alert, texts: Texts): PackedAlert {
-  const { fault, rest } = splitText(unpacked);
-  texts.length += (rest.node?.length ?? 4) + (rest.explainedBy?.length ?? 4) + 50;
-  return [texts.place(fault, rest.node), ...ownFields.map((field) => unpacked[field])];
-}
-
-function packNotification(unpacked: Notification, texts: Texts): PackedNotification {
-  const { fault, rest } = splitText(unpacked);
-  texts.length += JSON.stringify(rest).length;
-  return [texts.place(fault, rest.node), rest];
-}
-
-/** What stands in `texts`, and what does not. */
-function splitText<Item extends Fault>(
-  item: Item,
-): { readonly fault: Fault; readonly rest: Omit<Item, keyof Fault> } {
-  const {
-    kind,
-    subject,
-    severity,
-    summary,
-    action,
-    evidence,
-    alertAfterSeconds,
-    parts,
-    signs: _,
-    ...rest
-  } = item;
-  return { fault: { kind, subject, severity, summary, action, evidence, alertAfterSeconds, parts }, rest };
 }
 
 function withoutName(fault: Fault, name: string | null): Fault {
