@@ -46,3 +46,4 @@ export type {
   RefusedPeer,
 } from "./mesh.ts";
 export { MeshError } from "./mesh-error.ts";
+export { deflateView, inflateView } from "./view/deflated-view.ts";

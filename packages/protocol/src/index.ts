@@ -401,6 +401,7 @@ export {
   type Undrained,
 } from "./messages/recovery.ts";
 export type { ServerClock } from "./messages/server-clock.ts";
+export { leaderViewSchema } from "./messages/whole-view.ts";
 export type { Shape } from "./shape.ts";
 export { alertCountText, needsPerson, withoutExplained } from "./words/alert-count.ts";
 export { commandName, withCommandName } from "./words/command-text.ts";

@@ -19,6 +19,8 @@ const betweenServers: ReadonlySet<FrameType> = new Set([
   "observations",
   "verdict",
   "leader_view",
+  "view_part",
+  "view_taken",
   "propose",
   "proposed",
   "servers",

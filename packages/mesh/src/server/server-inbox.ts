@@ -1,4 +1,4 @@
-import { type Frame, type FrameType, type NodeReport, unpackReport, unpackView } from "@ringrift/protocol";
+import { type Frame, type FrameType, type NodeReport, unpackReport } from "@ringrift/protocol";
 import { parseEpoch } from "../core/epoch.ts";
 import type { Refusal } from "../core/membership.ts";
 import type { StartNumber } from "../core/start-number.ts";
@@ -9,6 +9,7 @@ import type { EventHub } from "../event-hub.ts";
 import type { Refusals } from "../link/handshake/refusals.ts";
 import type { Link, LinkEnd } from "../link/link.ts";
 import { peerKey } from "../link/link-table.ts";
+import type { ViewExchange } from "../view/view-exchange.ts";
 import type { ListOrders } from "./list-orders.ts";
 import type { MemberTable } from "./member-table.ts";
 import type { PassedReports } from "./passed-reports.ts";
@@ -18,7 +19,7 @@ import type { ServerCircle } from "./server-circle.ts";
 import type { ServerLinks } from "./server-links.ts";
 import type { StatusPublisher } from "./status-publisher.ts";
 
-type FromServer = Extract<Frame, { type: "election" | "observations" | "verdict" | "leader_view" }>;
+type FromServer = Extract<Frame, { type: "election" | "observations" | "verdict" }>;
 
 const ofStrangers: ReadonlySet<FrameType> = new Set(["servers", "election", "leave", "newer_start"]);
 const ofGuests: ReadonlySet<FrameType> = new Set([
@@ -40,6 +41,7 @@ export interface ServerInboxOptions {
   /** Null with another elector: then no frame can make a leader. */
   readonly ballots: MeshElector | null;
   readonly publisher: StatusPublisher;
+  readonly hearView: ViewExchange["receive"];
   readonly proposals: Proposals;
   readonly passed: PassedReports;
   readonly questions: Questions;
@@ -133,10 +135,14 @@ export class ServerInbox {
       case "answer":
         this.#options.questions.receive(link, frame);
         break;
+      case "leader_view":
+      case "view_part":
+      case "view_taken":
+        this.#options.hearView(link, frame, message);
+        break;
       case "election":
       case "observations":
       case "verdict":
-      case "leader_view":
         this.#fromServer(peerKey(link.peer), frame);
     }
   }
@@ -192,7 +198,7 @@ export class ServerInbox {
   }
 
   #fromServer(voter: string, frame: FromServer): void {
-    const { memberTable, elector, ballots, publisher, hub, dropped, now } = this.#options;
+    const { memberTable, elector, ballots, publisher, dropped, now } = this.#options;
     if (frame.type === "election") {
       if (ballots === null) dropped.add("unwanted_election");
       else ballots.receive(voter, frame.message);
@@ -200,12 +206,8 @@ export class ServerInbox {
       memberTable.hearObservations(voter, frame.observations, now());
     } else {
       const { leader, epoch } = elector.view();
-      if (voter !== leader || frame.term !== epoch.term) dropped.add(`stale_${frame.type}`);
-      else if (frame.type === "leader_view") {
-        const view = unpackView(frame.view);
-        publisher.takeView(view);
-        hub.view(view);
-      } else {
+      if (voter !== leader || frame.term !== epoch.term) dropped.add("stale_verdict");
+      else {
         memberTable.adopt(epoch, frame.members, now());
         publisher.flush();
       }

@@ -32,6 +32,7 @@ import { steadyTime } from "../link/steady-time.ts";
 import { everyTicks, startTicker, type Ticker } from "../link/ticker.ts";
 import type { MemberView, Mesh, MeshEvent, MeshOptions, MeshStatus, ServersChange } from "../mesh.ts";
 import { MeshError } from "../mesh-error.ts";
+import type { ViewExchange } from "../view/view-exchange.ts";
 import { sendAll } from "./broadcast.ts";
 import { ListKeeping } from "./list-keeping.ts";
 import { MemberTable } from "./member-table.ts";
@@ -96,6 +97,7 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
     },
   });
   readonly #leadership: LeadershipRecord;
+  #views: ViewExchange | null = null;
   #ticker: Ticker | null = null;
   #running = false;
   #stopping: Promise<void> | null = null;
@@ -175,6 +177,7 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
       start: local.start,
       voters: () => local.voters,
       reaches: (id) => this.#list.circle.reaches(id),
+      sendView: (...what) => this.#views?.send(...what),
     });
     this.#proposals = new Proposals({
       ...shared,
@@ -198,6 +201,7 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
       }),
       ballots: this.#ballots,
       publisher: this.#publisher,
+      hearView: (...what) => this.#views?.receive(...what),
       refusals,
       dropped,
       wallMs: clock.wallMs,
@@ -209,7 +213,16 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
   }
 
   async start(): Promise<void> {
-    await this.#elector.start(() => this.#flush());
+    // Loaded here, so that agents do without it.
+    const [{ ViewExchange }] = await Promise.all([
+      import("../view/view-exchange.ts"),
+      this.#elector.start(() => this.#flush()),
+    ]);
+    this.#views = new ViewExchange(this.#elector, this.#dropped, this.#clock.now, (view) => {
+      if (!this.#running) return;
+      this.#publisher.takeView(view);
+      this.#hub.view(view);
+    });
     this.#running = true;
     this.#list.circle.sync();
     this.#list.tick();

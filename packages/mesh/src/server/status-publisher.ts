@@ -1,4 +1,4 @@
-import { type LeaderView, packView, type StatusRetirement } from "@ringrift/protocol";
+import type { LeaderView, StatusRetirement } from "@ringrift/protocol";
 import { formatEpoch, parseEpoch } from "../core/epoch.ts";
 import type { StartNumber } from "../core/start-number.ts";
 import type { ClusterMember } from "../core/verdict.ts";
@@ -28,6 +28,7 @@ export interface StatusPublisherOptions {
   readonly links: ServerLinks;
   readonly elector: Elector;
   readonly hub: EventHub;
+  readonly sendView: (links: readonly Link[], view: LeaderView, term: number) => void;
   /** Monotonic milliseconds. */
   readonly now: () => number;
 }
@@ -84,7 +85,7 @@ export class StatusPublisher {
   sendView(links: readonly Link[] = this.#options.links.servers()): void {
     const { leaderVoter, term } = this.head();
     if (leaderVoter === this.#options.voter && this.#decided !== null)
-      sendAll(links, { type: "leader_view", term, view: packView(this.#decided.view) });
+      this.#options.sendView(links, this.#decided.view, term);
   }
 
   /** Leader and quorum as this server knows them now. */

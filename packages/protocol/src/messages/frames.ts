@@ -9,7 +9,7 @@ import { packedReportSchema } from "./packed-readings.ts";
 import { packedViewSchema } from "./packed-view.ts";
 
 /** Newest version of the mesh's frames that this code speaks; the hello names it. */
-export const frameVersion = 4;
+export const frameVersion = 5;
 /** Oldest version that it still speaks. Two peers use the newest one that both speak. */
 export const oldestFrameVersion = 1;
 /** Agents that speak an older version do not answer `ask`. */
@@ -278,8 +278,12 @@ export const frameSchemas = {
     term: count,
     members: z.array(verdictMember).max(maxMembersPerFrame),
   }),
-  /** All that the leader of `term` decided, whole. */
+  /** For version 4 and older: what the leader of `term` decided, as far as it fits. */
   leader_view: z.object({ type: z.literal("leader_view"), term: count, view: packedViewSchema }),
+  /** From version 5 on: all that it decided, deflated. Attached are those of its `bytes` that begin at `from`. */
+  view_part: z.object({ type: z.literal("view_part"), term: count, id: count, from: count, bytes: count }),
+  /** The answer to each part: the view with this `id` has arrived up to byte `to`. */
+  view_taken: z.object({ type: z.literal("view_taken"), id: count, to: count }),
   /** Sent to an agent: whether an operator retired its node; null where it counts. */
   retired: z.object({
     type: z.literal("retired"),

@@ -86,7 +86,7 @@ export interface LeaderView {
   readonly recovery?: RecoveryMemory | undefined;
   /** Nodes that took no work in the last 24 hours and work again: seconds since they stopped. */
   readonly returned?: readonly (readonly [id: string, seconds: number])[] | undefined;
-  /** Nodes that are left out of `nodes` because the view is full. */
+  /** Nodes that are left out of `nodes` because the view came in the cut form of older servers. */
   readonly omitted: number;
   /** False while agents may still be connecting for the first time since the leader started. */
   readonly isSettled: boolean;

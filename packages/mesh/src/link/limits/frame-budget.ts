@@ -9,6 +9,7 @@ export type FrameKind =
   | "lead"
   | "heartbeat"
   | "membership"
+  | "view"
   | "proposal"
   | "status"
   | "report"
@@ -30,6 +31,7 @@ const rates: Readonly<Record<NodeRole, Readonly<Record<FrameKind | "frames" | "b
     lead: { perSecond: 50, burst: 100 },
     heartbeat: { perSecond: 5, burst: 20 },
     membership: { perSecond: 50, burst: 500 },
+    view: { perSecond: 1_000, burst: 2_000 },
     proposal: { perSecond: 10, burst: 50 },
     status: { perSecond: 50, burst: 200 },
     report: { perSecond: 20_000, burst: 40_000 },
@@ -44,6 +46,7 @@ const rates: Readonly<Record<NodeRole, Readonly<Record<FrameKind | "frames" | "b
     lead: { perSecond: 0, burst: 0 },
     heartbeat: { perSecond: 5, burst: 20 },
     membership: { perSecond: 0, burst: 0 },
+    view: { perSecond: 0, burst: 0 },
     proposal: { perSecond: 0, burst: 0 },
     status: { perSecond: 0, burst: 0 },
     report: { perSecond: 10, burst: 60 },
@@ -117,6 +120,9 @@ export function kindOf(frame: Frame): FrameKind | null {
     case "verdict":
     case "leader_view":
       return "membership";
+    case "view_part":
+    case "view_taken":
+      return "view";
     case "propose":
     case "proposed":
     case "change_servers":

@@ -1,0 +1,225 @@
+import {
+  encodeFrame,
+  type Frame,
+  type LeaderView,
+  maxFrameBytes,
+  packView,
+  unpackView,
+} from "@ringrift/protocol";
+import type { Counts } from "../counts.ts";
+import type { Elector } from "../elector.ts";
+import type { Link } from "../link/link.ts";
+import { peerKey } from "../link/link-table.ts";
+import { attachmentMark } from "../link/packed-frame.ts";
+import { deflateView, inflating, maxViewBytes } from "./deflated-view.ts";
+import { inSlices, newestOnly } from "./slices.ts";
+
+const firstVersionWithWholeViews = 5;
+const partBytes = 64 * 1024;
+/** Sent and not yet confirmed. A leader's heartbeat waits behind no more than this, however slow the network is. */
+const windowBytes = 4 * partBytes;
+/** Without an answer for this long, a part or its answer was dropped. The newest view then begins. */
+const patienceMs = 2_000;
+
+type FrameOf<Type> = Extract<Frame, { type: Type }>;
+export type ViewPeer = Pick<Link, "peer" | "send" | "sendMessage">;
+
+interface Decided {
+  readonly view: LeaderView;
+  readonly term: number;
+}
+
+interface Deflated {
+  readonly id: number;
+  readonly term: number;
+  readonly bytes: Buffer;
+}
+
+/** A view on its way to one server. */
+interface Outgoing {
+  readonly view: Deflated;
+  sent: number;
+  taken: number;
+  movedAt: number;
+  /** The newest one that waits for it. */
+  next: Deflated | null;
+}
+
+interface Incoming {
+  readonly link: ViewPeer;
+  readonly id: number;
+  readonly bytes: Buffer;
+  filled: number;
+}
+
+/**
+ * Brings the leader's view to the other servers: whole and in parts, or cut to one frame for older
+ * ones. Where deflating, the network or inflating cannot keep up, views are skipped and never cut.
+ */
+export class ViewExchange {
+  readonly #elector: Pick<Elector, "view">;
+  readonly #dropped: Pick<Counts, "add">;
+  readonly #now: () => number;
+  readonly #onView: (view: LeaderView) => void;
+  /** Those that get the next view that is deflated. */
+  readonly #waiting = new Set<ViewPeer>();
+  readonly #outgoing = new WeakMap<ViewPeer, Outgoing>();
+  readonly #cutFrames = new WeakMap<LeaderView, { readonly term: number; readonly text: string }>();
+  #lastId = 0;
+  #incoming: Incoming | null = null;
+  #heard: LeaderView | null = null;
+
+  /** @param now monotonic milliseconds */
+  constructor(
+    elector: Pick<Elector, "view">,
+    dropped: Pick<Counts, "add">,
+    now: () => number,
+    onView: (view: LeaderView) => void,
+  ) {
+    this.#elector = elector;
+    this.#dropped = dropped;
+    this.#now = now;
+    this.#onView = onView;
+  }
+
+  /** As the leader of `term`. */
+  send(links: readonly ViewPeer[], view: LeaderView, term: number): void {
+    for (const link of links) {
+      if (link.peer.version >= firstVersionWithWholeViews) this.#waiting.add(link);
+      else this.#sendCut(link, { view, term });
+    }
+    if (this.#waiting.size > 0) this.#deflate({ view, term });
+  }
+
+  /** @param message the frame as it came */
+  receive(
+    link: ViewPeer,
+    frame: FrameOf<"leader_view" | "view_part" | "view_taken">,
+    message: string | Buffer,
+  ): void {
+    if (frame.type === "view_taken") this.#hearTaken(link, frame);
+    else if (frame.type === "view_part") this.#hearPart(link, frame, attachmentOf(message));
+    else if (this.#leads(link, frame.term)) this.#onView(unpackView(frame.view));
+    else this.#dropped.add("stale_leader_view");
+  }
+
+  #sendCut(link: ViewPeer, { view, term }: Decided): void {
+    const known = this.#cutFrames.get(view);
+    const text = known?.term === term ? known.text : cutFrame({ view, term });
+    this.#cutFrames.set(view, { term, text });
+    link.sendMessage("membership", text);
+  }
+
+  readonly #deflate = newestOnly(async ({ view, term }: Decided) => {
+    const links = [...this.#waiting];
+    this.#waiting.clear();
+    const bytes = await deflateView(view);
+    if (bytes === null) this.#dropped.add("sent_view_too_large");
+    this.#lastId += 1;
+    for (const link of links) {
+      if (bytes === null) this.#sendCut(link, { view, term });
+      else this.#offer(link, { id: this.#lastId, term, bytes });
+    }
+  });
+
+  #offer(link: ViewPeer, view: Deflated): void {
+    const before = this.#outgoing.get(link);
+    const movedAt = this.#now();
+    if (before !== undefined && movedAt - before.movedAt < patienceMs) {
+      before.next = view;
+      return;
+    }
+    if (before !== undefined) this.#dropped.add("unconfirmed_view");
+    const outgoing = { view, sent: 0, taken: 0, movedAt, next: null };
+    this.#outgoing.set(link, outgoing);
+    this.#sendParts(link, outgoing);
+  }
+
+  #sendParts(link: ViewPeer, outgoing: Outgoing): void {
+    const { id, term, bytes } = outgoing.view;
+    while (outgoing.sent < Math.min(bytes.length, outgoing.taken + windowBytes)) {
+      const from = outgoing.sent;
+      const part = bytes.subarray(from, from + partBytes);
+      outgoing.sent += part.length;
+      link.sendMessage("view", attach({ type: "view_part", term, id, from, bytes: bytes.length }, part));
+    }
+  }
+
+  #hearTaken(link: ViewPeer, { id, to }: FrameOf<"view_taken">): void {
+    const outgoing = this.#outgoing.get(link);
+    if (outgoing?.view.id !== id) return;
+    outgoing.taken = to;
+    outgoing.movedAt = this.#now();
+    if (to < outgoing.view.bytes.length) this.#sendParts(link, outgoing);
+    else {
+      this.#outgoing.delete(link);
+      if (outgoing.next !== null) this.#offer(link, outgoing.next);
+    }
+  }
+
+  #hearPart(link: ViewPeer, { term, id, from, bytes }: FrameOf<"view_part">, part: Buffer): void {
+    const to = from + part.length;
+    // Also for a part that is of no use, so that the next view need not wait.
+    link.send({ type: "view_taken", id, to });
+    if (!this.#leads(link, term)) {
+      this.#dropped.add("stale_leader_view");
+      return;
+    }
+    if (from === 0 && bytes <= maxViewBytes)
+      this.#incoming = { link, id, bytes: Buffer.allocUnsafe(bytes), filled: 0 };
+    const incoming = this.#incoming;
+    if (
+      incoming?.link !== link ||
+      incoming.id !== id ||
+      incoming.filled !== from ||
+      to > incoming.bytes.length
+    ) {
+      this.#dropped.add("stray_view_part");
+      return;
+    }
+    incoming.filled += part.copy(incoming.bytes, from);
+    if (to < incoming.bytes.length) return;
+    this.#incoming = null;
+    this.#inflate({ link, term, bytes: incoming.bytes });
+  }
+
+  readonly #inflate = newestOnly(async (came: { link: ViewPeer; term: number; bytes: Buffer }) => {
+    const inflated = await inSlices(inflating(came.bytes, this.#heard));
+    const { leader, epoch } = this.#elector.view();
+    if (inflated === null) this.#dropped.add("unreadable_view");
+    // The last view of a leader that has just gone is the best that the next one can begin with.
+    else if (leader === null ? epoch.term < came.term : !this.#leads(came.link, came.term))
+      this.#dropped.add("stale_leader_view");
+    else {
+      if (inflated.unread > 0) this.#dropped.add("unreadable_in_view");
+      this.#heard = inflated.view;
+      this.#onView(inflated.view);
+    }
+  });
+
+  #leads({ peer }: ViewPeer, term: number): boolean {
+    const { leader, epoch } = this.#elector.view();
+    return peerKey(peer) === leader && term === epoch.term;
+  }
+}
+
+/** `packView` only estimates its length, and a frame that is too long is not sent at all. */
+function cutFrame({ view, term }: Decided): string {
+  const packed = packView(view);
+  const text = encodeFrame({ type: "leader_view", term, view: packed });
+  const kept = packed.nodes.length + packed.alerts.length;
+  if (Buffer.byteLength(text) <= maxFrameBytes || kept === 0) return text;
+  const nodes = view.nodes.slice(0, Math.floor(packed.nodes.length * 0.9));
+  const alerts = view.alerts.slice(0, Math.floor(packed.alerts.length * 0.9));
+  const omitted = view.omitted + view.nodes.length - nodes.length;
+  return cutFrame({ view: { ...view, nodes, alerts, omitted }, term });
+}
+
+function attach(frame: Frame, attachment: Buffer): Buffer {
+  return Buffer.concat([Buffer.of(attachmentMark), Buffer.from(`${encodeFrame(frame)}\n`), attachment]);
+}
+
+function attachmentOf(message: string | Buffer): Buffer {
+  const hasOne = typeof message !== "string" && message[0] === attachmentMark;
+  return hasOne ? message.subarray(message.indexOf("\n") + 1) : Buffer.alloc(0);
+}
