@@ -2,8 +2,9 @@ import { join } from "node:path";
 import type { HealthServerConfig } from "@ringrift/config";
 import { createSqliteStore, EventLog, type SqliteStore } from "@ringrift/history";
 import { type SavedOutage, savedOutageSchema } from "@ringrift/notify";
-import { type Overview, overviewTimes, type SavedOverview, savedOverviewSchema } from "@ringrift/overview";
+import type { Overview, SavedOverview } from "@ringrift/overview";
 import { type Clock, createStateFile, type ProgramContext, type StateFile } from "@ringrift/program";
+import { createClusterFile } from "./cluster-file.ts";
 
 /** The vote lies on the same disk, and a server that cannot save it does not vote. */
 const spareBytes = 64 * 1024 * 1024;
@@ -37,12 +38,7 @@ export function openServerMemory(
   return {
     dataDir,
     damaged,
-    cluster: createStateFile(join(dataDir, "cluster.json"), {
-      schema: savedOverviewSchema,
-      times: overviewTimes,
-      clock,
-      onProblem,
-    }),
+    cluster: createClusterFile(join(dataDir, "cluster.json"), { clock, onProblem }),
     outage: createStateFile(join(dataDir, "no-leader.json"), {
       schema: savedOutageSchema,
       times: [],

@@ -3,7 +3,7 @@ import type { MeshStatus } from "@ringrift/mesh";
 import type { Retirement } from "@ringrift/orchestrator";
 import type { LeaderView, OpenFault, ThresholdValues } from "@ringrift/protocol";
 import type { OwnHost } from "./answers/first-run/next-steps.ts";
-import type { SavedOverview } from "./memory/saved-overview.ts";
+import type { SavedOverview } from "./memory/saved-overview-schema.ts";
 
 /** The program that answers. */
 export interface Identity {

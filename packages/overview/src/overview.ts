@@ -9,7 +9,8 @@ import { GateQuestions } from "./memory/gate-questions.ts";
 import { KnownCluster } from "./memory/known-cluster.ts";
 import type { CurrentGate } from "./memory/last-decision.ts";
 import { Leadership } from "./memory/leadership.ts";
-import { type SavedOverview, savedOverview, urgentPart } from "./memory/saved-overview.ts";
+import { savedOverview, urgentPart } from "./memory/saved-overview.ts";
+import type { SavedOverview } from "./memory/saved-overview-schema.ts";
 import type { Identity, OverviewOptions } from "./options.ts";
 
 /**

@@ -1,6 +1,6 @@
 import { createFault, type Fault } from "@ringrift/protocol";
 import { describe, expect, it } from "vitest";
-import { savedOverviewSchema } from "./memory/saved-overview.ts";
+import { savedOverviewSchema } from "./memory/saved-overview-schema.ts";
 import { member } from "./mesh-status.test.kit.ts";
 import { createHost, type Host, start } from "./overview.test.kit.ts";
 

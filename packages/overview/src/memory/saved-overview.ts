@@ -1,19 +1,19 @@
 import type { KnownNode } from "@ringrift/cluster-monitor";
-import { labelsSchema, packedViewSchema, packView, type Shape, unpackView } from "@ringrift/protocol";
-import { z } from "zod";
+import { packView, unpackView } from "@ringrift/protocol";
+import type { SavedOverview } from "./saved-overview-schema.ts";
 import type { DatedView } from "./shared-view.ts";
 
 export function savedOverview(nodes: readonly KnownNode[], decided: DatedView | null): SavedOverview {
   return {
     version: 1,
     nodes,
-    decided: decided === null ? null : { view: packView(decided.view), at: decided.at },
+    decided: decided === null ? null : { view: packView(decided.view), whole: decided.view, at: decided.at },
   };
 }
 
 /** What an earlier run decided; null for none. */
 export function decidedBefore({ decided }: SavedOverview): DatedView | null {
-  return decided === null ? null : { view: unpackView(decided.view), at: decided.at };
+  return decided === null ? null : { view: decided.whole ?? unpackView(decided.view), at: decided.at };
 }
 
 /**
@@ -27,25 +27,3 @@ export function urgentPart(decided: DatedView | null): string {
   const offline = nodes.filter(({ state }) => state === "offline");
   return [gate.state, ...offline.map(({ id }) => id), ...alerts.map(({ id, state }) => id + state)].join(" ");
 }
-
-/** The fields of it that hold a time. */
-export const overviewTimes: readonly string[] = ["knownSince", "lastSeenAt", "at"];
-
-export const savedOverviewSchema = z.object({
-  version: z.literal(1),
-  nodes: z.array(
-    z.object({
-      id: z.string(),
-      knownSince: z.number(),
-      lastSeenAt: z.number(),
-      left: z.boolean(),
-      labels: labelsSchema.optional(),
-      provider: z.string().optional(),
-      address: z.string().optional(),
-    }),
-  ),
-  // What another version decided is no reason to forget the nodes.
-  decided: z.object({ view: packedViewSchema, at: z.number() }).nullable().catch(null),
-});
-/** What a server keeps over a restart: every agent that it knows, and what the leader decided last. */
-export interface SavedOverview extends Shape<typeof savedOverviewSchema> {}

@@ -1,0 +1,74 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { SavedOverview } from "@ringrift/overview";
+import { createFault, type LeaderView, packView } from "@ringrift/protocol";
+import { afterEach, beforeEach, expect, it } from "vitest";
+import { createClusterFile } from "./cluster-file.ts";
+
+const component = { score: 0, weight: 0.25, known: true, detail: "" };
+const components = {
+  nodeAvailability: component,
+  circuitHealth: component,
+  errorRate: component,
+  recovery: component,
+};
+const whole: LeaderView = {
+  gate: { state: "paused", reasons: [], quietSeconds: null },
+  score: { score: 0, level: "CRITICAL", partial: false, reasons: [], components },
+  counts: { total: 10_000, takeWork: 0, unknown: 0, gpus: 0, usableGpus: 0 },
+  nodes: Array.from({ length: 10_000 }, (_, index) => ({
+    ...{ id: `gpu-${index}`, role: "agent", state: "unhealthy", stoppedSeconds: index },
+    faults: [{ ...createFault("gpu_lost", "gpu:0", `${index} errors`), ageSeconds: index }],
+  })),
+  ...{ faults: [], alerts: [], notifications: [], omitted: 0, isSettled: true },
+};
+const cut = { view: packView(whole), at: 5 };
+const saved: SavedOverview = { version: 1, nodes: [], decided: { ...cut, whole } };
+
+let folder: string;
+let problems: string[];
+const path = (): string => join(folder, "cluster.json");
+const open = (): ReturnType<typeof createClusterFile> =>
+  createClusterFile(path(), {
+    clock: { read: () => ({ now: 9, wall: 9, uptime: 9, boot: null }) },
+    onProblem: (problem) => problems.push(problem),
+  });
+async function save(...values: readonly SavedOverview[]): Promise<void> {
+  const file = open();
+  for (const value of values) file.save(value);
+  await file.flushed();
+}
+function change(fields: object): void {
+  writeFileSync(path(), JSON.stringify({ ...JSON.parse(readFileSync(path(), "utf8")), ...fields }));
+}
+
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), "ringrift-cluster-"));
+  problems = [];
+});
+afterEach(() => rmSync(folder, { recursive: true }));
+
+it("keeps all of 10,000 bad nodes in less than a megabyte, beside the view that older versions read", async () => {
+  await save(saved);
+  expect(cut.view.omitted).toBeGreaterThan(0);
+  expect(open().load()).toEqual(saved);
+  expect(readFileSync(path()).length).toBeLessThan(1e6);
+});
+
+it("has the last value, though the one before took longer", async () => {
+  await save(saved, { ...saved, decided: null });
+  expect(open().load()?.decided).toBeNull();
+});
+
+it("reads the file of an older version", async () => {
+  await save(saved);
+  change({ deflatedView: undefined });
+  expect([open().load()?.decided, problems]).toEqual([cut, []]);
+});
+
+it("goes on with the cut view where the whole one is damaged, and says so", async () => {
+  await save(saved);
+  change({ deflatedView: "AAAA" });
+  expect([open().load()?.decided, problems]).toEqual([cut, [expect.stringContaining("is damaged")]]);
+});

@@ -1,0 +1,53 @@
+import { deflateView, inflateView } from "@ringrift/mesh";
+import { overviewTimes, type SavedOverview, savedOverviewSchema } from "@ringrift/overview";
+import { createStateFile, type StateFile } from "@ringrift/program";
+import type { Shape } from "@ringrift/protocol";
+import { z } from "zod";
+
+const schema = savedOverviewSchema.extend({
+  /** `decided.whole`, in base64. As JSON it can have many megabytes, and be written each second. */
+  deflatedView: z.string().optional().catch(undefined),
+});
+
+/** The file of the nodes and of the leader's last view. Older versions read and write it too, with the cut view alone. */
+export function createClusterFile(
+  path: string,
+  options: Pick<Parameters<typeof createStateFile>[1], "clock" | "onProblem">,
+): StateFile<SavedOverview> {
+  const file = createStateFile<Shape<typeof schema>>(path, { ...options, schema, times: overviewTimes });
+  let waiting: SavedOverview | null = null;
+  let deflating: Promise<void> | null = null;
+
+  async function deflate(): Promise<void> {
+    while (waiting !== null) {
+      const { decided, ...rest } = waiting;
+      waiting = null;
+      const bytes = await (decided?.whole && deflateView(decided.whole));
+      const cut = decided && { view: decided.view, at: decided.at };
+      file.save({ ...rest, decided: cut, deflatedView: bytes?.toString("base64") });
+    }
+    deflating = null;
+  }
+
+  return {
+    load: () => {
+      const saved = file.load();
+      if (saved === null) return null;
+      const { deflatedView, decided, ...rest } = saved;
+      if (decided === null || deflatedView === undefined) return { ...rest, decided };
+      const whole = inflateView(Buffer.from(deflatedView, "base64")) ?? undefined;
+      if (whole === undefined)
+        options.onProblem(`The file ${path} is damaged. Some of its alerts may begin anew.`, "load");
+      return { ...rest, decided: { ...decided, whole } };
+    },
+    save: (value) => {
+      waiting = value;
+      deflating ??= deflate();
+    },
+    problem: file.problem,
+    flushed: async () => {
+      await deflating;
+      await file.flushed();
+    },
+  };
+}
