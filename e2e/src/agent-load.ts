@@ -1,6 +1,7 @@
-import { randomBytes, randomUUID } from "node:crypto";
+import { randomBytes, randomInt, randomUUID } from "node:crypto";
 import { createProbes, runProbe } from "@ringrift/probes";
 import {
+  createFault,
   decodeFrame,
   encodeFrame,
   type Frame,
@@ -8,17 +9,21 @@ import {
   type GpuStatus,
   isRefused,
   type NodeReport,
+  type OpenFault,
   oldestFrameVersion,
 } from "@ringrift/protocol";
 import { WebSocket } from "ws";
 
 // Many agents in one process as a server sees them: one link each, heartbeats, and the reports of a real host. They keep
 // no timers and no memory of their own, so that the load costs far less than what it measures.
-// Arguments: the mesh address of a server, how many agents, seconds between their heartbeats, and how many GPUs each has.
+// Arguments: the mesh address of a server, how many agents, seconds between their heartbeats, how many GPUs each has, and
+// how many faults. An agent with faults reports nothing else.
 
-const [url = "", countText = "0", heartbeatText = "1", gpusText = "0"] = process.argv.slice(2);
+const [url = "", countText = "0", heartbeatText = "1", gpusText = "0", faultsText = "0"] =
+  process.argv.slice(2);
 const heartbeatMs = Number(heartbeatText) * 1_000;
 const gpusOfEach = Number(gpusText);
+const faultsOfEach = Number(faultsText);
 const reportEveryHeartbeats = 10;
 const slices = 100;
 const dialsAtOnce = 50;
@@ -32,7 +37,8 @@ interface LoadAgent {
 
 async function hostReport(): Promise<NodeReport> {
   const nowSeconds = (): number => Date.now() / 1000;
-  const probes = createProbes({ nvidiaSmi: "nvidia-smi", expectedGpus: null, nowSeconds });
+  const probes =
+    faultsOfEach > 0 ? [] : createProbes({ nvidiaSmi: "nvidia-smi", expectedGpus: null, nowSeconds });
   const outcomes = await Promise.all(probes.map((probe) => runProbe(probe, nowSeconds)));
   const checks = outcomes.map(({ report }) => report);
   const header = { full: true, seq: 1, sentAt: nowSeconds(), version: "bench", startedAt: nowSeconds() };
@@ -121,10 +127,27 @@ function sendReport({ nodeId, socket, seq }: LoadAgent, full: boolean): void {
   }));
   // As an agent does, it sends only what changed: the measurements.
   const { version, startedAt } = host;
-  const rest = full ? { ...host, labels: labelsOf(nodeId) } : { version, startedAt };
+  const rest = full ? { ...host, labels: labelsOf(nodeId), ...troubleOf(nodeId) } : { version, startedAt };
   const gpus = gpusOfEach === 0 ? {} : { gpus: gpusNow() };
   const report = { ...rest, full, seq, sentAt: now, checks, ...gpus };
   socket.send(encodeFrame({ type: "report", nodeId, report }));
+}
+
+const faultKinds = ["gpu_lost", "gpu_needs_reset", "gpu_broken"] as const;
+
+/** No two faults have the same text. */
+function troubleOf(nodeId: string): Partial<NodeReport> {
+  const faults = Array.from({ length: faultsOfEach }, (): OpenFault => {
+    const [kind = 0, gpu = 0, errors = 0] = [faultKinds.length, 8, 5000].map((below) => randomInt(below));
+    const subject = `gpu:0000:${(gpu + 16).toString(16)}:00.0`;
+    const evidence = `NVRM: Xid on ${nodeId}, pid=${randomInt(4_000_000)}, GPU-${randomUUID()}`;
+    const summary = `GPU ${gpu} failed after ${errors} errors`;
+    return {
+      ...createFault(faultKinds[kind] ?? "gpu_lost", subject, summary, { evidence }),
+      ageSeconds: 600 + errors,
+    };
+  });
+  return faults.length === 0 ? {} : { state: "unhealthy", faults };
 }
 
 const nodesPerRack = 40;
