@@ -48,7 +48,7 @@ interface Training {
 }
 
 /** What supervision costs a daemon that writes, while its supervisor is dead, and what the output costs us. */
-export async function daemonOutput(): Promise<Figure[]> {
+export async function run(): Promise<Figure[]> {
   console.error("  output of a training whose supervisor is dead");
   const runs: { readonly ours: Training; readonly free: Training }[] = [];
   for (let run = 0; run < trainings; run += 1) runs.push(await trainBeside());

@@ -25,7 +25,7 @@ interface ServerCost {
 }
 
 /** Disk, memory and answers of a server with 30 days of 1,000 nodes, beside the released one with its 7 days. */
-export async function monthOfNodes(): Promise<readonly Figure[]> {
+export async function run(): Promise<Figure[]> {
   const folder = mkdtempSync(join(tmpdir(), "ringrift-bench-"));
   const released = unpackReleased();
   try {
@@ -41,7 +41,7 @@ export async function monthOfNodes(): Promise<readonly Figure[]> {
   }
 }
 
-function figuresOf(own: ServerCost, released: ServerCost): readonly Figure[] {
+function figuresOf(own: ServerCost, released: ServerCost): Figure[] {
   const main = fileURLToPath(new URL("history-last-hour.ts", import.meta.url));
   const output = execFileSync(process.execPath, ["--expose-gc", main, `${nodes.length}`], {
     encoding: "utf8",

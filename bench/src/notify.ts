@@ -10,21 +10,32 @@ import { startCommand, waitFor } from "@ringrift/e2e/program";
 import { type Sink, startSink } from "@ringrift/e2e/sink";
 import { TrainingHost } from "@ringrift/local/training-host";
 import { type Figure, median } from "./figure.ts";
+import { packageVersion } from "./peers/debian-folder.ts";
+import { isInstalled } from "./peers/programs.ts";
 import { sleep } from "./timed.ts";
 
 const kills = 200;
 const flappingRuns = 120;
 /** Both programs wait for so long before a lost GPU is an alert, which is not their speed. */
 const delaySeconds = 10;
+/** Prometheus may take a minute each to scrape, to find the alert and to fire it, and Alertmanager half a minute. */
+const patienceMs = 270_000;
 
 /** How soon people are told, and whether once. */
 export async function run(): Promise<Figure[]> {
-  return [...(await lostGpuTold()), ...(await leaderKilled()), await flapping()];
+  const hasPeer = isInstalled("Prometheus") && isInstalled("Alertmanager");
+  // Both wait nearly all the time.
+  const [seconds, peer] = await Promise.all([lostGpuTold(), hasPeer ? prometheusTells() : null]);
+  const beside = peer === null ? { note: "Prometheus with Alertmanager is not installed" } : { peer };
+  return [
+    { name: "lost_gpu_message_seconds", unit: "s", value: median(seconds), runs: seconds, ...beside },
+    ...(await leaderKilled()),
+    await flapping(),
+  ];
 }
 
 /** A GPU falls off the bus until the message about it arrives at a webhook, without the delay. */
-async function lostGpuTold(): Promise<Figure[]> {
-  const directory = mkdtempSync(join(tmpdir(), "ringrift-bench-"));
+async function lostGpuTold(): Promise<readonly number[]> {
   const hosts: TrainingHost[] = [];
   const sink = await startSink();
   const cluster = await startCluster({
@@ -54,26 +65,16 @@ async function lostGpuTold(): Promise<Figure[]> {
       const at = await heardOf(sink, agent.id);
       seconds.push((at - from) / 1000 - delaySeconds);
     }
-    const peer = await prometheusTells(directory);
-    const value = median(seconds);
-    return [
-      {
-        name: "lost_gpu_message_seconds",
-        unit: "s",
-        value,
-        runs: seconds,
-        peer,
-      },
-    ];
+    return seconds;
   } finally {
     await cluster.stop();
     sink.close();
-    rmSync(directory, { recursive: true, force: true });
   }
 }
 
 /** The same fault as a metric, through Prometheus and Alertmanager with their defaults. */
-async function prometheusTells(directory: string): Promise<NonNullable<Figure["peer"]>> {
+async function prometheusTells(): Promise<NonNullable<Figure["peer"]>> {
+  const directory = mkdtempSync(join(tmpdir(), "ringrift-bench-"));
   const sink = await startSink();
   let isLost = 0;
   const exporter = createServer((_request, response) =>
@@ -127,20 +128,21 @@ alerting: { alertmanagers: [{ static_configs: [{ targets: ["127.0.0.1:${alerts}"
       await waitFor("Prometheus", async () =>
         (await fetch(`http://127.0.0.1:${ready}/-/ready`).catch(() => null))?.ok === true ? true : null,
       );
-    // Any moment between two scrapes.
-    await sleep(Math.random() * 60_000);
+    // It finds its targets within 5 s. Its moments in the minute follow from their port and the file's name, so they differ in each run.
+    await sleep(6_000);
     isLost = 1;
     const from = performance.now();
     const at = await heardOf(sink, "peer-node");
     return {
       name: "Prometheus with Alertmanager",
       value: (at - from) / 1000 - delaySeconds,
-      version: "Debian 12",
+      version: packageVersion("prometheus"),
     };
   } finally {
     for (const program of programs) await program.kill("SIGKILL");
     exporter.close();
     sink.close();
+    rmSync(directory, { recursive: true, force: true });
   }
 }
 
@@ -148,7 +150,7 @@ alerting: { alertmanagers: [{ static_configs: [{ targets: ["127.0.0.1:${alerts}"
 function heardOf(sink: Sink, name: string): Promise<number> {
   const find = async (): Promise<number | null> =>
     sink.calls.find(({ text }) => text.includes(name))?.at ?? null;
-  return waitFor(`a message about ${name}`, find);
+  return waitFor(`a message about ${name}`, find, undefined, patienceMs);
 }
 
 /** A leader that is killed at any moment between a fault and its end, in virtual time. */

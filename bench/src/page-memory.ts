@@ -1,4 +1,5 @@
-import { openPage } from "@ringrift/e2e/browser";
+import { openPage, startBrowser } from "@ringrift/e2e/browser";
+import { startLargeFleet } from "@ringrift/e2e/large-fleet";
 import type { Browser } from "playwright-core";
 import type { Figure } from "./figure.ts";
 
@@ -43,7 +44,18 @@ const replay = `{
 }`;
 
 /** By how much the page's memory grows in an hour of updates, after ten minutes of them. */
-export async function memoryGrowth(browser: Browser, url: string): Promise<Figure> {
+export async function run(): Promise<Figure[]> {
+  const browser = await startBrowser();
+  const fleet = await startLargeFleet(10_000);
+  try {
+    return [await memoryGrowth(browser, fleet.url)];
+  } finally {
+    await browser.close();
+    await fleet.close();
+  }
+}
+
+async function memoryGrowth(browser: Browser, url: string): Promise<Figure> {
   const { page } = await openPage(browser, "about:blank");
   await page.addInitScript(replay);
   await page.goto(url);

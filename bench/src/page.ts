@@ -3,7 +3,6 @@ import { openPage, startBrowser } from "@ringrift/e2e/browser";
 import { type LargeFleet, startLargeFleet } from "@ringrift/e2e/large-fleet";
 import type { Browser, Page } from "playwright-core";
 import { type Figure, median } from "./figure.ts";
-import { memoryGrowth } from "./page-memory.ts";
 import { sleep } from "./timed.ts";
 
 const loads = 7;
@@ -24,7 +23,6 @@ export async function run(): Promise<Figure[]> {
     await thousand.close();
     const tenThousand = await startLargeFleet(10_000);
     figures.push(...(await longestFrames(browser, tenThousand)));
-    figures.push(await memoryGrowth(browser, tenThousand.url));
     await tenThousand.close();
     return figures;
   } finally {

@@ -1,33 +1,22 @@
-import { runMonth } from "@ringrift/e2e/quiet/month";
 import { killLeaders } from "@ringrift/e2e/recovery/killed-leaders";
 import { startRecoveryCluster } from "@ringrift/e2e/recovery/recovery-cluster";
 import { type Figure, median } from "./figure.ts";
 
-const nodes = 10;
+const nodes = 5;
 /** Three nodes that lose a GPU within a minute share the cause, and are not drained. */
 const gapMs = 32_000;
 const leaders = 200;
 const seed = 1;
 
-/** How soon a node with a lost GPU gets no new jobs, whether only such nodes are drained, and what killed leaders leave. */
+/** How soon a node with a lost GPU gets no new jobs, and what killed leaders leave. */
 export async function run(): Promise<Figure[]> {
   const { seconds, ended } = await drainNodes();
   console.error(`  ${leaders} killed leaders in virtual time`);
   const { twice, forgotten } = await killLeaders(leaders, seed);
-  console.error("  30 days of 1,000 nodes in virtual time");
-  const { faults, undrained, drainedWell } = await runMonth({ seed });
-  for (const text of [...twice, ...forgotten, ...undrained, ...drainedWell]) console.error(`    ${text}`);
-  const lost = faults.filter(({ name }) => name.includes("GPU")).length;
+  for (const text of [...twice, ...forgotten]) console.error(`    ${text}`);
   return [
     { name: "lost_gpu_to_draining_node_seconds", unit: "s", value: median(seconds), runs: seconds },
-    { name: "jobs_ended_by_a_drain", unit: "jobs", value: ended },
-    {
-      name: "month_nodes_with_a_lost_gpu_not_drained",
-      unit: "nodes",
-      value: undrained.length,
-      note: `of ${lost}`,
-    },
-    { name: "month_healthy_nodes_drained", unit: "nodes", value: drainedWell.length },
+    { name: "jobs_ended_by_a_drain", unit: "jobs", value: ended, note: `of ${nodes}` },
     { name: "killed_leaders_acts_done_twice", unit: "acts", value: twice.length },
     { name: "killed_leaders_acts_forgotten", unit: "acts", value: forgotten.length },
   ];
@@ -54,7 +43,7 @@ async function drainNodes(): Promise<{ readonly seconds: readonly number[]; read
         ended += 1;
       }
       console.error(`  node ${loss} of ${nodes}: draining after ${seconds.at(-1)?.toFixed(1)} s`);
-      await new Promise((resolve) => setTimeout(resolve, gapMs));
+      if (loss < nodes) await new Promise((resolve) => setTimeout(resolve, gapMs));
     }
   } finally {
     await stop();

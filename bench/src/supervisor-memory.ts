@@ -13,7 +13,7 @@ const counts = [10, 100] as const;
 const ownRuns = 3;
 
 /** What keeping 10 and 100 programs costs: ours above the same process without any, of the others all that they are. */
-export async function memory(): Promise<Figure[]> {
+export async function run(): Promise<Figure[]> {
   const idle = median(await own(0));
   const figures: Figure[] = [];
   for (const count of counts) {

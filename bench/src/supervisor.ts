@@ -1,12 +1,10 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { daemonOutput } from "./daemon-output.ts";
 import { type Figure, median } from "./figure.ts";
 import { missingSupervisors, otherSupervisors } from "./other-supervisors.ts";
 import { OwnSupervisor, withOwn } from "./own-supervisor.ts";
 import { alive, SupervisedPrograms, type Supervisor, sleepers } from "./supervised-programs.ts";
-import { memory } from "./supervisor-memory.ts";
 import { runsPerFigure, sleep } from "./timed.ts";
 
 const graceSeconds = 1;
@@ -41,13 +39,7 @@ export async function run(): Promise<Figure[]> {
   }
   const [ours, ...others] = behaviours;
   if (ours === undefined) throw new Error("nothing was measured");
-  return [
-    ...comparison(ours, others),
-    ...(await daemonOutput()),
-    ...(await crash()),
-    ...(await memory()),
-    ...(await cycles()),
-  ];
+  return [...comparison(ours, others), ...(await crash()), ...(await cycles())];
 }
 
 async function behaviour(supervisor: Supervisor, programs: SupervisedPrograms): Promise<Behaviour> {

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { runHalfHour } from "../src/quiet/half-hour.ts";
 
-/** `pnpm bench quiet` goes on for half an hour. */
+/** `pnpm bench quiet --minutes 30` goes on for half an hour. */
 const minutes = Number(process.env.QUIET_MINUTES ?? 4);
 /** The programs start, and the last fault is repaired. */
 const aroundMinutes = 6;

@@ -116,7 +116,7 @@ class Campaign {
       if (now() > end) return;
       await this.#recovery(agent);
       real.until = now();
-      await sleep(Math.max(0, (real.toldAt ?? 0) + joinedSeconds - now()) * 1000);
+      await sleep(Math.max(0, Math.min(end, (real.toldAt ?? 0) + joinedSeconds) - now()) * 1000);
     }
   }
 

@@ -3,32 +3,24 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { killWriters } from "@ringrift/e2e/history-kills";
 import { eventsCommand } from "./events-command.ts";
 import { type Figure, median } from "./figure.ts";
 import type { HistoryCost } from "./history-load.ts";
-import { monthOfNodes } from "./history-month.ts";
 import { manyEvents } from "./many-events.ts";
-import { serversKilled } from "./servers-killed.ts";
 
-const kills = 200;
-
-/** What history costs a server, what killed programs lose of it, and how soon it answers. */
+/** What history costs a server, and how soon it answers. */
 export async function run(): Promise<Figure[]> {
   const folder = mkdtempSync(join(tmpdir(), "ringrift-bench-"));
   try {
     console.error("  the history of 2,000 nodes");
     const costs = cost(join(folder, "load.db"));
-    console.error("  a month of 1,000 nodes, beside a week of the released version");
-    const month = await monthOfNodes();
     console.error("  ten million events");
     const server = "server-1";
     const questions = [
       ...(await manyEvents(join(folder, "health-server", server, "history.db"))),
       ...(await eventsCommand(folder, server)),
     ];
-    console.error(`  ${kills} killed writers`);
-    return [...costs, ...month, ...questions, ...(await killed()), ...(await serversKilled())];
+    return [...costs, ...questions];
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
@@ -47,14 +39,5 @@ function cost(path: string): readonly Figure[] {
       note: `a loop without history: ${median(longestIdleTurnsMs).toFixed(1)} ms`,
     },
     { name: "history_2000_nodes_cpu_percent", unit: "% of a core", value: (cpuSecondsPerMinute / 60) * 100 },
-  ];
-}
-
-async function killed(): Promise<readonly Figure[]> {
-  const { damagedFiles, lostEvents, storedEvents } = await killWriters(kills);
-  const note = `${kills} kills, ${storedEvents} stored events`;
-  return [
-    { name: "history_damaged_files", unit: "files", value: damagedFiles, note },
-    { name: "history_lost_stored_events", unit: "events", value: lostEvents, note },
   ];
 }
