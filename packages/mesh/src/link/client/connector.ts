@@ -31,6 +31,8 @@ export class Connector {
   #failures = 0;
   /** How often in a row the server had no room. */
   #turnedAway = 0;
+  /** Whether nothing listened there at some time since the last connection. */
+  #hadEnded = false;
   #linkedAt = Number.NEGATIVE_INFINITY;
   #stopped = false;
 
@@ -96,6 +98,9 @@ export class Connector {
       onLink: (link) => {
         this.#linkedAt = clock.now();
         this.#turnedAway = 0;
+        // Calls to a process that had ended say nothing of the next one, whose end must be noticed as soon.
+        if (this.#hadEnded && this.#options.backOff.ofEnded !== undefined) this.#failures = 0;
+        this.#hadEnded = false;
         // From here on only the link closes this socket.
         this.#socket = null;
         if (this.#stopped) link.close();
@@ -104,6 +109,7 @@ export class Connector {
       onRefused: (reason, peer, refusedBy) => {
         if (this.#stopped) return;
         const { busy } = client;
+        this.#hadEnded ||= client.refusedByHost;
         const cause = client.insecure ? "not_loopback" : client.untrusted ? "certificate" : reason;
         this.#retryIn(this.#waitAfter(client, cause));
         // A full server has not failed, so later waits must not grow.

@@ -1,0 +1,64 @@
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { frameVersion, oldestFrameVersion } from "@ringrift/protocol";
+import { expect, it, onTestFinished } from "vitest";
+import { eventually, LocalCluster } from "../../../test/local-cluster.ts";
+import { StartNumber } from "../../core/start-number.ts";
+import type { Link } from "../link.ts";
+import { Connector } from "./connector.ts";
+
+it("calls to a process that had ended do not put off the call that finds the end of the next one", async () => {
+  const cluster = new LocalCluster();
+  onTestFinished(() => cluster.close());
+  await cluster.reserve(1);
+  const { mesh, options } = await cluster.server(1);
+  const door = createServer().on("upgrade", (request, socket, head) =>
+    mesh.handleUpgrade(request, socket, head),
+  );
+  await once(door.listen(0, "127.0.0.1"), "listening");
+  const { port } = door.address() as AddressInfo;
+  await once(door.close(), "close");
+  let refusals = 0;
+  const links: Link[] = [];
+  const connector = new Connector({
+    url: `ws://127.0.0.1:${port}/mesh`,
+    voter: () => null,
+    local: {
+      clusterId: options.clusterId,
+      role: "agent",
+      nodeId: "gpu-7",
+      instance: "00000000-0000-4000-8000-000000000000",
+      voter: null,
+      voters: [],
+      start: new StartNumber(0),
+      programVersion: "1",
+      timing: { heartbeatMs: options.heartbeatIntervalMs, election: null },
+      versions: { oldest: oldestFrameVersion, newest: frameVersion },
+      credentials: { keyring: cluster.keyring, tls: null },
+    },
+    // No connection lasts long enough to count as stable.
+    clock: { now: () => 0, wallMs: () => Date.now() },
+    // After 20 failures, the wait is over half an hour.
+    backOff: { firstMs: 4, capMs: 1e9, ofEnded: { firstMs: 4, capMs: 4 } },
+    random: () => 0.5,
+    admit: () => null,
+    onLink: (link) => links.push(link),
+    onConnectionRefused: () => {
+      refusals += 1;
+    },
+    onPeerRefused: () => undefined,
+  });
+  onTestFinished(() => connector.stop());
+  connector.start();
+  await eventually("20 calls are refused", () => refusals >= 20);
+  door.listen(port, "127.0.0.1");
+  await eventually("it is connected", () => links.length > 0);
+
+  door.close();
+  links[0]?.end("closed_here");
+  refusals = 0;
+  connector.linkEnded();
+  await eventually("the next call is refused", () => refusals > 0);
+  expect(links).toHaveLength(1);
+});
