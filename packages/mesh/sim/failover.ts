@@ -22,8 +22,8 @@ export function failoverMs({ seed, nodes, departure }: FailoverOptions): number 
   depart(old, departure);
   if (departure === "killed") {
     for (const voter of voters) {
-      // The kernel closes the link at once; the refused reconnection comes a little later.
-      queue.add(leftAt + random.between(1, 30), () =>
+      // The kernel closes the link at once; the refused reconnection comes after its last frames, and after a random wait.
+      queue.add(leftAt + random.between(10, 110), () =>
         voter.give({ type: "link", peer: old.id, up: false, refused: true }),
       );
     }

@@ -40,9 +40,14 @@ export function campaign(state: ElectionState, now: number, transfer: boolean): 
   return [persist, ...requests, ...(won(state) ? becomeLeader(state, now) : [])];
 }
 
+/** No answer counts until its next poll. */
+export function endPoll(state: ElectionState): void {
+  state.votes.clear();
+}
+
 /** Counts one distinct voter's answer to the poll; a majority leads to the vote. */
 export function countPoll(state: ElectionState, from: string, now: number): ElectionEffect[] {
-  if (!state.voters.includes(from)) return [];
+  if (!state.voters.includes(from) || !state.votes.has(state.self)) return [];
   state.votes.set(from, now);
   return won(state) ? campaign(state, now, false) : [];
 }

@@ -106,6 +106,30 @@ describe("pre-vote", () => {
     expect({ ...state, random: null }).toEqual(before);
   });
 
+  test.each([
+    ["a", "pre_candidate"],
+    ["c", "candidate"],
+  ])("of two polls that cross only that of the lower id goes on: beside %s, b is %s", (other, role) => {
+    const state = voter("b");
+    const yes: ElectionMessage = { type: "pre_vote_reply", term: 1, granted: true, voterTerm: 0 };
+    clock.now = startMs + maxMs;
+    give(state, { type: "tick" });
+    expect(sent(receive(state, other, { type: "pre_vote", term: 1 }), "pre_vote_reply")).toEqual([yes]);
+    for (const from of ["a", "c"]) receive(state, from, yes);
+    expect(state.role).toBe(role);
+  });
+
+  test("a voter that gave way to a poll that came to nothing wins its next one", () => {
+    const state = voter("b");
+    clock.now = startMs + maxMs;
+    give(state, { type: "tick" });
+    receive(state, "a", { type: "pre_vote", term: 1 });
+    clock.now += minMs;
+    give(state, { type: "tick" });
+    receive(state, "c", { type: "pre_vote_reply", term: 1, granted: true, voterTerm: 0 });
+    expect(state.role).toBe("candidate");
+  });
+
   test("a voter that lags behind learns the term from a refusal", () => {
     const state = voter("a");
     clock.now = startMs + maxMs;

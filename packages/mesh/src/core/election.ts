@@ -1,6 +1,6 @@
 import type { ElectionMessage, ServerList } from "@ringrift/protocol";
 import { confirm, keep, newerThan, persisted, stampOf } from "./agreed-value.ts";
-import { campaign, countPoll, countVote, hurry, mayLead, poll } from "./campaign.ts";
+import { campaign, countPoll, countVote, endPoll, hurry, mayLead, poll } from "./campaign.ts";
 import type { ElectionEffect, ElectionState } from "./election-state.ts";
 import { firstQuestion, lastQuestion } from "./joining-voter.ts";
 import {
@@ -192,10 +192,14 @@ function receive(
   }
 }
 
-/** A poll changes neither term nor timer nor vote of the voter that answers it. */
+/**
+ * A poll changes neither term nor timer nor vote of the voter that answers it. Of two polls that cross, that of the higher id
+ * ends: both would be granted, and split the vote.
+ */
 function answerPoll(state: ElectionState, from: string, term: number, now: number): ElectionEffect {
   const granted = term > state.term && !followsLiveLeader(state, now);
   if (!granted) return refusePoll(state, from, term);
+  if (state.role === "pre_candidate" && from < state.self) endPoll(state);
   return reply(from, { type: "pre_vote_reply", term, granted, voterTerm: state.term });
 }
 
