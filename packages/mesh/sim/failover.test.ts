@@ -2,10 +2,10 @@ import { expect, test } from "vitest";
 import { type Departure, failoverMs } from "./failover.ts";
 
 test.each<[Departure, number, number, number]>([
-  ["killed", 3, 300, 1_500],
-  ["killed", 5, 300, 1_500],
-  ["frozen", 3, 1_500, 4_000],
-  ["frozen", 5, 1_500, 4_000],
+  ["killed", 3, 200, 500],
+  ["killed", 5, 200, 500],
+  ["frozen", 3, 1_000, 2_100],
+  ["frozen", 5, 1_000, 2_100],
   ["asked to stop", 3, 60, 100],
   ["asked to stop", 5, 60, 100],
 ])(

@@ -128,3 +128,20 @@ test.each([
   expect(scene.led.state()?.role).toBe("follower");
   expect(scene.others).toContain(scene.leader());
 });
+
+test.each([
+  [700, 10],
+  [600, 100],
+])("a first stall of %i ms deposes no leader, with packets that take up to %i ms", (stallMs, maxDelayMs) => {
+  for (let seed = 1; seed <= 50; seed += 1) {
+    const scene = settled(seed, 3);
+    scene.network.setWeather({ loss: 0, duplication: 0, maxDelayMs });
+    scene.run(scene.random.between(1_000, 2_000));
+    const before = terms(scene);
+    scene.led.pause();
+    scene.run(stallMs);
+    scene.led.resume();
+    scene.run(3_000);
+    expect(terms(scene), `seed ${seed}`).toEqual(before);
+  }
+});

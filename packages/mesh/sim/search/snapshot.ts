@@ -45,6 +45,7 @@ export function settle(state: ElectionState): ElectionState {
   return {
     ...state,
     heardLeaderAt: state.heardLeaderAt < 0 ? longAgo : 0,
+    waryUntil: 0,
     electionDueAt: 1,
     heartbeatDueAt: 0,
     lastSentAt: 0,
@@ -59,6 +60,11 @@ export function settle(state: ElectionState): ElectionState {
 /** No message came for a long time, so earlier ones are no reason any more to refuse or to lead on. */
 export function quiet(state: ElectionState): ElectionState {
   return { ...state, heardLeaderAt: longAgo, ledSince: longAgo, acked: new Map(), electionDueAt: 0 };
+}
+
+/** Its promise to the leader has just ended, and no leader has stalled lately. */
+export function unbound(state: ElectionState): ElectionState {
+  return { ...state, heardLeaderAt: longAgo, waryUntil: longAgo };
 }
 
 export function keyOf({ state, disk, committed }: Snapshot): string {

@@ -7,7 +7,7 @@ import {
 } from "../../src/core/election.ts";
 import { afterSending, afterWriting, contradiction, noCommitment } from "./commitment.ts";
 import { bitOf, type Letter, type Mail } from "./mail.ts";
-import { copyOf, keyOf, quiet, type Snapshot, settle, started } from "./snapshot.ts";
+import { copyOf, keyOf, quiet, type Snapshot, settle, started, unbound } from "./snapshot.ts";
 
 /** What may come of one event at one voter. */
 export interface Outcome {
@@ -123,6 +123,7 @@ export function createTransitions(self: string, voters: readonly string[], maxTe
         ...outcomesOf("hears no voter for long", before, quietly.state, []),
         ...given(snapshot, "ticks", tick),
         ...given(snapshot, "times out", tick, late),
+        ...given(snapshot, "polls early", tick, (state) => unbound(copyOf(state))),
         ...given(snapshot, "hands over", { type: "transfer" }),
         ...others.flatMap((peer) => [
           ...given(snapshot, `loses ${peer}`, { type: "link", peer, up: false }),

@@ -87,6 +87,6 @@ function roundMs(state: ElectionState, now: number): number {
   return min * (0.3 + 0.7 * state.random());
 }
 
-function broadcast(state: ElectionState, message: ElectionMessage): ElectionEffect[] {
+export function broadcast(state: ElectionState, message: ElectionMessage): ElectionEffect[] {
   return state.voters.filter((id) => id !== state.self).map((to) => ({ type: "send", to, message }));
 }

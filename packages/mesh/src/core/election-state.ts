@@ -53,6 +53,10 @@ export interface ElectionState extends ElectionOptions {
   heardLeaderAt: number;
   /** The leader's process is gone, so a recent heartbeat is no reason to wait. */
   leaderRefused: boolean;
+  /** It has followed or led since its start. */
+  knewLeader: boolean;
+  /** A leader has stalled, so this voter does not poll early before this instant. */
+  waryUntil: number;
   electionDueAt: number;
   heartbeatDueAt: number;
   /** Who granted the current round, and since when that voter had acknowledged no leader. */
@@ -119,6 +123,8 @@ export function createElection(
     // Finite, since its votes carry it once the list has grown.
     heardLeaderAt: alone ? now - max : now,
     leaderRefused: false,
+    knewLeader: false,
+    waryUntil: now,
     electionDueAt: alone ? now : now + min + random() * (max - min),
     heartbeatDueAt: now,
     votes: new Map(),

@@ -1,6 +1,7 @@
 import type { ElectionMessage, ServerList } from "@ringrift/protocol";
 import { confirm, keep, newerThan, persisted, stampOf } from "./agreed-value.ts";
 import { campaign, countPoll, countVote, endPoll, hurry, mayLead, poll } from "./campaign.ts";
+import { earlyPollAt, noteStall, pollEarly } from "./early-poll.ts";
 import type { ElectionEffect, ElectionState } from "./election-state.ts";
 import { firstQuestion, lastQuestion } from "./joining-voter.ts";
 import {
@@ -57,7 +58,7 @@ function withList(effect: ElectionEffect, list: ServerList | undefined): Electio
 
 /** When the next tick matters; a later tick is safe, only slower. */
 export function nextTickAt(state: ElectionState): number {
-  return state.role === "leader" ? state.heartbeatDueAt : state.electionDueAt;
+  return state.role === "leader" ? state.heartbeatDueAt : Math.min(state.electionDueAt, earlyPollAt(state));
 }
 
 function apply(state: ElectionState, input: ElectionInput, now: number): ElectionEffect[] {
@@ -135,7 +136,8 @@ function answerOlder(
 
 function tick(state: ElectionState, now: number): ElectionEffect[] {
   if (state.role === "leader") return lead(state, now);
-  return now >= state.electionDueAt ? poll(state, now) : [];
+  if (now >= state.electionDueAt) return poll(state, now);
+  return now >= earlyPollAt(state) ? pollEarly(state) : [];
 }
 
 function onLink(
@@ -157,7 +159,7 @@ function onLink(
     for (const map of [state.acked, state.holders, state.listHolders]) map.delete(peer);
   if (!state.voters.includes(peer)) return [];
   state.downLinks.add(peer);
-  if (refused && state.role === "follower" && peer === state.leaderId) {
+  if (refused && peer === state.leaderId) {
     state.leaderRefused = true;
     hurry(state, now);
   }
@@ -184,7 +186,7 @@ function receive(
     case "lead_reply":
       return onLeadReply(state, from, message, now);
     case "timeout_now": {
-      const leaderAsks = state.role === "follower" && from === state.leaderId && message.term === state.term;
+      const leaderAsks = from === state.leaderId && message.term === state.term;
       if (!leaderAsks || !mayLead(state)) return [];
       if (message.isFree === true) state.handedTerm = state.term + 1;
       return campaign(state, now, true);
@@ -265,6 +267,7 @@ function onLead(
   // The answer to a lower term carries the newer one, so that an old leader steps down.
   if (message.term < state.term) return [reply(from, { type: "lead_reply", term: state.term, sentAt })];
   if (state.role === "leader") return [];
+  noteStall(state, now);
   state.role = "follower";
   state.leaderId = from;
   state.leaderRefused = false;

@@ -11,6 +11,7 @@ export function becomeLeader(state: ElectionState, now: number): ElectionEffect[
   state.role = "leader";
   state.leaderId = state.self;
   state.leaderRefused = false;
+  state.knewLeader = true;
   state.ledSince = now;
   state.acked = new Map();
   // An earlier leader's lease rests on a majority's acknowledgements, so one of the voters here gave one of them.
