@@ -1,17 +1,21 @@
 import { type Program, startCommand, waitFor } from "@ringrift/e2e/program";
 import { anyMoment, Moment, sleep } from "./timed.ts";
 
+interface SerfPlan {
+  readonly members: number;
+  /** Its agents have the addresses 127.0.NETWORK.1 and up, so that several clusters can run at once. */
+  readonly network: number;
+  readonly signal: "SIGKILL" | "SIGSTOP";
+  /** Whether another run follows after so many. */
+  readonly goesOn: (runs: number) => boolean;
+}
+
 /**
- * Agents of serf on 127.0.0.1 and up; what they say of one another is read from their logs as it is written.
+ * Agents of serf with the profile `local`; what they say of one another is read from their logs as it is written.
  * A signal to one of them, and the seconds until all others say "failed".
  */
-export async function serfDetection(
-  members: number,
-  profile: "lan" | "local",
-  signal: "SIGKILL" | "SIGSTOP",
-  runs: number,
-): Promise<number[]> {
-  const agents = Array.from({ length: members }, (_, index) => new SerfAgent(index + 1, profile));
+export async function serfDetection({ members, network, signal, goesOn }: SerfPlan): Promise<number[]> {
+  const agents = Array.from({ length: members }, (_, index) => new SerfAgent(index + 1, network));
   try {
     for (const agent of agents) {
       agent.start();
@@ -20,7 +24,7 @@ export async function serfDetection(
     await allSee(agents, agents, "Join");
     await sleep(2_000);
     const seconds: number[] = [];
-    for (let run = 0; run < runs; run += 1) {
+    for (let run = 0; goesOn(run); run += 1) {
       const victim = agents[1 + (run % (members - 1))];
       if (victim === undefined) throw new Error("no agent");
       const others = agents.filter((agent) => agent !== victim);
@@ -53,13 +57,14 @@ class SerfAgent {
   program: Program | null = null;
   onEvent: () => void = () => undefined;
 
-  constructor(index: number, profile: string) {
+  constructor(index: number, network: number) {
     this.name = `n${index}`;
-    this.#address = `127.0.0.${index}`;
+    this.#address = `127.0.${network}.${index}`;
     this.#args = [
-      ...["agent", `-node=${this.name}`, `-profile=${profile}`, "-log-level=info"],
+      ...["agent", `-node=${this.name}`, "-profile=local", "-log-level=info"],
       ...[`-bind=${this.#address}:7946`, `-rpc-addr=${this.#address}:7373`],
-      index === 1 ? "-retry-join=127.0.0.2:7946" : "-join=127.0.0.1:7946",
+      index === 1 ? `-retry-join=127.0.${network}.2:7946` : `-retry-join=127.0.${network}.1:7946`,
+      "-retry-interval=1s",
     ];
   }
 
