@@ -21,7 +21,10 @@ export interface SuspicionTiming {
  */
 export const pingsPerHeartbeat = 4;
 
-/** With a heartbeat a second: silent members are suspect after 3 s and down after 4.35 s. */
+/**
+ * With a heartbeat a second: silent members are suspect after 3 s and down after 4.35 s. No sooner: after a network was away
+ * for 2 s, TCP is silent for up to 4.1 s, since it doubles its wait for each repeat.
+ */
 export const defaultSuspicionTiming: SuspicionTiming = {
   heartbeatMs: 1_000,
   missedHeartbeats: 3,
