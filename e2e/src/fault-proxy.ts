@@ -87,7 +87,7 @@ class Pair {
         else setTimeout(() => to.write(chunk), ms);
       });
       from.on("end", () => to.end());
-      from.on("error", () => to.resetAndDestroy());
+      from.on("error", () => reset(to));
       from.on("close", () => {
         to.destroy();
         this.onEnd();
@@ -104,6 +104,12 @@ class Pair {
   }
 
   reset(): void {
-    for (const end of Object.values(this.#ends)) end.resetAndDestroy();
+    for (const end of Object.values(this.#ends)) reset(end);
   }
+}
+
+/** A socket that is being shut down cannot be reset: it would stay open, and keep the process from ending. */
+function reset(socket: Socket): void {
+  if (socket.writableEnded) socket.destroy();
+  else socket.resetAndDestroy();
 }
