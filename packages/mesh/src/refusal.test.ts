@@ -157,11 +157,15 @@ describe("a server refuses, counts and keeps nothing of", () => {
 
   it("a peer that sends nothing, or too slowly, after five seconds", async () => {
     const mute = stranger.open();
+    const heard: string[] = [];
+    mute.on("message", (data) => heard.push(String(data)));
     const slow = await stranger.raw();
     // A header that promises 100 bytes, of which one comes.
     slow?.write(Buffer.from([0x81, 0xe4, 1, 2, 3, 4, 5]));
     await refusedFor("handshake_timeout", 2);
     await eventually("it is cut", () => mute.readyState === mute.CLOSED && slow?.destroyed === true);
+    // Who hears "refused" reports a wrong key or certificate.
+    expect(heard).toEqual([]);
   });
 
   it("an address that failed twenty times, before another handshake", async () => {

@@ -31,7 +31,7 @@ describe("an address", () => {
     const server = await cluster.server(1);
     for (let attempt = 0; attempt < limits.refusalsPerAddress.burst; attempt += 1) {
       (await stranger.raw())?.destroy();
-      // The peer refuses the server's proof first, as an agent does that has waited for too long.
+      // The peer refuses the server's proof first, as an older agent does that has waited for too long.
       expect(await stranger.link({ credentials: { keyring: wrongKeyring(), tls: null } })).toBeNull();
     }
     expect(await stranger.link()).not.toBeNull();

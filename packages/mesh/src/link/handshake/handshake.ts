@@ -187,7 +187,8 @@ function converse(socket: WebSocket, handlers: HandshakeHandlers, first: Step): 
   const refuse = ({ reason, peer, ownName, refusedBy }: RefusalFacts): void => {
     if (!finish()) return;
     if (socket.readyState === socket.OPEN) {
-      socket.send(encodeFrame({ type: "refused", nodeId: ownName }));
+      // The peer would take it for a wrong key or certificate, and tell people so.
+      if (reason !== "handshake_timeout") socket.send(encodeFrame({ type: "refused", nodeId: ownName }));
       socket.close(1008);
     } else socket.terminate();
     handlers.onRefused(reason, peer, refusedBy);
