@@ -124,9 +124,11 @@ export function createHostReport(options: HostReportOptions): HostReport {
   let fullIsDue = false;
 
   function set(next: SomeFacts): void {
-    for (const key of Object.keys(next) as (keyof NodeFacts)[])
-      if (textOf(key, facts[key]) !== textOf(key, next[key])) changed.add(key);
-    facts = { ...facts, ...next };
+    for (const key of Object.keys(next) as (keyof NodeFacts)[]) {
+      if (isSameFact(facts[key], next[key])) continue;
+      if (!changed.has(key) && textOf(key, facts[key]) !== textOf(key, next[key])) changed.add(key);
+      facts = { ...facts, [key]: next[key] };
+    }
   }
 
   function renewCondition(nowSeconds: number): void {
@@ -310,6 +312,11 @@ const noResources = {
   memoryUsedRatio: null,
   gpuUtilizationRatio: null,
 };
+
+/** Most facts are set each second, and are the same object or an empty list. */
+function isSameFact(a: unknown, b: unknown): boolean {
+  return a === b || (Array.isArray(a) && Array.isArray(b) && a.length + b.length === 0);
+}
 
 function textOf<Key extends keyof NodeFacts>(
   key: Key,

@@ -49,7 +49,7 @@ export class ReadingsExporter {
       const readings = all.length > this.#maxSeriesPerNode ? all.slice(0, this.#maxSeriesPerNode) : all;
       const count = seriesIn(readings);
       const fits = total + count <= this.#maxSeries;
-      this.#dropped += seriesIn(all) - (fits ? count : 0);
+      this.#dropped += (readings === all ? count : seriesIn(all)) - (fits ? count : 0);
       if (!fits) continue;
       total += count;
       const text = writeNodeText({ node, readings }, this.#texts.get(node));

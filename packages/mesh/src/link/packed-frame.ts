@@ -1,5 +1,5 @@
-import { deflateRawSync, inflateRawSync } from "node:zlib";
-import { encodeFrame, type Frame, type PeerIdentity } from "@ringrift/protocol";
+import { inflateRawSync } from "node:zlib";
+import type { PeerIdentity } from "@ringrift/protocol";
 
 /** From this version of frames on, peers read binary messages with a deflated frame. */
 const firstVersionWithPackedFrames = 3;
@@ -14,10 +14,6 @@ export const attachmentMark = 0xff;
 
 export function readsPacked({ version }: Pick<PeerIdentity, "version">): boolean {
   return version >= firstVersionWithPackedFrames;
-}
-
-export function deflateFrame(frame: Frame): Buffer {
-  return deflateRawSync(encodeFrame(frame));
 }
 
 /** The text of a frame; null where it is none, or too long. */

@@ -1,3 +1,4 @@
+import { deflateRawSync } from "node:zlib";
 import {
   encodeFrame,
   maxFrameBytes,
@@ -6,7 +7,7 @@ import {
   packReport,
 } from "@ringrift/protocol";
 import type { Link } from "../link/link.ts";
-import { deflateFrame, maxInflatedBytes, readsPacked } from "../link/packed-frame.ts";
+import { maxInflatedBytes, readsPacked } from "../link/packed-frame.ts";
 import { type FrameRoom, reportParts } from "./report-parts.ts";
 
 /** Room for what each frame says besides: the node, its program and the time. */
@@ -50,14 +51,22 @@ export function sendReport(
     for (const part of inParts.parts) sendMessage(peers, encode(part));
   };
   const newer = links.filter(({ peer }) => readsPacked(peer));
-  if (message !== undefined) sendMessage(newer, message);
-  else sendTo(newer, packedRoom, (part) => deflateFrame(packReport(nodeId, part)));
+  const whole = message ?? (newer.length === 0 ? null : packedWhole(nodeId, report));
+  if (whole !== null) sendMessage(newer, whole);
+  else sendTo(newer, packedRoom, (part) => deflateRawSync(encodeFrame(packReport(nodeId, part))));
   sendTo(
     links.filter(({ peer }) => !readsPacked(peer)),
     plainRoom,
     (part) => encodeFrame({ type: "report", nodeId, report: part }),
   );
   return [...cut];
+}
+
+/** Null for a report that may need parts. To measure its pieces costs more than to pack it. */
+function packedWhole(nodeId: string, report: NodeReport): Buffer | null {
+  if (report.checks.some(({ readings }) => readings.length > maxReadingsPerCheck)) return null;
+  const text = encodeFrame(packReport(nodeId, report));
+  return text.length <= maxFrameBytes ? deflateRawSync(text) : null;
 }
 
 function sendMessage(links: readonly ReportPeer[], message: string | Buffer): void {
