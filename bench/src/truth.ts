@@ -9,12 +9,13 @@ import { TrainingHost } from "@ringrift/local/training-host";
 import { type Figure, median } from "./figure.ts";
 import { sleep } from "./timed.ts";
 
-const pauseRuns = 3;
+const pauseRuns = 2;
 /** The leader waits for so long before a trigger pauses training, which is not its speed. */
 const holdSeconds = 30;
 /** The first line names no more nodes. */
 const mostNamed = 3;
-const simulatedAgents = 2_000;
+/** Each has all the timers of a real one, and shares the machine with the servers. */
+const simulatedAgents = 500;
 
 /** How soon all programs say the same, and how often one of them says what is not true. */
 export async function run(): Promise<Figure[]> {
@@ -121,7 +122,7 @@ async function rollingRestart(): Promise<Figure> {
   });
 }
 
-/** All three servers are killed at once under 2,000 agents, and start again. */
+/** All three servers are killed at once under many agents, and start again. */
 async function restartOfAll(): Promise<Figure> {
   const directory = mkdtempSync(join(tmpdir(), "ringrift-bench-"));
   const serverEnv = { RINGRIFT_EXPECTED_NODES: `${simulatedAgents}`, RINGRIFT_LOG_LEVEL: "warn" };
