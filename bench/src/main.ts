@@ -1,3 +1,4 @@
+import { availableParallelism } from "node:os";
 import { parseArgs } from "node:util";
 import { type Figure, jsonLine, table } from "./figure.ts";
 import { installPeers } from "./peers/install.ts";
@@ -19,13 +20,36 @@ interface Benchmark {
   readonly measures: string;
   /** How long it takes on two idle cores with its peers, rounded up. No more than 5: split one that needs more. */
   readonly minutes: number;
+  /** `--minutes` says how long it measures. Its start takes one more. */
+  readonly goesOn?: true;
   readonly needs?: readonly ProgramName[];
   readonly load: () => Promise<{ readonly run: (options: Options) => Promise<Figure[]> }>;
 }
 
 const benchmarks: Readonly<Record<string, Benchmark>> = {
+  "step-time": {
+    measures: "the step time of a PyTorch job with and without an agent, while one core is free",
+    minutes: 5,
+    goesOn: true,
+    needs: ["PyTorch"],
+    load: () => import("./step-time.ts"),
+  },
+  "step-time-full": {
+    measures: "as step-time, while the job takes every core",
+    minutes: 5,
+    goesOn: true,
+    needs: ["PyTorch"],
+    load: async () => ({
+      run: async (options) => (await import("./step-time.ts")).run(options, availableParallelism()),
+    }),
+  },
+  checks: {
+    measures: "what each check costs, and whether checks find what they must",
+    minutes: 3,
+    load: () => import("./checks.ts"),
+  },
   probes: {
-    measures: "a sample of the host, and an idle and a busy agent, beside node_exporter",
+    measures: "memory and CPU time of an agent on an empty host and on one with 8 GPUs, beside node_exporter",
     minutes: 5,
     needs: ["node_exporter"],
     load: () => import("./probes.ts"),
@@ -36,11 +60,28 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
     needs: ["serf"],
     load: () => import("./detect.ts"),
   },
+  busy: {
+    measures: "false alarms of 30 members while other programs want every core",
+    minutes: 4,
+    goesOn: true,
+    load: () => import("./busy.ts"),
+  },
   failover: {
     measures: "a killed, frozen or stopped leader until a majority names the next, beside etcd",
     minutes: 5,
     needs: ["etcd"],
     load: () => import("./failover.ts"),
+  },
+  "failover-etcd": {
+    measures: "the same where etcd elects our leader",
+    minutes: 4,
+    needs: ["etcd"],
+    load: () => import("./failover-by-etcd.ts"),
+  },
+  view: {
+    measures: "what the other servers know of 3,000 bad nodes, and what that costs",
+    minutes: 2,
+    load: () => import("./view.ts"),
   },
   servers: {
     measures: "the longest time without a leader while the list of servers grows, changes and shrinks",
@@ -112,6 +153,7 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
   quiet: {
     measures: "alerts, messages and pauses without a fault, and how soon people hear of a real one",
     minutes: 5,
+    goesOn: true,
     load: () => import("./quiet.ts"),
   },
   month: {
@@ -207,7 +249,7 @@ ${Object.entries(benchmarks)
   .map(([name, { minutes, measures }]) => `  ${name.padEnd(19)}${minutes} min  ${measures}`)
   .join("\n")}
 
-  --minutes N       how long quiet goes on in real time; 30 brings every kind of fault
+  --minutes N       how long step-time, busy and quiet go on; with 30, quiet brings every kind of fault
   --install-peers   installs the peers, and all else that benchmarks need; it starts no service
 
 Close other programs first: a busy machine shows in every figure.`;
@@ -265,7 +307,7 @@ function canRun(name: string): boolean {
 
 function durationOf(some: readonly string[]): string {
   const minutesOf = (name: string): number =>
-    name === "quiet" && options.minutes !== undefined
+    benchmarks[name]?.goesOn === true && options.minutes !== undefined
       ? Math.ceil(options.minutes + 1)
       : (benchmarks[name]?.minutes ?? 0);
   const minutes = some.reduce((sum, name) => sum + minutesOf(name), 0);

@@ -4,6 +4,8 @@ import { readdirSync, readFileSync } from "node:fs";
 interface ProcessCost {
   /** CPU time of its threads and of the children it has waited for, seconds. */
   readonly cpuSeconds: number;
+  /** The part of those children. */
+  readonly childSeconds: number;
   readonly rssBytes: number;
 }
 
@@ -19,6 +21,7 @@ export function processCost(pid: number): ProcessCost {
   const kibibytes = /^VmRSS:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1];
   return {
     cpuSeconds: nanoseconds / 1e9 + childTicks / ticksPerSecond,
+    childSeconds: childTicks / ticksPerSecond,
     rssBytes: Number(kibibytes) * 1024,
   };
 }

@@ -6,11 +6,12 @@ import type { Figure } from "./figure.ts";
 import { processCost } from "./process-cost.ts";
 import { sleep } from "./timed.ts";
 
+const nodes = 3_000;
 /** Longer than the time between two saves of a server. */
 const measureMs = 12_000;
 
 /** Three servers and bad nodes whose faults all differ: what the other servers know, and what that costs. */
-export async function run(nodes = 3_000): Promise<Figure[]> {
+export async function run(): Promise<Figure[]> {
   const { cluster, leader, others } = await startBadCluster(nodes);
   try {
     const cpuSeconds = (): number[] =>
