@@ -12,6 +12,8 @@ for (const flag of [
   "--no-maglev",
   "--no-sparkplug",
   "--optimize-for-size",
+  // Else a host with 8 GPUs has a full collection every 7 s. This saves a sixth of the CPU time there, for 3 MiB.
+  "--heap-growing-percent=30",
   // Without these collections at idle, it takes a quarter less CPU time and the same memory.
   "--memory-reducer-gc-count=0",
 ])
