@@ -223,9 +223,14 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
   },
   supervisor: {
     measures: "daemons kept alive and ended whole, beside runit, s6, supervisord and pm2",
-    minutes: 5,
+    minutes: 3,
     needs: ["runit", "s6", "supervisord", "pm2"],
     load: () => import("./supervisor.ts"),
+  },
+  "supervisor-load": {
+    measures: "200 daemons that crash at once, and what 10,000 starts and stops leave behind",
+    minutes: 4,
+    load: () => import("./supervisor-load.ts"),
   },
   "supervisor-memory": {
     measures: "the memory that 10 and 100 daemons cost their supervisor, beside the same peers",
