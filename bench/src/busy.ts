@@ -4,7 +4,7 @@ import { Observers } from "@ringrift/e2e/observers";
 import { startCommand, waitFor } from "@ringrift/e2e/program";
 import { TrainingHost } from "@ringrift/local/training-host";
 import type { Figure } from "./figure.ts";
-import { sleep } from "./timed.ts";
+import { heartbeatEnv, sleep } from "./timed.ts";
 
 const [serverCount, agentCount] = [3, 27];
 const hogsPerCore = 2;
@@ -16,6 +16,8 @@ export async function run({ minutes = 3 }: { readonly minutes?: number }): Promi
   const cluster = await startCluster({
     servers: serverCount,
     agents: agentCount,
+    serverEnv: heartbeatEnv,
+    agentEnv: heartbeatEnv,
     hostOf: (name, folder) => new TrainingHost(folder, { name }),
   });
   try {

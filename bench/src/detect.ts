@@ -2,7 +2,7 @@ import { type Cluster, type Member, startCluster } from "@ringrift/e2e/cluster";
 import { Observers } from "@ringrift/e2e/observers";
 import { type Figure, median } from "./figure.ts";
 import { serfDetection } from "./serf.ts";
-import { anyMoment, Moment, runsPerFigure, versionOf } from "./timed.ts";
+import { anyMoment, heartbeatEnv, Moment, runsPerFigure, versionOf } from "./timed.ts";
 
 const serverCount = 3;
 /** For each size of cluster. On a slow machine, fewer runs are made. */
@@ -21,7 +21,8 @@ async function detection(members: number, suffix: string): Promise<Figure[]> {
   const cluster = await startCluster({
     servers: serverCount,
     agents: members - serverCount,
-    agentEnv: { RINGRIFT_LOG_LEVEL: "debug" },
+    serverEnv: heartbeatEnv,
+    agentEnv: { ...heartbeatEnv, RINGRIFT_LOG_LEVEL: "debug" },
   });
   try {
     const observers = new Observers([...cluster.servers, ...cluster.agents]);

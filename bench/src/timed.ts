@@ -42,3 +42,8 @@ export function versionOf(command: string, argument: string): string | null {
 export async function anyMoment(): Promise<void> {
   await sleep(1_000 + Math.random() * 1_000);
 }
+
+/** Variables for servers and agents: the time between heartbeats that the caller has set, or their default. */
+export const heartbeatEnv: Readonly<Record<string, string>> = {
+  RINGRIFT_HEARTBEAT_INTERVAL: process.env.RINGRIFT_HEARTBEAT_INTERVAL ?? "1",
+};
