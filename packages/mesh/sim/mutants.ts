@@ -290,7 +290,7 @@ export const mutants: readonly Mutant[] = [
   {
     // A heartbeat brings list and value together. So the rule matters only where a server can hold the list alone.
     name: "the list changes before a majority holds the decisions",
-    firstSeed: 500,
+    firstSeed: 1700,
     changes: true,
     schedules: "hundreds",
     file: "list-change.ts",
@@ -301,7 +301,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: "a leader changes a list that is not written in its own term",
-    firstSeed: 900,
+    firstSeed: 2300,
     changes: true,
     schedules: "hundreds",
     file: "list-change.ts",
