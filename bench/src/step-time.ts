@@ -1,3 +1,4 @@
+import { readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -10,13 +11,14 @@ import { type Span, slowdownOf, type Turn } from "./step-time/slowdown.ts";
 import { sleep } from "./timed.ts";
 
 const ports = { ofJob: 18_791, ofGpus: 18_792 };
-/** Two stops in a row are shorter than the silence after which a server suspects an agent. */
-const spanMs = 1_250;
+/** The speed of a shared machine differs by a tenth between two spans, however long they are. So only many turns give a bound. */
+const spanMs = 60;
 const job = fileURLToPath(new URL("step-time/job.py", import.meta.url));
 
 /**
  * The step time of a PyTorch job while agents run, and while they are stopped. One agent watches this machine and the job, and
- * another a host of files with 8 GPUs. They do the work of a stop afterwards, so the job meets more work than on a real host.
+ * another a host of files with 8 GPUs. They do the work of a stop afterwards, so all of it falls into half of the time, and the
+ * figures are half of the difference.
  *
  * @param threads of the job; by default it leaves one core free
  */
@@ -28,8 +30,9 @@ export function run(
     const runs = { RINGRIFT_RUNS: join(folder, "runs") };
     const agents = [await startAgent(ports.ofJob, runs), await startAgent(ports.ofGpus, onHost)];
     const cpuSeconds = (): number => agents.reduce((sum, { pid }) => sum + processCost(pid).cpuSeconds, 0);
+    const endsFile = join(folder, "ends.json");
     // Debian brings PyTorch for its own Python alone.
-    const training = startCommand("/usr/bin/python3", [job, String(threads)], {
+    const training = startCommand("/usr/bin/python3", [job, String(threads), endsFile], {
       PYTHONPATH: trainerModule,
       PYTHONDONTWRITEBYTECODE: "1",
       OMP_NUM_THREADS: String(threads),
@@ -39,23 +42,28 @@ export function run(
     await sleep(settleMs);
     console.error(`  ${minutes} minutes in which the agents run and stand in turn`);
     const before = cpuSeconds();
-    const turns = await alternate(agents, minutes * 60_000);
-    const busy = (cpuSeconds() - before) / (minutes / 2);
-    await sleep(spanMs);
-    await training.kill("SIGTERM");
-    const ends = /^ends (.*)$/m.exec(training.output())?.[1];
-    if (ends === undefined) throw new Error(`the job failed: ${training.output()}`);
-    const { share, bound, stepSeconds } = slowdownOf(JSON.parse(ends) as number[], turns);
+    const turns = await whileScraped(alternate(agents, minutes * 60_000));
+    const busy = (cpuSeconds() - before) / minutes;
+    await sleep(1_000);
+    if ((await training.kill("SIGTERM")) !== 0) throw new Error(`the job failed: ${training.output()}`);
+    const ends = JSON.parse(readFileSync(endsFile, "utf8")) as number[];
+    const { share, bound, stepSeconds } = slowdownOf(ends, turns);
+    const percent = (ofHalf: number): number => (100 * ofHalf) / 2;
     const note = `${turns.length} turns; the job has ${threads} of ${availableParallelism()} cores`;
     return [
-      { name: "step_time_with_agent_more_percent", unit: "%", value: 100 * share, note },
-      { name: "step_time_with_agent_bound_percent", unit: "%", value: 100 * bound, note: "95 % confidence" },
+      { name: "step_time_with_agent_more_percent", unit: "%", value: percent(share), note },
+      {
+        name: "step_time_with_agent_bound_percent",
+        unit: "%",
+        value: percent(bound),
+        note: "95 % confidence",
+      },
       { name: "step_time_without_agent_ms", unit: "ms", value: 1000 * stepSeconds },
       {
         name: "step_time_agent_cpu_ratio",
         unit: "CPU s/min",
         value: busy,
-        note: "both agents, while they run",
+        note: "of both agents",
       },
     ];
   });
@@ -64,16 +72,15 @@ export function run(
 /** Chance says which comes first in each turn, so that no rhythm of the machine falls on one side. */
 async function alternate(agents: readonly Program[], ms: number): Promise<Turn[]> {
   const now = (): number => Number(process.hrtime.bigint()) / 1e9;
-  let spansWithAgent = 0;
   async function span(signal: "SIGCONT" | "SIGSTOP"): Promise<Span> {
     const from = now();
     for (const agent of agents) agent.process.kill(signal);
-    const isScraped = signal === "SIGCONT" && spansWithAgent++ % (scrapeEveryMs / spanMs) === 0;
-    await Promise.all([sleep(spanMs), ...(isScraped ? Object.values(ports).map(seriesOf) : [])]);
+    await sleep(spanMs);
     return [from, now()];
   }
   const turns: Turn[] = [];
-  while (turns.length < ms / (2 * spanMs))
+  const endAt = performance.now() + ms;
+  while (performance.now() < endAt)
     turns.push(
       Math.random() < 0.5
         ? { withAgent: await span("SIGCONT"), without: await span("SIGSTOP") }
@@ -81,4 +88,13 @@ async function alternate(agents: readonly Program[], ms: number): Promise<Turn[]
     );
   for (const agent of agents) agent.process.kill("SIGCONT");
   return turns;
+}
+
+async function whileScraped<Result>(work: Promise<Result>): Promise<Result> {
+  const scrapes: Promise<number>[] = [];
+  const timer = setInterval(() => scrapes.push(...Object.values(ports).map(seriesOf)), scrapeEveryMs);
+  const result = await work;
+  clearInterval(timer);
+  await Promise.all(scrapes);
+  return result;
 }

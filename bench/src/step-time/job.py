@@ -1,4 +1,4 @@
-"""Trains a small language model until SIGTERM, then prints when each step ended. The argument: its threads."""
+"""Trains a small language model until SIGTERM, then writes down when each step ended. Arguments: threads, file."""
 
 import json
 import signal
@@ -8,7 +8,7 @@ import time
 import ringrift
 import torch
 
-WORDS, WIDTH = 512, 128
+WORDS, WIDTH = 256, 64
 
 torch.manual_seed(0)
 torch.set_num_threads(int(sys.argv[1]))
@@ -25,7 +25,7 @@ stops = []
 signal.signal(signal.SIGTERM, lambda *_: stops.append(True))
 
 for _ in ringrift.watch(range(10**9)):
-    text = torch.randint(WORDS, (32, 2))
+    text = torch.randint(WORDS, (16, 2))
     loss = torch.nn.functional.cross_entropy(model(text).flatten(0, 1), text.roll(-1, 0).flatten())
     optimizer.zero_grad()
     loss.backward()
@@ -33,4 +33,5 @@ for _ in ringrift.watch(range(10**9)):
     ends.append(time.monotonic())
     if stops:
         break
-print("ends", json.dumps(ends), flush=True)
+with open(sys.argv[2], "w") as file:
+    json.dump(ends, file)
