@@ -68,7 +68,7 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
   },
   failover: {
     measures: "a killed, frozen or stopped leader until a majority names the next, beside etcd",
-    minutes: 5,
+    minutes: 3,
     needs: ["etcd"],
     load: () => import("./failover.ts"),
   },
@@ -116,7 +116,7 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
   },
   truth: {
     measures: "how soon all programs say the same, and how often one says what is not true",
-    minutes: 5,
+    minutes: 4,
     load: () => import("./truth.ts"),
   },
   history: {
@@ -158,7 +158,7 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
   },
   month: {
     measures: "false alerts and wrong drains in a month of 1,000 nodes, in virtual time",
-    minutes: 3,
+    minutes: 5,
     load: () => import("./month.ts"),
   },
   runs: {

@@ -4,7 +4,7 @@ import { type GeneratedPage, manualPage } from "../generated-page.ts";
 
 const introduction = [
   "`ringrift scan` runs all checks of a host once. A check never runs twice at a time. A check is as bad as its worst [fault](../runbooks/README.md): a critical one makes it unhealthy, a warning degraded. It is `unknown` when it cannot look, and `not_applicable` when the host lacks the part. Its message then says why.",
-  "`RINGRIFT_HEALTH_CHECK_INTERVAL` (60 s by default) shortens each longer interval that is not fixed. The costs of a run are those of two virtual cores (`npx --yes pnpm@12 bench probes`). Each metric also has the label `node`. `ringrift manual KIND` explains a fault. You can add [your own checks](../custom-checks.md).",
+  "`RINGRIFT_HEALTH_CHECK_INTERVAL` (60 s by default) shortens each longer interval that is not fixed. The costs of a run are those of two virtual cores (`npx --yes pnpm@12 bench checks`). Each metric also has the label `node`. `ringrift manual KIND` explains a fault. You can add [your own checks](../custom-checks.md).",
 ];
 
 /** All checks of a host: what each reads, which faults it finds and which metrics it gives. */
