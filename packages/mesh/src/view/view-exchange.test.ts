@@ -143,7 +143,11 @@ it("all servers get the view of 10,000 bad nodes over real sockets, also one tha
     const [first, second] = others as [(typeof servers)[number], (typeof servers)[number]];
     await second.mesh.stop();
     const again = await cluster.server(servers.indexOf(second) + 1);
-    await eventually("the new one has it", () => lastView(again) !== undefined);
+    await eventually("the new one has it", () => {
+      // A server drops a view that comes before it knows the leader. Real leaders publish each second.
+      for (const { mesh } of servers) if (mesh !== second.mesh) mesh.publishView(view);
+      return lastView(again) !== undefined;
+    });
     expect(lastView(first)).toEqual(view);
     expect(lastView(again)).toEqual(view);
   } finally {
