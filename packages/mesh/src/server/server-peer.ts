@@ -32,7 +32,7 @@ import { steadyTime } from "../link/steady-time.ts";
 import { everyTicks, startTicker, type Ticker } from "../link/ticker.ts";
 import type { MemberView, Mesh, MeshEvent, MeshOptions, MeshStatus, ServersChange } from "../mesh.ts";
 import { MeshError } from "../mesh-error.ts";
-import type { ViewExchange } from "../view/view-exchange.ts";
+import { ViewExchange } from "../view/view-exchange.ts";
 import { sendAll } from "./broadcast.ts";
 import { ListKeeping } from "./list-keeping.ts";
 import { MemberTable } from "./member-table.ts";
@@ -97,7 +97,7 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
     },
   });
   readonly #leadership: LeadershipRecord;
-  #views: ViewExchange | null = null;
+  readonly #views: ViewExchange;
   #ticker: Ticker | null = null;
   #running = false;
   #stopping: Promise<void> | null = null;
@@ -170,6 +170,11 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
       onRisen: (link, standing) => this.#admit(link, standing),
       onServers: () => this.#publisher.tellServers(),
     });
+    this.#views = new ViewExchange(this.#elector, dropped, now, (view) => {
+      if (!this.#running) return;
+      this.#publisher.takeView(view);
+      hub.view(view);
+    });
     this.#publisher = new StatusPublisher({
       ...shared,
       mesh: options,
@@ -177,7 +182,7 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
       start: local.start,
       voters: () => local.voters,
       reaches: (id) => this.#list.circle.reaches(id),
-      sendView: (...what) => this.#views?.send(...what),
+      sendView: (...what) => this.#views.send(...what),
     });
     this.#proposals = new Proposals({
       ...shared,
@@ -201,7 +206,7 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
       }),
       ballots: this.#ballots,
       publisher: this.#publisher,
-      hearView: (...what) => this.#views?.receive(...what),
+      hearView: (...what) => this.#views.receive(...what),
       refusals,
       dropped,
       wallMs: clock.wallMs,
@@ -213,16 +218,7 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
   }
 
   async start(): Promise<void> {
-    // Loaded here, so that agents do without it.
-    const [{ ViewExchange }] = await Promise.all([
-      import("../view/view-exchange.ts"),
-      this.#elector.start(() => this.#flush()),
-    ]);
-    this.#views = new ViewExchange(this.#elector, this.#dropped, this.#clock.now, (view) => {
-      if (!this.#running) return;
-      this.#publisher.takeView(view);
-      this.#hub.view(view);
-    });
+    await this.#elector.start(() => this.#flush());
     this.#running = true;
     this.#list.circle.sync();
     this.#list.tick();
