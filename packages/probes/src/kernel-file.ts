@@ -1,4 +1,4 @@
-import { close, closeSync, open, openSync, read, readdirSync, readSync } from "node:fs";
+import { closeSync, open, openSync, read, readdirSync, readSync } from "node:fs";
 import { promisify } from "node:util";
 import { errorText } from "@ringrift/protocol";
 import { ProbeError } from "./probe-error.ts";
@@ -75,7 +75,7 @@ export function readWaitingRecord(path: string, signal: AbortSignal): Promise<st
 }
 
 // Without `node:fs/promises`, whose handle of a file costs more than the read.
-const [openFile, readPart, closeFile] = [promisify(open), promisify(read), promisify(close)];
+const [openFile, readPart] = [promisify(open), promisify(read)];
 
 async function readInThread(path: string, isRecord: boolean, signal: AbortSignal): Promise<string | null> {
   signal.throwIfAborted();
@@ -92,7 +92,8 @@ async function readInThread(path: string, isRecord: boolean, signal: AbortSignal
         if (text.length > maxFileBytes) throw tooLong(path);
       }
     } finally {
-      await closeFile(file);
+      // Only to open and to read may wait.
+      closeSync(file);
     }
   } catch (error) {
     return absentOr(error, path);

@@ -75,17 +75,8 @@ function withoutElement(text: string, name: string): string {
 export function descend(element: SmiElement, ...path: readonly string[]): SmiElement | null {
   let current: SmiElement | null = element;
   for (let depth = 0; current !== null && depth < path.length; depth += 1)
-    current = childOf(current, path[depth]);
+    current = current.children[current.names.indexOf(path[depth] ?? "")] ?? null;
   return current;
-}
-
-// Thousands of times for each document, and without optimizing compilers: hence a loop over indexes.
-function childOf({ children }: SmiElement, name: string | undefined): SmiElement | null {
-  for (let index = 0; index < children.length; index += 1) {
-    const child = children[index];
-    if (child?.name === name) return child ?? null;
-  }
-  return null;
 }
 
 /** The text at `path` below `element`; null where there is none. */

@@ -5,12 +5,14 @@ import { expect, it } from "vitest";
 import { readElements, type SmiElement } from "./smi-elements.ts";
 
 function byLibrary({ name, attributes, children }: XmlElement): SmiElement {
+  const elements = children.filter((child) => child instanceof XmlElement);
   const texts = children.filter((child) => child instanceof XmlText).map(({ text }) => text.trim());
   return {
     name,
     id: attributes.id ?? null,
     text: texts.filter((text) => text !== "").join("\n"),
-    children: children.filter((child) => child instanceof XmlElement).map(byLibrary),
+    children: elements.map(byLibrary),
+    names: elements.map((child) => child.name),
   };
 }
 

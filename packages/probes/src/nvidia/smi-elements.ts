@@ -6,15 +6,18 @@ export interface SmiElement {
   readonly id: string | null;
   readonly text: string;
   readonly children: readonly SmiElement[];
+  /** Those of the children. A child is looked up thousands of times for each document, and `indexOf` is quicker than a loop. */
+  readonly names: readonly string[];
 }
 
 interface OpenElement extends SmiElement {
   text: string;
   readonly children: SmiElement[];
+  readonly names: string[];
 }
 
 const maxDepth = 20;
-const none: readonly SmiElement[] = [];
+const none: readonly never[] = [];
 const entities: Readonly<Record<string, string>> = { amp: "&", lt: "<", gt: ">", quot: '"', apos: "'" };
 const xmlName = String.raw`[A-Za-z_][\w.:-]*`;
 const attribute = String.raw`\s+${xmlName}\s*=\s*(?:"[^<"]*"|'[^<']*')`;
@@ -33,7 +36,7 @@ const otherPart = new RegExp(
  * @throws SyntaxError where it is not well-formed
  */
 export function readElements(xml: string): SmiElement {
-  const outside: OpenElement = { name: "", id: null, text: "", children: [] };
+  const outside: OpenElement = { name: "", id: null, text: "", children: [], names: [] };
   const open: OpenElement[] = [outside];
   let inner = outside;
   for (let at = 0; at < xml.length; ) {
@@ -41,7 +44,9 @@ export function readElements(xml: string): SmiElement {
     const value = plainValue.exec(xml);
     if (value !== null) {
       at = plainValue.lastIndex;
-      inner.children.push({ name: value[1] ?? "", id: null, text: decode(value[2] ?? ""), children: none });
+      const name = value[1] ?? "";
+      inner.children.push({ name, id: null, text: decode(value[2] ?? ""), children: none, names: none });
+      inner.names.push(name);
       continue;
     }
     otherPart.lastIndex = at;
@@ -66,8 +71,9 @@ function takePart(part: RegExpExecArray, inner: OpenElement, open: OpenElement[]
     throw new SyntaxError(`</${ended}> does not end <${inner.name}>`);
   if (name === undefined) return;
   if (open.length > maxDepth) throw new SyntaxError(`it nests deeper than ${maxDepth} levels`);
-  const element: OpenElement = { name, id: idIn(attributes), text: "", children: [] };
+  const element: OpenElement = { name, id: idIn(attributes), text: "", children: [], names: [] };
   inner.children.push(element);
+  inner.names.push(name);
   if (slash === "") open.push(element);
 }
 
