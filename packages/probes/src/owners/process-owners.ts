@@ -49,6 +49,11 @@ export function createProcessOwners(options: ProcessOwnersOptions): ProcessOwner
   const memory = createMemoryTextReader();
   let known: ReadonlyMap<number, OwnedProcess> = new Map();
 
+  function liveState(pid: number): ReturnType<typeof parseProcessState> {
+    const state = parseProcessState(readRecord(`${procRoot}/${pid}/stat`));
+    return state === null || state.letter === "Z" || state.letter === "X" ? null : state;
+  }
+
   /** The owner, and whether it is settled: a hung process may tell more later. */
   async function readOwners(
     processes: readonly NewProcess[],
@@ -91,8 +96,8 @@ export function createProcessOwners(options: ProcessOwnersOptions): ProcessOwner
       const settled = new Map<number, OwnedProcess>();
       const fresh: NewProcess[] = [];
       for (const pid of pids) {
-        const state = parseProcessState(readRecord(`${procRoot}/${pid}/stat`));
-        if (state === null || state.letter === "Z" || state.letter === "X") continue;
+        const state = liveState(pid);
+        if (state === null) continue;
         const before = known.get(pid);
         if (before?.startTicks === state.startTicks)
           settled.set(pid, before.letter === state.letter ? before : { ...before, letter: state.letter });
@@ -101,7 +106,9 @@ export function createProcessOwners(options: ProcessOwnersOptions): ProcessOwner
           fresh.push({ ...state, status, cgroup: readRecord(`${procRoot}/${pid}/cgroup`) });
         }
       }
-      const found = fresh.length === 0 ? [] : await readOwners(fresh, signal);
+      const read = fresh.length === 0 ? [] : await readOwners(fresh, signal);
+      // One that ended meanwhile had no environment any more, and would seem to belong to no job.
+      const found = read.filter(({ pid }) => liveState(pid) !== null);
       for (const { pid, process, isSettled } of found) if (isSettled) settled.set(pid, process);
       known = settled;
       const all = new Map([...settled, ...found.map(({ pid, process }) => [pid, process] as const)]);

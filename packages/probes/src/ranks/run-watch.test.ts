@@ -98,6 +98,20 @@ describe.skipIf(!hasPython)("the watch over real ranks", () => {
     ]);
   });
 
+  it("gives a rank to its run that ends while it is read for the first time", async () => {
+    const [first] = [train(0), train(1)];
+    await until(watch(), bothMove);
+    const runs = watch();
+    // It has read the files and the states by now, and not yet the environments.
+    const looking = look(runs);
+    first.kill("SIGKILL");
+    while (!readFileSync(`/proc/${first.pid}/stat`, "utf8").includes(") Z "));
+    await looking;
+    expect((await look(runs)).runs).toMatchObject([
+      { id: "4711", ranks: [{ rank: 0, process: "ended" }, { rank: 1 }] },
+    ]);
+  });
+
   it("knows after its own restart how a rank ended meanwhile", async () => {
     const last = train(0, "if i == 40: raise ValueError('bad sample')");
     const before = watch();

@@ -79,6 +79,8 @@ export function createRunWatch(options: RunWatchOptions): RunWatch {
   let known: readonly KnownRank[] = options.before.map((rank) => recalledRank(rank, nowSeconds()));
 
   let parts = options.endedBefore ?? [];
+  /** The processes with a file whose job was read. Another one may have ended just before that. */
+  let owned: ReadonlySet<number> = new Set();
 
   const ends = new RunEnds(async (id, signal) => {
     const run = await askSlurm(["scontrol", "show", "job", id, "-o"], signal);
@@ -106,7 +108,12 @@ export function createRunWatch(options: RunWatchOptions): RunWatch {
         { readings, lastWords, outOfMemory, gpus: readings.length === 0 ? [] : samplesOf(gpus, checks) },
         now,
       );
-      const { ended, left } = takeEndedRuns([...ranks, ...missedRanks(ranks, files, now)], now);
+      const read = new Set([...owned, ...[...readings, ...strangers].map(({ pid }) => pid)]);
+      owned = new Set(files.flatMap(({ pid, wasSeen }) => (wasSeen && read.has(pid) ? pid : [])));
+      const seen = files.map((file) =>
+        file.goneAt === null || owned.has(file.pid) ? file : { ...file, wasSeen: false },
+      );
+      const { ended, left } = takeEndedRuns([...ranks, ...missedRanks(ranks, seen, now)], now);
       known = left;
       for (const group of ended) {
         const hasRestarted = group.every(({ startedAt }) => startedAt !== null && startedAt < bootedAt - 5);
