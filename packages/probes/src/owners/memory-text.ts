@@ -1,14 +1,15 @@
 import { closeSync, openSync, read } from "node:fs";
 
 const patienceMs = 1000;
+const mostWaits = 5;
 /** The modules of a supercomputer fill an environment with long lists of paths. */
 const mostBytes = 128 * 1024;
 
 /** Reads texts that processes keep in their own memory: command lines and environments. */
 export interface MemoryTextReader {
   /**
-   * Such files of procfs by path, each cut at 128 KiB, and empty where it may not be read. What could not be read within a
-   * second is left out, because one of them hangs.
+   * Such files of procfs by path, each cut at 128 KiB, and empty where it may not be read. The rest is left out after a
+   * second without any answer, because one of them hangs, and after five seconds in all.
    */
   read(paths: readonly string[]): Promise<ReadonlyMap<string, string>>;
 }
@@ -49,7 +50,13 @@ export function createMemoryTextReader(): MemoryTextReader {
   return {
     async read(paths) {
       const texts = new Map<string, string>();
-      if (!isReading) await within(patienceMs, readAll(paths, texts));
+      if (isReading) return texts;
+      const all = readAll(paths, texts);
+      // A busy machine reads slowly, but reads on.
+      for (let waits = 0, before = -1; isReading && texts.size > before && waits < mostWaits; waits += 1) {
+        before = texts.size;
+        await within(patienceMs, all);
+      }
       return texts;
     },
   };

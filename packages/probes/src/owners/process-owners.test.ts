@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { closeSync, mkdirSync, mkdtempSync, openSync, rmSync, writeFileSync, writeSync } from "node:fs";
 import { tmpdir, userInfo } from "node:os";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { createProcessOwners } from "./process-owners.ts";
 
@@ -106,6 +107,22 @@ describe("the owners of processes", () => {
     write(7, { cgroup: "/", letter: "Z" });
     expect(await createProcessOwners(roots()).read(new Set([7, 8]), signal)).toEqual(new Map());
   });
+});
+
+it("knows the owners of all processes where each answers, but all together take more than a second", async () => {
+  const pids = [7, 8, 9];
+  const answering = pids.map(async (pid, place) => {
+    write(pid, { cgroup: "/" });
+    const pipe = join(folder, `${pid}/environ`);
+    execFileSync("mkfifo", [pipe]);
+    const bothEnds = openSync(pipe, "r+");
+    await sleep(500 * (place + 1));
+    writeSync(bothEnds, `SLURM_JOB_ID=${pid}`);
+    return bothEnds;
+  });
+  const owners = await createProcessOwners(roots()).read(new Set(pids), signal);
+  (await Promise.all(answering)).forEach(closeSync);
+  expect([...owners.values()].map(({ owner }) => owner.id)).toEqual(["7", "8", "9"]);
 });
 
 describe("a process that hangs", () => {

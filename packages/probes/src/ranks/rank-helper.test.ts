@@ -46,6 +46,15 @@ describe("a process that has only imported ringrift.py", () => {
     expect([ranks, launchers]).toEqual([[rank], [launcher]]);
     expect(pids([launcher], launchers)).toEqual([]);
   });
+
+  it("is a rank again when it turns out to be of another job than those ranks", () => {
+    const owner = { kind: "unknown", id: "", name: "", user: "alice" } as const;
+    const one = readingOf(0, { ...starting, world: 3 });
+    const unread = [one, rank].map((reading) => ({ ...reading, owner }));
+    const { launchers } = sortOutImporters(unread, []);
+    expect(launchers).toHaveLength(1);
+    expect(pids([{ ...one, owner: { ...one.owner, id: "4712" } }, rank], launchers)).toEqual([100, 101]);
+  });
 });
 
 it("takes a process that starts in another pod for a rank, also without a number", () => {

@@ -30,9 +30,10 @@ export function sortOutImporters(readings: readonly RankReading[], before: reado
   const launchers: RankReading[] = [];
   for (const one of readings) {
     const others = one.status?.progress === null ? readings.filter((other) => takesPlaceOf(one, other)) : [];
+    // While its job could not be read, the ranks of other jobs seemed to be its own.
+    const wasLauncher = before.some((other) => isSameProcess(one, other) && isSameRun(one, other));
     const isLauncher =
-      one.status?.progress === null &&
-      (before.some((other) => isSameProcess(one, other)) || others.some((other) => isOlder(one, other)));
+      one.status?.progress === null && (wasLauncher || others.some((other) => isOlder(one, other)));
     if (!isLauncher && others.length === 0) ranks.push(one);
     else if (one.gpus.length > 0) ranks.push({ ...one, status: null });
     if (isLauncher) launchers.push(one);
