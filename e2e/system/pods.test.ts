@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { AlertList, JobList } from "@ringrift/protocol";
+import type { AlertList, JobList, NodeList } from "@ringrift/protocol";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { Images, image } from "./pods/images.ts";
 import { PodCluster } from "./pods/pod-cluster.ts";
@@ -13,6 +13,8 @@ const manual = (heading: string, block = 0): string => commandsOf("kubernetes", 
 const [install = "", alias = ""] = manual("Install", 1).split("\n");
 const upgrade = manual("Upgrade").trim();
 const long = 900_000;
+/** Both nodes are the machine of the tests, and other tests run beside these. */
+const ofBusyMachine = /^(?:overloaded|\w+_pressure)$/;
 
 const folder = mkdtempSync(join(tmpdir(), "ringrift-pods-"));
 let images: Images;
@@ -46,6 +48,18 @@ async function leftovers(): Promise<string> {
   const files = "ls -d /run/ringrift /var/lib/ringrift 2>/dev/null || true";
   const objects = `kubectl get ${kinds} --all-namespaces --output name | grep ringrift || true`;
   return [await run(objects), await run(files), await run(files, "gpu-2")].join("");
+}
+
+function faultsOf(nodeList: string): Record<string, readonly string[]> {
+  const { nodes } = JSON.parse(nodeList) as NodeList;
+  return Object.fromEntries(
+    nodes.map(({ id, state, faults }) => [
+      id,
+      faults.length === 0 && state !== "healthy"
+        ? [state]
+        : faults.flatMap(({ kind, summary }) => (ofBusyMachine.test(kind) ? [] : summary)),
+    ]),
+  );
 }
 
 async function train(...runs: readonly PodRun[]): Promise<void> {
@@ -98,7 +112,9 @@ describe("the image", { timeout: long }, () => {
     const line = /^docker run .*\\\n.*/m.exec(readFileSync(join(repository, "README.md"), "utf8"))?.[0];
     const status = "curl --silent http://127.0.0.1:8790";
     await inDocker(`(${line}) >/dev/null 2>&1 &`);
-    await soon(`${status}/v1/nodes`, "gpu-2").toMatch(/"id":"gpu-2".*"state":"healthy"/);
+    await expect
+      .poll(async () => faultsOf(await run(`${status}/v1/nodes`, "gpu-2")), { interval: 1000 })
+      .toMatchObject({ "gpu-2": [] });
     expect(await run("stat --format %a /run/ringrift/runs", "gpu-2")).toBe("1777");
     await inDocker(`docker stop --all\n${manual("Without Kubernetes")}`);
     await soon(`${status}/readyz?verbose`, "gpu-2").toMatch(/\[\+\] ?leader/);
@@ -115,7 +131,10 @@ describe("the image", { timeout: long }, () => {
 describe("the Helm chart without values", { timeout: long }, () => {
   it("is a healthy cluster of three servers and an agent on each node", async () => {
     await run(install);
-    await soon("ringrift status").toMatch(/^● All 2 nodes take work.*quorum 3 of 3/s);
+    await soon("ringrift status").toMatch(/^. All 2 nodes take work.*quorum 3 of 3/s);
+    await expect
+      .poll(async () => faultsOf(await run("ringrift nodes --json")), { interval: 1000 })
+      .toMatchObject({ "gpu-1": [], "gpu-2": [] });
     expect(await run("kubectl --namespace ringrift logs ringrift-server-0")).not.toContain("others may read");
     expect(await run(manual("Install", 3).split("\n")[0] ?? "")).toMatch(/^\w{40}$/);
   });
@@ -144,11 +163,10 @@ describe("the Helm chart without values", { timeout: long }, () => {
     await run(`${upgrade} --set agent.jobLabel=${ownLabel}`);
     await train(...hungRuns);
     await waitUntilNamed(hungRuns);
-    // Both nodes are the machine of the tests, which may be overloaded.
     const subjects = async (): Promise<string[]> =>
       (await ask<AlertList>("alerts")).alerts
         .flatMap(({ subject, kind }) =>
-          kind === "overloaded" ? [] : subject === "node" ? `${kind}` : subject,
+          ofBusyMachine.test(kind ?? "") ? [] : subject === "node" ? `${kind}` : subject,
         )
         .sort();
     await expect.poll(subjects).toEqual(hungRuns.map((one) => `job:kubernetes:${idOf(one)}`).sort());
