@@ -85,7 +85,8 @@ describe("a kernel log in a file", () => {
 
   it("passes over lines that say they are of an earlier boot", async () => {
     const { log, start } = host();
-    write(log, `2001-01-01T00:00:00+00:00 gpu-7 kernel: ${xid(79)}`, `[    0.000001] ${xid(48)}`);
+    const sinceBoot = (Number(process.hrtime.bigint()) / 1e9 - 1).toFixed(6);
+    write(log, `2001-01-01T00:00:00+00:00 gpu-7 kernel: ${xid(79)}`, `[${sinceBoot}] ${xid(48)}`);
     expect(await news(start())).toEqual([48]);
   });
 
