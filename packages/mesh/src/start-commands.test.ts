@@ -186,6 +186,18 @@ describe.concurrent("a server with a wrong list or data folder", () => {
   });
 });
 
+// It holds up the whole process, so no other test runs beside it.
+it("a server under a new id hears the others out on a slow machine", async ({ expect, onTestFinished }) => {
+  const cluster = await ChangingCluster.of(onTestFinished);
+  await cluster.form(three);
+  await cluster.stop(1, "lost");
+  const stalls = setInterval(() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 100), 1);
+  const returned = await cluster
+    .start(1, [], { self: "new", servers: [{ voter: "new", url: cluster.url(1) }] })
+    .finally(() => clearInterval(stalls));
+  expect(returned.mesh.status().quorum.voters).toHaveLength(3);
+});
+
 describe.concurrent("a server that is set otherwise than the majority", () => {
   const keyring = parseKeyring(`k9:${Buffer.alloc(32, 9).toString("base64")}`, "test");
 

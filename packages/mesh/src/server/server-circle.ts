@@ -15,6 +15,7 @@ import type { ServerLinks } from "./server-links.ts";
 
 /** Longest wait for the servers of the start command. */
 const longestListenMs = 3_000;
+const listenStepMs = 20;
 
 export interface ServerCircleOptions {
   readonly local: LocalPeer;
@@ -68,8 +69,11 @@ export class ServerCircle {
       links.hasTriedAll &&
       links.allOfServers().every(({ peer }) => !readsList(peer) || roster.saidBy(peer) !== null);
     const end = now() + longestListenMs;
-    await sleep(listenFirstMs);
-    while (!isAnswered() && now() < end) await sleep(20);
+    // Only the steps count: while a busy machine holds this process up, it hears nobody.
+    for (let listenedMs = 0; now() < end; listenedMs += listenStepMs) {
+      if (listenedMs >= listenFirstMs && isAnswered()) return;
+      await sleep(listenStepMs);
+    }
   }
 
   /** A link is open. The list is the first thing that the peer gets. */
