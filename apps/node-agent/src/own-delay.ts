@@ -7,7 +7,7 @@ const lateSeconds = 1;
 const wakeSeconds = 0.5;
 /** Late times with shorter breaks between them are one. */
 const breakSeconds = 30;
-const reportedSeconds = 120;
+export const reportedSeconds = 120;
 
 /** A call that waits for a thread. */
 interface OpenCall {

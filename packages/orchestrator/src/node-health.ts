@@ -28,13 +28,13 @@ const cost: Readonly<Record<SignalState, number>> = {
 };
 
 /** For this long the last report of an agent that has ended counts. */
-const lastReportSeconds = 300;
+export const lastReportSeconds = 300;
 /** A reboot takes less time than this. */
-const notBackSeconds = 900;
+export const notBackSeconds = 900;
 /** The first checks of a new agent take less time than this, and a due report comes sooner. */
 const noReportSeconds = 90;
 /** An agent sends its full report as soon as it is connected. */
-const noFullReportSeconds = 60;
+export const noFullReportSeconds = 60;
 
 interface DecidedState {
   readonly state: NodeState;

@@ -4,9 +4,9 @@ import { outageEvidence, outageSummary } from "./outage-text.ts";
 import { type AlertNode, visibilityOfNode } from "./visibility.ts";
 
 /** Fewer agents than this get one alert each. Servers that are restarted in turn are no outage. */
-const leastAgents = 3;
+export const leastAgents = 3;
 /** Nodes stopped together when their last heartbeats are within this time. */
-const togetherSeconds = 60;
+export const togetherSeconds = 60;
 
 /** Nodes that stopped at the same time, as one fault of the cluster. */
 export interface GroupOutage {

@@ -8,10 +8,10 @@ export interface Differences {
 }
 
 /** Fewer hosts do not show what is usual. */
-const leastEqual = 3;
+export const leastEqual = 3;
 /** Hardware that more than this part of the hosts have is a second build of the model. */
 const secondBuildRatio = 0.1;
-const newerRatio = 0.95;
+export const newerRatio = 0.95;
 /** The kernel keeps more or less of the memory, by its version and settings. A module is larger. */
 const sameMemory = { ratio: 0.01, gibibytes: 2 } as const;
 

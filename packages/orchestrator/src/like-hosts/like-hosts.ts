@@ -11,7 +11,7 @@ import {
 import { compareHosts } from "./compare-hosts.ts";
 
 /** How long a difference lasts before it is a warning: an upgrade of all hosts takes its time. */
-const patienceSeconds = { node_differs: 0, node_outdated: 86_400 } as const satisfies {
+export const patienceSeconds = { node_differs: 0, node_outdated: 86_400 } as const satisfies {
   [Kind in FaultKind]?: number;
 };
 type Kind = keyof typeof patienceSeconds;

@@ -3,7 +3,7 @@ import type { JobRun, PlacedRank } from "./placed-rank.ts";
 import { type Motion, motionAtWork, workOf } from "./run-work.ts";
 
 /** So long GPUs must be as they are in a job that stands still, for one that says nothing. */
-const gpusAloneSeconds = 180;
+export const gpusAloneSeconds = 180;
 
 /** Whether its GPUs can show that a job without steps hangs: all their loads are known, and they wait for one another. */
 export function gpusShowHang({ isOneRun }: JobRun, alive: readonly PlacedRank[]): boolean {

@@ -3,8 +3,8 @@ import { type JobMotion, type RankWork, rankText } from "@ringrift/protocol";
 import type { PlacedRank } from "./placed-rank.ts";
 
 /** A run may work without a step for so long, or for so many times its longest such stop. */
-const workingSeconds = 1800;
-const stopsOfPatience = 3;
+export const workingSeconds = 1800;
+export const stopsOfPatience = 3;
 /** A report may be so old. */
 const lateSeconds = 30;
 

@@ -10,7 +10,7 @@ import { createKernelClock } from "./kernel-clock.ts";
 import { askTimeService } from "./time-service.ts";
 
 /** After this time without a source, the kernel itself says that nothing keeps its clock. */
-const keptSeconds = 32_000;
+export const keptSeconds = 32_000;
 /** A service learns something new every minute at the most. */
 const askEverySeconds = 60;
 

@@ -26,7 +26,7 @@ const rdmaModules: Readonly<Record<string, string>> = {
   bnxt_en: "bnxt_re",
 };
 /** So many equal Ethernet cards beside GPUs are a fabric for RoCE. Fewer may well be plain Ethernet. */
-const leastFabricCards = 4;
+export const leastFabricCards = 4;
 
 const readLog = "dmesg | grep ADDRESS";
 

@@ -34,7 +34,7 @@ export interface ShortPart {
 
 const maxParts = 2048;
 /** Fewer parts of one model do not show what is usual: a second port often has no cable. */
-const minAlike = 4;
+export const minAlike = 4;
 /** Sizes that differ less are the same: a kernel update takes a little memory. */
 const sameRatio = 0.98;
 

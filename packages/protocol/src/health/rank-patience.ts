@@ -2,7 +2,7 @@
 import type { RankProgress, RankStops } from "../messages/node-run.ts";
 
 /** Inside its loop a run has a rhythm. Outside, it may wait for a download or for another node. */
-const leastSeconds = { inLoop: 60, outside: 210 } as const;
+export const leastSeconds = { inLoop: 60, outside: 210 } as const;
 const usualSteps = 5;
 /** What a run once did, it may do again, and take longer. */
 const earlierStops = 3;

@@ -6,8 +6,8 @@ export interface SuspectGpu {
   readonly programs: readonly string[];
 }
 
-const weekSeconds = 7 * 86_400;
-const neededPrograms = 3;
+export const weekSeconds = 7 * 86_400;
+export const neededPrograms = 3;
 /** Errors of one program on several GPUs within this time have one cause, which is the program. */
 const togetherSeconds = 60;
 const maxPerGpu = 8;
