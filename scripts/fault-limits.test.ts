@@ -1,4 +1,4 @@
-import { type FaultKind, faultCatalog, HealthThresholds } from "@ringrift/protocol";
+import { alertAfterSeconds, type FaultKind, faultCatalog, HealthThresholds } from "@ringrift/protocol";
 import { expect, it } from "vitest";
 import { reportedSeconds } from "../apps/node-agent/src/own-delay.ts";
 import { leastAgents, togetherSeconds } from "../packages/orchestrator/src/alerts/stopped-together.ts";
@@ -102,7 +102,7 @@ const limits: Partial<Record<FaultKind, readonly number[]>> = {
   disk_hung: [hungSeconds],
   disk_slow: [slow.seconds, slow.requests],
   disk_pressure: [fullIoLimit],
-  network_mount_down: [silentSeconds],
+  network_mount_down: [silentSeconds, alertAfterSeconds.critical],
   port_down: [minAlike],
   port_errors: [bad.errorRatio, bad.errors, bad.dropRatio, bad.drops, leastReceived, manyErrors],
   port_flapping: [flapping.drops, flapping.withinSeconds, logRule("link_down").windowSeconds],

@@ -163,7 +163,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "Network mount down: {{ $labels.mount }} of {{ $labels.node }}"
-          description: "A file system of another host has not answered for 45 s, or refuses this node. Programs that use it hang or fail. It is a warning when only the kernel log shows it. What to do: Check the file server and the network to it. If other nodes reach it, mount it again on this one (umount -l MOUNT, mount MOUNT)."
+          description: "A file system of another host has not answered for 45 s, or refuses this node. Programs that use it hang or fail. Such a silence is an alert after 10 s more. It is a warning when only the kernel log shows it. What to do: Check the file server and the network to it. If other nodes reach it, mount it again on this one (umount -l MOUNT, mount MOUNT)."
           runbook_url: http://ringrift:8790/runbooks/network_mount_down
       - alert: FilesystemReadOnly
         expr: 'sum without (kind) (max without (job, instance) (increase(ringrift_kernel_log_faults_total{kind=~"read_only"}[15m]))) > 0'
@@ -171,7 +171,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "Filesystem read only: {{ $labels.node }}"
-          description: "The kernel made a file system read-only after an error, or shut it down. What to do: Drain the node, read dmesg for I/O errors, then check the file system (fsck)."
+          description: "The kernel made a file system read-only after an error, or shut it down. It is a warning on a drive that only pods use. What to do: Drain the node, read dmesg for I/O errors, then check the file system (fsck)."
           runbook_url: http://ringrift:8790/runbooks/filesystem_read_only
       - alert: FilesystemDamaged
         expr: 'sum without (kind) (max without (job, instance) (increase(ringrift_kernel_log_faults_total{kind=~"filesystem_error"}[15m]))) > 0'
@@ -179,7 +179,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "Filesystem damaged: {{ $labels.node }}"
-          description: "The kernel found damaged data in a file system. What to do: Unmount it and check it (fsck). Check the drive (smartctl -a, nvme smart-log)."
+          description: "The kernel found damaged data in a file system. It is a warning on a drive that only pods use. What to do: Unmount it and check it (fsck). Check the drive (smartctl -a, nvme smart-log)."
           runbook_url: http://ringrift:8790/runbooks/filesystem_damaged
       - alert: DiskSlow
         expr: "max without (job, instance) (ringrift_disk_request_mean_seconds) > 0.5"
@@ -219,7 +219,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Port errors: {{ $labels.interface }} of {{ $labels.node }}"
-          description: "Since the last check, over 0.1 % and at least 10 packets of a port had errors, or over 5 % and at least 100 were dropped. Received drops count from 10,000 packets. For InfiniBand, one loss or recovery of the link counts, or 100 other errors. What to do: Check cable, transceiver and switch port (ethtool -S, mlxlink)."
+          description: "Since the last check, over 0.1 % and at least 10 packets of a port had errors, or over 5 % and at least 100 were dropped. Received drops count from 10,000 packets. For InfiniBand, one loss, recovery or integrity error of the link counts, or 100 other errors. What to do: Check cable, transceiver and switch port (ethtool -S, mlxlink)."
           runbook_url: http://ringrift:8790/runbooks/port_errors
       - alert: PortHung
         expr: 'sum without (kind) (max without (job, instance) (increase(ringrift_kernel_log_faults_total{kind=~"port_hung"}[15m]))) > 0'
@@ -307,7 +307,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Clock wrong: {{ $labels.node }}"
-          description: "The clock of the node is over 0.5 s (RINGRIFT_CLOCK_OFFSET) away from most servers or from its time source, or was set by such a step. What to do: Look at the time service (chronyc tracking, timedatectl)."
+          description: "The clock of the node is over 0.5 s (RINGRIFT_CLOCK_OFFSET) away from most servers or from its time source. A single step of that size is only info. What to do: Look at the time service (chronyc tracking, timedatectl)."
           runbook_url: http://ringrift:8790/runbooks/clock_wrong
       - alert: ClockNotSynchronized
         expr: "max without (job, instance) (ringrift_clock_synchronized) == 0"
@@ -331,7 +331,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "Hardware error: {{ $labels.node }}"
-          description: "The memory, a processor or a PCIe device reported errors. It is a warning while all were corrected, and when a card or controller has failed. Corrected errors count from 100 for PCIe and from 20 for memory, until an hour passes without one. What to do: Drain the node and have the hardware inspected (rasdaemon, ipmitool sel list)."
+          description: "The memory, a processor or a PCIe device reported errors. It is a warning while all were corrected, and when a controller, a drive or a card without RDMA has failed. Corrected errors count from 100 for PCIe and from 20 for memory, until an hour passes without one. What to do: Drain the node and have the hardware inspected (rasdaemon, ipmitool sel list)."
           runbook_url: http://ringrift:8790/runbooks/hardware_error
       - alert: CpuOverheating
         expr: 'sum without (kind) (max without (job, instance) (increase(ringrift_kernel_log_faults_total{kind=~"overheating"}[15m]))) > 0'

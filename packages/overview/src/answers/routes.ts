@@ -90,7 +90,7 @@ export function addReadingRoutes(app: EndpointsApp, overview: Overview): void {
     },
   });
   addRoute("GET /v1/past-jobs", {
-    does: "Lists the jobs that ended in the last 7 days.",
+    does: "Lists the jobs that ended in the last 7 days. It reads the newest 1,000 ends, one for each job and node.",
     answers: { 200: pastJobListSchema },
     handle: () => overview.pastJobs(),
   });

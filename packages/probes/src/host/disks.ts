@@ -105,7 +105,7 @@ async function readSpaceOf(path: string): Promise<Space> {
   };
 }
 
-function ofMount(name: string, meaning: string): CatalogedReading {
+export function ofMount(name: string, meaning: string): CatalogedReading {
   return reading(`filesystem_${name}`, meaning, "device", "mount");
 }
 
@@ -113,7 +113,6 @@ function ofMount(name: string, meaning: string): CatalogedReading {
 export const spaceReadings: readonly CatalogedReading[] = [
   ofMount("size_bytes", "size of a file system"),
   ofMount("available_bytes", "free space of a file system for programs without root rights"),
-  ofMount("error", "1 while a file system does not answer"),
 ];
 
 interface DisksNeeds extends MountPlaces, Clock {

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import type { Check, Started } from "../check.ts";
-import { spaceReadings, within } from "../host/disks.ts";
+import { ofMount, spaceReadings, within } from "../host/disks.ts";
 import { type MountPlaces, mountsBelow } from "../host/mount-table.ts";
 import { readFirstProcess } from "../host-root.ts";
 import { readIfPossible, requireKernelFile } from "../kernel-file.ts";
@@ -43,7 +43,7 @@ export const networkMountsCheck: Check<NetworkMountsOptions> = {
   cost: "up to 10 ms a server, most of it to start `stat`",
   isSaidOutright: isProven,
   faults: ["network_mount_down", "disk_full", "inodes_low"],
-  readings: spaceReadings,
+  readings: [...spaceReadings, ofMount("error", "1 while a network file system does not answer")],
   start,
 };
 

@@ -37,7 +37,7 @@ export const clusterFaults = faultsOfPart({
   nodes_down_together: {
     severity: "critical",
     meaning:
-      "Three or more nodes stopped answering within a minute. The alert names the labels that they share and stands for the alerts of all of them.",
+      "Three or more nodes stopped answering within a minute. The alert names the labels that they share and stands for the alerts of all of them. It is a warning when only servers are down.",
     howToTell: "`ringrift nodes --bad` lists the nodes. `ping` one of them from another rack.",
     action: "Check what these nodes share: power, switch, rack or provider.",
     // Their switch may lose its links for some seconds.

@@ -47,7 +47,8 @@ export const daemonFaults = faultsOfPart({
   },
   stage_failing: {
     severity: "critical",
-    meaning: "A stage of the pipeline failed 5 times in a row.",
+    meaning:
+      "A stage of the pipeline failed 5 times in a row. It is a warning unless the stage has `pauses: true`.",
     howToTell: "`ringrift pipeline` shows the stage, its node and the error.",
     action: "Read the trainer's output on this node.",
   },

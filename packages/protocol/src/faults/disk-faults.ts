@@ -30,7 +30,8 @@ export const diskFaults = faultsOfPart({
   },
   filesystem_read_only: {
     severity: "critical",
-    meaning: "The kernel made a file system read-only after an error, or shut it down.",
+    meaning:
+      "The kernel made a file system read-only after an error, or shut it down. It is a warning on a drive that only pods use.",
     howToTell:
       "`touch MOUNT/test` on the node fails with `Read-only file system` or `Input/output error`. The options of the file system in `/proc/self/mountinfo` have `ro`, `emergency_ro` or `shutdown`, but XFS shows none of them.",
     action: "Drain the node, read dmesg for I/O errors, then check the file system (fsck).",
@@ -38,7 +39,7 @@ export const diskFaults = faultsOfPart({
   },
   filesystem_damaged: {
     severity: "critical",
-    meaning: "The kernel found damaged data in a file system.",
+    meaning: "The kernel found damaged data in a file system. It is a warning on a drive that only pods use.",
     howToTell:
       "`dmesg -T --level=emerg,alert,crit,err,warn` on the node shows the error with the name of the file system.",
     action: "Unmount it and check it (fsck). Check the drive (smartctl -a, nvme smart-log).",
@@ -116,7 +117,7 @@ export const diskFaults = faultsOfPart({
   network_mount_down: {
     severity: "critical",
     meaning:
-      "A file system of another host has not answered for 45 s, or refuses this node. Programs that use it hang or fail. It is a warning when only the kernel log shows it.",
+      "A file system of another host has not answered for 45 s, or refuses this node. Programs that use it hang or fail. Such a silence is an alert after 10 s more. It is a warning when only the kernel log shows it.",
     howToTell:
       "`timeout -s KILL 10 stat -f MOUNT` on the node ends without an answer, or says `Stale file handle`.",
     action:

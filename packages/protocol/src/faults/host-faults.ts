@@ -76,7 +76,7 @@ export const hostFaults = faultsOfPart({
   clock_wrong: {
     severity: "warning",
     meaning:
-      "The clock of the node is over 0.5 s (RINGRIFT_CLOCK_OFFSET) away from most servers or from its time source, or was set by such a step.",
+      "The clock of the node is over 0.5 s (RINGRIFT_CLOCK_OFFSET) away from most servers or from its time source. A single step of that size is only info.",
     howToTell:
       "`chronyc tracking` on the node shows how far the clock is off. `ringrift doctor` there compares it with the clocks of the servers.",
     action: "Look at the time service (chronyc tracking, timedatectl).",
@@ -140,7 +140,7 @@ export const hostFaults = faultsOfPart({
   hardware_error: {
     severity: "critical",
     meaning:
-      "The memory, a processor or a PCIe device reported errors. It is a warning while all were corrected, and when a card or controller has failed. Corrected errors count from 100 for PCIe and from 20 for memory, until an hour passes without one.",
+      "The memory, a processor or a PCIe device reported errors. It is a warning while all were corrected, and when a controller, a drive or a card without RDMA has failed. Corrected errors count from 100 for PCIe and from 20 for memory, until an hour passes without one.",
     howToTell: "`dmesg -T | grep -iE 'hardware error|edac|aer'` on the node shows which part reports errors.",
     action: "Drain the node and have the hardware inspected (rasdaemon, ipmitool sel list).",
     looks: 1,

@@ -31,7 +31,7 @@ export const networkFaults = faultsOfPart({
   port_errors: {
     severity: "warning",
     meaning:
-      "Since the last check, over 0.1 % and at least 10 packets of a port had errors, or over 5 % and at least 100 were dropped. Received drops count from 10,000 packets. For InfiniBand, one loss or recovery of the link counts, or 100 other errors.",
+      "Since the last check, over 0.1 % and at least 10 packets of a port had errors, or over 5 % and at least 100 were dropped. Received drops count from 10,000 packets. For InfiniBand, one loss, recovery or integrity error of the link counts, or 100 other errors.",
     howToTell:
       "Run `ip -s link show PORT`, or `perfquery` for InfiniBand, on the node twice: the error counters grow.",
     action: "Check cable, transceiver and switch port (ethtool -S, mlxlink).",

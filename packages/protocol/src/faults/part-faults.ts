@@ -6,7 +6,7 @@ export const partFaults = faultsOfPart({
   card_unusable: {
     severity: "warning",
     meaning:
-      "Programs cannot use a card: 5 minutes after boot it is on the PCI bus without its driver or its device, or an NVSwitch or an AMD GPU has left the bus. Cards for virtual machines, DPDK or SPDK do not count. Ethernet cards need an RDMA device where a node with GPUs has four equal ones.",
+      "Programs cannot use a card: 5 minutes after boot it is on the PCI bus without its driver or its device. It is critical when an NVSwitch or an AMD GPU has left the bus. Cards for virtual machines, DPDK or SPDK do not count. Ethernet cards need an RDMA device where a node with GPUs has four equal ones.",
     howToTell:
       "`lspci -k -s ADDRESS` on the node shows the card without `Kernel driver in use`, or not at all. `ibv_devices` lists the RDMA devices that programs find.",
     action:

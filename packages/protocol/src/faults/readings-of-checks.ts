@@ -21,11 +21,13 @@ export const readingsOfChecks = {
   "disks": [
     {"name":"filesystem_size_bytes","labels":["device","mount"],"meaning":"size of a file system"},
     {"name":"filesystem_available_bytes","labels":["device","mount"],"meaning":"free space of a file system for programs without root rights"},
-    {"name":"filesystem_error","labels":["device","mount"],"meaning":"1 while a file system does not answer"},
     {"name":"filesystem_inodes","labels":["device","mount"],"meaning":"number of inodes of a file system"},
     {"name":"filesystem_inodes_free","labels":["device","mount"],"meaning":"free inodes of a file system"},
     {"name":"filesystem_read_only","labels":["device","mount"],"meaning":"1 while a file system is read-only"},
     {"name":"filesystem_full_in_seconds","labels":["device","mount"],"meaning":"time until a file system is full, if it keeps filling as fast as now"},
+  ],
+  "network-mounts": [
+    {"name":"filesystem_error","labels":["device","mount"],"meaning":"1 while a network file system does not answer"},
   ],
   "disk-io": [
     {"name":"disk_reads_completed_total","labels":["disk"],"meaning":"reads of a disk since boot"},

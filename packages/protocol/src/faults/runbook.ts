@@ -81,7 +81,9 @@ function urgencyText(kind: string, fault: CatalogedFault): string {
 /** How its check makes sure. Faults that no check finds have no such time. */
 function looksText({ looks = 2, lookAgainSeconds }: CatalogedFault): string[] {
   if (lookAgainSeconds === undefined) return [];
-  return [`It counts once ${looks} looks in a row, ${durationText(lookAgainSeconds)} apart, have seen it.`];
+  return [
+    `It counts once ${looks} looks in a row, at most ${durationText(lookAgainSeconds)} apart, have seen it.`,
+  ];
 }
 
 /**
