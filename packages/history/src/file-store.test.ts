@@ -34,6 +34,14 @@ describe("the events of a host in a plain file", () => {
     expect(await next.ofStart("gpu-1", 1, 1, 10)).toEqual([event(2)]);
   });
 
+  it("are the newest ones that fit, as on a server, unless a reader goes on after one", async () => {
+    const store = new FileStore(path, { onProblem });
+    store.append([1, 2, 3, 4, 5].map((seq) => event(seq)));
+    await store.close();
+    expect(await store.query({ since: 2, limit: 2 })).toEqual([event(4), event(5)]);
+    expect(await store.query({ since: 2, after: 0, limit: 2 })).toEqual([event(2), event(3)]);
+  });
+
   it("survive a crash in the middle of a line, but for that line", async () => {
     const store = new FileStore(path, { onProblem });
     store.append([event(1)]);

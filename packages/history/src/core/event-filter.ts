@@ -15,9 +15,8 @@ function fitsFilter({ name, time, data }: RecordedEvent, filter: EventFilter): b
 
 /** The events that a query asks for, of a list in the order of `seq`. */
 export function findEvents(events: readonly ListedEvent[], query: EventQuery): readonly ListedEvent[] {
-  const { after, since, limit } = query;
+  const { after, limit } = query;
   const fitting = events.filter((event) => fitsFilter(event, query));
-  // Who names no beginning wants the newest.
-  if (after === undefined && since === undefined) return fitting.slice(-limit);
-  return fitting.filter(({ seq }) => seq > (after ?? 0)).slice(0, limit);
+  if (after === undefined) return fitting.slice(-limit);
+  return fitting.filter(({ seq }) => seq > after).slice(0, limit);
 }

@@ -24,7 +24,7 @@ export function addEventRoute(app: EndpointsApp, { events, identity }: Overview)
   events.subscribe(() => readers.wake());
   const addRoute = routeAdder(app, "cluster");
   addRoute("GET /v1/events", {
-    does: "Lists the newest events, or the first ones that fit, the oldest first.",
+    does: "Lists the newest events that fit, or with `after` the next ones. The oldest of them comes first.",
     parameters: {
       after: wholeNumber(0).optional().describe("Only events with a higher `seq`."),
       since: seconds.describe("Only events from this time on, in seconds since 1970."),
