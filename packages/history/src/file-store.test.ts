@@ -39,6 +39,7 @@ describe("the events of a host in a plain file", () => {
     store.append([1, 2, 3, 4, 5].map((seq) => event(seq)));
     await store.close();
     expect(await store.query({ since: 2, limit: 2 })).toEqual([event(4), event(5)]);
+    expect(await store.query({ until: 4, limit: 2 })).toEqual([event(3), event(4)]);
     expect(await store.query({ since: 2, after: 0, limit: 2 })).toEqual([event(2), event(3)]);
   });
 
