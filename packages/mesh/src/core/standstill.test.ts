@@ -2,11 +2,12 @@ import { expect, it } from "vitest";
 import { Standstill } from "./standstill.ts";
 
 /** For how many milliseconds a server is waking after it stood still, when leader and members are back at these times. */
-function wakingMs(stoodMs: number, leaderAtMs: number, membersAtMs: number): number {
+function wakingMs(stoodMs: number, leaderAtMs: number, membersAtMs: number, viewAtMs = 0): number {
   let passed = 0;
   const standstill = new Standstill({
     isLeaderSure: () => passed >= leaderAtMs,
     missesMembers: () => passed < membersAtMs,
+    missesView: (since) => (passed < viewAtMs ? 1_000 : 1_000 + stoodMs + viewAtMs) < since,
   });
   standstill.tick(1_000);
   for (; standstill.isWaking(1_000 + stoodMs + passed); standstill.tick(1_000 + stoodMs + passed))
@@ -28,13 +29,26 @@ it.each([
   expect(wakingMs(stoodMs, leaderAtMs, membersAtMs)).toBe(waits);
 });
 
+it("a follower that knows the leader still waits for the leader's view", () => {
+  expect(wakingMs(30_000, 2_000, 0, 3_000)).toBe(3_000);
+  expect(wakingMs(6_000, 2_000, 0, never)).toBe(6_000);
+});
+
 it("the time before the first tick is no standstill", () => {
-  const standstill = new Standstill({ isLeaderSure: () => false, missesMembers: () => true });
+  const standstill = new Standstill({
+    isLeaderSure: () => false,
+    missesMembers: () => true,
+    missesView: () => false,
+  });
   expect([standstill.isWaking(0), standstill.isWaking(60_000)]).toEqual([false, false]);
 });
 
 it("a busy server that wakes comes to an end", () => {
-  const standstill = new Standstill({ isLeaderSure: () => false, missesMembers: () => true });
+  const standstill = new Standstill({
+    isLeaderSure: () => false,
+    missesMembers: () => true,
+    missesView: () => false,
+  });
   standstill.tick(0);
   expect([5, 7, 9, 11].map((second) => standstill.isWaking(second * 1000))).toEqual([
     true,
@@ -49,6 +63,7 @@ it("a leader waits for members that it heard just before it stood still, not for
     const standstill = new Standstill({
       isLeaderSure: () => true,
       missesMembers: (since) => lastHeardAt >= since,
+      missesView: () => false,
     });
     for (const now of [60_000, 90_000, 91_000]) standstill.tick(now);
     return standstill.isWaking(91_000);

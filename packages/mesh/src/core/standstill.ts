@@ -16,6 +16,8 @@ export interface WakingFacts {
   isLeaderSure(): boolean;
   /** As the leader: whether it misses a member that it heard at this time or later. */
   missesMembers(since: number): boolean;
+  /** As a follower: whether its newest view of the cluster is from before this time. */
+  missesView(since: number): boolean;
 }
 
 /** Whether a server stood still, and has not heard the others since. It waits no longer than it stood still. */
@@ -46,6 +48,9 @@ export class Standstill {
   tick(now: number): void {
     this.#ranAt ??= now;
     if (!this.isWaking(now) || this.#last === null || now - this.#last.wokeAt < readingMs) return;
-    if (this.#facts.isLeaderSure() && !this.#facts.missesMembers(this.#last.from - longMs)) this.#last = null;
+    const { from, wokeAt } = this.#last;
+    const facts = this.#facts;
+    if (facts.isLeaderSure() && !facts.missesMembers(from - longMs) && !facts.missesView(wokeAt))
+      this.#last = null;
   }
 }

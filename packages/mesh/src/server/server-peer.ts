@@ -95,7 +95,11 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
         (link === "suspect" || link === "down") && lastSeenSeconds !== null && lastSeenSeconds <= seconds;
       return this.#elector.view().leader === this.#voter && this.#publisher.views().some(isMissed);
     },
+    missesView: (since) =>
+      this.#viewAt !== null && this.#viewAt < since && this.#elector.view().leader !== this.#voter,
   });
+  /** When the last view was received or published. Null in a mesh whose leaders publish none. */
+  #viewAt: number | null = null;
   readonly #leadership: LeadershipRecord;
   readonly #views: ViewExchange;
   #ticker: Ticker | null = null;
@@ -172,6 +176,7 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
     });
     this.#views = new ViewExchange(this.#elector, dropped, now, (view) => {
       if (!this.#running) return;
+      this.#viewAt = this.#steadyNow();
       this.#publisher.takeView(view);
       hub.view(view);
     });
@@ -315,6 +320,7 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
 
   publishView(view: LeaderView): void {
     if (this.#publisher.head().leaderVoter !== this.#voter) return;
+    this.#viewAt = this.#steadyNow();
     this.#publisher.takeView(view);
     this.#publisher.sendView();
   }
