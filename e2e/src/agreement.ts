@@ -33,3 +33,12 @@ export function compareEpochs(a: string, b: string): number {
   const [generationB = 0, termB = 0] = b.split(".").map(Number);
   return generationA - generationB || termA - termB;
 }
+
+/** Waits until none of `members` has a connection with `peer`. */
+export async function disconnectedFrom(peer: Member, members: readonly Member[]): Promise<void> {
+  await waitFor(`all connections with ${peer.id} to close`, async () => {
+    const statuses = await Promise.all(members.map((member) => member.status()));
+    const links = statuses.flatMap(({ cluster }) => cluster.mesh.links);
+    return links.every((link) => link.peer !== peer.id) || null;
+  });
+}

@@ -112,7 +112,8 @@ export async function startHealthServer(
   look();
   await mesh.start();
   void showServers(mesh.servers());
-  const saveIfDue = savesWhenDue(cluster, overview, clock);
+  // Each tick ends in a decision, and so does a new alert between two ticks.
+  overview.onDecision(savesWhenDue(cluster, overview, clock));
   function tick(): void {
     report.gateAsked = overview.wasGateAsked();
     const full = report.full();
@@ -120,7 +121,6 @@ export async function startHealthServer(
     mesh.sendReport(full);
     overview.tick();
     work.run(performance.now());
-    saveIfDue();
     serving.beat.renew();
   }
   work.every(ownReportMs, look);

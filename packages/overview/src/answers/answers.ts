@@ -58,8 +58,8 @@ import {
 /** What screens, programs and Prometheus read. Each answer is composed when it is asked for. */
 export interface Answers extends LiveAnswers {
   /**
-   * The alerts with the decisions of operators; null while a server that has just started knows
-   * none.
+   * The alerts with the decisions of operators; null while a server that has just started has not
+   * received the current ones.
    */
   alerts(): readonly AlertRow[] | null;
   /** The part of the status that needs no node: it costs little however many there are. */
@@ -129,6 +129,13 @@ export function createAnswers(options: OverviewOptions, known: KnownCluster): An
     return isStarting ? "has just started and does not know the cluster yet" : null;
   }
 
+  /** Alerts that an earlier run saved may be outdated, unless this server leads and continues from them. */
+  function awaitsAlerts(): boolean {
+    if (!known.isStarting()) return false;
+    const { last } = decision;
+    return last === null || (last.at === options.saved?.decided?.at && !known.leadership.isLeader);
+  }
+
   /** What there is to say of the cluster at this moment. */
   function situation(): Pick<
     StatusParts,
@@ -189,7 +196,7 @@ export function createAnswers(options: OverviewOptions, known: KnownCluster): An
   }
 
   return {
-    alerts: () => (known.isStarting() && decision.last === null ? null : alertRows()),
+    alerts: () => (awaitsAlerts() ? null : alertRows()),
     cluster,
     nodes: () => statusNodes(sortedNodes()),
     node: (id) => {

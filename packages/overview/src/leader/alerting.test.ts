@@ -147,6 +147,20 @@ describe("an alert", () => {
     expect(alertNames(next)).toEqual(["ALERT_ACKNOWLEDGED"]);
   });
 
+  it("is unknown to a restarted follower until the leader's view replaces the saved one", () => {
+    const leader = createHost();
+    leader.at(0);
+    const restarted = createHost({ saved: leader.overview.toSave(), startedAtSeconds: start + 12 });
+    leader.report("a", sick);
+    leader.at(1);
+    leader.at(13);
+    restarted.mesh.isLeader = false;
+    restarted.at(13);
+    expect(restarted.overview.alerts()).toBeNull();
+    restarted.overview.onMeshEvent({ type: "view", view: leader.overview.decided() ?? expect.unreachable() });
+    expect(restarted.overview.alerts()).toMatchObject([{ node: "a", state: "firing" }]);
+  });
+
   it("is unknown to a server that has just started and has heard no leader", () => {
     const host = createHost({ startedAtSeconds: start - 1 });
     host.mesh.isLeader = false;
