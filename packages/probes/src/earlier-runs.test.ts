@@ -35,8 +35,7 @@ describe("what a check started", () => {
   it("ends with its agent, where that is stopped", async () => {
     const { owner, pids } = await startRun("stopped");
     await end(owner, "SIGTERM");
-    await sleep(100);
-    expect(pids.map(isAlive)).toEqual([false, false]);
+    await vi.waitFor(() => expect(pids.map(isAlive)).toEqual([false, false]));
   });
 
   it("ends where its agent is killed; what had left its group, at the next agent's first run", async () => {

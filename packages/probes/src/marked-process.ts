@@ -85,7 +85,16 @@ export function isOver(name: string): boolean {
   const [space, pid, startTicks] = name.split("-");
   if (space !== ownNamespace() || startTicks === undefined) return false;
   const now = processEntry(Number(pid));
-  return now === null || now.isOver || now.startTicks !== Number(startTicks);
+  return now === null ? !exists(Number(pid)) : now.isOver || now.startTicks !== Number(startTicks);
+}
+
+/** Also works when /proc cannot be read: with `hidepid`, or without a free file descriptor. */
+function exists(pid: number): boolean {
+  try {
+    return process.kill(pid, 0);
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code !== "ESRCH";
+  }
 }
 
 function ownNamespace(): string {
