@@ -13,7 +13,7 @@ const ticksPerSecond = 100;
 
 /** Processor time of a command from start to end, in units of a Node that does nothing. */
 export async function run(): Promise<Figure[]> {
-  const cluster = await startCluster({ servers: 1, agents: 1 });
+  const cluster = await startCluster({ servers: 1, agents: 1, hostOf: null });
   try {
     const [server] = cluster.servers;
     if (server === undefined) throw new Error("no server was started");

@@ -21,6 +21,7 @@ async function detection(members: number, suffix: string): Promise<Figure[]> {
   const cluster = await startCluster({
     servers: serverCount,
     agents: members - serverCount,
+    hostOf: null,
     serverEnv: heartbeatEnv,
     agentEnv: { ...heartbeatEnv, RINGRIFT_LOG_LEVEL: "debug" },
   });

@@ -183,7 +183,7 @@ async function withCluster(
   plan: Parameters<typeof startCluster>[0],
   measure: (cluster: Cluster) => Promise<Figure>,
 ): Promise<Figure> {
-  const cluster = await startCluster(plan);
+  const cluster = await startCluster({ hostOf: null, ...plan });
   try {
     for (const server of cluster.servers)
       await waitFor(`${server.id} to know ${plan.agents} nodes`, async () =>

@@ -1,33 +1,16 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { TrainingHost } from "@ringrift/local/training-host";
+import { TrainingHost } from "@ringrift/local/training-host";
 import type { ListedEvent, StatusDocument } from "@ringrift/protocol";
 import { FaultProxy } from "./fault-proxy.ts";
+import { freePort } from "./ports.ts";
 import { killLeftovers, type Program, startProgram, todaysPrograms } from "./program.ts";
 
-/** Above 10080, which `fetch` refuses to call. All ports here are below those that the kernel gives to connections. */
-const firstPort = 11_000;
-const portsOfAWorker = 2_000;
-const worker = Number(process.env.VITEST_POOL_ID ?? 0) % 8;
+export { freePort };
+
 /** Checks compare counters: the first time after half a second, on a busy machine too. */
 const tickSeconds = 0.2;
-let nextPort = Math.floor(Math.random() * portsOfAWorker);
-
-/** A free loopback port. None is given twice: a program that starts slowly would find another one on its port. */
-export async function freePort(): Promise<number> {
-  for (;;) {
-    const port = firstPort + worker * portsOfAWorker + (nextPort % portsOfAWorker);
-    nextPort += 1;
-    const server = createServer();
-    const isFree = await new Promise<boolean>((resolve) => {
-      server.once("error", () => resolve(false));
-      server.listen(port, "127.0.0.1", () => server.close(() => resolve(true)));
-    });
-    if (isFree) return port;
-  }
-}
 
 export interface Member {
   readonly id: string;
@@ -67,8 +50,11 @@ export interface ClusterPlan {
   readonly node?: string;
   /** Writes each server's name before its address, as people do whose addresses can change. */
   readonly named?: boolean;
-  /** Makes the host below `folder` that an agent watches in place of this machine. */
-  readonly hostOf?: (id: string, folder: string) => TrainingHost;
+  /**
+   * Creates the simulated host that an agent monitors. The default is a healthy one without GPUs, so that results do not depend on
+   * this machine's load. With null, agents monitor this machine; those of release d648cda always do.
+   */
+  readonly hostOf?: ((id: string, folder: string) => TrainingHost) | null;
   /** Lets every node dial every server through a proxy of its own, which can break that path. */
   readonly proxied?: boolean;
 }
@@ -123,7 +109,9 @@ export async function startCluster(plan: ClusterPlan): Promise<Cluster> {
     const id = `agent-${index}`;
     const port = await freePort();
     const env = { ...(await environment(id)), RINGRIFT_AGENT_PORT: String(port) };
-    const host = plan.hostOf?.(id, join(directory, `${id}-host`));
+    // The programs of d648cda, which have another layout, reject RINGRIFT_HOST_ROOT.
+    const { hostOf = programsOf(id).endsWith("/dist") ? hostWithoutGpus : null } = plan;
+    const host = hostOf?.(id, join(directory, `${id}-host`));
     if (host !== undefined) hosts.push(host);
     const ownEnv = { ...env, ...host?.environment(), ...plan.agentEnv };
     agents.push(member("node-agent", id, port, ownEnv, programsOf(id), plan.node));
@@ -152,6 +140,10 @@ export async function startCluster(plan: ClusterPlan): Promise<Cluster> {
       rmSync(directory, { recursive: true, force: true });
     },
   };
+}
+
+function hostWithoutGpus(name: string, directory: string): TrainingHost {
+  return new TrainingHost(directory, { name, gpus: 0, processes: 0 });
 }
 
 function member(

@@ -140,6 +140,7 @@ describe("a process in real uninterruptible sleep", () => {
     const cluster = await startCluster({
       servers: 1,
       agents: 1,
+      hostOf: null,
       agentEnv: { RINGRIFT_HEALTH_CHECK_INTERVAL: "1" },
     });
     const pipe = join(directory, "pipe");

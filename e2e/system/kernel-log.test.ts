@@ -25,6 +25,7 @@ beforeAll(async () => {
   cluster = await startCluster({
     servers: 1,
     agents: 1,
+    hostOf: null,
     agentEnv: { RINGRIFT_KMSG: kmsg, RINGRIFT_HEALTH_CHECK_INTERVAL: "5" },
   });
   const [first] = cluster.servers;
