@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { freePort } from "@ringrift/e2e/cluster";
 import { type Program, startCommand, startProgram, todaysPrograms, waitFor } from "@ringrift/e2e/program";
-import { unpackReleased } from "@ringrift/e2e/released";
+import { unpackRelease } from "@ringrift/e2e/released";
 import type { HistoryAnswer } from "@ringrift/protocol";
 import { type Figure, median } from "./figure.ts";
 import type { LastHourCost } from "./history-last-hour.ts";
@@ -27,7 +27,7 @@ interface ServerCost {
 /** Disk, memory and answers of a server with 30 days of 1,000 nodes, beside the released one with its 7 days. */
 export async function run(): Promise<Figure[]> {
   const folder = mkdtempSync(join(tmpdir(), "ringrift-bench-"));
-  const released = unpackReleased();
+  const released = unpackRelease("d648cda").directory;
   try {
     const [ownData, releasedData] = [join(folder, "own"), join(folder, "released")];
     mkdirSync(dirname(fileIn(ownData)), { recursive: true });

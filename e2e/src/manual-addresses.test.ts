@@ -1,24 +1,26 @@
-import { globSync, readFileSync, rmSync } from "node:fs";
+import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
+import { agreedLeader } from "./agreement.ts";
 import { type Cluster, startCluster } from "./cluster.ts";
 import { startProgram, todaysPrograms } from "./program.ts";
-import { unpackReleased, unpackReleasedPackage } from "./released.ts";
+import { releases, unpackRelease } from "./released.ts";
 
 const root = join(todaysPrograms, "..");
-const [first, second] = [unpackReleased(), unpackReleasedPackage()];
+const unpacked = releases.map(unpackRelease);
 const clusters: Cluster[] = [];
 let server = "";
 let releasedServers: readonly string[] = [];
 
 beforeAll(async () => {
-  for (const programs of [todaysPrograms, first, join(second, "package/dist")])
+  for (const programs of [todaysPrograms, ...unpacked.map((release) => release.programs)])
     clusters.push(await startCluster({ servers: 1, agents: 0, programs: () => programs }));
   [server = "", ...releasedServers] = clusters.map(({ servers }) => servers[0]?.url ?? "");
+  for (const { servers } of clusters) await agreedLeader(servers, servers);
 });
 afterAll(async () => {
   for (const cluster of clusters) await cluster.stop();
-  for (const folder of [first, second]) rmSync(folder, { recursive: true });
+  for (const release of unpacked) release.remove();
 });
 
 /** What people read: the programs, which have no comments, and the files that they copy. */
@@ -51,15 +53,21 @@ it("no text names a file of the repository, which an installed host does not hav
   expect(named, "Write `ringrift manual PAGE` in place of these").toEqual([]);
 });
 
-it("each `ringrift manual PAGE` of a text prints that page", async () => {
-  const names = found(root, `{${texts},CHANGELOG.md}`, /(?<=ringrift manual )[a-z][\w./#-]*\w(?=\\?`)/g);
+it("each `ringrift manual PAGE` of this version or a release prints that page", async () => {
+  const packages = [root, ...unpacked.map(({ directory }) => join(directory, "package"))];
+  const names = packages.flatMap((directory) =>
+    found(directory, `{${texts},CHANGELOG.md}`, /(?<=ringrift manual )[a-z][\w./#-]*\w(?=\\?`)/g),
+  );
   expect(names).toContain("rules");
-  for (const name of names) await expectInManual(name);
+  for (const name of new Set(names)) await expectInManual(name);
 });
 
 it("each file that a message of a release names is found by the command and by a server", async () => {
   const named = /(?<![\w/])(?:docs|deploy)\/[\w/-]+(?:\.md|\.yaml)?(?![\w/-]|\.mjs)/g;
-  const paths = new Set([...found(first, `*/${texts}`, named), ...found(second, `*/${texts}`, named)]);
+  // Later releases name manual pages instead of files.
+  const paths = new Set(
+    unpacked.slice(0, 2).flatMap(({ directory }) => found(directory, `*/${texts}`, named)),
+  );
   expect([...paths]).toEqual(
     expect.arrayContaining(["docs/runbooks", "deploy/kubernetes/recovery-role.yaml"]),
   );
@@ -70,7 +78,9 @@ it("each file that a message of a release names is found by the command and by a
 });
 
 it("each runbook that a server or a rule of a release links to has its page", async () => {
-  const links = new Set(found(second, "*/deploy/prometheus/*", /\/runbooks[\w/]*/g));
+  const links = new Set(
+    unpacked.flatMap(({ directory }) => found(directory, "*/deploy/prometheus/*", /\/runbooks[\w/]*/g)),
+  );
   for (const released of releasedServers)
     for (const page of ["/runbooks", "/runbooks/gpu_lost"]) {
       const html = await (await fetch(released + page)).text();

@@ -1,21 +1,35 @@
 import { execFileSync } from "node:child_process";
-import { mkdtempSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 
-const archive = fileURLToPath(new URL("../released/programs.tar.gz", import.meta.url));
+export type ReleaseCommit = "d648cda" | "1cf08fad" | "0a990735";
 
-/** Unpacks the npm package of the second release into a new folder, which the caller removes. Its programs are in `package/dist`. */
-export function unpackReleasedPackage(): string {
-  const folder = mkdtempSync(join(tmpdir(), "ringrift-released-"));
-  execFileSync("tar", ["-xzf", archive.replace("programs.tar", "package.tar"), "-C", folder]);
-  return folder;
+/** Each release's archive in `e2e/released`, and the directory of the programs within it. */
+const archives: Readonly<Record<ReleaseCommit, readonly [string, string]>> = {
+  d648cda: ["programs.tar.gz", ""],
+  "1cf08fad": ["package.tar.gz", "package/dist"],
+  "0a990735": ["package-0a990735.tar.gz", "package/dist"],
+};
+
+/** The oldest first. */
+export const releases: readonly ReleaseCommit[] = Object.keys(archives) as ReleaseCommit[];
+
+export interface UnpackedRelease {
+  readonly directory: string;
+  /** For `startCluster` and `startProgram`. */
+  readonly programs: string;
+  remove(): void;
 }
 
-/** Unpacks the programs of the released version into a new folder, which the caller removes. */
-export function unpackReleased(): string {
-  const folder = mkdtempSync(join(tmpdir(), "ringrift-released-"));
-  execFileSync("tar", ["-xzf", archive, "-C", folder]);
-  return folder;
+/** Unpacks a release into a temporary directory. */
+export function unpackRelease(commit: ReleaseCommit): UnpackedRelease {
+  const [archive, programs] = archives[commit];
+  const directory = mkdtempSync(join(tmpdir(), "ringrift-released-"));
+  execFileSync("tar", ["-xzf", join(import.meta.dirname, "../released", archive), "-C", directory]);
+  return {
+    directory,
+    programs: join(directory, programs),
+    remove: () => rmSync(directory, { recursive: true }),
+  };
 }

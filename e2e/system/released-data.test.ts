@@ -9,20 +9,23 @@ import type {
   ReceiverList,
   SilenceList,
 } from "@ringrift/protocol";
-import { afterAll, beforeAll, expect, it, vi } from "vitest";
+import { afterEach, expect, it, vi } from "vitest";
 import { agreedLeader } from "../src/agreement.ts";
 import { type Cluster, type Member, startCluster } from "../src/cluster.ts";
 import { startProgram, todaysPrograms, waitFor } from "../src/program.ts";
-import { unpackReleased } from "../src/released.ts";
+import { type ReleaseCommit, releases, type UnpackedRelease, unpackRelease } from "../src/released.ts";
 import { type Sink, startSink } from "../src/sink.ts";
 
-const released = unpackReleased();
-const folder = mkdtempSync(join(tmpdir(), "ringrift-kept-"));
+let release: UnpackedRelease;
+let folder: string;
 let receiver: Sink;
 let cluster: Cluster;
 /** Has daemons and a training stage. */
 let worker: Member;
-beforeAll(async () => {
+
+async function startRelease(commit: ReleaseCommit): Promise<void> {
+  release = unpackRelease(commit);
+  folder = mkdtempSync(join(tmpdir(), "ringrift-kept-"));
   const crashed = join(folder, "crashed");
   const daemons = [
     {
@@ -38,22 +41,23 @@ beforeAll(async () => {
     servers: 3,
     agents: 3,
     named: true,
-    programs: () => released,
+    programs: () => release.programs,
     serverEnv: { RINGRIFT_ELECTOR: "mesh" },
     ownEnv: (id) => (id === "agent-1" ? workerEnv : {}),
   });
   [worker] = cluster.agents as [Member];
   await agreedLeader([...cluster.servers, ...cluster.agents], cluster.servers);
-});
-afterAll(async () => {
+}
+afterEach(async () => {
   await worker?.program.kill("SIGTERM");
   await cluster?.stop();
   receiver?.close();
-  for (const each of [released, folder]) rmSync(each, { recursive: true });
+  release.remove();
+  rmSync(folder, { recursive: true });
 });
 
 async function ringrift(member: Member, ...args: string[]): Promise<void> {
-  const program = startProgram("cli", [...args, "--server", member.url], {}, released);
+  const program = startProgram("cli", [...args, "--server", member.url], {}, release.programs);
   expect(await program.exited, program.output()).toBe(0);
 }
 
@@ -90,10 +94,12 @@ async function everyServerKnows(told: object): Promise<void> {
     await vi.waitFor(async () => expect(await toldTo(server)).toMatchObject(told));
 }
 
-it("programs of this version know all that those of the release left in their data directories", async () => {
+it.each(releases)("the data directories of release %s survive an upgrade and a rollback", async (commit) => {
+  await startRelease(commit);
   const [server] = cluster.servers as [Member];
-  const [, killed, moved] = cluster.agents as [Member, Member, Member];
-  await killed.program.kill("SIGKILL");
+  const [, frozen, moved] = cluster.agents as [Member, Member, Member];
+  // Frozen, because later releases report a killed agent on a reachable host as agent_stopped.
+  frozen.program.process.kill("SIGSTOP");
   await ringrift(server, "notify", "add", "webhook", receiver.url);
   await ringrift(server, "silence", "--node", "agent-*", "--for", "30d", "--reason", "new racks");
   await ringrift(server, "retire", moved.id, "--reason", "moved");
@@ -104,12 +110,12 @@ it("programs of this version know all that those of the release left in their da
     const { alerts } = await ask<AlertList>(server, "/v1/alerts");
     return alerts.some(({ kind, state }) => kind === "node_down" && state === "firing") ? true : null;
   });
-  await ringrift(server, "ack", killed.id, "--reason", "power supply ordered");
+  await ringrift(server, "ack", frozen.id, "--reason", "power supply ordered");
 
   const told = await toldTo(server);
   expect(told).toMatchObject({
     retired: [{ id: moved.id }],
-    alerts: [{ node: killed.id, acknowledged: { reason: "power supply ordered" } }],
+    alerts: [{ node: frozen.id, acknowledged: { reason: "power supply ordered" } }],
     silences: [{ reason: "new racks" }],
     receivers: [{ type: "webhook" }],
     stages: [{ stage: "training" }],
@@ -122,21 +128,23 @@ it("programs of this version know all that those of the release left in their da
   const events = await Promise.all(cluster.servers.map(eventsOf));
 
   const running = [...cluster.servers, worker, moved];
-  const codes = await Promise.all(running.map(({ program }) => program.kill("SIGTERM")));
-  expect(codes).toEqual(running.map(() => 0));
-  for (const member of running) {
-    member.programs = todaysPrograms;
-    // From now on the daemons end with their agent.
-    member.start({ RINGRIFT_KEEP_DAEMONS: undefined });
-  }
-  await agreedLeader(running, cluster.servers);
-  await everyServerKnows(told);
-  for (const [index, before] of events.entries()) {
-    const after = await eventsOf(cluster.servers[index] as Member);
-    expect(after.slice(0, before.length)).toEqual(before);
-    const fired = after.filter(
-      ({ name, data }) => name === "ALERT_FIRING" && "nodeId" in data && data.nodeId === killed.id,
-    );
-    expect(fired).toHaveLength(1);
+  for (const programs of [todaysPrograms, release.programs]) {
+    const codes = await Promise.all(running.map(({ program }) => program.kill("SIGTERM")));
+    expect(codes).toEqual(running.map(() => 0));
+    for (const member of running) {
+      member.programs = programs;
+      // After the last restart, the daemons stop with their agent.
+      member.start(programs === todaysPrograms ? {} : { RINGRIFT_KEEP_DAEMONS: undefined });
+    }
+    await agreedLeader(running, cluster.servers);
+    await everyServerKnows(told);
+    for (const [index, before] of events.entries()) {
+      const after = await eventsOf(cluster.servers[index] as Member);
+      expect(after.slice(0, before.length)).toEqual(before);
+      const fired = after.filter(
+        ({ name, data }) => name === "ALERT_FIRING" && "nodeId" in data && data.nodeId === frozen.id,
+      );
+      expect(fired).toHaveLength(1);
+    }
   }
 });

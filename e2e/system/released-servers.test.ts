@@ -1,15 +1,8 @@
-import { rmSync } from "node:fs";
-import { join } from "node:path";
-import { afterAll, describe, expect, it } from "vitest";
+import { afterAll, describe, expect, it, onTestFinished } from "vitest";
 import { agreedLeader } from "../src/agreement.ts";
 import { type Cluster, type Member, startCluster } from "../src/cluster.ts";
 import { startProgram, todaysPrograms } from "../src/program.ts";
-import { unpackReleased, unpackReleasedPackage } from "../src/released.ts";
-
-const folders = [unpackReleased(), unpackReleasedPackage()] as const;
-afterAll(() => {
-  for (const folder of folders) rmSync(folder, { recursive: true });
-});
+import { unpackRelease } from "../src/released.ts";
 
 async function ringrift(at: Member, ...args: string[]): Promise<string> {
   const program = startProgram("cli", [...args, "--server", at.url], {});
@@ -32,17 +25,18 @@ async function keepsSilence(servers: readonly Member[]): Promise<void> {
   for (const server of servers) await expect.poll(() => ringrift(server, "silences")).toContain("new cables");
 }
 
-// The steps build on one another.
-describe.each([
-  ["first", folders[0]],
-  ["second", join(folders[1], "package/dist")],
-])("servers of the %s release", (_, released) => {
+// These releases have a fixed server list. The steps build on one another.
+describe.each(["d648cda", "1cf08fad"] as const)("servers of release %s", (commit) => {
+  const { programs: released, remove } = unpackRelease(commit);
   let cluster: Cluster;
   let first: Member;
   let second: Member;
   let third: Member;
   let further: Member;
-  afterAll(() => cluster?.stop());
+  afterAll(async () => {
+    await cluster?.stop();
+    remove();
+  });
 
   it("begin a cluster with one of today, whose command names the older server", async () => {
     cluster = await startCluster({
@@ -97,4 +91,22 @@ describe.each([
     expect(await ringrift(first, "servers", "remove", "server-4")).toContain("server-4 was removed");
     await keepsSilence([first, second]);
   });
+});
+
+it("servers of release 0a990735 add one of this version, which removes one of them and is rolled back", async () => {
+  const { programs: released, remove } = unpackRelease("0a990735");
+  onTestFinished(remove);
+  const cluster = await startCluster({ servers: 3, agents: 1, named: true, programs: () => released });
+  onTestFinished(() => cluster.stop());
+  const [first, second, third] = cluster.servers as [Member, Member, Member];
+  const silence = ["silence", "--node", "agent-1", "--for", "2h", "--reason", "new cables"];
+  await agreedLeader([...cluster.servers, ...cluster.agents], cluster.servers);
+  await expect.poll(() => ringrift(first, ...silence)).toMatch(/silenced|Silence/);
+  const added = await cluster.furtherServer("server-4");
+  expect(await ringrift(first, "servers", "add", added.url)).toContain("server-4 was added");
+  await keepsSilence([...cluster.servers, added]);
+  expect(await ringrift(added, "servers", "remove", third.id)).toContain("server-3 was removed");
+  await restart(added, released);
+  await keepsSilence([first, second, added]);
+  await agreedLeader([added, ...cluster.agents], [first, second, added]);
 });

@@ -3,43 +3,48 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { NodeDetail } from "@ringrift/protocol";
-import { afterAll, beforeAll, expect, it, vi } from "vitest";
+import { afterEach, expect, it, vi } from "vitest";
 import { agreedLeader } from "../src/agreement.ts";
 import { type Cluster, type Member, startCluster } from "../src/cluster.ts";
 import { startProgram, todaysPrograms, waitFor } from "../src/program.ts";
-import { unpackReleased } from "../src/released.ts";
+import { type ReleaseCommit, releases, type UnpackedRelease, unpackRelease } from "../src/released.ts";
 import { ReplacementWatch } from "../src/replacement-watch.ts";
 
 const fixtures = fileURLToPath(new URL("../../packages/probes/fixtures/", import.meta.url));
-const released = unpackReleased();
-const folder = mkdtempSync(join(tmpdir(), "ringrift-upgrade-"));
+let release: UnpackedRelease;
+let folder: string;
 /** What nvidia-smi prints on every host. */
-const capture = join(folder, "smi.xml");
+const capture = (): string => join(folder, "smi.xml");
 let celsius = 30;
 let cluster: Cluster;
 let all: readonly Member[];
 let watch: ReplacementWatch;
-beforeAll(async () => {
+
+async function startRelease(commit: ReleaseCommit): Promise<void> {
+  release = unpackRelease(commit);
+  folder = mkdtempSync(join(tmpdir(), "ringrift-upgrade-"));
   warmUp();
   cluster = await startCluster({
     servers: 3,
     agents: 3,
+    hostOf: null,
     proxied: true,
-    programs: (id) => (id === "agent-3" ? todaysPrograms : released),
+    programs: (id) => (id === "agent-3" ? todaysPrograms : release.programs),
     agentEnv: {
       RINGRIFT_HEALTH_CHECK_INTERVAL: "3",
       RINGRIFT_NVIDIA_SMI: join(fixtures, "nvidia-smi-replayer.mjs"),
-      NVIDIA_SMI_REPLAY_FILE: capture,
+      NVIDIA_SMI_REPLAY_FILE: capture(),
     },
   });
   all = [...cluster.servers, ...cluster.agents];
   await agreedLeader(all, cluster.servers);
   watch = new ReplacementWatch(all);
-});
-afterAll(async () => {
+}
+afterEach(async () => {
   await watch?.end().catch(() => []);
   await cluster?.stop();
-  for (const each of [released, folder]) rmSync(each, { recursive: true });
+  release.remove();
+  rmSync(folder, { recursive: true });
 });
 
 /** From now on every GPU is one degree warmer. Each waits for a reset to repair its memory. */
@@ -48,7 +53,7 @@ function warmUp(): void {
   const text = readFileSync(join(fixtures, "xml/rtx-3080-v13.xml"), "utf8")
     .replace(/<gpu_temp>.*?</, `<gpu_temp>${celsius} C<`)
     .replace(/<pending_retirement>.*?</, "<pending_retirement>Yes<");
-  writeFileSync(capture, text);
+  writeFileSync(capture(), text);
 }
 
 /** Every server hears what every agent finds from now on. */
@@ -124,28 +129,32 @@ async function commandsWork(programs: string, server: Member): Promise<void> {
   expect([0, 1]).toContain(check);
 }
 
-it("a cluster of the release works on while one program after the other is replaced, and one server goes back", async () => {
-  const first = await leaderNow();
-  const [second, third] = cluster.servers.filter((server) => server !== first) as [Member, Member];
-  const [staying, replaced, newest] = cluster.agents as [Member, Member, Member];
-  await reportsArrive();
-  await replaceLeader(todaysPrograms, second);
-  await replaceLeader(todaysPrograms, third);
-  replaced.programs = todaysPrograms;
-  await restart(replaced);
-  await replaceLeader(todaysPrograms, first);
-  await commandsWork(released, first);
-  await replaceLeader(released, second);
-  await commandsWork(todaysPrograms, first);
-  await Promise.all([restartApart(staying, second), restartApart(newest, first)]);
-  await reportsArrive();
+it.each(releases)(
+  "a cluster of release %s works on while one program after the other is replaced, and one server goes back",
+  async (commit) => {
+    await startRelease(commit);
+    const first = await leaderNow();
+    const [second, third] = cluster.servers.filter((server) => server !== first) as [Member, Member];
+    const [staying, replaced, newest] = cluster.agents as [Member, Member, Member];
+    await reportsArrive();
+    await replaceLeader(todaysPrograms, second);
+    await replaceLeader(todaysPrograms, third);
+    replaced.programs = todaysPrograms;
+    await restart(replaced);
+    await replaceLeader(todaysPrograms, first);
+    await commandsWork(release.programs, first);
+    await replaceLeader(release.programs, second);
+    await commandsWork(todaysPrograms, first);
+    await Promise.all([restartApart(staying, second), restartApart(newest, first)]);
+    await reportsArrive();
 
-  expect(await watch.end()).toEqual([]);
-  const events = (await Promise.all(cluster.servers.map((server) => server.events()))).flat();
-  const alarms = events.filter(({ name }) => name === "ALERT_FIRING" || name === "PIPELINE_PAUSED");
-  // The warning of every node is an alert where a busy machine needs a minute for all this, and so is its load.
-  const others = alarms.filter(
-    ({ data }) => data.kind !== "gpu_repair_pending" && data.kind !== "overloaded",
-  );
-  expect(others).toEqual([]);
-});
+    expect(await watch.end()).toEqual([]);
+    const events = (await Promise.all(cluster.servers.map((server) => server.events()))).flat();
+    const alarms = events.filter(({ name }) => name === "ALERT_FIRING" || name === "PIPELINE_PAUSED");
+    // The warning of every node is an alert where a busy machine needs a minute for all this, and so is its load.
+    const others = alarms.filter(
+      ({ data }) => data.kind !== "gpu_repair_pending" && data.kind !== "overloaded",
+    );
+    expect(others).toEqual([]);
+  },
+);
