@@ -6,6 +6,7 @@ import { nodeDetailSchema } from "@ringrift/protocol";
 import { expect, it, onTestFinished } from "vitest";
 import { startCluster } from "./cluster.ts";
 import { compareFleet } from "./odd-hosts.ts";
+import { hastyServer, todaysPrograms } from "./program.ts";
 
 it("a server finds each kind of odd host by what the checks read, and no other host", async () => {
   const folder = mkdtempSync(join(tmpdir(), "ringrift-odd-"));
@@ -20,6 +21,9 @@ it("a host that came with a drive less is a warning until an operator accepts it
   const cluster = await startCluster({
     servers: 1,
     agents: 4,
+    programs: (id) => (id === "server-1" ? hastyServer : todaysPrograms),
+    serverEnv: { HASTY_UPTIME_SECONDS: "57" },
+    agentEnv: { RINGRIFT_HEALTH_CHECK_INTERVAL: "1" },
     hostOf: (name, folder) => {
       const host = new TrainingHost(folder, { name, gpus: 1 });
       if (name === "agent-2") rmSync(join(folder, "sys/class/nvme/nvme3"), { recursive: true });

@@ -20,6 +20,8 @@ type App = "health-server" | "node-agent" | "cli";
 
 /** The folder of the programs that people install; `unpackReleased` gives that of an earlier version. */
 export const todaysPrograms: string = fileURLToPath(new URL("../../dist", import.meta.url));
+/** In place of that folder: a server whose timers a test can shorten. */
+export const hastyServer: string = fileURLToPath(new URL("../system/hasty-server.ts", import.meta.url));
 const files = {
   cli: "ringrift.js",
   "health-server": "ringrift-health-server.js",

@@ -2,9 +2,9 @@ import { randomBytes } from "node:crypto";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { TrainingHost } from "@ringrift/local/training-host";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { agreedLeader, disconnectedFrom } from "../src/agreement.ts";
 import { type Cluster, freePort, type Member, startCluster } from "../src/cluster.ts";
 import { startProgram, waitFor } from "../src/program.ts";
 import { type Sink, startSink } from "../src/sink.ts";
@@ -70,7 +70,7 @@ afterAll(async () => {
 describe("the first minute", () => {
   it("of two drills: each sends its message", async () => {
     // The servers write a message down before they send it, which takes long on a busy machine.
-    const drills = cluster.agents.map(({ id }) => ringrift(`drill xid79 --node ${id} --for 45s`));
+    const drills = cluster.agents.map(({ id }) => ringrift(`drill xid79 --node ${id} --for 25s`));
     for (const { code, text } of await Promise.all(drills))
       expect([code, text]).toEqual([0, expect.stringContaining("webhook took the message.")]);
     expect(new Set(sink.calls.flatMap(({ text }) => /agent-\d: DRILL/.exec(text) ?? [])).size).toBe(2);
@@ -93,13 +93,13 @@ describe("the first minute", () => {
   });
 
   it("of a leader that wakes: it records nothing", async () => {
-    const leaderId = (await cluster.servers[0]?.status())?.cluster.leaderId;
+    const { id: leaderId } = await agreedLeader(cluster.servers, cluster.servers);
     const leader = cluster.servers.find(({ id }) => id === leaderId);
     const other = cluster.servers.find((server) => server !== leader);
     leader?.program.process.kill("SIGSTOP");
     const frozenAt = Date.now() / 1000;
-    // Until agents and servers have closed their connections with it.
-    await sleep(12_000);
+    const peers = [...cluster.servers, ...cluster.agents].filter((member) => member !== leader);
+    await disconnectedFrom(leader as Member, peers);
     leader?.program.process.kill("SIGCONT");
     await waitFor("that it follows", async () => {
       const [own, ofOther] = [await leader?.status(), await other?.status()];

@@ -7,7 +7,8 @@ import { runProgram } from "@ringrift/program";
 import { recoveryLimits } from "@ringrift/recovery";
 import { startHealthServer } from "../../apps/health-server/src/health-server.ts";
 
-const { HASTY_USER, RINGRIFT_DATA_DIR = "" } = process.env;
+// HASTY_UPTIME_SECONDS backdates the start, which shortens the 60 s in which a server waits for its agents.
+const { HASTY_USER, HASTY_UPTIME_SECONDS = 0, RINGRIFT_DATA_DIR = "" } = process.env;
 if (HASTY_USER !== undefined) {
   mkdirSync(RINGRIFT_DATA_DIR, { recursive: true });
   execFileSync("chown", ["-R", HASTY_USER, RINGRIFT_DATA_DIR]);
@@ -26,13 +27,17 @@ await runProgram({
     if (rulesFile !== null) loadRulesFile(rulesFile, completeReceiver);
   },
   start: (config, context) =>
-    startHealthServer(config, context, {
-      ...recoveryLimits,
-      newLeaderSeconds: 5,
-      wellSeconds: 5,
-      // Their nodes are few, and lose GPUs all the time.
-      drainsPerHour: 100,
-      drainedShare: 1,
-      illNodes: 100,
-    }),
+    startHealthServer(
+      config,
+      { ...context, startedAtSeconds: context.startedAtSeconds - Number(HASTY_UPTIME_SECONDS) },
+      {
+        ...recoveryLimits,
+        newLeaderSeconds: 5,
+        wellSeconds: 5,
+        // Their nodes are few, and lose GPUs all the time.
+        drainsPerHour: 100,
+        drainedShare: 1,
+        illNodes: 100,
+      },
+    ),
 });

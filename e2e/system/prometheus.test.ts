@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { TrainingHost } from "@ringrift/local/training-host";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Cluster, type Member, startCluster } from "../src/cluster.ts";
-import { waitFor } from "../src/program.ts";
+import { hastyServer, todaysPrograms, waitFor } from "../src/program.ts";
 import { startPrometheus } from "../src/prometheus.ts";
 
 let cluster: Cluster;
@@ -77,15 +77,19 @@ describe("the metrics of server and agent", () => {
   });
 
   it("are found by a real Prometheus, which keeps the agents that it knows while a new server does not yet", async () => {
-    const [server] = cluster.servers;
-    const discovery = `http_sd_configs: [{url: "${server?.url}/v1/http_sd", refresh_interval: 1s}]`;
+    const [server] = cluster.servers as [Member];
+    await server.program.kill("SIGTERM");
+    server.programs = hastyServer;
+    server.start({ HASTY_UPTIME_SECONDS: "57" });
+    const discovery = `http_sd_configs: [{url: "${server.url}/v1/http_sd", refresh_interval: 1s}]`;
     const keep = "relabel_configs: [{source_labels: [__meta_ringrift_node], target_label: instance}]";
     await scrapedBy(`${discovery}, ${keep}`, cluster.agents.length, 90_000, async (targets) => {
       expect((await targets())[0]).toMatchObject({ labels: { instance: "agent-1" } });
-      await server?.program.kill("SIGKILL");
-      server?.start();
+      await server.program.kill("SIGKILL");
+      server.programs = todaysPrograms;
+      server.start();
       await waitFor("the server to refuse a list", async () =>
-        (await fetch(`${server?.url}/v1/http_sd`)).status === 503 ? true : null,
+        (await fetch(`${server.url}/v1/http_sd`)).status === 503 ? true : null,
       );
       // Long enough for Prometheus to have asked.
       await new Promise((resolve) => setTimeout(resolve, 3000));

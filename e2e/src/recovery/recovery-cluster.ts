@@ -1,13 +1,10 @@
 import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { TrainingHost } from "@ringrift/local/training-host";
 import { type Slurm, startSlurm } from "../../system/slurm.ts";
 import { type Cluster, type Member, startCluster } from "../cluster.ts";
-import { todaysPrograms, waitFor } from "../program.ts";
-
-const hastyServer = fileURLToPath(new URL("../../system/hasty-server.ts", import.meta.url));
+import { hastyServer, todaysPrograms, waitFor } from "../program.ts";
 
 /** A real Slurm whose nodes are watched, and drained when they lose a GPU. */
 export interface RecoveryCluster {
