@@ -1,13 +1,14 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { agreedLeader, compareEpochs } from "../src/agreement.ts";
 import { type Cluster, type Member, startCluster } from "../src/cluster.ts";
+import { Observers } from "../src/observers.ts";
 import { waitFor } from "../src/program.ts";
 
 let cluster: Cluster;
 /** Of the last leader before quorum was lost. */
 let lastEpoch: string;
 beforeAll(async () => {
-  cluster = await startCluster({ servers: 3, agents: 3 });
+  cluster = await startCluster({ servers: 3, agents: 3, agentEnv: { RINGRIFT_LOG_LEVEL: "debug" } });
 });
 afterAll(async () => {
   await cluster?.stop();
@@ -28,6 +29,14 @@ async function linkEverywhere(observers: readonly Member[], id: string, link: st
     },
     () => seen,
   );
+}
+
+/** Waits until every other member of the mesh, agents included, lists this one with that link. */
+async function listedByAll(id: string, link: string): Promise<void> {
+  const members = [...cluster.servers, ...cluster.agents];
+  const observers = new Observers(members);
+  const subject = members.find((member) => member.id === id) as Member;
+  await waitFor(`all to list ${id} as ${link}`, async () => observers.all(subject, [link]) || null);
 }
 
 // The steps build on one another, as an operator's bad day does.
@@ -51,9 +60,11 @@ describe("three servers and three agents", () => {
     const leader = cluster.servers.find((server) => server.id === before.id);
     const others = cluster.servers.filter((server) => server.id !== before.id);
     await leader?.program.kill("SIGKILL");
+    await listedByAll(before.id, "down");
     const after = await agreedLeader([...others, ...cluster.agents], others);
     expect(compareEpochs(after.epoch, before.epoch)).toBeGreaterThan(0);
     leader?.start();
+    await listedByAll(before.id, "alive");
     await agreedLeader([...cluster.servers, ...cluster.agents], cluster.servers);
   });
 
@@ -68,6 +79,7 @@ describe("three servers and three agents", () => {
     });
     await agent.program.kill("SIGKILL");
     await linkEverywhere(cluster.servers, agent.id, "down");
+    await listedByAll(agent.id, "down");
     // The fault follows once the server knows that the host itself answers.
     const score = await waitFor("the stopped agent as a fault", async () => {
       const status = await server.status();
@@ -82,6 +94,7 @@ describe("three servers and three agents", () => {
     expect(down.seq).toBeGreaterThan(0);
     agent.start();
     await linkEverywhere(cluster.servers, agent.id, "alive");
+    await listedByAll(agent.id, "alive");
     await waitFor("NODE_UP", async () => {
       const events = await server.events();
       return events.find((event) => event.name === "NODE_UP" && event.seq > down.seq) ?? null;

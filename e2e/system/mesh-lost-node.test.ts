@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { agree, allAgree, allList, allSee, form, states } from "../../packages/mesh/test/formed-cluster.ts";
+import { allList, form, states } from "../../packages/mesh/test/formed-cluster.ts";
 import { eventually, LocalCluster } from "../../packages/mesh/test/local-cluster.ts";
 
 let cluster: LocalCluster;
@@ -9,38 +9,6 @@ beforeEach(() => {
 afterEach(() => cluster.close());
 
 describe("a cluster of three servers that loses a node", () => {
-  it("follows another leader of a higher term when the leader is killed, and takes it back when it is restarted", async () => {
-    await cluster.reserve(3);
-    const killed = await cluster.serverProcess(1);
-    const other = await cluster.server(2);
-    const rest = [other, await cluster.agent(1)];
-    await allAgree(rest);
-    rest.push(await cluster.server(3));
-    await allAgree(rest);
-    await allList(rest, "server-1", "alive");
-    const term = other.mesh.status().term;
-    const led = other.mesh.status().leaderId === "server-1";
-    killed.kill("SIGKILL");
-    await eventually(
-      "the rest agree on another leader and list it down",
-      () => agree(rest) && other.mesh.status().leaderId !== "server-1" && allSee(rest, "server-1", "down"),
-      () => states(rest),
-    );
-    if (led) expect(other.mesh.status().term).toBeGreaterThan(term);
-    await cluster.serverProcess(1);
-    await allList(rest, "server-1", "alive");
-  });
-
-  it("declares a killed agent down everywhere, and alive again when it is back", async () => {
-    const { all } = await form(cluster, 3, 2);
-    const agent = cluster.agentProcess(3);
-    await allList(all, "agent-3", "alive");
-    agent.kill("SIGKILL");
-    await allList(all, "agent-3", "down");
-    cluster.agentProcess(3);
-    await allList(all, "agent-3", "alive");
-  });
-
   it("suspects a frozen agent before it is declared down, and takes it back when it goes on", async () => {
     const { all } = await form(cluster, 3, 2);
     const agent = cluster.agentProcess(3);
