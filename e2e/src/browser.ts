@@ -1,12 +1,27 @@
 import { existsSync } from "node:fs";
+import { join } from "node:path";
 import { type Browser, type BrowserContextOptions, chromium, type Page } from "playwright-core";
 
-const program = "/usr/bin/chromium";
-
-/** Chromium as Debian packages it. @throws Error where it is not installed */
+/** Starts the Chromium on PATH. @throws Error where there is none */
 export async function startBrowser(): Promise<Browser> {
-  if (!existsSync(program)) throw new Error(`${program} is missing: run scripts/install-programs.sh as root`);
-  return await chromium.launch({ executablePath: program, args: ["--no-sandbox"] });
+  const executablePath = process.env.PATH?.split(":")
+    .map((directory) => join(directory, "chromium"))
+    .find(existsSync);
+  if (executablePath === undefined)
+    throw new Error(
+      "chromium is not on PATH. Install it with: sudo bash scripts/install-programs.sh chromium",
+    );
+  return await chromium.launch({ executablePath });
+}
+
+/** Closes all pages. After a failed test, it first logs their content, since CI keeps only the log. */
+export async function closePages(browser: Browser, testState: string | undefined): Promise<void> {
+  if (testState === "fail")
+    for (const page of browser.contexts().flatMap((context) => context.pages()))
+      console.error(
+        `${page.url()}\n${await page.locator("body").ariaSnapshot().catch(String)}`.slice(0, 5000),
+      );
+  await Promise.all(browser.contexts().map((context) => context.close()));
 }
 
 /** A page that remembers what went wrong in it, and what it asked for. */

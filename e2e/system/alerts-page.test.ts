@@ -5,7 +5,7 @@ import type { AlertList, OpenFault, ReceiverList } from "@ringrift/protocol";
 import type { Browser, BrowserContextOptions, Locator, Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { addAxe, findFaults } from "../src/axe.ts";
-import { openPage, startBrowser } from "../src/browser.ts";
+import { closePages, openPage, startBrowser } from "../src/browser.ts";
 import { type Cluster, startCluster } from "../src/cluster.ts";
 import { keyboard, thumb } from "../src/hands.ts";
 import { startMailSink } from "../src/mail-sink.ts";
@@ -72,8 +72,8 @@ beforeAll(async () => {
     return alerts.filter(({ state }) => state === "firing").length === 4 ? true : null;
   });
 });
-afterEach(async () => {
-  await Promise.all(browser.contexts().map((context) => context.close()));
+afterEach(async ({ task }) => {
+  await closePages(browser, task.result?.state);
   for (const { name } of await receivers())
     await fetch(`${url}/v1/receivers/${name}`, { method: "DELETE", headers });
 });

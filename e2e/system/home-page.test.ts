@@ -3,7 +3,7 @@ import { TrainingRun } from "@ringrift/local/training-run";
 import type { Browser, Locator, Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { findFaults, openForAxe } from "../src/axe.ts";
-import { openPage, startBrowser } from "../src/browser.ts";
+import { closePages, openPage, startBrowser } from "../src/browser.ts";
 import { type Cluster, startCluster } from "../src/cluster.ts";
 import { waitFor } from "../src/program.ts";
 import { type Sink, startSink } from "../src/sink.ts";
@@ -23,8 +23,8 @@ const hosts: TrainingHost[] = [];
 beforeAll(async () => {
   browser = await startBrowser();
 });
-afterEach(async () => {
-  await Promise.all(browser.contexts().map((context) => context.close()));
+afterEach(async ({ task }) => {
+  await closePages(browser, task.result?.state);
 });
 afterAll(async () => {
   await browser?.close();
@@ -41,6 +41,7 @@ function withNodes(agents: number, run?: TrainingRun): void {
     cluster = await startCluster({
       servers: 1,
       agents,
+      agentEnv: { RINGRIFT_HEALTH_CHECK_INTERVAL: "5" },
       hostOf: (name, folder) => {
         const host = new TrainingHost(folder, { name, jobs, freeGpus: 1 });
         hosts.push(host);

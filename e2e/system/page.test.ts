@@ -6,7 +6,7 @@ import type { AlertList, OpenFault } from "@ringrift/protocol";
 import type { Browser, Page, Request } from "playwright-core";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { findFaults, looks, openForAxe } from "../src/axe.ts";
-import { openPage, startBrowser } from "../src/browser.ts";
+import { closePages, openPage, startBrowser } from "../src/browser.ts";
 import { type Cluster, type Member, startCluster } from "../src/cluster.ts";
 import { startLargeFleet } from "../src/large-fleet.ts";
 import { MeshAgent } from "../src/mesh-agent.ts";
@@ -46,8 +46,8 @@ beforeAll(async () => {
   });
   await ready(cluster.servers);
 });
-afterEach(async () => {
-  await Promise.all(browser.contexts().map((context) => context.close()));
+afterEach(async ({ task }) => {
+  await closePages(browser, task.result?.state);
 });
 afterAll(async () => {
   await browser?.close();
@@ -95,6 +95,12 @@ async function removeAgent(id: string, index = 0): Promise<void> {
 
 const text = async (page: Page, wanted: string | RegExp): Promise<void> =>
   page.getByText(wanted).first().waitFor({ timeout: 20_000 });
+
+/** Dialogs ignore shortcuts, and the live stream can show a change before the response closes its dialog. */
+async function pressShortcut(page: Page, key: string): Promise<void> {
+  await page.getByRole("dialog").waitFor({ state: "hidden" });
+  await page.keyboard.press(key);
+}
 
 describe("the page", () => {
   it("shows a fault without a reload, with what to do, and loads nothing from elsewhere", async () => {
@@ -152,7 +158,7 @@ describe("the page", () => {
     });
     const [cookie] = await page.context().cookies();
     expect(cookie).toMatchObject({ httpOnly: true, sameSite: "Strict" });
-    await page.keyboard.press("a");
+    await pressShortcut(page, "a");
     await page.getByRole("region", { name: "Silences" }).getByRole("button", { name: "End" }).click();
     await page.getByRole("region", { name: "Silences" }).waitFor({ state: "detached" });
   });
@@ -191,7 +197,7 @@ describe("the page", () => {
       .waitFor();
     await removeAgent("gpu-05");
     await removeAgent("gpu-04");
-    await page.keyboard.press("a");
+    await pressShortcut(page, "a");
     await page.getByRole("region", { name: "Silences" }).getByRole("button", { name: "End" }).click();
     await page.getByRole("region", { name: "Silences" }).waitFor({ state: "detached" });
   });
@@ -240,7 +246,7 @@ describe("the page", () => {
     await page.keyboard.press("?");
     await page.getByRole("dialog", { name: "Keys" }).waitFor();
     await page.keyboard.press("Escape");
-    await page.keyboard.press("/");
+    await pressShortcut(page, "/");
     await page.keyboard.type("fell off");
     await page.keyboard.press("Enter");
     await page.getByRole("heading", { name: "gpu-02" }).waitFor();
