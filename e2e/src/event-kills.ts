@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { type EventList, type EventOccurrence, eventId, type ListedEvent } from "@ringrift/protocol";
 import { type Cluster, type Member, startCluster } from "./cluster.ts";
 import { allEvents } from "./event-lists.ts";
+import { random } from "./fuzz-random.ts";
 import { isWhole } from "./history-kills.ts";
 import { MeshAgent } from "./mesh-agent.ts";
 import { startProgram, waitFor } from "./program.ts";
@@ -59,11 +60,11 @@ export async function killServers(kills: number): Promise<EventKills> {
       for (const server of cluster.servers.filter((each) => !victims.includes(each)))
         for (const event of await newestOf(server)) seen.set(eventId(event), event.name);
       if (round % 5 === 0) await startAgain(agents[(round / 5) % agentCount]);
-      await sleep(Math.random() * 1000);
+      await sleep(random() * 1000);
       for (const victim of victims) victim.start();
       // Some are killed again while they start.
       if (round % 2 === 0) await Promise.all(cluster.servers.map(answers));
-      await sleep(Math.random() * 1000);
+      await sleep(random() * 1000);
       if (round % 20 === 0) console.error(`  ${killed} kills`);
     }
     clearInterval(timer);
@@ -85,7 +86,7 @@ async function startAgain(agent: MeshAgent | undefined): Promise<void> {
 
 /** The leader in every third round, two servers in every fourth, else any one. */
 async function choose({ servers }: Cluster, round: number): Promise<readonly Member[]> {
-  const any = servers.toSorted(() => Math.random() - 0.5);
+  const any = servers.toSorted(() => random() - 0.5);
   if (round % 4 === 0) return any.slice(0, 2);
   if (round % 3 !== 0) return any.slice(0, 1);
   const leaderId = await waitFor("a leader", async () => {

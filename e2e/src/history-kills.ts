@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { fileURLToPath } from "node:url";
 import { createSqliteStore } from "@ringrift/history";
+import { random } from "./fuzz-random.ts";
 import { startCommand, waitFor } from "./program.ts";
 
 /** What became of the history of a program that was killed again and again while it wrote. */
@@ -43,7 +44,7 @@ async function writeUntilKilled(path: string, start: number): Promise<number> {
     stored = Number(/^stored (\d+)$/.exec(line)?.[1] ?? stored);
   });
   await waitFor("the first events to be stored", async () => (stored > 0 ? true : null), writer.output);
-  await new Promise((resolve) => setTimeout(resolve, Math.random() * 50));
+  await new Promise((resolve) => setTimeout(resolve, random() * 50));
   await writer.kill("SIGKILL");
   if (writer.output().includes("problem")) throw new Error(writer.output());
   return stored;

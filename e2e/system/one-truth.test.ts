@@ -1,9 +1,10 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Cluster, type Member, startCluster } from "../src/cluster.ts";
+import { random } from "../src/fuzz-random.ts";
 import { startProgram, waitFor } from "../src/program.ts";
 import { Truth } from "../src/truth.ts";
 
-/** `pnpm test:system:long` goes on for a quarter of an hour. */
+/** With SYSTEM_TEST_LONG=1 it goes on for a quarter of an hour. */
 const chaosMs = process.env.SYSTEM_TEST_LONG === "1" ? 900_000 : 60_000;
 
 const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
@@ -22,7 +23,7 @@ afterAll(async () => {
 });
 
 function pick<Value>(list: readonly Value[]): Value {
-  const value = list[Math.floor(Math.random() * list.length)];
+  const value = list[Math.floor(random() * list.length)];
   if (value === undefined) throw new Error("nothing to pick from");
   return value;
 }
@@ -89,7 +90,7 @@ describe("three servers and five agents", { timeout: chaosMs + 120_000 }, () => 
     const endAt = performance.now() + chaosMs;
     while (performance.now() < endAt) {
       await pick(faults)();
-      await pause(1_000 + Math.random() * 9_000);
+      await pause(1_000 + random() * 9_000);
     }
     isOver = true;
     await Promise.all([asking, checking]);
