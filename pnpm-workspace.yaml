@@ -11,6 +11,7 @@ publicHoistPattern:
   - "@biomejs/biome"
   - "@changesets/cli"
   - "@types/node"
+  - "@vitest/coverage-v8"
   - fast-check
   - knip
   - node
@@ -38,6 +39,7 @@ catalog:
   axe-core: ^4.14.1
   "@seriousme/openapi-schema-validator": ^2.11.0
   "@types/node": ^26.6.6
+  "@vitest/coverage-v8": ^5.1.1
   "@types/nodemailer": ^8.0.2
   "@types/ws": ^8.18.2
   ajv: ^8.20.0

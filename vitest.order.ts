@@ -1,22 +1,30 @@
 import { BaseSequencer, type TestSpecification } from "vitest/node";
 
-/** System tests that take minutes, the longest first. The end of CI's log lists them. */
+/** The slowest system tests of each tier, the longest first. */
 const longest = [
-  "install",
   "pods",
-  "server-list",
+  "install",
+  "stuck-or-at-work",
+  "quiet",
   "takeover",
+  "server-list",
+  "quiet-month",
+  "first-start",
   "recovery",
   "slurm-site",
-  "stuck-or-at-work",
   "libraries",
-  "installed-package",
+  "home-page",
+  "first-minute",
+  "released-history",
+  "upgrade",
+  "released-servers",
+  "released-data",
   "page",
   "training",
-  "first-minute",
   "demo",
+  "installed-package",
   "simulator",
-  "prometheus",
+  "smoke",
 ];
 
 /** A fresh clone knows no durations, and a long test that begins last would keep all others waiting. */

@@ -8,10 +8,14 @@ afterAll(() => {
   vi.unstubAllGlobals();
 });
 
-// Tests wait for other processes, and a busy machine may take its time. So only what hangs meets a limit, the same for all.
+// Tests wait for other processes, and a busy machine may take its time. So only what hangs meets a limit, the same for a whole suite.
 const { waitFor } = vi;
 const waitPatiently: typeof waitFor = (check, options) =>
-  waitFor(check, { interval: 20, ...(typeof options === "object" ? options : {}), timeout: 200_000 });
+  waitFor(check, {
+    interval: 20,
+    ...(typeof options === "object" ? options : {}),
+    timeout: Number(process.env.TEST_WAIT_MS),
+  });
 if (waitFor.name !== waitPatiently.name) vi.waitFor = waitPatiently;
 
 // What an earlier file has loaded can no longer be replaced, so it would depend on the order of the files whether this works.

@@ -5,7 +5,7 @@ import type { Observers } from "../src/observers.ts";
 import { waitFor } from "../src/program.ts";
 import { startWatchedCluster } from "../src/watched-cluster.ts";
 
-/** `pnpm test:system:long` freezes for a minute, as a stuck disk or a debugger does. */
+/** With SYSTEM_TEST_LONG=1 it freezes for a minute, as a stuck disk or a debugger does. */
 const longFreezeMs = process.env.SYSTEM_TEST_LONG === "1" ? 60_000 : 10_000;
 
 let cluster: Cluster;

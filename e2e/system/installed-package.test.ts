@@ -17,7 +17,6 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { freePort } from "../src/cluster.ts";
 import { installNode, oldestNodeVersion } from "../src/installed-node.ts";
 import { killLeftovers, startCommand, waitFor } from "../src/program.ts";
-import { Network } from "./network.ts";
 
 const run = promisify(execFile);
 const root = fileURLToPath(new URL("../..", import.meta.url));
@@ -34,7 +33,9 @@ let bin = "";
 beforeAll(async () => {
   mkdirSync(home);
   const node = await installNode(join(folder, "node"), oldestNodeVersion());
-  path = `${node}:/usr/local/bin:/usr/bin:/bin`;
+  // The machine's own npm may be anywhere on PATH; the tools of this checkout must not be.
+  const own = process.env.PATH?.split(":").filter((directory) => !directory.includes("node_modules")) ?? [];
+  path = [node, ...own].join(":");
   copyFileSync(join(root, basename(tarball)), tarball);
   bin = await install(tarball, "--registry", "http://127.0.0.1:9");
 });
@@ -116,32 +117,6 @@ describe("the package ringrift", () => {
     const second = await begin();
     expect(await events()).toContainEqual(expect.objectContaining({ time }));
     expect(await second.kill("SIGINT")).toBe(0);
-  });
-
-  it("lets an agent of another node join with the commands that a start for others prints", async () => {
-    const own = mkdtempSync(join(folder, "nodes-"));
-    const variables = { PATH: `${bin}:${path}`, HOME: own, RINGRIFT_DATA_DIR: join(own, "server") };
-    const network = new Network(2);
-    const server = network.start(1, "ringrift", ["start", "--host", network.address(1)], variables);
-    try {
-      const [keys = "", command = ""] = await waitFor(
-        "what to type on the other node",
-        async () => /scp "(.+)" [\s\S]*?(ringrift agent .+)/.exec(server.output())?.slice(1) ?? null,
-        server.output,
-      );
-      copyFileSync(keys, join(own, "mesh.keys"));
-      const others = { ...variables, RINGRIFT_DATA_DIR: join(own, "agent"), RINGRIFT_NODE_ID: "gpu-1" };
-      network.start(2, "sh", ["-c", `cd "${own}" && exec ${command}`], others);
-      await waitFor("the agent to join", async () => {
-        const nodes = network.start(1, "ringrift", ["nodes"], variables);
-        await nodes.exited;
-        return /gpu-1 +agent +● alive/.test(nodes.output()) ? true : null;
-      });
-    } finally {
-      // It has programs of its own to end.
-      expect(await server.kill("SIGINT")).toBe(0);
-      network.remove();
-    }
   });
 
   it("leaves nothing running when nobody reads on", async () => {

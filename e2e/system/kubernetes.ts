@@ -1,11 +1,11 @@
 import { readFileSync, writeFileSync } from "node:fs";
-import { homedir } from "node:os";
 import { join } from "node:path";
 import { HttpClient, loadClientTls, readBody } from "@ringrift/http-client";
 import { Authority } from "../src/certificates.ts";
 import { freePort } from "../src/cluster.ts";
 import { startEtcd } from "../src/etcd.ts";
 import { type Program, startCommand, waitFor } from "../src/program.ts";
+import { condaPrograms } from "./conda.ts";
 
 /** What these tests read of an object. */
 export interface KubernetesObject {
@@ -67,9 +67,8 @@ export async function startKubernetes(folder: string): Promise<Kubernetes> {
     // Nobody here makes the accounts that pods would need.
     "disable-admission-plugins": "ServiceAccount",
   };
-  const cache = process.env.XDG_CACHE_HOME ?? join(homedir(), ".cache");
   const program = startCommand(
-    join(cache, "ringrift-programs/kube-apiserver"),
+    join(condaPrograms("kubernetes"), "kube-apiserver"),
     Object.entries(flags).map(([name, value]) => `--${name}=${value}`),
     {},
   );

@@ -1,10 +1,10 @@
-import { homedir } from "node:os";
 import { join } from "node:path";
 import { type Program, startCommand, waitFor } from "../../src/program.ts";
+import { condaPrograms } from "../conda.ts";
 import { repository } from "../release.ts";
 
 const script = join(import.meta.dirname, "cluster.sh");
-const programs = join(process.env.XDG_CACHE_HOME ?? join(homedir(), ".cache"), "ringrift-programs");
+const programs = condaPrograms("kubernetes");
 
 /** The Kubernetes of cluster.sh, in which pods really run. */
 export class PodCluster {

@@ -1,0 +1,54 @@
+import { readFileSync } from "node:fs";
+import { expect, it } from "vitest";
+import { planRun } from "./plan.ts";
+import { type Installation, planInstallation } from "./prerequisites.ts";
+import { suites } from "./suites.ts";
+
+const commandsOf = (...args: string[]): string[] => planRun(args)?.steps.map(({ command }) => command) ?? [];
+
+function installationOf(args: readonly string[], ...present: readonly string[]): Installation {
+  const needs = planRun(args)?.suites.flatMap((suite) => suite.needs) ?? [];
+  return planInstallation(needs, (name) => present.includes(name));
+}
+
+it("CI calls the README's test command", () => {
+  const readme = readFileSync(new URL("../../README.md", import.meta.url), "utf8");
+  expect(commandsOf()).toContain(/^npx .*? test\b/m.exec(readme)?.[0]);
+});
+
+it("--full runs the default steps, and every other suite once", () => {
+  expect(commandsOf("--full")).toEqual(expect.arrayContaining(commandsOf()));
+  const projects = commandsOf("--full")
+    .join(" ")
+    .match(/(?<=--project=)\S+/g);
+  expect(projects?.sort()).toEqual(suites.flatMap(({ name, tier }) => (tier === "test" ? [] : name)).sort());
+});
+
+it("a named suite runs after its artifacts are built", () => {
+  expect(planRun(["package"])?.steps.map(({ name }) => name)).toEqual(["pack:release", "package"]);
+});
+
+it.each(["--fast", "etcd ectd", "--full etcd"])("the arguments %s are invalid", (args) => {
+  expect(planRun(args.split(" "))).toBeNull();
+});
+
+it("the default run needs only Debian packages: no root, cgroup v1 or micromamba", () => {
+  const { obstacles } = installationOf([], "apt-get");
+  expect(obstacles.get("etcd")).toBe("sudo bash scripts/install-programs.sh etcd-server");
+  expect([...obstacles].filter(([, advice]) => !advice.includes("install-programs.sh"))).toEqual([]);
+});
+
+it("a suite installs only what it uses and the machine lacks", () => {
+  expect(installationOf(["etcd"], "root", "apt-get", "openssl")).toEqual({
+    commands: [["bash", "scripts/install-programs.sh", "etcd-server", "etcd-client"]],
+    obstacles: new Map(),
+  });
+});
+
+it("prerequisites that cannot be installed are named", () => {
+  expect([...installationOf(["pods"], "root", "apt-get").obstacles.keys()]).toEqual([
+    "cgroup v1",
+    "Kubernetes",
+  ]);
+  expect([...installationOf(["dashboard"], "root").obstacles.keys()]).toEqual(["chromium"]);
+});

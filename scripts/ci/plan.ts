@@ -1,0 +1,58 @@
+import { type Suite, suites } from "./suites.ts";
+
+export interface Step {
+  readonly name: string;
+  /** A shell command, run in the repository root. */
+  readonly command: string;
+  /** On two cores. It is printed beside the duration and never fails a run. */
+  readonly budgetSeconds?: number;
+}
+
+export interface Plan {
+  readonly suites: readonly Suite[];
+  readonly steps: readonly Step[];
+}
+
+const pnpm = "npx --yes pnpm@12";
+const ofTier = (tier: Suite["tier"]): Suite[] => suites.filter((suite) => suite.tier === tier);
+const namesOf = (list: readonly Suite[]): string => list.map(({ name }) => name).join(" ");
+
+export const usage: string = `Usage: bash .ci/run [--full | SUITE...]
+
+Without arguments: lint, types, layering, docs and these suites:
+  ${namesOf([...ofTier("test"), ...ofTier("ci")])}
+--full adds:
+  ${namesOf(ofTier("full"))}`;
+
+/** What `.ci/run` does with these arguments. Null when they are invalid. */
+export function planRun(args: readonly string[]): Plan | null {
+  const isFull = args.join() === "--full";
+  if (args.length > 0 && !isFull) {
+    const named = suites.filter(({ name }) => args.includes(name));
+    if (named.length < new Set(args).size) return null;
+    return { suites: named, steps: [...packSteps(named), { name: namesOf(named), command: vitest(named) }] };
+  }
+  const selected = suites.filter(({ tier }) => isFull || tier !== "full");
+  const steps = [
+    { name: "layering", command: `${pnpm} run layering` },
+    { name: "docs", command: `${pnpm} run docs --check` },
+    { name: "lint", command: `${pnpm} run lint` },
+    { name: "types", command: `${pnpm} run typecheck` },
+    { name: "unit and smoke tests", command: `${pnpm} test`, budgetSeconds: 120 },
+    ...packSteps(selected),
+    { name: "integration and core system tests", command: vitest(ofTier("ci")), budgetSeconds: 660 },
+    ...(isFull ? [{ name: "platform and soak tests", command: vitest(ofTier("full")) }] : []),
+  ];
+  return { suites: selected, steps };
+}
+
+function packSteps(selected: readonly Suite[]): Step[] {
+  const wanted = new Set(selected.flatMap(({ pack }) => pack ?? []));
+  // Suites that test the archives also use the npm package in the repository root.
+  if (wanted.has("pack:all")) wanted.add("pack:release");
+  return [...wanted].map((name) => ({ name, command: `${pnpm} run ${name}` }));
+}
+
+function vitest(selected: readonly Suite[]): string {
+  return `${pnpm} exec vitest run --reporter=default ${selected.map(({ name }) => `--project=${name}`).join(" ")}`;
+}

@@ -1,0 +1,135 @@
+import { spawnSync } from "node:child_process";
+import { existsSync, globSync } from "node:fs";
+import { homedir } from "node:os";
+import { join } from "node:path";
+
+/** Something that a suite needs on the machine. */
+interface Prerequisite {
+  /** By default, the prerequisite's name is looked up on PATH. */
+  readonly isPresent?: () => boolean;
+  readonly debian?: string;
+  /** Arguments of `micromamba create`, for what Debian does not package. */
+  readonly conda?: readonly string[];
+  /** What to do about one that cannot be installed. */
+  readonly advice?: string;
+}
+
+const cache = join(process.env.XDG_CACHE_HOME ?? join(homedir(), ".cache"), "ringrift-programs");
+const hasFile = (glob: string) => (): boolean => globSync(glob).length > 0;
+
+function fromConda(directory: string, program: string, ...packages: readonly string[]): Prerequisite {
+  return {
+    isPresent: () => existsSync(join(cache, directory, "bin", program)),
+    conda: ["--root-prefix", join(cache, "conda"), "--prefix", join(cache, directory), ...packages],
+  };
+}
+
+const table = {
+  root: { isPresent: (): boolean => process.getuid?.() === 0, advice: "run as root" },
+  "cgroup v1": {
+    isPresent: hasFile("/sys/fs/cgroup/freezer/tasks"),
+    advice: "boot with systemd.unified_cgroup_hierarchy=0",
+  },
+  Kubernetes: fromConda(
+    "kubernetes",
+    "helm",
+    "--no-deps",
+    "kubernetes-server=1.34",
+    "kubernetes-node=1.34",
+    "kubernetes-client=1.34",
+    "coredns",
+    "kubernetes-helm=4",
+  ),
+  "Python 3.8": fromConda("python3.8", "python3", "python=3.8"),
+  "Python 3.14": fromConda("python3.14", "python3", "python=3.14"),
+  PyTorch: { isPresent: hasFile("/usr/lib/python3/dist-packages/torch"), debian: "python3-torch" },
+  "CNI plugins": { isPresent: hasFile("/usr/lib/cni/bridge"), debian: "containernetworking-plugins" },
+  libfaketime: { isPresent: hasFile("/usr/lib/*/faketime/libfaketime.so.1"), debian: "libfaketime" },
+  "libstdc++ for arm64": {
+    isPresent: hasFile("/usr/aarch64-linux-gnu/lib/libstdc++.so.6"),
+    debian: "libstdc++6-arm64-cross",
+  },
+  "ansible-playbook": { debian: "ansible-core" },
+  buildah: { debian: "buildah" },
+  busybox: { debian: "busybox-static" },
+  chromium: { debian: "chromium" },
+  chronyd: { debian: "chrony" },
+  containerd: { debian: "containerd" },
+  curl: { debian: "curl" },
+  debootstrap: { debian: "debootstrap" },
+  etcd: { debian: "etcd-server" },
+  etcdctl: { debian: "etcd-client" },
+  fish: { debian: "fish" },
+  ip: { debian: "iproute2" },
+  iptables: { debian: "iptables" },
+  journalctl: { debian: "systemd" },
+  lintian: { debian: "lintian" },
+  mariadbd: { debian: "mariadb-server" },
+  munged: { debian: "munge" },
+  openssl: { debian: "openssl" },
+  podman: { debian: "podman" },
+  prometheus: { debian: "prometheus" },
+  "prometheus-alertmanager": { debian: "prometheus-alertmanager" },
+  promtool: { debian: "prometheus" },
+  ps: { debian: "procps" },
+  python3: { debian: "python3" },
+  "qemu-aarch64-static": { debian: "qemu-user-static" },
+  runc: { debian: "runc" },
+  shellcheck: { debian: "shellcheck" },
+  slurmctld: { debian: "slurmctld" },
+  slurmd: { debian: "slurmd" },
+  slurmdbd: { debian: "slurmdbd" },
+  srun: { debian: "slurm-client" },
+  ssh: { debian: "openssh-client" },
+  "systemd-nspawn": { debian: "systemd-container" },
+  zsh: { debian: "zsh" },
+};
+export type PrerequisiteName = keyof typeof table;
+const prerequisites: Readonly<Record<string, Prerequisite>> = table;
+
+/** Whether this machine has a prerequisite, or any other program. */
+export function isPresent(name: string): boolean {
+  return (
+    prerequisites[name]?.isPresent?.() ?? spawnSync("/bin/sh", ["-c", 'command -v "$0"', name]).status === 0
+  );
+}
+
+export interface Installation {
+  readonly commands: readonly (readonly string[])[];
+  /** The missing prerequisites that cannot be installed here, each with what to do. */
+  readonly obstacles: ReadonlyMap<PrerequisiteName, string>;
+}
+
+/** How to get these prerequisites on a machine that `has` some of them. */
+export function planInstallation(
+  needs: readonly PrerequisiteName[],
+  has: (name: string) => boolean,
+): Installation {
+  const obstacles = new Map<PrerequisiteName, string>();
+  const packages = new Set<string>();
+  const commands: string[][] = [];
+  for (const name of new Set(needs)) {
+    if (has(name)) continue;
+    const { debian, conda, advice }: Prerequisite = table[name];
+    if (advice !== undefined) obstacles.set(name, advice);
+    if (conda !== undefined) {
+      if (has("micromamba"))
+        commands.push([
+          "micromamba",
+          "create",
+          "--yes",
+          "--quiet",
+          "--override-channels",
+          "--channel=conda-forge",
+          ...conda,
+        ]);
+      else obstacles.set(name, "install micromamba, which downloads it from conda-forge");
+    }
+    if (debian === undefined) continue;
+    if (!has("apt-get")) obstacles.set(name, `install your distribution's equivalent of Debian's ${debian}`);
+    else if (has("root")) packages.add(debian);
+    else obstacles.set(name, `sudo bash scripts/install-programs.sh ${debian}`);
+  }
+  if (packages.size > 0) commands.push(["bash", "scripts/install-programs.sh", ...packages]);
+  return { commands, obstacles };
+}

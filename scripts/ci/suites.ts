@@ -1,0 +1,181 @@
+import type { PrerequisiteName } from "./prerequisites.ts";
+
+/** A set of test files. Each suite is a Vitest project of the same name. */
+export interface Suite {
+  readonly name: string;
+  /** The first command that runs it: `pnpm test`, `.ci/run` or `.ci/run --full`. */
+  readonly tier: "test" | "ci" | "full";
+  /** Globs, relative to the repository root. */
+  readonly include: readonly string[];
+  readonly exclude?: readonly string[];
+  readonly needs: readonly PrerequisiteName[];
+  /** The script that builds the artifacts under test. */
+  readonly pack?: "pack:release" | "pack:all";
+  /** No other test runs at the same time. */
+  readonly isExclusive?: boolean;
+}
+
+const sources = "{apps,bench,packages,release,scripts}/**";
+const system = (names: string): string[] => names.split(/\s+/).map((name) => `e2e/system/${name}.test.ts`);
+const orphans = "packages/probes/src/earlier-runs.test.ts";
+
+export const suites: readonly Suite[] = [
+  {
+    name: "unit",
+    tier: "test",
+    include: [`${sources}/*.test.{ts,tsx}`],
+    exclude: ["**/*.integration.test.ts", orphans],
+    needs: [],
+  },
+  { name: "smoke", tier: "test", include: system("smoke"), needs: [] },
+  {
+    name: "integration",
+    tier: "ci",
+    include: [`${sources}/*.integration.test.ts`, "e2e/src/**/*.test.ts"],
+    needs: ["python3", "ps"],
+  },
+  // Any agent that starts kills the check processes of dead agents, and this test needs one to survive.
+  { name: "orphans", tier: "ci", include: [orphans], needs: [], isExclusive: true },
+  {
+    name: "cluster",
+    tier: "ci",
+    include: system(`cluster faults agreed agreed-mesh mesh-lost-node returning-server alert-changes
+      first-minute`),
+    needs: [],
+  },
+  {
+    name: "etcd",
+    tier: "ci",
+    include: system("etcd etcd-access agreed-etcd"),
+    needs: ["etcd", "etcdctl", "openssl"],
+  },
+  {
+    name: "upgrade",
+    tier: "ci",
+    include: system("upgrade released-data released-history released-servers"),
+    needs: [],
+  },
+  { name: "notifications", tier: "ci", include: system("messages"), needs: ["prometheus-alertmanager"] },
+  { name: "prometheus", tier: "ci", include: system("prometheus"), needs: ["prometheus", "promtool"] },
+  { name: "dashboard", tier: "ci", include: system("home-page"), needs: ["chromium"] },
+  { name: "package", tier: "ci", include: system("installed-package"), needs: [], pack: "pack:release" },
+  {
+    name: "dashboard-pages",
+    tier: "full",
+    include: system("page alerts-page job-page manual-page demo"),
+    needs: ["chromium", "prometheus"],
+  },
+  {
+    name: "failures",
+    tier: "full",
+    include: system(`bad-nodes clock-jumps data-directory events-apart full-log history-disk mishaps
+      pulled-cable retiring rolling-restart`),
+    needs: ["root", "libfaketime", "ip", "curl"],
+  },
+  {
+    name: "hosts",
+    tier: "full",
+    include: system(`agent-in-a-container agent-on-a-sick-host bad-nvidia-smi daemon-logs host-services
+      kernel-log network-mounts no-account`),
+    needs: ["root", "journalctl", "chronyd", "containerd", "python3", "ps"],
+  },
+  // Any agent that starts meanwhile would report the unkillable nvidia-smi of this test.
+  {
+    name: "hung-driver",
+    tier: "full",
+    include: system("hung-program"),
+    needs: ["root", "cgroup v1"],
+    isExclusive: true,
+  },
+  {
+    name: "install",
+    tier: "full",
+    include: system("install takeover server-list archives systemd-units deploy completion package-join"),
+    needs: [
+      "root",
+      "ip",
+      "curl",
+      "systemd-nspawn",
+      "debootstrap",
+      "containerd",
+      "runc",
+      "ansible-playbook",
+      "ssh",
+      "lintian",
+      "shellcheck",
+      "qemu-aarch64-static",
+      "libstdc++ for arm64",
+      "promtool",
+      "prometheus-alertmanager",
+      "zsh",
+      "fish",
+    ],
+    pack: "pack:all",
+  },
+  {
+    name: "slurm",
+    tier: "full",
+    include: system("recovery slurm-site drain-page whose-work"),
+    needs: [
+      "root",
+      "munged",
+      "slurmctld",
+      "slurmd",
+      "slurmdbd",
+      "srun",
+      "mariadbd",
+      "chromium",
+      "runc",
+      "python3",
+      "ps",
+    ],
+  },
+  {
+    name: "kubernetes",
+    tier: "full",
+    include: system("kubernetes"),
+    needs: ["Kubernetes", "etcd", "openssl"],
+  },
+  {
+    name: "pods",
+    tier: "full",
+    include: system("pods"),
+    needs: [
+      "root",
+      "cgroup v1",
+      "Kubernetes",
+      "etcd",
+      "openssl",
+      "ip",
+      "iptables",
+      "curl",
+      "containerd",
+      "runc",
+      "CNI plugins",
+      "podman",
+      "buildah",
+      "busybox",
+      "debootstrap",
+      "PyTorch",
+    ],
+    pack: "pack:all",
+  },
+  {
+    name: "training",
+    tier: "full",
+    include: system("training stuck-or-at-work watched-loaders python-versions"),
+    needs: ["PyTorch", "Python 3.8", "Python 3.14"],
+  },
+  { name: "libraries", tier: "full", include: system("libraries"), needs: [] },
+  { name: "first-start", tier: "full", include: system("first-start"), needs: ["curl", "ps"] },
+  { name: "simulator", tier: "full", include: system("simulator"), needs: [] },
+  { name: "quiet", tier: "full", include: system("quiet quiet-month"), needs: [] },
+  {
+    name: "kills",
+    tier: "full",
+    include: system("event-kills history-kills message-kills killed-leaders"),
+    needs: [],
+  },
+  // It checks detection times, which a server extends under CPU pressure.
+  { name: "chaos", tier: "full", include: system("one-truth"), needs: [], isExclusive: true },
+];
