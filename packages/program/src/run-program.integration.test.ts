@@ -1,11 +1,16 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import type { Readable } from "node:stream";
 import { fileURLToPath } from "node:url";
-import { afterEach, describe, expect, it } from "vitest";
+import { afterAll, afterEach, describe, expect, it } from "vitest";
 
 const script = fileURLToPath(new URL("service.test.program.ts", import.meta.url));
 const children: ChildProcess[] = [];
+const home = mkdtempSync(join(tmpdir(), "ringrift-home-"));
+afterAll(() => rmSync(home, { recursive: true }));
 
 interface Child {
   readonly process: ChildProcess;
@@ -24,7 +29,7 @@ function run(args: readonly string[], env: Record<string, string> = {}, redirect
   const child = spawn("/bin/sh", ["-c", `exec "$@" ${redirected}`, "sh", ...command], {
     env: {
       PATH: process.env.PATH,
-      HOME: "/nonexistent",
+      HOME: home,
       NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE,
       RINGRIFT_NODE_ID: "host-1",
       ...env,
