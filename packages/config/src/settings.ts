@@ -213,6 +213,13 @@ const fixedSettings = [
     meaning:
       "folder with the host's /proc, /sys, /etc, /run, /dev/kmsg and mounts; in a container the place where the host's / is mounted, such as /host",
   }),
+  setting("MANAGED", {
+    kind: "flag",
+    default: "false",
+    programs: ["node-agent"],
+    meaning:
+      "the agent is installed with access to the whole host, so a source that it cannot read is a warning instead of a setup note",
+  }),
   setting("NVIDIA_SMI", {
     kind: "program",
     default: "nvidia-smi",
