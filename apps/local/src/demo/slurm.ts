@@ -7,11 +7,12 @@ cd "\${0%/*}/nodes" || exit 1
 name=\${2#nodename=}
 case "\${0##*/} $*" in
   *--states=down*|*--states=drain*--nodes=*) ;;
-  *--nodes=*) name=\${*#*--nodes=}; cat "\${name%% *}" 2>/dev/null ;;
+  *--nodes=*) name="$*"; name=\${name#*--nodes=}; (IFS=,; cat \${name%% *} 2>/dev/null) ;;
+  "scontrol show config") echo "SlurmUser = demo($(id -u))" ;;
   sinfo*) grep -h '|drain' * ;;
   squeue*) cat ../jobs ;;
   *=resume) echo "$name|allocated|||none" >"$name" ;;
-  *=drain*) echo "$name|draining|root|$(date +%FT%T)|\${4#reason=}" >"$name" ;;
+  *=drain*) printf '%s\\n' "$name|draining|demo|$(date +%FT%T)|\${4#reason=}" >"$name" ;;
 esac
 exit 0
 `;
