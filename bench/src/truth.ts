@@ -133,7 +133,7 @@ async function restartOfAll(): Promise<Figure> {
   const agents = startCommand(process.execPath, [main, JSON.stringify(load)], {});
   try {
     console.error(`  ${simulatedAgents} agents connect to three servers`);
-    const title = `All ${simulatedAgents} nodes take work`;
+    const title = `All ${simulatedAgents} nodes are usable`;
     const allKnown = async (): Promise<void> => {
       for (const server of cluster.servers)
         await waitFor(`${server.id} to know ${simulatedAgents} nodes`, async () =>
@@ -187,7 +187,7 @@ async function withCluster(
   try {
     for (const server of cluster.servers)
       await waitFor(`${server.id} to know ${plan.agents} nodes`, async () =>
-        (await server.status()).headline.title === `All ${plan.agents} nodes take work` ? true : null,
+        (await server.status()).headline.title === `All ${plan.agents} nodes are usable` ? true : null,
       );
     const figure = await measure(cluster);
     console.error(`  ${figure.name}: ${figure.value}`);

@@ -39,7 +39,7 @@ describe("the command line", () => {
   it("shows the cluster for people and as the server's own document for scripts", async () => {
     const screen = await ringrift("status", "--server", server);
     expect(screen.code).toBe(0);
-    expect(screen.output).toMatch(/^● (The node takes work|This host is healthy) {3}.*asked server-1\n/);
+    expect(screen.output).toMatch(/^● (The node is usable|This host is healthy) {3}.*asked server-1\n/);
     expect(screen.output).toContain("score 100");
     expect((await ringrift("status", "--all", "--server", server)).output).toContain("agent-1");
     const json = await ringrift("status", "--server", server, "--json");
@@ -99,7 +99,7 @@ describe("the command line", () => {
 
   it("checks with one line and a plugin's exit code", async () => {
     const cluster = await ringrift("check", "--server", server);
-    expect(cluster.output).toMatch(/^CLUSTER OK - The node takes work\. Score 100 \| score=100;/);
+    expect(cluster.output).toMatch(/^CLUSTER OK - The node is usable\. Score 100 \| score=100;/);
     expect(cluster.code).toBe(0);
     // Its files lie on a real disk, which may be nearly full.
     const node = await ringrift("check", "node", "agent-1", "--server", server);

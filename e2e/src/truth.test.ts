@@ -33,7 +33,7 @@ describe("the truth about agents", () => {
   };
 
   it("finds nothing wrong with a server that knows it", async () => {
-    expect(await wrong("All 2 nodes take work", ["healthy", "healthy"])).toEqual([]);
+    expect(await wrong("All 2 nodes are usable", ["healthy", "healthy"])).toEqual([]);
     truth.note("agent-2", false);
     now += 20_000;
     expect(await wrong("1 of 2 nodes needs you", ["healthy", "offline"])).toEqual([]);
@@ -57,14 +57,14 @@ describe("the truth about agents", () => {
     truth = new Truth(agents);
     now += 20_000;
     expect(
-      await wrong("All 2 nodes take work", ["healthy", "healthy"], { level: "CRITICAL", score: 39 }),
+      await wrong("All 2 nodes are usable", ["healthy", "healthy"], { level: "CRITICAL", score: 39 }),
     ).toEqual(["score 39, CRITICAL"]);
   });
 
   it("lets a change take its time, and what is unknown be unknown", async () => {
     truth.note("agent-2", false);
     now += 7_000;
-    expect(await wrong("All 2 nodes take work", ["healthy", "healthy"])).toEqual([]);
+    expect(await wrong("All 2 nodes are usable", ["healthy", "healthy"])).toEqual([]);
     now += 12_000;
     expect(await wrong("1 of 2 nodes needs you", ["unknown", "unknown"])).toEqual([]);
   });

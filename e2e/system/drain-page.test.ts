@@ -84,7 +84,7 @@ describe("draining nodes in a real Slurm", () => {
     await page.keyboard.press("Tab");
     await page.keyboard.type("Kim");
     await page.keyboard.press("Enter");
-    const told = new RegExp(`^Drained in Slurm by Kim at .*: new fans\\. Job ${job} runs on\\.$`);
+    const told = new RegExp(`^Drained by Kim in Slurm at .*: new fans\\. Job ${job} runs on\\.$`);
     await dialog.getByText(told).waitFor();
     expect(await stateOf("gpu-1")).toBe("draining");
     expect(await slurm.ask("squeue", "--noheader", "--format=%i %T")).toBe(`${job} RUNNING\n`);
@@ -115,7 +115,7 @@ describe("draining nodes in a real Slurm", () => {
     expect([await stateOf("gpu-1"), await stateOf("gpu-2")]).toEqual(["allocated", "idle"]);
     await begin();
     await dialog.getByRole("button", { name: "Drain all the same" }).click();
-    await dialog.getByText(/^gpu-2: Drained in Slurm .*: rack r12\. No job runs on it\.$/).waitFor();
+    await dialog.getByText(/^gpu-2: Drained by .* in Slurm .*: rack r12\. No job runs on it\.$/).waitFor();
     expect([await stateOf("gpu-1"), await stateOf("gpu-2")]).toEqual(["draining", "drained"]);
     await dialog.getByRole("button", { name: "Done" }).click();
     await page.getByText("2 of them are drained. 1 job runs on.").waitFor();
@@ -139,7 +139,7 @@ describe("draining nodes in a real Slurm", () => {
     const env = { RINGRIFT_SERVERS: urls.map((url) => `${url.replace("http", "ws")}/mesh`).join(",") };
     const drain = ["drain", "gpu-2", "--reason", "fans", "--by", "Kim"];
     const one = startProgram("cli", drain, env);
-    expect([await one.exited, one.output()]).toEqual([0, expect.stringContaining("Drained in Slurm by Kim")]);
+    expect([await one.exited, one.output()]).toEqual([0, expect.stringContaining("Drained by Kim in Slurm")]);
     const atTerminal = async (answer: string): Promise<readonly [number | string, string]> => {
       const command = `"${process.execPath}" "${mainOf("cli")}" drain gpu-1 --reason fans`;
       const asked = startCommand("sh", ["-c", `echo ${answer} | script -qec '${command}' /dev/null`], env);

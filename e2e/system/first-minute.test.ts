@@ -37,7 +37,7 @@ async function headline(text: RegExp): Promise<string> {
   };
   return await waitFor(String(text), look, () => last);
 }
-const allWell = /^All 2 nodes take work(, \d warnings?|$)/;
+const allWell = /^All 2 nodes are usable(, \d warnings?|$)/;
 const gateOf = async (member: Member | undefined): Promise<number> =>
   (await fetch(`${member?.url}/v1/pipeline/gate`)).status;
 
@@ -89,7 +89,7 @@ describe("the first minute", () => {
     await headline(/^1 of 2 nodes needs you, training is paused/);
     hosts[0]?.list([1], true);
     await headline(/agent-1: back for \d+ s, being watched/);
-    await headline(/^All 2 nodes take work, training is paused/);
+    await headline(/^All 2 nodes are usable, training is paused/);
   });
 
   it("of a leader that wakes: it records nothing", async () => {
@@ -140,6 +140,6 @@ describe("the first minute", () => {
     expect((await cluster.agents[0]?.status())?.headline.title).toMatch(/^The servers refuse this agent/);
     writeKey("k3", keyFiles.server, keyFiles.agent);
     for (const { program } of [...cluster.servers, ...cluster.agents]) program.process.kill("SIGHUP");
-    await headline(/^All 2 nodes take work/);
+    await headline(/^All 2 nodes are usable/);
   });
 });

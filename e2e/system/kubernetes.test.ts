@@ -4,6 +4,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { DrainAnswer, DrainList } from "@ringrift/protocol";
+import { findSchedulers } from "@ringrift/recovery";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { type Cluster, startCluster } from "../src/cluster.ts";
 import { waitFor } from "../src/program.ts";
@@ -180,6 +181,23 @@ it("a change that comes first wins, unless it has nothing to do with the drain",
   between.close();
   between.closeAllConnections();
   await kubernetes.writeKubeconfig(kubeconfig, account);
+});
+
+it("only a ready node without a cordon is in service", async () => {
+  for (const [name, status] of [
+    ["ready", "True"],
+    ["cordoned", "True"],
+    ["unreachable", "Unknown"],
+  ])
+    await kubernetes.ask("POST", "/api/v1/nodes", {
+      metadata: { name },
+      spec: { unschedulable: name === "cordoned" },
+      status: { conditions: [{ type: "Ready", status }] },
+    });
+  const scheduler = findSchedulers({ KUBECONFIG: kubeconfig, PATH: folder }).at(-1);
+  await expect
+    .poll(() => scheduler?.inService?.(["Ready", "cordoned", "unreachable", "absent"]), { timeout: 10_000 })
+    .toEqual(["Ready"]);
 });
 
 it("an API server that hangs is an error after ten seconds, and the next drain works", async () => {

@@ -15,7 +15,7 @@ beforeAll(async () => {
   cluster = await startCluster({ servers: 3, agents: 5, proxied: true, serverEnv });
   for (const server of cluster.servers)
     await waitFor(`${server.id} to know five healthy nodes`, async () =>
-      (await server.status()).headline.title === "All 5 nodes take work" ? true : null,
+      (await server.status()).headline.title === "All 5 nodes are usable" ? true : null,
     );
 });
 afterAll(async () => {

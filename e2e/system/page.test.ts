@@ -376,7 +376,7 @@ describe("the page of a fleet", () => {
         for (const index of [3, 36]) fleet.fail(index, lost);
         const page = await openForAxe(browser, fleet.url, look);
         await page.getByRole("heading", { name: "2 GPUs are lost" }).waitFor();
-        await text(page, "The nodes with their 16 GPUs take no new work.");
+        await text(page, "Usable capacity is down by 16 GPUs.");
         await page.getByRole("region", { name: "Jobs" }).getByRole("link", { name: "sweep-3" }).waitFor();
         await page.getByRole("button", { name: "2 nodes" }).press("Enter");
         await text(page, "Bright: the nodes of the open row.");

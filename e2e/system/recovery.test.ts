@@ -58,6 +58,10 @@ it("a person's word counts: a drain stays as it is, and a node that a person res
   await all.slurm.ask("scontrol", "update", "nodename=agent-4", "state=resume");
   expect((await eventOf("RECOVERY_FINISHED", "agent-4")).data.reason).toBe("A person decided that.");
   expect((await eventOf("RECOVERY_ADVISED", "agent-4")).data.reason).toMatch(/^Not drained/);
+  for (const server of all.cluster.servers)
+    await expect
+      .poll(async () => (await server.status()).schedulable, { timeout: 30_000 })
+      .toMatchObject([{ node: "agent-4", scheduler: "slurm" }]);
   all.repair("agent-3");
   all.repair("agent-4");
   const workers = (working: number): Promise<true> =>
@@ -65,6 +69,7 @@ it("a person's word counts: a drain stays as it is, and a node that a person res
       (await living().status()).counts.takeWork === working ? true : null,
     );
   await workers(count - 1);
+  await expect.poll(async () => (await living().status()).schedulable, { timeout: 30_000 }).toBeUndefined();
   expect(await all.stateOf("agent-3")).toBe("drained|cooling");
   expect(await all.stateOf("agent-4")).toMatch(/^idle/);
   await all.slurm.ask("scontrol", "update", "nodename=agent-3", "state=resume");

@@ -40,7 +40,7 @@ it("an operator may not drain nodes, and the role of the manual may", async () =
   const [, words = ""] = /^sacctmgr (.*)$/m.exec(manual) ?? [];
   await all.slurm.ask("sacctmgr", "-i", ...words.replace("ringrift", user).split(" "));
   await until(/has the right to drain nodes in Slurm/, "doctor");
-  await until(/Drained in Slurm by anna/, "drain", "agent-1", "--reason=fans", "--by=anna");
+  await until(/Drained by anna in Slurm/, "drain", "agent-1", "--reason=fans", "--by=anna");
   expect(await ringrift("undrain", "agent-1")).toContain("It gets new jobs again.");
 });
 
@@ -67,7 +67,7 @@ it("a node that is rebooted twice, once with a GPU missing, is drained once and 
   });
   all.repair("agent-2");
   await all.untilState("agent-2", /^idle/);
-  await until(/takes work again/, "events");
+  await until(/recovered after/, "events");
   const told = (await server.events()).filter(
     ({ name, data }) =>
       /^RECOVERY_[SF]|NODE_EMPTY|DRAINED/.test(name) && "nodeId" in data && data.nodeId === "agent-2",

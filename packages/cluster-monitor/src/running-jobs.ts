@@ -1,6 +1,8 @@
 // core: pure
+
 import { type JobRun, type JudgedRun, judgeRun, type PlacedRank } from "@ringrift/pipeline";
 import type { JobOwner, NodeHealth, NodeRun } from "@ringrift/protocol";
+import { gpuNumbers } from "@ringrift/protocol";
 import { presentRanks } from "./present-ranks.ts";
 
 /** An agent looks every few seconds, and reports a run at least four times a minute. */
@@ -110,10 +112,8 @@ const placed =
   (now: number) =>
   ({ node, run }: Part): PlacedRank[] => {
     const isHeard = now - run.seenAt <= heardSeconds;
-    const indexOf = (busId: string | null): number | null => {
-      const gpu = node.gpus?.find((each) => each.busId === busId);
-      return gpu?.index ?? gpu?.formerIndex ?? null;
-    };
+    const numbers = gpuNumbers(node.gpus ?? []);
+    const indexOf = (busId: string | null): number | null => numbers.get(busId ?? "") ?? null;
     return run.ranks.map((rank) => ({ ...rank, node: node.id, gpuIndex: indexOf(rank.gpu), isHeard }));
   };
 

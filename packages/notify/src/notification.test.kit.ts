@@ -56,7 +56,7 @@ export const context: MessageContext = {
   pageUrl: "https://health.example.org",
   timeZone: "UTC",
   wallSeconds: began + 2880,
-  effects: ["The node takes no new work.", "Job 88121 ended."],
+  effects: ["The node is unhealthy.", "Job 88121 ended."],
   command: "scontrol update nodename=gpu-03 state=drain reason='GPU 5 fell off the bus (Xid 79)'",
   isRepeat: false,
 };

@@ -28,7 +28,7 @@ function recoveries(
 }
 
 describe("a node recovers", () => {
-  it("when it takes work again after it broke, with the time in which it took none", () => {
+  it("when it recovered after it broke, with the time in which it took none", () => {
     expect(recoveries([well, 10], [broken, 60], [well, 10])).toEqual([60]);
     expect(recoveries([broken, 60], [heard("gpu-1", [fault("disk_errors")]), 10])).toEqual([60]);
   });

@@ -35,8 +35,8 @@ describe("a new fault", () => {
     expect(host.overview.status().headline).toEqual({
       severity: "ok",
       tone: "warning",
-      title: "3 of 4 nodes take work, 1 new fault",
-      text: "3 of 4 nodes take work, 1 new fault. a: GPU 5 is lost, new, 12 s. Reboot it.",
+      title: "3 of 4 nodes are usable, 1 new fault",
+      text: "3 of 4 nodes are usable, 1 new fault. a: GPU 5 is lost, new, 12 s. Reboot it.",
     });
     expect([host.overview.live(null).headline.severity, rows(host)]).toEqual([
       "warning",
@@ -95,7 +95,7 @@ describe("a new fault", () => {
     const host = createLeader();
     host.report("a", { state: "degraded", faults: [open("memory_low", "node", "Memory is low")] });
     host.at(2);
-    expect([host.overview.status().headline.text, rows(host)]).toEqual(["All 4 nodes take work", []]);
+    expect([host.overview.status().headline.text, rows(host)]).toEqual(["All 4 nodes are usable", []]);
   });
 });
 
@@ -121,8 +121,8 @@ it("A repaired node is not called broken while that is confirmed, by any server,
   expect(host.overview.status().headline).toEqual({
     severity: "critical",
     tone: "warning",
-    title: "3 of 4 nodes take work, 1 is back and being watched",
-    text: "3 of 4 nodes take work, 1 is back and being watched. a: back for 20 s, being watched (was: GPU 5 is lost).",
+    title: "3 of 4 nodes are usable, 1 is back and being watched",
+    text: "3 of 4 nodes are usable, 1 is back and being watched. a: back for 20 s, being watched (was: GPU 5 is lost).",
   });
   const view = host.overview.decided();
   const passedOn = view && unpackView(packedViewSchema.parse(JSON.parse(JSON.stringify(packView(view)))));
@@ -154,7 +154,7 @@ describe("a closed gate", () => {
     expect(overview.pipeline().text).toMatch(/^A trainer that asks would have to wait: 100 %/);
     expect(overview.live(null).training.text).toBe("");
     expect(overview.notifications().map((each) => overview.adviseOn(each).effects)).toEqual([
-      ["The node takes no new work."],
+      ["The node is unhealthy."],
     ]);
   });
 

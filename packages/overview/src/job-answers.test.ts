@@ -69,7 +69,7 @@ it("says of a stuck job which rank holds it up, in every answer, until it moves 
   }
   host.at(71);
   const { headline, faults } = host.overview.status();
-  expect(headline.title).toBe("Job 4711 is stuck, all 2 nodes take work");
+  expect(headline.title).toBe("Job 4711 is stuck, all 2 nodes are usable");
   expect(headline.severity).toBe("critical");
   expect(headline.text).toContain(
     "Job 4711 is stuck: rank 2 on b waits for its data, for 71 s. Find the line",
@@ -102,7 +102,7 @@ it("says of a stuck job which rank holds it up, in every answer, until it moves 
   host.report("a", { sentAt: start + 72, runs: [moving] });
   host.report("b", { sentAt: start + 72, runs: [] });
   host.at(73);
-  expect(host.overview.status().headline.title).toBe("All 2 nodes take work");
+  expect(host.overview.status().headline.title).toBe("All 2 nodes are usable");
   expect(host.overview.job("job 4711")?.headline.title).toBe("Step 401, 30 steps a minute");
 });
 

@@ -115,7 +115,7 @@ describe("a server that differs or is not in the list, on itself", () => {
       const { headline, faults, nodes } = host.overview.status();
       expect(headline).toMatchObject({
         severity: "warning",
-        title: `Server ${problem.summary}. The node takes work, 1 warning`,
+        title: `Server ${problem.summary}. The node is usable, 1 warning`,
       });
       expect([...faults, ...nodes.flatMap((node) => node.faults)]).toMatchObject([
         { action: problem.action },

@@ -30,7 +30,7 @@ describe("a leader", () => {
     const status = overview.status();
     expect(status).toMatchObject({
       score: 100,
-      headline: { severity: "ok", title: "All 2 nodes take work" },
+      headline: { severity: "ok", title: "All 2 nodes are usable" },
     });
     expect(statusDocumentSchema.safeParse(status).error).toBeUndefined();
   });
@@ -47,7 +47,7 @@ describe("a leader", () => {
     for (const id of ["c", "d", "e"]) host.report(id);
     host.report("a", { state: "unhealthy", faults: [lostGpu] });
     host.at(2);
-    expect(title(host)).toBe("ok: 4 of 5 nodes take work, 1 new fault");
+    expect(title(host)).toBe("ok: 4 of 5 nodes are usable, 1 new fault");
     host.at(12);
     expect(title(host)).toBe("critical: 1 of 5 nodes needs you");
     expect(host.overview.status().headline.text).toContain("a: GPU 5 fell off the bus");
@@ -68,7 +68,7 @@ describe("a leader", () => {
     });
   });
 
-  it("pauses the pipeline when half of the nodes take no work, and resumes two minutes after they do", () => {
+  it("pauses the pipeline when half of the nodes are unhealthy or offline, and resumes two minutes after they do", () => {
     const host = createLeader();
     host.mesh.members = [member("a"), member("b", { link: "down" })];
     host.at(2);
@@ -114,7 +114,7 @@ describe("a leader", () => {
     for (const id of ["a", "b"]) host.report(id, { state: "degraded", faults });
     host.at(2);
     expect(host.overview.gate().state).toBe("running");
-    expect(title(host)).toBe("warning: All 2 nodes take work, 2 warnings");
+    expect(title(host)).toBe("warning: All 2 nodes are usable, 2 warnings");
   });
 
   it("misses expected nodes only once they had a minute to come, and says that they never did", () => {
@@ -279,14 +279,14 @@ describe("a server that does not lead", () => {
     for (const id of ["a", "b"]) for (const host of [leader, follower]) host.report(id);
     leader.at(0);
     follower.at(5);
-    expect(title(follower)).toBe("ok: All 2 nodes take work");
+    expect(title(follower)).toBe("ok: All 2 nodes are usable");
     follower.at(6);
     expect(title(follower)).toBe(
-      "ok: The leader server-1 does not answer, so server-2 answers alone. All 2 nodes take work",
+      "ok: The leader server-1 does not answer, so server-2 answers alone. All 2 nodes are usable",
     );
     follower.mesh.leaderId = null;
     follower.at(7);
-    expect(title(follower)).toBe("critical: The servers have no leader. All 2 nodes take work");
+    expect(title(follower)).toBe("critical: The servers have no leader. All 2 nodes are usable");
   });
 
   it("says at once that it has lost the quorum, and does not repeat the last score", () => {
@@ -300,7 +300,7 @@ describe("a server that does not lead", () => {
     expect(title(follower)).toBe("unknown: server-2 does not reach most of the servers");
     expect(follower.overview.status()).toMatchObject({ score: null, level: "UNKNOWN" });
     follower.at(6);
-    expect(title(follower)).toBe("critical: The servers have no leader. All 2 nodes take work");
+    expect(title(follower)).toBe("critical: The servers have no leader. All 2 nodes are usable");
     expect(follower.overview.status().score).toBe(39);
   });
 
@@ -443,7 +443,7 @@ describe("a retired node", () => {
     at(1);
     const status = overview.status();
     expect(statusDocumentSchema.safeParse(status).error).toBeUndefined();
-    expect(status).toMatchObject({ score: 100, headline: { title: "The node takes work" }, daemons: [] });
+    expect(status).toMatchObject({ score: 100, headline: { title: "The node is usable" }, daemons: [] });
     expect(status.cluster).toMatchObject({ counts: { alive: 1, down: 0 }, mesh: { accusations: [] } });
     expect(status.pipeline).toMatchObject({ state: "running", stages: [] });
     expect(status.nodes[1]).toMatchObject({ id: "b", state: "retired", retired });
@@ -486,7 +486,7 @@ describe("a retired node", () => {
     host.overview.onMeshEvent({ type: "agreed", agreed: { value: "{", stamp: "3.1", confirmed: true } });
     expect(host.overview.status().headline).toMatchObject({
       severity: "warning",
-      title: "The operators' decisions cannot be read here. All 2 nodes take work, 1 warning",
+      title: "The operators' decisions cannot be read here. All 2 nodes are usable, 1 warning",
     });
   });
 });
@@ -545,7 +545,7 @@ describe("an agent", () => {
     const host = createAgent();
     host.mesh.statusAgeSeconds = 6;
     host.at(2);
-    expect(title(host)).toBe("warning: This agent reaches no server. The node takes work, 1 warning");
+    expect(title(host)).toBe("warning: This agent reaches no server. The node is usable, 1 warning");
     expect(host.overview.status().score).toBe(100);
   });
 });

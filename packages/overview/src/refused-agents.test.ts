@@ -72,12 +72,12 @@ describe("agents that the servers refuse", () => {
       refuse(host, "a");
       for (const id of ["b", "c"]) host.report(id);
     });
-    expect(title(host)).toBe(`1 agent is refused: ${why}. 2 of 3 nodes take work, 1 is unknown`);
+    expect(title(host)).toBe(`1 agent is refused: ${why}. 2 of 3 nodes are usable, 1 is unknown`);
     host.overview.onMeshEvent({ type: "connected", nodeId: "a", role: "agent" });
     host.mesh.members = ids.map((id) => member(id));
     host.report("a");
     host.at(93);
-    expect([title(host), firing(host)]).toEqual(["All 3 nodes take work", []]);
+    expect([title(host), firing(host)]).toEqual(["All 3 nodes are usable", []]);
   });
 
   it("are down once they stop trying, but not while their address is blocked", () => {
@@ -120,7 +120,7 @@ it("A refusal says nothing of a node that is connected", () => {
   const host = createLeader();
   refuse(host, "a");
   host.at(10);
-  expect(title(host)).toBe("All 3 nodes take work");
+  expect(title(host)).toBe("All 3 nodes are usable");
 });
 
 it("A second host with a name is told, but not an agent that meets its own old connection", () => {
@@ -128,8 +128,8 @@ it("A second host with a name is told, but not an agent that meets its own old c
   refuse(host, "a", null, taken);
   refuse(host, "b", null, taken);
   host.at(4);
-  expect(title(host)).toBe("All 3 nodes take work");
+  expect(title(host)).toBe("All 3 nodes are usable");
   host.overview.onMeshEvent({ type: "connected", nodeId: "b", role: "agent" });
   host.at(10);
-  expect(title(host)).toBe("1 agent is refused: two hosts call themselves a. All 3 nodes take work");
+  expect(title(host)).toBe("1 agent is refused: two hosts call themselves a. All 3 nodes are usable");
 });

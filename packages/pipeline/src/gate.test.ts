@@ -92,7 +92,7 @@ describe("the gate in words", () => {
   });
 
   it.each([
-    ["nodes_offline:67%", "67 % of the nodes take no work (limit 50 %)"],
+    ["nodes_offline:67%", "67 % of the nodes are unhealthy or offline (limit 50 %)"],
     ["health_score_critical:35", "the score is 35 (limit 40)"],
     ["critical_circuit_open:training", "training failed 5 times in a row"],
     ["error_burst_detected", "10 or more nodes got a critical fault within 5 min"],

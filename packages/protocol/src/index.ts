@@ -396,6 +396,7 @@ export {
   noRecovery,
   type PastRecovery,
   type RecoveryMemory,
+  type SchedulableNode,
   type Scheduler,
   slurmPath,
   type Undrained,
@@ -411,6 +412,7 @@ export {
   causeOf,
   joinIncidents,
   listConcerns,
+  pendingFaultText,
   worstFaultText,
 } from "./words/concerns.ts";
 export { drainAnswerText, drainsText, drainText, schedulerNames } from "./words/drain-text.ts";
@@ -418,12 +420,14 @@ export { durationText, readSpan, spanText } from "./words/duration.ts";
 export { endOrder } from "./words/end-text.ts";
 export { eventTitle, occurrenceText } from "./words/event-text.ts";
 export { figureText } from "./words/figure-text.ts";
+export { gpuNumbers } from "./words/gpu-numbers.ts";
 export { isJobCalled, jobFaultText, jobOfSubject, jobState, jobText } from "./words/job-text.ts";
 export { joinEvents } from "./words/join-events.ts";
 export { isSameFault, joinGpuFaults } from "./words/joined-faults.ts";
 export { naturalOrder } from "./words/natural-order.ts";
 export { definedNames, nearestName } from "./words/nearest-name.ts";
 export { asksForDrain, nextCommand, schedulerOfJobs } from "./words/next-command.ts";
+export { byNodeSeverity } from "./words/node-order.ts";
 export { pauseReasonText } from "./words/pause-reason.ts";
 export {
   heldUpText,
@@ -437,6 +441,7 @@ export {
 export { doingText, groupRanks, type RankGroup, rankRow } from "./words/rank-groups.ts";
 export { getsText } from "./words/receiver-text.ts";
 export { refusedServerAdvice } from "./words/refusal-text.ts";
+export { schedulingText } from "./words/scheduling-text.ts";
 export { shownFault } from "./words/shown-fault.ts";
 export { maxSilencedLength, silencedNodes, silenceText } from "./words/silence-text.ts";
 export { type StateTone, signs, stateText, stateTone } from "./words/state-text.ts";

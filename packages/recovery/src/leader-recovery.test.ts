@@ -12,6 +12,7 @@ class TestScheduler implements WorkScheduler {
   readonly acts: string[] = [];
   drain_: Drain | null = null;
   fails = false;
+  queries = 0;
   isDown = false;
   beforeAct: () => void = () => undefined;
 
@@ -26,6 +27,11 @@ class TestScheduler implements WorkScheduler {
   async drains() {
     if (this.fails) throw new Error("no answer");
     return this.drain_ === null ? [] : [this.drain_];
+  }
+
+  async inService(names: readonly string[]) {
+    this.queries += 1;
+    return this.isDown ? [] : names;
   }
 
   async look(name: string) {
@@ -67,7 +73,7 @@ function startWith(
     fleet: () => [{ ...node, state: state(), faults }],
     alerts: () => [{ id: alertId, node: "a", kind: "gpu_lost", subject: "gpu:1", state: "firing" }],
     isSettled: () => flags.isSettled,
-    decided: () => ({ nodes: [{ faults }] }),
+    decided: () => ({ nodes: [{ id: "a", role: "agent", state: state(), faults }] }),
   };
   const recovery = new LeaderRecovery({
     cluster,
@@ -290,4 +296,42 @@ it("an order that succeeds at last leaves no complaint for the next one", async 
   slurm.beforeAct = () => expect(memory().undrained).toEqual([]);
   await tick(60);
   expect(slurm.acts).toEqual([`drain ${alertId}`, "undrain"]);
+});
+
+const schedulable = [{ node: "a", state: "unhealthy", scheduler: "slurm" }] as const;
+
+it.each([
+  ["the scheduler stops responding", { fails: true }],
+  ["the scheduler takes the node out of service", { isDown: true }],
+  ["an operator drains the node", { drain_: drainOf("slurm", null) }],
+])("reports a faulty node as schedulable until %s", async (_, change) => {
+  const slurm = new TestScheduler("slurm");
+  const { recovery, tick, memory } = startWith([slurm]);
+  recovery.lead(true);
+  for (let ticks = 0; ticks < 5; ticks += 1) await tick(1);
+  expect([memory().schedulable, slurm.queries]).toEqual([schedulable, 1]);
+  Object.assign(slurm, change);
+  await tick(10);
+  expect(memory().schedulable).toBeUndefined();
+});
+
+it("a leader without a scheduler withdraws its predecessor's claim", async () => {
+  const { recovery, tick, memory } = startWith([], undefined, { ...noRecovery, schedulable });
+  recovery.lead(true);
+  await tick(1);
+  expect(memory().schedulable).toBeUndefined();
+});
+
+it("shows an operator's drain and its end while agents are still connecting", async () => {
+  const slurm = new TestScheduler("slurm");
+  const { recovery, tick, memory, flags } = startWith([slurm]);
+  flags.isSettled = false;
+  slurm.drain_ = drainOf("slurm", null);
+  recovery.lead(true);
+  await tick(1);
+  expect(memory()).toMatchObject({ drains: [slurm.drain_], isKnown: false });
+  slurm.drain_ = null;
+  await tick(10);
+  expect(memory()).toMatchObject({ drains: [], schedulable });
+  expect(slurm.acts).toEqual([]);
 });

@@ -12,15 +12,17 @@ import {
   type ViewNode,
 } from "@ringrift/protocol";
 import { type FailedOrder, holdOrders, isForgotten, nextFailure } from "./core/failed-orders.ts";
-import type { RecoveryNode } from "./core/node-signs.ts";
+import { endangersJobs, type RecoveryNode } from "./core/node-signs.ts";
 import { keepOwn } from "./core/own-drain.ts";
 import type { RecoveryLimits } from "./core/recovery-limits.ts";
+import { compareDrains, drainsWhileSettling } from "./core/seen-drains.ts";
 import {
   type RecoveryFacts,
   type RecoveryOrder,
   type RecoveryStep,
   stepRecovery,
 } from "./core/step-recovery.ts";
+import { SchedulableNodes } from "./schedulable-nodes.ts";
 import { findNode, listDrains } from "./schedulers.ts";
 import { SchedulerError, type WorkScheduler } from "./work-scheduler.ts";
 
@@ -39,7 +41,7 @@ export interface RecoveryCluster {
   alerts(): ReturnType<RecoveryFacts["alerts"]> | null;
   isSettled(): boolean;
   /** The nodes that are not healthy, as far as the leader has decided it. */
-  decided(): { readonly nodes: readonly Pick<ViewNode, "faults">[] } | null;
+  decided(): { readonly nodes: readonly (Pick<ViewNode, "faults"> & Partial<ViewNode>)[] } | null;
 }
 
 export interface LeaderRecoveryOptions {
@@ -75,6 +77,7 @@ export class LeaderRecovery {
   #listedAt = Number.NEGATIVE_INFINITY;
   /** By node, so that one node holds up no other. */
   readonly #failed = new Map<string, FailedOrder>();
+  readonly #schedulable = new SchedulableNodes();
   #isBusy = false;
 
   constructor(options: LeaderRecoveryOptions) {
@@ -102,20 +105,8 @@ export class LeaderRecovery {
     try {
       await this.#list();
       const order = this.#step();
-      if (order === null) return;
-      try {
-        await this.#carryOut(order);
-        this.#failed.delete(order.node);
-        this.lookSoon();
-      } catch (error) {
-        if (!(error instanceof SchedulerError)) throw error;
-        const before = this.#failed.get(order.node);
-        // Where somebody else was quicker, the next look shows it.
-        if (error.code === "NODE_CHANGED") this.lookSoon();
-        else this.#failed.set(order.node, nextFailure(before, error, this.#options.nowSeconds()));
-      }
-      await this.#list();
-      this.#step();
+      if (order !== null) await this.#attempt(order);
+      await this.#shareSchedulable();
     } catch (error) {
       this.#options.log("warn", errorText(error));
     } finally {
@@ -123,17 +114,61 @@ export class LeaderRecovery {
     }
   }
 
+  async #attempt(order: RecoveryOrder): Promise<void> {
+    try {
+      await this.#carryOut(order);
+      this.#failed.delete(order.node);
+      this.lookSoon();
+    } catch (error) {
+      if (!(error instanceof SchedulerError)) throw error;
+      const before = this.#failed.get(order.node);
+      // Where somebody else was quicker, the next look shows it.
+      if (error.code === "NODE_CHANGED") this.lookSoon();
+      else this.#failed.set(order.node, nextFailure(before, error, this.#options.nowSeconds()));
+    }
+    await this.#list();
+    this.#step();
+  }
+
+  async #shareSchedulable(): Promise<void> {
+    const { cluster, schedulers, nowSeconds } = this.#options;
+    const drained = new Set(this.#drains?.map(({ node }) => node));
+    const faulty = (cluster.decided()?.nodes ?? []).flatMap(({ id, role, state = "unknown", faults }) =>
+      id !== undefined && role === "agent" && !drained.has(id) && endangersJobs({ state, faults })
+        ? [{ node: id, state }]
+        : [],
+    );
+    const inUse = schedulers.filter(({ scheduler }) => this.#inUse.has(scheduler));
+    const found = this.#drains === null ? [] : await this.#schedulable.among(faulty, inUse, nowSeconds());
+    const { schedulable = [], ...rest } = cluster.recovery();
+    if (this.#leadsSince !== null && JSON.stringify(found) !== JSON.stringify(schedulable))
+      cluster.setRecovery(found.length === 0 ? rest : { ...rest, schedulable: found }, []);
+  }
+
+  /** An operator's drain is shown at once, although decisions wait until the agents have connected. */
+  #shareWhileSettling(): void {
+    const { cluster, wallSeconds, limits } = this.#options;
+    if (this.#leadsSince === null || this.#drains === null || cluster.isSettled()) return;
+    const memory = cluster.recovery();
+    const nodes = new Map(cluster.fleet().map((node) => [node.id, node]));
+    const drains = drainsWhileSettling(memory.drains, this.#drains, nodes);
+    const { events } = compareDrains(memory, drains, nodes, Math.round(wallSeconds()), limits);
+    cluster.setRecovery({ ...memory, drains }, events);
+  }
+
   async #list(): Promise<void> {
     const { nowSeconds, log } = this.#options;
     const now = nowSeconds();
     if (now - this.#listedAt < listEverySeconds) return;
     this.#listedAt = now;
+    this.#schedulable.expire();
     const due = this.#options.schedulers.filter(
       ({ scheduler }) => now >= (this.#unusedUntil.get(scheduler) ?? 0),
     );
     try {
       const lists = await Promise.all(due.map((scheduler) => this.#drainsOf(scheduler)));
       this.#drains = this.#inUse.size === 0 ? null : lists.flat();
+      this.#shareWhileSettling();
     } catch (error) {
       if (this.#drains !== null) log("warn", errorText(error));
       this.#drains = null;

@@ -24,7 +24,7 @@ export function findSchedulers(
 }
 
 /** A node's names in a job scheduler: its own, and without its domain. */
-function namesOf(node: string): readonly string[] {
+export function namesOf(node: string): readonly string[] {
   const [short = node] = node.split(".");
   return short === node ? [node] : [node, short];
 }

@@ -34,6 +34,8 @@ export interface WorkScheduler {
   access(): Promise<SchedulerAccess | null>;
   /** Every drained node, and those that Slurm has down. `node` is its name there. @throws SchedulerError */
   drains(): Promise<readonly Drain[]>;
+  /** Those of the named nodes on which it can start jobs. @throws SchedulerError */
+  inService?(names: readonly string[]): Promise<readonly string[]>;
   /** Null where it has no such node. @throws SchedulerError */
   look(name: string): Promise<ScheduledNode | null>;
   /** @throws SchedulerError */

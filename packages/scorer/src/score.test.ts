@@ -269,7 +269,7 @@ describe("the system's score", () => {
     });
     expect(caps).toEqual([
       { cap: 39, reason: "The servers have no quorum" },
-      { cap: 39, reason: "No node takes work" },
+      { cap: 39, reason: "No node is usable" },
       { cap: 59, reason: "A condition that pauses training holds" },
       { cap: 59, reason: "There is no fresh data" },
     ]);
@@ -277,7 +277,12 @@ describe("the system's score", () => {
 
   it("gives each component its score, weight, whether it is known, and a detail", () => {
     expect(scoreSystem({ ...perfect, recoveries: null }).components).toEqual({
-      nodeAvailability: { score: 100, weight: 0.4, known: true, detail: "4 of 4 nodes take work" },
+      nodeAvailability: {
+        score: 100,
+        weight: 0.4,
+        known: true,
+        detail: "4 of 4 nodes are healthy or degraded",
+      },
       circuitHealth: { score: 100, weight: 0.25, known: true, detail: "no circuit breaker is open" },
       errorRate: {
         score: 100,

@@ -115,7 +115,7 @@ function nodeAvailability(nodes: SystemInputs["nodes"]): ScoreComponent {
   if (nodes === null) return notKnown(weight, "no node is known");
   if (nodes.expected === 0) return notKnown(weight, "no node is expected");
   const { online, expected, unknown = 0 } = nodes;
-  const detail = `${online} of ${expected + unknown} nodes take work${unknown === 0 ? "" : `, ${unknown} unknown`}`;
+  const detail = `${online} of ${expected + unknown} nodes are healthy or degraded${unknown === 0 ? "" : `, ${unknown} unknown`}`;
   return known(weight, 100 * (1 - offlineRatio(nodes)), detail);
 }
 
@@ -227,7 +227,7 @@ function capsOf(inputs: SystemInputs, pauseTriggers: readonly string[]): Cap[] {
       reason: "The servers have no quorum",
     });
   if (inputs.nodes !== null && offlineRatio(inputs.nodes) === 1)
-    caps.push({ cap: capAllOffline, reason: "No node takes work" });
+    caps.push({ cap: capAllOffline, reason: "No node is usable" });
   if (pauseTriggers.length > 0)
     caps.push({ cap: capPaused, reason: "A condition that pauses training holds" });
   if (inputs.fresh === false) caps.push({ cap: capStale, reason: "There is no fresh data" });

@@ -6,7 +6,7 @@ export const nodeStateWords: Readonly<Record<NodeState, readonly [text: string, 
   healthy: ["healthy", "green"],
   degraded: ["degraded", "yellow"],
   unhealthy: ["unhealthy", "orange"],
-  evicted: ["takes no work", "red"],
+  evicted: ["unhealthy", "red"],
   offline: ["offline", "dark-red"],
   provider_down: ["provider is down", "purple"],
   retired: ["retired", "gray"],
@@ -78,7 +78,7 @@ export const clusterDashboard: Dashboard = {
     },
     {
       title: "State of each node and server",
-      description: "A node that is healthy or degraded takes work.",
+      description: "Health only. A scheduler can still start jobs on an unhealthy node until it is drained.",
       type: "state-timeline",
       queries: [
         {

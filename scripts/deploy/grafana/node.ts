@@ -26,7 +26,7 @@ export const nodeDashboard: Dashboard = {
   panels: [
     {
       title: "State",
-      description: "A node that is healthy or degraded takes work.",
+      description: "Health only. A scheduler can still start jobs on an unhealthy node until it is drained.",
       type: "state-timeline",
       queries: [
         {

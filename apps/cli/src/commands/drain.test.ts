@@ -51,7 +51,7 @@ const drain = (...args: readonly string[]): Promise<CliRun> =>
 it("drains a node through the first server that has a job scheduler, and says which jobs still run", async () => {
   const { code, stdout } = await drain("gpu-2", "gpu-2");
   expect(stdout).toBe(
-    "gpu-2  Drained in Slurm by anna at 2027-01-15 08:00 UTC: rack r12. No job runs on it.\n",
+    "gpu-2  Drained by anna in Slurm at 2027-01-15 08:00 UTC: rack r12. No job runs on it.\n",
   );
   expect(code).toBe(0);
   const body = { reason: "rack r12", by: "anna", confirmed: false, others: [] };
@@ -60,7 +60,7 @@ it("drains a node through the first server that has a job scheduler, and says wh
 
 it("leaves a node that is drained already as it is, and says by whom and why", async () => {
   const { code, stdout } = await drain("gpu-1");
-  expect(stdout).toContain("It was drained already and stays as it is. Drained in Slurm by bob at");
+  expect(stdout).toContain("It was drained already and stays as it is. Drained by bob in Slurm at");
   expect(stdout).toContain("new fans. Job 88121 runs on.");
   expect(code).toBe(0);
 });

@@ -3,6 +3,7 @@ import type { Command } from "commander";
 import { getAnswer } from "../ask/client.ts";
 import { type CommandLine, examples } from "../command-line.ts";
 import { worstFirst } from "../scan/checks.ts";
+import { withStableIndices } from "../screens/gpu-cells.ts";
 import { gpusScreen } from "../screens/gpus-screen.ts";
 import {
   addRowFilter,
@@ -26,14 +27,15 @@ export function addGpus(program: Command, line: CommandLine): void {
       "after",
       `
 A ? is a value that is unknown now. A wide terminal shows more values.
-GPU 5 is called "was 5" when nvidia-smi does not list it any more, since another
-GPU may have got its number.
+GPUs keep their numbers when one is lost, although nvidia-smi renumbers them.
+In --json output, "index" is nvidia-smi's current number.
 ${examples("ringrift gpus --bad", "ringrift gpus --server http://127.0.0.1:8791   this host")}`,
     )
     .action(async ({ all = false, ...filter }: Options) => {
       const { value } = await line.ask((server) => getAnswer("/v1/gpus", gpuListSchema, server));
       const limit = filter.limit ?? (all || !line.isShort ? undefined : mostShown);
-      const { rows, more } = filterRows(worstFirst(value.gpus), { ...filter, limit }, ({ node, state }) => ({
+      const gpus = line.asJson ? value.gpus : withStableIndices(value.gpus);
+      const { rows, more } = filterRows(worstFirst(gpus), { ...filter, limit }, ({ node, state }) => ({
         isBad: state !== "healthy",
         nodes: [node],
       }));

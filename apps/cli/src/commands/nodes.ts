@@ -22,7 +22,7 @@ export function addNodes(program: Command, line: CommandLine): void {
       const rest = more === 0 ? "" : `\n\nand ${more} more`;
       line.print({
         json: { ...value, nodes: rows },
-        screen: noneLeft(value.nodes, rows, "nodes") ?? nodesTable(rows, value.drains) + rest,
+        screen: noneLeft(value.nodes, rows, "nodes") ?? nodesTable(rows, value) + rest,
       });
     });
 }

@@ -18,7 +18,11 @@ export function addStatus(program: Command, line: CommandLine): void {
 }
 
 /** Who gives work to the nodes, where one must be drained; null where that is unknown. */
-async function schedulerFor({ nodes }: StatusDocument, line: CommandLine): Promise<Scheduler | null> {
+async function schedulerFor(
+  { nodes, schedulable }: StatusDocument,
+  line: CommandLine,
+): Promise<Scheduler | null> {
+  if (schedulable?.[0] !== undefined) return schedulable[0].scheduler;
   if (!nodes.some(({ faults }) => faults.some(({ action }) => action.includes("Drain")))) return null;
   const answer = line.ask((server) => getAnswer("/v1/jobs", jobListSchema, server));
   return await answer.then(({ value }) => schedulerOfJobs(value.jobs)).catch(() => null);

@@ -51,7 +51,7 @@ describe("the monitoring plugin convention", () => {
     ["healthy", 0, "is healthy"],
     ["degraded", 1, "is degraded"],
     ["unhealthy", 2, "is unhealthy"],
-    ["evicted", 2, "takes no work"],
+    ["evicted", 2, "is unhealthy"],
     ["offline", 2, "is offline"],
     ["unknown", 3, "is unknown"],
   ] as const)("gives a node that is %s the exit code %i", (state, exitCode, text) => {

@@ -5,7 +5,10 @@ import {
   type SignalState,
   type StatusDocument,
   type StatusNode,
+  schedulingText,
+  stateText,
 } from "@ringrift/protocol";
+import { dateTime } from "../screens/table.ts";
 
 /** The answer of a monitoring plugin: one line with performance data, and an exit code. */
 export interface PluginAnswer {
@@ -57,12 +60,14 @@ export function checkNode(status: StatusDocument, id: string): PluginAnswer | nu
   if (node === undefined) return null;
   const { state, link, score, reasons, gpus } = node;
   const faults = joinGpuFaults(node.faults, gpus?.total ?? null);
-  const why =
-    faults.length > 0 ? faults.map(({ summary, action }) => `${summary}. ${action}`.trim()) : reasons;
+  const why = [
+    ...(faults.length > 0 ? faults.map(({ summary, action }) => `${summary}. ${action}`.trim()) : reasons),
+    schedulingText([id], status, dateTime),
+  ].filter((text) => text !== "");
   return {
     exitCode: exitCodeOfNode(node),
     subject: "NODE",
-    text: `${id} ${state === "evicted" ? "takes no work" : `is ${state}`}, connection ${link}${why.length > 0 ? `: ${why.join(" ")}` : ""}`,
+    text: `${id} is ${stateText(state)}, connection ${link}${why.length > 0 ? `: ${why.join(" ")}` : ""}`,
     perfdata: `score=${score ?? "U"};;;0;100`,
   };
 }

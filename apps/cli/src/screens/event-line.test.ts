@@ -25,8 +25,8 @@ it.each<[EventOccurrence["name"], Readonly<Record<string, unknown>>, string]>([
   ["NODE_DOWN", { nodeId: "gpu-6", reason: "no heartbeat" }, "gpu-6 | no heartbeat"],
   [
     "NODE_RECOVERED",
-    { nodeId: "gpu-6", reason: "It takes work again after 12 min.", durationSeconds: 720 },
-    "gpu-6 | takes work again after 12 min",
+    { nodeId: "gpu-6", reason: "It recovered after 12 min.", durationSeconds: 720 },
+    "gpu-6 | recovered after 12 min",
   ],
   ["NODE_DRAINED", { ...drained, reason: "new fans" }, "gpu-6 | was drained in Slurm: new fans"],
   ["NODE_UNDRAINED", drained, "gpu-6 | gets new jobs in Slurm again"],
@@ -53,7 +53,7 @@ it.each<[EventOccurrence["name"], Readonly<Record<string, unknown>>, string]>([
   [
     "PIPELINE_PAUSED",
     { reasons: ["nodes_offline:83%", "critical_circuit_open:training"] },
-    "cluster | trainers that ask must wait: 83 % of the nodes take no work, training failed several times in a row",
+    "cluster | trainers that ask must wait: 83 % of the nodes are unhealthy or offline, training failed several times in a row",
   ],
   ["ALERT_FIRING", alert, "gpu-6 | critical: GPU 5 fell off the bus (alert eg7xkga68w)"],
   [

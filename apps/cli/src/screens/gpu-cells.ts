@@ -1,4 +1,4 @@
-import { type GpuStatus, type JobOwner, jobText, type StatusNode } from "@ringrift/protocol";
+import { type GpuStatus, gpuNumbers, type JobOwner, jobText, type StatusNode } from "@ringrift/protocol";
 import { stateWord } from "./table.ts";
 
 const gibibyte = 1024 ** 3;
@@ -24,12 +24,25 @@ export function gpusText({ role, gpus }: Pick<StatusNode, "role" | "gpus">): str
   return gpus === null ? "?" : `${gpus.healthy ?? "?"}/${gpus.total}`;
 }
 
-/** A GPU that nvidia-smi does not list has no number: it is lost, or was not read. */
-export function gpuName({ index, formerIndex, state, busId }: GpuStatus): string {
-  if (index !== null) return String(index);
-  // Another GPU may have that number now.
-  if (formerIndex !== undefined) return `was ${formerIndex}`;
-  return state === "unknown" ? busId : "lost";
+/** For display only: JSON output keeps nvidia-smi's indices. Pass all GPUs of each node, before any filter. */
+export function withStableIndices<Gpu extends GpuStatus & { readonly node?: string }>(
+  gpus: readonly Gpu[],
+): readonly Gpu[] {
+  const byNode = [...Map.groupBy(gpus, ({ node }) => node)];
+  const numbers = new Map(byNode.map(([node, own]) => [node, gpuNumbers(own)]));
+  return gpus.map((gpu) => ({ ...gpu, index: numbers.get(gpu.node)?.get(gpu.busId) ?? null }));
+}
+
+/** Warns that the displayed numbers would select the wrong GPU in `nvidia-smi -i`; otherwise empty. */
+export function renumberingNote(gpus: readonly GpuStatus[]): string {
+  const numbers = gpuNumbers(gpus);
+  return gpus.some(({ index, busId }) => index !== null && index !== numbers.get(busId))
+    ? "nvidia-smi has renumbered the remaining GPUs. Select them there by bus ID (see --all)."
+    : "";
+}
+
+export function gpuName({ index, busId }: GpuStatus): string {
+  return String(index ?? busId);
 }
 
 export function useText({ utilizationRatio }: GpuStatus): string {

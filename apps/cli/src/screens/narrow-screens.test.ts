@@ -69,7 +69,7 @@ beforeEach(() => {
 it.each([
   ["node", () => nodeScreen({ node: health, drain }, false)],
   ["node --all", () => nodeScreen({ node: health, drain }, true)],
-  ["nodes", () => nodesTable([node(name, { state: "unhealthy", reasons: [summary] })], [drain])],
+  ["nodes", () => nodesTable([node(name, { state: "unhealthy", reasons: [summary] })], { drains: [drain] })],
   ["gpus", () => gpusScreen({ schema: "", gpus: [gpu], unknownNodes: [name, name], timestamp: now }, "")],
   [
     "alerts",

@@ -1,13 +1,16 @@
 // core: pure
-import type { StatusNode } from "@ringrift/protocol";
+import { byNodeSeverity, isDrill, type StatusNode } from "@ringrift/protocol";
 
-const stateOrder = ["offline", "provider_down", "evicted", "unhealthy", "degraded", "unknown", "healthy"];
-
-/** From those that need a person to those that need nobody, then the retired ones. */
+/** The same order as the dashboard's node table. */
 export function worstNodesFirst(nodes: readonly StatusNode[]): readonly StatusNode[] {
-  return [...nodes].sort((a, b) => rankOf(a) - rankOf(b));
-}
-
-function rankOf({ state, retired }: StatusNode): number {
-  return retired == null ? stateOrder.indexOf(state) : stateOrder.length;
+  return nodes
+    .map((node) => ({
+      node,
+      id: node.id,
+      role: node.role,
+      state: node.retired == null ? node.state : "retired",
+      fault: node.faults.find((fault) => !isDrill(fault)),
+    }))
+    .sort(byNodeSeverity)
+    .map(({ node }) => node);
 }

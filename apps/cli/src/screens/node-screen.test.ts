@@ -58,23 +58,28 @@ describe("the screen of a node", () => {
   it("says that a node is drained, also of a healthy one", () => {
     const drain = drainOf("gpu-7", { jobs: 0, jobIds: [] });
     const [, , text] = screenOf({ node: { ...node, state: "healthy" }, drain }, false).split("\n");
-    expect(text).toBe("Drained in Slurm by anna at 2027-01-15 08:00 UTC: new fans. No job runs on it.");
+    expect(text).toBe("Drained by anna in Slurm at 2027-01-15 08:00 UTC: new fans. No job runs on it.");
   });
 
-  it("calls a GPU lost only where it is", () => {
-    const [lost, unread] = [
-      { ...gpu, index: null, state: "unhealthy" },
-      { ...gpu, index: null, state: "unknown", busId: "0000:2c:00.0" },
+  it("warns that the scheduler can still use an unhealthy node, only if the scheduler reported it", () => {
+    const evicted = { ...node, state: "evicted" } as const;
+    const schedulable = [{ node: "gpu-7", state: "evicted", scheduler: "slurm" }] as const;
+    expect(screenOf({ node: evicted, drain: null, schedulable }, false)).toContain(
+      "Unhealthy, not drained: Slurm can still schedule jobs here.",
+    );
+    expect(nodeScreen(evicted)).not.toMatch(/drain|evict|schedul/i);
+  });
+
+  it("keeps the GPU numbers when the driver renumbers after a loss", () => {
+    const gpus = [
+      { ...gpu, index: null, formerIndex: 1, state: "unhealthy", busId: "0000:2c:00.0" },
+      gpu,
+      { ...gpu, index: 1, busId: "0000:3d:00.0" },
     ] as const;
-    expect(nodeScreen({ ...node, gpus: [lost, unread] }, false).match(/^(lost|0000:\S+) +\S \w+/gm)).toEqual([
-      "lost          ■ unhealthy",
-      "0000:2c:00.0  ○ unknown",
-    ]);
-  });
-
-  it("names a lost GPU by the number that it had", () => {
-    const lost = { ...gpu, index: null, formerIndex: 5, state: "unhealthy" } as const;
-    expect(nodeScreen({ ...node, gpus: [lost] }, false)).toMatch(/^was 5 +■ unhealthy/m);
+    const screen = nodeScreen({ ...node, gpus }, false);
+    expect(screen.match(/^\d +\S \w+/gm)).toEqual(["1    ■ unhealthy", "0    ● healthy", "2    ● healthy"]);
+    expect(screen).toContain("nvidia-smi has renumbered");
+    expect(nodeScreen({ ...node, gpus: [gpu] })).not.toContain("renumbered");
   });
 
   it("leaves out all checks of a node that does not answer", () => {
@@ -128,16 +133,17 @@ describe("the screen of a node", () => {
     );
   });
 
-  it("shows the GPUs, and one without an index as lost", () => {
+  it("shows the GPUs, and a lost one in its position", () => {
     const lost = {
       index: null,
+      busId: "0000:2c:00.0",
       state: "unhealthy",
       reason: "it fell off the bus",
       utilizationRatio: null,
     } as const;
     const screen = nodeScreen({ ...node, gpus: [gpu, { ...gpu, ...lost }] });
     expect(screen).toMatch(/^0 +● healthy +98%/m);
-    expect(screen).toMatch(/^lost +■ unhealthy +\? .* it fell off the bus$/m);
+    expect(screen).toMatch(/^1 +■ unhealthy +\? .* it fell off the bus$/m);
   });
 });
 

@@ -1,18 +1,19 @@
 import {
   type Drain,
-  drainText,
   durationText,
+  gpuNumbers,
   jobText,
   joinGpuFaults,
   type NodeDetail,
   type NodeHealth,
   type OpenFault,
   runText,
+  schedulingText,
   shownFault,
 } from "@ringrift/protocol";
 import { worstFirst } from "../scan/checks.ts";
 import { faultTone } from "./fault-tone.ts";
-import { gpuCells, gpuHeading, gpuName, powerText } from "./gpu-cells.ts";
+import { gpuCells, gpuHeading, gpuName, powerText, renumberingNote, withStableIndices } from "./gpu-cells.ts";
 import { age, dateTime, glyphs, megabytes, stateWord, table, tint, wrap } from "./table.ts";
 
 /**
@@ -22,7 +23,7 @@ import { age, dateTime, glyphs, megabytes, stateWord, table, tint, wrap } from "
  * @param runbooks Addresses. They are not wrapped, so that a terminal can open them.
  */
 export function nodeScreen(
-  { node, drain }: Pick<NodeDetail, "node" | "drain">,
+  { node, drain, schedulable }: Pick<NodeDetail, "node" | "drain" | "schedulable">,
   all: boolean,
   runbooks: readonly string[] = [],
 ): string {
@@ -31,16 +32,20 @@ export function nodeScreen(
     ({ state }) => isAway || state === "healthy" || state === "not_applicable",
   );
   const checks = all ? node.checks : node.checks.filter((check) => !others.includes(check));
+  const scheduling = schedulingText(
+    [node.id],
+    { drains: drain === null ? [] : [drain], schedulable },
+    dateTime,
+  );
   const blocks = [
     headText(node),
-    drain === null
-      ? ""
-      : wrap(drainText(drain, dateTime) + (node.link === "alive" ? backText(drain) : ""), 0),
+    wrap(scheduling + (drain !== null && node.link === "alive" ? backText(drain) : ""), 0),
     joinGpuFaults(node.faults, node.gpus?.length ?? null)
       .map((fault) => faultText(fault))
       .join("\n"),
     runbooks.map((address) => `Runbook: ${address}`).join("\n"),
     gpusText(node, all),
+    wrap(renumberingNote(node.gpus ?? []), 0),
     workText(node, all),
     checksText(checks),
     all || others.length === 0
@@ -84,7 +89,7 @@ export function faultText(fault: OpenFault, width?: number): string {
 
 function gpusText({ gpus, jobs }: NodeHealth, all: boolean): string {
   if (gpus === null || gpus.length === 0) return "";
-  const sorted = worstFirst(gpus);
+  const sorted = worstFirst(withStableIndices(gpus));
   const ownersOn = (busId: string) =>
     jobs?.filter(({ processes }) => processes.some(({ gpu }) => gpu === busId)) ?? null;
   const short = table(
@@ -107,7 +112,8 @@ function workText(node: NodeHealth, all: boolean): string {
     (all ? job.processes.map((one) => [one]) : [job.processes]).map((processes) => ({ job, processes })),
   );
   if (groups.length === 0) return "";
-  const nameOf = (busId: string): string => String(gpus?.find((gpu) => gpu.busId === busId)?.index ?? busId);
+  const numbers = gpuNumbers(gpus ?? []);
+  const nameOf = (busId: string): string => String(numbers.get(busId) ?? busId);
   const once = (values: readonly string[]): readonly string[] => [...new Set(values)];
   const saysSteps = groups.some(({ job }) => runText(runs, job) !== "");
   return table(

@@ -12,20 +12,20 @@ const gone = node("gpu-2", {
 
 describe("the table of nodes", () => {
   it("lists retired nodes apart: since when, how they are, and why", () => {
-    const [inUse = "", apart = ""] = nodesTable([node("gpu-1"), gone], []).split("\n\n");
+    const [inUse = "", apart = ""] = nodesTable([node("gpu-1"), gone], { drains: [] }).split("\n\n");
     expect(inUse).toMatch(/^NODE .*\ngpu-1 [^\n]*$/);
     expect(apart).toMatch(/^RETIRED .*\ngpu-2 +2027-01-15 08:00 UTC +down +never +sent back$/);
   });
 
   it("says nothing of retired nodes where there are none, and the other way round", () => {
-    expect(nodesTable([node("gpu-1")], [])).not.toContain("RETIRED");
-    expect(nodesTable([gone], [])).toMatch(/^RETIRED/);
+    expect(nodesTable([node("gpu-1")], { drains: [] })).not.toContain("RETIRED");
+    expect(nodesTable([gone], { drains: [] })).toMatch(/^RETIRED/);
   });
 
   it("says of a healthy node that it is drained, by whom, and what still runs on it", () => {
-    const table = nodesTable([node("gpu-1"), node("gpu-2")], [drainOf("gpu-2")]);
+    const table = nodesTable([node("gpu-1"), node("gpu-2")], { drains: [drainOf("gpu-2")] });
     expect(table).toMatch(
-      /^gpu-2 .*● healthy .*Drained in Slurm by anna at .*: new fans\. Job 88121 runs on\.$/m,
+      /^gpu-2 .*● healthy .*Drained by anna in Slurm at .*: new fans\. Job 88121 runs on\.$/m,
     );
     expect(table.match(/Drained/g)).toHaveLength(1);
   });
@@ -34,7 +34,7 @@ describe("the table of nodes", () => {
     const states = ["healthy", "unknown", "degraded", "offline", "unhealthy"] as const;
     const table = nodesTable(
       states.map((state) => node(state, { state })),
-      [],
+      { drains: [] },
     );
     expect(table.match(/^[a-z]+/gm)).toEqual(["offline", "unhealthy", "degraded", "unknown", "healthy"]);
   });

@@ -1,23 +1,26 @@
 import {
-  type Drain,
-  drainsText,
   durationText,
   joinGpuFaults,
+  type NodeList,
+  pendingFaultText,
   type StatusDaemon,
   type StatusNode,
   type StatusRetirement,
+  schedulingText,
   worstFaultText,
 } from "@ringrift/protocol";
 import { gpusText } from "./gpu-cells.ts";
 import { worstNodesFirst } from "./node-order.ts";
 import { age, dateTime, hasRoom, megabytes, stateWord, table } from "./table.ts";
 
+type Scheduling = Pick<NodeList, "drains" | "schedulable">;
+
 /** Those that count and, apart from them, those that an operator retired. */
-export function nodesTable(nodes: readonly StatusNode[], drains: readonly Drain[]): string {
+export function nodesTable(nodes: readonly StatusNode[], scheduling: Scheduling): string {
   if (nodes.length === 0) return "No node is known yet.";
   const inUse = worstNodesFirst(nodes).filter(({ retired }) => retired == null);
   const retired = nodes.flatMap((node) => (node.retired == null ? [] : [retiredRow(node, node.retired)]));
-  const blocks = inUse.length === 0 ? [] : [tableInUse(inUse, drains)];
+  const blocks = inUse.length === 0 ? [] : [tableInUse(inUse, scheduling)];
   if (retired.length > 0) blocks.push(table(["RETIRED", "SINCE", "CONNECTION", "SEEN", "WHY"], retired));
   return blocks.join("\n\n");
 }
@@ -27,7 +30,7 @@ function retiredRow(node: StatusNode, { at, reason }: StatusRetirement): readonl
 }
 
 /** Every value where the screen is wide enough, else those that say whether a node needs a person. */
-function tableInUse(nodes: readonly StatusNode[], drains: readonly Drain[]): string {
+function tableInUse(nodes: readonly StatusNode[], scheduling: Scheduling): string {
   const heading = ["NODE", "ROLE", "CONNECTION", "STATE", "SCORE", "GPUS", "SEEN", "WHY"];
   const rows = nodes.map((node) => [
     node.id,
@@ -38,24 +41,24 @@ function tableInUse(nodes: readonly StatusNode[], drains: readonly Drain[]): str
     node.role === "server" ? "" : String(node.score ?? "?"),
     gpusText(node),
     age(node.lastSeenSeconds),
-    whyText(node, drains),
+    whyText(node, scheduling),
   ]);
   if (hasRoom(heading, rows)) return table(heading, rows);
   return table(
     ["NODE", "STATE", "GPUS", "WHY"],
-    nodes.map((node) => [node.id, stateWord(node.state), gpusText(node), whyText(node, drains)]),
+    nodes.map((node) => [node.id, stateWord(node.state), gpusText(node), whyText(node, scheduling)]),
   );
 }
 
 /** Why its state is what it is, and whether it is drained; of its faults the worst, since the screen of the node has all. */
-function whyText({ id, reasons, faults: found, gpus }: StatusNode, drains: readonly Drain[]): string {
+function whyText({ id, state, reasons, faults: found, gpus }: StatusNode, scheduling: Scheduling): string {
   const faults = joinGpuFaults(found, gpus?.total ?? null);
   const summaries = new Set(faults.map(({ summary }) => summary));
   const others = reasons.filter((reason) => !summaries.has(reason));
   return [
     ...others,
-    others.length < reasons.length ? worstFaultText(faults) : "",
-    drainsText([id], drains, dateTime),
+    others.length < reasons.length ? worstFaultText(faults) || pendingFaultText({ state, faults }) : "",
+    schedulingText([id], scheduling, dateTime),
   ]
     .filter((text) => text !== "")
     .join("; ");

@@ -28,7 +28,7 @@ describe("the screen of the status", () => {
       "▲ gpu-2  a warm GPU, 2 min",
       "         Mend a warm GPU.",
       "",
-      "3 of 4 nodes take work, 24 of 32 GPUs usable",
+      "3 of 4 nodes usable, 24 of 32 GPUs usable",
       "quorum 3 of 3, can lose 1, leader coord-1, score 88",
       "",
       "more: ringrift node gpu-4    ringrift status --all",
@@ -38,13 +38,13 @@ describe("the screen of the status", () => {
   it("names a new fault of a node that takes no work, and calls a repaired node not broken", () => {
     const lost = fault("critical", "a lost GPU", 4);
     const text = screen({
-      headline: { severity: "ok", tone: "warning", title: "2 of 4 nodes take work", text: "" },
+      headline: { severity: "ok", tone: "warning", title: "2 of 4 nodes are usable", text: "" },
       nodes: [
         node("gpu-1", { state: "unhealthy", faults: [lost] }),
         node("gpu-2", { state: "evicted", faults: [{ ...lost, ageSeconds: 600, backSeconds: 20 }] }),
       ],
     });
-    expect(text).toMatch(/^▲ 2 of 4 nodes take work/);
+    expect(text).toMatch(/^▲ 2 of 4 nodes are usable/);
     expect(text).toContain("■ gpu-1  a lost GPU, new, 4 s\n         Mend a lost GPU.\n");
     expect(text).toMatch(/ gpu-2 {2}back for 20 s, being watched \(was: a lost GPU\)\n(?! +Mend)/);
   });
@@ -123,7 +123,7 @@ describe("the screen of the status", () => {
     const one = screen({ nodes: nodes.slice(0, 1), drains: [drainOf("a")] });
     expect(one.split("\n").slice(3, 6)).toEqual([
       "     Drain the node.",
-      "     Drained in Slurm by anna at 2027-01-15 08:00 UTC: new fans. Job 88121 runs on.",
+      "     Drained by anna in Slurm at 2027-01-15 08:00 UTC: new fans. Job 88121 runs on.",
       "",
     ]);
     const both = screen({ nodes, drains: [drainOf("a")] });
@@ -133,7 +133,7 @@ describe("the screen of the status", () => {
 
   it("only counts nodes that are drained and well", () => {
     const text = screen({ nodes: [node("a"), node("b")], drains: [drainOf("a"), drainOf("b")] });
-    expect(text).toContain("3 of 4 nodes take work, 2 drained, 24 of 32 GPUs usable");
+    expect(text).toContain("3 of 4 nodes usable, 2 drained, 24 of 32 GPUs usable");
     expect(text).not.toContain("anna");
   });
 

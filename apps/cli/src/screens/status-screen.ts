@@ -1,7 +1,6 @@
 import {
   type AlertRow,
   type Cause,
-  drainsText,
   jobOfSubject,
   joinIncidents,
   listConcerns,
@@ -10,6 +9,7 @@ import {
   type Scheduler,
   type StatusDocument,
   type StatusNode,
+  schedulingText,
 } from "@ringrift/protocol";
 import { causeName, clusterName, concernText, isOfConcern } from "./concern-text.ts";
 import { faultTone } from "./fault-tone.ts";
@@ -41,9 +41,7 @@ export function statusScreen(status: StatusDocument, options: StatusScreenOption
   const tone = headlineTones[headline.tone ?? headline.severity];
   const concerns = listConcerns({ nodes, faults: faults.filter(isOfConcern) }, status.alerts);
   const byId = new Map(nodes.map((node) => [node.id, node]));
-  const rows = joinIncidents(concerns, status.timestamp).map((cause) =>
-    rowOf(cause, byId, status.drains, options),
-  );
+  const rows = joinIncidents(concerns, status.timestamp).map((cause) => rowOf(cause, byId, status, options));
   const job = jobOfSubject(concerns[0]?.fault.subject ?? "");
   const node = concerns.find(({ id }) => id !== null)?.id ?? null;
   const worst =
@@ -87,13 +85,13 @@ interface Row {
 function rowOf(
   cause: Cause,
   byId: ReadonlyMap<string, StatusNode>,
-  drains: StatusDocument["drains"],
+  status: StatusDocument,
   { scheduler = null }: StatusScreenOptions,
 ): Row {
   const { nodes, fault, handled, alerts } = cause;
   const name = causeName(cause);
   const [alert] = alerts;
-  const drain = nodes.length === 0 ? null : nextCommand(fault, nodes, scheduler, drains);
+  const drain = nodes.length === 0 ? null : nextCommand(fault, nodes, scheduler, status.drains);
   return {
     name,
     fault,
@@ -104,7 +102,7 @@ function rowOf(
     remarks: [
       name === clusterName ? (fault.evidence ?? "") : namesText(nodes),
       fault.action,
-      drainsText(nodes, drains, dateTime),
+      schedulingText(nodes, status, dateTime),
     ],
     commands: [
       ...(drain === null || fault.action.includes(drain) ? [] : [drain]),
@@ -158,7 +156,7 @@ function clusterLines({ counts, drains, pipeline, cluster, score }: StatusDocume
   const drained = drains.length - down.length;
   const isPaused = pipeline.state === "paused" && pipeline.unasked !== true;
   const now = [
-    ...(total === 0 ? [] : [`${takeWork} of ${total} ${total === 1 ? "node takes" : "nodes take"} work`]),
+    ...(total === 0 ? [] : [`${takeWork} of ${total} ${total === 1 ? "node" : "nodes"} usable`]),
     ...(drained === 0 ? [] : [`${drained} drained`]),
     ...(down.length === 0 ? [] : [`${down.length > 2 ? down.length : down.join(" and ")} down in Slurm`]),
     ...(gpus === 0 ? [] : [`${usableGpus} of ${gpus} GPUs usable`]),
@@ -186,7 +184,7 @@ function details(status: StatusDocument): string[] {
       ...parts,
       ...reasons.map((reason) => `  ${reason}`),
     ].join("\n"),
-    nodesTable(nodes, status.drains),
+    nodesTable(nodes, status),
     ...(daemons.length === 0 ? [] : [daemonsTable(daemons)]),
   ];
 }

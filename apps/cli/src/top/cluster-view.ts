@@ -31,6 +31,7 @@ export interface ClusterView {
 export interface NodeRow {
   readonly node: StatusNode;
   readonly gpus: readonly GpuRow[];
+  readonly scheduling: Pick<StatusDocument, "drains" | "schedulable">;
   /** Its worst fault. */
   readonly concern: Concern | null;
   /** Mean of its GPUs, 0-1. */
@@ -43,10 +44,7 @@ export interface NodeRow {
 
 /** @param gpus Null when the server did not list them. */
 export function composeView(status: StatusDocument, gpus: GpuList | null, receivedAt: number): ClusterView {
-  // Agents before servers where they are alike.
-  const nodes = status.nodes
-    .filter(({ retired }) => retired === null)
-    .toSorted((a, b) => a.role.localeCompare(b.role));
+  const nodes = status.nodes.filter(({ retired }) => retired === null);
   const faults = status.faults.filter(isOfConcern);
   const all = listConcerns({ nodes, faults }, status.alerts);
   const places = new Map(all.map((concern, place) => [concern.id, { concern, place }]));
@@ -58,11 +56,18 @@ export function composeView(status: StatusDocument, gpus: GpuList | null, receiv
     concerns: joinIncidents(all, status.timestamp).filter(({ handled }) => handled === null),
     rows: worstNodesFirst(nodes)
       .toSorted((a, b) => placeOf(a) - placeOf(b))
-      .map((node) => rowOf(node, gpusOfNode.get(node.id) ?? [], places.get(node.id)?.concern ?? null)),
+      .map((node) => ({
+        ...rowOf(node, gpusOfNode.get(node.id) ?? [], places.get(node.id)?.concern ?? null),
+        scheduling: status,
+      })),
   };
 }
 
-function rowOf(node: StatusNode, gpus: readonly GpuRow[], concern: Concern | null): NodeRow {
+function rowOf(
+  node: StatusNode,
+  gpus: readonly GpuRow[],
+  concern: Concern | null,
+): Omit<NodeRow, "scheduling"> {
   // The last values of a node that does not answer say nothing of now.
   const isKnown = node.state !== "offline" && node.state !== "unknown";
   const values = (

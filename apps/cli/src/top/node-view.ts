@@ -1,17 +1,18 @@
-import { jobText, joinGpuFaults } from "@ringrift/protocol";
-import { gpuName } from "../screens/gpu-cells.ts";
+import { jobText, joinGpuFaults, schedulingText } from "@ringrift/protocol";
+import { gpuName, withStableIndices } from "../screens/gpu-cells.ts";
 import { faultText } from "../screens/node-screen.ts";
-import { stateWord, table, wrap } from "../screens/table.ts";
+import { dateTime, stateWord, table, wrap } from "../screens/table.ts";
 import type { NodeRow } from "./cluster-view.ts";
 import { bar, degrees, percent, watts } from "./gauges.ts";
 
 const gibibyte = 1024 ** 3;
 
 /** One node: what is wrong and what to do, then its GPUs, one a line. */
-export function nodeLines({ node, gpus }: NodeRow, columns: number): readonly string[] {
+export function nodeLines({ node, gpus, scheduling }: NodeRow, columns: number): readonly string[] {
   const usable = node.gpus === null ? "" : `, ${node.gpus.healthy ?? "?"} of ${node.gpus.total} GPUs usable`;
   const blocks = [
     wrap(`${node.id}  ${stateWord(node.state)}${usable}`, 0, columns),
+    wrap(schedulingText([node.id], scheduling, dateTime), 0, columns),
     node.faults.length > 0
       ? joinGpuFaults(node.faults, gpus.length)
           .map((fault) => faultText(fault, columns))
@@ -24,7 +25,7 @@ export function nodeLines({ node, gpus }: NodeRow, columns: number): readonly st
     blocks.push(
       table(
         ["GPU", "LOAD", " TEMP", "MEMORY", "POWER", "WORK OR FAULT"],
-        gpus.map((gpu) => [
+        withStableIndices(gpus).map((gpu) => [
           gpuName(gpu).padStart(3),
           `${bar(gpu.utilizationRatio)} ${percent(gpu.utilizationRatio)}`,
           degrees(gpu.temperatureCelsius),
@@ -35,7 +36,10 @@ export function nodeLines({ node, gpus }: NodeRow, columns: number): readonly st
         Number.POSITIVE_INFINITY,
       ),
     );
-  return blocks.join("\n\n").split("\n");
+  return blocks
+    .filter((text) => text !== "")
+    .join("\n\n")
+    .split("\n");
 }
 
 export function nodeLength(row: NodeRow, columns: number): number {

@@ -1,4 +1,5 @@
 // core: pure
+import { stateText } from "@ringrift/protocol";
 import { type ClusterView, type NodeRow, remarkOf } from "./cluster-view.ts";
 
 const sorts = ["worst", "load", "temperature", "name"] as const;
@@ -153,7 +154,7 @@ function arrange(state: TopState): TopState {
 }
 
 function searchText(row: NodeRow): string {
-  return `${row.node.id} ${row.node.state} ${remarkOf(row)}`.toLowerCase();
+  return `${row.node.id} ${stateText(row.node.state)} ${remarkOf(row)}`.toLowerCase();
 }
 
 const byName = new Intl.Collator("en", { numeric: true });

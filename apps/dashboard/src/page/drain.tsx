@@ -1,5 +1,12 @@
 import { type Signal, signal } from "@preact/signals";
-import { type Drain, type DrainAnswer, drainAnswerText, drainsText } from "@ringrift/protocol";
+import {
+  type Drain,
+  type DrainAnswer,
+  drainAnswerText,
+  drainsText,
+  type LiveNeed,
+  schedulingText,
+} from "@ringrift/protocol";
 import type { JSX } from "preact";
 import { change, Refusal } from "./ask.ts";
 import { close, Dialog } from "./dialog.tsx";
@@ -33,9 +40,13 @@ interface Props {
   readonly drains: readonly Drain[];
 }
 
-/** Who drained the nodes, and what still runs on them. */
-export function DrainedText({ nodes, drains }: Props): JSX.Element | null {
-  const text = drainsText(nodes, drainedOf(nodes, drains), timeText);
+/** Who drained the nodes and what still runs on them, or that their scheduler can still use them. */
+export function DrainedText({
+  nodes,
+  drains,
+  schedulable,
+}: Props & Pick<LiveNeed, "schedulable">): JSX.Element | null {
+  const text = schedulingText(nodes, { drains: drainedOf(nodes, drains), schedulable }, timeText);
   return text === "" ? null : <p>{text}</p>;
 }
 

@@ -1,3 +1,4 @@
+import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -25,6 +26,12 @@ it("the nodes of the demo can be drained, while their jobs run on, and get new j
   };
   const node = await look();
   expect(node.drain).toBeNull();
+  expect(await node.in.access()).toMatchObject({ problem: null });
+  expect(await node.in.inService?.(["gpu-01", "gpu-02", "gpu-99"])).toEqual(["gpu-01", "gpu-02"]);
+  // Root may always drain, so check what lets any other user do it.
+  expect(execFileSync(join(path, "scontrol"), ["show", "config"], { encoding: "utf8" })).toMatch(
+    new RegExp(`^SlurmUser = \\w+\\(${process.getuid?.()}\\)`),
+  );
   await node.in.drain(node, { reason: "new fans", by: "anna", alert: null });
   expect((await look()).drain).toMatchObject({ by: "anna", reason: "new fans", jobs: 1, jobIds: ["88122"] });
   expect(await node.in.drains()).toHaveLength(1);

@@ -21,7 +21,7 @@ export type ClusterSeriesName =
 export const clusterSeries: Readonly<Record<ClusterSeriesName, SeriesMeaning>> = {
   score: { unit: "points", meaning: "health score of the cluster, 0 to 100" },
   nodes: { unit: "nodes", meaning: "nodes that count, without the retired ones" },
-  nodesTakingWork: { unit: "nodes", meaning: "nodes that take work" },
+  nodesTakingWork: { unit: "nodes", meaning: "usable nodes: healthy or degraded, and not drained" },
   nodesUnknown: { unit: "nodes", meaning: "nodes whose state is unknown" },
   gpus: { unit: "GPUs", meaning: "GPUs of all nodes" },
   gpusUsable: { unit: "GPUs", meaning: "GPUs that can be used for training" },
@@ -42,7 +42,11 @@ export type NodeSeriesName =
 
 /** Kept for each node, for 7 days. They are stored as whole numbers of `1 / perUnit`, which take a third of the space. */
 export const nodeSeries: Readonly<Record<NodeSeriesName, SeriesMeaning & { readonly perUnit: number }>> = {
-  takesWork: { unit: "ratio", perUnit: 1000, meaning: "share of the time in which the node took work" },
+  takesWork: {
+    unit: "ratio",
+    perUnit: 1000,
+    meaning: "share of the time in which the node was healthy or degraded",
+  },
   gpuUse: { unit: "ratio", perUnit: 1000, meaning: "use of its GPUs" },
   gpuTemperature: { unit: "celsius", perUnit: 1, meaning: "temperature of its hottest GPU" },
   gpuPower: { unit: "watts", perUnit: 1, meaning: "power that its GPUs take together" },

@@ -81,12 +81,12 @@ describe("the first line", () => {
   });
 
   it("says how many nodes take work where none needs a person now", () => {
-    expect(line(composeHeadline({ view: view(3) }))).toBe("ok: All 3 nodes take work");
-    expect(line(composeHeadline({ view: view(1) }))).toBe("ok: The node takes work");
+    expect(line(composeHeadline({ view: view(3) }))).toBe("ok: All 3 nodes are usable");
+    expect(line(composeHeadline({ view: view(1) }))).toBe("ok: The node is usable");
     const idle = { ...view(1).counts, takeWork: 0 };
-    expect(line(composeHeadline({ view: view(1, { counts: idle }) }))).toBe("ok: The node takes no work");
+    expect(line(composeHeadline({ view: view(1, { counts: idle }) }))).toBe("ok: The node is not usable");
     const warned = composeHeadline({ view: view(3, { nodes: [sick(full, "gpu-1", 10)] }) });
-    expect(line(warned)).toBe("warning: All 3 nodes take work, 1 warning");
+    expect(line(warned)).toBe("warning: All 3 nodes are usable, 1 warning");
   });
 
   it("says so while all agents are stopped for an upgrade", () => {
@@ -102,7 +102,7 @@ describe("the first line", () => {
   it("has a warning for a server that is down, and does not count it as a node", () => {
     const down = { ...sick(server, "coord-2", 60), role: "server" as const, state: "offline" as const };
     const headline = composeHeadline({ view: view(3, { nodes: [down] }) });
-    expect(line(headline)).toBe("warning: All 3 nodes take work, 1 warning");
+    expect(line(headline)).toBe("warning: All 3 nodes are usable, 1 warning");
     expect(headline.text).toContain("coord-2: does not answer, for 60 s. Start it again.");
   });
 
@@ -119,7 +119,7 @@ describe("the first line", () => {
     );
     const some = { counts: counts(4, 3) };
     expect(line(composeHeadline({ view: view(4, { ...some, isSettled: false }) }))).toBe(
-      "unknown: 3 of 4 nodes take work, 1 is unknown",
+      "unknown: 3 of 4 nodes are usable, 1 is unknown",
     );
     expect(composeHeadline({ view: view(4, some) }).severity).toBe("ok");
   });
@@ -128,7 +128,7 @@ describe("the first line", () => {
     const gate = { state: "paused", reasons: ["nodes_offline:50%"], quietSeconds: null } as const;
     const headline = composeHeadline({ view: view(3, { gate }) });
     expect(headline.severity).toBe("critical");
-    expect(headline.text).toBe("All 3 nodes take work, training is paused");
+    expect(headline.text).toBe("All 3 nodes are usable, training is paused");
     expect(composeHeadline({ view: view(3, { gate: { ...gate, quietSeconds: 0 } }) }).severity).toBe(
       "warning",
     );
@@ -147,13 +147,13 @@ describe("the first line", () => {
     expect(
       line(composeHeadline({ view: view(3), ownFaults: own("no_leader", "the servers have no leader") })),
     ).toBe(
-      "critical: The servers have no leader. All 3 nodes take work, 0 warnings".replace(", 0 warnings", ""),
+      "critical: The servers have no leader. All 3 nodes are usable, 0 warnings".replace(", 0 warnings", ""),
     );
     const silent = composeHeadline({
       view: view(3),
       ownFaults: own("leader_silent", "the leader is silent"),
     });
-    expect(line(silent)).toBe("ok: The leader is silent. All 3 nodes take work");
+    expect(line(silent)).toBe("ok: The leader is silent. All 3 nodes are usable");
   });
 
   it("names what is wrong with the cluster as a whole", () => {

@@ -94,8 +94,8 @@ function titleOf({ counts, faults }: LeaderView, concerns: readonly Concern[]): 
   const share = takeWork === total ? "All" : `${takeWork} of`;
   const working =
     total === 1
-      ? `The node takes ${takeWork === 1 ? "work" : "no work"}`
-      : `${share} ${total} nodes take work`;
+      ? `The node is ${takeWork === 1 ? "usable" : "not usable"}`
+      : `${share} ${total} nodes are usable`;
   const warnings = entries.filter(({ fault }) => fault.severity === "warning").length;
   return [
     ...jobs.map(capitalized),

@@ -46,6 +46,7 @@ export function addReadingRoutes(app: EndpointsApp, overview: Overview): void {
       schema: nodeListSchemaName,
       nodes: overview.nodes(),
       drains: [...overview.recovery().drains],
+      schedulable: overview.recovery().schedulable,
       summary: overview.summary(),
       timestamp: overview.wallSeconds(),
     }),
@@ -57,7 +58,8 @@ export function addReadingRoutes(app: EndpointsApp, overview: Overview): void {
     handle: ({ id }) => {
       const node = overview.node(id);
       const drain = overview.recovery().drains.find((each) => each.node === id) ?? null;
-      if (node !== null) return { schema: nodeDetailSchemaName, node, drain };
+      const schedulable = overview.recovery().schedulable?.filter((each) => each.node === id);
+      if (node !== null) return { schema: nodeDetailSchemaName, node, drain, schedulable };
       throw unknownNode(id, overview.identity);
     },
   });

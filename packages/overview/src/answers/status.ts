@@ -66,6 +66,7 @@ export function composeStatus(parts: StatusParts): StatusDocument {
     pipeline: statusPipeline(parts.gate, inUse, parts.thresholds),
     alerts: parts.alerts,
     drains: [...(parts.view.recovery?.drains ?? [])],
+    schedulable: parts.view.recovery?.schedulable,
     ...(parts.firstRun === undefined ? {} : { firstRun: parts.firstRun }),
     timestamp: parts.wallSeconds,
   };

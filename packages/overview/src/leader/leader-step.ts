@@ -62,6 +62,8 @@ export function createLeaderStep(
     const isLeader = isAwake && mesh.isLeader;
     // Without a leader, each server reports what it sees.
     const isAlone = isAwake && isServer && !known.isStarting() && decision.fresh(nowSeconds()) === null;
+    // Only a leader queries the schedulers.
+    if (isAlone && !isLeader) memory.recovery = { ...memory.recovery, schedulable: undefined };
     if (isLeader || isAlone) {
       const facts = known.facts(mesh);
       alert(facts);

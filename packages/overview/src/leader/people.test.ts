@@ -20,12 +20,12 @@ it("What a message adds is true of all nodes that it is about, and its command d
   ];
   const others = [alertOf("c", { state: "resolved" }), alertOf("d", { kind: "disk_full" })];
   expect(adviseOn(notification, [alertOf("a"), alertOf("b"), ...others], nodes, gate)).toEqual({
-    effects: ["1 of them takes no new work.", "Training is paused: 50 % of the nodes take no work."],
+    effects: ["1 of them is unhealthy.", "Training is paused: 50 % of the nodes are unhealthy or offline."],
     command: `scontrol update nodename=a,b state=drain reason='GPU 5 fell off the bus'`,
   });
-  expect(adviseOn(notification, [alertOf("b")], nodes, gate).effects[0]).toBe("The node takes no new work.");
+  expect(adviseOn(notification, [alertOf("b")], nodes, gate).effects[0]).toBe("The node is unhealthy.");
   expect(adviseOn({ ...notification, node: null }, [], nodes, gate)).toEqual({
-    effects: ["Training is paused: 50 % of the nodes take no work."],
+    effects: ["Training is paused: 50 % of the nodes are unhealthy or offline."],
     command: null,
   });
 });
@@ -48,7 +48,10 @@ it("A message says whether its nodes are drained, and offers no command to drain
   const advise = (alerts: readonly Alert[], recovery: Parameters<typeof adviseOn>[4], ageSeconds = 60) =>
     adviseOn({ ...notification, since: 7400, ageSeconds }, alerts, nodes, running, recovery);
   expect(advise([alertOf("b")], { drains, undrained: [] })).toEqual({
-    effects: ["The node takes no new work.", "Drained in Slurm at 02:04 UTC. Job 88121 runs on."],
+    effects: [
+      "The node is unhealthy.",
+      "Drained by RingRift Health in Slurm at 02:04 UTC. Job 88121 runs on.",
+    ],
     command: null,
   });
   // A reminder of the next day.
@@ -56,11 +59,23 @@ it("A message says whether its nodes are drained, and offers no command to drain
     "at 1970-01-01 02:04 UTC.",
   );
   expect(advise([alertOf("a"), alertOf("b")], { drains, undrained: [] })).toMatchObject({
-    effects: ["1 of them takes no new work.", "1 of them is drained. 1 job runs on."],
+    effects: ["1 of them is unhealthy.", "1 of them is drained. 1 job runs on."],
     command: expect.stringContaining("nodename=a state=drain"),
   });
   const undrained = [
     { node: "b", why: "hour", reason: "Not drained. 6 nodes were drained in the last hour." },
   ];
   expect(advise([alertOf("b")], { drains: [], undrained }).effects).toContain(undrained[0]?.reason);
+});
+
+it("warns that an undrained node can still get jobs, and offers the command even if it is idle", () => {
+  const nodes = [node({ id: "b", state: "unhealthy", faults: [drain] })];
+  const schedulable = [{ node: "b", state: "unhealthy", scheduler: "kubernetes" }] as const;
+  const running = { state: "running", reasons: [] } as const;
+  expect(
+    adviseOn(notification, [alertOf("b")], nodes, running, { drains: [], undrained: [], schedulable }),
+  ).toEqual({
+    effects: ["Unhealthy, not drained: Kubernetes can still schedule jobs here."],
+    command: "kubectl cordon b",
+  });
 });

@@ -3,7 +3,6 @@ import { byRoleAndId, hitJobs, isAvailable, mostHitJobs, schedulerOf } from "@ri
 import {
   type Alert,
   type AlertRow,
-  drainsText,
   type GateDecision,
   type NodeHealth,
   type Notification,
@@ -11,9 +10,13 @@ import {
   noRecovery,
   pauseReasonText,
   type RecoveryMemory,
+  schedulingText,
+  stateText,
 } from "@ringrift/protocol";
 import { holdsTraining } from "../memory/gate-questions.ts";
 import type { KnownCluster } from "../memory/known-cluster.ts";
+
+type Scheduling = Pick<RecoveryMemory, "drains" | "undrained" | "schedulable">;
 
 /** What messages about alerts need to know. */
 export interface People {
@@ -58,7 +61,7 @@ export function adviseOn(
   alerts: readonly Alert[],
   nodes: readonly NodeHealth[],
   gate: Pick<GateDecision, "state" | "reasons" | "unasked">,
-  recovery: Pick<RecoveryMemory, "drains" | "undrained"> = noRecovery,
+  recovery: Scheduling = noRecovery,
 ): MessageAdvice {
   const { id, kind, node: first } = notification;
   const own = alerts.filter((alert) => alert.notification === id && alert.kind === kind);
@@ -69,7 +72,7 @@ export function adviseOn(
   const jobs = [...new Set(hit.flatMap(hitJobs))].slice(0, mostHitJobs);
   return {
     effects: [
-      ...stoppedText(hit),
+      ...healthText(hit, recovery),
       ...drainTexts(hit, recovery, notification.since + notification.ageSeconds),
       ...jobs.map((job) => `${job.charAt(0).toUpperCase()}${job.slice(1)}.`),
       ...pause,
@@ -80,33 +83,33 @@ export function adviseOn(
         : nextCommand(
             notification,
             hit.map((node) => node.id),
-            schedulerOf(nodes),
+            recovery.schedulable?.find(({ node }) => ids.has(node))?.scheduler ?? schedulerOf(nodes),
             recovery.drains,
           ),
   };
 }
 
-function stoppedText(nodes: readonly NodeHealth[]): readonly string[] {
-  const stopped = nodes.filter((node) => node.state !== "unknown" && !isAvailable(node)).length;
-  if (stopped === 0) return [];
-  if (nodes.length === 1) return ["The node takes no new work."];
-  return [`${stopped} of them ${stopped === 1 ? "takes" : "take"} no new work.`];
+function healthText(nodes: readonly NodeHealth[], { schedulable = [] }: Scheduling): readonly string[] {
+  const failed = nodes.filter((node) => node.state !== "unknown" && !isAvailable(node));
+  const exposed = new Set(schedulable.map(({ node }) => node));
+  // The sentence about the scheduler covers these.
+  if (failed.every(({ id }) => exposed.has(id))) return [];
+  const states = [...new Set(failed.map(({ state }) => stateText(state)))].join(" or ");
+  if (nodes.length === 1) return [`The node is ${states}.`];
+  return [`${failed.length} of them ${failed.length === 1 ? "is" : "are"} ${states}.`];
 }
 
-/** "Drained in Slurm at 02:14. Job 88121 runs on.", or why it is not. */
-function drainTexts(
-  nodes: readonly NodeHealth[],
-  { drains, undrained }: Pick<RecoveryMemory, "drains" | "undrained">,
-  now: number,
-): readonly string[] {
+/** The scheduler state of the nodes, and why automatic draining skipped them. */
+function drainTexts(nodes: readonly NodeHealth[], recovery: Scheduling, now: number): readonly string[] {
   const ids = nodes.map(({ id }) => id);
-  const text = drainsText(ids, drains, (seconds) => timeText(seconds, now));
-  if (text !== "") return [text];
   // The message itself gives the advice.
-  return undrained
-    .filter(({ node, why }) => ids.includes(node) && why !== "advice")
-    .slice(0, 1)
-    .map(({ reason }) => reason);
+  const skipped = recovery.undrained.find(
+    ({ node, why }) =>
+      why !== "advice" && ids.includes(node) && !recovery.drains.some((drain) => drain.node === node),
+  );
+  return [schedulingText(ids, recovery, (seconds) => timeText(seconds, now)), skipped?.reason ?? ""].filter(
+    (text) => text !== "",
+  );
 }
 
 /** A message is read in many places, so its times name their zone. */

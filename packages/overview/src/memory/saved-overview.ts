@@ -1,5 +1,5 @@
 import type { KnownNode } from "@ringrift/cluster-monitor";
-import { packView, unpackView } from "@ringrift/protocol";
+import { type LeaderView, packView, unpackView } from "@ringrift/protocol";
 import type { SavedOverview } from "./saved-overview-schema.ts";
 import type { DatedView } from "./shared-view.ts";
 
@@ -7,8 +7,18 @@ export function savedOverview(nodes: readonly KnownNode[], decided: DatedView | 
   return {
     version: 1,
     nodes,
-    decided: decided === null ? null : { view: packView(decided.view), whole: decided.view, at: decided.at },
+    decided:
+      decided === null
+        ? null
+        : { view: packView(decided.view), whole: lasting(decided.view), at: decided.at },
   };
+}
+
+/** After a restart, only a new query can say where the scheduler starts jobs. */
+function lasting(view: LeaderView): LeaderView {
+  if (view.recovery === undefined) return view;
+  const { schedulable: _, ...recovery } = view.recovery;
+  return { ...view, recovery };
 }
 
 /** What an earlier run decided; null for none. */

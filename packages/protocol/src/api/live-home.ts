@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { daemonHealthSchema } from "../messages/node-report.ts";
-import { drainSchema } from "../messages/recovery.ts";
+import { drainSchema, schedulableSchema } from "../messages/recovery.ts";
 import type { Shape } from "../shape.ts";
 import { stateTones } from "../words/state-text.ts";
 import { answer } from "./answer.ts";
@@ -60,6 +60,7 @@ export const liveNodePageSchema = answer("LiveNodePage", liveNodePageSchemaName,
   checks: z.array(namedCheckSchema),
   daemons: z.array(daemonHealthSchema),
   drain: drainSchema.nullable(),
+  schedulable: schedulableSchema,
   /** False for a server, which has no curves and takes no jobs. */
   isAgent: z.boolean(),
 });

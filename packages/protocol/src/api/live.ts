@@ -4,7 +4,7 @@ import { faultSeverities } from "../faults/fault-severity.ts";
 import { nodeStates } from "../health/health.ts";
 import { clusterScoreSchema, nodeCountsSchema } from "../messages/leader-view.ts";
 import { jobOwnerSchema } from "../messages/node-job.ts";
-import { drainSchema } from "../messages/recovery.ts";
+import { drainSchema, schedulableSchema } from "../messages/recovery.ts";
 import type { Shape } from "../shape.ts";
 import { stateTones } from "../words/state-text.ts";
 import { alertRowSchema } from "./alerts.ts";
@@ -57,6 +57,7 @@ export const liveNeedSchema = z.object({
   command: text.nullable(),
   /** Those of its nodes that are drained. */
   drains: z.array(drainSchema),
+  schedulable: schedulableSchema,
   /** Ids of its open alerts; empty while the fault is too new to be an alert. */
   alerts: z.array(text),
   /** Null while no person handles it. */
@@ -92,6 +93,7 @@ export const liveSummarySchema = clusterScoreSchema
     drained: z.array(text).optional(),
     /** Those of them that nobody drained: Slurm has them down. */
     down: z.array(text).optional(),
+    schedulable: schedulableSchema,
     /** Further rows that are left out. */
     moreNeeds: z.number(),
     /** Only while no node has a GPU. */
@@ -109,6 +111,8 @@ const node = z.object({
   state: z.enum(nodeStates),
   /** Its worst fault, whose summary says how many more there are; null for none. */
   fault: z.object({ severity: z.enum(faultSeverities), summary: text }).nullable(),
+  /** Why a node without a confirmed fault is not healthy. */
+  pending: text.optional(),
   /** What the operator calls it by, with its provider and the model of its GPUs. */
   labels: z.record(text, text),
   jobs: z.array(text),

@@ -2,7 +2,7 @@ import { z } from "zod";
 import { healthStatuses, linkStates, nodeRoles, nodeStates } from "../health/health.ts";
 import { checkReportSchema } from "../messages/check-report.ts";
 import { nodeFactsSchema } from "../messages/node-report.ts";
-import { drainSchema } from "../messages/recovery.ts";
+import { drainSchema, schedulableSchema } from "../messages/recovery.ts";
 import type { Shape } from "../shape.ts";
 import { answer } from "./answer.ts";
 import { statusRetirementSchema } from "./mesh.ts";
@@ -65,7 +65,7 @@ const summary = z.object({
   gpus: capacity,
   cpuCores: capacity,
   /** 0 when there is no such node. */
-  availabilityPercent: z.number().describe("Nodes that take work, of all that are not retired."),
+  availabilityPercent: z.number().describe("Healthy and degraded nodes, of all that are not retired."),
 });
 /** The agents of the cluster in figures. */
 export interface ClusterHealthSummary extends Shape<typeof summary> {}
@@ -75,6 +75,7 @@ export const nodeListSchema = answer("NodeList", nodeListSchemaName, {
   nodes: z.array(statusNodeSchema),
   // Older servers do not tell them.
   drains: z.array(drainSchema).default([]).describe("Nodes that get no new jobs."),
+  schedulable: schedulableSchema,
   summary,
   timestamp: z.number(),
 });
@@ -88,7 +89,8 @@ export const nodeDetailSchema = answer("NodeDetail", nodeDetailSchemaName, {
   drain: drainSchema
     .nullable()
     .default(null)
-    .describe("Null while the node gets new jobs, as far as is known."),
+    .describe("Null if the node is not drained, or no scheduler is connected."),
+  schedulable: schedulableSchema,
 });
 /** The answer of `GET /v1/nodes/{id}`. */
 export interface NodeDetail extends Shape<typeof nodeDetailSchema> {}

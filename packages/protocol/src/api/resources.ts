@@ -5,7 +5,7 @@ import { answer } from "./answer.ts";
 const amount = z
   .object({
     total: z.number(),
-    usable: z.number().describe("On nodes that take work; of GPUs only the healthy ones."),
+    usable: z.number().describe("On usable nodes; of GPUs only the healthy ones."),
     busy: z.number().describe("Of the usable ones. What is not known counts neither as busy nor as idle."),
     idle: z.number(),
   })
@@ -17,7 +17,10 @@ const group = z.object({
     .enum(["all", "model", "provider", "label"])
     .describe("What its nodes have in common. `model` is that of their GPUs."),
   name: z.string().describe("Such as `NVIDIA H100 80GB HBM3` or `rack=r12`. Empty for all nodes."),
-  nodes: z.object({ total: z.number(), usable: z.number().describe("Those that take work.") }),
+  nodes: z.object({
+    total: z.number(),
+    usable: z.number().describe("Healthy or degraded, and not drained."),
+  }),
   gpus: amount.describe("A GPU is busy while it computes or holds somebody's work."),
   cpuCores: amount,
   memoryBytes: amount,

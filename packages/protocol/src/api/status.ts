@@ -2,7 +2,7 @@ import { z } from "zod";
 import { openFaultSchema } from "../faults/fault.ts";
 import { nodeRoles } from "../health/health.ts";
 import { clusterScoreSchema, nodeCountsSchema } from "../messages/leader-view.ts";
-import { drainSchema } from "../messages/recovery.ts";
+import { drainSchema, schedulableSchema } from "../messages/recovery.ts";
 import type { Shape } from "../shape.ts";
 import { stateTones } from "../words/state-text.ts";
 import { alertRowSchema } from "./alerts.ts";
@@ -47,6 +47,7 @@ export const statusDocumentSchema = clusterScoreSchema
     alerts: z.array(alertRowSchema).describe("The worst first. An agent lists none."),
     // Older servers do not tell them.
     drains: z.array(drainSchema).default([]).describe("Nodes that get no new jobs. An agent lists none."),
+    schedulable: schedulableSchema,
     /** Of a server, only while no node has a GPU. */
     firstRun: firstRunSchema.optional(),
     timestamp: z.number(),

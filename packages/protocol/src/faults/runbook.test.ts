@@ -15,7 +15,7 @@ describe("a runbook", () => {
       "How urgent it is",
     ]);
     expect(parts.at(-1)?.text).toBe(
-      "Critical: it needs a person now. It counts once 2 looks in a row, at most 5 s apart, have seen it. It is an alert once it has lasted for 60 s. The node gets no new work as soon as it counts.",
+      "Critical: it needs a person now. It counts once 2 looks in a row, at most 5 s apart, have seen it. It is an alert once it has lasted for 60 s. The node is marked unhealthy as soon as the fault is confirmed. A scheduler can still start jobs on it until it is drained.",
     );
   });
 

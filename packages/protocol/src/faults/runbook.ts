@@ -56,7 +56,7 @@ const followText = {
 } as const;
 
 const howToDrain =
-  "A drained node gets no new work, and its jobs run on until they end: `scontrol update nodename=NODE state=drain reason=TEXT` in Slurm, `kubectl cordon NODE` in Kubernetes.";
+  "An alert does not drain the node unless you enabled automatic draining. Draining stops new jobs and lets running jobs finish: `scontrol update nodename=NODE state=drain reason=TEXT` in Slurm, `kubectl cordon NODE` in Kubernetes.";
 
 const needs = {
   critical: "Critical: it needs a person now.",
@@ -74,7 +74,11 @@ function urgencyText(kind: string, fault: CatalogedFault): string {
     needs[fault.severity],
     ...looksText(fault),
     ...(delay === null ? [] : [`It is an alert once it has lasted for ${durationText(delay)}.`]),
-    ...(fault.stopsWork === true ? ["The node gets no new work as soon as it counts."] : []),
+    ...(fault.stopsWork === true
+      ? [
+          "The node is marked unhealthy as soon as the fault is confirmed. A scheduler can still start jobs on it until it is drained.",
+        ]
+      : []),
   ].join(" ");
 }
 

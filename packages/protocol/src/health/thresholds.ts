@@ -52,7 +52,7 @@ export const thresholds = {
     "NODE_EVICTED_FAILURES",
     "count",
     [5, 2, 100],
-    "failed checks in a row after which a node is evicted",
+    "failed checks in a row after which an unhealthy node gets the API state `evicted`; this does not drain it",
   ),
   NODE_RECOVERY_PASSES: row(
     "NODE_RECOVERY_PASSES",
@@ -85,7 +85,7 @@ export const thresholds = {
     "PAUSE_OFFLINE_RATIO",
     "ratio",
     [0.5, 0, 1],
-    "share of nodes that take no work at which training pauses",
+    "share of unhealthy or offline nodes at which training pauses",
   ),
   RESUME_SCORE: row("RESUME_SCORE", "score", [60, 0, 100], "raw score from which paused training may resume"),
   RESUME_QUIET_SECONDS: row(

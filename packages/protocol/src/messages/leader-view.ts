@@ -49,7 +49,7 @@ export interface ClusterScore extends Shape<typeof clusterScoreSchema> {}
 
 export const nodeCountsSchema = z.object({
   total: count,
-  takeWork: count,
+  takeWork: count.describe("Usable nodes: healthy or degraded, and not drained."),
   unknown: count.describe("Also nodes that have just stopped answering."),
   /** GPUs of all these nodes, and the healthy ones of those that take work. */
   gpus: count,

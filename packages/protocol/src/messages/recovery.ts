@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { nodeStates } from "../health/health.ts";
 import type { Shape } from "../shape.ts";
 
 export const schedulers = ["slurm", "kubernetes"] as const;
@@ -51,6 +52,19 @@ export const drainSchema = z
 /** A node that its job scheduler gives no new jobs. */
 export interface Drain extends Shape<typeof drainSchema> {}
 
+const schedulableNodeSchema = z
+  .object({ node: id, state: z.enum(nodeStates), scheduler: z.enum(schedulers) })
+  .meta({ id: "SchedulableNode" });
+/** A faulty node on which its scheduler can still start jobs. */
+export interface SchedulableNode extends Shape<typeof schedulableNodeSchema> {}
+
+export const schedulableSchema = z
+  .array(schedulableNodeSchema)
+  .optional()
+  .describe(
+    "Faulty nodes that the scheduler reports as in service, so it can still start jobs on them. Absent or empty if none is known.",
+  );
+
 const pastRecovery = z.object({
   node: id,
   /** When the programs drained it by themselves, in the last 28 days. */
@@ -80,6 +94,8 @@ export const recoveryMemorySchema = z.object({
   drains: z.array(drainSchema).max(1000),
   past: z.array(pastRecovery).max(2000),
   undrained: z.array(undrained).max(200),
+  /** Valid only while the leader refreshes it, so it is never stored. */
+  schedulable: schedulableSchema,
 });
 /** What the leader knows of drained nodes. It sends it with its view, so that the next one can go on. */
 export interface RecoveryMemory extends Shape<typeof recoveryMemorySchema> {}

@@ -158,6 +158,14 @@ export function worstFaultText(
   return others.length === 0 ? summary : `${summary} and ${others.length} more`;
 }
 
+/** The unconfirmed fault that explains why a node without a confirmed one is degraded; otherwise empty. */
+export function pendingFaultText({ state, faults }: Pick<FaultyNode, "state" | "faults">): string {
+  if (state !== "degraded" || worstFaultText(faults) !== "") return "";
+  // Older informational faults are permanent notes.
+  const [newest] = faults.filter((fault) => !isDrill(fault)).sort((a, b) => a.ageSeconds - b.ageSeconds);
+  return newest === undefined ? "" : `${newest.summary} (pending)`;
+}
+
 /** The same text for faults that differ only in a number or in the names of node and GPU. */
 export function causeOf(fault: Fault): string {
   const { kind, severity, summary } = fault;

@@ -16,7 +16,7 @@ const time = (): string => "02:14";
 
 it("a drain names the person, the time, the reason and what still runs", () => {
   expect(drainText(drain, time)).toBe(
-    "Drained in Slurm by anna at 02:14: new fans. Jobs 88121 and 88122 run on.",
+    "Drained by anna in Slurm at 02:14: new fans. Jobs 88121 and 88122 run on.",
   );
   const unknown = { ...drain, scheduler: "kubernetes", by: "", reason: "", since: null, jobs: null } as const;
   expect(drainText(unknown, time)).toBe("Drained in Kubernetes. Whether jobs still run on it is unknown.");
@@ -30,7 +30,7 @@ it("jobs are counted where there are too many to name", () => {
 it("an order says whether it took effect", () => {
   const said = (changed: boolean, now: Drain | null, order: "drain" | "undrain"): string =>
     drainAnswerText({ changed, drain: now }, order, time);
-  expect(said(true, drain, "drain")).toMatch(/^Drained in Slurm by anna/);
+  expect(said(true, drain, "drain")).toMatch(/^Drained by anna in Slurm/);
   expect(said(false, drain, "drain")).toMatch(/^It was drained already and stays as it is\. Drained/);
   expect(said(true, null, "drain")).toMatch(/still gets new jobs/);
   expect(said(true, null, "undrain")).toBe("It gets new jobs again.");

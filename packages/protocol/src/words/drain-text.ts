@@ -8,17 +8,17 @@ export const schedulerNames: Readonly<Record<Scheduler, string>> = {
 };
 
 /**
- * "Drained in Slurm by anna at 02:14: new fans. 1 job runs on."
+ * "Drained by anna in Slurm at 02:14: new fans. 1 job runs on."
  *
  * @param timeText Writes a time, in seconds since 1970, as the reader has it.
  */
 export function drainText(drain: Drain, timeText: (seconds: number) => string): string {
   const { scheduler, by, reason, since, alert } = drain;
   if (drain.state !== undefined) return downText(drain, drain.state, timeText);
-  const who = alert !== null || by === "" ? "" : ` by ${by}`;
+  const who = alert !== null ? " by RingRift Health" : by === "" ? "" : ` by ${by}`;
   const when = since === null ? "" : ` at ${timeText(since)}`;
   const why = alert !== null || reason === "" ? "" : `: ${reason.replace(/\.$/, "")}`;
-  return `Drained in ${schedulerNames[scheduler]}${who}${when}${why}. ${runOnText(drain)}`;
+  return `Drained${who} in ${schedulerNames[scheduler]}${when}${why}. ${runOnText(drain)}`;
 }
 
 /** "Slurm has it as down since 02:14: Node unexpectedly rebooted." */

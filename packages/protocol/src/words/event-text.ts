@@ -6,6 +6,7 @@ import { durationText } from "./duration.ts";
 import { jobText } from "./job-text.ts";
 import { pauseReasonText } from "./pause-reason.ts";
 import { jobEndText } from "./progress-text.ts";
+import { stateText } from "./state-text.ts";
 
 /** The name of an event, for people: for them a coordinator is a daemon. */
 export function eventTitle(name: string): string {
@@ -24,7 +25,7 @@ export function occurrenceText(
   switch (name) {
     case "HEALTH_CHECK_PASSED":
     case "HEALTH_CHECK_FAILED":
-      return withReason(`${data.state}, was ${data.previous}`, data.reason);
+      return withReason(transitionText(stateText(data.previous), stateText(data.state)), data.reason);
     case "NODE_SUSPECT":
     case "NODE_DOWN":
     case "NODE_UP":
@@ -34,7 +35,7 @@ export function occurrenceText(
     case "NODE_PARTS_ACCEPTED":
       return data.reason;
     case "NODE_RECOVERED":
-      return `takes work again after ${durationText(data.durationSeconds)}`;
+      return `recovered after ${durationText(data.durationSeconds)}`;
     case "NODE_DRAINED":
       return withReason(`was drained in ${schedulerNames[data.scheduler]}`, data.reason);
     case "RECOVERY_STARTED":
@@ -102,6 +103,10 @@ export function occurrenceText(
     case "PIPELINE_STAGE_OVERDUE":
       return `${data.stage}: ${data.reason}`;
   }
+}
+
+function transitionText(before: string, after: string): string {
+  return before === after ? `still ${after}` : `${after}, was ${before}`;
 }
 
 function withReason(text: string, reason: string): string {

@@ -15,7 +15,7 @@ export function pauseReasonText(reason: string, thresholds: ThresholdValues | nu
     case "nodes_offline": {
       const limit =
         thresholds === null ? "" : ` (limit ${Math.round(thresholds.PAUSE_OFFLINE_RATIO * 100)} %)`;
-      return `${value.replace("%", " %")} of the nodes take no work${limit}`;
+      return `${value.replace("%", " %")} of the nodes are unhealthy or offline${limit}`;
     }
     case "health_score_critical":
       return `the score is ${value}${thresholds === null ? "" : ` (limit ${thresholds.PAUSE_SCORE})`}`;

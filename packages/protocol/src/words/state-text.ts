@@ -34,9 +34,9 @@ export function stateTone(state: string): StateTone {
   return tones[state.toLowerCase()] ?? "unknown";
 }
 
-/** A state in words that say what it means to a person. */
+/** The display name of a state. `evicted` is only a health state: no job or pod was evicted. */
 export function stateText(state: string): string {
-  return state === "evicted" ? "takes no work" : state.replaceAll("_", " ");
+  return state === "evicted" ? "unhealthy" : state.replaceAll("_", " ");
 }
 
 /** A shape beside the colour, for people who do not see that. */

@@ -61,7 +61,10 @@ function ofCluster(
     return brake("new_leader", `The leader is new and waits for ${durationText(limits.newLeaderSeconds)}`);
   const ill = nodes.filter(isIll).length;
   if (ill > Math.max(limits.illNodes, nodes.length * limits.illShare))
-    return brake("many_ill", `${ill} of ${nodes.length} nodes take no work, which no drain repairs`);
+    return brake(
+      "many_ill",
+      `${ill} of ${nodes.length} nodes are unhealthy or offline, which no drain repairs`,
+    );
   const alike = nodes.filter(({ faults }) =>
     faults.some(
       ({ kind, severity, ageSeconds }) =>

@@ -1,6 +1,6 @@
 // core: pure
 import { isAvailable } from "@ringrift/cluster-monitor";
-import { asksForDrain, type NodeHealth, type OpenFault } from "@ringrift/protocol";
+import { asksForDrain, isDrill, type NodeHealth, type OpenFault } from "@ringrift/protocol";
 import type { RecoveryLimits } from "./recovery-limits.ts";
 
 /** What the decisions need to know of a node. */
@@ -9,6 +9,12 @@ export type RecoveryNode = Pick<NodeHealth, "id" | "link" | "state" | "faults" |
 /** True where the node takes no work, or does not answer. */
 export function isIll({ state, link }: RecoveryNode): boolean {
   return link !== "left" && state !== "unknown" && !isAvailable({ state });
+}
+
+/** True for a node on which a new job is at risk, so that operators need its scheduler state. */
+export function endangersJobs({ state, faults }: Pick<RecoveryNode, "state" | "faults">): boolean {
+  if (state !== "unknown" && !isAvailable({ state })) return true;
+  return faults.some((fault) => fault.severity !== "info" && !isDrill(fault) && asksForDrain(fault));
 }
 
 /** True for a node whose parts are all there, and whose checks have passed. */

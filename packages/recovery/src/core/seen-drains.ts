@@ -50,6 +50,20 @@ export function compareDrains(
   return { past: kept.slice(-mostPast), events: [...begun, ...ended] };
 }
 
+/**
+ * The drains to show while agents are still connecting. Automatic drains wait, because ending one depends on the
+ * node's health, and so do the drains of nodes that have not connected yet.
+ */
+export function drainsWhileSettling(
+  before: readonly Drain[],
+  listed: readonly Drain[],
+  nodes: Nodes,
+): Drain[] {
+  const kept = before.filter(({ node, alert }) => alert !== null || !nodes.has(node));
+  const keptNodes = new Set(kept.map(({ node }) => node));
+  return [...kept, ...listed.filter(({ node, alert }) => alert === null && !keptNodes.has(node))];
+}
+
 /** Renewed, so that the oldest are the first. */
 function change(past: Map<string, PastRecovery>, node: string, next: Partial<PastRecovery>): void {
   const old = past.get(node) ?? { node, drainedAt: [], backAt: null, byPerson: false };

@@ -84,7 +84,7 @@ describe("a node with a fault", () => {
         name: "RECOVERY_ADVISED",
         data: {
           nodeId: "a",
-          reason: `It should get no new jobs: ${summary}.`,
+          reason: `It should be drained: ${summary}.`,
           command: `scontrol update nodename=a state=drain reason='${summary}'`,
         },
       },

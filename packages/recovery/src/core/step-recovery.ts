@@ -121,6 +121,7 @@ export function stepRecovery(
       ),
     ],
     memory: {
+      ...before.memory,
       isKnown: before.memory.isKnown || drains !== null,
       drains: [...current],
       past: [...past],
@@ -168,7 +169,7 @@ function judgeNodes(
     if (!mayAct(fault))
       return command === null
         ? []
-        : advise({ why: "advice", reason: `It should get no new jobs: ${fault.summary}.` });
+        : advise({ why: "advice", reason: `It should be drained: ${fault.summary}.` });
     const brake =
       refusal === null
         ? brakeOf(node, fault, facts, limits)

@@ -35,6 +35,7 @@ const pageSchema = z.object({
   metadata: z.object({ continue: z.string().default("") }),
   items: z.array(objectSchema).nullable(),
 });
+const tableSchema = z.object({ rows: z.array(z.object({ cells: z.array(z.unknown()) })).nullable() });
 const reviewSchema = z.object({ status: z.object({ allowed: z.boolean() }) });
 
 /** Kubernetes by its API. A drain is a cordon there: running pods go on. */
@@ -92,6 +93,7 @@ export function createKubernetes(env: KubernetesEnv = process.env): WorkSchedule
       }
     },
     drains: async () => await asked(drains),
+    inService: async (names) => await asked((ask) => inService(ask, names)),
     look: async (name) =>
       await asked(async (ask) => {
         const node = await read(ask, name);
@@ -120,6 +122,15 @@ async function read(ask: AskKubernetes, name: string): Promise<ReadNode | null> 
   if (drain !== null || ready === undefined || !found.isDown) return found;
   const reason = (ready.message ?? "").slice(0, 300);
   return { ...found, down: { ...readCordon(metadata), state: "not ready", alert: null, by: "", reason } };
+}
+
+/** Reads the name and status columns of `kubectl get nodes`: whole node objects are a hundred times larger. */
+async function inService(ask: AskKubernetes, names: readonly string[]): Promise<readonly string[]> {
+  const table = await ask(tableSchema, "/api/v1/nodes?resourceVersion=0&includeObject=None", {
+    accept: "application/json;as=Table;v=v1;g=meta.k8s.io",
+  });
+  const statuses = new Map(table?.rows?.map(({ cells: [name, status] }) => [name, status]));
+  return names.filter((name) => statuses.get(name.toLowerCase()) === "Ready");
 }
 
 function markOf(drain: Drain | null): string | null {

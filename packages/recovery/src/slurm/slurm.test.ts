@@ -72,3 +72,10 @@ it.each([
   const order = { reason: "fans", by: "anna", alert: null };
   await expect(slurmWith("idle", false, error).drain(node, order)).rejects.toThrow(text);
 });
+
+it.each([
+  ...["idle", "idle~", "allocated+", "mixed-", "completing", "planned"].map((word) => [word, true] as const),
+  ...["idle*", "mixed$", "maint", "down", "draining", "reboot^", "new"].map((word) => [word, false] as const),
+])("a node in state %s can get jobs: %s", async (word, canGetJobs) => {
+  expect(await slurmWith(word, false).inService?.(["gpu-1", "gpu-2"])).toEqual(canGetJobs ? ["gpu-1"] : []);
+});

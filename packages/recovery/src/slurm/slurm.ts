@@ -28,6 +28,9 @@ interface Line {
 
 const isDown = ({ state }: Line): boolean => /^(?:down|fail|unknown|future|inval|reboot)|\*/.test(state);
 const isInService = ({ state }: Line): boolean => /^(?:idle|alloc|mixed|completing|unknown)/.test(state);
+/** The suffixes mean not responding, in a maintenance reservation, and rebooting. */
+const acceptsJobs = ({ state }: Line): boolean =>
+  /^(?:idle|alloc|mixed|completing|planned|reserved)[^*$^]*$/.test(state);
 const stateWords: Readonly<Record<string, string>> = { fail: "failed", inval: "invalid" };
 const rebootsSoon = ({ state }: Line): boolean => /^reboot|[@^]/.test(state);
 
@@ -100,6 +103,11 @@ export function createSlurm(env: Readonly<Record<string, string | undefined>> = 
         (line) => isDown(line) && !names.has(line.name),
       );
       return await withJobs([...drained.map(drainOf), ...down.map(downOf)]);
+    },
+    inService: async (names) => {
+      const wanted = new Set(names);
+      const found = await lines(...(names.length > mostAsked ? [] : [`--nodes=${names.join()}`]));
+      return found.filter((line) => wanted.has(line.name) && acceptsJobs(line)).map(({ name }) => name);
     },
     look,
     drain: async ({ name }, order) => {

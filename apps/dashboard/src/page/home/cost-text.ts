@@ -3,7 +3,7 @@ import { capitalized, count, counted, jobName, span, timeText } from "../words.t
 
 type HitJob = NonNullable<LiveNeed["cost"]>["jobs"][number];
 
-/** What a fault costs, in sentences: the jobs that it ended, holds up or puts at risk, and the GPUs that take no work. */
+/** What a fault costs, in sentences: the jobs that it ended, holds up or puts at risk, and the unusable GPUs. */
 export function costText({ jobs: ended, cost, node, nodes }: LiveNeed, now: number): string {
   const { gpus = 0, jobs = [], moreJobs = 0 } = cost ?? {};
   const stopped = jobs.filter(({ stoppedAt }) => stoppedAt !== null);
@@ -13,7 +13,7 @@ export function costText({ jobs: ended, cost, node, nodes }: LiveNeed, now: numb
   const names = [...running.map(whose), ...(moreJobs > 0 ? [counted(moreJobs, "more job")] : [])];
   const isOfJob = node === null && nodes === undefined;
   const there = running.length + moreJobs === 1 ? "still runs there" : "still run there";
-  const out = `${nodes === undefined ? "The node with its" : "The nodes with their"} ${counted(gpus, "GPU")} ${nodes === undefined ? "takes" : "take"} no new work`;
+  const out = `Usable capacity is down by ${counted(gpus, "GPU")}`;
   return [
     // It may go on elsewhere.
     ...ended.map((text) => capitalized(text).replace(/ ended$/, " ended there")),

@@ -48,7 +48,7 @@ function headline(
 ): readonly string[] {
   const host = {
     id: "gpu-1",
-    state: "healthy",
+    state: needs.length === 0 ? "healthy" : "evicted",
     takesWork: needs.length === 0,
     silentSince: null,
     checks: { passed: 27, all: 27 },
@@ -83,7 +83,7 @@ it.each([
 });
 
 it("names the fault of the only node, and what waits for it", () => {
-  expect(headline(1, [lost])).toEqual(["GPU 5 is lost", "**gpu-1** takes no new work."]);
+  expect(headline(1, [lost])).toEqual(["GPU 5 is lost", "**gpu-1** is unhealthy."]);
   expect(headline(1, [{ ...lost, cost: stopped, others: ["hot", "20 more faults"] }])).toEqual([
     "GPU 5 is lost, a job stands still",
     "**128 GPUs** wait since TIME. **2 other jobs** run. There are **21 more faults**.",
@@ -132,7 +132,7 @@ it("says what a fault costs", () => {
   );
   const cost = { gpus: 8, jobs: [{ ...job, stoppedAt: null }], moreJobs: 0 };
   expect(costText({ ...lost, cost, jobs: ["job 6 ended"] }, now)).toBe(
-    "Job 6 ended there. llama of ada still runs there. The node with its 8 GPUs takes no new work.",
+    "Job 6 ended there. llama of ada still runs there. Usable capacity is down by 8 GPUs.",
   );
   expect(costText({ ...lost, cost: { ...cost, gpus: 0 }, jobs: ["job 7 ran on it"] }, now)).toBe(
     "Job 7 ran on it.",

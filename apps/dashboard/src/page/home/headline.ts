@@ -41,7 +41,7 @@ export function clusterHeadline(summary: LiveSummary, home: Facts | null): Headl
     return said(headline.title, costs || countsText(summary));
   const nodes =
     counts.takeWork === counts.total
-      ? `All **${counted(counts.total, "node")}** take work.`
+      ? `All **${counted(counts.total, "node")}** are usable.`
       : `${headline.title}.`;
   return said(busyTitle(busy, counts), only === undefined ? nodes : workText(only), "Nothing needs you.");
 }
@@ -59,7 +59,7 @@ export function nodeHeadline({ host, needs, reasons }: LiveNodePage): Headline {
   const busy = gpus.filter(({ isBusy }) => isBusy).length;
   const isKnown = gpus.length > 0 && gpus.every(({ isBusy }) => isBusy !== null);
   const checks = host.checks.all === 0 ? "" : `${capitalized(checksText(host))}.`;
-  const state = host.state === "evicted" ? "takes no work" : `is ${stateText(host.state)}`;
+  const state = `is ${stateText(host.state)}`;
   const texts = [
     isKnown ? `${busyTitle(busy, { gpus: gpus.length, usableGpus: gpus.length })}.` : "",
     host.silentSince === null ? checks : `No data since ${timeText(host.silentSince)}.`,
@@ -81,9 +81,9 @@ function busyTitle(
 
 function countsText({ counts: { total, takeWork, gpus, usableGpus }, headline }: LiveSummary): string {
   const nodes =
-    total < 2 || headline.title.includes("take work")
+    total < 2 || headline.title.includes("are usable")
       ? ""
-      : `**${count(takeWork)} of ${count(total)}** nodes take work. `;
+      : `**${count(takeWork)} of ${count(total)}** nodes are usable. `;
   return gpus === 0 ? nodes.trim() : `${nodes}**${count(usableGpus)} of ${count(gpus)}** GPUs are usable.`;
 }
 
@@ -94,8 +94,8 @@ function checksText({ checks: { passed, all } }: LiveHost): string {
 function workText(host: LiveHost, name = `**${host.id}**`): string {
   const { state, takesWork, silentSince } = host;
   if (silentSince !== null) return `${name} has sent no data since ${timeText(silentSince)}.`;
-  if (!takesWork) return `${name} takes no new work.`;
-  return `${name} ${state === "healthy" ? "is healthy" : "takes work"}: ${checksText(host)}.`;
+  if (!takesWork) return `${name} is ${stateText(state)}.`;
+  return `${name} is ${stateText(state)}: ${checksText(host)}.`;
 }
 
 /** A fault without its details: "GPU 5 is lost", "job 88121 is stuck". */

@@ -133,10 +133,10 @@ export function NeedBody(props: {
         {shared !== undefined && `All with ${shared}. `}
         {!isBrief && <Cost need={need} />}
       </p>
+      <DrainedText nodes={of} drains={drains} schedulable={need.schedulable} />
       <p class="dim">{fault.evidence}</p>
       {handled === null ? <ToDo need={need} /> : <p>{handledText(handled)}</p>}
       <Also need={need} />
-      <DrainedText nodes={of} drains={drains} />
       {(need.told !== undefined || need.untold === "not_sent") && (
         <p class="dim">
           <Told need={need} />

@@ -68,7 +68,7 @@ function Node({ page, problem }: { page: LiveNodePage; problem: string }): JSX.E
         </div>
       </Hero>
       <div class="drained">
-        <DrainedText nodes={[id]} drains={drains} />
+        <DrainedText nodes={[id]} drains={drains} schedulable={page.schedulable} />
       </div>
       {worst !== undefined && <WorstFault need={worst} alerts={alerts} />}
       <Needs needs={others} here={id} isBrief />

@@ -1,5 +1,5 @@
 import { computed } from "@preact/signals";
-import type { LiveNode } from "@ringrift/protocol";
+import { byNodeSeverity, type LiveNode, stateText } from "@ringrift/protocol";
 import type { JSX } from "preact";
 import { nodeLink } from "../address.ts";
 import { useTitle } from "../frame/tab.ts";
@@ -15,17 +15,18 @@ const highest = (all: readonly number[]): number | null => (all.length === 0 ? n
 const withUnit = (value: number | null, unit: string): string =>
   value === null ? "unknown" : `${value} ${unit}`;
 const drained = computed(() => new Set(summary.value?.drained));
-const urgency = { critical: 0, warning: 1, info: 2 } as const;
+const schedulable = computed(() => new Set(summary.value?.schedulable?.map(({ node }) => node)));
 
 const columns: readonly Column<LiveNode>[] = [
   { name: "Node", value: ({ id }) => id, show: ({ id }) => <a href={nodeLink(id)}>{id}</a> },
   {
     name: "State",
-    value: ({ id, state }) => (state === "healthy" && drained.value.has(id) ? "drained" : state),
+    value: ({ id, state }) => (state === "healthy" && drained.value.has(id) ? "drained" : stateText(state)),
     show: ({ id, state }) => (
       <>
         <State state={state} />
         {drained.value.has(id) && (summary.value?.down?.includes(id) ? ", down in Slurm" : ", drained")}
+        {schedulable.value.has(id) && !drained.value.has(id) && ", not drained"}
       </>
     ),
     choice: true,
@@ -33,9 +34,11 @@ const columns: readonly Column<LiveNode>[] = [
   {
     name: "What is wrong",
     isText: true,
-    value: ({ fault }) => fault?.summary ?? "",
-    show: ({ fault }) =>
-      fault === null ? null : (
+    value: ({ fault, pending }) => fault?.summary ?? pending ?? "",
+    show: ({ fault, pending }) =>
+      fault === null ? (
+        <span class="dim">{pending}</span>
+      ) : (
         <>
           <Sign tone={fault.severity === "info" ? "unknown" : fault.severity} /> {fault.summary}
         </>
@@ -76,7 +79,6 @@ const columns: readonly Column<LiveNode>[] = [
 
 export function NodesPage(): JSX.Element {
   fleetChange.value;
-  const rank = ({ fault }: LiveNode): number => (fault === null ? 3 : urgency[fault.severity]);
   useTitle("Nodes");
   return (
     <section class="card">
@@ -84,7 +86,7 @@ export function NodesPage(): JSX.Element {
       <Table
         label="nodes"
         columns={columns}
-        rows={[...fleet.values()].sort((a, b) => rank(a) - rank(b))}
+        rows={[...fleet.values()].sort(byNodeSeverity)}
         keyOf={({ id }) => id}
         empty="No agent has connected yet."
       />

@@ -51,7 +51,7 @@ function laptop(fields: Partial<NodeHealth> = {}): NodeHealth {
 }
 
 const facts = (fields: Partial<FirstRunFacts> = {}): FirstRunFacts => ({
-  headline: { severity: "ok", title: "The node takes work" },
+  headline: { severity: "ok", title: "The node is usable" },
   nodes: [node({ id: "server", role: "server" }), laptop()],
   ownHost: { address: "10.0.0.5", joinOptions: null },
   hasReceivers: false,
@@ -94,7 +94,7 @@ it("says what to do next, with an address of this host where it has one", () => 
 it("calls no host healthy before all of its checks have run, and invents no value", () => {
   const nodes = [laptop({ checks: [], resources: null, pendingChecks: ["disk-io"] })];
   const run = composeFirstRun(facts({ nodes }));
-  expect(run?.title).toBe("The node takes work");
+  expect(run?.title).toBe("The node is usable");
   expect(run?.text).toMatch(/^0 of 1 checks passed/);
   expect(run?.host?.checks).toEqual([{ name: "Disk speed", state: "unknown", text: "has not run yet" }]);
   expect(run?.host?.amounts.map(({ amount, usedRatio }) => [amount, usedRatio])).toEqual([
@@ -109,7 +109,7 @@ it("calls a host healthy that has a remark, but not one whose state is worse", (
     "This host is healthy",
   );
   expect(composeFirstRun(facts({ nodes: [laptop({ state: "degraded" })] }))?.title).toBe(
-    "The node takes work",
+    "The node is usable",
   );
 });
 
@@ -140,7 +140,7 @@ it.each([
   ["with a fault", "warning", []],
   ["with a fault that somebody takes care of", "ok", [lostGpu]],
 ] as const)("keeps the headline of a host %s", (_, severity, faults) => {
-  const headline = { severity, title: "The node takes work, and so on" };
+  const headline = { severity, title: "The node is usable, and so on" };
   const nodes = [laptop({ faults })];
   expect(composeFirstRun(facts({ headline, nodes }))?.title).toBe(headline.title);
 });
@@ -157,7 +157,7 @@ it.each([
   ["of a node that does not answer", [laptop({ link: "down" })]],
 ])("shows no host %s, but what to do next", (_, nodes) => {
   const run = composeFirstRun(facts({ nodes }));
-  expect(run).toMatchObject({ title: "The node takes work", host: null });
+  expect(run).toMatchObject({ title: "The node is usable", host: null });
   expect(run?.steps).toHaveLength(3);
 });
 

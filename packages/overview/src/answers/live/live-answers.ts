@@ -32,6 +32,7 @@ export function createLiveAnswers(options: OverviewOptions, known: KnownCluster)
   const needParts = (scheduler: Scheduler | null, jobs: readonly JobRow[]): Omit<NeedParts, "node"> => ({
     alerts: known.alertRows(),
     drains: known.memory.recovery.drains,
+    schedulable: known.memory.recovery.schedulable,
     scheduler,
     isAlone: fleet().length === 1,
     jobs,

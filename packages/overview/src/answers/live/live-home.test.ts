@@ -91,7 +91,7 @@ describe("the first screen", () => {
     expect(gpus).toMatchObject({ busy: 2, watts: 1270 });
   });
 
-  it("knows nothing of the work on a node whose agent has ended, although the node takes work", () => {
+  it("knows nothing of the work on a node whose agent has ended, although the node is usable", () => {
     const node = cluster(1).overview.fleet()[0] as NodeHealth;
     const { silentSince, gpus } = liveHost(
       { ...node, state: "degraded", link: "down", lastSeenSeconds: 30 },

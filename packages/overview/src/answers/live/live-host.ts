@@ -2,6 +2,7 @@
 import { isAvailable, isGpuBusy, jobKey } from "@ringrift/cluster-monitor";
 import {
   type GpuStatus,
+  gpuNumbers,
   joinGpuFaults,
   type LiveHost,
   type NodeHealth,
@@ -75,11 +76,10 @@ function fullestDisk(node: NodeHealth): LiveHost["disk"] {
 }
 
 export function hostGpus(node: NodeHealth, gpus: readonly GpuStatus[], wallSeconds: number): HostGpu[] {
-  // The driver counts GPUs by their bus ids, and counts anew when one is lost.
-  const isCountedAnew = gpus.some(({ index }) => index === null);
+  const numbers = gpuNumbers(gpus);
   return gpus
     .toSorted((a, b) => (a.busId < b.busId ? -1 : 1))
-    .map((gpu, place) => hostGpu(node, gpu, isCountedAnew ? place : (gpu.index ?? place), wallSeconds));
+    .map((gpu, place) => hostGpu(node, gpu, numbers.get(gpu.busId) ?? place, wallSeconds));
 }
 
 const noValues = { use: null, celsius: null, watts: null, memoryBytes: null, isBusy: null } as const;

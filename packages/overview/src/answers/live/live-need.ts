@@ -21,11 +21,11 @@ import { stepsOf } from "./need-steps.ts";
 
 const mostOthers = 4;
 const mostJobs = 8;
-const mostDrains = 20;
 
 export interface NeedParts {
   readonly alerts: readonly AlertRow[];
   readonly drains: readonly Drain[];
+  readonly schedulable?: LiveNeed["schedulable"];
   readonly scheduler: Scheduler | null;
   /** The cluster has one node. */
   readonly isAlone: boolean;
@@ -38,7 +38,10 @@ export interface NeedParts {
 /** One cause as the page shows it: why, what it costs, what to do, and who knows of it. */
 export function needOf(cause: Cause, parts: NeedParts): LiveNeed {
   const { id, nodes, fault, handled, isNew } = cause;
-  const { drains, scheduler } = parts;
+  const { drains } = parts;
+  const ids = new Set(nodes);
+  const schedulable = parts.schedulable?.filter(({ node }) => ids.has(node));
+  const scheduler = schedulable?.[0]?.scheduler ?? parts.scheduler;
   const hit = nodes.flatMap((name) => parts.node(name) ?? []);
   const faults = hit
     .flatMap((node) => joinGpuFaults(node.faults, node.gpus?.length ?? null))
@@ -63,14 +66,15 @@ export function needOf(cause: Cause, parts: NeedParts): LiveNeed {
     others: othersText(others, id === null ? faults.length - nodes.length : others.length),
     jobs: [...new Set(hit.flatMap(hitJobs))].slice(0, mostJobs),
     command,
-    drains: drains.filter(({ node }) => nodes.includes(node)).slice(0, mostDrains),
+    drains: drains.filter(({ node }) => ids.has(node)),
+    schedulable,
     alerts: [...cause.alerts, ...ofOthers].map((alert) => alert.id),
     handled: handled === null ? null : handlingOf(handled),
     also: others.slice(0, mostOthers).map((other) => {
       const { severity, summary, action } = shownFault(other);
       return { severity, summary, action };
     }),
-    ...effectsOf(cause, hit, command, parts),
+    ...effectsOf(cause, hit, command, { ...parts, scheduler }),
   };
 }
 

@@ -48,6 +48,7 @@ export function composeLiveNodePage(node: NodeHealth, parts: NeedParts & JobFact
     checks: namedChecks(node),
     daemons: [...daemons],
     drain: drains.find((drain) => drain.node === id) ?? null,
+    schedulable: parts.schedulable?.filter((each) => each.node === id),
     isAgent: role === "agent",
   };
 }

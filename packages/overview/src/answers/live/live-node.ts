@@ -8,6 +8,7 @@ import {
   type LiveNode,
   type NodeHealth,
   type NodeState,
+  pendingFaultText,
   type SignalState,
   worstFaultText,
 } from "@ringrift/protocol";
@@ -37,10 +38,12 @@ export function liveNode(node: NodeHealth): LiveNode {
   const faults = joinGpuFaults(node.faults, gpus?.length ?? null);
   const [worst] = faults.filter((fault) => fault.severity !== "info" && !isDrill(fault));
   const model = gpus?.[0]?.name.replace(/^NVIDIA /, "");
+  const pending = worst === undefined ? pendingText(node) : "";
   return {
     id,
     state,
     fault: worst === undefined ? null : { severity: worst.severity, summary: worstFaultText(faults) },
+    ...(pending === "" ? {} : { pending }),
     labels: {
       ...labels,
       ...(provider === null ? {} : { provider }),
@@ -49,6 +52,13 @@ export function liveNode(node: NodeHealth): LiveNode {
     jobs: (jobs ?? []).slice(0, mostJobs).map(jobText),
     gpus: liveGpus(node),
   };
+}
+
+/** Omits ages, which would make the stream resend the node every second. */
+function pendingText(node: NodeHealth): string {
+  if (node.link === "suspect") return "no recent heartbeat (pending)";
+  if (node.link === "left") return "the agent was stopped";
+  return node.state === "unknown" ? "no recent check results" : pendingFaultText(node);
 }
 
 function liveGpus({ gpus, expectedGpus, state, link }: NodeHealth): LiveNode["gpus"] {

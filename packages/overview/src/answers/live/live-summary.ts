@@ -37,9 +37,9 @@ export function composeLiveSummary(parts: LiveParts): LiveSummary {
   const rows = joinIncidents(concerns, wallSeconds);
   const { held, have, need, voters } = parts.quorum;
   const { state, known, text, unasked } = parts.pipeline;
-  const { drains = [] } = view.recovery ?? {};
+  const { drains = [], schedulable } = view.recovery ?? {};
   const down = drains.flatMap(({ node, state }) => (state === undefined ? [] : node));
-  const ofNeeds = { ...parts, drains, isAlone: view.counts.total === 1 };
+  const ofNeeds = { ...parts, drains, schedulable, isAlone: view.counts.total === 1 };
   return {
     ...view.score,
     clusterId: identity.clusterId,
@@ -52,6 +52,7 @@ export function composeLiveSummary(parts: LiveParts): LiveSummary {
     needs: rows.slice(0, mostNeeds).map((row) => needOf(row, ofNeeds)),
     drained: drains.map(({ node }) => node),
     ...(down.length === 0 ? {} : { down }),
+    schedulable,
     moreNeeds: Math.max(0, rows.length - mostNeeds),
     ...(parts.firstRun === undefined ? {} : { firstRun: parts.firstRun }),
   };
