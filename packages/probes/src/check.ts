@@ -2,7 +2,7 @@ import { type CatalogedReading, type FaultKind, faultCatalog, statusOfFaults } f
 import { type Checked, hostProbe, outcomeOf } from "./host/host-probe.ts";
 import type { CheckRule, Probe } from "./probe.ts";
 
-type Described = Omit<Probe, "rules" | "confirmRuns" | "isOutdated" | "run" | "poll" | "close">;
+type Described = Omit<Probe, "rules" | "confirmRuns" | "isOutdated" | "ready" | "run" | "poll" | "close">;
 
 /**
  * A check of ours. The manual's page of checks and the servers' catalogue of readings are made of it.
@@ -20,7 +20,7 @@ export interface Check<Needs> extends Described {
 }
 
 /** A check at work on one host. */
-export interface Started extends Pick<Probe, "isOutdated" | "close"> {
+export interface Started extends Pick<Probe, "isOutdated" | "ready" | "close"> {
   check(signal: AbortSignal): Promise<Checked>;
   /** What cannot wait for the next run; null when there is nothing new. */
   poll?(): Promise<Checked | null>;

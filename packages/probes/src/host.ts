@@ -21,6 +21,7 @@ export interface Host extends HostTrees, Clock {
   readonly serverClocks: (() => readonly ServerClock[]) | undefined;
   /** By how much the user has stretched all time-outs. */
   readonly timeoutScale: number;
+  readonly isSingleRun: boolean;
   readonly parts: HostParts;
   readonly roster: GpuRoster;
   readonly latest: LatestGpuReport;
@@ -52,11 +53,20 @@ export function createHost(options: ProbeOptions): Host {
     clockOffsetSeconds: options.clockOffsetSeconds ?? HealthThresholds.CLOCK_OFFSET_SECONDS,
     serverClocks,
     timeoutScale: (options.timeoutSeconds ?? standardTimeoutSeconds) / standardTimeoutSeconds,
+    isSingleRun: options.isSingleRun ?? false,
     parts: options.parts ?? createHostParts(),
     roster,
     latest: createLatestGpuReport(),
     readSlots: createSlotReader(trees),
     readJobs: createGpuJobs({ ...trees, procRoot: trees.smiProcRoot, jobOfPod, nowSeconds }),
-    kernelLog: createKernelLog({ ...trees, log, memoryFile, isInPod, roster, nowSeconds }),
+    kernelLog: createKernelLog({
+      ...trees,
+      log,
+      memoryFile,
+      isInPod,
+      roster,
+      nowSeconds,
+      defersBacklog: true,
+    }),
   };
 }

@@ -18,6 +18,8 @@ export interface ProbeOutcome {
   readonly faults: readonly Fault[];
   /** Those of `faults` that this run did not find: they end once more runs have confirmed that. */
   readonly unseenFaults?: readonly Fault[];
+  /** True for an open fault that this run cannot judge yet, so it stays open. */
+  readonly isUndecided?: (fault: Fault) => boolean;
   /** Present when the probe speaks for the GPUs: null is unknown, `[]` is a host without any. */
   readonly gpus?: readonly GpuStatus[] | null;
   /** Whose work is on the GPUs; null is unknown. */
@@ -60,6 +62,8 @@ export interface Probe {
   isSaidOutright?(fault: Fault): boolean;
   /** True when something has happened that the next run should not wait for. It is cheap: call it every second or so. */
   isOutdated?(): boolean;
+  /** Waits for a running check that this one depends on. The wait is bounded, and does not count toward the timeout. */
+  ready?(): Promise<void>;
   run(signal: AbortSignal): Promise<ProbeOutcome>;
   /** What cannot wait for the next run; null when there is nothing new. It is cheap: call it every second or so. */
   poll?(): Promise<ProbeOutcome | null>;
@@ -96,6 +100,8 @@ export interface ProbeOptions {
   readonly processPatterns?: readonly string[];
   /** Time-out of a probe, 5 s unless given; slow ones (disks, processes, nvidia-smi) get three to four times as long. */
   readonly timeoutSeconds?: number;
+  /** Each probe runs only once, so the first nvidia-smi call gets the longer timeout of a retry. */
+  readonly isSingleRun?: boolean;
   /** Seconds from which the clock counts as wrong; those of the table of thresholds unless given. */
   readonly clockOffsetSeconds?: number;
   /** This host's clock beside those of the servers, where there is a mesh to ask. */

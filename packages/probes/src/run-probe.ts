@@ -14,6 +14,7 @@ const running = new WeakMap<Probe, number>();
  * for (const probe of createProbes(options)) console.log((await runProbe(probe, options.nowSeconds)).report.state);
  */
 export async function runProbe(probe: Probe, nowSeconds: () => number): Promise<ProbeOutcome> {
+  if (probe.ready !== undefined) await probe.ready();
   const startedAt = nowSeconds();
   const since = running.get(probe);
   if (since !== undefined) {

@@ -48,8 +48,10 @@ export function watchedProbe(probe: Probe, options: WatchOptions): WatchedProbe 
     );
     const gaveNothing =
       report.state === "unknown" && (unread.size === 0 || unread.has(`check:${probe.name}`));
-    const isUnread = ({ subject }: Fault): boolean =>
-      gaveNothing || (subject !== "node" && unread.has(subject));
+    const isUnread = (fault: Fault): boolean =>
+      gaveNothing ||
+      (fault.subject !== "node" && unread.has(fault.subject)) ||
+      outcome.isUndecided?.(fault) === true;
     const confirmed = confirmFaults(held, {
       faults,
       atSeconds: nowSeconds(),

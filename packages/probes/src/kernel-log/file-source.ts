@@ -97,13 +97,13 @@ export function createFileSource(path: string, options: SourceOptions): KernelLo
   }
 
   /** A file that somebody saved may end without a newline. */
-  async function readFirst(): Promise<{ lines: KernelLine[]; lost: number }> {
+  async function readFirst(): ReturnType<typeof readLines> {
     await openFile();
     const found = await readLines();
     if (found.rest === 0 || found.rest > maxLineBytes) return found;
     await sleep(writeMs);
     const last = await readLines(true);
-    return { lines: [...found.lines, ...last.lines], lost: found.lost + last.lost };
+    return { lines: [...found.lines, ...last.lines], lost: found.lost + last.lost, rest: last.rest };
   }
 
   return {
@@ -121,6 +121,7 @@ export function createFileSource(path: string, options: SourceOptions): KernelLo
           lost: found.lost,
           cursor: { source: "file", bootId, position },
           problem,
+          hasMore: found.rest > 0,
         };
       } catch (error) {
         const reason = `${path} can't be read: ${errorText(error)}`;

@@ -161,7 +161,7 @@ export function createJournalSource(
       waiting = [];
       const last = lines.at(-1)?.position;
       if (last !== undefined) cursor = { source: "journald", bootId, position: last };
-      const read = { lines, lost, cursor, problem };
+      const read = { lines, lost, cursor, problem, hasMore: isCatchingUp };
       lost = 0;
       return read;
     },

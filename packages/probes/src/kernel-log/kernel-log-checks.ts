@@ -8,7 +8,8 @@ import { judgeKernelLog, judgeXids, type KernelLogEvidence } from "./core/judge-
 export type LogNeeds = Pick<
   Host,
   "kernelLog" | "expectedGpus" | "roster" | "procRoot" | "sysRoot" | "nowSeconds"
->;
+> &
+  Partial<Pick<Host, "latest">>;
 
 /** More lines of a fault that is already reported wait at least this long. */
 const recountSeconds = 5;
@@ -21,7 +22,7 @@ export const xidCheck: Check<LogNeeds> = {
   reads: "kernel log: Xid and SXid lines of the NVIDIA driver",
   ...ofLog,
   notes:
-    "A reboot ends every fault but `gpu_fails_programs`, and a reset ends those that asked for one. Otherwise a fault ends a day after an error that needs a reset, a week after a worse one, and 10 minutes after a lighter one. After a repair, `echo 'ringrift: cleared BUS_ID' > /dev/kmsg` ends it. An error that needs a reset or a reboot asks for an inspection in its third boot, unless it stayed away for 30 days.",
+    "Lines from before the start are judged once nvidia-smi has responded or timed out, because the GPU may have recovered. New lines are judged immediately. A reboot ends every fault but `gpu_fails_programs`, and a reset ends those that asked for one. Otherwise a fault ends a day after an error that needs a reset, a week after a worse one, and 10 minutes after a lighter one. After a repair, `echo 'ringrift: cleared BUS_ID' > /dev/kmsg` ends it. An error that needs a reset or a reboot asks for an inspection in its third boot, unless it stayed away for 30 days.",
   isSaidOutright: () => true,
   faults: [
     "gpu_lost",
@@ -108,7 +109,10 @@ interface Watched {
 }
 
 /** Judges the log at each run, and between runs as soon as it has something new. */
-function watching({ kernelLog, nowSeconds }: LogNeeds, { changesOf, countOf, judge }: Watched): Started {
+function watching(
+  { kernelLog, latest, nowSeconds }: LogNeeds,
+  { changesOf, countOf, judge }: Watched,
+): Started {
   let reported = { changes: 0, count: 0, at: Number.NEGATIVE_INFINITY };
   const isWorthReporting = (view: KernelLogEvidence): boolean =>
     changesOf(view) !== reported.changes ||
@@ -118,10 +122,24 @@ function watching({ kernelLog, nowSeconds }: LogNeeds, { changesOf, countOf, jud
     return judge(view, reported.at);
   };
   return {
-    check: async () => report(await kernelLog.poll()),
+    async ready() {
+      if (!kernelLog.isBacklogDeferred) return;
+      // The GPU check uses the log to explain missing GPUs, so read it in the meantime.
+      kernelLog.poll().catch(() => {});
+      await latest?.firstRun();
+    },
+    async check() {
+      await kernelLog.releaseBacklog();
+      return report(await kernelLog.poll());
+    },
     async poll() {
+      const isPartial = kernelLog.isBacklogDeferred;
       const view = await kernelLog.poll();
-      return isWorthReporting(view) ? report(view) : null;
+      if (!isWorthReporting(view)) return null;
+      const checked = report(view);
+      if (!isPartial) return checked;
+      // Without the backlog, a report can add live errors, but cannot declare anything healthy.
+      return checked.judgement.faults.length === 0 ? null : { ...checked, isUndecided: () => true };
     },
   };
 }

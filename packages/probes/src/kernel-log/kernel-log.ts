@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { stat } from "node:fs/promises";
 import { join } from "node:path";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { errorText } from "@ringrift/protocol";
 import { readKernelFile } from "../kernel-file.ts";
 import type { GpuRoster } from "../nvidia/gpu-roster.ts";
@@ -13,7 +14,7 @@ import { createFileSource } from "./file-source.ts";
 import { createJournalSource } from "./journal-source.ts";
 import { createKmsgSource } from "./kmsg-source.ts";
 import { loadKernelLogMemory, saveKernelLogMemory } from "./memory-file.ts";
-import type { KernelLogSource, SourceOptions } from "./source.ts";
+import type { KernelLogSource, SourceOptions, SourceRead } from "./source.ts";
 
 export interface KernelLogOptions {
   /** `journald`, a file, or a device; null is /dev/kmsg where it can be read. */
@@ -30,6 +31,8 @@ export interface KernelLogOptions {
   /** The program that follows the journal; `journalctl` unless given. */
   readonly journalctl?: string;
   readonly isInPod?: boolean;
+  /** Hides faults from before the start until `releaseBacklog`, since nvidia-smi may show that they are over. */
+  readonly defersBacklog?: boolean;
 }
 
 /** Follows the kernel log for the checks that judge it. */
@@ -38,6 +41,9 @@ export interface KernelLog {
   readonly isWanted: boolean;
   /** Reads what is new and remembers it. Callers share a read that runs. Never rejects. */
   poll(): Promise<KernelLogEvidence>;
+  readonly isBacklogDeferred: boolean;
+  /** Makes later polls include the faults from before the start. */
+  releaseBacklog(): Promise<void>;
   close(): void;
 }
 
@@ -45,6 +51,8 @@ const defaultLog = "dev/kmsg";
 const unknownBoot = "unknown";
 /** Lines without a fault may be read again after a crash, so their place is saved at leisure. */
 const saveSeconds = 10;
+/** Limits the first poll to 100,000 records of /dev/kmsg. */
+const maxBacklogReads = 50;
 
 export function createKernelLog(options: KernelLogOptions): KernelLog {
   const { memoryFile, nowSeconds, hostRoot = "/", sysRoot = join(hostRoot, "sys") } = options;
@@ -57,6 +65,9 @@ export function createKernelLog(options: KernelLogOptions): KernelLog {
   let memoryProblem: string | null = null;
   let saved = { cursor: "", at: Number.NEGATIVE_INFINITY };
   let closed = false;
+  let isFirstRead = true;
+  let isDeferred = options.defersBacklog ?? false;
+  const startedAt = nowSeconds();
 
   async function open(): Promise<{ faults: KernelFaults; source: KernelLogSource }> {
     const bootId = await readBootId(options.procRoot);
@@ -85,9 +96,19 @@ export function createKernelLog(options: KernelLogOptions): KernelLog {
   async function read(): Promise<KernelLogEvidence> {
     opened ??= open();
     const { faults, source: reader } = await opened;
-    const found = await reader.read();
+    const found = await (isFirstRead ? readToEnd(reader) : reader.read());
     let mustSave = false;
-    for (const line of found.lines) mustSave = faults.take(line, nowSeconds()) || mustSave;
+    const take = (lines: SourceRead["lines"]): void => {
+      for (const line of lines) mustSave = faults.take(line, nowSeconds()) || mustSave;
+    };
+    const backlog = isFirstRead
+      ? found.lines.findLastIndex(({ at }) => at === null || at <= startedAt) + 1
+      : 0;
+    take(found.lines.slice(0, backlog));
+    if (!isDeferred) faults.release();
+    else if (isFirstRead) faults.defer(nowSeconds());
+    isFirstRead = false;
+    take(found.lines.slice(backlog));
     faults.settle(nowSeconds());
     linesRead += found.lines.length;
     linesLost += found.lost;
@@ -116,11 +137,33 @@ export function createKernelLog(options: KernelLogOptions): KernelLog {
       });
       return polling;
     },
+    get isBacklogDeferred() {
+      return isDeferred;
+    },
+    releaseBacklog: async () => {
+      if (!isDeferred) return;
+      // A read in progress may have settled before nvidia-smi responded.
+      await polling;
+      isDeferred = false;
+      // Saves the verdict even if no further line arrives.
+      saved = { cursor: "", at: Number.NEGATIVE_INFINITY };
+    },
     close: () => {
       closed = true;
       if (polling === null) source?.close();
     },
   };
+}
+
+/** A verdict on part of the backlog would miss later errors, and the lines that resolve earlier ones. */
+async function readToEnd(source: KernelLogSource): Promise<SourceRead> {
+  let all = await source.read();
+  for (let reads = 1; all.hasMore === true && reads < maxBacklogReads; reads += 1) {
+    await nextTurn();
+    const next = await source.read();
+    all = { ...next, lines: all.lines.concat(next.lines), lost: all.lost + next.lost };
+  }
+  return all;
 }
 
 /** CLOCK_MONOTONIC, by which the kernel stamps its lines. */

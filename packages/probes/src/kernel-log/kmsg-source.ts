@@ -47,7 +47,7 @@ export function createKmsgSource(path: string, options: SourceOptions): KernelLo
       last = null;
       close();
     }
-    return { lines, lost, cursor: cursorNow(), problem: null };
+    return { lines, lost, cursor: cursorNow(), problem: null, hasMore: more };
   }
 
   function cursorNow(): SourceRead["cursor"] {

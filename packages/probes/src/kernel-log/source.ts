@@ -16,6 +16,8 @@ export interface SourceRead {
   /** Where to go on after a restart; null before the first line. */
   readonly cursor: KernelLogCursor | null;
   readonly problem: SourceProblem | null;
+  /** The read stopped at its limit, before the end of the log. */
+  readonly hasMore?: boolean;
 }
 
 /** A place where the kernel's lines can be read. */

@@ -35,6 +35,7 @@ function start({ latest, smiProcRoot: ownProcRoot, nowSeconds }: GpuMemoryOption
   /** Processes that have ended, with the time when that was seen. */
   let ended: ReadonlyMap<number, number> = new Map();
   return {
+    ready: latest.firstRun,
     async check(signal) {
       const { report, absent, isForeignDriver = false, at } = await latest.read(signal);
       if (absent)

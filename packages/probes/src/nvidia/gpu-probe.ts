@@ -1,5 +1,6 @@
 import { errorText } from "@ringrift/protocol";
 import { type Check, type Clock, gpuReading, reading, type Started } from "../check.ts";
+import type { Checked } from "../host/host-probe.ts";
 import type { GpuJobs } from "../owners/gpu-jobs.ts";
 import type { ProgramRun } from "../program-run.ts";
 import { withoutUnusedFabric } from "./fabric-mode.ts";
@@ -30,6 +31,8 @@ export interface GpuProbeOptions extends GpuPresenceOptions, Clock {
   /** Time for one call of nvidia-smi; 20 s unless given. Where it was not enough, the next ones get more. */
   readonly smiTimeoutMs?: number;
   readonly timeoutScale?: number;
+  /** No retry follows, so the call gets the longest timeout. */
+  readonly isSingleRun?: boolean;
   /** Where device nodes are; /dev unless given. */
   readonly devRoot?: string;
   /** Where the files of the host are; `/` unless given. */
@@ -206,7 +209,7 @@ function start(options: GpuProbeOptions): Started {
 
   async function askGpus(signal: AbortSignal): Promise<ProgramRun> {
     const askedAt = nowSeconds();
-    const limitSeconds = silence.limitSeconds(askedAt);
+    const limitSeconds = options.isSingleRun ? maxSmiMs / 1000 : silence.limitSeconds(askedAt);
     const run = await callSmi(["-q", "-x"], signal, Math.round(limitSeconds * 1000));
     const hasAnswered = run.kind !== "timed_out" && run.kind !== "hung";
     silence.note({ askedAt, endedAt: nowSeconds(), limitSeconds, hasAnswered });
@@ -261,66 +264,72 @@ function start(options: GpuProbeOptions): Started {
     return await readMissingGpus(hardware, named, { procRoot, devRoot }, signal);
   }
 
+  async function check(signal: AbortSignal): Promise<Checked> {
+    answeredRequests = roster.queryRequests;
+    const noAnswer = { report: null, absent: false };
+    const hardware = await readGpuHardware(procRoot, sysRoot, signal).catch((error: unknown) => {
+      latest.set({ ...noAnswer, at: nowSeconds() });
+      throw error;
+    });
+    const run = await askGpus(signal);
+    const { report: bare, fault } = reportOf(run);
+    const report = bare === null ? null : await withRemarks(bare, signal);
+    const read = { report, fault };
+    const seenAt = nowSeconds();
+    roster.hasWrongLibraries = !isContainer && saysWrongLibraries(run);
+    enrol(roster, report?.gpus ?? [], seenAt);
+    await askNvlinks(run, report, signal);
+    const hasAnswered = read.report !== null || saysNoDevices(run);
+    const unlisted = await readUnlisted(run, read.report, hardware, signal);
+    const now = gpuParts(read.report, hardware, unlisted);
+    // Without nvidia-smi the GPUs are unknown, unless the host has none left.
+    if (hasAnswered || isWithoutGpus(hardware)) parts.update("gpu", now);
+    const known = parts.known("gpu");
+    const accepted = new Set(known.filter(({ size }) => size === 0).map(({ place }) => place));
+    const missing = unlisted.filter((busId) => !accepted.has(busId));
+    const seen = expectedGpusOf(known, hasAnswered ? now : []);
+    const listed = report?.gpus.length === 0 ? null : report;
+    const jobs = await readJobs(listed?.gpus ?? null, signal);
+    const explained = await explainGpus(
+      { run, hardware, listed: listed?.gpus.map(({ busId }) => busId) ?? [], missing, seen, isContainer },
+      options,
+      signal,
+    );
+    const judged = judgeHostGpus({
+      explained,
+      run,
+      ...read,
+      hardware,
+      missing,
+      expectedGpus,
+      seen,
+      nvlinks,
+      odd: oddGpus({ gpus: listed?.gpus ?? [], jobs, nvlinkSpeed: nvlinks.slowest, now: seenAt }),
+      silentSeconds: silence.seconds,
+      isContainer,
+    });
+    const absent = judged.judgement.absence === "not_applicable" && judged.gpus?.length === 0;
+    latest.set({
+      report: listed,
+      absent,
+      isForeignDriver: isForeignDriver(read.report, hardware),
+      at: seenAt,
+    });
+    return {
+      judgement: judged.judgement,
+      gpus: judged.gpus,
+      jobs: absent ? [] : jobs,
+      resources: { gpuUtilizationRatio: judged.utilizationRatio },
+      lookAgainSeconds: silence.lookAgainSeconds,
+    };
+  }
+
   return {
     isOutdated: () => answeredRequests !== roster.queryRequests,
-    async check(signal) {
-      answeredRequests = roster.queryRequests;
-      const noAnswer = { report: null, absent: false };
-      const hardware = await readGpuHardware(procRoot, sysRoot, signal).catch((error: unknown) => {
-        latest.set({ ...noAnswer, at: nowSeconds() });
-        throw error;
-      });
-      const run = await askGpus(signal);
-      const { report: bare, fault } = reportOf(run);
-      const report = bare === null ? null : await withRemarks(bare, signal);
-      const read = { report, fault };
-      const seenAt = nowSeconds();
-      roster.hasWrongLibraries = !isContainer && saysWrongLibraries(run);
-      enrol(roster, report?.gpus ?? [], seenAt);
-      await askNvlinks(run, report, signal);
-      const hasAnswered = read.report !== null || saysNoDevices(run);
-      const unlisted = await readUnlisted(run, read.report, hardware, signal);
-      const now = gpuParts(read.report, hardware, unlisted);
-      // Without nvidia-smi the GPUs are unknown, unless the host has none left.
-      if (hasAnswered || isWithoutGpus(hardware)) parts.update("gpu", now);
-      const known = parts.known("gpu");
-      const accepted = new Set(known.filter(({ size }) => size === 0).map(({ place }) => place));
-      const missing = unlisted.filter((busId) => !accepted.has(busId));
-      const seen = expectedGpusOf(known, hasAnswered ? now : []);
-      const listed = report?.gpus.length === 0 ? null : report;
-      const jobs = await readJobs(listed?.gpus ?? null, signal);
-      const explained = await explainGpus(
-        { run, hardware, listed: listed?.gpus.map(({ busId }) => busId) ?? [], missing, seen, isContainer },
-        options,
-        signal,
-      );
-      const judged = judgeHostGpus({
-        explained,
-        run,
-        ...read,
-        hardware,
-        missing,
-        expectedGpus,
-        seen,
-        nvlinks,
-        odd: oddGpus({ gpus: listed?.gpus ?? [], jobs, nvlinkSpeed: nvlinks.slowest, now: seenAt }),
-        silentSeconds: silence.seconds,
-        isContainer,
-      });
-      const absent = judged.judgement.absence === "not_applicable" && judged.gpus?.length === 0;
-      latest.set({
-        report: listed,
-        absent,
-        isForeignDriver: isForeignDriver(read.report, hardware),
-        at: seenAt,
-      });
-      return {
-        judgement: judged.judgement,
-        gpus: judged.gpus,
-        jobs: absent ? [] : jobs,
-        resources: { gpuUtilizationRatio: judged.utilizationRatio },
-        lookAgainSeconds: silence.lookAgainSeconds,
-      };
+    check(signal) {
+      const run = check(signal);
+      latest.track(run, signal);
+      return run;
     },
   };
 }

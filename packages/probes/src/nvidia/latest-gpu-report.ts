@@ -19,6 +19,10 @@ export interface LatestGpuReport {
   peek(): DatedReport | null;
   /** The newest entry; waits for the first. */
   read(signal: AbortSignal): Promise<DatedReport>;
+  /** Registers a run of the GPU probe, whose `signal` fires at its timeout. */
+  track(run: Promise<unknown>, signal: AbortSignal): void;
+  /** Resolves when the first run has finished, failed or timed out; immediately if none has started. */
+  firstRun(): Promise<void>;
 }
 
 export function createLatestGpuReport(): LatestGpuReport {
@@ -27,7 +31,16 @@ export function createLatestGpuReport(): LatestGpuReport {
   const first = new Promise<DatedReport>((resolve) => {
     onFirst = resolve;
   });
+  let firstRun: Promise<void> | undefined;
   return {
+    track: (run, signal) => {
+      firstRun ??= new Promise((resolve) => {
+        const done = (): void => resolve();
+        signal.addEventListener("abort", done, { once: true });
+        run.then(done, done);
+      });
+    },
+    firstRun: async () => await firstRun,
     set: (entry) => {
       latest = entry;
       onFirst(entry);

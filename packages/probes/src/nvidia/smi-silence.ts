@@ -62,7 +62,8 @@ export class SmiSilence {
 
   note(call: Call): void {
     const { askedAt, endedAt, limitSeconds, hasAnswered } = call;
-    this.#isSlow = !hasAnswered || (this.#isSlow && 2 * (endedAt - askedAt) > this.#usualSeconds);
+    const slowSeconds = this.#isSlow ? this.#usualSeconds / 2 : this.#usualSeconds;
+    this.#isSlow = !hasAnswered || Math.min(endedAt - askedAt, limitSeconds) > slowSeconds;
     if (hasAnswered) {
       this.#answeredAt = endedAt;
       this.#silent = null;

@@ -39,6 +39,9 @@ const driverStartSeconds = 120;
 export interface KernelFaults {
   /** Takes the next line. @returns true when it has a fault, so that it must not be lost. */
   take(line: KernelLine, nowSeconds: number): boolean;
+  /** Hides the current faults and their errors until `release`. A fault that gets another line is visible again. */
+  defer(nowSeconds: number): void;
+  release(): void;
   gpuFaults(nowSeconds: number): readonly KeptFault[];
   hostFaults(nowSeconds: number): readonly KeptFault[];
   /** GPUs on which different programs failed within a week. */
@@ -89,6 +92,10 @@ export function createKernelFaults(
   let counted = 0;
   let unreported = 0;
   let caughtUp = false;
+  /** By identity: each new line replaces the object of its fault. */
+  let deferred: ReadonlySet<KeptFault> = new Set();
+  let deferredSuspects: ReadonlySet<string> = new Set();
+  const isVisible = (fault: KeptFault): boolean => !deferred.has(fault);
 
   function takeError(line: KernelLine, xid: XidLine, nowSeconds: number): void {
     const at = Math.min(line.at ?? nowSeconds, nowSeconds);
@@ -164,7 +171,8 @@ export function createKernelFaults(
 
   /** What was reset or cleared later in the same read is not reported. */
   function reportPending(nowSeconds: number): void {
-    const current = new Set(gpuBook.current(nowSeconds).map((fault) => fault.key));
+    const open = gpuBook.current(nowSeconds);
+    const current = new Set(open.filter(isVisible).map((fault) => fault.key));
     for (const { key, error } of pending) {
       if (!current.has(key)) continue;
       reportTimes = reportTimes.filter((time) => nowSeconds - time < 60);
@@ -176,7 +184,7 @@ export function createKernelFaults(
       changes += 1;
       errors = [...errors, error].slice(-maxErrors);
     }
-    pending = [];
+    pending = pending.filter(({ key }) => !current.has(key) && open.some((fault) => fault.key === key));
   }
 
   function countError(xid: XidLine): void {
@@ -231,14 +239,23 @@ export function createKernelFaults(
       );
       return taken.includes(true);
     },
-    gpuFaults: (nowSeconds) => gpuBook.current(nowSeconds),
+    defer: (nowSeconds) => {
+      deferred = new Set([...gpuBook.current(nowSeconds), ...ofHost.current(nowSeconds)]);
+      deferredSuspects = new Set(programFailures.suspects(nowSeconds).map(({ busId }) => busId));
+    },
+    release: () => {
+      deferred = new Set();
+      deferredSuspects = new Set();
+    },
+    gpuFaults: (nowSeconds) => gpuBook.current(nowSeconds).filter(isVisible),
     // Laptops write of a silent GSP for hours, while the driver wants nothing done with the GPU.
     hostFaults: (nowSeconds) =>
       ofHost
         .current(nowSeconds)
-        .filter((fault) => !needsNoReset(fault, roster, nowSeconds))
+        .filter((fault) => isVisible(fault) && !needsNoReset(fault, roster, nowSeconds))
         .map((fault) => besideRoster(fault, roster)),
-    suspectGpus: (nowSeconds) => programFailures.suspects(nowSeconds),
+    suspectGpus: (nowSeconds) =>
+      programFailures.suspects(nowSeconds).filter(({ busId }) => !deferredSuspects.has(busId)),
     errors: (nowSeconds) => {
       errors = errors.filter((error) => nowSeconds - error.at <= errorAgeSeconds);
       return errors;
@@ -246,14 +263,14 @@ export function createKernelFaults(
     errorCounts: () => [...counts.values()],
     kindCounts: ofHost.kindCounts,
     settle: (nowSeconds) => {
-      reportPending(nowSeconds);
-      // Reports about the past do not hold back new ones.
-      if (!caughtUp) reportedAt.clear();
-      caughtUp = true;
       repair(
         ({ action, subject, lastAt }) =>
           action === "reset_gpu" && roster.isAtPeace(subject, lastAt, nowSeconds),
       );
+      reportPending(nowSeconds);
+      // Reports about the past do not hold back new ones.
+      if (!caughtUp) reportedAt.clear();
+      caughtUp = true;
       ofHost.end((fault) => isOverByRoster(fault, roster, nowSeconds));
       const open = ofHost.current(nowSeconds);
       ofHost.end((fault) => isOverWithoutName(fault, open, roster));
