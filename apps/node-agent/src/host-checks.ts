@@ -96,6 +96,7 @@ export function createHostChecks(options: HostChecksOptions): HostChecks {
       expectedGpus: config.expectedGpus,
       kernelLog: config.kernelLog,
       isInPod: Boolean(process.env.KUBERNETES_SERVICE_HOST),
+      allowsSetupNotes: !config.managed,
       kernelLogMemory: join(dataDir, "kernel-log.json"),
       processPatterns: config.processPatterns,
       timeoutSeconds: config.healthCheckTimeoutSeconds,

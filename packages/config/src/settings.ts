@@ -1,4 +1,5 @@
 import { type Threshold, type ThresholdName, thresholds } from "@ringrift/protocol";
+import { isManaged } from "./managed.ts";
 import type { DefaultFacts, ProgramId, Setting, SettingValue } from "./setting.ts";
 
 const services = ["health-server", "node-agent"] as const;
@@ -215,8 +216,10 @@ const fixedSettings = [
   }),
   setting("MANAGED", {
     kind: "flag",
-    default: "false",
-    programs: ["node-agent"],
+    default: null,
+    defaultOf: (facts) => String(isManaged(facts)),
+    defaultText: "true under our systemd units and Helm chart, otherwise false",
+    programs: ["node-agent", "cli"],
     meaning:
       "the agent is installed with access to the whole host, so a source that it cannot read is a warning instead of a setup note",
   }),

@@ -1,4 +1,5 @@
 import { type CatalogedReading, type FaultKind, faultCatalog, statusOfFaults } from "@ringrift/protocol";
+import type { Coverage } from "./coverage.ts";
 import { type Checked, hostProbe, outcomeOf } from "./host/host-probe.ts";
 import type { CheckRule, Probe } from "./probe.ts";
 
@@ -43,17 +44,31 @@ export function gpuReading(name: string, meaning: string, ...labels: string[]): 
 }
 
 /** The check, started on a host. */
-export function probeOf<Needs>(check: Check<Needs>, host: NoInfer<Needs> & Clock): Probe {
+export function probeOf<Needs>(
+  check: Check<Needs>,
+  host: NoInfer<Needs> & Clock,
+  coverage?: Coverage,
+): Probe {
   const { faults, readings: _, notes: __, start, ...described } = check;
   const { poll, ...started } = start(host);
-  const probe = hostProbe({ ...described, ...started, rules: faults.map(ruleOf) }, host.nowSeconds);
+  const covered = (checked: Checked): Checked =>
+    coverage === undefined ? checked : { ...checked, judgement: coverage.apply(checked.judgement) };
+  const probe = hostProbe(
+    {
+      ...described,
+      ...started,
+      check: (signal) => started.check(signal).then(covered),
+      rules: faults.map(ruleOf),
+    },
+    host.nowSeconds,
+  );
   if (poll === undefined) return probe;
   return {
     ...probe,
     async poll() {
       const startedAt = host.nowSeconds();
       const checked = await poll();
-      return checked === null ? null : outcomeOf(check, checked, startedAt, host.nowSeconds());
+      return checked === null ? null : outcomeOf(check, covered(checked), startedAt, host.nowSeconds());
     },
   };
 }

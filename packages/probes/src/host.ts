@@ -1,5 +1,6 @@
 import { HealthThresholds, type ServerClock } from "@ringrift/protocol";
 import type { Clock } from "./check.ts";
+import { type Coverage, createCoverage } from "./coverage.ts";
 import { type HostTrees, hostTrees } from "./host-root.ts";
 import { createKernelLog, type KernelLog } from "./kernel-log/kernel-log.ts";
 import { createGpuRoster, type GpuRoster } from "./nvidia/gpu-roster.ts";
@@ -23,6 +24,7 @@ export interface Host extends HostTrees, Clock {
   readonly timeoutScale: number;
   readonly isSingleRun: boolean;
   readonly parts: HostParts;
+  readonly coverage: Coverage;
   readonly roster: GpuRoster;
   readonly latest: LatestGpuReport;
   readonly readSlots: ReadSlots;
@@ -41,6 +43,7 @@ export function createHost(options: ProbeOptions): Host {
     runRoot: options.runRoot ?? usual.runRoot,
     stateRoot: options.stateRoot ?? usual.stateRoot,
   };
+  const parts = options.parts ?? createHostParts();
   const roster = createGpuRoster();
   const memoryFile = options.kernelLogMemory ?? null;
   const isInPod = options.isInPod ?? false;
@@ -54,7 +57,8 @@ export function createHost(options: ProbeOptions): Host {
     serverClocks,
     timeoutScale: (options.timeoutSeconds ?? standardTimeoutSeconds) / standardTimeoutSeconds,
     isSingleRun: options.isSingleRun ?? false,
-    parts: options.parts ?? createHostParts(),
+    parts,
+    coverage: createCoverage(parts, options.allowsSetupNotes ?? false),
     roster,
     latest: createLatestGpuReport(),
     readSlots: createSlotReader(trees),

@@ -1,4 +1,5 @@
 // core: pure
+
 import {
   type CheckReport,
   createFault,
@@ -8,6 +9,7 @@ import {
   type SignalState,
 } from "@ringrift/protocol";
 import { distinctFaults, noResult, reasonOfFaults, stateOfFaults } from "./check-faults.ts";
+import type { SourceAccess } from "./coverage.ts";
 
 /** What a pure judge says of what was read. State and reason of the check follow from it. */
 export interface Judgement {
@@ -24,6 +26,8 @@ export interface Judgement {
    * once.
    */
   readonly reportedBy?: string;
+  /** The privileged sources that the check tried to read. */
+  readonly accesses?: readonly SourceAccess[];
   readonly details?: Readonly<Record<string, unknown>>;
   readonly measures?: readonly Measure[];
 }

@@ -100,6 +100,8 @@ export interface ProbeOptions {
   readonly processPatterns?: readonly string[];
   /** Time-out of a probe, 5 s unless given; slow ones (disks, processes, nvidia-smi) get three to four times as long. */
   readonly timeoutSeconds?: number;
+  /** A source that this process has never had access to is listed in `details.notMonitored` instead of causing a warning. */
+  readonly allowsSetupNotes?: boolean;
   /** Each probe runs only once, so the first nvidia-smi call gets the longer timeout of a retry. */
   readonly isSingleRun?: boolean;
   /** Seconds from which the clock counts as wrong; those of the table of thresholds unless given. */

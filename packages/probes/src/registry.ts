@@ -8,7 +8,10 @@ import type { Probe, ProbeOptions } from "./probe.ts";
 export function createProbes(options: ProbeOptions): Probe[] {
   const host = createHost(options);
   return checks.map((check) => {
-    const probe = { ...probeOf(check, host), timeoutSeconds: check.timeoutSeconds * host.timeoutScale };
+    const probe = {
+      ...probeOf(check, host, host.coverage),
+      timeoutSeconds: check.timeoutSeconds * host.timeoutScale,
+    };
     return check.comparesParts === true ? recheckedProbe(probe, host.parts) : probe;
   });
 }

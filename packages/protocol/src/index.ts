@@ -442,6 +442,7 @@ export { doingText, groupRanks, type RankGroup, rankRow } from "./words/rank-gro
 export { getsText } from "./words/receiver-text.ts";
 export { refusedServerAdvice } from "./words/refusal-text.ts";
 export { schedulingText } from "./words/scheduling-text.ts";
+export { type MonitoredSource, type SetupNote, setupNote, unmonitoredSources } from "./words/setup-note.ts";
 export { shownFault } from "./words/shown-fault.ts";
 export { maxSilencedLength, silencedNodes, silenceText } from "./words/silence-text.ts";
 export { type StateTone, signs, stateText, stateTone } from "./words/state-text.ts";

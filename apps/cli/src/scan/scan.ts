@@ -19,6 +19,7 @@ export async function scanHost(config: CliConfig): Promise<Scan> {
       isInPod: Boolean(process.env.KUBERNETES_SERVICE_HOST),
       processPatterns,
       timeoutSeconds: config.healthCheckTimeoutSeconds,
+      allowsSetupNotes: !config.managed,
       isSingleRun: true,
       nowSeconds,
     }),

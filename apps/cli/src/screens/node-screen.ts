@@ -10,10 +10,12 @@ import {
   runText,
   schedulingText,
   shownFault,
+  unmonitoredSources,
 } from "@ringrift/protocol";
 import { worstFirst } from "../scan/checks.ts";
 import { faultTone } from "./fault-tone.ts";
 import { gpuCells, gpuHeading, gpuName, powerText, renumberingNote, withStableIndices } from "./gpu-cells.ts";
+import { checkStateWord, setupNoteBlocks } from "./setup-note.ts";
 import { age, dateTime, glyphs, megabytes, stateWord, table, tint, wrap } from "./table.ts";
 
 /**
@@ -44,6 +46,7 @@ export function nodeScreen(
       .map((fault) => faultText(fault))
       .join("\n"),
     runbooks.map((address) => `Runbook: ${address}`).join("\n"),
+    ...setupNoteBlocks([unmonitoredSources(node.checks)]),
     gpusText(node, all),
     wrap(renumberingNote(node.gpus ?? []), 0),
     workText(node, all),
@@ -138,6 +141,6 @@ function checksText(checks: NodeHealth["checks"]): string {
   if (checks.length === 0) return "";
   return table(
     ["CHECK", "STATE", "WHY"],
-    worstFirst(checks).map(({ check, state, reason }) => [check, stateWord(state), reason]),
+    worstFirst(checks).map((one) => [one.check, checkStateWord(one), one.reason]),
   );
 }

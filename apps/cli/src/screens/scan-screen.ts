@@ -1,7 +1,8 @@
-import type { CheckReport, Fault } from "@ringrift/protocol";
+import { type CheckReport, type Fault, unmonitoredSources } from "@ringrift/protocol";
 import { signalOrder } from "../scan/checks.ts";
 import type { MachineFacts } from "../scan/machine-facts.ts";
 import { scanExitCode } from "../scan/plugin-check.ts";
+import { checkStateWord, isUnmonitored, setupNoteBlocks } from "./setup-note.ts";
 import { stateWord, table, tint, wrap } from "./table.ts";
 
 /** What `ringrift scan` found on this host, the worst first. */
@@ -23,14 +24,14 @@ export function scanScreen({ host, machine, checks, faults }: Scan): string {
       ["CHECK", "STATE", "TOOK", "WHY"],
       checks.map((check) => [
         check.check,
-        stateWord(check.state),
+        checkStateWord(check),
         `${Math.round(check.durationSeconds * 1000)} ms`,
         check.reason,
       ]),
     ),
   ];
   if (faults.length > 0) blocks.push(["Faults", ...faults.flatMap(faultLines)].join("\n"));
-  return blocks.join("\n\n");
+  return [...blocks, ...setupNoteBlocks([unmonitoredSources(checks)])].join("\n\n");
 }
 
 /** The fault, and under it what to do: once for faults in a row that need the same. */
@@ -72,7 +73,13 @@ function scanSummary(checks: readonly CheckReport[]): string {
   const counts = signalOrder.map(
     (state) => [state, checks.filter((check) => check.state === state).length] as const,
   );
-  const text = counts
+  const unmonitored = checks.filter(isUnmonitored).length;
+  const text = [
+    ...counts.map(
+      ([state, count]) => [state, state === "not_applicable" ? count - unmonitored : count] as const,
+    ),
+    ["not monitored", unmonitored] as const,
+  ]
     .filter(([, count]) => count > 0)
     .map(([state, count]) => `${count} ${state.replace("_", " ")}`)
     .join(", ");

@@ -16,6 +16,7 @@ import { faultTone } from "./fault-tone.ts";
 import { firstRunBlocks } from "./first-run-screen.ts";
 import { mostShown } from "./row-filter.ts";
 import { daemonsTable, nodesTable } from "./screens.ts";
+import { setupNoteBlocks } from "./setup-note.ts";
 import { dateTime, glyphs, type Tone, tint, wrap } from "./table.ts";
 
 /** Names in the row of several nodes. */
@@ -61,6 +62,11 @@ export function statusScreen(status: StatusDocument, options: StatusScreenOption
             .join("\n"),
         ]),
     ...(more > 0 ? [`and ${more} more: ringrift nodes`] : []),
+    ...setupNoteBlocks(
+      nodes
+        .filter(({ role, retired }) => role === "agent" && retired === null)
+        .map(({ notMonitored = [] }) => notMonitored),
+    ),
     ...(firstRun === undefined ? [] : firstRunBlocks(firstRun, options.all)),
     clusterLines(status).join("\n"),
     ...(options.all ? details(status) : []),

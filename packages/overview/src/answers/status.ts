@@ -19,6 +19,7 @@ import {
   type StatusStage,
   statusSchemaName,
   type ThresholdValues,
+  unmonitoredSources,
 } from "@ringrift/protocol";
 import type { CurrentGate } from "../memory/last-decision.ts";
 import type { Identity } from "../options.ts";
@@ -171,6 +172,7 @@ function statusStage({ id, link, circuits }: NodeHealth, report: StageReport): S
 const maxGpuErrors = 8;
 
 function statusNode(node: NodeHealth): StatusNode {
+  const notMonitored = unmonitoredSources(node.checks);
   return {
     id: node.id,
     role: node.role,
@@ -186,6 +188,7 @@ function statusNode(node: NodeHealth): StatusNode {
     reasons: node.reasons,
     retired: node.retired,
     gpuErrors: node.gpuErrors.slice(-maxGpuErrors),
+    ...(notMonitored.length === 0 ? {} : { notMonitored }),
   };
 }
 

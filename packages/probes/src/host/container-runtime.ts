@@ -137,6 +137,14 @@ export function judgeRuntimes(answers: readonly RuntimeAnswer[]): Judgement {
       return faultsOf(answer).map((fault) => ({ ...fault, ...more }));
     }),
     reason: answers.map(({ runtime }) => `${runtime} answers`).join("; "),
+    // The other results come from systemd, without connecting to the socket.
+    accesses: answers
+      .filter(({ service }) => service === undefined)
+      .map(({ runtime, answer }) => ({
+        source: "container runtime",
+        subject: `runtime:${runtime}`,
+        isReadable: answer !== "denied",
+      })),
     details: { answers: answers.map((each) => ({ ...each })) },
     measures: answers.map(({ runtime, answer }) => ({
       name: "container_runtime_up",

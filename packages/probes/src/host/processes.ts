@@ -57,6 +57,11 @@ export function judgeProcesses(
     ...(areHidden
       ? { absence: "unknown", reason: "the processes of other users are hidden (hidepid)", action: showAll }
       : { reason: `${processes.length} processes, none stuck` }),
+    // Configured patterns must not go unchecked without a warning.
+    accesses:
+      areHidden && patterns.length > 0
+        ? []
+        : [{ source: "host processes", subject: "check:processes", isReadable: !areHidden }],
     details: {
       count: processes.length,
       skipped,

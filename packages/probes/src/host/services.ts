@@ -45,6 +45,11 @@ export function judgeServices(all: readonly Unit[]): Judgement {
   return {
     faults: all.flatMap(faultsOf),
     reason: `${units.length} enabled units run`,
+    accesses: units.map(({ name, running, isNeeded }) => ({
+      source: isNeeded ? "host processes" : "systemd units",
+      subject: `service:${name}`,
+      isReadable: running !== null,
+    })),
     details: { enabled: all.map(({ name }) => name), dead, unsure },
     measures,
   };

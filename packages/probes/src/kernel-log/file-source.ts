@@ -126,7 +126,8 @@ export function createFileSource(path: string, options: SourceOptions): KernelLo
       } catch (error) {
         const reason = `${path} can't be read: ${errorText(error)}`;
         const action = "Check the path in RINGRIFT_KMSG and that the agent's user may read the file.";
-        return { lines: [], lost: 0, cursor: null, problem: { reason, action, absent: false } };
+        const denied = error instanceof Error && "code" in error && error.code === "EACCES";
+        return { lines: [], lost: 0, cursor: null, problem: { reason, action, absent: false, denied } };
       }
     },
     close: () => {

@@ -1,4 +1,5 @@
 import { type Check, gpuReading, reading, type Started } from "../check.ts";
+import type { SourceAccess } from "../coverage.ts";
 import type { Checked } from "../host/host-probe.ts";
 import type { Host } from "../host.ts";
 import { readGpuHardware } from "../nvidia/pci-devices.ts";
@@ -9,7 +10,7 @@ export type LogNeeds = Pick<
   Host,
   "kernelLog" | "expectedGpus" | "roster" | "procRoot" | "sysRoot" | "nowSeconds"
 > &
-  Partial<Pick<Host, "latest">>;
+  Partial<Pick<Host, "latest" | "coverage">>;
 
 /** More lines of a fault that is already reported wait at least this long. */
 const recountSeconds = 5;
@@ -43,13 +44,13 @@ export const xidCheck: Check<LogNeeds> = {
     ),
   ],
   start(host) {
-    const { kernelLog, roster, procRoot, sysRoot } = host;
+    const { roster, procRoot, sysRoot } = host;
     let gpus = (host.expectedGpus ?? 0) > 0;
     const watch = watching(host, {
       changesOf: ({ faults }) => faults.changes.gpu + roster.changes,
       countOf: ({ faults }) => faults.counted.gpu,
-      judge: (view, now) => ({
-        judgement: judgeXids(view, { logWanted: kernelLog.isWanted, gpus }, roster, now),
+      judge: (view, logWanted, now) => ({
+        judgement: judgeXids(view, { logWanted, gpus }, roster, now),
         gpuErrors: view.faults.errors(now),
       }),
     });
@@ -94,23 +95,32 @@ export const kernelLogCheck: Check<LogNeeds> = {
     ...watching(host, {
       changesOf: ({ faults }) => faults.changes.host,
       countOf: ({ faults }) => faults.counted.host,
-      judge: (view, now) => ({
-        judgement: judgeKernelLog(view, { logWanted: host.kernelLog.isWanted }, now),
+      judge: (view, logWanted, now) => ({
+        judgement: judgeKernelLog(view, { logWanted }, now),
       }),
     }),
     close: () => host.kernelLog.close(),
   }),
 };
 
+/** Both checks read the same source. */
+const logSubject = "check:kernel-log";
+
+/** A log that the operator configured, or one that fails for another reason than access, is never just a note. */
+function accessesOf({ problem }: KernelLogEvidence, isConfigured: boolean): SourceAccess[] {
+  if (problem !== null && (isConfigured || !(problem.absent || problem.denied))) return [];
+  return [{ source: "kernel log", subject: logSubject, isReadable: problem === null }];
+}
+
 interface Watched {
   changesOf(view: KernelLogEvidence): number;
   countOf(view: KernelLogEvidence): number;
-  judge(view: KernelLogEvidence, now: number): Checked;
+  judge(view: KernelLogEvidence, logWanted: boolean, now: number): Checked;
 }
 
 /** Judges the log at each run, and between runs as soon as it has something new. */
 function watching(
-  { kernelLog, latest, nowSeconds }: LogNeeds,
+  { kernelLog, latest, coverage, nowSeconds }: LogNeeds,
   { changesOf, countOf, judge }: Watched,
 ): Started {
   let reported = { changes: 0, count: 0, at: Number.NEGATIVE_INFINITY };
@@ -119,7 +129,13 @@ function watching(
     (countOf(view) !== reported.count && nowSeconds() - reported.at >= recountSeconds);
   const report = (view: KernelLogEvidence): Checked => {
     reported = { changes: changesOf(view), count: countOf(view), at: nowSeconds() };
-    return judge(view, reported.at);
+    if (kernelLog.wasReadBefore) coverage?.inherit(logSubject);
+    const isWanted = kernelLog.isWanted || coverage?.wasReadable(logSubject) === true;
+    const checked = judge(view, isWanted, reported.at);
+    return {
+      ...checked,
+      judgement: { ...checked.judgement, accesses: accessesOf(view, kernelLog.isWanted) },
+    };
   };
   return {
     async ready() {

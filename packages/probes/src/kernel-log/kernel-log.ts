@@ -41,6 +41,8 @@ export interface KernelLog {
   readonly isWanted: boolean;
   /** Reads what is new and remembers it. Callers share a read that runs. Never rejects. */
   poll(): Promise<KernelLogEvidence>;
+  /** An earlier agent saved a position in the log. Known after the first poll. */
+  readonly wasReadBefore: boolean;
   readonly isBacklogDeferred: boolean;
   /** Makes later polls include the faults from before the start. */
   releaseBacklog(): Promise<void>;
@@ -65,6 +67,7 @@ export function createKernelLog(options: KernelLogOptions): KernelLog {
   let memoryProblem: string | null = null;
   let saved = { cursor: "", at: Number.NEGATIVE_INFINITY };
   let closed = false;
+  let wasReadBefore = false;
   let isFirstRead = true;
   let isDeferred = options.defersBacklog ?? false;
   const startedAt = nowSeconds();
@@ -75,6 +78,7 @@ export function createKernelLog(options: KernelLogOptions): KernelLog {
     if (loaded === "damaged")
       memoryProblem = `${memoryFile ?? ""} was damaged, so the lines of this boot are reported again`;
     const memory = loaded === "damaged" ? null : loaded;
+    wasReadBefore = memory?.cursor != null;
     const sourceOptions: SourceOptions = {
       bootId,
       isInPod: options.isInPod ?? false,
@@ -136,6 +140,9 @@ export function createKernelLog(options: KernelLogOptions): KernelLog {
         if (closed) source?.close();
       });
       return polling;
+    },
+    get wasReadBefore() {
+      return wasReadBefore;
     },
     get isBacklogDeferred() {
       return isDeferred;

@@ -101,5 +101,6 @@ function problemOf(path: string, error: unknown): SourceProblem {
       : "Set RINGRIFT_KMSG to journald or to a file with the kernel's log.",
     // A log that may not be read does exist, and what it says is unknown.
     absent: code === "ENOENT" || code === "ENXIO" || code === "ENODEV",
+    denied,
   };
 }

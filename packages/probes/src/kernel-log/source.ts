@@ -6,6 +6,8 @@ export interface SourceProblem {
   readonly reason: string;
   readonly action: string;
   readonly absent: boolean;
+  /** This process lacks the permission to read it. */
+  readonly denied?: boolean;
 }
 
 /** What one read brought; bounded, so the rest comes with the next one. */

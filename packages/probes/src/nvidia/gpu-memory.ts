@@ -64,6 +64,11 @@ export function judgeGpuMemory(gpus: readonly GpuFacts[], view: ProcessView): Ju
           action: view.seesAll ? readMemory : seeAll,
           ...(without.verdict.kind === "unread" ? { reportedBy: "gpu" } : {}),
         }),
+    // Access to processes would not help where memory is shared or the GPU does not respond.
+    accesses:
+      without === undefined || without.verdict.kind === "unknown"
+        ? [{ source: "host processes", subject: "check:gpu-memory", isReadable: view.seesAll }]
+        : [],
     details: {
       seesAll: view.seesAll,
       gone: [...view.gone].slice(0, maxPidsListed),

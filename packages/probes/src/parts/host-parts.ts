@@ -26,6 +26,7 @@ type PartKind =
   | "pcie-link"
   | "service"
   | "slurmd"
+  | "source"
   | "profile";
 
 const text = z.string().max(300);

@@ -2,6 +2,7 @@ import { z } from "zod";
 import { daemonHealthSchema } from "../messages/node-report.ts";
 import { drainSchema, schedulableSchema } from "../messages/recovery.ts";
 import type { Shape } from "../shape.ts";
+import { setupNoteSchema } from "../words/setup-note.ts";
 import { stateTones } from "../words/state-text.ts";
 import { answer } from "./answer.ts";
 import { namedCheckSchema, nextStepSchema } from "./first-run.ts";
@@ -42,6 +43,7 @@ export const liveHomeSchema = z
     alerts: z.number(),
     hasPipeline: z.boolean(),
     hasDaemons: z.boolean(),
+    setupNote: setupNoteSchema.optional(),
   })
   .meta({ id: "LiveHome", description: "Nodes, jobs and next steps on the first screen of the page." });
 export interface LiveHome extends Shape<typeof liveHomeSchema> {}
@@ -58,6 +60,7 @@ export const liveNodePageSchema = answer("LiveNodePage", liveNodePageSchemaName,
   /** Where its GPUs begin to run slower. */
   slowdownCelsius: value,
   checks: z.array(namedCheckSchema),
+  setupNote: setupNoteSchema.optional(),
   daemons: z.array(daemonHealthSchema),
   drain: drainSchema.nullable(),
   schedulable: schedulableSchema,

@@ -48,6 +48,10 @@ export const statusNodeSchema = nodeHealth
     /** `total`: at least as many as the node should have. `healthy`: null while no GPU answers. */
     gpus: z.object({ total: z.number(), healthy: maybeNumber }).nullable(),
     hitJobs: z.array(z.string()).describe("Jobs that its faults hit, such as `job 88121 ended`."),
+    notMonitored: z
+      .array(z.string())
+      .optional()
+      .describe("Sources that its agent has no access to, such as `kernel log`. Absent if there are none."),
   })
   .meta({ id: "StatusNode" });
 /** One node as lists show it; `gpuErrors` are its last 8. */

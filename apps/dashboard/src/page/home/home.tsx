@@ -9,6 +9,7 @@ import { Fleet } from "../fleet/fleet.tsx";
 import { Hero } from "../hero.tsx";
 import { HostCard, OnlyHost } from "../host/host-card.tsx";
 import { home, isComplete, summary } from "../live.ts";
+import { SetupNoteBanner } from "../setup-note.tsx";
 import { Value } from "../sign.tsx";
 import { count, type Figure, figures } from "../words.ts";
 import { clusterHeadline } from "./headline.ts";
@@ -78,6 +79,7 @@ function Top(): JSX.Element | null {
         )}
       </Hero>
       <Untold needs={summary.value.needs} />
+      <SetupNoteBanner note={home.value?.setupNote} />
     </>
   );
 }

@@ -23,6 +23,7 @@ import { DaemonsTable } from "../pages/daemons.tsx";
 import { EventsTable } from "../pages/events.tsx";
 import { Page } from "../pages/page.tsx";
 import { SilenceNodeButton } from "../respond.tsx";
+import { SetupNoteBanner } from "../setup-note.tsx";
 import { Curves } from "./curves.tsx";
 import { WorstFault } from "./worst-fault.tsx";
 
@@ -72,6 +73,7 @@ function Node({ page, problem }: { page: LiveNodePage; problem: string }): JSX.E
       </div>
       {worst !== undefined && <WorstFault need={worst} alerts={alerts} />}
       <Needs needs={others} here={id} isBrief />
+      <SetupNoteBanner note={page.setupNote} />
       {gpusOf(host, recent).length > 0 && (
         <section class="card gpus" aria-labelledby="gpus">
           <div class="head">

@@ -1,5 +1,5 @@
 // core: pure
-import type { NamedCheck, NodeHealth, SignalState } from "@ringrift/protocol";
+import { type NamedCheck, type NodeHealth, type SignalState, unmonitoredSources } from "@ringrift/protocol";
 
 /** Where the name of the check, read as words, would say too little. */
 const names: Readonly<Record<string, string>> = {
@@ -23,7 +23,10 @@ export function namedChecks({
   checks,
   pendingChecks,
 }: Pick<NodeHealth, "checks" | "pendingChecks">): NamedCheck[] {
-  const done = checks.map(({ check, state, reason }) => ({ name: nameOf(check), state, text: reason }));
+  // A check that could read only some of its sources has not passed.
+  const done = checks
+    .filter((check) => check.state !== "healthy" || unmonitoredSources([check]).length === 0)
+    .map(({ check, state, reason }) => ({ name: nameOf(check), state, text: reason }));
   const pending = pendingChecks.map((check) => ({
     name: nameOf(check),
     state: "unknown" as const,

@@ -1,4 +1,5 @@
 // core: pure
+
 import { isGpuBusy, jobKey } from "@ringrift/cluster-monitor";
 import {
   type AlertRow,
@@ -10,6 +11,8 @@ import {
   type NodeHealth,
   naturalOrder,
   needsPerson,
+  setupNote,
+  unmonitoredSources,
 } from "@ringrift/protocol";
 import type { JobCurves } from "../../memory/job-curves.ts";
 import { homeSteps, type OwnHost } from "../first-run/next-steps.ts";
@@ -58,6 +61,7 @@ export function composeLiveHome(facts: HomeFacts): LiveHome {
     hasPipeline: nodes.some(
       ({ stages, circuits, gateAsked }) => stages.length + circuits.length > 0 || gateAsked,
     ),
+    setupNote: setupNote(nodes.map(({ checks }) => unmonitoredSources(checks))),
     hasDaemons: nodes.some(({ daemons }) => daemons.length > 0),
   };
 }

@@ -8,6 +8,8 @@ import {
   listConcerns,
   liveNodePageSchemaName,
   type NodeHealth,
+  setupNote,
+  unmonitoredSources,
 } from "@ringrift/protocol";
 import { namedChecks } from "../first-run/named-checks.ts";
 import { type JobFacts, liveJob } from "./live-home.ts";
@@ -46,6 +48,7 @@ export function composeLiveNodePage(node: NodeHealth, parts: NeedParts & JobFact
     ],
     slowdownCelsius: slowdownCelsius(node),
     checks: namedChecks(node),
+    setupNote: setupNote([unmonitoredSources(node.checks)]),
     daemons: [...daemons],
     drain: drains.find((drain) => drain.node === id) ?? null,
     schedulable: parts.schedulable?.filter((each) => each.node === id),

@@ -1,0 +1,41 @@
+// core: pure
+import { z } from "zod";
+import type { CheckReport } from "../messages/check-report.ts";
+import type { Shape } from "../shape.ts";
+
+/** The sources that a setup note can name, the most important first, with what goes undetected without them. */
+const undetected = {
+  "kernel log": "Xid and other kernel errors",
+  "host processes": "leaked GPU memory and stopped host services",
+  "systemd units": "failed units",
+  "container runtime": "runtime failures",
+  "drive health": "failing drives",
+} as const;
+export type MonitoredSource = keyof typeof undetected;
+const allSources = Object.keys(undetected) as MonitoredSource[];
+
+export const setupNoteSchema = z.object({ title: z.string(), text: z.string() });
+/** What an agent lacks the access to monitor. It is not a fault. */
+export interface SetupNote extends Shape<typeof setupNoteSchema> {}
+
+/** The sources that these checks name in `details.notMonitored`, which older servers pass on unchanged. */
+export function unmonitoredSources(checks: readonly Pick<CheckReport, "details">[]): string[] {
+  const lists = checks.map(({ details }) => details.notMonitored).filter(Array.isArray);
+  return allSources.filter((source) => lists.some((list) => list.includes(source)));
+}
+
+/**
+ * One note for all nodes; undefined if everything is monitored.
+ * @param nodes The unmonitored sources of each node.
+ */
+export function setupNote(nodes: readonly (readonly string[])[]): SetupNote | undefined {
+  const affected = nodes.filter((sources) => sources.length > 0);
+  const sources = allSources.filter((source) => affected.some((list) => list.includes(source)));
+  if (sources.length === 0) return undefined;
+  const scope = nodes.length === 1 ? "" : ` (${affected.length} of ${nodes.length} nodes)`;
+  const impact = sources.map((source) => undetected[source]).join("; ");
+  return {
+    title: `Not monitored: ${sources.join(", ")}${scope}`,
+    text: `This is normal without root or in a rented container. Not detected: ${impact}. For full coverage, run RingRift as root on the host.`,
+  };
+}
