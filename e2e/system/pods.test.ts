@@ -139,6 +139,17 @@ describe("the Helm chart without values", { timeout: long }, () => {
     expect(await run(manual("Install", 3).split("\n")[0] ?? "")).toMatch(/^\w{40}$/);
   });
 
+  it("keeps the agents' files if its uninstall hook is applied by mistake", async () => {
+    const hooks = "helm get hooks ringrift --namespace ringrift";
+    await run(`
+      touch /var/lib/ringrift/node-agent/gpu-1/marker
+      ${hooks} | kubectl apply --filename -
+      kubectl --namespace ringrift rollout status daemonset/ringrift-removal
+      kubectl --namespace ringrift wait --for condition=complete --timeout 120s job/ringrift-removal
+      ${hooks} | kubectl delete --cascade=foreground --filename -`);
+    expect(await run("ls /var/lib/ringrift/node-agent/gpu-1")).toContain("marker");
+  });
+
   it("cordons no node, and says how to allow that", async () => {
     await expect(run("ringrift drain gpu-1 --reason fans")).rejects.toThrow("servers.drain=true");
     for (const account of ["ringrift", "ringrift-agent"]) {

@@ -1,6 +1,14 @@
-{{- if not .Values.keepData }}
+{{- /* `helm template` and Argo CD see no cluster. kubectl would apply a hook as an ordinary object, and Argo CD would wait for it on every dead node. */}}
+{{- if and (not .Values.keepData) (lookup "v1" "Namespace" "" "kube-system") }}
 {{- $name := include "ringrift.name" . }}
 {{- $hook := dict "helm.sh/hook" "post-delete" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded,hook-failed" }}
+# The hook deletes nothing while this exists. That protects an installation from a hook that an interrupted uninstall left
+# behind, or that was applied from the output of `--dry-run=server`.
+apiVersion: v1
+kind: ConfigMap
+metadata: {{- include "ringrift.metadata" (list . (print $name "-installed") "removal") | nindent 2 }}
+data: { installed: "true" }
+---
 # Runs after `helm uninstall`: it removes what the agents have written on their nodes.
 apiVersion: apps/v1
 kind: DaemonSet
@@ -26,7 +34,7 @@ spec:
             - |
               trap "exit 0" TERM
               while :; do
-                if [ ! -e /node/etc/ringrift ]; then
+                if [ ! -e /node/release/installed ] && [ ! -e /node/etc/ringrift ]; then
                   rm -rf "/node/lib/ringrift/node-agent/$NODE" /node/lib/ringrift/node-agent/learnt-servers.json* /node/run/ringrift/runs
                   rmdir /node/lib/ringrift/node-agent /node/lib/ringrift /node/run/ringrift 2>/dev/null
                 fi
@@ -35,10 +43,12 @@ spec:
           env: [{ name: NODE, valueFrom: { fieldRef: { fieldPath: spec.nodeName } } }]
           securityContext: { privileged: true, runAsUser: 0, readOnlyRootFilesystem: true }
           volumeMounts:
+            - { name: release, mountPath: /node/release, readOnly: true }
             - { name: etc, mountPath: /node/etc, readOnly: true }
             - { name: lib, mountPath: /node/lib, mountPropagation: HostToContainer }
             - { name: run, mountPath: /node/run, mountPropagation: HostToContainer }
       volumes:
+        - { name: release, configMap: { name: {{ $name }}-installed, optional: true } }
         - { name: etc, hostPath: { path: /etc } }
         - { name: lib, hostPath: { path: /var/lib } }
         - { name: run, hostPath: { path: /run } }
