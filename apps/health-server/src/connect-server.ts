@@ -13,6 +13,7 @@ import {
 } from "@ringrift/mesh";
 import { applyProposal, missingProposals } from "@ringrift/orchestrator";
 import type { ProgramContext } from "@ringrift/program";
+import { hostAndPort } from "@ringrift/protocol";
 import { isOwnEntry, ownVoter } from "./own-voter.ts";
 import type { ServerReport } from "./server-report.ts";
 
@@ -97,5 +98,5 @@ export function connectServer(
 
 function listeningUrl({ host, port, meshTls }: HealthServerConfig): string | undefined {
   if (host === "0.0.0.0" || host === "::") return undefined;
-  return `${meshTls === null ? "ws" : "wss"}://${host.includes(":") ? `[${host}]` : host}:${port}/mesh`;
+  return `${meshTls === null ? "ws" : "wss"}://${hostAndPort(host, port)}/mesh`;
 }

@@ -1,7 +1,7 @@
 import { type HealthServerConfig, learntServersWriter, serverEntries } from "@ringrift/config";
 import { createOverview, type Overview } from "@ringrift/overview";
 import { type ProgramContext, RegularWork, type Running, WatchedFiles } from "@ringrift/program";
-import type { NodeHealth } from "@ringrift/protocol";
+import { hostAndPort, type NodeHealth } from "@ringrift/protocol";
 import type { RecoveryLimits } from "@ringrift/recovery";
 import { AcceptOrders } from "./accept-orders.ts";
 import { connectServer, type ServerConnection } from "./connect-server.ts";
@@ -138,7 +138,7 @@ export async function startHealthServer(
   }
   credentialFiles.start(reloadCredentials, log);
   rulesFile.start(() => rules.load(), log);
-  const url = `${tls === null ? "http" : "https"}://${config.host}:${serving.listening.port}/`;
+  const url = `${tls === null ? "http" : "https"}://${hostAndPort(config.host, serving.listening.port)}/`;
   log.info({ url, nodeId }, "health-server is up");
 
   return {

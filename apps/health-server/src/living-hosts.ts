@@ -63,7 +63,7 @@ export class LivingHosts {
  * its network.
  */
 function isOfAnotherHost(host: string): boolean {
-  return !isLoopbackAddress(host) && !/^(?:169\.254\.|fe[89ab])/i.test(host);
+  return !isLoopbackAddress(host) && !/^(?:(?:::ffff:)?169\.254\.|::ffff:a9fe:|fe[89ab])/i.test(host);
 }
 
 /** Connects and says nothing. */

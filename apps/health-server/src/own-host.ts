@@ -28,7 +28,9 @@ function upCommand({ entries, meshTls }: HealthServerConfig): string | undefined
 function ownAddress(): string | null {
   try {
     const addresses = Object.values(networkInterfaces()).flatMap((list) => list ?? []);
-    return addresses.find(({ family, internal }) => family === "IPv4" && !internal)?.address ?? null;
+    // Only a link-local IPv6 address has a scope.
+    const routable = addresses.filter(({ internal, scopeid }) => !internal && !scopeid);
+    return (routable.find(({ family }) => family === "IPv4") ?? routable[0])?.address ?? null;
   } catch {
     // A sandbox may forbid the question.
     return null;

@@ -43,7 +43,7 @@ function originOf(server: string): string {
 /** People open a server of their own machine under either name. */
 function alsoLocalhost(origin: string): readonly string[] {
   const url = new URL(origin);
-  if (!isLoopbackAddress(url.hostname.replace(/[[\]]/g, ""))) return [origin];
+  if (!isLoopbackAddress(url.hostname)) return [origin];
   url.hostname = "localhost";
   return [origin, url.origin];
 }

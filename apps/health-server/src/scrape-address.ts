@@ -1,5 +1,4 @@
-import { isIPv6 } from "node:net";
-import { isLoopbackAddress, type NodeHealth } from "@ringrift/protocol";
+import { hostAndPort, isLoopbackAddress, type NodeHealth } from "@ringrift/protocol";
 
 /**
  * Where Prometheus reads the metrics of an agent itself; null where it cannot, or should not.
@@ -10,5 +9,5 @@ export function scrapeAddress({ role, retired, endpoint }: NodeHealth, isHere: b
   if (role === "server" || retired !== null || endpoint === null) return null;
   const { host, port } = endpoint;
   if (isLoopbackAddress(host) && !isHere) return null;
-  return `${isIPv6(host) ? `[${host}]` : host}:${port}`;
+  return hostAndPort(host, port);
 }

@@ -1,11 +1,12 @@
 import { randomBytes } from "node:crypto";
+import { lookup } from "node:dns/promises";
 import { writeFile } from "node:fs/promises";
 import { isIP, isIPv6 } from "node:net";
 import { networkInterfaces } from "node:os";
 import { join } from "node:path";
 import { isLoopback, loadConfig } from "@ringrift/config";
 import { makeDataFolder } from "@ringrift/program";
-import { RingRiftError } from "@ringrift/protocol";
+import { hostAndPort, RingRiftError } from "@ringrift/protocol";
 
 /** What lets agents of other hosts reach the server: variables of the two programs, and what to do on another node. */
 export interface Opened {
@@ -21,7 +22,7 @@ export interface Opened {
  * @throws RingRiftError on an address that others cannot reach, ConfigError on settings that are not accepted
  */
 export async function openToOthers(host: string, port: string): Promise<Opened> {
-  const address = `ws://${isIPv6(host) ? `[${host}]` : host}:${port}/mesh`;
+  const address = `ws://${hostAndPort(host, port)}/mesh`;
   const isOne = URL.canParse(address) && new URL(address).hostname === host.toLowerCase();
   if (!(isOne || isIPv6(host)) || isLoopback(host) || ["0.0.0.0", "::"].includes(host))
     throw new RingRiftError(`Other hosts cannot reach a server at "${host}".`, {
@@ -37,13 +38,14 @@ export async function openToOthers(host: string, port: string): Promise<Opened> 
   const { meshKeyFile, dataDir } = loadConfig("health-server", { env: process.env });
   const keys = meshKeyFile ?? join(dataDir, "mesh.keys");
   if (meshKeyFile === null) await makeKeys(dataDir, keys);
+  const resolved = await lookup(host, { all: true }).catch(() => []);
   const agent = { RINGRIFT_MESH_KEY_FILE: keys };
   return {
     agent,
     server: {
       ...agent,
       RINGRIFT_PUBLIC_URL: address.replace(/^ws(.*)mesh$/, "http$1"),
-      RINGRIFT_HEALTH_SERVER_HOST: isIPv6(host) ? "::" : "0.0.0.0",
+      RINGRIFT_HEALTH_SERVER_HOST: resolved.some(({ family }) => family === 6) ? "::" : "0.0.0.0",
     },
     nextSteps: `To add a node with GPUs, install the same package there, then:
   here      scp "${keys}" NODE:mesh.keys

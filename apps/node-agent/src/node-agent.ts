@@ -4,7 +4,7 @@ import { loadDaemonsFile } from "@ringrift/daemon-supervisor";
 import { loadCredentials } from "@ringrift/mesh";
 import { loadStages } from "@ringrift/pipeline";
 import { type ProgramContext, type Running, type StopCause, WatchedFiles } from "@ringrift/program";
-import { errorText } from "@ringrift/protocol";
+import { errorText, hostAndPort } from "@ringrift/protocol";
 import { createAcceptOrder } from "./accept-order.ts";
 import { openAgentMemory } from "./agent-memory.ts";
 import { connectAgent } from "./connect-agent.ts";
@@ -95,7 +95,7 @@ export async function startNodeAgent(config: NodeAgentConfig, context: ProgramCo
   const reloadCredentials = (): void => mesh.reload(loadCredentials(trustFiles));
   credentialFiles.start(reloadCredentials, log);
   log.info(
-    { url: `http://${config.host}:${serving.address.port}/`, nodeId: config.nodeId },
+    { url: `http://${hostAndPort(config.host, serving.address.port)}/`, nodeId: config.nodeId },
     "node-agent is up",
   );
   const noServerTimer = setTimeout(() => {

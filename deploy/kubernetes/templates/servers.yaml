@@ -31,7 +31,7 @@ spec:
           args: [server]
           env:
             - { name: RINGRIFT_NODE_ID, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
-            {{- $own := dict "RINGRIFT_HEALTH_SERVER_HOST" "0.0.0.0" "RINGRIFT_API_TOKEN_FILE" "/run/secrets/ringrift/api-token" }}
+            {{- $own := dict "RINGRIFT_HEALTH_SERVER_HOST" "::" "RINGRIFT_API_TOKEN_FILE" "/run/secrets/ringrift/api-token" }}
             {{- $_ := set $own "RINGRIFT_PUBLIC_URL" ($servers.publicUrl | default (printf "http://%s.%s.svc:8790" $name .Release.Namespace)) }}
             {{- $_ := set $own "RINGRIFT_RULES_FILE" (ternary "" "/etc/ringrift-rules/rules.yaml" (empty $servers.rules)) }}
             {{- include "ringrift.env" (list . $own) | trim | nindent 12 }}

@@ -1,5 +1,5 @@
 import { resolve } from "node:path/posix";
-import { maxLabelLength, maxLabels } from "@ringrift/protocol";
+import { isLoopbackAddress, maxLabelLength, maxLabels } from "@ringrift/protocol";
 import { acceptedText, type Setting, type SettingValue } from "./setting.ts";
 
 export type Parsed =
@@ -53,15 +53,18 @@ export function parseValue(entry: Setting, text: string): Parsed {
 
 /** Whether only this host can reach a socket that listens there. */
 export function isLoopback(host: string): boolean {
-  const bare = host.replace(/^\[|\]$/g, "").toLowerCase();
-  return bare === "localhost" || bare === "::1" || /^127(\.\d{1,3}){3}$/.test(bare);
+  return host.toLowerCase() === "localhost" || isLoopbackAddress(host);
 }
 
 function parseHost(entry: Setting, text: string): Parsed {
   const bare = text.replace(/^\[(.*)\]$/, "$1");
   const name = /^[A-Za-z0-9]([A-Za-z0-9._-]{0,251}[A-Za-z0-9])?$/.test(bare);
-  const ipv6 = bare.includes(":") && URL.canParse(`ws://[${bare}]/`);
-  return name || ipv6 ? accept(bare) : refuse(entry);
+  if (name) return accept(bare);
+  const url = `ws://[${bare}]/`;
+  // Addresses are compared as text, so `::0` and `FD00:0::1` get their canonical form.
+  return /^[\da-f:.]+$/i.test(bare) && URL.canParse(url)
+    ? accept(new URL(url).hostname.slice(1, -1))
+    : refuse(entry);
 }
 
 function parseNumber(entry: Setting, text: string, whole: boolean): Parsed {

@@ -1,10 +1,10 @@
 import { constants } from "node:crypto";
 import type { IncomingMessage, Server } from "node:http";
 import { createServer as createTlsServer, type ServerOptions, Server as TlsServer } from "node:https";
-import type { AddressInfo } from "node:net";
+import { type AddressInfo, isIPv6 } from "node:net";
 import type { Duplex } from "node:stream";
-import { serve } from "@hono/node-server";
-import { RingRiftError } from "@ringrift/protocol";
+import { createAdaptorServer } from "@hono/node-server";
+import { hostAndPort, RingRiftError } from "@ringrift/protocol";
 import type { EndpointsApp } from "./endpoints-app.ts";
 
 /** A certificate with its key, and the authority that proves the clients' certificates; all PEM. */
@@ -24,6 +24,7 @@ export interface Listening {
 
 export interface ListenOptions {
   readonly app: EndpointsApp;
+  /** `::` is every IPv4 and IPv6 address, and also works where IPv6 is disabled. */
   readonly host: string;
   readonly port: number;
   /**
@@ -63,26 +64,25 @@ export async function listen(options: ListenOptions): Promise<Listening> {
     isOpen = true;
   });
   const server = await new Promise<Server>((resolve, reject) => {
-    const http = serve(
-      {
-        fetch: (request, env) =>
-          isOpen ? app.fetch(request, env) : opened.then(() => app.fetch(request, env)),
-        hostname: host,
-        port,
-        ...(options.tls == null
-          ? { serverOptions: { maxHeaderSize: maxHeaderBytes } }
-          : { createServer: createTlsServer, serverOptions: tlsOptions(options.tls) }),
-      },
-      () => {
-        http.off("error", onError);
-        resolve(http as Server);
-      },
-    );
+    const http = createAdaptorServer({
+      fetch: (request, env) =>
+        isOpen ? app.fetch(request, env) : opened.then(() => app.fetch(request, env)),
+      // Goes into the URL of an HTTP/1.0 request without a Host header, as load balancers send.
+      hostname: isIPv6(host) ? `[${host}]` : host,
+      ...(options.tls == null
+        ? { serverOptions: { maxHeaderSize: maxHeaderBytes } }
+        : { createServer: createTlsServer, serverOptions: tlsOptions(options.tls) }),
+    });
     const onError = (error: NodeJS.ErrnoException): void => reject(listenError(error, host, port));
     http.once("error", onError);
     http.on("upgrade", (request: IncomingMessage, socket: Duplex, head: Buffer) => {
       if (options.onUpgrade !== undefined) options.onUpgrade(request, socket, head);
       else refuseUpgrade(socket);
+    });
+    // Without a host, Node binds `::` for both families, or 0.0.0.0 where IPv6 is disabled.
+    http.listen(host === "::" ? { port } : { host, port }, () => {
+      http.off("error", onError);
+      resolve(http as Server);
     });
   });
   server.headersTimeout = 10_000;
@@ -112,7 +112,7 @@ function refuseUpgrade(socket: Duplex): void {
 }
 
 function listenError(error: NodeJS.ErrnoException, host: string, port: number): RingRiftError {
-  const where = `${host}:${port}`;
+  const where = hostAndPort(host, port);
   switch (error.code) {
     case "EADDRINUSE":
       return new RingRiftError(`Port ${port} on ${host} is in use by another program.`, {

@@ -245,6 +245,7 @@ export {
   type ThresholdValues,
   thresholds,
 } from "./health/thresholds.ts";
+export { hostAndPort } from "./host-and-port.ts";
 export { isLoopbackAddress } from "./loopback.ts";
 export {
   type AgentAnswer,

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { closeSync, openSync } from "node:fs";
 import type { IncomingMessage } from "node:http";
 import { connect } from "node:net";
-import { errorText, type Shortage, shortageOf, shortageSaid } from "@ringrift/protocol";
+import { errorText, hostAndPort, type Shortage, shortageOf, shortageSaid } from "@ringrift/protocol";
 import { type Exit, exitText, type Run, type StartFailure } from "../core/run.ts";
 import type { DaemonDefinition, Probe } from "../definition/definition.ts";
 import { DaemonLog } from "../log/daemon-log.ts";
@@ -101,11 +101,12 @@ function probeTcp(host: string, port: number, timeoutMs: number, signal: AbortSi
       socket.destroy();
       resolve(outcome);
     };
-    const answer = (ok: boolean, reason: string): void => settle({ ok, reason: `${host}:${port} ${reason}` });
+    const answer = (ok: boolean, reason: string): void =>
+      settle({ ok, reason: `${hostAndPort(host, port)} ${reason}` });
     const timer = setTimeout(() => answer(false, `gave no answer in ${timeoutMs / 1000} s`), timeoutMs);
     signal.addEventListener("abort", () => answer(false, "was not waited for"), { once: true });
     socket.once("connect", () => answer(true, "accepts connections"));
-    socket.on("error", (error) => settle(failed(error, `${host}:${port} ${errorText(error)}`)));
+    socket.on("error", (error) => settle(failed(error, `${hostAndPort(host, port)} ${errorText(error)}`)));
   });
 }
 

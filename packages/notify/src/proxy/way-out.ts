@@ -1,6 +1,6 @@
 import { connectionFault, type HttpQuestion } from "@ringrift/http-client";
 import { askDirectly, type Outcome, outcomeOf } from "../exchange.ts";
-import { hostOf, portOf } from "./proxy-choice.ts";
+import { portOf } from "./proxy-choice.ts";
 import { openPassage } from "./through-proxy.ts";
 
 /** So long a proxy has to connect, which leaves time to ask directly. */
@@ -31,7 +31,7 @@ export async function askByProxy(proxy: URL, url: URL, question: HttpQuestion): 
       silent.set(url.origin, { way, at: performance.now() });
     if (!mayTryOtherWay(outcome, way, url)) break;
   }
-  return summary(`the proxy ${hostOf(proxy)}:${portOf(proxy)}`, tried.proxy, tried.direct);
+  return summary(`the proxy ${proxy.hostname}:${portOf(proxy)}`, tried.proxy, tried.direct);
 }
 
 async function throughProxy(

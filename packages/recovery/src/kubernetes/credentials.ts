@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { delimiter, dirname, join, resolve } from "node:path";
 import type { ClientTls } from "@ringrift/http-client";
-import { errorText } from "@ringrift/protocol";
+import { errorText, hostAndPort } from "@ringrift/protocol";
 import { SchedulerError } from "../work-scheduler.ts";
 import { badKubeconfig, readKubeconfig } from "./kubeconfig.ts";
 
@@ -32,7 +32,7 @@ function fromPod(env: KubernetesEnv, folder: string): Credentials {
   const { KUBERNETES_SERVICE_HOST: host = "", KUBERNETES_SERVICE_PORT: port = "443" } = env;
   try {
     return {
-      server: `https://${host.includes(":") ? `[${host}]` : host}:${port}`,
+      server: `https://${hostAndPort(host, port)}`,
       tls: { ca: readFileSync(join(folder, "ca.crt"), "utf8"), own: null },
       token: readFileSync(join(folder, "token"), "utf8").trim(),
     };

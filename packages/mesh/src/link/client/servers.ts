@@ -1,5 +1,5 @@
 import { isIP } from "node:net";
-import { isLoopbackAddress } from "@ringrift/protocol";
+import { hostAndPort, isLoopbackAddress } from "@ringrift/protocol";
 import { maxServers } from "../../core/server-list.ts";
 import { MeshError } from "../../mesh-error.ts";
 
@@ -77,7 +77,7 @@ export function findSelf(servers: readonly ServerAddress[], facts: SelfFacts): s
   const names = servers.map((server) => server.voter).join(", ");
   if (only === undefined)
     throw new MeshError(
-      `This server (${facts.host}:${facts.port}, node ${facts.nodeId}) is not in the list of servers: ${names}.`,
+      `This server (${hostAndPort(facts.host, facts.port)}, node ${facts.nodeId}) is not in the list of servers: ${names}.`,
       {
         code: "SELF_NOT_IN_SERVERS",
         nextStep: `Add it to the list, or name its entry: ${facts.nodeId}=ws://host:port/mesh.`,
