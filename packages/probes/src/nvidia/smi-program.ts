@@ -1,54 +1,60 @@
-import { existsSync } from "node:fs";
-import { join } from "node:path";
+import { dirname } from "node:path";
 import { createProgramRunner, type ProgramRun, type ProgramRunnerOptions } from "../program-run.ts";
-import { answerOf } from "./smi-failure.ts";
+import { type DriverLocation, findDriver } from "./driver-location.ts";
 
 const name = "nvidia-smi";
-/** Where a driver lies that somebody else installed: the GPU operator, GKE, WSL. Below the root of the host. */
-const drivers = [
-  "run/nvidia/driver/usr",
-  "home/kubernetes/bin/nvidia",
-  "usr/local/nvidia",
-  "usr/lib/wsl",
-  "usr",
-];
-const libraryFolders = ["lib64", "lib/x86_64-linux-gnu", "lib/aarch64-linux-gnu", "lib"];
+const libraryNotFound = 12;
+/** The exit codes with which env, chroot and the dynamic linker say that a program could not start. */
+const startFailures = [125, 126, 127];
 
 export interface SmiOptions extends ProgramRunnerOptions {
   /** Where the files of the host are. */
   readonly hostRoot: string;
 }
 
-/**
- * Runs nvidia-smi. Where it is not on the PATH, it runs that of a driver that lies elsewhere, with the one library that it needs.
- */
+/** Runs the nvidia-smi on the PATH, or else that of the host's driver. */
 export function createSmi(
   options: SmiOptions,
 ): (args: readonly string[], signal: AbortSignal) => Promise<ProgramRun> {
   const run = createProgramRunner(options);
-  const runElsewhere = createProgramRunner({ ...options, program: "env", processName: name });
+  const runEnv = createProgramRunner({ ...options, program: "env", processName: name });
+  /** Kept until it fails, as it does after a driver upgrade. */
+  let working: readonly string[] | null = null;
+
+  async function searchAndRun(args: readonly string[], signal: AbortSignal): Promise<ProgramRun> {
+    let firstFailure: ProgramRun | null = null;
+    for (const command of commandsFor(findDriver(options.hostRoot))) {
+      const result = await runEnv([...command, ...args], signal);
+      if (result.kind === "exited" && result.code === 0) working = command;
+      if (!lacksFiles(result)) return result;
+      firstFailure ??= result;
+    }
+    return firstFailure ?? { kind: "missing" };
+  }
+
   return async (args, signal) => {
-    const answer = await run(args, signal);
-    const command = answer.kind === "missing" && options.program === name ? findDriver(options.hostRoot) : [];
-    if (command.length === 0) return answer;
-    const elsewhere = await runElsewhere([...command, ...args], signal);
-    // It cannot run in a container without the same C library, and finds nothing in one without the GPUs.
-    const isUseless = elsewhere.kind === "exited" && (elsewhere.code > 125 || !existsSync("/dev/nvidiactl"));
-    return isUseless && answerOf(elsewhere) === null ? answer : elsewhere;
+    const onPath = await run(args, signal);
+    if (onPath.kind !== "missing" || options.program !== name) return onPath;
+    if (working !== null) {
+      const result = await runEnv([...working, ...args], signal);
+      if (result.kind === "exited" && result.code !== 0) working = null;
+      if (!lacksFiles(result)) return result;
+    }
+    return await searchAndRun(args, signal);
   };
 }
 
-/** How to run it; empty where there is none. */
-function findDriver(hostRoot: string): readonly string[] {
-  return (
-    drivers
-      .map((driver) => {
-        const find = (folders: readonly string[], file: string): string[] =>
-          folders.map((folder) => join(hostRoot, driver, folder, file)).filter(existsSync);
-        const [program] = find(["bin", "lib"], name);
-        const [library] = find(libraryFolders, "libnvidia-ml.so.1");
-        return program === undefined || library === undefined ? [] : [`LD_PRELOAD=${library}`, program];
-      })
-      .find(({ length }) => length > 0) ?? []
-  );
+function lacksFiles(run: ProgramRun): boolean {
+  return run.kind === "exited" && (run.code === libraryNotFound || startFailures.includes(run.code));
+}
+
+/** Arguments for env, in the order to try them. */
+function commandsFor(driver: DriverLocation | null): readonly (readonly string[])[] {
+  if (driver === null) return [];
+  const { root, program, library } = driver;
+  // Only NVML is preloaded: its directory may also hold a C library that does not match this container's linker.
+  const direct = [...(library === null ? [] : [`LD_PRELOAD=${library.file}`]), program.file];
+  // A wrapper script, or a binary with its own linker as on NixOS, runs only inside its root. That needs privileges.
+  const searchPath = library === null ? [] : [`LD_LIBRARY_PATH=${dirname(library.path)}`];
+  return root === "/" ? [direct] : [direct, [...searchPath, "/usr/sbin/chroot", root, program.path]];
 }
