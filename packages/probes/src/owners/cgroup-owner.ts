@@ -73,7 +73,7 @@ function jobOfSlurm(path: string): string | undefined {
 
 /** Slurm's other id of a job, by which it names cgroups since 26.05: `/system.slice/slurmstepd.scope/sEKNKTV3WPV500/step_0`. */
 export function slurmIdOfCgroup(text: string): string | null {
-  return /\/\S*slurm[^/]*\/(s[0-9A-Z]{10,20})(?=\/|$)/m.exec(text)?.[1] ?? null;
+  return /slurm[^/\n]*\/(?:uid_\d+\/)?(s[0-9A-Z]{10,20})(?=\/|$)/m.exec(text)?.[1] ?? null;
 }
 
 function nameIn(path: string, patterns: readonly RegExp[]): string | undefined {

@@ -66,6 +66,37 @@ describe("the owner of a process", () => {
   });
 });
 
+const container = "a".repeat(64);
+describe.each([
+  [
+    "a pod",
+    `/kubepods.slice/kubepods-pod11111111_2222_3333_4444_555555555555.slice/cri-containerd-${container}.scope`,
+  ],
+  ["a pod seen from another", `/../../pod11111111-2222-3333-4444-555555555555/${container}`],
+  ["Docker", `/system.slice/docker-${container}.scope`],
+  ["Podman", `/machine.slice/libpod-${container}.scope/container`],
+  ["LXC", "/lxc.payload.slurm-worker"],
+])("Slurm inside %s", (_, above) => {
+  const owner = (cgroup: string, environment: string, step = "") =>
+    ownerOfProcess({ status: status(1000, true), cgroup, environment, step }, names);
+
+  it.each(["job_42", "sEKNKTV3WPV500"])("owns the processes of %s in cgroup v1 and v2", (job) => {
+    for (const cgroup of [
+      `0::${above}/system.slice/slurmstepd.scope/${job}/step_0/user/task_0\n`,
+      `5:pids:${above}\n4:freezer:${above}/slurm_worker-0/uid_1000/${job}/step_0\n0::${above}\n`,
+    ]) {
+      expect(owner(cgroup, "SLURM_JOB_ID=42\0SLURM_JOB_NAME=a")).toMatchObject({ id: "42", name: "a" });
+      expect(owner(cgroup, "", "slurmstepd: [42.0]")).toMatchObject({ kind: "slurm", id: "42" });
+      expect(owner(cgroup, "")).toMatchObject({ kind: "slurm", id: job.replace("job_", "") });
+    }
+  });
+
+  it("is recognized without its cgroup plugin by the step, but not by variables alone", () => {
+    expect(owner(`0::${above}`, "", "slurmstepd: [42.0]")).toMatchObject({ kind: "slurm", id: "42" });
+    expect(owner(`0::${above}`, "SLURM_JOB_ID=42").kind).not.toBe("slurm");
+  });
+});
+
 describe("the command of a process", () => {
   it.each(processes)("$command", ({ cmdline, command }) => {
     expect(commandName(`${cmdline.join("\0")}\0`)).toBe(command);

@@ -1,6 +1,6 @@
 // core: pure
 import type { JobOwner } from "@ringrift/protocol";
-import { ownerOfCgroup, slurmIdOfCgroup } from "./cgroup-owner.ts";
+import { type CgroupOwner, ownerOfCgroup, slurmIdOfCgroup } from "./cgroup-owner.ts";
 import { plainText } from "./plain-text.ts";
 import type { RankNumber } from "./rank-environment.ts";
 import { parseSlurmEnvironment } from "./slurm-environment.ts";
@@ -56,15 +56,28 @@ function findOwner({ status, cgroup, environment, step = "" }: ProcessTexts, nam
   const user = uid === undefined ? slurm.user : (names.users.get(uid) ?? slurm.user ?? uid);
   const isContained = /^NSpid:\s+\d+\s+\d/m.test(status);
   const found = ownerOfCgroup(cgroup, isContained);
-  if (found?.kind === "kubernetes") return { ...found, name: names.pods.get(found.id) ?? "", user };
-  if (found?.kind === "container") return { ...found, name: "", user };
-  const jobId = found?.id ?? jobOfStepTitle(step) ?? slurm.jobId ?? slurmIdOfCgroup(cgroup);
+  const jobId = slurmJobId(found, slurmIdOfCgroup(cgroup), jobOfStepTitle(step), slurm.jobId);
   if (jobId !== null)
     return { kind: "slurm", id: jobId, name: jobId === slurm.jobId ? slurm.jobName : "", user };
+  if (found !== null) return { ...found, name: names.pods.get(found.id) ?? "", user };
   // It may be a job. Or something contains it that nothing here names, where the numbers of users have other names.
   if (environment === null || (isContained && !cgroup.includes(":/user.slice/")))
     return { ...unknownOwner, user };
   return user === null ? unknownOwner : { kind: "user", id: user, name: "", user };
+}
+
+/**
+ * Slurm may itself run in a pod or container, so its cgroup or its step outranks those. Its environment variables alone do not:
+ * a container can inherit them and outlive the job.
+ */
+function slurmJobId(
+  found: CgroupOwner | null,
+  sluid: string | null,
+  ofStep: string | null,
+  ofEnvironment: string | null,
+): string | null {
+  if (found?.kind === "slurm") return found.id;
+  return found !== null && sluid === null ? ofStep : (ofStep ?? ofEnvironment ?? sluid);
 }
 
 /** Names of users by number, from `/etc/passwd`. */
