@@ -22,12 +22,17 @@ function agent(answer: () => Promise<Labels>, patienceMs = 60_000) {
 }
 
 const ofJob = { "batch.kubernetes.io/job-name": "inner" };
+const ofSet = { "leaderworkerset.sigs.k8s.io/name": "vllm" };
+const ofGroup = { ...ofSet, "leaderworkerset.sigs.k8s.io/group-index": "0" };
 it.each<[Labels, string | null]>([
   [ofJob, "inner"],
   [{ ...ofJob, "jobset.sigs.k8s.io/jobset-name": "outer" }, "outer"],
   [{ ...ofJob, "training.kubeflow.org/job-name": "outer" }, "outer"],
   [{ "ray.io/cluster": "outer", "team/run": "own" }, "own"],
   [{ ...ofJob, "team/run": "" }, "inner"],
+  [ofGroup, "vllm-0"],
+  [{ ...ofGroup, "team/run": "own" }, "own"],
+  [ofSet, null],
   [{ app: "web" }, null],
   [null, null],
 ])("The labels %j name the job %s, and are read once", async (labels, job) => {

@@ -32,17 +32,24 @@ interface Asked {
   ready: Promise<unknown>;
 }
 
+function jobName(labels: ReadonlyMap<string, string>, ownLabels: readonly string[]): string | null {
+  const first = (names: readonly string[]): string | undefined =>
+    names.map((name) => labels.get(name)).find(Boolean);
+  // Each group of a LeaderWorkerSet is an independent replica. It gets the name of its leader pod.
+  const group = ["name", "group-index"].map((key) => labels.get(`leaderworkerset.sigs.k8s.io/${key}`));
+  return first(ownLabels) ?? (group.every(Boolean) ? group.join("-") : first(usualLabels)) ?? null;
+}
+
 /** Names the job of a pod by its labels. It asks once for each pod, and no look waits long for Kubernetes. */
 export function createPodJobs(options: PodJobsOptions): (pod: JobOwner) => Promise<string | null> {
   const { readLabels, nowSeconds, onError, patienceMs = 1000 } = options;
-  const names = [...options.jobLabels, ...usualLabels];
   const known = new Map<string, Asked>();
   let isFailing = false;
 
   async function read(pod: string, asked: Asked): Promise<void> {
     try {
       const labels = new Map(Object.entries((await readLabels(pod)) ?? {}));
-      asked.job = names.map((name) => labels.get(name)).find(Boolean) ?? null;
+      asked.job = jobName(labels, options.jobLabels);
       isFailing = false;
     } catch (error) {
       asked.failedAt = nowSeconds();

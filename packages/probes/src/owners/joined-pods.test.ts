@@ -32,7 +32,11 @@ it("Without a label that address does, within one namespace and for all processe
   ]);
 });
 
-it.each(["localhost", "127.0.0.1", "::1", "0.0.0.0", "$(reboot)"])(
+it.each(["fd00::5", "[fd00::5]"])("The IPv6 address %s joins pods", (address) => {
+  expect(jobsOf([`ml/a ${meets(address)}`])).toEqual(["job ml/fd00::5:1, ml/a"]);
+});
+
+it.each(["localhost", "127.0.0.1", "::1", "[::1]", "0.0.0.0", "$(reboot)"])(
   "The address %s joins nothing",
   (address) => {
     expect(jobsOf([`ml/a ${meets(address)}`])).toEqual(["pod ml/a"]);

@@ -39,5 +39,7 @@ function nameOfJob(processes: readonly OwnedProcess[], labelled: string | null):
   if (processes.some(({ isWhole }) => isWhole)) return null;
   // People copy the name into their shell.
   const isShared = (meeting: string): boolean => /^[\w.:-]+$/.test(meeting) && !ownAddress.test(meeting);
-  return labelled ?? processes.flatMap(({ meeting }) => meeting ?? []).find(isShared) ?? null;
+  // MASTER_ADDR may have an IPv6 address with or without brackets.
+  const meetings = processes.flatMap(({ meeting }) => meeting?.replace(/^\[(.*)\]/, "$1") ?? []);
+  return labelled ?? meetings.find(isShared) ?? null;
 }
