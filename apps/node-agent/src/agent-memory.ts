@@ -41,6 +41,11 @@ export function openAgentMemory(
     onProblem,
   });
   const stages = createStages(loadStages(stagesFile), stageFile.load()?.stages, stagesFile);
+  const saveStages = (): void => stageFile.save({ version: 1, stages: stages.memory() });
+  // Reporting resets stored future times to now. Unless that is saved, every restart makes them fresh again.
+  const loaded = JSON.stringify(stages.memory());
+  stages.reports(clock.nowSeconds());
+  if (JSON.stringify(stages.memory()) !== loaded) saveStages();
   const conditionFile = createStateFile<SavedCondition>(join(dataDir, "condition.json"), {
     schema: savedConditionSchema,
     times: conditionTimes,
@@ -61,7 +66,7 @@ export function openAgentMemory(
     onProblem,
     events,
     stages,
-    saveStages: () => stageFile.save({ version: 1, stages: stages.memory() }),
+    saveStages,
     condition: conditionFile.load(),
     saveCondition: (condition) => {
       const text = JSON.stringify(condition);

@@ -1,10 +1,10 @@
 // core: pure
+import type { DirectoryScan } from "@ringrift/pipeline";
 import type { ProgramRun } from "@ringrift/probes";
 
 /** What one look at the source of a stage gave. */
 export type StageSignal =
-  /** `newestAt`: when the newest file was written, in seconds since 1970; null where there is none. */
-  | { readonly kind: "data"; readonly newestAt: number | null }
+  | { readonly kind: "data"; readonly scan: DirectoryScan }
   | { readonly kind: "success" }
   | { readonly kind: "failure"; readonly reason: string }
   | { readonly kind: "unclear"; readonly reason: string };
@@ -19,7 +19,7 @@ const refusals: Readonly<Record<string, string>> = {
 export function signalOfFolder(run: ProgramRun): StageSignal {
   switch (run.kind) {
     case "exited": {
-      if (run.code === 0) return { kind: "data", newestAt: Number(run.stdout) / 1000 || null };
+      if (run.code === 0) return { kind: "data", scan: JSON.parse(run.stdout) };
       const code = run.stderr.trim();
       return { kind: "failure", reason: refusals[code] ?? `the folder cannot be read: ${code}` };
     }

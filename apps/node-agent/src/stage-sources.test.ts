@@ -38,6 +38,7 @@ it("A folder is as new as its newest file, also one in a sub-folder", async () =
   mkdirSync(join(root, "exports/today"), { recursive: true });
   for (const [file, age] of [
     ["exports/a", 9000],
+    ["exports/future", -1e8],
     ["exports/today/b", 5000],
   ] as const) {
     writeFileSync(join(root, file), "");
@@ -49,7 +50,10 @@ it("A folder is as new as its newest file, also one in a sub-folder", async () =
   ]);
   await vi.waitFor(() => expect(reports()).toHaveLength(2));
   const [exports, lost] = [...reports()].sort((a, b) => a.stage.localeCompare(b.stage));
-  expect(exports).toMatchObject({ state: "degraded", reason: "newest data 83 min ago; the limit is 60 min" });
+  expect(exports).toMatchObject({
+    state: "degraded",
+    reason: "newest data 83 min ago; the limit is 60 min; 1 file is dated in the future",
+  });
   expect(Math.round(exports?.dataAgeSeconds ?? 0)).toBeCloseTo(5000, -2);
   expect(lost?.failure?.text).toBe("the folder does not exist");
 });

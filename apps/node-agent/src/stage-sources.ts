@@ -8,11 +8,13 @@ import { type StageSignal, signalOfCommand, signalOfFolder } from "./stage-signa
 /** A folder is looked at this often within its limit, but not more often than an agent may cost. */
 const looksPerLimit = 20;
 const longestPauseSeconds = 300;
+/** A file is future-dated beyond this, which covers small clock skew and writes during a scan. */
+const futureSeconds = 60;
 const maxOutputBytes = 64 * 1024;
 
 interface StageSourcesOptions extends Pick<ProgramContext, "clock" | "log"> {
   readonly nodeId: string;
-  readonly stages: Pick<Stages, "record" | "setUnclear">;
+  readonly stages: Pick<Stages, "record" | "recordScan" | "setUnclear">;
   /** `ok`: whether the stage succeeded; null where that is unknown. */
   readonly onSignal: (stage: string, ok: boolean | null) => void;
   /** Runs the script that looks at a folder; this program's own Node unless given. */
@@ -42,12 +44,8 @@ export function createStageSources(options: StageSourcesOptions): StageSources {
   function take(stage: string, signal: StageSignal): void {
     const now = nowSeconds();
     if (signal.kind === "unclear") stages.setUnclear(stage, signal.reason, now);
-    else if (signal.kind === "data") {
-      // Files carry the host's time, or that of another host which may be ahead.
-      const at =
-        signal.newestAt === null ? {} : { newestDataAt: now - Math.max(0, wallSeconds() - signal.newestAt) };
-      stages.record(stage, at, now);
-    } else
+    else if (signal.kind === "data") stages.recordScan(stage, signal.scan, now, wallSeconds());
+    else
       stages.record(
         stage,
         signal.kind === "success" ? { success: true } : { success: false, error: signal.reason },
@@ -88,7 +86,8 @@ export function createStageSources(options: StageSourcesOptions): StageSources {
         timeoutMs: folderTimeoutMs,
         nowSeconds,
       });
-      return (signal) => start(["-e", folderScript, folder, processName], signal);
+      return (signal) =>
+        start(["-e", folderScript, folder, processName, String(wallSeconds() + futureSeconds)], signal);
     });
     return {
       name,

@@ -1,5 +1,6 @@
 export { type Breaker, createBreaker } from "./breaker.ts";
 export { Circuits } from "./circuits.ts";
+export type { DirectoryScan } from "./directory-freshness.ts";
 export { createGate, type Gate, type GateInput, gateText } from "./gate.ts";
 export { loadStages } from "./load-stages.ts";
 export { jobAdvice } from "./runs/job-advice.ts";

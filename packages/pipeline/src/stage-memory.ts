@@ -1,5 +1,6 @@
 import { jobOwnerSchema, lossSchema, type Shape } from "@ringrift/protocol";
 import { z } from "zod";
+import { scanMemorySchema } from "./directory-freshness.ts";
 
 /** The fields of the file that hold a time. */
 export const stageTimes: readonly string[] = [
@@ -10,6 +11,7 @@ export const stageTimes: readonly string[] = [
   "newestDataAt",
   "stepAt",
   "lossAt",
+  "scannedAt",
 ];
 
 const time = z.number().nullable();
@@ -32,6 +34,8 @@ const stage = z.object({
   failuresInARow: z.int().min(0).optional(),
   /** The jobs that reported it, the last one first. */
   jobs: z.array(jobOwnerSchema).readonly().optional(),
+  /** The last scan of its directory. */
+  scan: scanMemorySchema.optional(),
 });
 /** When each kind of signal last came, in seconds since 1970; null is never. */
 export interface StageMemory extends Shape<typeof stage> {}

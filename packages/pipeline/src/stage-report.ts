@@ -32,9 +32,11 @@ export function reportStage(
     overdue.push(`no progress, success or data in ${durationText(silentSeconds)}`);
   const { failureAt, failure, jobs, step, loss, lossAt = null } = memory;
   const [stepAge, lossAge] = [ageOf(memory.stepAt ?? memory.progressAt), ageOf(lossAt)];
+  const { state, reason } = judged(overdue, hasNoReports, unclear, limitSeconds);
   return {
     stage: name,
-    ...judged(overdue, hasNoReports, unclear, limitSeconds),
+    state,
+    reason: state === "healthy" ? reason : reason + futureFilesNote(memory.scan?.futureFiles ?? 0),
     progressAgeSeconds: ages.progress,
     successAgeSeconds: ages.success,
     dataAgeSeconds: ages["newest data"],
@@ -47,6 +49,11 @@ export function reportStage(
       ? {}
       : { failure: { text: failure ?? "", ageSeconds: Math.max(0, nowSeconds - failureAt) } }),
   };
+}
+
+/** Explains why a stage is not healthy although `ls -lt` shows a newer file. */
+function futureFilesNote(count: number): string {
+  return count === 0 ? "" : `; ${count} ${count === 1 ? "file is" : "files are"} dated in the future`;
 }
 
 function judged(

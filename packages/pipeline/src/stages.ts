@@ -8,6 +8,7 @@ import {
   type SignalState,
   type StageReport,
 } from "@ringrift/protocol";
+import { arrivalTime, type DirectoryScan, rememberScan } from "./directory-freshness.ts";
 import { ReportedRuns } from "./runs/reported-runs.ts";
 import { defaultStages, type StageDefinition, sourceText } from "./stage-definition.ts";
 import type { PipelineMemory, StageMemory } from "./stage-memory.ts";
@@ -23,6 +24,8 @@ export interface Stages {
    * @throws RingRiftError `STAGE_UNKNOWN`, or `STAGE_REPORT_INVALID` for data from the future
    */
   record(stage: string, report: TrainerReport, nowSeconds: number, owner?: JobOwner | null): void;
+  /** Takes a scan of the stage's directory. `wallSeconds` is the host's clock at `nowSeconds`. */
+  recordScan(stage: string, scan: DirectoryScan, nowSeconds: number, wallSeconds: number): void;
   /** The source of the stage's signal does not answer. The next signal ends this. */
   setUnclear(stage: string, reason: string, nowSeconds: number): void;
   /** Takes over other definitions. What is known of stages that stay is kept. */
@@ -98,7 +101,16 @@ export function createStages(
       ...figuresIn(report, before, nowSeconds),
       ...(source === undefined ? {} : { source }),
       ...(jobs === undefined ? {} : { jobs }),
+      ...(before?.scan === undefined ? {} : { scan: before.scan }),
     });
+  }
+
+  function recordScan(stage: string, scan: DirectoryScan, nowSeconds: number, wallSeconds: number): void {
+    const previous = seen.get(stage)?.scan;
+    const newestDataAt = arrivalTime(scan, previous, nowSeconds, wallSeconds);
+    record(stage, newestDataAt === null ? {} : { newestDataAt }, nowSeconds);
+    const memory = seen.get(stage);
+    if (memory !== undefined) seen.set(stage, { ...memory, scan: rememberScan(scan, previous, nowSeconds) });
   }
 
   function reports(nowSeconds: number): StageReport[] {
@@ -114,6 +126,7 @@ export function createStages(
 
   return {
     record,
+    recordScan,
     setUnclear: (stage, reason, nowSeconds) => {
       if (!seen.has(stage)) record(stage, {}, nowSeconds);
       unclear.set(stage, reason);
@@ -191,5 +204,7 @@ function notAfter(memory: StageMemory, nowSeconds: number): StageMemory {
     successAt: bounded(memory.successAt),
     failureAt: bounded(memory.failureAt),
     newestDataAt: bounded(memory.newestDataAt),
+    ...(memory.stepAt === undefined ? {} : { stepAt: Math.min(memory.stepAt, nowSeconds) }),
+    ...(memory.lossAt === undefined ? {} : { lossAt: Math.min(memory.lossAt, nowSeconds) }),
   };
 }

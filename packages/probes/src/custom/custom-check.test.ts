@@ -320,6 +320,25 @@ describe("a folder of metric files", () => {
     ]);
   });
 
+  it.each([1e8, -9000])("ages a file from its last change if its mtime is off by %i s", async (skew) => {
+    const place = folder();
+    let now = nowSeconds();
+    const write = (): void => {
+      writeFileSync(join(place, "a.prom"), "a 1\n");
+      utimesSync(join(place, "a.prom"), now + skew, now + skew);
+    };
+    const start = () => createTextfiles(place, () => now).probe;
+    const running = start();
+    const state = async (probe = running) => (await runProbe(probe, () => now)).report.state;
+    write();
+    await state();
+    now += 60;
+    write();
+    expect(await state()).toBe("healthy");
+    now += 7200;
+    expect([await state(), await state(start())]).toEqual(["degraded", "degraded"]);
+  });
+
   it("is unknown when it cannot be read, and then offers nothing", async () => {
     const textfiles = createTextfiles("/nowhere", nowSeconds);
     expect((await runProbe(textfiles.probe, nowSeconds)).report.state).toBe("unknown");

@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync, statSync } from "node:fs";
+import { readdirSync, readFileSync, type Stats, statSync } from "node:fs";
 import { join } from "node:path";
 import { type CatalogedReading, createFault, errorText } from "@ringrift/protocol";
 import { reading } from "../check.ts";
@@ -63,7 +63,32 @@ function seriesOf(families: readonly TextFamily[]): number {
   return families.reduce((sum, { samples }) => sum + samples.length, 0);
 }
 
-function readFile(folder: string, file: string, nowSeconds: number): FileReading {
+/** The version of a file that was last seen, and when it was written on the agent's clock. */
+interface LastWrite {
+  readonly mtimeMs: number;
+  readonly size: number;
+  readonly at: number;
+}
+
+/** A file's own times count only when it is first seen or backdated: they may be in the future, or come from a server's skewed clock. */
+function lastWrite(
+  { mtimeMs, ctimeMs, size }: Stats,
+  before: LastWrite | undefined,
+  nowSeconds: number,
+): LastWrite {
+  if (before?.size === size && before.mtimeMs === mtimeMs) return before;
+  if (before !== undefined && (size !== before.size || mtimeMs > before.mtimeMs))
+    return { mtimeMs, size, at: nowSeconds };
+  const isFuture = mtimeMs / 1000 > nowSeconds;
+  return { mtimeMs, size, at: isFuture ? Math.min(ctimeMs / 1000, nowSeconds) : mtimeMs / 1000 };
+}
+
+function readFile(
+  folder: string,
+  file: string,
+  writes: Map<string, LastWrite>,
+  nowSeconds: number,
+): FileReading {
   const bad = (ageSeconds: number, problem: string): FileReading => ({
     file,
     ageSeconds,
@@ -72,9 +97,11 @@ function readFile(folder: string, file: string, nowSeconds: number): FileReading
   });
   try {
     const path = join(folder, file);
-    const { mtimeMs, size } = statSync(path);
-    const ageSeconds = Math.max(0, nowSeconds - mtimeMs / 1000);
-    if (size > maxFileBytes) return bad(ageSeconds, `is larger than ${maxFileBytes} bytes`);
+    const stats = statSync(path);
+    const write = lastWrite(stats, writes.get(file), nowSeconds);
+    writes.set(file, write);
+    const ageSeconds = Math.max(0, nowSeconds - write.at);
+    if (stats.size > maxFileBytes) return bad(ageSeconds, `is larger than ${maxFileBytes} bytes`);
     if (ageSeconds > staleSeconds) return bad(ageSeconds, `is ${Math.round(ageSeconds / 60)} minutes old`);
     const read = parseTextfile(readFileSync(path, "utf8"));
     if (!read.ok) return bad(ageSeconds, `line ${read.line} ${read.problem}`);
@@ -86,6 +113,7 @@ function readFile(folder: string, file: string, nowSeconds: number): FileReading
 
 export function createTextfiles(folder: string, nowSeconds: () => number): Textfiles {
   let current: readonly TextFamily[] = [];
+  const writes = new Map<string, LastWrite>();
   const probe = hostProbe(
     {
       name: "textfiles",
@@ -99,7 +127,9 @@ export function createTextfiles(folder: string, nowSeconds: () => number): Textf
         const all = readdirSync(folder)
           .filter((file) => file.endsWith(".prom") && !isLeftoverFile(file))
           .sort();
-        const readings = all.slice(0, maxFiles).map((file) => readFile(folder, file, nowSeconds()));
+        const files = all.slice(0, maxFiles);
+        for (const file of writes.keys()) if (!files.includes(file)) writes.delete(file);
+        const readings = files.map((file) => readFile(folder, file, writes, nowSeconds()));
         const families = joinFamilies(readings.flatMap(({ families }) => families));
         let left = maxSeries;
         current = families.map((family) => {

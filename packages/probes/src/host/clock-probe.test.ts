@@ -49,6 +49,8 @@ describe("the clock's probe", () => {
       state: "healthy",
       reason: "systemd-timesyncd keeps the clock",
     });
+    utimesSync(marker, wall + 1e8, wall + 1e8);
+    expect((await reportOf(options)).state).toBe("degraded");
     utimesSync(marker, wall - 40_000, wall - 40_000);
     expect((await reportOf(options)).state).toBe("degraded");
   });

@@ -61,9 +61,11 @@ function chronyReached({ stateRoot }: ClockRoots, wallSeconds: number, bootedAt:
   return age !== null && wallSeconds - age >= bootedAt ? true : null;
 }
 
+/** Null also for a file dated more than a minute ahead: it says nothing about the present clock. */
 function ageOf(path: string, wallSeconds: number): number | null {
   try {
-    return wallSeconds - statSync(path).mtimeMs / 1000;
+    const age = wallSeconds - statSync(path).mtimeMs / 1000;
+    return age < -60 ? null : age;
   } catch {
     return null;
   }
