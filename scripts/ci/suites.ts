@@ -133,7 +133,7 @@ export const suites: readonly Suite[] = [
   {
     name: "kubernetes",
     tier: "full",
-    include: system("kubernetes"),
+    include: system("kubernetes chart"),
     needs: ["Kubernetes", "etcd", "openssl"],
   },
   {

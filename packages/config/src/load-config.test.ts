@@ -474,3 +474,12 @@ describe("labels of a node", () => {
     expect(problems).toMatchObject([{ key: "nodeId", problem: expect.stringContaining("not nested") }]);
   });
 });
+
+it.each([
+  ["::0", "::"],
+  ["[::]", "::"],
+  ["FD00:0::1", "fd00::1"],
+])("reads the listen address %s as %s", (given, host) => {
+  const env = { RINGRIFT_CONFIG: "/dev/null", RINGRIFT_AGENT_HOST: given };
+  expect(loadConfig("node-agent", { env }).host).toBe(host);
+});

@@ -1,0 +1,34 @@
+import { execFileSync } from "node:child_process";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import { condaPrograms } from "./conda.ts";
+
+/** The manifest that `kubectl apply` or Argo CD gets. */
+function render(...args: readonly string[]): string {
+  const helm = join(condaPrograms("kubernetes"), "helm");
+  const chart = join(import.meta.dirname, "../../deploy/kubernetes");
+  return execFileSync(helm, ["template", "ringrift", chart, ...args], { encoding: "utf8" });
+}
+
+it.each(["--set=existingSecret=keys", "--is-upgrade", "--api-versions=apps/v1/DaemonSet"])(
+  "helm template %s renders no uninstall hook",
+  (option) => {
+    expect(render(option)).not.toMatch(/helm\.sh\/hook|rm -rf/);
+  },
+);
+
+it("gives every pod a priority class that never preempts", () => {
+  const manifest = render();
+  expect(manifest).toMatch(
+    /kind: PriorityClass\n.*\n +name: default-ringrift\n(?:.*\n){2}preemptionPolicy: Never/,
+  );
+  expect(manifest.match(/priorityClassName: default-ringrift$/gm)?.length).toBe(
+    manifest.match(/ containers:/g)?.length,
+  );
+});
+
+it("binds servers to both address families, and runs agents as managed", () => {
+  const manifest = render();
+  expect(manifest).toContain('{ name: RINGRIFT_HEALTH_SERVER_HOST, value: "::" }');
+  expect(manifest).toContain('{ name: RINGRIFT_MANAGED, value: "true" }');
+});
