@@ -2,6 +2,7 @@ import type { GpuError } from "@ringrift/protocol";
 import type { GpuRoster } from "../../nvidia/gpu-roster.ts";
 import { beginsDriverLoad, clearedSubject, isDriverLoad } from "./ending-line.ts";
 import { gpuFault, judgedAnew, tellsRecovered, worseOf } from "./gpu-fault.ts";
+import { isResolvedByOpenModule } from "./gpu-rules/nvidia-modules.ts";
 import {
   besideRoster,
   isOfNoGpu,
@@ -212,6 +213,7 @@ export function createKernelFaults(
       ofHost.end(isOver);
     } else if (isDriverLoad(message)) {
       endReset(null);
+      ofHost.end((fault) => isResolvedByOpenModule(fault, message));
       // Just before this line it says which GPUs it could not start.
       const before = (at ?? nowSeconds) - driverStartSeconds;
       ofHost.end((fault) => (isOfStart(fault) && fault.lastAt < before) || isOfNoGpu(fault));

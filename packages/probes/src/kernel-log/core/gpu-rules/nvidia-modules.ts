@@ -4,6 +4,14 @@ import type { KeptFault } from "../kernel-memory.ts";
 
 const refused = ": (?:Unknown symbol|disagrees about version of symbol|version magic) ";
 
+const efaPeerMemory = "efa_nv_peermem";
+const refusedPeerMemory = "GPUDirect RDMA does not work: the kernel denies access to the NVIDIA module";
+
+/** True for a license refusal, when this line says that the open kernel module is being loaded. */
+export function isResolvedByOpenModule({ key }: KeptFault, message: string): boolean {
+  return key === `gpu_direct/${efaPeerMemory}` && message.includes("Open Kernel Module");
+}
+
 /** Modules and libraries that do not fit each other. Those for screens are left out: no job needs them. */
 export const nvidiaModuleRules: readonly FaultRule[] = [
   {
@@ -23,6 +31,21 @@ export const nvidiaModuleRules: readonly FaultRule[] = [
     severity: "warning",
     advice:
       "Build the module again after the drivers of GPUs and network cards (dkms status). If no job needs it, stop loading it.",
+    windowSeconds: day,
+  },
+  {
+    name: "gpu_direct",
+    kind: "gpu_driver_failed",
+    summary: refusedPeerMemory,
+    shapes: [
+      /^failing symbol_get of non-GPLONLY symbol nvidia_p2p_/,
+      /^efa_nv_peermem: module using GPL-only symbols uses symbols .*from proprietary module nvidia/,
+    ],
+    // EFA stops asking for these symbols once this module is loaded, which resolves the fault.
+    words: () => ({ subject: efaPeerMemory, summary: refusedPeerMemory }),
+    severity: "warning",
+    advice:
+      "Traffic between the GPUs of different nodes fails or is slow. Install NVIDIA's open kernel modules and, on AWS, a current EFA driver with efa_nv_peermem. Then reboot.",
     windowSeconds: day,
   },
   {
