@@ -24,6 +24,8 @@ type PartKind =
   | "card"
   | "rdma-card"
   | "pcie-link"
+  | "acs-port"
+  | "uplink"
   | "service"
   | "slurmd"
   | "source"

@@ -5,6 +5,8 @@ import type { Check, Started } from "../check.ts";
 import { noResult } from "../check-faults.ts";
 import { type MountPlaces, readMountTable } from "../host/mount-table.ts";
 import { byteText, counted } from "../judgement.ts";
+import { acsFaults } from "./acs.ts";
+import { readRedirectingPorts } from "./acs-reader.ts";
 import { checkCards } from "./card-check.ts";
 import { cardAt, isLent, type Slots } from "./cards.ts";
 import { createDriveReader } from "./drives.ts";
@@ -35,12 +37,12 @@ export const partsCheck: Check<PartsProbeOptions> = {
   name: "parts",
   title: "Parts of the host",
   reads:
-    "/sys/class/net, /sys/class/nvme, /sys/bus/pci and /proc: Ethernet ports, NVMe drives, mounts, memory size and CPUs, compared with what this host had, and whether its cards have their drivers and full PCIe links",
+    "/sys/class/net, /sys/class/nvme, /sys/bus/pci and /proc: Ethernet ports, NVMe drives, mounts, memory size and CPUs, compared with what this host had, and whether its cards have their drivers and full PCIe links without ACS redirection",
   intervalSeconds: 30,
   timeoutSeconds: 10,
   cost: "under 1 ms",
   notes:
-    "A missing or smaller part is a fault until it is whole, is replaced by one in its place or of its model, or is accepted. The agent does not remember removable devices, network disks of clouds, virtual functions, loop devices, bind mounts, mounts on demand, and what containers own.",
+    "A missing or smaller part is a fault until it is whole, is replaced by one in its place or of its model, or is accepted. The agent does not remember removable devices, network disks of clouds, virtual functions, loop devices, bind mounts, mounts on demand, and what containers own. PCIe links and ACS settings are read every 10 minutes.",
   comparesParts: true,
   faults: [
     "port_down",
@@ -51,6 +53,7 @@ export const partsCheck: Check<PartsProbeOptions> = {
     "cpus_missing",
     "card_unusable",
     "pcie_link_slow",
+    "pcie_acs_enabled",
   ],
   readings: [],
   start,
@@ -64,17 +67,20 @@ function start(options: PartsProbeOptions): Started {
   let mountText = "";
   let mounts: LastingMounts = { parts: [], all: new Set() };
   let links: readonly PciLink[] = [];
+  let acsPorts: readonly string[] = [];
   let linksDueAt = Number.NEGATIVE_INFINITY;
 
   async function checkLinks(slots: Slots, signal: AbortSignal): Promise<readonly Fault[]> {
     if (nowSeconds() >= linksDueAt) {
       links = await readPciLinks(sysRoot, slots, signal);
+      // Many hosts disable ACS in a service during boot.
+      acsPorts = slots.isBooting ? [] : await readRedirectingPorts(options, slots, signal);
       linksDueAt = slots.isBooting ? linksDueAt : nowSeconds() + linksEverySeconds;
     }
     const faults = slowLinkFaults(links, parts);
     // A second look needs a second read.
     if (faults.length > 0) linksDueAt = Number.NEGATIVE_INFINITY;
-    return faults;
+    return [...faults, ...acsFaults(acsPorts, parts)];
   }
 
   return {

@@ -24,6 +24,15 @@ export const partFaults = faultsOfPart({
       "Drain the node when it suits you, then switch it off and on. If the link stays slow, reseat the card and its riser. If it is meant to be so, run `ringrift accept NODE`.",
     lookAgainSeconds: 30,
   },
+  pcie_acs_enabled: {
+    severity: "warning",
+    meaning:
+      "PCIe Access Control Services (ACS) on a switch between a GPU and an RDMA card redirect their traffic through the CPU. GPUDirect RDMA is then slow, or NCCL hangs. Virtual machines, passthrough hosts, cards that bypass the redirect with ATS, and platforms that require ACS (NVIDIA superchips, Data Direct, `pci=config_acs`) are not reported. Reading the setting needs CAP_SYS_ADMIN, which the sandboxed systemd agent lacks: run `sudo ringrift scan` on those hosts.",
+    howToTell: "`sudo lspci -vvv -s ADDRESS` on the node shows `ReqRedir+` or `CmpltRedir+` under `ACSCtl`.",
+    action:
+      "NCCL may be slow or hang. Disable ACS in the BIOS, or on each listed port after every boot (setpci -s ADDRESS ECAP_ACS+0x6.w=0000). If this host needs ACS for device isolation, run `ringrift accept NODE`.",
+    lookAgainSeconds: 30,
+  },
   cpus_missing: {
     severity: "warning",
     meaning: "The node has fewer CPUs online than it had. A restart of the node does not end this fault.",
