@@ -219,7 +219,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Port errors: {{ $labels.interface }} of {{ $labels.node }}"
-          description: "Since the last check, over 0.1 % and at least 10 packets of a port had errors, or over 5 % and at least 100 were dropped. Received drops count from 10,000 packets. For InfiniBand, one loss, recovery or integrity error of the link counts, or 100 other errors. What to do: Check cable, transceiver and switch port (ethtool -S, mlxlink)."
+          description: "Since the last check, over 0.1 % and at least 10 packets of a port had errors, or over 5 % and at least 100 were dropped. Received drops count from 10,000 packets. For InfiniBand, one loss, recovery or integrity error of the link counts, or 100 other errors. Sustained growth of the RDMA transport error counters of mlx5 or EFA also counts; its cause may be a peer or a switch. What to do: Check cable, transceiver and switch port (ethtool -S, mlxlink)."
           runbook_url: http://ringrift:8790/runbooks/port_errors
       - alert: PortHung
         expr: 'sum without (kind) (max without (job, instance) (increase(ringrift_kernel_log_faults_total{kind=~"port_hung"}[15m]))) > 0'

@@ -1,9 +1,11 @@
 // core: pure
+
 import { createFault, type Fault } from "@ringrift/protocol";
 import type { ShortPart } from "../parts/known-parts.ts";
 import { joinPartFaults } from "../parts/part-faults.ts";
 import type { InfinibandPort } from "./infiniband.ts";
 import { shortName } from "./infiniband-counters.ts";
+import { fabricOf } from "./rdma-fabric.ts";
 
 export const flapping = { drops: 3, withinSeconds: 3600 } as const;
 
@@ -33,15 +35,15 @@ export function flappingPorts(
   short: readonly ShortPart[],
 ): { readonly names: ReadonlySet<string>; readonly faults: readonly Fault[] } {
   const found = ports.filter(({ name }) => (drops.get(name)?.length ?? 0) >= flapping.drops);
-  const faults = found.map(({ name }) => {
+  const faults = found.map(({ name, ...adapter }) => {
     const port = shortName(name);
     // Jobs do not miss a port that was never active, or that an operator has accepted as down.
     const isMissed = short.some(({ part, by, now }) => part.id === name && by === "before" && now === 0);
-    const summary = `InfiniBand port ${port} went down ${drops.get(name)?.length} times in an hour${isMissed ? ", and is down now" : ""}`;
+    const summary = `${fabricOf(adapter)} port ${port} went down ${drops.get(name)?.length} times in an hour${isMissed ? ", and is down now" : ""}`;
     return createFault("port_flapping", `port:${port}`, summary, isMissed ? { severity: "critical" } : {});
   });
   return {
     names: new Set(found.map(({ name }) => name)),
-    faults: joinPartFaults(faults, "InfiniBand ports go up and down"),
+    faults: joinPartFaults(faults, `${fabricOf(...found)} ports go up and down`),
   };
 }

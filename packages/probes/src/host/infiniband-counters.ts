@@ -38,9 +38,14 @@ export function shortName(port: string): string {
 }
 
 /** Errors of a port since the last run, and counters that can show no more. */
-export function counterFaults(port: string, now: FaultCounts, before: FaultCounts = {}): Fault[] {
+export function counterFaults(
+  port: string,
+  now: FaultCounts,
+  before: FaultCounts = {},
+  fabric = "InfiniBand",
+): Fault[] {
   const fault = (what: string, more: Parameters<typeof createFault>[3]): Fault =>
-    createFault("port_errors", `port:${port}`, `InfiniBand port ${port} ${what}`, more);
+    createFault("port_errors", `port:${port}`, `${fabric} port ${port} ${what}`, more);
   const grown = faultNames.flatMap((counter) => {
     const more = (now[counter] ?? 0) - (before[counter] ?? now[counter] ?? 0);
     const isEnough = more >= (fullAt[counter] > 255 ? manyErrors : 1);

@@ -8,15 +8,14 @@ import { type InfinibandPort, isFallback, parsePortRate, parsePortState } from "
 import { type FaultCounter, faultNames } from "./infiniband-counters.ts";
 import { readTraffic } from "./infiniband-traffic.ts";
 import { knownPorts } from "./known-ports.ts";
-import { isSwitchedOn, isVirtual } from "./rdma-devices.ts";
+import { isEfa, isSwitchedOn, isVirtual, portsOfCard } from "./rdma-devices.ts";
+import { readTransportCounts } from "./transport-counters.ts";
 
 const maxPorts = 64;
-/** A device with more ports has them for planes or for its virtual functions, and most are switched off for good. */
-const portsOfCard = 2;
 const maxSpares = 4096;
 const spareSeconds = 300;
 
-type Adapter = Pick<InfinibandPort, "model" | "address">;
+type Adapter = Pick<InfinibandPort, "model" | "address" | "isEfa">;
 
 /** Adapter, its place and kind of link, which do not change. */
 async function readAdapter(device: string, port: string, signal: AbortSignal): Promise<Adapter> {
@@ -24,7 +23,7 @@ async function readAdapter(device: string, port: string, signal: AbortSignal): P
   const texts = await Promise.all(files.map((file) => readIfPossible(join(device, file), signal)));
   const card = join(device, "device");
   const address = existsSync(card) ? /[\da-f]+:..:..\.\d+$/.exec(realpathSync(card))?.[0] : undefined;
-  return { model: texts.map((text) => text?.trim() ?? "").join(" "), address };
+  return { model: texts.map((text) => text?.trim() ?? "").join(" "), address, isEfa: isEfa(device) };
 }
 
 /** The device's firmware answers these files. A broken device may never answer, so they are read in a thread. */
@@ -54,7 +53,8 @@ async function readPort(
     if (value !== null) faults[counter] = value;
     else if (!(answer instanceof ProbeError)) withoutCounters.push(counter);
   }
-  const { model, address } = before ?? (await readAdapter(device, port, signal));
+  const adapter = before ?? (await readAdapter(device, port, signal));
+  const { model, address } = adapter;
   // The link of an active port is up, and each question to the firmware costs time.
   const physicalState =
     state === "ACTIVE" && same?.physicalState === "LinkUp"
@@ -66,6 +66,7 @@ async function readPort(
     name,
     model,
     address,
+    isEfa: adapter.isEfa === true,
     state,
     physicalState: lacksLink ? "no link" : physicalState,
     gigabitsPerSecond: parsePortRate(rate),
@@ -73,6 +74,7 @@ async function readPort(
     faults,
     withoutCounters,
     traffic: await readTraffic(join(device, "ports", port), same?.traffic, signal),
+    transport: await readTransportCounts(join(device, "ports", port), signal),
     problem,
   };
 }

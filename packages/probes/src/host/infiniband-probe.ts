@@ -16,6 +16,15 @@ import { type InfinibandPort, isMeantToWork, judgeInfiniband, partOfPort } from 
 import { createSpareFinder, readPorts, withFreshAdapters } from "./infiniband-ports.ts";
 import { knownPorts, updatePorts } from "./known-ports.ts";
 import { isPassing } from "./rdma-devices.ts";
+import {
+  awaitsSamples,
+  nextTrends,
+  type TransportTrends,
+  transportFaults,
+  transportLimits,
+} from "./transport-errors.ts";
+import { readUplinks } from "./uplink-reader.ts";
+import { uplinkFaults } from "./uplinks.ts";
 
 /** Whether the port is missing because a virtual machine has its card, or a pod its device: then the folder of that is empty. */
 function isAway(sysRoot: string, slots: Slots | undefined, { part, now }: ShortPart): boolean {
@@ -54,14 +63,19 @@ interface InfinibandNeeds extends Pick<Host, "sysRoot" | "parts">, Clock {
   readonly readSlots?: ReadSlots;
 }
 
+const limitsText = [...transportLimits]
+  .flatMap(([name, limit]) => (limit === null ? [] : `\`${name}\` ${limit}`))
+  .join(", ");
+
 export const infinibandCheck: Check<InfinibandNeeds> = {
   name: "infiniband",
-  title: "InfiniBand and RoCE ports",
+  title: "InfiniBand, RoCE and EFA ports",
   reads:
     "/sys/class/infiniband: state, rate, traffic and error counters of every port, and whether each card on the PCI bus has its RDMA device",
   intervalSeconds: 30,
   timeoutSeconds: 10,
   cost: "about 0.5 ms a port, in a thread",
+  notes: `Transport errors cause one warning per node when a port exceeds a rate for 2 minutes, and never a drain. It clears after 2 minutes below the rate. The rates per second are: ${limitsText}. They have not been validated on faulty hardware. \`ringrift scan\` takes only one sample, so it does not judge them.`,
   comparesParts: true,
   faults: ["port_down", "port_not_ready", "port_slow", "port_errors", "port_flapping", "card_unusable"],
   readings: [
@@ -83,6 +97,13 @@ export const infinibandCheck: Check<InfinibandNeeds> = {
       "how often the errors of an InfiniBand link passed their limit",
       "port",
     ),
+    reading(
+      "infiniband_transport_errors_total",
+      "RDMA timeouts, retransmissions and drops of an mlx5 or EFA port, by the driver's counter name",
+      "port",
+      "counter",
+    ),
+    reading("infiniband_retransmitted_bytes_total", "bytes that an EFA port retransmitted", "port"),
   ],
   start,
 };
@@ -90,6 +111,7 @@ export const infinibandCheck: Check<InfinibandNeeds> = {
 function start({ sysRoot, parts, nowSeconds, readSlots }: InfinibandNeeds): Started {
   let before: readonly InfinibandPort[] = [];
   let drops: LinkDrops = new Map();
+  let trends: TransportTrends = new Map();
   const deviceOf = ({ id }: Part): string => join(sysRoot, "class/infiniband", dirname(id));
   const isSpare = createSpareFinder(sysRoot, parts, nowSeconds);
   return {
@@ -117,7 +139,12 @@ function start({ sysRoot, parts, nowSeconds, readSlots }: InfinibandNeeds): Star
         ofCards,
       );
       before = ports;
-      return { judgement: { ...judgement, faults: [...judgement.faults, ...flapping.faults] } };
+      trends = nextTrends(trends, ports, nowSeconds());
+      // Links come up one by one during boot.
+      const uplinks =
+        slots?.isBooting === false ? uplinkFaults(await readUplinks(sysRoot, slots, signal), parts) : [];
+      const faults = [...judgement.faults, ...flapping.faults, ...uplinks, ...transportFaults(trends, ports)];
+      return { judgement: { ...judgement, faults }, isUndecided: (fault) => awaitsSamples(trends, fault) };
     },
   };
 }

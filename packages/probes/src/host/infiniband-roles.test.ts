@@ -52,12 +52,12 @@ describe("a port that was never up", () => {
     expect(await faultsOf(host)).toEqual([]);
     host.write({ [flags]: "0x1003" });
     expect(await faultsOf(host)).toEqual([
-      "warning: InfiniBand port mlx5_0 is down (DOWN, no link); the others are up",
+      "warning: RoCE port mlx5_0 is down (DOWN, no link); the others are up",
     ]);
     writePort(host, "mlx5_0", { ...roce, rate: "200 Gb/sec (4X HDR)" });
     await faultsOf(host);
     writePort(host, "mlx5_0", disabled);
-    expect(await faultsOf(host)).toEqual(["critical: InfiniBand port mlx5_0 is down (DOWN, no link)"]);
+    expect(await faultsOf(host)).toEqual(["critical: RoCE port mlx5_0 is down (DOWN, no link)"]);
   });
 
   it("leaves room for the planes of all cards", async () => {
@@ -71,7 +71,7 @@ describe("a port that was never up", () => {
     expect(agent.parts.known("infiniband").filter(({ id }) => id >= "roce_r6")).toEqual([]);
     writePort(host, "roce_r7", disabled, 9);
     expect(await agent.find("infiniband")).toEqual([
-      "critical: InfiniBand port roce_r7/9 is down (DOWN, Disabled)",
+      "critical: RoCE port roce_r7/9 is down (DOWN, Disabled)",
     ]);
     writePort(host, "roce_r7", roce, 9);
     host.remove("sys/class/infiniband/roce_r0");

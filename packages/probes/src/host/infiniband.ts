@@ -14,6 +14,9 @@ import {
   shortName,
 } from "./infiniband-counters.ts";
 import { type PortTraffic, trafficMeasures } from "./infiniband-traffic.ts";
+import { fabricOf } from "./rdma-fabric.ts";
+import { transportMeasures } from "./transport-counters.ts";
+import type { TransportCounts } from "./transport-errors.ts";
 
 /** One port as sysfs shows it; null is what sysfs does not show. */
 export interface InfinibandPort {
@@ -23,6 +26,7 @@ export interface InfinibandPort {
   readonly model: string;
   /** Of its card on the PCI bus, where sysfs tells it. */
   readonly address?: string | undefined;
+  readonly isEfa?: boolean;
   /** `ACTIVE`, `INIT`, `DOWN`, …; */
   readonly state: string | null;
   /** `LinkUp`, `Polling`, `Disabled`, … */
@@ -36,6 +40,7 @@ export interface InfinibandPort {
   /** Counters that the port does not have. Each further read of them would write an error into the kernel log. */
   readonly withoutCounters: readonly FaultCounter[];
   readonly traffic?: PortTraffic;
+  readonly transport?: TransportCounts;
   /** Why a part of it could not be read; null where all could. */
   readonly problem: string | null;
 }
@@ -114,7 +119,7 @@ export function judgeInfiniband(
         short.map((part) =>
           withCause(shortFault(part, byName.get(part.part.id)), part.now === null ? ofCards : []),
         ),
-        "InfiniBand ports are down or slow",
+        `${fabricOf(...short.map(({ part }) => byName.get(part.id) ?? part))} ports are down or slow`,
       ),
       ...joinPartFaults(
         ports.filter(isUnreported).flatMap(waitingFault),
@@ -127,11 +132,13 @@ export function judgeInfiniband(
       ...ports.filter(isUnreported).flatMap(unreadFault),
       ...ports
         .filter((port) => isUnreported(port) && !port.isInternal)
-        .flatMap(({ name, faults }) => counterFaults(shortName(name), faults, countersBefore.get(name))),
+        .flatMap((port) =>
+          counterFaults(shortName(port.name), port.faults, countersBefore.get(port.name), fabricOf(port)),
+        ),
     ],
     reason: `${active} of ${ports.length} ports active`,
     details: {
-      ports: ports.map(({ traffic: _, ...port }) => port),
+      ports: ports.map(({ traffic: _, transport: __, ...port }) => port),
       gone: short.filter(({ now }) => now === null).map(({ part }) => part.id),
     },
     measures: ports.flatMap(measuresOf),
@@ -140,46 +147,56 @@ export function judgeInfiniband(
 
 function shortFault({ part, wanted, by, now }: ShortPart, port: InfinibandPort | undefined): Fault {
   if (port === undefined || now === null)
-    return portFault("port_down", part.id, "is missing: its driver no longer shows it");
+    return portFault(
+      "port_down",
+      { name: part.id, model: part.model },
+      "is missing: its driver no longer shows it",
+    );
   const others = by === "before" ? "" : "; the others are up";
   if (now === 0) {
     const down = portFault(
       "port_down",
-      part.id,
+      port,
       `is down (${port.state}, ${port.physicalState ?? "unknown"})${others}`,
     );
     // Many hosts switch on every Ethernet interface, with a cable or without.
     return by === "others" && port.physicalState === "no link" ? { ...down, severity: "warning" } : down;
   }
   const usual = by === "before" ? `before at ${wanted} Gb/s` : `the others at ${wanted} Gb/s`;
-  return portFault("port_slow", part.id, `runs at ${now} Gb/s, ${usual}`);
+  return portFault("port_slow", port, `runs at ${now} Gb/s, ${usual}`);
 }
 
-function portFault(kind: "port_down" | "port_not_ready" | "port_slow", port: string, what: string): Fault {
-  const name = shortName(port);
-  return createFault(kind, `port:${name}`, `InfiniBand port ${name} ${what}`);
+function portFault(
+  kind: "port_down" | "port_not_ready" | "port_slow",
+  port: Pick<InfinibandPort, "name" | "model" | "isEfa">,
+  what: string,
+): Fault {
+  const name = shortName(port.name);
+  return createFault(kind, `port:${name}`, `${fabricOf(port)} port ${name} ${what}`);
 }
 
-function crawlingFault({ name, isCrawling, gigabitsPerSecond }: InfinibandPort): Fault[] {
+function crawlingFault({ name, model, isCrawling, gigabitsPerSecond }: InfinibandPort): Fault[] {
   if (!isCrawling) return [];
   const action =
     "Reseat the cable and look at the port with mlxlink. If the rate is wanted, run `ringrift accept NODE`.";
-  return [{ ...portFault("port_slow", name, `has fallen back to ${gigabitsPerSecond} Gb/s`), action }];
+  return [
+    { ...portFault("port_slow", { name, model }, `has fallen back to ${gigabitsPerSecond} Gb/s`), action },
+  ];
 }
 
-function waitingFault({ name, state, isInternal }: InfinibandPort): Fault[] {
+function waitingFault({ name, model, state, isInternal }: InfinibandPort): Fault[] {
   return !isInternal && (state === "INIT" || state === "ARMED")
-    ? [portFault("port_not_ready", name, `waits for a subnet manager (${state})`)]
+    ? [portFault("port_not_ready", { name, model }, `waits for a subnet manager (${state})`)]
     : [];
 }
 
-function unreadFault({ name, state, problem }: InfinibandPort): Fault[] {
+function unreadFault({ name, state, problem, ...adapter }: InfinibandPort): Fault[] {
   if (state !== null && problem === null) return [];
   const what = state === null ? "The state" : "A value";
   const unread = noResult(
     `port:${shortName(name)}`,
-    `${what} of InfiniBand port ${shortName(name)} could not be read`,
-    "Read the messages of its driver: dmesg | grep mlx",
+    `${what} of ${fabricOf(adapter)} port ${shortName(name)} could not be read`,
+    `Read the messages of its driver: dmesg | grep ${adapter.isEfa ? "efa" : "mlx"}`,
   );
   return [problem === null ? unread : withEvidence(unread, problem)];
 }
@@ -195,6 +212,7 @@ function measuresOf(port: InfinibandPort): Measure[] {
     },
     { name: "infiniband_port_rate_bytes_per_second", labels, value: bits === null ? null : (bits * 1e9) / 8 },
     ...(port.traffic === undefined ? [] : trafficMeasures(port.name, port.traffic)),
+    ...transportMeasures(port.name, port.transport ?? {}),
     ...faultNames.map((counter) => ({
       name: faultCounters[counter],
       labels,

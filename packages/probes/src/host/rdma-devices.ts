@@ -1,11 +1,13 @@
-import { existsSync, readdirSync, realpathSync } from "node:fs";
+import { existsSync, readdirSync, readlinkSync, realpathSync } from "node:fs";
 import { basename, join } from "node:path";
 import { readKernelRecord } from "../kernel-file.ts";
 
 /** RDMA that software makes on any network port, and the functions that Azure takes away while it serves a host. */
 const passing = /^(?:rxe|siw|mlx5_an\d|mana_\d)/;
 /** The flag of a network interface that somebody has switched on. */
-const upFlag = 1;
+export const upFlag = 1;
+/** A device with more ports has them for planes or for its virtual functions, and most are switched off for good. */
+export const portsOfCard = 2;
 
 /** Soft-RoCE names its network port as its parent, whatever it is called itself. */
 export function isPassing(device: string): boolean {
@@ -26,6 +28,17 @@ export function isSwitchedOn(device: string): boolean {
     const [name, other] = readdirSync(join(device, "device/net"));
     if (name === undefined || other !== undefined) return false;
     return (Number(readKernelRecord(join(device, "device/net", name, "flags"))) & upFlag) !== 0;
+  } catch {
+    return false;
+  }
+}
+
+/** By its driver, or by its PCI ID. */
+export function isEfa(device: string): boolean {
+  const card = join(device, "device");
+  try {
+    const id = `${readKernelRecord(join(card, "vendor"))?.trim()}:${readKernelRecord(join(card, "device"))}`;
+    return id.startsWith("0x1d0f:0xefa") || basename(readlinkSync(join(card, "driver"))) === "efa";
   } catch {
     return false;
   }

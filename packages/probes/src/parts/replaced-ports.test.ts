@@ -42,11 +42,13 @@ describe("RoCE ports", () => {
   });
 
   it("are missed where they are more than the bond has, and a bond is missed too", async () => {
-    const missing = (name: string) => [
-      `critical: InfiniBand port ${name} is missing: its driver no longer shows it`,
+    const missing = (name: string, kind = "RoCE") => [
+      `critical: ${kind} port ${name} is missing: its driver no longer shows it`,
     ];
     expect(await after({ ...two, mlx5_2: roce }, { mlx5_bond_0: roce })).toEqual([missing("mlx5_2")]);
-    expect(await after({ ...two, mlx5_2: fabric }, { mlx5_bond_0: roce })).toEqual([missing("mlx5_2")]);
+    expect(await after({ ...two, mlx5_2: fabric }, { mlx5_bond_0: roce })).toEqual([
+      missing("mlx5_2", "InfiniBand"),
+    ]);
     expect(await after({ mlx5_bond_0: roce, mlx5_bond_1: roce }, { mlx5_bond_0: roce })).toEqual([
       missing("mlx5_bond_1"),
     ]);

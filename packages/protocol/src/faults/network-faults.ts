@@ -6,7 +6,7 @@ export const networkFaults = faultsOfPart({
   port_down: {
     severity: "critical",
     meaning:
-      "A port is down or missing, and it was up before or most ports of four or more equal cards are up. It is a warning for Ethernet, also in a bond, and for a RoCE port that never had a link. Virtual devices and ports that lead to NVSwitches do not count.",
+      "A port is down or missing, and it was up before or most ports of four or more equal cards are up. It is a warning for Ethernet, also in a bond, and for a RoCE port or an enabled uplink of a multi-plane card that never had a link. Virtual devices and ports that lead to NVSwitches do not count.",
     howToTell: "`ibstat`, or `ip -br link` for Ethernet, on the node shows the port as down or not at all.",
     action:
       "Check cable, transceiver and switch port (ibstat, mlxlink -d DEVICE). If the port is not in use any more, run `ringrift accept NODE`.",
@@ -31,9 +31,9 @@ export const networkFaults = faultsOfPart({
   port_errors: {
     severity: "warning",
     meaning:
-      "Since the last check, over 0.1 % and at least 10 packets of a port had errors, or over 5 % and at least 100 were dropped. Received drops count from 10,000 packets. For InfiniBand, one loss, recovery or integrity error of the link counts, or 100 other errors.",
+      "Since the last check, over 0.1 % and at least 10 packets of a port had errors, or over 5 % and at least 100 were dropped. Received drops count from 10,000 packets. For InfiniBand, one loss, recovery or integrity error of the link counts, or 100 other errors. Sustained growth of the RDMA transport error counters of mlx5 or EFA also counts; its cause may be a peer or a switch.",
     howToTell:
-      "Run `ip -s link show PORT`, or `perfquery` for InfiniBand, on the node twice: the error counters grow.",
+      "Run `ip -s link show PORT`, `perfquery` for InfiniBand, or `rdma statistic show` for transport errors, on the node twice: the error counters grow.",
     action: "Check cable, transceiver and switch port (ethtool -S, mlxlink).",
     lookAgainSeconds: 30,
     looksToEnd: 2,

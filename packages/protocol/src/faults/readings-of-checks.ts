@@ -54,6 +54,8 @@ export const readingsOfChecks = {
     {"name":"infiniband_receive_errors_total","labels":["port"],"meaning":"bad packets that an InfiniBand port received"},
     {"name":"infiniband_transmit_discards_total","labels":["port"],"meaning":"packets that an InfiniBand port could not send"},
     {"name":"infiniband_link_integrity_errors_total","labels":["port"],"meaning":"how often the errors of an InfiniBand link passed their limit"},
+    {"name":"infiniband_transport_errors_total","labels":["port","counter"],"meaning":"RDMA timeouts, retransmissions and drops of an mlx5 or EFA port, by the driver's counter name"},
+    {"name":"infiniband_retransmitted_bytes_total","labels":["port"],"meaning":"bytes that an EFA port retransmitted"},
   ],
   "conntrack": [
     {"name":"conntrack_entries","labels":[],"meaning":"connections that the firewall tracks now"},

@@ -1,0 +1,105 @@
+// core: pure
+import { createFault, type Fault } from "@ringrift/protocol";
+import { type Held, hold, nothingHeld } from "../hysteresis.ts";
+import type { InfinibandPort } from "./infiniband.ts";
+import { shortName } from "./infiniband-counters.ts";
+import { fabricOf } from "./rdma-fabric.ts";
+
+/**
+ * The counters in `hw_counters`, with the rate per second above which growth counts; null is only exported.
+ * Most limits are the defaults of NVSentinel (mlx5) and of the EKS node monitoring agent (EFA).
+ */
+export const transportLimits: ReadonlyMap<string, number | null> = new Map([
+  // mlx5. Reordering is normal with adaptive routing, and "receiver not ready" is caused by the application.
+  ["local_ack_timeout_err", 1],
+  ["roce_slow_restart", 10],
+  ["req_transport_retries_exceeded", 0],
+  ["packet_seq_err", null],
+  ["out_of_sequence", null],
+  ["rnr_nak_retry_err", null],
+  // EFA. Its protocol retransmits under ordinary congestion; 1,000 packets/s are about 0.1% of 100 Gb/s.
+  ["rx_drops", 1],
+  ["rdma_read_wr_err", 1],
+  ["rdma_write_wr_err", 1],
+  ["retrans_timeout_events", 1],
+  ["unresponsive_remote_events", 1],
+  ["impaired_remote_conn_events", 1],
+  ["retrans_pkts", 1000],
+  ["retrans_bytes", null],
+]);
+
+/** The counters that a port has; null where one could not be read. */
+export type TransportCounts = Readonly<Record<string, number | null>>;
+
+/** Just under the check's interval, so that extra runs do not make a burst look sustained. */
+const minWindowSeconds = 25;
+/** Consecutive windows that raise or clear the warning: 2 minutes. */
+const windows = 4;
+
+interface PortTrend {
+  /** The start of the current window. */
+  readonly at: number;
+  readonly counts: TransportCounts;
+  readonly completedWindows: number;
+  readonly held: Held;
+  /** The most recent rates above their limits. */
+  readonly evidence: string;
+}
+export type TransportTrends = ReadonlyMap<string, PortTrend>;
+type Port = Pick<InfinibandPort, "name" | "model" | "isEfa" | "isInternal" | "transport">;
+
+export function nextTrends(trends: TransportTrends, ports: readonly Port[], now: number): TransportTrends {
+  return new Map(
+    ports
+      .filter(({ isInternal }) => !isInternal)
+      .map(({ name, transport = {} }) => [name, nextTrend(trends.get(name), transport, now)]),
+  );
+}
+
+function nextTrend(before: PortTrend | undefined, counts: TransportCounts, at: number): PortTrend {
+  if (before === undefined)
+    return { at, counts, completedWindows: 0, held: { ...nothingHeld, confirmed: "healthy" }, evidence: "" };
+  const seconds = at - before.at;
+  if (seconds < 0) return { ...before, at, counts };
+  if (seconds < minWindowSeconds) return before;
+  const excessive = [...transportLimits].flatMap(([counter, limit]) => {
+    const [from, to] = [before.counts[counter], counts[counter]];
+    if (limit === null || from == null || to == null) return [];
+    // A reset or a 32-bit wraparound gives a negative rate, and becomes the new baseline.
+    return (to - from) / seconds > limit ? `${counter} +${to - from} in ${Math.round(seconds)} s` : [];
+  });
+  return {
+    at,
+    counts,
+    completedWindows: before.completedWindows + 1,
+    held: hold(before.held, excessive.length > 0 ? "degraded" : "healthy", {
+      raise: windows,
+      clear: windows,
+    }),
+    evidence: excessive.join(", ") || before.evidence,
+  };
+}
+
+/** It must not suggest `ringrift accept` or draining: servers keep a node drained for either. */
+const action =
+  "Retransmissions slow down jobs, and NCCL may time out. The cause may be a peer or a switch, because the sender counts these errors. Check the other nodes of the job first. If only this node is affected, check its link (rdma statistic show).";
+
+/** One warning for the node, since one dead peer affects all of its ports. */
+export function transportFaults(trends: TransportTrends, ports: readonly Port[]): Fault[] {
+  const affected = ports.filter(({ name }) => trends.get(name)?.held.confirmed === "degraded");
+  const [first] = affected;
+  if (first === undefined) return [];
+  const fabric = fabricOf(...affected);
+  const who =
+    affected.length === 1
+      ? `${fabric} port ${shortName(first.name)} has`
+      : `${affected.length} ${fabric} ports have`;
+  const evidence = affected.map(({ name }) => `${shortName(name)}: ${trends.get(name)?.evidence}`).join("; ");
+  return [createFault("port_errors", "node", `${who} sustained transport errors`, { action, evidence })];
+}
+
+/** True for the warning of an earlier agent, until this one has enough samples to confirm or clear it. */
+export function awaitsSamples(trends: TransportTrends, { kind, subject }: Fault): boolean {
+  if (kind !== "port_errors" || subject !== "node" || trends.size === 0) return false;
+  return [...trends.values()].every(({ completedWindows }) => completedWindows < windows);
+}

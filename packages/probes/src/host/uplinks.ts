@@ -1,0 +1,50 @@
+// core: pure
+import { createFault, type Fault } from "@ringrift/protocol";
+import type { Card } from "../parts/cards.ts";
+import type { HostParts } from "../parts/host-parts.ts";
+import type { Part } from "../parts/known-parts.ts";
+import { joinPartFaults } from "../parts/part-faults.ts";
+
+/** The physical port of one PCI function of a multi-plane or switchdev card. */
+export interface Uplink {
+  /** Its network interface. */
+  readonly name: string;
+  /** The RDMA device that it belongs to. */
+  readonly device: string;
+  readonly card: Pick<Card, "address" | "model">;
+  readonly isEnabled: boolean;
+  readonly isUp: boolean;
+}
+
+const action =
+  "Jobs lose bandwidth or fail on this rail. Check the cable, transceiver and switch port (ethtool, mlxlink). If the uplink is unused, run `ringrift accept NODE`.";
+
+/** One warning per card for uplinks that never had a link. One that fails later is reported through its RDMA port. */
+export function uplinkFaults(uplinks: readonly Uplink[], parts: HostParts): readonly Fault[] {
+  parts.update("uplink", uplinks.map(partOf));
+  const workedOrAccepted = new Set(parts.known("uplink").map(({ id }) => id));
+  const dead = uplinks.filter(
+    (one) =>
+      one.isEnabled && !one.isUp && !workedOrAccepted.has(one.card.address) && isUpElsewhere(one, uplinks),
+  );
+  const faults = [...Map.groupBy(dead, ({ device }) => device)].map(([device, own]) => {
+    const summary = `RoCE card ${device} has no link on ${own.length} ${own.length === 1 ? "uplink" : "uplinks"}`;
+    const names = own.map(({ name, card }) => `${name} (${card.address})`).join(", ");
+    const evidence = `Enabled but down here, and up on other cards: ${names}`;
+    return createFault("port_down", `card:${device}`, summary, { severity: "warning", action, evidence });
+  });
+  return joinPartFaults(faults, "RoCE cards have dead uplinks");
+}
+
+function partOf({ name, card: { address }, isUp }: Uplink): Part {
+  return { id: address, place: address, name, model: address, size: Number(isUp) };
+}
+
+/** A plane that is down on most of the other cards is probably not cabled. */
+function isUpElsewhere({ card }: Uplink, uplinks: readonly Uplink[]): boolean {
+  const peers = uplinks.filter(
+    ({ card: other }) =>
+      other !== card && other.model === card.model && other.address.at(-1) === card.address.at(-1),
+  );
+  return peers.length > 0 && peers.filter(({ isUp }) => isUp).length * 2 >= peers.length;
+}
