@@ -15,7 +15,7 @@ import {
 import { worstFirst } from "../scan/checks.ts";
 import { faultTone } from "./fault-tone.ts";
 import { gpuCells, gpuHeading, gpuName, powerText, renumberingNote, withStableIndices } from "./gpu-cells.ts";
-import { checkStateWord, setupNoteBlocks } from "./setup-note.ts";
+import { checkStateWord, isUnmonitored, setupNoteBlocks } from "./setup-note.ts";
 import { age, dateTime, glyphs, megabytes, stateWord, table, tint, wrap } from "./table.ts";
 
 /**
@@ -31,7 +31,7 @@ export function nodeScreen(
 ): string {
   const isAway = isDisconnected(node);
   const others = node.checks.filter(
-    ({ state }) => isAway || state === "healthy" || state === "not_applicable",
+    (one) => isAway || one.state === "healthy" || (one.state === "not_applicable" && !isUnmonitored(one)),
   );
   const checks = all ? node.checks : node.checks.filter((check) => !others.includes(check));
   const scheduling = schedulingText(

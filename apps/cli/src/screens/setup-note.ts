@@ -1,5 +1,5 @@
 import { type CheckReport, setupNote, unmonitoredSources } from "@ringrift/protocol";
-import { stateWord, tint, wrap } from "./table.ts";
+import { glyphs, stateWord, tint, wrap } from "./table.ts";
 
 /** The setup note as one block of a screen, or no block. @param nodes The unmonitored sources of each node. */
 export function setupNoteBlocks(nodes: readonly (readonly string[])[]): string[] {
@@ -13,5 +13,5 @@ export function isUnmonitored(check: CheckReport): boolean {
 
 /** The STATE column of a check. */
 export function checkStateWord(check: CheckReport): string {
-  return isUnmonitored(check) ? tint("not monitored", "dim") : stateWord(check.state);
+  return isUnmonitored(check) ? tint(`${glyphs.dim} not monitored`, "dim") : stateWord(check.state);
 }

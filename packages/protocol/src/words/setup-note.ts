@@ -5,8 +5,8 @@ import type { Shape } from "../shape.ts";
 
 /** The sources that a setup note can name, the most important first, with what goes undetected without them. */
 const undetected = {
-  "kernel log": "Xid and other kernel errors",
-  "host processes": "leaked GPU memory and stopped host services",
+  "kernel log": "kernel errors (including Xids)",
+  "host processes": "leaked GPU memory, stopped services",
   "systemd units": "failed units",
   "container runtime": "runtime failures",
   "drive health": "failing drives",
@@ -33,9 +33,12 @@ export function setupNote(nodes: readonly (readonly string[])[]): SetupNote | un
   const sources = allSources.filter((source) => affected.some((list) => list.includes(source)));
   if (sources.length === 0) return undefined;
   const scope = nodes.length === 1 ? "" : ` (${affected.length} of ${nodes.length} nodes)`;
-  const impact = sources.map((source) => undetected[source]).join("; ");
+  const impact = sources
+    .map((source) => undetected[source])
+    .join(", ")
+    .replace(/, (?=[^,]*$)/, " or ");
   return {
     title: `Not monitored: ${sources.join(", ")}${scope}`,
-    text: `This is normal without root or in a rented container. Not detected: ${impact}. For full coverage, run RingRift as root on the host.`,
+    text: `RingRift cannot detect ${impact}. This is normal without root or in a rented container. For full coverage, run it as root on the host.`,
   };
 }
