@@ -59,7 +59,7 @@ export const gpuCheck: Check<GpuProbeOptions> = {
   cost: "what nvidia-smi takes: 0.1 s to seconds, one call at a time; one more each 5 min where there are NVLinks, and each hour",
   startsProgram: true,
   notes:
-    "A GPU is not missing if a virtual machine has it, this container lacks it, or the driver excludes it. `N/A`, MIG, a power cap and persistence mode off are no faults.",
+    "A GPU is not missing if a virtual machine has it, this container lacks it, or the driver excludes it. `N/A`, MIG, a power cap and persistence mode off are no faults. `ringrift scan` waits up to 80 s for nvidia-smi, as the agent does after a first timeout of 20 s.",
   comparesParts: true,
   faults: [
     "gpu_lost",
