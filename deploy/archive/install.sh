@@ -62,6 +62,7 @@ for each in "x64:$sum_x64" "arm64:$sum_arm64"; do
   set -- "$@" --archive "$file"
 done
 
+# For root, this is a symlink into libexec.
 installed=$prefix/lib/ringrift
 if [ -n "$server" ] && [ "$(cat "$installed/dist/build-id" 2>/dev/null)" = "$build" ] && "$installed/bin/ringrift" --version >/dev/null 2>&1; then
   exec "$installed/bin/ringrift" up "$@"

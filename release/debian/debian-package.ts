@@ -1,6 +1,15 @@
 import { execFile } from "node:child_process";
 import { hash } from "node:crypto";
-import { cpSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  cpSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { promisify } from "node:util";
 import { gzipSync } from "node:zlib";
@@ -34,9 +43,10 @@ export async function packDebian(program: string, processor: Processor, destinat
   const beside = (name: string): string => readFileSync(join(import.meta.dirname, name), "utf8");
 
   cpSync(program, join(tree, "usr/lib/ringrift"), { recursive: true });
+  moveExecutables(tree);
   mkdirSync(join(tree, "usr/bin"));
   for (const command of commands) {
-    symlinkSync(`../lib/ringrift/bin/${command}`, join(tree, "usr/bin", command));
+    symlinkSync(`../libexec/ringrift/bin/${command}`, join(tree, "usr/bin", command));
     write(`usr/share/man/man1/${command}.1.gz`, manPage(command, version, await output(command, "--help")));
   }
   for (const [shell, path] of Object.entries(completions))
@@ -65,6 +75,7 @@ export async function packDebian(program: string, processor: Processor, destinat
   // above would follow them.
   for (const name of ["docs", "deploy", "CHANGELOG.md", "README.md"])
     symlinkSync(`../../../lib/ringrift/${name}`, join(tree, "usr/share/doc/ringrift", name));
+  symlinkSync("../../lib/ringrift/dist", join(tree, "usr/libexec/ringrift/dist"));
   const facts = `Version: ${version}\nArchitecture: ${architecture}\nMaintainer: ${maintainer}\nInstalled-Size: ${kibibytes}\n`;
   write("DEBIAN/control", beside("control").replace("\n", `\n${facts}`));
   for (const script of ["postinst", "prerm", "postrm"]) write(`DEBIAN/${script}`, beside(script), 0o755);
@@ -76,6 +87,19 @@ export async function packDebian(program: string, processor: Processor, destinat
     tree,
     join(destination, `ringrift_${version}_${architecture}.deb`),
   ]);
+}
+
+/**
+ * SELinux labels executables in libexec `bin_t`. Each file leaves a symlink behind: dpkg swaps files and symlinks in upgrades and
+ * downgrades, but never directories and symlinks.
+ */
+function moveExecutables(tree: string): void {
+  const [from, to] = [join(tree, "usr/lib/ringrift/bin"), join(tree, "usr/libexec/ringrift/bin")];
+  mkdirSync(to, { recursive: true });
+  for (const name of readdirSync(from)) {
+    renameSync(join(from, name), join(to, name));
+    symlinkSync(relative(from, join(to, name)), join(from, name));
+  }
 }
 
 /** The help text as it is. */

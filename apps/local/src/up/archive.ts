@@ -32,7 +32,18 @@ export function writeProgram(from: string, node: string, to: string): void {
 /** The arguments of tar for a folder `ringrift` that {@link writeProgram} wrote. With gzip, since small systems have no xz. */
 export function tarArguments(folder: string, file: string): readonly string[] {
   const names = [...parts, "bin"].map((part) => join(basename(folder), part));
-  return ["-czf", file, "--owner=0", "--group=0", "--sort=name", "-C", dirname(folder), ...names];
+  // In the Debian package, the executables are symlinks.
+  return [
+    "-czf",
+    file,
+    "--dereference",
+    "--owner=0",
+    "--group=0",
+    "--sort=name",
+    "-C",
+    dirname(folder),
+    ...names,
+  ];
 }
 
 export function buildOf(program: string): string {

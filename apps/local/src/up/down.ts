@@ -6,7 +6,7 @@ import { Changes, isThere, textOf } from "./changes.ts";
 import { configOf } from "./configs.ts";
 import { lockHost } from "./lock.ts";
 import { runningDaemons, whatIsMissing } from "./own-programs.ts";
-import { isRoot, type Places, systemPlaces, userPlaces } from "./places.ts";
+import { isRoot, legacyProgram, type Places, systemPlaces, userPlaces } from "./places.ts";
 import { linksInto, ofDebian, ofNpm } from "./program-copy.ts";
 import { run, tryToRun } from "./run.ts";
 import { isOwnEntry } from "./server-list.ts";
@@ -154,9 +154,9 @@ function removeData(places: Places, all: readonly Service[], changes: Changes): 
   const unpacked = (existsSync(lib) ? readdirSync(lib) : []).filter((name) =>
     /^\.ringrift-\w{6}$/.test(name),
   );
+  const copies = [...(ofSystem ? [legacyProgram] : []), places.program];
   changes.remove(
-    ...linksInto(places.program, places),
-    places.program,
+    ...copies.flatMap((copy) => [...linksInto(copy, places), copy]),
     ...unpacked.map((name) => join(lib, name)),
   );
 }

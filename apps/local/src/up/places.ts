@@ -4,7 +4,7 @@ import { loadConfig } from "@ringrift/config";
 
 /** Where `up` puts things. */
 export interface Places {
-  /** The program is in `lib/ringrift` below it, and its commands in `bin`. */
+  /** The commands are in `bin` below it. */
   readonly prefix: string;
   readonly program: string;
   readonly settingsFolder: string;
@@ -18,7 +18,14 @@ export interface Places {
   readonly downloads: string;
 }
 
-export const systemPlaces: Places = placesIn("/usr/local", "/etc/ringrift", "/var/lib/ringrift");
+export const systemPlaces: Places = {
+  ...placesIn("/usr/local", "/etc/ringrift", "/var/lib/ringrift"),
+  // SELinux labels executables below `lib` as libraries, and denies such a service the executable memory that Node needs.
+  program: "/usr/local/libexec/ringrift",
+};
+
+/** Where earlier versions installed. Now a symlink, for `install.sh`, running processes and users' configuration. */
+export const legacyProgram = "/usr/local/lib/ringrift";
 
 /** Those of somebody who runs it in the foreground, without root. */
 export function userPlaces(): Places {

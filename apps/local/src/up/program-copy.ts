@@ -14,7 +14,7 @@ import { fileURLToPath } from "node:url";
 import { RingRiftError } from "@ringrift/protocol";
 import { buildOf, commands, versionOf, writeProgram } from "./archive.ts";
 import { type Changes, isThere, textOf } from "./changes.ts";
-import { type Places, systemPlaces } from "./places.ts";
+import { legacyProgram, type Places, systemPlaces } from "./places.ts";
 import { run, tryToRun } from "./run.ts";
 
 /** The folder of the program that runs now. This code lies in its `dist`. */
@@ -57,14 +57,19 @@ export function installProgram(
     changes.make(`link its commands into ${join(prefix, "bin")}`, () => {
       for (const { link, target } of links) replaceLink(link, target);
     });
+  // Last, so that the commands work at every point of an interrupted migration.
+  if (places === systemPlaces && !leadsTo(legacyProgram, program))
+    changes.make(`link ${legacyProgram} to ${program}`, () => {
+      rmSync(legacyProgram, { recursive: true, force: true });
+      replaceLink(legacyProgram, program);
+    });
   return { folder: program, isNew };
 }
 
 /** One copy on a host, so that people and systemd start the same. */
 export function removeOtherCopies(kept: string, changes: Changes): void {
-  const others = [systemPlaces.program, ...ofNpm].filter(
-    (folder) => folder !== kept && folder !== thisProgram,
-  );
+  const own = kept === systemPlaces.program ? [] : [legacyProgram, systemPlaces.program];
+  const others = [...own, ...ofNpm].filter((folder) => folder !== kept && folder !== thisProgram);
   // In a dry run, those that the kept copy takes over still lead to the others.
   const taken = kept === systemPlaces.program ? linksOf(systemPlaces).map(({ link }) => link) : [];
   for (const folder of others)
