@@ -16,6 +16,10 @@
       ansible.builtin.command: sh /root/ringrift-release/install.sh --json
       register: up
       changed_when: up.rc == 0 and (up.stdout | from_json).changes != []
+    - name: Show notes, such as a deferred systemd reload
+      ansible.builtin.debug:
+        msg: "{{ (up.stdout | from_json).notes }}"
+      when: up is not skipped and (up.stdout | from_json).notes != []
 
 - name: The GPU hosts
   hosts: gpus
@@ -25,3 +29,7 @@
       ansible.builtin.shell: "{{ (hostvars[groups.server[0]].up.stdout | from_json).join.installCommand | replace('sudo ', '') }} --json"
       register: joined
       changed_when: joined.rc == 0 and (joined.stdout | from_json).changes != []
+    - name: Show notes, such as a deferred systemd reload
+      ansible.builtin.debug:
+        msg: "{{ (joined.stdout | from_json).notes }}"
+      when: joined is not skipped and (joined.stdout | from_json).notes != []

@@ -13,6 +13,9 @@ build=
 server=
 sum_x64=
 sum_arm64=
+# `ringrift up` reads this before it runs a server's script. Versions without it always reload systemd.
+# shellcheck disable=SC2034
+reload='when-safe'
 
 fail() {
   printf '%s\n' "$@" >&2

@@ -84,6 +84,6 @@ export function installScript(
 }
 
 /** What {@link installScript} filled in; empty for what it left out. */
-export function valueIn(script: string, name: "version" | "build" | `sum_${string}`): string {
+export function valueIn(script: string, name: "version" | "build" | "reload" | `sum_${string}`): string {
   return new RegExp(`^${name}='(.*)'$`, "m").exec(script)?.[1] ?? "";
 }

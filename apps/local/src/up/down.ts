@@ -17,6 +17,7 @@ import {
   processesOf,
   type Service,
   services,
+  setBootStart,
   unitFile,
   unitWithDaemons,
 } from "./services.ts";
@@ -38,14 +39,15 @@ export async function down({ data = false, dryRun = false, json = false }: DownO
   const changes = new Changes(dryRun, json ? () => {} : console.log);
   const forCluster = all.some(isInUse) ? clusterNotes(agent, all, places) : [];
   // The agent first, so that it can say goodbye to a server that still listens.
-  for (const { name } of all.filter(isInUse).toReversed())
-    changes.make(`stop ${name}`, () => run("systemctl", "disable", "--quiet", "--now", name));
+  for (const { name, isEnabled } of all.filter(isInUse).toReversed())
+    changes.make(`stop ${name}`, () => {
+      if (isEnabled) setBootStart("disable", name);
+      run("systemctl", "stop", name);
+    });
   changes.remove(...all.filter(({ isMasked }) => !isMasked).map(unitFile));
   if (data) removeData(places, all, changes);
-  if (!dryRun && all.length > 0) {
-    run("systemctl", "daemon-reload");
-    tryToRun("systemctl", "reset-failed", "ringrift-*");
-  }
+  // No reload: it can revoke GPUs from containers, and a stopped unit that systemd still remembers is harmless.
+  if (!dryRun && all.length > 0) tryToRun("systemctl", "reset-failed", "ringrift-*");
   const notes = [
     ...(changes.made.length === 0 ? ["There is nothing to remove on this host."] : []),
     ...(data ? packageNotes() : keptNotes(places)),

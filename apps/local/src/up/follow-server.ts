@@ -4,6 +4,7 @@ import { RingRiftError } from "@ringrift/protocol";
 import { buildOf, valueIn } from "./archive.ts";
 import type { Changes } from "./changes.ts";
 import { keyringIn } from "./configs.ts";
+import { reloadRisk } from "./gpu-containers.ts";
 import { callServer, serverUrl } from "./join-call.ts";
 import type { Plan } from "./plan.ts";
 import { thisProgram } from "./program-copy.ts";
@@ -44,6 +45,11 @@ export async function followServer(
     process.arch,
   );
   if (!("script" in offer)) return offer;
+  const risk = valueIn(offer.script, "reload") === "" ? reloadRisk() : null;
+  if (risk !== null)
+    return [
+      `The installer of the servers' ${buildText(offer.script)} always reloads systemd, and ${risk}, ${keeps}. Run \`sudo ringrift up\` again when no container uses GPUs.`,
+    ];
   const words = process.argv.slice(2);
   const args = words.toSpliced(words.indexOf("up"), 1);
   changes.make(`fetch ${buildText(offer.script)} from ${offer.server}, and run its \`up\``, () => {

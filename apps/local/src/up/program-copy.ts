@@ -9,7 +9,7 @@ import {
   statSync,
   symlinkSync,
 } from "node:fs";
-import { dirname, join, resolve } from "node:path";
+import { basename, dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { RingRiftError } from "@ringrift/protocol";
 import { buildOf, commands, versionOf, writeProgram } from "./archive.ts";
@@ -74,6 +74,14 @@ export function removeOtherCopies(kept: string, changes: Changes): void {
   const taken = kept === systemPlaces.program ? linksOf(systemPlaces).map(({ link }) => link) : [];
   for (const folder of others)
     changes.remove(...linksInto(folder, systemPlaces).filter((link) => !taken.includes(link)), folder);
+}
+
+/** Older versions of systemd resolve a unit's command when they load it. That path must outlive the copy that it belonged to. */
+export function keepCommand(path: string, program: string, changes: Changes): void {
+  const name = commands.find((each) => each === basename(path));
+  if (name === undefined || !commandFolders.includes(dirname(path)) || existsSync(path)) return;
+  const target = join(program, ofNpm.includes(program) ? `dist/${name}.js` : `bin/${name}`);
+  changes.make(`link ${path} to ${target}`, () => replaceLink(path, target));
 }
 
 /** The commands that start a copy. */

@@ -1,9 +1,8 @@
-import { existsSync, readdirSync, readFileSync, readlinkSync, realpathSync, statSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync, readdirSync, readlinkSync, realpathSync, statSync } from "node:fs";
+import { basename, join } from "node:path";
 import { RingRiftError } from "@ringrift/protocol";
-import { type Changes, textOf } from "./changes.ts";
+import { textOf } from "./changes.ts";
 import type { App, Variables } from "./configs.ts";
-import { thisProgram } from "./program-copy.ts";
 import { run, tryToRun } from "./run.ts";
 
 const unitFolder = "/etc/systemd/system";
@@ -15,9 +14,12 @@ const units: Readonly<Record<string, App>> = {
   [unitWithDaemons]: "node-agent",
 };
 
-export interface Service {
+export interface Unit {
+  /** Without the suffix for a service. */
   readonly name: string;
-  readonly app: App;
+  /** systemd had a definition of it, valid or not. */
+  readonly isLoaded: boolean;
+  readonly isActive: boolean;
   readonly isEnabled: boolean;
   readonly isMasked: boolean;
   /** 0 while it has no process. */
@@ -29,33 +31,60 @@ export interface Service {
   readonly restarts: number;
 }
 
+export interface Service extends Unit {
+  readonly app: App;
+}
+
 export function hasSystemd(): boolean {
   return existsSync("/run/systemd/system");
 }
 
 export function services(): readonly Service[] {
-  return Object.entries(units).map(([name, app]) => {
-    const shown = run(
-      "systemctl",
-      "show",
-      "--property=UnitFileState,ActiveState,MainPID,NRestarts,ExecMainStartTimestampMonotonic",
-      name,
-    );
-    const facts = Object.fromEntries(shown.split("\n").map((line) => line.split("=")));
-    // systemd and hrtime count by the same clock, which nobody sets.
-    const ageMs =
-      Number(process.hrtime.bigint()) / 1e6 - Number(facts.ExecMainStartTimestampMonotonic) / 1000;
-    return {
-      name,
-      app,
-      isEnabled: facts.UnitFileState === "enabled",
-      isMasked: facts.UnitFileState === "masked",
-      pid: Number(facts.MainPID),
-      startedAtMs: facts.MainPID === "0" ? null : Date.now() - ageMs,
-      hasFailed: facts.ActiveState === "failed",
-      restarts: Number(facts.NRestarts ?? 0),
-    };
-  });
+  return Object.entries(units).map(([name, app]) => ({ ...readUnit(name), app }));
+}
+
+function readUnit(name: string): Unit {
+  const facts = propertiesOf(
+    name,
+    "LoadState",
+    "ActiveState",
+    "MainPID",
+    "NRestarts",
+    "ExecMainStartTimestampMonotonic",
+  );
+  // systemd and hrtime count by the same clock, which nobody sets.
+  const ageMs = Number(process.hrtime.bigint()) / 1e6 - Number(facts.ExecMainStartTimestampMonotonic) / 1000;
+  const pid = Number(facts.MainPID ?? 0);
+  // The property UnitFileState is cached until the next reload.
+  const listed = tryToRun(
+    "systemctl",
+    "--root=/",
+    "list-unit-files",
+    "--no-legend",
+    basename(unitFile({ name })),
+  );
+  const fileState = listed?.split(/\s+/)[1] ?? "";
+  return {
+    name,
+    isLoaded: facts.LoadState !== "not-found",
+    isActive: facts.ActiveState === "active" || facts.ActiveState === "activating",
+    isEnabled: fileState === "enabled",
+    isMasked: fileState.startsWith("masked"),
+    pid,
+    startedAtMs: pid === 0 ? null : Date.now() - ageMs,
+    hasFailed: facts.ActiveState === "failed",
+    restarts: Number(facts.NRestarts ?? 0),
+  };
+}
+
+export function propertiesOf(unit: string, ...names: readonly string[]): Readonly<Record<string, string>> {
+  const shown = run("systemctl", "show", `--property=${names.join(",")}`, unit);
+  return Object.fromEntries([...shown.matchAll(/^(\w+)=(.*)$/gm)].map(([, name, value]) => [name, value]));
+}
+
+/** Changes only the symlinks. Without `--root`, recent versions of systemctl would ask for a reload at every later command. */
+export function setBootStart(verb: "enable" | "disable", ...names: readonly string[]): void {
+  run("systemctl", verb, "--no-reload", "--root=/", "--quiet", ...names);
 }
 
 export function isInUse({ isEnabled, startedAtMs }: Service): boolean {
@@ -69,18 +98,18 @@ export function serviceOf(app: App, all: readonly Service[]): Service {
   if (found !== undefined && !found.isMasked) return found;
   throw new RingRiftError(`Somebody has masked ${found?.name}, so it may not start.`, {
     code: "SERVICE_MASKED",
-    nextStep: `To allow it, run: sudo systemctl unmask ${found?.name}`,
+    nextStep: `To allow it, run: sudo systemctl unmask --no-reload ${found?.name}`,
   });
 }
 
-export function unitFile({ name }: Service): string {
-  return join(unitFolder, `${name}.service`);
+export function unitFile({ name }: Pick<Unit, "name">): string {
+  return join(unitFolder, name.includes(".") ? name : `${name}.service`);
 }
 
 /** What people have added to its unit, as `systemctl edit` does. */
-export function additionsOf(service: Service): readonly string[] {
+export function additionsOf(service: Unit): readonly string[] {
   const folder = `${unitFile(service)}.d`;
-  const names = existsSync(folder) ? readdirSync(folder).filter((name) => name.endsWith(".conf")) : [];
+  const names = existsSync(folder) ? readdirSync(folder).filter((name) => /^[^.].*\.conf$/.test(name)) : [];
   return names.sort().map((name) => join(folder, name));
 }
 
@@ -109,23 +138,8 @@ export function processesOf({ name }: Service): readonly string[] {
   );
 }
 
-/** All units, so that people can change to the one with daemons. @returns whether one was new */
-export function writeUnits(all: readonly Service[], changes: Changes): boolean {
-  const written = all
-    .filter(({ isMasked }) => !isMasked)
-    .map((each) => ({
-      path: unitFile(each),
-      text: readFileSync(join(thisProgram, `deploy/systemd/${each.name}.service`), "utf8"),
-    }))
-    .filter(({ path, text }) => textOf(path) !== text);
-  for (const { path, text } of written) changes.write(path, text, 0o644);
-  // Also for what people changed, and for a run that ended before it got here.
-  if (!changes.isDry) run("systemctl", "daemon-reload");
-  return written.length > 0;
-}
-
 /** Whether one of these files changed after the service had started. */
-export function isOlderThan({ startedAtMs }: Service, files: readonly string[]): boolean {
+export function isOlderThan({ startedAtMs }: Unit, files: readonly string[]): boolean {
   return files.some((path) => (statSync(path, { throwIfNoEntry: false })?.ctimeMs ?? 0) > (startedAtMs ?? 0));
 }
 

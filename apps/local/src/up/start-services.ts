@@ -7,21 +7,23 @@ import type { ServiceConfig } from "./configs.ts";
 import { isWaitingToBeAdded, ownUrl, runningDaemons, waitUntil, whatIsMissing } from "./own-programs.ts";
 import { systemPlaces } from "./places.ts";
 import { configsOf, type Plan } from "./plan.ts";
-import { ofNpm, removeOtherCopies } from "./program-copy.ts";
+import { keepCommand, ofNpm, removeOtherCopies } from "./program-copy.ts";
 import { run } from "./run.ts";
 import { prepareUser, takeData } from "./service-user.ts";
 import {
   additionsOf,
   isOlderThan,
   lastLines,
+  propertiesOf,
   runsOtherThan,
   type Service,
   serviceOf,
   services,
+  setBootStart,
   unitFile,
   unitWithDaemons,
-  writeUnits,
 } from "./services.ts";
+import { installUnits } from "./unit-files.ts";
 
 /** The slowest first checks take 20 s, and longer on a host that trains. */
 const readyMs = 60_000;
@@ -46,17 +48,21 @@ export async function startServices(
 ): Promise<readonly string[]> {
   const configs = configsOf(plan);
   const notes = [...prepareUser(configs.flatMap(secretsOf), changes)];
-  const hasNewUnit = writeUnits(units, changes);
   // Before the start, since systemd may find their commands first.
   removeOtherCopies(program, changes);
+  const used = units.filter(({ app }) => configs.some((config) => config.program === app));
+  const installed = installUnits({ all: units, used }, program, changes);
+  notes.push(...installed.notes);
+  for (const { name } of used) {
+    const [, command] = /\bpath=(\S+)/.exec(propertiesOf(name, "ExecStart").ExecStart ?? "") ?? [];
+    if (command !== undefined) keepCommand(command, program, changes);
+  }
   // All before the first start, which may fail: the next run does what is enabled.
   const fresh = configs
     .map(({ program }) => serviceOf(program, units))
     .flatMap(({ name, isEnabled }) => (isEnabled ? [] : [name]));
   if (fresh.length > 0)
-    changes.make(`start ${fresh.join(" and ")} at each boot`, () =>
-      run("systemctl", "enable", "--quiet", ...fresh),
-    );
+    changes.make(`start ${fresh.join(" and ")} at each boot`, () => setBootStart("enable", ...fresh));
   // The first of several servers waits for the others, and they are started after it.
   const mayWait =
     plan.server !== null &&
@@ -65,7 +71,7 @@ export async function startServices(
     const service = serviceOf(config.program, units);
     notes.push(
       ...(await startService(
-        { config, service, program, mayWait, isChanged: isChanged || hasNewUnit },
+        { config, service, program, mayWait, isChanged: isChanged || installed.needsRestart },
         changes,
       )),
     );

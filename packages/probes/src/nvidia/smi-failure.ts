@@ -118,7 +118,7 @@ export function explainRun(run: ProgramRun, place?: SmiPlace): SmiFailure {
       return {
         reason: `nvidia-smi gave no answer for ${Math.round(run.afterSeconds)} s and was killed`,
         action:
-          "Look for NVRM lines in the kernel log: the driver may hang. Without persistence mode it may only be slow: systemctl enable --now nvidia-persistenced.",
+          "Look for NVRM lines in the kernel log: the driver may hang. Without persistence mode it may only be slow: systemctl enable --no-reload --now nvidia-persistenced.",
       };
     case "hung":
       return {

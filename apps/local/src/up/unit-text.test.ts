@@ -1,0 +1,24 @@
+import { readFileSync } from "node:fs";
+import { expect, it } from "vitest";
+import { unitText } from "./unit-text.ts";
+
+const shipped = (name: string): string =>
+  readFileSync(new URL(`../../../../deploy/systemd/ringrift-${name}.service`, import.meta.url), "utf8");
+
+it("omits the device policy only for the agent on systemd 239", () => {
+  const on = (name: string, systemdVersion: number): string =>
+    unitText(shipped(name), { systemdVersion, isNpm: false });
+  expect(on("agent", 239)).not.toMatch(/^(?:Device|ProtectClock)/m);
+  expect(on("agent", 239)).toContain("\nNoNewPrivileges=yes\n");
+  expect(on("agent", 245)).toBe(shipped("agent"));
+  expect(on("server", 239)).toBe(shipped("server"));
+});
+
+it.each(["agent", "agent-with-daemons", "server"])(
+  "starts npm's %s through env, under its own log name",
+  (name) => {
+    expect(unitText(shipped(name), { systemdVersion: 252, isNpm: true })).toMatch(
+      /^SyslogIdentifier=(ringrift-\S+)\nExecStart=\/usr\/bin\/env \1 --config /m,
+    );
+  },
+);
