@@ -11,7 +11,7 @@ const units = readdirSync(folder).map((name) => folder + name);
 /** systemd wants to see the programs that a unit starts, here in a folder that only this command has. */
 const verify = `
 mount -t tmpfs none /usr/local/bin
-for program in ringrift-health-server ringrift-node-agent; do
+for program in ringrift ringrift-health-server ringrift-node-agent; do
   install -m 755 /dev/null /usr/local/bin/$program
 done
 systemd-analyze verify "$@" 2>&1`;
@@ -26,6 +26,7 @@ describe("the systemd units", () => {
   it.each([
     ["ringrift-server", 2.0],
     ["ringrift-agent", 3.0],
+    ["ringrift-drive-health", 4.0],
   ])("keep the exposure of %s at %d or less", async (name, most) => {
     const options = ["--offline=yes", "--no-pager", `--threshold=${most * 10}`];
     await run("systemd-analyze", ["security", ...options, `${folder}${name}.service`]);

@@ -28,6 +28,7 @@ import { addPipeline } from "./commands/pipeline.ts";
 import { addDemo, addServices, addStart } from "./commands/programs.ts";
 import { addResources } from "./commands/resources.ts";
 import { addRetire, addUnretire } from "./commands/retire.ts";
+import { addSaveDriveHealth } from "./commands/save-drive-health.ts";
 import { addScan } from "./commands/scan.ts";
 import { addServers } from "./commands/servers.ts";
 import { addSilence, addSilences, addUnsilence } from "./commands/silence.ts";
@@ -68,6 +69,7 @@ const commands = [
   addDrill,
   addCheck,
   addScan,
+  addSaveDriveHealth,
   addDoctor,
   addConfig,
   addUp,

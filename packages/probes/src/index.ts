@@ -25,4 +25,5 @@ export {
   type ScheduleOptions,
   type Timers,
 } from "./schedule/index.ts";
+export { saveDriveSnapshot } from "./storage/drive-snapshot.ts";
 export { type WatchedProbe, watchedProbe } from "./watched-probe.ts";

@@ -79,9 +79,7 @@ async function agentAt(
   http: HttpClient,
   timeoutMs: number,
 ): Promise<RunningAgent | null> {
-  const everywhere: Readonly<Record<string, string>> = { "0.0.0.0": "127.0.0.1", "::": "::1" };
-  const address = everywhere[host] ?? host;
-  const url = new URL(`http://${address.includes(":") ? `[${address}]` : address}:${port}/status`);
+  const url = agentUrl(host, port, "/status");
   try {
     const answer = await http.ask(url, { method: "GET", signal: AbortSignal.timeout(timeoutMs) });
     const body: unknown = JSON.parse(await readBody(answer, maxStatusBytes));
@@ -93,4 +91,10 @@ async function agentAt(
   } catch {
     return null;
   }
+}
+
+export function agentUrl(host: string, port: number, path: string): URL {
+  const everywhere: Readonly<Record<string, string>> = { "0.0.0.0": "127.0.0.1", "::": "::1" };
+  const address = everywhere[host] ?? host;
+  return new URL(`http://${address.includes(":") ? `[${address}]` : address}:${port}${path}`);
 }

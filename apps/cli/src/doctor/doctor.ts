@@ -3,10 +3,11 @@ import { learntServers, type NodeAgentConfig } from "@ringrift/config";
 import { type ClientTls, HttpClient, loadClientTls } from "@ringrift/http-client";
 import { parseServers, type ServerAddress } from "@ringrift/mesh";
 import type { ServerClock } from "@ringrift/protocol";
-import { checkPort, type RunningAgent } from "./agent-port.ts";
+import { agentUrl, checkPort, type RunningAgent } from "./agent-port.ts";
 import { readSettings } from "./agent-settings.ts";
 import { checkCredentials } from "./credentials.ts";
 import { type DrainingServer, drainFindings } from "./drain-findings.ts";
+import { agentDriveReport, driveFinding } from "./drives.ts";
 import { checkDataDir, checkFiles } from "./files.ts";
 import { type Finding, finding } from "./finding.ts";
 import { createHostProbes } from "./host-probes.ts";
@@ -55,6 +56,9 @@ export async function examineHost(question: DoctorQuestion): Promise<Diagnosis> 
       checkPort(config, http, timeoutMs),
       Promise.all(servers.map((server) => checkServer(server, { agent, timeoutMs }, http, config.nodeId))),
     ]);
+    const nodeUrl =
+      port.agent && agentUrl(config.host, config.port, `/v1/nodes/${encodeURIComponent(port.agent.id)}`);
+    const drives = (nodeUrl && (await agentDriveReport(nodeUrl, http, timeoutMs))) ?? (await probes.drives());
     const clocks = connections.flatMap(({ clock }) => clock ?? []);
     const clock = await probes.clock(clocks);
     const namesakes = connections.flatMap(({ namesake }) => namesake ?? []);
@@ -69,6 +73,7 @@ export async function examineHost(question: DoctorQuestion): Promise<Diagnosis> 
         port.finding,
         ...gpus,
         kernelLog,
+        driveFinding(drives),
         ...connections.map(({ connection }) => connection),
         ...drainFindings(connections.map(({ draining }) => draining)),
         ...nodeName(config.nodeId, namesakes, port.agent),

@@ -17,6 +17,7 @@ export interface HostProbes {
   /** The GPUs and, where there are any, the owners of their processes. */
   gpus(): Promise<readonly Finding[]>;
   kernelLog(): Promise<Finding>;
+  drives(): Promise<CheckReport>;
   clock(servers: readonly ServerClock[]): Promise<Finding>;
   close(): void;
 }
@@ -61,6 +62,7 @@ export function createHostProbes(config: NodeAgentConfig): HostProbes {
       // What stands in it is for `ringrift scan`; here it matters that it can be read.
       return finding(check, "ok", `${String(details.from)} can be read`);
     },
+    drives: () => run("drive-health"),
     clock: async (servers) => {
       clocks = servers;
       const { state, reason, action } = await run("clock");

@@ -12,12 +12,14 @@ import { run, tryToRun } from "./run.ts";
 import { isOwnEntry } from "./server-list.ts";
 import { isOurUser, user } from "./service-user.ts";
 import {
+  driveUnits,
   hasSystemd,
   isInUse,
   processesOf,
   type Service,
   services,
   setBootStart,
+  type Unit,
   unitFile,
   unitWithDaemons,
 } from "./services.ts";
@@ -44,8 +46,12 @@ export async function down({ data = false, dryRun = false, json = false }: DownO
       if (isEnabled) setBootStart("disable", name);
       run("systemctl", "stop", name);
     });
-  changes.remove(...all.filter(({ isMasked }) => !isMasked).map(unitFile));
-  if (data) removeData(places, all, changes);
+  const drives = all.length > 0 ? driveUnits() : [];
+  for (const { name } of drives.filter(({ isActive }) => isActive))
+    changes.make(`stop ${name}`, () => run("systemctl", "stop", name));
+  const units = [...all, ...drives];
+  changes.remove(...units.filter(({ isMasked }) => !isMasked).map(unitFile));
+  if (data) removeData(places, units, changes);
   // No reload: it can revoke GPUs from containers, and a stopped unit that systemd still remembers is harmless.
   if (!dryRun && all.length > 0) tryToRun("systemctl", "reset-failed", "ringrift-*");
   const notes = [
@@ -130,7 +136,7 @@ async function needNoWork(agent: NodeAgentConfig | null, all: readonly Service[]
     );
 }
 
-function removeData(places: Places, all: readonly Service[], changes: Changes): void {
+function removeData(places: Places, all: readonly Unit[], changes: Changes): void {
   const ofSystem = places === systemPlaces;
   const { settings, keys, apiToken, serverName, downloads, data, prefix } = places;
   // A folder that is a link may hold more than our files.

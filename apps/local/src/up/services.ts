@@ -43,6 +43,11 @@ export function services(): readonly Service[] {
   return Object.entries(units).map(([name, app]) => ({ ...readUnit(name), app }));
 }
 
+/** They query the drives as root for the sandboxed agent. */
+export function driveUnits(): readonly [timer: Unit, service: Unit] {
+  return [readUnit("ringrift-drive-health.timer"), readUnit("ringrift-drive-health")];
+}
+
 function readUnit(name: string): Unit {
   const facts = propertiesOf(
     name,

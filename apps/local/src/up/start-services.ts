@@ -12,6 +12,7 @@ import { run } from "./run.ts";
 import { prepareUser, takeData } from "./service-user.ts";
 import {
   additionsOf,
+  driveUnits,
   isOlderThan,
   lastLines,
   propertiesOf,
@@ -23,7 +24,7 @@ import {
   unitFile,
   unitWithDaemons,
 } from "./services.ts";
-import { installUnits } from "./unit-files.ts";
+import { type InstalledUnits, installUnits } from "./unit-files.ts";
 
 /** The slowest first checks take 20 s, and longer on a host that trains. */
 const readyMs = 60_000;
@@ -50,13 +51,8 @@ export async function startServices(
   const notes = [...prepareUser(configs.flatMap(secretsOf), changes)];
   // Before the start, since systemd may find their commands first.
   removeOtherCopies(program, changes);
-  const used = units.filter(({ app }) => configs.some((config) => config.program === app));
-  const installed = installUnits({ all: units, used }, program, changes);
+  const installed = prepareUnits(plan, units, program, changes);
   notes.push(...installed.notes);
-  for (const { name } of used) {
-    const [, command] = /\bpath=(\S+)/.exec(propertiesOf(name, "ExecStart").ExecStart ?? "") ?? [];
-    if (command !== undefined) keepCommand(command, program, changes);
-  }
   // All before the first start, which may fail: the next run does what is enabled.
   const fresh = configs
     .map(({ program }) => serviceOf(program, units))
@@ -86,6 +82,31 @@ export async function startServices(
       `This agent does not run the daemons of ${daemons}. For that, enable ${unitWithDaemons}. See \`ringrift manual operating\`.`,
     );
   return notes;
+}
+
+function prepareUnits(
+  plan: Plan,
+  units: readonly Service[],
+  program: string,
+  changes: Changes,
+): InstalledUnits {
+  const drives = driveUnits();
+  const needsTimer =
+    plan.agent !== null &&
+    serviceOf("node-agent", units).name !== unitWithDaemons &&
+    !drives.some(({ isMasked }) => isMasked);
+  const apps = configsOf(plan).map((config) => config.program);
+  const used = [...units.filter(({ app }) => apps.includes(app)), ...(needsTimer ? drives : [])];
+  const installed = installUnits({ all: [...units, ...drives], used }, program, changes);
+  for (const { name } of used) {
+    const [, command] = /\bpath=(\S+)/.exec(propertiesOf(name, "ExecStart").ExecStart ?? "") ?? [];
+    if (command !== undefined) keepCommand(command, program, changes);
+  }
+  // The agent's unit starts it too, but not while a reload is deferred.
+  const [timer] = drives;
+  if (needsTimer && !timer.isActive)
+    changes.make(`start ${timer.name}`, () => run("systemctl", "start", timer.name));
+  return installed;
 }
 
 /**

@@ -11,7 +11,7 @@ import { unitText } from "./unit-text.ts";
 /** Exists while services run with outdated unit definitions. A reboot loads the new ones and clears /run. */
 const pendingMarker = "/run/ringrift/reload-pending";
 
-interface InstalledUnits {
+export interface InstalledUnits {
   /** systemd has definitions that the running services do not use yet. */
   readonly needsRestart: boolean;
   readonly notes: readonly string[];

@@ -1,11 +1,13 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import fc from "fast-check";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { startCheck } from "../check.test.kit.ts";
 import { runProbe } from "../run-probe.ts";
 import { driveFault, parseDriveHealth } from "./drive-health.ts";
 import { driveHealthCheck } from "./drive-health-probe.ts";
+import { saveDriveSnapshot, snapshotPath } from "./drive-snapshot.ts";
 
 /** What smartctl 7 prints of an NVMe drive. */
 const nvme = (
@@ -91,19 +93,114 @@ describe("the check of drives", () => {
     writeFileSync(smartctl, `#!/bin/sh\necho "$@" >> ${root}/asked\ncat ${root}/answer\n`, { mode: 0o755 });
     const say = (text: string): void => writeFileSync(join(root, "answer"), text);
     const state = { now: 1000 };
+    const optionsWith = (program: string) => ({
+      hostRoot,
+      sysRoot: root,
+      runRoot: root,
+      etcRoot: root,
+      nowSeconds: () => state.now,
+      monotonicSeconds: () => state.now,
+      programs: { smartctl: program, nvme: "/nowhere/nvme" },
+    });
     const create = (isRoot = true, program = smartctl) =>
-      startCheck(driveHealthCheck, {
-        hostRoot,
-        sysRoot: root,
-        nowSeconds: () => state.now,
-        isRoot,
-        programs: { smartctl: program, nvme: "/nowhere/nvme" },
-      });
+      startCheck(driveHealthCheck, { ...optionsWith(program), isRoot });
+    const save = (program = smartctl) => saveDriveSnapshot(optionsWith(program));
     const probe = create();
     const run = async (one = probe) => (await runProbe(one, () => state.now)).report;
     const asked = (): string[] => readFileSync(join(root, "asked"), "utf8").trim().split("\n");
-    return { create, say, state, run, asked };
+    return { create, say, state, run, asked, save, root };
   }
+
+  /** An agent without root, beside the timer. */
+  function installed(drives = ["nvme0n1"]) {
+    const made = host(drives);
+    const units = join(made.root, "systemd/system");
+    mkdirSync(join(units, "multi-user.target.wants"), { recursive: true });
+    for (const name of ["multi-user.target.wants/ringrift-agent.service", "ringrift-drive-health.timer"])
+      writeFileSync(join(units, name), "");
+    const probe = made.create(false);
+    made.say(nvme());
+    return { ...made, probe, path: snapshotPath(made.root), run: () => made.run(probe) };
+  }
+
+  it("reads each new snapshot at once without root, and counts new errors once", async () => {
+    const { say, save, state, run, probe, asked } = installed();
+    await save();
+    expect(probe.isOutdated?.()).toBe(true);
+    expect((await run()).state).toBe("healthy");
+    expect(probe.isOutdated?.()).toBe(false);
+    say(nvme({ media_errors: 3 }));
+    state.now += 3600;
+    await save();
+    await run();
+    expect((await run()).reason).toBe("Drive nvme0 lost data 3 times in the last day");
+    expect(asked()).toHaveLength(2);
+  });
+
+  it.each([
+    ["nvme0n1", "unknown"],
+    ["vda", "not_applicable"],
+  ])("waits 5 minutes for the first snapshot of %s, then is %s", async (drive, expected) => {
+    const { state, run } = installed([drive]);
+    expect((await run()).state).toBe("not_applicable");
+    state.now += 300;
+    expect((await run()).state).toBe(expected);
+  });
+
+  it.each([9001, -1])("is unknown when the snapshot is %d s old", async (age) => {
+    const { save, state, run } = installed();
+    await save();
+    await run();
+    state.now += age;
+    expect(await run()).toMatchObject({ state: "unknown", details: { unmonitored: ["nvme0"] } });
+  });
+
+  it("is unknown for any truncated or foreign snapshot", async () => {
+    const { save, run, path } = installed();
+    await save();
+    await run();
+    const whole = readFileSync(path, "utf8");
+    const texts = fc.oneof(
+      fc.json(),
+      fc.nat(whole.length - 1).map((end) => whole.slice(0, end)),
+    );
+    for (const text of fc.sample(texts, { seed: 1, numRuns: 60 })) {
+      writeFileSync(path, text);
+      expect((await run()).state, text).toBe("unknown");
+    }
+  });
+
+  it("keeps a fault when the snapshot disappears", async () => {
+    const { say, save, run, path } = installed();
+    say(nvme({ critical_warning: 4 }));
+    await save();
+    await run();
+    rmSync(path);
+    expect((await run()).reason).toMatch(/says that it fails.*is missing/);
+  });
+
+  it("says that the timer found no smartctl", async () => {
+    const { save, run } = installed(["sda"]);
+    await save("/nowhere/smartctl");
+    expect(await run()).toMatchObject({
+      reason: expect.stringContaining("not installed"),
+      details: { unmonitored: ["sda"] },
+    });
+  });
+
+  it.each([
+    ["Segmentation fault", "not_applicable", "unknown"],
+    ['{"smartctl":{"messages":[{"string":"Device is in STANDBY mode, exit(2)"}]}}', "healthy", "healthy"],
+  ])("judges a healthy drive that then gives %s as %s, then %s", async (output, ...expected) => {
+    const { say, state, run } = host(["sda"]);
+    say(ata(true));
+    await run();
+    say(output);
+    for (const each of expected) {
+      state.now += 3600;
+      expect((await run()).state).toBe(each);
+    }
+  });
 
   it("asks each drive once an hour, one at a time, and wakes none", async () => {
     const { say, state, run, asked } = host(["sda", "sda1", "nvme0n1", "nvme0n1p1", "vda", "dm-0"]);
