@@ -26,10 +26,15 @@ it("The driver of a container is that of its host", () => {
     ended(9, "NVIDIA-SMI has failed because it couldn't communicate with"),
     ended(255, ""),
   ]) {
-    const [onHost, inContainer] = advice(run);
+    const [onHost, inContainer] = advice(run, false);
     expect(onHost).toContain("install the NVIDIA driver again");
     expect(inContainer).toMatch(/^Run nvidia-smi on the host/);
   }
+});
+
+it("suspects missing device files when the module is loaded but unreachable", () => {
+  for (const run of [ended(9, ""), ended(1, "it couldn't communicate with the NVIDIA driver")])
+    expect(advice(run)[0]).toContain("/dev/nvidia* may be missing");
 });
 
 it("Where the driver is loaded and its tools are missing, no second driver is asked for", () => {

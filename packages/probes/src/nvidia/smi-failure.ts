@@ -19,6 +19,8 @@ export interface SmiPlace {
 interface Advice extends SmiFailure {
   /** What helps in a container instead. */
   readonly inContainer?: string;
+  /** Advice for a host whose kernel module is loaded. */
+  readonly withModule?: string;
 }
 
 const install = "Install the NVIDIA driver's tools, or name the program with RINGRIFT_NVIDIA_SMI.";
@@ -28,6 +30,9 @@ const keepDriver =
 const reboot = "Drain the node and reboot it; if it happens again, have the GPU inspected.";
 const driver =
   "Drain the node, then load or install the NVIDIA driver again (dkms status, modprobe nvidia, dmesg | grep NVRM). With Secure Boot (mokutil --sb-state), its modules must be signed.";
+// The agent's sandbox keeps nvidia-smi from creating device files, and it then blames the driver.
+const deviceFiles =
+  "The NVIDIA module is loaded, so /dev/nvidia* may be missing. Run nvidia-smi as root to create them. If that fails too, drain the node and reinstall the driver.";
 const askHost = "Run nvidia-smi on the host: its driver serves this container too.";
 const updated = startCauses.twoVersions.advice;
 const restart = "Restart this container: the driver of its host was updated.";
@@ -52,7 +57,12 @@ const exitCodes: Readonly<Record<number, Advice>> = {
   4: { reason: "no permission", action: deviceRights },
   6: { reason: "no GPU was found", action: "Compare with lspci -d 10de: and dmesg | grep NVRM." },
   8: { reason: "a GPU's external power cables are not connected", action: startCauses.power.advice },
-  9: { reason: "the NVIDIA driver is not loaded", action: driver, inContainer: askHost },
+  9: {
+    reason: "the NVIDIA driver is not loaded",
+    action: driver,
+    withModule: deviceFiles,
+    inContainer: askHost,
+  },
   10: { reason: "the kernel found an interrupt problem with a GPU", action: startCauses.interrupts.advice },
   12: { reason: "the NVML library was not found", action: install, inContainer: giveTools },
   13: { reason: "the NVML library is older than nvidia-smi", action: updated, inContainer: restart },
@@ -84,7 +94,12 @@ const messages: readonly (readonly [RegExp, number | Advice])[] = [
   [/couldn't find libnvidia-ml|NVML shared library not found/i, 12],
   [
     /couldn't communicate with the NVIDIA driver|driver not loaded/i,
-    { reason: "the NVIDIA driver does not answer", action: driver, inContainer: askHost },
+    {
+      reason: "the NVIDIA driver does not answer",
+      action: driver,
+      withModule: deviceFiles,
+      inContainer: askHost,
+    },
   ],
   [/insufficiently powered|insufficient external power/i, 8],
   [/interrupt request issue/i, 10],
@@ -126,7 +141,7 @@ export function explainRun(run: ProgramRun, place?: SmiPlace): SmiFailure {
         action: "The GPU driver hangs: drain the node and reboot it.",
       };
     case "exited":
-      return explainExit(run.code, `${run.stdout}\n${run.stderr}`, place?.isContainer === true);
+      return explainExit(run.code, `${run.stdout}\n${run.stderr}`, place);
     default:
       return run satisfies never;
   }
@@ -138,7 +153,7 @@ function missingTools(place?: SmiPlace): string {
   return isContainer ? `${giveTools} ${tools}`.trim() : tools;
 }
 
-function explainExit(code: number, output: string, isContainer: boolean): SmiFailure {
+function explainExit(code: number, output: string, place?: SmiPlace): SmiFailure {
   // A document has such words in its cells too.
   const beside = output.replace(/<nvidia_smi_log>.*?(?:<\/nvidia_smi_log>|$)/s, "");
   const meaning = messages.find(([pattern]) => pattern.test(beside))?.[1] ?? code;
@@ -148,8 +163,12 @@ function explainExit(code: number, output: string, isContainer: boolean): SmiFai
   const ending = `nvidia-smi ended with exit code ${code}`;
   if (known === undefined)
     return { reason: `${ending}${quote}`, action: "Run `nvidia-smi -q -x` on the host." };
-  const { reason, action, inContainer = action } = known;
-  return { reason: `${reason} (${ending}${quote})`, action: isContainer ? inContainer : action };
+  const { reason, action, inContainer = action, withModule = action } = known;
+  const onHost = place?.driverLoaded === true ? withModule : action;
+  return {
+    reason: `${reason} (${ending}${quote})`,
+    action: place?.isContainer === true ? inContainer : onHost,
+  };
 }
 
 /** Exit codes of a whole answer: 0, and those that remark on one GPU (power cable, infoROM). */
