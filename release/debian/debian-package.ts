@@ -14,7 +14,7 @@ import { dirname, join, relative } from "node:path";
 import { promisify } from "node:util";
 import { gzipSync } from "node:zlib";
 import { commands, type Processor, versionOf } from "@ringrift/local/archive";
-import { nodeVersion } from "../node-runtime.ts";
+import type { NodeRuntime } from "../node-runtime.ts";
 
 const run = promisify(execFile);
 const architectures: Readonly<Record<Processor, string>> = { x64: "amd64", arm64: "arm64" };
@@ -28,7 +28,11 @@ const completions = {
 };
 
 /** Writes the Debian package of a folder with the files of an archive. */
-export async function packDebian(program: string, processor: Processor, destination: string): Promise<void> {
+export async function packDebian(
+  program: string,
+  { processor, version: nodeVersion }: NodeRuntime,
+  destination: string,
+): Promise<void> {
   const [tree, version, architecture] = [`${program}-debian`, versionOf(program), architectures[processor]];
   const write = (path: string, content: string, mode = 0o644): void => {
     mkdirSync(dirname(join(tree, path)), { recursive: true });

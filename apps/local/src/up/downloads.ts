@@ -58,8 +58,7 @@ export function fillDownloads(
   const sums: Archives = {};
   for (const processor of processors) {
     const path = join(folder, archiveName(program, processor));
-    const kept =
-      valueIn(old, "build") === buildOf(program) && existsSync(path) ? valueIn(old, `sum_${processor}`) : "";
+    const kept = existsSync(path) ? keptSum(old, program, processor, given) : "";
     const write = kept === "" ? writerOf(program, processor, given) : null;
     if (kept !== "") sums[processor] = kept;
     if (write === null) continue;
@@ -81,6 +80,14 @@ export function fillDownloads(
   const text = installScript(program, sums, server);
   changes.write(script, text, 0o644, "offer install.sh to other hosts");
   return text;
+}
+
+/** The checksum of the archive on offer; empty if it must be replaced. A given archive of the same build may bundle another Node. */
+function keptSum(script: string, program: string, processor: Processor, given: Archives): string {
+  const [sum, file] = [valueIn(script, `sum_${processor}`), given[processor]];
+  return valueIn(script, "build") === buildOf(program) && (file === undefined || checksum(file) === sum)
+    ? sum
+    : "";
 }
 
 function writerOf(program: string, processor: Processor, given: Archives): ((file: string) => void) | null {
