@@ -32,7 +32,9 @@ it("has a checksum for each file, the licences, and no download above 45 MB", as
   expect(stdout.trim().split("\n")).toHaveLength(files.length - 1);
   expect(files.filter((name) => /\.(?:tar\.gz|deb)$/.test(name))).toHaveLength(4);
   expect(files.filter((name) => statSync(join(release, name)).size > 45e6)).toEqual([]);
-  expect(readFileSync(join(release, "NODE-LICENSE.txt"), "utf8")).toContain("OpenSSL");
+  expect(readFileSync(join(release, "NODE-LICENSE.txt"), "utf8")).toMatch(
+    /^Node .* third-party npm package.*OpenSSL/s,
+  );
   expect(readFileSync(join(release, "THIRD-PARTY-LICENSES.txt"), "utf8")).toContain("hono");
 });
 

@@ -39,6 +39,21 @@ export function laterRelease(): string {
   const manifest = join(program, "package.json");
   writeFileSync(manifest, readFileSync(manifest, "utf8").replace(/"version": ".*?"/, '"version": "0.2.0"'));
   writeFileSync(join(program, "dist/build-id"), "0".repeat(16));
+  return repack(folder);
+}
+
+/** Makes a directory with the archive and `install.sh` of 0a990735, for this architecture. The caller removes it. */
+export function previousRelease(): string {
+  const folder = unpackArchive(process.arch);
+  const program = join(folder, "ringrift");
+  for (const part of ["dist", "deploy", "docs"]) rmSync(join(program, part), { recursive: true });
+  const released = join(repository, "e2e/released/package-0a990735.tar.gz");
+  execFileSync("tar", ["-xzf", released, "--strip-components=1", "-C", program]);
+  return repack(folder);
+}
+
+function repack(folder: string): string {
+  const program = join(folder, "ringrift");
   const archive = join(folder, archiveName(program, process.arch));
   execFileSync("tar", ["--use-compress-program=gzip -1", "-cf", ...tarArguments(program, archive).slice(1)]);
   writeFileSync(

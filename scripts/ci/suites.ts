@@ -90,7 +90,9 @@ export const suites: readonly Suite[] = [
   {
     name: "install",
     tier: "full",
-    include: system("install takeover server-list archives systemd-units deploy completion package-join"),
+    include: system(
+      "install safe-install takeover server-list archives systemd-units deploy completion package-join",
+    ),
     needs: [
       "root",
       "ip",
