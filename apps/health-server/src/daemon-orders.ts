@@ -10,6 +10,7 @@ import {
   drillAnswerSchema,
   drillOrderSchema,
   RingRiftError,
+  shellWord,
 } from "@ringrift/protocol";
 import { assertAgent, nodeRefusals } from "./node-decision.ts";
 
@@ -115,5 +116,5 @@ async function askAgent(
 }
 
 function seeNode(node: string): string {
-  return `See what is wrong with it: ringrift node ${node}`;
+  return `See what is wrong with it: ringrift node ${shellWord(node)}`;
 }

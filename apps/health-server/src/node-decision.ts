@@ -2,7 +2,7 @@ import type { Refusals } from "@ringrift/endpoints";
 import type { AgreedView, Mesh } from "@ringrift/mesh";
 import { type Proposal, proposalText } from "@ringrift/orchestrator";
 import type { Overview } from "@ringrift/overview";
-import { RingRiftError } from "@ringrift/protocol";
+import { RingRiftError, shellWord } from "@ringrift/protocol";
 import { z } from "zod";
 
 /** @throws RingRiftError where operators cannot decide about this node: it is no known agent */
@@ -16,7 +16,7 @@ export function assertAgent(orchestrator: Overview["orchestrator"], node: string
   if (known.role === "server")
     throw new RingRiftError(`${node} is a health-server, and this is for agents only.`, {
       code: "NODE_IS_SERVER",
-      nextStep: `To remove a server, run: ringrift servers remove ${node}`,
+      nextStep: `To remove a server, run: ringrift servers remove ${shellWord(node)}`,
     });
 }
 

@@ -1,7 +1,7 @@
 import { networkInterfaces } from "node:os";
 import type { HealthServerConfig } from "@ringrift/config";
 import type { OverviewOptions } from "@ringrift/overview";
-import { isLoopbackAddress } from "@ringrift/protocol";
+import { isLoopbackAddress, shellWord } from "@ringrift/protocol";
 
 type OwnHost = ReturnType<NonNullable<OverviewOptions["ownHost"]>>;
 
@@ -14,7 +14,11 @@ export function ownHost(config: HealthServerConfig, env: NodeJS.ProcessEnv = {})
     return { address: null, joinOptions: joinOptions(config), inviteCommand: up, isInPod };
   }
   const address = ownAddress();
-  return { address, joinOptions: null, inviteCommand: up && `${up} --address ${address ?? "ADDRESS"}` };
+  return {
+    address,
+    joinOptions: null,
+    inviteCommand: up && `${up} --address ${shellWord(address ?? "ADDRESS")}`,
+  };
 }
 
 /** Undefined where the settings are not in a file of `ringrift up`, or hosts need a certificate. */
@@ -44,5 +48,5 @@ function joinOptions({ publicUrl, servers, meshTls }: HealthServerConfig): strin
     meshTls === null
       ? "--mesh-key-file mesh.keys"
       : "--mesh-tls-ca-file ca.pem --mesh-tls-cert-file agent.pem --mesh-tls-key-file agent.key";
-  return `--servers ${addresses.join(",")} ${trust}`;
+  return `--servers ${shellWord(addresses.join(","))} ${trust}`;
 }

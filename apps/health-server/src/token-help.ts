@@ -1,5 +1,5 @@
 // core: pure
-import type { NextStep } from "@ringrift/protocol";
+import { type NextStep, shellWord } from "@ringrift/protocol";
 
 interface TokenFacts {
   readonly server: string;
@@ -16,9 +16,9 @@ export function tokenHelp({ server, tokenFile, dataDir, userId }: TokenFacts): N
     return {
       title: "Sign in with the API token",
       text: `Only people with this token can change things. It is in a file on the server ${server}. There, an administrator reads it with:`,
-      commands: [{ label: "", command: `sudo cat ${quoted(tokenFile)}` }],
+      commands: [{ label: "", command: `sudo cat ${shellWord(tokenFile)}` }],
     };
-  const file = quoted(`${dataDir}/api.token`);
+  const file = shellWord(`${dataDir}/api.token`);
   return {
     title: "Give the server an API token",
     text: `The server ${server} has no token, so it obeys only root and its own user, on its own host. As one of them, make a token there. Then start the server again with this variable, or with \`apiTokenFile\` in its settings file. Other servers and the agents need the same token.`,
@@ -30,8 +30,4 @@ export function tokenHelp({ server, tokenFile, dataDir, userId }: TokenFacts): N
       { label: "Name it", command: `export RINGRIFT_API_TOKEN_FILE=${file}` },
     ],
   };
-}
-
-function quoted(path: string): string {
-  return /^[\w./-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\''")}'`;
 }

@@ -7,7 +7,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { commandName, type StatusDocument, statusDocumentSchema, withCommandName } from "@ringrift/protocol";
+import {
+  commandName,
+  type StatusDocument,
+  shellWord,
+  statusDocumentSchema,
+  withCommandName,
+} from "@ringrift/protocol";
 import { askOwn } from "./ask-own.ts";
 import { type Actor, type Scene, type Stage, scenes } from "./demo/scenes.ts";
 import { writeSlurm } from "./demo/slurm.ts";
@@ -200,7 +206,7 @@ try {
   await warmUp();
   await runScenes();
   say("all are up; one fault after another follows, until Ctrl-C");
-  say(`  in another terminal: export RINGRIFT_SERVERS=${addresses}`);
+  say(`  in another terminal: export RINGRIFT_SERVERS=${shellWord(addresses)}`);
   say(`  then ${commandName(process.env)} status, and every command of the page`);
   for (;;) for (const scene of scenes) await play(scene);
 } catch (error) {

@@ -6,7 +6,7 @@ import { networkInterfaces } from "node:os";
 import { join } from "node:path";
 import { isLoopback, loadConfig } from "@ringrift/config";
 import { makeDataFolder } from "@ringrift/program";
-import { hostAndPort, RingRiftError } from "@ringrift/protocol";
+import { hostAndPort, RingRiftError, shellWord } from "@ringrift/protocol";
 
 /** What lets agents of other hosts reach the server: variables of the two programs, and what to do on another node. */
 export interface Opened {
@@ -48,8 +48,8 @@ export async function openToOthers(host: string, port: string): Promise<Opened> 
       RINGRIFT_HEALTH_SERVER_HOST: resolved.some(({ family }) => family === 6) ? "::" : "0.0.0.0",
     },
     nextSteps: `To add a node with GPUs, install the same package there, then:
-  here      scp "${keys}" NODE:mesh.keys
-  there     ringrift agent --servers ${address} --mesh-key-file mesh.keys
+  here      scp ${shellWord(keys)} NODE:mesh.keys
+  there     ringrift agent --servers ${shellWord(address)} --mesh-key-file mesh.keys
 For services that stay, and one line for each node, see \`ringrift manual install\`.`,
   };
 }

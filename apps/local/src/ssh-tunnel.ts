@@ -1,5 +1,5 @@
 import { hostname } from "node:os";
-import { isLoopbackAddress } from "@ringrift/protocol";
+import { isLoopbackAddress, shellWord } from "@ringrift/protocol";
 
 /** Lines that tell somebody who is logged in here over ssh how to open our page on their own machine; none for anybody else. */
 export function sshTunnel(port: number | string, variables: NodeJS.ProcessEnv): string[] {
@@ -8,7 +8,7 @@ export function sshTunnel(port: number | string, variables: NodeJS.ProcessEnv): 
   if (address === undefined) return [];
   // Their machine has reached this address, and may not know this host's name. Loopback means that a relay on this host let them in.
   const host = isLoopbackAddress(address) ? hostname() : address;
-  const login = `${sshPort === "22" ? "" : `-p ${sshPort} `}${USER === undefined ? "" : `${USER}@`}${host}`;
+  const login = `${sshPort === "22" ? "" : `-p ${sshPort} `}${shellWord(USER === undefined ? host : `${USER}@${host}`)}`;
   return [
     `on your own machine, type first: ssh -L ${port}:127.0.0.1:${port} ${login}`,
     "if you log in by another name or through another host, add this -L to your own ssh command",

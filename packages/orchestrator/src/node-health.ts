@@ -10,6 +10,7 @@ import {
   type NodeState,
   type OpenFault,
   type SignalState,
+  shellWord,
   unknownFacts,
 } from "@ringrift/protocol";
 import type { Retirement } from "./decisions/retirements.ts";
@@ -203,7 +204,7 @@ function incompleteFaults(record: NodeRecord): OpenFault[] {
 
 function offlineFaults({ id, role, link, knownSeconds }: NodeRecord, ageSeconds: number): OpenFault[] {
   if (role === "server") return [{ ...createFault("server_down", "node", "does not answer"), ageSeconds }];
-  const gone = `If it is gone for good: ringrift retire ${id}`;
+  const gone = `If it is gone for good: ringrift retire ${shellWord(id)}`;
   if (link !== "left")
     return [
       {

@@ -6,6 +6,7 @@ import {
   type Fault,
   jobText,
   type StageReport,
+  shellWord,
 } from "@ringrift/protocol";
 
 /** A fault for each stage that is overdue. */
@@ -25,8 +26,11 @@ function adviceOf({ source = "", jobs: [job] = [] }: StageReport): { readonly ac
   const [kind, ...rest] = source.split(" ");
   const name = rest.join(" ");
   if (kind === "folder") return { action: `Look at what writes to ${name} on NODE.` };
-  if (kind === "command") return { action: `Run ${name} on NODE, and read what it says.` };
-  return job === undefined || job.kind === "user" ? {} : { action: `Look at ${jobText(job)} on NODE.` };
+  if (kind === "command") return { action: `Run ${shellWord(name)} on NODE, and read what it says.` };
+  // Users name their containers, and an action is trusted: commands and drain advice are read from it.
+  return job === undefined || job.kind === "user" || !/^[\w./-]*$/.test(job.id)
+    ? {}
+    : { action: `Look at ${jobText(job)} on NODE.` };
 }
 
 // It names the limit and not the age, so that the text stays the same while the stage is overdue.

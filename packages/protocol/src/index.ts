@@ -405,6 +405,8 @@ export {
 export type { ServerClock } from "./messages/server-clock.ts";
 export { leaderViewSchema } from "./messages/whole-view.ts";
 export type { Shape } from "./shape.ts";
+export { shellWord } from "./untrusted/shell-word.ts";
+export { singleLine } from "./untrusted/single-line.ts";
 export { alertCountText, needsPerson, withoutExplained } from "./words/alert-count.ts";
 export { commandName, withCommandName } from "./words/command-text.ts";
 export {

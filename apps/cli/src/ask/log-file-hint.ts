@@ -1,5 +1,5 @@
 // core: pure
-import { RingRiftError } from "@ringrift/protocol";
+import { RingRiftError, shellWord } from "@ringrift/protocol";
 
 /** The error of an agent that does not answer, with where its daemons' output is meanwhile; any other error as it is. */
 export function withLogFile(error: unknown, daemon: string): unknown {
@@ -7,7 +7,7 @@ export function withLogFile(error: unknown, daemon: string): unknown {
   const file = `node-agent/NODE/supervisor/daemons/${daemon}/log`;
   return new RingRiftError(error.message, {
     code: error.code,
-    nextStep: `For another node: ringrift logs ${daemon} --node NODE. For this host, start its agent. Until then, read the file ${file} in its data directory (for root /var/lib/ringrift).`,
+    nextStep: `For another node: ringrift logs ${shellWord(daemon)} --node NODE. For this host, start its agent. Until then, read the file ${file} in its data directory (for root /var/lib/ringrift).`,
     cause: error,
   });
 }

@@ -1,4 +1,4 @@
-import { type AlertRow, alertListSchema, causeOf } from "@ringrift/protocol";
+import { type AlertRow, alertListSchema, causeOf, shellWord } from "@ringrift/protocol";
 import type { Command } from "commander";
 import { getAnswer, postJson } from "../ask/client.ts";
 import { findById } from "../ask/id-prefix.ts";
@@ -42,7 +42,8 @@ export function addAck(program: Command, line: CommandLine): void {
       const answer = await line.change(options, async (server) =>
         alertListSchema.parse(await postJson(path, server, undo ? { by } : { by, reason })),
       );
-      const again = same === true ? `--same ${names.join(" ")}` : [...ids].join(" ");
+      const again =
+        same === true ? `--same ${names.map(shellWord).join(" ")}` : [...ids].map(shellWord).join(" ");
       line.print({ json: answer, screen: undo ? undoneText(answer.alerts) : doneText(answer.alerts, again) });
     });
 }

@@ -14,6 +14,7 @@ import {
   type ReceiverRow,
   RingRiftError,
   receiverListSchema,
+  shellWord,
 } from "@ringrift/protocol";
 import { type Command, CommanderError, Option } from "commander";
 import { type ClientOptions, getAnswer, postJson } from "../ask/client.ts";
@@ -138,7 +139,7 @@ function late(node: string, last: AlertRow | null, seconds: number): RingRiftErr
         : `The alert ${last.id} is not resolved after ${seconds} s.`;
   return new RingRiftError(`${what} A real fault would fare the same.`, {
     code: "DRILL_FAILED",
-    nextStep: `Check that the node reports, and that there is a leader: ringrift node ${node}, ringrift leader`,
+    nextStep: `Check that the node reports, and that there is a leader: ringrift node ${shellWord(node)}, ringrift leader`,
   });
 }
 

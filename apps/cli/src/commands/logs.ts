@@ -6,6 +6,7 @@ import {
   daemonLogsSchema,
   RingRiftError,
   readLogLines,
+  shellWord,
 } from "@ringrift/protocol";
 import { type Command, Option } from "commander";
 import { z } from "zod";
@@ -69,10 +70,10 @@ async function nodeOf(line: CommandLine, name: string, error: unknown): Promise<
     .catch(() => null);
   const nodes = (list?.value.daemons ?? []).filter((daemon) => daemon.name === name).map(({ node }) => node);
   const [first = null] = nodes;
-  if (nodes.length < 2) return first;
+  if (first === null || nodes.length < 2) return first;
   throw new RingRiftError(`${nodes.length} nodes have a daemon ${name}: ${nodes.slice(0, 10).join(", ")}.`, {
     code: "NODE_NEEDED",
-    nextStep: `Name one: ringrift logs ${name} --node ${first}`,
+    nextStep: `Name one: ringrift logs ${shellWord(name)} --node ${shellWord(first)}`,
   });
 }
 

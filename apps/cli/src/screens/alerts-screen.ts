@@ -1,4 +1,11 @@
-import { type AlertList, type AlertRow, alertCountText, durationText, needsPerson } from "@ringrift/protocol";
+import {
+  type AlertList,
+  type AlertRow,
+  alertCountText,
+  durationText,
+  needsPerson,
+  shellWord,
+} from "@ringrift/protocol";
 import { remarksOf } from "./alert-remarks.ts";
 import { dateTime, glyphs, severityTones, table, tint } from "./table.ts";
 
@@ -26,7 +33,7 @@ export function alertsScreen({ alerts, timestamp }: AlertList, { open, more }: A
       ? []
       : [
           tint(
-            `more: ${first.node === null ? "" : `ringrift node ${first.node}    `}ringrift ack ${first.id} --reason "..."`,
+            `more: ${first.node === null ? "" : `ringrift node ${shellWord(first.node)}    `}ringrift ack ${shellWord(first.id)} --reason "..."`,
             "dim",
           ),
         ]),

@@ -1,5 +1,5 @@
 // core: pure
-import type { AlertMessage, AlertRow, ReceiverRow } from "@ringrift/protocol";
+import { type AlertMessage, type AlertRow, type ReceiverRow, shellWord } from "@ringrift/protocol";
 
 /**
  * What happened to the alert of a drill since it was looked at before, in sentences.
@@ -64,7 +64,7 @@ export function drillOutcome(alert: AlertRow, receivers: readonly ReceiverRow[])
       ? `${name} did not take it: ${answer.replace(/\.$/, "")}.`
       : `${name} has not taken it.`,
   );
-  const nextStep = `Correct the receiver, then try it: ringrift notify test ${without[0]?.name ?? ""}`;
+  const nextStep = `Correct the receiver, then try it: ringrift notify test ${shellWord(without[0]?.name ?? "")}`;
   if (without.length < used.length) {
     const text = [...failures, "Who has the message gets its end in 2 minutes."].join(" ");
     return { hasArrived: true, text, nextStep };
@@ -76,7 +76,10 @@ export function drillOutcome(alert: AlertRow, receivers: readonly ReceiverRow[])
   });
   if (used.length === 0) return none("There is no receiver.", "Add one: ringrift notify add slack URL");
   if (silenced !== null)
-    return none(`The silence ${silenced.id} matches the drill.`, `End it: ringrift unsilence ${silenced.id}`);
+    return none(
+      `The silence ${silenced.id} matches the drill.`,
+      `End it: ringrift unsilence ${shellWord(silenced.id)}`,
+    );
   if (acknowledged !== null && told.length === 0)
     return none("The alert was acknowledged before its message.", "Run the drill again.");
   return none(failures.join(" "), nextStep);

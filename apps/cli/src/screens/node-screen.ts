@@ -9,6 +9,7 @@ import {
   type OpenFault,
   runText,
   schedulingText,
+  shellWord,
   shownFault,
   unmonitoredSources,
 } from "@ringrift/protocol";
@@ -63,7 +64,7 @@ function isDisconnected({ link }: NodeHealth): boolean {
 }
 
 function backText({ node, state }: Drain): string {
-  return state === undefined ? "" : ` It gets no jobs. To bring it back: ringrift undrain ${node}`;
+  return state === undefined ? "" : ` It gets no jobs. To bring it back: ringrift undrain ${shellWord(node)}`;
 }
 
 function headText({ id, state, link, reportAgeSeconds, labels, reasons, faults }: NodeHealth): string {

@@ -1,4 +1,10 @@
-import { getsText, type ReceiverList, type ReceiverRow, type ReceiverTest } from "@ringrift/protocol";
+import {
+  getsText,
+  type ReceiverList,
+  type ReceiverRow,
+  type ReceiverTest,
+  shellWord,
+} from "@ringrift/protocol";
 import { cleanText } from "./clean-text.ts";
 import { glyphs, type Tone, table, tint } from "./table.ts";
 
@@ -28,7 +34,7 @@ export function newReceiverText({ receivers }: ReceiverList): string {
               "It is off, because an Alertmanager sends messages already. To use both, add --beside-alertmanager.",
             ]
           : []),
-        `Try it: ringrift notify test ${row.name}`,
+        `Try it: ringrift notify test ${shellWord(row.name)}`,
       ].join("\n"),
     )
     .join("\n");

@@ -1,4 +1,4 @@
-import type { ServerRow, ServersAnswer, StateTone } from "@ringrift/protocol";
+import { type ServerRow, type ServersAnswer, type StateTone, shellWord } from "@ringrift/protocol";
 import { signed, table, wrap } from "./table.ts";
 
 const states: Readonly<Record<ServerRow["state"], readonly [StateTone, string]>> = {
@@ -87,11 +87,11 @@ function remarkOf(row: ServerRow, hasLeader: boolean): readonly string[] {
   // What the asked server has to do stands in a problem.
   if (state === "waiting" && !row.isSelf)
     return [
-      `${name} runs, and is not in the list. Stop it, or add it: ringrift servers add ${url ?? "ADDRESS"}`,
+      `${name} runs, and is not in the list. Stop it, or add it: ringrift servers add ${shellWord(url ?? "ADDRESS")}`,
     ];
   if (state === "unreachable")
     return [
-      `${name} does not answer. Start it, or set up another server: ringrift servers replace ${name} ADDRESS`,
+      `${name} does not answer. Start it, or set up another server: ringrift servers replace ${shellWord(name)} ADDRESS`,
     ];
   return [];
 }

@@ -1,4 +1,4 @@
-import { durationText, type SilenceList, silenceText } from "@ringrift/protocol";
+import { durationText, type SilenceList, shellWord, silenceText } from "@ringrift/protocol";
 import { dateTime, table, tint } from "./table.ts";
 
 /** The screen of `ringrift silences`. */
@@ -27,7 +27,7 @@ export function newSilenceText({ silences, timestamp }: SilenceList): string {
         alerts === 0
           ? "No open alert matches it now. It counts for new ones."
           : `It silences ${alerts} open ${alerts === 1 ? "alert" : "alerts"} now.`,
-        `To end it earlier: ringrift unsilence ${id}`,
+        `To end it earlier: ringrift unsilence ${shellWord(id)}`,
       ].join("\n"),
     )
     .join("\n");

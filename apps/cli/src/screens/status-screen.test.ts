@@ -54,6 +54,14 @@ describe("the screen of the status", () => {
     expect(screen({ faults: [stuck] })).toMatch(/^more: ringrift job 88121 /m);
   });
 
+  it.each([
+    ["a$(id)", "'a$(id)'"],
+    ["--help", "-- --help"],
+  ])("quotes the job ID %s in the suggested command", (id, words) => {
+    const stuck = { ...fault("critical", "stuck"), subject: `job:user:${id}` };
+    expect(screen({ faults: [stuck] })).toContain(`more: ringrift job ${words} `);
+  });
+
   it("counts no nodes where there are none", () => {
     const counts = { total: 0, takeWork: 0, unknown: 0, gpus: 0, usableGpus: 0 };
     expect(screen({ counts })).toMatch(/asked coord-2\n\nquorum 3 of 3/);

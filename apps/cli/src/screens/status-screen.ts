@@ -10,6 +10,7 @@ import {
   type StatusDocument,
   type StatusNode,
   schedulingText,
+  shellWord,
 } from "@ringrift/protocol";
 import { causeName, clusterName, concernText, isOfConcern } from "./concern-text.ts";
 import { faultTone } from "./fault-tone.ts";
@@ -46,7 +47,7 @@ export function statusScreen(status: StatusDocument, options: StatusScreenOption
   const job = jobOfSubject(concerns[0]?.fault.subject ?? "");
   const node = concerns.find(({ id }) => id !== null)?.id ?? null;
   const worst =
-    job !== null ? `ringrift job ${job.id}    ` : node !== null ? `ringrift node ${node}    ` : "";
+    job !== null ? `${jobCommand(job.id)}    ` : node !== null ? `ringrift node ${shellWord(node)}    ` : "";
   const more = rows.length - mostShown;
   const causes = rows.filter(({ handled }) => handled === "").length;
   const isJoined = causes > 0 && rows.length < concerns.length;
@@ -73,6 +74,11 @@ export function statusScreen(status: StatusDocument, options: StatusScreenOption
     tint(`more: ${worst}${options.all ? "ringrift events" : "ringrift status --all"}`, "dim"),
   ];
   return blocks.join("\n\n");
+}
+
+/** A user can choose the ID, so it must not be read as an option either. */
+function jobCommand(id: string): string {
+  return `ringrift job ${id.startsWith("-") ? "-- " : ""}${shellWord(id)}`;
 }
 
 interface Row {
@@ -112,7 +118,7 @@ function rowOf(
     ],
     commands: [
       ...(drain === null || fault.action.includes(drain) ? [] : [drain]),
-      ...(nodes.length < 2 || alert === undefined ? [] : [`ringrift ack ${alert.id} --same`]),
+      ...(nodes.length < 2 || alert === undefined ? [] : [`ringrift ack ${shellWord(alert.id)} --same`]),
     ],
     handled: handledText(handled),
   };

@@ -1,4 +1,5 @@
 // core: pure
+import { shellWord } from "@ringrift/protocol";
 import type { ApiDocument, ApiOperation, ApiResponse, JsonSchema } from "./openapi-document.ts";
 import { escapeHtml, inline, type PlainPage, prose } from "./plain-page.ts";
 import { type SchemaField, schemaFields, typeText } from "./schema-fields.ts";
@@ -40,11 +41,14 @@ ${shapes.map((name) => shapePart(name, components.schemas[name] ?? {})).join("")
 
 function examples(url: string): string {
   const list: readonly (readonly [string, string])[] = [
-    ["Which alerts are open?", `curl ${url}/v1/alerts`],
-    ["Follow all events as they happen.", `curl -N -H 'Accept: text/event-stream' ${url}/v1/events`],
+    ["Which alerts are open?", `curl ${shellWord(url)}/v1/alerts`],
+    [
+      "Follow all events as they happen.",
+      `curl -N -H 'Accept: text/event-stream' ${shellWord(url)}/v1/events`,
+    ],
     [
       "Silence all alerts about slowed GPUs for an hour. Replace TOKEN if the server has one.",
-      `curl -H 'Authorization: Bearer TOKEN' ${url}/v1/silences \\\n  -d '{"kind": "gpu_slowed", "durationSeconds": 3600, "reason": "new fans"}'`,
+      `curl -H 'Authorization: Bearer TOKEN' ${shellWord(url)}/v1/silences \\\n  -d '{"kind": "gpu_slowed", "durationSeconds": 3600, "reason": "new fans"}'`,
     ],
   ];
   return list

@@ -1,5 +1,5 @@
 // core: pure
-import { createFault, type DaemonHealth, type Fault, shortages } from "@ringrift/protocol";
+import { createFault, type DaemonHealth, type Fault, shellWord, shortages } from "@ringrift/protocol";
 
 /**
  * What is wrong with the daemons now, for a manager's `daemons()`. A crash that is followed by a restart is no fault, and
@@ -46,7 +46,7 @@ function faultOf(daemon: DaemonHealth): Fault | null {
   const { name, state, critical, reason, lastExit, crashLoop, impairment } = daemon;
   const subject = `daemon:${name}`;
   const severity = critical ? "critical" : "warning";
-  const readLogs = `Read its last output: ringrift logs ${name}`;
+  const readLogs = `Read its last output: ringrift logs ${shellWord(name)}`;
   switch (state) {
     case "degraded":
       return createFault("daemon_crash_loop", subject, `Daemon ${name} ${crashText(crashLoop)}`, {
@@ -61,7 +61,7 @@ function faultOf(daemon: DaemonHealth): Fault | null {
         `Daemon ${name} cannot start: ${lastExit ?? reason}`,
         {
           severity,
-          action: `Correct the cause. To start it at once, run: ringrift daemon start ${name}`,
+          action: `Correct the cause. To start it at once, run: ringrift daemon start ${shellWord(name)}`,
           evidence: reason,
         },
       );

@@ -1,5 +1,5 @@
 // core: pure
-import type { PeerIdentity, ServerList } from "@ringrift/protocol";
+import { type PeerIdentity, type ServerList, shellWord } from "@ringrift/protocol";
 import { isLed, votersOf } from "../core/server-list.ts";
 import { hostOfVoter } from "../link/credentials/certificate.ts";
 import type { RefusalReason } from "../link/handshake/auth.ts";
@@ -138,7 +138,7 @@ export function notListed(
   url: string | null,
 ): Problem {
   const summary = `${name} is not in the list of servers, which is ${called.join(", ")}`;
-  const add = `run \`ringrift servers add ${url ?? "ADDRESS"}\``;
+  const add = `run \`ringrift servers add ${shellWord(url ?? "ADDRESS")}\``;
   const action = isLed(list)
     ? `To add it, ${add}. If it was removed, stop it.`
     : `To add it to a cluster, ${add} there. If it is one of this list, name its entry in RINGRIFT_SERVERS: ${name}=ws://HOST:PORT/mesh.`;

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { PeerIdentity } from "@ringrift/protocol";
+import { type PeerIdentity, shellWord } from "@ringrift/protocol";
 import { type ListGoal, nextList } from "../core/next-list.ts";
 import { majority } from "../core/quorum.ts";
 import { difference, maxServers, names, votersOf } from "../core/server-list.ts";
@@ -157,13 +157,13 @@ export class ListChanges {
       throw refusal(
         "BAD_SERVERS",
         `${outcome.peer.nodeId} is in the list already, at ${known.url}`,
-        `If it has moved, run: ringrift servers replace ${voter} ${url}`,
+        `If it has moved, run: ringrift servers replace ${shellWord(voter)} ${shellWord(url)}`,
       );
     if (known === undefined && listed !== undefined && listed.voter !== replaced)
       throw refusal(
         "BAD_SERVERS",
         `${url} is the address of ${this.#options.views.called(listed.voter)}`,
-        `Run: ringrift servers replace ${listed.voter} ${url}`,
+        `Run: ringrift servers replace ${shellWord(listed.voter)} ${shellWord(url)}`,
       );
     return await this.#onceReady({ voter, url }, deadline + limits.newServerMs / 2);
   }
@@ -198,7 +198,7 @@ export class ListChanges {
     const [own, second] = roster.addresses();
     const join =
       own?.voter === self && second === undefined
-        ? `To add this server to that cluster, run on ${peer.nodeId}: \`ringrift servers add ${own.url}\`. `
+        ? `To add this server to that cluster, run on ${peer.nodeId}: \`ringrift servers add ${shellWord(own.url)}\`. `
         : "";
     throw refusal(
       "SERVER_NOT_READY",

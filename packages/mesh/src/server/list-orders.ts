@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Frame, RingRiftError } from "@ringrift/protocol";
+import { type Frame, RingRiftError, shellWord } from "@ringrift/protocol";
 import { names } from "../core/server-list.ts";
 import type { MeshElector } from "../elector/mesh-elector.ts";
 import { limits } from "../limits.ts";
@@ -53,7 +53,7 @@ export class ListOrders {
     if (there !== undefined && order.remove !== undefined)
       throw new MeshError(`${views.called(there.voter)} is in the list already; nothing was changed.`, {
         code: "BAD_SERVERS",
-        nextStep: `To go on with one server less: ringrift servers remove ${views.called(order.remove)}`,
+        nextStep: `To go on with one server less: ringrift servers remove ${shellWord(views.called(order.remove))}`,
       });
     const deadline = now() + limits.listOrderMs;
     let askedAt: number | null = null;

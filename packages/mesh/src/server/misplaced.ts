@@ -1,4 +1,4 @@
-import type { PeerIdentity } from "@ringrift/protocol";
+import { type PeerIdentity, shellWord } from "@ringrift/protocol";
 import { isLed, names } from "../core/server-list.ts";
 import { peerKey } from "../link/link-table.ts";
 import type { Problem } from "./differences.ts";
@@ -36,7 +36,7 @@ export function misplacement(parts: Parts, voter: string, name: string): Problem
         successor.nodeId === name
           ? `${name} runs under the new id ${peerKey(successor)}, and does not vote`
           : `${name} has given its address to ${successor.nodeId}, which does not vote`,
-      action: `Run \`ringrift servers replace ${name} ${url}\`.`,
+      action: `Run \`ringrift servers replace ${shellWord(name)} ${shellWord(url)}\`.`,
     };
   const [only, second] = links.of(voter);
   const isOneWay = only?.direction === "in" && second === undefined;
@@ -45,6 +45,6 @@ export function misplacement(parts: Parts, voter: string, name: string): Problem
   if (said === url || (said === undefined && !links.isClosedAt(url))) return null;
   return {
     summary: `${name} runs, and does not answer at its address ${url}`,
-    action: `If it has moved, run \`ringrift servers replace ${name} ${said ?? "ADDRESS"}\`.`,
+    action: `If it has moved, run \`ringrift servers replace ${shellWord(name)} ${shellWord(said ?? "ADDRESS")}\`.`,
   };
 }

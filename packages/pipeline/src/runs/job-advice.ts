@@ -1,5 +1,5 @@
 // core: pure
-import { faultCatalog, type JobAdvice, type JobOwner } from "@ringrift/protocol";
+import { faultCatalog, type JobAdvice, type JobOwner, shellWord } from "@ringrift/protocol";
 import type { JudgedRun } from "./judge-run.ts";
 import { isLost, type PlacedRank, phaseOf } from "./placed-rank.ts";
 
@@ -11,7 +11,7 @@ export function jobAdvice(
 ): readonly JobAdvice[] {
   const restart: JobAdvice = {
     text: `Restart the job${checkpoint === null ? "" : ` from step ${checkpoint.step}`}.`,
-    command: kind === "slurm" ? `scontrol requeue ${id}` : null,
+    command: kind === "slurm" ? `scontrol requeue ${shellWord(id)}` : null,
   };
   // It runs on, and whether it is worth that is for its owner to say.
   if (typeof loss === "string" && motion !== "stuck")
@@ -23,7 +23,7 @@ export function jobAdvice(
   if (held === undefined) return [...forMissingPods(id, ranks, world), ...forAllRanks(ranks)];
   if (work !== undefined) return [findLine(held, "runs")];
   const { node, pid, process, isHeard } = held;
-  const look: JobAdvice = { text: `Look at ${node}.`, command: `ringrift node ${node}` };
+  const look: JobAdvice = { text: `Look at ${node}.`, command: `ringrift node ${shellWord(node)}` };
   if (process === "ended" || isLost(held)) return [readOutput(id, held), restart];
   if (!isHeard) return [look, restart];
   if (process === "stopped")
@@ -40,7 +40,7 @@ export function jobAdvice(
 
 function readOutput(job: string, { pod }: PlacedRank): JobAdvice {
   if (pod === undefined) return { text: "Read the output of the job. It does not go on.", command: null };
-  const command = `kubectl logs --namespace ${job.split("/")[0]} ${pod}`;
+  const command = `kubectl logs --namespace ${shellWord(job.split("/")[0] ?? "")} ${shellWord(pod)}`;
   return { text: "Read the output of its pod. The job does not go on.", command };
 }
 
@@ -53,7 +53,7 @@ function forMissingPods(
   return [
     {
       text: "See which of its pods do not run.",
-      command: `kubectl get pods --namespace ${job.split("/")[0]}`,
+      command: `kubectl get pods --namespace ${shellWord(job.split("/")[0] ?? "")}`,
     },
   ];
 }

@@ -1,4 +1,5 @@
 // core: pure
+import { shellWord } from "../untrusted/shell-word.ts";
 
 /**
  * What people type for `ringrift` where these programs run. In a checkout nothing is installed, and npm's variables name its folder: there it is
@@ -7,8 +8,7 @@
 export function commandName(variables: Readonly<Record<string, string | undefined>>): string {
   const { npm_package_name, npm_package_json } = variables;
   if (npm_package_name !== "ringrift" || npm_package_json === undefined) return "ringrift";
-  const script = npm_package_json.replace(/package\.json$/, "bin/ringrift");
-  return /[^\w./@%+:-]/.test(script) ? `'${script.replaceAll("'", "'\\''")}'` : script;
+  return shellWord(npm_package_json.replace(/package\.json$/, "bin/ringrift"));
 }
 
 /** A text for people with its commands under the name that starts them. Not for scripts. */

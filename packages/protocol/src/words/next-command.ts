@@ -2,6 +2,7 @@
 import type { Fault } from "../faults/fault.ts";
 import type { JobKind } from "../messages/node-job.ts";
 import type { Drain, Scheduler } from "../messages/recovery.ts";
+import { shellWord } from "../untrusted/shell-word.ts";
 
 /** Who started these jobs; null while there are none of a known scheduler. */
 export function schedulerOfJobs(jobs: Iterable<{ readonly kind: JobKind }>): Scheduler | null {
@@ -30,19 +31,14 @@ export function nextCommand(
     );
     if (working.length === 0) return null;
     if (scheduler === "slurm")
-      return `scontrol update nodename=${quoted(working.join())} state=drain reason=${quoted(summary)}`;
+      return `scontrol update nodename=${shellWord(working.join())} state=drain reason=${shellWord(summary)}`;
     // Not "kubectl drain", which ends the pods that run.
-    return `kubectl cordon ${working.map(quoted).join(" ")}`;
+    return `kubectl cordon ${working.map(shellWord).join(" ")}`;
   }
   const [command = null] = [...action.matchAll(/`([^`]+)`/g)].flatMap(([, text = ""]) =>
     endsTheFault.test(text) ? [] : text,
   );
   const [node = ""] = nodes;
   if (command === null || !/\bNODE\b/.test(command)) return command;
-  return nodes.length === 1 ? command.replace(/\bNODE\b/, quoted(node)) : null;
-}
-
-/** As one word of a shell. */
-function quoted(text: string): string {
-  return /^[\w.,:@%+-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
+  return nodes.length === 1 ? command.replace(/\bNODE\b/, () => shellWord(node)) : null;
 }

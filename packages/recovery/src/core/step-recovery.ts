@@ -9,6 +9,7 @@ import {
   type OpenFault,
   type RecoveryMemory,
   type Scheduler,
+  shellWord,
   type Undrained,
 } from "@ringrift/protocol";
 import { type Brake, brakeOf } from "./brakes.ts";
@@ -188,6 +189,6 @@ function judgeNodes(
 
 function stayingOut(node: string, times: number, { memorySeconds }: RecoveryLimits): Undrained {
   const days = Math.round(memorySeconds / 86_400);
-  const reason = `It is well, but it was drained ${times} times in ${days} days, so it stays drained. Test it, then run: ringrift undrain ${node}`;
+  const reason = `It is well, but it was drained ${times} times in ${days} days, so it stays drained. Test it, then run: ringrift undrain ${shellWord(node)}`;
   return { node, why: "stays_out", reason };
 }

@@ -1,5 +1,5 @@
 import { userInfo } from "node:os";
-import { errorText, type SchedulerAccess } from "@ringrift/protocol";
+import { errorText, type SchedulerAccess, shellWord } from "@ringrift/protocol";
 import type { RunSlurm } from "./commands.ts";
 
 /** What its commands say where there is no slurm.conf, and no address of a server that has one. */
@@ -20,7 +20,10 @@ export async function slurmAccess(
       return access(mayNot, `Run the server as ${owner}: without accounting, Slurm has no administrators.`);
     const question = ["--noheader", "--parsable2", "show", "user", username, "format=AdminLevel"];
     const level = (await run("sacctmgr", ...question)).trim();
-    const command = level === "" ? `add user ${username} account=root` : `modify user ${username} set`;
+    const command =
+      level === ""
+        ? `add user ${shellWord(username)} account=root`
+        : `modify user ${shellWord(username)} set`;
     if (!level.includes("Administrator"))
       return access(mayNot, `Make it an administrator: sacctmgr ${command} adminlevel=Administrator`);
     const there = await numberAtController(run, username);

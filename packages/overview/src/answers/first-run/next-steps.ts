@@ -1,5 +1,5 @@
 // core: pure
-import type { LiveHome, NextStep, NodeHealth } from "@ringrift/protocol";
+import { type LiveHome, type NextStep, type NodeHealth, shellWord } from "@ringrift/protocol";
 
 /** The host of this server. */
 export interface OwnHost {
@@ -90,7 +90,7 @@ export const watchLines = ["import ringrift", "for batch in ringrift.watch(loade
 export function fetchModule(host = "127.0.0.1", port = 8791): string {
   const url = `http://${host.includes(":") ? `[${host}]` : host}:${port}/ringrift.py`;
   // Some shells take brackets for a pattern.
-  return `curl -O ${host.includes(":") ? `"${url}"` : url}`;
+  return `curl -O ${shellWord(url)}`;
 }
 
 function jobSteps(port: number | undefined): NextStep {
@@ -128,7 +128,7 @@ function addNode({ address, joinOptions, inviteCommand, isInPod }: OwnHost): Nex
     return {
       title,
       text: "Stop `ringrift start` with Ctrl-C, and start it so that other nodes reach it. It prints what to type there.",
-      commands: [{ label: "", command: `ringrift start --host ${address ?? "ADDRESS"}` }],
+      commands: [{ label: "", command: `ringrift start --host ${shellWord(address ?? "ADDRESS")}` }],
     };
   return {
     title,

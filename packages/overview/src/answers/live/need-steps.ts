@@ -1,5 +1,5 @@
 // core: pure
-import { type Fault, type JobAdvice, jobText, type NodeHealth } from "@ringrift/protocol";
+import { type Fault, type JobAdvice, jobText, type NodeHealth, shellWord } from "@ringrift/protocol";
 
 export interface StepFacts {
   /** What to type for the first step that has a command. */
@@ -16,7 +16,9 @@ const mostJobs = 3;
 export function stepsOf({ action }: Pick<Fault, "action">, facts: StepFacts): JobAdvice[] {
   const { command, node } = facts;
   const named =
-    node === undefined ? action : action.replace(/(`[^`]* )NODE\b/g, (_, before) => before + node.id);
+    node === undefined
+      ? action
+      : action.replace(/(`[^`]* )NODE\b/g, (_, before) => before + shellWord(node.id));
   return named
     .replace(
       /(?<=Drain the node)(?:, then| and) (\w)|; (?=if )(\w)/g,
@@ -42,6 +44,6 @@ function rebootStep(text: string, { id, jobs }: NodeHealth): JobAdvice {
   return {
     text: text.replace(/^Reboot it/, `Reboot ${id}`) + ends,
     // Also for one node: the page may be open on a laptop, which must not be rebooted.
-    command: isPlain ? `ssh ${id} sudo systemctl reboot` : null,
+    command: isPlain ? `ssh ${shellWord(id)} sudo systemctl reboot` : null,
   };
 }

@@ -121,7 +121,7 @@ describe("what is known without steps", () => {
     const commandWith = (host: string): unknown =>
       jobOn([{ ...nodeWith([96]), endpoint: { host, port: 9000 } }]).withoutSteps?.setup[0]?.command;
     expect(commandWith("10.0.0.7")).toBe("curl -O http://10.0.0.7:9000/ringrift.py");
-    expect(commandWith("fd00::7")).toBe('curl -O "http://[fd00::7]:9000/ringrift.py"');
+    expect(commandWith("fd00::7")).toBe("curl -O 'http://[fd00::7]:9000/ringrift.py'");
   });
 
   it("is left out once the script has imported the module", () => {
