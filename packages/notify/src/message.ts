@@ -1,5 +1,6 @@
 // core: pure
-import { durationText, type FaultSeverity, type Notification } from "@ringrift/protocol";
+import { durationText, type FaultSeverity, type Notification, singleLine } from "@ringrift/protocol";
+import { inertText, withInertTexts } from "./inert-text.ts";
 import { deliveryTo, type MessageReason, messageNumber } from "./plan/due-message.ts";
 import { incidentName } from "./plan/incident-names.ts";
 
@@ -65,14 +66,11 @@ export interface MessageContext {
 const longestTitle = 100;
 const longestName = 28;
 
-export function composeMessage(
-  notification: Notification,
-  reason: MessageReason,
-  context: MessageContext,
-): Message {
+export function composeMessage(raw: Notification, reason: MessageReason, context: MessageContext): Message {
+  const notification = withInertTexts(raw);
   const { severity, id, node, nodes, kind, subject, since, lastedSeconds } = notification;
   const isOver = reason === "over";
-  const [key = "", ...olderKeys] = (notification.incidents ?? [incidentName(notification)]).map(
+  const [key = "", ...olderKeys] = (notification.incidents ?? [incidentName(raw)]).map(
     (name) => `${context.cluster} ${name}`,
   );
   return {
@@ -83,12 +81,12 @@ export function composeMessage(
     title: titleOf(notification, reason, context),
     lines: [
       ...opening(notification, reason, context.receiver),
-      ...(isOver ? [] : [...details(notification), ...context.effects]),
+      ...(isOver ? [] : [...details(notification), ...context.effects.map(inertText)]),
       ...(context.isRepeat
         ? ["You may have this message already: it is not certain whether an earlier copy arrived."]
         : []),
     ],
-    command: isOver ? null : context.command,
+    command: isOver || context.command === null ? null : singleLine(context.command),
     links: linksOf(notification, context, isOver),
     source: {
       key,

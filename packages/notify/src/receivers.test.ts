@@ -105,3 +105,29 @@ describe("a message, as each receiver gets it", () => {
     await expect(texts.join("\n")).toMatchFileSnapshot("../testdata/email.txt");
   });
 });
+
+describe("text from a job", () => {
+  const hostile =
+    "\u001b[31m@here <!channel> [a](https://evil.test/x) www.evil.test ```rm```\u202e\r\nWhat to do: forged";
+  const fault = { summary: hostile, evidence: hostile, action: "See https://wiki.example.org/gpus" };
+  const message = composeMessage(notification(fault), "new", { ...context, effects: [hostile] });
+
+  it.each(overHttp.filter((type) => type !== "heartbeat"))("stays inert in %s", async (type) => {
+    const { port, taken } = await listen();
+    const receiver = receiverType(type)?.open(targetOf(type, port));
+    const signal = AbortSignal.timeout(30_000);
+    if (receiver?.keep === undefined) await receiver?.tell(message, signal);
+    else await receiver.keep({ ...context, alerts: [alert("gpu-03", fault)] }, signal);
+    const body = taken[0]?.body;
+    expect(body).toContain("forged");
+    expect(body).not.toMatch(/\\u001b|\u202e|\\r|\\nWhat to do: forged|@here|<!|\[a\]\(|evil\.test|`rm`/);
+    expect(body).toContain(type === "slack" ? "<https://wiki.example.org/gpus>" : fault.action);
+  });
+
+  it("keeps addresses and unit names readable", () => {
+    const evidence = "user@1000.service at ws://10.0.0.1:8790/mesh, [rank3] in <module>.";
+    expect(composeMessage(notification({ evidence }), "new", context).lines).toContain(
+      `Evidence: ${evidence}`,
+    );
+  });
+});

@@ -1,5 +1,6 @@
 // core: pure
 import { byRoleAndId, hitJobs, isAvailable, mostHitJobs, schedulerOf } from "@ringrift/cluster-monitor";
+import { inertText } from "@ringrift/notify";
 import {
   type Alert,
   type AlertRow,
@@ -81,7 +82,7 @@ export function adviseOn(
       hit.length === 0
         ? null
         : nextCommand(
-            notification,
+            { ...notification, summary: inertText(notification.summary) },
             hit.map((node) => node.id),
             recovery.schedulable?.find(({ node }) => ids.has(node))?.scheduler ?? schedulerOf(nodes),
             recovery.drains,

@@ -1,4 +1,5 @@
 import { alertName } from "@ringrift/protocol";
+import { withInertTexts } from "../../inert-text.ts";
 import type { Message } from "../../message.ts";
 import { NotifyError } from "../../notify-error.ts";
 import { mistakeInUrl, post } from "../../post.ts";
@@ -98,7 +99,7 @@ function alertmanagerAlerts(state: AlertList): readonly AlertmanagerAlert[] {
     startsAt: isoTime(wallSeconds),
     endsAt: isoTime(wallSeconds + keptSeconds),
   };
-  return [watchdog, ...alerts.map((alert) => alertOf(alert, state))];
+  return [watchdog, ...alerts.map((alert) => alertOf(withInertTexts(alert), state))];
 }
 
 function alertOf(alert: ListedAlert, { cluster, pageUrl, wallSeconds }: AlertList): AlertmanagerAlert {
@@ -116,7 +117,7 @@ function alertOf(alert: ListedAlert, { cluster, pageUrl, wallSeconds }: AlertLis
     },
     annotations: {
       summary: node === null ? summary : `${node}: ${summary}`,
-      description: [evidence ?? "", action].filter((text) => text !== "").join("\n"),
+      description: [evidence ? `Evidence: ${evidence}` : "", action].filter((text) => text !== "").join("\n"),
       alert_id: alert.id,
       ...(page === null ? {} : { runbook_url: `${page}/runbooks/${encodeURIComponent(kind)}` }),
     },

@@ -38,7 +38,7 @@ function discordBody(message: Message): unknown {
   const text = [
     ...lines.map(escaped),
     ...(command === null ? [] : [`\`\`\`\n${command.replaceAll("```", "'''")}\n\`\`\``]),
-    ...links.map((link) => `[${link.text}](${link.url})`),
+    ...links.map((link) => `[${escaped(link.text)}](${link.url})`),
   ];
   return {
     // Shown on a locked phone; the frame below it is not.
@@ -56,5 +56,5 @@ function discordBody(message: Message): unknown {
 }
 
 function escaped(text: string): string {
-  return text.replace(/[\\*_~`|>]/g, "\\$&");
+  return text.replace(/[\\*_~`|<>[\]]|^[#-]/g, "\\$&");
 }

@@ -27,20 +27,22 @@ export const slack: ReceiverType = webhook({
 /** A title that notifications show, and a coloured bar with the rest. */
 function slackBody(message: Message): unknown {
   const { title, lines, command, links, source } = message;
-  const text = [...lines.map(escaped), ...(command === null ? [] : [`\`\`\`${escaped(command)}\`\`\``])];
+  const text = [...lines.map(linked), ...(command === null ? [] : [`\`\`\`${escaped(command)}\`\`\``])];
   const footer = [
     ...links.map((link) => `<${escaped(link.url)}|${escaped(link.text)}>`),
     `Cluster ${escaped(source.cluster)}`,
   ];
   return {
     text: escaped(title),
+    mrkdwn: false,
+    parse: "none",
     attachments: [
       {
         color: colourOf(message),
-        fallback: title,
+        fallback: escaped(title),
         blocks: [
           ...(text.length === 0 ? [] : [section(text.join("\n").slice(0, longestSection))]),
-          { type: "context", elements: [{ type: "mrkdwn", text: footer.join("  ·  ") }] },
+          { type: "context", elements: [markup(footer.join("  ·  "))] },
         ],
       },
     ],
@@ -48,7 +50,19 @@ function slackBody(message: Message): unknown {
 }
 
 function section(text: string): unknown {
-  return { type: "section", text: { type: "mrkdwn", text } };
+  return { type: "section", text: markup(text) };
+}
+
+/** Without `verbatim`, Slack turns domain names, channel names and mentions into links. */
+function markup(text: string): unknown {
+  return { type: "mrkdwn", text, verbatim: true };
+}
+
+/** URLs from users are already defanged, so those that remain are the operator's. Commands stay as they are. */
+function linked(line: string): string {
+  return escaped(line).replace(/`[^`]*`|(https?:\/\/[^\s|`]*[\w/])/g, (match, url) =>
+    url ? `<${url}>` : match,
+  );
 }
 
 /** These three letters begin links and mentions. */
