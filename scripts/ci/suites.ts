@@ -52,8 +52,8 @@ export const suites: readonly Suite[] = [
   {
     name: "upgrade",
     tier: "ci",
-    include: system("upgrade released-data released-history released-servers"),
-    needs: [],
+    include: system("upgrade released-data released-history released-servers job-secrets"),
+    needs: ["python3"],
   },
   { name: "notifications", tier: "ci", include: system("messages"), needs: ["prometheus-alertmanager"] },
   { name: "prometheus", tier: "ci", include: system("prometheus"), needs: ["prometheus", "promtool"] },

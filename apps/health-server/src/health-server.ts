@@ -47,6 +47,7 @@ export async function startHealthServer(
   const people = new ServerMessages({ config, clock, page: ownUrl, mesh, file: outage });
   const livingHosts = new LivingHosts();
   const overview = createOverview({
+    jobErrors: config.jobErrors,
     ...clock,
     identity: {
       id: nodeId,

@@ -25,7 +25,7 @@ export interface ServerMemory {
 }
 
 export function openServerMemory(
-  config: Pick<HealthServerConfig, "dataDir" | "nodeId">,
+  config: Pick<HealthServerConfig, "dataDir" | "nodeId" | "jobErrors">,
   { log, clock, startedAtSeconds }: ProgramContext,
 ): ServerMemory {
   const dataDir = join(config.dataDir, "health-server", config.nodeId);
@@ -47,6 +47,7 @@ export function openServerMemory(
     }),
     store,
     events: new EventLog({
+      jobErrors: config.jobErrors,
       emitter: config.nodeId,
       start: Math.round(startedAtSeconds * 1000),
       store,

@@ -4,6 +4,7 @@ import { EventLog, FileStore } from "@ringrift/history";
 import { conditionTimes, type SavedCondition, savedConditionSchema } from "@ringrift/orchestrator";
 import { createStages, loadStages, type Stages, stageMemorySchema, stageTimes } from "@ringrift/pipeline";
 import { createStateFile, type ProgramContext } from "@ringrift/program";
+import { maskReport } from "@ringrift/protocol";
 
 /** Few, since an agent should be small; the others are in a file. */
 const eventsInMemory = 100;
@@ -25,7 +26,12 @@ export interface AgentMemory {
 }
 
 export function openAgentMemory(
-  { dataDir: folder, nodeId, stagesFile }: Pick<NodeAgentConfig, "dataDir" | "nodeId" | "stagesFile">,
+  {
+    dataDir: folder,
+    nodeId,
+    stagesFile,
+    jobErrors,
+  }: Pick<NodeAgentConfig, "dataDir" | "nodeId" | "stagesFile" | "jobErrors">,
   { log, clock, startedAtSeconds }: ProgramContext,
 ): AgentMemory {
   const dataDir = join(folder, "node-agent", nodeId);
@@ -40,7 +46,12 @@ export function openAgentMemory(
     clock,
     onProblem,
   });
-  const stages = createStages(loadStages(stagesFile), stageFile.load()?.stages, stagesFile);
+  const recorded = createStages(loadStages(stagesFile), stageFile.load()?.stages, stagesFile);
+  // This also covers failures that an older version stored.
+  const stages: Stages = {
+    ...recorded,
+    reports: (now) => maskReport({ stages: recorded.reports(now) }, jobErrors).stages,
+  };
   const saveStages = (): void => stageFile.save({ version: 1, stages: stages.memory() });
   // Reporting resets stored future times to now. Unless that is saved, every restart makes them fresh again.
   const loaded = JSON.stringify(stages.memory());
@@ -54,6 +65,7 @@ export function openAgentMemory(
   });
   let saved = "";
   const events = new EventLog({
+    jobErrors,
     emitter: nodeId,
     start: Math.round(startedAtSeconds * 1000),
     store: new FileStore(join(dataDir, "events.jsonl"), { onProblem }),

@@ -1,11 +1,19 @@
 import { joinRuns } from "@ringrift/pipeline";
 import { createRunWatch, type RunWatch, type RunWatchOptions } from "@ringrift/probes";
-import type { EventDataByName, EventOccurrence, NodeRun } from "@ringrift/protocol";
+import {
+  type EventDataByName,
+  type EventOccurrence,
+  type JobErrorDetail,
+  maskEvent,
+  maskReport,
+  type NodeRun,
+} from "@ringrift/protocol";
 import type { HostReport } from "./host-report.ts";
 
 export interface HostRunsOptions extends Omit<RunWatchOptions, "folder"> {
   readonly nodeId: string;
   readonly runsFolder: string;
+  readonly jobErrors?: JobErrorDetail;
   readonly report: Pick<HostReport, "gpus" | "jobs" | "faults" | "checks" | "set" | "setRuns">;
   /** What trainers say of their runs over HTTP. */
   readonly reported: () => readonly NodeRun[];
@@ -34,11 +42,14 @@ export function createHostRuns(options: HostRunsOptions): HostRuns {
       faults: report.faults(),
       checks: report.checks(),
     };
-    const { runs, endedRuns, ended } = await watch.look(facts, never);
+    const { runs, endedRuns, ended } = maskReport(await watch.look(facts, never), options.jobErrors);
     report.setRuns(joinRuns(runs, reported()), nowSeconds());
     report.set({ endedRuns });
     const ahead = wallSeconds() - nowSeconds();
-    for (const end of ended) onEvent({ name: "JOB_ENDED", data: { nodeId, ...inWallTime(end, ahead) } });
+    for (const end of ended)
+      onEvent(
+        maskEvent({ name: "JOB_ENDED", data: { nodeId, ...inWallTime(end, ahead) } }, options.jobErrors),
+      );
     onChange();
   }
 

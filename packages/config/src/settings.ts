@@ -295,6 +295,14 @@ const fixedSettings = [
     meaning:
       "folder in which training scripts with ringrift.py show their steps; the same variable tells it to them; never on a disk or network drive",
   }),
+  setting("JOB_ERRORS", {
+    kind: "choice",
+    default: "masked",
+    choices: ["masked", "class"],
+    programs: ["node-agent", "health-server"],
+    meaning:
+      "what is published of a job's error: its text with credentials masked, or only its exception class",
+  }),
   setting("JOB_LABELS", {
     kind: "list",
     default: null,

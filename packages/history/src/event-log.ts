@@ -3,8 +3,10 @@ import {
   checkEventData,
   type EventOccurrence,
   HealthCheckBase,
+  type JobErrorDetail,
   type KnownStart,
   type ListedEvent,
+  maskEvent,
   type RecordedEvent,
 } from "@ringrift/protocol";
 import { findEvents } from "./core/event-filter.ts";
@@ -23,6 +25,8 @@ export interface EventLogOptions {
    * default.
    */
   readonly inMemory?: number;
+  /** What readers get of job errors; `masked` by default. Older versions sent and stored them unmasked. */
+  readonly jobErrors?: JobErrorDetail;
 }
 
 /**
@@ -119,7 +123,7 @@ export class EventLog extends HealthCheckBase {
   take(events: readonly RecordedEvent[], known: KnownStart): void {
     const upTo = this.#known.upTo(known.emitter, known.start);
     this.#add(
-      events.filter(({ number }) => number > upTo),
+      events.filter(({ number }) => number > upTo).map((event) => maskEvent(event)),
       known,
     );
   }
@@ -135,7 +139,7 @@ export class EventLog extends HealthCheckBase {
     const [first] = this.#newest;
     if (after !== undefined && (after >= this.#lastSeq || (first !== undefined && after >= first.seq)))
       return findEvents(this.#newest, query);
-    return await this.#options.store.query(query);
+    return this.#masked(await this.#options.store.query(query));
   }
 
   /** Events of one start, numbered above `after`, for another program. */
@@ -145,7 +149,7 @@ export class EventLog extends HealthCheckBase {
     after: number,
     limit: number,
   ): Promise<readonly RecordedEvent[]> {
-    return await this.#options.store.ofStart(emitter, start, after, limit);
+    return this.#masked(await this.#options.store.ofStart(emitter, start, after, limit));
   }
 
   /** Calls `listener` whenever there are new events. Returns a function that ends this. */
@@ -168,6 +172,10 @@ export class EventLog extends HealthCheckBase {
     return { emitter, start };
   }
 
+  #masked<Event extends RecordedEvent>(events: readonly Event[]): Event[] {
+    return events.map((event) => maskEvent(event, this.#options.jobErrors));
+  }
+
   #add(events: readonly RecordedEvent[], known: KnownStart): void {
     const { store, wallSeconds, inMemory = 1000 } = this.#options;
     const listed = events.map((event): ListedEvent => {
@@ -180,7 +188,7 @@ export class EventLog extends HealthCheckBase {
     if (problem === null) this.recordSuccess();
     else this.recordError(problem);
     if (listed.length === 0) return;
-    this.#newest.push(...listed);
+    this.#newest.push(...this.#masked(listed));
     this.#newest.splice(0, this.#newest.length - inMemory);
     for (const listener of this.#listeners) listener();
   }

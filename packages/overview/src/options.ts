@@ -1,7 +1,7 @@
 import type { EventLog } from "@ringrift/history";
 import type { MeshStatus } from "@ringrift/mesh";
 import type { Retirement } from "@ringrift/orchestrator";
-import type { LeaderView, OpenFault, ThresholdValues } from "@ringrift/protocol";
+import type { JobErrorDetail, LeaderView, OpenFault, ThresholdValues } from "@ringrift/protocol";
 import type { OwnHost } from "./answers/first-run/next-steps.ts";
 import type { SavedOverview } from "./memory/saved-overview-schema.ts";
 
@@ -25,6 +25,8 @@ export interface OverviewOptions {
   readonly thresholds: ThresholdValues;
   /** Every event that this program knows. A server records in it what happens in the cluster. */
   readonly eventLog: EventLog;
+  /** What is published of job errors; `masked` by default. */
+  readonly jobErrors?: JobErrorDetail;
   /** By which ages are counted; it never jumps. */
   readonly nowSeconds: () => number;
   /** The host's present clock, for all times that leave this program; `nowSeconds` by default. */

@@ -1,5 +1,5 @@
 // core: pure
-import { type Loss, RingRiftError, type Shape } from "@ringrift/protocol";
+import { type Loss, maskJobError, RingRiftError, type Shape } from "@ringrift/protocol";
 import { z } from "zod";
 
 const maxDetails = 50;
@@ -75,11 +75,11 @@ export function lossIn({ loss }: TrainerReport): Loss | null {
 
 const maxFailureLength = 300;
 
-/** What went wrong, where the report says it. */
+/** What went wrong, where the report says it, with credentials masked. */
 export function failureIn(report: TrainerReport): string {
   const { error, message, reason, state } = { ...report.details, ...report };
   const text = [error, message, reason, state].find((one) => typeof one === "string" && one !== "");
-  return String(text ?? "").slice(0, maxFailureLength);
+  return maskJobError(String(text ?? "")).slice(0, maxFailureLength);
 }
 
 /** What a report says of its place, at its top or in `details`. */

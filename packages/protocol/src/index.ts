@@ -405,6 +405,13 @@ export {
 export type { ServerClock } from "./messages/server-clock.ts";
 export { leaderViewSchema } from "./messages/whole-view.ts";
 export type { Shape } from "./shape.ts";
+export {
+  type JobErrorDetail,
+  maskEvent,
+  maskJobError,
+  maskReport,
+  maskView,
+} from "./untrusted/job-errors.ts";
 export { shellWord } from "./untrusted/shell-word.ts";
 export { singleLine } from "./untrusted/single-line.ts";
 export { alertCountText, needsPerson, withoutExplained } from "./words/alert-count.ts";

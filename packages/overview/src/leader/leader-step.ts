@@ -1,6 +1,13 @@
 import type { AgreedView, MeshEvent, MeshStatus } from "@ringrift/mesh";
 import { decisionEvents } from "@ringrift/orchestrator";
-import type { EventOccurrence, LeaderView, NodeReport, RecoveryMemory } from "@ringrift/protocol";
+import {
+  type EventOccurrence,
+  type LeaderView,
+  maskReport,
+  maskView,
+  type NodeReport,
+  type RecoveryMemory,
+} from "@ringrift/protocol";
 import type { ClusterMemory } from "../memory/cluster-memory.ts";
 import type { ClusterFacts, KnownCluster } from "../memory/known-cluster.ts";
 import { listedNames, serverStanding, standsAside } from "../memory/listed-servers.ts";
@@ -78,7 +85,8 @@ export function createLeaderStep(
 
   // Hear.
 
-  function hearLeader(view: DatedView): void {
+  function hearLeader(heard: DatedView): void {
+    const view = { ...heard, view: maskView(heard.view, options.jobErrors) };
     decision.adopt(view);
     memory.adopt(view);
     orchestrator.restoreNodes(offlineNodes(view), statesOf(view.view));
@@ -106,7 +114,7 @@ export function createLeaderStep(
   }
 
   function hearReport(nodeId: string, report: NodeReport): void {
-    orchestrator.applyReport(nodeId, report, nowSeconds());
+    orchestrator.applyReport(nodeId, maskReport(report, options.jobErrors), nowSeconds());
     // A delta holds only what changed, and most of that matters to no decision.
     const { full, state, faults, circuits } = report;
     if (full || [state, faults, circuits].some((part) => part !== undefined)) stepSoon();

@@ -1,5 +1,5 @@
 // core: pure
-import type { Loss, RankPhase, RankProgress } from "@ringrift/protocol";
+import { type Loss, maskJobError, type RankPhase, type RankProgress } from "@ringrift/protocol";
 import { plainText } from "../owners/plain-text.ts";
 
 /** Bytes of a file that `ringrift.py` keeps. Newer versions may make it longer. */
@@ -112,5 +112,5 @@ function lossOf(value: number): Loss {
 
 function endText(bytes: Buffer): string {
   const end = bytes.indexOf(0, textAt);
-  return plainText(bytes.toString("utf8", textAt, end === -1 ? statusFileBytes : end));
+  return plainText(maskJobError(bytes.toString("utf8", textAt, end === -1 ? statusFileBytes : end)));
 }
