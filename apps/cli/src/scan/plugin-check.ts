@@ -8,7 +8,6 @@ import {
   schedulingText,
   stateText,
 } from "@ringrift/protocol";
-import { dateTime } from "../screens/table.ts";
 
 /** The answer of a monitoring plugin: one line with performance data, and an exit code. */
 export interface PluginAnswer {
@@ -62,7 +61,7 @@ export function checkNode(status: StatusDocument, id: string): PluginAnswer | nu
   const faults = joinGpuFaults(node.faults, gpus?.total ?? null);
   const why = [
     ...(faults.length > 0 ? faults.map(({ summary, action }) => `${summary}. ${action}`.trim()) : reasons),
-    schedulingText([id], status, dateTime),
+    schedulingText([id], status, (seconds) => new Date(seconds * 1000).toISOString()),
   ].filter((text) => text !== "");
   return {
     exitCode: exitCodeOfNode(node),
