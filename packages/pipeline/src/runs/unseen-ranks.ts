@@ -26,7 +26,7 @@ export function unseenRanks(run: JobRun): UnseenRanks | null {
   const ofNode = Math.max(
     ...[...Map.groupBy(ranks, ({ node }) => node).values()].map(({ length }) => length),
   );
-  const isOnOneNode = /^(?:localhost|127\.|::1:)/.test(meeting);
+  const isOnOneNode = /^(?:localhost|127\.|\[?::1\]?:)/.test(meeting);
   const isOwnPart = kind === "kubernetes" || kind === "container";
   // Rank 0 prepares the data in most trainings. A whole node that is missing with it may be doing that.
   return { first, count, areMissing: isOnOneNode || (!isOwnPart && (first > 0 || count % ofNode !== 0)) };
