@@ -29,7 +29,7 @@ it("the installed package lets an agent of another node join with the commands t
   try {
     const [keys = "", command = ""] = await waitFor(
       "what to type on the other node",
-      async () => /scp "(.+)" [\s\S]*?(ringrift agent .+)/.exec(server.output())?.slice(1) ?? null,
+      async () => /scp '?(.+?)'? NODE:[\s\S]*?(ringrift agent .+)/.exec(server.output())?.slice(1) ?? null,
       server.output,
     );
     copyFileSync(keys, join(own, "mesh.keys"));
