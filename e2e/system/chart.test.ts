@@ -30,5 +30,6 @@ it("gives every pod a priority class that never preempts", () => {
 it("binds servers to both address families, and runs agents as managed", () => {
   const manifest = render();
   expect(manifest).toContain('{ name: RINGRIFT_HEALTH_SERVER_HOST, value: "::" }');
-  expect(manifest).toContain('{ name: RINGRIFT_MANAGED, value: "true" }');
+  // Agents recognize the chart by this path: an older image would reject a new variable.
+  expect(manifest).toContain('{ name: RINGRIFT_MESH_KEY_FILE, value: "/run/secrets/ringrift/mesh.keys" }');
 });

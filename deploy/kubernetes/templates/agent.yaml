@@ -26,13 +26,11 @@ spec:
       containers:
         - name: agent
           {{- include "ringrift.image" . | nindent 10 }}
-          # An older image rejects variables that it does not know, and image.tag may name one.
-          command: [sh, -c, 'ringrift agent --help | grep --quiet -e --managed || unset RINGRIFT_MANAGED; exec ringrift "$@"', sh]
           args: [agent]
           env:
             # Nodes are drained by this name.
             - { name: RINGRIFT_NODE_ID, valueFrom: { fieldRef: { fieldPath: spec.nodeName } } }
-            {{- $own := dict "RINGRIFT_HOST_ROOT" "/host" "RINGRIFT_MANAGED" "true" "RINGRIFT_JOB_LABELS" $agent.jobLabel }}
+            {{- $own := dict "RINGRIFT_HOST_ROOT" "/host" "RINGRIFT_JOB_LABELS" $agent.jobLabel }}
             {{- $_ := set $own "RINGRIFT_EXPECTED_GPUS" (ternary "" $agent.expectedGpus (kindIs "invalid" $agent.expectedGpus)) }}
             {{- $_ := set $own "RINGRIFT_API_TOKEN_FILE" (ternary "/run/secrets/ringrift/api-token" "" $needsToken) }}
             {{- /* Without a runtime class, a node whose default runtime is NVIDIA's would start no agent while its driver is broken. */}}
