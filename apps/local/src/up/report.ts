@@ -78,9 +78,11 @@ export function reportChanges(
 ): void {
   if (json === true)
     console.log(JSON.stringify({ schema: "ringrift.up/1", changes: made, notes, join }, null, 2));
-  else
-    for (const line of [...(isDry && made.length === 0 ? ["This host needs no change."] : []), ...notes])
-      console.log(line);
+  else {
+    const unchanged =
+      notes.length === 0 ? "This host needs no change." : "This command would change nothing.";
+    for (const line of [...(isDry && made.length === 0 ? [unchanged] : []), ...notes]) console.log(line);
+  }
 }
 
 function addressLines({ server, agent, wasSetUp }: Plan, places: Places, up: string): readonly string[] {
