@@ -165,7 +165,8 @@ describe("an upgrade from 0a990735", () => {
   });
 
   it("works again after the rollback, and survives down and up beside a GPU container", async () => {
-    await withReloads(1, "sh release/install.sh");
+    await withReloads(1, "rm /run/ringrift/drives/health.json; sh release/install.sh");
+    await waitFor("new drive data", () => run("cat /run/ringrift/drives/health.json"));
     await withReloads(0, `${startContainer}; ringrift down; ringrift up; ${stopContainer}`);
     expect(await run(agentNode)).toBe("/usr/local/libexec/ringrift/bin/node");
   });

@@ -102,10 +102,12 @@ function prepareUnits(
     const [, command] = /\bpath=(\S+)/.exec(propertiesOf(name, "ExecStart").ExecStart ?? "") ?? [];
     if (command !== undefined) keepCommand(command, program, changes);
   }
-  // The agent's unit starts it too, but not while a reload is deferred.
+  // The agent's unit starts it too, but not while a reload is deferred. A timer that outlived a rollback has saved nothing since.
   const [timer] = drives;
-  if (needsTimer && !timer.isActive)
-    changes.make(`start ${timer.name}`, () => run("systemctl", "start", timer.name));
+  if (needsTimer && (!timer.isActive || changes.made.length > 0))
+    changes.make(`${timer.isActive ? "restart" : "start"} ${timer.name}`, () =>
+      run("systemctl", "restart", timer.name),
+    );
   return installed;
 }
 
