@@ -51,7 +51,8 @@ async function expectDecisions(on: DebianHost): Promise<void> {
 
 /** As a host that has burnt: its programs do not leave, and nothing of them stays. */
 async function lose(...numbers: readonly number[]): Promise<void> {
-  const end = "systemctl kill --signal KILL 'ringrift-*'; systemctl stop 'ringrift-*'; ringrift down --data";
+  const end =
+    "systemctl kill --signal KILL 'ringrift-*.service'; systemctl stop 'ringrift-*'; ringrift down --data";
   await Promise.all(numbers.map((each) => server(each).run(end)));
 }
 
