@@ -94,7 +94,7 @@ describe("kernel lines from before the start", () => {
   it("are read to the end before the first verdict", async () => {
     const host = gpuHost();
     await host.start().xids.run();
-    write(host.log, ...Array<string>(1500).fill(stamped("x".repeat(900))), stamped("ringrift: cleared all"));
+    write(host.log, ...Array<string>(3000).fill(stamped("x".repeat(900))), stamped("ringrift: cleared all"));
     expect((await host.start().xids.run()).faults).toEqual([]);
   });
 });
