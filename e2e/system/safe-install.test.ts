@@ -43,10 +43,10 @@ describe("a first installation", () => {
     expect(await run(agentNode)).toBe("/usr/local/libexec/ringrift/bin/node");
   });
 
-  it("marks the agent as managed", async () => {
-    const settings = await run(
-      "env $(systemctl show -P Environment ringrift-agent) ringrift-node-agent config print",
-    );
+  it("counts as managed in the agent's cgroup", async () => {
+    const settings = await run(`
+      for group in $(find /sys/fs/cgroup -type d -name ringrift-agent.service); do echo $$ > $group/cgroup.procs; done
+      ringrift-node-agent config print`);
     expect(settings).toMatch(/managed\W+true/i);
   });
 
@@ -128,7 +128,7 @@ describe("an upgrade from 0a990735", () => {
 
   it("finishes once the container has exited", async () => {
     await withReloads(1, `${stopContainer}; ringrift up`);
-    expect(await run(agentVariables)).toContain("MANAGED_BY_RINGRIFT_UNIT=true");
+    expect(await run("systemctl show -P ExecStartPre ringrift-agent")).toContain("code=exited");
     expect(await withReloads(0, "ringrift up --quiet")).toBe("");
   });
 

@@ -18,7 +18,5 @@ for (const flag of [
   "--memory-reducer-gc-count=0",
 ])
   setFlagsFromString(flag);
-// Our units cannot set RINGRIFT_MANAGED themselves: older agents reject unknown RINGRIFT_ variables.
-if (process.env.MANAGED_BY_RINGRIFT_UNIT === "true") process.env.RINGRIFT_MANAGED ??= "true";
 // Loaded only now, since what it imports needs the Node that was just asked for.
 await import("./program.ts");
