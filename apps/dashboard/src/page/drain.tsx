@@ -46,8 +46,9 @@ export function DrainedText({
   drains,
   schedulable,
 }: Props & Pick<LiveNeed, "schedulable">): JSX.Element | null {
-  const text = schedulingText(nodes, { drains: drainedOf(nodes, drains), schedulable }, timeText);
-  return text === "" ? null : <p>{text}</p>;
+  const drained = drainedOf(nodes, drains);
+  const text = schedulingText(nodes, { drains: drained, schedulable }, timeText);
+  return text === "" ? null : <p class={drained.length === 0 ? "undrained" : ""}>{text}</p>;
 }
 
 /** Buttons that give nodes no new jobs, or new ones again. */
