@@ -16,6 +16,7 @@ const standardTimeoutSeconds = 5;
 /** What checks know of the host that they watch: its folders, its settings, and what several of them share. */
 export interface Host extends HostTrees, Clock {
   readonly nvidiaSmi: string;
+  readonly isInPod: boolean;
   readonly expectedGpus: number | null;
   readonly processPatterns: readonly string[];
   readonly clockOffsetSeconds: number;
@@ -51,6 +52,7 @@ export function createHost(options: ProbeOptions): Host {
     ...trees,
     nowSeconds,
     nvidiaSmi,
+    isInPod,
     expectedGpus,
     processPatterns: options.processPatterns ?? [],
     clockOffsetSeconds: options.clockOffsetSeconds ?? HealthThresholds.CLOCK_OFFSET_SECONDS,

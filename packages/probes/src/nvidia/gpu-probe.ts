@@ -39,6 +39,7 @@ export interface GpuProbeOptions extends GpuPresenceOptions, Clock {
   readonly hostRoot?: string;
   /** Whether nvidia-smi runs in a container; found out unless given. */
   readonly isContainer?: boolean;
+  readonly isInPod?: boolean;
 }
 
 const standardSmiSeconds = 20;
@@ -194,6 +195,7 @@ function start(options: GpuProbeOptions): Started {
     hostRoot = "/",
     isContainer = isInContainer(hostRoot),
   } = options;
+  const pod = options.isInPod !== true ? null : hostRoot === "/" ? "workload" : "node";
   const maxSmiMs = smiTimeoutMs * patience.most;
   const smi = createSmi({ program: nvidiaSmi, timeoutMs: maxSmiMs, nowSeconds, hostRoot });
   const callSmi = (args: readonly string[], signal: AbortSignal, limitMs = smiTimeoutMs) =>
@@ -306,6 +308,7 @@ function start(options: GpuProbeOptions): Started {
       nvlinks,
       odd: oddGpus({ gpus: listed?.gpus ?? [], jobs, nvlinkSpeed: nvlinks.slowest, now: seenAt }),
       silentSeconds: silence.seconds,
+      pod,
       isContainer,
     });
     const absent = judged.judgement.absence === "not_applicable" && judged.gpus?.length === 0;

@@ -1,4 +1,5 @@
 // core: pure
+
 import { createFault, type Fault, type GpuStatus, type OpenFault } from "@ringrift/protocol";
 import { noResult, withEvidence, withWholeText } from "../check-faults.ts";
 import type { Judgement } from "../judgement.ts";
@@ -12,6 +13,7 @@ import { allRefused, findLostGpus } from "./lost-gpus.ts";
 import type { NvlinkWatch } from "./nvlink.ts";
 import type { OddGpus } from "./odd-gpus.ts";
 import type { GpuHardware } from "./pci-devices.ts";
+import { type PodKind, podAdvice } from "./pod-advice.ts";
 import { explainRun, gpusCalledLost, lostBusIds, type SmiFailure, saysNoDevices } from "./smi-failure.ts";
 import { noticeFaults } from "./smi-notices.ts";
 import type { GpuFacts, SmiReport } from "./smi-parse.ts";
@@ -38,6 +40,7 @@ export interface GpuObservation {
   readonly silentSeconds?: number;
   /** Whether the agent runs in a container, where other things help than on a host. */
   readonly isContainer?: boolean;
+  readonly pod?: PodKind | null;
   /** The driver that has GPUs of this host in place of NVIDIA's, such as `vfio-pci`. */
   readonly otherDriver?: string | null;
 }
@@ -145,13 +148,21 @@ function undescribed({ attachedGpus, gpus }: SmiReport, known: number): Fault[] 
   return [noResult("node", summary, "Run `nvidia-smi -L` on the node and compare.")];
 }
 
-function explain({ run, hardware, isContainer = false, otherDriver = null }: GpuObservation): SmiFailure {
+function explain({
+  run,
+  hardware,
+  isContainer = false,
+  pod = null,
+  otherDriver = null,
+}: GpuObservation): SmiFailure {
   if (hasFreeDriver(otherDriver) && (run.kind === "missing" || (run.kind === "exited" && run.code === 9)))
     return {
       reason: `the driver ${otherDriver} holds the GPUs`,
       action: `Blacklist ${otherDriver}, install the NVIDIA driver and reboot.`,
     };
-  return explainRun(run, { isContainer, driverLoaded: hardware.driverLoaded });
+  const { driverLoaded } = hardware;
+  const { reason, action } = explainRun(run, { isContainer, driverLoaded });
+  return { reason, action: (pod && podAdvice(run, pod, driverLoaded)) ?? action };
 }
 
 /** @param foundNone nvidia-smi works and lists no GPU, which is more than its absence says. */
