@@ -1,6 +1,6 @@
 import { createServer } from "node:net";
 import { type HttpClient, readBody } from "@ringrift/http-client";
-import { errorText } from "@ringrift/protocol";
+import { errorText, hostAndPort } from "@ringrift/protocol";
 import { z } from "zod";
 import { type Finding, finding } from "./finding.ts";
 
@@ -34,7 +34,7 @@ export async function checkPort(
   http: HttpClient,
   timeoutMs: number,
 ): Promise<PortFinding> {
-  const where = `${host}:${port}`;
+  const where = hostAndPort(host, port);
   const problem = await tryListen(host, port);
   if (problem === null)
     return { finding: finding(check, "ok", port === 0 ? "any free one" : `${where} is free`), agent: null };
@@ -67,7 +67,10 @@ function tryListen(host: string, port: number): Promise<NodeJS.ErrnoException | 
   return new Promise((resolve) => {
     const server = createServer();
     server.once("error", resolve);
-    server.listen({ host, port, exclusive: true }, () => server.close(() => resolve(null)));
+    // As the agent does: without a host, Node falls back from `::` to IPv4.
+    server.listen({ ...(host === "::" ? {} : { host }), port, exclusive: true }, () =>
+      server.close(() => resolve(null)),
+    );
   });
 }
 
@@ -94,7 +97,7 @@ async function agentAt(
 }
 
 export function agentUrl(host: string, port: number, path: string): URL {
-  const everywhere: Readonly<Record<string, string>> = { "0.0.0.0": "127.0.0.1", "::": "::1" };
+  const everywhere: Readonly<Record<string, string>> = { "0.0.0.0": "127.0.0.1", "::": "127.0.0.1" };
   const address = everywhere[host] ?? host;
   return new URL(`http://${address.includes(":") ? `[${address}]` : address}:${port}${path}`);
 }
