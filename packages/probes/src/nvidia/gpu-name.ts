@@ -9,6 +9,10 @@ export interface NamedGpu {
   readonly name: string;
 }
 
-export function nameGpu({ index, busId }: Pick<GpuStatus, "index" | "busId">): NamedGpu {
-  return { subject: `gpu:${busId}`, name: `GPU ${index ?? busId}` };
+export function nameGpu({
+  index,
+  number,
+  busId,
+}: Pick<GpuStatus, "index" | "busId"> & { readonly number?: number | undefined }): NamedGpu {
+  return { subject: `gpu:${busId}`, name: `GPU ${number ?? index ?? busId}` };
 }

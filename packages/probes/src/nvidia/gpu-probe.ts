@@ -21,6 +21,7 @@ import { inforomRemarks } from "./smi-notices.ts";
 import { type GpuFacts, parseSmi, type SmiReport } from "./smi-parse.ts";
 import { createSmi } from "./smi-program.ts";
 import { patience, SmiSilence } from "./smi-silence.ts";
+import { withStableNumbers } from "./stable-numbers.ts";
 
 export interface GpuProbeOptions extends GpuPresenceOptions, Clock {
   readonly nvidiaSmi: string;
@@ -276,21 +277,22 @@ function start(options: GpuProbeOptions): Started {
     const run = await askGpus(signal);
     const { report: bare, fault } = reportOf(run);
     const report = bare === null ? null : await withRemarks(bare, signal);
-    const read = { report, fault };
     const seenAt = nowSeconds();
     roster.hasWrongLibraries = !isContainer && saysWrongLibraries(run);
     enrol(roster, report?.gpus ?? [], seenAt);
     await askNvlinks(run, report, signal);
-    const hasAnswered = read.report !== null || saysNoDevices(run);
-    const unlisted = await readUnlisted(run, read.report, hardware, signal);
-    const now = gpuParts(read.report, hardware, unlisted);
+    const hasAnswered = report !== null || saysNoDevices(run);
+    const unlisted = await readUnlisted(run, report, hardware, signal);
+    const now = gpuParts(report, hardware, unlisted);
     // Without nvidia-smi the GPUs are unknown, unless the host has none left.
     if (hasAnswered || isWithoutGpus(hardware)) parts.update("gpu", now);
     const known = parts.known("gpu");
     const accepted = new Set(known.filter(({ size }) => size === 0).map(({ place }) => place));
     const missing = unlisted.filter((busId) => !accepted.has(busId));
-    const seen = expectedGpusOf(known, hasAnswered ? now : []);
-    const listed = report?.gpus.length === 0 ? null : report;
+    const expected = expectedGpusOf(known, hasAnswered ? now : []);
+    const { seen, numbers, report: numbered } = withStableNumbers(report, expected, missing);
+    roster.setNumbers(numbers);
+    const listed = numbered?.gpus.length === 0 ? null : numbered;
     const jobs = await readJobs(listed?.gpus ?? null, signal);
     const explained = await explainGpus(
       { run, hardware, listed: listed?.gpus.map(({ busId }) => busId) ?? [], missing, seen, isContainer },
@@ -300,7 +302,8 @@ function start(options: GpuProbeOptions): Started {
     const judged = judgeHostGpus({
       explained,
       run,
-      ...read,
+      report: numbered,
+      fault,
       hardware,
       missing,
       expectedGpus,
@@ -315,7 +318,7 @@ function start(options: GpuProbeOptions): Started {
     latest.set({
       report: listed,
       absent,
-      isForeignDriver: isForeignDriver(read.report, hardware),
+      isForeignDriver: isForeignDriver(report, hardware),
       at: seenAt,
     });
     return {

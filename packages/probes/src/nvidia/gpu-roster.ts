@@ -51,6 +51,8 @@ export interface GpuRoster {
   labels(busId: string): { readonly gpu: string; readonly uuid: string };
   /** For people: the GPU's number, with its bus id where another GPU got that number later. */
   nameOf(busId: string): string;
+  /** Sets the numbers that `nameOf` uses, by bus ID. */
+  setNumbers(numbers: ReadonlyMap<string, number>): void;
   /**
    * True when the driver, asked well after `lastAt` and lately, wants nothing done with the GPU.
    */
@@ -82,6 +84,7 @@ export function createGpuRoster(): GpuRoster {
     if (gpu === undefined || gpu.recoveryAction !== null) return false;
     return gpu.seenAt - lastAt >= settleSeconds && nowSeconds - gpu.seenAt <= freshSeconds;
   };
+  let numbers: ReadonlyMap<string, number> = new Map();
   const hasAnswered = (busId: string, lastAt: number): boolean => {
     const gpu = gpus.get(busKey(busId));
     return gpu !== undefined && gpu.index !== null && gpu.seenAt - lastAt >= settleSeconds;
@@ -135,7 +138,11 @@ export function createGpuRoster(): GpuRoster {
       const isTaken = [...gpus.values()].some(
         ({ index, seenAt }) => index === gpu.index && seenAt > gpu.seenAt,
       );
-      return isTaken ? `${gpu.index} (${busId})` : String(gpu.index);
+      const number = numbers.get(busKey(busId)) ?? gpu.index;
+      return isTaken || number !== gpu.index ? `${number} (${busId})` : String(number);
+    },
+    setNumbers: (next) => {
+      numbers = new Map([...next].map(([busId, number]) => [busKey(busId), number]));
     },
     isAtPeace,
     areAllAtPeace: (lastAt, nowSeconds) =>

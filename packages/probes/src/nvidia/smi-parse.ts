@@ -68,6 +68,8 @@ type SlowdownReason = (typeof slowdownReasons)[number];
 /** What nvidia-smi says of one GPU, in base units, with every cell that has no value saying why. */
 export interface GpuFacts {
   readonly index: number;
+  /** The number that faults use. It differs from `index` after another GPU is lost. */
+  readonly number?: number | undefined;
   readonly busId: string;
   readonly uuid: string;
   /** The maker's number; null where the GPU has none. */
