@@ -13,7 +13,7 @@ it("a stored future time does not become fresh again at every restart", async ()
       wallSeconds: () => now,
       read: () => ({ now, wall: now, uptime: now, boot: "a" }),
     };
-    return openAgentMemory({ dataDir, nodeId: "a", stagesFile: null }, {
+    return openAgentMemory({ dataDir, nodeId: "a", stagesFile: null, jobErrors: "masked" }, {
       log: console,
       clock,
       startedAtSeconds: now,

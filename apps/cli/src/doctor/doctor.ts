@@ -2,7 +2,7 @@ import { hostname, userInfo } from "node:os";
 import { learntServers, type NodeAgentConfig } from "@ringrift/config";
 import { type ClientTls, HttpClient, loadClientTls } from "@ringrift/http-client";
 import { parseServers, type ServerAddress } from "@ringrift/mesh";
-import type { ServerClock } from "@ringrift/protocol";
+import { type ServerClock, shellWord } from "@ringrift/protocol";
 import { agentUrl, checkPort, type RunningAgent } from "./agent-port.ts";
 import { readSettings } from "./agent-settings.ts";
 import { checkCredentials } from "./credentials.ts";
@@ -137,7 +137,7 @@ function nodeName(nodeId: string, namesakes: readonly KnownMember[], agent: Runn
         check,
         "warning",
         `${nodeId} is retired: the cluster counts it for nothing`,
-        `If the node is back: ringrift unretire ${nodeId}`,
+        `If the node is back: ringrift unretire ${shellWord(nodeId)}`,
       ),
     ];
   if (!namesakes.some(({ link }) => link === "alive"))

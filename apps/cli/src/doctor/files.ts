@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, readFileSync, rmdirSync, rmSync, writeFileSync
 import { dirname, join, resolve } from "node:path";
 import type { NodeAgentConfig } from "@ringrift/config";
 import { checkCustomChecks } from "@ringrift/probes";
-import { errorText } from "@ringrift/protocol";
+import { errorText, shellWord } from "@ringrift/protocol";
 import { type Finding, failure, finding } from "./finding.ts";
 
 const check = "data directory";
@@ -51,7 +51,7 @@ export function checkFiles({ apiTokenFile, checksFile, checksDir }: NodeAgentCon
         "API token",
         "failed",
         `${apiTokenFile} is empty, so every changing call would be refused`,
-        `Make one with: openssl rand -hex 32 > ${apiTokenFile}`,
+        `Make one with: openssl rand -hex 32 > ${shellWord(apiTokenFile)}`,
       ),
     );
   if (checksFile === null && checksDir === null) return findings;

@@ -1,7 +1,7 @@
 import { existsSync, lstatSync, readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { learntServers, loadConfig, type NodeAgentConfig } from "@ringrift/config";
-import { RingRiftError } from "@ringrift/protocol";
+import { RingRiftError, shellWord } from "@ringrift/protocol";
 import { Changes, isThere, textOf } from "./changes.ts";
 import { configOf } from "./configs.ts";
 import { lockHost } from "./lock.ts";
@@ -124,7 +124,7 @@ async function needNoWork(agent: NodeAgentConfig | null, all: readonly Service[]
   if (daemons.length > 0)
     throw new RingRiftError(`The agent runs daemons, so nothing was removed: ${daemons.join(", ")}.`, {
       code: "DAEMONS_RUN",
-      nextStep: `When they may end, stop each: sudo ringrift daemon stop ${daemons[0]}`,
+      nextStep: `When they may end, stop each: sudo ringrift daemon stop ${shellWord(daemons[0] ?? "NAME")}`,
     });
   if (!all.some(({ startedAtMs }) => startedAtMs !== null) && (await whatIsMissing(agent)) !== null)
     throw new RingRiftError(

@@ -1,4 +1,4 @@
-import { isLoopbackAddress, RingRiftError } from "@ringrift/protocol";
+import { isLoopbackAddress, RingRiftError, shellWord } from "@ringrift/protocol";
 import { configOf, type Draft, keyringIn } from "./configs.ts";
 import { callServer, serverUrl, type Welcome } from "./join-call.ts";
 import type { Places } from "./places.ts";
@@ -55,11 +55,13 @@ export async function nodeDraft(
   const notes = [
     ...(keys === null && token !== undefined ? [`The token is older than an hour. ${keepsKey}`] : []),
     ...(isRetired
-      ? [`${nodeId} is retired. To count it again, run on a server: sudo ringrift unretire ${nodeId}`]
+      ? [
+          `${nodeId} is retired. To count it again, run on a server: sudo ringrift unretire ${shellWord(nodeId)}`,
+        ]
       : []),
     ...(hasMoved
       ? [
-          `This host had the server ${oldServers[0]}. If that is another cluster, run \`sudo ringrift retire ${nodeId}\` there.${oldToken}`,
+          `This host had the server ${oldServers[0]}. If that is another cluster, run \`sudo ringrift retire ${shellWord(nodeId)}\` there.${oldToken}`,
         ]
       : []),
   ];

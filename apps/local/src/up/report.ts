@@ -1,5 +1,6 @@
 import { homedir } from "node:os";
 import { joinToken, loadKeyring } from "@ringrift/mesh";
+import { shellWord } from "@ringrift/protocol";
 import { sshTunnel } from "../ssh-tunnel.ts";
 import type { Changes } from "./changes.ts";
 import { ownEntry } from "./configs.ts";
@@ -95,7 +96,7 @@ function addressLines({ server, agent, wasSetUp }: Plan, places: Places, up: str
     ...(server.apiTokenFile === null
       ? []
       : [
-          `  API token  ${sudo}cat ${sudo === "" ? server.apiTokenFile.replace(`${homedir()}/`, "~/") : server.apiTokenFile}`,
+          `  API token  ${sudo}cat ${sudo === "" ? homePath(server.apiTokenFile) : shellWord(server.apiTokenFile)}`,
         ]),
     ...(wasSetUp ? [] : [`  messages   nobody gets any yet: ${sudo}ringrift notify add slack URL`]),
     ...forCommands,
@@ -103,4 +104,10 @@ function addressLines({ server, agent, wasSetUp }: Plan, places: Places, up: str
       ? ["", `Only this host reaches the server. To let others join, run: ${up} --address ADDRESS`]
       : []),
   ];
+}
+
+/** The tilde stays outside the quotes, so that the shell expands it. */
+function homePath(path: string): string {
+  const home = `${homedir()}/`;
+  return path.startsWith(home) ? `~/${shellWord(path.slice(home.length))}` : shellWord(path);
 }

@@ -1,7 +1,6 @@
 import { accessSync, constants, readdirSync, type Stats, statSync } from "node:fs";
 import { join } from "node:path";
-import { errorText } from "@ringrift/protocol";
-import { shellWord } from "../shell-word.ts";
+import { errorText, shellWord } from "@ringrift/protocol";
 import { type CheckDefinition, checkName, maxChecks, standardCheck } from "./check-definition.ts";
 import { isLeftoverFile } from "./leftover-file.ts";
 

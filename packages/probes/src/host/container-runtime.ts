@@ -1,7 +1,7 @@
 import { statSync } from "node:fs";
 import { connect } from "node:net";
 import { join } from "node:path";
-import { createFault, type Fault } from "@ringrift/protocol";
+import { createFault, type Fault, shellWord } from "@ringrift/protocol";
 import { type Check, type Clock, reading, type Started } from "../check.ts";
 import { noResult } from "../check-faults.ts";
 import { followLinks } from "../host-root.ts";
@@ -97,7 +97,7 @@ function faultsOf({ runtime, answer, service = runtime }: RuntimeAnswer): Fault[
           `${runtime} is stopped; systemd starts it when it is used`,
           {
             severity: "info",
-            action: `Nothing, if somebody stopped it on purpose. Otherwise run: systemctl start ${service}`,
+            action: `Nothing, if somebody stopped it on purpose. Otherwise run: systemctl start ${shellWord(service)}`,
           },
         ),
       ];
@@ -110,7 +110,7 @@ function faultsOf({ runtime, answer, service = runtime }: RuntimeAnswer): Fault[
         noResult(
           subject,
           `Whether ${runtime} runs could not be found out`,
-          `Run: systemctl status ${service}. The check does not connect, because that could start it.`,
+          `Run: systemctl status ${shellWord(service)}. The check does not connect, because that could start it.`,
         ),
       ];
   }

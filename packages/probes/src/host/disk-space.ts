@@ -1,8 +1,7 @@
 // core: pure
-import { createFault, type Fault } from "@ringrift/protocol";
+import { createFault, type Fault, shellWord } from "@ringrift/protocol";
 import { noResult } from "../check-faults.ts";
 import { byteText, type Judgement, type Measure, percent } from "../judgement.ts";
-import { shellWord } from "../shell-word.ts";
 import { joinSharedSpace } from "../storage/shared-space.ts";
 import { isInMemory, isTenants, type Mount } from "./mounts.ts";
 
@@ -101,7 +100,7 @@ function byUse(fault: Fault, { mount, answer, pool }: CheckedMount): Fault {
     };
   if (!isInMemory(mount)) return fault;
   if (mountPoint !== "/dev/shm") {
-    const action = `It lies in memory. Find what fills it: du -xh --max-depth=2 ${mountPoint}`;
+    const action = `It lies in memory. Find what fills it: du -xh --max-depth=2 ${shellWord(mountPoint)}`;
     // Services need little room to start a job, and none in /tmp.
     const stopsJobs = !mountPoint.endsWith("/tmp") && answer.kind === "space" && isUsedUp(answer.space);
     return { ...fault, action, severity: stopsJobs ? fault.severity : "warning" };

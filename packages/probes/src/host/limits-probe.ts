@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { createFault, type Fault } from "@ringrift/protocol";
+import { createFault, type Fault, shellWord } from "@ringrift/protocol";
 import type { Check, Started } from "../check.ts";
 import type { HostTrees } from "../host-root.ts";
 import { listKernelFolder, readIfPossible } from "../kernel-file.ts";
@@ -100,7 +100,7 @@ async function groupTasks(sysRoot: string, signal: AbortSignal): Promise<Limit[]
         limit,
         action: isOfPods
           ? "Find the pod that has so many (systemd-cgtop -t). The kubelet's podPidsLimit holds each pod to its share."
-          : `Look at them (systemctl status ${name}), or raise the limit: systemctl set-property ${name} TasksMax=infinity`,
+          : `Look at them (systemctl status ${shellWord(name)}), or raise the limit: systemctl set-property ${shellWord(name)} TasksMax=infinity`,
       });
     }
   }

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { createFault, type Fault } from "@ringrift/protocol";
+import { createFault, type Fault, shellWord } from "@ringrift/protocol";
 import { noResult } from "../check-faults.ts";
 import type { Judgement } from "../judgement.ts";
 import { listKernelFolder, orProblem, readKernelFile } from "../kernel-file.ts";
@@ -75,14 +75,14 @@ function faultsOf({ name, running, lacked, isNeeded, startedBy, isEarly }: Unit)
   }
   if (lacked !== undefined) {
     const summary = `${name} is enabled, but the node has no ${lacked}`;
-    const action = `Nothing needs it here. Run: systemctl disable ${name}`;
+    const action = `Nothing needs it here. Run: systemctl disable --no-reload ${shellWord(name)}`;
     return [createFault("service_down", subject, summary, { severity: "info", action })];
   }
-  const action = `Run: systemctl status ${name}; journalctl -u ${name} -e`;
+  const action = `Run: systemctl status ${shellWord(name)}; journalctl -u ${shellWord(name)} -e`;
   if (startedBy === "talos")
     return [
       createFault("service_down", subject, `${name} does not run`, {
-        action: `Run: talosctl service ${name}; talosctl logs ${name}`,
+        action: `Run: talosctl service ${shellWord(name)}; talosctl logs ${shellWord(name)}`,
       }),
     ];
   if (startedBy === "other")

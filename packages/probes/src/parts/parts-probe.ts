@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, readlinkSync } from "node:fs";
 import { basename, join } from "node:path";
-import { createFault, type Fault } from "@ringrift/protocol";
+import { createFault, type Fault, shellWord } from "@ringrift/protocol";
 import type { Check, Started } from "../check.ts";
 import { noResult } from "../check-faults.ts";
 import { type MountPlaces, readMountTable } from "../host/mount-table.ts";
@@ -146,7 +146,7 @@ const accept = "If the change is wanted, run `ringrift accept NODE`.";
 
 function portFault({ part: { name }, wanted, now }: ShortPart, isInBond: boolean): Fault {
   const what = `${now === null ? "is missing" : "is down"}${isInBond ? ": its bond lacks a member" : ", and was up before"}`;
-  const action = `Check cable, transceiver and switch port (ethtool ${name}). ${accept}`;
+  const action = `Check cable, transceiver and switch port (ethtool ${shellWord(name)}). ${accept}`;
   const more = { severity: "warning", action } as const;
   return now === null || now === 0
     ? createFault("port_down", `port:${name}`, `Ethernet port ${name} ${what}`, more)

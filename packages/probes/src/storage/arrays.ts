@@ -1,5 +1,5 @@
 // core: pure
-import { createFault, type Fault } from "@ringrift/protocol";
+import { createFault, type Fault, shellWord } from "@ringrift/protocol";
 import type { Judgement } from "../judgement.ts";
 import { fieldsOf } from "../number-text.ts";
 
@@ -80,7 +80,7 @@ function arrayFault(array: RaidArray, accepted: number | null, hasWorked: boolea
   if (state === "inactive") {
     // Drives that come from another host often bring an array that nobody starts.
     const severity = hasWorked ? "critical" : "info";
-    const action = `Run: mdadm --detail /dev/${name}; mdadm --assemble --scan. Drives may be missing.`;
+    const action = `Run: mdadm --detail /dev/${shellWord(name)}; mdadm --assemble --scan. Drives may be missing.`;
     return [
       createFault("array_degraded", subject, `RAID array ${name} is not active`, {
         severity,
@@ -135,8 +135,8 @@ function poolFault({ name, state }: ZfsPool): Fault[] {
     createFault("array_degraded", `array:${name}`, summary, {
       severity: isDegraded ? "warning" : "critical",
       action: isDegraded
-        ? `Run: zpool status ${name}. Replace the drive that it names.`
-        : `Run: zpool status ${name}. Bring its drives back, then run: zpool clear ${name}`,
+        ? `Run: zpool status ${shellWord(name)}. Replace the drive that it names.`
+        : `Run: zpool status ${shellWord(name)}. Bring its drives back, then run: zpool clear ${shellWord(name)}`,
     }),
   ];
 }

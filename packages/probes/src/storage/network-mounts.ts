@@ -1,10 +1,9 @@
 // core: pure
-import { createFault, type Fault } from "@ringrift/protocol";
+import { createFault, type Fault, shellWord } from "@ringrift/protocol";
 import { noResult, withEvidence } from "../check-faults.ts";
 import { inodeFaults, shortPath, spaceFaults } from "../host/disk-space.ts";
 import { isTenants } from "../host/mounts.ts";
 import type { Judgement, Measure } from "../judgement.ts";
-import { shellWord } from "../shell-word.ts";
 import type { NetworkAnswer } from "./mount-answer.ts";
 import type { NetworkMount } from "./network-file-systems.ts";
 

@@ -1,3 +1,4 @@
+import { shellWord } from "@ringrift/protocol";
 import { day, type FaultRule, minute, type Wording } from "../fault-rule.ts";
 
 /** A table or a reserve of the kernel that is full. @param subject What it holds. */
@@ -24,7 +25,7 @@ function processLimit(group: string): Wording {
   return {
     subject: service,
     summary: "Service % cannot start more processes or threads",
-    advice: `Find what it started (systemctl status ${service}), or raise its TasksMax.`,
+    advice: `Find what it started (systemctl status ${shellWord(service)}), or raise its TasksMax.`,
   };
 }
 
