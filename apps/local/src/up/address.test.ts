@@ -73,3 +73,9 @@ it("refuses a private address of another host", () => {
     "not an address of this host",
   );
 });
+
+it("listens on IPv6 behind an IPv6-only name, and notices a public IPv6 address", () => {
+  const given = { name: "health.example.org", addresses: ["fd00::9"] };
+  expect(chooseAddress(host("eth0 fd00::1"), given)).toMatchObject({ listensOn: "::", isPublic: false });
+  expect(chooseAddress(host("eth0 2001:db8::1"), given)).toMatchObject({ listensOn: "::", isPublic: true });
+});

@@ -45,20 +45,18 @@ export function chooseAddress(
       code: "ADDRESS_NOT_HERE",
       nextStep: `Its addresses are ${outerAddresses(network).join(", ") || "not known"}.`,
     });
-  const hasPublic = publicAddress(network) !== undefined;
+  const wildcard = meant.length > 0 && meant.every((each) => isIPv6(each)) ? "::" : "0.0.0.0";
+  const hasPublic = publicAddress(network, wildcard) !== undefined;
   // On all addresses, it also answers on loopback and in the host's other networks.
-  const listensOn = own !== undefined && (hasPublic || isIPv6(own)) ? own : "0.0.0.0";
-  return { called, listensOn, isPublic: meant.some(isPublic) || (listensOn === "0.0.0.0" && hasPublic) };
+  const listensOn = own !== undefined && (hasPublic || isIPv6(own)) ? own : wildcard;
+  return { called, listensOn, isPublic: meant.some(isPublic) || (listensOn === wildcard && hasPublic) };
 }
 
-/** One at which a program that listens on 0.0.0.0 is open to the internet. */
-export function publicAddress({ addresses }: HostNetwork): string | undefined {
-  return addresses.find(({ address }) => !isIPv6(address) && isPublic(address))?.address;
-}
-
-/** `host:port` of a URL. */
-export function hostAndPort(host: string, port: number | string): string {
-  return `${isIPv6(host) ? `[${host}]` : host}:${port}`;
+/** An address at which a process that listens on a wildcard address is open to the internet. */
+export function publicAddress({ addresses }: HostNetwork, listensOn: string): string | undefined {
+  const isCovered = (address: string): boolean =>
+    listensOn === "::" || (listensOn === "0.0.0.0" && !isIPv6(address));
+  return addresses.find(({ address }) => isCovered(address) && isPublic(address))?.address;
 }
 
 function privateAddress(network: HostNetwork): string {

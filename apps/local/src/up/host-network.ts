@@ -10,7 +10,10 @@ export function hostNetwork(): HostNetwork {
     addresses: Object.entries(networkInterfaces()).flatMap(([device, list = []]) =>
       list.map(({ address }) => ({ device, address })),
     ),
-    mainDevice: /^(\S+)\t00000000\t/m.exec(textOf("/proc/net/route") ?? "")?.[1] ?? null,
+    mainDevice:
+      /^(\S+)\t00000000\t/m.exec(textOf("/proc/net/route") ?? "")?.[1] ??
+      /^0{32} 00 .* (?!lo$)(\S+)$/m.exec(textOf("/proc/net/ipv6_route") ?? "")?.[1] ??
+      null,
   };
 }
 

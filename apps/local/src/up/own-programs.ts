@@ -1,8 +1,8 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { NodeAgentConfig } from "@ringrift/config";
 import { HttpClient, loadClientTls, readBody } from "@ringrift/http-client";
+import { hostAndPort } from "@ringrift/protocol";
 import { z } from "zod";
-import { hostAndPort } from "./address.ts";
 import { textOf } from "./changes.ts";
 import { ownEntry, type ServiceConfig } from "./configs.ts";
 

@@ -86,7 +86,7 @@ export async function makePlan(
 
 function warningsOf({ server, settings }: Plan): readonly string[] {
   const isOpen = server !== null && server.meshTls === null && valuesIn(settings).tokenToRead === undefined;
-  const address = isOpen && server.host === "0.0.0.0" ? publicAddress(hostNetwork()) : undefined;
+  const address = isOpen ? publicAddress(hostNetwork(), server.host) : undefined;
   return [
     ...(address === undefined
       ? []
