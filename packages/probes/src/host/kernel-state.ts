@@ -105,7 +105,9 @@ function start(places: KernelPlaces & Clock): Started {
         existsSync(join(runRoot, "reboot-required")) || existsSync(join(runRoot, "reboot-needed"));
       const now = nowSeconds();
       if (now - lookedAt >= lookAtCrashesSeconds || now < lookedAt) {
-        crashes = await findKernelCrashes(pstore, kdump, now - crashDays * 86_400);
+        const found = await findKernelCrashes(pstore, kdump, now - crashDays * 86_400);
+        // A record dated in the future would never age out. A day covers a hardware clock in local time.
+        crashes = found.filter(({ atSeconds }) => atSeconds <= now + 86_400);
         lookedAt = now;
       }
       return { judgement: judgeKernel(mask, rebootRequired, crashes) };
