@@ -56,6 +56,9 @@ describe("the demo", () => {
       const node = (await status()).nodes.find(({ id }) => id === "gpu-03");
       return node?.gpus?.healthy === 7 && node.reasons.join().includes("Xid 79") ? true : null;
     });
+    await expect
+      .poll(async () => (await status()).schedulable)
+      .toMatchObject([{ node: "gpu-03", scheduler: "slurm" }]);
     const second = startCommand(process.execPath, [ringrift, "demo"], {});
     expect(await second.exited).toBe(1);
     expect(second.output()).toMatch(/^Port 8890 is in use by another program\.\n.+\n$/);
