@@ -14,6 +14,8 @@ it("a kernel log without access is the same note everywhere, and a warning for a
       const host = new TrainingHost(root, { name, gpus: 2 });
       hostEnv = host.environment();
       rmSync(join(root, "dev/kmsg"));
+      // Without root, drives would be part of the note.
+      rmSync(join(root, "sys/class/block"), { recursive: true, force: true });
       return host;
     },
   });

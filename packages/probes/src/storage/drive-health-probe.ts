@@ -84,7 +84,10 @@ function readSnapshots(options: DriveHealthOptions): Started {
     const details = { unmonitored: names };
     const none = (reason: string): Judgement => ({ faults: [], absence: "not_applicable", reason, details });
     if (!isSnapshotExpected(etcRoot))
-      return none("querying drives requires root or ringrift-drive-health.timer");
+      return {
+        ...none("querying drives requires root or ringrift-drive-health.timer"),
+        accesses: [{ source: "drive health", subject: "check:drive-health", isReadable: false }],
+      };
     if (
       appliedAt === null &&
       problem !== "unreadable" &&
