@@ -43,6 +43,7 @@ function faultTitle(kind: string): string {
 }
 
 const ownSpelling: Readonly<Record<string, string>> = {
+  acs: "ACS",
   gpu: "GPU",
   gpus: "GPUs",
   inforom: "infoROM",
