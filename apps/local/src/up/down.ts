@@ -74,7 +74,10 @@ function clusterNotes(
   const isServer = all.some((each) => each.app === "health-server" && isInUse(each));
   const name = isServer ? listedServer(servers, places) : null;
   if (name !== null && servers.length === 1) return [];
-  const steps = [...(name === null ? [] : [`servers remove ${name}`]), `retire ${agent.nodeId}`];
+  const steps = [
+    ...(name === null ? [] : [`servers remove ${shellWord(name)}`]),
+    `retire ${shellWord(agent.nodeId)}`,
+  ];
   return steps.map(
     (step) => `If the cluster goes on without this host, run on a server: sudo ringrift ${step}`,
   );
