@@ -43,7 +43,7 @@ it("no text names a file of the repository, which an installed host does not hav
     /(?<![\w/.-])(?:\.\.?\/)*(?:(?:docs|deploy|apps|packages|scripts|release|e2e|bench)\/[\w./-]*|[A-Z]+\.md)/g;
   const noTexts = [
     // Paths by which programs read their own package.
-    /^deploy\/(?:archive\/(?:launcher|install)\.sh|systemd\/)$|^(?:CHANGELOG|README)\.md$/,
+    /^deploy\/(?:archive\/(?:launcher|install)\.sh|systemd\/?)$|^(?:CHANGELOG|README)\.md$/,
     // Those of programs that run from their sources.
     /^release\/manual\/manual-bundle\.ts$|\/packages\/probes\/fixtures\/$/,
     // An API of Kubernetes.
