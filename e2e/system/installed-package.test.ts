@@ -6,7 +6,6 @@ import {
   readdirSync,
   readFileSync,
   rmSync,
-  statSync,
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
@@ -58,17 +57,8 @@ async function install(what: string, ...options: readonly string[]): Promise<str
   return join(prefix, "bin");
 }
 
-function sizeOf(place: string): number {
-  const entries = readdirSync(place, { recursive: true, withFileTypes: true });
-  const files = entries.filter((entry) => entry.isFile());
-  return files.reduce((sum, entry) => sum + statSync(join(entry.parentPath, entry.name)).size, 0);
-}
-
 describe("the package ringrift", () => {
-  it("needs no registry, no root and 6 MB, and runs server, agent, history, page, manual and a daemon", async () => {
-    expect(statSync(tarball).size).toBeLessThanOrEqual(1.5e6);
-    expect(sizeOf(join(bin, "../lib/node_modules/ringrift"))).toBeLessThanOrEqual(5e6);
-
+  it("needs no registry and no root, and runs server, agent, history, page, manual and a daemon", async () => {
     const [port, agentPort] = [await freePort(), await freePort()];
     const server = `http://127.0.0.1:${port}`;
     const daemons = join(folder, "daemons.yaml");
