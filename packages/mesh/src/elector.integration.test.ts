@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
+import { badView } from "../test/bad-view.ts";
 import { eventually, LocalCluster, type LocalNode } from "../test/local-cluster.ts";
 import { noAgreedValue } from "./agreed.ts";
 import type { Epoch } from "./core/epoch.ts";
@@ -105,4 +106,19 @@ describe("a server whose leader another back end chooses", () => {
       elector.heard.some(({ generation }) => generation === 1),
     );
   });
+});
+
+it("a resumed leader waits for its successor's view, even if it republished its own first", async () => {
+  const elector = outerElector("v1", { generation: 0, term: 1 }, () => true);
+  const { mesh } = await cluster.server(1, { elector });
+  // Pauses are detected from the first tick on.
+  await sleep(200);
+  const now = performance.now.bind(performance);
+  const clock = vi.spyOn(performance, "now").mockImplementation(() => now() + 30_000);
+  onTestFinished(() => clock.mockRestore());
+  expect(mesh.isWaking()).toBe(true);
+  mesh.publishView(badView(1));
+  elector.view = outerElector("v2", { generation: 0, term: 2 }, () => false).view;
+  await sleep(1500);
+  expect(mesh.isWaking()).toBe(true);
 });

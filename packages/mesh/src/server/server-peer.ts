@@ -98,7 +98,7 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
     missesView: (since) =>
       this.#viewAt !== null && this.#viewAt < since && this.#elector.view().leader !== this.#voter,
   });
-  /** When the last view was received or published. Null in a mesh whose leaders publish none. */
+  /** When the last view was received. Null in a mesh whose leaders publish none. */
   #viewAt: number | null = null;
   readonly #leadership: LeadershipRecord;
   readonly #views: ViewExchange;
@@ -320,7 +320,8 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
 
   publishView(view: LeaderView): void {
     if (this.#publisher.head().leaderVoter !== this.#voter) return;
-    this.#viewAt = this.#steadyNow();
+    // A resumed leader can publish before it learns of its successor, so its own view is not news.
+    this.#viewAt ??= Number.NEGATIVE_INFINITY;
     this.#publisher.takeView(view);
     this.#publisher.sendView();
   }
