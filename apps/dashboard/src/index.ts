@@ -40,7 +40,8 @@ export function readPage(origins: readonly string[], command = "ringrift"): Page
     `script-src ${hash(inner("script"))}`,
     `style-src ${hash(inner("style"))}`,
     "img-src data:",
-    `connect-src 'self' ${origins.join(" ")}`,
+    // CSP has no syntax for an IPv6 address, so such a server is allowed by scheme and port.
+    `connect-src 'self' ${origins.map((origin) => origin.replace(/\[.*\]/, "*")).join(" ")}`,
     "base-uri 'none'",
     "form-action 'none'",
     "frame-ancestors 'none'",

@@ -13,6 +13,14 @@ it("may read from the servers of the list, and from nowhere else", async () => {
   );
 });
 
+it("allows a server with an IPv6 address by its port, because browsers ignore the address in a policy", async () => {
+  const ipv6 = createApp();
+  addPage(ipv6, { servers: () => [{ url: "ws://[fd00::2]:8790/mesh" }] });
+  const page = await ipv6.request("/");
+  expect(page.headers.get("content-security-policy")).toContain("connect-src 'self' http://*:8790;");
+  expect(await page.text()).toContain('data-servers="http://[fd00::2]:8790"');
+});
+
 it("follows a change of the list", async () => {
   const changing = createApp();
   let url = "ws://10.0.0.1:8790/mesh";
