@@ -13,8 +13,13 @@ const maxSummaries = 3;
 const maxEvidenceLength = 500;
 
 /** The fault for something that could not be read. */
-export function noResult(subject: string, summary: string, action?: string): Fault {
-  const more = action === undefined ? {} : { action };
+export function noResult(
+  subject: string,
+  summary: string,
+  action?: string,
+  drainAdvice?: Fault["drainAdvice"],
+): Fault {
+  const more = action === undefined ? {} : { action, drainAdvice };
   const faultOf = (text: string): Fault => createFault("check_gave_no_result", subject, text, more);
   const whole = faultOf(summary);
   // What a program said stands in brackets at the end. Better without it than cut in the middle of a word.

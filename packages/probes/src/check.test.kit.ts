@@ -1,4 +1,4 @@
-import type { Fault, Reading } from "@ringrift/protocol";
+import { drainAdviceOf, type Fault, type Reading } from "@ringrift/protocol";
 import { expect } from "vitest";
 import { type Check, type Clock, probeOf } from "./check.ts";
 import type { Probe, ProbeOutcome } from "./probe.ts";
@@ -12,6 +12,9 @@ export function startCheck<Needs>(check: Check<Needs>, host: NoInfer<Needs> & Cl
   const seen = <Outcome extends ProbeOutcome | null>(outcome: Outcome): Outcome => {
     if (outcome !== null)
       expect.soft(undeclared(check, outcome.faults, outcome.report.readings), check.name).toEqual([]);
+    // Released servers read only the action, so it must agree with the field.
+    for (const fault of outcome?.faults ?? [])
+      expect.soft(drainAdviceOf({ action: fault.action }), fault.action).toBe(drainAdviceOf(fault));
     return outcome;
   };
   const { run, poll } = probe;

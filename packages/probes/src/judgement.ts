@@ -21,6 +21,7 @@ export interface Judgement {
   readonly absence?: "unknown" | "not_applicable";
   /** What to do where `absence` is unknown, if the judge knows it better than the catalogue. */
   readonly action?: string;
+  readonly drainAdvice?: Fault["drainAdvice"];
   /**
    * Where `absence` is unknown: the check whose own fault gives the reason, so that people read it
    * once.
@@ -91,11 +92,14 @@ function readingsCut(check: string, dropped: number): Fault {
 /** What follows from a judgement: all faults, the state and the reason. */
 export function conclude(
   check: string,
-  { faults: found, reason, absence, action, reportedBy }: Judgement,
+  { faults: found, reason, absence, action, drainAdvice, reportedBy }: Judgement,
 ): { readonly faults: readonly Fault[]; readonly state: SignalState; readonly reason: string } {
   const known = distinctFaults(found);
   if (absence === "unknown" && reportedBy === undefined) {
-    const faults = [...known, noResult(`check:${check}`, `Check ${check} gave no result: ${reason}`, action)];
+    const faults = [
+      ...known,
+      noResult(`check:${check}`, `Check ${check} gave no result: ${reason}`, action, drainAdvice),
+    ];
     return {
       faults,
       state: stateOfFaults(faults),

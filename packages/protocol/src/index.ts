@@ -187,6 +187,7 @@ export {
   statusSchemaName,
 } from "./api/status.ts";
 export type { CatalogedFault } from "./faults/cataloged-fault.ts";
+export { asksForDrain, drainAdviceOf } from "./faults/drain-advice.ts";
 export { type DrillName, drillNames, drillSeconds, drills, isDrill } from "./faults/drill.ts";
 export {
   alertAfterSeconds,
@@ -436,7 +437,7 @@ export { joinEvents } from "./words/join-events.ts";
 export { isSameFault, joinGpuFaults } from "./words/joined-faults.ts";
 export { naturalOrder } from "./words/natural-order.ts";
 export { definedNames, nearestName } from "./words/nearest-name.ts";
-export { asksForDrain, nextCommand, schedulerOfJobs } from "./words/next-command.ts";
+export { nextCommand, schedulerOfJobs } from "./words/next-command.ts";
 export { byNodeSeverity } from "./words/node-order.ts";
 export { pauseReasonText } from "./words/pause-reason.ts";
 export {

@@ -180,7 +180,11 @@ function crawlingFault({ name, model, isCrawling, gigabitsPerSecond }: Infiniban
   const action =
     "Reseat the cable and look at the port with mlxlink. If the rate is wanted, run `ringrift accept NODE`.";
   return [
-    { ...portFault("port_slow", { name, model }, `has fallen back to ${gigabitsPerSecond} Gb/s`), action },
+    {
+      ...portFault("port_slow", { name, model }, `has fallen back to ${gigabitsPerSecond} Gb/s`),
+      action,
+      drainAdvice: "keep_drained",
+    },
   ];
 }
 

@@ -89,6 +89,7 @@ function faultsOf({ name, running, lacked, isNeeded, startedBy, isEarly }: Unit)
     return [
       createFault("service_down", subject, `${name} does not run, and ran before`, {
         action: `${action}. If it is stopped on purpose, run \`ringrift accept NODE\`.`,
+        drainAdvice: "keep_drained",
       }),
     ];
   if (!isNeeded)
@@ -100,6 +101,7 @@ function faultsOf({ name, running, lacked, isNeeded, startedBy, isEarly }: Unit)
       "The fabric manager does not run, and the NVSwitches of the node need it",
       {
         action: `${action}. It must be installed in the very version of the driver. On B200 and B300 it also needs nvlsm and the modules mlx5_ib and ib_umad. Without it, CUDA fails with error 802. If the node is to work without it, run \`ringrift accept NODE\`.`,
+        drainAdvice: "keep_drained",
       },
     ),
   ];

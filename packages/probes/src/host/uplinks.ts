@@ -31,7 +31,12 @@ export function uplinkFaults(uplinks: readonly Uplink[], parts: HostParts): read
     const summary = `RoCE card ${device} has no link on ${own.length} ${own.length === 1 ? "uplink" : "uplinks"}`;
     const names = own.map(({ name, card }) => `${name} (${card.address})`).join(", ");
     const evidence = `Enabled but down here, and up on other cards: ${names}`;
-    return createFault("port_down", `card:${device}`, summary, { severity: "warning", action, evidence });
+    return createFault("port_down", `card:${device}`, summary, {
+      severity: "warning",
+      action,
+      drainAdvice: "keep_drained",
+      evidence,
+    });
   });
   return joinPartFaults(faults, "RoCE cards have dead uplinks");
 }

@@ -43,7 +43,12 @@ export function memoryFaults(facts: GpuFacts, { subject, name }: NamedGpu): Faul
     )?.cell.value;
     const action = `Drain the node and have the GPU replaced: it has lost ${rows} memory rows already, and a reset will not last. Tell the owners of its jobs: their results can be wrong.`;
     faults.push(
-      createFault("gpu_memory_errors", subject, summary, (rows ?? 0) >= manyRemappedRows ? { action } : {}),
+      createFault(
+        "gpu_memory_errors",
+        subject,
+        summary,
+        (rows ?? 0) >= manyRemappedRows ? { action, drainAdvice: "drain" } : {},
+      ),
     );
   }
   return [...faults, ...wearFaults(facts, { subject, name })];

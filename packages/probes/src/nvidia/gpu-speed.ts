@@ -53,7 +53,10 @@ export function linkSpeedFaults(
   const { linkGeneration, linkGenerationMax } = facts;
   const missing = missingLanes(facts, slotWidth);
   const more = isFixed(facts)
-    ? { action: "Drain the node and reboot it. If the link stays slow, have the GPU inspected." }
+    ? {
+        action: "Drain the node and reboot it. If the link stays slow, have the GPU inspected.",
+        drainAdvice: "drain" as const,
+      }
     : {};
   const faults: Fault[] = [];
   // A x8 slot is a choice, not a fault, so without the slot's width nothing is proven.

@@ -86,14 +86,14 @@ function driverFaults({ fault, recoveryAction }: GpuFacts, { subject, name }: Na
   if (recoveryAction === null) return [];
   const summary = `The driver of ${name} asks for "${recoveryAction}"`;
   // Newer drivers have more words than any list.
-  const action = /reboot|bus reset/i.test(recoveryAction)
-    ? "Drain the node, then reboot it."
+  const advice = /reboot|bus reset/i.test(recoveryAction)
+    ? { action: "Drain the node, then reboot it.", drainAdvice: "drain" as const }
     : /reset|drain/i.test(recoveryAction)
-      ? undefined
-      : "Read the kernel log. For an IMEX domain, restart nvidia-imex on all its nodes.";
+      ? {}
+      : { action: "Read the kernel log. For an IMEX domain, restart nvidia-imex on all its nodes." };
   const isUrgent = /reset|reboot/i.test(recoveryAction) && !/drain/i.test(recoveryAction);
   const kind = isUrgent ? "gpu_needs_reset" : "gpu_repair_pending";
-  return [createFault(kind, subject, summary, action === undefined ? {} : { action })];
+  return [createFault(kind, subject, summary, advice)];
 }
 
 const startLinks =
@@ -105,7 +105,7 @@ function nvlinkFaults({ fault, errors, unread }: NvlinkFindings, { subject, name
   const faults: Fault[] = [];
   if (fault !== null) {
     const summary = `${name}: ${fault}`;
-    const more = fault === noActiveLink ? { action: startLinks } : {};
+    const more = fault === noActiveLink ? { action: startLinks, drainAdvice: "keep_drained" as const } : {};
     faults.push(withWholeText(createFault("nvlink_down", subject, summary, more), summary));
   }
   if (errors !== null) {

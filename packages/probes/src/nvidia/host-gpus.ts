@@ -161,8 +161,9 @@ function explain({
       action: `Blacklist ${otherDriver}, install the NVIDIA driver and reboot.`,
     };
   const { driverLoaded } = hardware;
-  const { reason, action } = explainRun(run, { isContainer, driverLoaded });
-  return { reason, action: (pod && podAdvice(run, pod, driverLoaded)) ?? action };
+  const failure = explainRun(run, { isContainer, driverLoaded });
+  const action = pod && podAdvice(run, pod, driverLoaded);
+  return action == null ? failure : { reason: failure.reason, action };
 }
 
 /** @param foundNone nvidia-smi works and lists no GPU, which is more than its absence says. */
@@ -176,7 +177,7 @@ function judgeNone(observation: GpuObservation, foundNone: boolean): GpuJudgemen
   const rest = { utilizationRatio: null };
   const isExpected = expectedGpus !== null && expectedGpus > 0;
   const isConfirmed = foundNone || (isConfirmedAbsent(hardware) && lost.length === 0);
-  const { reason, action } = explain(observation);
+  const { reason, ...advice } = explain(observation);
   const why = foundNone ? "nvidia-smi finds no GPU" : reason;
   if (isConfirmed && faults.length > 0) {
     const explained = faults.map((fault) =>
@@ -198,7 +199,7 @@ function judgeNone(observation: GpuObservation, foundNone: boolean): GpuJudgemen
   return {
     ...rest,
     gpus: null,
-    judgement: { faults: [], absence: "unknown", reason: `${known}, but ${why}`, action, details },
+    judgement: { faults: [], absence: "unknown", reason: `${known}, but ${why}`, ...advice, details },
   };
 }
 

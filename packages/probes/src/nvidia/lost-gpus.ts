@@ -47,7 +47,10 @@ export function findLostGpus(
       if (reason !== undefined)
         lost.set(busId, withReason(gpu, reason, seen.has(busId) || present.size === 0));
       else if (what === notListed)
-        lost.set(busId, { ...gpu, fault: { ...gpu.fault, action: neverAnswered } });
+        lost.set(busId, {
+          ...gpu,
+          fault: { ...gpu.fault, action: neverAnswered, drainAdvice: "keep_drained" },
+        });
       else lost.set(busId, gpu);
     }
   };

@@ -175,7 +175,10 @@ function middleOf(values: readonly (number | null)[]): number | null {
 
 function odd(gpu: GpuFacts, action: keyof typeof actions, text: string): Fault {
   const { subject, name } = nameGpu(gpu);
-  return createFault("gpu_odd", subject, `${name} ${text}`, { action: actions[action] });
+  return createFault("gpu_odd", subject, `${name} ${text}`, {
+    action: actions[action],
+    drainAdvice: action === "pcie" || action === "nvlink" ? "drain" : undefined,
+  });
 }
 
 /** "1,755". `toLocaleString` would load megabytes of locale data. */

@@ -1,3 +1,4 @@
+import type { Fault } from "@ringrift/protocol";
 import { clip } from "../judgement.ts";
 import type { ProgramRun } from "../program-run.ts";
 import { busIdsIn } from "./bus-id.ts";
@@ -7,6 +8,7 @@ import { startCauses } from "./start-causes.ts";
 export interface SmiFailure {
   readonly reason: string;
   readonly action: string;
+  readonly drainAdvice?: Fault["drainAdvice"];
 }
 
 /** Where the agent stands: what helps on a host is wrong in a container, and the other way round. */
@@ -56,29 +58,52 @@ const exitCodes: Readonly<Record<number, Advice>> = {
   3: { reason: "the operation is not available on this device", action: "Run `nvidia-smi -q -x` by hand." },
   4: { reason: "no permission", action: deviceRights },
   6: { reason: "no GPU was found", action: "Compare with lspci -d 10de: and dmesg | grep NVRM." },
-  8: { reason: "a GPU's external power cables are not connected", action: startCauses.power.advice },
+  8: {
+    reason: "a GPU's external power cables are not connected",
+    action: startCauses.power.advice,
+    drainAdvice: "drain",
+  },
   9: {
     reason: "the NVIDIA driver is not loaded",
     action: driver,
+    drainAdvice: "drain",
     withModule: deviceFiles,
     inContainer: askHost,
   },
   10: { reason: "the kernel found an interrupt problem with a GPU", action: startCauses.interrupts.advice },
   12: { reason: "the NVML library was not found", action: install, inContainer: giveTools },
-  13: { reason: "the NVML library is older than nvidia-smi", action: updated, inContainer: restart },
+  13: {
+    reason: "the NVML library is older than nvidia-smi",
+    action: updated,
+    drainAdvice: "drain",
+    inContainer: restart,
+  },
   14: { reason: "the infoROM of a GPU is corrupt", action: "Have the GPU inspected." },
-  15: { reason: "a GPU fell off the bus or cannot be reached", action: reboot },
-  16: { reason: "a GPU needs a reset", action: "Drain the node, then reset its GPUs or reboot it." },
+  15: { reason: "a GPU fell off the bus or cannot be reached", action: reboot, drainAdvice: "drain" },
+  16: {
+    reason: "a GPU needs a reset",
+    action: "Drain the node, then reset its GPUs or reboot it.",
+    drainAdvice: "drain",
+  },
   17: blocked,
-  18: { reason: "driver and NVML library have different versions", action: updated, inContainer: restart },
+  18: {
+    reason: "driver and NVML library have different versions",
+    action: updated,
+    drainAdvice: "drain",
+    inContainer: restart,
+  },
   19: { reason: "another program has the GPUs to itself", action: wait },
   20: {
     reason: "nvidia-smi got too little memory",
     action: "Free memory of the node, or raise the agent's limit.",
   },
   27: { reason: "the driver is not ready", action: wait },
-  28: { reason: "the driver supports none of the GPUs", action: startCauses.unsupported.advice },
-  255: { reason: "an internal driver error", action: driver, inContainer: askHost },
+  28: {
+    reason: "the driver supports none of the GPUs",
+    action: startCauses.unsupported.advice,
+    drainAdvice: "keep_drained",
+  },
+  255: { reason: "an internal driver error", action: driver, drainAdvice: "drain", inContainer: askHost },
 };
 
 const wrongLibraries = /driver\/library version mismatch/i;
@@ -97,6 +122,7 @@ const messages: readonly (readonly [RegExp, number | Advice])[] = [
     {
       reason: "the NVIDIA driver does not answer",
       action: driver,
+      drainAdvice: "drain",
       withModule: deviceFiles,
       inContainer: askHost,
     },
@@ -163,12 +189,10 @@ function explainExit(code: number, output: string, place?: SmiPlace): SmiFailure
   const ending = `nvidia-smi ended with exit code ${code}`;
   if (known === undefined)
     return { reason: `${ending}${quote}`, action: "Run `nvidia-smi -q -x` on the host." };
-  const { reason, action, inContainer = action, withModule = action } = known;
-  const onHost = place?.driverLoaded === true ? withModule : action;
-  return {
-    reason: `${reason} (${ending}${quote})`,
-    action: place?.isContainer === true ? inContainer : onHost,
-  };
+  const { reason, inContainer, withModule, ...usual } = known;
+  const onHost = place?.driverLoaded === true ? withModule : undefined;
+  const action = place?.isContainer === true ? inContainer : onHost;
+  return { reason: `${reason} (${ending}${quote})`, ...(action === undefined ? usual : { action }) };
 }
 
 /** Exit codes of a whole answer: 0, and those that remark on one GPU (power cable, infoROM). */

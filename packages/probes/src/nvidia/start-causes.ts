@@ -6,6 +6,7 @@ export interface StartCause {
   /** `%` stands for the bus id. Where that is not known, its brackets are left out. */
   readonly summary: string;
   readonly advice: string;
+  readonly drainAdvice?: Fault["drainAdvice"];
 }
 
 export const startCauses = {
@@ -13,12 +14,14 @@ export const startCauses = {
     summary: "The loaded driver does not support this GPU (%)",
     advice:
       "A reboot does not help. Install a driver that supports the GPU: the open kernel modules and drivers after 580 need Turing or newer. To go on without the GPU, run `ringrift accept NODE`.",
+    drainAdvice: "keep_drained",
   },
   // The driver says "not supported" also where it cannot read the chip.
   unlikeItsTwin: {
     summary: "The driver takes GPUs of this model, but not this one (%)",
     advice:
       "The GPU is broken, not the driver. Drain the node and switch it off and on. If it stays so, have the GPU replaced.",
+    drainAdvice: "drain",
   },
   needsOpenModules: {
     summary: "This GPU needs NVIDIA's open kernel modules (%)",
@@ -28,10 +31,12 @@ export const startCauses = {
     summary: "The NVIDIA libraries of the node do not fit its driver",
     advice:
       "Drain the node, then reboot it: the driver was updated. If it stays so, two versions are installed: give all NVIDIA packages the same one, and renew the initramfs.",
+    drainAdvice: "drain",
   },
   power: {
     summary: "A power cable of this GPU is not plugged in (%)",
     advice: "Drain the node and switch it off. Then plug in all power cables of the GPU, or reseat them.",
+    drainAdvice: "drain",
   },
   interrupts: {
     summary: "The interrupts of this GPU do not reach its driver (%)",
@@ -40,6 +45,9 @@ export const startCauses = {
   },
 } as const satisfies Readonly<Record<string, StartCause>>;
 
-export function startFault({ summary, advice }: StartCause, busId: string): Fault {
-  return createFault("gpu_driver_failed", `gpu:${busId}`, summary.replace("%", busId), { action: advice });
+export function startFault({ summary, advice, drainAdvice }: StartCause, busId: string): Fault {
+  return createFault("gpu_driver_failed", `gpu:${busId}`, summary.replace("%", busId), {
+    action: advice,
+    drainAdvice,
+  });
 }

@@ -57,5 +57,6 @@ function goneFault({ part: { id, name } }: ShortPart): Fault {
     severity: "critical",
     action:
       "Drain the node, then switch it off and on. If the card stays away, have it replaced. If the change is wanted, run `ringrift accept NODE`.",
+    drainAdvice: "drain",
   });
 }

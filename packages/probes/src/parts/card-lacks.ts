@@ -9,6 +9,7 @@ interface Lack {
   /** After "has no". */
   readonly what: string;
   readonly action: string;
+  readonly drainAdvice?: Fault["drainAdvice"];
 }
 
 /** A card that should work; `lack` is null where it does. */
@@ -123,6 +124,7 @@ function judgeCard(card: Card, slots: Slots): Omit<JudgedCard, "card"> | null {
 const unboundSwitch: Lack = {
   what: "driver",
   action: `The driver of the GPUs did not take it (${readLog}). Drain the node, then switch it off and on.`,
+  drainAdvice: "drain",
 };
 
 /** Some cards have further functions of another model, which need no driver. */
@@ -179,6 +181,7 @@ export function cardFaults(lacking: readonly JudgedCard[], isBooting: boolean): 
     return createFault("card_unusable", `card:${card.address}`, `${who} no ${lack.what}`, {
       severity: isBooting ? "info" : "warning",
       action: `${lack.action.replaceAll("ADDRESS", card.address)} If the card is not in use, run \`ringrift accept NODE\`.`,
+      drainAdvice: lack.drainAdvice ?? "keep_drained",
       evidence: `PCI id ${card.model} at ${all}`,
     });
   });
@@ -186,5 +189,7 @@ export function cardFaults(lacking: readonly JudgedCard[], isBooting: boolean): 
 
 /** The fault of a port or a drive that is missing, with what its card lacks: that is one cause, so it is one fault. */
 export function withCause(fault: Fault, [cause]: readonly Fault[]): Fault {
-  return cause === undefined ? fault : withEvidence({ ...fault, action: cause.action }, cause.summary);
+  return cause === undefined
+    ? fault
+    : withEvidence({ ...fault, action: cause.action, drainAdvice: cause.drainAdvice }, cause.summary);
 }

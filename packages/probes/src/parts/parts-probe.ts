@@ -147,7 +147,7 @@ const accept = "If the change is wanted, run `ringrift accept NODE`.";
 function portFault({ part: { name }, wanted, now }: ShortPart, isInBond: boolean): Fault {
   const what = `${now === null ? "is missing" : "is down"}${isInBond ? ": its bond lacks a member" : ", and was up before"}`;
   const action = `Check cable, transceiver and switch port (ethtool ${shellWord(name)}). ${accept}`;
-  const more = { severity: "warning", action } as const;
+  const more = { severity: "warning", action, drainAdvice: "keep_drained" } as const;
   return now === null || now === 0
     ? createFault("port_down", `port:${name}`, `Ethernet port ${name} ${what}`, more)
     : createFault(

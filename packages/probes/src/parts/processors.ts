@@ -28,7 +28,10 @@ export async function checkProcessors(
   const before = parts.known("cpu")[0]?.size ?? 0;
   if (online === null || online >= before) return [];
   const fault = (why: string, action: string): Fault[] => [
-    createFault("cpus_missing", "node", `The node has ${online} CPUs, before ${before}${why}`, { action }),
+    createFault("cpus_missing", "node", `The node has ${online} CPUs, before ${before}${why}`, {
+      action,
+      drainAdvice: "keep_drained",
+    }),
   ];
   // `notsupported` is what the kernel says where the firmware has switched it off.
   const smt = await read("smt/control");

@@ -97,7 +97,14 @@ function arrayFault(array: RaidArray, accepted: number | null, hasWorked: boolea
     const summary = `RAID array ${name} lost more drives than it can: its data cannot be read`;
     const action =
       "Drain the node. Check the cables and the controller of the drives before you write to any of them.";
-    return [createFault("array_degraded", subject, summary, { severity: "critical", action, ...evidence })];
+    return [
+      createFault("array_degraded", subject, summary, {
+        severity: "critical",
+        action,
+        drainAdvice: "drain",
+        ...evidence,
+      }),
+    ];
   }
   if (missing > 0 && (accepted === null || used < accepted)) return [degradedFault(array, used, wanted)];
   if (failed.length === 0) return [];
@@ -110,7 +117,11 @@ function degradedFault({ name, failed, rebuild }: RaidArray, used: number, wante
   const evidence = failed.length === 0 ? {} : { evidence: `Failed: ${failed.join(", ")}` };
   if (rebuild === null) {
     const action = `Replace the drive soon: one more that fails can cost the data. If ${name} was made so on purpose, run \`ringrift accept NODE\`.`;
-    return createFault("array_degraded", `array:${name}`, summary, { action, ...evidence });
+    return createFault("array_degraded", `array:${name}`, summary, {
+      action,
+      drainAdvice: "keep_drained",
+      ...evidence,
+    });
   }
   return createFault(
     "array_degraded",

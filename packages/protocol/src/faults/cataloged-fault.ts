@@ -10,6 +10,8 @@ export interface CatalogedFault {
   readonly howToTell: string;
   /** What a person should do, unless the check knows better. */
   readonly action: string;
+  /** Belongs to `action`: a check that replaces the action also states its own drain advice. */
+  readonly drainAdvice?: "drain" | "keep_drained";
   /** The node takes no work at once; other critical faults must last for three checks. */
   readonly stopsWork?: boolean;
   /** How many looks in a row must see it: 2 unless given, 1 where the first one proves it. */

@@ -72,6 +72,7 @@ export const clusterFaults = faultsOfPart({
       "The node has other hardware than three or more equal nodes of its model: GPUs, memory, processors, RDMA cards, NVMe drives or Ethernet. A part may have been broken or missing from the start. A job runs at the speed of its slowest node.",
     howToTell: "`ringrift node NODE` shows each difference, with what the like nodes have.",
     action: "Have the node repaired or completed. If it is meant to differ, run `ringrift accept NODE`.",
+    drainAdvice: "keep_drained",
     // A host that boots finds its parts one after the other.
     alertAfterSeconds: 300,
   },
@@ -81,6 +82,7 @@ export const clusterFaults = faultsOfPart({
       "For a day the node has had an older GPU driver, kernel or firmware than 95 % of the other nodes of its model. An upgrade may have missed it. On the first day it is only noted, and a newer version is never a fault.",
     howToTell: "`ringrift node NODE` shows each older version, with what the like nodes have.",
     action: "Upgrade the node when it suits you. If it is meant to stay so, run `ringrift accept NODE`.",
+    drainAdvice: "keep_drained",
   },
   server_down: {
     severity: "warning",

@@ -38,6 +38,7 @@ export const daemonFaults = faultsOfPart({
       "A process of a daemon cannot be killed, as happens when a driver hangs. Critical for a critical daemon.",
     howToTell: "`ps -eo state,pid,cmd | grep ^D` on the node lists the process.",
     action: "Drain the node, then reboot it.",
+    drainAdvice: "drain",
   },
   stage_overdue: {
     severity: "warning",

@@ -35,6 +35,7 @@ export const diskFaults = faultsOfPart({
     howToTell:
       "`touch MOUNT/test` on the node fails with `Read-only file system` or `Input/output error`. The options of the file system in `/proc/self/mountinfo` have `ro`, `emergency_ro` or `shutdown`, but XFS shows none of them.",
     action: "Drain the node, read dmesg for I/O errors, then check the file system (fsck).",
+    drainAdvice: "drain",
     looks: 1,
   },
   filesystem_damaged: {
@@ -50,6 +51,7 @@ export const diskFaults = faultsOfPart({
     meaning: "A disk or a file system has not answered for 30 s.",
     howToTell: "`timeout -s KILL 5 df MOUNT` on the node ends without an answer.",
     action: "Drain the node. Read dmesg for I/O errors of the disk and its controller.",
+    drainAdvice: "drain",
     lookAgainSeconds: 15,
     alertAfterSeconds: 15,
   },
@@ -86,6 +88,7 @@ export const diskFaults = faultsOfPart({
     howToTell: "`lsblk -d -o NAME,SIZE,SERIAL` on the node does not list the drive, or with a smaller size.",
     action:
       "Read the kernel log for nvme lines and reseat the drive. If the change is wanted, run `ringrift accept NODE`.",
+    drainAdvice: "keep_drained",
     lookAgainSeconds: 15,
   },
   drive_failing: {
@@ -112,6 +115,7 @@ export const diskFaults = faultsOfPart({
       "A file system that the node had is not mounted. Jobs that use it fail, or fill the system disk.",
     howToTell: "`findmnt MOUNT` on the node prints nothing.",
     action: "Mount it (`mount -a`). If the change is wanted, run `ringrift accept NODE`.",
+    drainAdvice: "keep_drained",
     lookAgainSeconds: 15,
   },
   network_mount_down: {

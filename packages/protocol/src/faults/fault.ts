@@ -19,6 +19,11 @@ export const faultSchema = z.object({
   summary: z.string().max(maxTextLength),
   /** What a person should do next; empty where that is unknown. */
   action: z.string().max(maxTextLength),
+  drainAdvice: z
+    .enum(["drain", "keep_drained"])
+    .optional()
+    .catch(undefined)
+    .describe("`drain`: the node should be drained. `keep_drained`: the fault blocks automatic undraining."),
   /** What was measured or read, where the summary does not say it all. */
   evidence: z.string().max(maxTextLength).optional(),
   /** How long it lasts before it is an alert. Older servers need it for kinds that they lack. */
@@ -60,10 +65,11 @@ export function createFault(
   kind: FaultKind,
   subject: string,
   summary: string,
-  more: Partial<Pick<Fault, "severity" | "action" | "evidence">> = {},
+  more: Partial<Pick<Fault, "severity" | "action" | "drainAdvice" | "evidence">> = {},
 ): Fault {
-  const { severity, action, alertAfterSeconds: own } = faultCatalog[kind];
-  return toFault({ kind, subject, summary, severity, action, alertAfterSeconds: own, ...more });
+  const { severity, action, drainAdvice, alertAfterSeconds: own } = faultCatalog[kind];
+  const advice = more.action === undefined ? { action, drainAdvice } : { action: more.action };
+  return toFault({ kind, subject, summary, severity, alertAfterSeconds: own, ...advice, ...more });
 }
 
 /** A fault that a user's own check found; its severity and texts are the check's. */
@@ -72,13 +78,14 @@ export function createCustomFault(name: string, fields: Omit<Fault, "kind" | "su
 }
 
 function toFault(fault: Fault): Fault {
-  const { kind, subject, severity, summary, action, evidence, alertAfterSeconds: own } = fault;
+  const { kind, subject, severity, summary, action, drainAdvice, evidence, alertAfterSeconds: own } = fault;
   return {
     kind,
     subject: clip(subject, 300),
     severity,
     summary: clip(summary, maxSummaryLength),
     action: clip(action, maxTextLength),
+    ...(drainAdvice === undefined ? {} : { drainAdvice }),
     ...(evidence === undefined ? {} : { evidence: clip(evidence, maxTextLength) }),
     alertAfterSeconds: own ?? secondsOfSeverity(severity),
   };

@@ -10,6 +10,7 @@ export const gpuFaults = faultsOfPart({
       "`nvidia-smi -L` on the node does not list the GPU or shows an error for it. `dmesg -T | grep Xid` often shows Xid 79.",
     action:
       "Drain the node, then reboot it. If the GPU does not come back, have it inspected. If it was taken out on purpose, run `ringrift accept NODE`.",
+    drainAdvice: "drain",
     stopsWork: true,
     lookAgainSeconds: 5,
     alertAfterSeconds: 60,
@@ -30,6 +31,7 @@ export const gpuFaults = faultsOfPart({
     howToTell:
       "`dmesg -T | grep Xid` on the node shows the error. With a new driver, `nvidia-smi -q | grep 'Recovery Action'` shows what the GPU needs.",
     action: "Drain the node, then reset the GPU (nvidia-smi --gpu-reset -i BUS_ID) or reboot.",
+    drainAdvice: "drain",
     stopsWork: true,
     looks: 1,
   },
@@ -40,6 +42,7 @@ export const gpuFaults = faultsOfPart({
     howToTell:
       "`nvidia-smi -q -d ROW_REMAPPER` on the node shows `Remapping Failure Occurred: Yes`, or `dmesg -T | grep Xid` shows the error.",
     action: "Drain the node and have the GPU replaced.",
+    drainAdvice: "drain",
     looks: 1,
   },
   gpu_memory_errors: {
@@ -47,6 +50,7 @@ export const gpuFaults = faultsOfPart({
     meaning: "The memory of the GPU returned wrong data that ECC could not correct.",
     howToTell: "`nvidia-smi -q -d ECC` on the node shows uncorrectable errors under Volatile.",
     action: "Drain the node, then reset the GPU. Tell the owners of its jobs: their results can be wrong.",
+    drainAdvice: "drain",
     looks: 1,
   },
   gpu_repair_pending: {
@@ -55,6 +59,7 @@ export const gpuFaults = faultsOfPart({
       "The GPU found bad memory and replaces it at its next reset, or its driver asks for a repair that can wait.",
     howToTell: "`nvidia-smi -q -d ROW_REMAPPER,PAGE_RETIREMENT` on the node shows `Pending: Yes`.",
     action: "Drain the node when it suits you, then reset the GPU.",
+    drainAdvice: "drain",
     looks: 1,
   },
   gpu_overheating: {
@@ -86,6 +91,7 @@ export const gpuFaults = faultsOfPart({
     howToTell:
       "`nvidia-smi --query-gpu=index,pcie.link.width.current,pcie.link.width.max --format=csv` on the node shows the lanes in use and the lanes that there are.",
     action: "Drain the node and reseat the GPU or its riser.",
+    drainAdvice: "drain",
     looks: 3,
     lookAgainSeconds: 30,
     looksToEnd: 3,
@@ -96,6 +102,7 @@ export const gpuFaults = faultsOfPart({
     howToTell:
       "Run `nvidia-smi --query-gpu=index,pcie.link.gen.current,pcie.link.gen.max --format=csv` on the node while the GPU is busy. An idle GPU always shows a low generation.",
     action: "Drain the node and reseat the GPU or its riser. Then check the PCIe settings of the BIOS.",
+    drainAdvice: "drain",
     looks: 3,
     lookAgainSeconds: 30,
     looksToEnd: 3,
@@ -118,6 +125,7 @@ export const gpuFaults = faultsOfPart({
     howToTell:
       "`nvidia-smi dmon -s puce` on the node shows power, load, clocks and errors of the GPUs side by side. `nvidia-smi nvlink -s` shows the speed of the NVLinks.",
     action: "Drain the node when it suits you, then reset the GPU. If it comes back, have the GPU inspected.",
+    drainAdvice: "drain",
     looks: 11,
     lookAgainSeconds: 30,
     looksToEnd: 3,
@@ -149,6 +157,7 @@ export const gpuFaults = faultsOfPart({
       "`nvidia-smi nvlink --status` on the node shows a link as inactive, or `dmesg -T | grep NVRM` shows Xid 74 or lines about links.",
     action:
       "Read the kernel log for Xid 74 and SXid lines. Drain the node, then reset all its GPUs together.",
+    drainAdvice: "drain",
     lookAgainSeconds: 30,
   },
   nvlink_errors: {
@@ -157,6 +166,7 @@ export const gpuFaults = faultsOfPart({
     howToTell: "Run `nvidia-smi nvlink -e` on the node twice, a minute apart: the counters grow.",
     action:
       "Drain the node when it suits you, then reset all its GPUs together. If the errors come back, have the GPU inspected.",
+    drainAdvice: "drain",
     looks: 3,
     lookAgainSeconds: 60,
     looksToEnd: 3,
@@ -169,6 +179,7 @@ export const gpuFaults = faultsOfPart({
       "`nvidia-smi -q | grep -A 3 Fabric` on the node shows anything but `Completed` and `Success`, or `dmesg -T | grep SXid` shows an error.",
     action:
       "Check the fabric manager (systemctl status nvidia-fabricmanager). Drain the node, then reboot it.",
+    drainAdvice: "drain",
     lookAgainSeconds: 15,
     alertAfterSeconds: 60,
   },
@@ -207,6 +218,7 @@ export const gpuFaults = faultsOfPart({
     howToTell:
       "`ringrift node NODE` names the programs. `dmesg -T | grep Xid` on the node shows their errors.",
     action: "Drain the node and test the GPU (dcgmi diag -r 3). If the test fails, have the GPU replaced.",
+    drainAdvice: "drain",
     looks: 1,
   },
   gpu_driver_failed: {
@@ -216,6 +228,7 @@ export const gpuFaults = faultsOfPart({
     howToTell:
       "`nvidia-smi` on the node fails or lacks the GPU, and `dmesg -T | grep -E 'NVRM|nvidia|amdgpu'` shows why.",
     action: "Drain the node, then reboot it. If it happens again, install the driver again.",
+    drainAdvice: "drain",
     looks: 1,
   },
   gpu_driver_hung: {
@@ -224,6 +237,7 @@ export const gpuFaults = faultsOfPart({
       "nvidia-smi has not answered for 2 minutes, so the state of the GPUs is unknown. The GPU driver hangs, often because of one GPU.",
     howToTell: "`timeout -s KILL 30 nvidia-smi` on the node ends without an answer.",
     action: "Drain the node, then reboot it. Read the kernel log for NVRM lines: they often name the GPU.",
+    drainAdvice: "drain",
     stopsWork: true,
     looks: 1,
   },

@@ -97,6 +97,7 @@ export const hostFaults = faultsOfPart({
       "The kernel had an internal error or a CPU that made no progress. It is a warning when it only shows in the kernel's taint mask (bit 4, 5, 7 or 14).",
     howToTell: "`dmesg -T --level=emerg,alert,crit,err,warn` on the node shows the error.",
     action: "Save the output of dmesg. Drain the node, then reboot it.",
+    drainAdvice: "drain",
     looks: 1,
   },
   kernel_crashed: {
@@ -143,6 +144,7 @@ export const hostFaults = faultsOfPart({
       "The memory, a processor or a PCIe device reported errors. It is a warning while all were corrected, and when a controller, a drive or a card without RDMA has failed. Corrected errors count from 100 for PCIe and from 20 for memory, until an hour passes without one.",
     howToTell: "`dmesg -T | grep -iE 'hardware error|edac|aer'` on the node shows which part reports errors.",
     action: "Drain the node and have the hardware inspected (rasdaemon, ipmitool sel list).",
+    drainAdvice: "drain",
     looks: 1,
   },
   cpu_overheating: {

@@ -54,6 +54,7 @@ export const memoryFaults = faultsOfPart({
     howToTell: "`free -h` on the node shows less total memory than it should have.",
     action:
       "Look for the module that is missing (`dmidecode -t memory`). If the change is wanted, run `ringrift accept NODE`.",
+    drainAdvice: "keep_drained",
     lookAgainSeconds: 15,
   },
 });

@@ -10,6 +10,7 @@ export const networkFaults = faultsOfPart({
     howToTell: "`ibstat`, or `ip -br link` for Ethernet, on the node shows the port as down or not at all.",
     action:
       "Check cable, transceiver and switch port (ibstat, mlxlink -d DEVICE). If the port is not in use any more, run `ringrift accept NODE`.",
+    drainAdvice: "keep_drained",
     lookAgainSeconds: 5,
     alertAfterSeconds: 30,
   },

@@ -11,6 +11,7 @@ export const partFaults = faultsOfPart({
       "`lspci -k -s ADDRESS` on the node shows the card without `Kernel driver in use`, or not at all. `ibv_devices` lists the RDMA devices that programs find.",
     action:
       "Load the driver of the card, and read what the kernel log says of its address. If the card is not in use, run `ringrift accept NODE`.",
+    drainAdvice: "keep_drained",
     lookAgainSeconds: 15,
     // A driver that is being updated is away for minutes.
     alertAfterSeconds: 180,
@@ -22,6 +23,7 @@ export const partFaults = faultsOfPart({
     howToTell: "`lspci -vv -s ADDRESS` on the node shows less under `LnkSta` than under `LnkCap`.",
     action:
       "Drain the node when it suits you, then switch it off and on. If the link stays slow, reseat the card and its riser. If it is meant to be so, run `ringrift accept NODE`.",
+    drainAdvice: "drain",
     lookAgainSeconds: 30,
   },
   pcie_acs_enabled: {
@@ -31,6 +33,7 @@ export const partFaults = faultsOfPart({
     howToTell: "`sudo lspci -vvv -s ADDRESS` on the node shows `ReqRedir+` or `CmpltRedir+` under `ACSCtl`.",
     action:
       "NCCL may be slow or hang. Disable ACS in the BIOS, or on each listed port after every boot (setpci -s ADDRESS ECAP_ACS+0x6.w=0000). If this host needs ACS for device isolation, run `ringrift accept NODE`.",
+    drainAdvice: "keep_drained",
     lookAgainSeconds: 30,
   },
   cpus_missing: {
@@ -39,6 +42,7 @@ export const partFaults = faultsOfPart({
     howToTell: "`lscpu` on the node shows its sockets, the threads of a core, and the CPUs that are offline.",
     action:
       "Look for a processor that failed (lscpu, ipmitool sel list), and at the boot options maxcpus and nr_cpus. If the change is wanted, run `ringrift accept NODE`.",
+    drainAdvice: "keep_drained",
     lookAgainSeconds: 15,
   },
   kernel_limit: {

@@ -57,9 +57,9 @@ export function joinGpuFaults(faults: readonly OpenFault[], gpus: number | null)
   return [...groups.values()].map((group) => joined(group, gpus));
 }
 
-/** Once a GPU is lost, the driver asks for a reboot in the name of each other one. */
+/** Once a GPU is lost, the driver asks for a reboot in the name of each other one. The summary quotes its request. */
 function isCausedByLostGpu(kind: string, summary: string): boolean {
-  return causedByLostGpu.has(kind) || (kind === "gpu_needs_reset" && /asks for ".*reboot/i.test(summary));
+  return causedByLostGpu.has(kind) || (kind === "gpu_needs_reset" && /"[^"]*reboot/i.test(summary));
 }
 
 function joined(group: readonly OpenFault[], gpus: number | null): OpenFault {

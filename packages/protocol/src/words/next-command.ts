@@ -1,4 +1,5 @@
 // core: pure
+import { asksForDrain } from "../faults/drain-advice.ts";
 import type { Fault } from "../faults/fault.ts";
 import type { JobKind } from "../messages/node-job.ts";
 import type { Drain, Scheduler } from "../messages/recovery.ts";
@@ -13,19 +14,14 @@ export function schedulerOfJobs(jobs: Iterable<{ readonly kind: JobKind }>): Sch
 /** For a part, node or server that is gone for good: nobody should type it before that is certain. */
 const endsTheFault = /^ringrift (?:accept|retire|servers (?:replace|remove|reset))\b/;
 
-/** True for a fault whose node should get no new jobs. */
-export function asksForDrain({ action }: Pick<Fault, "action">): boolean {
-  return /^Drain\b|\. Drain\b/.test(action);
-}
-
 /** What to type for the first step of the fault's action; null where that is not one command, or where all nodes are drained already. None ends work that runs. */
 export function nextCommand(
-  { action, summary }: Pick<Fault, "action" | "summary">,
+  { action, drainAdvice, summary }: Pick<Fault, "action" | "drainAdvice" | "summary">,
   nodes: readonly string[],
   scheduler: Scheduler | null,
   drains: readonly Pick<Drain, "node" | "state">[] = [],
 ): string | null {
-  if (asksForDrain({ action }) && scheduler !== null) {
+  if (asksForDrain({ action, drainAdvice }) && scheduler !== null) {
     const working = nodes.filter(
       (node) => !drains.some((drain) => drain.node === node && drain.state === undefined),
     );

@@ -9,5 +9,11 @@ export function shownFault<Shown extends Worded>(fault: Shown): Shown {
   const { summary, backSeconds } = fault;
   if (backSeconds === undefined) return fault;
   const back = `back for ${durationText(Math.max(1, backSeconds))}, being watched`;
-  return { ...fault, summary: `${back} (was: ${summary})`, action: "", evidence: undefined };
+  return {
+    ...fault,
+    summary: `${back} (was: ${summary})`,
+    action: "",
+    drainAdvice: undefined,
+    evidence: undefined,
+  };
 }

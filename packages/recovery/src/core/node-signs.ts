@@ -1,6 +1,6 @@
 // core: pure
 import { isAvailable } from "@ringrift/cluster-monitor";
-import { asksForDrain, isDrill, type NodeHealth, type OpenFault } from "@ringrift/protocol";
+import { asksForDrain, drainAdviceOf, isDrill, type NodeHealth, type OpenFault } from "@ringrift/protocol";
 import type { RecoveryLimits } from "./recovery-limits.ts";
 
 /** What the decisions need to know of a node. */
@@ -30,7 +30,7 @@ export function isWell(node: RecoveryNode): boolean {
 /** A fault with which a drained node stays drained, such as a missing part. */
 function keepsOut(fault: OpenFault): boolean {
   if (fault.severity === "info") return false;
-  return fault.severity === "critical" || asksForDrain(fault) || /\bringrift accept\b/.test(fault.action);
+  return fault.severity === "critical" || drainAdviceOf(fault) !== undefined;
 }
 
 /**

@@ -162,7 +162,7 @@ function judgeNodes(
     const fault =
       faults.find(mayAct) ?? faults.find((each) => each.severity === "critical" && asksForDrain(each));
     if (fault === undefined) return [];
-    const command = nextCommand({ ...fault, action: "Drain" }, [node.id], scheduler);
+    const command = nextCommand({ ...fault, drainAdvice: "drain" }, [node.id], scheduler);
     const advise = ({ why, reason }: Brake): Judged[] => [
       { order: null, advice: { node: node.id, why, reason, command } },
     ];

@@ -51,13 +51,14 @@ export function needOf(cause: Cause, parts: NeedParts): LiveNeed {
     (alert) =>
       alert.node === id && alert.state !== "resolved" && others.some((other) => isSameFault(other, alert)),
   );
-  const { kind, subject, severity, summary, action, evidence } = fault;
+  const { kind, subject, severity, summary, action, drainAdvice, evidence } = fault;
   const command = nodes.length === 0 ? null : nextCommand(fault, nodes, scheduler, drains);
   return {
     node: id,
     ...(nodes.length < 2 ? {} : { nodes }),
     fault: {
       ...{ kind, severity, summary, action },
+      ...(drainAdvice === undefined ? {} : { drainAdvice }),
       ...(nodes.length > 0 || id !== null ? {} : { subject }),
       ...(evidence === undefined ? {} : { evidence }),
     },

@@ -14,6 +14,7 @@ export interface FaultRule {
   /** Those of the catalogue unless given. */
   readonly severity?: Fault["severity"];
   readonly advice?: string;
+  readonly drainAdvice?: Fault["drainAdvice"];
   readonly windowSeconds: number;
   /** Events within the window from which on it is a fault: 1 unless given. */
   readonly needed?: number;

@@ -1,4 +1,4 @@
-import { createFault, type Fault, type FaultKind } from "@ringrift/protocol";
+import { createFault, type Fault, type FaultKind, faultCatalog } from "@ringrift/protocol";
 import { clip } from "../../judgement.ts";
 import type { GpuRoster } from "../../nvidia/gpu-roster.ts";
 import { unnamed } from "./fault-rule.ts";
@@ -7,6 +7,7 @@ import { storageName } from "./host-rules/file-systems.ts";
 import type { KeptFault } from "./kernel-memory.ts";
 import type { SuspectGpu } from "./program-failures.ts";
 import { fellOffTheBus, recoveryChange, type XidEntry, xidEntry } from "./xid-catalog.ts";
+import { isBroken } from "./xid-followers.ts";
 
 const busId = /^[0-9a-f]{4,8}:[0-9a-f]{2}:[0-9a-f]{2}/;
 const maxSummary = 80;
@@ -25,12 +26,12 @@ export function reportedHostFault(kept: KeptFault): Fault {
   // The driver may fail as a whole. Then its line has a message in place of a bus id.
   const isOfNode = part === undefined || !isNamed || (part === "gpu" && !busId.test(name));
   const subject = isOfNode ? "node" : `${part}:${name}`;
-  return createFault(
-    kind,
-    subject,
-    filled(kept.summary ?? rule.summary, isNamed ? name : null),
-    partsOf(kept),
-  );
+  // Drain advice is not stored, so the rule's applies only while the fault has the rule's action.
+  const usual = rule.advice === undefined ? faultCatalog[kind] : { ...rule, action: rule.advice };
+  return createFault(kind, subject, filled(kept.summary ?? rule.summary, isNamed ? name : null), {
+    ...partsOf(kept),
+    drainAdvice: kept.advice === usual.action ? usual.drainAdvice : undefined,
+  });
 }
 
 /** A long name is cut, so that the sentence keeps its end. */
@@ -46,15 +47,19 @@ function filled(summary: string, name: string | null): string {
 /** An error of a GPU or of an NVSwitch, as the check reports it. */
 export function reportedGpuFault(kept: KeptFault, roster: GpuRoster): Fault {
   const [log, , code = ""] = kept.key.split("/");
+  const parts = {
+    ...partsOf(kept),
+    drainAdvice: isBroken(kept) && kept.severity !== "info" ? ("drain" as const) : undefined,
+  };
   if (log === "sxid") {
     const summary = filled(kept.summary ?? `NVSwitch % had an error (SXid ${code})`, kept.subject);
-    return createFault("nvlink_fabric_error", `nvswitch:${kept.subject}`, summary, partsOf(kept));
+    return createFault("nvlink_fabric_error", `nvswitch:${kept.subject}`, summary, parts);
   }
   const entry = xidEntry(Number(code));
   const name = `GPU ${roster.nameOf(kept.subject)}`;
   const kind = kindOf(Number(code), entry, kept);
   const summary = kept.summary?.replace("GPU %", name) ?? gpuSummary(name, Number(code), entry, kept);
-  return createFault(kind, `gpu:${kept.subject}`, summary, partsOf(kept));
+  return createFault(kind, `gpu:${kept.subject}`, summary, parts);
 }
 
 /** A GPU on which program after program fails. */

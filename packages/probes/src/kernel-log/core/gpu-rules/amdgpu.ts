@@ -59,6 +59,7 @@ export const amdgpuRules: readonly FaultRule[] = [
       ),
     ],
     advice: reboot,
+    drainAdvice: "drain",
     windowSeconds: day,
   },
   {
@@ -73,6 +74,7 @@ export const amdgpuRules: readonly FaultRule[] = [
     ],
     words: () => ({ summary: "A GPU did not come back after a reset or a sleep (%)" }),
     advice: reboot,
+    drainAdvice: "drain",
     windowSeconds: day,
   },
   {
@@ -83,6 +85,7 @@ export const amdgpuRules: readonly FaultRule[] = [
     shapes: [new RegExp(`${amd}.*(?:GPU recovery disabled|SMU is in hanged state)`)],
     words: () => ({ summary: "GPU % hangs, and its driver does not reset it" }),
     advice: reboot,
+    drainAdvice: "drain",
     windowSeconds: day,
   },
   {

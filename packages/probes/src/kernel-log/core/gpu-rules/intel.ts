@@ -19,6 +19,7 @@ export const intelRules: readonly FaultRule[] = [
       ...(busId === "0000:00:02.0" ? { severity: "warning" } : {}),
     }),
     advice: "Drain the node and reboot it. If it happens again, have the card inspected.",
+    drainAdvice: "drain",
     windowSeconds: day,
   },
   {

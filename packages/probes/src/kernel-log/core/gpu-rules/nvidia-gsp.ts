@@ -27,6 +27,7 @@ export const nvidiaGspRules: readonly FaultRule[] = [
     words: ([first]) =>
       first?.startsWith("GPU") ? { summary: "A GPU is lost (its driver calls it %)" } : {},
     advice: "Drain the node, then reboot it. If the GPU does not come back, have it inspected.",
+    drainAdvice: "drain",
     windowSeconds: day,
   },
   {
@@ -62,6 +63,7 @@ export const nvidiaGspRules: readonly FaultRule[] = [
     ],
     words: () => ({ summary: "The GPU driver had a fatal error and needs a reboot of the node" }),
     advice: "Drain the node and reboot it: a reset of the GPUs is not enough.",
+    drainAdvice: "drain",
     windowSeconds: day,
   },
   {

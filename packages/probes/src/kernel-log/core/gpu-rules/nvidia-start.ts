@@ -15,13 +15,13 @@ const firmware: StartCause = {
 
 function cause(
   name: "gpu_start" | "gpu_unsupported",
-  { summary, advice }: StartCause,
+  { summary, ...advice }: StartCause,
   shapes: readonly RegExp[],
   severity: "warning" | "critical" = "critical",
 ): FaultRule {
   const kind = "gpu_driver_failed";
   const words = () => ({ summary });
-  return { name, kind, part: "gpu", summary, words, shapes, severity, advice, windowSeconds: day };
+  return { name, kind, part: "gpu", summary, words, shapes, severity, ...advice, windowSeconds: day };
 }
 
 /** Why NVIDIA's driver does not take a GPU or cannot start it. Those with a cause come first. */
@@ -106,6 +106,7 @@ export const nvidiaStartRules: readonly FaultRule[] = [
     {
       summary: "The memory of this GPU failed when the driver started it (%)",
       advice: "Drain the node and switch it off and on. If it happens again, have the GPU replaced.",
+      drainAdvice: "drain",
     },
     // A broken frame buffer, an ECC error, training that failed, a test that failed.
     [withStatus("1|b|47|72")],

@@ -3,7 +3,7 @@ import { nvrm } from "./line-starts.ts";
 
 function fabric(
   summary: string,
-  rest: Pick<FaultRule, "shapes" | "severity" | "advice" | "windowSeconds">,
+  rest: Pick<FaultRule, "shapes" | "severity" | "advice" | "drainAdvice" | "windowSeconds">,
 ): FaultRule {
   return { name: "gpu_fabric", kind: "nvlink_fabric_error", summary, words: () => ({ summary }), ...rest };
 }
@@ -21,6 +21,7 @@ export const nvlinkRules: readonly FaultRule[] = [
     ],
     advice:
       "`nvidia-smi nvlink --status` shows which GPU it is. Drain the node, then reset all its GPUs together or reboot it.",
+    drainAdvice: "drain",
     // No line says that a reset has helped, and the check of GPUs sees links that stay down.
     windowSeconds: hour,
   },
@@ -30,6 +31,7 @@ export const nvlinkRules: readonly FaultRule[] = [
       /^nvidia-nvswitch(?:: probe of \S+| \S+: probe with driver \S+) failed with error/,
     ],
     advice: "Drain the node and switch it off and on. If it happens again, have the GPU board inspected.",
+    drainAdvice: "drain",
     windowSeconds: day,
   }),
   fabric("The driver switched off the interrupts of an NVSwitch", {
@@ -53,6 +55,7 @@ export const nvlinkRules: readonly FaultRule[] = [
     severity: "warning",
     advice:
       "It was probably started again without a reset of the GPUs. Drain the node and reboot it. Until then, jobs can set NCCL_NVLS_ENABLE=0.",
+    drainAdvice: "drain",
     windowSeconds: hour,
   }),
   // It can also be an exporter with an old library.

@@ -86,6 +86,7 @@ export const diskRules: readonly FaultRule[] = [
     // A file system that fails with it is critical by its own lines.
     severity: "warning",
     advice: "Drain the node. Read the log of the controller (storcli, ssacli), and update its firmware.",
+    drainAdvice: "drain",
     windowSeconds: day,
   },
 ];

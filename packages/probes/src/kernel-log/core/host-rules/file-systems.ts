@@ -64,6 +64,7 @@ export const fileSystemRules: readonly FaultRule[] = [
     ],
     severity: "critical",
     advice: "Drain the node. Check the drives and their controller, then start the array again.",
+    drainAdvice: "drain",
     windowSeconds: 7 * day,
   },
   {

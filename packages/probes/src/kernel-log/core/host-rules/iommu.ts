@@ -46,6 +46,7 @@ export const iommuRules: readonly FaultRule[] = [
     ],
     words: (groups) => ofDevice(groups, ""),
     advice: "The device may hang. Drain the node and reboot it. If it happens again, boot with pci=noats.",
+    drainAdvice: "drain",
     windowSeconds: hour,
   },
 ];

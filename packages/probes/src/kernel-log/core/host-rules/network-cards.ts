@@ -92,6 +92,7 @@ export const networkCardRules: readonly FaultRule[] = [
     words: (_, message) =>
       /^(?:mlx5|efa|infiniband|hfi1)|FW STALL/.test(message) ? {} : { severity: "warning" },
     advice: restartCard,
+    drainAdvice: "drain",
     windowSeconds: day,
   },
   {

@@ -80,6 +80,7 @@ export const pcieRules: readonly FaultRule[] = [
     // Jobs may do without a drive or an Ethernet port.
     words: (_, message) => (/^(?:nvidia|amdgpu|vfio|mlx5|efa)/.test(message) ? {} : { severity: "warning" }),
     advice: `Drain the node and switch it off and on. If it happens again: ${checkSlot}`,
+    drainAdvice: "drain",
     windowSeconds: day,
   },
   {

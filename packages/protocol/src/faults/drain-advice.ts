@@ -1,0 +1,20 @@
+// core: pure
+import type { Fault } from "./fault.ts";
+
+/**
+ * Alert rules, released agents and stored faults have no `drainAdvice`. For them the action carries it, by
+ * the convention that released servers apply: a sentence that starts with "Drain", or `ringrift accept`.
+ */
+export function drainAdviceOf({
+  action,
+  drainAdvice,
+}: Pick<Fault, "action" | "drainAdvice">): Fault["drainAdvice"] {
+  if (drainAdvice !== undefined) return drainAdvice;
+  if (/^Drain\b|\. Drain\b/.test(action)) return "drain";
+  return /\bringrift accept\b/.test(action) ? "keep_drained" : undefined;
+}
+
+/** True for a fault whose node should get no new jobs. */
+export function asksForDrain(fault: Pick<Fault, "action" | "drainAdvice">): boolean {
+  return drainAdviceOf(fault) === "drain";
+}
