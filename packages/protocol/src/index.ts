@@ -428,7 +428,7 @@ export {
 } from "./words/concerns.ts";
 export { drainAnswerText, drainsText, drainText, schedulerNames } from "./words/drain-text.ts";
 export { durationText, readSpan, spanText } from "./words/duration.ts";
-export { endOrder } from "./words/end-text.ts";
+export { endOrder, rankEnds } from "./words/end-text.ts";
 export { eventTitle, occurrenceText } from "./words/event-text.ts";
 export { figureText } from "./words/figure-text.ts";
 export { gpuNumbers } from "./words/gpu-numbers.ts";

@@ -116,7 +116,7 @@ function refusedTitle(refused: readonly Concern[]): readonly string[] {
   const [first] = [...byWhy].sort(([, a], [, b]) => b.length - a.length);
   if (first === undefined) return [];
   const [why, { length }] = first;
-  const several = `agents are refused: ${why.replace(/^it (\w+)s\b/, "they $1")}`;
+  const several = `agents are refused: ${why}`;
   return [
     ...counted(length, `agent is refused: ${why}`, several),
     ...counted(refused.length - length, "more is refused", "more are refused"),

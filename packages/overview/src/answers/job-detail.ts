@@ -214,6 +214,7 @@ function jobRank(
     tone: isHolding ? motionTones[judged.motion] : isHeard ? "ok" : "unknown",
     doing: doingOf(rank, judged, isHolding),
     doingSince: since === undefined || makesSteps(rank, judged, now) ? null : shown(since),
+    ...((currentWork(rank, judged) ?? "job") === "job" ? {} : { isBusy: true }),
     process: processText(rank),
     step: progress?.step ?? null,
     ownSeconds: progress?.ownSeconds ?? null,
@@ -239,11 +240,17 @@ const working: Readonly<Record<RankWork["by"], string>> = {
   job: "waiting for other processes",
 };
 
-function doingOf(rank: PlacedRank, { motion, work, since }: JobProgress, isHolding: boolean): string {
+function currentWork(rank: PlacedRank, { work, since }: JobProgress): RankWork["by"] | undefined {
+  const isCurrent = work !== undefined && rank.process !== "ended" && (rank.work?.at ?? 0) > (since ?? 0);
+  return isCurrent ? rank.work?.by : undefined;
+}
+
+function doingOf(rank: PlacedRank, judged: JobProgress, isHolding: boolean): string {
+  const { motion, work } = judged;
   const phase = rank.opensLoader ? "data" : rank.isStarting ? "starting" : rank.progress?.phase;
   if (rank.process === "ended" || phase === undefined) return "";
-  if (work !== undefined && rank.work !== undefined && rank.work.at > (since ?? 0))
-    return working[rank.work.by];
+  const by = currentWork(rank, judged);
+  if (by !== undefined) return working[by];
   if (rank.isInteractive && motion === "idle") return "waiting for its user";
   if (phase !== "step" || (motion !== "stuck" && work === undefined)) return doing[phase];
   return isHolding ? "in a step" : "waiting for the others";

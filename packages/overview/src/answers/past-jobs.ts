@@ -54,8 +54,10 @@ export function composePastJobs(events: readonly ListedEvent[]): readonly PastJo
 function isToldAgain(first: NodeEnd, next: NodeEnd): boolean {
   // The node's clock may have been set since.
   const isSameStart = Math.abs((first.startedAt ?? 0) - (next.startedAt ?? 0)) < 5;
-  const hasSlurmsWord = ({ reason = "" }: NodeEnd): boolean => reason.startsWith("Slurm:");
-  return first.nodeId === next.nodeId && isSameStart && !hasSlurmsWord(first) && hasSlurmsWord(next);
+  const hasNewReason = next.reason !== undefined && next.reason !== first.reason;
+  // Without a start time, a second reason belongs to another attempt.
+  const isSameAttempt = isSameStart && (first.startedAt !== null || first.reason === undefined);
+  return next.job.kind === "slurm" && first.nodeId === next.nodeId && isSameAttempt && hasNewReason;
 }
 
 /** A rank that was killed has no last word, so its node knows of its end only at the next look. */

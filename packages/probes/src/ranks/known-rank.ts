@@ -1,5 +1,7 @@
 // core: pure
+
 import type { JobOwner, NodeRank, RememberedRank } from "@ringrift/protocol";
+import { rankEnds } from "@ringrift/protocol";
 import type { RankNumber } from "../owners/rank-environment.ts";
 import { type GpuLoad, type GpuSample, gpuDoing, nextLoad, usualWatts } from "./gpu-load.ts";
 import { noStops, type SeenStops } from "./rank-stops.ts";
@@ -141,8 +143,8 @@ export function endedRank(before: KnownRank, status: RankStatus | null, now: num
 }
 
 /** Python notes its other ends. */
-const killed = "killed, or crashed outside Python";
-export const killedForMemory = "killed by the kernel: out of memory";
+const killed = rankEnds.unreported;
+export const killedForMemory: string = rankEnds.outOfMemory;
 
 export function rememberedRank(rank: KnownRank): RememberedRank {
   const { pid, startTicks, owner, startedAt, gpus } = rank;

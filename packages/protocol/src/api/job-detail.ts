@@ -18,6 +18,7 @@ const rank = z.object({
   tone: z.enum(stateTones).describe("`ok`, or how the rank differs from the others."),
   doing: text.describe("Such as `loading data`. Empty where the rank does not say it."),
   doingSince: maybeNumber,
+  isBusy: z.boolean().optional().describe("The rank is doing work while the job completes no steps."),
   process: text.describe("Such as `stopped`."),
   step: maybeNumber,
   ownSeconds: maybeNumber.describe("The part of a step in which it did not wait for others."),

@@ -67,6 +67,12 @@ export const liveNeedSchema = z.object({
   steps: jobDetailSchema.shape.advice.optional(),
   /** The first of its other faults, with their actions. */
   also: z.array(faultSchema.pick({ severity: true, summary: true, action: true })).optional(),
+  /** How many faults `others` stands for. */
+  otherCount: z.number().optional(),
+  /** How many GPUs or nodes have the fault. */
+  parts: z.number().optional(),
+  /** Draining is one of the steps. */
+  canDrain: z.boolean().optional(),
   cost: cost.optional(),
   /** The messages about it that arrived. */
   told: alertRowSchema.shape.told,

@@ -3,7 +3,7 @@ import type { Fault } from "../faults/fault.ts";
 import type { LeaderView } from "../messages/leader-view.ts";
 import type { SomeFacts } from "../messages/node-report.ts";
 import type { NodeRun } from "../messages/node-run.ts";
-import { endOrder } from "../words/end-text.ts";
+import { endOrder, rankEnds } from "../words/end-text.ts";
 import { maskSecrets } from "./mask-secrets.ts";
 
 /** How much of a job's error is published: its text with credentials masked, or only its exception class. */
@@ -13,8 +13,7 @@ const withheld = "error text withheld";
 /** Keeps {@link endOrder} from blaming a rank that only lost its peer. */
 const peerHint = " (possibly caused by a peer)";
 /** What released agents and clients send in the same field when there is no exception. */
-const fixedText =
-  /^(?:exit code -?\d+|killed, or crashed outside Python|killed by the kernel: out of memory)(?=$|:)/;
+const fixedText = new RegExp(`^(?:exit code -?\\d+|${Object.values(rankEnds).join("|")})(?=$|:)`);
 /** A name with a conventional suffix or in CamelCase. Text from `sys.exit` and HTTP reports may have no class. */
 const exceptionClass =
   /^(?:[a-z_]\w*\.)*(?:\w{0,60}(?:[Ee]rror|Exception)|(?:[A-Z]{1,5}[a-z]+){1,8})(?=$|: | \()/;

@@ -1,5 +1,14 @@
 // core: pure
 
+/**
+ * The fixed values of a rank's `end`; any other value is the job's own error text. They are stored in events,
+ * to which released servers allow no new field, so they never change.
+ */
+export const rankEnds = {
+  unreported: "killed, or crashed outside Python",
+  outOfMemory: "killed by the kernel: out of memory",
+} as const;
+
 /** What a rank says when another one has left it. */
 const consequence = /connection|peer|broken pipe|socket|timed? ?out|nccl|gloo|SIGTERM/i;
 
@@ -8,6 +17,6 @@ const consequence = /connection|peer|broken pipe|socket|timed? ?out|nccl|gloo|SI
  * one that another rank has caused.
  */
 export function endOrder(how: string | null | undefined): 0 | 1 | 2 {
-  if (!how || how.startsWith("killed, ")) return 1;
+  if (!how || how === rankEnds.unreported) return 1;
   return consequence.test(how) ? 2 : 0;
 }

@@ -24,8 +24,9 @@ const mostNamed = 3;
 
 /** The ranks that stand out or work while others wait, in their order, then all others as one group. */
 export function groupRanks(ranks: readonly JobRank[]): readonly RankGroup[] {
-  const groups = Map.groupBy(ranks, ({ tone, doing, process }) =>
-    tone === "ok" && !doing.startsWith("at work") ? "" : JSON.stringify([tone, doing, process]),
+  const groups = Map.groupBy(ranks, ({ tone, doing, process, isBusy }) =>
+    // Released servers send no `isBusy`.
+    tone === "ok" && !(isBusy ?? doing.startsWith("at work")) ? "" : JSON.stringify([tone, doing, process]),
   );
   const others = groups.get("") ?? [];
   groups.delete("");

@@ -26,7 +26,6 @@ const firstSeconds = 2;
 const longestSeconds = 60;
 /** A busy moment is nobody's business. */
 const toldFrom = 4;
-const lacksRight = /invalid user id|(?:access|permission) denied|answered 40[13]\b/i;
 
 /** A missing right takes a person. All else is tried again within seconds, or when the job scheduler has asked for it. */
 export function nextFailure(
@@ -34,11 +33,15 @@ export function nextFailure(
   {
     message,
     retryAfterSeconds,
-  }: { readonly message: string; readonly retryAfterSeconds: number | undefined },
+    isForbidden: isRefused,
+  }: {
+    readonly isForbidden: boolean;
+    readonly message: string;
+    readonly retryAfterSeconds: number | undefined;
+  },
   now: number,
 ): FailedOrder {
   const count = (before?.count ?? 0) + 1;
-  const isRefused = lacksRight.test(message);
   const growing = Math.min(longestSeconds, firstSeconds * 2 ** (count - 1));
   const seconds = isRefused ? refusedSeconds : Math.min(refusedSeconds, retryAfterSeconds ?? growing);
   return { reason: message, retryAt: now + seconds, count, isRefused };

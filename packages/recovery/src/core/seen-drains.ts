@@ -123,6 +123,6 @@ function dataOf({ node, scheduler, by, reason, alert }: Drain): {
 /** What is left of the advice once the node is drained: "Reboot it." */
 function nextStep(faults: readonly OpenFault[]): string {
   const action = faults.find(asksForDrain)?.action ?? "";
-  const rest = action.replace(/\bDrain the node(?: when it suits you)?,? (?:then|and) /, "").trim();
+  const rest = action.replace(/\bDrain the node(?: when [^,.]+)?,? (?:then|and) /, "").trim();
   return rest === "" ? "Repair the node." : `${rest.charAt(0).toUpperCase()}${rest.slice(1)}`;
 }

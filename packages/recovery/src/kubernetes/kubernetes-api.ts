@@ -80,7 +80,10 @@ export async function askKubernetes<T>(
       if ((status === 404 || status === 409) && isOfOne) return null;
       const seconds = Number(headers["retry-after"]);
       const why = `answered ${status} ${message.slice(0, 300)}`.trim();
-      throw failed(server, why, stepOf(status), seconds > 0 ? { retryAfterSeconds: seconds } : {});
+      throw failed(server, why, stepOf(status), {
+        isForbidden: status === 401 || status === 403,
+        ...(seconds > 0 ? { retryAfterSeconds: seconds } : {}),
+      });
     });
   } finally {
     client.close();
@@ -112,7 +115,7 @@ function failed(
   server: string,
   why: string,
   nextStep: string,
-  more: { readonly cause?: unknown; readonly retryAfterSeconds?: number },
+  more: { readonly cause?: unknown; readonly retryAfterSeconds?: number; readonly isForbidden?: boolean },
 ): SchedulerError {
   return new SchedulerError(`Kubernetes at ${server} ${why.replace(/\.$/, "")}.`, {
     code: "SCHEDULER_FAILED",

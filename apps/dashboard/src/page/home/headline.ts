@@ -80,8 +80,9 @@ function busyTitle(
 }
 
 function countsText({ counts: { total, takeWork, gpus, usableGpus }, headline }: LiveSummary): string {
+  // In the other states the title usually has this count.
   const nodes =
-    total < 2 || headline.title.includes("are usable")
+    total < 2 || headline.severity !== "critical"
       ? ""
       : `**${count(takeWork)} of ${count(total)}** nodes are usable. `;
   return gpus === 0 ? nodes.trim() : `${nodes}**${count(usableGpus)} of ${count(gpus)}** GPUs are usable.`;
@@ -119,14 +120,18 @@ function faultsTitle(open: readonly LiveNeed[], only: LiveHost | undefined): str
     const title = shortText(worst);
     const stands = worst.node !== null && stoppedJobs([worst]).length > 0 ? ", a job stands still" : "";
     // The name of a mount or a daemon keeps its spelling.
-    return title.replace(/^(job|the|no|an?|pod|container|work|messages|daemon)\b/, capitalized) + stands;
+    return (
+      title.replace(
+        /^(job|the|not?|an?|pod|container|work(load)?|notifications?|daemon|agent)\b/,
+        capitalized,
+      ) + stands
+    );
   }
   const critical = open.filter(({ fault }) => fault.severity === "critical");
   const parts = { job_stuck: 0, gpu_lost: 0, node_down: 0 };
-  for (const { fault, nodes } of critical) {
-    const [several] = /^\d+(?= (of \d+ )?GPUs)/.exec(fault.summary) ?? [];
-    if (!(fault.kind in parts) || (nodes !== undefined && /GPUs/.test(fault.summary))) return null;
-    parts[fault.kind as keyof typeof parts] += Number(several ?? nodes?.length ?? 1);
+  for (const { fault, parts: affected } of critical) {
+    if (!(fault.kind in parts) || affected === undefined) return null;
+    parts[fault.kind as keyof typeof parts] += affected;
   }
   const texts = [
     [Math.max(parts.job_stuck, stoppedJobs(critical).length), "job", "stuck"] as const,
@@ -159,9 +164,9 @@ function waitingText(needs: readonly LiveNeed[], runningJobs: number): string {
 }
 
 function moreText(needs: readonly LiveNeed[]): string {
-  const others = needs
-    .flatMap((need) => need.others)
-    .map((text) => Number(/^(\d+) more faults?$/.exec(text)?.[1] ?? 1));
-  const more = others.reduce((total, each) => total + each, needs.length - 1);
+  const more = needs.reduce(
+    (total, need) => total + (need.otherCount ?? need.others.length),
+    needs.length - 1,
+  );
   return more === 0 ? "" : `There ${more === 1 ? "is" : "are"} **${counted(more, "more fault")}**.`;
 }

@@ -116,7 +116,7 @@ export function NeedBody(props: {
   const { node, nodes = [], shared, fault, handled, drains = [] } = need;
   const of = node === null ? nodes : [node];
   const job = jobOfSubject(fault.subject ?? "");
-  const canDrain = here === undefined ? asksForDrain(fault) : /^Drain/.test(stepsOf(need)[0]?.text ?? "");
+  const canDrain = asksForDrain(fault) && (here === undefined || need.canDrain !== false);
   return (
     <div class="body">
       {nodes.length > 0 && (isBrief || openRow.value === rowKey(need)) && (

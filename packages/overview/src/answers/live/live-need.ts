@@ -2,6 +2,7 @@
 import { hitJobs } from "@ringrift/cluster-monitor";
 import {
   type AlertRow,
+  asksForDrain,
   type Cause,
   type Drain,
   isDrill,
@@ -53,6 +54,8 @@ export function needOf(cause: Cause, parts: NeedParts): LiveNeed {
   );
   const { kind, subject, severity, summary, action, drainAdvice, evidence } = fault;
   const command = nodes.length === 0 ? null : nextCommand(fault, nodes, scheduler, drains);
+  const otherCount = id === null ? Math.max(0, faults.length - nodes.length) : others.length;
+  const affected = faults.reduce((sum, one) => sum + (one.kind === kind ? (one.parts ?? 1) : 0), 0);
   return {
     node: id,
     ...(nodes.length < 2 ? {} : { nodes }),
@@ -64,7 +67,9 @@ export function needOf(cause: Cause, parts: NeedParts): LiveNeed {
     },
     ...(fault.backSeconds !== undefined ? { phase: "back" } : isNew ? { phase: "new" } : {}),
     since: cause.alerts[0]?.since ?? Math.round(parts.wallSeconds - fault.ageSeconds),
-    others: othersText(others, id === null ? faults.length - nodes.length : others.length),
+    others: othersText(others, otherCount),
+    otherCount,
+    parts: Math.max(affected, nodes.length, fault.parts ?? 1),
     jobs: [...new Set(hit.flatMap(hitJobs))].slice(0, mostJobs),
     command,
     drains: drains.filter(({ node }) => ids.has(node)),
@@ -84,16 +89,18 @@ function effectsOf(
   hit: readonly NodeHealth[],
   command: string | null,
   { drains, scheduler, isAlone, jobs, receivers, wallSeconds }: NeedParts,
-): Pick<LiveNeed, "steps" | "cost" | "told" | "untold"> {
+): Pick<LiveNeed, "steps" | "canDrain" | "cost" | "told" | "untold"> {
   const isThere = fault.backSeconds === undefined;
   const isDrained = drains.some(({ node, state }) => node === id && state === undefined);
+  const canDrain = !isDrained && (scheduler !== null || !isAlone);
   const { told, untold } = messagesOf(alerts, receivers, wallSeconds);
   return {
     steps: stepsOf(fault, {
       command: nodes.length === 0 ? nextCommand(fault, [], null) : command,
       node: nodes.length === 1 ? hit[0] : undefined,
-      canDrain: !isDrained && (scheduler !== null || !isAlone),
+      canDrain,
     }),
+    canDrain: canDrain && asksForDrain(fault),
     cost: costOf(fault, hit, isThere ? jobs : []),
     ...(told === undefined ? {} : { told }),
     ...(untold !== undefined && isThere && handled === null && fault.severity !== "info" ? { untold } : {}),

@@ -32,7 +32,7 @@ export function loadHeadline(row: JobRow, parts: readonly JobPart[], wallSeconds
   if (faulty.length > 0)
     return {
       tone: faulty[0]?.fault?.severity === "critical" ? "critical" : "warning",
-      title: `${title}, ${title.startsWith("Runs") ? "but" : "and"} ${nodesText(faulty)} ${agreeing(faulty, "has", "have")} a fault`,
+      title: `${title}; ${nodesText(faulty)} ${agreeing(faulty, "has", "have")} a fault`,
     };
   if (but !== undefined) return { tone: "unknown", title: `${title}, but ${but}` };
   return { tone: parts.every(({ node }) => stateTone(node.state) === "ok") ? tone : "unknown", title };
