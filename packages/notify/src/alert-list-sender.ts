@@ -1,5 +1,4 @@
-import { errorText } from "@ringrift/protocol";
-import { NotifyError } from "./notify-error.ts";
+import { describeFailure, NotifyError } from "./notify-error.ts";
 import type { SenderState } from "./plan/send-schedule.ts";
 import type { AlertList, Receiver } from "./receiver.ts";
 
@@ -67,7 +66,7 @@ export class AlertListSender {
       this.#soonestMs = this.#nowMs() + Math.max(retryMs, pauseMs(error, this.#gapMs));
       this.#failures += 1;
       const { failingSince } = this.#state;
-      this.#state = { works: false, answer: errorText(error), failingSince: failingSince ?? this.#nowMs() };
+      this.#state = { works: false, ...describeFailure(error), failingSince: failingSince ?? this.#nowMs() };
     }
   }
 }

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import {
   type Alert,
   createFault,
+  faultCatalog,
   HealthCheckBase,
   HealthCheckResult,
   type Notification,
@@ -25,6 +26,7 @@ import { hiddenTarget, titleOf } from "./settings.ts";
 /** Another server has what was sent to it within this time, even if this one is killed. */
 const shareMs = 150;
 const failingSeconds = 60;
+const generalAdvice = faultCatalog.messages_not_taken.action;
 
 /** The alerts as this server knows them, and where it notes the messages that it sent. */
 export interface AlertSource {
@@ -143,9 +145,14 @@ export class AlertMessages extends HealthCheckBase {
   readonly faults = (): readonly OpenFault[] =>
     this.#notifier
       .failing(failingSeconds, () => this.#outgoing())
-      .map(({ name, answer, seconds }) => {
-        const summary = `messages about alerts do not arrive at the receiver ${name}`;
-        const fault = createFault("messages_not_taken", subjectOf(name), summary, { evidence: answer });
+      .map(({ name, answer, advice = "", seconds }) => {
+        const summary = `notifications to receiver ${name} are failing`;
+        // Followers get the advice with the fault.
+        const action = `${generalAdvice} ${advice}`.trim();
+        const fault = createFault("messages_not_taken", subjectOf(name), summary, {
+          action,
+          evidence: answer,
+        });
         return { ...fault, ageSeconds: Math.round(seconds) };
       });
 
@@ -185,12 +192,23 @@ export class AlertMessages extends HealthCheckBase {
   }
 
   /** Where another server sends the messages, what it decided says how that goes. */
-  #ofSender({ settings, getsList, works, answer }: ReceiverState): Pick<ReceiverState, "works" | "answer"> {
+  #ofSender({
+    settings,
+    getsList,
+    works,
+    answer,
+    advice,
+  }: ReceiverState): Pick<ReceiverState, "works" | "answer" | "advice"> {
     const { isLeader, leaderId } = this.#options.servers();
-    if (works !== null && (isLeader || leaderId === null)) return { works, answer };
+    if (works !== null && (isLeader || leaderId === null)) return { works, answer, advice };
     const faults = this.#options.alerts().decided()?.faults;
     const fault = faults?.find(({ subject }) => subject === subjectOf(settings.name));
-    if (fault !== undefined) return { works: false, answer: fault.evidence ?? "" };
+    if (fault !== undefined)
+      return {
+        works: false,
+        answer: fault.evidence ?? "",
+        advice: fault.action.replace(generalAdvice, "").trim(),
+      };
     // By now the leader would have said that its calls fail.
     const isOld = this.#options.nowSeconds() - this.#settingsAt > 2 * failingSeconds;
     return {
@@ -233,7 +251,7 @@ export class AlertMessages extends HealthCheckBase {
       before,
       {
         missingSeconds: leaderId === null ? now - this.#leaderSeenAt : null,
-        evidence: notAnswering.length === 0 ? "" : `Servers that do not answer: ${notAnswering.join(", ")}`,
+        evidence: notAnswering.length === 0 ? "" : `Unreachable servers: ${notAnswering.join(", ")}`,
         epoch: this.#epoch ?? "0.0",
         wallSeconds: wallSeconds(),
       },

@@ -1,6 +1,6 @@
 import { errorText, type Notification } from "@ringrift/protocol";
 import type { Message, MessageContext } from "./message.ts";
-import { NotifyError } from "./notify-error.ts";
+import { describeFailure, NotifyError } from "./notify-error.ts";
 import {
   dueMessage,
   isBegun,
@@ -136,7 +136,7 @@ interface Due extends DueMessage {
 }
 
 function failedTry(error: unknown, isRepeat: boolean): FailedTry {
-  const answer = errorText(error);
+  const { answer, advice } = describeFailure(error);
   // A mistake in this program, which other messages may not meet.
   if (!(error instanceof NotifyError))
     return { fault: "message", mayHaveArrived: true, retryAfterSeconds: null, answer };
@@ -147,5 +147,6 @@ function failedTry(error: unknown, isRepeat: boolean): FailedTry {
     mayHaveArrived: isRepeat || code === "UNCERTAIN" || code === "UNANSWERED",
     retryAfterSeconds,
     answer,
+    advice,
   };
 }

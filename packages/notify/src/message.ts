@@ -83,7 +83,7 @@ export function composeMessage(raw: Notification, reason: MessageReason, context
       ...opening(notification, reason, context.receiver),
       ...(isOver ? [] : [...details(notification), ...context.effects.map(inertText)]),
       ...(context.isRepeat
-        ? ["You may have this message already: it is not certain whether an earlier copy arrived."]
+        ? ["This may be a duplicate: delivery of the previous attempt was not confirmed."]
         : []),
     ],
     command: isOver || context.command === null ? null : singleLine(context.command),
@@ -123,10 +123,10 @@ export function testMessage(
     thread: id,
     reason: "test",
     severity: "info",
-    title: fitted("TEST ", `cluster ${cluster}`, "messages about alerts arrive here", ""),
-    lines: [`The server ${sender} sent this test. Nothing is wrong, and there is nothing to do.`],
+    title: fitted("TEST ", `cluster ${cluster}`, "test notification", ""),
+    lines: [`Server ${sender} sent this test notification. No action is required.`],
     command: null,
-    links: pageUrl === null ? [] : [{ text: "Open the page", url: pageUrl }],
+    links: pageUrl === null ? [] : [{ text: "Open dashboard", url: pageUrl }],
     source: {
       key: `${cluster} test`,
       id: "test",
@@ -178,15 +178,17 @@ function opening(notification: Notification, reason: MessageReason, receiver?: s
     case "new":
       return [];
     case "again":
-      return ["It is back after it was resolved."];
+      return ["The alert is firing again after it was resolved."];
     case "grown":
       return [
-        joined > 0 ? `It affects ${joined} more ${joined === 1 ? "node" : "nodes"}.` : "It is more severe.",
+        joined > 0
+          ? `The alert now affects ${joined} more ${joined === 1 ? "node" : "nodes"}.`
+          : "The severity has increased.",
       ];
     case "reminder":
-      return [`Nobody has acknowledged this alert for ${lasted}.`];
+      return [`This alert has been unacknowledged for ${lasted}.`];
     case "over":
-      return [`It is over: ${sentence(summary)} It lasted ${lasted}.`];
+      return [`Resolved: ${sentence(summary)} Duration: ${lasted}.`];
   }
 }
 
@@ -202,7 +204,7 @@ function details({ nodes, names, evidence, action, summary }: Notification): rea
         ]
       : []),
     ...(evidence === undefined || evidence === "" ? [] : [`Evidence: ${sentence(evidence)}`]),
-    ...(action === "" ? [] : [`What to do: ${sentence(action)}`]),
+    ...(action === "" ? [] : [`Recommended action: ${sentence(action)}`]),
   ];
 }
 
@@ -217,11 +219,11 @@ function linksOf(
     node === null
       ? { text: `Alert ${id}`, url: `${page}/#/alerts` }
       : { text: `Node ${node}`, url: `${page}/#/nodes/${encodeURIComponent(node)}` };
-  const runbook = { text: "What to do, step by step", url: `${page}/runbooks/${encodeURIComponent(kind)}` };
+  const runbook = { text: "Runbook", url: `${page}/runbooks/${encodeURIComponent(kind)}` };
   return isOver ? [where] : [where, runbook];
 }
 
-/** "02:14", and with its date when that was not in the last day. */
+/** "02:14 UTC", and with its date when that was not in the last day. */
 function clockTime(seconds: number, now: number, timeZone: string | null): string {
   const isRecent = Math.abs(now - seconds) < 20 * 3600;
   return new Intl.DateTimeFormat("en-GB", {
@@ -229,6 +231,7 @@ function clockTime(seconds: number, now: number, timeZone: string | null): strin
     ...(isRecent ? {} : { day: "numeric", month: "short" }),
     hour: "2-digit",
     minute: "2-digit",
+    timeZoneName: "short",
   }).format(seconds * 1000);
 }
 

@@ -1,18 +1,13 @@
-import {
-  errorText,
-  type ReceiverSettings,
-  type ReceiverTest,
-  receiverTestSchemaName,
-} from "@ringrift/protocol";
+import { type ReceiverSettings, type ReceiverTest, receiverTestSchemaName } from "@ringrift/protocol";
 import { AlertListSender } from "./alert-list-sender.ts";
 import type { Message } from "./message.ts";
 import { MessageSender, type Outbox } from "./message-sender.ts";
+import { describeFailure } from "./notify-error.ts";
 import type { ReceiverRules } from "./plan/due-message.ts";
 import type { SenderState } from "./plan/send-schedule.ts";
 import { isQuiet, readQuietHours } from "./quiet-hours.ts";
 import type { AlertList, ReceiverType } from "./receiver.ts";
 import { receiverType } from "./receivers/index.ts";
-import { repairAdvice } from "./repair-advice.ts";
 
 /** What there is to send at one moment. */
 export interface Outgoing {
@@ -93,21 +88,21 @@ export class Notifier {
   states(): readonly ReceiverState[] {
     return this.#working.map((item) => {
       const { settings, messageSender, listSender } = item;
-      const { works, answer } = (messageSender ?? listSender)?.state ?? unused;
-      return { settings, isOff: this.#isOff(item), getsList: listSender !== null, works, answer };
+      const { works, answer, advice } = (messageSender ?? listSender)?.state ?? unused;
+      return { settings, isOff: this.#isOff(item), getsList: listSender !== null, works, answer, advice };
     });
   }
 
   /** Receivers that have taken nothing for so long although something waits for them. */
   failing(leastSeconds: number, outgoing: () => Outgoing): readonly FailingReceiver[] {
     return this.#working.flatMap((item) => {
-      const { answer, failingSince } = (item.messageSender ?? item.listSender)?.state ?? unused;
+      const { answer, advice, failingSince } = (item.messageSender ?? item.listSender)?.state ?? unused;
       const seconds = failingSince === null ? 0 : (this.#nowMs() - failingSince) / 1000;
       if (seconds < leastSeconds || this.#isOff(item)) return [];
       const { name } = item.settings;
       return item.listSender === null && this.waiting(name, outgoing()) === 0
         ? []
-        : [{ name, answer, seconds }];
+        : [{ name, answer, advice, seconds }];
     });
   }
 
@@ -124,12 +119,12 @@ export class Notifier {
     if (item === undefined) return null;
     const { type, settings } = item;
     const from = this.#nowMs();
-    const result = (ok: boolean, answer: string): ReceiverTest => ({
+    const result = (ok: boolean, answer: string, advice = ""): ReceiverTest => ({
       schema: receiverTestSchemaName,
       receiver: name,
       ok,
       answer,
-      ...(ok ? {} : { advice: repairAdvice(answer) }),
+      ...(ok ? {} : { advice }),
       sender,
       milliseconds: Math.round(this.#nowMs() - from),
     });
@@ -138,7 +133,8 @@ export class Notifier {
       const answer = await type.open(settings.target).tell(message, AbortSignal.timeout(limitMs));
       return result(true, answer);
     } catch (error) {
-      return result(false, errorText(error));
+      const { answer, advice } = describeFailure(error);
+      return result(false, answer, advice);
     }
   }
 
@@ -174,7 +170,7 @@ export class Notifier {
   }
 }
 
-export interface ReceiverState extends Pick<SenderState, "works" | "answer"> {
+export interface ReceiverState extends Pick<SenderState, "works" | "answer" | "advice"> {
   readonly settings: ReceiverSettings;
   readonly isOff: boolean;
   /** The leader calls it every minute, whether there are alerts or not. */
@@ -185,6 +181,8 @@ interface FailingReceiver {
   readonly name: string;
   /** What it answered last. */
   readonly answer: string;
+  /** How to fix the failure, if known. */
+  readonly advice?: string | undefined;
   readonly seconds: number;
 }
 

@@ -1,4 +1,4 @@
-import { RingRiftError } from "@ringrift/protocol";
+import { errorText, RingRiftError } from "@ringrift/protocol";
 
 /**
  * A message that was not taken.
@@ -19,10 +19,19 @@ export class NotifyError extends RingRiftError {
     facts: {
       readonly code: NotifyError["code"];
       readonly retryAfterSeconds?: number;
+      readonly nextStep?: string;
       readonly cause?: unknown;
     },
   ) {
     super(message, facts);
     this.retryAfterSeconds = facts.retryAfterSeconds ?? null;
   }
+}
+
+/** The error text of a failed delivery, and how to fix it if that is known. */
+export function describeFailure(error: unknown): {
+  readonly answer: string;
+  readonly advice: string | undefined;
+} {
+  return { answer: errorText(error), advice: error instanceof NotifyError ? error.nextStep : undefined };
 }

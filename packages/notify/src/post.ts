@@ -1,7 +1,9 @@
+import { connectionFault } from "@ringrift/http-client";
 import { askDirectly } from "./exchange.ts";
 import { NotifyError } from "./notify-error.ts";
 import { type ProxyVariables, proxyFor } from "./proxy/proxy-choice.ts";
 import { askByProxy } from "./proxy/way-out.ts";
+import { connectionAdvice, statusAdvice } from "./repair-advice.ts";
 
 const longestPauseSeconds = 3600;
 /** The service does not understand this message, or it is too long. Others may be taken. */
@@ -42,16 +44,18 @@ export async function post(
   const proxy = proxyFor(url, env);
   const outcome = await (proxy === null ? askDirectly(url, question) : askByProxy(proxy, url, question));
   if ("problem" in outcome)
-    throw new NotifyError(`${url.host} was not reached: ${outcome.problem}`, {
+    throw new NotifyError(`${url.host} is unreachable: ${outcome.problem}`, {
       code: outcome.mayHaveArrived ? "UNCERTAIN" : "NOT_REACHED",
+      nextStep: connectionAdvice(connectionFault(outcome.cause).fault),
       cause: outcome.cause,
     });
   const { status, retryAfter, way } = outcome;
   const said = `${status} ${outcome.text}`.trim();
   if (status >= 200 && status < 300) return said;
   const seconds = askedSeconds(retryAfter);
-  throw new NotifyError(`${url.host} answered ${said}${way === undefined ? "" : ` (${way})`}`, {
+  throw new NotifyError(`${url.host} returned ${said}${way === undefined ? "" : ` (${way})`}`, {
     code: ofMessage.has(status) ? "MESSAGE_REFUSED" : "REFUSED",
+    nextStep: statusAdvice(status),
     ...(seconds > 0 ? { retryAfterSeconds: Math.min(seconds, longestPauseSeconds) } : {}),
   });
 }
@@ -65,8 +69,8 @@ function askedSeconds(retryAfter = ""): number {
 /** @returns what is wrong with the URL of a service; null where it can be asked */
 export function mistakeInUrl(target: string): string | null {
   const url = URL.parse(target);
-  if (url === null) return "This is not a URL.";
+  if (url === null) return "Invalid URL.";
   return url.protocol === "https:" || url.protocol === "http:"
     ? null
-    : "The URL must begin with https:// or http://.";
+    : "The URL must start with https:// or http://.";
 }

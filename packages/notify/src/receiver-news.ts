@@ -1,6 +1,5 @@
 // core: pure
 import type { Notification, ReceiverRow, ReceiverSettings, ReceiverTest } from "@ringrift/protocol";
-import { repairAdvice } from "./repair-advice.ts";
 
 const listSeconds = 60;
 
@@ -8,6 +7,8 @@ const listSeconds = 60;
 interface Outcome {
   readonly works: boolean | null;
   readonly answer: string;
+  /** How to fix the failure, if known. */
+  readonly advice?: string | undefined;
 }
 
 /** What this server has heard of a receiver since it got its target. Times are those of a clock that never jumps. */
@@ -18,7 +19,7 @@ interface News {
   /** When it last took a message, or a test from this server. */
   takenAt: number | null;
   /** The last test from this server, where it failed and nothing was taken since. */
-  failed: { readonly at: number; readonly answer: string } | null;
+  failed: { readonly at: number; readonly answer: string; readonly advice: string | undefined } | null;
 }
 
 /** How messages to each receiver go, on the server that sends them and on the others. */
@@ -43,10 +44,10 @@ export class ReceiverNews {
         if (state === "told" || state === "ended") this.#taken(receiver, now - (ageSeconds - at));
   }
 
-  takeTest({ receiver, ok, answer }: ReceiverTest, now: number): void {
+  takeTest({ receiver, ok, answer, advice }: ReceiverTest, now: number): void {
     const news = this.#news.get(receiver);
     if (ok) this.#taken(receiver, now);
-    else if (news !== undefined) news.failed = { at: now, answer };
+    else if (news !== undefined) news.failed = { at: now, answer, advice };
   }
 
   #taken(name: string, at: number): void {
@@ -70,7 +71,7 @@ export class ReceiverNews {
       ofSender.works === true && getsList && failed !== null && now - failed.at > listSeconds;
     const failure = ofSender.works === false ? ofSender : isOutdated ? null : failed;
     if (failure !== null)
-      return { state: "fails", answer: failure.answer, advice: repairAdvice(failure.answer), ...last };
+      return { state: "fails", answer: failure.answer, advice: failure.advice ?? "", ...last };
     const works = ofSender.works ?? takenAt !== null;
     return { state: works ? "works" : "unknown", answer: ofSender.answer, ...last };
   }

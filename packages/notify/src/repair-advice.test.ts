@@ -4,7 +4,6 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { testMessage } from "./message.ts";
 import { Notifier } from "./notifier.ts";
 import { startMailServer } from "./receivers/email/mail-server.test.kit.ts";
-import { repairAdvice } from "./repair-advice.ts";
 import { completeReceiver } from "./settings.ts";
 
 /** It answers with the status that its path names. */
@@ -24,22 +23,22 @@ async function adviceOn(type: string, target: string): Promise<string | undefine
 }
 
 it.each([
-  ["http://HOST/404", "address or key is wrong"],
-  ["http://HOST/403", "address or key is wrong"],
-  ["http://HOST/301", "another address"],
+  ["http://HOST/404", "URL or key is invalid"],
+  ["http://HOST/403", "URL or key is invalid"],
+  ["http://HOST/301", "has moved"],
   ["http://HOST/429", "busy or down"],
   ["http://HOST/503", "busy or down"],
-  ["https://HOST/200", "is for TLS"],
-  ["http://127.0.0.1:1/", "must reach it"],
+  ["https://HOST/200", "uses TLS"],
+  ["http://127.0.0.1:1/", "must be able to reach it"],
 ])("says what to do when the test of %s fails", async (target, advice) => {
   expect(await adviceOn("slack", target.replace("HOST", host))).toContain(advice);
 });
 
 it.each([
-  ["smtp", "530 authentication required", "the password"],
+  ["smtp", "530 authentication required", "username and password"],
   ["smtp", "553 sender not allowed", "Check the addresses"],
   ["smtp", "451 try later", "is busy"],
-  ["smtps", "", "is for TLS"],
+  ["smtps", "", "uses TLS"],
 ])("says what to do when a mail server is asked by %s and says '%s'", async (scheme, said, advice) => {
   const mail = await startMailServer((command) => (command.startsWith("MAIL FROM") ? said : undefined));
   const found = await adviceOn(
@@ -54,7 +53,7 @@ it("has no advice for a test that is taken", async () => {
   expect(await adviceOn("slack", `http://${host}/200`)).toBeUndefined();
 });
 
-it("does not take the port of a mail server for its answer", () => {
-  const answer = "The mail server did not take the message: connect ECONNREFUSED 10.0.0.1:587";
-  expect(repairAdvice(answer)).toContain("Check the name and the port");
+it("points to the host and port of an unreachable SMTP server", async () => {
+  const target = "smtp://127.0.0.1:1?from=a@example.org&to=b@example.org";
+  expect(await adviceOn("email", target)).toContain("Check the SMTP host and port");
 });

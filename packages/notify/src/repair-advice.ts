@@ -1,41 +1,53 @@
 // core: pure
+import type { ConnectionFault } from "@ringrift/http-client";
 
-/** The first that fits what a receiver answered. */
-const advice: readonly (readonly [RegExp, string])[] = [
-  [
-    /certificate.*(expired|not valid yet)/,
-    "Its owner must renew the certificate, unless the server's clock is wrong.",
-  ],
-  [/certificate is for another|altnames/, "Enter the host name that its certificate has."],
-  [
-    /self.signed|unable to verify|issuer certificate/,
-    "Name the authority of its certificate in `NODE_EXTRA_CA_CERTS` of each server.",
-  ],
-  [
-    /not speak TLS|wrong version number/,
-    "Check the port and the beginning of the address: one of them is for TLS, and the other is not.",
-  ],
-  [/mail server.*(Invalid login|: 53[045]\b|Missing credentials)/is, "Check the user and the password."],
-  [/mail server.*: 5\d\d\b/s, "Check the addresses. The mail server may want a login, or another sender."],
-  [/mail server.*: 4\d\d\b/s, "The mail server is busy. Messages wait and are tried again."],
-  [
-    /^The mail server did not take/,
-    "Check the name and the port of the mail server. Each of our servers must reach it.",
-  ],
-  [
-    /was not reached/,
-    "Check the address. Each of our servers must reach it: where the way out is a proxy, name that in `HTTPS_PROXY`.",
-  ],
-  [/answered 407/, "The proxy wants a login. Put it into the URL in `HTTPS_PROXY`."],
-  [/answered (429|5\d\d)/, "The service is busy or down. Messages wait and are tried again."],
-  [/answered 3\d\d/, "It has another address now. Enter that one."],
-  [
-    /answered 4\d\d/,
-    "Its address or key is wrong, or was withdrawn. Get a new one from the service and enter it.",
-  ],
+const renew = "Check the server's clock. If it is correct, the receiver's certificate must be renewed.";
+const tlsAdvice: Partial<Readonly<Record<ConnectionFault, string>>> = {
+  expired: renew,
+  not_yet_valid: renew,
+  wrong_name: "Use a host name that matches the receiver's certificate.",
+  untrusted: "Add the receiver's CA certificate to `NODE_EXTRA_CA_CERTS` on every server.",
+  no_tls: "Check the URL scheme and port: only one of them uses TLS.",
+};
+
+/** nodemailer overwrites the codes of TLS errors, which leaves only OpenSSL's message. */
+const opensslErrors: readonly (readonly [RegExp, ConnectionFault])[] = [
+  [/certificate (?:has expired|is not yet valid)/, "expired"],
+  [/altnames/, "wrong_name"],
+  [/self.signed|unable to verify|issuer certificate/, "untrusted"],
+  [/wrong version number/, "no_tls"],
 ];
 
-/** What to do about a receiver that did not take a message; empty where its answer does not tell. */
-export function repairAdvice(answer: string): string {
-  return advice.find(([pattern]) => pattern.test(answer))?.[1] ?? "";
+/** How to fix an HTTP receiver that cannot be reached. */
+export function connectionAdvice(fault: ConnectionFault): string {
+  return (
+    tlsAdvice[fault] ??
+    "Check the URL. Every health server must be able to reach it. If outbound traffic requires a proxy, set `HTTPS_PROXY`."
+  );
+}
+
+/** How to fix an HTTP receiver that returned an error status. */
+export function statusAdvice(status: number): string {
+  if (status === 407)
+    return "The proxy requires authentication. Add the credentials to the URL in `HTTPS_PROXY`.";
+  if (status === 429 || status >= 500)
+    return "The service is busy or down. Notifications are queued and will be retried.";
+  if (status < 400) return "The endpoint has moved. Enter its new URL.";
+  return "The URL or key is invalid or has been revoked. Create a new one in the service and update the receiver.";
+}
+
+export interface SmtpError {
+  readonly code?: string;
+  readonly responseCode?: number;
+  readonly message?: string;
+}
+
+/** How to fix an email receiver, given nodemailer's error. */
+export function smtpAdvice({ code, responseCode = 0, message = "" }: SmtpError): string {
+  if (code === "EAUTH" || [530, 534, 535].includes(responseCode)) return "Check the username and password.";
+  if (responseCode >= 500)
+    return "Check the addresses. The SMTP server may require authentication or a different sender.";
+  if (responseCode >= 400) return "The SMTP server is busy. Notifications are queued and will be retried.";
+  const [, fault = "other"] = opensslErrors.find(([pattern]) => pattern.test(message)) ?? [];
+  return tlsAdvice[fault] ?? "Check the SMTP host and port. Every health server must be able to reach it.";
 }

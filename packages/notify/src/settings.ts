@@ -21,20 +21,20 @@ export function completeReceiver(given: NewReceiver): ReceiverSettings {
     const names = receiverTypes.map((each) => each.type);
     const near = nearestName(name, names);
     throw mistake(
-      `There is no receiver of type ${name}.`,
+      `Unknown receiver type ${name}.`,
       near === null ? `Choose one of ${names.join(", ")}.` : `Did you mean ${near}?`,
     );
   }
   const wrong =
     target.length > longestTarget
-      ? `This is longer than ${longestTarget} characters.`
+      ? `The target exceeds ${longestTarget} characters.`
       : type.mistakeIn(target);
   if (wrong !== null)
-    throw mistake(wrong, `A ${name} receiver needs the ${type.target}, such as ${type.example}`);
+    throw mistake(wrong, `Receiver type ${name} requires the ${type.target}, such as ${type.example}`);
   if (quiet !== null && readQuietHours(quiet) === null)
-    throw mistake(`These are no quiet hours: ${quiet}.`, "Write them as 22:00-07:00.");
+    throw mistake(`Invalid quiet hours: ${quiet}.`, "Use the format 22:00-07:00.");
   if (timeZone !== null && !isTimeZone(timeZone))
-    throw mistake(`There is no time zone ${timeZone}.`, "Use a name such as Europe/Berlin or UTC.");
+    throw mistake(`Unknown time zone ${timeZone}.`, "Use a name such as Europe/Berlin or UTC.");
   return {
     name: given.name ?? name,
     type: name,

@@ -36,7 +36,7 @@ export function stepOutage(
 }
 
 function newOutage(missingSeconds: number, { evidence, epoch, wallSeconds }: OutageFacts): Notification {
-  const fault = createFault("no_leader", "cluster", "the servers have no leader, so no alert is sent", {
+  const fault = createFault("no_leader", "cluster", "the cluster has no leader, so alerting is suspended", {
     evidence,
   });
   return {

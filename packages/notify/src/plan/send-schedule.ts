@@ -19,6 +19,8 @@ export interface FailedTry {
   readonly retryAfterSeconds: number | null;
   /** What was answered, or why there was no answer. */
   readonly answer: string;
+  /** How to fix the failure, if known. */
+  readonly advice?: string | undefined;
 }
 
 /** How messages to one receiver went. */
@@ -26,6 +28,8 @@ export interface SenderState {
   readonly works: boolean | null;
   /** What was answered last, or why there was no answer. */
   readonly answer: string;
+  /** How to fix the failure, if known. */
+  readonly advice?: string | undefined;
   /** For how long something has not arrived; null while all does. */
   readonly failingSince: number | null;
 }
@@ -104,7 +108,7 @@ export class SendSchedule {
   }
 
   failed(message: DueMessage, failure: FailedTry, nowMs: number): void {
-    const { fault, mayHaveArrived, answer, retryAfterSeconds } = failure;
+    const { fault, mayHaveArrived, answer, advice, retryAfterSeconds } = failure;
     const sentMs = this.#end(message);
     const before = this.#tries.get(message.key);
     const { refusals = 0 } = before ?? {};
@@ -115,7 +119,7 @@ export class SendSchedule {
         refusals: refusals + 1,
         mayHaveArrived,
         nextMs: nowMs + Math.max(askedMs, retryMs(refusals)),
-        refused: { works: false, answer, failingSince },
+        refused: { works: false, answer, advice, failingSince },
       });
       this.#pause(nowMs + this.#gapMs);
       this.#failures = 0;
@@ -132,7 +136,7 @@ export class SendSchedule {
     // Several that were under way at once are one failure.
     if (sentMs >= this.#failedMs) this.#failures += 1;
     this.#failedMs = nowMs;
-    this.#state = { works: false, answer, failingSince: this.#state.failingSince ?? sentMs };
+    this.#state = { works: false, answer, advice, failingSince: this.#state.failingSince ?? sentMs };
   }
 
   /** Of a message that was not sent. */

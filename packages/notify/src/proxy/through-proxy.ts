@@ -27,7 +27,7 @@ export async function openPassage(proxy: URL, url: URL, signal: AbortSignal): Pr
     const tunnel = request({ method: "CONNECT", path, headers, createConnection: () => socket });
     tunnel.on("error", () => undefined).end();
     const [{ statusCode, statusMessage }] = (await once(tunnel, "connect", { signal })) as [IncomingMessage];
-    if (statusCode !== 200) throw new Error(`it answered ${statusCode} ${statusMessage}`.trim());
+    if (statusCode !== 200) throw new Error(`the proxy returned ${statusCode} ${statusMessage}`.trim());
     const inner = await encrypted(socket, url, signal);
     return (question) => ask(inner, url, url.pathname + url.search, question, {});
   } catch (error) {

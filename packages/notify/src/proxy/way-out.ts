@@ -65,7 +65,9 @@ function summary(name: string, byProxy: Outcome | undefined, direct: Outcome | u
   if (byProxy !== undefined && "status" in byProxy)
     return { ...byProxy, way: [`through ${name}`, ...directly].join("; ") };
   const first =
-    byProxy === undefined ? `${name} did not answer the last time` : `through ${name}: ${byProxy.problem}`;
+    byProxy === undefined
+      ? `${name} did not respond on the last attempt`
+      : `through ${name}: ${byProxy.problem}`;
   return {
     problem: [first, ...directly].join("; "),
     mayHaveArrived: byProxy?.mayHaveArrived === true || direct?.mayHaveArrived === true,

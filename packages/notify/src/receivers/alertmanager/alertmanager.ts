@@ -15,14 +15,14 @@ const mostAtOnce = 1000;
 /** An Alertmanager groups, inhibits and routes alerts itself, so it gets each alert alone. */
 export const alertmanager: ReceiverType = {
   type: "alertmanager",
-  target: "URL of an Alertmanager (add each one of a cluster, never a load balancer)",
+  target: "Alertmanager URL (add every instance of a cluster, not a load balancer)",
   example: "http://alertmanager:9093",
   form: oneField(
     { label: "URL", example: "http://alertmanager:9093" },
     {
       title: "Alertmanager",
-      needs: "its URL",
-      hint: "Add each one of a cluster, never a load balancer. The other receivers are off from then on, unless you keep them on.",
+      needs: "an Alertmanager URL",
+      hint: "Add every instance of a cluster, not a load balancer. Other receivers are then disabled unless you keep them enabled.",
       keepsList: true,
     },
   ),
@@ -92,9 +92,9 @@ function alertmanagerAlerts(state: AlertList): readonly AlertmanagerAlert[] {
   const watchdog: AlertmanagerAlert = {
     labels: { alertname: "RingriftWatchdog", severity: "none", cluster },
     annotations: {
-      summary: `RingRift Health watches the cluster ${cluster}`,
+      summary: `RingRift Health is monitoring cluster ${cluster}`,
       description:
-        "This alert always fires. Route it to a service that tells you when it stops: then no server is running, or none reaches Alertmanager.",
+        "This watchdog alert always fires. Route it to a dead man's switch. If it stops, no server is running or none can reach Alertmanager.",
     },
     startsAt: isoTime(wallSeconds),
     endsAt: isoTime(wallSeconds + keptSeconds),

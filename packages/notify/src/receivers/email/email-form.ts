@@ -7,12 +7,12 @@ import { readEmailTarget } from "./email-target.ts";
 const tlsPort = "465";
 
 export const emailForm: ReceiverForm = {
-  title: "E-mail",
-  needs: "a mail server",
-  hint: "Write a comma between two addresses. Leave user and password empty where the mail server wants no login.",
+  title: "Email",
+  needs: "an SMTP server",
+  hint: "Separate addresses with commas. Leave the username and password empty if the server does not require authentication.",
   fields: [
-    { name: "server", label: "Mail server", example: "mail.example.org:587" },
-    { name: "user", label: "User", example: "", isOptional: true },
+    { name: "server", label: "SMTP server", example: "mail.example.org:587" },
+    { name: "user", label: "Username", example: "", isOptional: true },
     { name: "password", label: "Password", example: "", isOptional: true, isSecret: true },
     { name: "from", label: "From", example: "ringrift@example.org" },
     { name: "to", label: "To", example: "ops@example.org" },
@@ -33,9 +33,9 @@ function join(
   const scheme = server.includes("://") ? "" : server.endsWith(`:${tlsPort}`) ? "smtps://" : "smtp://";
   const url = URL.parse(scheme + server);
   if (url === null || url.host === "" || !/^smtps?:$/.test(url.protocol))
-    throw mistake("This is not the name of a mail server.", "Write it as mail.example.org:587.");
+    throw mistake("Invalid SMTP server address.", "Use the format mail.example.org:587.");
   if (!from.includes("@") || !to.includes("@"))
-    throw mistake("From and To need e-mail addresses.", "Write them as ops@example.org.");
+    throw mistake("From and To must be email addresses.", "Use the format ops@example.org.");
   url.username = encodeURIComponent(user);
   url.password = encodeURIComponent(password);
   const old = before === "" ? null : readEmailTarget(before).server;

@@ -26,16 +26,16 @@ export function readEmailTarget(target: string): EmailTarget {
 export function mistakeInEmailTarget(target: string): string | null {
   const url = URL.parse(target);
   if (url === null || !/^smtps?:$/.test(url.protocol))
-    return "The target must begin with smtp:// or smtps://.";
+    return "The target must start with smtp:// or smtps://.";
   const { to, from } = readEmailTarget(target);
-  if (!to.includes("@")) return "The target does not say who gets the mail: add ?to=ops@example.org.";
-  if (!from.includes("@")) return "The target does not name the sender: add &from=ringrift@example.org.";
+  if (!to.includes("@")) return "The target has no recipient: add ?to=ops@example.org.";
+  if (!from.includes("@")) return "The target has no sender: add &from=ringrift@example.org.";
   const wrong = [...addressesIn(to), ...addressesIn(from)].find(
     (address) => !/^[^\s@]+@[^\s@]+$/.test(address),
   );
   return wrong === undefined
     ? null
-    : `This is not an e-mail address: "${wrong}". Write a comma between two addresses, and a name as Ops <ops@example.org>.`;
+    : `Invalid email address "${wrong}". Separate addresses with commas, and write display names as Ops <ops@example.org>.`;
 }
 
 /**

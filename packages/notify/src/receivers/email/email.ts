@@ -2,6 +2,7 @@ import { Readable } from "node:stream";
 import { errorText } from "@ringrift/protocol";
 import { NotifyError } from "../../notify-error.ts";
 import type { ReceiverType } from "../../receiver.ts";
+import { type SmtpError, smtpAdvice } from "../../repair-advice.ts";
 import { emailForm } from "./email-form.ts";
 import { mistakeInEmailTarget, readEmailTarget } from "./email-target.ts";
 import { mailOf } from "./mail.ts";
@@ -15,7 +16,7 @@ const day = 86_400;
 /** Mail that a server of yours sends. */
 export const email: ReceiverType = {
   type: "email",
-  target: "mail server with its login, and who gets the mail",
+  target: "SMTP URL with credentials and recipients",
   example: "smtp://user:password@mail.example.org:587?from=ringrift@example.org&to=ops@example.org",
   form: emailForm,
   remindSeconds: day,
@@ -47,7 +48,9 @@ export const email: ReceiverType = {
         try {
           const { response, rejected } = await transport.sendMail({ ...mailOf(message), signal });
           const refused = (rejected ?? []).map(String);
-          return refused.length === 0 ? String(response) : `${response}, but not for ${refused.join(", ")}`;
+          return refused.length === 0
+            ? String(response)
+            : `${response}; rejected recipients: ${refused.join(", ")}`;
         } catch (cause) {
           throw untaken(cause, isSent);
         }
@@ -64,20 +67,25 @@ async function* whenRead(text: Readable, done: () => void): AsyncGenerator<unkno
 
 /** nodemailer gives the same error for a connection that ends before a mail was sent and after it. */
 function untaken(cause: unknown, isSent: boolean): NotifyError {
-  const { code, responseCode } = cause as { readonly code?: string; readonly responseCode?: number };
+  const { code, responseCode } = cause as SmtpError;
+  const nextStep = smtpAdvice(cause as SmtpError);
   const why = errorText(cause);
   if (responseCode !== undefined) {
     // A lasting refusal of the text, such as "554 looks like spam", and not of the sender or the people.
     const isOfMessage = code === "EMESSAGE" && responseCode >= 500;
-    return new NotifyError(`The mail server did not take the message: ${why}`, {
+    return new NotifyError(`SMTP delivery failed: ${why}`, {
       code: isOfMessage ? "MESSAGE_REFUSED" : "REFUSED",
+      nextStep,
       cause,
     });
   }
   return isSent
-    ? new NotifyError(`The message may have arrived: the mail server has it and did not answer. ${why}`, {
-        code: "UNANSWERED",
-        cause,
-      })
-    : new NotifyError(`The mail server did not take the message: ${why}`, { code: "NOT_REACHED", cause });
+    ? new NotifyError(
+        `Delivery is unconfirmed: the SMTP server received the email but did not respond. ${why}`,
+        {
+          code: "UNANSWERED",
+          cause,
+        },
+      )
+    : new NotifyError(`SMTP delivery failed: ${why}`, { code: "NOT_REACHED", nextStep, cause });
 }

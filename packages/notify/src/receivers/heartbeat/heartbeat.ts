@@ -11,14 +11,14 @@ const keepGapMs = 60_000;
  */
 export const heartbeat: ReceiverType = {
   type: "heartbeat",
-  target: "URL of a check that expects a call every few minutes",
+  target: "ping URL of a dead man's switch",
   example: "https://hc-ping.com/SECRET",
   form: oneField(
     { label: "URL", example: "https://hc-ping.com/…" },
     {
       title: "Heartbeat",
       needs: "a URL",
-      hint: "The leader calls it once a minute. That service warns you when the calls stop. It gets no alerts.",
+      hint: "The leader pings this URL every minute, and that service notifies you if the pings stop. Alerts are not sent to it.",
       keepsList: true,
     },
   ),

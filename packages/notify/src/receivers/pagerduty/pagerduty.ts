@@ -7,7 +7,7 @@ import { oneField } from "../../receiver-form.ts";
 
 const defaultHost = "events.pagerduty.com";
 const longestSummary = 1024;
-const closeIt = "Resolve this incident by hand: no other message about it follows.";
+const closeIt = "Resolve this incident manually: no resolved notification will be sent.";
 
 /** PagerDuty keeps one incident for each key, wakes people again by its own rules, and closes the incident when it is told to. */
 export const pagerduty: ReceiverType = {
@@ -16,11 +16,11 @@ export const pagerduty: ReceiverType = {
     "integration key of a PagerDuty service (Events API v2), or https://KEY@events.eu.pagerduty.com for the EU",
   example: "0123456789abcdef0123456789abcdef",
   form: oneField(
-    { label: "Integration key", example: "32 letters and digits" },
+    { label: "Integration key", example: "32 alphanumeric characters" },
     {
       title: "PagerDuty",
       needs: "an integration key",
-      hint: "In PagerDuty: a service, Integrations, Events API v2. For the EU, enter `https://KEY@events.eu.pagerduty.com`. A test opens an incident, which you resolve there.",
+      hint: "In PagerDuty, open a service, then Integrations > Events API v2. For the EU region, enter `https://KEY@events.eu.pagerduty.com`. A test opens an incident that you must resolve in PagerDuty.",
     },
   ),
   remindSeconds: null,
@@ -28,10 +28,10 @@ export const pagerduty: ReceiverType = {
   gapMs: 0,
   mistakeIn: (target) => {
     if (/^\w{20,64}$/.test(target)) return null;
-    if (!target.includes("://")) return "An integration key has 32 letters and digits.";
+    if (!target.includes("://")) return "An integration key must be 32 alphanumeric characters.";
     return (
       mistakeInUrl(target) ??
-      (new URL(target).username === "" ? "The URL holds no key: https://KEY@HOST." : null)
+      (new URL(target).username === "" ? "The URL contains no key: expected https://KEY@HOST." : null)
     );
   },
   open: (target) => {

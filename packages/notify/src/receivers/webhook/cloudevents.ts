@@ -6,11 +6,11 @@ import { webhook } from "./webhook.ts";
 /** A program of your own gets every message as CloudEvents 1.0 JSON. */
 export const cloudEvents: ReceiverType = webhook({
   type: "webhook",
-  target: "URL of a program that takes CloudEvents",
+  target: "URL of an endpoint that accepts CloudEvents",
   example: "https://example.org/gpu-alerts",
   form: oneField(
     { label: "URL", example: "https://…" },
-    { title: "Webhook", needs: "a URL", hint: "Your program gets CloudEvents 1.0 as JSON." },
+    { title: "Webhook", needs: "a URL", hint: "Your endpoint receives CloudEvents 1.0 as JSON." },
   ),
   contentType: "application/cloudevents+json",
   body: cloudEventBody,

@@ -8,14 +8,14 @@ const longestDescription = 4000;
 
 export const discord: ReceiverType = webhook({
   type: "discord",
-  target: "URL of a webhook of a Discord channel",
+  target: "webhook URL of a Discord channel",
   example: "https://discord.com/api/webhooks/0000/SECRET",
   form: oneField(
     { label: "Webhook URL", example: "https://discord.com/api/webhooks/…" },
     {
       title: "Discord",
       needs: "a webhook URL",
-      hint: "In Discord: the settings of a channel, Integrations, Webhooks.",
+      hint: "In Discord, open the channel settings, then Integrations > Webhooks.",
     },
   ),
   gapMs: 500,

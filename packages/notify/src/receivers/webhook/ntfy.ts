@@ -20,13 +20,13 @@ export const ntfy: ReceiverType = webhook({
     {
       title: "ntfy",
       needs: "a topic",
-      hint: "Choose a topic that nobody guesses, and follow it in the ntfy app on your phone.",
+      hint: "Choose a hard-to-guess topic and subscribe to it in the ntfy app.",
     },
   ),
   body: ntfyBody,
   // A message as JSON goes to the server's root and names its topic.
   address: (target) => Object.assign(new URL(target), { pathname: "/" }).href,
-  mistakeIn: (url) => (topicOf(url.href) === "" ? "The URL does not name a topic." : null),
+  mistakeIn: (url) => (topicOf(url.href) === "" ? "The URL contains no topic." : null),
 });
 
 function ntfyBody(message: Message, target: string): unknown {

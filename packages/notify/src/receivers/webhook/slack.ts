@@ -10,14 +10,14 @@ const longestSection = 2900;
 
 export const slack: ReceiverType = webhook({
   type: "slack",
-  target: "URL of an incoming webhook of Slack",
+  target: "URL of a Slack incoming webhook",
   example: "https://hooks.slack.com/services/T0000/B0000/SECRET",
   form: oneField(
     { label: "Webhook URL", example: "https://hooks.slack.com/services/…" },
     {
       title: "Slack",
       needs: "a webhook URL",
-      hint: "In Slack: Apps, Incoming Webhooks, add one to a channel.",
+      hint: "In Slack, open Apps > Incoming Webhooks and add a webhook to a channel.",
     },
   ),
   gapMs,

@@ -13,7 +13,7 @@ const colours: Readonly<Record<MessageTone, string>> = {
 
 export const teams: ReceiverType = webhook({
   type: "teams",
-  target: "URL of a Teams workflow that starts when a webhook request is received",
+  target: "URL of a Teams workflow with a webhook trigger",
   example:
     "https://default0000.00.environment.api.powerplatform.com/powerautomate/automations/direct/workflows/SECRET",
   form: oneField(
@@ -21,7 +21,7 @@ export const teams: ReceiverType = webhook({
     {
       title: "Teams",
       needs: "a workflow URL",
-      hint: "In Teams: Workflows, then one that starts when a webhook request is received.",
+      hint: "In Teams, open Workflows and create a workflow that is triggered by a webhook request.",
     },
   ),
   gapMs: 1000,
