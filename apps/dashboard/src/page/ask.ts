@@ -20,7 +20,7 @@ async function answerOf(response: Response): Promise<unknown> {
   const isJson = /json/.test(response.headers.get("content-type") ?? "");
   const body = isJson ? await response.json() : null;
   if (response.ok) return body;
-  const text = body?.detail ?? `The server answered with status ${response.status}.`;
+  const text = body?.detail ?? `The server returned status ${response.status}.`;
   throw new Refusal(response.status, text, body?.code);
 }
 
@@ -57,7 +57,7 @@ async function asOperator<T>(ask: () => Promise<Response>): Promise<T> {
   } catch {
     throw new Refusal(
       0,
-      `${new URL(ownServer).host} does not answer. Open the page of another server to change something.`,
+      `${new URL(ownServer).host} is unreachable. Open another server's dashboard to make changes.`,
     );
   }
   if (response.status !== 401) return (await answerOf(response)) as T;
@@ -107,7 +107,7 @@ export function useAnswer<T>(
         setFound({ path, value: await get<T>(start + time, one.signal), problem: "" });
       } catch (error) {
         if (end.signal.aborted) return;
-        const problem = error instanceof Refusal ? error.message : "The server does not answer.";
+        const problem = error instanceof Refusal ? error.message : "The server is unreachable.";
         setFound((last) => ({ path, value: last.path === path ? last.value : null, problem }));
       } finally {
         clearTimeout(limit);

@@ -22,7 +22,7 @@ function CopyButton({ command }: { command: string }): JSX.Element {
     }
   };
   return (
-    <button type="button" onClick={copy} title="Copy the command">
+    <button type="button" onClick={copy} title="Copy command">
       {isCopied ? "Copied" : "Copy"}
     </button>
   );

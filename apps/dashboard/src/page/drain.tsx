@@ -149,13 +149,13 @@ function DrainDialog(props: {
         {done.map((text) => (
           <p key={text}>{text}</p>
         ))}
-        {isBusy && <p class="dim">Asking the job scheduler…</p>}
+        {isBusy && <p class="dim">Contacting the scheduler…</p>}
       </div>
       <div role="alert" class={question === "" ? "critical" : ""}>
         {problems.map((text) => (
           <p key={text}>{text}</p>
         ))}
-        {question !== "" && <p>{question} Drain them all the same?</p>}
+        {question !== "" && <p>{question} Drain them anyway?</p>}
       </div>
       {done.length > 0 && question === "" ? (
         <EndButton name="Done" />
@@ -163,7 +163,7 @@ function DrainDialog(props: {
         <Form onSend={submit}>
           {question === "" && order === "drain" && (
             <>
-              <p class="dim">No new jobs start there. Running jobs finish.</p>
+              <p class="dim">No new jobs will be scheduled. Running jobs continue.</p>
               <label>
                 Reason
                 <input name="reason" value={reason} required maxLength={200} autofocus />
@@ -173,13 +173,13 @@ function DrainDialog(props: {
           )}
           {order === "undrain" && (
             <p>
-              {drainsText(nodes, drained, timeText)} Give {nodes.length === 1 ? "it" : "them"} new jobs again?
+              {drainsText(nodes, drained, timeText)} Return {nodes.length === 1 ? "it" : "them"} to service?
             </p>
           )}
           <div class="acts">
             <button type="submit" class={question === "" ? "main" : ""}>
               {verbs[order]}
-              {question !== "" && " all the same"}
+              {question !== "" && " anyway"}
             </button>
             {question !== "" && <EndButton name="Cancel" />}
           </div>

@@ -4,15 +4,15 @@ import { Dialog, show } from "./dialog.tsx";
 import { searchId } from "./search.tsx";
 
 const keys: readonly (readonly [string, string])[] = [
-  ["/", "search"],
-  ["arrow keys", "move over the map, along the curve and in what was found; Enter opens"],
-  ["h", "home"],
-  ["a", "alerts"],
-  ["n", "nodes"],
-  ["j", "jobs"],
-  ["e", "events"],
-  ["Esc", "close, or leave the search"],
-  ["?", "this list"],
+  ["/", "Search"],
+  ["Arrow keys", "Navigate the map, charts and search results; Enter opens the selection"],
+  ["h", "Go to Overview"],
+  ["a", "Go to Alerts"],
+  ["n", "Go to Nodes"],
+  ["j", "Go to Jobs"],
+  ["e", "Go to Events"],
+  ["Esc", "Close the dialog or search"],
+  ["?", "Show keyboard shortcuts"],
 ];
 
 const places: Readonly<Record<string, string>> = {
@@ -25,7 +25,7 @@ const places: Readonly<Record<string, string>> = {
 
 function KeysDialog(): JSX.Element {
   return (
-    <Dialog title="Keys">
+    <Dialog title="Keyboard shortcuts">
       <dl>
         {keys.map(([key, meaning]) => (
           <div key={key}>

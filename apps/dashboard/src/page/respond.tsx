@@ -53,7 +53,7 @@ export function RespondButtons({ to, isHandled }: { to: Answerable; isHandled: b
   return (
     <>
       <button type="button" class="answer" onClick={() => (isHandled ? undo() : ask(to, false))}>
-        {isHandled ? "Undo" : "Acknowledge"}
+        {isHandled ? "Unacknowledge" : "Acknowledge"}
         {to.alerts.length > 1 && to.nodes?.length ? ` all ${to.alerts.length}` : ""}
       </button>
       <button type="button" class="answer" onClick={() => ask(to, true)}>
@@ -77,18 +77,13 @@ export function NameField(): JSX.Element {
   return (
     <label>
       Your name
-      <input
-        name="by"
-        defaultValue={myName()}
-        autocomplete="name"
-        placeholder="so that others know whom to ask"
-      />
+      <input name="by" defaultValue={myName()} autocomplete="name" placeholder="shown to other operators" />
     </label>
   );
 }
 
 const hour = 3600;
-const reasons = ["I look at it", "Part is ordered", "Can wait"].map((text) => [text, text] as const);
+const reasons = ["Investigating", "Replacement ordered", "Low priority"].map((text) => [text, text] as const);
 
 function durations(): readonly (readonly [string, number])[] {
   const morning = new Date(now.peek() * 1000);
@@ -135,14 +130,14 @@ function RespondDialog({ to, silences }: { to: Answerable; silences: boolean }):
   };
   const picks = silences ? durations() : isWriting ? [] : reasons;
   return (
-    <Dialog title={silences ? "Silence" : "You take care of it"}>
+    <Dialog title={silences ? "Create silence" : "Acknowledge alert"}>
       <p>
         <b>{to.node ?? (to.nodes?.length ? counted(to.nodes.length, "node") : "cluster")}</b> {to.summary}
       </p>
       <p class="dim">
         {silences
-          ? "Nobody gets messages about it. The page still shows it."
-          : "All see that it is yours, and reminders stop. A reason helps them."}
+          ? "Mutes notifications. Alerts remain visible on the dashboard."
+          : "Assigns the alert to you and stops reminders. The reason is visible to other operators."}
       </p>
       <Form onSend={send}>
         {/* Enter in a field presses the first button of a form, and must choose nothing for people. */}
@@ -164,7 +159,7 @@ function RespondDialog({ to, silences }: { to: Answerable; silences: boolean }):
           ))}
           {!isWriting && (
             <button type="button" onClick={() => setWriting(true)}>
-              Write a reason…
+              Custom reason…
             </button>
           )}
           {!silences && (
@@ -183,19 +178,17 @@ function Scope({ to }: { to: Answerable }): JSX.Element {
   const { node, nodes = [], shared, kind } = to;
   return (
     <label>
-      What
+      Scope
       <select name="what">
-        {namesOf(to) !== "" && (
-          <option value="nodes">alerts like this one on these {nodes.length} nodes</option>
-        )}
-        {shared !== undefined && <option value="label">alerts like this one on nodes with {shared}</option>}
+        {namesOf(to) !== "" && <option value="nodes">This fault kind on these {nodes.length} nodes</option>}
+        {shared !== undefined && <option value="label">This fault kind on nodes labeled {shared}</option>}
         {kind !== "" && (
           <option value="kind">
-            alerts like this one
-            {node === null ? nodes.length > 0 && " on every node" : ` on ${node}`}
+            This fault kind
+            {node === null ? nodes.length > 0 && " on all nodes" : ` on ${node}`}
           </option>
         )}
-        {node !== null && <option value="node">every alert on {node}</option>}
+        {node !== null && <option value="node">All alerts on {node}</option>}
       </select>
     </label>
   );

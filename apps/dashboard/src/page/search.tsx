@@ -31,7 +31,7 @@ function findAll(text: string): readonly Hit[] {
       hits.push({ text: "cluster", more: fault.summary, target: link(["alerts"], { q: fault.summary }) });
   return hits.length > 0
     ? hits
-    : [{ text: "Events", more: `with "${text}"`, target: link(["events"], { q: text }) }];
+    : [{ text: "Events", more: `matching "${text}"`, target: link(["events"], { q: text }) }];
 }
 
 export function Search(): JSX.Element {
@@ -53,8 +53,8 @@ export function Search(): JSX.Element {
         role="combobox"
         aria-expanded={hits.length > 0}
         aria-controls="hits"
-        aria-label="Find a node, job or fault"
-        placeholder="Find a node, job, fault"
+        aria-label="Search nodes, jobs and faults"
+        placeholder="Search nodes, jobs, faults"
         value={words.value}
         autocomplete="off"
         onInput={(event) => {
@@ -73,8 +73,8 @@ export function Search(): JSX.Element {
           }
         }}
       />
-      <kbd title="The key that opens the search">/</kbd>
-      <div id="hits" role="listbox" aria-label="Found" class="card" hidden={hits.length === 0}>
+      <kbd title="Search shortcut">/</kbd>
+      <div id="hits" role="listbox" aria-label="Search results" class="card" hidden={hits.length === 0}>
         {hits.map((hit, index) => (
           // biome-ignore lint/a11y/useKeyWithClickEvents: the field above takes the keys.
           <div

@@ -35,7 +35,7 @@ export async function showToOperator(dialog: () => JSX.Element): Promise<void> {
 export function signIn(): Promise<void> {
   return new Promise((resolve, reject) => {
     const before = show(() => (
-      <Dialog title={signInTitle()} onCancel={() => reject(new Error("You have not signed in."))}>
+      <Dialog title={signInTitle()} onCancel={() => reject(new Error("You are not signed in."))}>
         <SignInForm
           isFocused
           onDone={() => {
@@ -64,9 +64,9 @@ export function SignInForm({ onDone, isFocused }: { onDone?: () => void; isFocus
       body: JSON.stringify({ token }),
     }).catch(() => null);
     if (!answer?.ok)
-      return setProblem((await answer?.json().catch(() => null))?.detail ?? "The server does not answer.");
+      return setProblem((await answer?.json().catch(() => null))?.detail ?? "The server is unreachable.");
     await readSession();
-    if (session.value?.mayChange === false) setProblem("Allow cookies for this page, then sign in again.");
+    if (session.value?.mayChange === false) setProblem("Allow cookies for this site, then sign in again.");
     else onDone?.();
   };
   return (

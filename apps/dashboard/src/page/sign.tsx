@@ -27,7 +27,7 @@ export function Value({ of: [value, unit] }: { of: Figure }): JSX.Element {
   ) : (
     <span class="value">
       {value}
-      <i> {unit}</i>
+      <i>{unit === "%" ? unit : ` ${unit}`}</i>
     </span>
   );
 }

@@ -87,9 +87,7 @@ export function Table<Row>(props: {
             ))}
           </tbody>
         </table>
-        {found.length === 0 && (
-          <p class="dim">{rows.length === 0 ? props.empty : "Nothing fits the search."}</p>
-        )}
+        {found.length === 0 && <p class="dim">{rows.length === 0 ? props.empty : "No matching results."}</p>}
       </section>
       {found.length > shown && (
         <button type="button" onClick={() => setShown(shown + rowsAtOnce)}>

@@ -12,7 +12,7 @@ export function counted(value: number, one: string, many: string = `${one}s`): s
 }
 
 export function percent(ratio: number | null): string {
-  return ratio === null ? "unknown" : `${Math.round(ratio * 100)} %`;
+  return ratio === null ? "unknown" : `${Math.round(ratio * 100)}%`;
 }
 
 export function gibibytes(bytes: number | null): string {

@@ -57,8 +57,8 @@ export function AlertsPage(): JSX.Element {
           {cards.map((card) => (
             <Card key={rowKey(card)} card={card} />
           ))}
-          {moreCards > 0 && <p>A search finds {counted(moreCards, "more card")}.</p>}
-          {q !== "" && cards.length === 0 && <p>No open alert has these words.</p>}
+          {moreCards > 0 && <p>Use the search to find {counted(moreCards, "more alert group")}.</p>}
+          {q !== "" && cards.length === 0 && <p>No open alerts match the search.</p>}
         </section>
         <div>
           <Pending faults={pending} more={morePending} />

@@ -26,10 +26,10 @@ export function Where({
 export function Pending({ faults, more }: { faults: readonly AlertRow[]; more: number }): JSX.Element | null {
   if (faults.length === 0) return null;
   return (
-    <section class="card" aria-label="Not alerts yet">
+    <section class="card" aria-label="Pending">
       <div class="head">
-        <h2>Not alerts yet</h2>
-        <span class="dim">They become alerts if they last.</span>
+        <h2>Pending</h2>
+        <span class="dim">These fire if the fault persists.</span>
       </div>
       <ul class="entries">
         {faults.map(({ id, node, kind, subject, severity, summary, since, firesAt }) => (
@@ -42,8 +42,8 @@ export function Pending({ faults, more }: { faults: readonly AlertRow[]; more: n
               <p class="dim">
                 <Where node={node} subject={subject} /> ·{" "}
                 {firesAt === undefined
-                  ? "follows from another alert"
-                  : `alert in ${span(now.value, Math.max(firesAt, now.value + 1))}, at ${timeText(firesAt)}`}
+                  ? "inhibited by another alert"
+                  : `fires in ${span(now.value, Math.max(firesAt, now.value + 1))}, at ${timeText(firesAt)}`}
               </p>
               {firesAt !== undefined && (
                 <progress aria-hidden="true" value={now.value - since} max={firesAt - since} />
@@ -75,13 +75,13 @@ export function Over({ search, openNow }: { search: string; openNow: string }): 
       state === "resolved" && words.every((word) => `${node} ${summary}`.toLowerCase().includes(word)),
   );
   return (
-    <section class="card" aria-label="Over">
+    <section class="card" aria-label="Resolved">
       <div class="head">
-        <h2>Over</h2>
-        <Choices name="past" label="Time" of={pasts} chosen={chosen} />
+        <h2>Resolved</h2>
+        <Choices name="past" label="Time range" of={pasts} chosen={chosen} />
       </div>
       <Problem text={problem} />
-      {over?.length === 0 && <p class="dim">No alert ended in this time.</p>}
+      {over?.length === 0 && <p class="dim">No alerts were resolved in this time range.</p>}
       <ul class="log">
         {over?.slice(0, most).map(({ id, node, kind, subject, summary, since, resolvedAt }) => (
           <li key={id}>
@@ -96,7 +96,7 @@ export function Over({ search, openNow }: { search: string; openNow: string }): 
       </ul>
       {over !== undefined && over.length > most && (
         <button type="button" class="link" onClick={() => setMost(most + moreShown)}>
-          Show more of {count(over.length)}
+          Show more ({count(over.length)} total)
         </button>
       )}
     </section>

@@ -31,7 +31,7 @@ export function Silences(): JSX.Element | null {
             </span>
           </span>
           <button type="button" class="right" onClick={() => end(silence.id)}>
-            End
+            Expire
           </button>
         </p>
       ))}

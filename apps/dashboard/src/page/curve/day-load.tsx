@@ -18,9 +18,9 @@ export function DayLoad({ of, series }: { of: string; series: "gpuUse" | "cpuUse
     <figure class="day">
       <figcaption>
         <span class="dim">
-          {series === "gpuUse" ? "GPU" : "CPU"} load, last {lengthText(axis.to - axis.from)}
+          {series === "gpuUse" ? "GPU" : "CPU"} utilization, last {lengthText(axis.to - axis.from)}
         </span>{" "}
-        <b>{percent(mean(samples.values))} on average</b>
+        <b>{percent(mean(samples.values))} average</b>
       </figcaption>
       <Plot class="plot" samples={samples} axis={axis} range={{ low: 0, high: 1 }} />
       <Ticks axis={axis} />

@@ -47,14 +47,13 @@ export function UsableGpus(): JSX.Element {
   );
   const then = valueAt(samples, pointed ?? axis.to);
   const text = `${timeText(pointed ?? axis.to)}: ${then === null ? "unknown" : `${count(Math.round(then))} of ${count(most)}`}`;
-  const none =
-    value === null ? "Loading…" : "The curve begins a minute after the first node with GPUs has connected.";
+  const none = value === null ? "Loading…" : "Data appears 1 minute after the first GPU node connects.";
   const span = Object.entries(spans).find(([, { seconds }]) => seconds === axis.to - axis.from)?.[0] ?? "";
   return (
     <section class="usable" aria-labelledby="usable">
       <div class="head">
-        <h2 id="usable">GPUs usable</h2>
-        <Choices name="span" label="Time" of={Object.entries(spans)} chosen={span} />
+        <h2 id="usable">Usable GPUs</h2>
+        <Choices name="span" label="Time range" of={Object.entries(spans)} chosen={span} />
       </div>
       {first === null ? (
         <p class="dim empty">{problem || none}</p>
@@ -63,7 +62,7 @@ export function UsableGpus(): JSX.Element {
           <TimePointer
             axis={axis}
             time={pointed}
-            label="GPUs usable over time. Enter shows what happened then."
+            label="Usable GPUs over time. Press Enter to show events at the selected time."
             text={text}
             onPoint={setPointed}
             onOpen={(time) => setQuery({ at: String(time) })}

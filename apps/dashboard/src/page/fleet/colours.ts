@@ -10,7 +10,7 @@ export interface Mode {
 }
 
 export const modes: readonly Mode[] = [
-  { name: "Load", value: 0, unit: "%", from: 0, to: 100 },
+  { name: "Utilization", value: 0, unit: "%", from: 0, to: 100 },
   { name: "Temperature", value: 1, unit: "°C", from: 30, to: 90 },
   { name: "Memory", value: 2, unit: "%", from: 0, to: 100 },
   { name: "Power", value: 3, unit: "W", from: 50, to: 700 },

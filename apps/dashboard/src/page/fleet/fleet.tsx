@@ -17,7 +17,7 @@ const palette = signal(readPalette());
 matchMedia("(prefers-color-scheme: dark)").addEventListener("change", () => {
   palette.value = readPalette();
 });
-const modeName = computed(() => view.value.query.colour ?? "Load");
+const modeName = computed(() => view.value.query.colour ?? "Utilization");
 const drained = nodeSet(() => summary.value?.drained);
 const waiting = nodeSet(() =>
   home.value?.jobs.flatMap(({ progress, nodes }) => (progress?.motion.endsWith("stuck") ? nodes : [])),
@@ -85,7 +85,7 @@ export function Fleet(): JSX.Element {
         // biome-ignore lint/a11y/noNoninteractiveTabindex: the arrow keys move over the tiles.
         tabIndex={0}
         role="application"
-        aria-label={`Map of ${counted(fleet.size, "node")}. The arrow keys move, Enter opens a node.`}
+        aria-label={`Map of ${counted(fleet.size, "node")}. Use the arrow keys to navigate and Enter to open a node.`}
         onPointerMove={(event) => setPointed(tileAt(event, patches))}
         onPointerLeave={() => setPointed(null)}
         onBlur={() => setPointed(null)}
@@ -127,10 +127,10 @@ export function Fleet(): JSX.Element {
             value={by}
             onChange={(event) => setQuery({ by: event.currentTarget.value })}
           >
-            <option value="">not grouped</option>
+            <option value="">No grouping</option>
             {names.map((name) => (
               <option key={name} value={name}>
-                by {name}
+                Group by {name}
               </option>
             ))}
           </select>
@@ -143,18 +143,18 @@ export function Fleet(): JSX.Element {
 /** Apart from the map, so that another colour does not compose the map anew. */
 function Colours(): JSX.Element {
   const of = modes.map((mode) => [mode.name, mode] as const);
-  return <Choices name="colour" label="What the colour means" of={of} chosen={look.value.mode.name} />;
+  return <Choices name="colour" label="Color by" of={of} chosen={look.value.mode.name} />;
 }
 
 function Legend({ children }: { children: ComponentChildren }): JSX.Element {
   const { mode, bright, drained, waiting } = look.value;
   return (
     <div class="legend dim">
-      <span title="A tile is a node, a cell a GPU.">
+      <span title="Each tile is a node; each cell is a GPU.">
         {mode.from} <i class="scale" /> {mode.to} {mode.unit}
       </span>
       <span>
-        <b class="critical">■</b> needs you
+        <b class="critical">■</b> critical
       </span>
       <span>
         <b class="warning">▲</b> warning
@@ -164,15 +164,15 @@ function Legend({ children }: { children: ComponentChildren }): JSX.Element {
       </span>
       {waiting.size > 0 && (
         <span>
-          <i class="waiting" /> its job stands still
+          <i class="waiting" /> job stuck
         </span>
       )}
       {drained.size > 0 && (
         <span>
-          <i class="dashed" /> drained: gets no new jobs
+          <i class="dashed" /> drained
         </span>
       )}
-      {bright !== null && <span>Bright: the nodes of the open row.</span>}
+      {bright !== null && <span>Highlighted: nodes affected by the selected alert.</span>}
       {children}
     </div>
   );

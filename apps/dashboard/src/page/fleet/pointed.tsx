@@ -49,12 +49,12 @@ export function Tip(props: {
           ))}
         </tbody>
       </table>
-      {node.gpus === null && <div class="dim">Nothing is known of its GPUs.</div>}
+      {node.gpus === null && <div class="dim">No GPU data.</div>}
     </div>
   );
 }
 
 function valuesOf([use, celsius, memory, watts]: LiveGpu): readonly string[] {
-  if (use === null && celsius === null && memory === null && watts === null) return ["no values"];
-  return [`${use ?? "?"} %`, `${celsius ?? "?"} °C`, `${memory ?? "?"} % memory`, `${watts ?? "?"} W`];
+  if (use === null && celsius === null && memory === null && watts === null) return ["no data"];
+  return [`${use ?? "?"}%`, `${celsius ?? "?"} °C`, `${memory ?? "?"}% memory`, `${watts ?? "?"} W`];
 }

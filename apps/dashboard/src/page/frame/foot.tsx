@@ -13,7 +13,7 @@ export function Foot(): JSX.Element {
       {now !== null && (
         <a href="#/cluster" class={now.quorum.held ? "" : "critical"}>
           {now.quorum.have} of {now.quorum.of} {now.quorum.of === 1 ? "server" : "servers"} connected
-          {!now.quorum.held && `, ${now.quorum.need} needed`}
+          {!now.quorum.held && `, ${now.quorum.need} required for quorum`}
           {now.leaderId === null ? ", no leader" : now.quorum.of > 1 && `, leader ${now.leaderId}`}
         </a>
       )}
@@ -31,7 +31,7 @@ export function Foot(): JSX.Element {
       <a href="metrics">Metrics</a>
       <a href="status">Status as JSON</a>
       <button type="button" onClick={showKeys}>
-        Keys
+        Keyboard shortcuts
       </button>
       {now !== null && (
         <span>

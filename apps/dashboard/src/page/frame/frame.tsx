@@ -44,14 +44,14 @@ function Content(): JSX.Element {
   if (isClosed.value)
     return (
       <section class="card">
-        <h1 class="title">Sign in to read</h1>
+        <h1 class="title">Sign-in required</h1>
         <SignInForm />
       </section>
     );
   if (first === "nodes" && id !== "") return <NodePage key={id} id={id} />;
   if (first === "jobs" && id !== "") return <JobPage key={id} id={id} />;
   const Shown = pages.find(({ path }) => path === first)?.show;
-  return Shown === undefined ? <h1>There is no page {first}</h1> : <Shown />;
+  return Shown === undefined ? <h1>Page not found: {first}</h1> : <Shown />;
 }
 
 /** Says when what the page shows is old, and when it comes from another server. */
@@ -68,15 +68,15 @@ function Connection(): JSX.Element {
     <div role="status" class="connection">
       {silence.value !== null && !isClosed.value && (
         <p class="say bad">
-          No server has answered <span aria-live="off">for {span(0, silence.value)}</span>.{" "}
-          {summary.value === null ? "" : "This page shows how things were then."}{" "}
-          {others.length > 0 && <>Try another one:{others}</>}
+          No server has responded <span aria-live="off">for {span(0, silence.value)}</span>.{" "}
+          {summary.value === null ? "" : "Showing the last known state."}{" "}
+          {others.length > 0 && <>Try another server:{others}</>}
         </p>
       )}
       {silence.value === null && from !== ownServer && (
         <p class="say">
-          {own} does not answer. This page reads from {new URL(from).host}. To change something, open{" "}
-          <a href={from}>the page of that server</a>.
+          {own} is unreachable. Showing read-only data from {new URL(from).host}. To make changes, open{" "}
+          <a href={from}>that server's dashboard</a>.
         </p>
       )}
     </div>

@@ -19,11 +19,11 @@ export interface NamedPage {
 
 /** In the order of the navigation. */
 export const pages: readonly NamedPage[] = [
-  { path: "", name: "Home", show: Home },
+  { path: "", name: "Overview", show: Home },
   { path: "alerts", name: "Alerts", show: AlertsPage },
   { path: "nodes", name: "Nodes", show: NodesPage },
   { path: "jobs", name: "Jobs", show: JobsPage },
-  { path: "messages", name: "Messages", show: MessagesPage },
+  { path: "messages", name: "Notifications", show: MessagesPage },
   { path: "pipeline", name: "Pipeline", show: PipelinePage, needs: "hasPipeline" },
   { path: "daemons", name: "Daemons", show: DaemonsPage, needs: "hasDaemons" },
   { path: "events", name: "Events", show: EventsPage },

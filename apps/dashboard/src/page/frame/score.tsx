@@ -26,12 +26,12 @@ function ScoreDialog(): JSX.Element {
   // Most reasons are those of the parts.
   const details = new Set(parts.map(([, { detail }]) => detail));
   return (
-    <Dialog title={`Score ${score ?? "unknown"}`}>
-      {partial && <p>Some parts are unknown, and the others count for them.</p>}
+    <Dialog title={`Health score: ${score ?? "unknown"}`}>
+      {partial && <p>Components without data are excluded from the score.</p>}
       {parts.map(([key, part]) => (
         <p key={key}>
           <b>{part.score === null ? "unknown" : Math.round(part.score)}</b> {names[key]},{" "}
-          {Math.round(part.weight * 100)} % of the score
+          {Math.round(part.weight * 100)}% of the score
           <br />
           <span class="dim">{part.detail}</span>
         </p>

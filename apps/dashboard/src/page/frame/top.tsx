@@ -16,7 +16,7 @@ export function Top(): JSX.Element {
   return (
     <header class="top">
       <button type="button" class="skip main" onClick={() => document.querySelector("main")?.focus()}>
-        Skip to the content
+        Skip to content
       </button>
       <a class="name" href="#/">
         <Ring tone="brand" />
@@ -64,8 +64,11 @@ function Clock(): JSX.Element {
   if (silence.value !== null) return <span class="live">no data for {span(0, silence.value)}</span>;
   if (!isComplete.value) return <span class="live">no data yet</span>;
   return (
-    <span class={`live on${dataTime.value % 2 === 0 ? " beat" : ""}`} title={`Reads from ${readsFrom.value}`}>
-      <span class="hidden">Live, newest data of </span>
+    <span
+      class={`live on${dataTime.value % 2 === 0 ? " beat" : ""}`}
+      title={`Connected to ${readsFrom.value}`}
+    >
+      <span class="hidden">Live, last updated at </span>
       <time>{clockText.format(dataTime.value * 1000)}</time>
     </span>
   );

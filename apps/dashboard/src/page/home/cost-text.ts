@@ -12,7 +12,7 @@ export function costText({ jobs: ended, cost, node, nodes }: LiveNeed, now: numb
   );
   const names = [...running.map(whose), ...(moreJobs > 0 ? [counted(moreJobs, "more job")] : [])];
   const isOfJob = node === null && nodes === undefined;
-  const there = running.length + moreJobs === 1 ? "still runs there" : "still run there";
+  const there = running.length + moreJobs === 1 ? "is still running there" : "are still running there";
   const out = `Usable capacity is down by ${counted(gpus, "GPU")}`;
   return [
     // It may go on elsewhere.
@@ -26,9 +26,9 @@ export function costText({ jobs: ended, cost, node, nodes }: LiveNeed, now: numb
 }
 
 function whose(job: HitJob): string {
-  return job.user === null || jobName(job).endsWith(` of ${job.user}`)
+  return job.user === null || (job.kind === "user" && jobName(job) === jobText(job))
     ? jobName(job)
-    : `${jobName(job)} of ${job.user}`;
+    : `${jobName(job)} (${job.user})`;
 }
 
 function stoppedText(job: HitJob, now: number): readonly string[] {
@@ -36,11 +36,9 @@ function stoppedText(job: HitJob, now: number): readonly string[] {
   const since = job.stoppedAt ?? now;
   const hours = (gpus * Math.max(0, now - since)) / 3600;
   const lost =
-    hours < 0.1
-      ? ""
-      : `, which has cost ${hours < 10 ? hours.toFixed(1) : count(Math.round(hours))} GPU-hours`;
+    hours < 0.1 ? "" : `, wasting ${hours < 10 ? hours.toFixed(1) : count(Math.round(hours))} GPU-hours`;
   return [
-    `${whose(job)} has stood still since ${timeText(since, now)}${lost}`,
+    `${whose(job)} has been stuck since ${timeText(since, now)}${lost}`,
     ...(savedAt === null ? [] : [`Its last checkpoint is ${span(savedAt, now)} old`]),
   ];
 }

@@ -28,6 +28,7 @@ function need(kind: string, summary: string, more: Partial<LiveNeed> = {}): Live
     fault,
     since: now,
     others: [],
+    parts: 1,
     jobs: [],
     command: null,
     drains: [],
@@ -84,7 +85,9 @@ it.each([
 
 it("names the fault of the only node, and what waits for it", () => {
   expect(headline(1, [lost])).toEqual(["GPU 5 is lost", "**gpu-1** is unhealthy."]);
-  expect(headline(1, [{ ...lost, cost: stopped, others: ["hot", "20 more faults"] }])).toEqual([
+  expect(
+    headline(1, [{ ...lost, cost: stopped, others: ["hot", "20 more faults"], otherCount: 21 }]),
+  ).toEqual([
     "GPU 5 is lost, a job stands still",
     "**128 GPUs** wait since TIME. **2 other jobs** run. There are **21 more faults**.",
   ]);
@@ -96,8 +99,8 @@ it("counts stuck jobs, lost GPUs and nodes that are down, and keeps the server's
     "1 job is stuck and 1 GPU is lost",
     "The server's title. **128 GPUs** wait since TIME. **2 other jobs** run.",
   ]);
-  const down = need("node_down", "does not answer", { node: null, nodes: ["a", "b"] });
-  expect(headline(64, [need("gpu_lost", "3 of 8 GPUs fell off the bus"), down])[0]).toBe(
+  const down = need("node_down", "does not answer", { node: null, nodes: ["a", "b"], parts: 2 });
+  expect(headline(64, [need("gpu_lost", "3 of 8 GPUs fell off the bus", { parts: 3 }), down])[0]).toBe(
     "3 GPUs are lost and 2 nodes are down",
   );
 });

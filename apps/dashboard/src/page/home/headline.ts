@@ -23,7 +23,7 @@ export function clusterHeadline(summary: LiveSummary, home: Facts | null): Headl
     ({ handled, phase, fault }) => !handled && phase !== "back" && fault.severity !== "info",
   );
   const [only] = home?.hosts?.length === 1 ? home.hosts : [];
-  const gate = training.known ? training.text : "Nobody decides whether training may run, so it may.";
+  const gate = training.known ? training.text : "The training gate has no leader and defaults to open.";
   const said = (title: string, ...texts: string[]): Headline => ({
     tone,
     title,
@@ -43,7 +43,11 @@ export function clusterHeadline(summary: LiveSummary, home: Facts | null): Headl
     counts.takeWork === counts.total
       ? `All **${counted(counts.total, "node")}** are usable.`
       : `${headline.title}.`;
-  return said(busyTitle(busy, counts), only === undefined ? nodes : workText(only), "Nothing needs you.");
+  return said(
+    busyTitle(busy, counts),
+    only === undefined ? nodes : workText(only),
+    "Nothing needs attention.",
+  );
 }
 
 /** The same for the page of one node. */
@@ -73,10 +77,10 @@ function busyTitle(
   { gpus, usableGpus }: Pick<LiveSummary["counts"], "gpus" | "usableGpus">,
 ): string {
   const all = gpus === 1 ? "The GPU is" : `All ${count(gpus)} GPUs are`;
-  if (busy === 0) return usableGpus === gpus ? `${all} free` : "No GPU is at work";
+  if (busy === 0) return usableGpus === gpus ? `${all} free` : "No GPUs are in use";
   return busy >= gpus
-    ? `${all} at work`
-    : `${count(busy)} of ${count(gpus)} GPUs ${busy === 1 ? "is" : "are"} at work`;
+    ? `${all} in use`
+    : `${count(busy)} of ${count(gpus)} GPUs ${busy === 1 ? "is" : "are"} in use`;
 }
 
 function countsText({ counts: { total, takeWork, gpus, usableGpus }, headline }: LiveSummary): string {
@@ -118,7 +122,7 @@ function faultsTitle(open: readonly LiveNeed[], only: LiveHost | undefined): str
     return null;
   if (only !== undefined) {
     const title = shortText(worst);
-    const stands = worst.node !== null && stoppedJobs([worst]).length > 0 ? ", a job stands still" : "";
+    const stands = worst.node !== null && stoppedJobs([worst]).length > 0 ? ", and a job is stuck" : "";
     // The name of a mount or a daemon keeps its spelling.
     return (
       title.replace(
@@ -156,10 +160,11 @@ function waitingText(needs: readonly LiveNeed[], runningJobs: number): string {
   const gpus = jobs.reduce((total, job) => total + job.gpus, 0);
   const who =
     gpus === 0
-      ? `**${jobName(first)}** waits`
-      : `**${counted(gpus, "GPU")}** ${gpus === 1 ? "waits" : "wait"}`;
+      ? `**${jobName(first)}** has been stuck`
+      : `**${counted(gpus, "GPU")}** ${gpus === 1 ? "has" : "have"} been stalled`;
   const others = runningJobs - jobs.length;
-  const rest = others <= 0 ? "" : ` **${counted(others, "other job")}** ${others === 1 ? "runs" : "run"}.`;
+  const rest =
+    others <= 0 ? "" : ` **${counted(others, "other job")}** ${others === 1 ? "is" : "are"} running.`;
   return `${who} since ${timeText(Math.max(...jobs.map(({ stoppedAt }) => stoppedAt ?? 0)))}.${rest}`;
 }
 

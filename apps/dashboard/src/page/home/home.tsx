@@ -88,10 +88,10 @@ function Totals(): JSX.Element {
   const { gpus = 0, usableGpus = 0 } = summary.value?.counts ?? {};
   const { busy = null, watts = null, celsius = null } = home.value?.gpus ?? {};
   const totals: readonly (readonly [string, Figure])[] = [
-    ["GPUs usable", [count(usableGpus), `of ${count(gpus)}`]],
-    ["At work", busy === null ? ["unknown", ""] : [count(busy), "GPUs"]],
+    ["Usable GPUs", [count(usableGpus), `of ${count(gpus)}`]],
+    ["In use", busy === null ? ["unknown", ""] : [count(busy), "GPUs"]],
     ["Power", figures.watts(watts)],
-    ["Hottest", figures.celsius(celsius)],
+    ["Max temperature", figures.celsius(celsius)],
   ];
   return (
     <dl class="totals">
@@ -128,7 +128,7 @@ function Hosts(): JSX.Element {
   const Card = hosts.length === 1 ? OnlyHost : HostCard;
   return (
     <>
-      {hosts.length === 0 && <p class="card dim">No agent has connected yet.</p>}
+      {hosts.length === 0 && <p class="card dim">No agents have connected yet.</p>}
       {hosts.map((host) => (
         <Card key={host.id} host={host} jobs={jobs} />
       ))}
@@ -137,7 +137,7 @@ function Hosts(): JSX.Element {
           <div class="head">
             <h2 id="checks">Checks</h2>
             <a class="right" href={nodeLink(checked.id)}>
-              All of {checked.id}
+              Details for {checked.id}
             </a>
           </div>
           <CheckList checks={checked.checks} />

@@ -18,12 +18,12 @@ export function Jobs({ home: { jobs, runningJobs } }: { home: LiveHome }): JSX.E
         </a>
       </div>
       {jobs.length === 0 ? (
-        <p class="dim">No job is known to use a GPU.</p>
+        <p class="dim">No GPU jobs detected.</p>
       ) : (
         <table>
           <thead>
             <tr>
-              {["Job", "User", "GPUs", "Step", "Steps a minute", "Speed, last minutes"].map((name) => (
+              {["Job", "User", "GPUs", "Step", "Steps/min", "Recent throughput"].map((name) => (
                 <th key={name}>{name}</th>
               ))}
             </tr>
@@ -66,7 +66,7 @@ function Row({ job }: { job: LiveJob }): JSX.Element {
         )}
         {step === null && job.id !== "" && (
           <a class="dim" href={jobLink(job.id)}>
-            Show its steps
+            Track progress
           </a>
         )}
       </td>

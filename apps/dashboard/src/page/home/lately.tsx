@@ -64,8 +64,10 @@ function jobLines(job: LiveJob): readonly Line[] {
   return [
     ...(job.startedAt === null
       ? []
-      : [line(job.startedAt, job.gpus === 0 ? "began" : `began on ${counted(job.gpus, "GPU")}`)]),
-    ...(checkpoint === null ? [] : [line(checkpoint.at, `saved step ${count(checkpoint.step)}`)]),
+      : [line(job.startedAt, job.gpus === 0 ? "began" : `started on ${counted(job.gpus, "GPU")}`)]),
+    ...(checkpoint === null
+      ? []
+      : [line(checkpoint.at, `saved a checkpoint at step ${count(checkpoint.step)}`)]),
   ];
 }
 
@@ -115,10 +117,10 @@ export function Lately({ most }: { most: number }): JSX.Element {
   return (
     <section class="lately" aria-labelledby="lately">
       <div class="head">
-        <h2 id="lately">{at === null ? "Lately" : `Around ${timeText(at)}`}</h2>
+        <h2 id="lately">{at === null ? "Recent events" : `Events around ${timeText(at)}`}</h2>
         {at !== null && (
           <button type="button" onClick={() => setQuery({ at: "" })}>
-            Show now
+            Show latest
           </button>
         )}
         <a class="right" href={link(["events"])}>
@@ -127,7 +129,7 @@ export function Lately({ most }: { most: number }): JSX.Element {
       </div>
       {problem !== "" && <p class="critical">{problem}</p>}
       {value !== null && lines.length === 0 && (
-        <p class="dim">{at === null ? "Nothing has happened yet." : "Nothing happened within 15 minutes."}</p>
+        <p class="dim">{at === null ? "No events yet." : "No events within 15 minutes of this time."}</p>
       )}
       <ol class="log">
         {lines.map(({ key, time, tone, text }) => (

@@ -26,15 +26,15 @@ export function Needs(props: {
       {needs.map((need) => (
         <Need key={rowKey(need)} need={need} here={here} isBrief={isBrief} />
       ))}
-      {more > 0 && <a href={link(["alerts"])}>and {counted(more, "more row")} on the page of alerts</a>}
+      {more > 0 && <a href={link(["alerts"])}>and {counted(more, "more alert group")} on the Alerts page</a>}
     </section>
   );
 }
 
 function headingOf(needs: readonly LiveNeed[]): string {
   const open = needs.filter(({ handled }) => handled === null);
-  if (open.length === 0) return "Taken care of";
-  return open.some(({ phase }) => phase === undefined) ? "Needs you" : "Being watched";
+  if (open.length === 0) return "Acknowledged or silenced";
+  return open.some(({ phase }) => phase === undefined) ? "Needs attention" : "Pending or recovering";
 }
 
 export function toneOf({ handled, fault, phase }: LiveNeed): StateTone {
@@ -126,11 +126,11 @@ export function NeedBody(props: {
               {name}
             </a>
           ))}
-          <p class="dim">A node that joins later is a new alert.</p>
+          <p class="dim">Nodes that are affected later raise a new alert.</p>
         </div>
       )}
       <p>
-        {shared !== undefined && `All with ${shared}. `}
+        {shared !== undefined && `Common label: ${shared}. `}
         {!isBrief && <Cost need={need} />}
       </p>
       <DrainedText nodes={of} drains={drains} schedulable={need.schedulable} />
@@ -146,12 +146,12 @@ export function NeedBody(props: {
         <Answers need={need} />
         {job !== null && (
           <a class="button main" href={jobLink(job.id)}>
-            Open the job
+            View job
           </a>
         )}
         {fault.kind === "messages_not_taken" && (
           <a class="button main" href={link(["messages"])}>
-            Repair the receiver
+            Fix receiver
           </a>
         )}
         <DrainButtons nodes={of} drains={drains} canDrain={canDrain} />
@@ -179,7 +179,7 @@ export function Told({ need }: { need: LiveNeed }): JSX.Element {
     <>
       {untold === undefined
         ? toldText(need, dataTime.value)
-        : `Nobody ${need.phase === "new" ? "will get" : "got"} a message. ${whyUntold[untold]}`}
+        : `No notification ${need.phase === "new" ? "will be" : "was"} delivered. ${whyUntold[untold]}`}
     </>
   );
 }
@@ -198,7 +198,7 @@ export function Answers({ need }: { need: LiveNeed }): JSX.Element {
       )}
       {severity !== "info" && (
         <a class="button" href={runbookLink(kind)}>
-          All steps
+          Runbook
         </a>
       )}
     </>

@@ -74,10 +74,10 @@ export function Steps({
 function ChooseReceivers(): JSX.Element {
   return (
     <div class="todo">
-      <p class="dim">Nobody gets messages yet. They can go to e-mail, Slack, PagerDuty and others.</p>
+      <p class="dim">No receivers are configured. Send notifications to email, Slack, PagerDuty and more.</p>
       <p>
         <a class="button main" href={link(["messages"])}>
-          Choose who gets them
+          Configure notifications
         </a>
       </p>
     </div>

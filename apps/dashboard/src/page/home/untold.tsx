@@ -4,9 +4,9 @@ import { link } from "../address.ts";
 import { Sign } from "../sign.tsx";
 
 export const whyUntold = {
-  no_receiver: "No receiver is set up.",
-  not_taken: "No receiver has taken it so far.",
-  not_sent: "The receivers may get only critical alerts, or have quiet hours.",
+  no_receiver: "No receivers are configured.",
+  not_taken: "No receiver has accepted it yet.",
+  not_sent: "Receivers may be limited to critical alerts or be in quiet hours.",
 } as const;
 
 /** Says that nobody knows of these faults who does not look at the page, unless operators chose that. */
@@ -16,7 +16,7 @@ export function Untold({ needs }: { needs: readonly LiveNeed[] }): JSX.Element {
       (untold === "no_receiver" || untold === "not_taken") &&
       (phase !== "new" || fault.severity === "critical"),
   );
-  const got = missed.every(({ phase }) => phase === "new") ? "will get" : "got";
+  const got = missed.every(({ phase }) => phase === "new") ? "will be" : "was";
   const why = missed[0]?.untold;
   const isAll =
     missed.length === needs.filter(({ handled, phase }) => handled === null && phase !== "back").length;
@@ -24,7 +24,7 @@ export function Untold({ needs }: { needs: readonly LiveNeed[] }): JSX.Element {
     missed.length > 1
       ? `${isAll ? "" : `${missed.length} of `}these faults`
       : isAll
-        ? "it"
+        ? "this fault"
         : "one of these faults";
   return (
     <div role="status">
@@ -33,12 +33,12 @@ export function Untold({ needs }: { needs: readonly LiveNeed[] }): JSX.Element {
           <Sign tone="warning" />
           <p>
             <b>
-              Nobody {got} a message about {what}.
+              No notification {got} delivered for {what}.
             </b>{" "}
             {whyUntold[why]}
           </p>
           <a class="button main" href={link(["messages"])}>
-            {why === "no_receiver" ? "Choose who gets messages" : "See why"}
+            {why === "no_receiver" ? "Configure notifications" : "View receivers"}
           </a>
         </div>
       )}

@@ -39,11 +39,11 @@ export function hostFigures(
     },
     { ...ratio, name: "Memory", series: "memoryUse", now: memory.use, of: bytes },
     rate(
-      "Disks",
+      "Disk I/O",
       "diskRate",
-      disk === null ? "read and written" : `${disk.mount} is ${percent(disk.use)} full`,
+      disk === null ? "read + write" : `${disk.mount} is ${percent(disk.use)} full`,
     ),
-    rate("Network", "networkRate", "in and out"),
+    rate("Network", "networkRate", "receive + transmit"),
   ];
 }
 

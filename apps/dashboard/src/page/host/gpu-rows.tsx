@@ -20,7 +20,7 @@ export function GpuRows(props: { host: LiveHost; jobs?: readonly LiveJob[]; rece
   const groups = jobs ? groupGpus(gpus, jobs) : [{ kind: "jobs", jobs: [], gpus } as const];
   const totals = [
     ["Memory", figures.gibibytes(sum(gpus.map((gpu) => gpu.memoryBytes)))],
-    ["Hottest", figures.celsius(highest(gpus.map((gpu) => gpu.celsius)))],
+    ["Max temp", figures.celsius(highest(gpus.map((gpu) => gpu.celsius)))],
     ["Power", figures.watts(sum(gpus.map((gpu) => gpu.watts)))],
   ] as const;
   // One scale for all, so that a GPU that differs stands out.
@@ -31,7 +31,7 @@ export function GpuRows(props: { host: LiveHost; jobs?: readonly LiveJob[]; rece
       <div class="work names" role="rowgroup">
         <div class="gpu" role="row">
           <span role="columnheader">GPU</span>
-          <span role="columnheader">Load, last {lengthText(recent.axis.to - recent.axis.from)}</span>
+          <span role="columnheader">Utilization, last {lengthText(recent.axis.to - recent.axis.from)}</span>
           {totals.map(([name, [value, unit]]) => (
             <span key={name} role="columnheader">
               {name} {unit !== "" && <b>{`${value} ${unit}`}</b>}
@@ -90,7 +90,7 @@ function Checkpoints({ group, recent: { axis } }: { group: GpuGroup; recent: Rec
           key={index}
           class="saved"
           aria-hidden="true"
-          title={`checkpoint of step ${step}`}
+          title={`checkpoint at step ${step}`}
           style={{ left: `${partOf(at, axis) * 100}%` }}
         >
           ◆
@@ -165,7 +165,7 @@ function NoValues({ gpu, recent }: { gpu: HostGpu; recent: Recent }): JSX.Elemen
       <b class="critical">
         <span aria-hidden="true">{signs.critical}</span> Lost {span(gpu.lostAt, dataTime.value)} ago.
       </b>{" "}
-      <span class="dim wide">No values{since}</span>
+      <span class="dim wide">No data{since}</span>
     </span>
   );
 }

@@ -29,7 +29,7 @@ export function OnlyHost({ host, jobs }: Props): JSX.Element {
             <h2 id="host">{host.id}</h2>
             <Remarks host={host} />
             <a class="right" href={nodeLink(host.id)}>
-              All of {host.id}
+              Details for {host.id}
             </a>
           </div>
           {gpusOf(host, recent).length > 0 && <GpuRows host={host} jobs={jobs} recent={recent} />}
@@ -83,7 +83,7 @@ function Remarks({ host: { id, model, state, fault, gpus, silentSince } }: { hos
   const hasRow = needs.some(({ node, nodes }) => node === id || nodes?.includes(id));
   return (
     <>
-      <span class="dim">{gpus === null ? "GPUs unknown" : model || "no GPU"}</span>
+      <span class="dim">{gpus === null ? "GPUs unknown" : model || "no GPUs"}</span>
       {state !== "healthy" && <b class={stateTone(state)}>{stateText(state)}</b>}
       {fault !== "" && !hasRow && <span class="dim">{fault}</span>}
       {silentSince !== null && <span class="dim">no data since {timeText(silentSince)}</span>}

@@ -10,7 +10,7 @@ import type { GpuGroup } from "./gpu-groups.ts";
 const names = {
   free: "Free",
   nameless: "Owner unknown",
-  unknown: "Work unknown",
+  unknown: "Workload unknown",
   lost: "",
   jobs: "",
 } as const;
@@ -85,7 +85,7 @@ function Progress({ job }: { job: LiveJob }): JSX.Element {
   const { step = null, stepsPerMinute = null, checkpoint = null, loss = null, motion } = job.progress ?? {};
   const facts = [
     ["step", step === null ? "" : count(step)],
-    ["steps a minute", motion === "moving" ? figureText(stepsPerMinute) : ""],
+    ["steps/min", motion === "moving" ? figureText(stepsPerMinute) : ""],
     ["◆ checkpoint", checkpoint === null ? "" : `${span(checkpoint.at, dataTime.value)} ago`],
     ["loss", figureText(loss)],
   ].filter(([, value]) => value !== "");
@@ -98,7 +98,7 @@ function Progress({ job }: { job: LiveJob }): JSX.Element {
       {step === null ? (
         job.id !== "" && (
           <a class="dim plain" href={jobLink(job.id)}>
-            Show its steps
+            Track progress
           </a>
         )
       ) : (

@@ -21,14 +21,14 @@ export function PastTime({ detail }: { detail: JobDetail }): JSX.Element | null 
   return (
     <section class="card" aria-labelledby="past">
       <h2 id="past">
-        The last {lengthText(now - axis.from)} <small>progress, checkpoints and faults of its nodes</small>
+        Last {lengthText(now - axis.from)} <small>progress, checkpoints and node faults</small>
       </h2>
       <div class="time" style={{ "--stop": stopPart }}>
         {isTelling && (
           <>
             <Curve name="Step" value={String(progress.step)} detail={detail} axis={axis} column={1} />
             <Curve
-              name="Steps a minute"
+              name="Steps/min"
               value={figureText(progress.stepsPerMinute) || "unknown"}
               detail={detail}
               axis={axis}
@@ -57,7 +57,7 @@ export function PastTime({ detail }: { detail: JobDetail }): JSX.Element | null 
                 {signs[severity === "info" ? "unknown" : severity]}
               </b>{" "}
               {summary}
-              {to !== null && `, over after ${span(from, to)}`}
+              {to !== null && `, resolved after ${span(from, to)}`}
             </Mark>
           </Lane>
         ))}
@@ -68,7 +68,7 @@ export function PastTime({ detail }: { detail: JobDetail }): JSX.Element | null 
           <span>now</span>
         </div>
       </div>
-      {more > 0 && <p class="dim">and {counted(more, "more fault")} of its nodes</p>}
+      {more > 0 && <p class="dim">and {counted(more, "more fault")} on the job's nodes</p>}
     </section>
   );
 }

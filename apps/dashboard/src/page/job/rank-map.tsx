@@ -21,7 +21,7 @@ export function RankMap({ ranks }: { ranks: readonly JobRank[] }): JSX.Element {
       <div class={isSmall ? "ranks small" : "ranks"}>
         {nodes.slice(0, mostNodes).map(([node, own]) => {
           const odd = own.filter(({ tone }) => tone !== "ok");
-          const label = `${node}: ${counted(own.length, "rank")}, ${odd.length} ${odd.length === 1 ? "stands" : "stand"} out`;
+          const label = `${node}: ${counted(own.length, "rank")}, ${odd.length} anomalous`;
           return (
             <div key={node} class={odd[0]?.tone ?? ""}>
               {!isSmall || odd.length > 0 ? (
@@ -42,7 +42,7 @@ export function RankMap({ ranks }: { ranks: readonly JobRank[] }): JSX.Element {
         })}
       </div>
       {more > 0 && (
-        <p class="dim">No rank stands out on {counted(more, nodes.length === 0 ? "node" : "other node")}.</p>
+        <p class="dim">No anomalous ranks on {counted(more, nodes.length === 0 ? "node" : "other node")}.</p>
       )}
     </>
   );

@@ -22,7 +22,7 @@ import { forgetTests, TestOutcome, test } from "./test.tsx";
 
 /** Who gets messages and whether they arrive. Here people add, test and repair receivers. */
 export function MessagesPage(): JSX.Element {
-  useTitle("Messages");
+  useTitle("Notifications");
   const { value, problem } = useAnswer<ReceiverList>("v1/receivers", 3);
   const { types: kinds = [], example = [] } = useAnswer<ReceiverKinds>("v1/receiver-types", 60).value ?? {};
   useEffect(() => {
@@ -30,7 +30,7 @@ export function MessagesPage(): JSX.Element {
     return forgetTests;
   }, []);
   if (value === null) return <Loading problem={problem} />;
-  const { receivers, headline = { tone: "unknown", title: "Messages", text: "" } } = value;
+  const { receivers, headline = { tone: "unknown", title: "Notifications", text: "" } } = value;
   const mayChange = session.value?.mayChange !== false;
   return (
     <>
@@ -81,17 +81,17 @@ function Receiver(props: {
     const { fields } = await getAsOperator<{ fields: Entered }>(`v1/receivers/${name}/fields`);
     forgetTests();
     show(() => (
-      <Dialog title={`Change ${title}`} onCancel={forgetTests}>
+      <Dialog title={`Edit ${title}`} onCancel={forgetTests}>
         <ReceiverForm kind={of} all={all} before={{ ...row, fields }} />
       </Dialog>
     ));
   };
   const facts = [
     capitalized(getsText(row)),
-    state === "off" && "off: the Alertmanager sends the messages",
-    lastMessageAt !== undefined && `last message ${timeText(lastMessageAt)}`,
-    waiting > 0 && counted(waiting, "message waits", "messages wait"),
-    isInFile && "set in the rules file",
+    state === "off" && "disabled: Alertmanager sends the notifications",
+    lastMessageAt !== undefined && `last notification ${timeText(lastMessageAt)}`,
+    waiting > 0 && counted(waiting, "notification queued", "notifications queued"),
+    isInFile && "defined in the rules file",
   ];
   return (
     <li>
@@ -114,10 +114,10 @@ function Receiver(props: {
           {!isInFile && (
             <button
               type="button"
-              aria-label={`Change ${name}`}
+              aria-label={`Edit ${name}`}
               onClick={() => edit(kind).catch((error: Error) => setProblem(error.message))}
             >
-              Change
+              Edit
             </button>
           )}
         </div>
@@ -143,11 +143,12 @@ function Add(props: {
           "Add a receiver"
         ) : (
           <>
-            <span class="number">2</span> Choose where messages go <small>Have this ready.</small>
+            <span class="number">2</span> Choose a receiver type{" "}
+            <small>Each type lists what it requires.</small>
           </>
         )}
       </h2>
-      <div class="kinds" role="radiogroup" aria-label="Where messages go">
+      <div class="kinds" role="radiogroup" aria-label="Receiver type">
         {kinds.map(({ type, title, needs }) => (
           <label key={type}>
             <input
@@ -171,8 +172,8 @@ function Add(props: {
 
 function Example({ lines: [title, ...lines] }: { lines: readonly string[] }): JSX.Element {
   return (
-    <section class="card todo" aria-label="What people read">
-      <h2>What people read</h2>
+    <section class="card todo" aria-label="Example notification">
+      <h2>Example notification</h2>
       <div class="example">
         <p>
           <b>{title}</b>
@@ -182,9 +183,10 @@ function Example({ lines: [title, ...lines] }: { lines: readonly string[] }): JS
         ))}
       </div>
       <p class="dim">
-        One cause is one message, also for a whole rack. If a server fails, another one sends it.
+        Alerts with a common cause are grouped into one notification, even for a whole rack. If a server
+        fails, another one takes over delivery.
       </p>
-      <a href={onServer("manual/notifications")}>Messages in the manual</a>
+      <a href={onServer("manual/notifications")}>Notification documentation</a>
     </section>
   );
 }

@@ -27,7 +27,7 @@ export function ReceiverForm({ kind, all, before }: Props): JSX.Element {
   const send = async (entered: Entered): Promise<void> => {
     const name = own ?? (entered.name || freeName(type, all));
     if (own === undefined && all.some((row) => row.name === name))
-      return setProblem(`There is a receiver ${name} already. Choose another name.`);
+      return setProblem(`Receiver ${name} already exists. Choose another name.`);
     await change("POST", "v1/receivers", { type, name, ...settingsOf(entered, kind, before) });
     setProblem("");
     setOwn(name);
@@ -36,7 +36,7 @@ export function ReceiverForm({ kind, all, before }: Props): JSX.Element {
     setOwn(undefined);
   };
   const remove = async (): Promise<void> => {
-    if (!confirm(`Send nothing more to ${own}?`)) return;
+    if (!confirm(`Remove receiver ${own}?`)) return;
     await change("DELETE", `v1/receivers/${own}`);
     forgetTests();
     setOwn(undefined);
@@ -59,7 +59,7 @@ export function ReceiverForm({ kind, all, before }: Props): JSX.Element {
               autocapitalize="off"
               spellcheck={false}
               defaultValue={before?.fields[name] ?? ""}
-              placeholder={before !== undefined && isSecret ? "stays as it is" : example}
+              placeholder={before !== undefined && isSecret ? "unchanged" : example}
               required={!isOptional && !(before !== undefined && isSecret)}
             />
           </label>
@@ -77,7 +77,7 @@ export function ReceiverForm({ kind, all, before }: Props): JSX.Element {
       <Problem text={problem} />
       <div class="acts">
         <button type="submit" class="main">
-          {own === undefined ? "Add" : "Save"} and send a test message
+          {own === undefined ? "Add" : "Save"} and send test
         </button>
         {own !== undefined && (
           <button type="button" onClick={() => remove().catch(tell)}>
@@ -118,21 +118,21 @@ function Options({ kind, all, before }: Props): JSX.Element {
     <>
       <Select
         name="severity"
-        label="Which alerts"
+        label="Severity"
         of={["warning", "critical"]}
         chosen={severity}
         text={(value) => (value === "critical" ? "Critical only" : "All")}
       />
       <Select
         name="quiet"
-        label="Warnings wait"
+        label="Quiet hours (warnings)"
         of={["", "22:00-07:00"]}
         chosen={quiet ?? ""}
         text={(hours) => hours.replace("-", " to ") || "Never"}
       />
       <Select
         name="remind"
-        label="Remind"
+        label="Reminders"
         of={["3600", "14400", "86400", ""]}
         chosen={String(remindSeconds ?? "")}
         text={(seconds) => (seconds === "" ? "Never" : `Every ${durationText(Number(seconds))}`)}
@@ -140,7 +140,7 @@ function Options({ kind, all, before }: Props): JSX.Element {
       {hasAlertmanager && (
         <Select
           name="beside"
-          label="Beside the Alertmanager"
+          label="Send alongside Alertmanager"
           of={["on", ""]}
           chosen={before?.besideAlertmanager === false ? "" : "on"}
           text={(value) => (value === "" ? "Off" : "On")}

@@ -8,7 +8,7 @@ import { Sign } from "../sign.tsx";
 /** A text while it is under way, or where the server sent none. */
 type Outcome = ReceiverTest | string;
 
-const underWay = "Sending a test message…";
+const underWay = "Sending test notification…";
 
 /** The last test from this page. `place` is the row or the form that shows it. */
 const last = signal<Readonly<Record<string, Outcome>>>({});
@@ -37,14 +37,14 @@ export function TestOutcome({ place }: { place: string }): JSX.Element {
           <Sign tone={outcome.ok ? "ok" : "critical"} />{" "}
           {outcome.ok ? (
             <>
-              <b>The test message was taken.</b> If you do not see it, check the address.
+              <b>Test notification delivered.</b> If you do not see it, check the address.
             </>
           ) : (
             <>
-              <b>The test message was not taken:</b> {outcome.answer}. <Advice text={outcome.advice ?? ""} />
+              <b>Test notification failed:</b> {outcome.answer}. <Advice text={outcome.advice ?? ""} />
             </>
           )}{" "}
-          <span class="dim">{outcome.sender} sent it.</span>
+          <span class="dim">Sent by {outcome.sender}.</span>
         </p>
       ) : (
         outcome

@@ -57,10 +57,10 @@ export function Curves(props: {
   return (
     <section class="card" aria-labelledby="curves">
       <div class="head">
-        <h2 id="curves">Curves and faults</h2>
+        <h2 id="curves">Metrics and faults</h2>
         <Choices
           name="span"
-          label="Time"
+          label="Time range"
           of={Object.entries(spans)}
           chosen={Object.keys(spans).find((key) => spans[key]?.seconds === seconds) ?? ""}
         />
@@ -91,7 +91,7 @@ export function Curves(props: {
         <TimePointer
           axis={axis}
           time={pointed}
-          label="Time of the values beside the curves"
+          label="Chart time cursor"
           text={`${when}: ${shown.map(({ name, shown: figure }) => `${name} ${figure.join(" ")}`).join(", ")}`}
           onPoint={setPointed}
         >
@@ -146,9 +146,7 @@ function MarkList({ marks }: { marks: readonly Mark[] }): JSX.Element {
   const [isAll, setAll] = useState(false);
   return (
     <>
-      {marks.every(({ tone }) => tone === "unknown") && (
-        <p class="dim log">The node had no alert in this time.</p>
-      )}
+      {marks.every(({ tone }) => tone === "unknown") && <p class="dim log">No alerts in this time range.</p>}
       <ol class="log">
         {marks.slice(0, isAll ? marks.length : mostListed).map(({ key, tone, text, from, to }) => (
           <li key={key}>
@@ -157,7 +155,7 @@ function MarkList({ marks }: { marks: readonly Mark[] }): JSX.Element {
             <span>
               {text.replace(/\.$/, "")}
               <span class="dim">
-                {to === null ? ", still there" : tone !== "unknown" && `, over after ${span(from, to)}`}
+                {to === null ? ", ongoing" : tone !== "unknown" && `, resolved after ${span(from, to)}`}
               </span>
             </span>
           </li>
@@ -165,7 +163,7 @@ function MarkList({ marks }: { marks: readonly Mark[] }): JSX.Element {
       </ol>
       {marks.length > mostListed && (
         <button type="button" class="link" aria-expanded={isAll} onClick={() => setAll(!isAll)}>
-          {isAll ? "Show fewer" : `Show ${counted(marks.length - mostListed, "earlier one")}`}
+          {isAll ? "Show fewer" : `Show ${counted(marks.length - mostListed, "earlier fault")}`}
         </button>
       )}
     </>

@@ -17,19 +17,19 @@ export function lanesOf({ host, slowdownCelsius: limit }: LiveNodePage, recent: 
   const use = mean(gpus.map((gpu) => gpu.use));
   const ofGpus: readonly Lane[] = [
     {
-      name: "GPU load",
+      name: "GPU utilization",
       series: "gpuUse",
       now: use && use / 100,
       figure: figures.ratio,
-      of: "mean of all",
+      of: "average",
       least: 1,
     },
     {
-      name: "Hottest GPU",
+      name: "Max GPU temp",
       series: "gpuTemperature",
       now: highest(gpus.map((gpu) => gpu.celsius)),
       figure: figures.celsius,
-      of: limit === null ? "" : `slower from ${limit} °C`,
+      of: limit === null ? "" : `throttles at ${limit} °C`,
       low: 20,
       least: (limit ?? 85) + 5,
       limit,
@@ -39,7 +39,7 @@ export function lanesOf({ host, slowdownCelsius: limit }: LiveNodePage, recent: 
       series: "gpuPower",
       now: sum(gpus.map((gpu) => gpu.watts)),
       figure: figures.watts,
-      of: "all together",
+      of: "total",
       least: 100,
     },
   ];

@@ -36,7 +36,7 @@ export function marksOf(
       const { key, startedAt: from } = job;
       return from === null
         ? []
-        : { key, tone: "unknown" as const, text: `${jobName(job)} began`, from, to: from };
+        : { key, tone: "unknown" as const, text: `${jobName(job)} started`, from, to: from };
     }),
   ];
   return marks.filter(({ to }) => (to ?? axis.to) >= axis.from).sort((a, b) => b.from - a.from);

@@ -97,7 +97,7 @@ function Node({ page, problem }: { page: LiveNodePage; problem: string }): JSX.E
 }
 
 const results = {
-  critical: "found a fault",
+  critical: "failed",
   warning: "with a warning",
   unknown: "unknown",
   ok: "passed",

@@ -15,16 +15,16 @@ export function WorstFault({ need, alerts }: { need: LiveNeed; alerts: readonly 
   const messages = (
     <>
       {untold !== undefined && <Sign tone="warning" />} <Told need={need} />{" "}
-      {untold !== undefined && <a href={link(["messages"])}>Choose who gets them</a>}
+      {untold !== undefined && <a href={link(["messages"])}>Configure notifications</a>}
     </>
   );
   const facts: readonly (readonly [string, ComponentChildren])[] = [
     ["Since", timeText(need.since)],
     ["Evidence", fault.evidence],
-    ["It costs", costText(need, dataTime.value)],
-    ["Before", beforeText(need, alerts)],
-    ["Messages", (told ?? untold) !== undefined && messages],
-    ["Answer", handled && handledText(handled)],
+    ["Impact", costText(need, dataTime.value)],
+    ["History", beforeText(need, alerts)],
+    ["Notifications", (told ?? untold) !== undefined && messages],
+    ["Response", handled && handledText(handled)],
   ];
   return (
     <article class="card worst">
@@ -48,7 +48,7 @@ export function WorstFault({ need, alerts }: { need: LiveNeed; alerts: readonly 
       </div>
       {steps.length > 0 && (
         <div>
-          <h2>What to do</h2>
+          <h2>Recommended actions</h2>
           <StepList steps={steps} />
         </div>
       )}
@@ -63,7 +63,9 @@ function beforeText({ alerts: ids, fault }: LiveNeed, alerts: readonly AlertRow[
   const of = same.length > 0 ? same : earlier;
   if (of.length === 0) return "";
   const what =
-    same.length > 0 && subject !== "node" ? "The same part had this fault" : "The node had such a fault";
+    same.length > 0 && subject !== "node"
+      ? "This component had the same fault"
+      : "This node had the same kind of fault";
   const last = timeText(Math.max(...of.map(({ since }) => since)));
-  return `${what} ${of.length === 1 ? "once" : `${of.length} times`} in the last 30 days. Last time: ${last}.`;
+  return `${what} ${of.length === 1 ? "once" : `${of.length} times`} in the last 30 days. Most recent: ${last}.`;
 }

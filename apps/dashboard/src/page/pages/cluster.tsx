@@ -16,12 +16,12 @@ const columns: readonly Column<StatusMember>[] = [
     choice: true,
   },
   {
-    name: "Heard",
+    name: "Last seen",
     value: ({ lastSeenSeconds }) => lastSeenSeconds,
     show: ({ lastSeenSeconds }) => (lastSeenSeconds === null ? "never" : `${span(0, lastSeenSeconds)} ago`),
   },
   { name: "Version", value: ({ version }) => version, choice: true },
-  { name: "Why", value: ({ reason, retired }) => retired?.reason ?? reason, isText: true },
+  { name: "Reason", value: ({ reason, retired }) => retired?.reason ?? reason, isText: true },
 ];
 
 /** Who leads, by which majority, and every member. */
@@ -39,7 +39,7 @@ export function ClusterPage(): JSX.Element {
           columns={columns}
           rows={members.value?.members ?? []}
           keyOf={({ id }) => id}
-          empty="No node is known."
+          empty="No members."
         />
       </Page>
     </>
@@ -55,18 +55,19 @@ function Leader({
   return (
     <>
       <p>
-        {leaderId === null ? <b class="critical">■ No server leads</b> : <b>{leaderId} leads</b>}{" "}
+        {leaderId === null ? <b class="critical">■ No leader</b> : <b>{leaderId} is the leader</b>}{" "}
         <span class="dim">
-          in epoch {epoch}, chosen by {elector}
+          in epoch {epoch}, election backend: {elector}
         </span>
       </p>
       <p class={quorum.held ? "" : "critical"}>
-        {counted(quorum.have, "server")} of {quorum.voters.length} connected, {quorum.need} needed.{" "}
+        {quorum.have} of {counted(quorum.voters.length, "server")} connected, {quorum.need} required for
+        quorum.{" "}
         {quorum.held
           ? spare === 0
-            ? "If one more fails, the cluster has no leader."
-            : `The cluster still has a leader if ${spare} more fail.`
-          : "Without them no server may lead."}
+            ? "One more server failure would cause a loss of quorum."
+            : `Quorum is maintained if ${spare} more fail.`
+          : "No leader can be elected without quorum."}
       </p>
       <ul>
         {quorum.voters.map(({ id, reachable }) => (

@@ -29,7 +29,7 @@ const columns: readonly Column<StatusDaemon>[] = [
     value: () => "",
     show: (daemon) => (
       <button type="button" onClick={() => showToOperator(() => <LogDialog daemon={daemon} />)}>
-        Log and restart…
+        Logs and restart…
       </button>
     ),
   },
@@ -63,7 +63,7 @@ export function DaemonsTable({
       columns={columns}
       rows={daemons}
       keyOf={({ node, name }) => `${node} ${name}`}
-      empty="No agent runs daemons. They are named in the file of RINGRIFT_DAEMONS_FILE."
+      empty="No supervised daemons. Define them in the file specified by RINGRIFT_DAEMONS_FILE."
     />
   );
 }
@@ -86,7 +86,7 @@ function LogDialog({ daemon: { node, name } }: { daemon: StatusDaemon }): JSX.El
     return () => clearInterval(timer);
   }, []);
   const restart = async (): Promise<void> => {
-    setSaid(`${name} is being restarted…`);
+    setSaid(`Restarting ${name}…`);
     await change("POST", `${path}/restart`).then(look, (error: Error) => setSaid(error.message));
   };
   return (
@@ -96,7 +96,7 @@ function LogDialog({ daemon: { node, name } }: { daemon: StatusDaemon }): JSX.El
         // biome-ignore lint/a11y/noNoninteractiveTabindex: who has no mouse scrolls it with the arrow keys.
         <pre tabIndex={0}>
           {logs.lines.length === 0
-            ? "It has written nothing."
+            ? "No log output."
             : logs.lines.map(({ timeMs, text }) => `${timeText(timeMs / 1000)}  ${text}`).join("\n")}
         </pre>
       )}

@@ -26,7 +26,7 @@ const columns: readonly Column<ListedEvent>[] = [
     choice: true,
   },
   { name: "Node", value: (event) => eventNode(event) ?? "", show: (event) => <EventNode event={event} /> },
-  { name: "What", value: eventText, isText: true },
+  { name: "Details", value: eventText, isText: true },
 ];
 
 export function EventsPage(): JSX.Element {
@@ -34,7 +34,7 @@ export function EventsPage(): JSX.Element {
   return (
     <Page title="Events" answer={answer}>
       <p class="dim">
-        <Advice text="The last 1,000. Older ones: `ringrift events --since 7d`" />
+        <Advice text="Showing up to the latest 1,000 events. For older events, run `ringrift events --since 7d`" />
       </p>
       <EventsTable events={answer.value?.events ?? []} />
     </Page>
@@ -57,7 +57,7 @@ export function EventsTable({
       columns={columns}
       rows={(isSearched ? events : joinEvents(events)).toReversed()}
       keyOf={({ seq }) => String(seq)}
-      empty="Nothing has happened yet."
+      empty="No events yet."
     />
   );
 }

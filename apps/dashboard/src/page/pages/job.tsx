@@ -92,7 +92,7 @@ function Job({ detail, problem }: { detail: JobDetail; problem: string }): JSX.E
   const tone = problem === "" ? headline.tone : "unknown";
   const need = summary.value?.needs.find(({ fault }) => fault.subject === `job:${kind}:${id}`);
   const ago = startedAt === null ? "" : ` ${span(startedAt, dataTime.value)} ago`;
-  const start = `**${user ?? "Somebody"}** started it${ago} on **${nodes.length > 1 ? counted(nodes.length, "node") : nodes[0]?.node}**`;
+  const start = `Started by **${user ?? "an unknown user"}**${ago} on **${nodes.length > 1 ? counted(nodes.length, "node") : nodes[0]?.node}**`;
   const { hosts = [], moreHosts = 0 } = withoutSteps ?? {};
   return (
     <>
@@ -106,7 +106,7 @@ function Job({ detail, problem }: { detail: JobDetail; problem: string }): JSX.E
           job={job}
           headline={{
             tone,
-            title: `${jobName(job)} ${title.charAt(0).toLowerCase()}${title.slice(1)}`,
+            title: `${jobName(job)}: ${title.charAt(0).toLowerCase()}${title.slice(1)}`,
             text: `${[start, ...more.map(capitalized)].join(". ")}.`,
           }}
         />
@@ -120,7 +120,7 @@ function Job({ detail, problem }: { detail: JobDetail; problem: string }): JSX.E
       <div class="job">
         {advice.length > 0 && (
           <section class="card aside" aria-labelledby="todo">
-            <h2 id="todo">What to do</h2>
+            <h2 id="todo">Recommended actions</h2>
             <StepList steps={advice} />
             {need && (
               <>
@@ -134,7 +134,7 @@ function Job({ detail, problem }: { detail: JobDetail; problem: string }): JSX.E
         )}
         {withoutSteps && (
           <section class="card aside known" aria-labelledby="known">
-            <h2 id="known">Known without its steps</h2>
+            <h2 id="known">GPU and node status</h2>
             {withoutSteps.known.map(({ tone, text }) => (
               <p key={text}>
                 <Sign tone={tone} /> {text}
@@ -144,7 +144,7 @@ function Job({ detail, problem }: { detail: JobDetail; problem: string }): JSX.E
         )}
         {withoutSteps && (
           <section class="card aside" aria-labelledby="setup">
-            <h2 id="setup">See its steps</h2>
+            <h2 id="setup">Enable progress tracking</h2>
             <StepList steps={withoutSteps.setup} />
           </section>
         )}
@@ -154,7 +154,7 @@ function Job({ detail, problem }: { detail: JobDetail; problem: string }): JSX.E
             <Gpus key={host.id} host={host} />
           ))}
           {moreHosts > 0 && (
-            <p class="card dim">and {counted(moreHosts, "more node")}. Those that stand out come first.</p>
+            <p class="card dim">and {counted(moreHosts, "more node")}. Anomalous nodes are listed first.</p>
           )}
         </div>
       </div>
@@ -169,7 +169,7 @@ function Gpus({ host }: { host: LiveHost }): JSX.Element {
     <section class="card gpus" aria-label={host.id}>
       <div class="head">
         <h2>
-          Its GPUs on <a href={nodeLink(host.id)}>{host.id}</a>
+          GPUs on <a href={nodeLink(host.id)}>{host.id}</a>
         </h2>
         <span class="dim">{host.model}</span>
       </div>
@@ -203,11 +203,11 @@ const columns: readonly Column<RankGroup>[] = [
     },
   },
   {
-    name: "What it does",
+    name: "Activity",
     value: (group) => doingText(group, dataTime.value) || null,
   },
   { name: "Step", value: ({ step }) => step || null },
-  { name: "GPU load", value: ({ gpuUse }) => gpuUse || null },
+  { name: "GPU utilization", value: ({ gpuUse }) => gpuUse || null },
   { name: "GPU power", value: ({ power }) => power || null },
 ];
 
@@ -219,7 +219,7 @@ function Ranks({ detail: { ranks, knownFrom } }: { detail: JobDetail }): JSX.Ele
         <h2 id="ranks">{counted(ranks.length, "rank")}</h2>
         {ranks.length > 1 && (
           <button type="button" class="right" aria-pressed={isLong} onClick={() => setLong(!isLong)}>
-            A row for each
+            Show all ranks
           </button>
         )}
       </div>
@@ -230,9 +230,9 @@ function Ranks({ detail: { ranks, knownFrom } }: { detail: JobDetail }): JSX.Ele
         columns={columns}
         rows={isLong ? ranks.map(rankRow) : groupRanks(ranks)}
         keyOf={(group) => `${group.name} ${group.ranks[0]?.node}`}
-        empty="No rank is known."
+        empty="No ranks detected."
       />
-      {knownFrom.length > 0 && <p class="dim">Known from {knownFrom.join(", ")}.</p>}
+      {knownFrom.length > 0 && <p class="dim">Data sources: {knownFrom.join(", ")}.</p>}
     </section>
   );
 }

@@ -53,7 +53,7 @@ const columns: readonly Column<JobRow>[] = [
     choice: true,
   },
   {
-    name: "What is wrong",
+    name: "Faults",
     isText: true,
     value: (job) =>
       [whyStill(job), ...job.nodes.map(({ node, fault }) => fault && `${node}: ${fault.summary}`)]
@@ -63,7 +63,7 @@ const columns: readonly Column<JobRow>[] = [
   },
   { name: "Step", value: ({ progress }) => progress?.step ?? null, show: ({ progress }) => progress?.step },
   {
-    name: "Steps a minute",
+    name: "Steps/min",
     value: ({ progress }) => progress?.stepsPerMinute ?? null,
     show: ({ progress }) => figureText(progress?.stepsPerMinute ?? null),
   },
@@ -79,7 +79,7 @@ const columns: readonly Column<JobRow>[] = [
     show: ({ memoryBytes }) => gibibytes(memoryBytes),
   },
   {
-    name: "Runs for",
+    name: "Runtime",
     value: ({ startedAt, endedAt }) => (startedAt === null ? null : (endedAt ?? now.value) - startedAt),
     show: ({ startedAt, endedAt }) =>
       startedAt === null ? "unknown" : span(startedAt, endedAt ?? now.value),
@@ -140,7 +140,7 @@ const pastColumns: readonly Column<PastJob>[] = [
     ),
   },
   { name: "Ended", value: ({ endedAt }) => endedAt, show: ({ endedAt }) => timeText(endedAt) },
-  { name: "How it ended", isText: true, value: ({ why }) => why || null },
+  { name: "Outcome", isText: true, value: ({ why }) => why || null },
   { name: "Last step", value: ({ step }) => step },
   {
     name: "Last checkpoint",
@@ -159,7 +159,7 @@ export function PastJobsTable({ jobs }: { jobs: readonly PastJob[] }): JSX.Eleme
       columns={pastColumns}
       rows={jobs}
       keyOf={(job) => `${job.kind} ${job.id} ${job.endedAt}`}
-      empty="No job has ended."
+      empty="No ended jobs."
     />
   );
 }
@@ -192,14 +192,14 @@ function RunningJobs(): JSX.Element {
   return (
     <Page title="Jobs" answer={answer}>
       {unknownNodes.length > 0 && (
-        <p class="dim">The jobs of {counted(unknownNodes.length, "node")} are unknown.</p>
+        <p class="dim">Job data from {counted(unknownNodes.length, "node")} is unavailable.</p>
       )}
       <Table
         label="jobs"
         columns={columns}
         rows={jobs}
         keyOf={(job) => `${job.kind} ${job.id} ${job.nodes[0]?.node}`}
-        empty="No job uses a GPU."
+        empty="No GPU jobs detected."
       />
     </Page>
   );

@@ -13,7 +13,7 @@ const mean = (all: readonly number[]): number | null =>
   all.length === 0 ? null : Math.round(all.reduce((sum, value) => sum + value, 0) / all.length);
 const highest = (all: readonly number[]): number | null => (all.length === 0 ? null : Math.max(...all));
 const withUnit = (value: number | null, unit: string): string =>
-  value === null ? "unknown" : `${value} ${unit}`;
+  value === null ? "unknown" : `${value}${unit === "%" ? "" : " "}${unit}`;
 const drained = computed(() => new Set(summary.value?.drained));
 const schedulable = computed(() => new Set(summary.value?.schedulable?.map(({ node }) => node)));
 
@@ -32,7 +32,7 @@ const columns: readonly Column<LiveNode>[] = [
     choice: true,
   },
   {
-    name: "What is wrong",
+    name: "Faults",
     isText: true,
     value: ({ fault, pending }) => fault?.summary ?? pending ?? "",
     show: ({ fault, pending }) =>
@@ -53,12 +53,12 @@ const columns: readonly Column<LiveNode>[] = [
     },
   },
   {
-    name: "Load",
+    name: "Utilization",
     value: (node) => mean(values(node, 0)),
     show: (node) => withUnit(mean(values(node, 0)), "%"),
   },
   {
-    name: "Hottest GPU",
+    name: "Max GPU temp",
     value: (node) => highest(values(node, 1)),
     show: (node) => withUnit(highest(values(node, 1)), "°C"),
   },
@@ -88,7 +88,7 @@ export function NodesPage(): JSX.Element {
         columns={columns}
         rows={[...fleet.values()].sort(byNodeSeverity)}
         keyOf={({ id }) => id}
-        empty="No agent has connected yet."
+        empty="No agents have connected yet."
       />
     </section>
   );

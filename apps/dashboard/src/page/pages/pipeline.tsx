@@ -26,7 +26,7 @@ const columns: readonly Column<StatusStage>[] = [
     show: ({ ageSeconds }) => (ageSeconds == null ? "never" : `${span(0, ageSeconds)} ago`),
   },
   {
-    name: "Limit",
+    name: "Timeout",
     value: ({ limitSeconds }) => limitSeconds ?? null,
     show: ({ limitSeconds }) => (limitSeconds === undefined ? "unknown" : span(0, limitSeconds)),
   },
@@ -34,7 +34,7 @@ const columns: readonly Column<StatusStage>[] = [
   { name: "Step", value: ({ step }) => step?.value ?? null, show: ({ step }) => figureWithAge(step) },
   { name: "Loss", value: ({ loss }) => loss?.value ?? null, show: ({ loss }) => figureWithAge(loss) },
   {
-    name: "Why",
+    name: "Reason",
     isText: true,
     value: ({ reason, failure }) => `${reason} ${failure?.text ?? ""}`,
     show: ({ reason, failure }) => (
@@ -57,15 +57,15 @@ export function PipelinePage(): JSX.Element {
   return (
     <Page title="Pipeline" answer={answer}>
       <p class={state === "paused" ? "critical" : ""}>
-        {state === "paused" ? text : "Training may run."}
-        {known === false && " No leader has decided for a minute."}
+        {state === "paused" ? text : "The training gate is open."}
+        {known === false && " No leader has evaluated it for 1 minute."}
       </p>
       <Table
         label="stages"
         columns={columns}
         rows={stages}
         keyOf={({ node, stage }) => `${node} ${stage}`}
-        empty="No stage has reported yet."
+        empty="No stages have reported yet."
       />
     </Page>
   );
