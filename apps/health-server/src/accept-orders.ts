@@ -55,14 +55,17 @@ export class AcceptOrders {
     const { overview } = this.#parts;
     const addRoute = routeAdder(app, "alerts and decisions", decisionRefusals);
     addRoute("POST /v1/nodes/:id/accept", {
-      does: "Orders the agent to take the parts that its node has now as right.",
+      does: "Sets the node's current hardware as its baseline.",
       token,
-      parameters: { id: "Id of the node." },
+      parameters: { id: "Node ID." },
       body: emptyBody,
       answers: {
-        200: { meaning: "The agent has done it.", json: acceptAnswerSchema },
-        202: { meaning: "The agent is away and does it later.", json: acceptAnswerSchema },
-        404: "There is no such node.",
+        200: { meaning: "The agent updated its baseline.", json: acceptAnswerSchema },
+        202: {
+          meaning: "The agent is unreachable and will update its baseline when it reconnects.",
+          json: acceptAnswerSchema,
+        },
+        404: "Node not found.",
         ...refusedOrUndecided,
       },
       handle: async ({ id: node }, context) => {

@@ -32,7 +32,7 @@ export function addAlertRoutes(app: EndpointsApp, parts: AlertParts): void {
   const { alerts, pastAlerts, token, wallSeconds } = parts;
   const addRoute = routeAdder(app, "alerts and decisions", {
     ...decisionRefusals,
-    ALERT_NOT_OPEN: { status: 404, title: "No such alert" },
+    ALERT_NOT_OPEN: { status: 404, title: "Alert not found" },
   });
   const listOf = (rows: readonly AlertRow[]): AlertList => ({
     schema: alertListSchemaName,
@@ -40,10 +40,10 @@ export function addAlertRoutes(app: EndpointsApp, parts: AlertParts): void {
     timestamp: wallSeconds(),
   });
   addRoute("GET /v1/alerts", {
-    does: "Lists the open alerts, the worst first.",
+    does: "Lists open alerts, most severe first.",
     parameters: {
-      since: pastSeconds.describe("Also alerts that were resolved after this time, in seconds since 1970."),
-      node: "Only alerts of this node.",
+      since: pastSeconds.describe("Include alerts resolved after this Unix timestamp."),
+      node: "Filter by node.",
     },
     answers: { 200: alertListSchema, 503: alertsUnknownYet },
     handle: async ({ since, node }) => {
@@ -62,21 +62,21 @@ export function addAlertRoutes(app: EndpointsApp, parts: AlertParts): void {
     const open = alerts() ?? refuseUnknownAlerts();
     const missing = named.filter((id) => !open.some((row) => row.id === id && isOpen(row)));
     if (missing.length > 0)
-      throw new RingRiftError(`No alert ${missing.join(", ")} is open. It may be over.`, {
+      throw new RingRiftError(`No open alert has the ID ${missing.join(", ")}. It may have been resolved.`, {
         code: "ALERT_NOT_OPEN",
-        nextStep: "List the open ones with: ringrift alerts",
+        nextStep: "List open alerts with: ringrift alerts",
       });
     await parts.propose(proposalOn(named));
     return listOf(alerts()?.filter(({ id }) => named.includes(id)) ?? []);
   };
   const onAlerts = {
     token,
-    parameters: { ids: "Id of an open alert, or several with commas between them." },
+    parameters: { ids: "Comma-separated IDs of open alerts." },
   };
-  const noAlert = "One of these alerts is not open. Nothing was changed.";
+  const noAlert = "One of the alerts is not open. No changes were made.";
   addRoute("POST /v1/alerts/:ids/ack", {
     ...onAlerts,
-    does: "Acknowledges alerts: somebody works on them.",
+    does: "Acknowledges alerts and stops their reminders.",
     body: acknowledgeBody,
     answers: { 200: alertListSchema, 404: noAlert, ...refusedOrUndecided },
     handle: ({ ids, body }) =>
@@ -84,20 +84,20 @@ export function addAlertRoutes(app: EndpointsApp, parts: AlertParts): void {
   });
   addRoute("POST /v1/alerts/:ids/unack", {
     ...onAlerts,
-    does: "Takes acknowledgements back.",
+    does: "Removes acknowledgements.",
     body: takeBackBody,
     answers: { 200: alertListSchema, 404: noAlert, ...undecided },
     handle: ({ ids }) => decide(ids, (named) => ({ type: "unacknowledge", alerts: named })),
   });
 }
 
-export const alertsUnknownYet = "This server has just started and does not know the alerts yet.";
+export const alertsUnknownYet = "This server is starting and has not loaded the alerts yet.";
 
 /** For a server that has just started: an empty list would say that all is well. */
 export function refuseUnknownAlerts(): never {
-  throw new RingRiftError("This server does not know the alerts of the cluster yet.", {
+  throw new RingRiftError("This server has not synchronized the alerts yet.", {
     code: "ALERTS_UNKNOWN",
-    nextStep: "Ask again in a few seconds, or ask another server.",
+    nextStep: "Retry in a few seconds, or query another server.",
   });
 }
 

@@ -37,7 +37,7 @@ export function createClusterFile(
       if (decided === null || deflatedView === undefined) return { ...rest, decided };
       const whole = inflateView(Buffer.from(deflatedView, "base64")) ?? undefined;
       if (whole === undefined)
-        options.onProblem(`The file ${path} is damaged. Some of its alerts may begin anew.`, "load");
+        options.onProblem(`The file ${path} is corrupt. Some of its alerts may fire again.`, "load");
       return { ...rest, decided: { ...decided, whole } };
     },
     save: (value) => {

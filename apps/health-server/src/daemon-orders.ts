@@ -27,38 +27,42 @@ export interface DaemonOrderParts {
 export function addDaemonOrders(app: EndpointsApp, parts: DaemonOrderParts): void {
   const addRoute = routeAdder(app, "cluster", agentRefusals);
   const { token } = parts;
-  const id = "Id of the node.";
-  const onDaemon = { token, parameters: { id, name: "Name of the daemon." } };
+  const id = "Node ID.";
+  const onDaemon = { token, parameters: { id, name: "Daemon name." } };
   addRoute("GET /v1/nodes/:id/daemons/:name/logs", {
     ...onDaemon,
-    does: "Gives the last lines that a daemon on any node wrote, as many as fit into 256 KiB.",
+    does: "Returns the most recent log lines of a daemon on any node, up to 256 KiB.",
     parameters: { ...onDaemon.parameters, lines: logLines },
     answers: { 200: daemonLogsSchema, ...fromAgent },
     handle: async ({ id, name, lines }, context) =>
       context.json(await askAgent(parts, id, { type: "daemon_logs", daemon: name, lines })),
   });
-  const late = "It may still do this. See what became of the daemon: ringrift daemons";
+  const late = "The operation may still complete. Check the daemon's state: ringrift daemons";
   const does = {
     start: "Starts a daemon on any node.",
     stop: "Stops a daemon on any node.",
-    restart: "Stops a daemon on any node and starts it again.",
+    restart: "Restarts a daemon on any node.",
   };
   for (const act of daemonActs)
     addRoute(`POST /v1/nodes/:id/daemons/:name/${act}`, {
       ...onDaemon,
       does: does[act],
-      answers: { 200: daemonAnswerSchema, ...fromAgent, 409: "It is not possible now. The answer says why." },
+      answers: {
+        200: daemonAnswerSchema,
+        ...fromAgent,
+        409: "The operation conflicts with the daemon's current state. See `detail`.",
+      },
       handle: async ({ id, name }, context) =>
         context.json(await askAgent(parts, id, { type: "daemon_act", daemon: name, act }, late)),
     });
   addRoute("POST /v1/nodes/:id/drill", {
-    does: "Begins a drill on any node: a harmless test fault that becomes an alert and ends by itself.",
+    does: "Starts a drill on any node: a simulated fault that fires an alert and resolves automatically.",
     token,
     parameters: { id },
     body: drillOrderSchema,
-    answers: { 200: drillAnswerSchema, ...fromAgent, 409: "The node has a drill already." },
+    answers: { 200: drillAnswerSchema, ...fromAgent, 409: "A drill is already running on the node." },
     handle: async ({ id: node, body: order }, context) => {
-      const drillLate = "The drill may still begin. See whether it is an alert: ringrift alerts";
+      const drillLate = "The drill may still start. Check for its alert: ringrift alerts";
       return context.json(await askAgent(parts, node, { type: "drill", order }, drillLate));
     },
   });
@@ -66,24 +70,24 @@ export function addDaemonOrders(app: EndpointsApp, parts: DaemonOrderParts): voi
 
 /** What every call that an agent answers through a server may answer. */
 const fromAgent = {
-  404: "There is no such node or daemon.",
-  501: "The agent is too old for this.",
-  503: "The node has no connection to this server.",
-  504: "The node did not answer within 10 s. It may still do it.",
+  404: "Node or daemon not found.",
+  501: "The agent's version does not support this operation.",
+  503: "The node is not connected to this server.",
+  504: "The node did not respond within 10 s. The operation may still complete.",
 } as const;
 
-const busy = { status: 503, title: "Not possible now", retryAfterSeconds: 1 } as const;
+const busy = { status: 503, title: "Currently unavailable", retryAfterSeconds: 1 } as const;
 
 /** The answers where an agent refuses, or does not answer. */
 const agentRefusals: Refusals = {
   ...nodeRefusals,
-  DAEMON_UNKNOWN: { status: 404, title: "No such daemon" },
+  DAEMON_UNKNOWN: { status: 404, title: "Daemon not found" },
   AGENT_TOO_OLD: { status: 501, title: "Agent too old" },
-  NOT_CONNECTED: { status: 503, title: "No connection to the node" },
+  NOT_CONNECTED: { status: 503, title: "Node not connected" },
   QUESTIONS_FULL: busy,
   AGENT_BUSY: busy,
-  NO_ANSWER: { status: 504, title: "No answer" },
-  default: { status: 409, title: "Not possible now" },
+  NO_ANSWER: { status: 504, title: "Request timed out" },
+  default: { status: 409, title: "Currently unavailable" },
 };
 
 /**
@@ -107,7 +111,7 @@ async function askAgent(
     const nextSteps: Readonly<Record<string, string>> = {
       NO_ANSWER: whenLate,
       NOT_CONNECTED: isElsewhere
-        ? "It is connected to other servers: send this to one of them."
+        ? "The node is connected to other servers. Send the request to one of them."
         : seeNode(node),
     };
     const { code, message } = error;
@@ -116,5 +120,5 @@ async function askAgent(
 }
 
 function seeNode(node: string): string {
-  return `See what is wrong with it: ringrift node ${shellWord(node)}`;
+  return `Inspect the node: ringrift node ${shellWord(node)}`;
 }

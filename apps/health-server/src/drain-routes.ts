@@ -27,9 +27,9 @@ export interface DrainRouteParts {
 
 const slurmNotFound: SchedulerAccess = {
   scheduler: "slurm",
-  problem: "The nodes run jobs of Slurm, but this server does not find Slurm, so it cannot drain them.",
+  problem: "The nodes run Slurm jobs, but Slurm was not found on this server, so it cannot drain them.",
   nextStep:
-    "Give the server a PATH with `scontrol`. If `slurm.conf` is not in its usual place, set SLURM_CONF.",
+    "Add `scontrol` to the server's PATH. If `slurm.conf` is not in its default location, set SLURM_CONF.",
 };
 
 const drainBody = z
@@ -39,12 +39,14 @@ const drainBody = z
     confirmed: z
       .boolean()
       .default(false)
-      .describe("Drain it although more than a tenth of all nodes would be drained then."),
+      .describe("Proceed even if more than 10% of all nodes would be drained."),
     others: z
       .array(z.string().max(200))
       .max(10_000)
       .default([])
-      .describe("Nodes that you drain right after it. They count, too, so that you are asked once."),
+      .describe(
+        "Other nodes in the same batch. They count toward the limit, so that confirmation is required only once.",
+      ),
   })
   .meta({ id: "DrainBody" });
 
@@ -54,12 +56,12 @@ export function addDrainRoutes(app: EndpointsApp, parts: DrainRouteParts): void 
   const addRoute = routeAdder(app, "alerts and decisions", drainRefusals);
   const facts = {
     token,
-    parameters: { id: "Id of the node." },
+    parameters: { id: "Node ID." },
     answers: {
       200: drainAnswerSchema,
-      404: "There is no such node.",
-      409: "The job scheduler refused it, or it needs `confirmed`. The answer says why.",
-      503: "This server has no job scheduler on its host. Ask another one.",
+      404: "Node not found.",
+      409: "The scheduler rejected the request, or `confirmed` is required. See `detail`.",
+      503: "No scheduler is available on this server. Try another server.",
     },
   } as const;
   const answerOf = async (found: FoundNode, node: string, changed: boolean): Promise<DrainAnswer> => {
@@ -79,7 +81,7 @@ export function addDrainRoutes(app: EndpointsApp, parts: DrainRouteParts): void 
     return found.length === 0 && overview.fleet().some(runsSlurm) ? [slurmNotFound] : found;
   };
   addRoute("GET /v1/drains", {
-    does: "Lists the nodes that get no new jobs, and says whether this server can drain nodes.",
+    does: "Lists drained nodes, and whether this server can drain nodes.",
     answers: { 200: drainListSchema },
     handle: async () => ({
       schema: drainListSchemaName,
@@ -90,7 +92,7 @@ export function addDrainRoutes(app: EndpointsApp, parts: DrainRouteParts): void 
   });
   addRoute("POST /v1/nodes/:id/drain", {
     ...facts,
-    does: "Drains a node in its job scheduler: it gets no new jobs, and running jobs finish. A node that is drained already stays as it is.",
+    does: "Drains a node in the scheduler: no new jobs are scheduled, and running jobs continue. An existing drain is left unchanged.",
     body: drainBody,
     handle: async ({ id, body: { reason, by, confirmed, others } }) => {
       const found = await nodeToChange(parts, id);
@@ -106,7 +108,7 @@ export function addDrainRoutes(app: EndpointsApp, parts: DrainRouteParts): void 
   });
   addRoute("POST /v1/nodes/:id/undrain", {
     ...facts,
-    does: "Lets a drained node get new jobs again, and one that Slurm has down.",
+    does: "Returns a drained node, or one that is down in Slurm, to service.",
     body: emptyBody,
     handle: async ({ id }) => {
       const found = await nodeToChange(parts, id);
@@ -121,17 +123,20 @@ export function addDrainRoutes(app: EndpointsApp, parts: DrainRouteParts): void 
 async function nodeToChange({ overview, schedulers }: DrainRouteParts, id: string): Promise<FoundNode> {
   assertAgent(overview.orchestrator, id);
   if (schedulers.length === 0)
-    throw new RingRiftError("This server cannot drain nodes: its host has no Slurm and no Kubernetes.", {
-      code: "NO_SCHEDULER",
-      nextStep:
-        "Use a server whose host has one, or the job scheduler's own command. With the Helm chart, set servers.drain=true.",
-    });
+    throw new RingRiftError(
+      "This server cannot drain nodes: neither Slurm nor Kubernetes is available on it.",
+      {
+        code: "NO_SCHEDULER",
+        nextStep:
+          "Use a server with scheduler access, or the scheduler's own command. With the Helm chart, set servers.drain=true.",
+      },
+    );
   const found = await findNode(schedulers, id);
   if (found !== null) return found;
   const names = schedulers.map(({ scheduler }) => schedulerNames[scheduler]).join(" and ");
-  throw new RingRiftError(`${names} has no node ${id}.`, {
+  throw new RingRiftError(`Node ${id} was not found in ${names}.`, {
     code: "NODE_NOT_SCHEDULED",
-    nextStep: "Give the agent the name that the node has there, with RINGRIFT_NODE_ID.",
+    nextStep: "Set RINGRIFT_NODE_ID on the agent to the node's name in the scheduler.",
   });
 }
 
@@ -139,14 +144,14 @@ async function nodeToChange({ overview, schedulers }: DrainRouteParts, id: strin
 function assertFew(count: number, nodes: number): void {
   if (count <= Math.max(1, nodes / 10)) return;
   // Without a next step: the page and the command ask for it, each in its own way.
-  throw new RingRiftError(`${count} of ${nodes} nodes would get no new jobs.`, { code: "MANY_DRAINED" });
+  throw new RingRiftError(`${count} of ${nodes} nodes would be out of service.`, { code: "MANY_DRAINED" });
 }
 
 const drainRefusals: Refusals = {
   ...nodeRefusals,
-  NO_SCHEDULER: { status: 503, title: "No job scheduler here" },
-  NODE_NOT_SCHEDULED: { status: 409, title: "Unknown to the job scheduler" },
-  MANY_DRAINED: { status: 409, title: "Many nodes are drained" },
-  NODE_CHANGED: { status: 409, title: "Changed meanwhile" },
-  SCHEDULER_FAILED: { status: 409, title: "Refused by the job scheduler" },
+  NO_SCHEDULER: { status: 503, title: "No scheduler available" },
+  NODE_NOT_SCHEDULED: { status: 409, title: "Node not found in the scheduler" },
+  MANY_DRAINED: { status: 409, title: "Confirmation required" },
+  NODE_CHANGED: { status: 409, title: "Concurrent change" },
+  SCHEDULER_FAILED: { status: 409, title: "Rejected by the scheduler" },
 };

@@ -75,7 +75,7 @@ export async function startHealthServer(
   });
   const accepts = new AcceptOrders({ mesh, overview });
   const showServers = learntServersWriter(config, (err) =>
-    log.warn({ err }, "commands on this host cannot learn the list of servers"),
+    log.warn({ err }, "failed to save the server list for the CLI on this host"),
   );
   mesh.onEvent((event) => {
     overview.onMeshEvent(event);

@@ -20,23 +20,23 @@ export interface HistoryParts {
 /** Adds the routes that give the curves of charts. */
 export function addHistoryRoute(app: EndpointsApp, { store, lastHour, wallSeconds }: HistoryParts): void {
   const addRoute = routeAdder(app, "cluster", {
-    HISTORY_UNKNOWN_SERIES: { status: 400, title: "Bad query", field: "series" },
-    default: { status: 503, title: "The history cannot be read now" },
+    HISTORY_UNKNOWN_SERIES: { status: 400, title: "Invalid query", field: "series" },
+    default: { status: 503, title: "History unavailable" },
   });
   addRoute("GET /v1/nodes/:id/hour", {
-    does: "Gives every value that the checks of a node took in the last hour: GPUs, CPU, memory, disks and network.",
+    does: "Returns a node's raw GPU, CPU, memory, disk and network samples for the last hour.",
     parameters: {
-      id: "Id of the node.",
+      id: "Node ID.",
       since: pastSeconds.describe(
-        "Only values taken after this time, in seconds since 1970. A value can arrive some seconds after its time.",
+        "Return only samples after this Unix timestamp. Samples can arrive a few seconds late.",
       ),
     },
     answers: { 200: nodeHourSchema },
     handle: ({ id, since }) => ({ schema: nodeHourSchemaName, ...lastHour.of(id, wallSeconds(), since) }),
   });
   addRoute("GET /v1/nodes/:id/gpu-hour", {
-    does: "Gives the load and the temperature of each GPU of a node in the last hour.",
-    parameters: { id: "Id of the node." },
+    does: "Returns per-GPU utilization and temperature of a node for the last hour.",
+    parameters: { id: "Node ID." },
     answers: { 200: gpuHourSchema },
     handle: ({ id: node }) => ({
       schema: gpuHourSchemaName,
@@ -45,20 +45,17 @@ export function addHistoryRoute(app: EndpointsApp, { store, lastHour, wallSecond
     }),
   });
   addRoute("GET /v1/history", {
-    does: "Gives the curves that charts show, of the cluster or of one node.",
+    does: "Returns time series for the cluster or a node.",
     parameters: {
-      from: pastSeconds.describe("Seconds since 1970. Without it, one day before `to`."),
-      to: pastSeconds.describe("Seconds since 1970. Without it, now."),
-      node: "The curves of this node instead of those of the cluster. Its minutes are kept for 7 days. Where they do not reach, steps are whole hours.",
-      series: "Only these curves, separated by commas, such as `score,gpusUsable`.",
+      from: pastSeconds.describe("Start, as a Unix timestamp. Defaults to 1 day before `to`."),
+      to: pastSeconds.describe("End, as a Unix timestamp. Defaults to now."),
+      node: "Return this node's series instead of the cluster's. Per-minute data is retained for 7 days; older ranges use hourly steps.",
+      series: "Comma-separated series names, such as `score,gpusUsable`.",
     },
-    answers: { 200: historyAnswerSchema, 503: "The history cannot be read now." },
+    answers: { 200: historyAnswerSchema, 503: "History is currently unavailable." },
     handle: async ({ to = wallSeconds(), from = to - dayLong, node, series }) => {
       if (from >= to)
-        throw new QueryError(
-          "from",
-          "Parameters from and to are times in seconds since 1970, and from is the earlier one.",
-        );
+        throw new QueryError("from", "Parameters from and to must be Unix timestamps, with from before to.");
       const known = Object.keys(node === undefined ? clusterSeries : nodeSeries);
       const names = series === undefined ? known : series.split(",").filter((name) => name !== "");
       return { schema: historySchemaName, ...(await store.series({ from, to, names, node })) };

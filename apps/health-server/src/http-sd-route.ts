@@ -20,19 +20,19 @@ const targetGroups = z
  */
 export function addHttpSdRoute(app: EndpointsApp, overview: Overview): void {
   const refusals = {
-    MEMBERS_UNKNOWN: { status: 503, title: "Members not known yet", retryAfterSeconds: 10 },
+    MEMBERS_UNKNOWN: { status: 503, title: "Membership not ready", retryAfterSeconds: 10 },
   } as const;
   const addRoute = routeAdder(app, "cluster", refusals);
   addRoute("GET /v1/http_sd", {
-    does: "Lists the addresses of all agents for the `http_sd_configs` of Prometheus.",
+    does: "Lists all agents as targets for Prometheus HTTP service discovery (`http_sd_configs`).",
     answers: {
       200: targetGroups,
-      503: "The list is not complete yet. Prometheus keeps the one that it has.",
+      503: "The target list is incomplete. Prometheus keeps its previous list.",
     },
     handle: (_, { env }) => {
       const why = whyUnknown(overview);
       if (why !== null)
-        throw new RingRiftError(`The list of agents is not complete yet: ${why}.`, {
+        throw new RingRiftError(`The agent list is incomplete: ${why}.`, {
           code: "MEMBERS_UNKNOWN",
         });
       const isHere = isLoopbackAddress(env.incoming.socket.remoteAddress);
@@ -43,7 +43,7 @@ export function addHttpSdRoute(app: EndpointsApp, overview: Overview): void {
 
 function whyUnknown({ cluster, isSettled }: Overview): string | null {
   const { leaderId, quorum } = cluster();
-  if (leaderId === null || !quorum.held) return "the servers have no leader now";
+  if (leaderId === null || !quorum.held) return "the cluster has no leader";
   // A list made now would be of those that were quick.
   return isSettled() ? null : "this server has just started, and agents need up to a minute to connect";
 }

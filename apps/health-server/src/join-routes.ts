@@ -12,7 +12,7 @@ const base64url = (length: number): z.ZodString => z.string().regex(new RegExp(`
 const joinCall = z
   .object({
     nodeId: z.string().regex(/^[A-Za-z0-9][\w.-]{0,99}$/),
-    publicKey: base64url(43).describe("X25519, for this call alone."),
+    publicKey: base64url(43).describe("Ephemeral X25519 public key."),
     token: z.object({ ticket: base64url(27), proof: short }).optional(),
     key: z.object({ kid: short, proof: short }).optional(),
   })
@@ -20,10 +20,10 @@ const joinCall = z
 const sealedAnswer = z.object({ publicKey: z.string(), sealed: z.string() }).meta({ id: "SealedAnswer" });
 
 const refusals = {
-  JOIN_REFUSED: { status: 403, title: "Not of this cluster" },
-  JOIN_TOKEN_ENDED: { status: 403, title: "Token has ended" },
-  JOIN_NAME_TAKEN: { status: 409, title: "Name is taken" },
-  JOIN_WITHOUT_KEYS: { status: 409, title: "No keys to give" },
+  JOIN_REFUSED: { status: 403, title: "Wrong cluster" },
+  JOIN_TOKEN_ENDED: { status: 403, title: "Token expired" },
+  JOIN_NAME_TAKEN: { status: 409, title: "Node name in use" },
+  JOIN_WITHOUT_KEYS: { status: 409, title: "Token join unavailable" },
 } as const;
 
 /** Each holds a file open and a buffer. */
@@ -48,24 +48,24 @@ export function addJoinRoutes(app: EndpointsApp, parts: JoinParts): void {
   const folder = join(parts.dataDir, "downloads");
   const addRoute = routeAdder(app, "cluster", refusals);
   addRoute("POST /v1/join", {
-    does: "Gives a host that runs `ringrift up --join` a key of its own. The token is never sent.",
+    does: "Issues a node key to a host that runs `ringrift up --join`. The join token itself is never transmitted.",
     body: joinCall,
     answers: {
       200: sealedAnswer,
-      403: "The token is one of another cluster, or older than an hour.",
-      409: "Another host has this name, or the cluster has certificates in place of keys.",
+      403: "The join token belongs to another cluster or is older than 1 hour.",
+      409: "The name is in use by another host, or the cluster uses certificates instead of keys.",
     },
     handle: async ({ body }) => {
       const { keyring, tls } = parts.credentials();
       if (keyring === null || tls !== null)
         throw new RingRiftError(
-          `This server has ${tls === null ? "no key" : "mutual TLS"}, so no host joins with a token.`,
+          `This server has ${tls === null ? "no cluster key" : "mutual TLS enabled"}, so hosts cannot join with a token.`,
           {
             code: "JOIN_WITHOUT_KEYS",
             nextStep:
               tls === null
                 ? "Set it up with `sudo ringrift up`."
-                : "Give the host a certificate. See `ringrift manual mutual-tls`.",
+                : "Issue a certificate for the host. See `ringrift manual mutual-tls`.",
           },
         );
       const installScript = await readFile(join(folder, "install.sh"), "utf8").catch(() => null);
@@ -77,12 +77,12 @@ export function addJoinRoutes(app: EndpointsApp, parts: JoinParts): void {
 
   const downloads = { running: 0 };
   addRoute("GET /downloads/:file", {
-    does: "Hands out `install.sh` and the archives with Node inside, for hosts without internet.",
-    parameters: { file: "`install.sh`, or an archive that it names." },
+    does: "Serves `install.sh` and the self-contained archives for offline installation.",
+    parameters: { file: "`install.sh`, or an archive that it references." },
     answers: {
       200: { meaning: "The file.", texts: ["application/octet-stream"] },
-      404: "This server does not have it.",
-      503: "Too many hosts fetch one now.",
+      404: "File not found on this server.",
+      503: "Too many concurrent downloads.",
     },
     handle: ({ file }, context) =>
       sendDownload(context, isDownload.test(file) ? join(folder, file) : null, downloads),
@@ -99,17 +99,17 @@ async function sendDownload(
       status: 503,
       title: "Too many downloads",
       code: "TOO_MANY_DOWNLOADS",
-      detail: `${mostDownloads} hosts fetch a file now. Try again.`,
+      detail: `${mostDownloads} downloads are in progress. Try again later.`,
       retryAfterSeconds: 5,
     });
   const file = path === null ? null : await open(path).catch(() => null);
   if (file === null)
     return problem(context, {
       status: 404,
-      title: "No such download",
+      title: "Download not found",
       code: "NOT_FOUND",
       detail:
-        "This server does not hand out this file. `sudo ringrift up` on its host says which ones it has.",
+        "This file is not available. Run `sudo ringrift up` on the server to see which files it serves.",
     });
   const headers = {
     "content-type": "application/octet-stream",

@@ -9,12 +9,12 @@ import { z } from "zod";
 export function assertAgent(orchestrator: Overview["orchestrator"], node: string): void {
   const known = orchestrator.getNodeHealth(node);
   if (known === null)
-    throw new RingRiftError(`There is no node ${node}.`, {
+    throw new RingRiftError(`Node ${node} was not found.`, {
       code: "NODE_UNKNOWN",
       nextStep: "List all nodes with: ringrift nodes",
     });
   if (known.role === "server")
-    throw new RingRiftError(`${node} is a health-server, and this is for agents only.`, {
+    throw new RingRiftError(`${node} is a health-server, but this operation applies only to agents.`, {
       code: "NODE_IS_SERVER",
       nextStep: `To remove a server, run: ringrift servers remove ${shellWord(node)}`,
     });
@@ -22,7 +22,7 @@ export function assertAgent(orchestrator: Overview["orchestrator"], node: string
 
 /** The answers where a node is no known agent. */
 export const nodeRefusals = {
-  NODE_UNKNOWN: { status: 404, title: "No such node" },
+  NODE_UNKNOWN: { status: 404, title: "Node not found" },
   NODE_IS_SERVER: { status: 409, title: "Not an agent" },
 } as const;
 
@@ -39,26 +39,26 @@ export async function propose({ mesh, overview }: ProposalParts, proposal: Propo
 }
 
 /** The body of decisions that need no more than the call itself. */
-export const emptyBody = z.strictObject({}).meta({ id: "EmptyBody", description: "It has no fields." });
+export const emptyBody = z.strictObject({}).meta({ id: "EmptyBody", description: "An empty object." });
 
 /** What every call that decides something may answer. */
 export const undecided = {
-  503: "There is no leader now. Nothing was changed: try again.",
-  504: "The outcome is not known. Look before you try again.",
+  503: "The cluster has no leader. No changes were made; retry later.",
+  504: "The outcome is unknown. Check the current state before retrying.",
 } as const;
 export const refusedOrUndecided: Readonly<Record<409 | 503 | 504, string>> = {
-  409: "The servers refused it. The answer says why.",
+  409: "The change was rejected. See `detail`.",
   ...undecided,
 };
 
-const notNow = { status: 503, title: "Not possible now", retryAfterSeconds: 1 } as const;
-const refused = { status: 409, title: "Refused" } as const;
-const wrong = { status: 400, title: "Refused" } as const;
+const notNow = { status: 503, title: "Currently unavailable", retryAfterSeconds: 1 } as const;
+const refused = { status: 409, title: "Rejected" } as const;
+const wrong = { status: 400, title: "Rejected" } as const;
 
 /** The answers where the servers did not agree on a decision. */
 export const decisionRefusals: Refusals = {
   ...nodeRefusals,
-  ALERTS_UNKNOWN: { status: 503, title: "Alerts not known yet", retryAfterSeconds: 5 },
+  ALERTS_UNKNOWN: { status: 503, title: "Alerts not ready", retryAfterSeconds: 5 },
   NO_LEADER: notNow,
   PROPOSALS_FULL: notNow,
   AGREED_MOVED: notNow,

@@ -10,8 +10,8 @@ export function addPage(app: EndpointsApp, mesh: { servers(): readonly { readonl
   let shown = pageNow();
   const addRoute = routeAdder(app, "status");
   addRoute("GET /", {
-    does: "Shows the live page.",
-    answers: { 200: { meaning: "A page that renews itself.", texts: ["text/html"] } },
+    does: "Serves the dashboard.",
+    answers: { 200: { meaning: "An HTML page that updates in real time.", texts: ["text/html"] } },
     handle: (_, context) => {
       if (shown.origins !== origins().join()) shown = pageNow();
       const { page } = shown;

@@ -16,7 +16,7 @@ import { receiversHeadline } from "./receivers-headline.ts";
 
 const fields = z.record(z.string(), z.string().max(500));
 const receiverBody = receiverSettingsSchema
-  .extend({ fields: fields.describe("In place of `target`: the fields that `/v1/receiver-types` names.") })
+  .extend({ fields: fields.describe("Alternative to `target`: the fields listed by `/v1/receiver-types`.") })
   .partial()
   .required({ type: true })
   .strict()
@@ -34,8 +34,8 @@ export function addReceiverRoutes(app: EndpointsApp, parts: ReceiverParts): void
   const { messages, propose, token, isInFile } = parts;
   const addRoute = routeAdder(app, "alerts and decisions", {
     ...decisionRefusals,
-    RECEIVER_UNKNOWN: { status: 404, title: "No such receiver" },
-    RECEIVER_IN_FILE: { status: 409, title: "Refused" },
+    RECEIVER_UNKNOWN: { status: 404, title: "Receiver not found" },
+    RECEIVER_IN_FILE: { status: 409, title: "Rejected" },
   });
   const list = (name?: string): ReceiverList => {
     const rows = messages.rows().map((row) => ({ ...row, isInFile: isInFile(row.name) }));
@@ -48,24 +48,24 @@ export function addReceiverRoutes(app: EndpointsApp, parts: ReceiverParts): void
   };
   const isKnown = (name: string): boolean => list(name).receivers.length > 0;
   const refuseUnknown = (name: string): never => {
-    throw new RingRiftError(`There is no receiver ${name}.`, {
+    throw new RingRiftError(`Receiver ${name} was not found.`, {
       code: "RECEIVER_UNKNOWN",
-      nextStep: "List them with: ringrift notify",
+      nextStep: "List receivers with: ringrift notify",
     });
   };
 
   addRoute("GET /v1/receivers", {
-    does: "Lists who gets messages about alerts, and whether they arrive.",
+    does: "Lists notification receivers and their delivery status.",
     answers: { 200: receiverListSchema },
     handle: () => list(),
   });
   addRoute("GET /v1/receiver-types", {
-    does: "Lists the types of receivers, and what people enter for each.",
+    does: "Lists receiver types and their configuration fields.",
     answers: { 200: receiverKindsSchema },
     handle: () => ({ types: receiverForms.list(), example: receiverForms.example() }),
   });
   addRoute("POST /v1/receivers", {
-    does: "Adds a receiver of messages, or replaces the one of this name.",
+    does: "Creates a notification receiver, or replaces the one with the same name.",
     token,
     body: receiverBody,
     answers: { 200: receiverListSchema, ...refusedOrUndecided },
@@ -78,11 +78,11 @@ export function addReceiverRoutes(app: EndpointsApp, parts: ReceiverParts): void
       return list(receiver.name);
     },
   });
-  const onReceiver = { token, parameters: { name: "Name of the receiver." } };
-  const noReceiver = "There is no such receiver.";
+  const onReceiver = { token, parameters: { name: "Receiver name." } };
+  const noReceiver = "Receiver not found.";
   addRoute("GET /v1/receivers/:name/fields", {
     ...onReceiver,
-    does: "Gives what was entered for a receiver, without its secrets.",
+    does: "Returns a receiver's configuration, without secrets.",
     answers: { 200: fieldsAnswer, 404: noReceiver },
     handle: ({ name }) => ({
       fields: receiverForms.valuesOf(messages.settingsOf(name) ?? refuseUnknown(name)),
@@ -101,15 +101,15 @@ export function addReceiverRoutes(app: EndpointsApp, parts: ReceiverParts): void
   addRoute("POST /v1/receivers/:name/test", {
     ...onReceiver,
     // The answer is 200 also when the receiver did not take the message.
-    does: "Sends a marked test message from this server, and says what the receiver answered.",
+    does: "Sends a test notification from this server and returns the receiver's response.",
     answers: { 200: receiverTestSchema, 404: noReceiver },
     handle: async ({ name }) => (await messages.test(name)) ?? refuseUnknown(name),
   });
 }
 
 function refuseInFile(name: string, verb: string): never {
-  throw new RingRiftError(`The rules file of the servers names the receiver ${name}.`, {
+  throw new RingRiftError(`Receiver ${name} is defined in the rules file.`, {
     code: "RECEIVER_IN_FILE",
-    nextStep: `${verb} it there, on each server. They read the file again within a minute.`,
+    nextStep: `${verb} it in that file on every server. The file is reloaded within 1 minute.`,
   });
 }

@@ -19,28 +19,28 @@ export function receiversHeadline(all: readonly ReceiverRow[]): NonNullable<Rece
   const told = all.filter(({ type, state }) => type !== "heartbeat" && state !== "off");
   const working = told.filter(({ state }) => state === "works");
   const untried = told.filter(({ state }) => state === "unknown");
-  const works = working.length === 0 ? "" : `${said(working, "gets", "get")} messages`;
+  const works = working.length === 0 ? "" : `${said(working, "is", "are")} receiving notifications`;
   const text =
     untried.length === 0
       ? ""
-      : `${said(untried, "has", "have")} had none lately. A test shows whether they arrive.`;
+      : `${said(untried, "has", "have")} had no recent notifications. Send a test to verify delivery.`;
   if (told.length === 0)
     return {
       tone: "warning",
-      title: "Nobody gets a message when a GPU fails",
-      text: "Add a receiver. Alerts that are open reach it at once.",
+      title: "No notification receivers configured",
+      text: "Add a receiver to be notified of faults. Open alerts are sent to it immediately.",
     };
   if (failing.length > 0)
     return {
       tone: working.length + untried.length === 0 ? "critical" : "warning",
-      title: `${said(failing, "gets", "get")} no messages`,
+      title: `${said(failing, "is", "are")} not receiving notifications`,
       text: works === "" ? text : `${works}. ${text}`,
     };
   return works === ""
     ? {
         tone: "unknown",
-        title: `${said(untried, "is", "are")} set up`,
-        text: "A test shows whether messages arrive.",
+        title: `${said(untried, "is", "are")} configured`,
+        text: "Send a test to verify delivery.",
       }
     : { tone: "ok", title: works, text };
 }

@@ -25,8 +25,8 @@ export function addRetireRoutes(app: EndpointsApp, parts: RetireParts): void {
   const addRoute = routeAdder(app, "alerts and decisions", decisionRefusals);
   const facts = {
     token: parts.token,
-    parameters: { id: "Id of the node." },
-    answers: { 200: retirementAnswerSchema, 404: "There is no such node.", ...refusedOrUndecided },
+    parameters: { id: "Node ID." },
+    answers: { 200: retirementAnswerSchema, 404: "Node not found.", ...refusedOrUndecided },
   } as const;
   const decide = async (
     proposal: Parameters<typeof propose>[1] & { readonly node: string },
@@ -39,14 +39,14 @@ export function addRetireRoutes(app: EndpointsApp, parts: RetireParts): void {
   };
   addRoute("POST /v1/nodes/:id/retire", {
     ...facts,
-    does: "Marks a node as removed on purpose. The cluster no longer counts it.",
+    does: "Retires a node, excluding it from alerts and cluster totals.",
     body: retireBody,
     handle: ({ id: node, body: { reason } }) =>
       decide({ type: "retire", node, reason, at: parts.wallSeconds() }),
   });
   addRoute("POST /v1/nodes/:id/unretire", {
     ...facts,
-    does: "Counts a retired node again.",
+    does: "Restores a retired node.",
     body: emptyBody,
     handle: ({ id: node }) => decide({ type: "unretire", node }),
   });

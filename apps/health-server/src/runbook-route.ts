@@ -11,21 +11,21 @@ export function addRunbookRoutes(app: EndpointsApp): void {
   app.use("/runbooks/*", etag());
   const addRoute = routeAdder(app, "status");
   addRoute("GET /runbooks", {
-    does: "Shows the runbooks of all kinds of faults on one page.",
-    answers: { 200: { meaning: "A page without any script.", texts: ["text/html"] } },
+    does: "Returns the runbooks for all fault kinds.",
+    answers: { 200: { meaning: "A static HTML page.", texts: ["text/html"] } },
     handle: async (_, context) => sendPage(context, await listPage("")),
   });
   addRoute("GET /runbooks/:kind", {
-    does: "Says what a fault means, how to confirm it and what to do.",
+    does: "Returns the runbook for a fault kind: its meaning, diagnosis and mitigation.",
     parameters: { kind: "The `kind` of a fault or an alert, such as `gpu_lost` or `custom:scratch`." },
     answers: {
-      200: { meaning: "A page that is easy to read on a phone.", texts: ["text/html"] },
-      404: { meaning: "No fault has this kind. The page lists all kinds.", texts: ["text/html"] },
+      200: { meaning: "A static HTML page.", texts: ["text/html"] },
+      404: { meaning: "Unknown fault kind. The response lists all kinds.", texts: ["text/html"] },
     },
     handle: async ({ kind }, context) => {
       const page = runbookPage(kind);
       if (page !== null) return sendPage(context, page);
-      const why = `There is no runbook for \`${kind.slice(0, 100)}\`. If an alert has this kind, it comes from another version of RingRift Health. \`ringrift node NODE\` shows what was found and what to do.`;
+      const why = `No runbook exists for \`${kind.slice(0, 100)}\`. An alert of this kind comes from a different version of RingRift Health. Run \`ringrift node NODE\` for its details and recommended action.`;
       return sendPage(context, await listPage(notice(why)), 404);
     },
   });

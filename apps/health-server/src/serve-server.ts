@@ -93,7 +93,7 @@ export async function serveServer(
     servers: () => [...mesh.servers(), ...given],
     publicUrl,
     readToken: config.tokenToRead ? token : null,
-    onError: (error, path) => log.error({ err: error, path }, "a request failed"),
+    onError: (error, path) => log.error({ err: error, path }, "request failed"),
   });
   const decisionParts = { mesh, overview, events, token, wallSeconds, messages, rules };
   addPage(app, mesh);
@@ -127,7 +127,7 @@ export async function serveServer(
   addServerRoutes(app, {
     mesh,
     token,
-    onChange: (change) => log.info({ change }, "an operator has changed the list of servers"),
+    onChange: (change) => log.info({ change }, "server list changed by an operator"),
   });
   accepts.addRoute(app, token);
   recovery.addRoutes(app, token);
@@ -164,7 +164,7 @@ function gates(overview: Overview, elector: MeshStatus["elector"]): ReadinessChe
   const { quorum, leaderId, epoch } = overview.cluster();
   const why =
     elector?.cannotSave === true ? `. ${elector.detail} ${faultCatalog.server_cannot_save.action}` : "";
-  const leader = leaderId === null ? `no leader${why}` : `${leaderId} leads in epoch ${epoch}`;
+  const leader = leaderId === null ? `no leader${why}` : `${leaderId} is the leader in epoch ${epoch}`;
   return [
     { name: "quorum", ok: quorum.held, reason: elector?.detail ?? "" },
     { name: "leader", ok: leaderId !== null, reason: leader },

@@ -98,13 +98,17 @@ export class ServerReport {
       faults.push(createFault(kind, "node", summary, { evidence }));
     };
     if (vote?.cannotSave === true)
-      add("server_cannot_save", "The server cannot save its vote, so it does not vote", vote.detail ?? "");
+      add(
+        "server_cannot_save",
+        "The server cannot save its election state and is not voting",
+        vote.detail ?? "",
+      );
     else if (files !== null) add("server_cannot_save", "The server cannot save its data", files);
     else if (history !== null) add("server_cannot_save", "The server cannot save its history", history);
     if (address !== null) add("address_missing", "The server cannot listen on its address", address);
     const lost = [...(vote?.damagedFiles ?? []), ...damaged];
     if (lost.length > 0 && clock.nowSeconds() - startedAt < damageShownSeconds)
-      add("server_file_damaged", "The server could not use a saved file and began a new one", lost.join(" "));
+      add("server_file_damaged", "The server replaced an unusable state file with a new one", lost.join(" "));
     return faults;
   }
 }

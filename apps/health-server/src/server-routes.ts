@@ -9,21 +9,21 @@ type Change = Parameters<Mesh["changeServers"]>[0];
 const text = z.string().min(1).max(400);
 const changeBody = z
   .strictObject({
-    add: text.optional().describe("Address of a server that runs, such as `ws://10.0.0.2:8790/mesh`."),
-    remove: text.optional().describe("Node id, voter id or address of a server of the list."),
+    add: text.optional().describe("Address of a running server, such as `ws://10.0.0.2:8790/mesh`."),
+    remove: text.optional().describe("Node ID, voter ID or address of a member server."),
   })
-  .refine(({ add, remove }) => add !== undefined || remove !== undefined, "give add, remove or both")
+  .refine(({ add, remove }) => add !== undefined || remove !== undefined, "specify add, remove or both")
   .meta({ id: "ServersChange", description: "With both fields, one server replaces the other." });
 
-const refused = { status: 409, title: "Refused" } as const;
+const refused = { status: 409, title: "Rejected" } as const;
 const refusals: Refusals = {
-  BAD_SERVERS: { status: 400, title: "Refused" },
-  SERVER_UNKNOWN: { status: 404, title: "No such server" },
+  BAD_SERVERS: { status: 400, title: "Rejected" },
+  SERVER_UNKNOWN: { status: 404, title: "Server not found" },
   SERVER_NOT_READY: refused,
   SERVERS_FIXED: refused,
   SERVERS_UNSAFE: refused,
   SERVERS_BUSY: refused,
-  NO_LEADER: { status: 503, title: "Not possible now", retryAfterSeconds: 1 },
+  NO_LEADER: { status: 503, title: "Currently unavailable", retryAfterSeconds: 1 },
   NOT_AGREED: { status: 504, title: "Outcome unknown" },
 };
 
@@ -49,19 +49,19 @@ export function addServerRoutes(app: EndpointsApp, { mesh, token, onChange }: Se
     return answer();
   };
   addRoute("GET /v1/servers", {
-    does: "Lists the servers of the cluster, and those that wait to be added.",
+    does: "Lists member servers and servers waiting to be added.",
     answers: { 200: serversAnswerSchema },
     handle: answer,
   });
   addRoute("POST /v1/servers", {
-    does: "Adds, removes or replaces a server. It may take 25 s.",
+    does: "Adds, removes or replaces a server. This can take up to 25 s.",
     token,
     body: changeBody,
-    answers: { 200: serversAnswerSchema, 404: "The list has no such server.", ...refusedOrUndecided },
+    answers: { 200: serversAnswerSchema, 404: "The server is not a member.", ...refusedOrUndecided },
     handle: ({ body }) => change(body),
   });
   addRoute("POST /v1/servers/reset", {
-    does: "Makes this server the whole cluster. Only for when all other servers are lost.",
+    does: "Resets membership to this server alone. Use only if all other servers are permanently lost.",
     token,
     body: emptyBody,
     answers: { 200: serversAnswerSchema, ...refusedOrUndecided },

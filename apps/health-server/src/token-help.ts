@@ -15,19 +15,19 @@ export function tokenHelp({ server, tokenFile, dataDir, userId }: TokenFacts): N
   if (tokenFile !== null)
     return {
       title: "Sign in with the API token",
-      text: `Only people with this token can change things. It is in a file on the server ${server}. There, an administrator reads it with:`,
+      text: `Changes require the API token. An administrator can read it on server ${server} with:`,
       commands: [{ label: "", command: `sudo cat ${shellWord(tokenFile)}` }],
     };
   const file = shellWord(`${dataDir}/api.token`);
   return {
-    title: "Give the server an API token",
-    text: `The server ${server} has no token, so it obeys only root and its own user, on its own host. As one of them, make a token there. Then start the server again with this variable, or with \`apiTokenFile\` in its settings file. Other servers and the agents need the same token.`,
+    title: "Configure an API token",
+    text: `Server ${server} has no API token, so it accepts changes only from root and its service user on the same host. Generate a token there as one of these users. Then restart the server with this environment variable, or with \`apiTokenFile\` in its configuration file. All servers and agents need the same token.`,
     commands: [
       {
-        label: "Make it",
+        label: "Generate the token",
         command: `od -An -N32 -tx1 /dev/urandom | tr -d ' \\n' | install -m 600 -o ${userId} /dev/stdin ${file}`,
       },
-      { label: "Name it", command: `export RINGRIFT_API_TOKEN_FILE=${file}` },
+      { label: "Set the variable", command: `export RINGRIFT_API_TOKEN_FILE=${file}` },
     ],
   };
 }

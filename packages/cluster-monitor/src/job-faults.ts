@@ -55,7 +55,7 @@ function faultOf({ owner, judged, run, nodes }: RunningJob): Fault | null {
   const name = jobText(owner);
   const [advice] = jobAdvice(owner, judged, run.ranks);
   const command = advice?.command == null ? "" : ` \`${advice.command}\``;
-  const who = heldUpBy === null ? "no rank stands out" : heldUpText(heldUpBy);
+  const who = heldUpBy === null ? "no stalled rank identified" : heldUpText(heldUpBy);
   const isPlaced = nodes.length === 1 && heldUpBy?.node === nodes[0];
   const place = isPlaced ? [] : [`the job runs on ${nodesText(nodes)}`];
   const further = [...evidence.filter((text) => text !== who), ...place].join("; ");
@@ -72,12 +72,12 @@ function faultOf({ owner, judged, run, nodes }: RunningJob): Fault | null {
   });
   if (motion === "stuck") return fault("job_stuck", `${name} is stuck: ${who}`);
   if (motion === "may_be_stuck" && work !== undefined)
-    return fault("job_may_be_stuck", `${name} works without a step: ${who}`);
+    return fault("job_may_be_stuck", `${name} is busy without progress: ${who}`);
   if (motion === "may_be_stuck") {
     const severity = heldUpBy === null ? "warning" : "critical";
-    const why = heldUpBy === null ? "its GPUs are busy, but use little power" : who;
+    const why = heldUpBy === null ? "its GPUs are busy at low power" : who;
     return fault("job_may_be_stuck", `${name} may be stuck: ${why}`, severity);
   }
-  if (typeof loss === "string") return fault("loss_invalid", `the loss of ${name} is ${loss}`);
+  if (typeof loss === "string") return fault("loss_invalid", `${name} reports a loss of ${loss}`);
   return null;
 }

@@ -77,7 +77,7 @@ export function hitJobs(node: NodeHealth): readonly string[] {
   // A job that starts again keeps its number, and may end each time that a fault comes back.
   const texts = new Set([
     ...endedJobs.filter(isOpen).map((job) => `${jobText(job)} ended`),
-    ...lost.filter(({ kind }) => kind !== "unknown").map((job) => `${jobText(job)} ran on it`),
+    ...lost.filter(({ kind }) => kind !== "unknown").map((job) => `${jobText(job)} was running on it`),
   ]);
   return [...texts].slice(0, mostHitJobs);
 }

@@ -142,11 +142,11 @@ function sum(a: ResourceAmount, b: ResourceAmount): ResourceAmount {
 /** None of its GPUs is used, or only by jobs that let them rest; without GPUs, its processor idles. */
 function whyIdle({ node, gpus }: Use, { running, nowSeconds }: ResourceFacts): string | null {
   if (gpus.usable > 0 && gpus.idle === gpus.usable)
-    return `nobody uses its ${gpus.usable === 1 ? "GPU" : gpuCount(gpus.usable)}`;
+    return `${gpus.usable === 1 ? "GPU" : gpuCount(gpus.usable)} unused`;
   const cpu = node.resources?.cpuUtilizationRatio ?? null;
   if (gpus.total === 0) {
     const isIdle = node.gpus !== null && cpu !== null && cpu < underutilized.cpu;
-    return isIdle ? `its processor is ${percent(cpu)} busy` : null;
+    return isIdle ? `CPU utilization is ${percent(cpu)}` : null;
   }
   const jobs = node.jobs ?? [];
   const judged = jobs.map((job) => running.get(jobKey(job, node.id))?.judged);
@@ -155,7 +155,7 @@ function whyIdle({ node, gpus }: Use, { running, nowSeconds }: ResourceFacts): s
   const since = Math.max(...judged.map((each) => each?.since ?? nowSeconds));
   const held = new Set(jobs.flatMap(({ processes }) => processes.map(({ gpu }) => gpu))).size;
   const who = jobs.length === 1 ? jobText(first) : `${jobText(first)} and ${jobs.length - 1} more`;
-  return `${gpuCount(held)} held by ${who}, without any use for ${durationText(nowSeconds - since)}`;
+  return `${gpuCount(held)} held by ${who}, idle for ${durationText(nowSeconds - since)}`;
 }
 
 function gpuCount(count: number): string {
@@ -166,12 +166,12 @@ function gpuCount(count: number): string {
 function whyOverloaded({ node: { resources } }: Use): string | null {
   const { cpuUtilizationRatio: cpu = null, memoryUsedRatio: memory = null } = resources ?? {};
   const reasons = [
-    ...(cpu !== null && cpu > overloaded.cpu ? [`its processor is ${percent(cpu)} busy`] : []),
-    ...(memory !== null && memory > overloaded.memory ? [`its memory is ${percent(memory)} used`] : []),
+    ...(cpu !== null && cpu > overloaded.cpu ? [`CPU utilization is ${percent(cpu)}`] : []),
+    ...(memory !== null && memory > overloaded.memory ? [`memory utilization is ${percent(memory)}`] : []),
   ];
   return reasons.length === 0 ? null : reasons.join(", ");
 }
 
 function percent(ratio: number): string {
-  return `${Math.round(ratio * 100)} %`;
+  return `${Math.round(ratio * 100)}%`;
 }

@@ -30,13 +30,13 @@ export function authorizeChanges(token: string | null, byAnyUser: boolean = fals
     const isHere = isFromHere(context);
     if (isHere && (await isOwnUser(context.env.incoming.socket))) return next();
     const detail = isHere
-      ? "only root and the user that runs it may change things or read logs. Use sudo, or set"
-      : "only its own host may change things or read logs. Set";
+      ? "only root and the service's own user can make changes or read logs. Use sudo, or set"
+      : "only local clients can make changes or read logs. Set";
     return problem(context, {
       status: 403,
-      title: "Not allowed",
+      title: "Permission denied",
       code: "TOKEN_NOT_CONFIGURED",
-      detail: `This program has no API token, so ${detail} RINGRIFT_API_TOKEN_FILE.`,
+      detail: `No API token is configured, so ${detail} RINGRIFT_API_TOKEN_FILE.`,
     });
   };
 }
@@ -77,10 +77,10 @@ export function refuseForeignPage(context: Context): Response | null {
   if (!isFromForeignPage(page)) return null;
   return problem(context, {
     status: 403,
-    title: "Call from a foreign page",
+    title: "Cross-origin request rejected",
     code: "FOREIGN_ORIGIN",
     detail:
-      "A web page of another address made this call. Use this program's own page, or a program such as ringrift or curl. A proxy in between must pass on the Host header.",
+      "The request came from a web page with a different origin. Use this server's dashboard, or a client such as ringrift or curl. A reverse proxy must forward the Host header.",
   });
 }
 
@@ -92,17 +92,17 @@ function refuseWithout(token: string, context: Call): Response | null {
     context.header("www-authenticate", "Bearer");
     return problem(context, {
       status: 401,
-      title: "Token needed",
+      title: "Authentication required",
       code: "TOKEN_MISSING",
-      detail: "Sign in on the page, or send the API token as `Authorization: Bearer …`.",
+      detail: "Sign in to the dashboard, or send the API token as `Authorization: Bearer …`.",
     });
   }
   if (isSameToken(given, token)) return null;
   return problem(context, {
     status: 403,
-    title: "Wrong token",
+    title: "Invalid token",
     code: "TOKEN_WRONG",
-    detail: "The bearer token is not the one configured.",
+    detail: "The bearer token does not match the configured API token.",
   });
 }
 

@@ -91,15 +91,15 @@ export function createEndpoints(sources: EndpointSources): EndpointsApp {
 
   const addRoute = routeAdder(app, "status");
   addRoute("GET /health", {
-    does: "Answers as long as the process runs, whatever the state of the cluster.",
+    does: "Succeeds while the process is running, regardless of cluster health.",
     answers: { 200: healthCheckResultSchema },
     handle: () => sources.health(),
   });
   addRoute("GET /livez", {
-    does: "Says whether the main loop of the process still runs.",
+    does: "Liveness probe: checks that the main loop is running.",
     answers: {
-      200: { meaning: "It runs.", texts: ["text/plain"] },
-      503: { meaning: "It has stalled: restart the program.", texts: ["text/plain"] },
+      200: { meaning: "The main loop is running.", texts: ["text/plain"] },
+      503: { meaning: "The main loop has stalled. Restart the process.", texts: ["text/plain"] },
     },
     handle: (_, context) =>
       sources.beat.isFresh()
@@ -107,15 +107,19 @@ export function createEndpoints(sources: EndpointSources): EndpointsApp {
         : context.text(`main loop stalled for ${Math.round(sources.beat.ageMs())} ms\n`, 503),
   });
   for (const [path, does] of [
-    ["/ready", "Says whether the server can do its work: it has a quorum and a leader."],
-    ["/readyz", "The same as `/ready`."],
+    ["/ready", "Readiness probe: checks that the server has quorum and a leader."],
+    ["/readyz", "Alias of `/ready`."],
   ] as const)
     addRoute(`GET ${path}`, {
       does,
-      parameters: { verbose: "With any value, the answer is text, as from Kubernetes." },
+      parameters: { verbose: "If set, returns plain text in the Kubernetes format." },
       answers: {
-        200: { meaning: "It can.", json: readinessSchema, texts: ["text/plain"] },
-        503: { meaning: "It cannot, and why.", json: readinessSchema, texts: ["text/plain"] },
+        200: { meaning: "Ready.", json: readinessSchema, texts: ["text/plain"] },
+        503: {
+          meaning: "Not ready. The body contains the reason.",
+          json: readinessSchema,
+          texts: ["text/plain"],
+        },
       },
       handle: ({ verbose }, context) => {
         const answer = readiness(sources.gates(), sources.parts, sources.readToken == null);
@@ -135,11 +139,11 @@ export function createEndpoints(sources: EndpointSources): EndpointsApp {
   if (sources.readToken != null) app.use(authorizeReading(sources.readToken, isOpen));
 
   addRoute("GET /metrics", {
-    does: "Gives all metrics to Prometheus.",
-    parameters: { nodes: "`no` leaves out the values that the agents have measured." },
+    does: "Returns Prometheus metrics.",
+    parameters: { nodes: "`no` omits the metrics collected by agents." },
     answers: {
       200: {
-        meaning: "The format that the `Accept` header asks for.",
+        meaning: "Metrics in the format requested by the `Accept` header.",
         texts: ["text/plain", "application/openmetrics-text"],
       },
     },
@@ -149,7 +153,7 @@ export function createEndpoints(sources: EndpointSources): EndpointsApp {
     },
   });
   addRoute("GET /status", {
-    does: "Gives the whole status: score, nodes that need a person, leader, daemons, pipeline and alerts.",
+    does: "Returns the cluster status: health score, nodes that need attention, leader, daemons, pipeline and alerts.",
     answers: { 200: statusDocumentSchema },
     handle: () => sources.status(),
   });
@@ -157,9 +161,9 @@ export function createEndpoints(sources: EndpointSources): EndpointsApp {
   app.notFound((context) =>
     problem(context, {
       status: 404,
-      title: "No such path",
+      title: "Not found",
       code: "NOT_FOUND",
-      detail: `${context.req.method} ${context.req.path} is not served here. If this is a node-agent, ask a health-server: ringrift --server URL`,
+      detail: `No route for ${context.req.method} ${context.req.path}. If this is a node-agent, query a health-server instead: ringrift --server URL`,
     }),
   );
   app.onError((error, context) => {
@@ -168,7 +172,7 @@ export function createEndpoints(sources: EndpointSources): EndpointsApp {
       status: 500,
       title: "Internal error",
       code: "INTERNAL",
-      detail: `${context.req.path} failed: ${errorText(error)}. The log has the details.`,
+      detail: `${context.req.path} failed: ${errorText(error)}. See the log for details.`,
     });
   });
   return app;

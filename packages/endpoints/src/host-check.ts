@@ -28,7 +28,7 @@ export function checkHost(listenHost: string, urls: () => readonly string[]): Mi
       status: 421,
       title: "Unknown host name",
       code: "HOST_UNKNOWN",
-      detail: `This program does not know the host name "${shown}" as its own. Use its IP address, or set RINGRIFT_PUBLIC_URL to the address at which people open it.`,
+      detail: `The host name "${shown}" is not allowed for this service. Use its IP address, or set RINGRIFT_PUBLIC_URL to its external URL.`,
     });
   };
 }

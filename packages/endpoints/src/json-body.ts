@@ -24,19 +24,19 @@ export async function jsonBody<T>(
     ok: false,
     response: problem(context, {
       status,
-      title: status === 413 ? "Body too large" : "Bad body",
+      title: status === 413 ? "Body too large" : "Invalid request body",
       code,
       detail,
       ...(field === undefined ? {} : { field }),
     }),
   });
   const text = await boundedText(context.req.raw);
-  if (text === null) return refuse(413, "BODY_TOO_LARGE", `The body is larger than ${maxBodyBytes} bytes.`);
+  if (text === null) return refuse(413, "BODY_TOO_LARGE", `The request body exceeds ${maxBodyBytes} bytes.`);
   let parsed: unknown;
   try {
     parsed = text === "" && need === "optional" ? {} : parse(text);
   } catch {
-    return refuse(400, "BODY_NOT_JSON", "The body is not JSON.");
+    return refuse(400, "BODY_NOT_JSON", "The request body is not valid JSON.");
   }
   const checked = schema.safeParse(parsed);
   if (checked.success) return { ok: true, value: checked.data };

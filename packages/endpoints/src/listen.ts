@@ -115,13 +115,13 @@ function listenError(error: NodeJS.ErrnoException, host: string, port: number): 
   const where = hostAndPort(host, port);
   switch (error.code) {
     case "EADDRINUSE":
-      return new RingRiftError(`Port ${port} on ${host} is in use by another program.`, {
+      return new RingRiftError(`Port ${port} on ${host} is already in use.`, {
         code: "PORT_IN_USE",
-        nextStep: "Stop that program, or choose another port with --port.",
+        nextStep: "Stop the process that is using it, or choose another port with --port.",
         cause: error,
       });
     case "EACCES":
-      return new RingRiftError(`This user may not listen on ${where}.`, {
+      return new RingRiftError(`Permission denied to listen on ${where}.`, {
         code: "PORT_DENIED",
         nextStep: "Choose a port above 1023 with --port.",
         cause: error,
@@ -129,7 +129,7 @@ function listenError(error: NodeJS.ErrnoException, host: string, port: number): 
     default:
       return new RingRiftError(`Cannot listen on ${where}: ${error.message}.`, {
         code: "LISTEN_FAILED",
-        nextStep: "Check that the host is an address of this machine.",
+        nextStep: "Check that the address is assigned to this host.",
         cause: error,
       });
   }

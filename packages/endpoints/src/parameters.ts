@@ -2,7 +2,7 @@
 import { z } from "zod";
 
 const number = z.string().transform((text) => (/^\d{1,15}(\.\d+)?$/.test(text) ? Number(text) : Number.NaN));
-const time = "seconds since 1970 are accepted";
+const time = "expected a Unix timestamp in seconds";
 
 /** A time in a URL, in seconds since 1970. */
 export const seconds = number.pipe(z.number(time)).optional();
@@ -12,7 +12,7 @@ export const pastSeconds = number.pipe(z.number(time).refine((value) => value < 
 
 /** A whole number in a URL. */
 export function wholeNumber(least: number, most: number = Number.MAX_SAFE_INTEGER) {
-  const range = most === Number.MAX_SAFE_INTEGER ? `from ${least}` : `from ${least} to ${most}`;
-  const accepted = `a whole number ${range} is accepted`;
+  const range = most === Number.MAX_SAFE_INTEGER ? `of at least ${least}` : `from ${least} to ${most}`;
+  const accepted = `expected an integer ${range}`;
   return number.pipe(z.int(accepted).min(least, accepted).max(most, accepted));
 }

@@ -8,11 +8,11 @@ export const problemSchema = z
     type: z.string(),
     status: z.int(),
     title: z.string(),
-    detail: z.string().describe("What is wrong and what to do, for people."),
-    code: z.string().describe("For programs, such as `BODY_INVALID`. It never changes."),
-    field: z.string().optional().describe("The field or parameter that is wrong."),
+    detail: z.string().describe("Human-readable description of the error and how to fix it."),
+    code: z.string().describe("Stable, machine-readable error code, such as `BODY_INVALID`."),
+    field: z.string().optional().describe("The invalid field or parameter."),
   })
-  .meta({ id: "Problem", description: "Every error is answered like this (RFC 9457)." });
+  .meta({ id: "Problem", description: "The format of all error responses (RFC 9457)." });
 
 /** An error as RFC 9457 has it. */
 export interface Problem extends Omit<Shape<typeof problemSchema>, "type" | "status"> {
@@ -43,7 +43,7 @@ export class QueryError extends RingRiftError {
 export type Refusals = Readonly<Record<string, Omit<Problem, "detail" | "code">>>;
 
 /** Those that routes of every kind may throw. */
-const common: Refusals = { TOO_MANY_STREAMS: { status: 503, title: "Too many readers" } };
+const common: Refusals = { TOO_MANY_STREAMS: { status: 503, title: "Too many streams" } };
 
 /** The problem that an error means to the caller; null for a fault of this program. */
 export function problemOf(error: unknown, refusals: Refusals): Problem | null {
@@ -51,7 +51,7 @@ export function problemOf(error: unknown, refusals: Refusals): Problem | null {
   const { code, message, nextStep = "" } = error;
   const refusal =
     error instanceof QueryError
-      ? ({ status: 400, title: "Bad query", field: error.field } as const)
+      ? ({ status: 400, title: "Invalid query", field: error.field } as const)
       : (refusals[code] ?? common[code] ?? refusals.default);
   return refusal === undefined ? null : { ...refusal, code, detail: `${message} ${nextStep}`.trim() };
 }

@@ -14,12 +14,12 @@ export type ProgramParts = Readonly<Record<string, Pick<HealthCheckable, "health
 
 export const readinessSchema = z
   .object({
-    ready: z.boolean().describe("Whether all gates are open. The parts do not decide it."),
+    ready: z.boolean().describe("Whether all readiness gates pass. `parts` does not affect it."),
     gates: z.array(z.object({ name: z.string(), ok: z.boolean(), reason: z.string() })),
     parts: z
       .array(z.object({ name: z.string(), status: z.enum(healthStatuses), message: z.string() }))
       .optional()
-      .describe("How the long-lived parts of the program do, by what failed lately."),
+      .describe("Health of internal components, based on their recent errors."),
   })
   .meta({ id: "Readiness" });
 export interface Readiness extends Shape<typeof readinessSchema> {}

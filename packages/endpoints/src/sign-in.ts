@@ -13,7 +13,7 @@ export const signInBody = z.strictObject({ token: z.string().min(1).max(10_000) 
 
 const shortHelp: NextStep = {
   title: "Sign in with the API token",
-  text: "It is in the file that `RINGRIFT_API_TOKEN_FILE` of the server names.",
+  text: "The token is in the file specified by `RINGRIFT_API_TOKEN_FILE` on the server.",
   commands: [],
 };
 
@@ -34,12 +34,13 @@ export function addSignIn(app: EndpointsApp, token: string | null, help: NextSte
         status: 404,
         title: "No API token",
         code: "TOKEN_NOT_CONFIGURED",
-        detail: "This server has no API token to sign in with. Set RINGRIFT_API_TOKEN_FILE on it.",
+        detail:
+          "Sign-in is unavailable because no API token is configured. Set RINGRIFT_API_TOKEN_FILE on the server.",
       }),
     );
-  const addRoute = routeAdder(app, "status", { TOKEN_WRONG: { status: 403, title: "Wrong token" } });
+  const addRoute = routeAdder(app, "status", { TOKEN_WRONG: { status: 403, title: "Invalid token" } });
   addRoute("GET /v1/session", {
-    does: "Says whether the caller may change things, and else what it needs.",
+    does: "Returns whether the caller can make changes, and how to authenticate otherwise.",
     answers: { 200: sessionSchema },
     handle: async (_, context) => ({
       mayChange: await mayChange(token, context),
@@ -49,18 +50,18 @@ export function addSignIn(app: EndpointsApp, token: string | null, help: NextSte
     }),
   });
   addRoute("POST /v1/session", {
-    does: "Signs a page in: it gets a cookie that stands for the API token.",
+    does: "Exchanges the API token for a session cookie.",
     body: signInBody,
     answers: {
       204: { meaning: "Signed in for 30 days." },
-      403: "The token is wrong, or a page of another address asks.",
-      404: "The server has no API token.",
+      403: "Invalid token, or a cross-origin request.",
+      404: "No API token is configured.",
     },
     handle: ({ body }, context) => {
       if (token === null || !isSameToken(body.token.trim(), token))
-        throw new RingRiftError("This is not the API token of the server.", {
+        throw new RingRiftError("Invalid API token.", {
           code: "TOKEN_WRONG",
-          nextStep: "Copy the whole content of its token file.",
+          nextStep: "Copy the entire contents of the server's token file.",
         });
       const options = { ...cookieOptions(context.req), maxAge: sessionSeconds };
       const session = createSession(token, Date.now() / 1000);
@@ -69,8 +70,8 @@ export function addSignIn(app: EndpointsApp, token: string | null, help: NextSte
     },
   });
   addRoute("DELETE /v1/session", {
-    does: "Signs a page out.",
-    answers: { 204: { meaning: "The cookie is gone." }, 403: "A page of another address asks." },
+    does: "Signs out of the dashboard.",
+    answers: { 204: { meaning: "The session cookie was cleared." }, 403: "Cross-origin request." },
     handle: (_, context) => {
       deleteCookie(context, sessionCookie(context.req.header("host") ?? ""), cookieOptions(context.req));
       return context.body(null, 204);

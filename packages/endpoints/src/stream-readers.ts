@@ -28,9 +28,9 @@ export class StreamReaders {
    */
   answer(context: Context, send: (stream: SSEStreamingApi, waker: Waker) => Promise<void>): Response {
     if (this.count >= this.#most)
-      throw new RingRiftError(`${this.#most} readers follow this already.`, {
+      throw new RingRiftError(`The limit of ${this.#most} concurrent streams has been reached.`, {
         code: "TOO_MANY_STREAMS",
-        nextStep: "Close one and try again.",
+        nextStep: "Close a stream and try again.",
       });
     const waker = new Waker();
     this.#wakers.add(waker);

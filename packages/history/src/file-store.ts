@@ -102,7 +102,7 @@ export class FileStore implements EventStore {
         this.#failure = null;
       } catch (error) {
         const isFirst = this.#failure === null;
-        this.#failure = `The events of this host cannot be written to ${this.#path}: ${errorText(error)}.`;
+        this.#failure = `Failed to write events to ${this.#path}: ${errorText(error)}.`;
         if (isFirst) this.#onProblem(this.#failure, "save");
         // A full disk may have taken half of it; what is written twice counts once.
         this.#endsCleanly = false;
@@ -128,7 +128,7 @@ export class FileStore implements EventStore {
     } catch (error) {
       const isMissing = error instanceof Error && "code" in error && error.code === "ENOENT";
       if (!isMissing && during === "load")
-        this.#onProblem(`The events in ${this.#path} cannot be read: ${errorText(error)}.`, during);
+        this.#onProblem(`Failed to read events from ${this.#path}: ${errorText(error)}.`, during);
     }
     this.#endsCleanly = text === "" || text.endsWith("\n");
     const lines = text.split("\n").filter((line) => line !== "");

@@ -140,12 +140,7 @@ function faultsOf(record: NodeRecord, { state, why, hasFreshReport }: DecidedSta
     case "provider_down":
       return [
         {
-          ...createFault(
-            "provider_down",
-            "node",
-            `its provider ${record.provider ?? ""} is down`,
-            evidence(why),
-          ),
+          ...createFault("provider_down", "node", `provider ${record.provider ?? ""} is down`, evidence(why)),
           ageSeconds: 0,
         },
       ];
@@ -167,7 +162,7 @@ export function gpusOf({ gpus, expectedGpus }: Pick<NodeRecord, "gpus" | "expect
 }
 
 function agentStopped(ageSeconds: number): OpenFault {
-  return { ...createFault("agent_stopped", "node", "its agent stopped"), ageSeconds };
+  return { ...createFault("agent_stopped", "node", "agent stopped"), ageSeconds };
 }
 
 /**
@@ -180,7 +175,7 @@ function silentFaults(record: NodeRecord): OpenFault[] {
   const silentSeconds = Math.min(reportAgeSeconds ?? answersSeconds, answersSeconds);
   if (link !== "alive" || role === "server") return [];
   if (silentSeconds <= noReportSeconds) return incompleteFaults(record);
-  const fault = createFault("node_sends_no_reports", "node", "answers, but sends no reports");
+  const fault = createFault("node_sends_no_reports", "node", "connected, but not sending reports");
   return [{ ...fault, ageSeconds: Math.round(silentSeconds) }];
 }
 
@@ -191,34 +186,34 @@ function incompleteFaults(record: NodeRecord): OpenFault[] {
   const isFirstRelease = version.startsWith("0.0.");
   const isComplete = hasFullReport && (!isFirstRelease || pendingChecks.length === 0);
   if (link !== "alive" || isComplete || reportsForSeconds <= noFullReportSeconds) return [];
-  const missing = pendingChecks.length === 0 ? "" : `: nothing is known of ${named(pendingChecks)}`;
+  const missing = pendingChecks.length === 0 ? "" : `: no results for ${named(pendingChecks)}`;
   const upgrade = `Upgrade the agent on ${id}: version ${version} cannot send the report of a large host.`;
   const fault = createFault(
     "full_report_missing",
     "node",
-    `its full report has not arrived${missing}`,
+    `full report not received${missing}`,
     isFirstRelease ? { action: upgrade } : {},
   );
   return [{ ...fault, ageSeconds: Math.round(reportsForSeconds) }];
 }
 
 function offlineFaults({ id, role, link, knownSeconds }: NodeRecord, ageSeconds: number): OpenFault[] {
-  if (role === "server") return [{ ...createFault("server_down", "node", "does not answer"), ageSeconds }];
-  const gone = `If it is gone for good: ringrift retire ${shellWord(id)}`;
+  if (role === "server") return [{ ...createFault("server_down", "node", "not responding"), ageSeconds }];
+  const gone = `If it was permanently removed: ringrift retire ${shellWord(id)}`;
   if (link !== "left")
     return [
       {
-        ...createFault("node_down", "node", "does not answer", {
-          action: `Check its power and network, then its agent. ${gone}`,
+        ...createFault("node_down", "node", "not responding", {
+          action: `Check the node's power and network, then its agent. ${gone}`,
         }),
         ageSeconds,
       },
     ];
   if (knownSeconds < briefStaySeconds || ageSeconds < notBackSeconds) return [];
-  const summary = "its agent was stopped and has not come back";
+  const summary = "agent stopped and not restarted";
   return [
     {
-      ...createFault("node_not_back", "node", summary, { action: `Start the agent again. ${gone}` }),
+      ...createFault("node_not_back", "node", summary, { action: `Restart the agent. ${gone}` }),
       ageSeconds,
     },
   ];
@@ -241,9 +236,7 @@ function reasonsOf(
     reasons.push(`connection ${record.link}: ${record.linkReason}`);
   if (state === "provider_down") reasons.push(`provider ${record.provider ?? ""} is down${because}`);
   if (hasFreshReport && record.pendingChecks.length > 0)
-    reasons.push(
-      `The agent has just started. Still running its first checks: ${named(record.pendingChecks)}.`,
-    );
+    reasons.push(`The agent has just started. Initial checks in progress: ${named(record.pendingChecks)}.`);
   else if (state === "unknown") reasons.push(lastReport(record.reportAgeSeconds));
   if (state === "degraded" || state === "unhealthy" || state === "evicted")
     reasons.push(...faults.map(({ summary }) => summary));

@@ -272,10 +272,13 @@ export class HealthCheckOrchestrator {
    */
   markProviderDown(provider: string, reason: string): void {
     if (!this.#providersDown.has(provider) && this.#providersDown.size >= maxProviders)
-      throw new RingRiftError(`Provider ${provider} can't be marked down: ${maxProviders} already are.`, {
-        code: "TOO_MANY_PROVIDERS",
-        nextStep: "Mark those up that are back.",
-      });
+      throw new RingRiftError(
+        `Cannot mark provider ${provider} as down: the limit of ${maxProviders} has been reached.`,
+        {
+          code: "TOO_MANY_PROVIDERS",
+          nextStep: "Mark recovered providers as up.",
+        },
+      );
     this.#changed();
     this.#providersDown.set(provider, reason);
     this.#stateTransitions();
@@ -376,7 +379,7 @@ export class HealthCheckOrchestrator {
   #healthOf(known: NodeRecord): NodeHealth {
     const isNotHeardYet =
       !known.sighted && !this.#isSettled && known.link === "down" && !isAgentRefused(known);
-    const linkReason = "This server has just started and has not heard the node yet.";
+    const linkReason = "This server has just started and has had no contact with the node yet.";
     const heard = isNotHeardYet ? { ...known, link: "suspect" as const, linkReason } : known;
     const apart = this.#apart(known);
     const record = apart === null ? heard : { ...known, linkReason: apart };

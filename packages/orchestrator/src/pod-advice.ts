@@ -9,12 +9,12 @@ export function withPodAdvice(fault: OpenFault, node: string): OpenFault {
     case "node_not_back":
       return {
         ...fault,
-        action: `${find} Read its events and its log. If the node is gone for good: ringrift retire ${shellWord(node)}`,
+        action: `${find} Check its events and logs. If the node was permanently removed: ringrift retire ${shellWord(node)}`,
       };
     case "agent_refused":
       return {
         ...fault,
-        action: `${find} It needs the key or a valid certificate, the cluster id, the version and the time of the servers. Correct that, then delete the pod, so that it starts again.`,
+        action: `${find} Its key or certificate, cluster ID, version and clock must be compatible with the servers. Fix the mismatch, then delete the pod to restart it.`,
       };
     default:
       return fault;

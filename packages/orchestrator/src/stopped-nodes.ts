@@ -90,6 +90,6 @@ function knownStopSeconds({ state, lastSeenSeconds, faults }: NodeHealth): numbe
 
 function recovered(nodeId: string, seconds: number): EventOccurrence {
   const durationSeconds = Math.round(seconds);
-  const reason = `It recovered after ${durationText(durationSeconds)}.`;
+  const reason = `Recovered after ${durationText(durationSeconds)}.`;
   return { name: "NODE_RECOVERED", data: { nodeId, reason, durationSeconds } };
 }

@@ -48,7 +48,7 @@ export class Circuits {
     }
     circuit.critical = critical;
     circuit.breaker.record(ok, nowSeconds);
-    return this.#transition(name, circuit, nowSeconds, ok ? "a success" : "failures in a row");
+    return this.#transition(name, circuit, nowSeconds, ok ? "a success" : "consecutive failures");
   }
 
   /** @returns what time alone has changed */

@@ -84,10 +84,9 @@ export function gateText(
 ): string {
   if (state === "running") return "";
   const cause = reasons.map((reason) => pauseReasonText(reason, thresholds)).join(", ");
-  const pause = unasked ? "A trainer that asks would have to wait" : "Training is paused";
+  const pause = unasked ? "The training gate is closed (no job is polling it)" : "Training is paused";
   if (quietSeconds === null) return `${pause}: ${cause}.`;
   const waitSeconds = Math.ceil(thresholds.RESUME_QUIET_SECONDS - quietSeconds);
-  const when =
-    waitSeconds > 0 ? `in ${waitSeconds} s` : `when the score is ${thresholds.RESUME_SCORE} or more`;
-  return `${pause}. It can resume ${when}. Cause, over now: ${cause}.`;
+  const when = waitSeconds > 0 ? `in ${waitSeconds} s` : `when the score reaches ${thresholds.RESUME_SCORE}`;
+  return `${pause}. Training can resume ${when}. Cause (cleared): ${cause}.`;
 }

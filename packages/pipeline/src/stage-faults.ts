@@ -25,12 +25,12 @@ export function stageFaults(stages: readonly StageReport[]): readonly Fault[] {
 function adviceOf({ source = "", jobs: [job] = [] }: StageReport): { readonly action?: string } {
   const [kind, ...rest] = source.split(" ");
   const name = rest.join(" ");
-  if (kind === "folder") return { action: `Look at what writes to ${name} on NODE.` };
-  if (kind === "command") return { action: `Run ${shellWord(name)} on NODE, and read what it says.` };
+  if (kind === "folder") return { action: `Check the process that writes to ${name} on NODE.` };
+  if (kind === "command") return { action: `Run ${shellWord(name)} on NODE and check its output.` };
   // Users name their containers, and an action is trusted: commands and drain advice are read from it.
   return job === undefined || job.kind === "user" || !/^[\w./-]*$/.test(job.id)
     ? {}
-    : { action: `Look at ${jobText(job)} on NODE.` };
+    : { action: `Inspect ${jobText(job)} on NODE.` };
 }
 
 // It names the limit and not the age, so that the text stays the same while the stage is overdue.
@@ -40,10 +40,10 @@ function summaryOf(report: StageReport): string {
   const missing = isOverdue(report.progressAgeSeconds)
     ? "made no progress"
     : isOverdue(report.successAgeSeconds)
-      ? "had no success"
+      ? "had no successful run"
       : isOverdue(report.dataAgeSeconds)
         ? "had no new data"
-        : "sent no progress, success or data";
+        : "reported no progress, success or data";
   return `Stage ${stage} ${missing} for more than ${durationText(limitSeconds)}`;
 }
 
@@ -57,7 +57,7 @@ export function circuitFaults(
     .map(({ name, critical }) => {
       const report = stages.find(({ stage }) => stage === name);
       const evidence = report?.failure?.text ?? "";
-      return createFault("stage_failing", `stage:${name}`, `Stage ${name} failed again and again`, {
+      return createFault("stage_failing", `stage:${name}`, `Stage ${name} is failing repeatedly`, {
         severity: critical ? "critical" : "warning",
         ...(report === undefined ? {} : adviceOf(report)),
         ...(evidence === "" ? {} : { evidence }),

@@ -84,7 +84,7 @@ export function createStages(
     const { limitHours, from } = definitionOf(stage);
     // Milliseconds given as seconds are far in the future and would count as new for ever.
     if (report.newestDataAt !== undefined && report.newestDataAt > nowSeconds + clockToleranceSeconds)
-      throw invalidReport("newestDataAt", `${report.newestDataAt} lies in the future`);
+      throw invalidReport("newestDataAt", `${report.newestDataAt} is in the future`);
     const before = seen.get(stage);
     runs.record(stage, owner, report, nowSeconds, before);
     // A rank that has ended must not make the stage overdue.

@@ -16,9 +16,9 @@ export const trainerReportSchema = z
     /** Seconds since 1970, by the content's time and not the file's. */
     newestDataAt: z.number().min(0).optional(),
     state: z.string().max(100).optional(),
-    job: place.describe("Id or name of the job, where the user has several on the node."),
-    rank: place.describe("Number of the process within its run, from 0."),
-    world: place.describe("How many ranks the run has."),
+    job: place.describe("Job ID or name. Needed if the user has several jobs on the node."),
+    rank: place.describe("Zero-based rank of the process."),
+    world: place.describe("World size: the total number of ranks."),
     details: z
       .record(z.string().max(100), z.unknown())
       .refine((details) => Object.keys(details).length <= maxDetails, `at most ${maxDetails} entries`)
@@ -39,14 +39,13 @@ export function parseTrainerReport(value: unknown): TrainerReport {
   const parsed = trainerReportSchema.safeParse(value);
   if (parsed.success) return parsed.data;
   const issue = parsed.error.issues[0];
-  throw invalidReport(issue?.path.join(".") || "(the whole report)", issue?.message ?? "invalid");
+  throw invalidReport(issue?.path.join(".") || "(report body)", issue?.message ?? "invalid");
 }
 
 export function invalidReport(field: string, why: string): RingRiftError {
-  return new RingRiftError(`The stage's report has a bad ${field}: ${why}.`, {
+  return new RingRiftError(`Invalid stage report field ${field}: ${why}.`, {
     code: "STAGE_REPORT_INVALID",
-    nextStep:
-      "Send any of step, loss, success, newestDataAt (seconds since 1970), state and details, as JSON.",
+    nextStep: "Send any of step, loss, success, newestDataAt (Unix timestamp), state and details, as JSON.",
   });
 }
 

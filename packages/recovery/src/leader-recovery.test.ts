@@ -219,8 +219,10 @@ it("a job scheduler that never answered stops nothing, and one that did stops al
   expect(memory().drains).toHaveLength(1);
 });
 
-const failure = (message: string, more: { readonly retryAfterSeconds?: number } = {}): SchedulerError =>
-  new SchedulerError(message, { code: "SCHEDULER_FAILED", ...more });
+const failure = (
+  message: string,
+  more: { readonly retryAfterSeconds?: number; readonly isForbidden?: boolean } = {},
+): SchedulerError => new SchedulerError(message, { code: "SCHEDULER_FAILED", ...more });
 
 /** The seconds between the tries of a drain that always fails. */
 async function pauses(error: SchedulerError, seconds: number) {
@@ -251,8 +253,11 @@ it("a busy job scheduler is asked again within seconds, and people are told only
 it("Kubernetes is asked again when it says so, and after ten minutes where the right is missing", async () => {
   const busy = failure("Kubernetes answered 429 Too many requests.", { retryAfterSeconds: 7 });
   expect((await pauses(busy, 15)).between).toEqual([7, 7]);
-  for (const said of ["Kubernetes answered 401", "Kubernetes answered 403", "Invalid user id"])
-    expect((await pauses(failure(said), 600)).between).toEqual([600]);
+  for (const denied of [
+    failure("Kubernetes returned 403", { isForbidden: true }),
+    failure("Invalid user id"),
+  ])
+    expect((await pauses(denied, 600)).between).toEqual([600]);
 });
 
 it("a repaired node gets jobs again though Slurm replaced the reason, and not where a person did", async () => {

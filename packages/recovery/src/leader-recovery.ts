@@ -251,20 +251,25 @@ export class LeaderRecovery {
     const { node, alert } = order;
     const found = await findNode(schedulers, node);
     if (found === null)
-      throw new SchedulerError(`The job scheduler has no node ${node}.`, { code: "NODE_NOT_SCHEDULED" });
+      throw new SchedulerError(`Node ${node} was not found in the scheduler.`, {
+        code: "NODE_NOT_SCHEDULED",
+      });
     assertLeader();
     if (order.type === "undrain") {
       const before = cluster.recovery().drains.find((drain) => drain.node === node);
       if (found.drain === null || keepOwn(found.drain, before).alert !== alert) return;
       await found.in.undrain(found);
-      log("info", `${node} is well and gets new jobs again`);
+      log("info", `${node} recovered and returned to service`);
     } else if (found.drain === null) {
       if (found.isDown)
-        throw new SchedulerError(`${schedulerNames[found.in.scheduler]} has it down, and gives it no jobs.`, {
-          code: "NODE_DOWN",
-        });
+        throw new SchedulerError(
+          `The node is down in ${schedulerNames[found.in.scheduler]} and is not schedulable.`,
+          {
+            code: "NODE_DOWN",
+          },
+        );
       await found.in.drain(found, { reason: order.reason, by: "", alert });
-      log("info", `${node} gets no new jobs: ${order.reason}`);
+      log("info", `${node} drained: ${order.reason}`);
     }
   }
 }

@@ -10,7 +10,7 @@ export function reasonsOf(result: SystemScore): string[] {
   const idle = result.caps.filter((cap) => !binding.includes(cap));
   const costly = Object.values(result.components).filter(({ score }) => score === null || score < 100);
   return [
-    ...binding.map(({ cap, reason }) => `${reason}, so the score is at most ${cap}.`),
+    ...binding.map(({ cap, reason }) => `${reason}, so the score is capped at ${cap}.`),
     ...idle.map(({ reason }) => `${reason}.`),
     ...costly.map((component) => (component.known ? component.detail : `unknown: ${component.detail}`)),
   ];
@@ -36,18 +36,18 @@ export function explainScore(result: SystemScore): string {
   const components = Object.entries(titles).map(([name, title]) => {
     const { score, weight, detail } = result.components[name as keyof typeof titles];
     const value = score === null ? "unknown" : `${Math.round(score * 10) / 10} of 100`;
-    return `  ${title}: ${value}, weight ${Math.round(weight * 100)} % (${detail})`;
+    return `  ${title}: ${value}, weight ${Math.round(weight * 100)}% (${detail})`;
   });
   const caps = result.caps.map(({ cap, reason }) => {
     const idle = result.rawScore === null || result.rawScore <= cap;
-    return `  at most ${cap}: ${reason}${idle ? " (changes nothing now)" : ""}`;
+    return `  capped at ${cap}: ${reason}${idle ? " (currently no effect)" : ""}`;
   });
   return [scoreLine(result), ...components, ...caps].join("\n");
 }
 
 function scoreLine({ score, rawScore, level, partial }: SystemScore): string {
-  if (score === null || rawScore === null) return "No score, UNKNOWN: no component is known.";
-  const capped = score < rawScore ? ` (the mean of the components is ${rawScore}, a cap lowers it)` : "";
-  const missing = partial ? " Components that are not known are left out of the mean." : "";
+  if (score === null || rawScore === null) return "No score, UNKNOWN: no component has data.";
+  const capped = score < rawScore ? ` (capped; the weighted mean is ${rawScore})` : "";
+  const missing = partial ? " Unknown components are excluded from the mean." : "";
   return `Score ${score} of 100, ${level}${capped}.${missing}`;
 }

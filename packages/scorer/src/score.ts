@@ -112,8 +112,8 @@ export function levelOf(score: number | null, overrides: Partial<ThresholdValues
 
 function nodeAvailability(nodes: SystemInputs["nodes"]): ScoreComponent {
   const weight = 0.4;
-  if (nodes === null) return notKnown(weight, "no node is known");
-  if (nodes.expected === 0) return notKnown(weight, "no node is expected");
+  if (nodes === null) return notKnown(weight, "no node data");
+  if (nodes.expected === 0) return notKnown(weight, "no nodes expected");
   const { online, expected, unknown = 0 } = nodes;
   const detail = `${online} of ${expected + unknown} nodes are healthy or degraded${unknown === 0 ? "" : `, ${unknown} unknown`}`;
   return known(weight, 100 * (1 - offlineRatio(nodes)), detail);
@@ -132,8 +132,8 @@ function offlineRatio({
 
 function circuitHealth(circuits: SystemInputs["circuits"]): ScoreComponent {
   const weight = 0.25;
-  if (circuits === null) return notKnown(weight, "circuit breakers are unknown");
-  if (circuits.length === 0) return known(weight, 100, "no circuit breaker is open");
+  if (circuits === null) return notKnown(weight, "no circuit breaker data");
+  if (circuits.length === 0) return known(weight, 100, "no open circuit breakers");
   const notOpen = circuits.filter((circuit) => circuit.state !== "open").length;
   const openCritical = circuits.filter((circuit) => circuit.state === "open" && circuit.critical);
   const score = Math.max(0, (100 * notOpen) / circuits.length - openCriticalPenalty * openCritical.length);
@@ -142,7 +142,7 @@ function circuitHealth(circuits: SystemInputs["circuits"]): ScoreComponent {
   return known(
     weight,
     score,
-    `${open} of ${circuits.length} circuit breakers ${open === 1 ? "is" : "are"} open${failing === "" ? "" : `: ${failing} failed again and again`}`,
+    `${open} of ${circuits.length} circuit breakers ${open === 1 ? "is" : "are"} open${failing === "" ? "" : `: ${failing} failed repeatedly`}`,
   );
 }
 
@@ -159,20 +159,20 @@ function errorRate(
   { ERROR_BURST: burst, ERROR_WINDOW_SECONDS: window }: ThresholdValues,
 ): ScoreComponent {
   const weight = 0.2;
-  if (recentErrors === null) return notKnown(weight, "errors are not counted");
+  if (recentErrors === null) return notKnown(weight, "no error data");
   const score = recentErrors >= burst ? 0 : (100 * (burst - recentErrors)) / burst;
   return known(
     weight,
     score,
-    `${recentErrors} ${recentErrors === 1 ? "node" : "nodes"} with a new critical fault in the last ${durationText(window)} (${burst} pause training)`,
+    `${recentErrors} ${recentErrors === 1 ? "node" : "nodes"} with a new critical fault in the last ${durationText(window)} (pause threshold: ${burst})`,
   );
 }
 
 function recovery(recoveries: SystemInputs["recoveries"]): ScoreComponent {
   const weight = 0.15;
-  if (recoveries === null) return notKnown(weight, "recoveries are not known");
+  if (recoveries === null) return notKnown(weight, "no recovery data");
   const { succeeded, finished } = recoveries;
-  if (finished === 0) return known(weight, 100, "no recovery finished in 24 h");
+  if (finished === 0) return known(weight, 100, "no recoveries in 24 h");
   return known(
     weight,
     (100 * succeeded) / finished,
@@ -224,13 +224,12 @@ function capsOf(inputs: SystemInputs, pauseTriggers: readonly string[]): Cap[] {
   if (inputs.quorumHeld === false)
     caps.push({
       cap: capWithoutQuorum,
-      reason: "The servers have no quorum",
+      reason: "Quorum is lost",
     });
   if (inputs.nodes !== null && offlineRatio(inputs.nodes) === 1)
-    caps.push({ cap: capAllOffline, reason: "No node is usable" });
-  if (pauseTriggers.length > 0)
-    caps.push({ cap: capPaused, reason: "A condition that pauses training holds" });
-  if (inputs.fresh === false) caps.push({ cap: capStale, reason: "There is no fresh data" });
+    caps.push({ cap: capAllOffline, reason: "No nodes are usable" });
+  if (pauseTriggers.length > 0) caps.push({ cap: capPaused, reason: "A pause condition is active" });
+  if (inputs.fresh === false) caps.push({ cap: capStale, reason: "All data is stale" });
   return caps;
 }
 
@@ -252,25 +251,25 @@ function checkInputs(inputs: SystemInputs): void {
     checkCount("recoveries.finished", recoveries.finished);
     if (recoveries.succeeded > recoveries.finished)
       throw invalid(
-        `recoveries.succeeded is ${recoveries.succeeded} of only ${recoveries.finished} finished.`,
+        `recoveries.succeeded (${recoveries.succeeded}) exceeds recoveries.finished (${recoveries.finished}).`,
       );
   }
   for (const [index, { state, critical }] of (circuits ?? []).entries()) {
     if (!circuitStates.includes(state))
-      throw invalid(`circuits[${index}].state is ${state}; ${circuitStates.join(", ")} are accepted.`);
+      throw invalid(`circuits[${index}].state is ${state}; expected one of ${circuitStates.join(", ")}.`);
     if (typeof critical !== "boolean")
-      throw invalid(`circuits[${index}].critical is ${critical}; true and false are accepted.`);
+      throw invalid(`circuits[${index}].critical is ${critical}; expected true or false.`);
   }
 }
 
 function checkCount(field: string, value: number): void {
   if (!Number.isSafeInteger(value) || value < 0)
-    throw invalid(`${field} is ${value}; a whole number from 0 is accepted.`);
+    throw invalid(`${field} is ${value}; expected a non-negative integer.`);
 }
 
 function invalid(text: string): RingRiftError {
-  return new RingRiftError(`The score cannot be computed: ${text}`, {
+  return new RingRiftError(`Cannot compute the score: ${text}`, {
     code: "SCORE_INPUT_INVALID",
-    nextStep: "Give null for what is not known.",
+    nextStep: "Use null for unknown values.",
   });
 }

@@ -28,8 +28,8 @@ export function addApiRoutes(
   app.on("GET", ["/openapi.json", "/docs"], etag());
   const addRoute = routeAdder(app, "status");
   addRoute("GET /docs", {
-    does: "Shows this description as a page.",
-    answers: { 200: { meaning: "A page without any script.", texts: ["text/html"] } },
+    does: "Returns the API reference as HTML.",
+    answers: { 200: { meaning: "A static HTML page.", texts: ["text/html"] } },
     handle: (_, context) => {
       const url = (publicUrl ?? new URL(context.req.url).origin).replace(/\/$/, "");
       if (shown?.url !== url) shown = { url, page: referencePage(description(), url) };
@@ -37,7 +37,7 @@ export function addApiRoutes(
     },
   });
   addRoute("GET /openapi.json", {
-    does: "Gives this description as OpenAPI 3.1, from which tools generate clients.",
+    does: "Returns the OpenAPI 3.1 specification.",
     answers: { 200: { meaning: "An OpenAPI document.", texts: ["application/json"] } },
     handle: (_, context) => {
       text ??= JSON.stringify(description());

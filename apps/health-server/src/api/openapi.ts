@@ -6,26 +6,26 @@ import type { ApiDocument, ApiOperation, ApiParameter, ApiResponse, JsonSchema }
 type Part = DescribedRoute["part"];
 
 const parts: Readonly<Record<Part, string>> = {
-  status: "The whole status at once, and what load balancers, Kubernetes and Prometheus ask for.",
+  status: "Cluster status, and the endpoints for load balancers, Kubernetes probes and Prometheus.",
   cluster:
-    "What the servers know about nodes, GPUs, jobs, daemons and the pipeline. Every server answers, also without a leader.",
+    "Nodes, GPUs, jobs, daemons and pipeline stages. Every server serves these endpoints, even without a leader.",
   "alerts and decisions":
-    "What needs a person, and what operators decided about it. Any server takes a decision, and all servers keep it.",
+    "Alerts and operator actions. Any server accepts a change, which is then replicated to all servers.",
   agent:
-    "Only the agent on a node answers these, on port 8791. It also answers most GET calls of the parts above, for its own node.",
+    "Endpoints served only by the node agent, on port 8791. The agent also serves most of the GET endpoints above for its own node.",
 };
-const agentAddress = { url: "http://127.0.0.1:8791", description: "The agent on a node" };
+const agentAddress = { url: "http://127.0.0.1:8791", description: "Node agent" };
 
-const about = `RingRift Health watches the nodes of a GPU cluster. Every call here is plain HTTP with JSON, so \`curl\` and any language will do.
+const about = `RingRift Health monitors the nodes of a GPU cluster. The API uses JSON over HTTP.
 
-Times are seconds since 1970. A name that ends in a unit has that unit: \`Seconds\`, \`Bytes\`, \`Celsius\`. A \`Ratio\` goes from 0 to 1. \`null\` means unknown, unless a field says otherwise. Unknown is never healthy and never 0.
+Timestamps are Unix time in seconds. Field name suffixes indicate units: \`Seconds\`, \`Bytes\`, \`Celsius\`. A \`Ratio\` ranges from 0 to 1. \`null\` means unknown unless stated otherwise; an unknown value is never reported as healthy or 0.
 
-New versions add fields and values: ignore those that you do not know. \`schema\` names the shape of an answer; its number changes when a field is removed.
+New versions may add fields and enum values, so clients should ignore those they do not recognize. \`schema\` identifies the response format; its version changes when a field is removed.
 
-Errors are JSON too: \`detail\` says what is wrong and what to do, and \`code\` is for programs.`;
+Errors are returned as JSON: \`detail\` describes the problem and how to fix it, and \`code\` is machine-readable.`;
 
 const aboutToken =
-  "Reading needs no token, unless the server is set to `RINGRIFT_TOKEN_TO_READ`. A call that changes something does, as does one that reads the log of a daemon. The token is the text in the file of `RINGRIFT_API_TOKEN_FILE`; send it as `Authorization: Bearer TOKEN`. Without that setting, these calls work without a token, but only from the same host.";
+  "Read requests are unauthenticated unless `RINGRIFT_TOKEN_TO_READ` is enabled. Changes and daemon logs require the API token, which is stored in the file specified by `RINGRIFT_API_TOKEN_FILE`. Send it as `Authorization: Bearer TOKEN`. If no token is configured, these requests are accepted only from the same host.";
 
 /** Describes these routes as OpenAPI 3.1. @throws Error naming the call whose schema has no name */
 export function composeDocument(routes: readonly DescribedRoute[], version: string): ApiDocument {
@@ -49,14 +49,14 @@ export function composeDocument(routes: readonly DescribedRoute[], version: stri
 function operation(call: string, part: Part, facts: DescribedRoute["facts"]): ApiOperation {
   const { does, parameters = {}, body, token, answers } = facts;
   const all: Record<string, Answer> = {
-    ...(Object.values(parameters).some(refusesText) && { 400: "A parameter cannot be read." }),
+    ...(Object.values(parameters).some(refusesText) && { 400: "Invalid parameter." }),
     ...(body !== undefined && {
-      400: "The body is wrong. `field` names the place.",
-      413: "The body is larger than 64 KiB.",
+      400: "Invalid request body. `field` identifies the invalid field.",
+      413: "The request body exceeds 64 KiB.",
     }),
     ...(token !== undefined && {
-      401: "The token is missing.",
-      403: "The token is wrong, or the caller may not change anything.",
+      401: "Missing token.",
+      403: "Invalid token, or the caller is not allowed to make changes.",
     }),
     ...answers,
     default: "Any other error.",

@@ -11,7 +11,7 @@ export interface PlainPage {
 }
 
 const places = [
-  ["/", "Live page"],
+  ["/", "Dashboard"],
   ["/runbooks", "Runbooks"],
   ["/manual", "Manual"],
   ["/docs", "API"],

@@ -28,12 +28,12 @@ export function referencePage(document: ApiDocument, url: string): PlainPage {
   );
   const main = `<header><h1>${escapeHtml(info.title)}</h1><p class="dim">Version ${escapeHtml(info.version)} · <a href="/openapi.json">openapi.json</a></p></header>
 ${prose(info.description)}
-<section><h2 id="examples">Try it</h2>${examples(url)}</section>
-<section><h2 id="token">Who may call</h2>${Object.values(components.securitySchemes)
+<section><h2 id="examples">Examples</h2>${examples(url)}</section>
+<section><h2 id="token">Authentication</h2>${Object.values(components.securitySchemes)
     .map(({ description }) => prose(description))
     .join("")}</section>
 ${sections.join("\n")}
-<section><h2 id="shapes">Shapes</h2><p>Parts that several answers have in common.</p>
+<section><h2 id="shapes">Schemas</h2><p>Objects shared by several responses.</p>
 ${shapes.map((name) => shapePart(name, components.schemas[name] ?? {})).join("")}</section>`;
   const nav = `${contents.join("")}<h2><a href="#shapes">Shapes</a></h2>`;
   return { title: info.title, nav, main };
@@ -41,13 +41,10 @@ ${shapes.map((name) => shapePart(name, components.schemas[name] ?? {})).join("")
 
 function examples(url: string): string {
   const list: readonly (readonly [string, string])[] = [
-    ["Which alerts are open?", `curl ${shellWord(url)}/v1/alerts`],
+    ["List open alerts.", `curl ${shellWord(url)}/v1/alerts`],
+    ["Stream events.", `curl -N -H 'Accept: text/event-stream' ${shellWord(url)}/v1/events`],
     [
-      "Follow all events as they happen.",
-      `curl -N -H 'Accept: text/event-stream' ${shellWord(url)}/v1/events`,
-    ],
-    [
-      "Silence all alerts about slowed GPUs for an hour. Replace TOKEN if the server has one.",
+      "Silence GPU throttling alerts for 1 hour. Replace TOKEN if an API token is configured.",
       `curl -H 'Authorization: Bearer TOKEN' ${shellWord(url)}/v1/silences \\\n  -d '{"kind": "gpu_slowed", "durationSeconds": 3600, "reason": "new fans"}'`,
     ],
   ];
@@ -66,7 +63,7 @@ function operationPart(
 ): string {
   const { operationId: id, summary, parameters, requestBody, responses, security, servers = [] } = operation;
   const marks = [
-    ...(security === undefined ? [] : ['<a class="mark" href="#token">needs the token</a>']),
+    ...(security === undefined ? [] : ['<a class="mark" href="#token">token required</a>']),
     ...servers.map(({ url }) => `<span class="mark">port ${escapeHtml(new URL(url).port)}</span>`),
   ];
   const inputs = parameters.map((one) => ({
@@ -80,7 +77,7 @@ function operationPart(
   return `<article id="${id}"><h3><a href="#${id}">${callName(call)}</a> ${marks.join(" ")}</h3><p>${inline(summary)}</p>
 ${inputs.length === 0 ? "" : `<h4>Parameters</h4>${fieldTable(inputs)}`}
 ${body === undefined ? "" : `<h4>Body${requestBody?.required === true ? "" : ", may be empty"}</h4>${prose(body.description ?? "")}${fieldTable(schemaFields(body))}`}
-<h4>Answers</h4><dl>${answers.map(([status, answer]) => `<dt class="s${status[0]}">${status}</dt><dd>${answerText(answer)}</dd>`).join("")}</dl>
+<h4>Responses</h4><dl>${answers.map(([status, answer]) => `<dt class="s${status[0]}">${status}</dt><dd>${answerText(answer)}</dd>`).join("")}</dl>
 ${answerFields(responses, schemas)}</article>`;
 }
 
@@ -99,7 +96,7 @@ function answerFields(
     .find((found) => found !== undefined);
   return schema === undefined
     ? ""
-    : `<h4>What the answer holds</h4>${prose(schema.description ?? "")}${fieldTable(schemaFields(schema))}`;
+    : `<h4>Response fields</h4>${prose(schema.description ?? "")}${fieldTable(schemaFields(schema))}`;
 }
 
 function schemaOf(

@@ -17,18 +17,21 @@ export interface AgentRouteParts extends DaemonRouteParts, TrainerRouteParts {
  */
 export function addAgentRoutes(app: EndpointsApp, parts: AgentRouteParts): void {
   addDaemonRoutes(app, parts);
-  const addRoute = routeAdder(app, "agent", { default: { status: 409, title: "Not possible now" } });
+  const addRoute = routeAdder(app, "agent", { default: { status: 409, title: "Currently unavailable" } });
   addRoute("POST /v1/drill", {
-    does: "Begins a drill on this node: a harmless test fault that becomes an alert and ends by itself.",
+    does: "Starts a drill on this node: a simulated fault that fires an alert and resolves automatically.",
     token: parts.token,
     body: drillOrderSchema,
-    answers: { 200: drillAnswerSchema, 409: "The node has a drill already." },
+    answers: { 200: drillAnswerSchema, 409: "A drill is already running on the node." },
     handle: ({ body }) => parts.drills.begin(body),
   });
   addRoute("GET /ringrift.py", {
-    does: "Gives the Python module with which a training script shows its steps.",
+    does: "Returns the Python module that training scripts use to report progress.",
     answers: {
-      200: { meaning: "One file, for any folder from which Python imports.", texts: ["text/x-python"] },
+      200: {
+        meaning: "A single file. Save it in any directory on the Python path.",
+        texts: ["text/x-python"],
+      },
     },
     handle: async (_, context) => {
       const text = await parts.readTrainerModule?.();

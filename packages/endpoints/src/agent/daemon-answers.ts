@@ -39,7 +39,7 @@ export function describeDaemon(daemons: DaemonManager, name: string): DaemonAnsw
   // Throws where there is no such daemon.
   const health = daemons.getDaemonHealth(name);
   const daemon = daemons.daemons().find((one) => one.name === name);
-  if (daemon === undefined) throw new Error(`daemon ${name} has a health and no record`);
+  if (daemon === undefined) throw new Error(`daemon ${name} has a health result but no record`);
   return { schema: daemonSchemaName, daemon, health };
 }
 

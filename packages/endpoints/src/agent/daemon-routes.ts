@@ -18,7 +18,7 @@ const maxLogStreams = 16;
 /** How many lines of a log a call asks for. */
 export const logLines = wholeNumber(0, logLineCount.most)
   .default(logLineCount.standard)
-  .describe("At most so many lines.");
+  .describe("Maximum number of lines.");
 
 export interface DaemonRouteParts {
   readonly daemons: DaemonManager;
@@ -28,7 +28,7 @@ export interface DaemonRouteParts {
 const does: Readonly<Record<DaemonAct, string>> = {
   start: "Starts a daemon.",
   stop: "Stops a daemon.",
-  restart: "Stops a daemon and starts it again.",
+  restart: "Restarts a daemon.",
 };
 
 /**
@@ -37,13 +37,13 @@ const does: Readonly<Record<DaemonAct, string>> = {
  */
 export function addDaemonRoutes(app: EndpointsApp, { daemons, token }: DaemonRouteParts): void {
   const addRoute = routeAdder(app, "agent", {
-    DAEMON_UNKNOWN: { status: 404, title: "No such daemon" },
-    default: { status: 409, title: "Not possible now" },
+    DAEMON_UNKNOWN: { status: 404, title: "Daemon not found" },
+    default: { status: 409, title: "Currently unavailable" },
   });
-  const parameters = { name: "Name of the daemon." };
-  const noDaemon = "The agent has no such daemon.";
+  const parameters = { name: "Daemon name." };
+  const noDaemon = "Daemon not found on this agent.";
   addRoute("GET /v1/daemons/:name", {
-    does: "Gives the state of one daemon.",
+    does: "Returns the state of a daemon.",
     parameters,
     answers: { 200: daemonAnswerSchema, 404: noDaemon },
     handle: ({ name }) => describeDaemon(daemons, name),
@@ -56,24 +56,24 @@ export function addDaemonRoutes(app: EndpointsApp, { daemons, token }: DaemonRou
       answers: {
         200: daemonAnswerSchema,
         404: noDaemon,
-        409: "It is not possible now. The answer says why.",
+        409: "The operation conflicts with the daemon's current state. See `detail`.",
       },
       handle: ({ name }) => actOnDaemon(daemons, name, act),
     });
 
   const readers = new StreamReaders(maxLogStreams);
   addRoute("GET /v1/daemons/:name/logs", {
-    does: "Gives the last lines that a daemon wrote.",
+    does: "Returns the most recent log lines of a daemon.",
     token,
     parameters: { ...parameters, lines: logLines },
     answers: {
       200: {
-        meaning: "With `Accept: text/event-stream`, a stream that goes on with each new line.",
+        meaning: "With `Accept: text/event-stream`, new lines are streamed.",
         json: daemonLogsSchema,
         texts: ["text/event-stream"],
       },
       404: noDaemon,
-      503: "Too many programs follow logs.",
+      503: "Too many open log streams.",
     },
     handle: ({ name, lines }, context) => {
       const answer = lastLines(daemons, name, lines);

@@ -15,7 +15,7 @@ import { routeAdder } from "../route.ts";
 trainerReportSchema.register(z.globalRegistry, {
   id: "TrainerReport",
   description:
-    "At least one field is needed. `newestDataAt` is the time of the newest training data. `job`, `rank` and `world` may also stand in `details`. Other fields are accepted and not read.",
+    "At least one field is required. `newestDataAt` is the timestamp of the newest training data. `job`, `rank` and `world` are also accepted inside `details`. Unknown fields are ignored.",
 });
 
 /** Who reports. */
@@ -39,17 +39,17 @@ export interface TrainerRouteParts {
 /** Adds the route that takes the reports of local trainers. */
 export function addTrainerRoutes(app: EndpointsApp, parts: TrainerRouteParts): void {
   const { jobOf = async () => null } = parts;
-  const refused = { status: 400, title: "Report refused", field: "stage" } as const;
+  const refused = { status: 400, title: "Report rejected", field: "stage" } as const;
   const addRoute = routeAdder(app, "agent", {
     STAGE_UNKNOWN: refused,
     STAGE_REPORT_INVALID: refused,
-    JOB_NOT_OWN: { status: 403, title: "Not your job", field: "job" },
+    JOB_NOT_OWN: { status: 403, title: "Job not owned by caller", field: "job" },
   });
   addRoute("POST /v1/pipeline/:stage", {
-    does: "Takes the report of a training script about its stage. From the same host it needs no token.",
+    does: "Accepts a stage report from a training script. Requests from the same host need no token.",
     token: parts.token,
     byAnyUser: true,
-    parameters: { stage: "Name of the stage, such as `training`." },
+    parameters: { stage: "Stage name, such as `training`." },
     body: trainerReportSchema,
     readBody: readReportText,
     answers: { 200: stageRecordedSchema },
@@ -71,9 +71,9 @@ export function addTrainerRoutes(app: EndpointsApp, parts: TrainerRouteParts): v
     if (owner !== null) return owner;
     // In `details` it may be a name that only the trainer's author knows.
     if (job !== null && report.job !== undefined)
-      throw new RingRiftError(`You have no process of job "${job}" on this node.`, {
+      throw new RingRiftError(`You do not own a process of job "${job}" on this node.`, {
         code: "JOB_NOT_OWN",
-        nextStep: "Send the id of your own job, such as SLURM_JOB_ID, or leave job out.",
+        nextStep: "Send the ID of your own job, such as SLURM_JOB_ID, or omit job.",
       });
     return jobOf(caller, null);
   }

@@ -54,7 +54,7 @@ export function createHistoryFile(options: HistoryFileOptions): HistoryFile {
     const failure = failureIn(await thread.ask({ type: "setAside", path }));
     if (failure === null)
       replaced(
-        `The history file ${path} cannot be used: ${why.message}. It is kept as ${path}.bad, and a new one is started.`,
+        `History database ${path} is unusable: ${why.message}. It was moved to ${path}.bad, and a new one will be created.`,
       );
     return failure;
   }
@@ -80,29 +80,29 @@ export function createHistoryFile(options: HistoryFileOptions): HistoryFile {
     if (opening === used) {
       if (why.kind === "missing") {
         replaced(
-          `The history file ${path} cannot be used: ${why.message}. The one in its place is used now.`,
+          `History database ${path} is unusable: ${why.message}. Switching to the file now at that path.`,
         );
         await begin(open());
       } else await begin(setAside(why).then((failure) => failure ?? open()));
     }
-    return new HistoryError(`The history file ${path} could not be used: ${why.message}.`, {
+    return new HistoryError(`History database ${path} was unusable: ${why.message}.`, {
       code: "HISTORY_REPLACED",
-      nextStep: "Ask again: a new file is started.",
+      nextStep: "Retry the request: a new database is being created.",
     });
   }
   function errorOf({ kind, message }: Failure): HistoryError {
-    const text = `The history file ${path} cannot be used: ${message}.`;
+    const text = `History database ${path} is unusable: ${message}.`;
     if (kind === "refused")
-      return new HistoryError(`Some history could not be stored in ${path}: ${message}.`, {
+      return new HistoryError(`Failed to store some history in ${path}: ${message}.`, {
         code: "HISTORY_REFUSED",
-        nextStep: "Please report this mistake of the program.",
+        nextStep: "This is a bug; please report it.",
       });
     if (kind === "late")
       return new HistoryError(text, {
         code: "HISTORY_TIMEOUT",
-        nextStep: "Check whether its disk still works.",
+        nextStep: "Check the disk for I/O errors.",
       });
-    const nextStep = nextSteps[kind] ?? "Check its disk and who may write in its folder.";
+    const nextStep = nextSteps[kind] ?? "Check the disk and the directory's permissions.";
     return new HistoryError(text, { code: "HISTORY_UNAVAILABLE", nextStep });
   }
 
@@ -134,8 +134,8 @@ export function createHistoryFile(options: HistoryFileOptions): HistoryFile {
 }
 
 const nextSteps: Readonly<Partial<Record<Failure["kind"], string>>> = {
-  full: "Free some space on its disk.",
-  locked: "Stop the other program that uses it.",
+  full: "Free up disk space.",
+  locked: "Stop the process that is locking the database.",
 };
 
 function isRows(result: readonly SqlColumns[] | Failure): result is readonly SqlColumns[] {

@@ -109,7 +109,7 @@ export function createHistoryWriter(options: HistoryWriterOptions): HistoryWrite
     }
     if (failure === null) return;
     failure = null;
-    if (recent.dropped + droppedMinutes > 0) onProblem(`The history is stored again. ${lost()}`);
+    if (recent.dropped + droppedMinutes > 0) onProblem(`History writes have resumed. ${lost()}`);
   }
 
   function failed(error: unknown): void {
@@ -136,7 +136,7 @@ export function createHistoryWriter(options: HistoryWriterOptions): HistoryWrite
   }
 
   function lost(): string {
-    return `Lost because too many waited: ${recent.dropped} events, ${droppedMinutes} minutes of measurements.`;
+    return `Dropped because the queue was full: ${recent.dropped} events, ${droppedMinutes} minutes of metrics.`;
   }
 
   return {
@@ -161,7 +161,7 @@ export function createHistoryWriter(options: HistoryWriterOptions): HistoryWrite
     },
     problem: () => {
       if (failure === null) return null;
-      const waits = `${recent.waiting} events wait in memory.`;
+      const waits = `${recent.waiting} events are buffered in memory.`;
       return [failure, waits, ...(recent.dropped + droppedMinutes > 0 ? [lost()] : [])].join(" ");
     },
     close: async () => {

@@ -19,15 +19,15 @@ export type ClusterSeriesName =
 
 /** Kept for the whole cluster, for a year. */
 export const clusterSeries: Readonly<Record<ClusterSeriesName, SeriesMeaning>> = {
-  score: { unit: "points", meaning: "health score of the cluster, 0 to 100" },
-  nodes: { unit: "nodes", meaning: "nodes that count, without the retired ones" },
+  score: { unit: "points", meaning: "cluster health score, 0 to 100" },
+  nodes: { unit: "nodes", meaning: "total nodes, excluding retired nodes" },
   nodesTakingWork: { unit: "nodes", meaning: "usable nodes: healthy or degraded, and not drained" },
   nodesUnknown: { unit: "nodes", meaning: "nodes whose state is unknown" },
-  gpus: { unit: "GPUs", meaning: "GPUs of all nodes" },
-  gpusUsable: { unit: "GPUs", meaning: "GPUs that can be used for training" },
+  gpus: { unit: "GPUs", meaning: "total GPUs" },
+  gpusUsable: { unit: "GPUs", meaning: "GPUs usable for training" },
   criticalAlerts: { unit: "alerts", meaning: "open critical alerts" },
-  warningAlerts: { unit: "alerts", meaning: "open alerts that are warnings" },
-  gpuUse: { unit: "ratio", meaning: "mean use of all GPUs that have a value" },
+  warningAlerts: { unit: "alerts", meaning: "open warning alerts" },
+  gpuUse: { unit: "ratio", meaning: "mean utilization of all reporting GPUs" },
 };
 
 export type NodeSeriesName =
@@ -45,13 +45,17 @@ export const nodeSeries: Readonly<Record<NodeSeriesName, SeriesMeaning & { reado
   takesWork: {
     unit: "ratio",
     perUnit: 1000,
-    meaning: "share of the time in which the node was healthy or degraded",
+    meaning: "fraction of time that the node was healthy or degraded",
   },
-  gpuUse: { unit: "ratio", perUnit: 1000, meaning: "use of its GPUs" },
-  gpuTemperature: { unit: "celsius", perUnit: 1, meaning: "temperature of its hottest GPU" },
-  gpuPower: { unit: "watts", perUnit: 1, meaning: "power that its GPUs take together" },
-  cpuUse: { unit: "ratio", perUnit: 1000, meaning: "use of its CPU" },
-  memoryUse: { unit: "ratio", perUnit: 1000, meaning: "use of its memory" },
-  diskRate: { unit: "bytes per second", perUnit: 0.001, meaning: "bytes that its disks read and wrote" },
-  networkRate: { unit: "bytes per second", perUnit: 0.001, meaning: "bytes that it received and sent" },
+  gpuUse: { unit: "ratio", perUnit: 1000, meaning: "GPU utilization" },
+  gpuTemperature: { unit: "celsius", perUnit: 1, meaning: "maximum GPU temperature" },
+  gpuPower: { unit: "watts", perUnit: 1, meaning: "total GPU power draw" },
+  cpuUse: { unit: "ratio", perUnit: 1000, meaning: "CPU utilization" },
+  memoryUse: { unit: "ratio", perUnit: 1000, meaning: "memory utilization" },
+  diskRate: { unit: "bytes per second", perUnit: 0.001, meaning: "disk throughput, read and write" },
+  networkRate: {
+    unit: "bytes per second",
+    perUnit: 0.001,
+    meaning: "network throughput, receive and transmit",
+  },
 };

@@ -148,7 +148,7 @@ export function createSqliteStore(options: SqliteStoreOptions): SqliteStore {
 function unknownSeries(name: string, node: string | undefined): HistoryError {
   const known = Object.keys(node === undefined ? clusterSeries : nodeSeries).join(", ");
   const whose = node === undefined ? "the cluster" : "a node";
-  return new HistoryError(`The history of ${whose} has no series "${name}".`, {
+  return new HistoryError(`Unknown series "${name}" for ${whose}.`, {
     code: "HISTORY_UNKNOWN_SERIES",
     nextStep: `Choose from: ${known}.`,
   });

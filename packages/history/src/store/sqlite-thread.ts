@@ -46,10 +46,10 @@ export function createSqliteThread({ workerSource, timeLimitMs }: SqliteThreadOp
     started.on("message", ({ id, result }: SqlAnswer) => settle(id, result));
     // A thread that fails also exits, and the next one may run by then.
     started.on("error", (error) => {
-      if (running === started) ended(`its thread failed: ${errorText(error)}`);
+      if (running === started) ended(`the database thread failed: ${errorText(error)}`);
     });
     started.on("exit", () => {
-      if (running === started) ended("its thread ended");
+      if (running === started) ended("the database thread exited");
     });
     return started;
   }
@@ -68,7 +68,7 @@ export function createSqliteThread({ workerSource, timeLimitMs }: SqliteThreadOp
 
   return {
     ask: async (order) => {
-      const message = `the disk has not answered for ${timeLimitMs / 1000} s`;
+      const message = `disk I/O timed out after ${timeLimitMs / 1000} s`;
       if (late.size > 0) return { kind: "late", message };
       lastId += 1;
       const id = lastId;

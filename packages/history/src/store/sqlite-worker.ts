@@ -129,7 +129,7 @@ function open({
       database.close();
       return {
         kind: "foreign",
-        message: found > version ? "a newer version of the program wrote it" : "it is no history file",
+        message: found > version ? "it was written by a newer version" : "it is not a history database",
       };
     }
     database.exec(
@@ -222,7 +222,7 @@ function shortageOf(path: string, spareBytes: number): SqlFailure | null {
   const { bavail, bsize } = statfsSync(dirname(path));
   if (bavail * bsize >= spareBytes) return null;
   const spare = Math.round(spareBytes / 1024 / 1024);
-  return { kind: "full", message: `less than ${spare} MB are free on its disk, which other files need` };
+  return { kind: "full", message: `less than the reserved ${spare} MB of disk space is free` };
 }
 
 function identityOf(path: string): string | null {

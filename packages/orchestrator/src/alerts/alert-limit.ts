@@ -35,7 +35,7 @@ export function limitAlerts(
     if (isDropped) dropped.delete(event.data.alertId);
     return !isDropped;
   });
-  const reason = `There are more than ${maxAlerts} alerts; this one was less urgent.`;
+  const reason = `Dropped in favor of more urgent alerts: the limit is ${maxAlerts}.`;
   const ended = [...dropped.values()].filter(({ told }) => told);
   return {
     alerts: sorted.slice(0, maxAlerts),

@@ -11,21 +11,21 @@ const mostNamed = 5;
 export function outageSummary(ids: ReadonlySet<string | null>, nodes: readonly AlertNode[]): string {
   const stopped = nodes.filter(({ id }) => ids.has(id));
   const others = nodes.filter(({ id, state }) => state !== "retired" && !ids.has(id));
-  if (others.length === 0) return `All ${stopped.length} nodes stopped at the same time`;
-  const what = `${stopped.length} nodes stopped at the same time`;
+  if (others.length === 0) return `All ${stopped.length} nodes went down together`;
+  const what = `${stopped.length} nodes went down together`;
   const common = commonLabel(stopped, others);
   if (common === null) return `${what}, with no label in common`;
   const { name, values, count } = common;
   const who = count === stopped.length ? "all" : `${count} of them`;
-  const named = `${what}, ${who} of ${values.length === 1 ? name : plural(name)} ${list(values)}`;
-  return named.length <= longestSummary ? named : `${what}, ${who} of ${values.length} ${plural(name)}`;
+  const named = `${what}, ${who} in ${values.length === 1 ? name : plural(name)} ${list(values)}`;
+  return named.length <= longestSummary ? named : `${what}, ${who} in ${values.length} ${plural(name)}`;
 }
 
 /** The nodes that are still down. */
 export function outageEvidence(ids: readonly string[]): string {
   const more = ids.length - mostNamed;
   const named = ids.slice(0, mostNamed).join(", ");
-  return `Down now: ${named}${more > 0 ? ` and ${more} more` : ""}`;
+  return `Currently down: ${named}${more > 0 ? ` and ${more} more` : ""}`;
 }
 
 function plural(name: string): string {

@@ -89,7 +89,7 @@ export function visibilityOfNode(node: AlertNode, rules?: Pick<RuleFaults, "isKn
  * it yet.
  */
 export function visibilityOfMissing(isSettled: boolean, isRemovedServer = false): Visibility {
-  if (isRemovedServer) return visibilityOfRemoved("The server was removed from the list of servers.");
+  if (isRemovedServer) return visibilityOfRemoved("The server was removed from the cluster.");
   return isSettled
     ? visibilityOfRemoved("The node is no longer part of the cluster.")
     : { wouldList: () => false, removed: null };

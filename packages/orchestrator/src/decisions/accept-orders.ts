@@ -21,12 +21,9 @@ export function applyAccept(
   // A newer order of the same node stays open.
   if (type === "accepted") return open === order ? { ...decisions, accepts: others } : decisions;
   if (Object.keys(others).length >= maxAccepts)
-    throw new RingRiftError(
-      `${maxAccepts} nodes have not confirmed such an order yet, the most there may be.`,
-      {
-        code: "TOO_MANY_ACCEPTS",
-        nextStep: "Start the agents of these nodes, then try again.",
-      },
-    );
+    throw new RingRiftError(`The limit of ${maxAccepts} pending baseline updates has been reached.`, {
+      code: "TOO_MANY_ACCEPTS",
+      nextStep: "Start the agents on the pending nodes, then try again.",
+    });
   return { ...decisions, accepts: { ...others, [node]: order } };
 }

@@ -42,11 +42,11 @@ export function applyAcknowledgement(
   const count = new Set([...known.keys(), ...ids]).size;
   if (count > maxAcknowledged)
     throw new RingRiftError(
-      `${ids.length === 1 ? "The alert was" : `${ids.length} alerts were`} not acknowledged: ${known.size} alerts are, and ${maxAcknowledged} is the limit.`,
+      `${ids.length === 1 ? "The alert was" : `${ids.length} alerts were`} not acknowledged: ${known.size} alerts are already acknowledged, and the limit is ${maxAcknowledged}.`,
       {
         code: "TOO_MANY_ACKNOWLEDGED",
         nextStep:
-          "Silence the nodes or the kind of fault instead. Acknowledgements end by themselves when their alerts are resolved.",
+          "Silence the nodes or the fault kind instead. Acknowledgements expire when their alerts resolve.",
       },
     );
   const { acks = [], ...others } = withoutAcknowledgements(decisions, new Set(ids));

@@ -51,7 +51,7 @@ export function decisionEvents(
     .map(
       (nodeId): EventOccurrence => ({
         name: "NODE_PARTS_ACCEPTED",
-        data: { nodeId, reason: "An operator accepted the parts that the node has now." },
+        data: { nodeId, reason: "An operator set the node's current hardware as its baseline." },
       }),
     );
   return [...acknowledged, ...silenced, ...accepted];

@@ -2,7 +2,7 @@
 import { z } from "zod";
 
 const oneLine = /^\P{Cc}*$/u;
-const notOneLine = "holds a line break or another control character; one line of text is accepted";
+const notOneLine = "must be a single line without control characters";
 
 /** A reason that an operator gives. */
 export const reasonSchema = z.string().max(200, "longer than 200 characters").regex(oneLine, notOneLine);

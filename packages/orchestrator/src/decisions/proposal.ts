@@ -24,19 +24,19 @@ const node = z
   .string()
   .regex(
     /^(?!__proto__$)[\w.:@[\]-]{1,128}$/,
-    "not the id of a node: 1 to 128 letters, digits and . : @ [ ] _ - are accepted",
+    "invalid node ID: expected 1 to 128 letters, digits or . : @ [ ] _ -",
   );
 const at = z.number().min(0);
 const alerts = z
-  .array(z.string().regex(/^[a-z0-9]{10}$/, "not the id of an alert: it has 10 lowercase letters and digits"))
+  .array(z.string().regex(/^[a-z0-9]{10}$/, "invalid alert ID: expected 10 lowercase letters or digits"))
   .max(maxAcknowledged);
-const silence = z.string().regex(/^[a-z0-9]{1,10}$/, "not the id of a silence");
+const silence = z.string().regex(/^[a-z0-9]{1,10}$/, "invalid silence ID");
 const patternOf = (most: number) =>
   z
     .string()
     .min(1)
     .max(most, `longer than ${most} characters`)
-    .regex(/^\P{Cc}+$/u, "holds a control character")
+    .regex(/^\P{Cc}+$/u, "contains a control character")
     .optional();
 const pattern = patternOf(130);
 
@@ -106,7 +106,7 @@ function decide(decisions: StoredDecisions, proposal: Proposal): StoredDecisions
 function readProposal(proposal: string): Proposal {
   const parsed = proposalSchema.safeParse(parseJson(proposal));
   if (parsed.success) return parsed.data;
-  throw new RingRiftError(`The proposal was refused: ${firstIssue(parsed.error)}.`, {
+  throw new RingRiftError(`The change was rejected: ${firstIssue(parsed.error)}.`, {
     code: "PROPOSAL_INVALID",
     nextStep: "Run the same version on every server.",
   });

@@ -22,9 +22,9 @@ export function applyReceiver(decisions: StoredDecisions, proposal: ReceiverProp
   if (proposal.type === "remove_receiver")
     return others.length === known.length ? decisions : { ...decisions, receivers: others };
   if (others.length >= maxReceivers)
-    throw new RingRiftError(`There are ${others.length} receivers already, the most there may be.`, {
+    throw new RingRiftError(`The limit of ${others.length} receivers has been reached.`, {
       code: "TOO_MANY_RECEIVERS",
-      nextStep: "Remove one that is no longer needed: ringrift notify remove NAME",
+      nextStep: "Remove an unused receiver: ringrift notify remove NAME",
     });
   return { ...decisions, receivers: [...others, proposal.receiver] };
 }

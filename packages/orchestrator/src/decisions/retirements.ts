@@ -27,16 +27,19 @@ export function applyRetirement(decisions: StoredDecisions, proposal: RetireProp
   if (before !== undefined) {
     if (reason === before.reason || reason === "") return decisions;
     throw new RingRiftError(
-      `Node ${node} is retired already, ${before.reason === "" ? "without a reason" : `with the reason "${before.reason}"`}.`,
-      { code: "ALREADY_RETIRED", nextStep: "To give another reason, un-retire it first." },
+      `Node ${node} is already retired, ${before.reason === "" ? "without a reason" : `with the reason "${before.reason}"`}.`,
+      { code: "ALREADY_RETIRED", nextStep: "To change the reason, unretire the node first." },
     );
   }
   const count = Object.keys(others).length;
   if (count >= maxRetired)
-    throw new RingRiftError(`Node ${node} was not retired: ${count} nodes are, the most there may be.`, {
-      code: "TOO_MANY_RETIRED",
-      nextStep:
-        "Un-retire those retired longest; once the servers have restarted, a node that is gone is not listed.",
-    });
+    throw new RingRiftError(
+      `Node ${node} was not retired: the limit of ${count} retired nodes has been reached.`,
+      {
+        code: "TOO_MANY_RETIRED",
+        nextStep:
+          "Unretire the nodes that were retired first. Those that no longer exist may be listed as offline again.",
+      },
+    );
   return { ...decisions, retired: { ...others, [node]: { reason, at } } };
 }

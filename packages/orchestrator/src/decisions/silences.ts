@@ -47,16 +47,16 @@ export function checkSilence({ node = "", kind = "", label = "", at, until }: Om
   const fitsAll = (part: string): boolean => /^\**$/.test(part);
   const fitsAllNodes = node === "" || silencedNodes(node).some(fitsAll);
   if (fitsAllNodes && fitsAll(kind) && fitsAll(label.slice(label.indexOf("=") + 1)))
-    throw new RingRiftError("This silence would hide every alert of the cluster.", {
+    throw new RingRiftError("This silence would mute every alert in the cluster.", {
       code: "SILENCE_FITS_ALL",
-      nextStep: "Name a node, a kind of fault or a label, such as gpu-03, gpu_lost or rack=r12.",
+      nextStep: "Specify a node, fault kind or label, such as gpu-03, gpu_lost or rack=r12.",
     });
   if (until <= at || until - at > maxSilenceSeconds)
     throw new RingRiftError(
       until <= at
-        ? "This silence would have ended before it begins."
+        ? "This silence would expire before it starts."
         : `This silence would last ${Math.round((until - at) / 86_400)} days.`,
-      { code: "SILENCE_TOO_LONG", nextStep: "Choose an end within the next 30 days." },
+      { code: "SILENCE_TOO_LONG", nextStep: "Choose an end time within the next 30 days." },
     );
 }
 
@@ -68,9 +68,9 @@ export function applySilence(decisions: StoredDecisions, proposal: SilencePropos
   checkSilence(proposal);
   const { silences: kept = [] } = others;
   if (kept.length >= maxSilences)
-    throw new RingRiftError(`There are ${kept.length} silences already, the most there may be.`, {
+    throw new RingRiftError(`The limit of ${kept.length} silences has been reached.`, {
       code: "TOO_MANY_SILENCES",
-      nextStep: "End those that are no longer needed, or use one silence with * or a label for many nodes.",
+      nextStep: "Expire unused silences, or cover many nodes with one wildcard or label silence.",
     });
   const { node = "", kind = "", label = "", by, reason, at, until } = proposal;
   const nodes = node.includes(",") ? node + listEnd : node;

@@ -17,7 +17,7 @@ export interface StoredDecisions extends Shape<typeof decisionsSchema> {}
 export function readStored(value: string): StoredDecisions {
   const parsed = decisionsSchema.safeParse(value === "" ? {} : parseJson(value));
   if (parsed.success) return parsed.data;
-  throw new RingRiftError(`The operator decisions cannot be read here: ${firstIssue(parsed.error)}.`, {
+  throw new RingRiftError(`This server cannot read the replicated state: ${firstIssue(parsed.error)}.`, {
     code: "DECISIONS_UNREADABLE",
     nextStep: "Run the same version on every server.",
   });
@@ -32,11 +32,10 @@ export function writeStored(decisions: StoredDecisions, before: string): string 
   const value = JSON.stringify(decisions);
   if (value.length <= maxAgreedLength || value.length < before.length) return value;
   throw new RingRiftError(
-    `The servers have no room for this decision: all decisions together would have ${value.length} characters, and ${maxAgreedLength} is the limit.`,
+    `The replicated state is full: this change would increase it to ${value.length} characters, and the limit is ${maxAgreedLength}.`,
     {
       code: "DECISIONS_FULL",
-      nextStep:
-        "End silences, take back acknowledgements or un-retire nodes that are no longer needed. Shorter reasons help too.",
+      nextStep: "Remove unneeded silences, acknowledgements or retirements, or use shorter reasons.",
     },
   );
 }

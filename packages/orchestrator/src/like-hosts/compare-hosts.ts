@@ -52,7 +52,7 @@ function* oddHardware(values: readonly Holders[]): Iterable<[Holders, string]> {
     const { length } = value.hosts;
     const isBuild = length >= leastEqual && length > all * secondBuildRatio;
     if (length < usual.hosts.length && !isBuild)
-      yield [value, `has ${value.text}; ${usual.hosts.length} like nodes have ${usual.text}`];
+      yield [value, `has ${value.text}; ${usual.hosts.length} peers have ${usual.text}`];
   }
 }
 
@@ -64,7 +64,7 @@ function* oldVersions(name: string, values: readonly Holders[]): Iterable<[Holde
     newer -= value.hosts.length;
     if (newer < leastEqual || newer < others * newerRatio) return;
     const usual = mostHeld(values.slice(index + 1));
-    yield [value, `has ${name} ${value.text}; ${usual.hosts.length} like nodes have ${usual.text}`];
+    yield [value, `has ${name} ${value.text}; ${usual.hosts.length} peers have ${usual.text}`];
   }
 }
 

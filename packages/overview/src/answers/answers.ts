@@ -93,7 +93,7 @@ const unknown: ScoreComponent = {
   score: null,
   weight: 0,
   known: false,
-  detail: "no majority of the servers",
+  detail: "no quorum",
 };
 const unknownScore: ClusterScore = {
   score: null,
@@ -124,9 +124,9 @@ export function createAnswers(options: OverviewOptions, known: KnownCluster): An
 
   /** Why this server has not found the others yet, which says nothing of them; null where it should have. */
   function whyAlone(mesh: MeshStatus): string | null {
-    if (options.isWaking?.() === true) return "stood still and does not know the cluster yet";
+    if (options.isWaking?.() === true) return "was paused and is resynchronizing";
     const isStarting = known.isStarting() && ownDifference(mesh) === null;
-    return isStarting ? "has just started and does not know the cluster yet" : null;
+    return isStarting ? "is starting and has not synchronized yet" : null;
   }
 
   /** Alerts that an earlier run saved may be outdated, unless this server leads and continues from them. */
@@ -164,7 +164,7 @@ export function createAnswers(options: OverviewOptions, known: KnownCluster): An
       ? { ...fresh, score: unknownScore }
       : (fresh ?? decideAll(known.facts(mesh), () => decision.gateDecision));
     const view = withoutOwn(decided, own);
-    const waiting = isCut ? "does not reach most of the servers" : alone;
+    const waiting = isCut ? "cannot reach a quorum" : alone;
     const headline =
       waiting === null
         ? composeHeadline({ view, ownFaults: own, alerts, wallSeconds: wallSeconds() })

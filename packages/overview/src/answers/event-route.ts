@@ -24,24 +24,23 @@ export function addEventRoute(app: EndpointsApp, { events, identity }: Overview)
   events.subscribe(() => readers.wake());
   const addRoute = routeAdder(app, "cluster");
   addRoute("GET /v1/events", {
-    does: "Lists the newest events that fit, or with `after` the next ones. The oldest of them comes first.",
+    does: "Lists the most recent matching events, or those following `after`, oldest first.",
     parameters: {
-      after: wholeNumber(0).optional().describe("Only events with a higher `seq`."),
-      since: seconds.describe("Only events from this time on, in seconds since 1970."),
-      until: seconds.describe("Only events up to this time, in seconds since 1970."),
-      node: "Only events about this node.",
-      name: "Only events with these names, separated by commas.",
-      limit: wholeNumber(1, eventsPerPage).optional().describe("At most so many events."),
-      "Last-Event-ID": "For a stream: go on after this event, on any server.",
+      after: wholeNumber(0).optional().describe("Return only events with a higher `seq`."),
+      since: seconds.describe("Start of the time range, as a Unix timestamp."),
+      until: seconds.describe("End of the time range, as a Unix timestamp."),
+      node: "Filter by node.",
+      name: "Comma-separated event names.",
+      limit: wholeNumber(1, eventsPerPage).optional().describe("Maximum number of events."),
+      "Last-Event-ID": "Resume a stream after this event. Valid on any server.",
     },
     answers: {
       200: {
-        meaning:
-          "With `Accept: text/event-stream`, a stream that goes on with each new event. The data of each is a CloudEvent.",
+        meaning: "With `Accept: text/event-stream`, new events are streamed as CloudEvents.",
         json: eventListSchema,
         texts: ["text/event-stream"],
       },
-      503: "Too many programs follow the events.",
+      503: "Too many open event streams.",
     },
     handle: async (
       { after, since, until, node, name, limit = eventsPerPage, "Last-Event-ID": lastId },
@@ -57,7 +56,7 @@ export function addEventRoute(app: EndpointsApp, { events, identity }: Overview)
       if (resumed === null)
         throw new QueryError(
           "Last-Event-ID",
-          `Last-Event-ID is "${lastId?.slice(0, 50)}"; the id of an event of this stream is accepted.`,
+          `Last-Event-ID is "${lastId?.slice(0, 50)}"; expected an event ID from this stream.`,
         );
       const first = since === undefined ? events.lastSeq : 0;
       const begin = after === undefined ? first : placeAfter(after, events.lastSeq);

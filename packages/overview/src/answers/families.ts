@@ -27,27 +27,27 @@ export function* statusFamilies(
   const { cluster } = status;
   const inUse = nodes.filter((node) => node.retired === null);
   const [generation = 0, term = 0] = cluster.epoch.split(".").map(Number);
-  yield gauge("ringrift_health_score", "Score of the system, 0 to 100.", one(status.score));
+  yield gauge("ringrift_health_score", "Cluster health score, 0 to 100.", one(status.score));
   yield gauge(
     "ringrift_health_component_score",
-    "Score of each component, 0 to 100.",
+    "Health score by component, 0 to 100.",
     Object.entries(status.components).flatMap(([component, { score }]) =>
       score === null ? [] : [{ labels: { component }, value: score }],
     ),
   );
   yield gauge(
     "ringrift_health_level",
-    "Level of the system, 1 for the one it is in.",
+    "Cluster health level, 1 for the current level.",
     stateSet(healthLevels, status.level, {}, "level"),
   );
   yield gauge(
     "ringrift_node_state",
-    "State of each node, 1 for the one it is in.",
+    "Node health state, 1 for the current state.",
     status.nodes.flatMap((node) => stateSet(nodeStates, node.state, { node: node.id })),
   );
   yield gauge(
     "ringrift_node_up",
-    "1 if the node answers or is suspect, 0 if it is down or has left. Retired nodes have no value.",
+    "1 if the node is alive or suspect, 0 if it is down or has left. Absent for retired nodes.",
     inUse.map((node) => ({
       labels: { node: node.id, role: node.role },
       value: node.link === "alive" || node.link === "suspect" ? 1 : 0,
@@ -55,24 +55,24 @@ export function* statusFamilies(
   );
   yield gauge(
     "ringrift_leader",
-    "1 for the leader. No sample without one.",
+    "1 for the current leader. Absent if there is no leader.",
     cluster.leaderId === null ? [] : [{ labels: { node: cluster.leaderId }, value: 1 }],
   );
   yield gauge(
     "ringrift_quorum_held",
-    "1 while more than half of the configured servers follow one leader.",
+    "1 if a majority of the configured servers follow the same leader.",
     one(cluster.quorum.held ? 1 : 0),
   );
-  yield gauge("ringrift_epoch", "Term of the leader known to this node.", one(term));
-  yield gauge("ringrift_epoch_generation", "Generation of the election method.", one(generation));
+  yield gauge("ringrift_epoch", "Current leader term as seen by this node.", one(term));
+  yield gauge("ringrift_epoch_generation", "Generation of the election backend.", one(generation));
   yield gauge(
     "ringrift_peers",
-    "Nodes by the state of their connection.",
+    "Number of nodes by connection state.",
     linkStates.map((link) => ({ labels: { link }, value: cluster.counts[link] })),
   );
   yield gauge(
     "ringrift_daemon_state",
-    "State of each daemon, 1 for the one it is in.",
+    "Daemon state, 1 for the current state.",
     knownDaemons(status).flatMap((daemon) =>
       stateSet(daemonStates, daemon.state, { node: daemon.node, daemon: daemon.name }),
     ),
@@ -84,38 +84,38 @@ export function* statusFamilies(
   );
   yield gauge(
     "ringrift_daemon_critical",
-    "1 for a daemon that counts for the liveness of its host.",
+    "1 if the daemon is critical to its host's liveness.",
     eachDaemon(status, ({ critical }) => (critical ? 1 : 0)),
   );
   yield gauge(
     "ringrift_daemon_uptime_seconds",
-    "Age of each daemon's run.",
+    "Daemon uptime in seconds.",
     eachDaemon(status, ({ uptimeSeconds }) => uptimeSeconds),
   );
   yield gauge(
     "ringrift_daemon_error_ratio",
-    "Share of each daemon's health checks in the last 300 s that failed, 0 to 1.",
+    "Fraction of the daemon's health checks that failed in the last 300 s, 0 to 1.",
     eachDaemon(status, ({ errorRate }) => errorRate),
   );
   yield gauge(
     "ringrift_daemon_cpu_cores",
-    "Cores that each daemon and all it started keep busy.",
+    "CPU usage of the daemon and its descendants, in cores.",
     eachDaemon(status, ({ cpuCores }) => cpuCores),
   );
   yield gauge(
     "ringrift_daemon_memory_bytes",
-    "Resident memory of each daemon and all it started.",
+    "Resident memory of the daemon and its descendants, in bytes.",
     eachDaemon(status, ({ memoryBytes }) => memoryBytes),
   );
   yield {
     name: "ringrift_daemon_restarts_total",
     type: "counter",
-    help: "Restarts of each daemon.",
+    help: "Total daemon restarts.",
     samples: eachDaemon(status, ({ restarts }) => restarts),
   };
   yield gauge(
     "ringrift_alerts",
-    "Alerts that fire, by severity; without those that follow from another one, are acknowledged or silenced.",
+    "Firing alerts by severity, excluding inhibited, acknowledged and silenced alerts.",
     status.node.role === "agent" ? [] : openAlerts(status),
   );
   yield gauge(
@@ -127,7 +127,7 @@ export function* statusFamilies(
   yield* jobFamilies([...jobs].filter(({ owner }) => owner.kind !== "unknown").slice(0, maxJobs));
   yield gauge(
     "ringrift_node_report_age_seconds",
-    "Age of the last report of each node that is not retired.",
+    "Seconds since the node's last report. Absent for retired nodes.",
     inUse.flatMap((node) =>
       node.reportAgeSeconds === null ? [] : [{ labels: { node: node.id }, value: node.reportAgeSeconds }],
     ),
@@ -150,22 +150,22 @@ function* jobFamilies(jobs: readonly RunningJob[]): Generator<MetricFamily, void
     );
   yield gauge(
     "ringrift_job_step",
-    "Last step of the slowest rank of each job.",
+    "Latest step of the job's slowest rank.",
     each(({ step }) => step),
   );
   yield gauge(
     "ringrift_job_steps_per_second",
-    "Steps that each job makes in a second.",
+    "Job throughput in steps per second.",
     each(({ stepsPerMinute }) => (stepsPerMinute === null ? null : stepsPerMinute / 60)),
   );
   yield gauge(
     "ringrift_job_loss",
-    "Last loss of each job.",
+    "Latest loss reported by the job.",
     each(({ loss }) => (loss === null ? null : Number(loss))),
   );
   yield gauge(
     "ringrift_job_stuck",
-    "1 for a job that stands still, 0 for one that moves. No value where that is unknown.",
+    "1 if the job is stuck, 0 if it is progressing. Absent if unknown.",
     each(({ motion }) =>
       motion === "stuck" ? 1 : motion === "unknown" || motion === "may_be_stuck" ? null : 0,
     ),

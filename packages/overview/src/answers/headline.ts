@@ -71,7 +71,7 @@ export function composeHeadline(facts: HeadlineFacts): StatusHeadline {
  * For a server that does not reach the others for now: missing data says nothing of the cluster.
  */
 export function waitingHeadline(title: string): StatusHeadline {
-  return { severity: "unknown", title, text: `${title}. Ask again in a few seconds.` };
+  return { severity: "unknown", title, text: `${title}. Retry in a few seconds.` };
 }
 
 function titleOf({ counts, faults }: LeaderView, concerns: readonly Concern[]): string {
@@ -80,17 +80,17 @@ function titleOf({ counts, faults }: LeaderView, concerns: readonly Concern[]): 
   const back = concerns.filter(isBack).length;
   const changing = [
     ...counted(concerns.length - entries.length - back, "new fault", "new faults"),
-    ...counted(back, "is back and being watched", "are back and being watched"),
+    ...counted(back, "is recovering", "are recovering"),
   ];
   const jobs = jobsTitle(entries);
   const agents = entries.filter(({ id, role }) => id !== null && role === "agent");
   const critical = agents.filter(({ fault }) => fault.severity === "critical").length;
   if (critical > 0) {
-    const need = `${total === 1 ? "node" : "nodes"} ${critical === 1 ? "needs" : "need"} you`;
+    const need = `${total === 1 ? "node" : "nodes"} ${critical === 1 ? "needs" : "need"} attention`;
     return [`${critical} of ${total} ${need}`, ...changing, ...jobs].join(", ");
   }
   if (total === 0) return emptyTitle(faults, justLeft);
-  if (unknown === total) return `Nothing is known of ${total} ${total === 1 ? "node" : "nodes"}`;
+  if (unknown === total) return `No data from ${total} ${total === 1 ? "node" : "nodes"}`;
   const share = takeWork === total ? "All" : `${takeWork} of`;
   const working =
     total === 1
@@ -116,10 +116,10 @@ function refusedTitle(refused: readonly Concern[]): readonly string[] {
   const [first] = [...byWhy].sort(([, a], [, b]) => b.length - a.length);
   if (first === undefined) return [];
   const [why, { length }] = first;
-  const several = `agents are refused: ${why}`;
+  const several = `agents rejected: ${why}`;
   return [
-    ...counted(length, `agent is refused: ${why}`, several),
-    ...counted(refused.length - length, "more is refused", "more are refused"),
+    ...counted(length, `agent rejected: ${why}`, several),
+    ...counted(refused.length - length, "more rejected", "more rejected"),
   ];
 }
 
@@ -140,8 +140,8 @@ function jobsTitle(entries: readonly Concern[]): readonly string[] {
 
 /** Of a cluster without a node now. */
 function emptyTitle([fault]: readonly OpenFault[], justLeft: number): string {
-  if (fault !== undefined || justLeft === 0) return fault?.summary ?? "No node has reported yet";
-  return `${justLeft} ${justLeft === 1 ? "agent was" : "agents were"} stopped a moment ago`;
+  if (fault !== undefined || justLeft === 0) return fault?.summary ?? "No nodes have reported yet";
+  return `${justLeft} ${justLeft === 1 ? "agent was" : "agents were"} recently stopped`;
 }
 
 /** "2 acknowledged": they need no other person, but they are shown. */

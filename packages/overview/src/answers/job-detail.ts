@@ -99,11 +99,11 @@ function stateOf(facts: JobDetailParts): Pick<JobDetail, "headline" | "withoutSt
     (progress?.motion === "may_be_stuck" ? ofMotion : null) ??
     loadHeadline(row, parts, wallSeconds);
   if (hasSteps || isStarting) {
-    const why = hasSteps ? "its steps are unknown now" : "its loop has not begun";
+    const why = hasSteps ? "progress is currently unknown" : "the training loop has not started";
     return { headline: { tone: tone === "ok" ? "unknown" : tone, title, more: [why] } };
   }
   return {
-    headline: { tone, title, more: [...(ofMotion?.more ?? []), "it does not report its steps"] },
+    headline: { tone, title, more: [...(ofMotion?.more ?? []), "progress tracking is not enabled"] },
     withoutSteps: composeWithoutSteps(row, job, parts, wallSeconds),
   };
 }
@@ -113,7 +113,7 @@ function endHeadline({ nodes }: JobRow): JobDetail["headline"] {
   const hit = nodes.find(({ endedAt, fault }) => endedAt !== null && fault !== null);
   return {
     tone: hit?.fault?.severity === "critical" ? "critical" : "unknown",
-    title: "Has ended",
+    title: "Ended",
     more: hit === undefined ? [] : [`${hit.node}: ${hit.fault?.summary}`],
   };
 }
@@ -141,7 +141,7 @@ function motionHeadline(
 
 /** A pod may wait for a node or for its image. */
 function comingText({ motion, ranks, world }: JobProgress): readonly string[] {
-  return motion === "starting" && ranks < (world ?? 0) ? [`${ranks} of ${world} ranks seen`] : [];
+  return motion === "starting" && ranks < (world ?? 0) ? [`${ranks} of ${world} ranks detected`] : [];
 }
 
 /** Only where some ranks report their steps and others do not. */
@@ -165,7 +165,7 @@ function waitingText(
       node === heldUpBy.node && pid === heldUpBy.pid && process !== "ended" && isHeard,
   );
   const waiting = isHeld ? ranks - heldUpBy.more - 1 : ranks;
-  return waiting <= 0 ? [] : [`${waiting} ${waiting === 1 ? "rank waits" : "ranks wait"}`];
+  return waiting <= 0 ? [] : [`${waiting} ${waiting === 1 ? "rank waiting" : "ranks waiting"}`];
 }
 
 /** @param invalidSeconds For how long it is no number, where it is none. */
@@ -190,7 +190,7 @@ const doing: Readonly<Record<RankPhase, string>> = {
   step: "computing",
   checkpoint: "saving a checkpoint",
   evaluation: "evaluating",
-  done: "outside its loop",
+  done: "outside the training loop",
 };
 
 function jobRank(
@@ -233,10 +233,10 @@ function makesSteps({ progress }: PlacedRank, { motion, since }: JobProgress, no
 }
 
 const working: Readonly<Record<RankWork["by"], string>> = {
-  gpu: "at work on its GPU",
-  processor: "at work on its processor",
-  files: "at work on files",
-  helpers: "at work in its other processes",
+  gpu: "busy on the GPU",
+  processor: "busy on the CPU",
+  files: "busy with file I/O",
+  helpers: "busy in child processes",
   job: "waiting for other processes",
 };
 
@@ -251,9 +251,9 @@ function doingOf(rank: PlacedRank, judged: JobProgress, isHolding: boolean): str
   if (rank.process === "ended" || phase === undefined) return "";
   const by = currentWork(rank, judged);
   if (by !== undefined) return working[by];
-  if (rank.isInteractive && motion === "idle") return "waiting for its user";
+  if (rank.isInteractive && motion === "idle") return "waiting for user input";
   if (phase !== "step" || (motion !== "stuck" && work === undefined)) return doing[phase];
-  return isHolding ? "in a step" : "waiting for the others";
+  return isHolding ? "in a step" : "waiting for other ranks";
 }
 
 /** Whether a job stands still, and no rank is sure to be the reason. */
@@ -274,17 +274,17 @@ function markOdd(ranks: readonly JobRank[]): readonly JobRank[] {
 
 function processText({ process, end, isHeard, pid }: PlacedRank): string {
   // One that reports over HTTP has no process that the agent could see.
-  if (!isHeard) return `unknown: ${pid === 0 ? "it sends no reports now" : "its node does not answer"}`;
-  if (process === "ended") return end === undefined ? "has ended" : `has ended: ${end}`;
-  return process === "disk_wait" ? "waits for a disk or a driver" : process;
+  if (!isHeard) return `unknown: ${pid === 0 ? "no recent reports" : "node unreachable"}`;
+  if (process === "ended") return end === undefined ? "exited" : `exited: ${end}`;
+  return process === "disk_wait" ? "blocked on disk or driver I/O" : process;
 }
 
 function sourcesOf(job: RunningJob | undefined): readonly string[] {
   const ranks = job?.run.ranks ?? [];
   return [
-    ...(ranks.some(({ progress }) => progress !== null) ? ["what the ranks say of their steps"] : []),
-    ...(ranks.length > 0 ? ["the state of their processes"] : []),
-    ...(ranks.some(({ work }) => work !== undefined) ? ["their processor time and files"] : []),
-    ...(ranks.some(({ load }) => load !== null) ? ["load and power of the GPUs"] : []),
+    ...(ranks.some(({ progress }) => progress !== null) ? ["rank progress reports"] : []),
+    ...(ranks.length > 0 ? ["process states"] : []),
+    ...(ranks.some(({ work }) => work !== undefined) ? ["CPU time and file I/O"] : []),
+    ...(ranks.some(({ load }) => load !== null) ? ["GPU utilization and power"] : []),
   ];
 }

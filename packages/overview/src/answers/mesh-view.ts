@@ -53,25 +53,25 @@ export function meshFamilies(mesh: MeshStatus, credentials: HealthCheckResult | 
   return [
     gauge(
       "ringrift_leader_lease_age_seconds",
-      "Seconds since more than half of the servers last confirmed the leader. Only the leader has a value.",
+      "Seconds since a quorum last confirmed the leader. Exported only by the leader.",
       one(mesh.leaseAgeMs === null ? null : mesh.leaseAgeMs / 1000),
     ),
     gauge(
       "ringrift_leadership_availability_ratio",
-      "Share of the last hour, or of the time since the start, with a known leader, 0 to 1.",
+      "Fraction of the last hour (or of the uptime, if shorter) with a known leader, 0 to 1.",
       one(availability),
     ),
     singleValue(
       "ringrift_leader_changes_total",
       "counter",
-      "Leaders and terms that this node has seen take over.",
+      "Total leader or term changes seen by this node.",
       changes,
     ),
-    gauge("ringrift_quorum_voters", "Voters that are reached.", one(mesh.quorum.have)),
-    gauge("ringrift_quorum_voters_needed", "Voters that make a quorum.", one(mesh.quorum.need)),
+    gauge("ringrift_quorum_voters", "Number of reachable voters.", one(mesh.quorum.have)),
+    gauge("ringrift_quorum_voters_needed", "Number of voters required for quorum.", one(mesh.quorum.need)),
     gauge(
       "ringrift_mesh_mass_failure_suspects",
-      "Agents that are suspect while a mass failure keeps this server from declaring them down; 0 without one.",
+      "Suspect agents that are not declared down because of a mass failure; 0 otherwise.",
       one(mesh.massFailure?.suspects ?? 0),
     ),
     gauge(
@@ -84,45 +84,45 @@ export function meshFamilies(mesh: MeshStatus, credentials: HealthCheckResult | 
     ),
     gauge(
       "ringrift_mesh_links",
-      "Open connections by the role of the other node.",
+      "Open connections by peer role.",
       perWord("role", tally(mesh.links.map(({ role }) => role))),
     ),
     gauge(
       "ringrift_mesh_key_links",
-      "Open connections by the key that the other node signed with. Keys of single agents count for the key that they come from.",
+      "Open connections by signing key. Node keys are counted under the cluster key they derive from.",
       perWord("kid", tally(mesh.links.flatMap(({ kid }) => kid?.split("/")[0] ?? []))),
     ),
     gauge(
       "ringrift_mesh_link_age_seconds",
-      "Age of each connection with a server.",
+      "Age of each server connection in seconds.",
       perServer(({ sinceSeconds }) => sinceSeconds),
     ),
     gauge(
       "ringrift_mesh_link_heard_age_seconds",
-      "Time since each server last sent something.",
+      "Seconds since the last message from each server.",
       perServer(({ heardSeconds }) => heardSeconds),
     ),
     gauge(
       "ringrift_mesh_link_waiting_bytes",
-      "Bytes that each server has not taken yet.",
+      "Bytes queued for each server.",
       perServer(({ waitingBytes }) => waitingBytes),
     ),
     gauge(
       "ringrift_mesh_key_expiry_timestamp_seconds",
-      "When the key that signs now expires.",
+      "Expiry time of the current signing key.",
       one(keyExpiresAt),
     ),
     gauge(
       "ringrift_mesh_certificate_expiry_timestamp_seconds",
-      "When this node's certificate expires.",
+      "Expiry time of this node's certificate.",
       one(certificateExpiresAt),
     ),
     gauge(
       "ringrift_mesh_credentials_status",
-      "Whether certificate and keyring last, 1 for the status they have; no sample for a node without.",
+      "Certificate and keyring expiry status, 1 for the current status. Absent without credentials.",
       credentials === null ? [] : stateSet(healthStatuses, credentials.status, {}, "status"),
     ),
-    counter("ringrift_mesh_refused_total", "Peers refused, by reason.", "reason", mesh.refused),
+    counter("ringrift_mesh_refused_total", "Total rejected peers by reason.", "reason", mesh.refused),
   ];
 }
 

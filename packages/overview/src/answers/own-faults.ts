@@ -53,21 +53,21 @@ export function ownFaults(facts: OwnFacts): OpenFault[] {
     if (statusAgeSeconds === null || statusAgeSeconds > leaderStaleSeconds)
       add(
         "no_server_reached",
-        isRefused(mesh) ? "the servers refuse this agent" : "this agent reaches no server",
+        isRefused(mesh) ? "the servers rejected this agent" : "this agent cannot reach any server",
         statusAgeSeconds,
       );
     // A leader that hands over is followed within a moment, in which its last decision stands.
   } else if (isSilent && leaderId === null && unsaved.length > 0)
     faults.push({ ...noLeaderForDisks(unsaved, mesh), ageSeconds: Math.round(decisionAgeSeconds ?? 0) });
-  else if (isSilent && leaderId === null) add("no_leader", "the servers have no leader", decisionAgeSeconds);
+  else if (isSilent && leaderId === null) add("no_leader", "the cluster has no leader", decisionAgeSeconds);
   else if (isSilent)
     add(
       "leader_silent",
-      `the leader ${leaderId} does not answer, so ${identity.id} answers alone`,
+      `leader ${leaderId} is not responding; showing the local view of ${identity.id}`,
       decisionAgeSeconds,
     );
   if (agreedFault !== null)
-    add("decisions_unreadable", "the operators' decisions cannot be read here", 0, agreedFault);
+    add("decisions_unreadable", "this server cannot read the replicated state", 0, agreedFault);
   return faults;
 }
 
@@ -89,7 +89,7 @@ function noLeaderForDisks(
   // Not cut: its end is what people need.
   return {
     ...createFault("no_leader", "cluster", "", { action, ...more }),
-    summary: `${isLed ? "this server follows" : "the servers have"} no leader: ${first}`.slice(0, 500),
+    summary: `${isLed ? "this server has" : "the cluster has"} no leader: ${first}`.slice(0, 500),
   };
 }
 

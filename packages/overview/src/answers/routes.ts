@@ -24,23 +24,23 @@ import type { Overview } from "../overview.ts";
 import { addEventRoute } from "./event-route.ts";
 
 export function unknownNode(id: string, identity: Overview["identity"]): RingRiftError {
-  return new RingRiftError(`There is no node ${id}.`, {
+  return new RingRiftError(`Node ${id} was not found.`, {
     code: "NODE_UNKNOWN",
     nextStep:
       identity.role === "server"
         ? "List all nodes with: ringrift nodes"
-        : `This agent answers for ${identity.id} only. Ask a health-server for other nodes.`,
+        : `This agent serves data for ${identity.id} only. Query a health-server for other nodes.`,
   });
 }
 
 /** The reading routes under `/v1`, the same on servers and agents, all answered from memory. */
 export function addReadingRoutes(app: EndpointsApp, overview: Overview): void {
   const addRoute = routeAdder(app, "cluster", {
-    NODE_UNKNOWN: { status: 404, title: "No such node" },
-    JOB_UNKNOWN: { status: 404, title: "No such job" },
+    NODE_UNKNOWN: { status: 404, title: "Node not found" },
+    JOB_UNKNOWN: { status: 404, title: "Job not found" },
   });
   addRoute("GET /v1/nodes", {
-    does: "Lists all nodes and counts them by state.",
+    does: "Lists all nodes, with totals by state.",
     answers: { 200: nodeListSchema },
     handle: () => ({
       schema: nodeListSchemaName,
@@ -52,9 +52,9 @@ export function addReadingRoutes(app: EndpointsApp, overview: Overview): void {
     }),
   });
   addRoute("GET /v1/nodes/:id", {
-    does: "Gives all that is known about one node.",
-    parameters: { id: "Id of the node." },
-    answers: { 200: nodeDetailSchema, 404: "There is no such node." },
+    does: "Returns the details of a node.",
+    parameters: { id: "Node ID." },
+    answers: { 200: nodeDetailSchema, 404: "Node not found." },
     handle: ({ id }) => {
       const node = overview.node(id);
       const drain = overview.recovery().drains.find((each) => each.node === id) ?? null;
@@ -69,30 +69,30 @@ export function addReadingRoutes(app: EndpointsApp, overview: Overview): void {
     handle: () => overview.gpus(),
   });
   addRoute("GET /v1/resources", {
-    does: "Says how many GPUs, cores and how much memory there is, what of it is used, and which nodes idle.",
+    does: "Returns GPU, CPU and memory capacity and usage, and lists idle nodes.",
     answers: { 200: resourceListSchema },
     handle: () => overview.resources(),
   });
   addRoute("GET /v1/jobs", {
-    does: "Lists the jobs that use GPUs, and those that ended when a fault began.",
+    does: "Lists running GPU jobs, and jobs that ended when a fault started.",
     answers: { 200: jobListSchema },
     handle: () => overview.jobs(),
   });
   addRoute("GET /v1/jobs/:id", {
-    does: "Gives all that is known about one job: its ranks, and whether it moves.",
-    parameters: { id: "Id of the job, or its name." },
-    answers: { 200: jobDetailSchema, 404: "There is no such job now." },
+    does: "Returns the details of a job, including its ranks and progress.",
+    parameters: { id: "Job ID or name." },
+    answers: { 200: jobDetailSchema, 404: "No such job is running." },
     handle: ({ id }) => {
       const job = overview.job(id);
       if (job !== null) return job;
-      throw new RingRiftError(`There is no job ${id} now.`, {
+      throw new RingRiftError(`Job ${id} was not found among the running jobs.`, {
         code: "JOB_UNKNOWN",
-        nextStep: "List the jobs that run with: ringrift jobs. Those that ended: ringrift jobs --ended",
+        nextStep: "List running jobs with: ringrift jobs. List ended jobs with: ringrift jobs --ended",
       });
     },
   });
   addRoute("GET /v1/past-jobs", {
-    does: "Lists the jobs that ended in the last 7 days. It reads the newest 1,000 ends, one for each job and node.",
+    does: "Lists jobs that ended in the last 7 days, based on the latest 1,000 end events (one per job and node).",
     answers: { 200: pastJobListSchema },
     handle: () => overview.pastJobs(),
   });
@@ -102,7 +102,7 @@ export function addReadingRoutes(app: EndpointsApp, overview: Overview): void {
     handle: () => ({ schema: daemonListSchemaName, daemons: overview.daemons() }),
   });
   addRoute("GET /v1/leader", {
-    does: "Says which server leads, and whether there is a quorum.",
+    does: "Returns the current leader and quorum status.",
     answers: { 200: leaderAnswerSchema },
     handle: () => {
       const { leaderId, epoch, elector, quorum, ageSeconds, mesh } = overview.cluster();
@@ -110,7 +110,7 @@ export function addReadingRoutes(app: EndpointsApp, overview: Overview): void {
     },
   });
   addRoute("GET /v1/members", {
-    does: "Lists all servers and agents with the state of their connections.",
+    does: "Lists all servers and agents with their connection states.",
     answers: { 200: memberListSchema },
     handle: () => {
       const { ageSeconds, mesh } = overview.cluster();
@@ -118,15 +118,15 @@ export function addReadingRoutes(app: EndpointsApp, overview: Overview): void {
     },
   });
   addRoute("GET /v1/pipeline", {
-    does: "Says whether the pipeline runs, and the state of its stages.",
+    does: "Returns the state of the pipeline and its stages.",
     answers: { 200: pipelineAnswerSchema },
     handle: () => ({ schema: pipelineSchemaName, ...overview.pipeline() }),
   });
   addRoute("GET /v1/pipeline/gate", {
-    does: "Answers the question of a training script: may I run now?",
+    does: "Training gate: returns whether training should proceed.",
     answers: {
-      200: { meaning: "Yes.", json: gateAnswerSchema },
-      409: { meaning: "No, and why.", json: gateAnswerSchema },
+      200: { meaning: "The gate is open.", json: gateAnswerSchema },
+      409: { meaning: "The gate is closed. The body contains the reasons.", json: gateAnswerSchema },
     },
     handle: (_, context) => {
       const { state, reasons, known, ageSeconds } = overview.askGate();

@@ -82,10 +82,10 @@ function ofSpareServers({ quorum }: StatusCluster, differing: readonly string[])
   const spare = have - need;
   const more =
     spare <= 0
-      ? "If one more fails, the cluster has no leader."
-      : `The cluster still has a leader if ${spare} more fail.`;
-  const verb = missing.length === 1 ? "does" : "do";
-  const what = missing.some((id) => differing.includes(id)) ? "vote" : "answer";
+      ? "One more server failure would cause a loss of quorum."
+      : `Quorum is maintained if ${spare} more fail.`;
+  const verb = missing.length === 1 ? "is" : "are";
+  const what = missing.some((id) => differing.includes(id)) ? "voting" : "responding";
   return [
     `${missing.length} of ${voters.length} servers ${verb} not ${what}: ${missing.join(", ")}. ${more}`,
   ];
@@ -157,7 +157,7 @@ function statusStage({ id, link, circuits }: NodeHealth, report: StageReport): S
     node: id,
     stage,
     ...(isSilent
-      ? { state: "unknown", reason: "its node does not answer" }
+      ? { state: "unknown", reason: "node unreachable" }
       : { state: isFailing ? "degraded" : report.state, reason }),
     ageSeconds: known.length === 0 ? null : round(Math.min(...known)),
     limitSeconds,

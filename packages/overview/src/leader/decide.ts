@@ -122,7 +122,7 @@ export function clusterFaults(facts: ClusterFacts): OpenFault[] {
   const faults = missing === 0 ? [] : [open(createFault("nodes_never_reported", "cluster", never), 0)];
   if (mesh.massFailure !== null) {
     const { suspects, agents, ageSeconds } = mesh.massFailure;
-    const summary = `${suspects} of ${agents} agents stopped answering at the same time`;
+    const summary = `${suspects} of ${agents} agents stopped responding simultaneously`;
     faults.push(open(createFault("many_nodes_silent", "cluster", summary), ageSeconds));
   }
   // To a server that stands aside, all others look wrong.
@@ -144,7 +144,7 @@ function unseenServers({ mesh, nodes }: ClusterFacts): readonly OpenFault[] {
       !servers.some(({ name, state }) => name === id && state === "differs"),
   );
   if (unreachable.length <= known.length || !quorum.held) return [];
-  const summary = `${unreachable.length} of ${quorum.voters.length} servers ${unreachable.length === 1 ? "does" : "do"} not answer`;
+  const summary = `${unreachable.length} of ${quorum.voters.length} servers ${unreachable.length === 1 ? "is" : "are"} unreachable`;
   const evidence = unreachable.map(({ id }) => id).join(", ");
   return [open(createFault("server_down", "cluster", summary, { evidence }), 0)];
 }

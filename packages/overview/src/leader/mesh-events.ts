@@ -16,7 +16,7 @@ export class MeshEvents {
       case "leader": {
         const { leaderId, previous, term } = event;
         if (leaderId !== null) return { name: "LEADER_ELECTED", data: { leaderId, term } };
-        const reason = "The leader stopped, or lost contact with more than half of the servers.";
+        const reason = "The leader stopped or lost quorum.";
         return previous === null ? null : { name: "LEADER_LOST", data: { leaderId: previous, reason } };
       }
       case "mass_failure":

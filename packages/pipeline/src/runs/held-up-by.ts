@@ -38,7 +38,7 @@ export function whoHoldsUp(run: JobRun, still: readonly PlacedRank[], now: numbe
       rank: unseen.first,
       pid: 0,
       gpu: null,
-      why: "never came",
+      why: "never started",
       more: unseen.count - 1,
     };
     return { heldUpBy: held, evidence: [textOf(held)] };
@@ -52,10 +52,13 @@ export function whoHoldsUp(run: JobRun, still: readonly PlacedRank[], now: numbe
   const unseenPods = run.ranks.some(({ pod }) => pod !== undefined) ? unseenRanks(run) : null;
   if (unseenPods !== null)
     evidence.unshift(
-      `${unseenPods.count} of ${run.world} ranks ${unseenPods.count === 1 ? "is" : "are"} not seen`,
+      `${unseenPods.count} of ${run.world} ranks ${unseenPods.count === 1 ? "is" : "are"} missing`,
     );
   const isData = telling.length > 1 && telling.every((rank) => phaseOf(rank) === "data");
-  return { heldUpBy: null, evidence: isData ? ["all ranks wait for their data", ...evidence] : evidence };
+  return {
+    heldUpBy: null,
+    evidence: isData ? ["all ranks are blocked in the data loader", ...evidence] : evidence,
+  };
 }
 
 /** In a sweep, a pod that makes steps or has ended long ago has nothing to do with one that hangs. */
@@ -108,12 +111,14 @@ function heldBy(ranks: readonly PlacedRank[], why: Sign["why"]): HeldUpBy | null
 }
 
 function textOf(held: HeldUpBy): string {
-  return `${heldUpText(held)}${held.more === 0 ? "" : ` (${held.more} more as well)`}`;
+  return `${heldUpText(held)}${held.more === 0 ? "" : ` (and ${held.more} more)`}`;
 }
 
 /** People see full load, and take it for work. */
 function waitingGpus(ranks: readonly PlacedRank[]): readonly string[] {
   const count = ranks.filter(({ load }) => load?.kind === "weak").length;
   if (count === 0) return [];
-  return [`${count === 1 ? "1 GPU shows" : `${count} GPUs show`} full load but little power, as in a wait`];
+  return [
+    `${count === 1 ? "1 GPU shows" : `${count} GPUs show`} full utilization at low power, which suggests busy-waiting`,
+  ];
 }

@@ -18,30 +18,30 @@ export function jobAdvice(
     return [{ text: faultCatalog.loss_invalid.action, command: null }];
   if (motion !== "stuck" && motion !== "may_be_stuck") return [];
   if (heldUpBy?.node === "")
-    return [{ text: "Read the output of its launcher on each node.", command: null }, restart];
+    return [{ text: "Check the launcher's output on each node.", command: null }, restart];
   const held = ranks.find(({ node, pid }) => node === heldUpBy?.node && pid === heldUpBy.pid);
   if (held === undefined) return [...forMissingPods(id, ranks, world), ...forAllRanks(ranks)];
-  if (work !== undefined) return [findLine(held, "runs")];
+  if (work !== undefined) return [findLine(held)];
   const { node, pid, process, isHeard } = held;
-  const look: JobAdvice = { text: `Look at ${node}.`, command: `ringrift node ${shellWord(node)}` };
+  const look: JobAdvice = { text: `Inspect ${node}.`, command: `ringrift node ${shellWord(node)}` };
   if (process === "ended" || isLost(held)) return [readOutput(id, held), restart];
   if (!isHeard) return [look, restart];
   if (process === "stopped")
-    return [{ text: `Continue the process on ${node}.`, command: `kill -CONT ${pid}` }];
-  if (process === "disk_wait") return [look, findLine(held, "waits"), restart];
+    return [{ text: `Resume the process on ${node}.`, command: `kill -CONT ${pid}` }];
+  if (process === "disk_wait") return [look, findLine(held), restart];
   const phases = new Set(ranks.map(phaseOf));
   const even: JobAdvice = { text: "Check that all ranks get the same number of batches.", command: null };
   return [
-    findLine(held, "waits"),
+    findLine(held),
     phases.has("done") && phases.has("step") && (held.pod === undefined || held.rank !== null) ? even : look,
     restart,
   ];
 }
 
 function readOutput(job: string, { pod }: PlacedRank): JobAdvice {
-  if (pod === undefined) return { text: "Read the output of the job. It does not go on.", command: null };
+  if (pod === undefined) return { text: "Check the job's output. The job cannot continue.", command: null };
   const command = `kubectl logs --namespace ${shellWord(job.split("/")[0] ?? "")} ${shellWord(pod)}`;
-  return { text: "Read the output of its pod. The job does not go on.", command };
+  return { text: "Check the pod's logs. The job cannot continue.", command };
 }
 
 function forMissingPods(
@@ -52,7 +52,7 @@ function forMissingPods(
   if (ranks.length >= (world ?? 0) || ranks.every(({ pod }) => pod === undefined)) return [];
   return [
     {
-      text: "See which of its pods do not run.",
+      text: "Check which of the job's pods are not running.",
       command: `kubectl get pods --namespace ${shellWord(job.split("/")[0] ?? "")}`,
     },
   ];
@@ -61,17 +61,17 @@ function forMissingPods(
 /** Where no rank stands out. */
 function forAllRanks(ranks: readonly PlacedRank[]): readonly JobAdvice[] {
   const nodes: JobAdvice = {
-    text: "Look at the network and the GPUs of its nodes.",
+    text: "Check the network and GPUs of the job's nodes.",
     command: "ringrift nodes --bad",
   };
   const first = ranks.find(({ pid, process, isHeard }) => pid > 0 && process !== "ended" && isHeard);
   if (first === undefined) return [nodes];
-  const code = findLine(first, "waits");
+  const code = findLine(first);
   return (phaseOf(first) ?? "step") === "step" ? [nodes, code] : [code, nodes];
 }
 
-function findLine({ node, pid }: PlacedRank, does: "waits" | "runs"): JobAdvice {
+function findLine({ node, pid }: PlacedRank): JobAdvice {
   // Nobody knows the process of a rank that reports over HTTP.
   const command = `py-spy dump --nonblocking --pid ${pid === 0 ? "PID" : pid}`;
-  return { text: `Find the line of code that ${does}, on ${node}.`, command };
+  return { text: `Capture a stack trace on ${node}.`, command };
 }

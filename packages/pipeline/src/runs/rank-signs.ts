@@ -19,9 +19,9 @@ export interface Sign {
 
 const ownWork: Partial<Readonly<Record<RankPhase, string>>> = {
   starting: "is still starting",
-  data: "waits for its data",
-  checkpoint: "saves a checkpoint",
-  evaluation: "evaluates",
+  data: "is blocked in the data loader",
+  checkpoint: "is saving a checkpoint",
+  evaluation: "is running evaluation",
 };
 
 /** The surest ones first. */
@@ -40,16 +40,19 @@ export function signsOf(ranks: readonly PlacedRank[], now: number): readonly Sig
   return [
     { ranks: some(ranks, isLost).toSorted(causeFirst), why: endText, isSure: true },
     { ranks: some(running, ({ process }) => process === "stopped"), why: () => "is stopped", isSure: true },
-    { ranks: startedAgain(telling), why: () => "was started again alone", isSure: true },
-    { ranks: outside, why: () => "has not joined the others", isSure: true },
-    { ranks: some(ranks, ({ isHeard }) => !isHeard), why: () => "does not answer" },
-    { ranks: some(running, (rank) => waitsForDisk(rank, now)), why: () => "waits for a disk or a driver" },
+    { ranks: startedAgain(telling), why: () => "restarted without the other ranks", isSure: true },
+    { ranks: outside, why: () => "has not joined the process group", isSure: true },
+    { ranks: some(ranks, ({ isHeard }) => !isHeard), why: () => "is not responding" },
+    {
+      ranks: some(running, (rank) => waitsForDisk(rank, now)),
+      why: () => "is blocked on disk or driver I/O",
+    },
     { ranks: some(telling, (rank) => ownText(rank) !== ""), why: ownText },
     unevenLoops(done, telling),
     unevenEnds(done, telling),
     {
       ranks: resting.length + busy.length === running.length && busy.length > 0 ? resting : [],
-      why: () => "has its GPU at 0 %",
+      why: () => "has an idle GPU",
     },
     // Ranks in other parts of the script differ in this anyway.
     { ranks: isInOnePhase ? oddThread(running) : [], why: ({ thread }) => threadTexts[thread ?? "waiting"] },
@@ -64,10 +67,10 @@ export function signsOf(ranks: readonly PlacedRank[], now: number): readonly Sig
 /** Why a rank stands still that waits for no other one. */
 export function ownReason(rank: PlacedRank, now: number): string {
   if (isLost(rank)) return endText(rank);
-  if (waitsForDisk(rank, now)) return "waits for a disk or a driver";
-  if (phaseOf(rank) === "done") return ownText(rank) || "does not end";
+  if (waitsForDisk(rank, now)) return "is blocked on disk or driver I/O";
+  if (phaseOf(rank) === "done") return ownText(rank) || "has not exited";
   const does =
-    rank.thread === "sleeping" || rank.thread === "reading" ? threadTexts[rank.thread] : "stands still";
+    rank.thread === "sleeping" || rank.thread === "reading" ? threadTexts[rank.thread] : "is stalled";
   return ownText(rank) || `${does} in step ${(rank.progress?.step ?? 0) + 1}`;
 }
 
@@ -81,8 +84,8 @@ function causeFirst(a: PlacedRank, b: PlacedRank): number {
 }
 
 function endText({ end, process }: PlacedRank): string {
-  if (end === undefined) return "has ended";
-  return `${process === "ended" ? "has ended" : "has failed, and does not end"}: ${end}`;
+  if (end === undefined) return "exited";
+  return `${process === "ended" ? "exited" : "failed but has not exited"}: ${end}`;
 }
 
 function waitsForDisk({ process, processAt }: PlacedRank, now: number): boolean {
@@ -110,7 +113,7 @@ function startedAgain(ranks: readonly PlacedRank[]): readonly PlacedRank[] {
 
 const stepOf = ({ progress }: PlacedRank): number => progress?.step ?? 0;
 const left: Sign["why"] = (rank) =>
-  `left ${rank.process === "ended" ? "" : "its loop "}at step ${stepOf(rank)}`;
+  `${rank.process === "ended" ? "exited" : "left its loop"} at step ${stepOf(rank)}`;
 const nobody: Sign = { ranks: [], why: left };
 
 /** Where some ranks have left their loop and the others are in a step: the fewer of the two. */
@@ -131,7 +134,7 @@ function unevenLoops(done: readonly PlacedRank[], running: readonly PlacedRank[]
   if (done.length <= going.length) return { ranks: done, why: left, isSure: true };
   return {
     ranks: going,
-    why: () => `goes on alone: the others left their loop at step ${last}`,
+    why: () => `is still in its loop; the others finished at step ${last}`,
     isSure: true,
   };
 }
@@ -141,14 +144,14 @@ function unevenEnds(done: readonly PlacedRank[], running: readonly PlacedRank[])
   const gone = done.filter(({ process }) => process === "ended");
   if (gone.length === 0 || running.some((rank) => phaseOf(rank) !== "done")) return nobody;
   const isAwaited = gone.length < running.length || running.every(isGpuBusy);
-  return isAwaited ? { ranks: gone, why: left } : { ranks: running, why: () => "does not end" };
+  return isAwaited ? { ranks: gone, why: left } : { ranks: running, why: () => "has not exited" };
 }
 
 const threadTexts: Readonly<Record<NonNullable<PlacedRank["thread"]>, string>> = {
-  running: "computes while the others wait",
-  sleeping: "sleeps",
-  reading: "waits for a file or a connection",
-  waiting: "waits while the others do something else",
+  running: "is computing while the others wait",
+  sleeping: "is sleeping",
+  reading: "is blocked on a file or socket",
+  waiting: "is the only rank waiting",
 };
 
 /** The only rank whose main thread does something else than those of all others. */

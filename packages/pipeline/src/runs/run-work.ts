@@ -27,11 +27,11 @@ export interface Motion {
 }
 
 const workTexts: Readonly<Record<RankWork["by"], string>> = {
-  gpu: "computes on its GPU",
-  processor: "computes on its processor",
-  files: "reads or writes files",
-  helpers: "has processes that work for it",
-  job: "waits while other processes of the job work",
+  gpu: "is computing on its GPU",
+  processor: "is computing on the CPU",
+  files: "is performing file I/O",
+  helpers: "has busy child processes",
+  job: "is waiting for other processes in the job",
 };
 
 /** The work that the ranks have shown after a time; null for none. */
@@ -70,6 +70,6 @@ export function motionAtWork(
 
 /** "rank 0 on gpu-1 computes on its GPU (7 more as well)". */
 export function workText({ ranks: [first, ...others], why }: RunWork): string {
-  const more = others.length === 0 ? "" : ` (${others.length} more as well)`;
+  const more = others.length === 0 ? "" : ` (and ${others.length} more)`;
   return `${rankText(first)} on ${first.node} ${why}${more}`;
 }

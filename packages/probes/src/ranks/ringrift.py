@@ -1,19 +1,19 @@
-"""Shows how far a training is, and which rank holds it up: `ringrift job ID`.
+"""Reports training progress to RingRift Health, so that `ringrift job ID` can identify a stalled rank.
 
     import ringrift
 
     for batch in ringrift.watch(loader):
         ...
 
-That is all it needs. Where you like, also:
+Optionally, also report the loss and long-running phases:
 
-    ringrift.loss(value)           # a number, not a tensor on a GPU: reading that would wait for it
-    with ringrift.checkpoint():    # around what saves
-    with ringrift.evaluation():    # around what evaluates
+    ringrift.loss(value)           # a number, not a GPU tensor: reading one would synchronize
+    with ringrift.checkpoint():    # wrap checkpoint saving
+    with ringrift.evaluation():    # wrap evaluation
 
-Each rank keeps its state in 512 bytes of memory that the RingRift agent of the host reads. There is
-no thread, no connection and nothing to wait for. Without an agent, or after any error, all of this
-does nothing. Python 3.8 or newer; no other package.
+Each rank writes its state to 512 bytes of shared memory, which the node agent reads. The module
+starts no threads, opens no connections and never blocks. Without an agent, or after any error, it
+is a no-op. Requires Python 3.8 or later and has no dependencies.
 """
 
 import atexit
@@ -552,9 +552,9 @@ def _must_stay(loader, caller):
 
 
 def watch(loader, step=None):
-    """Gives the batches of a loader, and shows each step. In all else it is the loader.
+    """Wraps a data loader and reports a step per batch. Everything else is delegated to the loader.
 
-    `step` is the number of steps done before this loop, for a training that goes on from a checkpoint.
+    `step` is the number of steps already completed, when resuming from a checkpoint.
     """
     if _rank is None and not _has_folder():
         return loader  # nobody would read the steps
@@ -578,7 +578,7 @@ def watch(loader, step=None):
 
 
 def loss(value):
-    """Shows the loss, also one that is no number (NaN). A tensor is left out: reading it may wait."""
+    """Reports the loss, including NaN. Tensors are ignored because reading one may block."""
     if _rank and isinstance(value, Real):
         try:
             value, before = float(value), _rank.loss
@@ -626,12 +626,12 @@ class _Pause:
 
 
 def checkpoint():
-    """`with ringrift.checkpoint():` around what saves. The others may wait for it."""
+    """Context manager that marks checkpoint saving, during which other ranks may wait."""
     return _Pause(_CHECKPOINT)
 
 
 def evaluation():
-    """`with ringrift.evaluation():` around what evaluates. The others may wait for it."""
+    """Context manager that marks evaluation, during which other ranks may wait."""
     return _Pause(_EVALUATION)
 
 

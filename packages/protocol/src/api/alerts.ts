@@ -7,7 +7,7 @@ import { answer } from "./answer.ts";
 const seconds = z.number();
 
 const acknowledgement = z
-  .object({ by: z.string().describe("Empty where nobody said it."), reason: z.string(), at: seconds })
+  .object({ by: z.string().describe("Empty if no name was provided."), reason: z.string(), at: seconds })
   .meta({ id: "Acknowledgement" });
 /** What an operator said of one alert. It ends with this occurrence of the alert. */
 export interface Acknowledgement extends Shape<typeof acknowledgement> {}
@@ -15,9 +15,9 @@ export interface Acknowledgement extends Shape<typeof acknowledgement> {}
 export const silenceSchema = z
   .object({
     id: z.string(),
-    node: z.string().optional().describe("In node, kind and label, `*` stands for any text."),
+    node: z.string().optional().describe("`*` is a wildcard in node, kind and label."),
     kind: z.string().optional(),
-    label: z.string().optional().describe("A label of the nodes, such as `rack=r12`."),
+    label: z.string().optional().describe("A node label, such as `rack=r12`."),
     by: z.string(),
     reason: z.string(),
     at: seconds,
@@ -40,35 +40,40 @@ export const alertRowSchema = faultSchema
   .extend({
     /** Of this occurrence: `ringrift ack ID`. */
     id: z.string(),
-    node: z.string().nullable().describe("Null for an alert of the whole cluster."),
-    state: z.enum(alertStates).describe("`pending`: the fault has not lasted long enough yet."),
-    since: seconds.describe("When the fault began."),
+    node: z.string().nullable().describe("Null for a cluster-wide alert."),
+    state: z.enum(alertStates).describe("`pending`: the fault has not yet persisted for the alert delay."),
+    since: seconds.describe("When the fault started."),
     firesAt: seconds
       .optional()
       .describe(
-        "When a pending one becomes an alert, if its fault lasts. Not given while another alert explains it.",
+        "When a pending alert will fire if the fault persists. Absent while another alert inhibits it.",
       ),
-    resolvedAt: seconds.nullable().describe("Null until it is resolved."),
+    resolvedAt: seconds.nullable().describe("Null until the alert is resolved."),
     quietSince: seconds
       .optional()
-      .describe("When the fault went away. The alert ends after 10 minutes without it."),
-    returns: z.number().describe("How often the fault came back."),
-    explainedBy: z.string().nullable().describe("Id of the alert that caused this one. Null for none."),
-    acknowledged: acknowledgement.nullable().describe("Null until somebody acknowledges it."),
-    silenced: silenceSchema.nullable().describe("Null while no silence fits it."),
-    told: z.array(message).optional().describe("Who got a message about it, and when the last one came."),
+      .describe(
+        "When a flapping fault last cleared. The alert resolves after 10 minutes without a recurrence.",
+      ),
+    returns: z.number().describe("Number of recurrences."),
+    explainedBy: z
+      .string()
+      .nullable()
+      .describe("ID of the root-cause alert that inhibits this one, or null."),
+    acknowledged: acknowledgement.nullable().describe("Null if not acknowledged."),
+    silenced: silenceSchema.nullable().describe("Null if no silence matches."),
+    told: z.array(message).optional().describe("Notified receivers and their last delivery times."),
   })
   .meta({
     id: "AlertRow",
     description:
-      "A fault that lasts, with what operators said of it. `kind` is a name that `/runbooks` of a server lists, and `action` says what to do next.",
+      "A persistent fault, with its acknowledgement and silence. `kind` is a fault kind listed at `/runbooks`, and `action` is the recommended action.",
   });
 /** One alert as people and scripts see it. */
 export interface AlertRow extends Shape<typeof alertRowSchema> {}
 
 export const alertListSchemaName = "ringrift.alerts/1";
 export const alertListSchema = answer("AlertList", alertListSchemaName, {
-  alerts: z.array(alertRowSchema).describe("The worst first."),
+  alerts: z.array(alertRowSchema).describe("Most severe first."),
   timestamp: seconds,
 });
 /** The answer of `GET /v1/alerts`: open alerts, and with `since` those resolved from then on. */
@@ -77,7 +82,7 @@ export interface AlertList extends Shape<typeof alertListSchema> {}
 export const silenceListSchemaName = "ringrift.silences/1";
 export const silenceListSchema = answer("SilenceList", silenceListSchemaName, {
   silences: z.array(
-    silenceSchema.extend({ alerts: z.number().describe("Open alerts that it silences now.") }),
+    silenceSchema.extend({ alerts: z.number().describe("Open alerts that currently match the silence.") }),
   ),
   timestamp: seconds,
 });

@@ -9,12 +9,12 @@ const knowledge = {
   mesh: statusMeshSchema,
 };
 const leader = {
-  leaderId: z.string().nullable().describe("Null while there is no leader."),
-  epoch: z.string().describe("`generation.term`. The newest leader has the highest one."),
-  elector: z.string().describe("How the servers choose a leader: standalone, mesh or etcd."),
+  leaderId: z.string().nullable().describe("Null if there is no leader."),
+  epoch: z.string().describe("`generation.term`. Increases with each new leader."),
+  elector: z.string().describe("Leader election backend: standalone, mesh or etcd."),
   quorum: z.object({
     held: z.boolean(),
-    have: z.number().describe("Servers that are connected to each other."),
+    have: z.number().describe("Number of connected servers."),
     need: z.number(),
     voters: z.array(z.object({ id: z.string(), reachable: z.boolean() })),
   }),
@@ -47,7 +47,9 @@ export interface MemberList extends Shape<typeof memberListSchema> {}
 export const acceptSchemaName = "ringrift.accept/1";
 export const acceptAnswerSchema = answer("AcceptAnswer", acceptSchemaName, {
   node: z.string(),
-  confirmed: z.boolean().describe("False while the agent is away. It gets the order when it connects."),
+  confirmed: z
+    .boolean()
+    .describe("False if the agent is unreachable. The change is applied when it reconnects."),
 });
 /** Whether an agent took the parts that it sees as right. */
 export interface AcceptAnswer extends Shape<typeof acceptAnswerSchema> {}
@@ -55,8 +57,8 @@ export interface AcceptAnswer extends Shape<typeof acceptAnswerSchema> {}
 export const retirementSchemaName = "ringrift.retirement/1";
 export const retirementAnswerSchema = answer("RetirementAnswer", retirementSchemaName, {
   node: z.string(),
-  retired: statusRetirementSchema.nullable().describe("Null for a node that counts again."),
-  stamp: z.string().describe("Version of the operator decisions."),
+  retired: statusRetirementSchema.nullable().describe("Null if the node is not retired."),
+  stamp: z.string().describe("Version of the replicated state."),
 });
 /** The answer of `POST /v1/nodes/{id}/retire` and `/unretire`. */
 export interface RetirementAnswer extends Shape<typeof retirementAnswerSchema> {}

@@ -10,7 +10,7 @@ export const statusDaemonSchema = daemonHealthSchema
     stale: z
       .literal(true)
       .optional()
-      .describe("The node does not answer. All this is what it reported last."),
+      .describe("The node is unreachable; these are its last reported values."),
   })
   .meta({ id: "StatusDaemon" });
 /** One daemon as its node reported it last; null is unknown. */
@@ -37,7 +37,7 @@ export const daemonLogLineSchema = z
     text: z.string(),
     /** Since 1970. */
     timeMs: z.number(),
-    partial: z.literal(true).optional().describe("The line was too long and goes on in the next one."),
+    partial: z.literal(true).optional().describe("The line was split and continues in the next entry."),
   })
   .meta({ id: "DaemonLogLine" });
 /** One line that a daemon wrote. */
@@ -47,14 +47,11 @@ export const daemonLogsSchemaName = "ringrift.daemon-logs/1";
 export const daemonLogsSchema = answer("DaemonLogsAnswer", daemonLogsSchemaName, {
   daemon: z.string(),
   lines: z.array(daemonLogLineSchema),
-  dropped: z.number().describe("Lines that are no longer in memory."),
+  dropped: z.number().describe("Number of lines evicted from the in-memory buffer."),
   /** Older ones are beside it, as `log.1`. */
-  file: z.string().nullable().describe("The log file on the node. Null where there is none."),
-  droppedOnDisk: z.number().describe("Lines that are missing in the log file."),
-  problem: z
-    .string()
-    .nullable()
-    .describe("Why nothing can be written to the log file now. Null while it works."),
+  file: z.string().nullable().describe("Path of the log file on the node, or null if there is none."),
+  droppedOnDisk: z.number().describe("Number of lines that could not be written to the log file."),
+  problem: z.string().nullable().describe("The current log write error, or null."),
 });
 /** The answer of an agent to `GET /v1/daemons/{name}/logs`. */
 export interface DaemonLogsAnswer extends Shape<typeof daemonLogsSchema> {}

@@ -6,7 +6,10 @@ import { answer } from "./answer.ts";
 const schedulerAccessSchema = z
   .object({
     scheduler: z.enum(schedulers),
-    problem: z.string().nullable().describe("Why this server cannot drain nodes there. Null where it can."),
+    problem: z
+      .string()
+      .nullable()
+      .describe("Why this server cannot drain nodes in the scheduler. Null if it can."),
     nextStep: z.string().nullable(),
   })
   .meta({ id: "SchedulerAccess" });
@@ -15,9 +18,7 @@ export interface SchedulerAccess extends Shape<typeof schedulerAccessSchema> {}
 
 export const drainListSchemaName = "ringrift.drains/1";
 export const drainListSchema = answer("DrainList", drainListSchemaName, {
-  schedulers: z
-    .array(schedulerAccessSchema)
-    .describe("The job schedulers that the server that answers has found on its own host."),
+  schedulers: z.array(schedulerAccessSchema).describe("Schedulers detected on the responding server."),
   drains: z.array(drainSchema),
   timestamp: z.number(),
 });
@@ -27,8 +28,8 @@ export interface DrainList extends Shape<typeof drainListSchema> {}
 export const drainAnswerSchemaName = "ringrift.drain/1";
 export const drainAnswerSchema = answer("DrainAnswer", drainAnswerSchemaName, {
   node: z.string(),
-  changed: z.boolean().describe("False where the node was in this state already."),
-  drain: drainSchema.nullable().describe("Null for a node that gets new jobs."),
+  changed: z.boolean().describe("False if the node was already in the requested state."),
+  drain: drainSchema.nullable().describe("Null if the node is in service."),
 });
 /** The answer of `POST /v1/nodes/{id}/drain` and `/undrain`. */
 export interface DrainAnswer extends Shape<typeof drainAnswerSchema> {}

@@ -7,7 +7,7 @@ const seconds = z.number().min(drillSeconds.least).max(drillSeconds.most);
 const drill = z.enum(drillNames as [DrillName, ...DrillName[]]);
 
 export const drillOrderSchema = z
-  .strictObject({ drill, seconds: seconds.default(drillSeconds.standard).describe("How long it lasts.") })
+  .strictObject({ drill, seconds: seconds.default(drillSeconds.standard).describe("Duration of the drill.") })
   .meta({ id: "DrillOrder" });
 /** The body of the calls that begin a drill. */
 export interface DrillOrder extends Shape<typeof drillOrderSchema> {}
@@ -17,9 +17,9 @@ export const drillAnswerSchema = answer("DrillAnswer", drillSchemaName, {
   drill,
   /** The alert has this node. */
   node: z.string(),
-  subject: z.string().describe("The alert of the drill has the kind `drill` and this subject."),
+  subject: z.string().describe("Subject of the resulting alert, whose kind is `drill`."),
   summary: z.string(),
-  kernelLine: z.string().describe("What the agent read as if it came from the kernel log."),
+  kernelLine: z.string().describe("The simulated kernel log line."),
   seconds,
 });
 /** What the agent did. */

@@ -6,10 +6,10 @@ export const listedEventSchema = z
   .object({
     seq: z
       .number()
-      .describe("Number of the event on the program that answers. Ask for the next ones with `after=SEQ`."),
-    emitter: z.string().describe("Id of the node that recorded it."),
-    start: z.number().describe("When the emitter was started, in milliseconds since 1970."),
-    number: z.number().describe("Counts the events of the emitter since its start."),
+      .describe("Sequence number on the responding server or agent. Use `after=SEQ` to fetch later events."),
+    emitter: z.string().describe("ID of the node that emitted the event."),
+    start: z.number().describe("Start time of the emitter, as a Unix timestamp in milliseconds."),
+    number: z.number().describe("The emitter's event counter, which resets when it restarts."),
     name: z.string(),
     time: z.number(),
     epoch: z.string().nullable(),
@@ -23,7 +23,7 @@ export const eventListSchemaName = "ringrift.events/1";
 export const eventListSchema = answer("EventList", eventListSchemaName, {
   /** In the order in which this program got them. */
   events: z.array(listedEventSchema),
-  lastSeq: z.number().describe("`seq` of the newest event. 0 before the first one."),
+  lastSeq: z.number().describe("`seq` of the newest event, or 0 if there are none."),
 });
 /** The answer of `GET /v1/events`. Data is not checked: the server may know more events. */
 export interface EventList extends Shape<typeof eventListSchema> {}

@@ -46,6 +46,6 @@ export const firstRunSchema = z
   .meta({
     id: "FirstRun",
     description:
-      "Only while no node of the cluster has a GPU: how the host is, its checks in plain words, and three next steps with their commands.",
+      "Onboarding summary: host health, check results and next steps. Present only while the cluster has no GPUs.",
   });
 export interface FirstRun extends Shape<typeof firstRunSchema> {}

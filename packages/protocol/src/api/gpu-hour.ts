@@ -12,7 +12,7 @@ export const gpuHourSchema = z
   })
   .meta({
     id: "GpuHour",
-    description: "Each list has one value a minute, the newest last. `use` is in percent.",
+    description: "Each list has one sample per minute, oldest first. `use` is utilization in percent.",
   });
 /** The last hour of each GPU of one node; null where nothing was known. */
 export interface GpuHourAnswer extends Shape<typeof gpuHourSchema> {}

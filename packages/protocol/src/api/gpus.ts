@@ -12,7 +12,7 @@ const row = gpuStatusSchema.extend({
   lastError: z
     .object({ reason: z.string(), action: z.string(), at: z.number() })
     .nullable()
-    .describe("Its last error in the kernel log. Null for none."),
+    .describe("The GPU's most recent kernel log error, or null."),
 });
 /** One GPU as its node last reported it. */
 export interface GpuRow extends Shape<typeof row> {}
@@ -21,7 +21,7 @@ export const gpuListSchemaName = "ringrift.gpus/1";
 export const gpuListSchema = answer("GpuList", gpuListSchemaName, {
   gpus: z.array(row),
   /** A node without any GPU is in neither list. */
-  unknownNodes: z.array(z.string()).describe("Nodes whose GPUs are not known."),
+  unknownNodes: z.array(z.string()).describe("Nodes without GPU data."),
   timestamp: z.number(),
 });
 /** The answer of `GET /v1/gpus`. */

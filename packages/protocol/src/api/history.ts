@@ -4,9 +4,9 @@ import { answer } from "./answer.ts";
 
 const series = z.object({
   name: z.string(),
-  node: z.string().nullable().describe("Null for a value of the whole cluster."),
+  node: z.string().nullable().describe("Null for a cluster-wide series."),
   unit: z.string(),
-  values: z.array(z.number().nullable()).describe("One average for each step, from `from` on."),
+  values: z.array(z.number().nullable()).describe("One average per step, starting at `from`."),
 });
 /** One curve; `null` where nothing is known. */
 export interface HistorySeries extends Shape<typeof series> {}

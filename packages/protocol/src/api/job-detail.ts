@@ -13,16 +13,16 @@ const rank = z.object({
   node: text,
   rank: maybeNumber,
   pid: z.number(),
-  pod: text.optional().describe("Only in a job of pods. Without the namespace."),
-  gpu: maybeNumber.describe("The number that nvidia-smi shows. Null for none."),
-  tone: z.enum(stateTones).describe("`ok`, or how the rank differs from the others."),
-  doing: text.describe("Such as `loading data`. Empty where the rank does not say it."),
+  pod: text.optional().describe("Pod name without the namespace. Kubernetes jobs only."),
+  gpu: maybeNumber.describe("GPU index in nvidia-smi, or null."),
+  tone: z.enum(stateTones).describe("`ok`, or the severity of the rank's anomaly."),
+  doing: text.describe("Current activity, such as `loading data`. Empty if not reported."),
   doingSince: maybeNumber,
   isBusy: z.boolean().optional().describe("The rank is doing work while the job completes no steps."),
-  process: text.describe("Such as `stopped`."),
+  process: text.describe("Process state, such as `stopped`."),
   step: maybeNumber,
-  ownSeconds: maybeNumber.describe("The part of a step in which it did not wait for others."),
-  gpuUse: maybeNumber.describe("0 to 1."),
+  ownSeconds: maybeNumber.describe("Time per step, excluding time spent waiting for other ranks."),
+  gpuUse: maybeNumber.describe("GPU utilization, 0 to 1."),
   watts: maybeNumber,
   usualWatts: maybeNumber,
 });
@@ -38,7 +38,7 @@ const nodeFault = z.object({
   severity: z.enum(faultSeverities),
   summary: text,
   from: z.number(),
-  to: maybeNumber.describe("Null while it lasts."),
+  to: maybeNumber.describe("Null while the fault is ongoing."),
 });
 /** A fault of a node while the job ran there. */
 export interface JobFault extends Shape<typeof nodeFault> {}
@@ -48,12 +48,12 @@ const advice = z.object({ text, command: text.nullable() });
 export interface JobAdvice extends Shape<typeof advice> {}
 
 const withoutSteps = z.object({
-  known: z.array(z.object({ tone: z.enum(stateTones), text })).describe("Each is a sentence or two."),
+  known: z.array(z.object({ tone: z.enum(stateTones), text })).describe("Human-readable observations."),
   hosts: z
     .array(liveHostSchema)
-    .describe("At most 4 of its nodes, each with the GPUs of this job. Those that stand out come first."),
-  moreHosts: z.number().describe("Further nodes with GPUs of it."),
-  setup: z.array(advice).describe("What to do so that the job reports its steps."),
+    .describe("Up to 4 of the job's nodes with their GPUs, anomalous nodes first."),
+  moreHosts: z.number().describe("Number of omitted nodes."),
+  setup: z.array(advice).describe("Instructions for enabling progress tracking."),
 });
 
 export const jobDetailSchemaName = "ringrift.job/1";
@@ -62,18 +62,18 @@ export const jobDetailSchema = answer("JobDetail", jobDetailSchemaName, {
   headline: z.object({
     tone: z.enum(stateTones),
     title: text.describe("Such as `Stuck for 3 min: rank 37 is stopped`."),
-    more: z.array(text).describe("Further facts, each a few words."),
+    more: z.array(text).describe("Additional short details."),
   }),
-  ranks: z.array(rank).describe("The worst first."),
-  points: z.array(point).describe("The last 30 minutes: time, step, steps a minute and loss."),
+  ranks: z.array(rank).describe("Most severe first."),
+  points: z.array(point).describe("Samples from the last 30 minutes: time, step, steps per minute and loss."),
   checkpoints: z.array(savedStepSchema),
   faults: z.array(nodeFault),
   advice: z.array(advice),
-  knownFrom: z.array(text).describe("Where these facts come from."),
+  knownFrom: z.array(text).describe("Data sources."),
   withoutSteps: withoutSteps
     .optional()
     .describe(
-      "Only for a running job of which no rank reports steps. Its title goes on from the job's name.",
+      "Present only for a running job in which no rank reports steps. The title is then worded to follow the job name.",
     ),
   timestamp: z.number(),
 });

@@ -13,12 +13,14 @@ const jobNode = z.object({
   gpus: z.number(),
   /** Memory on these GPUs; null where it is unknown, and where the job has ended. */
   memoryBytes: maybeNumber,
-  endedAt: maybeNumber.describe("Null while it runs on this node."),
+  endedAt: maybeNumber.describe("Null while the job is running on this node."),
   fault: faultSchema
     .pick({ severity: true, summary: true })
     .extend({ ageSeconds: z.number() })
     .nullable()
-    .describe("The worst fault of the node, or the one that began when the job ended. Null for none."),
+    .describe(
+      "The node's most severe fault, or the fault that started when the job ended. Null if there is none.",
+    ),
 });
 /** A job's part on one node. */
 export interface JobNode extends Shape<typeof jobNode> {}
@@ -38,10 +40,10 @@ export type JobMotion = (typeof jobMotions)[number];
 
 const rankPlace = z.object({
   node: z.string(),
-  rank: maybeNumber.describe("Null where nothing says which rank it is."),
+  rank: maybeNumber.describe("Null if the rank is unknown."),
   pid: z.number(),
-  pod: z.string().optional().describe("Only in a job of pods. Without the namespace."),
-  gpu: maybeNumber.describe("The number that nvidia-smi shows. Null for none."),
+  pod: z.string().optional().describe("Pod name without the namespace. Kubernetes jobs only."),
+  gpu: maybeNumber.describe("GPU index in nvidia-smi, or null."),
 });
 /** Where one rank of a job runs. */
 export interface RankPlace extends Shape<typeof rankPlace> {}
@@ -51,42 +53,47 @@ export const savedStepSchema = z.object({ step: z.number(), at: z.number() });
 const progress = z
   .object({
     motion: z.enum(jobMotions),
-    since: maybeNumber.describe("Since when it makes no step. Null while it makes them."),
+    since: maybeNumber.describe("When progress stopped. Null while the job is progressing."),
     work: z
       .string()
       .optional()
-      .describe("Only while it is at work without a step, as in `rank 0 computes on its GPU`."),
-    step: maybeNumber.describe("Of the slowest rank. Null where no rank says it."),
+      .describe(
+        "Present while the job is busy without completing steps, such as `rank 0 is computing on its GPU`.",
+      ),
+    step: maybeNumber.describe("Step of the slowest rank. Null if no rank reports steps."),
     stepAt: maybeNumber,
     stepsPerMinute: maybeNumber,
     loss: lossSchema.nullable(),
     checkpoint: savedStepSchema.nullable(),
-    ranks: z.number().describe("How many ranks are known."),
-    world: maybeNumber.describe("How many there should be. Null where unknown."),
+    ranks: z.number().describe("Number of detected ranks."),
+    world: maybeNumber.describe("World size. Null if unknown."),
     heldUpBy: rankPlace
       .extend({
         why: z.string().describe("Such as `is stopped`."),
-        more: z.number().default(0).describe("Further ranks of which the same is true."),
+        more: z.number().default(0).describe("Number of other ranks in the same condition."),
       })
       .nullable()
       .describe(
-        "The rank that the others wait for. Null where none stands out. One that never came has no node.",
+        "The rank that is blocking the others, or null if none was identified. A rank that never started has no node.",
       ),
   })
-  .meta({ id: "JobProgress", description: "How far a job is, and whether it moves." });
+  .meta({ id: "JobProgress", description: "Training progress of a job." });
 export interface JobProgress extends Shape<typeof progress> {}
 
 const row = jobOwnerSchema.extend({
-  command: z.string().describe("Of one of its processes. Empty after its end."),
+  command: z.string().describe("Command of one of the job's processes. Empty after the job ends."),
   /** Start of its oldest process; null where unknown. */
   startedAt: maybeNumber,
-  endedAt: maybeNumber.describe("Null while it runs."),
+  endedAt: maybeNumber.describe("Null while the job is running."),
   /** On the nodes where it runs, or on all of them where it has ended. */
   gpus: z.number(),
   memoryBytes: maybeNumber,
   /** The worst first. */
   nodes: z.array(jobNode),
-  progress: progress.nullable().default(null).describe("Null after its end, and where no agent knows it."),
+  progress: progress
+    .nullable()
+    .default(null)
+    .describe("Null after the job ends, or if no agent has progress data."),
 });
 export const jobRowSchema = row;
 /** One owner's work on the GPUs of all its nodes. */
@@ -95,7 +102,7 @@ export interface JobRow extends Shape<typeof row> {}
 export const jobListSchemaName = "ringrift.jobs/1";
 export const jobListSchema = answer("JobList", jobListSchemaName, {
   jobs: z.array(row),
-  unknownNodes: z.array(z.string()).describe("Nodes whose jobs are not known."),
+  unknownNodes: z.array(z.string()).describe("Nodes without job data."),
   timestamp: z.number(),
 });
 /** The answer of `GET /v1/jobs`: running jobs and those that a fault ended, the worst first. */

@@ -7,10 +7,10 @@ import { liveNeedSchema } from "./live.ts";
 export const liveAlertsSchema = z
   .object({
     headline: pageHeadline,
-    cards: z.array(liveNeedSchema).describe("One for each cause, with its open alerts; the worst first."),
-    moreCards: z.number().describe("Further ones that are left out."),
-    pending: z.array(alertRowSchema).describe("Faults that are no alerts yet; the next one first."),
+    cards: z.array(liveNeedSchema).describe("Open alerts grouped by cause, most severe first."),
+    moreCards: z.number().describe("Number of omitted groups."),
+    pending: z.array(alertRowSchema).describe("Pending alerts, soonest to fire first."),
     morePending: z.number(),
   })
-  .meta({ id: "LiveAlerts", description: "The page of alerts." });
+  .meta({ id: "LiveAlerts", description: "Data for the dashboard's Alerts page." });
 export interface LiveAlerts extends Shape<typeof liveAlertsSchema> {}

@@ -45,13 +45,13 @@ export const liveHomeSchema = z
     hasDaemons: z.boolean(),
     setupNote: setupNoteSchema.optional(),
   })
-  .meta({ id: "LiveHome", description: "Nodes, jobs and next steps on the first screen of the page." });
+  .meta({ id: "LiveHome", description: "Nodes, jobs and next steps for the dashboard's Overview page." });
 export interface LiveHome extends Shape<typeof liveHomeSchema> {}
 
 export const liveNodePageSchemaName = "ringrift.live-node/1";
 export const liveNodePageSchema = answer("LiveNodePage", liveNodePageSchemaName, {
   host: liveHostSchema,
-  needs: z.array(liveNeedSchema).describe("One for each fault, the worst first."),
+  needs: z.array(liveNeedSchema).describe("One entry per fault, most severe first."),
   /** What is said of a node without a fault that is not well. */
   reasons: z.array(text),
   jobs: z.array(job),

@@ -17,7 +17,7 @@ const gpu = z.object({
   isHot: z.boolean(),
   /** Seconds since 1970; null for a GPU that is not lost. */
   lostAt: value,
-  use: value.describe("In percent."),
+  use: value.describe("Utilization in percent."),
   celsius: value,
   watts: value,
   memoryBytes: value,

@@ -105,7 +105,7 @@ export const liveSummarySchema = clusterScoreSchema
     /** Only while no node has a GPU. */
     firstRun: firstRunSchema.optional(),
   })
-  .meta({ id: "LiveSummary", description: "The first screen of the page." });
+  .meta({ id: "LiveSummary", description: "Summary for the dashboard's Overview page." });
 export interface LiveSummary extends Shape<typeof liveSummarySchema> {}
 
 const gpu = z.tuple([value, value, value, value, z.enum(stateTones)]);
@@ -131,7 +131,7 @@ export interface LiveNode extends Shape<typeof node> {}
 export const liveNodesSchema = z.object({ all: z.boolean(), nodes: z.array(node) }).meta({
   id: "LiveNodes",
   description:
-    "All nodes of the map, or those that changed. A GPU is a list: use in percent, °C, memory in percent, watts, and how it is.",
+    "All nodes on the map, or only those that changed. Each GPU is a tuple: utilization in percent, °C, memory in percent, watts and state.",
 });
 /** Of a stream's event `nodes`: every node (`all`), or those that changed. */
 export interface LiveNodes extends Shape<typeof liveNodesSchema> {}

@@ -11,23 +11,25 @@ const maybeText = z.string().nullable();
 /** An empty reason: none was given. */
 export const statusRetirementSchema = z
   .object({ reason: z.string(), at: z.number() })
-  .meta({ id: "StatusRetirement", description: "That an operator retired the node." });
+  .meta({ id: "StatusRetirement", description: "Details of the node's retirement." });
 export interface StatusRetirement extends Shape<typeof statusRetirementSchema> {}
 
 export const statusMemberSchema = z
   .object({
     id: z.string(),
     role: z.enum(nodeRoles),
-    link: z.enum(linkStates).describe("`left`: it was stopped cleanly. `down`: it does not answer."),
-    lastSeenSeconds: maybeNumber.describe("How long ago any server heard it. Null for never."),
+    link: z.enum(linkStates).describe("`left`: shut down gracefully. `down`: not responding."),
+    lastSeenSeconds: maybeNumber.describe(
+      "Time since any server last had contact with the member. Null if never.",
+    ),
     /** Why the link is in this state. */
     reason: z.string(),
-    unreachableFrom: z.array(z.string()).describe("Servers that cannot reach it."),
-    accusers: z.array(z.string()).describe("The same as `unreachableFrom`. It will be removed."),
+    unreachableFrom: z.array(z.string()).describe("Servers that cannot reach the member."),
+    accusers: z.array(z.string()).describe("Deprecated alias of `unreachableFrom`."),
     version: z.string(),
     /** Its host ended the connection, or refuses new ones. */
-    hostAnswers: z.boolean().optional().describe("True where only the program is down, and its host is not."),
-    retired: statusRetirementSchema.nullish().describe("Null for a node that counts."),
+    hostAnswers: z.boolean().optional().describe("True if the process is down but its host is reachable."),
+    retired: statusRetirementSchema.nullish().describe("Null if the node is not retired."),
   })
   .meta({ id: "StatusMember" });
 /** A member as one node lists it. */
@@ -35,9 +37,9 @@ export interface StatusMember extends Shape<typeof statusMemberSchema> {}
 
 const leadership = z.object({
   /** Of the time since the start where that is shorter than the window. */
-  availability: maybeNumber.describe("Share of the time with a leader, 0 to 1."),
+  availability: maybeNumber.describe("Fraction of time with a leader, 0 to 1."),
   windowSeconds: z.number(),
-  changes: z.number().describe("New leaders or terms since the start."),
+  changes: z.number().describe("Leader or term changes since startup."),
 });
 export interface StatusLeadership extends Shape<typeof leadership> {}
 
@@ -57,7 +59,7 @@ const link = z.object({
   role: z.enum(nodeRoles),
   /** The side that opened the connection. */
   direction: z.enum(["in", "out"]),
-  kid: maybeText.describe("Name of the key that the peer signed with. Null without a keyring."),
+  kid: maybeText.describe("ID of the peer's signing key. Null without a keyring."),
   sinceSeconds: z.number().describe("Age of the connection."),
   heardSeconds: z.number().describe("Time since the last message."),
   /** Absent from an older version. Only a server has a quorum. */
@@ -69,7 +71,7 @@ const link = z.object({
     })
     .nullish()
     .describe("The peer's own view of the cluster. Null before its first heartbeat."),
-  waitingBytes: z.number().describe("Bytes that are not sent yet."),
+  waitingBytes: z.number().describe("Bytes queued for sending."),
 });
 /** One open link. */
 export interface StatusLink extends Shape<typeof link> {}
@@ -100,36 +102,34 @@ export interface StatusProof extends Shape<typeof proof> {}
 export const statusMeshSchema = z
   .object({
     leaseAgeSeconds: maybeNumber.describe(
-      "How long ago more than half of the servers confirmed the leader. Null on all others.",
+      "Time since a quorum last confirmed the leader. Null on followers and agents.",
     ),
     leadership,
     massFailure: massFailure
       .nullish()
-      .describe("Many agents were lost together, so none is declared down yet. Null for none."),
+      .describe("Set while down detection is suspended because many agents disconnected simultaneously."),
     /** `confirmed`: the leader, or etcd, says that more than half of the servers have it. */
     agreed: z
       .object({ stamp: z.string(), confirmed: z.boolean() })
       .nullish()
-      .describe("Version of the operator decisions. Null on agents."),
-    accusations: z.array(statusMemberSchema).describe("Members that do not answer, or have left."),
+      .describe("Version of the replicated state. Null on agents."),
+    accusations: z.array(statusMemberSchema).describe("Members that are unreachable or have left."),
     /** Those with servers first. */
     links: z.array(link),
-    refused: z.record(z.string(), z.number()).describe("Refused connections since the start, by reason."),
+    refused: z.record(z.string(), z.number()).describe("Rejected connections since startup, by reason."),
     /** The newest first. */
     refusedPeers: z.array(refusal),
     warnings: z
       .array(z.string())
-      .describe(
-        "Servers that cannot save their vote, and settings that differ between nodes and should not.",
-      ),
+      .describe("Election storage errors and configuration mismatches between nodes."),
     proof,
     credentials: healthCheckResultSchema
       .nullable()
-      .describe("How long key and certificate are valid. Null without them."),
+      .describe("Key and certificate expiry. Null if neither is configured."),
   })
   .meta({
     id: "StatusMesh",
     description:
-      "Connections between servers and agents, as the program that answers sees them. Each list has at most 100 entries.",
+      "Mesh connections as seen by the responding server or agent. Each list has at most 100 entries.",
   });
 export interface StatusMesh extends Shape<typeof statusMeshSchema> {}

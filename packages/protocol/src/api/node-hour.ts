@@ -2,7 +2,7 @@ import { z } from "zod";
 import type { Shape } from "../shape.ts";
 import { answer } from "./answer.ts";
 
-const times = z.array(z.number()).describe("When each value was taken, oldest first.");
+const times = z.array(z.number()).describe("Sample timestamps, oldest first.");
 const values = z.array(z.number().nullable());
 
 export const nodeHourSchemaName = "ringrift.node-hour/1";
@@ -15,7 +15,7 @@ export const nodeHourSchema = answer("NodeHour", nodeHourSchemaName, {
     .describe("`use` and `memory` are in percent."),
   host: z
     .array(z.object({ name: z.string(), unit: z.string(), at: times, values }))
-    .describe("Names and units are those of `GET /v1/history`."),
+    .describe("Uses the same names and units as `GET /v1/history`."),
 });
 /** The answer of `GET /v1/nodes/{id}/hour`: every value as its check took it; null where the check had none. */
 export interface NodeHour extends Shape<typeof nodeHourSchema> {}

@@ -13,15 +13,15 @@ const nodeHealth = nodeFactsSchema
   .extend({
     id: z.string(),
     role: z.enum(nodeRoles),
-    link: z.enum(linkStates).describe("`left`: it was stopped cleanly. `down`: it does not answer."),
+    link: z.enum(linkStates).describe("`left`: shut down gracefully. `down`: not responding."),
     status: z.enum([...healthStatuses, "unknown"]),
-    score: maybeNumber.describe("0 to 100."),
-    reasons: z.array(z.string()).describe("Why its state is what it is, each in a sentence."),
+    score: maybeNumber.describe("Health score, 0 to 100."),
+    reasons: z.array(z.string()).describe("Human-readable reasons for the node's state."),
     checks: z.array(checkReportSchema),
     lastSeenSeconds: maybeNumber.describe("Time since its last heartbeat."),
     reportAgeSeconds: maybeNumber.describe("Age of its last report."),
     version: z.string(),
-    retired: statusRetirementSchema.nullable().describe("Null for a node that counts."),
+    retired: statusRetirementSchema.nullable().describe("Null if the node is not retired."),
     // Older servers do not tell them.
     runs: nodeFactsSchema.shape.runs.default([]),
   })
@@ -47,7 +47,7 @@ export const statusNodeSchema = nodeHealth
   .extend({
     /** `total`: at least as many as the node should have. `healthy`: null while no GPU answers. */
     gpus: z.object({ total: z.number(), healthy: maybeNumber }).nullable(),
-    hitJobs: z.array(z.string()).describe("Jobs that its faults hit, such as `job 88121 ended`."),
+    hitJobs: z.array(z.string()).describe("Jobs affected by the node's faults, such as `job 88121 ended`."),
     notMonitored: z
       .array(z.string())
       .optional()
@@ -60,7 +60,7 @@ export interface StatusNode extends Shape<typeof statusNodeSchema> {}
 const capacity = z.object({
   total: z.number(),
   available: z.number(),
-  unknownNodes: z.number().describe("Nodes that did not say how many they have."),
+  unknownNodes: z.number().describe("Nodes that have not reported a count."),
 });
 const summary = z.object({
   total: z.number(),
@@ -69,7 +69,7 @@ const summary = z.object({
   gpus: capacity,
   cpuCores: capacity,
   /** 0 when there is no such node. */
-  availabilityPercent: z.number().describe("Healthy and degraded nodes, of all that are not retired."),
+  availabilityPercent: z.number().describe("Percentage of non-retired nodes that are healthy or degraded."),
 });
 /** The agents of the cluster in figures. */
 export interface ClusterHealthSummary extends Shape<typeof summary> {}
@@ -78,7 +78,7 @@ export const nodeListSchemaName = "ringrift.nodes/1";
 export const nodeListSchema = answer("NodeList", nodeListSchemaName, {
   nodes: z.array(statusNodeSchema),
   // Older servers do not tell them.
-  drains: z.array(drainSchema).default([]).describe("Nodes that get no new jobs."),
+  drains: z.array(drainSchema).default([]).describe("Drained nodes."),
   schedulable: schedulableSchema,
   summary,
   timestamp: z.number(),

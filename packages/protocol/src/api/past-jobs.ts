@@ -12,13 +12,13 @@ const pastJob = jobOwnerSchema.extend({
   endedAt: z.number(),
   nodes: z.array(z.string()),
   gpus: z.number(),
-  failed: z.boolean().nullable().describe("Null where nothing says how it ended."),
-  why: z.string().describe("Which rank went first, and how. Empty where unknown."),
+  failed: z.boolean().nullable().describe("Null if the outcome is unknown."),
+  why: z.string().describe("The first rank to fail and its error. Empty if unknown."),
   step: maybeNumber,
   loss: lossSchema.nullable(),
   checkpoint: savedStepSchema.nullable(),
   lostGpuHours: maybeNumber.describe(
-    "Since the last checkpoint of a job that failed. Null is unknown: it marked no checkpoint.",
+    "GPU-hours since a failed job's last checkpoint. Null if it reported no checkpoint.",
   ),
 });
 /** A job that has ended. */
@@ -26,7 +26,7 @@ export interface PastJob extends Shape<typeof pastJob> {}
 
 export const pastJobListSchemaName = "ringrift.past-jobs/1";
 export const pastJobListSchema = answer("PastJobList", pastJobListSchemaName, {
-  jobs: z.array(pastJob).describe("The last one first."),
+  jobs: z.array(pastJob).describe("Most recent first."),
   timestamp: z.number(),
 });
 /** The answer of `GET /v1/past-jobs`: jobs that ended in the last 7 days. */

@@ -5,19 +5,25 @@ import type { Shape } from "../shape.ts";
 
 const known = z
   .boolean()
-  .describe("False if there was no leader to decide for a minute. The pipeline runs then.");
-const ageSeconds = z.number().nullable().describe("Age of the leader's decision. Null for none.");
+  .describe("False if no leader has evaluated the gate for 1 minute. The gate then fails open.");
+const ageSeconds = z
+  .number()
+  .nullable()
+  .describe("Time since the leader last evaluated the gate. Null if never.");
 
 const stage = z.object({
   node: z.string(),
   stage: z.string(),
   state: z.enum(signalStates),
   reason: z.string(),
-  ageSeconds: ageSeconds.optional().describe("Age of its last signal. Null for none."),
-  limitSeconds: z.number().optional().describe("It is overdue when a signal is older."),
-  source: z.string().optional().describe("Where its signal comes from, such as `folder /data/exports`."),
+  ageSeconds: ageSeconds.optional().describe("Time since the stage's last signal. Null if never."),
+  limitSeconds: z.number().optional().describe("The stage is overdue when a signal is older than this."),
+  source: z.string().optional().describe("Signal source, such as `folder /data/exports`."),
   ...stageFigures,
-  failure: z.object({ text: z.string(), ageSeconds: z.number() }).optional().describe("Its last failure."),
+  failure: z
+    .object({ text: z.string(), ageSeconds: z.number() })
+    .optional()
+    .describe("The stage's most recent failure."),
 });
 /** One stage of the pipeline on one node. */
 export interface StatusStage extends Shape<typeof stage> {}
@@ -26,14 +32,12 @@ export const statusPipelineSchema = z
   .object({
     state: z.enum(["running", "paused"]),
     known,
-    reasons: z.array(z.string()).describe("Why it is paused, as `name` or `name:value`."),
-    text: z.string().describe("The reasons for people. Empty while it runs."),
+    reasons: z.array(z.string()).describe("Pause reasons, as `name` or `name:value`."),
+    text: z.string().describe("Human-readable pause reasons. Empty if not paused."),
     unasked: z
       .boolean()
       .optional()
-      .describe(
-        "True for a pause that holds up nobody: no trainer has asked the gate in the last 10 minutes.",
-      ),
+      .describe("True if the pause has no effect because no job has polled the gate in the last 10 minutes."),
     ageSeconds,
     stages: z.array(stage),
   })
@@ -52,7 +56,7 @@ export const gateAnswerSchema = z
   .object({
     run: z.boolean(),
     known,
-    reasons: z.array(z.string()).describe("Why it may not run, as `name` or `name:value`."),
+    reasons: z.array(z.string()).describe("Pause reasons, as `name` or `name:value`."),
     ageSeconds,
   })
   .meta({ id: "GateAnswer" });

@@ -2,7 +2,11 @@ import { z } from "zod";
 import type { Shape } from "../shape.ts";
 import { answer } from "./answer.ts";
 
-const count = z.int().min(0).nullable().describe("Null where the history does not have what the rule needs.");
+const count = z
+  .int()
+  .min(0)
+  .nullable()
+  .describe("Null if the history lacks the data that the rule requires.");
 
 const ofNode = z.object({
   node: z.string().nullable().describe("Null for the cluster."),
@@ -17,17 +21,20 @@ export interface RuleTestNode extends Shape<typeof ofNode> {}
 
 export const ruleTestSchemaName = "ringrift.rule-test/1";
 export const ruleTestSchema = answer("RuleTest", ruleTestSchemaName, {
-  rule: z.string().describe("The condition as it was understood, or the kind of fault."),
+  rule: z.string().describe("The parsed condition, or the fault kind."),
   from: z.number(),
   to: z.number(),
   alerts: count,
-  seconds: z.number().nullable().describe("How long these alerts fired, together."),
+  seconds: z.number().nullable().describe("Total firing time of these alerts."),
   nodeCount: count,
-  nodes: z.array(ofNode).describe("At most 1,000, those with the most alerts first."),
+  nodes: z.array(ofNode).describe("Up to 1,000 nodes, sorted by alert count, highest first."),
   /** In PromQL. */
-  prometheus: z.string().nullable().describe("The query that answers it; null where the history does."),
+  prometheus: z
+    .string()
+    .nullable()
+    .describe("Equivalent PromQL query. Null if the rule was evaluated against the history."),
   /** Empty where it is exact. */
-  note: z.string().describe("How exact this is."),
+  note: z.string().describe("Caveats about accuracy."),
 });
 /** The answer of `GET /v1/alerts/test`: what a rule would have done in the past. */
 export interface RuleTest extends Shape<typeof ruleTestSchema> {}

@@ -4,10 +4,10 @@ import { nextStepSchema } from "./first-run.ts";
 
 export const sessionSchema = z
   .object({
-    mayChange: z.boolean().describe("Whether this caller may change things now."),
-    until: z.number().nullable().describe("When the page's sign-in ends. Null where it is not signed in."),
-    hasToken: z.boolean().describe("Whether the server has an API token to sign in with."),
-    help: nextStepSchema.describe("How people get the token, or how they make one."),
+    mayChange: z.boolean().describe("Whether the caller can make changes."),
+    until: z.number().nullable().describe("Session expiry. Null if not signed in."),
+    hasToken: z.boolean().describe("Whether an API token is configured."),
+    help: nextStepSchema.describe("Instructions for obtaining or creating the token."),
   })
   .meta({ id: "Session" });
 /** The answer of `GET /v1/session`. */

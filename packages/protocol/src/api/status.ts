@@ -21,9 +21,11 @@ const headline = z.object({
   tone: z
     .enum(stateTones)
     .optional()
-    .describe("For screens, where a new fault or a repair makes it differ from `severity`."),
-  title: z.string().describe("How many nodes need a person."),
-  text: z.string().describe("The title, then the worst nodes with what to do. One line."),
+    .describe("Display severity, if a pending or recovering fault makes it differ from `severity`."),
+  title: z.string().describe("Short summary, such as the number of nodes that need attention."),
+  text: z
+    .string()
+    .describe("One line: the title, then the most severe faults with their recommended actions."),
 });
 /** The first line of the status, the check and the page. */
 export interface StatusHeadline extends Shape<typeof headline> {}
@@ -38,15 +40,15 @@ export const statusDocumentSchema = clusterScoreSchema
       uptimeSeconds: z.number(),
     }),
     headline,
-    faults: z.array(openFaultSchema).describe("What is wrong with the cluster as a whole."),
+    faults: z.array(openFaultSchema).describe("Cluster-wide faults."),
     counts: nodeCountsSchema,
     cluster: statusClusterSchema,
     nodes: z.array(statusNodeSchema),
     daemons: z.array(statusDaemonSchema),
     pipeline: statusPipelineSchema,
-    alerts: z.array(alertRowSchema).describe("The worst first. An agent lists none."),
+    alerts: z.array(alertRowSchema).describe("Most severe first. Empty on agents."),
     // Older servers do not tell them.
-    drains: z.array(drainSchema).default([]).describe("Nodes that get no new jobs. An agent lists none."),
+    drains: z.array(drainSchema).default([]).describe("Drained nodes. Empty on agents."),
     schedulable: schedulableSchema,
     /** Of a server, only while no node has a GPU. */
     firstRun: firstRunSchema.optional(),
@@ -55,7 +57,7 @@ export const statusDocumentSchema = clusterScoreSchema
   .meta({
     id: "StatusDocument",
     description:
-      "`score` goes from 0 to 100. It is `partial` if a component is unknown and the others carry its weight. `counts` is about agents that are neither retired nor stopped on purpose.",
+      "`score` ranges from 0 to 100. It is `partial` if an unknown component's weight was redistributed. `counts` excludes retired and gracefully stopped agents.",
   });
 /** The answer of `GET /status`, of a server for the cluster and of an agent for its own host. */
 export interface StatusDocument extends Shape<typeof statusDocumentSchema> {}

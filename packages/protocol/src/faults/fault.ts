@@ -43,14 +43,12 @@ export const openFaultSchema = faultSchema
       .number()
       .min(0)
       .optional()
-      .describe(
-        "Only while its check no longer finds it, and confirms that: the time since the first good run.",
-      ),
+      .describe("Time since the check first passed again. Present only while recovery is being confirmed."),
   })
   .meta({
     id: "OpenFault",
     description:
-      "What is wrong with one thing now. `kind` is a name that `/runbooks` of a server lists, `subject` is the part, and `action` says what to do next.",
+      "An active fault. `kind` is a fault kind listed at `/runbooks`, `subject` is the affected component, and `action` is the recommended action.",
   });
 /** A fault with the time since it was found. */
 export interface OpenFault extends Shape<typeof openFaultSchema> {}

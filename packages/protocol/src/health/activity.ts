@@ -38,7 +38,7 @@ export function judgeActivity(
     message,
     errorRate,
   });
-  if (errorRate === 1) return verdict("unhealthy", `error rate 100 %: all of the last ${total} failed`);
+  if (errorRate === 1) return verdict("unhealthy", `error rate 100%: the last ${total} operations failed`);
   if (isAbove(ERROR_RATE_CRITICAL)) return verdict("degraded", above(ERROR_RATE_CRITICAL));
   if (quietSeconds !== null && quietSeconds > INACTIVITY_SECONDS)
     return verdict("degraded", `no activity for more than ${INACTIVITY_SECONDS} s`);
@@ -46,5 +46,5 @@ export function judgeActivity(
 }
 
 function percent(ratio: number): string {
-  return `${Math.round(ratio * 1000) / 10} %`;
+  return `${Math.round(ratio * 1000) / 10}%`;
 }

@@ -36,6 +36,6 @@ function textOf(said: unknown): string {
   try {
     return String(said);
   } catch {
-    return `${typeof said} without a text`;
+    return `${typeof said} without a message`;
   }
 }

@@ -102,7 +102,7 @@ export function HealthCheckMixin<Base extends Constructor>(base: Base): WithHeal
       if (running === false)
         return new HealthCheckResult({
           status: "unhealthy",
-          message: "not running though it should",
+          message: "expected to be running, but stopped",
           details,
           timestamp: now,
         });

@@ -33,7 +33,7 @@ export function thresholdsFrom(
     if (value >= min && value <= max) values[name] = value;
     else
       onProblem(
-        `${variable} is "${text}", not a number from ${min} to ${max}. The default ${standard} is used.`,
+        `${variable} is "${text}"; expected a number from ${min} to ${max}. Using the default, ${standard}.`,
       );
   }
   return values;

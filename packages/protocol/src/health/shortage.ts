@@ -4,27 +4,27 @@
 /** By the code of the error. */
 const texts = {
   EAGAIN: {
-    reason: "no more processes are allowed (EAGAIN)",
+    reason: "process limit reached (EAGAIN)",
     action:
-      "Raise the agent's limit of processes: TasksMax= of its systemd unit, the pids limit of its container, or `ulimit -u`. `ps -eLf | wc -l` counts what runs.",
+      "Raise the agent's process limit: TasksMax= in its systemd unit, its container's pids limit, or `ulimit -u`. Count running tasks with `ps -eLf | wc -l`.",
   },
   ENOMEM: {
-    reason: "the host has no memory (ENOMEM)",
-    action: "Free memory on the node. `ps aux --sort=-rss | head` shows who uses it.",
+    reason: "the host is out of memory (ENOMEM)",
+    action: "Free memory on the node. List the largest processes with `ps aux --sort=-rss | head`.",
   },
   EMFILE: {
     reason: "too many open files (EMFILE)",
     action:
-      "Raise the agent's limit of open files: LimitNOFILE= of its systemd unit, or `ulimit -n`, and restart it.",
+      "Raise the agent's open file limit (LimitNOFILE= in its systemd unit, or `ulimit -n`), then restart it.",
   },
   ENFILE: {
     reason: "the host has too many open files (ENFILE)",
-    action: "Find who holds them (`lsof -n`), or raise fs.file-max with sysctl.",
+    action: "Find the processes holding them (`lsof -n`), or raise fs.file-max with sysctl.",
   },
   ENOTFOUND: {
-    reason: "a host's name cannot be looked up",
+    reason: "host name resolution failed",
     action:
-      "Run `getent hosts NAME` on the node with the name in the check, or give the check an IP address instead. Where the name is found, the agent had too many open files.",
+      "Run `getent hosts NAME` on the node with the check's host name, or use an IP address in the check. If the name resolves, the agent ran out of file descriptors.",
   },
 } as const;
 

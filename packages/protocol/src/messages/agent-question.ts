@@ -15,7 +15,7 @@ export function readLogLines(query: string = String(logLineCount.standard)): num
   const lines = /^\d{1,5}$/.test(query) ? Number(query) : Number.NaN;
   if (lines <= logLineCount.most) return lines;
   throw new RingRiftError(
-    `Parameter lines is "${query.slice(0, 50)}"; a whole number from 0 to ${logLineCount.most} is accepted.`,
+    `Parameter lines is "${query.slice(0, 50)}"; expected an integer from 0 to ${logLineCount.most}.`,
     { code: "QUERY_INVALID" },
   );
 }

@@ -38,7 +38,8 @@ export const checkReportSchema = z
   })
   .meta({
     id: "CheckReport",
-    description: "One run of a health check. Each reading has a value, or `absence` says why there is none.",
+    description:
+      "The result of one health check run. Each reading has a value, or an `absence` that explains why it is missing.",
   });
 export interface CheckReport extends Shape<typeof checkReportSchema> {}
 

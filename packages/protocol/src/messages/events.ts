@@ -170,8 +170,8 @@ export function checkEventData(occurrence: EventOccurrence): void {
   if (parsed.success) return;
   const issue = parsed.error.issues[0];
   throw new RingRiftError(
-    `Event ${occurrence.name} has a bad field ${issue?.path.join(".") || "(root)"}: ${issue?.message ?? "invalid"}.`,
-    { code: "EVENT_INVALID", nextStep: "This is a defect of the emitter; please report it." },
+    `Event ${occurrence.name} has an invalid field ${issue?.path.join(".") || "(root)"}: ${issue?.message ?? "invalid"}.`,
+    { code: "EVENT_INVALID", nextStep: "This is a bug in the emitter; please report it." },
   );
 }
 

@@ -26,7 +26,7 @@ export function decodeFrame(text: string, maxBytes: number = maxFrameBytes): Fra
   try {
     value = JSON.parse(text);
   } catch {
-    return { refused: "not_json", detail: "no JSON" };
+    return { refused: "not_json", detail: "invalid JSON" };
   }
   const shape = checkShape(value, 0);
   if (shape !== null) return { refused: shape, detail: shape };
@@ -44,7 +44,7 @@ export function decodeFrame(text: string, maxBytes: number = maxFrameBytes): Fra
 
 /** Only a text is shown: the sender could break the conversion with `{"toString":1}`. */
 function typeText(type: unknown): string {
-  return typeof type === "string" ? type.slice(0, 40) : `a type that is no text but ${typeof type}`;
+  return typeof type === "string" ? type.slice(0, 40) : `a non-string type (${typeof type})`;
 }
 
 /** The kind of an election's message that only a newer voter knows; null for any other frame. */

@@ -50,12 +50,12 @@ export interface ClusterScore extends Shape<typeof clusterScoreSchema> {}
 export const nodeCountsSchema = z.object({
   total: count,
   takeWork: count.describe("Usable nodes: healthy or degraded, and not drained."),
-  unknown: count.describe("Also nodes that have just stopped answering."),
+  unknown: count.describe("Includes nodes that have just stopped responding."),
   /** GPUs of all these nodes, and the healthy ones of those that take work. */
   gpus: count,
   usableGpus: count,
   /** They are in none of the other counts. */
-  justLeft: count.optional().describe("Agents that were stopped cleanly in the last 5 minutes."),
+  justLeft: count.optional().describe("Agents that shut down gracefully in the last 5 minutes."),
 });
 /** Agents that count: neither retired nor stopped on purpose. */
 export interface NodeCounts extends Shape<typeof nodeCountsSchema> {}

@@ -28,7 +28,7 @@ export const jobOwnerSchema = z
   .meta({
     id: "JobOwner",
     description:
-      "Whose work it is. `id` is the job id of Slurm, `namespace/job` for a job of pods, the UID of any other pod, the id of the container or the name of the user.",
+      "The owner of a workload. `id` is the Slurm job ID, `namespace/job` for a Kubernetes job, the UID of any other pod, the container ID or the username.",
   });
 /** Whose work it is. Kind and id together are its identity, the same on every node. */
 export interface JobOwner extends Shape<typeof jobOwnerSchema> {}

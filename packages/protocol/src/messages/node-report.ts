@@ -24,7 +24,7 @@ export const gpuStatusSchema = z
     formerIndex: z
       .int()
       .optional()
-      .describe("Only for a lost GPU: the number that it had. Another GPU may have that number now."),
+      .describe("Previous index of a lost GPU. The index may have been reassigned to another GPU."),
     uuid: short,
     /** As sysfs spells it, `0000:3b:00.0`: the card's name everywhere. */
     busId: short,
@@ -40,7 +40,7 @@ export const gpuStatusSchema = z
   .meta({
     id: "GpuStatus",
     description:
-      "A GPU as its node sees it. `index` is the number that nvidia-smi shows. A lost GPU has no values.",
+      "GPU status reported by the node. `index` is the nvidia-smi index. A lost GPU has no metrics.",
   });
 /** One GPU as the node sees it. A lost GPU keeps its bus id and is unhealthy; null is unknown. */
 export interface GpuStatus extends Shape<typeof gpuStatusSchema> {}
@@ -73,7 +73,7 @@ export const gpuErrorSchema = z
   .meta({
     id: "GpuError",
     description:
-      "An error in the kernel log. `xid` is the number that NVIDIA gives to an error of a GPU, `sxid` to one of an NVSwitch.",
+      "A kernel log error. `xid` is the NVIDIA GPU error code, and `sxid` is the NVSwitch error code.",
   });
 /** One error of a GPU or an NVSwitch in the kernel log. Times are seconds since 1970. */
 export interface GpuError extends Shape<typeof gpuErrorSchema> {}
@@ -116,7 +116,7 @@ export const daemonHealthSchema = z
   .meta({
     id: "DaemonHealth",
     description:
-      "A daemon as its agent sees it. `errorRate` is the share of recent health checks that failed, 0 to 1.",
+      "Daemon status reported by the agent. `errorRate` is the fraction of recent health checks that failed, 0 to 1.",
   });
 export interface DaemonHealth extends Shape<typeof daemonHealthSchema> {}
 
@@ -125,14 +125,8 @@ export const maxJobsPerStage = 8;
 
 /** What a stage has reported last, each with its age. */
 export const stageFigures = {
-  step: z
-    .object({ value: z.number(), ageSeconds: z.number() })
-    .optional()
-    .describe("The last step that it reported."),
-  loss: z
-    .object({ value: lossSchema, ageSeconds: z.number() })
-    .optional()
-    .describe("The last loss that it reported."),
+  step: z.object({ value: z.number(), ageSeconds: z.number() }).optional().describe("Last reported step."),
+  loss: z.object({ value: lossSchema, ageSeconds: z.number() }).optional().describe("Last reported loss."),
 };
 
 const stageReport = z.object({

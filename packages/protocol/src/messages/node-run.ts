@@ -16,7 +16,7 @@ const gpuLoads = ["idle", "full", "weak", "mixed"] as const;
 const threadWorks = ["running", "sleeping", "reading", "waiting"] as const;
 const workKinds = ["gpu", "processor", "files", "helpers", "job"] as const;
 
-const time = z.number().describe("Seconds since 1970.");
+const time = z.number().describe("Unix timestamp in seconds.");
 const maybeNumber = z.number().nullable();
 const seconds = z.number().min(0);
 const text = z.string().max(200);

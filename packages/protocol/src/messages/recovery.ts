@@ -28,27 +28,29 @@ export const drainSchema = z
   .object({
     node: id,
     scheduler: z.enum(schedulers),
-    by: z.string().max(100).describe("Who drained it. Empty where the job scheduler does not say it."),
+    by: z
+      .string()
+      .max(100)
+      .describe("The user who drained the node. Empty if the scheduler does not report it."),
     reason: z.string().max(300),
-    since: time.nullable().describe("Seconds since 1970. Null where the job scheduler does not say it."),
+    since: time.nullable().describe("Unix timestamp. Null if the scheduler does not report it."),
     alert: z
       .string()
       .max(20)
       .nullable()
-      .describe(
-        "Id of the alert for which RingRift Health drained the node by itself. Null where a person did.",
-      ),
+      .describe("ID of the alert that triggered an automatic drain. Null for a manual drain."),
     state: z
       .string()
       .max(40)
       .optional()
-      .describe(
-        "Only where nobody drained the node and the job scheduler gives it no jobs all the same, such as `down`.",
-      ),
-    jobs: count.nullable().describe("Jobs that still run on it. Null is unknown."),
-    jobIds: z.array(z.string().max(100)).max(8).describe("The first of them."),
+      .describe("Scheduler state of a node that is unschedulable without being drained, such as `down`."),
+    jobs: count.nullable().describe("Number of jobs still running on the node. Null if unknown."),
+    jobIds: z.array(z.string().max(100)).max(8).describe("IDs of the first few running jobs."),
   })
-  .meta({ id: "Drain", description: "That a node gets no new jobs. Running jobs finish." });
+  .meta({
+    id: "Drain",
+    description: "A drained node: no new jobs are scheduled, and running jobs continue.",
+  });
 /** A node that its job scheduler gives no new jobs. */
 export interface Drain extends Shape<typeof drainSchema> {}
 

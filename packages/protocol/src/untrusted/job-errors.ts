@@ -92,11 +92,11 @@ function maskFault<Item extends Fault>(fault: Item, detail?: JobErrorDetail): It
 }
 
 /**
- * Released servers stored a rank's error only inside these sentences, so they are part of the stored format and do
- * not follow current wording. The names of jobs, pods and nodes around the error stay as they are.
+ * Alert events hold a rank's error only inside these sentences, so every version's wording is part of the stored
+ * format. The names of jobs, pods and nodes around the error stay as they are.
  */
 const quotedError =
-  /(?<=(?:ha(?:s|ve) ended|do(?:es)? not end): ).+?(?=(?: \(on \S+\))?(?: \(\d+ more as well\))?(?:; the job runs on |; (?:rank|process) \d+ (?:on|in pod) |$))/gs;
+  /(?<=(?:ha(?:s|ve) ended|do(?:es)? not end|exited): ).+?(?=(?: \(on \S+\))?(?: \((?:\d+ more as well|and \d+ more)\))?(?:; the job runs on |; (?:rank|process) \d+ (?:on|in pod) |$))/gs;
 
 function maskQuoted(text: string, detail?: JobErrorDetail): string {
   return text.replace(quotedError, (error) => maskJobError(error, detail)).slice(0, text.length);

@@ -26,26 +26,26 @@ export function alertCountText(alerts: readonly AlertRow[]): {
   const others = Map.groupBy(open, standing);
   const count = (of: Standing): number => others.get(of)?.length ?? 0;
   const needed = count("needed");
-  const none = open.length === 0 ? "No alert is open" : "No alert needs you";
-  const sentences = (["acknowledged", "silenced", "being watched"] as const)
+  const none = open.length === 0 ? "No open alerts" : "No alerts need attention";
+  const sentences = (["acknowledged", "silenced", "recovering"] as const)
     .filter((of) => count(of) > 0)
     .map((of) => `${count(of)}${needed === 0 ? "" : " more"} ${count(of) === 1 ? "is" : "are"} ${of}.`);
   return {
-    title: needed === 0 ? none : `${needed} ${needed === 1 ? "alert needs" : "alerts need"} you`,
+    title: needed === 0 ? none : `${needed} ${needed === 1 ? "alert needs" : "alerts need"} attention`,
     text: sentences.join(" "),
     pending: pendingText(alerts.filter(({ state }) => state === "pending").length),
   };
 }
 
 function pendingText(count: number): string {
-  if (count === 1) return "1 new fault becomes an alert if it lasts";
-  return count === 0 ? "" : `${count} new faults become alerts if they last`;
+  if (count === 1) return "1 pending alert";
+  return count === 0 ? "" : `${count} pending alerts`;
 }
 
-type Standing = "needed" | "acknowledged" | "silenced" | "being watched";
+type Standing = "needed" | "acknowledged" | "silenced" | "recovering";
 
 function standing(alert: AlertRow): Standing {
   if (needsPerson(alert)) return "needed";
   if (alert.acknowledged !== null) return "acknowledged";
-  return alert.silenced === null ? "being watched" : "silenced";
+  return alert.silenced === null ? "recovering" : "silenced";
 }

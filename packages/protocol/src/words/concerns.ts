@@ -123,7 +123,7 @@ function silenceOf({ role, state, link, faults, lastSeenSeconds }: FaultyNode): 
   if (role !== "agent" || link === undefined) return null;
   const isUnknown = state === "unknown" && faults.length === 0;
   if (!isUnknown && !(link === "suspect" && state === "degraded")) return null;
-  const summary = link === "alive" ? "waiting for the results of the checks" : "no heartbeats arrive";
+  const summary = link === "alive" ? "waiting for check results" : "no recent heartbeat";
   const ageSeconds = link === "alive" ? 0 : Math.round(lastSeenSeconds ?? 0);
   return { kind: "node_unknown", subject: "node", severity: "info", summary, action: "", ageSeconds };
 }

@@ -29,7 +29,7 @@ function downText(
 ): string {
   const when = since === null ? "" : ` since ${timeText(since)}`;
   const why = reason === "" ? "" : `: ${reason.replace(/\.$/, "")}`;
-  return `${schedulerNames[scheduler]} has it as ${state}${when}${why}.`;
+  return `Marked ${state} in ${schedulerNames[scheduler]}${when}${why}.`;
 }
 
 /**
@@ -43,12 +43,12 @@ export function drainAnswerText(
   timeText: (seconds: number) => string,
 ): string {
   if (drain === null) {
-    if (order === "drain") return "The job scheduler took the order, but the node still gets new jobs.";
-    return changed ? "It gets new jobs again." : "It was not drained. It gets new jobs.";
+    if (order === "drain") return "The scheduler accepted the request, but the node is still schedulable.";
+    return changed ? "Returned to service." : "Already in service; no changes made.";
   }
   const text = drainText(drain, timeText);
-  if (order === "undrain") return `It still gets no new jobs. ${text}`;
-  return changed ? text : `It was drained already and stays as it is. ${text}`;
+  if (order === "undrain") return `Still out of service. ${text}`;
+  return changed ? text : `Already drained; no changes made. ${text}`;
 }
 
 /**
@@ -84,8 +84,8 @@ export function runOnText(
   { jobs, jobIds }: Pick<Drain, "jobs" | "jobIds">,
   it: "it" | "them" = "it",
 ): string {
-  if (jobs === null) return `Whether jobs still run on ${it} is unknown.`;
-  if (jobs === 0) return `No job runs on ${it}.`;
-  if (jobs > jobIds.length) return `${jobs} ${jobs === 1 ? "job runs" : "jobs run"} on.`;
-  return `${jobs === 1 ? "Job" : "Jobs"} ${jobIds.join(", ").replace(/, ([^,]*)$/, " and $1")} ${jobs === 1 ? "runs" : "run"} on.`;
+  if (jobs === null) return `The number of jobs running on ${it} is unknown.`;
+  if (jobs === 0) return `No jobs are running on ${it}.`;
+  if (jobs > jobIds.length) return `${jobs} ${jobs === 1 ? "job is" : "jobs are"} still running.`;
+  return `${jobs === 1 ? "Job" : "Jobs"} ${jobIds.join(", ").replace(/, ([^,]*)$/, " and $1")} ${jobs === 1 ? "is" : "are"} still running.`;
 }

@@ -44,41 +44,41 @@ export function occurrenceText(
         data.reason,
       );
     case "NODE_UNDRAINED":
-      return withReason(`gets new jobs in ${schedulerNames[data.scheduler]} again`, data.reason);
+      return withReason(`returned to service in ${schedulerNames[data.scheduler]}`, data.reason);
     case "RECOVERY_FINISHED":
       return withReason(
-        `gets new jobs in ${schedulerNames[data.scheduler]} again after ${durationText(data.durationSeconds)}`,
+        `returned to service in ${schedulerNames[data.scheduler]} after ${durationText(data.durationSeconds)}`,
         data.reason,
       );
     case "NODE_EMPTY":
-      return `is drained, and no job runs on it any more. ${data.action}`;
+      return `is drained and has no running jobs. ${data.action}`;
     case "RECOVERY_ADVISED":
       return data.command === null ? data.reason : `${data.reason} To drain it: ${data.command}`;
     case "ALERT_FIRING":
       return `${data.severity}: ${data.summary} (alert ${data.alertId})`;
     case "ALERT_RESOLVED":
-      return `over: ${data.summary} (alert ${data.alertId}), lasted ${durationText(data.durationSeconds)}${data.reason === undefined ? "" : `. ${data.reason}`}`;
+      return `resolved: ${data.summary} (alert ${data.alertId}), lasted ${durationText(data.durationSeconds)}${data.reason === undefined ? "" : `. ${data.reason}`}`;
     case "ALERT_ACKNOWLEDGED":
       return withReason(
-        `${data.by || "somebody"} works on alert ${data.alertId}: ${data.summary}`,
+        `${data.by || "an operator"} acknowledged alert ${data.alertId}: ${data.summary}`,
         data.reason,
       );
     case "ALERTS_SILENCED":
       return withReason(
-        `${data.by || "somebody"} silenced ${data.what} until ${timeText(data.until)}`,
+        `${data.by || "an operator"} silenced ${data.what} until ${timeText(data.until)}`,
         data.reason,
       );
     case "MASS_FAILURE_HELD":
-      return `${data.suspects} of ${data.agents} agents stopped answering at once; none counts as down for now`;
+      return `${data.suspects} of ${data.agents} agents stopped responding simultaneously; down detection is suspended`;
     case "MASS_FAILURE_OVER":
-      return `over, lasted ${durationText(data.heldSeconds)}`;
+      return `resolved, lasted ${durationText(data.heldSeconds)}`;
     case "LEADER_ELECTED":
-      return `leads the servers in term ${data.term}`;
+      return `elected leader in term ${data.term}`;
     case "LEADER_LOST":
       return data.reason;
     case "QUORUM_LOST":
     case "QUORUM_RESTORED":
-      return `servers connected: ${data.have} (${data.need} needed)`;
+      return `servers connected: ${data.have} (${data.need} required)`;
     case "COORDINATOR_HEALTHY":
     case "COORDINATOR_UNHEALTHY":
     case "DAEMON_STARTED":
@@ -97,9 +97,9 @@ export function occurrenceText(
     case "CIRCUIT_CLOSED":
       return `circuit breaker ${data.circuit}: ${data.reason}`;
     case "PIPELINE_PAUSED":
-      return `trainers that ask must wait: ${data.reasons.map((reason) => pauseReasonText(reason, null)).join(", ")}`;
+      return `training gate closed: ${data.reasons.map((reason) => pauseReasonText(reason, null)).join(", ")}`;
     case "PIPELINE_RESUMED":
-      return "training may run again";
+      return "training gate reopened";
     case "PIPELINE_STAGE_OVERDUE":
       return `${data.stage}: ${data.reason}`;
   }

@@ -15,9 +15,9 @@ export function jobText({ kind, id, name }: Pick<JobOwner, "kind" | "id" | "name
     case "container":
       return `container ${/^[0-9a-f]{64}$/.test(id) ? id.slice(0, 12) : id}`;
     case "user":
-      return `work of ${id}`;
+      return `workload of ${id}`;
     case "unknown":
-      return "work of unknown owner";
+      return "unidentified workload";
   }
 }
 
@@ -31,6 +31,8 @@ export function jobOfSubject(subject: string): Pick<JobOwner, "kind" | "id" | "n
 export function isJobCalled(job: Pick<JobOwner, "kind" | "id" | "name">, name: string): boolean {
   const text = jobText(job);
   const names = [job.id, job.name, text, text.slice(text.indexOf(" ") + 1), `${job.kind}:${job.id}`];
+  // The name that released versions print, which scripts may pass.
+  if (job.kind === "user") names.push(`work of ${job.id}`);
   return names.includes(name) || (job.kind === "kubernetes" && text.endsWith(`/${name}`));
 }
 
@@ -49,7 +51,7 @@ export function jobState({ endedAt, progress, nodes }: JobRow): {
   readonly text: string;
 } {
   const motion = endedAt === null ? (progress?.motion ?? "unknown") : "unknown";
-  const known = motion === "moving" && progress?.work !== undefined ? "at work" : stateText(motion);
+  const known = motion !== "moving" ? stateText(motion) : progress?.work === undefined ? "training" : "busy";
   const text = motion === "unknown" ? (endedAt === null ? "running" : "ended") : known;
   const severity = nodes[0]?.fault?.severity;
   const ofFault = severity === undefined ? "ok" : severity === "info" ? "unknown" : severity;

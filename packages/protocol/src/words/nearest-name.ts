@@ -37,5 +37,5 @@ function editDistance(left: string, right: string): number {
 /** What there is, for people who named something else: "defined are a, b". */
 export function definedNames(names: Iterable<string>): string {
   const known = [...names].slice(0, 20);
-  return known.length === 0 ? "none is defined" : `defined are ${known.join(", ")}`;
+  return known.length === 0 ? "none are defined" : `available: ${known.join(", ")}`;
 }

@@ -14,17 +14,17 @@ export function pauseReasonText(reason: string, thresholds: ThresholdValues | nu
   switch (name) {
     case "nodes_offline": {
       const limit =
-        thresholds === null ? "" : ` (limit ${Math.round(thresholds.PAUSE_OFFLINE_RATIO * 100)} %)`;
-      return `${value.replace("%", " %")} of the nodes are unhealthy or offline${limit}`;
+        thresholds === null ? "" : ` (threshold ${Math.round(thresholds.PAUSE_OFFLINE_RATIO * 100)}%)`;
+      return `${value} of nodes are unhealthy or offline${limit}`;
     }
     case "health_score_critical":
-      return `the score is ${value}${thresholds === null ? "" : ` (limit ${thresholds.PAUSE_SCORE})`}`;
+      return `the health score is ${value}${thresholds === null ? "" : ` (threshold ${thresholds.PAUSE_SCORE})`}`;
     case "critical_circuit_open":
       return `${value} failed ${thresholds?.CIRCUIT_OPEN_FAILURES ?? "several"} times in a row`;
     case "error_burst_detected":
       return thresholds === null
-        ? "many nodes got a critical fault within a short time"
-        : `${thresholds.ERROR_BURST} or more nodes got a critical fault within ${durationText(thresholds.ERROR_WINDOW_SECONDS)}`;
+        ? "many nodes reported critical faults within a short time"
+        : `${thresholds.ERROR_BURST} or more nodes reported critical faults within ${durationText(thresholds.ERROR_WINDOW_SECONDS)}`;
     default:
       return reason;
   }

@@ -43,30 +43,32 @@ export function rateText(stepsPerMinute: number | null): string {
   if (stepsPerMinute === null) return "";
   const isFast = stepsPerMinute >= 60;
   const steps = Number((isFast ? stepsPerMinute / 60 : stepsPerMinute).toPrecision(3));
-  return `${steps} ${steps === 1 ? "step" : "steps"} a ${isFast ? "second" : "minute"}`;
+  return `${steps} ${steps === 1 ? "step" : "steps"}/${isFast ? "s" : "min"}`;
 }
 
 /** Whether the job moves, in a few words: "stuck for 3 min: rank 37 is stopped". */
 export function motionText(progress: JobProgress, timestamp: number): string {
   const { motion, since, heldUpBy, step, stepsPerMinute, work } = progress;
   const lasting = since === null ? "" : ` for ${durationText(Math.max(0, timestamp - since))}`;
-  if (work !== undefined) return `${motion === "moving" ? "" : "may be stuck: "}at work, no step${lasting}`;
+  if (work !== undefined)
+    return `${motion === "moving" ? "" : "may be stuck: "}busy, no step completed${lasting}`;
   switch (motion) {
     case "stuck":
     case "may_be_stuck": {
-      const who = heldUpBy === null ? "no rank stands out" : `${rankInPodText(heldUpBy)} ${heldUpBy.why}`;
+      const who =
+        heldUpBy === null ? "no stalled rank identified" : `${rankInPodText(heldUpBy)} ${heldUpBy.why}`;
       return `${motion === "stuck" ? "stuck" : "may be stuck"}${lasting}: ${who}`;
     }
     case "checkpoint":
-      return `saves a checkpoint${lasting}`;
+      return `saving a checkpoint${lasting}`;
     case "evaluation":
-      return `evaluates${lasting}`;
+      return `evaluating${lasting}`;
     case "idle":
       return `idle${lasting}`;
     case "starting":
-      return `starts${lasting}`;
+      return `starting${lasting}`;
     case "unknown":
-      return "does not say how far it is";
+      return "progress not reported";
     case "moving":
       return [`step ${step}`, rateText(stepsPerMinute)].filter((text) => text !== "").join(", ");
   }
@@ -94,7 +96,7 @@ export function jobEndText(
   node: string | null = null,
 ): string {
   const place = first === null ? "" : `${rankText(first)}${node === null ? "" : ` on ${node}`}`;
-  const unclear = failed === true && reason === "" ? "several ranks ended at once" : "";
-  const cause = first === null || first.how === "" ? unclear : `${place} went first: ${first.how}`;
+  const unclear = failed === true && reason === "" ? "several ranks exited simultaneously" : "";
+  const cause = first === null || first.how === "" ? unclear : `${place} exited first: ${first.how}`;
   return [cause, reason].filter((text) => text !== "").join("; ");
 }

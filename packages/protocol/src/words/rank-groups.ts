@@ -71,7 +71,7 @@ function groupOf(ranks: readonly JobRank[], name: string): RankGroup {
     step: range(ranks.map(({ step }) => step)),
     gpuUse: range(
       ranks.map(({ gpuUse }) => gpuUse && gpuUse * 100),
-      " %",
+      "%",
     ),
     power: power === "" || usual === "" ? power : `${power} (usually ${usual})`,
   };

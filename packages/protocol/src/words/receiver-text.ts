@@ -5,12 +5,12 @@ import { durationText } from "./duration.ts";
 /** What a receiver gets: "critical alerts, reminders every 4 h". */
 export function getsText({ type, severity, remindSeconds, quiet, timeZone }: ReceiverRow): string {
   if (type === "alertmanager") return "all alerts";
-  if (type === "heartbeat") return "a call every minute";
+  if (type === "heartbeat") return "a ping every minute";
   return [
     severity === "critical" ? "critical alerts" : "critical alerts and warnings",
     ...(quiet === null || severity === "critical"
       ? []
-      : [`no warnings ${quiet}${timeZone === null ? "" : ` ${timeZone}`}`]),
+      : [`quiet hours ${quiet}${timeZone === null ? "" : ` ${timeZone}`}`]),
     ...(remindSeconds === null ? [] : [`reminders every ${durationText(remindSeconds)}`]),
   ].join(", ");
 }

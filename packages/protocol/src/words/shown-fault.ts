@@ -8,7 +8,7 @@ type Worded = Pick<Fault, "summary"> & Pick<OpenFault, "backSeconds">;
 export function shownFault<Shown extends Worded>(fault: Shown): Shown {
   const { summary, backSeconds } = fault;
   if (backSeconds === undefined) return fault;
-  const back = `back for ${durationText(Math.max(1, backSeconds))}, being watched`;
+  const back = `recovering, clear for ${durationText(Math.max(1, backSeconds))}`;
   return {
     ...fault,
     summary: `${back} (was: ${summary})`,

@@ -5,6 +5,6 @@ import { durationText } from "./duration.ts";
 export function toldText({ told = [] }: Pick<AlertRow, "told">, now: number): string {
   if (told.length === 0) return "";
   const each = ({ receiver, state, at }: AlertMessage): string =>
-    state === "sending" ? `${receiver} not yet` : `${receiver} ${durationText(Math.max(0, now - at))} ago`;
-  return `Told ${told.map(each).join(", ")}.`;
+    state === "sending" ? `${receiver} (pending)` : `${receiver} ${durationText(Math.max(0, now - at))} ago`;
+  return `Notified: ${told.map(each).join(", ")}.`;
 }

@@ -45,10 +45,9 @@ function ofPast(
   if (byPerson && agoSeconds < personSeconds)
     return brake(
       "person",
-      `A person let it work again ${durationText(agoSeconds)} ago, and that counts for a day`,
+      `An operator undrained it ${durationText(agoSeconds)} ago, which suspends automatic draining for 1 day`,
     );
-  if (fault.ageSeconds >= agoSeconds)
-    return brake("old_fault", "The fault is older than the last repair of the node");
+  if (fault.ageSeconds >= agoSeconds) return brake("old_fault", "The fault predates the node's last repair");
   return null;
 }
 
@@ -58,12 +57,15 @@ function ofCluster(
   limits: RecoveryLimits,
 ): Brake | null {
   if (leadsForSeconds < limits.newLeaderSeconds)
-    return brake("new_leader", `The leader is new and waits for ${durationText(limits.newLeaderSeconds)}`);
+    return brake(
+      "new_leader",
+      `Automatic draining is suspended for ${durationText(limits.newLeaderSeconds)} after a leader change`,
+    );
   const ill = nodes.filter(isIll).length;
   if (ill > Math.max(limits.illNodes, nodes.length * limits.illShare))
     return brake(
       "many_ill",
-      `${ill} of ${nodes.length} nodes are unhealthy or offline, which no drain repairs`,
+      `${ill} of ${nodes.length} nodes are unhealthy or offline, which suggests a cluster-wide problem`,
     );
   const alike = nodes.filter(({ faults }) =>
     faults.some(
@@ -74,13 +76,16 @@ function ofCluster(
     ),
   ).length;
   if (alike >= together)
-    return brake("one_cause", `${alike} nodes got this fault within a minute. Look for what they share`);
+    return brake("one_cause", `${alike} nodes reported this fault within 1 minute. Look for a common cause`);
   const own = drains.filter(({ alert }) => alert !== null).length;
   if (own >= Math.max(1, Math.floor(nodes.length * limits.drainedShare)))
-    return brake("drained", `${own} of ${nodes.length} nodes are drained already without a person`);
+    return brake(
+      "drained",
+      `Limit reached: ${own} of ${nodes.length} nodes are already drained automatically`,
+    );
   const recent = past.flatMap(({ drainedAt }) => drainedAt).filter((at) => now - at < hourSeconds).length;
   if (recent >= limits.drainsPerHour)
-    return brake("hour", `${recent} nodes were drained in the last hour without a person`);
+    return brake("hour", `Rate limit reached: ${recent} nodes were drained automatically in the last hour`);
   return null;
 }
 

@@ -105,7 +105,7 @@ function undrained(
   // The programs let a node work again once it is well. Only a person does so before.
   const byPerson = alert !== null && !isWell(health);
   change(past, node, { backAt: now, byPerson });
-  const data = dataOf({ ...drain, by: "", reason: byPerson ? "A person decided that." : "" });
+  const data = dataOf({ ...drain, by: "", reason: byPerson ? "Undrained manually." : "" });
   if (alert === null) return { name: "NODE_UNDRAINED", data };
   const durationSeconds = Math.max(0, now - (since ?? now));
   return { name: "RECOVERY_FINISHED", data: { ...data, alertId: alert, durationSeconds } };

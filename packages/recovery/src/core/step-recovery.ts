@@ -95,7 +95,7 @@ export function stepRecovery(
   const undrained = [
     ...back.flatMap(({ node }) => {
       const why = refusal ?? failed?.get(node)?.reason ?? null;
-      const reason = `It is well, but stays drained. ${why}`;
+      const reason = `The node has recovered but remains drained. ${why}`;
       return why === null ? [] : [{ node, why: "refused", reason, command: null }];
     }),
     ...ready
@@ -170,7 +170,7 @@ function judgeNodes(
     if (!mayAct(fault))
       return command === null
         ? []
-        : advise({ why: "advice", reason: `It should be drained: ${fault.summary}.` });
+        : advise({ why: "advice", reason: `Drain recommended: ${fault.summary}.` });
     const brake =
       refusal === null
         ? brakeOf(node, fault, facts, limits)
@@ -189,6 +189,6 @@ function judgeNodes(
 
 function stayingOut(node: string, times: number, { memorySeconds }: RecoveryLimits): Undrained {
   const days = Math.round(memorySeconds / 86_400);
-  const reason = `It is well, but it was drained ${times} times in ${days} days, so it stays drained. Test it, then run: ringrift undrain ${shellWord(node)}`;
+  const reason = `The node has recovered, but remains drained because it was drained ${times} times in ${days} days. Test it, then run: ringrift undrain ${shellWord(node)}`;
   return { node, why: "stays_out", reason };
 }

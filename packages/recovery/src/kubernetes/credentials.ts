@@ -37,9 +37,9 @@ function fromPod(env: KubernetesEnv, folder: string): Credentials {
       token: readFileSync(join(folder, "token"), "utf8").trim(),
     };
   } catch (cause) {
-    throw new SchedulerError(`The pod's service account cannot be read: ${errorText(cause)}.`, {
+    throw new SchedulerError(`Failed to read the pod's service account credentials: ${errorText(cause)}.`, {
       code: "SCHEDULER_FAILED",
-      nextStep: "Let this program read the token and ca.crt in that folder.",
+      nextStep: "Give the server read access to token and ca.crt in that directory.",
       cause,
     });
   }
@@ -47,7 +47,7 @@ function fromPod(env: KubernetesEnv, folder: string): Credentials {
 
 function fromKubeconfig(path: string): Credentials {
   const [file = "", ...more] = path.split(delimiter).filter((each) => each !== "");
-  if (more.length > 0) throw badKubeconfig("it names several files");
+  if (more.length > 0) throw badKubeconfig("multiple files are not supported");
   try {
     // Loaded only where there is such a file.
     const yaml = createRequire(import.meta.url)("yaml") as typeof import("yaml");

@@ -71,15 +71,19 @@ it.each<[string, RequestListener, RegExp, RegExp]>([
     /cannot be asked/,
     /reaches/,
   ],
-])("an API that answers with %s is an error that says what to do", async (_, answer, message, nextStep) => {
-  const error = await ask(answer).catch((thrown: unknown) => thrown);
-  expect(error).toBeInstanceOf(SchedulerError);
-  expect(error).toMatchObject({
-    code: "SCHEDULER_FAILED",
-    message: expect.stringMatching(message),
-    nextStep: expect.stringMatching(nextStep),
-  });
-});
+])(
+  "an API that answers with %s is an error that says what to do",
+  async (name, answer, message, nextStep) => {
+    const error = await ask(answer).catch((thrown: unknown) => thrown);
+    expect(error).toBeInstanceOf(SchedulerError);
+    expect(error).toMatchObject({
+      code: "SCHEDULER_FAILED",
+      isForbidden: name === "an old token" || name === "no right",
+      message: expect.stringMatching(message),
+      nextStep: expect.stringMatching(nextStep),
+    });
+  },
+);
 
 it("an API with an expired certificate is not asked, and one that hangs is given up after 10 seconds", async () => {
   const answer = vi.fn<RequestListener>();

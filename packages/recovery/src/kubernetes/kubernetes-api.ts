@@ -15,14 +15,14 @@ const timeoutMs = 10_000;
 const maxAnswerBytes = 64 * 1024 * 1024;
 
 export const roleStep =
-  "Bind its account to the cluster role ringrift-recovery. `ringrift manual recovery-role.yaml` prints that role.";
+  "Bind the server's service account to the ClusterRole ringrift-recovery. `ringrift manual recovery-role.yaml` prints the manifest.";
 const statusSchema = z.object({
   message: z.string().default(""),
   details: z.object({ kind: z.string().default(""), name: z.string().optional() }).default({ kind: "" }),
 });
 const connectionSteps: Partial<Record<ConnectionFault, string>> = {
-  expired: "Renew the certificate of the API server.",
-  untrusted: "Name the authority of the API server's certificate in the file of KUBECONFIG.",
+  expired: "Renew the API server's certificate.",
+  untrusted: "Add the API server's CA certificate to the KUBECONFIG file.",
 };
 
 interface KubernetesQuestion {
@@ -64,8 +64,8 @@ export async function askKubernetes<T>(
       return [answer, await readBody(answer, maxAnswerBytes)];
     } catch (error) {
       const { fault, reason } = connectionFault(signal.aborted ? signal.reason : error);
-      const step = connectionSteps[fault] ?? "Check that this server reaches the API server.";
-      throw failed(server, `cannot be asked: ${reason}`, step, { cause: error });
+      const step = connectionSteps[fault] ?? "Check that this server can reach the API server.";
+      throw failed(server, `is unreachable: ${reason}`, step, { cause: error });
     }
   }
 
@@ -79,7 +79,7 @@ export async function askKubernetes<T>(
       const isOfOne = details.kind === "nodes" || (details.kind === "pods" && "name" in details);
       if ((status === 404 || status === 409) && isOfOne) return null;
       const seconds = Number(headers["retry-after"]);
-      const why = `answered ${status} ${message.slice(0, 300)}`.trim();
+      const why = `returned ${status} ${message.slice(0, 300)}`.trim();
       throw failed(server, why, stepOf(status), {
         isForbidden: status === 401 || status === 403,
         ...(seconds > 0 ? { retryAfterSeconds: seconds } : {}),
@@ -93,7 +93,7 @@ export async function askKubernetes<T>(
 function read<T>(schema: z.ZodType<T>, text: string, server: string): T {
   const { data, error } = schema.safeParse(parsed(text));
   if (error === undefined) return data as T;
-  throw failed(server, "sent an answer that cannot be read", "Check the address of the API server.", {
+  throw failed(server, "returned an invalid response", "Check the API server's address.", {
     cause: error,
   });
 }
@@ -107,8 +107,8 @@ function parsed(text: string): unknown {
 }
 
 function stepOf(status: number): string {
-  if (status === 401) return "Renew the token of this server's account.";
-  return status === 403 ? roleStep : "See what it needs: `kubectl get --raw='/readyz?verbose'`.";
+  if (status === 401) return "Renew this server's service account token.";
+  return status === 403 ? roleStep : "Check the API server's health: `kubectl get --raw='/readyz?verbose'`.";
 }
 
 function failed(

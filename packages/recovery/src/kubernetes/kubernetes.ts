@@ -75,9 +75,9 @@ export function createKubernetes(env: KubernetesEnv = process.env): WorkSchedule
         changed = done.metadata.resourceVersion;
         return;
       }
-      throw new SchedulerError(`Somebody else has just changed node ${name} in Kubernetes.`, {
+      throw new SchedulerError(`Node ${name} was modified concurrently in Kubernetes.`, {
         code: "NODE_CHANGED",
-        nextStep: "Look at the node, then try again.",
+        nextStep: "Check the node's state, then try again.",
       });
     });
   }
@@ -190,7 +190,7 @@ async function access(ask: AskKubernetes): Promise<SchedulerAccess> {
     ? { scheduler: "kubernetes", problem: null, nextStep: null }
     : {
         scheduler: "kubernetes",
-        problem: `This server lacks rights in Kubernetes: ${missing.join(", ")}.`,
+        problem: `This server lacks Kubernetes RBAC permissions: ${missing.join(", ")}.`,
         nextStep: roleStep,
       };
 }

@@ -15,7 +15,7 @@ export async function slurmAccess(
     const [, owner = "root", ownerId] = /^SlurmUser\s*=\s*(\S+)\((\d+)\)/m.exec(settings) ?? [];
     const { uid, username } = user();
     if (uid === 0 || Number(ownerId) === uid) return access(null, null);
-    const mayNot = `The user ${username} may not drain nodes in Slurm.`;
+    const mayNot = `User ${username} is not authorized to drain nodes in Slurm.`;
     if (!/^AccountingStorageType\s*=.*slurmdbd/m.test(settings))
       return access(mayNot, `Run the server as ${owner}: without accounting, Slurm has no administrators.`);
     const question = ["--noheader", "--parsable2", "show", "user", username, "format=AdminLevel"];
@@ -25,16 +25,19 @@ export async function slurmAccess(
         ? `add user ${shellWord(username)} account=root`
         : `modify user ${shellWord(username)} set`;
     if (!level.includes("Administrator"))
-      return access(mayNot, `Make it an administrator: sacctmgr ${command} adminlevel=Administrator`);
+      return access(
+        mayNot,
+        `Make the user a Slurm administrator: sacctmgr ${command} adminlevel=Administrator`,
+      );
     const there = await numberAtController(run, username);
     if (there === null || there === uid) return access(null, null);
     return access(
-      `${mayNot} The host of slurmctld does not know it by its number here, ${uid}.`,
-      `Give the user ${username} the number ${uid} on that host too, then restart slurmctld.`,
+      `${mayNot} The user's UID, ${uid}, does not match on the slurmctld host.`,
+      `Assign UID ${uid} to user ${username} on that host, then restart slurmctld.`,
     );
   } catch (error) {
     if (notSetUp.test(errorText(error))) return null;
-    return access(errorText(error), "Run `sinfo` on the host of the server to see why.");
+    return access(errorText(error), "Run `sinfo` on the server for details.");
   }
 }
 

@@ -33,12 +33,12 @@ function failure(command: string, why: string, cause: unknown): SchedulerError {
     new SchedulerError(message, { code: "SCHEDULER_FAILED", nextStep, cause });
   if (/timed out|unable to contact|zero bytes|temporarily/i.test(why))
     return failed(
-      `Slurm does not answer (${command}): ${why}.`,
-      "Try again. `scontrol ping` says whether it runs.",
+      `Slurm is not responding (${command}): ${why}.`,
+      "Check the controller with `scontrol ping`, then try again.",
     );
-  const meaning = /invalid user id/i.test(why) ? " The server's user is no administrator there." : "";
+  const meaning = /invalid user id/i.test(why) ? " The server's user is not a Slurm administrator." : "";
   return failed(
-    `Slurm refused it (${command}): ${why}.${meaning}`,
-    "`ringrift doctor` says whether this server may drain nodes.",
+    `Slurm rejected the request (${command}): ${why}.${meaning}`,
+    "Run `ringrift doctor` to check this server's permission to drain nodes.",
   );
 }

@@ -81,10 +81,13 @@ export function createSlurm(env: Readonly<Record<string, string | undefined>> = 
     const line = await lineOf(name);
     if (line === undefined) return;
     if (line.state.startsWith("inval"))
-      throw new SchedulerError(`Slurm has ${name} as invalid: ${line.reason}. Restart slurmd there.`, {
-        code: "SCHEDULER_FAILED",
-        nextStep: "The node must have all that slurm.conf says of it.",
-      });
+      throw new SchedulerError(
+        `Node ${name} has an invalid registration in Slurm: ${line.reason}. Restart slurmd on the node.`,
+        {
+          code: "SCHEDULER_FAILED",
+          nextStep: "The node's resources must match its definition in slurm.conf.",
+        },
+      );
     // Slurm brings back by itself a node that it only does not hear.
     if (isInService(line)) return;
     // "resume" would call off the reboot.

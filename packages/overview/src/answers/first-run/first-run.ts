@@ -26,7 +26,7 @@ export function composeFirstRun(facts: FirstRunFacts): FirstRun | undefined {
   const steps = nextSteps(ownHost, hasReceivers);
   // What a node said last is not how it is now.
   if (nodes.length > 1 || node.link !== "alive")
-    return { title: headline.title, text: "No node has a GPU yet.", host: null, steps };
+    return { title: headline.title, text: "No GPUs detected yet.", host: null, steps };
   const checks = namedChecks(node);
   const passed = checks.filter(({ state }) => state === "healthy").length;
   return {
@@ -34,7 +34,7 @@ export function composeFirstRun(facts: FirstRunFacts): FirstRun | undefined {
       headline.severity === "ok" && isHealthy(node)
         ? `${ownHost.joinOptions === null ? "This host" : node.id} is healthy`
         : headline.title,
-    text: `${passed} of ${checks.length} checks passed. There are no GPUs on ${node.id} yet.`,
+    text: `${passed} of ${checks.length} checks passed. No GPUs detected on ${node.id}.`,
     host: { id: node.id, amounts: hostAmounts(node), checks: checks.slice(0, mostChecks) },
     steps,
   };

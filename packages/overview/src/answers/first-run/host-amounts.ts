@@ -22,7 +22,7 @@ export function hostAmounts({ resources, checks }: Pick<NodeHealth, "resources" 
   return [
     {
       name: "CPU",
-      amount: busy === null ? "unknown" : `${Math.round(busy * 100)} %`,
+      amount: busy === null ? "unknown" : `${Math.round(busy * 100)}%`,
       of: cores === null ? "" : `of ${cores} ${cores === 1 ? "core" : "cores"} busy`,
       usedRatio: busy,
     },

@@ -3,15 +3,15 @@ import { type NamedCheck, type NodeHealth, type SignalState, unmonitoredSources 
 
 /** Where the name of the check, read as words, would say too little. */
 const names: Readonly<Record<string, string>> = {
-  conntrack: "Connections",
+  conntrack: "Connection tracking",
   cpu: "CPU",
-  "disk-io": "Disk speed",
+  "disk-io": "Disk I/O",
   disks: "Disk space",
   files: "Open files",
   infiniband: "InfiniBand",
   machine: "System",
-  parts: "Hardware parts",
-  pressure: "Waiting times",
+  parts: "Hardware inventory",
+  pressure: "Resource pressure",
 };
 
 const order: readonly SignalState[] = ["unhealthy", "degraded", "unknown", "healthy"];

@@ -14,25 +14,25 @@ export interface OwnHost {
 }
 
 const message: NextStep = {
-  title: "Get a message when a node has a fault",
-  text: "Then `ringrift notify test` sends a first one.",
+  title: "Set up notifications",
+  text: "Then run `ringrift notify test` to verify delivery.",
   commands: [
     { label: "Slack", command: "ringrift notify add slack URL" },
     {
-      label: "E-mail",
+      label: "Email",
       command: 'ringrift notify add email "smtp://mail.example.org?from=gpu@example.org&to=you@example.org"',
     },
   ],
 };
 
 const ownAgent: Omit<NextStep, "title"> = {
-  text: "Start the agent on the host of this server.",
+  text: "Start the agent on the server's host.",
   commands: [{ label: "", command: "ringrift agent" }],
 };
 
 const demo: NextStep = {
-  title: "See the demo: 12 GPU nodes and their faults",
-  text: "It runs on this host, beside this cluster. It changes nothing here.",
+  title: "Try the demo: 12 simulated GPU nodes",
+  text: "The demo runs on this host and does not affect this cluster.",
   commands: [{ label: "", command: "ringrift demo" }],
 };
 
@@ -62,11 +62,11 @@ export interface StepFacts {
 export function homeSteps({ nodes, hasSteps, ownHost, hasReceivers }: StepFacts): LiveHome["steps"] {
   const watch = {
     ...(ownHost.joinOptions === null ? ownAgent : addNode(ownHost)),
-    title: "Watch a node",
+    title: "Monitor a node",
     name: "watch",
     isDone: nodes.length > 0,
   };
-  const tell = { ...message, title: "Get messages about faults", name: "message", isDone: hasReceivers };
+  const tell = { ...message, title: "Set up notifications", name: "message", isDone: hasReceivers };
   if (nodes.length === 0) return [watch, tell];
   if (nodes.every(({ gpus }) => gpus?.length === 0))
     return [
@@ -95,21 +95,21 @@ export function fetchModule(host = "127.0.0.1", port = 8791): string {
 
 function jobSteps(port: number | undefined): NextStep {
   return {
-    title: "See the steps of a job",
-    text: "With one line, a job shows its steps here, and which rank holds it up.",
+    title: "Track training progress",
+    text: "Wrap your data loader to see a job's steps and identify stalled ranks.",
     commands: [
-      { label: "On the node, beside the script", command: fetchModule(undefined, port) },
+      { label: "On the node, in the script's directory", command: fetchModule(undefined, port) },
       { label: "In the script", command: watchLines.join("\n") },
     ],
   };
 }
 
 function addNode({ address, joinOptions, inviteCommand, isInPod }: OwnHost): NextStep {
-  const title = "Add a node with GPUs";
+  const title = "Add a GPU node";
   if (isInPod === true)
     return {
       title,
-      text: "Each node of Kubernetes gets an agent by itself, if it matches `agent.nodeSelector` of the Helm chart. This lists the agents:",
+      text: "An agent runs on every Kubernetes node that matches the Helm chart's `agent.nodeSelector`. To list the agents:",
       commands: [
         {
           label: "",
@@ -121,18 +121,18 @@ function addNode({ address, joinOptions, inviteCommand, isInPod }: OwnHost): Nex
   if (inviteCommand !== undefined)
     return {
       title,
-      text: "On the host of the server, this prints the line to run on the new node.",
+      text: "Run this on the server to print the join command for the new node.",
       commands: [{ label: "", command: inviteCommand }],
     };
   if (joinOptions === null)
     return {
       title,
-      text: "Stop `ringrift start` with Ctrl-C, and start it so that other nodes reach it. It prints what to type there.",
+      text: "Stop `ringrift start` with Ctrl-C and restart it on an address that other nodes can reach. It prints the command to run on them.",
       commands: [{ label: "", command: `ringrift start --host ${shellWord(address ?? "ADDRESS")}` }],
     };
   return {
     title,
-    text: "Install the same package there, copy the key or the certificate, and start the agent.",
+    text: "Install the same package on the node, copy the key or certificate, and start the agent.",
     commands: [{ label: "", command: `ringrift agent ${joinOptions}` }],
   };
 }

@@ -18,7 +18,7 @@ const [mostCards, mostPending] = [50, 20];
 
 /** Of a server that has just started: an empty page would say that all is well. */
 export const alertsUnknown: LiveAlerts = {
-  headline: { tone: "unknown", title: "The alerts are not known yet", text: "This server has just started." },
+  headline: { tone: "unknown", title: "Alerts are not available yet", text: "This server has just started." },
   cards: [],
   moreCards: 0,
   pending: [],
@@ -72,10 +72,10 @@ function headlineOf(
   const { title, text, pending } = alertCountText(open);
   const worst = open.find(needsPerson)?.severity ?? "info";
   const sentences = [
-    hasLeader ? "" : "There is no leader, so no alert begins or ends now.",
+    hasLeader ? "" : "The cluster has no leader, so alerts cannot fire or resolve.",
     text,
     pending === "" ? "" : `${pending}.`,
-    causes.some(({ alerts }) => alerts.length > 1) ? "Nodes with the same fault share a card." : "",
+    causes.some(({ alerts }) => alerts.length > 1) ? "Nodes with the same fault are grouped." : "",
   ];
   const calm = open.length === 0 && hasLeader ? "ok" : "unknown";
   return { tone: worst === "info" ? calm : worst, title, text: sentences.filter(Boolean).join(" ") };

@@ -68,11 +68,11 @@ export function addLiveRoute(app: EndpointsApp, overview: Overview): void {
     }, gapMs).unref();
   });
 
-  const addRoute = routeAdder(app, "cluster", { NODE_UNKNOWN: { status: 404, title: "No such node" } });
+  const addRoute = routeAdder(app, "cluster", { NODE_UNKNOWN: { status: 404, title: "Node not found" } });
   addRoute("GET /v1/live/nodes/:id", {
-    does: "Gives what the page shows of one node now.",
-    parameters: { id: "Id of the node." },
-    answers: { 200: liveNodePageSchema, 404: "There is no such node." },
+    does: "Returns the dashboard data for a node.",
+    parameters: { id: "Node ID." },
+    answers: { 200: liveNodePageSchema, 404: "Node not found." },
     handle: ({ id }) => {
       lookAtNodes();
       lookAtJobs();
@@ -82,8 +82,8 @@ export function addLiveRoute(app: EndpointsApp, overview: Overview): void {
     },
   });
   addRoute("GET /v1/live/alerts", {
-    does: "Gives what the page shows of the open alerts now.",
-    parameters: { q: "Only alerts with these words." },
+    does: "Returns the dashboard data for open alerts.",
+    parameters: { q: "Search terms." },
     answers: { 200: liveAlertsSchema },
     handle: ({ q = "" }) => {
       if (overview.alerts() === null) return alertsUnknown;
@@ -94,8 +94,8 @@ export function addLiveRoute(app: EndpointsApp, overview: Overview): void {
     },
   });
   addRoute("GET /v1/live", {
-    does: "Streams what the page shows, now and with each change.",
-    parameters: { after: "The id of the last event: only what changed since then." },
+    does: "Streams the dashboard's current state and subsequent updates.",
+    parameters: { after: "Return only changes after this event ID." },
     answers: {
       200: {
         meaning:
@@ -103,7 +103,7 @@ export function addLiveRoute(app: EndpointsApp, overview: Overview): void {
         texts: ["text/event-stream"],
         events: [liveSummarySchema, liveHomeSchema, liveNodesSchema],
       },
-      503: "Too many pages follow this server.",
+      503: "Too many dashboard connections.",
     },
     handle: ({ after }, context) => {
       if (readers.count === 0) {

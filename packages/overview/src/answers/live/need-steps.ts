@@ -39,7 +39,8 @@ export function stepsOf({ action }: Pick<Fault, "action">, facts: StepFacts): Jo
 function rebootStep(text: string, { id, jobs }: NodeHealth): JobAdvice {
   const names = (jobs ?? []).map(jobText);
   const more = names.length > mostJobs ? ` and ${names.length - mostJobs} more` : "";
-  const ends = names.length === 0 ? "" : ` This also ends ${names.slice(0, mostJobs).join(", ")}${more}.`;
+  const ends =
+    names.length === 0 ? "" : ` This also terminates ${names.slice(0, mostJobs).join(", ")}${more}.`;
   const isPlain = /^\w[\w.-]*$/.test(id);
   return {
     text: text.replace(/^Reboot it/, `Reboot ${id}`) + ends,

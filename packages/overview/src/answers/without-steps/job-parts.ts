@@ -61,7 +61,7 @@ export function counted(count: number, one: string): string {
 export function gpusText(gpus: readonly JobGpu[]): string {
   const [first] = gpus;
   return first !== undefined && gpus.length === 1
-    ? `GPU ${first.number} of ${first.node}`
+    ? `GPU ${first.number} on ${first.node}`
     : `${gpus.length} GPUs`;
 }
 

@@ -7,18 +7,18 @@ type Said = Omit<JobDetail["headline"], "more">;
 /** What a job has lost: a GPU, its part on a node, or a node. Null for nothing. Each title goes on from the job's name. */
 export function lossHeadline(parts: readonly JobPart[]): Said | null {
   const lost = parts.flatMap(({ gpus }) => gpus.filter(({ lostAt }) => lostAt !== null));
-  if (lost.length > 0) return { tone: "critical", title: `Has lost ${gpusText(lost)}` };
+  if (lost.length > 0) return { tone: "critical", title: `Lost ${gpusText(lost)}` };
   const ended = parts.filter(({ endedAt }) => endedAt !== null);
   if (ended.length > 0) {
     const why = agreeing(ended, `: ${ended[0]?.fault?.summary}`, " with a fault");
-    return { tone: "critical", title: `Has ended on ${nodesText(ended)}${why}` };
+    return { tone: "critical", title: `Ended on ${nodesText(ended)}${why}` };
   }
   const silent = parts.filter(({ isSilent }) => isSilent);
   if (silent.length === 0) return null;
   const isOffline = silent.every(({ node }) => node.state !== "unknown");
   const how = isOffline
     ? agreeing(silent, "is offline", "are offline")
-    : agreeing(silent, "sends no data", "send no data");
+    : agreeing(silent, "is not reporting", "are not reporting");
   return {
     tone: isOffline ? "critical" : "unknown",
     title: `Was running on ${nodesText(silent)}, which ${how}`,
@@ -47,27 +47,27 @@ function loadOf(
   const count = Math.max(gpus.length, row.gpus);
   if (count === 0) {
     const on = nodesText(parts);
-    if (row.progress?.ranks === 0) return { tone: "unknown", title: `Was last seen on ${on}` };
+    if (row.progress?.ranks === 0) return { tone: "unknown", title: `Last seen on ${on}` };
     const isSure = parts.every(({ node }) => node.jobs !== null || node.gpus?.length === 0);
-    return { tone: "unknown", title: `Runs on ${on}${isSure ? " and uses no GPU" : ""}` };
+    return { tone: "unknown", title: `Running on ${on}${isSure ? " without GPUs" : ""}` };
   }
-  const runs = `Runs on ${counted(count, "GPU")}`;
+  const runs = `Running on ${counted(count, "GPU")}`;
   const uses = gpus.flatMap(({ use }) => use ?? []);
   if (uses.length < count) {
     const which = uses.length === 0 ? "" : ` on ${count - uses.length} of them`;
-    return { tone: "unknown", title: `${runs} with unknown load${which}` };
+    return { tone: "unknown", title: `${runs} with unknown utilization${which}` };
   }
   const idle = gpus.filter(isIdle);
   if (idle.length === count) {
     const since = row.progress?.motion === "idle" ? row.progress.since : null;
     const lasting = since === null ? "" : ` for ${durationText(Math.max(0, wallSeconds - since))}`;
-    return { tone: "unknown", title: `Holds ${counted(count, "GPU")}, idle${lasting}` };
+    return { tone: "unknown", title: `Holding ${counted(count, "GPU")}, idle${lasting}` };
   }
   if (idle.length > 0)
     return { tone: "unknown", title: runs, but: `${gpusText(idle)} ${agreeing(idle, "is", "are")} idle` };
-  const title = `${runs} at ${Math.round(uses.reduce((sum, use) => sum + use, 0) / count)} %`;
+  const title = `${runs} at ${Math.round(uses.reduce((sum, use) => sum + use, 0) / count)}%`;
   const waiting = gpus.filter(({ waits }) => waits);
   if (waiting.length === 0) return { tone: "ok", title };
-  const but = waiting.length === count ? "with" : `${gpusText(waiting)} ${agreeing(waiting, "uses", "use")}`;
-  return { tone: "unknown", title, but: `${but} little power` };
+  const but = waiting.length === count ? "with" : `${gpusText(waiting)} ${agreeing(waiting, "has", "have")}`;
+  return { tone: "unknown", title, but: `${but} low power draw` };
 }

@@ -51,18 +51,20 @@ function ofLoad(gpus: readonly JobGpu[], areAll: boolean): Known {
   const measured = gpus.filter(({ use }) => use !== null).sort((a, b) => (a.use ?? 0) - (b.use ?? 0));
   const blind = gpus.filter(({ use, lostAt }) => use === null && lostAt === null);
   const unknown: Known =
-    blind.length === 0 ? [] : [{ tone: "unknown", text: `The load of ${gpusText(blind)} is unknown.` }];
+    blind.length === 0 ? [] : [{ tone: "unknown", text: `Utilization of ${gpusText(blind)} is unknown.` }];
   const [least] = measured;
   if (least === undefined) return unknown;
   const [low, high] = [least.use ?? 0, measured.at(-1)?.use ?? 0];
-  const range = low === high ? `${low} %` : `${low} to ${high} %`;
+  const range = low === high ? `${low}%` : `${low} to ${high}%`;
   const several = `${areAll && measured.length === gpus.length ? "All" : "The other"} ${measured.length} GPUs are`;
   const load = `${agreeing(measured, `${gpusText(measured)} is`, high - low > evenSpread ? `${measured.length} GPUs are` : several)} at ${range}.`;
   const waiting = measured.filter(({ waits }) => waits);
   const remarks = [
-    ...(high - low > evenSpread ? [`${gpusText([least])} has the least load.`] : []),
+    ...(high - low > evenSpread ? [`${gpusText([least])} has the lowest utilization.`] : []),
     ...(waiting.length > 0
-      ? [`${gpusText(waiting)} ${agreeing(waiting, "uses", "use")} little power, as in a wait.`]
+      ? [
+          `${gpusText(waiting)} ${agreeing(waiting, "has", "have")} low power draw, which suggests busy-waiting.`,
+        ]
       : []),
   ];
   const tone = remarks.length === 0 && !isIdle(least) ? "ok" : "unknown";
@@ -73,15 +75,15 @@ function ofSharing(gpus: readonly JobGpu[]): Known {
   const shared = gpus.filter(({ jobs }) => (jobs?.length ?? 0) > 1);
   if (shared.length === 0) return [];
   return [
-    { tone: "unknown", text: `Other jobs use ${gpusText(shared)} too. The values include their work.` },
+    { tone: "unknown", text: `Other jobs share ${gpusText(shared)}, so the metrics include their usage.` },
   ];
 }
 
 function ofNodes(parts: readonly JobPart[]): Known {
   const odd = parts.filter(isUnwell);
   if (odd.length === 0) {
-    const who = agreeing(parts, `${parts[0]?.node.id} has no`, `None of its ${parts.length} nodes has a`);
-    return [{ tone: "ok", text: `${who} fault now.` }];
+    const who = agreeing(parts, `${parts[0]?.node.id} has no`, `None of the job's ${parts.length} nodes has`);
+    return [{ tone: "ok", text: `${who} active faults.` }];
   }
   const named: Known = odd.slice(0, mostNamed).map((part) => {
     const { node, fault, isSilent } = part;
@@ -90,7 +92,7 @@ function ofNodes(parts: readonly JobPart[]): Known {
         tone: fault.severity === "info" ? "unknown" : fault.severity,
         text: `${node.id}: ${jobFaultText(part)}.`,
       };
-    const state = isSilent ? "sends no data" : `is ${stateText(node.state)}`;
+    const state = isSilent ? "is not reporting" : `is ${stateText(node.state)}`;
     return { tone: "unknown", text: `${node.id} ${state}.` };
   });
   const more = odd.length - named.length;
@@ -109,8 +111,8 @@ function ofAlert(job: RunningJob | undefined): Known[number] {
   const alive = job?.run.ranks.filter(({ process, isHeard }) => process !== "ended" && isHeard) ?? [];
   const text =
     job !== undefined && gpusShowHang(job.run, alive)
-      ? "It is an alert if a GPU and its process are idle for 3 minutes while the others are at full load, or if all GPUs wait with little power. Other hangs show only with its steps."
-      : "There is no alert for a hang of this job now. That needs its steps.";
+      ? "An alert fires if one GPU and its process are idle for 3 minutes while the others are fully utilized, or if all GPUs busy-wait at low power. Detecting other hangs requires progress tracking."
+      : "Hang detection for this job requires progress tracking.";
   return { tone: "unknown", text };
 }
 
@@ -145,29 +147,29 @@ function setupOf({ kind }: JobRow, parts: readonly JobPart[]): WithoutSteps["set
   const folder = "/run/ringrift/runs";
   const mounts: Partial<Record<JobRow["kind"], WithoutSteps["setup"]>> = {
     container: [
-      { text: "Give the container this folder of the node.", command: `--volume ${folder}:${folder}` },
+      { text: "Mount this host directory in the container.", command: `--volume ${folder}:${folder}` },
     ],
     kubernetes: [
       {
-        text: "Give each pod this folder of its node, in `volumes`.",
+        text: "Add this host directory to each pod's `volumes`.",
         command: `- { name: ringrift, hostPath: { path: ${folder} } }`,
       },
       {
-        text: "Give it to the container, in `volumeMounts`.",
+        text: "Add it to the container's `volumeMounts`.",
         command: `- { name: ringrift, mountPath: ${folder} }`,
       },
     ],
   };
   return [
     {
-      text: `On ${node?.id}, put this file beside your script.`,
+      text: `On ${node?.id}, download this file to your script's directory.`,
       command: fetchModule(node?.endpoint?.host, node?.endpoint?.port),
     },
     { text: "Import it at the top of the script.", command: watchLines[0] },
-    { text: "Wrap the loader of your loop.", command: watchLines[1] },
+    { text: "Wrap the data loader in your training loop.", command: watchLines[1] },
     ...(mounts[kind] ?? []),
     {
-      text: "Start the job again when it suits you. Then you see its steps, and in a hang the rank that the others wait for.",
+      text: "Restart the job when convenient. It will then report its steps, and a hang will show the stalled rank.",
       command: null,
     },
   ];
