@@ -10,6 +10,8 @@ export interface ConfigProblem {
   readonly value: string | null;
   /** What is wrong and what is accepted. */
   readonly problem: string;
+  /** Set for the problems that callers handle specially. */
+  readonly kind?: "unknown_key" | "invalid_shape" | "unreadable_secret";
 }
 
 /** The configuration cannot be used; `problems` names everything that is wrong with it, not just the first thing. */
@@ -18,10 +20,13 @@ export class ConfigError extends RingRiftError {
 
   constructor(problems: readonly ConfigProblem[]) {
     const count = problems.length === 1 ? "1 problem" : `${problems.length} problems`;
-    super(`Bad configuration, ${count}:\n${problems.map((entry) => `  ${problemText(entry)}`).join("\n")}`, {
-      code: "CONFIG_INVALID",
-      nextStep: "Correct the values named above; `config check` tries them without starting anything.",
-    });
+    super(
+      `Invalid configuration, ${count}:\n${problems.map((entry) => `  ${problemText(entry)}`).join("\n")}`,
+      {
+        code: "CONFIG_INVALID",
+        nextStep: "Correct these values, then validate them with `config check`.",
+      },
+    );
     this.problems = problems;
   }
 }

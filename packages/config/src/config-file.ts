@@ -28,7 +28,7 @@ export function readConfigText(path: string, text: string, maps: readonly string
   };
   if (document.errors.length > 0) {
     const problems = document.errors.map((error) => {
-      const problem = `is not valid YAML: ${error.message.split("\n")[0] ?? ""}`;
+      const problem = `invalid YAML: ${error.message.split("\n")[0] ?? ""}`;
       return { key: path, source: at(error.pos[0]), value: null, problem };
     });
     return { entries: [], problems };
@@ -36,7 +36,7 @@ export function readConfigText(path: string, text: string, maps: readonly string
   const root = document.contents;
   if (root === null || (isScalar(root) && root.value === null)) return { entries: [], problems: [] };
   if (!isMap(root)) {
-    const problem = "must be a map of settings, one `key: value` a line";
+    const problem = "expected a mapping with one `key: value` per line";
     return { entries: [], problems: [{ key: path, source: `${path}:1:1`, value: null, problem }] };
   }
   const entries: FileEntry[] = [];
@@ -46,8 +46,8 @@ export function readConfigText(path: string, text: string, maps: readonly string
     const key = isScalar(pair.key) ? String(pair.key.value) : String(pair.key);
     const value = maps.includes(key) && isMap(pair.value) ? pairsText(pair.value) : valueText(pair.value);
     if (value === null) {
-      const problem = "must be one value or a list of values, not empty and not nested";
-      problems.push({ key, source, value: null, problem });
+      const problem = "expected a non-empty value or a flat list";
+      problems.push({ key, source, value: null, problem, kind: "invalid_shape" });
     } else {
       entries.push({ key, text: value, source });
     }

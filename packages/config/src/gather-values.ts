@@ -38,8 +38,8 @@ export function gatherValues(
   // A mistyped key counts for the setting that it may mean.
   problems.push(
     ...file.problems.filter(
-      ({ key, problem }) =>
-        !/^(?:is not known|must be one value)/.test(problem) || isNeeded(nearestName(key, keys) ?? key),
+      ({ key, kind }) =>
+        (kind !== "unknown_key" && kind !== "invalid_shape") || isNeeded(nearestName(key, keys) ?? key),
     ),
   );
 
@@ -77,7 +77,7 @@ export function gatherValues(
   });
   const nodeId = complete.find(({ setting, source }) => setting.key === "nodeId" && source === "default");
   if (nodeId !== undefined && isNeeded("nodeId") && !parseValue(nodeId.setting, String(nodeId.value)).ok) {
-    const problem = "this host's name cannot be a node's name; set one of your own";
+    const problem = "the hostname is not a valid node ID; set nodeId explicitly";
     problems.push({ key: "nodeId", source: "default", value: String(nodeId.value), problem });
   }
   return { entries: complete, problems, problemsOfOthers };
@@ -109,7 +109,7 @@ function readFile(
   try {
     text = machine.readFile(path);
   } catch (error) {
-    const problem = `cannot be read (${errorText(error)}); expected the path of a readable YAML file`;
+    const problem = `failed to read (${errorText(error)}); expected the path to a readable YAML file`;
     return { given: new Map(), problems: [{ key: "config", source, value: path, problem }] };
   }
   const maps = settings.filter(({ kind }) => kind === "labels").map(({ key }) => key);
@@ -117,12 +117,15 @@ function readFile(
   const keys = settings.map((setting) => setting.key);
   const unknown = reading.entries
     .filter((entry) => !keys.includes(entry.key))
-    .map((entry) => ({
-      key: entry.key,
-      source: entry.source,
-      value: null,
-      problem: unknownText(entry.key, keys, ""),
-    }));
+    .map(
+      (entry): ConfigProblem => ({
+        kind: "unknown_key",
+        key: entry.key,
+        source: entry.source,
+        value: null,
+        problem: unknownText(entry.key, keys, ""),
+      }),
+    );
   const given = reading.entries.map((entry): [string, Given] => [entry.key, entry]);
   return { given: new Map(given), problems: [...reading.problems, ...unknown] };
 }
@@ -154,6 +157,6 @@ function unknownVariables(env: Values): ConfigProblem[] {
 
 function unknownText(name: string, known: readonly string[], prefix: string): string {
   const near = nearestName(name, known);
-  const hint = near === null ? "`--help` lists the known ones" : `did you mean ${prefix}${near}?`;
-  return `is not known; ${hint}`;
+  const hint = near === null ? "see `--help` for valid settings" : `did you mean ${prefix}${near}?`;
+  return `unknown setting; ${hint}`;
 }

@@ -70,15 +70,16 @@ function judgeFile(
   try {
     const mode = machine.fileMode(path);
     const octal = mode.toString(8).padStart(3, "0");
-    const warning = `${key} (from ${source}): others may read or change ${path} (mode ${octal}); run chmod 600 on it.`;
+    const warning = `${key} (from ${source}): ${path} is accessible to other users (mode ${octal}); run chmod 600 on it.`;
     // Kubernetes makes a Secret 440 in a pod with fsGroup, and nobody can change that.
     const isOpen = (mode & 0o077) !== 0 && mode !== 0o440;
     return { problems: [], warnings: secret && isOpen ? [warning] : [] };
   } catch (error) {
     // The system's message repeats the path, which may be a secret given by mistake.
-    const why = secret ? "cannot be read" : `cannot be read (${errorText(error)})`;
-    const problem = `${why}; expected the path of a readable file`;
-    return { problems: [{ key, source, value: secret ? "****" : path, problem }], warnings: [] };
+    const why = secret ? "failed to read" : `failed to read (${errorText(error)})`;
+    const problem = `${why}; expected the path to a readable file`;
+    const shown = secret ? ({ value: "****", kind: "unreadable_secret" } as const) : { value: path };
+    return { problems: [{ key, source, problem, ...shown }], warnings: [] };
   }
 }
 
@@ -91,20 +92,20 @@ function spareWarning({ setting, source, value }: ConfigEntry): string[] {
   if (setting.key !== "dataDir" || source !== "default" || !/\/ringrift-\d+[^/]*$/.test(String(value)))
     return [];
   return [
-    `This user has no home folder to write in, so the data are in ${value}. To keep them over a reboot, set RINGRIFT_DATA_DIR.`,
+    `No writable home directory; storing data in ${value}. Set RINGRIFT_DATA_DIR to persist data across reboots.`,
   ];
 }
 
 /** Without the host's proc no check could say anything. */
 function rootProblems({ setting, value, source }: ConfigEntry, machine: Machine): ConfigProblem[] {
   if (typeof value !== "string" || value === "/") return [];
-  let why = "is empty";
+  let why = "directory is empty";
   try {
     if (machine.countEntries(join(value, "proc")) > 0) return [];
   } catch (error) {
-    why = `cannot be read (${errorText(error)})`;
+    why = `failed to read (${errorText(error)})`;
   }
-  const problem = `${join(value, "proc")} ${why}; in a container mount the host's / there with all below it (docker run --volume /:${value}:ro,rslave), on the host itself leave this setting out`;
+  const problem = `${join(value, "proc")}: ${why}; in a container, mount the host's root file system recursively (docker run --volume /:${value}:ro,rslave); otherwise, remove this setting`;
   return [{ key: setting.key, source, value, problem }];
 }
 

@@ -1,4 +1,10 @@
-import { jobListSchema, type Scheduler, type StatusDocument, schedulerOfJobs } from "@ringrift/protocol";
+import {
+  asksForDrain,
+  jobListSchema,
+  type Scheduler,
+  type StatusDocument,
+  schedulerOfJobs,
+} from "@ringrift/protocol";
 import type { Command } from "commander";
 import { getAnswer, getStatus } from "../ask/client.ts";
 import { type CommandLine, examples } from "../command-line.ts";
@@ -7,8 +13,8 @@ import { statusScreen } from "../screens/status-screen.ts";
 export function addStatus(program: Command, line: CommandLine): void {
   program
     .command("status")
-    .description("which nodes need you, why and what to do")
-    .option("--all", "also show how the score is calculated, and every node and daemon")
+    .description("Show cluster health and recommended actions")
+    .option("--all", "Include the score breakdown and all nodes and daemons")
     .addHelpText("after", examples("ringrift status --server http://10.0.0.1:8790"))
     .action(async ({ all }: { readonly all?: boolean }) => {
       const { value, failed } = await line.ask(getStatus);
@@ -23,7 +29,7 @@ async function schedulerFor(
   line: CommandLine,
 ): Promise<Scheduler | null> {
   if (schedulable?.[0] !== undefined) return schedulable[0].scheduler;
-  if (!nodes.some(({ faults }) => faults.some(({ action }) => action.includes("Drain")))) return null;
+  if (!nodes.some(({ faults }) => faults.some(asksForDrain))) return null;
   const answer = line.ask((server) => getAnswer("/v1/jobs", jobListSchema, server));
   return await answer.then(({ value }) => schedulerOfJobs(value.jobs)).catch(() => null);
 }

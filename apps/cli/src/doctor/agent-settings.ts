@@ -33,8 +33,8 @@ export function readSettings(given: Given): { config: NodeAgentConfig; findings:
   if (problems.length === 0)
     findings.unshift(
       isGiven === 0
-        ? finding(check, "ok", "none is given: everything is at its default")
-        : finding(check, "ok", `${isGiven} given, the others are at their defaults`),
+        ? finding(check, "ok", "using defaults for all settings")
+        : finding(check, "ok", `${isGiven} configured, using defaults for the rest`),
     );
   return { config, findings };
 }
@@ -76,7 +76,7 @@ function sizeOf({ flags, env }: Given): number {
   return Object.keys(flags).length + Object.keys(env).length;
 }
 
-function problemFinding({ key, source, value, problem }: ConfigProblem): Finding {
+function problemFinding({ key, source, value, problem, kind }: ConfigProblem): Finding {
   const shown = value === null ? "" : ` = ${JSON.stringify(value)}`;
   const from = source === key || source === "environment" ? "" : ` (from ${source})`;
   return finding(
@@ -84,9 +84,9 @@ function problemFinding({ key, source, value, problem }: ConfigProblem): Finding
     "failed",
     `${key}${shown}${from}: ${problem}`,
     // The secrets of the services are hidden from other users.
-    value === "****" && problem.startsWith("cannot be read")
-      ? "Run `ringrift doctor` with sudo. If it fails then too, correct this value: the agent does not start with it."
-      : "Correct this value. The agent does not start with it.",
+    kind === "unreadable_secret"
+      ? "Run `ringrift doctor` with sudo. If the error persists, correct this value: it prevents the agent from starting."
+      : "Correct this value: it prevents the agent from starting.",
   );
 }
 
@@ -101,6 +101,6 @@ function strangeVariables(env: Values): Finding[] {
     .flatMap((name) => {
       const near = nearestName(name, known);
       if (near === null) return [];
-      return [finding(check, "warning", `the variable ${name} has no effect`, `Did you mean ${near}?`)];
+      return [finding(check, "warning", `environment variable ${name} is ignored`, `Did you mean ${near}?`)];
     });
 }
