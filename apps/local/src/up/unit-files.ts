@@ -6,7 +6,7 @@ import { reloadRisk } from "./gpu-containers.ts";
 import { ofNpm, thisProgram } from "./program-copy.ts";
 import { run } from "./run.ts";
 import { additionsOf, isOlderThan, propertiesOf, type Unit, unitFile } from "./services.ts";
-import { unitText } from "./unit-text.ts";
+import { hasSameDirectives, unitText } from "./unit-text.ts";
 
 /** Exists while services run with outdated unit definitions. A reboot loads the new ones and clears /run. */
 const pendingMarker = "/run/ringrift/reload-pending";
@@ -69,7 +69,10 @@ function writeUnits(all: readonly Unit[], program: string, changes: Changes): re
   const host = { systemdVersion, isNpm: ofNpm.includes(program) };
   return all.filter((unit) => {
     const shipped = readFileSync(join(thisProgram, "deploy/systemd", basename(unitFile(unit))), "utf8");
-    return !unit.isMasked && changes.write(unitFile(unit), unitText(shipped, host), 0o644);
+    const text = unitText(shipped, host);
+    // Any write makes systemd require a reload, which a changed comment does not justify.
+    if (unit.isMasked || hasSameDirectives(textOf(unitFile(unit)) ?? "", text)) return false;
+    return changes.write(unitFile(unit), text, 0o644);
   });
 }
 

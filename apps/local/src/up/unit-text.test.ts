@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import { unitText } from "./unit-text.ts";
+import { hasSameDirectives, unitText } from "./unit-text.ts";
 
 const shipped = (name: string): string =>
   readFileSync(new URL(`../../../../deploy/systemd/ringrift-${name}.service`, import.meta.url), "utf8");
@@ -22,3 +22,11 @@ it.each(["agent", "agent-with-daemons", "server"])(
     );
   },
 );
+
+it("treats a unit as changed only if a directive differs", () => {
+  const unit = "# Old.\n[Service]\nNice=10\n";
+  expect(hasSameDirectives(unit, "[Service]\n# New,\n# and longer.\nNice=10\n")).toBe(true);
+  expect(hasSameDirectives(unit, unit.replace("10", "5"))).toBe(false);
+  expect(hasSameDirectives(unit, unit.replace("Nice", "#Nice"))).toBe(false);
+  expect(hasSameDirectives("", unit)).toBe(false);
+});

@@ -16,3 +16,9 @@ export function unitText(shipped: string, { systemdVersion, isNpm }: UnitHost): 
   // SELinux labels npm's files `lib_t`. The first executable decides the domain of a service, and env is `bin_t`.
   return isNpm ? text.replace(/^ExecStart=(\S+)/m, "SyslogIdentifier=$1\nExecStart=/usr/bin/env $1") : text;
 }
+
+/** True if two unit files differ at most in their comments. */
+export function hasSameDirectives(one: string, other: string): boolean {
+  const directives = (text: string): string => text.replace(/^#.*\n/gm, "");
+  return directives(one) === directives(other);
+}
