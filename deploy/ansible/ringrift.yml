@@ -1,6 +1,7 @@
-# Installs RingRift Health, or upgrades it: ansible-playbook -i hosts ringrift.yml
-# Put the folder that `pack:all` made beside this file. The inventory has one host in the group "server", and the others in "gpus".
-- name: The server
+# Installs or upgrades RingRift Health: ansible-playbook -i hosts ringrift.yml
+# Place the release directory built by `pack:all` next to this file.
+# The inventory must have one host in the "server" group and all other hosts in "gpus".
+- name: Install the server
   hosts: server
   become: true
   tasks:
@@ -12,7 +13,7 @@
       with_fileglob:
         - "{{ release | default('ringrift-0.1.0') }}/install.sh"
         - "{{ release | default('ringrift-0.1.0') }}/*.tar.gz"
-    - name: Set it up
+    - name: Run the installer
       ansible.builtin.command: sh /root/ringrift-release/install.sh --json
       register: up
       changed_when: up.rc == 0 and (up.stdout | from_json).changes != []
@@ -21,11 +22,11 @@
         msg: "{{ (up.stdout | from_json).notes }}"
       when: up is not skipped and (up.stdout | from_json).notes != []
 
-- name: The GPU hosts
+- name: Install the GPU nodes
   hosts: gpus
   become: true
   tasks:
-    - name: Join
+    - name: Join the cluster
       ansible.builtin.shell: "{{ (hostvars[groups.server[0]].up.stdout | from_json).join.installCommand | replace('sudo ', '') }} --json"
       register: joined
       changed_when: joined.rc == 0 and (joined.stdout | from_json).changes != []

@@ -1,10 +1,10 @@
 #!/bin/sh
-# Runs `ringrift up` on a host that has neither RingRift nor Node, or upgrades it. It takes the options of `ringrift up`:
+# Installs or upgrades RingRift without requiring Node.js. Accepts the same options as `ringrift up`:
 #
-#   sudo sh install.sh                                   this host becomes a server
-#   sudo sh install.sh --join 10.0.0.1 --token TOKEN     this host joins a cluster
+#   sudo sh install.sh                                   install a server
+#   sudo sh install.sh --join 10.0.0.1 --token TOKEN     join a cluster
 #
-# The archive lies beside this file, or comes from the server that handed this file out.
+# The archive is read from this directory, or downloaded from the server that provided this script.
 set -eu
 
 # `pack:all` and `ringrift up` fill these in.
@@ -30,38 +30,38 @@ fetch() {
   fi
 }
 
-[ -n "$build" ] || fail "This file is a pattern. In a checkout, this command makes the one to run: npx --yes pnpm@12 pack:all"
-[ "$(uname -s)" = Linux ] || fail "RingRift runs on Linux."
+[ -n "$build" ] || fail "This file is a template. To build the installer from a source checkout, run: npx --yes pnpm@12 pack:all"
+[ "$(uname -s)" = Linux ] || fail "RingRift requires Linux."
 case $(uname -m) in
   x86_64) cpu=x64 sum=$sum_x64 ;;
   aarch64 | arm64) cpu=arm64 sum=$sum_arm64 ;;
-  *) fail "There is no archive for $(uname -m), only for x86_64 and aarch64." ;;
+  *) fail "Unsupported architecture $(uname -m): expected x86_64 or aarch64." ;;
 esac
 
 here=$(dirname "$0")
 archive=ringrift-$version-linux-$cpu.tar.gz
 prefix=/usr/local
 [ "$(id -u)" = 0 ] || prefix=${HOME:?}/.local
-# The line that a server prints saves this file under such a name.
+# The join command saves this script as a temporary file.
 case $server:${0##*/} in ?*:tmp.??????????) rm -f "$0" ;; esac
 
-# The line was cut. This host must not become a second cluster.
+# A truncated join command must not create a second cluster.
 case $server:" $* " in
   :* | *" --join"*) ;;
-  *) [ -e /etc/ringrift/ringrift.yaml ] || fail "--join and --token are missing. Copy the whole line that the server has printed." ;;
+  *) [ -e /etc/ringrift/ringrift.yaml ] || fail "--join and --token are missing. Copy the full join command printed by the server." ;;
 esac
 
 if [ -x /usr/lib/ringrift/bin/ringrift ]; then
   [ "$(cat /usr/lib/ringrift/dist/build-id)" = "$build" ] || [ -n "$server" ] ||
-    fail "This host has the Debian package of another version. Install the one beside this file: sudo apt install ./ringrift_${version}_$(dpkg --print-architecture).deb"
+    fail "A different version of the Debian package is installed. Upgrade it with: sudo apt install ./ringrift_${version}_$(dpkg --print-architecture).deb"
   exec /usr/lib/ringrift/bin/ringrift up "$@"
 fi
 
-# A server hands them out. Agents need none.
+# Servers provide the archives to joining hosts. Agents do not need them.
 for each in "x64:$sum_x64" "arm64:$sum_arm64"; do
   file=$here/ringrift-$version-linux-${each%:*}.tar.gz
   if [ -n "$server" ] || [ ! -f "$file" ]; then continue; fi
-  has_sum "$file" "${each#*:}" || fail "$file is damaged, or belongs to another install.sh. Copy both again."
+  has_sum "$file" "${each#*:}" || fail "$file is corrupt or does not match this install.sh. Copy both files again."
   set -- "$@" --archive "$file"
 done
 
@@ -71,9 +71,9 @@ if [ -n "$server" ] && [ "$(cat "$installed/dist/build-id" 2>/dev/null)" = "$bui
   exec "$installed/bin/ringrift" up "$@"
 fi
 
-# Not in /tmp where that can be helped: many hosts forbid programs there.
+# Avoid /tmp if possible: it is often mounted noexec.
 for folder in "$prefix/lib" "${HOME:-}" "${TMPDIR:-/tmp}"; do [ ! -w "$folder" ] || break; done
-# What a killed run has left.
+# Clean up after interrupted runs.
 find "$folder" -maxdepth 1 -name '.ringrift-??????' -user "$(id -u)" -mmin +120 -exec rm -rf {} + 2>/dev/null || true
 work=$(mktemp -d "$folder/.ringrift-XXXXXX")
 trap 'rm -rf "$work"' EXIT
@@ -81,15 +81,15 @@ trap 'exit 130' HUP INT TERM
 
 if [ -z "$server" ]; then
   file=$here/$archive
-  [ -f "$file" ] || fail "$archive is missing beside install.sh."
+  [ -f "$file" ] || fail "$archive was not found next to install.sh."
 else
-  [ -n "$sum" ] || fail "The server has no archive for $cpu. Copy it there, and run there: sudo ringrift up --archive $archive" "Then use the new line that it prints."
+  [ -n "$sum" ] || fail "The server has no archive for $cpu. Copy it to the server and run: sudo ringrift up --archive $archive" "Then use the new join command."
   file=$work/$archive
-  fetch "$server/downloads/$archive" "$file" || fail "Could not fetch $archive from $server."
-  has_sum "$file" "$sum" || fail "What came from $server is not the archive that this file names, so nothing was installed."
+  fetch "$server/downloads/$archive" "$file" || fail "Failed to download $archive from $server."
+  has_sum "$file" "$sum" || fail "Checksum mismatch for the archive from $server. Nothing was installed."
 fi
-tar --extract --gzip --no-same-owner --directory "$work" --file "$file" || fail "Could not unpack $archive in $folder. It needs 300 MB there."
-"$work/ringrift/bin/node" --version >/dev/null || fail "The Node of the archive does not run on this host. It needs glibc 2.28 or newer and libstdc++."
+tar --extract --gzip --no-same-owner --directory "$work" --file "$file" || fail "Failed to extract $archive in $folder. 300 MB of free space is required."
+"$work/ringrift/bin/node" --version >/dev/null || fail "The bundled Node.js failed to run. It requires glibc 2.28 or later and libstdc++."
 
 case " $* " in
   *" --dry-run "* | *" --help "* | *" -h "*) ;;
@@ -101,6 +101,6 @@ case " $* " in
     exec "$installed/bin/ringrift" up --foreground ${manner:+"$manner"}
     ;;
 esac
-# Ctrl-C ends the list of hosts that join, and that is no failure.
+# Pressing Ctrl-C while waiting for hosts to join is not a failure.
 trap : INT
 "$work/ringrift/bin/ringrift" up "$@"

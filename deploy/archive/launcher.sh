@@ -1,4 +1,4 @@
 #!/bin/sh
-# Starts the program of this name with the Node that lies beside it.
+# Runs the command of the same name with the bundled Node.js.
 file=$(readlink -f "$0")
 exec "${file%/*}/node" "${file%/bin/*}/dist/${file##*/}.js" "$@"

@@ -9,9 +9,9 @@ import { RingRiftError } from "@ringrift/protocol";
 export async function importBeside<Exported = unknown>(file: string): Promise<Exported> {
   const url = new URL(file, import.meta.url);
   if (!existsSync(url))
-    throw new RingRiftError(`This command needs ${file} beside the program, and that file is missing.`, {
+    throw new RingRiftError(`Incomplete installation: ${file} is missing.`, {
       code: "PROGRAM_MISSING",
-      nextStep: "In a checkout, type bin/ringrift. Elsewhere, install RingRift again.",
+      nextStep: "Reinstall RingRift. In a source checkout, run bin/ringrift.",
     });
   return await import(url.href);
 }

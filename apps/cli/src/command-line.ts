@@ -38,23 +38,18 @@ export class CommandLine {
       .addOption(
         new Option(
           "--server <url>",
-          "health-server or node-agent to ask; without it, the servers of RINGRIFT_SERVERS or the configuration file are asked in turn (default: http://127.0.0.1:8790)",
+          "Server or agent to query: host, host:port or URL; a list is tried in order (default: RINGRIFT_SERVERS, the configuration file, or 127.0.0.1:8790)",
         ),
       )
-      .addOption(
-        new Option("--timeout <seconds>", "longest wait for an answer").default(5).argParser(seconds),
-      )
-      .option("--json", "print JSON with its schema's name")
-      .option(
-        "--config <file>",
-        "YAML file with settings (default: /etc/ringrift/ringrift.yaml, where there is one)",
-      )
+      .addOption(new Option("--timeout <seconds>", "Request timeout").default(5).argParser(seconds))
+      .option("--json", "Print JSON output")
+      .option("--config <file>", "Configuration file (default: /etc/ringrift/ringrift.yaml, if present)")
       .option(
         "--mesh-tls-ca-file <file>",
-        "authority of the servers' certificates, PEM; no other is trusted then",
+        "CA certificate for verifying servers (PEM); replaces the system CAs",
       )
-      .option("--mesh-tls-cert-file <file>", "certificate to show to a server that asks for one, PEM")
-      .option("--mesh-tls-key-file <file>", "private key of the client certificate (PEM file)");
+      .option("--mesh-tls-cert-file <file>", "Client certificate for mutual TLS (PEM)")
+      .option("--mesh-tls-key-file <file>", "Client private key for mutual TLS (PEM)");
   }
 
   get asJson(): boolean {

@@ -84,23 +84,23 @@ const commands = [
 /** Does what the command line says, and sets the exit code. */
 export async function runCommand(): Promise<void> {
   const program = new Command("ringrift")
-    .description("Shows the health of the cluster, its nodes and this host.")
-    .version(version, "-V, --version", "print the version")
+    .description("Health monitoring and alerting for GPU training clusters.")
+    .version(version, "-V, --version", "Print the version")
     .addHelpText(
       "after",
       examples(
-        "sudo ringrift up                 make this host a server, and watch it",
+        "sudo ringrift up                 install a server and agent on this host",
         "ringrift status",
-        "ringrift top                     nodes and GPUs live; ? shows the keys",
+        "ringrift top                     live view (press ? for help)",
         "ringrift nodes --server http://10.0.0.1:8790 --json",
         "ringrift leader --server https://10.0.0.1:8790 --mesh-tls-ca-file ca.pem",
         "ringrift check node gpu-7        exit code 0 OK, 1 WARNING, 2 CRITICAL, 3 UNKNOWN",
-        "ringrift alerts                  what needs a person, and who takes care of it",
-        "ringrift events --follow         what happens, as it happens",
-        "ringrift logs trainer --follow   what a daemon of this host writes",
-        "ringrift scan                    this host, without any server",
-        "ringrift doctor                  what an agent would need here",
-        "ringrift manual                  the manual, and what changed in this version",
+        "ringrift alerts                  list open alerts",
+        "ringrift events --follow         stream events",
+        "ringrift logs trainer --follow   stream a local daemon's logs",
+        "ringrift scan                    check this host without a server",
+        "ringrift doctor                  diagnose agent setup problems",
+        "ringrift manual                  read the manual and changelog",
       ),
     )
     .configureHelp({ showGlobalOptions: true })

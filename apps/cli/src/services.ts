@@ -4,11 +4,11 @@ import { importBeside } from "./beside.ts";
 export const services = {
   server: {
     file: "./ringrift-health-server.js",
-    description: "run a server of the cluster (--help: its options)",
+    description: "Run a server (see `ringrift server --help`)",
   },
   agent: {
     file: "./ringrift-node-agent.js",
-    description: "run the agent of this host (--help: its options)",
+    description: "Run the node agent (see `ringrift agent --help`)",
   },
 } as const;
 

@@ -25,28 +25,28 @@ import { decisionRefusals, refusedOrUndecided, undecided } from "./node-decision
 const patternOf = (most: number) =>
   z
     .string()
-    .regex(new RegExp(`^\\P{Cc}{1,${most}}$`, "u"), `not a text of 1 to ${most} characters`)
+    .regex(new RegExp(`^\\P{Cc}{1,${most}}$`, "u"), `expected a string of 1 to ${most} characters`)
     .optional();
 const pattern = patternOf(130);
 const silenceBody = z
   .strictObject({
     id: z
       .string()
-      .regex(/^[a-z0-9]{4,10}$/, "not 4 to 10 lower-case letters and digits")
+      .regex(/^[a-z0-9]{4,10}$/, "expected 4 to 10 lowercase letters and digits")
       .optional()
-      .describe("An id of your own. A call that is repeated then makes no second silence."),
+      .describe("Client-supplied ID that makes the request idempotent."),
     node: patternOf(maxSilencedLength).describe(
-      "One node or several, such as `gpu-1,gpu-2`. In node, kind and label, `*` stands for any text. All that you give must fit.",
+      "Node list, such as `gpu-1,gpu-[03-08]`. `*` is a wildcard in node, kind and label. An alert must satisfy all specified matchers.",
     ),
-    kind: pattern.describe("The kind of a fault. `/runbooks` lists them."),
-    label: pattern.describe("A label of the nodes, such as `rack=r12`."),
-    by: operatorSchema.default("").describe("Your name."),
+    kind: pattern.describe("Fault kind, as listed at `/runbooks`."),
+    label: pattern.describe("Node label, such as `rack=r12`."),
+    by: operatorSchema.default("").describe("Operator name."),
     reason: reasonSchema.default(""),
     from: z
       .number()
       .optional()
-      .describe("When it begins, in seconds since 1970, as for planned work. Without it, now."),
-    durationSeconds: z.number().min(1).describe("At most 30 days."),
+      .describe("Start time for planned maintenance, in Unix seconds. Defaults to now."),
+    durationSeconds: z.number().min(1).describe("Duration in seconds, up to 30 days."),
   })
   .meta({ id: "SilenceBody" });
 
@@ -61,8 +61,8 @@ export function addSilenceRoutes(app: EndpointsApp, parts: SilenceParts): void {
   const { token } = parts;
   const addRoute = routeAdder(app, "alerts and decisions", {
     ...decisionRefusals,
-    SILENCE_FITS_NONE: { status: 400, title: "Silence without effect" },
-    SILENCE_UNKNOWN: { status: 404, title: "No such silence" },
+    SILENCE_FITS_NONE: { status: 400, title: "Silence matches nothing" },
+    SILENCE_UNKNOWN: { status: 404, title: "Silence not found" },
   });
   const current = (): readonly Silence[] =>
     parts.decisions().silences.filter(({ until }) => until > parts.wallSeconds());
@@ -73,12 +73,12 @@ export function addSilenceRoutes(app: EndpointsApp, parts: SilenceParts): void {
   };
 
   addRoute("GET /v1/silences", {
-    does: "Lists the silences that have not ended.",
+    does: "Lists active and scheduled silences.",
     answers: { 200: silenceListSchema, 503: alertsUnknownYet },
     handle: () => listOf(current()),
   });
   addRoute("POST /v1/silences", {
-    does: "Silences all alerts that fit, now and later, for some time.",
+    does: "Creates a silence that mutes current and future matching alerts.",
     token,
     body: silenceBody,
     answers: { 200: silenceListSchema, ...refusedOrUndecided },
@@ -97,14 +97,14 @@ export function addSilenceRoutes(app: EndpointsApp, parts: SilenceParts): void {
     },
   });
   addRoute("DELETE /v1/silences/:id", {
-    does: "Ends a silence.",
+    does: "Expires a silence.",
     token,
-    parameters: { id: "Id of the silence." },
-    answers: { 200: silenceListSchema, 404: "There is no such silence.", ...undecided },
+    parameters: { id: "Silence ID." },
+    answers: { 200: silenceListSchema, 404: "Silence not found.", ...undecided },
     handle: async ({ id }) => {
       const ended = current().filter((silence) => silence.id === id);
       if (ended.length === 0)
-        throw new RingRiftError(`There is no silence ${id}. It may have ended.`, {
+        throw new RingRiftError(`Silence ${id} not found. It may have expired.`, {
           code: "SILENCE_UNKNOWN",
           nextStep: "List them with: ringrift silences",
         });

@@ -152,7 +152,7 @@ const stage: Stage = {
 
 async function runScenes(): Promise<void> {
   const now = await status();
-  if (now === null) return say("  no server answers");
+  if (now === null) return say("  servers unreachable");
   const { headline, cluster } = now;
   const quorum = `${cluster.quorum.held ? "quorum" : "no quorum"}, ${cluster.quorum.have} of ${servers.length} servers`;
   say(`  ${withCommandName(headline.text, commandName(process.env))}`);
@@ -161,7 +161,7 @@ async function runScenes(): Promise<void> {
 
 async function play({ title, watch, seconds, over, begin }: Scene): Promise<void> {
   say(title);
-  say(`  watch: ${watch}`);
+  say(`  expect: ${watch}`);
   const end = await begin(stage);
   try {
     await delay(seconds * 1000, undefined, ended);
@@ -199,15 +199,13 @@ async function stopAll(): Promise<void> {
 }
 
 try {
-  say(
-    `three servers and ${agentCount} agents are starting; the page will be http://127.0.0.1:${serverPorts[0]}/`,
-  );
+  say(`Starting 3 servers and ${agentCount} simulated nodes. Dashboard: http://127.0.0.1:${serverPorts[0]}/`);
   for (const line of sshTunnel(serverPorts[0] ?? 0, process.env)) say(`  ${line}`);
   await warmUp();
   await runScenes();
-  say("all are up; one fault after another follows, until Ctrl-C");
+  say("Cluster is ready. Injecting faults one at a time (Ctrl-C to stop).");
   say(`  in another terminal: export RINGRIFT_SERVERS=${shellWord(addresses)}`);
-  say(`  then ${commandName(process.env)} status, and every command of the page`);
+  say(`  then run ${commandName(process.env)} status, or any command shown in the dashboard`);
   for (;;) for (const scene of scenes) await play(scene);
 } catch (error) {
   if (!ended.signal.aborted) {

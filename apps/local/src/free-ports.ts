@@ -5,13 +5,13 @@ import { RingRiftError } from "@ringrift/protocol";
 export async function needFreePorts(
   ports: readonly number[],
   host: string = "127.0.0.1",
-  otherwise: string = "If RingRift runs here already, ask it: ringrift status.",
+  otherwise: string = "If RingRift is already running, use: ringrift status.",
 ): Promise<void> {
   for (const port of ports)
     if (!(await isFree(port, host)))
-      throw new RingRiftError(`Port ${port} is in use by another program.`, {
+      throw new RingRiftError(`Port ${port} is in use by another process.`, {
         code: "PORT_IN_USE",
-        nextStep: `${otherwise} Otherwise stop that program (ss -ltnp 'sport = :${port}' names it).`,
+        nextStep: `${otherwise} Otherwise, stop that process (find it with: ss -ltnp 'sport = :${port}').`,
       });
 }
 

@@ -25,15 +25,15 @@ export async function openToOthers(host: string, port: string): Promise<Opened> 
   const address = `ws://${hostAndPort(host, port)}/mesh`;
   const isOne = URL.canParse(address) && new URL(address).hostname === host.toLowerCase();
   if (!(isOne || isIPv6(host)) || isLoopback(host) || ["0.0.0.0", "::"].includes(host))
-    throw new RingRiftError(`Other hosts cannot reach a server at "${host}".`, {
+    throw new RingRiftError(`Address "${host}" is not reachable from other hosts.`, {
       code: "ADDRESS_NOT_REACHABLE",
-      nextStep: "Give an address or a name of this host, such as 10.0.0.5.",
+      nextStep: "Specify this host's IP address or hostname, such as 10.0.0.5.",
     });
   const own = Object.values(networkInterfaces()).flatMap((list) => (list ?? []).map((each) => each.address));
   if (isIP(host) !== 0 && !own.includes(host))
-    throw new RingRiftError(`${host} is not an address of this host.`, {
+    throw new RingRiftError(`${host} is not a local address.`, {
       code: "ADDRESS_NOT_HERE",
-      nextStep: `Its addresses are ${own.filter((each) => !isLoopback(each)).join(", ") || "not known"}.`,
+      nextStep: `Local addresses: ${own.filter((each) => !isLoopback(each)).join(", ") || "unknown"}.`,
     });
   const { meshKeyFile, dataDir } = loadConfig("health-server", { env: process.env });
   const keys = meshKeyFile ?? join(dataDir, "mesh.keys");
@@ -47,10 +47,10 @@ export async function openToOthers(host: string, port: string): Promise<Opened> 
       RINGRIFT_PUBLIC_URL: address.replace(/^ws(.*)mesh$/, "http$1"),
       RINGRIFT_HEALTH_SERVER_HOST: resolved.some(({ family }) => family === 6) ? "::" : "0.0.0.0",
     },
-    nextSteps: `To add a node with GPUs, install the same package there, then:
-  here      scp ${shellWord(keys)} NODE:mesh.keys
-  there     ringrift agent --servers ${shellWord(address)} --mesh-key-file mesh.keys
-For services that stay, and one line for each node, see \`ringrift manual install\`.`,
+    nextSteps: `To add a GPU node, install the same package on it, then run:
+  this host  scp ${shellWord(keys)} NODE:mesh.keys
+  new node   ringrift agent --servers ${shellWord(address)} --mesh-key-file mesh.keys
+For a permanent installation, see \`ringrift manual install\`.`,
   };
 }
 

@@ -33,7 +33,7 @@ export class Program {
     this.#child = child;
     this.#exited = new Promise((resolve) => {
       child.once("error", (error) => {
-        console.error(`${this.name} could not be started: ${error.message}`);
+        console.error(`Failed to start ${this.name}: ${error.message}`);
         resolve(1);
       });
       child.once("exit", (code) => {

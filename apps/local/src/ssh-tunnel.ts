@@ -10,7 +10,7 @@ export function sshTunnel(port: number | string, variables: NodeJS.ProcessEnv): 
   const host = isLoopbackAddress(address) ? hostname() : address;
   const login = `${sshPort === "22" ? "" : `-p ${sshPort} `}${shellWord(USER === undefined ? host : `${USER}@${host}`)}`;
   return [
-    `on your own machine, type first: ssh -L ${port}:127.0.0.1:${port} ${login}`,
-    "if you log in by another name or through another host, add this -L to your own ssh command",
+    `for remote access, run on your workstation: ssh -L ${port}:127.0.0.1:${port} ${login}`,
+    "with a different login or a jump host, add this -L option to your usual ssh command",
   ];
 }

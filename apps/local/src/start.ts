@@ -49,7 +49,7 @@ export async function start(host?: string): Promise<void> {
     program.start();
     void program.exited.then((code) => {
       if (ended.signal.aborted) return;
-      console.error(`${program.name} stopped by itself with exit code ${code}; stopping the rest.`);
+      console.error(`${program.name} exited unexpectedly with code ${code}; shutting down.`);
       end();
     });
   }
@@ -59,14 +59,14 @@ export async function start(host?: string): Promise<void> {
     const tunnel = opened === null ? sshTunnel(port, process.env) : [];
     const lines = [
       "",
-      `  page      ${opened?.server.RINGRIFT_PUBLIC_URL ?? `${serverUrl}/`}`,
-      ...tunnel.map((line) => `            ${line}`),
-      ...(port === "8790" ? [] : [`  commands  export RINGRIFT_SERVERS=${common.RINGRIFT_SERVERS}`]),
-      `  server    ${serverUrl}/health  /ready  /metrics  /status`,
-      `  agent     ${agentUrl}/health  /ready  /metrics  /status`,
+      `  dashboard  ${opened?.server.RINGRIFT_PUBLIC_URL ?? `${serverUrl}/`}`,
+      ...tunnel.map((line) => `             ${line}`),
+      ...(port === "8790" ? [] : [`  CLI        export RINGRIFT_SERVERS=${common.RINGRIFT_SERVERS}`]),
+      `  server     ${serverUrl}/health  /ready  /metrics  /status`,
+      `  agent      ${agentUrl}/health  /ready  /metrics  /status`,
       "",
       ...(opened === null ? [] : [withCommandName(opened.nextSteps, commandName(process.env)), ""]),
-      "Running; Ctrl-C stops both.",
+      "Running. Press Ctrl-C to stop.",
     ];
     console.log(lines.join("\n"));
     await once(ended.signal, "abort");

@@ -33,7 +33,7 @@ function orderProblems(byKey: Entries): ConfigProblem[] {
     const higher = byKey.get(high);
     if (typeof lower?.value !== "number" || typeof higher?.value !== "number") return [];
     if (strict ? lower.value < higher.value : lower.value <= higher.value) return [];
-    const relation = strict ? "must be below" : "must not be above";
+    const relation = strict ? "must be less than" : "must not exceed";
     return [problemOf(lower, `${relation} ${high}, which is ${higher.value} (from ${higher.source})`)];
   });
 }
@@ -51,7 +51,7 @@ function readingProblems(byKey: Entries): ConfigProblem[] {
   const closed = byKey.get("tokenToRead");
   if (closed?.value !== "true") return [];
   if (byKey.get("apiTokenFile")?.value !== null) return [];
-  return [problemOf(closed, "needs a token that people can have: set RINGRIFT_API_TOKEN_FILE")];
+  return [problemOf(closed, "requires an API token: set RINGRIFT_API_TOKEN_FILE")];
 }
 
 function electorProblems(byKey: Entries): ConfigProblem[] {
@@ -60,16 +60,15 @@ function electorProblems(byKey: Entries): ConfigProblem[] {
   const problems: ConfigProblem[] = [];
   const servers = byKey.get("servers")?.value;
   if (elector.value === "standalone" && Array.isArray(servers) && servers.length > 1) {
-    const problem = `does not work with ${servers.length} servers, because each would be a leader: use mesh, or set one server`;
+    const problem = `cannot be used with ${servers.length} servers because each would become leader: use mesh, or configure a single server`;
     problems.push(problemOf(elector, problem));
   }
   const endpoints = byKey.get("etcdEndpoints");
   if (elector.value === "etcd") {
-    if (endpoints?.value === null)
-      problems.push(problemOf(elector, "needs RINGRIFT_ETCD_ENDPOINTS, the addresses of etcd"));
+    if (endpoints?.value === null) problems.push(problemOf(elector, "requires RINGRIFT_ETCD_ENDPOINTS"));
     return [...problems, ...etcdProblems(byKey)];
   }
-  const problem = `is given, but the elector is ${elector.value} (from ${elector.source}): set it to etcd, or leave this out`;
+  const problem = `is set, but the elector is ${elector.value} (from ${elector.source}): set the elector to etcd, or remove this setting`;
   const given = ["etcdEndpoints", "etcdUsername", "etcdCaFile", "etcdCertFile"].flatMap(
     (key) => byKey.get(key) ?? [],
   );
@@ -93,7 +92,7 @@ function etcdProblems(byKey: Entries): ConfigProblem[] {
     problems.push({ ...problemOf(endpoints, problem), value: open });
   }
   if (plain !== undefined && [ca, ...certificate].some((entry) => entry?.value != null)) {
-    const problem = "has no TLS, but a CA or client certificate for etcd is set: use https://";
+    const problem = "does not use TLS, but a CA or client certificate for etcd is set: use https://";
     problems.push({ ...problemOf(endpoints, problem), value: plain });
   }
   return problems;
@@ -113,7 +112,7 @@ function givenTogether(files: readonly ConfigEntry[]): ConfigProblem[] {
   const [first] = files.filter(({ value }) => value !== null);
   const missing = files.filter(({ value }) => value === null).map(({ setting }) => setting.env);
   if (first === undefined || missing.length === 0) return [];
-  return [{ ...problemOf(first, `needs ${missing.join(" and ")} as well`), value: null }];
+  return [{ ...problemOf(first, `also requires ${missing.join(" and ")}`), value: null }];
 }
 
 /** With mutual TLS, the addresses of the servers must be wss://. */
@@ -121,7 +120,7 @@ function plainServers(tls: readonly ConfigEntry[], servers: ConfigEntry | undefi
   if (servers === undefined || tls.length === 0 || tls.some(({ value }) => value === null)) return [];
   const plain = Array.isArray(servers.value) ? servers.value.find((url) => /(^|=)ws:/i.test(url)) : undefined;
   if (plain === undefined) return [];
-  return [{ ...problemOf(servers, "must be a wss:// address, since mutual TLS is on"), value: plain }];
+  return [{ ...problemOf(servers, "must be a wss:// address when mutual TLS is enabled"), value: plain }];
 }
 
 function problemOf(entry: ConfigEntry, problem: string): ConfigProblem {

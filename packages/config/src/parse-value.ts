@@ -15,7 +15,7 @@ export function parseValue(entry: Setting, text: string): Parsed {
   const trimmed = text.trim();
   if (trimmed === "") return refuse(entry, "is empty");
   if (trimmed.length > longestText) return refuse(entry, `is longer than ${longestText} characters`);
-  if (hasControlCharacter(trimmed)) return refuse(entry, "has a control character");
+  if (hasControlCharacter(trimmed)) return refuse(entry, "contains a control character");
   switch (entry.kind) {
     case "name":
       return /^[A-Za-z0-9][A-Za-z0-9._-]{0,99}$/.test(trimmed) ? accept(trimmed) : refuse(entry);
@@ -91,7 +91,7 @@ function parseLabels(entry: Setting, text: string): Parsed {
   if (!labels.every((label) => labelPattern.test(label))) return refuse(entry);
   const keys = labels.map((label) => label.slice(0, label.indexOf("=")));
   const twice = keys.find((key, index) => keys.indexOf(key) !== index);
-  if (twice !== undefined) return refuse(entry, `gives ${twice} twice`);
+  if (twice !== undefined) return refuse(entry, `contains duplicate key ${twice}`);
   return labels.length <= maxLabels ? accept(labels) : refuse(entry, `has ${labels.length} labels`);
 }
 
@@ -100,10 +100,10 @@ function parseUrls(entry: Setting, text: string, parse: (part: string) => string
   for (const part of text.split(",")) {
     const url = parse(part.trim());
     if (url === null) return refuse(entry);
-    if (urls.includes(url)) return refuse(entry, "names one twice");
+    if (urls.includes(url)) return refuse(entry, "contains a duplicate entry");
     urls.push(url);
   }
-  return urls.length <= mostServers ? accept(urls) : refuse(entry, `names more than ${mostServers}`);
+  return urls.length <= mostServers ? accept(urls) : refuse(entry, `has more than ${mostServers} entries`);
 }
 
 function parseUrl(entry: Setting, text: string): Parsed {
@@ -145,6 +145,6 @@ function accept(value: SettingValue): Parsed {
   return { ok: true, value };
 }
 
-function refuse(entry: Setting, why = "is not accepted"): Parsed {
+function refuse(entry: Setting, why = "invalid value"): Parsed {
   return { ok: false, problem: `${why}; expected ${acceptedText(entry)}` };
 }

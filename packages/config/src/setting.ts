@@ -81,7 +81,7 @@ export function acceptedText(entry: Setting): string {
     case "name":
       return "1 to 100 letters, digits, dots, dashes and underscores, starting with a letter or digit";
     case "host":
-      return "a host name or IP address without port";
+      return "a hostname or IP address without a port";
     case "port":
       return "an integer from 0 to 65535";
     case "number":
@@ -93,24 +93,24 @@ export function acceptedText(entry: Setting): string {
     case "flag":
       return "true or false";
     case "urls":
-      return "a comma list of ws:// or wss:// URLs without user, query and fragment, each optionally as name=URL";
+      return "a comma-separated list of addresses (host, host:port or URL without credentials, query or fragment), each optionally as name=ADDRESS";
     case "endpoints":
-      return "a comma list of http:// or https:// URLs without user, path, query and fragment";
+      return "a comma-separated list of addresses (host, host:port or HTTP(S) URL without credentials, path, query or fragment)";
     case "url":
-      return "an http:// or https:// URL without user, query and fragment";
+      return "an http:// or https:// URL without credentials, query or fragment";
     case "file":
-      return "the path of a readable file";
+      return "the path to a readable file";
     case "directory":
-      return "the path of a directory";
+      return "the path to a directory";
     case "root":
-      return "the full path of a folder with the files of a host, among them proc";
+      return "the absolute path to a host root file system that contains proc";
     case "list":
-      return "a comma list of 1 to 99 texts";
+      return "a comma-separated list of 1 to 99 strings";
     case "log":
-      return "the path of a device like /dev/kmsg or of a plain file, or journald";
+      return "the path to a device (such as /dev/kmsg) or regular file, or journald";
     case "program":
-      return "a program's name or path";
+      return "an executable name or path";
     case "labels":
-      return `up to ${maxLabels} of key=value, separated by commas, such as rack=r12,switch=s7; a key has up to 40 lower-case letters, digits and underscores, a value up to ${maxLabelLength} letters, digits and . _ - : /`;
+      return `up to ${maxLabels} comma-separated key=value pairs, such as rack=r12,switch=s7 (keys: up to 40 lowercase letters, digits and underscores; values: up to ${maxLabelLength} letters, digits and . _ - : /)`;
   }
 }

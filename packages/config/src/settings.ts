@@ -11,7 +11,7 @@ const fixedSettings = [
     kind: "name",
     default: "ringrift",
     programs: everywhere,
-    meaning: "name of the cluster; connections from another cluster are refused",
+    meaning: "cluster name; connections from other clusters are rejected",
   }),
   setting("NODE_ID", {
     kind: "name",
@@ -19,9 +19,9 @@ const fixedSettings = [
     // A server and an agent on one host are two nodes, and each needs a name of its own.
     defaultOf: ({ program, machine }) =>
       program === "health-server" ? `${machine.hostName}-server` : machine.hostName,
-    defaultText: "the host name, for a health-server with -server appended, so that both run on one host",
+    defaultText: "the hostname, with a -server suffix for servers",
     programs: everywhere,
-    meaning: "name of this node, unique in the cluster",
+    meaning: "node ID; must be unique within the cluster",
   }),
   setting("HEALTH_SERVER_HOST", {
     flag: "host",
@@ -30,7 +30,7 @@ const fixedSettings = [
     default: "127.0.0.1",
     programs: ["health-server"],
     meaning:
-      "address to listen on for HTTP and mesh; one that is not loopback needs a mesh key or mutual TLS",
+      "server listen address for HTTP and mesh traffic; a non-loopback address requires a cluster key or mutual TLS",
   }),
   setting("HEALTH_SERVER_PORT", {
     flag: "port",
@@ -38,7 +38,7 @@ const fixedSettings = [
     kind: "port",
     default: "8790",
     programs: ["health-server"],
-    meaning: "port to listen on for HTTP and mesh; 0 takes any free one",
+    meaning: "server port for HTTP and mesh traffic; 0 selects a free port",
   }),
   setting("AGENT_HOST", {
     flag: "host",
@@ -46,7 +46,7 @@ const fixedSettings = [
     kind: "host",
     default: "127.0.0.1",
     programs: ["node-agent"],
-    meaning: "address to listen on for the agent's own endpoints",
+    meaning: "agent HTTP listen address",
   }),
   setting("AGENT_PORT", {
     flag: "port",
@@ -54,23 +54,23 @@ const fixedSettings = [
     kind: "port",
     default: "8791",
     programs: ["node-agent"],
-    meaning: "port to listen on for the agent's own endpoints; 0 takes any free one",
+    meaning: "agent HTTP port; 0 selects a free port",
   }),
   setting("PUBLIC_URL", {
     kind: "url",
     default: null,
     programs: services,
     meaning:
-      "URL at which people open this program, if it is not its own address (behind a proxy, for example); calls to an unknown host name are refused",
+      "external URL, if different from the listen address (for example, behind a reverse proxy); requests for unknown hostnames are rejected",
   }),
   setting("SERVERS", {
     kind: "urls",
     default: "ws://127.0.0.1:8790/mesh",
     defaultOf: ownServer,
-    defaultText: "ws://127.0.0.1:8790/mesh; for a health-server its own address",
+    defaultText: "ws://127.0.0.1:8790/mesh; for a server, its own address",
     programs: everywhere,
     meaning:
-      "addresses of servers, separated by commas; programs learn the present list from them, and `ringrift servers` changes it; to begin a cluster, each server lists itself, and the others; write NODE_ID=URL if the address of a server can change or is not the same on every server",
+      "comma-separated seed servers, used to discover the current membership (managed with `ringrift servers`); to bootstrap a cluster, list all servers on every server; use NODE_ID=URL if an address can change or differs between servers",
   }),
   setting("ELECTOR", {
     kind: "choice",
@@ -79,53 +79,51 @@ const fixedSettings = [
       const servers = get("servers");
       return Array.isArray(servers) && servers.length > 1 ? "mesh" : "standalone";
     },
-    defaultText: "standalone with one server, else mesh",
+    defaultText: "standalone with one server, otherwise mesh",
     choices: ["standalone", "mesh", "etcd"],
     programs: ["health-server"],
     meaning:
-      "how the leader is chosen: one server alone (until another is added), an election between the servers, or an existing etcd; the same on every server",
+      "leader election backend: a single server (until another is added), built-in election, or an external etcd; must match on all servers",
   }),
   setting("ETCD_ENDPOINTS", {
     kind: "endpoints",
     default: null,
     programs: ["health-server"],
-    meaning: "client addresses of etcd, separated by commas; needed with the elector etcd",
+    meaning: "comma-separated etcd client endpoints; required when the elector is etcd",
   }),
   setting("ETCD_USERNAME", {
     kind: "name",
     default: null,
     programs: ["health-server"],
     meaning:
-      "etcd user, if etcd has users; it needs read and write access to the keys under /ringrift/CLUSTER_ID/",
+      "etcd username, if authentication is enabled; requires read and write access to the /ringrift/CLUSTER_ID/ prefix",
   }),
   setting("ETCD_PASSWORD_FILE", {
     kind: "file",
     default: null,
     secret: true,
     programs: ["health-server"],
-    meaning:
-      "file with only the password of the etcd user; read again within a minute of a change, and on SIGHUP",
+    meaning: "file containing the etcd password; reloaded within 1 minute of a change and on SIGHUP",
   }),
   setting("ETCD_CA_FILE", {
     kind: "file",
     default: null,
     programs: ["health-server"],
     meaning:
-      "CA certificate that signs etcd's certificates (PEM file); without it the CAs of the system count; read again within a minute of a change, and on SIGHUP",
+      "CA certificate for verifying etcd (PEM); defaults to the system CAs; reloaded within 1 minute of a change and on SIGHUP",
   }),
   setting("ETCD_CERT_FILE", {
     kind: "file",
     default: null,
     programs: ["health-server"],
-    meaning:
-      "client certificate for an etcd that asks for one (PEM file); read again within a minute of a change, and on SIGHUP",
+    meaning: "etcd client certificate (PEM); reloaded within 1 minute of a change and on SIGHUP",
   }),
   setting("ETCD_KEY_FILE", {
     kind: "file",
     default: null,
     secret: true,
     programs: ["health-server"],
-    meaning: "private key of the client certificate for etcd (PEM file)",
+    meaning: "etcd client private key (PEM)",
   }),
   setting("MESH_KEY_FILE", {
     kind: "file",
@@ -133,28 +131,28 @@ const fixedSettings = [
     secret: true,
     programs: everywhere,
     meaning:
-      "file with the keys of the mesh, one kid:base64key[:notAfter] a line; the first one signs, all are accepted; read again within a minute of a change, and on SIGHUP",
+      "cluster or node key file, with one kid:base64key[:notAfter] per line; the first key signs and all keys verify; reloaded within 1 minute of a change and on SIGHUP",
   }),
   setting("MESH_TLS_CERT_FILE", {
     kind: "file",
     default: null,
     programs: everywhere,
     meaning:
-      "certificate of this node (PEM file) with the name URI:ringrift://CLUSTER/ROLE/NODE; turns on mutual TLS for the mesh and HTTPS for a server; the cli uses it as client certificate; read again within a minute of a change, and on SIGHUP",
+      "node certificate (PEM) with the subject alternative name URI:ringrift://CLUSTER/ROLE/NODE; enables mutual TLS for the mesh and HTTPS on servers; also used as the CLI client certificate; reloaded within 1 minute of a change and on SIGHUP",
   }),
   setting("MESH_TLS_KEY_FILE", {
     kind: "file",
     default: null,
     secret: true,
     programs: everywhere,
-    meaning: "private key of the node's certificate (PEM file)",
+    meaning: "private key for the node certificate (PEM)",
   }),
   setting("MESH_TLS_CA_FILE", {
     kind: "file",
     default: null,
     programs: everywhere,
     meaning:
-      "CA certificate that signs the certificates of all nodes (PEM file); no other CA is trusted; the cli needs only this file for https:// servers",
+      "CA certificate for all node certificates (PEM); no other CA is trusted; sufficient for the CLI to connect to https:// servers",
   }),
   setting("API_TOKEN_FILE", {
     kind: "file",
@@ -162,22 +160,23 @@ const fixedSettings = [
     secret: true,
     programs: everywhere,
     meaning:
-      "file with the API token for changes; without it only root and the user of the program can change things or read logs, on its own host; needed behind a proxy",
+      "file containing the API token for write requests; if unset, only root and the service user on the local host can make changes or read logs; required behind a proxy",
   }),
   setting("TOKEN_TO_READ", {
     kind: "flag",
     default: "false",
     programs: services,
-    meaning: "let only those read who have the API token: programs send it, and people sign in on the page",
+    meaning:
+      "require the API token for read access: API clients send it as a bearer token, and dashboard users sign in with it",
   }),
   setting("DATA_DIR", {
     kind: "directory",
     default: null,
     defaultOf: dataDirectory,
     defaultText:
-      "/var/lib/ringrift for root, else ringrift in the state directory of the user; without a home to write in, /tmp/ringrift-UID",
+      "/var/lib/ringrift for root, otherwise ringrift in the user's state directory, or /tmp/ringrift-UID without a writable home directory",
     programs: everywhere,
-    meaning: "directory for data that must survive a restart",
+    meaning: "directory for persistent data",
   }),
   setting("HEARTBEAT_INTERVAL", {
     property: "heartbeatIntervalSeconds",
@@ -186,7 +185,7 @@ const fixedSettings = [
     min: 0.1,
     max: 60,
     programs: services,
-    meaning: "seconds between heartbeats of an agent",
+    meaning: "agent heartbeat interval, in seconds",
   }),
   setting("HEALTH_CHECK_INTERVAL", {
     property: "healthCheckIntervalSeconds",
@@ -195,7 +194,7 @@ const fixedSettings = [
     min: 0.1,
     max: 86_400,
     programs: ["node-agent"],
-    meaning: "longest time between two runs of a check, in seconds; most checks run more often",
+    meaning: "maximum check interval, in seconds; most checks run more often",
   }),
   setting("HEALTH_CHECK_TIMEOUT", {
     property: "healthCheckTimeoutSeconds",
@@ -205,29 +204,29 @@ const fixedSettings = [
     max: 3600,
     programs: everywhere,
     meaning:
-      "time limit for a check, in seconds; after it, the state is unknown; slow checks (nvidia-smi, disks) get up to 4 times as long",
+      "check timeout, in seconds, after which the state is unknown; up to 4 times longer for slow checks (nvidia-smi, disks)",
   }),
   setting("HOST_ROOT", {
     kind: "root",
     default: "/",
     programs: ["node-agent", "cli"],
     meaning:
-      "folder with the host's /proc, /sys, /etc, /run, /dev/kmsg and mounts; in a container the place where the host's / is mounted, such as /host",
+      "root directory for the host's /proc, /sys, /etc, /run, /dev/kmsg and mounts; in a container, the mount point of the host's /, such as /host",
   }),
   setting("MANAGED", {
     kind: "flag",
     default: null,
     defaultOf: (facts) => String(isManaged(facts)),
-    defaultText: "true under our systemd units and Helm chart, otherwise false",
+    defaultText: "true with the bundled systemd units and Helm chart, otherwise false",
     programs: ["node-agent", "cli"],
     meaning:
-      "the agent is installed with access to the whole host, so a source that it cannot read is a warning instead of a setup note",
+      "whether the agent is installed with full host access; if true, an unreadable data source raises a warning instead of a setup note",
   }),
   setting("NVIDIA_SMI", {
     kind: "program",
     default: "nvidia-smi",
     programs: ["node-agent", "cli"],
-    meaning: "the nvidia-smi program to run: a name on the PATH or a path",
+    meaning: "nvidia-smi executable: a path, or a name on the PATH",
   }),
   setting("EXPECTED_GPUS", {
     kind: "integer",
@@ -235,57 +234,57 @@ const fixedSettings = [
     min: 0,
     max: 64,
     programs: ["node-agent", "cli"],
-    meaning: "number of GPUs that this host should have; with fewer it is unhealthy",
+    meaning: "expected GPU count; a node with fewer GPUs is unhealthy",
   }),
   setting("KMSG", {
     property: "kernelLog",
     kind: "log",
     default: null,
-    defaultText: "/dev/kmsg of the host, where it may be read",
+    defaultText: "the host's /dev/kmsg, if readable",
     programs: ["node-agent", "cli"],
-    meaning: "kernel log in which to find GPU errors (Xid) and other faults",
+    meaning: "kernel log source to scan for GPU errors (Xid) and other faults",
   }),
   setting("PROCESS_PATTERNS", {
     kind: "list",
     default: null,
     programs: ["node-agent", "cli"],
-    meaning: "parts of command lines, each expected in at least one running process, such as train.py",
+    meaning: "command-line substrings, such as train.py, that must each match a running process",
   }),
   setting("CHECKS_FILE", {
     kind: "file",
     default: null,
     programs: ["node-agent", "cli"],
-    meaning: "YAML file with your own checks (programs that work like Nagios plugins)",
+    meaning: "YAML file defining custom checks (Nagios-compatible plugins)",
   }),
   setting("CHECKS_DIR", {
     kind: "directory",
     default: null,
     programs: ["node-agent", "cli"],
-    meaning: "folder with programs, each of them a check; other users must not be able to change them",
+    meaning: "directory of custom check executables; they must not be writable by other users",
   }),
   setting("METRICS_DIR", {
     kind: "directory",
     default: null,
     programs: ["node-agent", "cli"],
-    meaning: "folder with *.prom files; the agent adds their series to its own metrics",
+    meaning: "directory of *.prom files to include in the agent's metrics",
   }),
   setting("DAEMONS_FILE", {
     kind: "file",
     default: null,
     programs: ["node-agent", "cli"],
-    meaning: "YAML file with the daemons that the agent runs",
+    meaning: "YAML file defining supervised daemons",
   }),
   setting("STAGES_FILE", {
     kind: "file",
     default: null,
     programs: ["node-agent"],
-    meaning: "YAML file with the stages of your training pipeline, in place of the six built-in ones",
+    meaning: "YAML file defining training pipeline stages; replaces the 6 built-in stages",
   }),
   setting("KEEP_DAEMONS", {
     kind: "flag",
     default: "false",
     programs: ["node-agent"],
-    meaning: "leave the daemons running when the agent is stopped; the next agent takes them over",
+    meaning: "keep daemons running when the agent stops; they are adopted when it restarts",
   }),
   setting("RUNS", {
     property: "runsFolder",
@@ -293,7 +292,7 @@ const fixedSettings = [
     default: "/run/ringrift/runs",
     programs: ["node-agent"],
     meaning:
-      "folder in which training scripts with ringrift.py show their steps; the same variable tells it to them; never on a disk or network drive",
+      "directory where ringrift.py writes training progress; training scripts read the same variable; must be memory-backed, not on a disk or network file system",
   }),
   setting("JOB_ERRORS", {
     kind: "choice",
@@ -301,14 +300,14 @@ const fixedSettings = [
     choices: ["masked", "class"],
     programs: ["node-agent", "health-server"],
     meaning:
-      "what is published of a job's error: its text with credentials masked, or only its exception class",
+      "level of detail published for job errors: the message with credentials masked, or only the exception class",
   }),
   setting("JOB_LABELS", {
     kind: "list",
     default: null,
     programs: ["node-agent"],
     meaning:
-      "labels of pods that name their job; they count before those of Job, JobSet, Kubeflow, Ray and Volcano",
+      "pod labels that identify a job; they take precedence over Job, JobSet, Kubeflow, Ray and Volcano labels",
   }),
   setting("LABELS", {
     flag: "label",
@@ -316,7 +315,7 @@ const fixedSettings = [
     default: null,
     programs: ["node-agent"],
     meaning:
-      "what this node shares with others, such as its rack or switch; when many nodes stop at once, the alert names what they share; `provider` says who owns or rents it out",
+      "node labels, such as rack or switch; alerts for simultaneous node failures report the shared labels; `provider` identifies the owner or cloud provider",
   }),
   setting("EXPECTED_NODES", {
     kind: "integer",
@@ -324,21 +323,21 @@ const fixedSettings = [
     min: 0,
     max: 100_000,
     programs: ["health-server"],
-    meaning: "number of nodes in the cluster; 0 means all nodes seen so far",
+    meaning: "expected node count; 0 uses all nodes seen so far",
   }),
   setting("RULES_FILE", {
     kind: "file",
     default: null,
     programs: ["health-server"],
     meaning:
-      "YAML file with your own alert rules; the same on every server; read again within a minute of a change, and on SIGHUP",
+      "YAML file defining alert rules; must match on all servers; reloaded within 1 minute of a change and on SIGHUP",
   }),
   setting("LOG_LEVEL", {
     kind: "choice",
     default: "info",
     choices: ["trace", "debug", "info", "warn", "error", "fatal", "silent"],
     programs: services,
-    meaning: "lowest level that is logged",
+    meaning: "minimum log level",
   }),
 ];
 

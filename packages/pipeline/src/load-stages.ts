@@ -27,7 +27,7 @@ export function loadStages(file: string | null): readonly StageDefinition[] {
   const data: unknown = yaml.parse(text, { maxAliasCount: 100 });
   const keys = typeof data === "object" && data !== null ? Object.keys(data) : [];
   if (keys.length !== 1 || keys[0] !== "stages")
-    throw invalid([`${file}:1: a map under the key \`stages\` is expected, and nothing beside it`]);
+    throw invalid([`${file}:1: expected a mapping under \`stages\` and no other top-level keys`]);
   const { stages, mistakes } = readStages((data as { readonly stages: unknown }).stages);
   if (mistakes.length === 0) return stages;
 
@@ -52,6 +52,6 @@ export function loadStages(file: string | null): readonly StageDefinition[] {
 function invalid(mistakes: readonly string[]): RingRiftError {
   return new RingRiftError(mistakes.join("\n"), {
     code: "STAGES_INVALID",
-    nextStep: "See `ringrift manual pipeline` for the form of the file.",
+    nextStep: "See `ringrift manual pipeline` for the file format.",
   });
 }

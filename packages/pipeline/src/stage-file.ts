@@ -33,10 +33,10 @@ export function parseStages(value: unknown): StageDefinition[] {
   const [first] = mistakes;
   if (first === undefined) return stages;
   throw new RingRiftError(
-    `The pipeline's stages are not valid: ${first.keys.join(".") || "(the whole list)"}: ${first.reason}.`,
+    `Invalid pipeline stages: ${first.keys.join(".") || "(top level)"}: ${first.reason}.`,
     {
       code: "STAGES_INVALID",
-      nextStep: "Write one line per stage, its name and its limit in hours, as in `training: 24`.",
+      nextStep: "Define one stage per line with its name and limit in hours, such as `training: 24`.",
     },
   );
 }
@@ -49,9 +49,9 @@ export function readStages(value: unknown): {
   const mistakes: StageMistake[] = [];
   const wrong = (keys: Keys, reason: string): void => void mistakes.push({ keys, reason });
   const entries = isMap(value) ? Object.entries(value) : null;
-  if (entries === null) wrong([], "a map is expected, with a line such as `training: 24h` for each stage");
+  if (entries === null) wrong([], "expected a mapping with one entry per stage, such as `training: 24h`");
   else if (entries.length === 0 || entries.length > maxStages)
-    wrong([], `${entries.length} stages; 1 to ${maxStages} are accepted`);
+    wrong([], `found ${entries.length} stages; expected 1 to ${maxStages}`);
   const stages = (entries ?? []).map(([name, fields]) => readStage(name, fields, wrong));
   return { stages, mistakes };
 }
@@ -60,7 +60,10 @@ type Complain = (keys: Keys, reason: string) => void;
 
 function readStage(name: string, value: unknown, wrong: Complain): StageDefinition {
   if (!stageName.test(name))
-    wrong([name], "a name is lower-case letters, digits, _ and -, at most 64, and begins with a letter");
+    wrong(
+      [name],
+      "invalid name; expected up to 64 lowercase letters, digits, _ and -, starting with a letter",
+    );
   const fields = isMap(value) ? value : { limit: value };
   checkKeys([name], fields, stageKeys, wrong);
   const { limit, pauses, from = "report" } = fields;
@@ -68,10 +71,10 @@ function readStage(name: string, value: unknown, wrong: Complain): StageDefiniti
   if (!(limitHours > 0 && limitHours <= maxLimitHours))
     wrong(
       isMap(value) ? [name, "limit"] : [name],
-      `${shown(limit)} is no limit; a time such as 90m or 24h is accepted, or a number of hours, up to a year`,
+      `invalid limit ${shown(limit)}; expected a duration such as 90m or 24h, or a number of hours, up to 1 year`,
     );
   if (pauses !== undefined && typeof pauses !== "boolean")
-    wrong([name, "pauses"], `${shown(pauses)} is neither true nor false`);
+    wrong([name, "pauses"], `expected true or false, got ${shown(pauses)}`);
   const source = from === "report" ? undefined : readSource([name, "from"], from, wrong);
   return {
     name,
@@ -86,26 +89,26 @@ function readSource(keys: Keys, value: unknown, wrong: Complain): StageSource | 
   checkKeys(keys, fields, sourceKeys, wrong);
   const { folder, command, every = "5m", timeout = "30s" } = fields;
   if ((folder === undefined) === (command === undefined)) {
-    wrong(keys, "report, a map with `folder`, or a map with `command` is accepted");
+    wrong(keys, "expected report, or a mapping with either `folder` or `command`");
     return undefined;
   }
   if (folder !== undefined) {
     if (typeof folder === "string" && folder.startsWith("/")) return { folder };
-    wrong([...keys, "folder"], `${shown(folder)} is no path that begins with /`);
+    wrong([...keys, "folder"], `expected an absolute path, got ${shown(folder)}`);
     return undefined;
   }
   const isWord = (word: unknown): boolean => typeof word === "string" && word !== "";
   if (!Array.isArray(command) || command.length === 0 || command.length > maxWords || !command.every(isWord))
     wrong(
       [...keys, "command"],
-      "a list of texts is accepted, such as [/usr/local/bin/check-exports, --quick]. No shell reads it",
+      "expected a list of strings, such as [/usr/local/bin/check-exports, --quick]. The command is not run in a shell",
     );
   for (const [key, given, most] of [
     ["every", every, 86_400],
     ["timeout", timeout, 600],
   ] as const)
     if (!(secondsOf(given) >= 1 && secondsOf(given) <= most))
-      wrong([...keys, key], `${shown(given)} is no time from 1s to ${most / 60}m`);
+      wrong([...keys, key], `expected a duration from 1s to ${most / 60}m, got ${shown(given)}`);
   return {
     command: command as readonly string[],
     everySeconds: secondsOf(every),
@@ -118,7 +121,7 @@ function checkKeys(keys: Keys, fields: Entries, known: readonly string[], wrong:
     if (known.includes(key)) continue;
     const near = nearestName(key, known);
     const meant = near === null ? "" : `. Did you mean ${near}?`;
-    wrong([...keys, key], `this key is unknown; ${known.join(", ")} are accepted${meant}`);
+    wrong([...keys, key], `unknown key; expected one of ${known.join(", ")}${meant}`);
   }
 }
 

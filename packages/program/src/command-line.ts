@@ -31,8 +31,8 @@ export function readCommandLine(texts: CommandLineTexts, argv: readonly string[]
   const settings = settingsOf(texts.program);
   const root = new Command(texts.name)
     .description(texts.description)
-    .version(texts.version, "-V, --version", "print the version")
-    .helpOption("-h, --help", "print this help")
+    .version(texts.version, "-V, --version", "Print the version")
+    .helpOption("-h, --help", "Print this help")
     .addHelpText("after", helpTail(texts))
     .exitOverride()
     .showHelpAfterError(`See ${texts.name} --help.`)
@@ -40,20 +40,20 @@ export function readCommandLine(texts: CommandLineTexts, argv: readonly string[]
       action = { kind: "start", flags: flagsOf(settings, root) };
     });
   if (output !== undefined) root.configureOutput(output);
-  root.addOption(new Option("--config <file>", "YAML file with settings [env RINGRIFT_CONFIG]"));
+  root.addOption(new Option("--config <file>", "YAML configuration file [env RINGRIFT_CONFIG]"));
   for (const setting of settings) root.addOption(optionOf(setting));
 
-  const config = root.command("config").description("show or check the configuration");
+  const config = root.command("config").description("Print or validate the configuration");
   config
     .command("print")
-    .description("print each value with where it came from, secrets masked")
-    .option("--json", "print JSON")
+    .description("Print each setting and its source, with secrets masked")
+    .option("--json", "Print JSON output")
     .action((options: { readonly json?: boolean }) => {
       action = { kind: "print", flags: flagsOf(settings, root), json: options.json === true };
     });
   config
     .command("check")
-    .description("check the configuration and exit 0 or 78")
+    .description("Validate the configuration (exit code 78 if invalid)")
     .action(() => {
       action = { kind: "check", flags: flagsOf(settings, root) };
     });
@@ -98,7 +98,7 @@ function helpTail({ name, examples }: CommandLineTexts): string {
   const lines = [...examples, `${name} config print`].map((line) => `  $ ${line}`);
   return [
     "",
-    "Options win over variables, variables over the file, the file over defaults.",
+    "Precedence, highest first: flags, environment variables, configuration file, defaults.",
     "",
     "Examples:",
     ...lines,

@@ -8,7 +8,7 @@ import { dirname } from "node:path";
 export async function makeDataFolder(path: string): Promise<void> {
   if (await isThere(path)) return;
   await makeDataFolder(dirname(path));
-  if (!(await isThere(path))) throw new Error(`No folder can be made in ${dirname(path)}.`);
+  if (!(await isThere(path))) throw new Error(`Failed to create a directory in ${dirname(path)}.`);
 }
 
 /** False when the folder above is missing. @throws when it cannot be made for another reason */

@@ -17,5 +17,5 @@ export function nodeVersionProblem(version: string, major: number, minor: number
   const [foundMajor = 0, foundMinor = 0] = version.split(".").map(Number);
   if (foundMajor > major || (foundMajor === major && foundMinor >= minor)) return null;
   const needed = minor === 0 ? `${major}` : `${major}.${minor}`;
-  return `RingRift needs Node ${needed} or newer; this is Node ${version}. Install it from https://nodejs.org/.`;
+  return `RingRift requires Node.js ${needed} or later (found ${version}). Install it from https://nodejs.org/.`;
 }

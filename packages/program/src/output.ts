@@ -41,7 +41,7 @@ export class Output {
   get missing(): string | null {
     if (this.#dropped === 0) return null;
     const lines = this.#dropped === 1 ? "1 line" : `${this.#dropped} lines`;
-    return `${lines} of this output could not be written: ${this.#cause}.`;
+    return `Dropped ${lines} of output: ${this.#cause}.`;
   }
 
   write(text: string | Uint8Array): void {

@@ -93,7 +93,7 @@ export async function runProgram<P extends ServiceId>(definition: ProgramDefinit
   }
   if (action.kind === "check") {
     for (const warning of config.warnings) process.stderr.write(`warning: ${warning}\n`);
-    process.stdout.write("The configuration is good.\n");
+    process.stdout.write("The configuration is valid.\n");
     return;
   }
   await serve(definition, config);
@@ -178,7 +178,7 @@ async function serve<P extends ServiceId>(
       error instanceof RingRiftError
         ? { code: error.code, nextStep: error.nextStep, err: error }
         : { err: error };
-    log.fatal(facts, `could not start: ${errorText(error)}`);
+    log.fatal(facts, `failed to start: ${errorText(error)}`);
     process.exit(exitCodes.failed);
   }
 }
@@ -194,9 +194,7 @@ function refusedConnections(log: Logger): (error: Error) => void {
   return (error) => {
     if (performance.now() - loggedAt < refusedEveryMs) return;
     loggedAt = performance.now();
-    log.error(
-      `Connections to this program are not accepted at present: ${error.message}. Raise its limit of open files, or free memory.`,
-    );
+    log.error(`Failed to accept connections: ${error.message}. Raise the open file limit or free up memory.`);
   };
 }
 
@@ -212,14 +210,14 @@ function onReload(started: Promise<Running>, shutdown: Shutdown, log: Logger): v
       await running.reload();
       log.info("reloaded");
     } catch (error) {
-      log.error({ err: error }, "reload failed, the old settings stay");
+      log.error({ err: error }, "reload failed, keeping the previous configuration");
     }
   };
   // Installed before the start ends: without a listener SIGHUP would end the process.
   process.on("SIGHUP", () => {
     if (shutdown.requested) return;
     if (reloading) {
-      log.warn("SIGHUP received while a reload runs; send it again afterwards");
+      log.warn("SIGHUP ignored: a reload is in progress; resend it afterward");
       return;
     }
     reloading = true;

@@ -41,7 +41,7 @@ export class Shutdown {
 
   /** Something threw where nothing catches: the state is unknown, so stop what can be stopped and exit 1. */
   onFatal(error: unknown, kind: string): void {
-    this.#actions.log("error", `${kind}: the program ends`, error);
+    this.#actions.log("error", `${kind}: exiting`, error);
     if (this.#requested) this.#abandon(1, "fault");
     else this.#stop(1, "fault");
   }
@@ -49,7 +49,7 @@ export class Shutdown {
   #stop(code: number, cause: StopCause): void {
     this.#requested = true;
     this.#actions.after(stopLimitMs, () => {
-      this.#actions.log("error", `not stopped after ${stopLimitMs / 1000} s, exiting anyway`);
+      this.#actions.log("error", `shutdown timed out after ${stopLimitMs / 1000} s, forcing exit`);
       this.#abandon(1, cause);
     });
     const stopped = Promise.resolve().then(() => this.#actions.stop(cause));
@@ -59,7 +59,7 @@ export class Shutdown {
         this.#actions.exit(code);
       },
       (error: unknown) => {
-        this.#actions.log("error", "stopping failed", error);
+        this.#actions.log("error", "shutdown failed", error);
         this.#abandon(1, cause);
       },
     );

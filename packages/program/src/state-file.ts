@@ -55,7 +55,7 @@ export function createStateFile<Value extends object>(
         failure = null;
       } catch (error) {
         const isFirst = failure === null;
-        failure = `The file ${path} cannot be written: ${errorText(error)}.`;
+        failure = `Failed to write ${path}: ${errorText(error)}.`;
         if (isFirst) onProblem(failure, "save");
         waiting ??= next;
         clearTimeout(retry);
@@ -105,7 +105,7 @@ function load<Value>(
     return schema.parse(moveTimes(saved, times, movedBy));
   } catch (error) {
     if (error instanceof Error && "code" in error && absent.has(error.code)) return null;
-    onProblem(`The file ${path} cannot be read and is not used: ${reasonOf(error)}.`, "load");
+    onProblem(`Ignoring unreadable file ${path}: ${reasonOf(error)}.`, "load");
     setAside(path, onProblem);
     return null;
   }
@@ -122,7 +122,7 @@ function setAside(path: string, onProblem: StateFileOptions<never>["onProblem"])
     rmSync(`${path}.bad`, { recursive: true, force: true });
     renameSync(path, `${path}.bad`);
   } catch (error) {
-    onProblem(`The file ${path} could not be kept as ${path}.bad: ${errorText(error)}.`, "save");
+    onProblem(`Failed to preserve ${path} as ${path}.bad: ${errorText(error)}.`, "save");
   }
 }
 

@@ -69,7 +69,7 @@ export class WatchedFiles {
       reload();
       log.info({ files }, "reloaded the changed files");
     } catch (error) {
-      log.error({ files, err: error }, "reload failed, the old settings stay");
+      log.error({ files, err: error }, "reload failed, keeping the previous configuration");
     }
   }
 }

@@ -73,9 +73,9 @@ async function askJson(path: string, options: ClientOptions, question: Question)
   try {
     return readJson(text);
   } catch (cause) {
-    throw new RingRiftError(`${url.href} did not answer JSON.`, {
+    throw new RingRiftError(`Invalid response from ${url.href}: expected JSON.`, {
       code: "SERVER_ANSWER_BAD",
-      nextStep: "Check that --server names a RingRift health-server or node-agent.",
+      nextStep: "Check that --server points to a RingRift server or agent.",
       cause,
     });
   }
@@ -108,7 +108,7 @@ export async function openStream(
   const url = new URL(path, options.server);
   const connecting = new AbortController();
   const timer = setTimeout(
-    () => connecting.abort(new DOMException("no answer", "TimeoutError")),
+    () => connecting.abort(new DOMException("no response", "TimeoutError")),
     options.timeoutMs,
   );
   const headers = { accept: "text/event-stream", ...(lastId === null ? {} : { "last-event-id": lastId }) };
@@ -118,9 +118,9 @@ export async function openStream(
     if (!isGood(answer.status)) throw refusal(url, answer.status, await textOf(url, options, answer));
     if (!answer.headers["content-type"]?.startsWith("text/event-stream")) {
       connecting.abort();
-      throw new RingRiftError(`${url.href} did not answer with a stream of events.`, {
+      throw new RingRiftError(`Invalid response from ${url.href}: expected an event stream.`, {
         code: "SERVER_ANSWER_BAD",
-        nextStep: "Check that --server names a RingRift health-server or node-agent of this version.",
+        nextStep: "Check that --server points to a RingRift server or agent of the same version.",
       });
     }
     return answer.body;
@@ -146,10 +146,10 @@ async function ask(
 
 function unreachable(url: URL, { timeoutMs }: ClientOptions, cause: unknown): RingRiftError {
   const { fault, reason } = connectionFault(cause);
-  const why = fault === "timeout" ? `nothing within ${timeoutMs / 1000} s` : cleanText(reason);
+  const why = fault === "timeout" ? `timed out after ${timeoutMs / 1000} s` : cleanText(reason);
   const nextStep =
     fault === "hung_up" ? (hungUp[url.protocol] ?? elsewhere) : (nextSteps[fault] ?? elsewhere);
-  return new RingRiftError(`No answer from ${url.origin}: ${why}.`, {
+  return new RingRiftError(`No response from ${url.origin}: ${why}.`, {
     code: "SERVER_UNREACHABLE",
     nextStep,
     cause,
@@ -157,21 +157,21 @@ function unreachable(url: URL, { timeoutMs }: ClientOptions, cause: unknown): Ri
 }
 
 const elsewhere =
-  "Check that the server runs and that --server names its address. On a node without a server, --server http://127.0.0.1:8791 asks its agent.";
+  "Check that the server is running and that --server is correct. To query the local agent instead, use --server 127.0.0.1:8791.";
 const nextSteps: Partial<Readonly<Record<ConnectionFault, string>>> = {
   untrusted:
-    "Name the authority that signs the servers' certificates: --mesh-tls-ca-file FILE or RINGRIFT_MESH_TLS_CA_FILE.",
+    "Specify the CA that signed the server certificates with --mesh-tls-ca-file FILE or RINGRIFT_MESH_TLS_CA_FILE.",
   expired:
-    "Renew the certificate of that server. It reads the new one within a minute. `ringrift leader` shows when one expires.",
-  not_yet_valid: "Check the clocks of this host and of that server.",
+    "Renew the server certificate. The server reloads it within 1 minute. `ringrift leader` shows the expiration date.",
+  not_yet_valid: "Check the clocks on this host and on the server.",
   wrong_name:
-    "Use an address that the certificate names, or add this one to it as DNS or IP among its alternative names.",
+    "Use an address listed in the certificate, or add this address to its subject alternative names (DNS or IP).",
   certificate_refused:
-    "Show one of the authority that it trusts: --mesh-tls-cert-file and --mesh-tls-key-file, or RINGRIFT_MESH_TLS_CERT_FILE and RINGRIFT_MESH_TLS_KEY_FILE.",
-  no_tls: "Use http:// for this server, or give it a certificate.",
+    "Provide a client certificate signed by the server's CA: --mesh-tls-cert-file and --mesh-tls-key-file, or RINGRIFT_MESH_TLS_CERT_FILE and RINGRIFT_MESH_TLS_KEY_FILE.",
+  no_tls: "Use http:// for this server, or configure TLS on it.",
 };
 const hungUp: Readonly<Record<string, string>> = {
-  "http:": "A server with mutual TLS takes HTTPS alone: try https:// in --server.",
+  "http:": "If the server uses mutual TLS, use https:// in --server.",
 };
 
 function refusal(url: URL, status: number, body: string): RingRiftError {
@@ -180,28 +180,27 @@ function refusal(url: URL, status: number, body: string): RingRiftError {
     // The server explains how programs send a token; people name its file.
     const isAboutToken = code === null || code === "TOKEN_MISSING" || code === "TOKEN_WRONG";
     return new RingRiftError(
-      `${url.href} refused the call (HTTP ${status}).${isAboutToken || detail === null ? "" : ` ${detail}`}`,
+      `Access to ${url.href} was denied (HTTP ${status}).${isAboutToken || detail === null ? "" : ` ${detail}`}`,
       {
         code: "SERVER_DENIED",
         ...(isAboutToken ? { nextStep: tokenAdvice(code) } : {}),
       },
     );
   }
-  if (status === 404)
-    return new RingRiftError(detail ?? `${url.href} does not exist.`, { code: "NOT_FOUND" });
+  if (status === 404) return new RingRiftError(detail ?? `${url.href} was not found.`, { code: "NOT_FOUND" });
   // Another server may be able to answer.
   if (detail !== null)
     return new RingRiftError(detail, { code: status === 503 ? "NOT_NOW" : "REFUSED", cause: code });
-  return new RingRiftError(`${url.href} answered HTTP ${status}.`, {
+  return new RingRiftError(`${url.href} returned HTTP ${status}.`, {
     code: "SERVER_ANSWER_BAD",
-    nextStep: "The server's log says why.",
+    nextStep: "See the server log for details.",
   });
 }
 
 function tokenAdvice(code: string | null): string {
   return code === "TOKEN_WRONG"
-    ? "The token that was sent is not that server's. Compare the file of --token-file with the one that the server's RINGRIFT_API_TOKEN_FILE names."
-    : "The call needs the API token of that server; use sudo on a server, or give its file with --token-file.";
+    ? "The API token is invalid for this server. Compare --token-file with the server's RINGRIFT_API_TOKEN_FILE."
+    : "This request requires the API token. Use sudo on a server, or specify --token-file.";
 }
 
 /** GETs an answer that has a schema. @throws as {@link getJson} */
@@ -214,8 +213,8 @@ export async function getAnswer<Value>(
   if (parsed.success) return parsed.data;
   const issue = parsed.error.issues[0];
   throw new RingRiftError(
-    `${options.server}${path} has an unexpected field ${issue?.path.join(".") ?? ""}: ${issue?.message ?? ""}.`,
-    { code: "SERVER_ANSWER_BAD", nextStep: "Use the ringrift command of the server's version." },
+    `Invalid response from ${options.server}${path}: field ${issue?.path.join(".") ?? ""}: ${issue?.message ?? ""}.`,
+    { code: "SERVER_ANSWER_BAD", nextStep: "Use a ringrift CLI that matches the server version." },
   );
 }
 

@@ -52,17 +52,20 @@ export async function firstAnswer<Value>(
   // One that says why it cannot answer now says more than those that say nothing.
   const notNow = errors.find((error) => error instanceof RingRiftError && error.code === "NOT_NOW");
   if (notNow !== undefined) throw notNow;
-  throw new RingRiftError(`None of ${servers.length} servers answers: ${errors.map(errorText).join(" ")}`, {
-    code: "SERVER_UNREACHABLE",
-    nextStep: "Check that they run, and that RINGRIFT_SERVERS or --server names their addresses.",
-  });
+  throw new RingRiftError(
+    `None of the ${servers.length} servers responded: ${errors.map(errorText).join(" ")}`,
+    {
+      code: "SERVER_UNREACHABLE",
+      nextStep: "Check that the servers are running and that RINGRIFT_SERVERS or --server is correct.",
+    },
+  );
 }
 
 /** The first that is not null; null when all are. */
 async function firstOf<Value>(promises: readonly Promise<Value | null>[]): Promise<Value | null> {
   const found = promises.map(async (promise) => {
     const value = await promise;
-    if (value === null) throw new Error("no answer");
+    if (value === null) throw new Error("no response");
     return value;
   });
   return await Promise.any(found).catch((error: AggregateError) => {

@@ -58,7 +58,7 @@ export function askingSettings(
   } catch (error) {
     if (!(error instanceof ConfigError) || file === flags.config) throw error;
     config = load(undefined);
-    notice(`${file} has a mistake, so it is not used. To see which, run: ringrift config check`);
+    notice(`Ignoring invalid configuration file ${file}. For details, run: ringrift config check`);
   }
   const { tlsFiles, apiTokenFile } = config;
   const servers = [...new Set([...learntServers(config), ...config.servers].map(pagesOf))];

@@ -20,14 +20,14 @@ export function findById<Row extends { readonly id: string }>(
   const exact = found.find(({ id }) => id === start);
   if (exact !== undefined) return exact;
   if (row === undefined)
-    throw new RingRiftError(`There is no ${what} ${typed}.`, {
+    throw new RingRiftError(`No ${what} matches ${typed}.`, {
       code: "ID_UNKNOWN",
       nextStep: `List them with: ${listing}`,
     });
   if (others.length === 0) return row;
   const ids = found.slice(0, 5).map(({ id }) => id);
-  throw new RingRiftError(`${typed} is the beginning of ${found.length} ids: ${ids.join(", ")}.`, {
+  throw new RingRiftError(`Ambiguous prefix ${typed} matches ${found.length} IDs: ${ids.join(", ")}.`, {
     code: "ID_AMBIGUOUS",
-    nextStep: "Type one more letter of the id.",
+    nextStep: "Use a longer prefix.",
   });
 }

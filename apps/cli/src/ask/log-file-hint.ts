@@ -7,7 +7,7 @@ export function withLogFile(error: unknown, daemon: string): unknown {
   const file = `node-agent/NODE/supervisor/daemons/${daemon}/log`;
   return new RingRiftError(error.message, {
     code: error.code,
-    nextStep: `For another node: ringrift logs ${shellWord(daemon)} --node NODE. For this host, start its agent. Until then, read the file ${file} in its data directory (for root /var/lib/ringrift).`,
+    nextStep: `For another node, run: ringrift logs ${shellWord(daemon)} --node NODE. For this host, start the agent, or read ${file} in its data directory (/var/lib/ringrift for root).`,
     cause: error,
   });
 }

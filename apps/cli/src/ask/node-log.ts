@@ -28,13 +28,13 @@ export async function followNodeLog(
     try {
       const { lines } = await ask(linesAtOnce);
       const found = newLines(known, lines);
-      if (!found.isWhole) onNotice("Some lines before the next one are missing.");
+      if (!found.isWhole) onNotice("Some log lines were skipped.");
       for (const line of found.lines) onLine(line);
       known = lines;
       problem = "";
     } catch (error) {
       const text = errorText(error);
-      if (text !== problem) onNotice(`${text} Trying again until Ctrl-C.`);
+      if (text !== problem) onNotice(`${text} Retrying (Ctrl-C to stop).`);
       problem = text;
     }
   }

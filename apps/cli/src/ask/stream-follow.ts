@@ -61,7 +61,7 @@ export async function followStream(
       const path = stream.path({ server: server.server, isFirst: !connectedOnce });
       const { longestQuietMs = defaultQuietMs } = stream;
       await readStream({ server, path, lastId, longestQuietMs, signal }, take, () => {
-        if (isLost) stream.onNotice(`Connected again, to ${server.server}.`);
+        if (isLost) stream.onNotice(`Reconnected to ${server.server}.`);
         isLost = false;
         isWaiting = false;
         isConnected = true;
@@ -72,16 +72,14 @@ export async function followStream(
       losses.push(error);
     }
     if (signal.aborted) return;
-    const what = isConnected
-      ? `The connection to ${server.server} is lost`
-      : `${server.server} does not answer`;
+    const what = isConnected ? `Lost connection to ${server.server}` : `${server.server} is not responding`;
     isLost = true;
     if (losses.length < servers.length) {
-      print(`${what}; asking ${serverOf(servers, turn + 1).server}.`);
+      print(`${what}; trying ${serverOf(servers, turn + 1).server}.`);
       continue;
     }
     if (!(connectedOnce || stream.hasAnswered) || losses.every(isRefusal)) throw losses.at(-1);
-    print(`${what}; trying again until a server answers.`);
+    print(`${what}; retrying.`);
     isWaiting = true;
     await sleep(retryMs, undefined, { signal }).catch(() => {});
     retryMs = Math.min(longestRetryMs, retryMs * 2);

@@ -9,9 +9,7 @@ export interface TokenOption {
 
 /** For verbs that change something, or read what is not everyone's. */
 export function tokenOption(): Option {
-  return new Option("--token-file <file>", "file with the API token of the program that is asked").env(
-    "RINGRIFT_API_TOKEN_FILE",
-  );
+  return new Option("--token-file <file>", "File containing the API token").env("RINGRIFT_API_TOKEN_FILE");
 }
 
 /** Some servers let only those read who have the token. Others do not ask, so a file that this user may not read is no fault. */
@@ -29,9 +27,9 @@ export function readToken({ tokenFile }: TokenOption): string | null {
   try {
     return readFileSync(tokenFile, "utf8").trim();
   } catch (error) {
-    throw new RingRiftError(`Cannot read the token file ${tokenFile}: ${errorText(error)}.`, {
+    throw new RingRiftError(`Failed to read token file ${tokenFile}: ${errorText(error)}.`, {
       code: "TOKEN_FILE_UNREADABLE",
-      nextStep: "Give --token-file or RINGRIFT_API_TOKEN_FILE the path of a file that you may read.",
+      nextStep: "Set --token-file or RINGRIFT_API_TOKEN_FILE to a readable file.",
     });
   }
 }

@@ -11,7 +11,7 @@ export function addAccept(program: Command, line: CommandLine): void {
   program
     .command("accept <id>")
     .description(
-      "accept the parts that a node has now: GPUs, ports, drives. What is missing, or differs from like nodes, is no fault any more",
+      "Set a node's current hardware (GPUs, ports, drives) as its baseline, clearing faults for missing components and differences from peers",
     )
     .addOption(tokenOption())
     .addHelpText("after", examples("ringrift accept gpu-7 --token-file token"))
@@ -25,8 +25,8 @@ export function addAccept(program: Command, line: CommandLine): void {
         ),
       );
       const screen = answer.confirmed
-        ? `Node ${answer.node} accepted the parts that it has now. What is missing or differs from like nodes is no fault any more.`
-        : `The order is saved, but node ${answer.node} has not confirmed it yet. It follows the order when its agent is connected.`;
+        ? `Updated the hardware baseline of ${answer.node}. Missing components and differences from peers are no longer reported as faults.`
+        : `Baseline update saved, but ${answer.node} has not confirmed it yet. It is applied once the agent is connected.`;
       line.print({ json: answer, screen });
     });
 }

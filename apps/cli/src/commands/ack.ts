@@ -16,13 +16,11 @@ interface Options extends TokenOption {
 export function addAck(program: Command, line: CommandLine): void {
   program
     .command("ack <alerts...>")
-    .description(
-      "say that you take care of alerts; the beginning of an id is enough, and a node stands for all of its alerts",
-    )
-    .option("--reason <text>", "what you do about it, one line of at most 200 characters")
+    .description("Acknowledge alerts by ID, ID prefix or node")
+    .option("--reason <text>", "Comment (one line, up to 200 characters)")
     .addOption(byOption())
-    .option("--same", "also the same fault on other nodes; a node that joins later is a new alert")
-    .option("--undo", "nobody takes care of them any more")
+    .option("--same", "Include current alerts for the same fault on other nodes")
+    .option("--undo", "Remove the acknowledgment")
     .addOption(tokenOption())
     .addHelpText(
       "after",
@@ -81,14 +79,14 @@ export function findOpenAlert(alerts: readonly AlertRow[], name: string): AlertR
 function doneText(alerts: readonly AlertRow[], again: string): string {
   const by = alerts[0]?.acknowledged?.by ?? "";
   return [
-    `Acknowledged${by === "" ? "" : ` by ${by}`}, until the alert ends:`,
+    `Acknowledged${by === "" ? "" : ` by ${by}`} until resolved:`,
     ...alerts.map(alertText),
-    `To undo it: ringrift ack --undo ${again}`,
+    `To undo: ringrift ack --undo ${again}`,
   ].join("\n");
 }
 
 function undoneText(alerts: readonly AlertRow[]): string {
-  return ["Not acknowledged any more:", ...alerts.map(alertText)].join("\n");
+  return ["Acknowledgment removed:", ...alerts.map(alertText)].join("\n");
 }
 
 function alertText({ id, node, summary }: AlertRow): string {

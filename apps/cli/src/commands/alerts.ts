@@ -23,17 +23,13 @@ interface Options extends RowFilter {
 export function addAlerts(program: Command, line: CommandLine): void {
   const alerts = program.command("alerts");
   addRuleTest(program, alerts, line);
-  addRowFilter(alerts, "only those that still need a person")
-    .description(`the ${mostShown} worst alerts that need a person: since when, and who takes care of them`)
-    .option(
-      "--all",
-      "every alert, also those that follow from others, and faults that are too new for an alert",
-    )
+  addRowFilter(alerts, "Show only alerts that need attention")
+    .description(`List the ${mostShown} most severe open alerts`)
+    .option("--all", "Show all alerts, including dependent and pending ones")
     .addOption(
-      new Option(
-        "--since <time>",
-        `also those that were resolved from this time on: ${momentText}`,
-      ).argParser(readTime("since")),
+      new Option("--since <time>", `Include alerts resolved since this time: ${momentText}`).argParser(
+        readTime("since"),
+      ),
     )
     .addHelpText(
       "after",
@@ -67,16 +63,14 @@ function addRuleTest(program: Command, alerts: Command, line: CommandLine): void
     .command("test <rule>")
     // Those of `alerts` mean nothing here.
     .configureHelp({ showGlobalOptions: true, visibleGlobalOptions: () => [...program.options] })
-    .description("how often a rule would have raised an alert, and on which nodes")
+    .description("Test an alert rule against historical data")
     .addOption(
-      new Option("--since <time>", `from when on: ${momentText}; the last 7 days without it`).argParser(
-        readTime("since"),
-      ),
+      new Option("--since <time>", `Start time: ${momentText} (default: 7d)`).argParser(readTime("since")),
     )
     .addHelpText(
       "after",
       `
-RULE is a rule of the server's rules file, a kind of fault, or a condition.
+RULE is a rule name from the server's rules file, a fault kind, or a condition.
 ${examples(
   'ringrift alerts test "gpu_temperature_celsius > 85 for 10m" --since 7d',
   'ringrift alerts test "GPU_ERROR 5 times within 1h" --since 30d',

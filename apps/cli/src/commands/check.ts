@@ -9,12 +9,12 @@ import { cleanText } from "../screens/clean-text.ts";
 export function addCheck(program: Command, line: CommandLine): void {
   const check = program
     .command("check")
-    .description("print one line and an exit code for Nagios, Icinga and similar tools")
+    .description("Report health as a Nagios or Icinga plugin")
     .addHelpText(
       "after",
       `
-CRITICAL: a fault is critical, something pauses training, or there is no leader.
-WARNING: there are warnings. UNKNOWN: nothing is known.
+CRITICAL: a critical fault is active, training is paused, or there is no leader.
+WARNING: a warning is active. UNKNOWN: no health data is available.
 ${examples(
   "ringrift check --server http://10.0.0.1:8790",
   "ringrift check node gpu-7   exit code 0 OK, 1 WARNING, 2 CRITICAL, 3 UNKNOWN",
@@ -22,24 +22,24 @@ ${examples(
     );
   check
     .command("cluster", { isDefault: true })
-    .description("the whole cluster")
+    .description("Check the whole cluster")
     .allowExcessArguments()
     .action(async (_options: unknown, { args: [name] }: Command) => {
       if (name !== undefined)
         throw new CommanderError(
           exitCodes.usage,
           "check",
-          `There is no check "${name}". For one node: ringrift check node ID`,
+          `Unknown check "${name}". To check a node, run: ringrift check node ID`,
         );
       await finish(line, async () => checkCluster((await line.ask(getStatus)).value));
     });
   check
     .command("node <id>")
-    .description("one node")
+    .description("Check specific nodes")
     .action(async (id: string) =>
       finish(
         line,
-        async () => checkNode((await line.ask(getStatus)).value, id) ?? unknown(`node ${id} is not known`),
+        async () => checkNode((await line.ask(getStatus)).value, id) ?? unknown(`node ${id} not found`),
       ),
     );
 }

@@ -10,7 +10,7 @@ const shells = { bash: bashCompletion, zsh: zshCompletion, fish: fishCompletion 
 export function addCompletion(program: Command, _line: CommandLine): void {
   program
     .command("completion")
-    .description("a script that lets a shell complete verbs and options")
+    .description("Generate a shell completion script")
     .addArgument(new Argument("<shell>").choices(Object.keys(shells)))
     .addHelpText(
       "after",

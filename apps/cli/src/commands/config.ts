@@ -5,28 +5,28 @@ import { type CommandLine, examples } from "../command-line.ts";
 export function addConfig(program: Command, line: CommandLine): void {
   const config = program
     .command("config")
-    .description("show or check the configuration")
+    .description("Print or validate the configuration")
     .addHelpText("after", examples("ringrift config print", "ringrift config check --config agent.yaml"));
   config
     .command("print")
-    .description("each value with where it came from, secrets masked")
+    .description("Print each setting and its source, with secrets masked")
     .action(() => {
       const loaded = line.config();
       process.stdout.write(line.asJson ? printConfigJson(loaded) : printConfig(loaded));
     });
   config
     .command("check")
-    .description("check the settings; exit code 78 means a mistake")
+    .description("Validate the configuration (exit code 78 if invalid)")
     .addHelpText(
       "after",
       [
-        "\nIt does not read the files of checks, stages, daemons and rules. These commands do:",
+        "\nTo also validate the checks, stages, daemons and rules files, run:",
         "  $ ringrift agent config check --config /etc/ringrift/ringrift.yaml",
         "  $ ringrift server config check --config /etc/ringrift/ringrift.yaml",
       ].join("\n"),
     )
     .action(() => {
       line.config(true);
-      process.stdout.write("The configuration is good.\n");
+      process.stdout.write("The configuration is valid.\n");
     });
 }

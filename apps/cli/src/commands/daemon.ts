@@ -9,9 +9,9 @@ import { stateWord } from "../screens/table.ts";
 const longestActMs = 120_000;
 
 const acts = [
-  ["start", "start a daemon (or run a job now) and reset its crash count"],
-  ["stop", "stop it and all it started; it stays stopped until it is started"],
-  ["restart", "stop it, then start it"],
+  ["start", "Start a daemon (or run a scheduled job now) and reset its crash count"],
+  ["stop", "Stop a daemon and its child processes until it is started again"],
+  ["restart", "Restart a daemon"],
 ] as const;
 
 interface Options extends TokenOption {
@@ -21,12 +21,12 @@ interface Options extends TokenOption {
 export function addDaemon(program: Command, line: CommandLine): void {
   const daemon = program
     .command("daemon")
-    .description("start, stop or restart a daemon, of this host or of any node")
+    .description("Start, stop or restart a supervised daemon")
     .addHelpText(
       "after",
       `
-Without --node it asks the agent of this host, or that of --server.
-Exit code 1: the daemon is stuck, or its start was refused.
+Without --node, the request goes to the local agent, or to --server.
+Exits with code 1 if the daemon is stuck or is not allowed to start.
 ${examples(
   "ringrift daemon restart trainer --token-file token",
   "ringrift daemon start data_sync --node gpu-7",
@@ -36,7 +36,7 @@ ${examples(
     daemon
       .command(`${act} <name>`)
       .description(description)
-      .option("--node <id>", "the node of the daemon; the servers ask its agent")
+      .option("--node <id>", "Nodes that run the daemon (default: this host)")
       .addOption(tokenOption())
       .action(async (name: string, options: Options) => {
         const answer = await order(line, `/daemons/${encodeURIComponent(name)}/${act}`, options);

@@ -6,14 +6,16 @@ import { clean } from "../screens/clean-text.ts";
 export function addDoctor(program: Command, line: CommandLine): void {
   program
     .command("doctor")
-    .description("check that an agent can run on this host, and say how to fix problems")
+    .description("Diagnose agent setup problems on this host")
     .addHelpText(
       "after",
       `
-It reads the agent's settings from /etc/ringrift/ringrift.yaml or --config, and RINGRIFT_..., and asks the servers named there (--server is not asked). It opens a
-test connection to each server and closes it again. The cluster does not list this host. --timeout is for each answer.
-Run it as root or as the agent's user. A server counts and logs a test connection that it refuses.
-Exit code 0: no check failed. Exit code 1: a check failed or gave no result.
+Reads the agent configuration from /etc/ringrift/ringrift.yaml (or --config) and
+RINGRIFT_* variables, then tests the connection to each configured server without
+joining the cluster. --server is ignored, and --timeout applies to each request.
+Servers count and log rejected test connections.
+Run as root or as the agent's user. Exits with code 1 if a check fails or is
+inconclusive.
 ${examples("ringrift doctor --config agent.yaml", "sudo -u ringrift ringrift doctor --json")}`,
     )
     .action(async () => {

@@ -25,18 +25,18 @@ const longestAnswerMs = 30_000;
 export function addDrain(program: Command, line: CommandLine): void {
   program
     .command("drain <nodes...>")
-    .description("give nodes no new jobs, in Slurm or Kubernetes; running jobs finish")
-    .requiredOption("--reason <text>", "why, one line of at most 200 characters, shown with the node")
+    .description("Drain nodes in Slurm or Kubernetes; running jobs continue")
+    .requiredOption("--reason <text>", "Reason shown with the node (one line, up to 200 characters)")
     .addOption(byOption())
-    .option("--yes", "do not ask back when more than a tenth of all nodes would get no new jobs")
+    .option("--yes", "Skip confirmation when more than 10% of nodes would be drained")
     .addOption(tokenOption())
     .addHelpText(
       "after",
       `
-A node that is drained already stays as it is. Where nobody can answer, as in a
-script, draining more than a tenth of all nodes needs --yes.
-Exit code 0: every node is drained.
-${examples('ringrift drain gpu-7 --reason "new fans"', 'ringrift drain gpu-7 gpu-8 --reason "rack r12"')}`,
+Nodes that are already drained are left unchanged. In non-interactive use,
+draining more than 10% of nodes requires --yes.
+Exits with code 0 only if all specified nodes are drained.
+${examples('ringrift drain gpu-7 --reason "new fans"', "ringrift drain 'gpu-[07-10]' --reason \"rack r12\"")}`,
     )
     .action(
       async (
@@ -67,7 +67,7 @@ ${examples('ringrift drain gpu-7 --reason "new fans"', 'ringrift drain gpu-7 gpu
 export function addUndrain(program: Command, line: CommandLine): void {
   program
     .command("undrain <nodes...>")
-    .description("let drained nodes get new jobs again")
+    .description("Return drained nodes to service")
     .addOption(tokenOption())
     .addHelpText("after", examples("ringrift undrain gpu-7"))
     .action(async (nodes: readonly string[], options: TokenOption) => {
@@ -146,17 +146,16 @@ async function findServer(line: CommandLine, token: string | null): Promise<stri
 }
 
 const noScheduler = {
-  problem: "No server that answers can drain nodes: none has Slurm or Kubernetes on its host.",
-  nextStep:
-    "Drain the node with the job scheduler's own command. With the Helm chart, set servers.drain=true.",
+  problem: "Draining is unavailable: no reachable server has access to Slurm or Kubernetes.",
+  nextStep: "Drain the node directly in the scheduler. With the Helm chart, set servers.drain=true.",
 };
 
 /** Asks the person at the terminal. @throws RingRiftError where that is not wanted, or nobody is there */
 async function assertWanted(what: string): Promise<void> {
   if (!process.stdin.isTTY)
-    throw new RingRiftError(`${what} Nothing was changed.`, {
+    throw new RingRiftError(`${what} No changes were made.`, {
       code: "NOT_CONFIRMED",
-      nextStep: "To drain them all the same, add --yes.",
+      nextStep: "To drain anyway, add --yes.",
     });
   const reader = createInterface({ input: process.stdin, output: process.stderr });
   const answer = await new Promise<string>((resolve) => {
@@ -166,12 +165,12 @@ async function assertWanted(what: string): Promise<void> {
       resolve("");
     };
     reader.once("close", stop);
-    reader.question(`${what} Drain them all the same? (y/N) `, (said) => {
+    reader.question(`${what} Drain anyway? (y/N) `, (said) => {
       reader.off("close", stop);
       resolve(said);
     });
   });
   reader.close();
   if (!/^y(es)?$/i.test(answer.trim()))
-    throw new RingRiftError("Nothing was changed.", { code: "NOT_CONFIRMED" });
+    throw new RingRiftError("No changes were made.", { code: "NOT_CONFIRMED" });
 }

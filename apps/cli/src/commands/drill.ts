@@ -37,10 +37,10 @@ const patienceSeconds = 45;
 export function addDrill(program: Command, line: CommandLine): void {
   program
     .command("drill [name]")
-    .description("test whether alerts reach people, with a harmless test fault")
-    .option("--node <id>", "on this node, and not on this host")
+    .description("Test alert delivery with a simulated fault")
+    .option("--node <id>", "Node to run the drill on (default: this host)")
     .addOption(
-      new Option("--for <time>", `how long it lasts, from 20s to 1h`)
+      new Option("--for <time>", "Drill duration, from 20s to 1h")
         .argParser(readDuration("for"))
         .default(drillSeconds.standard, `${drillSeconds.standard}s`),
     )
@@ -48,8 +48,9 @@ export function addDrill(program: Command, line: CommandLine): void {
     .addHelpText(
       "after",
       `
-Without a name it lists the drills. Each drill sends its own message. A restart
-of the agent ends it. Exit code 1: the alert did not come, or no message arrived.
+Omit the name to list available drills. Each drill sends a separate notification.
+Restarting the agent cancels the drill. Exits with code 1 if the alert does not
+fire or no notification is delivered.
 ${examples("ringrift drill", "ringrift drill xid79", "ringrift drill xid79 --node gpu-7 --for 5m")}`,
     )
     .action(async (name: string | undefined, options: Options) => {
@@ -59,7 +60,7 @@ ${examples("ringrift drill", "ringrift drill xid79", "ringrift drill xid79 --nod
       }
       const answer = await begin(line, name, options);
       const { node, summary, seconds } = answer;
-      printStep(line, `The agent of ${node} has the fault "${summary}". It ends after ${seconds} s.`);
+      printStep(line, `Injected fault "${summary}" on ${node} for ${seconds} s.`);
       const alert = await follow(line, answer);
       const { hasArrived, text, nextStep } = drillOutcome(alert, await askReceivers(line));
       if (line.asJson) line.print({ json: { ...answer, alert, message: { hasArrived, text } }, screen: "" });
@@ -70,19 +71,19 @@ ${examples("ringrift drill", "ringrift drill xid79", "ringrift drill xid79 --nod
 
 function drillList(): string {
   const rows = Object.entries(drills).map(([name, meaning]) => [name, meaning]);
-  return `${table(["DRILL", "AS IF"], rows)}\n\nIt changes nothing on the node. Begin one with: ringrift drill xid79`;
+  return `${table(["DRILL", "SIMULATED FAULT"], rows)}\n\nDrills do not affect the node. To start one, run: ringrift drill xid79`;
 }
 
 async function begin(line: CommandLine, name: string, options: Options): Promise<DrillAnswer> {
   const drill = drillNames.find((known) => known === name);
   if (drill === undefined) {
     const near = nearestName(name, drillNames);
-    const hint = near === null ? `Choose from: ${drillNames.join(", ")}.` : `Did you mean ${near}?`;
-    throw new CommanderError(exitCodes.usage, "drill", `There is no drill called ${name}. ${hint}`);
+    const hint = near === null ? `Available drills: ${drillNames.join(", ")}.` : `Did you mean ${near}?`;
+    throw new CommanderError(exitCodes.usage, "drill", `Unknown drill ${name}. ${hint}`);
   }
   const seconds = options.for;
   if (seconds < drillSeconds.least || seconds > drillSeconds.most)
-    throw badValue("for", `${seconds}s`, "a time from 20s to 1h");
+    throw badValue("for", `${seconds}s`, "a duration from 20s to 1h");
   const order = { drill, seconds };
   const { node } = options;
   const answer =
@@ -124,7 +125,7 @@ async function askReceivers(line: CommandLine): Promise<readonly ReceiverRow[]> 
     getAnswer("/v1/receivers", receiverListSchema, server);
   const ofLeader = line.servers().map(async (server) => {
     const { mesh } = await getAnswer("/v1/leader", leaderAnswerSchema, server);
-    if (mesh.leaseAgeSeconds === null) throw new Error("another server leads");
+    if (mesh.leaseAgeSeconds === null) throw new Error("this server is not the leader");
     return await list(server);
   });
   return (await Promise.any(ofLeader).catch(async () => (await line.ask(list)).value)).receivers;
@@ -133,13 +134,13 @@ async function askReceivers(line: CommandLine): Promise<readonly ReceiverRow[]> 
 function late(node: string, last: AlertRow | null, seconds: number): RingRiftError {
   const what =
     last === null
-      ? `The servers do not know the drill of ${node} after ${seconds} s.`
+      ? `The drill on ${node} did not reach the servers within ${seconds} s.`
       : last.state === "pending"
-        ? `The drill of ${node} is no alert after ${seconds} s.`
-        : `The alert ${last.id} is not resolved after ${seconds} s.`;
-  return new RingRiftError(`${what} A real fault would fare the same.`, {
+        ? `The drill on ${node} did not fire an alert within ${seconds} s.`
+        : `Alert ${last.id} did not resolve within ${seconds} s.`;
+  return new RingRiftError(`${what} Real faults would be affected too.`, {
     code: "DRILL_FAILED",
-    nextStep: `Check that the node reports, and that there is a leader: ringrift node ${shellWord(node)}, ringrift leader`,
+    nextStep: `Check that the node is reporting and the cluster has a leader: ringrift node ${shellWord(node)}, ringrift leader`,
   });
 }
 

@@ -33,27 +33,26 @@ export function addEvents(program: Command, line: CommandLine): void {
   program
     .command("events")
     .description(
-      `what happened, the newest last; without --since the last ${mostShown} events. A crash loop, or the same alert of several nodes, is one line`,
+      `List events, oldest first (default: the last ${mostShown}). Crash loops and identical alerts on multiple nodes are grouped`,
     )
+    .addOption(new Option("--since <time>", `Start time: ${momentText}`).argParser(readTime("since")))
     .addOption(
-      new Option("--since <time>", `all from this time on: ${momentText}`).argParser(readTime("since")),
+      new Option("--until <time>", "End time, in the same format as --since").argParser(readTime("until")),
     )
-    .addOption(new Option("--until <time>", "only those before this time").argParser(readTime("until")))
-    .option("--all", "all that are stored, each on a line of its own")
-    .option("--node <id>", "only those about one node")
+    .option("--all", "Show all stored events without grouping")
+    .option("--node <id>", "Filter by node list, such as gpu-[01-04]")
     .addOption(
-      new Option(
-        "--name <names>",
-        "only those with this name, such as NODE_DOWN; several with commas",
-      ).argParser(readNames),
-    )
-    .addOption(
-      new Option("--limit <count>", `only the newest ones, at most ${mostPerPage}`).argParser((text) =>
-        readLimit(text, mostPerPage),
+      new Option("--name <names>", "Filter by event name, such as NODE_DOWN (comma-separated)").argParser(
+        readNames,
       ),
     )
-    .option("--follow", "then print each new event until Ctrl-C; goes on at the next server when one fails")
-    .option("--json-lines", "print each event as a CloudEvent in JSON, one a line, however many there are")
+    .addOption(
+      new Option("--limit <count>", `Show only the most recent events (maximum: ${mostPerPage})`).argParser(
+        (text) => readLimit(text, mostPerPage),
+      ),
+    )
+    .option("--follow", "Stream new events, with automatic server failover")
+    .option("--json-lines", "Export all matching events as CloudEvents, one JSON object per line")
     .addHelpText(
       "after",
       examples(
@@ -65,7 +64,7 @@ export function addEvents(program: Command, line: CommandLine): void {
     .action(async (options: Options) => {
       const { name: names, since, until, node, follow = false } = options;
       if (follow && until !== undefined)
-        throw new CommanderError(exitCodes.usage, "until", "Give either --until or --follow, not both.");
+        throw new CommanderError(exitCodes.usage, "until", "--until and --follow cannot be used together.");
       const reader = new EventReader(line.servers(), { since, until, node, names });
       const asLines = options.jsonLines === true || (line.asJson && follow);
       if (line.asJson && !asLines) return await printDocument(pagesOf(reader, options, newestInJson));
@@ -83,7 +82,7 @@ async function show(reader: EventReader, options: Options, asLines: boolean, new
   }
   if (options.follow === true)
     return await reader.follow({ onEvent: (event) => print([event]), onNotice: notice }, interrupted());
-  if (count === 0) notice("There is no such event.");
+  if (count === 0) notice("No matching events.");
   else if (!asLines && count === newest) noticeMore(newest, options);
 }
 
@@ -97,7 +96,7 @@ function printRows(events: readonly CloudEvent[]): void {
 
 function noticeMore(newest: number, options: Options): void {
   if (!isWhole(options) && options.limit === undefined)
-    notice(`These are the last ${newest} events. For more: ringrift events --since 24h, or --all`);
+    notice(`Showing the last ${newest} events. For more, use --since 24h or --all.`);
 }
 
 /** Whether all events of the filter are wanted, and not the newest alone. */
@@ -157,8 +156,8 @@ function readNames(text: string, before: readonly string[] = []): readonly strin
   for (const name of names)
     if (!known.includes(name)) {
       const near = nearestName(name, known);
-      const hint = near === null ? `These exist: ${known.join(", ")}.` : `Did you mean ${near}?`;
-      throw new CommanderError(exitCodes.usage, "name", `There is no event ${name}. ${hint}`);
+      const hint = near === null ? `Valid names: ${known.join(", ")}.` : `Did you mean ${near}?`;
+      throw new CommanderError(exitCodes.usage, "name", `Unknown event ${name}. ${hint}`);
     }
   return [...before, ...names];
 }

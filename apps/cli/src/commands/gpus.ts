@@ -21,14 +21,14 @@ interface Options extends RowFilter {
 
 export function addGpus(program: Command, line: CommandLine): void {
   addRowFilter(program.command("gpus"))
-    .description(`the ${mostShown} worst GPUs with their values, whose work is on them and their last error`)
-    .option("--all", "every GPU")
+    .description(`List the ${mostShown} least healthy GPUs with their metrics, jobs and last error`)
+    .option("--all", "Show all GPUs")
     .addHelpText(
       "after",
       `
-A ? is a value that is unknown now. A wide terminal shows more values.
-GPUs keep their numbers when one is lost, although nvidia-smi renumbers them.
-In --json output, "index" is nvidia-smi's current number.
+Unknown values are shown as "?". Wider terminals show more columns.
+GPU indices stay stable when a GPU is lost, even though nvidia-smi renumbers them.
+In --json output, "index" is nvidia-smi's current index.
 ${examples("ringrift gpus --bad", "ringrift gpus --server http://127.0.0.1:8791   this host")}`,
     )
     .action(async ({ all = false, ...filter }: Options) => {

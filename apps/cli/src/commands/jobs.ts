@@ -15,10 +15,8 @@ import { addRowFilter, filterNodes, filterRows, noneLeft, type RowFilter } from 
 
 export function addJobs(program: Command, line: CommandLine): void {
   addRowFilter(program.command("jobs"))
-    .description(
-      "whose work is on the GPUs: every job with its nodes and what is wrong there, the worst first",
-    )
-    .option("--ended", "the jobs that ended in the last 7 days, the last one first")
+    .description("List GPU jobs, least healthy first")
+    .option("--ended", "Show jobs that ended in the last 7 days, most recent first")
     .addHelpText("after", examples("ringrift jobs --bad", "ringrift jobs --node gpu-7"))
     .action(async ({ ended = false, ...filter }: RowFilter & { readonly ended?: boolean }) => {
       if (ended) return await printPastJobs(line, filter);
@@ -51,8 +49,8 @@ async function printPastJobs(line: CommandLine, filter: RowFilter): Promise<void
 export function addJob(program: Command, line: CommandLine): void {
   program
     .command("job <id>")
-    .description("one job: whether it moves, which rank holds it up, and what to do; or how it ended")
-    .option("--all", "a line for each rank")
+    .description("Show a job's progress, stalled ranks or outcome")
+    .option("--all", "Show each rank separately")
     .addHelpText("after", examples("ringrift job 88121", "ringrift job ml/trainer-0"))
     .action(async (id: string, { all = false }: { readonly all?: boolean }) => {
       const path = `/v1/jobs/${encodeURIComponent(id)}`;
@@ -81,7 +79,7 @@ async function otherJob(line: CommandLine, id: string): Promise<Answer> {
     return { json: { ...past?.value, jobs: [last] }, screen };
   }
   if (jobs.length === 0)
-    throw new RingRiftError(`No job ${id} is on a GPU, and none ended there lately.`, {
+    throw new RingRiftError(`Job ${id} not found among running or recently ended GPU jobs.`, {
       code: "JOB_UNKNOWN",
       nextStep: "List all jobs with: ringrift jobs",
     });

@@ -7,7 +7,7 @@ import { leaderScreen } from "../screens/mesh-screens.ts";
 export function addLeader(program: Command, line: CommandLine): void {
   program
     .command("leader")
-    .description("leader, epoch, lease, quorum, voters, connections and refusals")
+    .description("Show leader election and quorum status")
     .addHelpText(
       "after",
       examples("ringrift leader --server https://10.0.0.1:8790 --mesh-tls-ca-file ca.pem"),

@@ -31,16 +31,16 @@ const lostSchema = z.object({ lost: z.number() });
 export function addLogs(program: Command, line: CommandLine): void {
   program
     .command("logs <name>")
-    .description("show the last output of a daemon, of this host or of any node")
-    .option("--node <id>", "the node of the daemon; the servers ask its agent")
-    .addOption(new Option("--lines <count>", "how many of the last lines").default("100"))
-    .option("--follow", "and what it writes, until Ctrl-C; --json prints an object a line")
+    .description("Print the logs of a supervised daemon")
+    .option("--node <id>", "Node that runs the daemon (default: this host)")
+    .addOption(new Option("--lines <count>", "Number of recent lines to show").default("100"))
+    .option("--follow", "Stream new output (with --json, one object per line)")
     .addOption(tokenOption())
     .addHelpText(
       "after",
       `
-Without --node it asks the agent of this host, or that of --server. It also finds
-a daemon that only another node has.
+Without --node, the request goes to the local agent, or to --server. A daemon
+that runs on exactly one other node is located automatically.
 ${examples("ringrift logs trainer --lines 20", "ringrift logs trainer --node gpu-7 --follow")}`,
     )
     .action(async (name: string, options: Options) => {
@@ -55,7 +55,7 @@ ${examples("ringrift logs trainer --lines 20", "ringrift logs trainer --node gpu
       } catch (error) {
         const node = await nodeOf(line, name, error);
         if (node === null) throw withLogFile(error, name);
-        notice(`This is daemon ${name} of ${node}.`);
+        notice(`Showing logs for daemon ${name} on ${node}.`);
         await showNodeLog(line, node, name, options);
       }
     });
@@ -71,10 +71,13 @@ async function nodeOf(line: CommandLine, name: string, error: unknown): Promise<
   const nodes = (list?.value.daemons ?? []).filter((daemon) => daemon.name === name).map(({ node }) => node);
   const [first = null] = nodes;
   if (first === null || nodes.length < 2) return first;
-  throw new RingRiftError(`${nodes.length} nodes have a daemon ${name}: ${nodes.slice(0, 10).join(", ")}.`, {
-    code: "NODE_NEEDED",
-    nextStep: `Name one: ringrift logs ${shellWord(name)} --node ${shellWord(first)}`,
-  });
+  throw new RingRiftError(
+    `Daemon ${name} exists on ${nodes.length} nodes: ${nodes.slice(0, 10).join(", ")}.`,
+    {
+      code: "NODE_NEEDED",
+      nextStep: `Specify a node: ringrift logs ${shellWord(name)} --node ${shellWord(first)}`,
+    },
+  );
 }
 
 async function showNodeLog(line: CommandLine, node: string, name: string, options: Options): Promise<void> {
@@ -104,13 +107,13 @@ function print(line: CommandLine, answer: DaemonLogsAnswer): void {
 function noticesOf({ dropped, file, droppedOnDisk, problem }: DaemonLogsAnswer): string[] {
   const older =
     file === null
-      ? `${dropped} older lines are no longer kept.`
-      : `Older lines are in ${file} and the files beside it.`;
-  const lost = `${droppedOnDisk} lines were not written to disk and are lost.`;
+      ? `${dropped} older lines are no longer retained.`
+      : `Older lines are in ${file} and its rotated files.`;
+  const lost = `${droppedOnDisk} lines were dropped before being written to disk.`;
   return [
     ...(dropped > 0 ? [older] : []),
     ...(droppedOnDisk > 0 ? [lost] : []),
-    ...(problem === null ? [] : [`The log file takes nothing now: ${problem}`]),
+    ...(problem === null ? [] : [`Failed to write the log file: ${problem}`]),
   ];
 }
 
@@ -120,7 +123,9 @@ async function follow(agent: ClientOptions, path: FollowedStream["path"], asJson
     onNotice: notice,
     onMessage: ({ event, data }: { event?: string | undefined; data: string }) => {
       if (event === "lost")
-        return notice(`${lostSchema.parse(JSON.parse(data)).lost} lines came too fast and were left out.`);
+        return notice(
+          `Skipped ${lostSchema.parse(JSON.parse(data)).lost} lines because the output rate was too high.`,
+        );
       printLine(daemonLogLineSchema.parse(readJson(data)), asJson);
     },
   };

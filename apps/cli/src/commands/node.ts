@@ -8,8 +8,8 @@ import { nodeScreen } from "../screens/node-screen.ts";
 export function addNode(program: Command, line: CommandLine): void {
   program
     .command("node <id>")
-    .description("one node: what is wrong, what to do, its GPUs and the checks that found something")
-    .option("--all", "also the other checks, each process on a GPU, and the bus ids and names of the GPUs")
+    .description("Show a node's faults, GPUs and failing checks")
+    .option("--all", "Include passing checks, GPU processes, bus IDs and GPU models")
     .addHelpText("after", examples("ringrift node gpu-7"))
     .action(async (id: string, { all = false }: { readonly all?: boolean }) => {
       const path = `/v1/nodes/${encodeURIComponent(id)}`;

@@ -8,7 +8,7 @@ import { nodesTable } from "../screens/screens.ts";
 
 export function addNodes(program: Command, line: CommandLine): void {
   addRowFilter(program.command("nodes"))
-    .description("every node with its connection, state and reasons, the worst first")
+    .description("List nodes, least healthy first")
     .addHelpText(
       "after",
       examples("ringrift nodes --bad", "ringrift nodes --server http://10.0.0.1:8790 --json"),

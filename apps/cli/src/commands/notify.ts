@@ -23,7 +23,7 @@ const longestTestMs = 65_000;
 export function addNotify(program: Command, line: CommandLine): void {
   const notify = program
     .command("notify")
-    .description("who gets messages about alerts, and whether they arrive")
+    .description("List and manage notification receivers")
     .addHelpText(
       "after",
       examples(
@@ -39,17 +39,17 @@ export function addNotify(program: Command, line: CommandLine): void {
   addAdd(notify, line);
   notify
     .command("remove <name>")
-    .description("send nothing more to a receiver")
+    .description("Remove a receiver")
     .addOption(tokenOption())
     .action(async (name: string, options: TokenOption) => {
       const answer = await line.change(options, async (server) =>
         receiverListSchema.parse(await deleteJson(`${receivers}/${encodeURIComponent(name)}`, server)),
       );
-      line.print({ json: answer, screen: `${name} gets no more messages.` });
+      line.print({ json: answer, screen: `Removed receiver ${name}.` });
     });
   notify
     .command("test [name]")
-    .description("send a marked test message to one receiver or to all, and show what it answers")
+    .description("Send a test notification to one or all receivers")
     .addOption(tokenOption())
     .action(async (name: string | undefined, options: TokenOption) => {
       const { value, server } = await line.ask((each) => getAnswer(receivers, receiverListSchema, each));
@@ -77,25 +77,20 @@ function addAdd(notify: Command, line: CommandLine): void {
   notify
     .command("add <type> <target>")
     .description(
-      "send messages about alerts to a receiver; types: slack, teams, discord, ntfy, email, pagerduty, webhook, alertmanager, heartbeat",
+      "Add a receiver. Types: slack, teams, discord, ntfy, email, pagerduty, webhook, alertmanager, heartbeat",
     )
-    .option(
-      "--name <name>",
-      "name of the receiver (default: its type); an existing one of this name is replaced",
-    )
+    .option("--name <name>", "Receiver name; replaces any receiver with the same name (default: the type)")
     .addOption(
-      new Option("--severity <severity>", "the least severe alerts that it gets")
+      new Option("--severity <severity>", "Minimum alert severity")
         .choices(["warning", "critical"])
         .default("warning"),
     )
     .addOption(
-      new Option("--remind <time>", "remind people after this time, such as 4h, or never").argParser(
-        readReminder,
-      ),
+      new Option("--remind <time>", "Reminder interval, such as 4h, or never").argParser(readReminder),
     )
-    .option("--quiet <hours>", "hours in which warnings wait, such as 22:00-07:00")
-    .option("--time-zone <name>", "of these hours and of times in messages, such as Europe/Berlin")
-    .option("--beside-alertmanager", "send messages although an Alertmanager sends them too")
+    .option("--quiet <hours>", "Quiet hours during which warnings are deferred, such as 22:00-07:00")
+    .option("--time-zone <name>", "Time zone for quiet hours and timestamps, such as Europe/Berlin")
+    .option("--beside-alertmanager", "Keep this receiver enabled alongside an Alertmanager receiver")
     .addOption(tokenOption())
     .addHelpText(
       "after",
@@ -120,6 +115,6 @@ function addAdd(notify: Command, line: CommandLine): void {
 function readReminder(text: string): number | null {
   if (text === "never") return null;
   const seconds = readDuration("remind")(text);
-  if (seconds < 300) throw badValue("remind", text, "a time of 5m or more");
+  if (seconds < 300) throw badValue("remind", text, "a duration of at least 5m");
   return seconds;
 }

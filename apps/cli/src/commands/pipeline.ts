@@ -13,7 +13,7 @@ import { age, columnTable, stateWord } from "../screens/table.ts";
 export function addPipeline(program: Command, line: CommandLine): void {
   program
     .command("pipeline")
-    .description("show whether training may run, and each stage with its last signal, step and loss")
+    .description("Show the training gate and pipeline stages")
     .addHelpText("after", examples("ringrift pipeline --json"))
     .action(async () => {
       const { value } = await line.ask((server) => getAnswer("/v1/pipeline", pipelineAnswerSchema, server));
@@ -22,8 +22,9 @@ export function addPipeline(program: Command, line: CommandLine): void {
 }
 
 function pipelineScreen({ state, known, text, stages }: PipelineAnswer): string {
-  const unknown = "Training may run. No decision for a minute: there is no leader, or no server answers.";
-  const answer = !known ? unknown : state === "running" ? "Training may run." : text;
+  const unknown =
+    "Training is allowed by default: no gate decision for 1 minute (no leader or no reachable server).";
+  const answer = !known ? unknown : state === "running" ? "Training is allowed." : text;
   if (stages.length === 0) return answer;
   const table = columnTable(
     [

@@ -7,8 +7,8 @@ import { runService, type ServiceVerb, services } from "../services.ts";
 export function addStart(program: Command): void {
   program
     .command("start")
-    .description("try the product: run a server and the agent of this host until Ctrl-C")
-    .option("--host <address>", "let agents of other hosts reach the server at this address of this host")
+    .description("Run a local server and agent for evaluation")
+    .option("--host <address>", "Listen address, so that agents on other hosts can connect")
     .addHelpText("after", examples("ringrift start", "ringrift start --host 10.0.0.5"))
     .action(async ({ host }: { readonly host?: string }) => {
       const { start } = await importBeside<{ start(host?: string): Promise<void> }>("./start.js");
@@ -19,9 +19,7 @@ export function addStart(program: Command): void {
 export function addDemo(program: Command): void {
   program
     .command("demo")
-    .description(
-      "see the product at work: 12 nodes with 8 GPUs each, made of files, and one fault after another",
-    )
+    .description("Run a simulated 96-GPU cluster with injected faults")
     .action(async () => {
       await importBeside("./demo.js");
     });

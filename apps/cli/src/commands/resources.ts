@@ -7,8 +7,8 @@ import { resourcesScreen } from "../screens/resources-screen.ts";
 export function addResources(program: Command, line: CommandLine): void {
   program
     .command("resources")
-    .description("GPUs, cores and memory: how much there is, what of it is idle, and which nodes idle")
-    .option("--all", "every group and every node")
+    .description("Show GPU, CPU and memory capacity and idle nodes")
+    .option("--all", "Show all groups and nodes")
     .addHelpText("after", examples("ringrift resources", "ringrift resources --json"))
     .action(async ({ all = false }: { readonly all?: boolean }) => {
       const { value } = await line.ask((server) => getAnswer("/v1/resources", resourceListSchema, server));

@@ -8,14 +8,14 @@ import { dateTime, stateWord } from "../screens/table.ts";
 export function addRetire(program: Command, line: CommandLine): void {
   program
     .command("retire <id>")
-    .description("mark a node as removed on purpose, so that the cluster no longer counts it")
-    .option("--reason <text>", "why, one line of at most 200 characters, shown with the node")
+    .description("Retire decommissioned nodes from monitoring")
+    .option("--reason <text>", "Reason shown with the node (one line, up to 200 characters)")
     .addOption(tokenOption())
     .addHelpText(
       "after",
       `
-The node is then in no count, score, alert or list of daemons, and causes no events.
-A number in RINGRIFT_EXPECTED_NODES stays as it is. A server cannot be retired.
+Retired nodes are excluded from counts, scores, alerts, events and daemon lists.
+RINGRIFT_EXPECTED_NODES is not adjusted. Servers cannot be retired.
 ${examples('ringrift retire gpu-7 --reason "sent back" --token-file token')}`,
     )
     .action(async (id: string, options: TokenOption & { readonly reason?: string }) => {
@@ -27,12 +27,12 @@ ${examples('ringrift retire gpu-7 --reason "sent back" --token-file token')}`,
 export function addUnretire(program: Command, line: CommandLine): void {
   program
     .command("unretire <id>")
-    .description("put a retired node back into use")
+    .description("Resume monitoring of retired nodes")
     .addOption(tokenOption())
     .addHelpText(
       "after",
       `
-Its state is unknown until it reports.
+A node's state is unknown until its next report.
 ${examples("ringrift unretire gpu-7 --token-file token")}`,
     )
     .action(async (id: string, options: TokenOption) =>
@@ -52,7 +52,7 @@ async function sendRetirement(
   const { node, retired } = answer;
   const screen =
     retired === null
-      ? `Node ${node} is back in use. Its state is unknown until it reports.`
+      ? `Node ${node} is no longer retired. Its state is unknown until its next report.`
       : `${node}  ${stateWord("retired")}  since ${dateTime(retired.at)}  ${retired.reason}`.trimEnd();
   line.print({ json: answer, screen });
 }

@@ -5,7 +5,7 @@ import type { Command } from "commander";
 export function addSaveDriveHealth(program: Command): void {
   program
     .command("save-drive-health", { hidden: true })
-    .description("query the drives and save the result for the agent")
+    .description("Collect drive health data for the agent")
     .action(async () => {
       if (process.getuid?.() !== 0)
         throw new RingRiftError("Querying drives requires root.", {

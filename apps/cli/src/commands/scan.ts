@@ -7,7 +7,9 @@ import { scanScreen } from "../screens/scan-screen.ts";
 export function addScan(program: Command, line: CommandLine): void {
   program
     .command("scan")
-    .description("probe this host once, without any server; exit code as check")
+    .description(
+      "Run all health checks once on this host, without a server. Exit codes match `ringrift check`",
+    )
     .addHelpText("after", examples("ringrift scan", "ringrift scan --config agent.yaml --json"))
     .action(async () => {
       const config = line.config();

@@ -12,12 +12,12 @@ import { changedScreen, serverName, serversScreen } from "../screens/servers-scr
 const path = "/v1/servers";
 /** A server answers within 25 s, at the latest that the outcome is not known. */
 const longestChangeMs = 30_000;
-const aboutAddress = "An address is a host, host:port or a URL. The server must run already.";
+const aboutAddress = "An address is a host, host:port or URL. The server must already be running.";
 
 export function addServers(program: Command, line: CommandLine): void {
   const servers = program
     .command("servers")
-    .description("list the servers of the cluster, and add, remove or replace one while it runs")
+    .description("List, add, remove or replace servers")
     .addHelpText(
       "after",
       examples(
@@ -32,32 +32,33 @@ export function addServers(program: Command, line: CommandLine): void {
     });
   servers
     .command("add <address>")
-    .description("add a server to the cluster; at most 7")
+    .description("Add a server to the cluster (maximum: 7)")
     .addOption(tokenOption())
     .addHelpText("after", `\n${aboutAddress}\n${examples("ringrift servers add 10.0.0.2")}`)
     .action((add: string, options: TokenOption) => change(line, options, { add }));
   servers
     .command("remove <name>")
-    .description("remove a server by its name or address, also the leader or one that is down")
+    .description("Remove a server by name or address, even if it is the leader or is down")
     .addOption(tokenOption())
     .addHelpText("after", examples("ringrift servers remove coord-3"))
     .action((remove: string, options: TokenOption) => change(line, options, { remove }));
   servers
     .command("replace <name> <address>")
-    .description("add a server in place of another")
+    .description("Replace a server")
     .addOption(tokenOption())
     .addHelpText("after", `\n${aboutAddress}\n${examples("ringrift servers replace coord-2 10.0.0.4")}`)
     .action((remove: string, add: string, options: TokenOption) => change(line, options, { add, remove }));
   servers
     .command("reset")
-    .description("make one server the whole cluster, after all others are lost for good")
-    .option("--yes", "do not ask back")
+    .description("Force a single-server cluster after permanent loss of all other servers")
+    .option("--yes", "Skip confirmation")
     .addOption(tokenOption())
     .addHelpText(
       "after",
       `
-It acts on the server of this host, or on that of --server. That server keeps the receivers, silences and retired nodes that it has, and agents follow it.
-If the other servers still run and are only cut off, the cluster has two leaders until they meet.
+Resets the local server, or --server. The server keeps its receivers, silences and
+retired nodes, and agents follow it. If the other servers are only partitioned,
+the cluster has two leaders until they reconnect.
 ${examples("sudo ringrift servers reset")}`,
     )
     .action((options: TokenOption & { readonly yes?: boolean }) => reset(line, options));
@@ -67,11 +68,14 @@ async function getList(server: ClientOptions): Promise<ServersAnswer> {
   return await getAnswer(path, serversAnswerSchema, server).catch((error: unknown) => {
     if (!(error instanceof RingRiftError) || error.code !== "NOT_FOUND") throw error;
     // The next server may be newer.
-    throw new RingRiftError(`${server.server} is an agent, or a server too old to show or change its list.`, {
-      code: "NOT_NOW",
-      nextStep:
-        "Ask a server. If this is one, upgrade all servers first. Until then, this shows them: ringrift leader",
-    });
+    throw new RingRiftError(
+      `${server.server} is an agent, or a server version without membership management.`,
+      {
+        code: "NOT_NOW",
+        nextStep:
+          "Point --server at a server, or upgrade all servers. To list older servers, run: ringrift leader",
+      },
+    );
   });
 }
 
@@ -84,7 +88,7 @@ async function askForList(line: CommandLine): Promise<Pick<FirstAnswer<ServersAn
       if (value.leaderId !== null && value.servers.some(({ isSelf, isListed }) => isSelf && isListed))
         return value;
       second ??= { server: server.server, value };
-      throw new Error("it knows no leader");
+      throw new Error("no known leader");
     });
   } catch (error) {
     if (second === undefined) throw error;
@@ -101,8 +105,7 @@ async function change(
   const listed = before.servers.filter(({ isListed }) => isListed);
   const isSecure = listed.some(({ url }) => url?.startsWith("wss:"));
   const add = wanted.add === undefined ? undefined : meshAddress(wanted.add, isSecure);
-  if (add === null)
-    throw usage(`"${wanted.add}" is no address of a server. Give one such as 10.0.0.2 or 10.0.0.2:8790.`);
+  if (add === null) throw usage(`Invalid server address "${wanted.add}": expected host, host:port or a URL.`);
   const removed = wanted.remove === undefined ? undefined : findServer(listed, wanted.remove, isSecure);
   const answer = await post(line, options, server, path, { add, remove: removed?.voter ?? wanted.remove });
   line.print({ json: answer, screen: changedScreen(answer, { before: listed, added: add, removed }) });
@@ -138,18 +141,21 @@ async function reset(line: CommandLine, options: TokenOption & { readonly yes?: 
   const name = self === undefined ? server.server : serverName(self);
   const others = servers.filter(({ isSelf, isListed }) => isListed && !isSelf).map(serverName);
   if (leaderId !== null && others.length > 0)
-    throw new RingRiftError(`The cluster has the leader ${leaderId}, so it needs no reset.`, {
+    throw new RingRiftError(`No reset is needed: the cluster has a leader (${leaderId}).`, {
       code: "SERVERS_UNSAFE",
-      nextStep: "To take a server out, run: ringrift servers remove NAME",
+      nextStep: "To remove a server, run: ringrift servers remove NAME",
     });
   if (options.yes !== true)
     await confirm(
-      `This makes ${name} (${server.server}) the whole cluster, and agents follow it.`,
-      ...(others.length === 0 ? [] : [`It removes ${others.join(", ")}.`]),
-      "Go on only if all other servers are lost for good. If they still run, the cluster has two leaders.",
+      `This makes ${name} (${server.server}) the only server in the cluster. Agents will follow it.`,
+      ...(others.length === 0 ? [] : [`Servers to remove: ${others.join(", ")}.`]),
+      "Continue only if all other servers are permanently lost. If they are still running, the cluster will have two leaders.",
     );
   const answer = await post(line, options, server.server, `${path}/reset`, {});
-  line.print({ json: answer, screen: `${name} is the whole cluster now.\n\n${serversScreen(answer)}` });
+  line.print({
+    json: answer,
+    screen: `${name} is now the only server in the cluster.\n\n${serversScreen(answer)}`,
+  });
 }
 
 /** The only one, or that of this host. Never the first that answers. */
@@ -159,18 +165,19 @@ async function serverToReset(servers: readonly ClientOptions[]): Promise<ClientO
   );
   const [only, second] = servers.filter((_, index) => areHere[index]);
   if (only !== undefined && second === undefined) return only;
-  throw usage("Run this on the host of the server that is to go on alone, or name it with --server URL.");
+  throw usage("Run this command on the surviving server, or specify it with --server URL.");
 }
 
 async function confirm(...warning: readonly string[]): Promise<void> {
   notice(warning.join("\n"));
-  if (!process.stdin.isTTY) throw usage("Nothing was changed. Run it on a terminal, or add --yes.");
+  if (!process.stdin.isTTY)
+    throw usage("No changes were made. Run this command in a terminal, or add --yes.");
   const terminal = createInterface({ input: process.stdin, output: process.stderr });
   // Ctrl-C and Ctrl-D mean no.
-  const reply = await terminal.question("Type yes to go on: ").catch(() => "");
+  const reply = await terminal.question("Type yes to continue: ").catch(() => "");
   terminal.close();
   if (reply.trim().toLowerCase() !== "yes")
-    throw new RingRiftError("Nothing was changed.", { code: "REFUSED" });
+    throw new RingRiftError("No changes were made.", { code: "REFUSED" });
 }
 
 function usage(text: string): CommanderError {

@@ -23,21 +23,19 @@ interface Options extends TokenOption {
 export function addSilence(program: Command, line: CommandLine): void {
   program
     .command("silence [alert|node]")
-    .description(
-      "send no messages for a while about the node and kind of an alert, about a whole node, or about what the options name",
-    )
-    .option("--node <id>", "alerts of this node; * stands for any text")
-    .option("--kind <kind>", "alerts of this kind, such as gpu_slowed; * stands for any text")
-    .option("--label <key=value>", "alerts of nodes with this label, such as rack=r12")
+    .description("Mute notifications by alert, node, fault kind or label")
+    .option("--node <id>", "Match a node list, such as gpu-[01-04] or gpu-*")
+    .option("--kind <kind>", "Match a fault kind, such as gpu_slowed (* is a wildcard)")
+    .option("--label <key=value>", "Match a node label, such as rack=r12")
     .addOption(
-      new Option("--for <time>", `for how long: ${spanText}`)
+      new Option("--for <time>", `Length of the silence: ${spanText}`)
         .argParser(readDuration("for"))
         .makeOptionMandatory(),
     )
     .addOption(
-      new Option("--from <time>", `when it begins, for planned work: ${startText}`).argParser(readStart),
+      new Option("--from <time>", `Start time for planned maintenance: ${startText}`).argParser(readStart),
     )
-    .option("--reason <text>", "why, one line of at most 200 characters")
+    .option("--reason <text>", "Reason (one line, up to 200 characters)")
     .addOption(byOption())
     .addOption(tokenOption())
     .addHelpText(
@@ -56,7 +54,7 @@ export function addSilence(program: Command, line: CommandLine): void {
           throw new CommanderError(
             exitCodes.usage,
             "silence",
-            "Name either an alert, or what to silence with --node, --kind and --label.",
+            "Specify either alert IDs or nodes as arguments, or matchers with --node, --kind and --label.",
           );
         const what = alert === undefined ? { node, kind, label } : await named(line, alert);
         // With an id of ours, a second server that is asked makes no second silence.
@@ -73,7 +71,7 @@ export function addSilence(program: Command, line: CommandLine): void {
 export function addSilences(program: Command, line: CommandLine): void {
   program
     .command("silences")
-    .description("every silence: until when, by whom, and how many alerts it silences now")
+    .description("List active and scheduled silences")
     .addHelpText("after", examples("ringrift silences"))
     .action(async () => {
       const value = await allSilences(line);
@@ -84,7 +82,7 @@ export function addSilences(program: Command, line: CommandLine): void {
 export function addUnsilence(program: Command, line: CommandLine): void {
   program
     .command("unsilence <id>")
-    .description("end a silence now; the beginning of its id is enough")
+    .description("Expire silences by ID or ID prefix")
     .addOption(tokenOption())
     .addHelpText("after", examples("ringrift unsilence 4fa1"))
     .action(async (name: string, options: TokenOption) => {
@@ -93,7 +91,7 @@ export function addUnsilence(program: Command, line: CommandLine): void {
       const answer = await line.change(options, async (server) =>
         silenceListSchema.parse(await deleteJson(`/v1/silences/${silence.id}`, server)),
       );
-      line.print({ json: answer, screen: `Not silenced any more: ${silenceText(silence)}.` });
+      line.print({ json: answer, screen: `Silence expired: ${silenceText(silence)}.` });
     });
 }
 

@@ -5,7 +5,7 @@ import { type CommandLine, examples } from "../command-line.ts";
 export function addTop(program: Command, line: CommandLine): void {
   program
     .command("top")
-    .description("watch nodes and GPUs live, the worst first; ? shows the keys")
+    .description("Monitor nodes and GPUs interactively")
     .addHelpText("after", examples("ringrift top"))
     .action(async () => {
       const isTerminal = process.stdin.isTTY && process.stdout.isTTY && process.env.TERM !== "dumb";
@@ -13,7 +13,7 @@ export function addTop(program: Command, line: CommandLine): void {
         throw new CommanderError(
           exitCodes.usage,
           "terminal",
-          "ringrift top needs a terminal. Use ringrift status, or ringrift nodes --json in scripts.",
+          "ringrift top requires a terminal. Use ringrift status, or ringrift nodes --json in scripts.",
         );
       const { runTop } = await import("../top/top.ts");
       await runTop(line.servers());

@@ -10,28 +10,30 @@ const add = (value: string, others: readonly string[] = []): readonly string[] =
 export function addUp(program: Command): void {
   hostVerb(program, "up")
     .description(
-      "set up this host, or upgrade it: as a server that watches it, or with --join as a node of a cluster",
+      "Install or upgrade this host as a server with a local agent, or as a cluster node with --join",
     )
-    .option("--join <server>", "address of a server, with :PORT where that is not 8790")
-    .option(
-      "--token <token>",
-      "for --join, from the line that `ringrift up` prints on a server; - reads it from stdin",
-    )
+    .option("--join <server>", "Server to join: host, host:port or URL (default port: 8790)")
+    .option("--token <token>", "Join token printed by `ringrift up` on a server (- reads from stdin)")
     .addOption(
       new Option(
         "--address <address>",
-        "at which other hosts reach this server (default: a private one)",
+        "Address advertised to other hosts (default: a private address)",
       ).conflicts("join"),
     )
-    .option("--set <key=value>", "write a setting into the settings file; may be repeated", add)
-    .addOption(new Option("--archive <file>", "hand out this archive too; may be repeated").argParser(add))
-    .option("--foreground", "without systemd: run until Ctrl-C; also without root")
-    .option("--quiet", "print what changes, but no status and no token")
+    .option("--set <key=value>", "Write a setting to the configuration file (repeatable)", add)
+    .addOption(
+      new Option(
+        "--archive <file>",
+        "Additional release archive to serve to joining hosts (repeatable)",
+      ).argParser(add),
+    )
+    .option("--foreground", "Run in the foreground; requires neither systemd nor root")
+    .option("--quiet", "Print only changes, without status or join token")
     // For install.sh, whose copy of the program must not run for long.
     .addOption(new Option("--no-run").hideHelp())
     .addHelpText(
       "after",
-      `\nRun it again for a new token, after an upgrade, or after you changed the settings. It restarts only what changed. With --json, it prints the changes and the token.\n${examples(
+      `\nRerun to issue a new join token or to apply an upgrade or configuration change.\nOnly affected services are restarted. --json prints the changes and the token.\n${examples(
         "sudo ringrift up",
         "sudo ringrift up --join 10.0.0.1 --token TOKEN",
         "sudo ringrift up --join 10.0.0.1 --token TOKEN --set expectedGpus=8 --set labels=rack=r12",
@@ -41,8 +43,8 @@ export function addUp(program: Command): void {
 
 export function addDown(program: Command): void {
   hostVerb(program, "down")
-    .description("stop the services of this host and remove them; `up` makes them again")
-    .option("--data", "also remove settings, keys, history, the user and the program")
+    .description("Stop and remove the services on this host")
+    .option("--data", "Also remove the configuration, keys, history, service user and binaries")
     .addHelpText("after", examples("sudo ringrift down", "sudo ringrift down --data"));
 }
 
@@ -51,14 +53,14 @@ function hostVerb(program: Command, verb: keyof Verbs): Command {
   return program
     .command(verb)
     .configureHelp({ showGlobalOptions: false })
-    .option("--dry-run", "print what it would do, and change nothing")
+    .option("--dry-run", "Print planned changes without applying them")
     .action(async (options: object) => {
       const { json, server, config } = program.opts();
       if (server !== undefined || config !== undefined)
         throw new CommanderError(
           exitCodes.usage,
           "commander.unknownOption",
-          `ringrift ${verb} takes neither --server nor --config. Its settings are in /etc/ringrift/ringrift.yaml.`,
+          `ringrift ${verb} does not support --server or --config. It uses /etc/ringrift/ringrift.yaml.`,
         );
       await (await importBeside<Verbs>("./up.js"))[verb]({ ...options, json });
     });

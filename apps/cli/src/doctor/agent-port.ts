@@ -37,7 +37,10 @@ export async function checkPort(
   const where = hostAndPort(host, port);
   const problem = await tryListen(host, port);
   if (problem === null)
-    return { finding: finding(check, "ok", port === 0 ? "any free one" : `${where} is free`), agent: null };
+    return {
+      finding: finding(check, "ok", port === 0 ? "assigned automatically" : `${where} is available`),
+      agent: null,
+    };
   if (problem.code !== "EADDRINUSE")
     return {
       finding: finding(check, "failed", `${where}: ${errorText(problem)}`, steps(problem)),
@@ -49,18 +52,18 @@ export async function checkPort(
         finding: finding(
           check,
           "failed",
-          `${where} is in use by another program`,
+          `${where} is in use by another process`,
           `Find it with: ss -ltnp 'sport = :${port}', or choose another port with RINGRIFT_AGENT_PORT.`,
         ),
         agent,
       }
-    : { finding: finding(check, "ok", `the agent ${agent.id} answers at ${where} already`), agent };
+    : { finding: finding(check, "ok", `agent ${agent.id} is already listening on ${where}`), agent };
 }
 
 function steps({ code }: NodeJS.ErrnoException): string {
   return code === "EACCES"
     ? "Choose a port above 1023 with RINGRIFT_AGENT_PORT."
-    : "Set RINGRIFT_AGENT_HOST to an address of this machine.";
+    : "Set RINGRIFT_AGENT_HOST to a local address.";
 }
 
 function tryListen(host: string, port: number): Promise<NodeJS.ErrnoException | null> {

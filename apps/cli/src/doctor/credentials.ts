@@ -30,10 +30,10 @@ export function checkCredentials(
   if (judged !== null) {
     const who = [
       ...(proof.kid === null ? [] : [`key ${proof.kid}`]),
-      ...(credentials.tls === null ? [] : [`certificate of ${credentials.tls.name.nodeId}`]),
+      ...(credentials.tls === null ? [] : [`certificate for ${credentials.tls.name.nodeId}`]),
     ].join(" and ");
     const state = { healthy: "ok", degraded: "warning" }[String(judged.status)] ?? "failed";
-    const renew = "Put renewed files in their place.";
+    const renew = "Install renewed credentials.";
     return {
       credentials,
       finding: finding(
@@ -46,7 +46,7 @@ export function checkCredentials(
   }
   const far = servers.find(({ url }) => !isLoopback(new URL(url).hostname.replace(/^\[|\]$/g, "")));
   if (far === undefined)
-    return { credentials, finding: finding(check, "ok", "none, and servers on this host need none") };
-  const text = `there is none, and ${far.url} is on another host`;
+    return { credentials, finding: finding(check, "ok", "not configured (not required for local servers)") };
+  const text = `not configured, but required for remote server ${far.url}`;
   return { credentials, finding: finding(check, "failed", text, joinAgain) };
 }

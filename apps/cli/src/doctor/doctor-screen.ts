@@ -9,7 +9,7 @@ const worstFirst: readonly FindingState[] = ["failed", "unknown", "warning", "ok
 export function doctorScreen({ host, user, findings }: Diagnosis): string {
   const facts = [
     ["host", host],
-    ["user", `${user}: run it as the agent's user, with the agent's environment`],
+    ["user", `${user}: for accurate results, run as the agent's user, with the agent's environment`],
   ];
   const counts = worstFirst
     .map((state) => [findings.filter((one) => one.state === state).length, state] as const)
@@ -17,7 +17,7 @@ export function doctorScreen({ host, user, findings }: Diagnosis): string {
   const blocks = [
     facts.map(([name = "", text = ""]) => `${tint(name.padEnd(6), "dim")}${text}`).join("\n"),
     table(
-      ["CHECK", "STATE", "FOUND"],
+      ["CHECK", "STATE", "DETAILS"],
       findings.map(({ check, state, text }) => [check, stateWord(state), text]),
     ),
     whatToDo(findings.map(({ check, nextStep }) => ({ check, action: nextStep }))),

@@ -81,7 +81,7 @@ export async function examineHost(question: DoctorQuestion): Promise<Diagnosis> 
           ? clock
           : {
               ...clock,
-              text: `${clock.text.replace(/\.?$/, ".")} It was not compared with a server's clock.`,
+              text: `${clock.text.replace(/\.?$/, ".")} Clock skew relative to the servers was not checked.`,
             },
       ],
     };
@@ -136,28 +136,28 @@ function nodeName(nodeId: string, namesakes: readonly KnownMember[], agent: Runn
       finding(
         check,
         "warning",
-        `${nodeId} is retired: the cluster counts it for nothing`,
-        `If the node is back: ringrift unretire ${shellWord(nodeId)}`,
+        `${nodeId} is retired and excluded from monitoring`,
+        `To resume monitoring: ringrift unretire ${shellWord(nodeId)}`,
       ),
     ];
   if (!namesakes.some(({ link }) => link === "alive"))
-    return [finding(check, "ok", `${nodeId} is known to the cluster, and no agent of that name runs now`)];
+    return [finding(check, "ok", `${nodeId} is registered, and no agent is currently using this ID`)];
   if (agent?.id === nodeId && agent.isRefused)
     return [
       finding(
         check,
         "failed",
-        `The servers refuse the agent of this host: another host calls itself ${nodeId} too.`,
-        "Give this one its own name with RINGRIFT_NODE_ID, then restart its agent.",
+        `The servers are rejecting the local agent: another host is also using node ID ${nodeId}.`,
+        "Set a unique RINGRIFT_NODE_ID on this host, then restart the agent.",
       ),
     ];
-  if (agent?.id === nodeId) return [finding(check, "ok", `${nodeId} is the agent of this host`)];
+  if (agent?.id === nodeId) return [finding(check, "ok", `${nodeId} is the local agent`)];
   return [
     finding(
       check,
       "warning",
-      `Another agent already uses the name ${nodeId}.`,
-      "If another node has that name, give this one its own with RINGRIFT_NODE_ID.",
+      `Another agent is already using node ID ${nodeId}.`,
+      "If that agent is on a different node, set a unique RINGRIFT_NODE_ID on this host.",
     ),
   ];
 }

@@ -19,19 +19,19 @@ export function drainFindings(all: readonly (DrainingServer | null)[]): readonly
   const servers = all.filter((server) => server !== null);
   if (servers.length === 0) return [];
   if (servers.length === all.length && servers.every(({ schedulers }) => schedulers.length === 0))
-    return [finding(check, "ok", "No server has Slurm or Kubernetes: RingRift Health only gives advice.")];
+    return [finding(check, "ok", "Draining is unavailable: no server has access to Slurm or Kubernetes.")];
   return servers.flatMap(({ id, schedulers }) =>
     schedulers.length === 0
       ? [
           finding(
             check,
             "ok",
-            `${id} has no Slurm or Kubernetes: while it leads, RingRift Health only gives advice.`,
+            `${id} has no access to Slurm or Kubernetes: draining is unavailable while it is the leader.`,
           ),
         ]
       : schedulers.map(({ scheduler, problem, nextStep }) =>
           problem === null
-            ? finding(check, "ok", `${id} has the right to drain nodes in ${schedulerNames[scheduler]}`)
+            ? finding(check, "ok", `${id} has permission to drain nodes in ${schedulerNames[scheduler]}`)
             : finding(check, "warning", `${id}: ${problem}`, nextStep ?? undefined),
         ),
   );

@@ -47,6 +47,6 @@ export function driveFinding({ state, reason, details }: DriveReport): Finding {
     check,
     "warning",
     `Not monitored: ${unmonitored.join(", ") || "drives"} (${reason})`,
-    'See "Drive health" in `ringrift manual operating`.',
+    "See `ringrift manual drive-health`.",
   );
 }

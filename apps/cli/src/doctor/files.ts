@@ -17,7 +17,7 @@ export function checkDataDir(dataDir: string): Finding {
       const parent = nearestParent(directory);
       // Only by making one does the kernel say whether one can be made.
       rmdirSync(mkdtempSync(join(parent, ".ringrift-doctor-")));
-      return finding(check, "ok", `${directory} will be made in ${parent}`);
+      return finding(check, "ok", `${directory} will be created in ${parent}`);
     }
     const trial = join(directory, `.ringrift-doctor-${process.pid}`);
     try {
@@ -25,13 +25,13 @@ export function checkDataDir(dataDir: string): Finding {
     } finally {
       rmSync(trial, { force: true });
     }
-    return finding(check, "ok", `${directory} can be written`);
+    return finding(check, "ok", `${directory} is writable`);
   } catch (error) {
     return finding(
       check,
       "failed",
-      `${directory} cannot be written by this user: ${errorText(error)}`,
-      "Make it and give it to the agent's user, free space on its file system, or set RINGRIFT_DATA_DIR.",
+      `${directory} is not writable by this user: ${errorText(error)}`,
+      "Create the directory with the agent's user as owner, free up disk space, or set RINGRIFT_DATA_DIR.",
     );
   }
 }
@@ -50,14 +50,14 @@ export function checkFiles({ apiTokenFile, checksFile, checksDir }: NodeAgentCon
       finding(
         "API token",
         "failed",
-        `${apiTokenFile} is empty, so every changing call would be refused`,
-        `Make one with: openssl rand -hex 32 > ${shellWord(apiTokenFile)}`,
+        `${apiTokenFile} is empty, so all write requests would be rejected`,
+        `Generate a token with: openssl rand -hex 32 > ${shellWord(apiTokenFile)}`,
       ),
     );
   if (checksFile === null && checksDir === null) return findings;
   try {
     checkCustomChecks({ checksFile, checksDir });
-    findings.push(finding("own checks", "ok", "their definitions are good"));
+    findings.push(finding("own checks", "ok", "definitions are valid"));
   } catch (error) {
     findings.push(failure("own checks", error));
   }

@@ -39,7 +39,7 @@ export function createHostProbes(config: NodeAgentConfig): HostProbes {
   /** The check's report, with what to do about its worst fault. */
   async function run(name: string): Promise<CheckReport & { readonly action: string | undefined }> {
     const probe = probes.find((one) => one.name === name);
-    if (probe === undefined) throw new Error(`there is no probe ${name}`);
+    if (probe === undefined) throw new Error(`unknown probe ${name}`);
     const { report, faults } = await runProbe(probe, nowSeconds);
     return { ...report, action: faults[0]?.action };
   }
@@ -58,9 +58,9 @@ export function createHostProbes(config: NodeAgentConfig): HostProbes {
       const { state, reason, action, details } = await run("kernel-log");
       const check = "kernel log";
       if (state === "unknown") return finding(check, "failed", reason, action);
-      if (state === "not_applicable") return finding(check, "ok", `none to read here: ${reason}`);
+      if (state === "not_applicable") return finding(check, "ok", `not available: ${reason}`);
       // What stands in it is for `ringrift scan`; here it matters that it can be read.
-      return finding(check, "ok", `${String(details.from)} can be read`);
+      return finding(check, "ok", `${String(details.from)} is readable`);
     },
     drives: () => run("drive-health"),
     clock: async (servers) => {

@@ -14,17 +14,17 @@ export function checkProcessOwners(procRoot: string): Finding {
     return finding(
       check,
       "warning",
-      "The processes of the host are not visible here, so the agent cannot say whose work is on the GPUs.",
-      "Run the agent with the host's process numbers (hostPID in Kubernetes, --pid=host in docker), in a systemd unit without ProtectProc.",
+      "Host processes are not visible, so the agent cannot attribute GPU usage to jobs.",
+      "Run the agent in the host PID namespace (hostPID in Kubernetes, --pid=host in Docker) and without ProtectProc in its systemd unit.",
     );
   // The host's first process belongs to root.
   if (readText(join(procRoot, "1/environ")) === null)
     return finding(
       check,
       "ok",
-      "The agent finds them by cgroup. The names of other users' Slurm jobs stay unknown. To see them, an agent that is not root needs CAP_SYS_PTRACE and CAP_DAC_READ_SEARCH.",
+      "Jobs are identified by cgroup. To read the names of other users' Slurm jobs, a non-root agent requires CAP_SYS_PTRACE and CAP_DAC_READ_SEARCH.",
     );
-  return finding(check, "ok", "The agent can read whose work is on the GPUs.");
+  return finding(check, "ok", "The agent can attribute GPU usage to jobs.");
 }
 
 function readText(path: string): string | null {

@@ -3,7 +3,7 @@ import type { RefusalReason } from "@ringrift/mesh";
 
 /** How a node gets a key. */
 export const joinAgain =
-  "Run `sudo ringrift up` on a server, and the line that it prints here. Or name a key with RINGRIFT_MESH_KEY_FILE.";
+  "Run `sudo ringrift up` on a server, then run the printed join command on this host. Alternatively, set RINGRIFT_MESH_KEY_FILE.";
 
 interface Words {
   readonly text: string;
@@ -11,53 +11,52 @@ interface Words {
 }
 
 const protocol: Words = {
-  text: "does not speak the mesh's protocol",
-  nextStep: "Check that the address is that of a health-server.",
+  text: "does not support the mesh protocol",
+  nextStep: "Check that the address points to a RingRift server.",
 };
 const serversOnly: Words = {
-  text: "takes this agent for a server",
-  nextStep: "Check that the address is that of a health-server, and the versions of both.",
+  text: "misidentified this agent as a server",
+  nextStep: "Check that the address points to a RingRift server and that the versions match.",
 };
 
 /** Why server or agent refuses the connection. */
 const words: Partial<Readonly<Record<RefusalReason, Words>>> = {
   cluster: {
-    text: "is of another cluster than this agent",
-    nextStep: "Set RINGRIFT_CLUSTER_ID to the name that the servers have (`config print` there shows it).",
+    text: "belongs to a different cluster",
+    nextStep: "Set RINGRIFT_CLUSTER_ID to the servers' cluster ID (see `ringrift config print` on a server).",
   },
   key: {
-    text: "does not hold the key that this agent signs with, or has another key of that name",
-    nextStep: `${joinAgain} Also look whether the key has expired at one of the two.`,
+    text: "does not have this agent's signing key, or has a different key with the same ID",
+    nextStep: `${joinAgain} Also check whether the key has expired on either host.`,
   },
   certificate: {
-    text: "and this agent do not accept each other's certificate",
+    text: "and this agent failed mutual certificate verification",
     nextStep:
-      "Certificates name URI:ringrift://CLUSTER/agent/NODE here and …/server/NODE there, by one authority.",
+      "Both certificates must be signed by the same CA, with URI:ringrift://CLUSTER/agent/NODE for the agent and …/server/NODE for the server.",
   },
   version: {
-    text: "speaks no version of the protocol that this agent speaks",
-    nextStep: "Use programs of one version on all nodes.",
+    text: "has no protocol version in common with this agent",
+    nextStep: "Run the same RingRift version on all nodes.",
   },
   duplicate_node: {
-    text: "has the node id of this agent itself",
-    nextStep: "Give one of them another name with RINGRIFT_NODE_ID.",
+    text: "has the same node ID as this agent",
+    nextStep: "Set a different RINGRIFT_NODE_ID on one of them.",
   },
   not_loopback: {
-    text: "is on another host, and this agent has neither key nor certificate",
+    text: "is remote, and this agent has no key or certificate",
     nextStep: joinAgain,
   },
   handshake_timeout: {
-    text: "took the connection and then said nothing",
-    nextStep: "Look whether the server is overloaded, and that the address is that of a health-server.",
+    text: "accepted the connection, but the handshake timed out",
+    nextStep: "Check that the address points to a RingRift server and that the server is not overloaded.",
   },
   address_blocked: {
-    text: "blocks this address after 20 failed attempts",
-    nextStep: "Stop what fails there, and ask again in a few seconds.",
+    text: "has blocked this address after 20 failed attempts",
+    nextStep: "Stop the failing client, then retry in a few seconds.",
   },
   refused_by_peer: {
-    text: "refuses this agent. Its log shows the reason",
-    nextStep:
-      "Its log does (`a connection with another node was refused`), and `ringrift leader --server` of it.",
+    text: "rejected this agent without a reason",
+    nextStep: "Look for rejected connections in the server log or in `ringrift leader --server ADDRESS`.",
   },
   role: serversOnly,
   voter_unknown: serversOnly,
@@ -68,5 +67,7 @@ const words: Partial<Readonly<Record<RefusalReason, Words>>> = {
 
 /** A sentence about a server, without its subject, and what to do. */
 export function refusalWords(reason: RefusalReason): Words {
-  return words[reason] ?? { text: `does not let this agent in (${reason})`, nextStep: "Its log says more." };
+  return (
+    words[reason] ?? { text: `rejected this agent (${reason})`, nextStep: "See the server log for details." }
+  );
 }

@@ -40,7 +40,7 @@ export async function testConnection(
     await within(timeoutMs, resolved(hostname));
   } catch (error) {
     const { reason } = connectionFault(error);
-    const step = "Correct the name, or look at /etc/hosts and at the host's DNS server.";
+    const step = "Correct the hostname, or check /etc/hosts and DNS.";
     return no(finding(check, "failed", `${hostname}: ${reason}`, step));
   }
   try {
@@ -49,7 +49,7 @@ export async function testConnection(
     const { fault, reason } = connectionFault(error);
     const step =
       fault === "refused"
-        ? "Start the health-server there, or correct RINGRIFT_SERVERS."
+        ? "Start the server, or correct RINGRIFT_SERVERS."
         : "Check that the server's host is up, and that no firewall blocks this port.";
     return no(finding(check, "failed", `${host}: ${reason}`, step));
   }
@@ -58,7 +58,7 @@ export async function testConnection(
       finding(
         check,
         "unknown",
-        "accepts connections. The login was not tested, because this agent has no usable key or certificate.",
+        "reachable. Authentication was not tested because this agent has no usable key or certificate.",
       ),
     );
   const start = performance.now();
@@ -66,7 +66,7 @@ export async function testConnection(
   if (answer.kind !== "welcome") return no(await refused(check, answer, agent, pages));
   const took = `${Math.round(performance.now() - start)} ms`;
   const { nodeId, version } = answer;
-  const text = `${nodeId} would let this agent in (${took})`;
+  const text = `handshake with ${nodeId} succeeded (${took})`;
   return {
     finding:
       version === agent.version
@@ -74,8 +74,8 @@ export async function testConnection(
         : finding(
             check,
             "warning",
-            `${text}, but runs ${version} and this host has ${agent.version}`,
-            "Use programs of one version on all nodes.",
+            `${text}, but the server runs ${version} and this host runs ${agent.version}`,
+            "Run the same RingRift version on all nodes.",
           ),
     serverId: nodeId,
   };
@@ -96,7 +96,7 @@ async function refused(
     }
     case "no_upgrade":
       if (answer.status === 503)
-        return finding(check, "warning", "the server has no room for another handshake now", "Ask again.");
+        return finding(check, "warning", "the server has too many pending handshakes", "Try again.");
       if (answer.status === 429) {
         const { text, nextStep } = refusalWords("address_blocked");
         return finding(check, "failed", `the server ${text}`, nextStep);
@@ -104,17 +104,15 @@ async function refused(
       return finding(
         check,
         "failed",
-        `what answers there takes no connection of an agent (HTTP ${answer.status})`,
-        "Check that the address is that of a health-server, with /mesh at its end.",
+        `the endpoint does not accept agent connections (HTTP ${answer.status})`,
+        "Check that the address points to a RingRift server and ends in /mesh.",
       );
     case "unreachable": {
       const reason =
-        answer.error === null
-          ? "it closed the connection without an answer"
-          : connectionFault(answer.error).reason;
+        answer.error === null ? "connection closed without a response" : connectionFault(answer.error).reason;
       const step = check.startsWith("ws:")
-        ? "A server with mutual TLS needs a wss:// address and a certificate. See `ringrift manual mutual-tls`."
-        : "Check that the server has mutual TLS. Without it, its address begins with ws://.";
+        ? "A server with mutual TLS requires a wss:// address and a certificate. See `ringrift manual mutual-tls`."
+        : "Check that mutual TLS is enabled on the server. Otherwise, use a ws:// address.";
       return finding(check, "failed", reason, step);
     }
   }
@@ -129,7 +127,7 @@ function connected(url: string, timeoutMs: number): Promise<void> {
   const host = hostname.replace(/^\[|\]$/g, "");
   return new Promise((resolve, reject) => {
     const socket = connect(Number(port) || (protocol === "wss:" ? 443 : 80), host);
-    socket.setTimeout(timeoutMs, () => socket.destroy(new DOMException("no answer", "TimeoutError")));
+    socket.setTimeout(timeoutMs, () => socket.destroy(new DOMException("no response", "TimeoutError")));
     socket.once("error", reject);
     socket.once("connect", () => {
       socket.destroy();

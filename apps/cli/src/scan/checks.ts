@@ -22,5 +22,5 @@ export function whatToDo(
   const lines = checks.flatMap(({ check, action }) =>
     action === undefined || action === "" ? [] : [`  ${tint(check, "warn")}\n${wrap(action, 4)}`],
   );
-  return lines.length === 0 ? null : ["What to do", ...lines].join("\n");
+  return lines.length === 0 ? null : ["Recommended actions", ...lines].join("\n");
 }

@@ -22,20 +22,16 @@ export function remarksOf(alert: AlertRow, followers: number, now: number): stri
     ...(silenced === null
       ? []
       : [`Silenced${byText(silenced.by)} until ${dateTime(silenced.until)}${reasonText(silenced.reason)}`]),
-    ...(followers === 0
-      ? []
-      : [`${followers} more ${followers === 1 ? "alert follows" : "alerts follow"} from it.`]),
-    ...(explainedBy === null ? [] : [`It follows from alert ${explainedBy}.`]),
-    ...(returns === 0
-      ? []
-      : [`The fault went away and came back ${returns === 1 ? "once" : `${returns} times`}.`]),
+    ...(followers === 0 ? [] : [`${followers} dependent ${followers === 1 ? "alert" : "alerts"}.`]),
+    ...(explainedBy === null ? [] : [`Caused by alert ${explainedBy}.`]),
+    ...(returns === 0 ? [] : [`The fault has recurred ${returns === 1 ? "once" : `${returns} times`}.`]),
     ...(quietSince === undefined
       ? []
       : [
-          `It is gone now, for ${durationText(Math.max(0, now - quietSince))}. The alert ends after 10 quiet minutes.`,
+          `The fault cleared ${durationText(Math.max(0, now - quietSince))} ago. The alert resolves after 10 minutes without recurrence.`,
         ]),
     ...(told === "" ? [] : [told]),
-    ...(state === "pending" ? [`Pending: it becomes an alert${soon} if it lasts.`] : []),
+    ...(state === "pending" ? [`Pending: fires${soon} if the fault persists.`] : []),
   ];
 }
 

@@ -24,7 +24,7 @@ export function alertsScreen({ alerts, timestamp }: AlertList, { open, more }: A
   const first = listed.find(needsPerson);
   const { title, text, pending } = alertCountText(open);
   const blocks = [
-    listed.length === 0 ? "No alert is open." : openTable(listed, open, timestamp),
+    listed.length === 0 ? "No open alerts." : openTable(listed, open, timestamp),
     ...(past.length === 0 ? [] : [pastTable(past)]),
     ...(more === "" ? [] : [more]),
     ...(listed.length === 0 ? [] : [`${title}. ${text}`.trim()]),
@@ -44,7 +44,7 @@ export function alertsScreen({ alerts, timestamp }: AlertList, { open, more }: A
 function openTable(alerts: readonly AlertRow[], open: readonly AlertRow[], now: number): string {
   const followers = Map.groupBy(open, ({ explainedBy }) => explainedBy);
   return table(
-    ["ALERT", "SEVERITY", "NODE", "OPEN FOR", "WHAT"],
+    ["ALERT", "SEVERITY", "NODE", "AGE", "SUMMARY"],
     alerts.map((alert) => [
       alert.id,
       severityWord(alert),
@@ -67,7 +67,7 @@ function countFollowers(id: string, followers: ReadonlyMap<string | null, readon
 
 function pastTable(alerts: readonly AlertRow[]): string {
   return table(
-    ["RESOLVED", "SEVERITY", "NODE", "AT", "AFTER", "WHAT"],
+    ["RESOLVED", "SEVERITY", "NODE", "AT", "DURATION", "SUMMARY"],
     alerts.map((alert) => [
       alert.id,
       alert.severity,

@@ -11,14 +11,14 @@ export function drillSteps(before: AlertRow | null, now: AlertRow): readonly str
   const steps: string[] = [];
   const hasFired = before !== null && before.state !== "pending";
   if (before === null && state === "pending")
-    steps.push("The leader has the fault. It waits to see whether it lasts, as with a real one.");
+    steps.push("The leader received the fault. The alert is pending, as it would be for a real fault.");
   if (!hasFired && state !== "pending") {
-    steps.push(`The leader has the alert ${id} (${severity}).`);
-    if (silenced !== null) steps.push(`The silence ${silenced.id} matches it, so no message is sent.`);
+    steps.push(`Alert ${id} is firing (${severity}).`);
+    if (silenced !== null) steps.push(`Notifications are muted by silence ${silenced.id}.`);
   }
   steps.push(...messageSteps(before?.told ?? [], now.told ?? []));
   if (state === "resolved" && before?.state !== "resolved")
-    steps.push("The drill is over, and the alert is resolved.");
+    steps.push("The drill finished and the alert is resolved.");
   return steps;
 }
 
@@ -37,7 +37,7 @@ function messageSteps(before: readonly AlertMessage[], now: readonly AlertMessag
   const known = new Set(before.map(({ receiver, state }) => `${receiver} ${state}`));
   return now
     .filter(({ receiver, state }) => state === "told" && !known.has(`${receiver} ${state}`))
-    .map(({ receiver }) => `${receiver} took the message.`);
+    .map(({ receiver }) => `Notification delivered to ${receiver}.`);
 }
 
 /** Who has the message of a drill that is over. */
@@ -61,26 +61,27 @@ export function drillOutcome(alert: AlertRow, receivers: readonly ReceiverRow[])
   const without = used.filter((receiver) => !hasIt(receiver));
   const failures = without.map(({ name, answer, state }) =>
     state === "fails"
-      ? `${name} did not take it: ${answer.replace(/\.$/, "")}.`
-      : `${name} has not taken it.`,
+      ? `Delivery to ${name} failed: ${answer.replace(/\.$/, "")}.`
+      : `Delivery to ${name} is unconfirmed.`,
   );
-  const nextStep = `Correct the receiver, then try it: ringrift notify test ${shellWord(without[0]?.name ?? "")}`;
+  const nextStep = `Fix the receiver, then test it: ringrift notify test ${shellWord(without[0]?.name ?? "")}`;
   if (without.length < used.length) {
-    const text = [...failures, "Who has the message gets its end in 2 minutes."].join(" ");
+    const text = [...failures, "A resolved notification follows in 2 minutes."].join(" ");
     return { hasArrived: true, text, nextStep };
   }
   const none = (why: string, step: string): DrillOutcome => ({
     hasArrived: false,
-    text: `No message arrived. ${why}`,
+    text: `No notification was delivered. ${why}`,
     nextStep: step,
   });
-  if (used.length === 0) return none("There is no receiver.", "Add one: ringrift notify add slack URL");
+  if (used.length === 0)
+    return none("No receivers are configured.", "Add one: ringrift notify add slack URL");
   if (silenced !== null)
     return none(
-      `The silence ${silenced.id} matches the drill.`,
-      `End it: ringrift unsilence ${shellWord(silenced.id)}`,
+      `Silence ${silenced.id} matches the drill.`,
+      `To expire the silence: ringrift unsilence ${shellWord(silenced.id)}`,
     );
   if (acknowledged !== null && told.length === 0)
-    return none("The alert was acknowledged before its message.", "Run the drill again.");
+    return none("The alert was acknowledged before a notification was sent.", "Run the drill again.");
   return none(failures.join(" "), nextStep);
 }

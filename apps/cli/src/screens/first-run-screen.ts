@@ -24,8 +24,8 @@ export function firstRunBlocks({ text, host, steps }: FirstRun, all: boolean): r
   ]);
   return [
     facts.join("\n"),
-    ...(rows.length === 0 ? [] : [table(["CHECK", "STATE", "WHY"], rows)]),
-    [tint("next steps:", "dim"), ...next].join("\n"),
+    ...(rows.length === 0 ? [] : [table(["CHECK", "STATE", "REASON"], rows)]),
+    [tint("Next steps:", "dim"), ...next].join("\n"),
   ];
 }
 

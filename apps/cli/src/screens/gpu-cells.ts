@@ -4,7 +4,7 @@ import { stateWord } from "./table.ts";
 const gibibyte = 1024 ** 3;
 
 /** What people look for first in a GPU; {@link gpuCells} gives the values. */
-export const gpuHeading: readonly string[] = ["GPU", "STATE", "USE", "TEMP", "MEMORY", "WORK OR FAULT"];
+export const gpuHeading: readonly string[] = ["GPU", "STATE", "UTIL", "TEMP", "MEMORY", "JOB OR FAULT"];
 
 /** @param jobs Whose work is on it; null is unknown. */
 export function gpuCells(gpu: GpuStatus, jobs: readonly JobOwner[] | null): readonly string[] {

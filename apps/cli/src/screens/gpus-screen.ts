@@ -14,13 +14,13 @@ import { unknownNodesText } from "./unknown-nodes.ts";
 
 /** The screen of `ringrift gpus`: one line a GPU, as they came. `more` says how many were left out. */
 export function gpusScreen({ gpus, unknownNodes, timestamp }: GpuList, more: string): string {
-  const none = unknownNodes.length === 0 ? "No GPU is known." : "No other GPU matches.";
+  const none = unknownNodes.length === 0 ? "No GPUs found." : "No other matching GPUs.";
   const blocks = [gpus.length === 0 ? none : gpuTable(gpus)];
   const errors = gpus.flatMap(({ node, lastError }) => (lastError === null ? [] : [{ node, ...lastError }]));
   if (errors.length > 0)
     blocks.push(
       [
-        "Errors in the kernel log",
+        "Kernel log errors",
         ...errors.map(
           ({ node, reason, action, at }) =>
             `${wrap(`${tint(node, "warn")}  ${reason} (${age(Math.max(0, timestamp - at))})`, 2)}\n${wrap(action, 4)}`,
@@ -40,13 +40,13 @@ function gpuTable(gpus: readonly GpuRow[]): string {
     "BUS",
     "NAME",
     "STATE",
-    "USE",
+    "UTIL",
     "MEMORY",
     "TEMP",
     "POWER",
     "SEEN",
-    "WORK",
-    "WHY",
+    "JOB",
+    "REASON",
   ];
   const rows = gpus.map((gpu) => [
     gpu.node,

@@ -48,8 +48,8 @@ export function jobDetailScreen(detail: JobDetail, all: boolean): string {
     momentsTable(detail),
     (withoutSteps?.known ?? []).map(({ tone, text }) => wrap(signed(tone, text), 0)).join("\n"),
     adviceText(advice, "$ "),
-    withoutSteps === undefined ? "" : `To see its steps:\n${adviceText(withoutSteps.setup, "  ")}`,
-    knownFrom.length === 0 ? "" : tint(wrap(`known from ${knownFrom.join(", ")}`, 0), "dim"),
+    withoutSteps === undefined ? "" : `To enable step tracking:\n${adviceText(withoutSteps.setup, "  ")}`,
+    knownFrom.length === 0 ? "" : tint(wrap(`Sources: ${knownFrom.join(", ")}`, 0), "dim"),
   ];
   return blocks.filter((text) => text !== "").join("\n\n");
 }
@@ -90,9 +90,9 @@ function ranksTable(rows: readonly RankGroup[], now: number): string {
       places("node"),
       { heading: "GPU", cell: ({ ranks }) => (ranks.length === 1 ? String(ranks[0]?.gpu ?? "") : "") },
       { heading: "STEP", cell: ({ step }) => step },
-      { heading: "GPU LOAD", cell: ({ gpuUse }) => gpuUse },
+      { heading: "GPU UTIL", cell: ({ gpuUse }) => gpuUse },
       { heading: "GPU POWER", cell: ({ power }) => power, spare: 1 },
-      { heading: "WHAT IT DOES", cell: (group) => doingText(group, now) },
+      { heading: "ACTIVITY", cell: (group) => doingText(group, now) },
     ],
     rows,
   );
@@ -126,20 +126,20 @@ function momentsTable({ job: { progress }, faults, timestamp }: JobDetail): stri
   const moments = [
     ...faults.map(({ node, severity, summary, from, to }) => {
       const tone = severityTones[severity];
-      const end = to === null ? "" : `, over after ${durationText(to - from)}`;
+      const end = to === null ? "" : `, resolved after ${durationText(to - from)}`;
       return { at: from, node, text: `${tint(glyphs[tone], tone)} ${summary}${end}` };
     }),
     ...(checkpoint === null
       ? []
-      : [{ ...checkpoint, node: "", text: `checkpoint of step ${checkpoint.step}` }]),
+      : [{ ...checkpoint, node: "", text: `checkpoint at step ${checkpoint.step}` }]),
     ...(stepAt === null ? [] : [{ at: stepAt, node: "", text: `last step: ${progress?.step}` }]),
   ].sort((a, b) => a.at - b.at);
   if (faults.length === 0) return "";
   return columnTable(
     [
-      { heading: "WHEN", cell: ({ at }) => age(Math.max(0, timestamp - at)) },
+      { heading: "TIME", cell: ({ at }) => age(Math.max(0, timestamp - at)) },
       { heading: "NODE", cell: ({ node }) => node },
-      { heading: "WHAT HAPPENED", cell: ({ text }) => text },
+      { heading: "EVENT", cell: ({ text }) => text },
     ],
     moments.slice(-mostMoments),
   );
@@ -155,7 +155,7 @@ export function pastJobScreen(job: PastJob, now: number): string {
       tone,
       `${nameText(job)} ${pastJobWord(job)} ${age(Math.max(0, now - endedAt))} (${dateTime(endedAt)})${ran}`,
     ),
-    why === "" ? "Nothing says how it ended." : why,
+    why === "" ? "Exit status unknown." : why,
     `user ${job.user ?? "unknown"}, ${counted(gpus, "GPU")} on ${nodes.join(", ")}`,
     [
       ...(step === null ? [] : [`last step ${step}`]),
@@ -174,7 +174,7 @@ export function pastJobScreen(job: PastJob, now: number): string {
 
 /** The screen of `ringrift jobs --ended`. */
 export function pastJobsScreen(jobs: readonly PastJob[], now: number): string {
-  if (jobs.length === 0) return "No job has ended in the last 7 days.";
+  if (jobs.length === 0) return "No jobs ended in the last 7 days.";
   return columnTable<PastJob>(
     [
       { heading: "JOB", cell: jobText },
@@ -198,7 +198,7 @@ export function pastJobsScreen(jobs: readonly PastJob[], now: number): string {
         cell: ({ failed, lostGpuHours }) => figureText(lostGpuHours ?? (failed ? "unknown" : null)),
         spare: 2,
       },
-      { heading: "WHY", cell: ({ why }) => why },
+      { heading: "REASON", cell: ({ why }) => why },
     ],
     jobs,
   );

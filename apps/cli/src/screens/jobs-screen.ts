@@ -25,7 +25,7 @@ import { unknownNodesText } from "./unknown-nodes.ts";
 export function jobsScreen({ jobs, unknownNodes, timestamp }: JobList, more = 0): string {
   const blocks = [
     jobs.length === 0
-      ? "No job is known."
+      ? "No jobs found."
       : columnTable<JobRow>(
           [
             { heading: "JOB", cell: jobText },
@@ -43,7 +43,7 @@ export function jobsScreen({ jobs, unknownNodes, timestamp }: JobList, more = 0)
               },
             },
             { heading: "STEP", cell: ({ progress }) => String(progress?.step ?? "") },
-            { heading: "A MINUTE", cell: ({ progress }) => figureText(progress?.stepsPerMinute ?? null) },
+            { heading: "STEPS/MIN", cell: ({ progress }) => figureText(progress?.stepsPerMinute ?? null) },
             { heading: "LOSS", cell: ({ progress }) => figureText(progress?.loss ?? null), spare: 3 },
             { heading: "GPUS", cell: ({ gpus }) => String(gpus) },
             {
@@ -53,7 +53,7 @@ export function jobsScreen({ jobs, unknownNodes, timestamp }: JobList, more = 0)
             },
             { heading: "NODES", cell: ({ nodes }) => nodesText(nodes), spare: 2 },
             { heading: "STARTED", cell: (job) => startText(job, timestamp), spare: 5 },
-            { heading: "WHY", cell: whyText },
+            { heading: "REASON", cell: whyText },
           ],
           jobs,
         ),
@@ -74,7 +74,7 @@ export function jobScreen(job: JobRow, timestamp: number): string {
 
 export function jobNodesTable({ nodes }: Pick<JobRow, "nodes">): string {
   return table(
-    ["NODE", "STATE", "GPUS", "MEMORY", "WHY"],
+    ["NODE", "STATE", "GPUS", "MEMORY", "REASON"],
     nodes.map((on) => [
       on.node,
       stateOf(on.endedAt, on.fault),

@@ -6,14 +6,14 @@ export function leaderScreen(cluster: LeaderAnswer, server: string): string {
   const { quorum, mesh } = cluster;
   const lines = [
     `leader      ${cluster.leaderId ?? tint("none", "bad")}`,
-    `epoch       ${cluster.epoch}  (elector ${cluster.elector}, known by ${server}, heard ${age(cluster.ageSeconds)})`,
-    `quorum      ${quorum.held ? tint("● held", "ok") : tint("■ lost", "bad")}  ${quorum.have} of ${quorum.voters.length} voters reached, ${quorum.need} needed`,
+    `epoch       ${cluster.epoch}  (elector ${cluster.elector}, reported by ${server}, updated ${age(cluster.ageSeconds)})`,
+    `quorum      ${quorum.held ? tint("● held", "ok") : tint("■ lost", "bad")}  ${quorum.have} of ${quorum.voters.length} voters reachable, ${quorum.need} required`,
   ];
   lines.push(...leadershipLines(mesh));
   lines.push(
     "",
     table(
-      ["VOTER", "REACHED"],
+      ["VOTER", "REACHABLE"],
       quorum.voters.map(({ id, reachable }) => [id, reachable ? tint("● yes", "ok") : tint("■ no", "bad")]),
     ),
   );
@@ -25,7 +25,7 @@ export function leaderScreen(cluster: LeaderAnswer, server: string): string {
 export function membersScreen({ members, ageSeconds, mesh }: MemberList): string {
   return [
     table(
-      ["MEMBER", "ROLE", "CONNECTION", "HEARD", "WHY", "UNREACHABLE FROM", "VERSION"],
+      ["MEMBER", "ROLE", "CONNECTION", "SEEN", "REASON", "UNREACHABLE FROM", "VERSION"],
       members.map(({ id, role, link, lastSeenSeconds, reason, unreachableFrom, version, retired }) => [
         id,
         role,
@@ -37,7 +37,7 @@ export function membersScreen({ members, ageSeconds, mesh }: MemberList): string
       ]),
     ),
     "",
-    tint(`known ${age(ageSeconds)}`, "dim"),
+    tint(`updated ${age(ageSeconds)}`, "dim"),
     ...linkLines(mesh),
     ...refusalLines(mesh),
   ].join("\n");
@@ -53,15 +53,15 @@ function leadershipLines({
   warnings,
 }: StatusMesh): string[] {
   const { availability, windowSeconds, changes } = leadership;
-  const share = availability === null ? "unknown" : `${(availability * 100).toFixed(2)} %`;
+  const share = availability === null ? "unknown" : `${(availability * 100).toFixed(2)}%`;
   const lines = [
-    `leadership  ${share} of the last ${durationText(windowSeconds)} or since the start, ${changes} ${changes === 1 ? "change" : "changes"}`,
+    `leadership  ${share} available over the last ${durationText(windowSeconds)} (or since startup), ${changes} ${changes === 1 ? "change" : "changes"}`,
   ];
   if (massFailure != null)
     lines.push(
-      `${tint("suspects", "warn")}    ${massFailure.suspects} of ${massFailure.agents} agents at once, ${durationText(massFailure.ageSeconds)} ago: no node is declared down for half a minute`,
+      `${tint("suspects", "warn")}    ${massFailure.suspects} of ${massFailure.agents} agents stopped responding ${durationText(massFailure.ageSeconds)} ago: marking nodes as down is suspended for 30 s`,
     );
-  if (agreed != null) lines.push(`agreed      ${agreedWord(agreed)}`);
+  if (agreed != null) lines.push(`replicated  ${agreedWord(agreed)}`);
   if (leaseAgeSeconds !== null)
     lines.unshift(`lease       renewed ${Math.round(leaseAgeSeconds * 1000)} ms ago`);
   if (proof.kid !== null) lines.push(`key         ${proof.kid}${expiry(proof.keyExpiresAt)}`);
@@ -73,12 +73,12 @@ function leadershipLines({
 }
 
 function agreedWord({ stamp, confirmed }: NonNullable<StatusMesh["agreed"]>): string {
-  const what = stamp === "0.0" ? "none yet" : confirmed ? `${stamp} is the newest` : stamp;
-  return confirmed ? what : `${what}  ${tint("as last known here, not confirmed", "warn")}`;
+  const what = stamp === "0.0" ? "empty" : confirmed ? `${stamp} (up to date)` : stamp;
+  return confirmed ? what : `${what}  ${tint("last known version, unconfirmed", "warn")}`;
 }
 
 function expiry(at: number | null): string {
-  return at === null ? "" : `  until ${new Date(at * 1000).toISOString()}`;
+  return at === null ? "" : `  expires ${new Date(at * 1000).toISOString()}`;
 }
 
 /** Links with servers; those of agents are as many as there are agents. */
@@ -87,12 +87,12 @@ function linkLines({ links }: StatusMesh): string[] {
   if (servers.length === 0) return [];
   const rows = servers.map(({ peer, direction, kid, sinceSeconds, heardSeconds, waitingBytes, says }) => [
     peer,
-    direction === "out" ? "dialled" : "taken",
+    direction === "out" ? "outbound" : "inbound",
     age(sinceSeconds),
     age(heardSeconds),
-    says == null ? "" : (says.leaderId ?? tint("nobody", "bad")),
+    says == null ? "" : (says.leaderId ?? tint("none", "bad")),
     says == null ? "" : says.epoch,
-    says?.quorum == null ? "" : `${says.quorum.have}, ${says.quorum.need} needed`,
+    says?.quorum == null ? "" : `${says.quorum.have}, ${says.quorum.need} required`,
     String(waitingBytes),
     kid ?? "",
   ]);
@@ -102,9 +102,9 @@ function linkLines({ links }: StatusMesh): string[] {
       [
         "SERVER",
         "",
-        "OPEN SINCE",
+        "CONNECTED",
         "LAST MESSAGE",
-        "ITS LEADER",
+        "LEADER",
         "EPOCH",
         "REACHABLE VOTERS",
         "UNSENT BYTES",
@@ -123,7 +123,7 @@ function accusationLines({ accusations }: StatusMesh): string[] {
     unreachableFrom.join(", "),
     reason,
   ]);
-  return ["", table(["MISSED", "CONNECTION", "BY", "WHY"], rows)];
+  return ["", table(["UNREACHABLE", "CONNECTION", "REPORTED BY", "REASON"], rows)];
 }
 
 function refusalLines({ refused, refusedPeers }: StatusMesh): string[] {
@@ -136,6 +136,6 @@ function refusalLines({ refused, refusedPeers }: StatusMesh): string[] {
     kid ?? "",
     age(ageSeconds),
   ]);
-  const newest = rows.length === 0 ? [] : [table(["REFUSED", "FROM", "CLAIMS TO BE", "KEY", "WHEN"], rows)];
-  return ["", `refused since the start: ${reasons.join(", ")}`, ...newest];
+  const newest = rows.length === 0 ? [] : [table(["REJECTED", "FROM", "CLAIMED ID", "KEY", "TIME"], rows)];
+  return ["", `Connections rejected since startup: ${reasons.join(", ")}`, ...newest];
 }

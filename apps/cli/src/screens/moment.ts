@@ -2,7 +2,7 @@
 import { readSpan, spanText } from "@ringrift/protocol";
 
 /** What {@link readMoment} takes, for messages. */
-export const momentText: string = `${spanText}, or a moment such as 2026-12-17T03:00Z`;
+export const momentText: string = `${spanText}, or a date such as 2026-12-17T03:00Z`;
 
 /** Seconds since 1970 of a moment, or of a span before `now`; null for any other text. A moment without a zone is in local time. */
 export function readMoment(text: string, now: number): number | null {

@@ -54,7 +54,7 @@ export function nodeScreen(
     checksText(checks),
     all || others.length === 0
       ? ""
-      : `and ${others.length} ${others.length === 1 ? "check" : "checks"} without ${isAway ? "a new result" : "a finding"}: add --all to see ${others.length === 1 ? "it" : "them"}`,
+      : `${others.length} ${others.length === 1 ? "check" : "checks"} with no ${isAway ? "recent results" : "findings"} hidden (use --all to show)`,
   ];
   return blocks.filter((text) => text !== "").join("\n\n");
 }
@@ -64,7 +64,9 @@ function isDisconnected({ link }: NodeHealth): boolean {
 }
 
 function backText({ node, state }: Drain): string {
-  return state === undefined ? "" : ` It gets no jobs. To bring it back: ringrift undrain ${shellWord(node)}`;
+  return state === undefined
+    ? ""
+    : ` No jobs can be scheduled on it. To return it to service: ringrift undrain ${shellWord(node)}`;
 }
 
 function headText({ id, state, link, reportAgeSeconds, labels, reasons, faults }: NodeHealth): string {
@@ -102,7 +104,7 @@ function gpusText({ gpus, jobs }: NodeHealth, all: boolean): string {
   );
   if (!all) return short;
   const parts = table(
-    ["GPU", "BUS", "POWER", "NAME", "REMARK"],
+    ["GPU", "BUS", "POWER", "NAME", "REASON"],
     sorted.map((gpu) => [gpuName(gpu), gpu.busId, powerText(gpu), gpu.name, gpu.reason]),
   );
   return `${short}\n\n${parts}`;
@@ -121,7 +123,7 @@ function workText(node: NodeHealth, all: boolean): string {
   const once = (values: readonly string[]): readonly string[] => [...new Set(values)];
   const saysSteps = groups.some(({ job }) => runText(runs, job) !== "");
   return table(
-    ["WORK", "USER", "GPU", "PID", "MEMORY", "COMMAND", ...(saysSteps ? ["PROGRESS"] : [])],
+    ["JOB", "USER", "GPU", "PID", "MEMORY", "COMMAND", ...(saysSteps ? ["PROGRESS"] : [])],
     groups.map(({ job, processes }) => {
       const pids = once(processes.map(({ pid }) => String(pid)));
       const memory = processes.map(({ memoryBytes }) => memoryBytes);
@@ -141,7 +143,7 @@ function workText(node: NodeHealth, all: boolean): string {
 function checksText(checks: NodeHealth["checks"]): string {
   if (checks.length === 0) return "";
   return table(
-    ["CHECK", "STATE", "WHY"],
+    ["CHECK", "STATE", "REASON"],
     worstFirst(checks).map((one) => [one.check, checkStateWord(one), one.reason]),
   );
 }

@@ -8,13 +8,13 @@ import {
 import { cleanText } from "./clean-text.ts";
 import { glyphs, type Tone, table, tint } from "./table.ts";
 
-const howToAdd = "ringrift notify add slack URL    (ringrift notify add --help names the others)";
+const howToAdd = "ringrift notify add slack URL    (other types: ringrift notify add --help)";
 
 /** The screen of `ringrift notify`. */
 export function receiversScreen({ receivers }: ReceiverList): string {
-  if (receivers.length === 0) return `No messages about alerts are sent yet. Add a receiver:\n  ${howToAdd}`;
+  if (receivers.length === 0) return `No notification receivers configured. To add one:\n  ${howToAdd}`;
   const list = table(
-    ["RECEIVER", "TYPE", "STATE", "GETS", "WHERE"],
+    ["RECEIVER", "TYPE", "STATE", "ALERTS", "TARGET"],
     receivers.map((row) => [row.name, row.type, stateCell(row), getsText(row), row.target]),
   );
   const failures = receivers
@@ -28,13 +28,13 @@ export function newReceiverText({ receivers }: ReceiverList): string {
   return receivers
     .map((row) =>
       [
-        `${row.name} gets ${getsText(row)}.`,
+        `Receiver ${row.name} saved: ${getsText(row)}.`,
         ...(row.state === "off"
           ? [
-              "It is off, because an Alertmanager sends messages already. To use both, add --beside-alertmanager.",
+              "This receiver is disabled because Alertmanager handles notifications. To use both, add --beside-alertmanager.",
             ]
           : []),
-        `Try it: ringrift notify test ${shellWord(row.name)}`,
+        `To test it: ringrift notify test ${shellWord(row.name)}`,
       ].join("\n"),
     )
     .join("\n");
@@ -50,20 +50,21 @@ export function receiverTestText({
 }: ReceiverTest): string {
   const said = cleanText(answer);
   return ok
-    ? `${sign("ok")} ${receiver} took the test message after ${milliseconds} ms: ${said}. ${sender} sent it.`
-    : `${sign("bad")} ${receiver} did not take the test message: ${said}. ${sender} sent it.${below(advice)}`;
+    ? `${sign("ok")} Test notification delivered to ${receiver} in ${milliseconds} ms: ${said}. Sent by ${sender}.`
+    : `${sign("bad")} Test notification to ${receiver} failed: ${said}. Sent by ${sender}.${below(advice)}`;
 }
 
 const states = {
-  works: ["ok", "works"],
-  fails: ["bad", "fails"],
-  off: ["dim", "off: Alertmanager sends messages"],
-  unknown: ["dim", "no message about an alert lately"],
+  works: ["ok", "working"],
+  fails: ["bad", "failing"],
+  off: ["dim", "disabled: using Alertmanager"],
+  unknown: ["dim", "no recent notifications"],
 } as const;
 
 function stateCell({ state, waiting }: ReceiverRow): string {
   const [tone, text] = states[state];
-  const waits = waiting === 0 ? "" : `, ${waiting} ${waiting === 1 ? "message waits" : "messages wait"}`;
+  const waits =
+    waiting === 0 ? "" : `, ${waiting} ${waiting === 1 ? "notification queued" : "notifications queued"}`;
   return `${sign(tone)} ${text}${waits}`;
 }
 

@@ -5,7 +5,7 @@ import { unknownNodesText } from "./unknown-nodes.ts";
 
 const columns: readonly Column<ResourceGroup>[] = [
   { heading: "NODES", cell: ({ nodes }) => of(nodes.usable, nodes.total) },
-  { heading: "GPUS USABLE", cell: ({ gpus }) => (gpus.total === 0 ? "" : of(gpus.usable, gpus.total)) },
+  { heading: "USABLE GPUS", cell: ({ gpus }) => (gpus.total === 0 ? "" : of(gpus.usable, gpus.total)) },
   { heading: "BUSY", cell: ({ gpus }) => (gpus.total === 0 ? "" : String(gpus.busy)) },
   { heading: "IDLE", cell: ({ gpus }) => (gpus.total === 0 ? "" : String(gpus.idle)) },
   {
@@ -19,7 +19,7 @@ const columns: readonly Column<ResourceGroup>[] = [
     spare: 2,
   },
   {
-    heading: "WHERE",
+    heading: "GROUP",
     cell: ({ by, name }) => (by === "all" ? "all nodes" : by === "provider" ? `provider ${name}` : name),
   },
 ];
@@ -27,7 +27,7 @@ const columns: readonly Column<ResourceGroup>[] = [
 /** The screen of `ringrift resources`: what there is, then the nodes that idle or have too much to do. */
 export function resourcesScreen(list: ResourceList, all: boolean): string {
   const { groups, omittedGroups, idleNodes, overloadedNodes, unknownNodes } = list;
-  if (groups.length === 0) return "No node is known.";
+  if (groups.length === 0) return "No nodes found.";
   const shown = all ? groups : groups.slice(0, mostShown);
   const more = groups.length - shown.length + omittedGroups;
   return [
@@ -69,5 +69,5 @@ function nodeNames(nodes: readonly ResourceRemark[], all: boolean): string {
 }
 
 function moreText(more: number, all: boolean): string {
-  return `and ${more} more${all ? "" : ": add --all to see them"}`;
+  return `and ${more} more${all ? "" : " (use --all to show)"}`;
 }

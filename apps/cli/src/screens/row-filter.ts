@@ -18,11 +18,11 @@ export interface RowFacts {
 }
 
 /** Adds the options that every long list shares. */
-export function addRowFilter(command: Command, bad = "only those with a fault"): Command {
+export function addRowFilter(command: Command, bad = "Show only entries with a fault"): Command {
   return command
     .option("--bad", bad)
-    .option("--node <id>", "only those of one node")
-    .addOption(new Option("--limit <count>", "only the first ones").argParser((text) => readLimit(text)));
+    .option("--node <id>", "Filter by node list, such as gpu-[01-04]")
+    .addOption(new Option("--limit <count>", "Maximum number of rows").argParser((text) => readLimit(text)));
 }
 
 /** Of the nodes of which nothing is known, those that were asked for. */
@@ -46,10 +46,10 @@ export function filterRows<Row>(
 /** How many more rows there are, and how to see them; empty for none. */
 export function moreText(more: number, { limit }: RowFilter): string {
   if (more === 0) return "";
-  return limit === undefined ? `and ${more} more: add --all to see them` : `and ${more} more`;
+  return limit === undefined ? `and ${more} more (use --all to show)` : `and ${more} more`;
 }
 
 /** What to say where the options leave no row of a list that has some; null where there is a list to show. */
 export function noneLeft(all: readonly unknown[], rows: readonly unknown[], what: string): string | null {
-  return all.length > 0 && rows.length === 0 ? `None of ${all.length} ${what} matches these options.` : null;
+  return all.length > 0 && rows.length === 0 ? `No ${what} match the filters (${all.length} total).` : null;
 }

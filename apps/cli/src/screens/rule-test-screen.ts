@@ -10,17 +10,17 @@ export function ruleTestScreen(test: RuleTest): string {
   if (alerts === null || prometheus !== null)
     return [
       rule,
-      `${note} Ask Prometheus in how many minutes each value would have raised an alert:`,
+      `${note} Use this Prometheus query to count the minutes each series would have been firing:`,
       `  ${prometheus ?? ""}`,
     ].join("\n\n");
-  if (alerts === 0) return [rule, `${time}: no alert.`, ...(note === "" ? [] : [note])].join("\n");
+  if (alerts === 0) return [rule, `${time}: no alerts.`, ...(note === "" ? [] : [note])].join("\n");
   const where = `${nodeCount} ${nodeCount === 1 ? "node" : "nodes"}`;
   const count = `${alerts} ${alerts === 1 ? "alert" : "alerts"}`;
   const more = (nodeCount ?? 0) - Math.min(nodes.length, mostShown);
   return [
-    `${rule}\n${time}: ${count} on ${where}, ${durationText(seconds ?? 0)} in all.`,
+    `${rule}\n${time}: ${count} on ${where}, ${durationText(seconds ?? 0)} in total.`,
     table(
-      ["NODE", "ALERTS", "FIRED FOR", "LAST"],
+      ["NODE", "ALERTS", "DURATION", "LAST"],
       nodes
         .slice(0, mostShown)
         .map((each) => [

@@ -21,7 +21,7 @@ export function scanScreen({ host, machine, checks, faults }: Scan): string {
       .map(([name = "", text = ""]) => `${tint(name.padEnd(8), "dim")}${text}`)
       .join("\n"),
     table(
-      ["CHECK", "STATE", "TOOK", "WHY"],
+      ["CHECK", "STATE", "DURATION", "REASON"],
       checks.map((check) => [
         check.check,
         checkStateWord(check),
@@ -57,7 +57,7 @@ function machineLines(machine: MachineFacts): string[][] {
       ", ",
     ],
     ["memory", [memoryBytes === undefined ? undefined : `${(memoryBytes / 1024 ** 3).toFixed(1)} GiB`], ""],
-    ["gpus", [gpus === undefined ? "not known" : perModel === "" ? "none" : perModel, driver], ", "],
+    ["gpus", [gpus === undefined ? "unknown" : perModel === "" ? "none" : perModel, driver], ", "],
   ];
   return lines.flatMap(([name, parts, joint]) => {
     const known = parts.filter((part) => part !== undefined);

@@ -17,11 +17,11 @@ type Scheduling = Pick<NodeList, "drains" | "schedulable">;
 
 /** Those that count and, apart from them, those that an operator retired. */
 export function nodesTable(nodes: readonly StatusNode[], scheduling: Scheduling): string {
-  if (nodes.length === 0) return "No node is known yet.";
+  if (nodes.length === 0) return "No nodes have reported yet.";
   const inUse = worstNodesFirst(nodes).filter(({ retired }) => retired == null);
   const retired = nodes.flatMap((node) => (node.retired == null ? [] : [retiredRow(node, node.retired)]));
   const blocks = inUse.length === 0 ? [] : [tableInUse(inUse, scheduling)];
-  if (retired.length > 0) blocks.push(table(["RETIRED", "SINCE", "CONNECTION", "SEEN", "WHY"], retired));
+  if (retired.length > 0) blocks.push(table(["RETIRED", "SINCE", "CONNECTION", "SEEN", "REASON"], retired));
   return blocks.join("\n\n");
 }
 
@@ -31,7 +31,7 @@ function retiredRow(node: StatusNode, { at, reason }: StatusRetirement): readonl
 
 /** Every value where the screen is wide enough, else those that say whether a node needs a person. */
 function tableInUse(nodes: readonly StatusNode[], scheduling: Scheduling): string {
-  const heading = ["NODE", "ROLE", "CONNECTION", "STATE", "SCORE", "GPUS", "SEEN", "WHY"];
+  const heading = ["NODE", "ROLE", "CONNECTION", "STATE", "SCORE", "GPUS", "SEEN", "REASON"];
   const rows = nodes.map((node) => [
     node.id,
     node.role,
@@ -45,7 +45,7 @@ function tableInUse(nodes: readonly StatusNode[], scheduling: Scheduling): strin
   ]);
   if (hasRoom(heading, rows)) return table(heading, rows);
   return table(
-    ["NODE", "STATE", "GPUS", "WHY"],
+    ["NODE", "STATE", "GPUS", "REASON"],
     nodes.map((node) => [node.id, stateWord(node.state), gpusText(node), whyText(node, scheduling)]),
   );
 }
@@ -65,9 +65,9 @@ function whyText({ id, state, reasons, faults: found, gpus }: StatusNode, schedu
 }
 
 export function daemonsTable(daemons: readonly StatusDaemon[]): string {
-  if (daemons.length === 0) return "No daemon is supervised.";
+  if (daemons.length === 0) return "No supervised daemons.";
   return table(
-    ["DAEMON", "NODE", "STATE", "UP", "RESTARTS", "CPU", "MEMORY", "CRITICAL", "WHY"],
+    ["DAEMON", "NODE", "STATE", "UPTIME", "RESTARTS", "CPU", "MEMORY", "CRITICAL", "REASON"],
     daemons.map((daemon) => [
       daemon.name,
       daemon.node,
@@ -77,7 +77,7 @@ export function daemonsTable(daemons: readonly StatusDaemon[]): string {
       daemon.cpuCores === null ? "?" : daemon.cpuCores.toFixed(2),
       daemon.memoryBytes === null ? "?" : megabytes(daemon.memoryBytes),
       daemon.critical ? "yes" : "no",
-      daemon.stale === true ? `The node does not answer. Last known state: ${daemon.state}.` : daemon.reason,
+      daemon.stale === true ? `Node is not responding. Last known state: ${daemon.state}.` : daemon.reason,
     ]),
   );
 }

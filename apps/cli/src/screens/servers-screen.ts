@@ -5,9 +5,9 @@ const states: Readonly<Record<ServerRow["state"], readonly [StateTone, string]>>
   leader: ["ok", "leader"],
   voting: ["ok", "voting"],
   learning: ["warning", "learning"],
-  waiting: ["unknown", "not in the list"],
-  differs: ["critical", "differs"],
-  unreachable: ["critical", "does not answer"],
+  waiting: ["unknown", "not a member"],
+  differs: ["critical", "mismatch"],
+  unreachable: ["critical", "unreachable"],
 };
 
 export function serverName({ name, voter }: ServerRow): string {
@@ -22,7 +22,7 @@ export function serversScreen(answer: ServersAnswer): string {
     row.url ?? "",
     // The remark names the one that is set otherwise.
     row.state === "differs" && row.problem === null
-      ? signed("unknown", "differs from this one")
+      ? signed("unknown", "mismatch with this server")
       : signed(...states[row.state]),
     row.version ?? "unknown",
   ]);
@@ -50,7 +50,7 @@ export function changedScreen(answer: ServersAnswer, { before, added, removed }:
   const wasThere = before.some(({ url }) => url === added) && removed?.url !== added;
   const isGone = removed !== undefined && serverName(removed) !== name && removed.voter !== come?.voter;
   const lines = [
-    ...(added === undefined ? [] : [`${name} ${wasThere ? "was in the list already" : "was added"}.`]),
+    ...(added === undefined ? [] : [`${name} ${wasThere ? "is already a member" : "was added"}.`]),
     ...(isGone ? [`${serverName(removed)} was removed.`] : []),
     ...(isGone && removed.state !== "unreachable" && removed.url !== added ? ["You can stop it now."] : []),
   ];
@@ -64,18 +64,18 @@ function toleranceText({ servers, leaderId, voting: have }: ServersAnswer): stri
   const has = `The cluster has ${count} ${count === 1 ? "server" : "servers"}`;
   // Its list may be no more than the hint of its settings.
   if (leaderId === null && !listed.some(({ isSelf }) => isSelf))
-    return "This server knows no leader. Ask another one. If all others are lost for good, see: ringrift servers reset --help";
+    return "This server has no known leader. Try another server. If all others are permanently lost, see: ringrift servers reset --help";
   // Those that differ from this server may have a leader.
   if (leaderId === null && listed.some(({ state }) => state === "differs"))
-    return `${has}. This one knows no leader.`;
+    return `${has}. This server has no known leader.`;
   if (leaderId === null && have < need)
-    return `${has}. A leader needs ${need}, and ${have} can vote. Start the others. If they are lost for good, see: ringrift servers reset --help`;
-  if (count === 1) return `${has}. With 3, one may fail.`;
+    return `${has}. Quorum requires ${need}, but only ${have} can vote. Start the other servers. If they are permanently lost, see: ringrift servers reset --help`;
+  if (count === 1) return `${has}. High availability requires 3.`;
   if (count === 2 && have === 2)
-    return `${has} and needs both. That is fine for a short time, but less safe than 1 or 3.`;
+    return `${has} and requires both for quorum. Use this only temporarily: it is less reliable than 1 or 3 servers.`;
   const spare = Math.max(0, have - need);
   const [further, more] = have < count ? ["further ", "more "] : ["", ""];
-  return `${has}. ${spare === 0 ? `No ${further}server` : `${spare} ${more}of them`} may fail.`;
+  return `${has} and can tolerate ${spare === 0 ? `no ${further}failures` : `${spare} ${more}${spare === 1 ? "failure" : "failures"}`}.`;
 }
 
 function remarkOf(row: ServerRow, hasLeader: boolean): readonly string[] {
@@ -87,11 +87,11 @@ function remarkOf(row: ServerRow, hasLeader: boolean): readonly string[] {
   // What the asked server has to do stands in a problem.
   if (state === "waiting" && !row.isSelf)
     return [
-      `${name} runs, and is not in the list. Stop it, or add it: ringrift servers add ${shellWord(url ?? "ADDRESS")}`,
+      `${name} is running but is not a member. Stop it, or add it: ringrift servers add ${shellWord(url ?? "ADDRESS")}`,
     ];
   if (state === "unreachable")
     return [
-      `${name} does not answer. Start it, or set up another server: ringrift servers replace ${shellWord(name)} ADDRESS`,
+      `${name} is unreachable. Start it, or replace it: ringrift servers replace ${shellWord(name)} ADDRESS`,
     ];
   return [];
 }

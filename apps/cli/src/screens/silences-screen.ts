@@ -3,9 +3,9 @@ import { dateTime, table, tint } from "./table.ts";
 
 /** The screen of `ringrift silences`. */
 export function silencesScreen({ silences, timestamp }: SilenceList): string {
-  if (silences.length === 0) return "No alert is silenced.";
+  if (silences.length === 0) return "No silences.";
   return table(
-    ["SILENCE", "LASTS", "BY", "ALERTS NOW", "WHAT"],
+    ["SILENCE", "DURATION", "BY", "ALERTS", "MATCHERS"],
     silences.map(({ id, by, at, until, reason, alerts, ...what }) => [
       id,
       at > timestamp
@@ -25,9 +25,9 @@ export function newSilenceText({ silences, timestamp }: SilenceList): string {
       [
         `Silenced ${at > timestamp ? `from ${dateTime(at)}` : `for ${durationText(until - timestamp)}`}, until ${dateTime(until)}: ${silenceText(what)}.`,
         alerts === 0
-          ? "No open alert matches it now. It counts for new ones."
-          : `It silences ${alerts} open ${alerts === 1 ? "alert" : "alerts"} now.`,
-        `To end it earlier: ringrift unsilence ${shellWord(id)}`,
+          ? "No open alerts match. The silence applies to new alerts."
+          : `Matches ${alerts} open ${alerts === 1 ? "alert" : "alerts"}.`,
+        `To expire it early: ringrift unsilence ${shellWord(id)}`,
       ].join("\n"),
     )
     .join("\n");

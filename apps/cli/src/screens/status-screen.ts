@@ -155,10 +155,8 @@ function rowText({ name, fault, what: text, handled, ...more }: Row, rows: reado
 function askedText({ cluster, node, timestamp }: StatusDocument, { failed }: StatusScreenOptions): string {
   const time = new Date(timestamp * 1000).toTimeString().slice(0, 5);
   const missing =
-    failed.length === 0
-      ? ""
-      : ` (${failed.map((address) => new URL(address).host).join(", ")} ${failed.length === 1 ? "does" : "do"} not answer)`;
-  return `${cluster.id}, ${time}, asked ${node.id}${missing}`;
+    failed.length === 0 ? "" : ` (${failed.map((address) => new URL(address).host).join(", ")} unreachable)`;
+  return `${cluster.id}, ${time}, via ${node.id}${missing}`;
 }
 
 function clusterLines({ counts, drains, pipeline, cluster, score }: StatusDocument): string[] {
@@ -175,7 +173,7 @@ function clusterLines({ counts, drains, pipeline, cluster, score }: StatusDocume
     ...(isPaused ? ["training is paused"] : []),
   ];
   const spare = quorum.have - quorum.need;
-  const voters = `quorum ${quorum.have} of ${quorum.voters.length}${quorum.held ? `, can lose ${spare}` : `, ${quorum.need} needed`}`;
+  const voters = `quorum ${quorum.have} of ${quorum.voters.length}${quorum.held ? `, can lose ${spare}` : `, ${quorum.need} required`}`;
   return [
     ...(now.length === 0 ? [] : [now.join(", ")]),
     `${voters}, leader ${leaderId ?? "none"}, score ${score ?? "unknown"}`,
@@ -187,7 +185,7 @@ function details(status: StatusDocument): string[] {
   const { reasons, components, nodes, daemons } = status;
   const parts = Object.values(components).map(
     ({ score, weight, detail }) =>
-      `  ${String(score === null ? "?" : Math.round(score)).padStart(3)} x ${Math.round(weight * 100)} %  ${detail}`,
+      `  ${String(score === null ? "?" : Math.round(score)).padStart(3)} x ${Math.round(weight * 100)}%  ${detail}`,
   );
   return [
     [

@@ -6,5 +6,5 @@ const mostNamed = 5;
 export function unknownNodesText(what: string, nodes: readonly string[]): string {
   const named = nodes.slice(0, mostNamed).join(", ");
   const more = nodes.length > mostNamed ? ` and ${nodes.length - mostNamed} more nodes` : "";
-  return wrap(`${tint("unknown", "warn")}  the ${what} of ${named}${more}`, 0);
+  return wrap(`${tint("unknown", "warn")}  ${what} on ${named}${more}`, 0);
 }

@@ -11,15 +11,15 @@ const keyLines = [
   "Up, Down, j, k        select a node",
   "Page Up, Page Down    move by half a page",
   "Home, End             go to the first or the last node",
-  "Enter                 open the node: its faults, what to do, its GPUs",
+  "Enter                 show node details",
   "Esc, Backspace        go back",
-  "s                     sort by what is worst, load, temperature or name",
-  "/                     show only nodes with the text you type; Esc clears it",
+  "s                     sort by severity, utilization, temperature or name",
+  "/                     filter nodes (Esc clears the filter)",
   "q, Ctrl-C             quit",
   "",
-  "LOAD is the mean of the node's GPUs, TEMP is its hottest GPU.",
-  "MEM is the used part of its GPU memory, POWER what its GPUs draw.",
-  "Any key closes this page.",
+  "UTIL is mean GPU utilization. TEMP is the highest GPU temperature.",
+  "MEM is GPU memory usage. POWER is total GPU power draw.",
+  "Press any key to close this help.",
 ];
 
 /** Every line of the screen, each as long as it may be. `now`: seconds since 1970. */
@@ -46,15 +46,13 @@ function bodyLines(state: TopState): readonly string[] {
 
 function headLines({ clusterView, failure }: TopState, now: number): readonly [string, string] {
   if (clusterView === null)
-    return failure === null
-      ? ["Asking the servers.", ""]
-      : [tint(`${glyphs.bad} No server answers`, "bad"), ""];
+    return failure === null ? ["Connecting...", ""] : [tint(`${glyphs.bad} Servers unreachable`, "bad"), ""];
   const { headline, cluster, node } = clusterView.status;
   const age = durationText(Math.round(Math.max(0, now - clusterView.receivedAt)));
-  const source = tint(`   ${cluster.id}, asked ${node.id}, ${age} old`, "dim");
+  const source = tint(`   ${cluster.id}, via ${node.id}, ${age} old`, "dim");
   if (failure !== null) {
-    const title = `${glyphs.bad} No server answers for ${durationText(Math.round(Math.max(0, now - failure.since)))}`;
-    return [tint(title, "bad") + source, `Before that: ${headline.title}. ${failure.reason}`];
+    const title = `${glyphs.bad} Servers unreachable for ${durationText(Math.round(Math.max(0, now - failure.since)))}`;
+    return [tint(title, "bad") + source, `Last known status: ${headline.title}. ${failure.reason}`];
   }
   const tone = headlineTones[headline.tone ?? headline.severity];
   return [tint(`${glyphs[tone]} ${headline.title}`, tone) + source, ""];
@@ -62,7 +60,7 @@ function headLines({ clusterView, failure }: TopState, now: number): readonly [s
 
 function footLine({ view, isTyping, filter, rows, clusterView, sort }: TopState): string {
   const found = `${rows.length} of ${clusterView?.rows.length ?? 0} nodes`;
-  if (isTyping) return `/${filter}_   ${found}   Enter keep  Esc clear`;
+  if (isTyping) return `/${filter}_   ${found}   Enter apply  Esc clear`;
   if (view === "node") return tint("Esc back  Up/Down scroll  ? keys  q quit", "dim");
   const kept = filter === "" ? "/ filter" : `/${filter} (${found}, Esc clears)`;
   return tint(`Enter open  s sort: ${sort}  ${kept}  ? keys  q quit`, "dim");

@@ -18,13 +18,13 @@ export function nodeLines({ node, gpus, scheduling }: NodeRow, columns: number):
           .map((fault) => faultText(fault, columns))
           .join("\n")
       : node.state === "healthy"
-        ? "No fault."
+        ? "No faults."
         : node.reasons.join("\n"),
   ];
   if (gpus.length > 0)
     blocks.push(
       table(
-        ["GPU", "LOAD", " TEMP", "MEMORY", "POWER", "WORK OR FAULT"],
+        ["GPU", "UTIL", " TEMP", "MEMORY", "POWER", "JOB OR FAULT"],
         withStableIndices(gpus).map((gpu) => [
           gpuName(gpu).padStart(3),
           `${bar(gpu.utilizationRatio)} ${percent(gpu.utilizationRatio)}`,

@@ -21,7 +21,7 @@ export function nodesLines(state: TopState): readonly string[] {
   const shown = alerts.slice(0, height < 4 ? 0 : Math.floor(height / 2));
   const listed =
     selected === null
-      ? [filter === "" ? "No node is known yet." : "No node fits the filter."]
+      ? [filter === "" ? "No nodes have reported yet." : "No nodes match the filter."]
       : tableLines(rows, selected, size.columns, height - shown.length);
   return [...shown, ...listed];
 }
@@ -55,7 +55,7 @@ const gaugeColumns: readonly {
   readonly from: number;
   readonly show: (row: NodeRow) => string;
 }[] = [
-  { title: "LOAD", from: 52, show: ({ load }) => percent(load) },
+  { title: "UTIL", from: 52, show: ({ load }) => percent(load) },
   { title: " TEMP", from: 60, show: ({ hottestCelsius }) => degrees(hottestCelsius) },
   { title: " MEM", from: 70, show: ({ memory }) => percent(memory) },
   { title: " POWER", from: 78, show: ({ powerWatts }) => kilowatts(powerWatts) },

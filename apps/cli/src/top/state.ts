@@ -2,7 +2,7 @@
 import { stateText } from "@ringrift/protocol";
 import { type ClusterView, type NodeRow, remarkOf } from "./cluster-view.ts";
 
-const sorts = ["worst", "load", "temperature", "name"] as const;
+const sorts = ["severity", "utilization", "temperature", "name"] as const;
 type Sort = (typeof sorts)[number];
 
 /** Columns and lines of the terminal. */
@@ -42,7 +42,7 @@ export function startState(size: Size): TopState {
     size,
     clusterView: null,
     failure: null,
-    sort: "worst",
+    sort: "severity",
     filter: "",
     isTyping: false,
     rows: [],
@@ -98,7 +98,7 @@ function pressInNodes(state: TopState, key: string): TopState {
       return row === null ? state : { ...state, view: "node", selected: row.node.id, scrolled: 0 };
     }
     case "s":
-      return arrange({ ...state, sort: sorts[(sorts.indexOf(state.sort) + 1) % sorts.length] ?? "worst" });
+      return arrange({ ...state, sort: sorts[(sorts.indexOf(state.sort) + 1) % sorts.length] ?? "severity" });
     case "/":
       return { ...state, isTyping: true };
     case "escape":
@@ -150,7 +150,7 @@ function arrange(state: TopState): TopState {
   const wanted = state.filter.toLowerCase();
   const all = state.clusterView?.rows ?? [];
   const rows = wanted === "" ? all : all.filter((row) => searchText(row).includes(wanted));
-  return { ...state, rows: state.sort === "worst" ? rows : rows.toSorted(orders[state.sort]) };
+  return { ...state, rows: state.sort === "severity" ? rows : rows.toSorted(orders[state.sort]) };
 }
 
 function searchText(row: NodeRow): string {
@@ -159,8 +159,8 @@ function searchText(row: NodeRow): string {
 
 const byName = new Intl.Collator("en", { numeric: true });
 const most = (a: number | null, b: number | null): number => (b ?? -1) - (a ?? -1);
-const orders: Readonly<Record<Exclude<Sort, "worst">, (a: NodeRow, b: NodeRow) => number>> = {
-  load: (a, b) => most(a.load, b.load),
+const orders: Readonly<Record<Exclude<Sort, "severity">, (a: NodeRow, b: NodeRow) => number>> = {
+  utilization: (a, b) => most(a.load, b.load),
   temperature: (a, b) => most(a.hottestCelsius, b.hottestCelsius),
   name: (a, b) => byName.compare(a.node.id, b.node.id),
 };

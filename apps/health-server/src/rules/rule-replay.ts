@@ -90,7 +90,7 @@ async function findAlerts({ events, alerts }: ReplayParts, kind: string, { from,
     to: row.resolvedAt ?? to,
   }));
   const sorted = spans.sort((a, b) => a.from - b.from);
-  const note = "These are the alerts that there were.";
+  const note = "Based on recorded alerts.";
   return { from, alerts: Map.groupBy(sorted, ({ node }) => node), prometheus: null, note };
 }
 
@@ -127,9 +127,7 @@ async function findEvents(
         ).filter((span) => span.from >= from),
       ] as const,
   );
-  const note = isComplete
-    ? ""
-    : `There are more than ${all.length} such events; only the first ones count here.`;
+  const note = isComplete ? "" : `Only the first ${all.length} matching events were evaluated.`;
   return { from, alerts: alertsOf(new Map(spans), rule, 0, nodes()), prometheus: null, note };
 }
 
@@ -142,7 +140,7 @@ async function findReadings(
   const delay = condition.forSeconds ?? alertDelaySeconds({ kind: "custom:test", severity }) ?? 0;
   const kept = seriesOf(condition);
   if (kept === null) {
-    const note = "The history does not keep this reading.";
+    const note = "This metric is not stored in the history.";
     return {
       from: time.from,
       alerts: null,
@@ -155,7 +153,7 @@ async function findReadings(
   const { from, runs } = await store.runs({ name: kept.series, comparison, limit, from: first, to: time.to });
   const spans = Map.groupBy(runs, ({ node }) => node);
   const isShort = from > first;
-  const note = isShort ? `${kept.note} The time was too short to read all of it.` : kept.note;
+  const note = isShort ? `${kept.note} Results are partial because the query timed out.` : kept.note;
   return { from, alerts: alertsOf(spans, rule, delay, nodes()), prometheus: null, note };
 }
 
@@ -167,10 +165,10 @@ function seriesOf({
 }: ReadingCondition): { readonly series: NodeSeriesName; readonly note: string } | null {
   if (Object.keys(labels).length > 0) return null;
   if (reading === "cpu_utilization_ratio")
-    return { series: "cpuUse", note: "Judged by one-minute averages." };
+    return { series: "cpuUse", note: "Evaluated on 1-minute averages." };
   // Of the GPUs of a node, only the hottest is kept.
   return reading === "gpu_temperature_celsius" && comparison.startsWith(">")
-    ? { series: "gpuTemperature", note: "Judged by one-minute averages of the hottest GPU of each node." }
+    ? { series: "gpuTemperature", note: "Evaluated on 1-minute averages of each node's hottest GPU." }
     : null;
 }
 

@@ -18,35 +18,35 @@ export function addRuleTest(app: EndpointsApp, parts: RuleTestParts): void {
   // The thread that reads the past also writes what happens now.
   let isBusy = false;
   const refusals = {
-    SERVER_BUSY: { status: 503, title: "Not possible now", retryAfterSeconds: 5 },
-    default: { status: 503, title: "The history cannot be read now" },
+    SERVER_BUSY: { status: 503, title: "Temporarily unavailable", retryAfterSeconds: 5 },
+    default: { status: 503, title: "History unavailable" },
   } as const;
   routeAdder(
     app,
     "alerts and decisions",
     refusals,
   )("GET /v1/alerts/test", {
-    does: "Says how often an alert rule would have raised an alert in the past, and on which nodes.",
+    does: "Evaluates an alert rule against historical data and returns alert counts per node.",
     parameters: {
-      rule: "A rule of the server's rules file, a kind of fault, or a condition such as `gpu_temperature_celsius > 85 for 10m`.",
-      since: pastSeconds.describe("In seconds since 1970. Without it, the last 7 days."),
+      rule: "A rule name from the server's rules file, a fault kind, or a condition such as `gpu_temperature_celsius > 85 for 10m`.",
+      since: pastSeconds.describe("Start time, in Unix seconds. Defaults to 7 days ago."),
     },
     answers: {
       200: ruleTestSchema,
-      400: "The rule or the time cannot be read.",
-      503: "The server tests another rule, or its history cannot be read now.",
+      400: "Invalid rule or start time.",
+      503: "Another rule test is in progress, or the history is unavailable.",
     },
     handle: async ({ rule = "", since }) => {
       const to = parts.wallSeconds();
       const from = since ?? to - weekLong;
       if (from >= to)
-        throw new QueryError("since", "Parameter since is a time of the past, in seconds since 1970.");
+        throw new QueryError("since", "Invalid parameter since: expected a past time in Unix seconds.");
       const tested = findRule(rule.slice(0, longestRule).trim(), parts.rules());
       if (typeof tested === "string") throw new QueryError("rule", tested);
       if (isBusy)
-        throw new RingRiftError("This server tests another rule.", {
+        throw new RingRiftError("Another rule test is in progress.", {
           code: "SERVER_BUSY",
-          nextStep: "Ask again in a few seconds.",
+          nextStep: "Retry in a few seconds.",
         });
       isBusy = true;
       try {

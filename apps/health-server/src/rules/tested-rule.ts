@@ -16,8 +16,9 @@ export function findRule(text: string, { rules }: AlertRules): TestedRule | stri
   if (Object.hasOwn(faultCatalog, text) || text.startsWith("custom:")) return { kind: text };
   if (/^[\w-]+$/.test(text)) {
     const near = nearestName(text, [...rules.map(({ name }) => name), ...Object.keys(faultCatalog)]);
-    const hint = near === null ? "`ringrift manual runbooks` lists the kinds." : `Did you mean ${near}?`;
-    return `This server has no rule called ${text}, and there is no such kind of fault. ${hint}`;
+    const hint =
+      near === null ? "See `ringrift manual runbooks` for all fault kinds." : `Did you mean ${near}?`;
+    return `Unknown rule or fault kind ${text}. ${hint}`;
   }
   const condition = readCondition(text);
   if ("mistake" in condition) return `"${text}": ${condition.mistake}.`;

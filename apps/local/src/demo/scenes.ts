@@ -37,7 +37,7 @@ export interface Scene {
 
 function actor({ actors }: Stage, number: number): Actor {
   const found = actors[number - 1];
-  if (found === undefined) throw new RangeError(`there is no host ${number}`);
+  if (found === undefined) throw new RangeError(`unknown host ${number}`);
   return found;
 }
 
@@ -45,9 +45,9 @@ function actor({ actors }: Stage, number: number): Actor {
 export const scenes: readonly Scene[] = [
   {
     title: "gpu-03: GPU 5 falls off the bus (Xid 79)",
-    watch: "the page names gpu-03, in red, and says what to do; job 88121 ended there",
+    watch: "the dashboard shows gpu-03 as critical with a recommended action; job 88121 exits on that node",
     seconds: 45,
-    over: "the host is rebooted, and an operator notes that it is repaired",
+    over: "host rebooted and marked as repaired",
     begin: (stage) => {
       const { host } = actor(stage, 3);
       host.begin("lost", [5]);
@@ -55,10 +55,10 @@ export const scenes: readonly Scene[] = [
     },
   },
   {
-    title: "Job 88121: rank 37 on gpu-05 gets no data, and 63 ranks wait for it",
-    watch: "after a minute the page says that the job is stuck, names rank 37, and leads to the job",
+    title: "Job 88121: rank 37 on gpu-05 stalls in the data loader, blocking 63 ranks",
+    watch: "after 1 minute, the dashboard reports the job as stuck and identifies rank 37",
     seconds: 90,
-    over: "the data comes, and all go on",
+    over: "data loader recovered; training resumed",
     begin: ({ run }) => {
       run.holdUp(37);
       return () => run.goOn();
@@ -66,9 +66,9 @@ export const scenes: readonly Scene[] = [
   },
   {
     title: "gpu-04: nvidia-smi hangs",
-    watch: "gpu-04's GPUs turn unknown, never 0 %",
+    watch: "GPU metrics on gpu-04 are shown as unknown, not 0%",
     seconds: 45,
-    over: "nvidia-smi answers again",
+    over: "nvidia-smi is responding again",
     begin: (stage) => {
       const { host } = actor(stage, 4);
       host.hang(true);
@@ -77,9 +77,9 @@ export const scenes: readonly Scene[] = [
   },
   {
     title: "gpu-05: the agent freezes (SIGSTOP)",
-    watch: "gpu-05 is suspect after 3 s, down after 4.5 s, and back when it wakes",
+    watch: "gpu-05 is marked suspect after 3 s and down after 4.5 s, then recovers when the agent resumes",
     seconds: 15,
-    over: "it goes on",
+    over: "agent resumed",
     begin: (stage) => {
       const { agent } = actor(stage, 5);
       agent.signal("SIGSTOP");
@@ -88,9 +88,9 @@ export const scenes: readonly Scene[] = [
   },
   {
     title: "The leader is killed (SIGKILL)",
-    watch: "another server leads within half a second; the quorum holds, 2 of 3",
+    watch: "a new leader is elected within 0.5 s; quorum holds with 2 of 3 servers",
     seconds: 20,
-    over: "it is started again",
+    over: "server restarted",
     begin: async (stage) => {
       const leader = await stage.leader();
       await leader?.kill();
@@ -98,11 +98,11 @@ export const scenes: readonly Scene[] = [
     },
   },
   {
-    title: "gpu-01: its trainer crash-loops",
+    title: "gpu-01: the trainer enters a crash loop",
     watch:
-      "the daemon's restarts grow, its delays too; five crashes in two minutes make it degraded, and the pipeline pauses",
+      "restart count and backoff increase; after 5 crashes in 2 minutes, the daemon is degraded and the pipeline pauses",
     seconds: 40,
-    over: "the trainer runs again",
+    over: "trainer recovered",
     begin: (stage) => {
       const { trainerFails, agentUrl } = actor(stage, 1);
       writeFileSync(trainerFails, "");
@@ -117,9 +117,9 @@ export const scenes: readonly Scene[] = [
   },
   {
     title: "gpu-06: GPU 2 overheats",
-    watch: "the page names gpu-06, with the temperature of its GPU and the one at which it runs slower",
+    watch: "the dashboard shows gpu-06 with its GPU temperature and throttling threshold",
     seconds: 30,
-    over: "it cools down",
+    over: "GPU temperature back to normal",
     begin: (stage) => {
       const { host } = actor(stage, 6);
       host.begin("hot", [2]);
@@ -127,10 +127,10 @@ export const scenes: readonly Scene[] = [
     },
   },
   {
-    title: "gpu-11: its cooling and its InfiniBand switch fail, 22 faults at once",
-    watch: "the page says the worst first, and all 22 where gpu-11 is opened",
+    title: "gpu-11: cooling and InfiniBand switch failures cause 22 simultaneous faults",
+    watch: "the dashboard shows the most severe fault first; open gpu-11 to see all 22",
     seconds: 30,
-    over: "the host is repaired",
+    over: "host repaired",
     begin: (stage) => {
       const { host } = actor(stage, 11);
       host.begin("many");
@@ -138,10 +138,10 @@ export const scenes: readonly Scene[] = [
     },
   },
   {
-    title: "gpu-07 to gpu-10 vanish at once, as with a switch",
-    watch: "A third of the agents stop answering at once. The status shows it, and no node counts as down.",
+    title: "gpu-07 to gpu-10: a switch failure disconnects 4 nodes",
+    watch: "the status reports that 4 of 12 agents stopped responding together; no node is marked down",
     seconds: 20,
-    over: "the switch is back",
+    over: "switch restored",
     begin: (stage) => {
       const vanished = [7, 8, 9, 10].map((number) => actor(stage, number).agent);
       for (const agent of vanished) agent.signal("SIGSTOP");
@@ -152,9 +152,9 @@ export const scenes: readonly Scene[] = [
   },
   {
     title: "Two of three servers are killed",
-    watch: "the quorum is lost: the last server says so, names no leader and declares no node down",
+    watch: "the remaining server reports quorum loss and no leader, and marks no nodes as down",
     seconds: 20,
-    over: "they are started again",
+    over: "servers restarted",
     begin: async ({ servers }) => {
       const killed = servers.slice(1);
       await Promise.all(killed.map((server) => server.kill()));

@@ -17,6 +17,6 @@ setInterval(() => {
   if (step % 5 !== 0) return;
   console.log(`step ${step} loss ${loss.toFixed(3)}`);
   askOwn(`${agent}/v1/pipeline/training`, 1000, { step, loss, rank: Number(rank) }).catch((error: unknown) =>
-    console.error(`the agent does not answer: ${String(error)}`),
+    console.error(`agent is not responding: ${String(error)}`),
   );
 }, 1000);

@@ -41,9 +41,9 @@ export function chooseAddress(
     return { called, listensOn: called, isPublic: false };
   const own = meant.find((each) => all.includes(each));
   if (own === undefined && isIP(called) !== 0 && !isPublic(called))
-    throw new RingRiftError(`${called} is not an address of this host.`, {
+    throw new RingRiftError(`${called} is not a local address.`, {
       code: "ADDRESS_NOT_HERE",
-      nextStep: `Its addresses are ${outerAddresses(network).join(", ") || "not known"}.`,
+      nextStep: `Local addresses: ${outerAddresses(network).join(", ") || "unknown"}.`,
     });
   const wildcard = meant.length > 0 && meant.every((each) => isIPv6(each)) ? "::" : "0.0.0.0";
   const hasPublic = publicAddress(network, wildcard) !== undefined;
@@ -66,11 +66,11 @@ function privateAddress(network: HostNetwork): string {
   const [first] = outer;
   throw new RingRiftError(
     first === undefined
-      ? "This host has no address in any network."
+      ? "This host has no network address."
       : `This host has only public addresses, such as ${first}.`,
     {
       code: "ADDRESS_NEEDED",
-      nextStep: `To watch this host alone, add: --address 127.0.0.1${first === undefined ? "" : `\nTo let other hosts join over the internet, add: --address ${first}`}`,
+      nextStep: `To monitor only this host, add: --address 127.0.0.1${first === undefined ? "" : `\nTo let other hosts join over the internet, add: --address ${first}`}`,
     },
   );
 }

@@ -36,9 +36,9 @@ export class Changes {
       change();
     } catch (cause) {
       if (cause instanceof RingRiftError) throw cause;
-      throw new RingRiftError(`Could not ${what}: ${errorText(cause)}.`, {
+      throw new RingRiftError(`Failed to ${what}: ${errorText(cause)}.`, {
         code: "CHANGE_FAILED",
-        nextStep: "Fix that, then run this command again.",
+        nextStep: "Fix the error, then rerun this command.",
         cause,
       });
     }

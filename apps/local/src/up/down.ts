@@ -55,7 +55,7 @@ export async function down({ data = false, dryRun = false, json = false }: DownO
   // No reload: it can revoke GPUs from containers, and a stopped unit that systemd still remembers is harmless.
   if (!dryRun && all.length > 0) tryToRun("systemctl", "reset-failed", "ringrift-*");
   const notes = [
-    ...(changes.made.length === 0 ? ["There is nothing to remove on this host."] : []),
+    ...(changes.made.length === 0 ? ["Nothing to remove on this host."] : []),
     ...(data ? packageNotes() : keptNotes(places)),
     ...forCluster,
   ];
@@ -78,9 +78,7 @@ function clusterNotes(
     ...(name === null ? [] : [`servers remove ${shellWord(name)}`]),
     `retire ${shellWord(agent.nodeId)}`,
   ];
-  return steps.map(
-    (step) => `If the cluster goes on without this host, run on a server: sudo ringrift ${step}`,
-  );
+  return steps.map((step) => `To remove this host from the cluster, run on a server: sudo ringrift ${step}`);
 }
 
 /** The name of this host's server; null where the list does not have it. */
@@ -101,7 +99,10 @@ function placesFor(dryRun: boolean): Places {
   if (isRoot()) return systemPlaces;
   if (isThere(userPlaces().settings)) return userPlaces();
   if (dryRun) return systemPlaces;
-  throw new RingRiftError("Only root can remove services.", { code: "SERVER_DENIED", nextStep: "Use sudo." });
+  throw new RingRiftError("Removing services requires root.", {
+    code: "SERVER_DENIED",
+    nextStep: "Use sudo.",
+  });
 }
 
 /** Null without settings. A mistake in them must not keep people from removing all. */
@@ -118,23 +119,26 @@ function agentOf({ settings }: Places): NodeAgentConfig | null {
 async function needNoWork(agent: NodeAgentConfig | null, all: readonly Service[]): Promise<void> {
   const stopped = all.find(({ name, pid }) => name === unitWithDaemons && pid === 0);
   if (stopped !== undefined && processesOf(stopped).length > 0)
-    throw new RingRiftError("Daemons of a stopped agent still run, so nothing was removed.", {
+    throw new RingRiftError("The agent is stopped, but its daemons are still running. Nothing was removed.", {
       code: "DAEMONS_RUN",
-      nextStep: `When they may end, run: sudo systemctl kill ${unitWithDaemons}`,
+      nextStep: `When it is safe to terminate them, run: sudo systemctl kill ${unitWithDaemons}`,
     });
   if (agent === null) return;
   const daemons = await runningDaemons(agent);
   if (daemons.length > 0)
-    throw new RingRiftError(`The agent runs daemons, so nothing was removed: ${daemons.join(", ")}.`, {
-      code: "DAEMONS_RUN",
-      nextStep: `When they may end, stop each: sudo ringrift daemon stop ${shellWord(daemons[0] ?? "NAME")}`,
-    });
+    throw new RingRiftError(
+      `Supervised daemons are still running: ${daemons.join(", ")}. Nothing was removed.`,
+      {
+        code: "DAEMONS_RUN",
+        nextStep: `When it is safe to do so, stop each daemon: sudo ringrift daemon stop ${shellWord(daemons[0] ?? "NAME")}`,
+      },
+    );
   if (!all.some(({ startedAtMs }) => startedAtMs !== null) && (await whatIsMissing(agent)) !== null)
     throw new RingRiftError(
-      `An agent that is no service answers on port ${agent.port}, so nothing was removed.`,
+      `An agent is running outside systemd on port ${agent.port}. Nothing was removed.`,
       {
         code: "RUNS_IN_FOREGROUND",
-        nextStep: "End it with Ctrl-C, or with: pkill -f ringrift/dist/ringrift",
+        nextStep: "Stop it with Ctrl-C, or with: pkill -f ringrift/dist/ringrift",
       },
     );
 }
@@ -175,14 +179,14 @@ function removeData(places: Places, all: readonly Unit[], changes: Changes): voi
 function keptNotes({ settingsFolder, data }: Places): readonly string[] {
   if (!isThere(settingsFolder)) return [];
   return [
-    `The program, ${settingsFolder} and ${data} stay: \`ringrift up\` starts again with them, and \`ringrift down --data\` removes them.`,
+    `Kept the binaries, ${settingsFolder} and ${data}. Run \`ringrift up\` to reuse them, or \`ringrift down --data\` to remove them.`,
   ];
 }
 
 function packageNotes(): readonly string[] {
   if (existsSync(join(ofDebian, "bin")))
-    return ["The Debian package stays. To remove it: sudo apt purge ringrift"];
+    return ["The Debian package is still installed. To remove it: sudo apt purge ringrift"];
   return ofNpm.some(isThere)
-    ? ["The npm package stays. To remove it: sudo npm uninstall --global ringrift"]
+    ? ["The npm package is still installed. To remove it: sudo npm uninstall --global ringrift"]
     : [];
 }

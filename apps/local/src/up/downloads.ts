@@ -27,11 +27,11 @@ export function givenArchives(files: readonly string[], program: string): Archiv
     if (processor === undefined || build !== buildOf(program))
       throw new RingRiftError(
         build === null || processor === undefined
-          ? `${file} cannot be read, or is no archive of RingRift.`
-          : `${file} is of another build than this program, RingRift ${versionOf(program)}.`,
+          ? `${file} is unreadable or is not a RingRift archive.`
+          : `${file} does not match this build of RingRift ${versionOf(program)}.`,
         {
           code: "ARCHIVE_NOT_OURS",
-          nextStep: `Give the ${archiveName(program, "…")} that was built with it.`,
+          nextStep: `Use the ${archiveName(program, "…")} from the same build.`,
         },
       );
     archives[processor] = file;
@@ -63,7 +63,7 @@ export function fillDownloads(
     if (kept !== "") sums[processor] = kept;
     if (write === null) continue;
     sums[processor] = "not known yet";
-    changes.make(`offer the archive for ${processor} to other hosts`, () => {
+    changes.make(`publish the ${processor} archive for other hosts`, () => {
       mkdirSync(folder, { recursive: true });
       write(`${path}.new`);
       chmodSync(`${path}.new`, 0o644);
@@ -78,7 +78,7 @@ export function fillDownloads(
   changes.remove(...stale.map((name) => join(folder, name)));
   if (names.length === 0) return null;
   const text = installScript(program, sums, server);
-  changes.write(script, text, 0o644, "offer install.sh to other hosts");
+  changes.write(script, text, 0o644, "publish install.sh for other hosts");
   return text;
 }
 

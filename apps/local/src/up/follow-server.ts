@@ -9,7 +9,7 @@ import { callServer, serverUrl } from "./join-call.ts";
 import type { Plan } from "./plan.ts";
 import { thisProgram } from "./program-copy.ts";
 
-const keeps = "so this host keeps its version";
+const keeps = "so this host stays on its current version";
 
 /**
  * Upgrades a node to the build that its servers hand out, or takes it back to that. An answer is sealed with the key of this node, and
@@ -26,7 +26,7 @@ export async function followServer(
 ): Promise<true | readonly string[]> {
   const keyring = keyringIn(agent?.meshKeyFile);
   if (agent === null || agent.meshKeyFile === null || agent.meshTls !== null) return [];
-  if (keyring === undefined) return ["Only root can ask the servers whether they have another version."];
+  if (keyring === undefined) return ["Checking the servers for a different version requires root."];
   const answers = await Promise.allSettled(
     learntServers(agent)
       .map(serverUrl)
@@ -48,11 +48,11 @@ export async function followServer(
   const risk = valueIn(offer.script, "reload") === "" ? reloadRisk() : null;
   if (risk !== null)
     return [
-      `The installer of the servers' ${buildText(offer.script)} always reloads systemd, and ${risk}, ${keeps}. Run \`sudo ringrift up\` again when no container uses GPUs.`,
+      `The installer for the servers' ${buildText(offer.script)} always reloads systemd, and ${risk}, ${keeps}. Run \`sudo ringrift up\` again when no container uses GPUs.`,
     ];
   const words = process.argv.slice(2);
   const args = words.toSpliced(words.indexOf("up"), 1);
-  changes.make(`fetch ${buildText(offer.script)} from ${offer.server}, and run its \`up\``, () => {
+  changes.make(`download ${buildText(offer.script)} from ${offer.server} and run its \`up\` command`, () => {
     release();
     process.exitCode =
       spawnSync("sh", ["-c", offer.script, "install.sh", ...args], { stdio: "inherit" }).status ?? 1;
@@ -72,17 +72,17 @@ export function chooseOffer(
   build: string,
   processor: string,
 ): Offer | readonly string[] {
-  if (answers.length === 0) return [`No server said which version it has, ${keeps}.`];
+  if (answers.length === 0) return [`No server reported its version, ${keeps}.`];
   const offers = answers.filter(({ script }) => script !== "");
   const builds = new Set(offers.map(({ script }) => valueIn(script, "build")));
   if (builds.size > 1) {
-    const list = offers.map(({ server, script }) => `${server} has ${buildText(script)}`).join(", ");
-    return [`The servers differ, ${keeps}: ${list}. Upgrade all servers first.`];
+    const list = offers.map(({ server, script }) => `${server} runs ${buildText(script)}`).join(", ");
+    return [`Server versions differ, ${keeps}: ${list}. Upgrade all servers first.`];
   }
   if (builds.has(build)) return [];
   return (
     offers.find(({ script }) => valueIn(script, `sum_${processor}`) !== "") ?? [
-      `No server hands out an archive for ${processor}, ${keeps}.`,
+      `No server provides an archive for ${processor}, ${keeps}.`,
     ]
   );
 }

@@ -59,7 +59,7 @@ async function watch(outcome: Outcome, manner: Manner, ended: AbortSignal): Prom
   if (ended.aborted) return;
   await report(outcome, manner);
   if (manner.json === true) return;
-  console.log("\nRunning; Ctrl-C stops it.");
+  console.log("\nRunning. Press Ctrl-C to stop.");
   if (plan.server !== null) await showArrivals(plan.server, ended);
 }
 
@@ -74,7 +74,7 @@ async function keepRunning(program: Program, end: AbortController): Promise<void
       process.exitCode = code;
       return end.abort();
     }
-    console.error(`${program.name} has ended, and starts again.`);
+    console.error(`${program.name} exited; restarting.`);
     await delay(restartMs, undefined, { signal }).catch(() => {});
   }
 }

@@ -24,10 +24,10 @@ export async function serverAddress(given: string | undefined): Promise<ServerAd
   const isOne = (isIP(name) !== 0 || /^[a-z][\w.-]*$/i.test(name)) && !["0.0.0.0", "::"].includes(name);
   const found = isOne ? await lookup(name, { all: true }).catch(() => []) : [];
   if (found.length === 0)
-    throw new RingRiftError(`Other hosts cannot reach a server at "${given}".`, {
+    throw new RingRiftError(`Address "${given}" is not reachable from other hosts.`, {
       code: "ADDRESS_NOT_REACHABLE",
       nextStep:
-        "Give an address or a known name of this host, such as 10.0.0.5. For another port, add: --set healthServerPort=PORT",
+        "Specify this host's IP address or resolvable hostname, such as 10.0.0.5. To change the port, add: --set healthServerPort=PORT",
     });
   return chooseAddress(hostNetwork(), { name, addresses: found.map(({ address }) => address) });
 }

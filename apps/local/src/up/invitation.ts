@@ -44,21 +44,21 @@ export function invitationLines(
   up: string,
 ): readonly string[] {
   const missing = processors.filter((each) => valueIn(script ?? "", `sum_${each}`) === "");
-  const lacks = `This server hands out no archive for ${missing.join(" or ")}. To change that, run: ${up} --archive FILE`;
+  const lacks = `This server has no archive for ${missing.join(" or ")}. To add one, run: ${up} --archive FILE`;
   return [
     ...(installCommand === null
-      ? ["To add a host, install RingRift there. Then run this on it, within an hour:"]
+      ? ["To add a host, install RingRift on it and run this command within 1 hour:"]
       : [
-          "To add a host, run this on it within an hour. It needs neither Node nor internet:",
+          "To add a host, run this command on it within 1 hour (no Node.js or internet access required):",
           "",
           `  ${installCommand}`,
           "",
-          "Where RingRift is installed, this is enough:",
+          "If RingRift is already installed:",
         ]),
     "",
     `  ${command}`,
     "",
-    `In a container or without root, leave out sudo and add --foreground. For a new token, run this here: ${up}`,
+    `In a container or without root, omit sudo and add --foreground. To issue a new join token, run on this server: ${up}`,
     ...(missing.length === 0 ? [] : [lacks]),
   ];
 }

@@ -29,9 +29,9 @@ export function serverUrl(text: string): URL {
     ? host
     : `http://${/:\d+\/?$/.test(host) ? host : `${host.replace(/\/$/, "")}:8790`}`;
   if (!URL.canParse(full) || !/^https?:/.test(full))
-    throw new RingRiftError(`"${text}" is no address of a server.`, {
+    throw new RingRiftError(`Invalid server address "${text}".`, {
       code: "ADDRESS_NOT_REACHABLE",
-      nextStep: "Give one such as 10.0.0.1 or 10.0.0.1:8790.",
+      nextStep: "Specify a host, host:port or URL, such as 10.0.0.1:8790.",
     });
   return new URL(new URL(full).origin);
 }
@@ -47,13 +47,13 @@ export async function callServer(
     (cause: unknown) => {
       const { fault, reason } = connectionFault(cause);
       throw new RingRiftError(
-        `No answer from ${server.origin}: ${fault === "timeout" ? `nothing within ${limitMs / 1000} s` : reason}.`,
+        `No response from ${server.origin}: ${fault === "timeout" ? `timed out after ${limitMs / 1000} s` : reason}.`,
         {
           code: "SERVER_UNREACHABLE",
           nextStep:
             fault === "hung_up"
-              ? "Check address and port. A server with mutual TLS takes no token, but a certificate. See `ringrift manual mutual-tls`."
-              : `Check that \`sudo ringrift up\` ran there, and that no firewall closes its port ${server.port || "80"}.`,
+              ? "Check the address and port. Servers with mutual TLS require a certificate instead of a join token. See `ringrift manual mutual-tls`."
+              : `Check that \`sudo ringrift up\` was run on the server and that no firewall blocks port ${server.port || "80"}.`,
           cause,
         },
       );
@@ -62,15 +62,18 @@ export async function callServer(
   const answer = jsonOf(text);
   const refused = refusal.safeParse(answer).data;
   if (refused !== undefined)
-    throw new RingRiftError(`${server.host} refused ${nodeId}. ${refused.detail.replace(/[^ -~]/g, "?")}`, {
+    throw new RingRiftError(`${server.host} rejected ${nodeId}. ${refused.detail.replace(/[^ -~]/g, "?")}`, {
       code: "SERVER_DENIED",
     });
   const sealed = sealedAnswer.safeParse(answer).data;
   if (sealed === undefined)
-    throw new RingRiftError(`${server.origin} is no RingRift server, or one that is too old for a token.`, {
-      code: "SERVER_ANSWER_BAD",
-      nextStep: "Check the address. Upgrade the servers first.",
-    });
+    throw new RingRiftError(
+      `${server.origin} is not a RingRift server, or its version does not support join tokens.`,
+      {
+        code: "SERVER_ANSWER_BAD",
+        nextStep: "Check the address, or upgrade the servers first.",
+      },
+    );
   const { keys, facts } = joining.open(sealed);
   return { ...serverFacts.parse(facts), keys };
 }

@@ -19,7 +19,7 @@ export async function lockHost(): Promise<() => void> {
       if (other !== null && textOf(path) === other) rmSync(path, { force: true });
       continue;
     }
-    if (!isTold) console.error(`Waiting for process ${other}, which changes this host.`);
+    if (!isTold) console.error(`Waiting for process ${other} to release the installation lock.`);
     isTold = true;
   }
   const release = (): void => {

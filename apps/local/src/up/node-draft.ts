@@ -5,7 +5,7 @@ import type { Places } from "./places.ts";
 import { entriesOf, presentServers } from "./server-list.ts";
 import { valuesIn, withSettings } from "./settings-text.ts";
 
-const keepsKey = "This host has joined before, and keeps its key.";
+const keepsKey = "This host has already joined and keeps its existing key.";
 
 /** Asks a server for the settings and the key of this node. @throws as `callServer` */
 export async function nodeDraft(
@@ -26,9 +26,9 @@ export async function nodeDraft(
         );
   const isMember = oldServers.includes(server.host);
   if (token === undefined && !isMember)
-    throw new RingRiftError("--join needs --token.", {
+    throw new RingRiftError("--join requires --token.", {
       code: "TOKEN_NEEDED",
-      nextStep: "On a server, `sudo ringrift up` prints the whole line.",
+      nextStep: "Run `sudo ringrift up` on a server to print the full join command.",
     });
   let welcome: Welcome;
   try {
@@ -53,15 +53,17 @@ export async function nodeDraft(
   const oldToken =
     present.apiTokenFile === undefined ? "" : ` Also remove apiTokenFile from ${places.settings}.`;
   const notes = [
-    ...(keys === null && token !== undefined ? [`The token is older than an hour. ${keepsKey}`] : []),
+    ...(keys === null && token !== undefined
+      ? [`The join token has expired (valid for 1 hour). ${keepsKey}`]
+      : []),
     ...(isRetired
       ? [
-          `${nodeId} is retired. To count it again, run on a server: sudo ringrift unretire ${shellWord(nodeId)}`,
+          `${nodeId} is retired. To resume monitoring, run on a server: sudo ringrift unretire ${shellWord(nodeId)}`,
         ]
       : []),
     ...(hasMoved
       ? [
-          `This host had the server ${oldServers[0]}. If that is another cluster, run \`sudo ringrift retire ${shellWord(nodeId)}\` there.${oldToken}`,
+          `This host previously used server ${oldServers[0]}. If that server belongs to another cluster, run \`sudo ringrift retire ${shellWord(nodeId)}\` on it.${oldToken}`,
         ]
       : []),
   ];
@@ -81,8 +83,8 @@ function serversOf({ servers }: Welcome, asked: URL): readonly string[] {
 function nameOf(settings: string | null, places: Places): string {
   const { nodeId } = configOf("node-agent", { settings: settings ?? "" }, places, { only: ["nodeId"] });
   if (!/^localhost\b/.test(nodeId)) return nodeId;
-  throw new RingRiftError(`This host is called ${nodeId}, as many are.`, {
+  throw new RingRiftError(`Hostname ${nodeId} is too generic to use as a node ID.`, {
     code: "NAME_NEEDED",
-    nextStep: "Give the node a name: add --set nodeId=NAME",
+    nextStep: "Set a unique ID with --set nodeId=NAME",
   });
 }

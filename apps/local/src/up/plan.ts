@@ -50,7 +50,7 @@ export async function makePlan(
 ): Promise<Plan> {
   const old = textOf(places.settings);
   if (old === null && existsSync(places.settings))
-    throw new RingRiftError(`This user may not read ${places.settings}.`, {
+    throw new RingRiftError(`Failed to read ${places.settings}: permission denied.`, {
       code: "SERVER_DENIED",
       nextStep: "Use sudo.",
     });
@@ -91,12 +91,12 @@ function warningsOf({ server, settings }: Plan): readonly string[] {
     ...(address === undefined
       ? []
       : [
-          `The server also listens on the public address ${address}, where all may read. To close that, run this again with --address and a private one.`,
+          `The server also listens on public address ${address}, which allows unauthenticated read access. To prevent this, rerun with a private --address.`,
         ]),
     ...(valuesIn(settings).dataDir === undefined
       ? []
       : [
-          "dataDir of the settings file does not count with `ringrift up`. For another disk, mount it on the data folder.",
+          "`ringrift up` ignores dataDir in the configuration file. To use another disk, mount it at the data directory.",
         ]),
   ];
 }
@@ -129,20 +129,20 @@ function appsOf(
   const had = ran.length > 0 ? ran : byList;
   if (join !== undefined) {
     if (!had?.includes("health-server")) return ["node-agent"];
-    throw new RingRiftError("This host is a server, so it does not join as a node.", {
+    throw new RingRiftError("This host is a server and cannot join as a node.", {
       code: "HOST_IS_SERVER",
       nextStep:
-        "If that was a mistake, remove the server and all that it knows, then join again: sudo ringrift down --data",
+        "To convert it, remove the server and all its data, then join again: sudo ringrift down --data",
     });
   }
   if (had === null) return both;
   if (address === undefined || had.includes("health-server")) return had;
   // A node that was given the servers' files.
   if (byList?.includes("health-server")) return byList;
-  throw new RingRiftError("This host is a node of a cluster, and runs no server.", {
+  throw new RingRiftError("This host is already a cluster node and does not run a server.", {
     code: "HOST_IS_NODE",
     nextStep:
-      "To make it a further server, copy /etc/ringrift from a server first. To begin a cluster of its own here, first run: sudo ringrift down --data",
+      "To make it an additional server, first copy /etc/ringrift from an existing server. To start a new cluster, first run: sudo ringrift down --data",
   });
 }
 
@@ -170,18 +170,18 @@ function needToStart(plan: Plan): void {
   const { server, agent, secrets } = plan;
   if (server !== null && !isInList(server))
     throw new RingRiftError(
-      `The server would listen on ${server.host}, and would not find itself in its list of servers: ${server.servers.join(", ")}.`,
+      `Listen address ${server.host} does not match any entry in the server list: ${server.servers.join(", ")}.`,
       {
         code: "SELF_NOT_IN_SERVERS",
-        nextStep: "Say at which address other hosts reach it: add --address ADDRESS",
+        nextStep: "Specify the advertised address with --address ADDRESS",
       },
     );
   if (server !== null && server.nodeId === agent?.nodeId)
     throw new RingRiftError(
-      "With nodeId in the settings, the server and the agent of this host would have one name.",
+      "Setting nodeId would assign the same ID to the server and the agent on this host.",
       {
         code: "NAME_TWICE",
-        nextStep: "Leave it out. They take their names from the name of the host.",
+        nextStep: "Remove nodeId. Both IDs are derived from the hostname.",
       },
     );
   for (const { program, clusterId, nodeId, meshKeyFile, meshTls } of configsOf(plan)) {

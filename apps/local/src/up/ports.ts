@@ -21,11 +21,11 @@ export async function needPorts(
   for (const config of configsOf(plan)) {
     const { program, host, port } = config;
     const { key, free } = settingOf[program];
-    const nextStep = `To take another port, add \`--set ${key}=${free}\`.`;
+    const nextStep = `To use another port, add \`--set ${key}=${free}\`.`;
     const refuse = (why: string): RingRiftError =>
       new RingRiftError(`${why} port ${port}.`, { code: "PORT_NOT_USABLE", nextStep });
-    if (plan.server?.port === plan.agent?.port) throw refuse("Server and agent cannot both have");
-    if (port < (units === null ? 1 : 1024)) throw refuse("A service cannot have");
+    if (plan.server?.port === plan.agent?.port) throw refuse("The server and agent cannot both use");
+    if (port < (units === null ? 1 : 1024)) throw refuse("A service cannot use");
     const runs = units !== null && serviceOf(program, units).startedAtMs !== null;
     const answers = (await whatIsMissing(config)) !== null;
     const isMoved = !answers && set.some((pair) => pair.startsWith(`${key}=`));
@@ -33,7 +33,7 @@ export async function needPorts(
       await needFreePorts(
         [port],
         host,
-        answers ? "If that is `ringrift start`, end it with Ctrl-C." : nextStep,
+        answers ? "If `ringrift start` is running, stop it with Ctrl-C." : nextStep,
       );
   }
 }

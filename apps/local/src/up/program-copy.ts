@@ -43,13 +43,16 @@ export function installProgram(
     commandFolders.some((folder) => leadsTo(join(folder, "node"), process.execPath));
   if (thisProgram === ofDebian || isOfNpm) return { folder: thisProgram, isNew: false };
   if (places === systemPlaces && existsSync(join(ofDebian, "bin/ringrift")))
-    throw new RingRiftError("This host has the Debian package of RingRift, and this is another copy.", {
-      code: "TWO_COPIES",
-      nextStep: "Run /usr/bin/ringrift up. To change to this copy, first run: sudo apt remove ringrift",
-    });
+    throw new RingRiftError(
+      "RingRift is installed as a Debian package, but you are running a different copy.",
+      {
+        code: "TWO_COPIES",
+        nextStep: "Run /usr/bin/ringrift up. To switch to this copy, first run: sudo apt remove ringrift",
+      },
+    );
   const isNew = !isSameCopy(program);
   if (isNew)
-    changes.make(`install RingRift ${versionOf(thisProgram)} with its Node in ${program}`, () =>
+    changes.make(`install RingRift ${versionOf(thisProgram)} and its Node.js runtime in ${program}`, () =>
       replaceCopy(program),
     );
   const links = linksOf(places).filter(({ link, target }) => !leadsTo(link, target));
@@ -131,9 +134,9 @@ function replaceCopy(folder: string): void {
   try {
     writeProgram(thisProgram, process.execPath, fresh);
     if (tryToRun(join(fresh, "bin/ringrift"), "--version") === null)
-      throw new RingRiftError(`The Node ${process.execPath} does not run from ${dirname(folder)}.`, {
+      throw new RingRiftError(`Node.js binary ${process.execPath} failed to run from ${dirname(folder)}.`, {
         code: "NODE_NOT_MOVABLE",
-        nextStep: "Use install.sh, which brings its own. See `ringrift manual install`.",
+        nextStep: "Use install.sh, which bundles Node.js. See `ringrift manual install`.",
       });
     run("sync", "--file-system", fresh);
     if (isThere(folder)) renameSync(folder, old);

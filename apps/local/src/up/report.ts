@@ -50,7 +50,7 @@ export async function report(
   const parts = [
     addressLines(plan, places, up),
     ...(plan.server === null && gpus === 0
-      ? [["Its agent has found no GPU. If it has some, this says why: sudo ringrift doctor"]]
+      ? [["The agent detected no GPUs. If this host has GPUs, run: sudo ringrift doctor"]]
       : []),
     ...notes.map((note) => [note]),
     ...(invitation === null ? [] : [invitationLines(invitation, script, up)]),
@@ -65,8 +65,8 @@ async function waitingNotes({ server }: Plan, places: Places): Promise<readonly 
   const { protocol, hostname, port, origin } = ownEntry(server);
   const address = protocol === "http:" && port === "8790" ? hostname.replace(/^\[|\]$/g, "") : origin;
   return [
-    `This server waits until it is added to the cluster. Run on any server: ${servers} add ${address}`,
-    `If it comes in place of another: ${servers} replace NAME ${address}`,
+    `This server is waiting to be added to the cluster. Run on any server: ${servers} add ${address}`,
+    `To replace an existing server: ${servers} replace NAME ${address}`,
   ];
 }
 
@@ -80,28 +80,30 @@ export function reportChanges(
   if (json === true)
     console.log(JSON.stringify({ schema: "ringrift.up/1", changes: made, notes, join }, null, 2));
   else {
-    const unchanged =
-      notes.length === 0 ? "This host needs no change." : "This command would change nothing.";
+    const unchanged = notes.length === 0 ? "This host is up to date." : "No changes would be made.";
     for (const line of [...(isDry && made.length === 0 ? [unchanged] : []), ...notes]) console.log(line);
   }
 }
 
 function addressLines({ server, agent, wasSetUp }: Plan, places: Places, up: string): readonly string[] {
   const sudo = places === systemPlaces ? "sudo " : "";
-  const forCommands = sudo === "" ? [`  commands   export PATH=~/.local/bin:$PATH`] : [];
-  if (server === null) return [...forCommands, `${agent?.nodeId} is watched.`];
+  const forCommands = sudo === "" ? ["  CLI        export PATH=~/.local/bin:$PATH"] : [];
+  if (server === null) return [...forCommands, `Monitoring ${agent?.nodeId}.`];
   return [
-    `  page       ${server.publicUrl ?? ownEntry(server).href}`,
+    `  dashboard  ${server.publicUrl ?? ownEntry(server).href}`,
     ...(isAlone(server) ? sshTunnel(server.port, process.env).map((line) => `             ${line}`) : []),
     ...(server.apiTokenFile === null
       ? []
       : [
           `  API token  ${sudo}cat ${sudo === "" ? homePath(server.apiTokenFile) : shellWord(server.apiTokenFile)}`,
         ]),
-    ...(wasSetUp ? [] : [`  messages   nobody gets any yet: ${sudo}ringrift notify add slack URL`]),
+    ...(wasSetUp ? [] : [`  receivers  none configured: ${sudo}ringrift notify add slack URL`]),
     ...forCommands,
     ...(isAlone(server)
-      ? ["", `Only this host reaches the server. To let others join, run: ${up} --address ADDRESS`]
+      ? [
+          "",
+          `The server is listening on loopback only. To let other hosts join, run: ${up} --address ADDRESS`,
+        ]
       : []),
   ];
 }

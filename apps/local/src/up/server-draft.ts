@@ -9,7 +9,7 @@ import { entriesOf, isOwnEntry, presentServers, withOwnEntry } from "./server-li
 import { type SettingValues, valuesIn, withSettings } from "./settings-text.ts";
 
 const publicNote =
-  "The internet may reach this server, so reading needs the API token. Nothing that it sends is encrypted. See `ringrift manual mutual-tls`.";
+  "This server may be reachable from the internet, so read access requires the API token. Traffic is not encrypted. See `ringrift manual mutual-tls`.";
 
 /**
  * Adds to the settings of a server what they lack: where it is, and its secrets.

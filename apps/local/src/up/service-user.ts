@@ -37,13 +37,13 @@ export function prepareUser(secrets: readonly string[], changes: Changes): reado
     });
   if (!changes.isDry) mkdirSync(data, { recursive: true });
   for (const path of [data, settingsFolder, settings].filter((each) => existsSync(each) && !mayRead(each)))
-    changes.make(`let all users read ${path}`, () => chmodSync(path, path === settings ? 0o644 : 0o755));
+    changes.make(`make ${path} world-readable`, () => chmodSync(path, path === settings ? 0o644 : 0o755));
   for (const path of new Set(secrets))
     if (!existsSync(path) || !mayRead(path))
-      changes.make(`give ${path} to the user ${user}`, () => run("chown", `${user}:`, path));
+      changes.make(`change the owner of ${path} to ${user}`, () => run("chown", `${user}:`, path));
   return isOfOthers
     ? [
-        `The services run as the user ${user} that this host had before. Who logs in as it can read their keys.`,
+        `The services run as the existing user ${user}. Anyone who can log in as this user can read their keys.`,
       ]
     : [];
 }
@@ -52,7 +52,7 @@ export function prepareUser(secrets: readonly string[], changes: Changes): reado
 export function takeData(app: App, changes: Changes): void {
   const folder = join(systemPlaces.data, app);
   if (tryToRun("find", folder, "!", "-user", user, "-print", "-quit"))
-    changes.make(`give ${folder} to the user ${user}`, () => run("chown", "-hR", `${user}:`, folder));
+    changes.make(`change the owner of ${folder} to ${user}`, () => run("chown", "-hR", `${user}:`, folder));
 }
 
 function mayRead(path: string): boolean {

@@ -101,9 +101,9 @@ export function serviceOf(app: App, all: readonly Service[]): Service {
   const ofApp = all.filter((each) => each.app === app);
   const found = ofApp.find(({ startedAtMs }) => startedAtMs !== null) ?? ofApp.find(isInUse) ?? ofApp[0];
   if (found !== undefined && !found.isMasked) return found;
-  throw new RingRiftError(`Somebody has masked ${found?.name}, so it may not start.`, {
+  throw new RingRiftError(`${found?.name} is masked and cannot be started.`, {
     code: "SERVICE_MASKED",
-    nextStep: `To allow it, run: sudo systemctl unmask --no-reload ${found?.name}`,
+    nextStep: `To unmask it, run: sudo systemctl unmask --no-reload ${found?.name}`,
   });
 }
 

@@ -5,7 +5,7 @@ import { RingRiftError } from "@ringrift/protocol";
 export type SettingValues = Readonly<Record<string, string | readonly string[]>>;
 
 const heading =
-  "# Settings of RingRift on this host. `ringrift manual settings` lists them. After a change, run: sudo ringrift up\n";
+  "# RingRift configuration. Reference: `ringrift manual settings`. To apply changes, run: sudo ringrift up\n";
 
 /** The text of a settings file with these values. All else stays as people wrote it. An empty value removes its key. */
 export function withSettings(text: string | null, values: SettingValues): string {
@@ -42,7 +42,7 @@ export function givenSettings(pairs: readonly string[]): SettingValues {
   for (const pair of pairs) {
     const [, key, value = ""] = /^([^=]+)=(.*)$/s.exec(pair) ?? [];
     if (key === undefined)
-      throw new RingRiftError(`--set needs a key and a value, such as expectedGpus=8, and got "${pair}".`, {
+      throw new RingRiftError(`Invalid --set "${pair}": expected key=value, such as expectedGpus=8.`, {
         code: "SETTING_WITHOUT_VALUE",
       });
     if (key === "dataDir")
@@ -51,7 +51,7 @@ export function givenSettings(pairs: readonly string[]): SettingValues {
           key,
           source: "--set",
           value,
-          problem: "is always the same folder with `up`; mount another disk there",
+          problem: "cannot be changed with `up`; mount another disk at the data directory instead",
         },
       ]);
     if (key === "servers" && value === "")

@@ -58,7 +58,7 @@ export async function startServices(
     .map(({ program }) => serviceOf(program, units))
     .flatMap(({ name, isEnabled }) => (isEnabled ? [] : [name]));
   if (fresh.length > 0)
-    changes.make(`start ${fresh.join(" and ")} at each boot`, () => setBootStart("enable", ...fresh));
+    changes.make(`enable ${fresh.join(" and ")} at boot`, () => setBootStart("enable", ...fresh));
   // The first of several servers waits for the others, and they are started after it.
   const mayWait =
     plan.server !== null &&
@@ -79,7 +79,7 @@ export async function startServices(
     serviceOf("node-agent", units).name !== unitWithDaemons
   )
     notes.push(
-      `This agent does not run the daemons of ${daemons}. For that, enable ${unitWithDaemons}. See \`ringrift manual operating\`.`,
+      `This agent does not run the daemons defined in ${daemons}. To run them, enable ${unitWithDaemons}. See \`ringrift manual daemons\`.`,
     );
   return notes;
 }
@@ -137,7 +137,7 @@ async function startService(
       runs && config.program === "node-agent" && name !== unitWithDaemons ? await runningDaemons(config) : [];
     if (daemons.length > 0)
       return [
-        `${name} runs on as it was, since a restart would end its daemons: ${daemons.join(", ")}. When they may end, run: sudo systemctl restart ${name}`,
+        `${name} was not restarted because that would terminate its daemons: ${daemons.join(", ")}. When it is safe to do so, run: sudo systemctl restart ${name}`,
       ];
     if (name !== unitWithDaemons) takeData(config.program, changes);
     changes.make(`${runs ? "restart" : "start"} ${name}`, () => run("systemctl", "restart", name));
@@ -152,9 +152,9 @@ export function needReadableSecrets({ server }: Plan, units: readonly Service[])
   const files = [...secretsOf(server), ...Object.values(server.meshTls ?? {})];
   const hidden = files.find((path) => /^\/(?:root|home|tmp)\//.test(path));
   if (hidden !== undefined)
-    throw new RingRiftError(`The server runs in a sandbox that hides ${hidden}.`, {
+    throw new RingRiftError(`${hidden} is not accessible from the server's systemd sandbox.`, {
       code: "FILE_HIDDEN",
-      nextStep: `Move the file to ${systemPlaces.settingsFolder}, and name it there in the settings.`,
+      nextStep: `Move the file to ${systemPlaces.settingsFolder} and update its path in the configuration.`,
     });
 }
 
@@ -176,18 +176,18 @@ async function waitForService(config: ServiceConfig, mayWait: boolean): Promise<
   const [missing, service] = [await whatIsMissing(config), now()];
   if (missing === null)
     throw new RingRiftError(
-      `${service.name} does not answer at ${ownUrl(config)}. The end of its log:\n${lastLines(service)}`,
+      `${service.name} is not responding at ${ownUrl(config)}. Recent log output:\n${lastLines(service)}`,
       {
         code: "SERVICE_FAILED",
-        nextStep: "Fix that, then run this command again.",
+        nextStep: "Fix the error, then rerun this command.",
       },
     );
   if (missing.length === 0 || (await isWaitingToBeAdded(config))) return [];
-  const problem = `${service.name} runs, but cannot work yet: ${missing.join("; ")}.`;
-  if (mayWait) return [`${problem} It goes on by itself when most servers run.`];
+  const problem = `${service.name} is running but not ready: ${missing.join("; ")}.`;
+  if (mayWait) return [`${problem} It recovers automatically once a majority of servers are running.`];
   const nextStep =
     config.program === "node-agent"
-      ? "This says why: sudo ringrift doctor"
-      : "This says why: ringrift leader";
+      ? "For details, run: sudo ringrift doctor"
+      : "For details, run: ringrift leader";
   throw new RingRiftError(problem, { code: "SERVICE_NOT_READY", nextStep });
 }

@@ -45,7 +45,7 @@ export async function up(options: UpOptions): Promise<void> {
   const { script, isChanged, notes } = await setUp(plan, { places, units, changes }, options.archive ?? []);
   release();
   const stale =
-    runsAlready && isChanged ? ["RingRift runs here already. The changes count from its next start."] : [];
+    runsAlready && isChanged ? ["RingRift is already running. Changes take effect after a restart."] : [];
   const outcome = {
     plan,
     places,
@@ -110,20 +110,20 @@ async function setUp(
 
 function placesFor({ foreground = false, dryRun = false, join, token }: UpOptions): Places {
   if (token !== undefined && join === undefined)
-    throw new RingRiftError("--token needs --join with the address of a server.", { code: "ADDRESS_NEEDED" });
+    throw new RingRiftError("--token requires --join with a server address.", { code: "ADDRESS_NEEDED" });
   if (isRoot() || (dryRun && !foreground)) return systemPlaces;
   if (foreground) return userPlaces();
   if (!hasSystemd()) throw noSystemd();
-  throw new RingRiftError("Only root can set up services.", {
+  throw new RingRiftError("Installing services requires root.", {
     code: "SERVER_DENIED",
     nextStep: "Use sudo. Without root, add --foreground.",
   });
 }
 
 function noSystemd(): RingRiftError {
-  return new RingRiftError("This host runs no systemd, so nothing would keep the services running.", {
+  return new RingRiftError("Cannot install services: systemd is not running on this host.", {
     code: "NO_SYSTEMD",
-    nextStep: "Add --foreground. Then they run as long as this command does.",
+    nextStep: "Add --foreground to run without systemd.",
   });
 }
 
@@ -144,7 +144,7 @@ async function reportAndWatch(outcome: Outcome, manner: Manner): Promise<void> {
   const { server } = outcome.plan;
   const isPersonThere = process.stdout.isTTY && process.stdin.isTTY && manner.json !== true;
   if (server === null || invitation === null || !isPersonThere) return;
-  console.log("\nHosts appear here as they join. Ctrl-C ends this list; RingRift runs on.");
+  console.log("\nWaiting for hosts to join. Press Ctrl-C to exit; RingRift keeps running.");
   const end = new AbortController();
   onEnd(() => end.abort());
   const tokenEnds = AbortSignal.timeout(Math.round(invitation.endsAt * 1000 - Date.now()));

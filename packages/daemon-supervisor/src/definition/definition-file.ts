@@ -49,9 +49,9 @@ export function loadDaemonsFile(path: string): DaemonDefinition[] {
   try {
     text = readFileSync(path, "utf8");
   } catch (error) {
-    throw new RingRiftError(`Cannot read the daemons file ${path}: ${errorText(error)}`, {
+    throw new RingRiftError(`Failed to read daemons file ${path}: ${errorText(error)}`, {
       code: "DAEMONS_FILE_UNREADABLE",
-      nextStep: "Give the path of a readable YAML file with a list under the key daemons.",
+      nextStep: "Specify a readable YAML file with a list under the `daemons` key.",
       cause: error,
     });
   }

@@ -57,12 +57,12 @@ export function silenceMistake(
 ): string | null {
   if (kind !== undefined && !isKnownKind(kind)) {
     const near = nearestName(kind, Object.keys(faultCatalog));
-    return `There is no kind of fault called ${kind}.${near === null ? "" : ` Did you mean ${near}?`}`;
+    return `Unknown fault kind ${kind}.${near === null ? "" : ` Did you mean ${near}?`}`;
   }
   const named = nodes.filter(({ id }) => node === undefined || fitsNode(node, id));
-  if (node !== undefined && named.length === 0) return `No node is called ${node}.`;
+  if (node !== undefined && named.length === 0) return `No node matches ${node}.`;
   if (label === undefined || named.some((one) => fitsLabel(label, labelsOf(one)))) return null;
-  return `No node${node === undefined ? "" : ` called ${node}`} has the label ${label}.`;
+  return `No node${node === undefined ? "" : ` matching ${node}`} has the label ${label}.`;
 }
 
 function isKnownKind(kind: string): boolean {

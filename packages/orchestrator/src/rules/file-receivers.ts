@@ -17,7 +17,7 @@ export function readReceiver(
   );
   const severity = fields.get("severity");
   if (severity !== undefined && severity !== "warning" && severity !== "critical") {
-    places.mistake(entry, `has the severity "${severity}"; warning or critical is accepted`);
+    places.mistake(entry, `has invalid severity "${severity}"; expected warning or critical`);
     return [];
   }
   const remind = fields.get("remind");
@@ -25,7 +25,7 @@ export function readReceiver(
   if (remind !== undefined && remind !== "never" && (remindSeconds ?? 0) < 300) {
     places.mistake(
       entry,
-      `has the reminder "${remind}"; never, or a time of 5m or more such as 4h, is accepted`,
+      `has invalid reminder interval "${remind}"; expected never, or a duration of at least 5m, such as 4h`,
     );
     return [];
   }
@@ -43,7 +43,7 @@ export function readReceiver(
     return [given];
   } catch (error) {
     if (!(error instanceof RingRiftError)) throw error;
-    places.mistake(entry, `cannot be used. ${error.message} ${error.nextStep ?? ""}`.trim());
+    places.mistake(entry, `is invalid. ${error.message} ${error.nextStep ?? ""}`.trim());
     return [];
   }
 }

@@ -37,7 +37,7 @@ const nodeEvents: readonly string[] = [
 ] satisfies readonly EventName[];
 
 const conditionExamples =
-  '"gpu_temperature_celsius > 85 for 10m" or "GPU_ERROR 5 times within 1h" is accepted';
+  'expected a condition such as "gpu_temperature_celsius > 85 for 10m" or "GPU_ERROR 5 times within 1h"';
 /** A fault that must last longer than a day could not be sent to other servers. */
 const maxForSeconds = 86_400;
 const maxWithinSeconds = 7 * 86_400;
@@ -57,23 +57,23 @@ export function readCondition(text: string): RuleCondition | Mistake {
   const reading = name.replace(/^ringrift_/, "");
   const known = readingLabels.get(reading);
   if (known !== undefined) return readReading(reading, known, rest);
-  if (name === "" || rest === "") return { mistake: `it is no condition; ${conditionExamples}` };
+  if (name === "" || rest === "") return { mistake: `invalid syntax; ${conditionExamples}` };
   return {
-    mistake: `${name} is no reading.${hint(name, [...readingLabels.keys()], "`ringrift manual checks`")}`,
+    mistake: `unknown metric ${name}.${hint(name, [...readingLabels.keys()], "`ringrift manual checks`")}`,
   };
 }
 
 function readEvent(event: string, rest: string): RuleCondition | Mistake {
   if (!nodeEvents.includes(event))
-    return { mistake: `${event} is no event of a node.${hint(event, nodeEvents, null)}` };
+    return { mistake: `unknown node event ${event}.${hint(event, nodeEvents, null)}` };
   const found = /^(?:(\d{1,6}) times? )?within (.+)$/.exec(rest);
-  if (found === null) return { mistake: `it is not complete; "${event} 5 times within 1h" is accepted` };
+  if (found === null)
+    return { mistake: `incomplete condition; expected the form "${event} 5 times within 1h"` };
   const count = Number(found[1] ?? 1);
-  if (count < 1 || count > maxCount)
-    return { mistake: `it counts to ${count}; 1 to ${maxCount} times is accepted` };
+  if (count < 1 || count > maxCount) return { mistake: `invalid count ${count}; expected 1 to ${maxCount}` };
   const withinSeconds = readSpan(found[2] ?? "");
   if (withinSeconds === null || withinSeconds > maxWithinSeconds)
-    return { mistake: `the time behind "within" is "${found[2]}"; ${spanText}, at most 7d, is accepted` };
+    return { mistake: `invalid "within" duration "${found[2]}"; expected ${spanText}, up to 7d` };
   return { type: "event", event, count, withinSeconds };
 }
 
@@ -82,19 +82,20 @@ const comparison =
 
 function readReading(reading: string, known: readonly string[], rest: string): RuleCondition | Mistake {
   const groups = comparison.exec(rest)?.groups;
-  if (groups === undefined) return { mistake: `it is not complete; "${reading} > 85 for 10m" is accepted` };
+  if (groups === undefined)
+    return { mistake: `incomplete condition; expected the form "${reading} > 85 for 10m"` };
   const { labels: labelText = "", sign = "", amount = "", unit = "", span } = groups;
   const labels = readLabels(labelText, known);
   if ("mistake" in labels) return labels as Mistake;
   const limit = inReadingUnit(reading, Number(amount), unit);
-  if (limit === null) return { mistake: `the unit is "${unit}"; ${unitsText(reading)} is accepted` };
+  if (limit === null) return { mistake: `invalid unit "${unit}"; expected ${unitsText(reading)}` };
   if (unitIn(reading) === "ratio" && Math.abs(limit) > 1)
     return {
-      mistake: `${reading} is a share from 0 to 1, so this can never be. Write ${amount}% for ${amount} percent`,
+      mistake: `${reading} is a ratio from 0 to 1, so the threshold is out of range. Use ${amount}% for ${amount} percent`,
     };
   const forSeconds = span === undefined ? null : readSpan(span);
   if (span !== undefined && (forSeconds === null || forSeconds > maxForSeconds))
-    return { mistake: `the time behind "for" is "${span}"; ${spanText}, at most 1d, is accepted` };
+    return { mistake: `invalid "for" duration "${span}"; expected ${spanText}, up to 1d` };
   const type = "reading";
   return { type, reading, labels, comparison: (sign === "=" ? "==" : sign) as Comparison, limit, forSeconds };
 }
@@ -106,10 +107,10 @@ function readLabels(text: string, known: readonly string[]): Readonly<Record<str
     const [, name = "", quoted, plain] = /^\s*(\w+)\s*=\s*(?:"([^"]*)"|([^"\s]+))\s*$/.exec(pair) ?? [];
     const value = quoted ?? plain;
     if (value === undefined)
-      return { mistake: `"${pair.trim()}" stands between { and }; name="value" is accepted` };
+      return { mistake: `invalid label matcher "${pair.trim()}"; expected name="value"` };
     if (!known.includes(name))
       return {
-        mistake: `this reading has no label ${name}; ${known.length === 0 ? "it has no labels" : `${known.join(", ")} is accepted`}`,
+        mistake: `unknown label ${name}; ${known.length === 0 ? "this metric has no labels" : `expected one of ${known.join(", ")}`}`,
       };
     labels[name] = value;
   }
@@ -118,13 +119,15 @@ function readLabels(text: string, known: readonly string[]): Readonly<Record<str
 
 function unitsText(reading: string): string {
   const names = unitNames(reading);
-  return names.length === 0 ? "a number without a unit" : `a number alone or with ${names.join(", ")}`;
+  return names.length === 0
+    ? "a number without a unit"
+    : `a number, optionally followed by ${names.join(", ")}`;
 }
 
 function hint(typed: string, known: readonly string[], page: string | null): string {
   const near = nearestName(typed, known);
   if (near !== null) return ` Did you mean ${near}?`;
-  return page === null ? ` One of these is accepted: ${known.join(", ")}` : ` See ${page} for all of them`;
+  return page === null ? ` Expected one of: ${known.join(", ")}` : ` See ${page} for the full list`;
 }
 
 /** The condition as a person writes it. */

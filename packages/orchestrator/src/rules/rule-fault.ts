@@ -15,7 +15,7 @@ export function readingFault(rule: AlertRule<ReadingCondition>, { labels, value 
   const of = Object.entries(labels).filter(([name]) => !isSecondName(name, labels));
   const which = of.map(([name, text]) => `${name} ${text}`).join(", ");
   const values = { ...labels, value: valueText(reading, value ?? 0), limit: valueText(reading, limit) };
-  const summary = `${which === "" ? "" : `${which}: `}${reading} is ${values.value}, limit ${values.limit}`;
+  const summary = `${which === "" ? "" : `${which}: `}${reading} is ${values.value}, threshold ${values.limit}`;
   return {
     ...createCustomFault(rule.name, {
       severity: rule.severity,

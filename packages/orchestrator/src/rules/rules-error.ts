@@ -8,7 +8,7 @@ export class RulesError extends RingRiftError {
     super(mistakes.join("\n"), {
       code: "RULES_INVALID",
       nextStep:
-        "See `ringrift manual rules` for the form of the file. `ringrift-health-server config check --rules-file FILE` tries it.",
+        "See `ringrift manual rules` for the file format. Validate with `ringrift server config check --rules-file FILE`.",
     });
     this.mistakes = mistakes;
   }

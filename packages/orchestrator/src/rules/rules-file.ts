@@ -34,7 +34,7 @@ const ruleName = /^[a-z][a-z0-9_-]{0,49}$/;
 const maxAfterSeconds = 86_400;
 const ruleKeys = ["when", "severity", "summary", "action", "nodes", "label"] as const;
 const elsewhere = {
-  for: 'write it behind the condition: "when: gpu_temperature_celsius > 85 for 10m"',
+  for: 'append it to the condition: "when: gpu_temperature_celsius > 85 for 10m"',
 };
 const changeKeys = ["severity", "after", "recovery"] as const;
 /** Faults that no drained node helps against. */
@@ -67,7 +67,7 @@ export function parseRulesFile(text: string, file: string, complete: CompleteRec
   const entries = entriesOf(places, parts.get("rules"));
   const excess = entries[maxRules];
   if (excess !== undefined)
-    places.mistake(excess, `is rule number ${maxRules + 1}; at most ${maxRules} are accepted`);
+    places.mistake(excess, `is rule number ${maxRules + 1}; the limit is ${maxRules}`);
   const rules = entries.flatMap((entry) => readRule(places, entry) ?? []);
   const receivers = entriesOf(places, parts.get("receivers")).flatMap((entry) =>
     readReceiver(places, entry, complete),
@@ -84,11 +84,11 @@ function entriesOf(places: YamlPlaces, part: YamlEntry | undefined): readonly Ya
 function readChange(places: YamlPlaces, entry: YamlEntry): FaultChange {
   const { key } = entry;
   if (unchangeable.has(key))
-    places.mistake(entry, "cannot be changed, because no leader is there to judge it");
+    places.mistake(entry, "cannot be overridden because it fires when there is no leader to evaluate rules");
   else if (!Object.hasOwn(faultCatalog, key) && !key.startsWith("custom:"))
     places.mistake(
       entry,
-      `is no kind of fault.${didYouMean(key, Object.keys(faultCatalog))} See \`ringrift manual runbooks\``,
+      `is not a known fault kind.${didYouMean(key, Object.keys(faultCatalog))} See \`ringrift manual runbooks\``,
     );
   if (entry.text !== null) return { severity: readSeverity(places, entry) };
   const fields = fieldsOf(places, entry, changeKeys);
@@ -102,16 +102,16 @@ function readChange(places: YamlPlaces, entry: YamlEntry): FaultChange {
 
 function readRecovery(places: YamlPlaces, entry: YamlEntry, kind: string): boolean {
   const { text } = entry;
-  if (text !== "act" && text !== "advise") places.mistake(entry, `${said(entry)}; advise or act is accepted`);
+  if (text !== "act" && text !== "advise") places.mistake(entry, `${said(entry)}; expected advise or act`);
   else if (text === "act" && ofNoNode.includes(kind))
-    places.mistake(entry, `is "act", but to drain a node does not help against ${kind}`);
+    places.mistake(entry, `is "act", but draining does not remediate ${kind}`);
   return text === "act";
 }
 
 function readAfter(places: YamlPlaces, entry: YamlEntry): number {
   const seconds = entry.text === "0" ? 0 : readSpan(entry.text ?? "");
   if (seconds !== null && seconds <= maxAfterSeconds) return seconds;
-  places.mistake(entry, `${said(entry)}; ${spanText}, at most 1d, is accepted`);
+  places.mistake(entry, `${said(entry)}; expected ${spanText}, up to 1d`);
   return 0;
 }
 
@@ -121,14 +121,14 @@ function readRule(places: YamlPlaces, entry: YamlEntry): AlertRule | null {
   if (!ruleName.test(name))
     places.mistake(
       entry,
-      "cannot be the name of a rule; a lower-case letter, then up to 49 of these, digits, dashes and underscores are accepted",
+      "is not a valid rule name; expected up to 50 lowercase letters, digits, dashes and underscores, starting with a letter",
     );
   const fields = entry.text === null ? fieldsOf(places, entry, ruleKeys) : { when: entry };
   const { when, severity, summary, action, nodes, label } = fields as Partial<
     Record<(typeof ruleKeys)[number], YamlEntry>
   >;
   if (when === undefined) {
-    places.mistake(entry, 'has no condition; add for example "when: gpu_temperature_celsius > 85 for 10m"');
+    places.mistake(entry, 'has no condition; add one such as "when: gpu_temperature_celsius > 85 for 10m"');
     return null;
   }
   const condition = readCondition(textOf(places, when));
@@ -151,13 +151,13 @@ function readSeverity(places: YamlPlaces, entry: YamlEntry): FaultSeverity {
   const found = faultSeverities.find((severity) => severity === entry.text);
   if (found !== undefined) return found;
   const near = didYouMean(entry.text ?? "", faultSeverities);
-  places.mistake(entry, `${said(entry)}; info (no alert), warning or critical is accepted.${near}`);
+  places.mistake(entry, `${said(entry)}; expected info (no alert), warning or critical.${near}`);
   return "warning";
 }
 
 function readLabel(places: YamlPlaces, entry: YamlEntry): string {
   const text = textOf(places, entry);
-  if (!text.includes("=")) places.mistake(entry, `${said(entry)}; a label such as rack=r12 is accepted`);
+  if (!text.includes("=")) places.mistake(entry, `${said(entry)}; expected a label such as rack=r12`);
   return text;
 }
 
@@ -170,7 +170,7 @@ function readText(places: YamlPlaces, entry: YamlEntry, condition: RuleCondition
     if (!known.includes(name))
       places.mistake(
         entry,
-        `has ${whole}, which is unknown here; ${known.map((each) => `{${each}}`).join(", ")} is accepted`,
+        `contains unknown placeholder ${whole}; expected one of ${known.map((each) => `{${each}}`).join(", ")}`,
       );
   return text;
 }
@@ -186,12 +186,12 @@ function fieldsOf<Key extends string>(
 }
 
 function textOf(places: YamlPlaces, entry: YamlEntry): string {
-  if (entry.text === null || entry.text === "") places.mistake(entry, "must have one text as its value");
+  if (entry.text === null || entry.text === "") places.mistake(entry, "must be a string");
   return entry.text ?? "";
 }
 
 function said({ text }: YamlEntry): string {
-  return text === null ? "is a list or a map" : `is "${text}"`;
+  return text === null ? "is a list or mapping" : `is "${text}"`;
 }
 
 function didYouMean(typed: string, known: readonly string[]): string {

@@ -27,9 +27,7 @@ export class YamlPlaces {
     this.#lines = new yaml.LineCounter();
     const document = yaml.parseDocument(text, { lineCounter: this.#lines, uniqueKeys: true });
     for (const error of document.errors)
-      this.mistakes.push(
-        `${this.#at(error.pos[0])}: is not valid YAML: ${error.message.split("\n")[0] ?? ""}`,
-      );
+      this.mistakes.push(`${this.#at(error.pos[0])}: invalid YAML: ${error.message.split("\n")[0] ?? ""}`);
     const node = document.errors.length > 0 ? null : document.contents;
     this.root = { key: "", path: "", offset: 0, node, text: node === null ? "" : null };
   }
@@ -47,7 +45,7 @@ export class YamlPlaces {
     const { isMap, isScalar } = this.#yaml;
     if (of.node === null) return [];
     if (!isMap(of.node)) {
-      this.mistake(of, "must be a map: one `key: value` a line");
+      this.mistake(of, "must be a mapping with one `key: value` per line");
       return [];
     }
     return of.node.items.flatMap((pair): YamlEntry[] => {
@@ -63,7 +61,7 @@ export class YamlPlaces {
       };
       if (keys === null || keys.includes(key)) return [entry];
       const near = nearestName(key, keys);
-      const accepted = `${keys.join(", ")} is accepted.${near === null ? "" : ` Did you mean ${near}?`}`;
+      const accepted = `expected one of ${keys.join(", ")}.${near === null ? "" : ` Did you mean ${near}?`}`;
       this.mistake(entry, `is unknown; ${elsewhere[key] ?? accepted}`);
       return [];
     });

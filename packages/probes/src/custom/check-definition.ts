@@ -18,7 +18,10 @@ export const checkName = /^[a-z][a-z0-9_-]{0,49}$/;
 const definition = z.strictObject({
   name: z
     .string()
-    .regex(checkName, "a lower-case letter, then up to 49 letters, digits, dashes and underscores"),
+    .regex(
+      checkName,
+      "expected a lowercase letter followed by up to 49 letters, digits, dashes and underscores",
+    ),
   /** Program and arguments; no shell reads them. */
   command: z.array(z.string().min(1).max(4096)).min(1).max(100),
   intervalSeconds: z.number().min(1).max(86_400).default(standardCheck.intervalSeconds),
@@ -52,7 +55,7 @@ export function parseChecksFile(text: string, file: string): CheckDefinition[] {
     );
   const names = new Set<string>();
   for (const { name } of parsed.data.checks) {
-    if (names.has(name)) throw invalid(file, `two checks are called ${name}`);
+    if (names.has(name)) throw invalid(file, `duplicate check name ${name}`);
     names.add(name);
   }
   return parsed.data.checks;
@@ -72,6 +75,6 @@ function invalid(where: string, what: string): ProbeError {
   return new ProbeError(
     "CHECKS_INVALID",
     `${where}: ${what}`,
-    "See `ringrift manual custom-checks` for the form of the file and of a check's program.",
+    "See `ringrift manual custom-checks` for the file format and plugin interface.",
   );
 }

@@ -21,7 +21,7 @@ const secondsOf: Readonly<Record<string, number>> = {
 };
 
 /** What {@link readSpan} takes, for messages. */
-export const spanText = "a time such as 30m, 2h, 3d or 2w";
+export const spanText = "a duration such as 30m, 2h, 3d or 2w";
 
 /** Seconds of a span such as `90s`, `30m`, `2h`, `1.5d` or `2w`; null for any other text and for nothing. */
 export function readSpan(text: string): number | null {

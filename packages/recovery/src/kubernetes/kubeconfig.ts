@@ -27,11 +27,11 @@ export function readKubeconfig(document: unknown): ReadonlyMap<string, string> {
   const fields = new Map<string, string>();
   for (const [name, value] of parts.flatMap((part) => Object.entries(part ?? {}))) {
     if (idle.has(name) || !value) continue;
-    if (!usable.has(name) || typeof value !== "string") throw badKubeconfig(`${name} is not supported in it`);
+    if (!usable.has(name) || typeof value !== "string") throw badKubeconfig(`${name} is not supported`);
     fields.set(name, value);
   }
   if (!/^https:\/\/./.test(fields.get("server") ?? "") || !URL.canParse(fields.get("server") ?? ""))
-    throw badKubeconfig("its server has no address that starts with https://");
+    throw badKubeconfig("the server URL must start with https://");
   return fields;
 }
 
@@ -47,15 +47,15 @@ function named(document: unknown, kind: "context" | "cluster" | "user", name: un
   const found = Array.isArray(list) ? list.find((each) => fieldOf(each, "name") === name) : undefined;
   const part = fieldOf(found, kind);
   if (name === undefined || typeof part !== "object" || part === null)
-    throw badKubeconfig(`it has no ${kind} ${name === undefined ? "that is current" : `"${name}"`}`);
+    throw badKubeconfig(`${kind} ${name === undefined ? "for current-context" : `"${name}"`} not found`);
   return part;
 }
 
 export function badKubeconfig(why: string, cause?: unknown): SchedulerError {
-  return new SchedulerError(`The file of KUBECONFIG cannot be used: ${why}.`, {
+  return new SchedulerError(`Failed to load KUBECONFIG: ${why}.`, {
     code: "SCHEDULER_FAILED",
     nextStep:
-      "Write one file with the address, the authority and the token of a service account. See `ringrift manual recovery`.",
+      "Provide a single kubeconfig with the server URL, CA certificate and service account token. See `ringrift manual recovery`.",
     cause,
   });
 }
