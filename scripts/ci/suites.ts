@@ -171,7 +171,7 @@ export const suites: readonly Suite[] = [
   { name: "libraries", tier: "full", include: system("libraries"), needs: [] },
   { name: "first-start", tier: "full", include: system("first-start"), needs: ["curl", "ps"] },
   { name: "simulator", tier: "full", include: system("simulator"), needs: [] },
-  { name: "quiet", tier: "full", include: system("quiet quiet-month"), needs: [] },
+  { name: "quiet", tier: "full", include: system("quiet quiet-month quiet-upgrade"), needs: [] },
   {
     name: "kills",
     tier: "full",
