@@ -75,7 +75,10 @@ async function toldTo(server: Member): Promise<object> {
   const { daemons } = await ask<DaemonList>(worker, "/v1/daemons");
   return {
     retired: nodes.flatMap(({ id, retired }) => (retired === null ? [] : { id, ...retired })),
-    alerts: alerts.filter(({ kind }) => kind === "node_down"),
+    // Versions word the same alert differently.
+    alerts: alerts
+      .filter(({ kind }) => kind === "node_down")
+      .map(({ summary, action, evidence, ...alert }) => alert),
     silences: silences.map(({ alerts: count, ...silence }) => silence),
     receivers: receivers.map(({ state, answer, ...rest }) => rest),
     // Ages go on, and older servers name no limit.

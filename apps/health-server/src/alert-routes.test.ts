@@ -145,7 +145,7 @@ describe("acknowledging alerts", () => {
   it("marks none when one of them is not open any more", async () => {
     const answer = await call("POST", `alerts/${ids.slow},${ids.over},nowhere/ack`);
     expect(answer).toMatchObject({ status: 404, json: { code: "ALERT_NOT_OPEN" } });
-    expect(answer.json.detail).toMatch(/over000000, nowhere .*ringrift alerts/);
+    expect(answer.json.detail).toMatch(/over000000, nowhere\. .*ringrift alerts/);
     expect(decisions).toBe("");
   });
 

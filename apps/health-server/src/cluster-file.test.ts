@@ -70,5 +70,5 @@ it("reads the file of an older version", async () => {
 it("goes on with the cut view where the whole one is damaged, and says so", async () => {
   await save(saved);
   change({ deflatedView: "AAAA" });
-  expect([open().load()?.decided, problems]).toEqual([cut, [expect.stringContaining("is damaged")]]);
+  expect([open().load()?.decided, problems]).toEqual([cut, [expect.stringContaining("is corrupt")]]);
 });

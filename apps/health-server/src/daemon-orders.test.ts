@@ -103,8 +103,8 @@ describe("an order for a daemon, given to a server", () => {
   });
 
   it.each([
-    ["alive", "It is connected to other servers: send this to one of them."],
-    ["down", "See what is wrong with it: ringrift node gpu-1"],
+    ["alive", "The node is connected to other servers. Send the request to one of them."],
+    ["down", "Inspect the node: ringrift node gpu-1"],
   ] as const)("for a node without a connection, which is %s, says what to do", async (link, next) => {
     const { call } = await served(refusal("NOT_CONNECTED"), { link });
     expect(await call("POST", "gpu-1/daemons/a/stop")).toMatchObject({
@@ -117,11 +117,11 @@ describe("an order for a daemon, given to a server", () => {
     const { call } = await served(refusal("NO_ANSWER"));
     expect(await call("POST", "gpu-1/daemons/a/stop")).toMatchObject({
       status: 504,
-      json: { detail: "No. It may still do this. See what became of the daemon: ringrift daemons" },
+      json: { detail: "No. The operation may still complete. Check the daemon's state: ringrift daemons" },
     });
     expect(await call("GET", "gpu-1/daemons/a/logs")).toMatchObject({
       status: 504,
-      json: { detail: "No. See what is wrong with it: ringrift node gpu-1" },
+      json: { detail: "No. Inspect the node: ringrift node gpu-1" },
     });
   });
 });

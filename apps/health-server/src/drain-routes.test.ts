@@ -84,7 +84,7 @@ it("asks back where more than a tenth of the watched nodes would be drained, wit
   const { order } = await served([scheduler]);
   const refused = {
     status: 409,
-    json: { code: "MANY_DRAINED", detail: "3 of 20 nodes would get no new jobs." },
+    json: { code: "MANY_DRAINED", detail: "3 of 20 nodes would be out of service." },
   };
   expect(await order("gpu-2", "drain", { others: ["gpu-3"] })).toMatchObject(refused);
   expect((await order("gpu-2", "drain")).status).toBe(200);
@@ -128,6 +128,6 @@ it("says that it misses Slurm where the nodes run its jobs", async () => {
   const job = { kind: "slurm", id: "7", name: "", user: null, startedAt: null, omittedProcesses: 0 } as const;
   const { get } = await served([], [{ ...job, processes: [] }]);
   expect((await get()).json).toMatchObject({
-    schedulers: [{ problem: expect.stringContaining("does not find Slurm") }],
+    schedulers: [{ problem: expect.stringContaining("Slurm was not found") }],
   });
 });

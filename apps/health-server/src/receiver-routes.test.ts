@@ -99,17 +99,17 @@ it("A receiver of the rules file can only be changed and removed there", async (
   const [status, { detail }] = await call("DELETE", "/v1/receivers/file");
   expect(status).toBe(409);
   expect(detail).toBe(
-    "The rules file of the servers names the receiver file. Remove it there, on each server. They read the file again within a minute.",
+    "Receiver file is defined in the rules file. Remove it in that file on every server. The file is reloaded within 1 minute.",
   );
 });
 
 it.each([
-  [{ type: "slak", target: "https://a" }, "There is no receiver of type slak. Did you mean slack?"],
-  [{ type: "slack", target: "hooks.slack.com" }, "This is not a URL. A slack receiver needs"],
-  [{ type: "pagerduty", target: "short" }, "An integration key has 32 letters and digits."],
-  [{ type: "email", target: "smtp://mail.example.org" }, "The target does not say who gets the mail"],
-  [{ type: "ntfy", target: "https://ntfy.sh/a", quiet: "night" }, "These are no quiet hours: night."],
-  [{ type: "ntfy", target: "https://ntfy.sh/a", timeZone: "Berlin" }, "There is no time zone Berlin."],
+  [{ type: "slak", target: "https://a" }, "Unknown receiver type slak. Did you mean slack?"],
+  [{ type: "slack", target: "hooks.slack.com" }, "Invalid URL. Receiver type slack requires"],
+  [{ type: "pagerduty", target: "short" }, "An integration key must be 32 alphanumeric characters."],
+  [{ type: "email", target: "smtp://mail.example.org" }, "The target has no recipient"],
+  [{ type: "ntfy", target: "https://ntfy.sh/a", quiet: "night" }, "Invalid quiet hours: night."],
+  [{ type: "ntfy", target: "https://ntfy.sh/a", timeZone: "Berlin" }, "Unknown time zone Berlin."],
 ])("A receiver that cannot work is refused: %j", async (body, reason) => {
   const [status, { detail }] = await setUp().call("POST", "/v1/receivers", body);
   expect(status).toBe(400);

@@ -24,7 +24,7 @@ it("The page of a fault says what it means and what to do, without a script", as
 it("A kind that is not known is answered with the list of all, and never as HTML", async () => {
   const { status, html } = await ask("/runbooks/%3Cscript%3Ealert(1)%3C%2Fscript%3E");
   expect(status).toBe(404);
-  expect(html).toContain("There is no runbook for <code>&lt;script&gt;alert(1)&lt;/script&gt;</code>.");
+  expect(html).toContain("No runbook exists for <code>&lt;script&gt;alert(1)&lt;/script&gt;</code>.");
   for (const kind of Object.keys(faultCatalog)) expect(html).toContain(`id="${kind}"`);
   expect((await ask("/runbooks/constructor")).status).toBe(404);
 });

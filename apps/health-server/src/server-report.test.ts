@@ -31,7 +31,7 @@ it.each([
   [{}, {}, []],
   [{ history: "full" }, {}, ["The server cannot save its history"]],
   [{ files: "full", history: "full" }, {}, ["The server cannot save its data"]],
-  [{ files: "full" }, { cannotSave: true }, ["The server cannot save its vote, so it does not vote"]],
+  [{ files: "full" }, { cannotSave: true }, ["The server cannot save its election state and is not voting"]],
   [{ address: "gone" }, { cannotSave: false }, ["The server cannot listen on its address"]],
 ])("a server with the problems %j and the vote %j reports %j", (problems, vote, faults) => {
   expect(server().look(0, problems, vote)).toEqual(faults);
@@ -43,7 +43,7 @@ it.each([
 ])("a file that was damaged at the start is a fault for one day: %j %j", (problems, vote) => {
   const { look } = server();
   expect(look(daySeconds - 1, problems, vote)).toEqual([
-    expect.stringContaining("could not use a saved file"),
+    expect.stringContaining("replaced an unusable state file"),
   ]);
   expect(look(daySeconds, problems, vote)).toEqual([]);
 });

@@ -177,8 +177,8 @@ describe("the jobs that a node's faults hit", () => {
     const pod = job(1, { kind: "kubernetes", name: "ml/trainer-0" });
     const jobs = [job(8), pod, job(1, { kind: "unknown" })];
     expect(hitJobs(node({ jobs, link: "down", state: "offline" }))).toEqual([
-      "job 88121 ran on it",
-      "pod ml/trainer-0 ran on it",
+      "job 88121 was running on it",
+      "pod ml/trainer-0 was running on it",
     ]);
     expect(hitJobs(node({ jobs }))).toEqual([]);
   });

@@ -117,8 +117,8 @@ describe("the nodes that idle or have too much to do", () => {
       node({ id: "cpu-1", gpus: [], jobs: [], resources: use(8, 0.04) }),
     ]);
     expect(idleNodes).toEqual([
-      { node: "gpu-1", gpus: 2, reason: "nobody uses its 2 GPUs" },
-      { node: "cpu-1", gpus: 0, reason: "its processor is 4 % busy" },
+      { node: "gpu-1", gpus: 2, reason: "2 GPUs unused" },
+      { node: "cpu-1", gpus: 0, reason: "CPU utilization is 4%" },
     ]);
   });
 
@@ -135,9 +135,7 @@ describe("the nodes that idle or have too much to do", () => {
     } as const;
     const run = { ...owner, command: "train.py", seenAt: now, world: null, ranks: [rank] };
     const { idleNodes } = resources([node({ gpus: [gpu("a")], jobs: [job("a")], runs: [run] })]);
-    expect(idleNodes).toEqual([
-      { node: "gpu-1", gpus: 1, reason: "1 GPU held by job 7, without any use for 2 h" },
-    ]);
+    expect(idleNodes).toEqual([{ node: "gpu-1", gpus: 1, reason: "1 GPU held by job 7, idle for 2 h" }]);
   });
 
   it("have too little processor or memory left, whatever their GPUs do", () => {
@@ -146,6 +144,6 @@ describe("the nodes that idle or have too much to do", () => {
       node({ id: "gpu-1", gpus: [busy], resources: use(8, 0.5, 0.97) }),
       node({ id: "gpu-2", gpus: [busy], resources: use(8, 0.5) }),
     ]);
-    expect(overloadedNodes).toEqual([{ node: "gpu-1", gpus: 1, reason: "its memory is 97 % used" }]);
+    expect(overloadedNodes).toEqual([{ node: "gpu-1", gpus: 1, reason: "memory utilization is 97%" }]);
   });
 });

@@ -79,7 +79,7 @@ describe("a job on several nodes", () => {
         subject: "job:slurm:4711",
         summary: "job 4711 is stuck: rank 2 on gpu-2 is stopped",
         evidence: expect.stringMatching(/the job runs on gpu-1, gpu-2$/),
-        action: "Continue the process on gpu-2: `kill -CONT 102`",
+        action: "Resume the process on gpu-2: `kill -CONT 102`",
         ageSeconds: 70,
       }),
     ]);
@@ -108,7 +108,7 @@ describe("a job on several nodes", () => {
       node({ id: "gpu-2", runs: [run([rank(2, 10), rank(3, 10)], { seenAt: now - 46 })] }),
     ];
     expect(faultsOf(nodes)).toMatchObject([
-      { summary: "job 4711 is stuck: rank 2 on gpu-2 does not answer" },
+      { summary: "job 4711 is stuck: rank 2 on gpu-2 is not responding" },
     ]);
   });
 
@@ -119,13 +119,15 @@ describe("a job on several nodes", () => {
       faultsOf([node({ id: "gpu-1", runs: [run([silent(0, kind), silent(1, "weak")])] })])[0];
     expect(faultOf("idle")).toMatchObject({
       severity: "critical",
-      summary: "job 4711 may be stuck: rank 0 on gpu-1 has its GPU at 0 %",
+      summary: "job 4711 may be stuck: rank 0 on gpu-1 has an idle GPU",
       ageSeconds: 200,
     });
-    expect(faultOf("idle")?.evidence).toBe("1 GPU shows full load but little power, as in a wait");
+    expect(faultOf("idle")?.evidence).toBe(
+      "1 GPU shows full utilization at low power, which suggests busy-waiting",
+    );
     expect(faultOf("weak")).toMatchObject({
       severity: "warning",
-      summary: "job 4711 may be stuck: its GPUs are busy, but use little power",
+      summary: "job 4711 may be stuck: its GPUs are busy at low power",
       evidence: "the job runs on gpu-1",
     });
   });
@@ -137,7 +139,7 @@ describe("a job on several nodes", () => {
       progress: { ...fine.progress, loss: "NaN", invalidLossSince: now - 40 },
     } as NodeRank;
     expect(faultsOf([node({ runs: [run([invalid])] })])).toMatchObject([
-      { kind: "loss_invalid", summary: "the loss of job 4711 is NaN", ageSeconds: 40 },
+      { kind: "loss_invalid", summary: "job 4711 reports a loss of NaN", ageSeconds: 40 },
     ]);
   });
 });
@@ -167,7 +169,7 @@ describe("a job of pods of which some have ended", () => {
     expect(faultsOf([waiting, over])).toMatchObject([
       {
         subject: "job:kubernetes:ml/mixtral",
-        summary: "job ml/mixtral is stuck: rank 2 in pod b has ended: ValueError (on gpu-2)",
+        summary: "job ml/mixtral is stuck: rank 2 in pod b exited: ValueError (on gpu-2)",
         action: expect.stringContaining("`kubectl logs --namespace ml b`"),
       },
     ]);
@@ -176,8 +178,8 @@ describe("a job of pods of which some have ended", () => {
   it("says that ranks are not seen where no node knows of their end", () => {
     expect(faultsOf([waiting])).toMatchObject([
       {
-        summary: "job ml/mixtral is stuck: no rank stands out",
-        evidence: expect.stringContaining("2 of 3 ranks are not seen"),
+        summary: "job ml/mixtral is stuck: no stalled rank identified",
+        evidence: expect.stringContaining("2 of 3 ranks are missing"),
         action: expect.stringContaining("`kubectl get pods --namespace ml`"),
       },
     ]);
@@ -239,7 +241,7 @@ it("A hang in a job of two runs is not blamed on the one that goes on", () => {
   ];
   const runs = [run(ranks, { kind: "kubernetes", id: "ml/ray", world: 2 })];
   expect(faultsOf([node({ id: "gpu-1", runs })])).toMatchObject([
-    { summary: "job ml/ray is stuck: rank 1 in pod b-1 sleeps (on gpu-1)" },
+    { summary: "job ml/ray is stuck: rank 1 in pod b-1 is sleeping (on gpu-1)" },
   ]);
 });
 

@@ -13,7 +13,7 @@ const reading = (fields: Partial<Reading> = {}): Reading => ({
 const check = (fields: Partial<CheckReport> = {}): CheckReport => ({
   check: "disk",
   state: "healthy",
-  reason: "50 % of / used",
+  reason: "50% of / used",
   details: { mounts: [{ mount: "/", ratio: 0.5 }] },
   readings: [reading()],
   observedAt: 10,
@@ -51,7 +51,7 @@ describe("reports that share what they have in common", () => {
   it("keep a reading and the details of the run before while they say the same", () => {
     const pool = new SharedReports();
     const before = pool.check(undefined, check());
-    const after = pool.check(before, check({ observedAt: 20, reason: "50 % of / used, still" }));
+    const after = pool.check(before, check({ observedAt: 20, reason: "50% of / used, still" }));
     expect(after.readings).toBe(before.readings);
     expect(after.details).toBe(before.details);
   });

@@ -88,12 +88,12 @@ describe("the endpoints", () => {
   it("list on /ready how the parts of the program do, which closes no gate", async () => {
     gates = [{ name: "mesh", ok: true, reason: "" }];
     for (let call = 0; call < 10; call += 1) history.recordError("the disk is full");
-    const parts = [{ name: "history", status: "unhealthy", message: expect.stringContaining("100 %") }];
+    const parts = [{ name: "history", status: "unhealthy", message: expect.stringContaining("100%") }];
     const answer = await build().request("/ready");
     expect(answer.status).toBe(200);
     expect(await answer.json()).toMatchObject({ ready: true, parts });
     const text = await (await build().request("/ready?verbose")).text();
-    expect(text).toMatch(/^\[\.\]history unhealthy: error rate 100 %.*; last error: the disk is full$/m);
+    expect(text).toMatch(/^\[\.\]history unhealthy: error rate 100%.*; last error: the disk is full$/m);
     const closed = await (await build(undefined, "secret").request("/ready")).json();
     expect(closed).toMatchObject({ parts: [{ name: "history", status: "unhealthy", message: "" }] });
   });
@@ -154,7 +154,7 @@ describe("listening", () => {
     open.push(first);
     await expect(listen({ app: build(), host: "127.0.0.1", port: first.port })).rejects.toMatchObject({
       code: "PORT_IN_USE",
-      message: `Port ${first.port} on 127.0.0.1 is in use by another program.`,
+      message: `Port ${first.port} on 127.0.0.1 is already in use.`,
     });
   });
 });
@@ -245,7 +245,7 @@ describe("changing calls", () => {
     expect(JSON.parse(refused.body)).toMatchObject({
       code: "TOKEN_NOT_CONFIGURED",
       detail:
-        "This program has no API token, so only its own host may change things or read logs. Set RINGRIFT_API_TOKEN_FILE.",
+        "No API token is configured, so only local clients can make changes or read logs. Set RINGRIFT_API_TOKEN_FILE.",
     });
   });
 

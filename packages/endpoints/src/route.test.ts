@@ -50,16 +50,20 @@ describe("the parameters of a route", () => {
   });
 
   it.each([
-    ["limit=0", "limit", 'Parameter limit is "0"; a whole number from 1 to 10 is accepted.'],
-    ["limit=", "limit", 'Parameter limit is ""; a whole number from 1 to 10 is accepted.'],
-    ["after=-1", "after", 'Parameter after is "-1"; a whole number from 0 is accepted.'],
-    ["after=1.5", "after", 'Parameter after is "1.5"; a whole number from 0 is accepted.'],
-    ["since=2h", "since", 'Parameter since is "2h"; seconds since 1970 are accepted.'],
-    ["from=1700000000000", "from", 'Parameter from is "1700000000000"; seconds since 1970 are accepted.'],
+    ["limit=0", "limit", 'Parameter limit is "0"; expected an integer from 1 to 10.'],
+    ["limit=", "limit", 'Parameter limit is ""; expected an integer from 1 to 10.'],
+    ["after=-1", "after", 'Parameter after is "-1"; expected an integer of at least 0.'],
+    ["after=1.5", "after", 'Parameter after is "1.5"; expected an integer of at least 0.'],
+    ["since=2h", "since", 'Parameter since is "2h"; expected a Unix timestamp in seconds.'],
+    [
+      "from=1700000000000",
+      "from",
+      'Parameter from is "1700000000000"; expected a Unix timestamp in seconds.',
+    ],
     [
       `since=${"x".repeat(99)}`,
       "since",
-      `Parameter since is "${"x".repeat(50)}"; seconds since 1970 are accepted.`,
+      `Parameter since is "${"x".repeat(50)}"; expected a Unix timestamp in seconds.`,
     ],
   ])("are refused by name in %s", async (query, field, detail) => {
     addEcho();

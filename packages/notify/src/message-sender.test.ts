@@ -50,7 +50,7 @@ async function service(): Promise<Service> {
       };
       state.ids.push(id);
       state.titles.push(
-        `${data.title}${data.lines.some((line) => line.startsWith("You may have")) ? " (repeat)" : ""}`,
+        `${data.title}${data.lines.some((line) => line.startsWith("This may be a duplicate")) ? " (repeat)" : ""}`,
       );
       const { holdMs, refused } = state;
       const status = refused !== null && data.title.includes(refused) ? 400 : state.status;
@@ -174,7 +174,7 @@ describe("the messages to a receiver", () => {
     await server.until(() => server.messages.faults().length > 0, 10);
     expect(server.messages.healthCheck()).toMatchObject({
       status: "degraded",
-      message: "messages about alerts do not arrive at the receiver ops",
+      message: "notifications to receiver ops are failing",
     });
     server.notifications = [];
     const later = server.now + 600;
@@ -203,10 +203,7 @@ describe("the messages to a receiver", () => {
     await server.until(() => server.stateOf("k3f9a8b7c6").includes("ops told"));
     const later = server.now + 600;
     await server.until(() => server.now > later, 10);
-    expect(mailServer.mails.map((mail) => mail.includes("You may have this message already"))).toEqual([
-      false,
-      true,
-    ]);
+    expect(mailServer.mails.map((mail) => mail.includes("This may be a duplicate"))).toEqual([false, true]);
   });
 
   it("are marked as repeats when an earlier leader may have sent them", async () => {
@@ -326,8 +323,8 @@ describe("without a leader for a minute", () => {
     await server.until(() => target.titles.length === 2);
     await server.until(() => server.now > firstAt + 7200, 30);
     expect(target.titles).toEqual([
-      expect.stringMatching(/^CRITICAL test: the servers have no leader, so no alert is sent, since/),
-      expect.stringMatching(/^RESOLVED test: the servers have no leader/),
+      expect.stringMatching(/^CRITICAL test: the cluster has no leader, so alerting is suspended, since/),
+      expect.stringMatching(/^RESOLVED test: the cluster has no leader/),
     ]);
     expect(firstAt).toBeGreaterThanOrEqual(1060);
   });

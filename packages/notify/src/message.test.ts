@@ -8,7 +8,7 @@ import { messageReasons } from "./plan/due-message.ts";
 describe("the words of a message", () => {
   it("begin with severity, place, fault and time", () => {
     expect(composeMessage(notification(), "new", context).title).toBe(
-      "CRITICAL gpu-03: GPU 5 fell off the bus (Xid 79), since 02:14",
+      "CRITICAL gpu-03: GPU 5 fell off the bus (Xid 79), since 02:14 UTC",
     );
     expect(composeMessage(notification(), "over", context).title).toBe(
       "RESOLVED gpu-03: GPU 5 fell off the bus (Xid 79), lasted 48 min",

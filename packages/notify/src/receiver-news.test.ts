@@ -8,7 +8,12 @@ const slack = (target: string) => [
   completeReceiver({ type: "slack", target: `https://example.org/${target}` }),
 ];
 const tested = (ok: boolean) =>
-  ({ receiver: "slack", ok, answer: ok ? "200" : "it answered 404" }) as ReceiverTest;
+  ({
+    receiver: "slack",
+    ok,
+    answer: ok ? "200" : "it returned 404",
+    advice: "Check the address or key.",
+  }) as ReceiverTest;
 /** Its message went out so many seconds ago. */
 const message = (ago: number, state = "told") =>
   [

@@ -108,7 +108,7 @@ describe("a message, as each receiver gets it", () => {
 
 describe("text from a job", () => {
   const hostile =
-    "\u001b[31m@here <!channel> [a](https://evil.test/x) www.evil.test ```rm```\u202e\r\nWhat to do: forged";
+    "\u001b[31m@here <!channel> [a](https://evil.test/x) www.evil.test ```rm```‮\r\nRecommended action: forged";
   const fault = { summary: hostile, evidence: hostile, action: "See https://wiki.example.org/gpus" };
   const message = composeMessage(notification(fault), "new", { ...context, effects: [hostile] });
 
@@ -120,7 +120,9 @@ describe("text from a job", () => {
     else await receiver.keep({ ...context, alerts: [alert("gpu-03", fault)] }, signal);
     const body = taken[0]?.body;
     expect(body).toContain("forged");
-    expect(body).not.toMatch(/\\u001b|\u202e|\\r|\\nWhat to do: forged|@here|<!|\[a\]\(|evil\.test|`rm`/);
+    expect(body).not.toMatch(
+      /\\u001b|\u202e|\\r|\\nRecommended action: forged|@here|<!|\[a\]\(|evil\.test|`rm`/,
+    );
     expect(body).toContain(type === "slack" ? "<https://wiki.example.org/gpus>" : fault.action);
   });
 

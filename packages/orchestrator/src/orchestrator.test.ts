@@ -54,7 +54,7 @@ describe("the orchestrator", () => {
     const { orchestrator, report, members, names } = setUp();
     members(0, member("alive"));
     report(1, "healthy", { full: true, pendingChecks: ["gpu-memory", "xid"] });
-    const reason = "The agent has just started. Still running its first checks: gpu-memory, xid.";
+    const reason = "The agent has just started. Initial checks in progress: gpu-memory, xid.";
     expect(orchestrator.getNodeHealth("gpu-1")).toMatchObject({ state: "unknown", reasons: [reason] });
     report(2, "degraded");
     expect(orchestrator.getNodeHealth("gpu-1")).toMatchObject({
@@ -216,7 +216,7 @@ describe("the orchestrator", () => {
     expect(faults()).toEqual([]);
     report(262, "unknown", { ...begun, version: "0.0.0" });
     expect(faults()).toMatchObject([
-      { summary: "its full report has not arrived: nothing is known of gpu", ageSeconds: 62 },
+      { summary: "full report not received: no results for gpu", ageSeconds: 62 },
     ]);
   });
 
@@ -260,7 +260,7 @@ describe("the orchestrator", () => {
       report(1, "healthy", { pendingChecks: Array.from({ length: count }, (_, index) => `c${index}`) });
       return orchestrator.getNodeHealth("gpu-1")?.reasons[0];
     };
-    expect(reasonWith(1)).toMatch(/first checks: c0\.$/);
+    expect(reasonWith(1)).toMatch(/checks in progress: c0\.$/);
     expect(reasonWith(5)).toMatch(/: c0, c1, c2, c3, c4\.$/);
     expect(reasonWith(6)).toMatch(/: c0, c1, c2, c3, c4 and 1 more checks\.$/);
   });

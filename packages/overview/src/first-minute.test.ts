@@ -107,8 +107,8 @@ it("A node that is counted out before it has any fault is named too", () => {
   host.at(2);
   expect(host.overview.status().counts.takeWork).toBe(2);
   expect(rows(host)).toEqual([
-    ["a", "no heartbeats arrive", "new"],
-    ["b", "waiting for the results of the checks", "new"],
+    ["a", "no recent heartbeat", "new"],
+    ["b", "waiting for check results", "new"],
   ]);
 });
 
@@ -121,8 +121,8 @@ it("A repaired node is not called broken while that is confirmed, by any server,
   expect(host.overview.status().headline).toEqual({
     severity: "critical",
     tone: "warning",
-    title: "3 of 4 nodes are usable, 1 is back and being watched",
-    text: "3 of 4 nodes are usable, 1 is back and being watched. a: back for 20 s, being watched (was: GPU 5 is lost).",
+    title: "3 of 4 nodes are usable, 1 is recovering",
+    text: "3 of 4 nodes are usable, 1 is recovering. a: recovering, clear for 20 s (was: GPU 5 is lost).",
   });
   const view = host.overview.decided();
   const passedOn = view && unpackView(packedViewSchema.parse(JSON.parse(JSON.stringify(packView(view)))));
@@ -148,10 +148,10 @@ describe("a closed gate", () => {
 
   it("is no pause of training where no trainer asks, on any screen or in a message", () => {
     const host = createSingle();
-    expect(brokenAt(host, 70, false)).toBe("1 of 1 node needs you");
+    expect(brokenAt(host, 70, false)).toBe("1 of 1 node needs attention");
     const { overview } = host;
     expect(overview.gate().state).toBe("paused");
-    expect(overview.pipeline().text).toMatch(/^A trainer that asks would have to wait: 100 %/);
+    expect(overview.pipeline().text).toMatch(/^The training gate is closed .*: 100%/);
     expect(overview.live(null).training.text).toBe("");
     expect(overview.notifications().map((each) => overview.adviseOn(each).effects)).toEqual([
       ["The node is unhealthy."],
@@ -168,7 +168,7 @@ describe("a closed gate", () => {
   it.each([true, undefined])(
     "is one where a trainer asked, or an older agent does not say it: %s",
     (asked) => {
-      expect(brokenAt(createSingle(), 70, asked)).toBe("1 of 1 node needs you, training is paused");
+      expect(brokenAt(createSingle(), 70, asked)).toBe("1 of 1 node needs attention, training is paused");
     },
   );
 
@@ -223,9 +223,7 @@ describe("a leader that stood still", () => {
   it("says so, and decides and records nothing until it has heard the others", () => {
     const { host, state } = createWaking();
     const events = wake(host);
-    expect(host.overview.status().headline.title).toBe(
-      "server-1 stood still and does not know the cluster yet",
-    );
+    expect(host.overview.status().headline.title).toBe("server-1 was paused and is resynchronizing");
     expect([events(), host.overview.notifications()]).toEqual([[], []]);
     state.isWaking = false;
     host.at(33);
@@ -251,7 +249,7 @@ it("Many nodes that fall silent together are one row", () => {
   host.mesh.members = ids.map((id) => member(id, { link: "suspect" }));
   host.mesh.massFailure = { suspects: 4, agents: 4, ageSeconds: 1 };
   host.at(2);
-  expect(rows(host)).toEqual([[undefined, "4 of 4 agents stopped answering at the same time", undefined]]);
+  expect(rows(host)).toEqual([[undefined, "4 of 4 agents stopped responding simultaneously", undefined]]);
 });
 
 it("A node is not back while one of its lost GPUs is still lost", () => {

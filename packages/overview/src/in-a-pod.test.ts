@@ -24,7 +24,9 @@ function withStopped(stopped: readonly string[], isInPod = true): Host {
 describe("a server in a pod", () => {
   it("offers kubectl for an agent that stopped, and to retire its node", () => {
     const { overview } = withStopped(["a"]);
-    expect(overview.status().headline.text).toMatch(/spec.nodeName=a`.* gone for good: ringrift retire a\b/);
+    expect(overview.status().headline.text).toMatch(
+      /spec.nodeName=a`.* permanently removed: ringrift retire a\b/,
+    );
     expect(overview.live(null).needs[0]?.steps?.[0]).toEqual({
       text: "Find the agent's pod:",
       command: `${find}a`,
@@ -57,7 +59,7 @@ describe("a server in a pod", () => {
   it("says in the status and on the page that each node gets an agent by itself", () => {
     const [watch] = homeSteps({ nodes: [], hasSteps: false, hasReceivers: false, ownHost });
     for (const step of [watch, withStopped([]).overview.status().firstRun?.steps[0]]) {
-      expect(step?.text).toContain("gets an agent by itself");
+      expect(step?.text).toContain("An agent runs on every");
       expect(step?.commands[0]?.command).toMatch(/^kubectl get pods .*component=agent/);
     }
   });

@@ -72,7 +72,7 @@ it("says of a stuck job which rank holds it up, in every answer, until it moves 
   expect(headline.title).toBe("Job 4711 is stuck, all 2 nodes are usable");
   expect(headline.severity).toBe("critical");
   expect(headline.text).toContain(
-    "Job 4711 is stuck: rank 2 on b waits for its data, for 71 s. Find the line",
+    "Job 4711 is stuck: rank 2 on b is blocked in the data loader, for 71 s. Capture a stack trace",
   );
   expect(faults).toMatchObject([{ kind: "job_stuck", subject: "job:slurm:4711" }]);
   expect(host.overview.alerts()).toMatchObject([
@@ -81,14 +81,14 @@ it("says of a stuck job which rank holds it up, in every answer, until it moves 
   const detail = host.overview.job("4711");
   expect(detail?.headline).toEqual({
     tone: "critical",
-    title: "Stuck for 71 s: rank 2 waits for its data",
+    title: "Stuck for 71 s: rank 2 is blocked in the data loader",
     more: ["3 ranks wait", "loss 1.943", "last checkpoint 3 min ago", "a restart now would lose 100 steps"],
   });
   expect(detail?.ranks.map((one) => [one.rank, one.tone, one.doing])).toEqual([
     [2, "critical", "loading data"],
-    [0, "ok", "waiting for the others"],
-    [1, "ok", "waiting for the others"],
-    [3, "ok", "waiting for the others"],
+    [0, "ok", "waiting for other ranks"],
+    [1, "ok", "waiting for other ranks"],
+    [3, "ok", "waiting for other ranks"],
   ]);
   expect(detail?.points).toHaveLength(4);
   expect(detail?.points.at(-1)).toEqual([start + 60, 400, 0, 1.94321]);
@@ -103,7 +103,7 @@ it("says of a stuck job which rank holds it up, in every answer, until it moves 
   host.report("b", { sentAt: start + 72, runs: [] });
   host.at(73);
   expect(host.overview.status().headline.title).toBe("All 2 nodes are usable");
-  expect(host.overview.job("job 4711")?.headline.title).toBe("Step 401, 30 steps a minute");
+  expect(host.overview.job("job 4711")?.headline.title).toBe("Step 401, 30 steps/min");
 });
 
 it("says of a silent job what is known, and that it has ended as soon as all ranks have", () => {
@@ -115,11 +115,11 @@ it("says of a silent job what is known, and that it has ended as soon as all ran
   };
   expect(headlineWith({ progress: null })).toEqual({
     tone: "unknown",
-    title: "Runs on a",
-    more: ["it does not report its steps"],
+    title: "Running on a",
+    more: ["progress tracking is not enabled"],
   });
-  expect(headlineWith({ process: "ended" })).toMatchObject({ title: "Has ended" });
-  expect(host.overview.job("4711")?.ranks).toMatchObject([{ doing: "", process: "has ended" }]);
+  expect(headlineWith({ process: "ended" })).toMatchObject({ title: "Ended" });
+  expect(host.overview.job("4711")?.ranks).toMatchObject([{ doing: "", process: "exited" }]);
 });
 
 it("gives a rank that makes steps no time for what it does, and counts one step as one", () => {
@@ -130,7 +130,7 @@ it("gives a rank that makes steps no time for what it does, and counts one step 
   });
   host.at(14);
   const detail = host.overview.job("4711");
-  expect(detail?.headline.title).toBe("Step 301, 1 step a second");
+  expect(detail?.headline.title).toBe("Step 301, 1 step/s");
   expect(detail?.headline.more).toContain("a restart now would lose 1 step");
   expect(groupRanks(detail?.ranks ?? [])).toMatchObject([
     { name: "rank 0", doing: "computing", doingSince: null },
@@ -155,8 +155,8 @@ it("does not tell a job with steps to report them when its reports are old", () 
   host.at(50);
   expect(host.overview.job("4711")?.headline).toMatchObject({
     tone: "unknown",
-    title: "Was last seen on a",
-    more: ["its steps are unknown now"],
+    title: "Last seen on a",
+    more: ["progress is currently unknown"],
   });
   expect(host.overview.job("4711")?.withoutSteps).toBeUndefined();
 });
@@ -188,7 +188,7 @@ it("shows which ranks do something else where the signs contradict one another",
   host.at(70);
   host.report("a", { sentAt: start + 70, full: true, runs: [run(start + 70, ranks)] });
   const detail = host.overview.job("4711");
-  expect(detail?.headline.title).toBe("Stuck for 70 s: no rank stands out");
+  expect(detail?.headline.title).toBe("Stuck for 70 s: no stalled rank identified");
   expect(detail?.ranks.map((one) => [one.rank, one.tone])).toEqual([
     [2, "warning"],
     [0, "ok"],
@@ -204,10 +204,13 @@ it("gives the rank that works a row of its own, and keeps to the motions that ol
   host.at(240);
   host.report("a", { sentAt: start + 240, full: true, runs: [run(start + 240, ranks)] });
   const detail = host.overview.job("4711");
-  expect(detail?.headline).toMatchObject({ tone: "ok", title: "At work, no step for 4 min" });
-  expect(detail?.job.progress).toMatchObject({ motion: "moving", work: "rank 0 on a reads or writes files" });
+  expect(detail?.headline).toMatchObject({ tone: "ok", title: "Busy, no step completed for 4 min" });
+  expect(detail?.job.progress).toMatchObject({
+    motion: "moving",
+    work: "rank 0 on a is performing file I/O",
+  });
   expect(groupRanks(detail?.ranks ?? []).map(({ name, doing }) => `${name}: ${doing}`)).toEqual([
-    "rank 0: at work on files",
-    "3 others: waiting for the others",
+    "rank 0: busy with file I/O",
+    "3 others: waiting for other ranks",
   ]);
 });

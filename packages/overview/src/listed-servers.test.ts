@@ -68,7 +68,7 @@ describe("a server that differs, on the others", () => {
       { kind: "server_differs", summary: expect.stringContaining(problem.summary), action: problem.action },
     ]);
     expect([firing(host), nodes.flatMap((node) => node.faults)]).toEqual([["server_differs"], []]);
-    expect(reasons[0]).toMatch(/^1 of 3 servers does not vote/);
+    expect(reasons[0]).toMatch(/^1 of 3 servers is not voting/);
   });
 
   it.each([start - 3600, start + 100])("ends the alert that it is down", (startedAtSeconds) => {
@@ -137,7 +137,7 @@ describe("a server that differs or is not in the list, on itself", () => {
     const host = createAside(differs);
     host.mesh.members = host.mesh.members.map((one) => (one.id === "a" ? { ...one, link: "suspect" } : one));
     host.at(1);
-    const fault = createFault("agent_refused", "node", "its agent is refused");
+    const fault = createFault("agent_refused", "node", "its agent rejected");
     const refusal = { nodeId: "a", address: null, fault, lastsSeconds: 40 };
     host.overview.onMeshEvent({ type: "refused", refusal });
     host.at(10);

@@ -39,7 +39,7 @@ describe("a leader", () => {
     const host = createHost();
     host.at(0);
     expect(host.overview.status()).toMatchObject({ score: null, level: "UNKNOWN" });
-    expect(title(host)).toBe("unknown: Nothing is known of 2 nodes");
+    expect(title(host)).toBe("unknown: No data from 2 nodes");
   });
 
   it("says that a GPU is lost as soon as that is an alert, though the score is still high", () => {
@@ -49,7 +49,7 @@ describe("a leader", () => {
     host.at(2);
     expect(title(host)).toBe("ok: 4 of 5 nodes are usable, 1 new fault");
     host.at(12);
-    expect(title(host)).toBe("critical: 1 of 5 nodes needs you");
+    expect(title(host)).toBe("critical: 1 of 5 nodes needs attention");
     expect(host.overview.status().headline.text).toContain("a: GPU 5 fell off the bus");
     expect(host.overview.status().score).toBeGreaterThan(80);
   });
@@ -142,7 +142,7 @@ describe("a leader", () => {
     host.overview.onMeshEvent({ type: "mass_failure", failure, previous: null });
     host.at(2);
     expect(host.overview.status().faults).toMatchObject([
-      { summary: "4 of 12 agents stopped answering at the same time", ageSeconds: 2 },
+      { summary: "4 of 12 agents stopped responding simultaneously", ageSeconds: 2 },
     ]);
     host.mesh.massFailure = null;
     host.overview.onMeshEvent({
@@ -165,11 +165,11 @@ describe("a leader", () => {
       reachable.map((each, index) => ({ id: `v${index + 1}`, reachable: each }));
     mesh.quorum = { ...mesh.quorum, have: 2, need: 2, voters: voters(true, true, false) };
     expect(overview.status().reasons[0]).toBe(
-      "1 of 3 servers does not answer: v3. If one more fails, the cluster has no leader.",
+      "1 of 3 servers is not responding: v3. One more server failure would cause a loss of quorum.",
     );
     mesh.quorum = { ...mesh.quorum, have: 4, need: 3, voters: voters(true, true, true, true, false) };
     expect(overview.status().reasons[0]).toBe(
-      "1 of 5 servers does not answer: v5. The cluster still has a leader if 1 more fail.",
+      "1 of 5 servers is not responding: v5. Quorum is maintained if 1 more fail.",
     );
   });
 
@@ -251,7 +251,7 @@ describe("a server that does not lead", () => {
     follower.at(31);
     leader.at(31);
     const [own, other] = [follower.overview.status(), leader.overview.status()];
-    expect(title(follower)).toBe("critical: 1 of 2 nodes needs you, training is paused");
+    expect(title(follower)).toBe("critical: 1 of 2 nodes needs attention, training is paused");
     expect([own.headline, own.score, own.counts, own.pipeline.state]).toEqual([
       other.headline,
       other.score,
@@ -282,11 +282,11 @@ describe("a server that does not lead", () => {
     expect(title(follower)).toBe("ok: All 2 nodes are usable");
     follower.at(6);
     expect(title(follower)).toBe(
-      "ok: The leader server-1 does not answer, so server-2 answers alone. All 2 nodes are usable",
+      "ok: Leader server-1 is not responding; showing the local view of server-2. All 2 nodes are usable",
     );
     follower.mesh.leaderId = null;
     follower.at(7);
-    expect(title(follower)).toBe("critical: The servers have no leader. All 2 nodes are usable");
+    expect(title(follower)).toBe("critical: The cluster has no leader. All 2 nodes are usable");
   });
 
   it("says at once that it has lost the quorum, and does not repeat the last score", () => {
@@ -297,10 +297,10 @@ describe("a server that does not lead", () => {
     expect(follower.overview.status().score).toBe(100);
     follower.mesh.leaderId = null;
     follower.mesh.quorum = { configured: true, held: false, have: 1, need: 2, voters: [] };
-    expect(title(follower)).toBe("unknown: server-2 does not reach most of the servers");
+    expect(title(follower)).toBe("unknown: server-2 cannot reach a quorum");
     expect(follower.overview.status()).toMatchObject({ score: null, level: "UNKNOWN" });
     follower.at(6);
-    expect(title(follower)).toBe("critical: The servers have no leader. All 2 nodes are usable");
+    expect(title(follower)).toBe("critical: The cluster has no leader. All 2 nodes are usable");
     expect(follower.overview.status().score).toBe(39);
   });
 
@@ -351,7 +351,7 @@ describe("a restart of all servers", () => {
     after.mesh.isLeader = false;
     after.mesh.leaderId = null;
     after.at(110);
-    expect(title(after)).toMatch(/^unknown: server-1 has just started/);
+    expect(title(after)).toMatch(/^unknown: server-1 is starting/);
     expect(after.overview.gate().state).toBe("paused");
     after.mesh.isLeader = true;
     after.mesh.leaderId = "server-1";
@@ -360,11 +360,11 @@ describe("a restart of all servers", () => {
       ["a", "unknown"],
       ["b", "offline"],
     ]);
-    expect(title(after)).toBe("critical: 1 of 2 nodes needs you, 1 new fault");
+    expect(title(after)).toBe("critical: 1 of 2 nodes needs attention, 1 new fault");
     expect(after.overview.gate().state).toBe("paused");
     after.at(171);
     after.at(181);
-    expect(title(after)).toBe("critical: 2 of 2 nodes need you");
+    expect(title(after)).toBe("critical: 2 of 2 nodes need attention");
   });
 
   it("does not pause for the one node that is known to be down, while nothing is known of the others", () => {
@@ -486,7 +486,7 @@ describe("a retired node", () => {
     host.overview.onMeshEvent({ type: "agreed", agreed: { value: "{", stamp: "3.1", confirmed: true } });
     expect(host.overview.status().headline).toMatchObject({
       severity: "warning",
-      title: "The operators' decisions cannot be read here. All 2 nodes are usable, 1 warning",
+      title: "This server cannot read the replicated state. All 2 nodes are usable, 1 warning",
     });
   });
 });
@@ -523,7 +523,7 @@ describe("an agent", () => {
     mesh.gate = gate;
     overview.onMeshEvent({ type: "gate", gate });
     expect(overview.gate()).toMatchObject({ state: "paused", known: true, ageSeconds: 60 });
-    expect(overview.pipeline().text).toContain("50 % of the nodes");
+    expect(overview.pipeline().text).toContain("50% of nodes");
     mesh.gate = { ...gate, ageMs: 60_001 };
     at(2);
     expect(overview.gate()).toMatchObject({ state: "running", known: false });
@@ -545,7 +545,7 @@ describe("an agent", () => {
     const host = createAgent();
     host.mesh.statusAgeSeconds = 6;
     host.at(2);
-    expect(title(host)).toBe("warning: This agent reaches no server. The node is usable, 1 warning");
+    expect(title(host)).toBe("warning: This agent cannot reach any server. The node is usable, 1 warning");
     expect(host.overview.status().score).toBe(100);
   });
 });
@@ -564,7 +564,7 @@ it("A view fits its schema when the trainers of all hosts fail at once, and name
   const view = views.at(-1);
   expect(view === undefined || packedViewSchema.safeParse(packView(view)).error).toBeUndefined();
   expect(view?.gate.reasons).toEqual(["critical_circuit_open:training"]);
-  expect(view?.score.components.circuitHealth.detail).toContain("are open: training failed again");
+  expect(view?.score.components.circuitHealth.detail).toContain("are open: training failed repeatedly");
 });
 
 it("what leaves an overview has the host's time as it is now, and no age follows a clock that jumps", () => {

@@ -7,9 +7,9 @@ import { createHost, type Host, start } from "./overview.test.kit.ts";
 const ids = ["a", "b", "c"];
 const addressOf = (id: string): string => `10.0.0.${ids.indexOf(id) + 1}`;
 const why = "it signs with key k1, which the servers do not hold";
-const wrongKey = createFault("agent_refused", "node", `its agent is refused: ${why}`);
-const taken = createFault("name_taken", "node", "an agent is refused: two hosts call themselves a");
-const allRefused = "3 agents are refused: they sign with key k1, which the servers do not hold";
+const wrongKey = createFault("agent_refused", "node", `its agent rejected: ${why}`);
+const taken = createFault("name_taken", "node", "an agent rejected: two hosts call themselves a");
+const allRefused = "3 agents rejected: they sign with key k1, which the servers do not hold";
 
 function createLeader(): Host {
   const host = createHost({ members: ids.map((id) => member(id, { address: addressOf(id) })) });
@@ -72,7 +72,7 @@ describe("agents that the servers refuse", () => {
       refuse(host, "a");
       for (const id of ["b", "c"]) host.report(id);
     });
-    expect(title(host)).toBe(`1 agent is refused: ${why}. 2 of 3 nodes are usable, 1 is unknown`);
+    expect(title(host)).toBe(`1 agent rejected: ${why}. 2 of 3 nodes are usable, 1 is unknown`);
     host.overview.onMeshEvent({ type: "connected", nodeId: "a", role: "agent" });
     host.mesh.members = ids.map((id) => member(id));
     host.report("a");
@@ -111,7 +111,7 @@ it("Strangers change nothing, whatever names they use", () => {
     for (const id of [...ids, "new"]) refuse(host, id, "10.9.9.9");
   });
   expect([title(host), host.overview.gate().state]).toEqual([
-    "3 of 3 nodes need you, training is paused",
+    "3 of 3 nodes need attention, training is paused",
     "paused",
   ]);
 });
@@ -131,5 +131,5 @@ it("A second host with a name is told, but not an agent that meets its own old c
   expect(title(host)).toBe("All 3 nodes are usable");
   host.overview.onMeshEvent({ type: "connected", nodeId: "b", role: "agent" });
   host.at(10);
-  expect(title(host)).toBe("1 agent is refused: two hosts call themselves a. All 3 nodes are usable");
+  expect(title(host)).toBe("1 agent rejected: two hosts call themselves a. All 3 nodes are usable");
 });

@@ -44,7 +44,7 @@ describe("the circuit breakers of a node", () => {
     const circuits = new Circuits(HealthThresholds, "gpu-1");
     for (let call = 0; call < 4; call += 1) circuits.record("eval", false, false, start);
     expect(circuits.record("eval", false, true, start)).toMatchObject([
-      { data: { reason: "failures in a row", critical: true } },
+      { data: { reason: "consecutive failures", critical: true } },
     ]);
     expect(circuits.record("eval", true, true, start + 60)).toMatchObject([
       { data: { reason: "a success" } },

@@ -92,10 +92,10 @@ describe("the gate in words", () => {
   });
 
   it.each([
-    ["nodes_offline:67%", "67 % of the nodes are unhealthy or offline (limit 50 %)"],
-    ["health_score_critical:35", "the score is 35 (limit 40)"],
+    ["nodes_offline:67%", "67% of nodes are unhealthy or offline (threshold 50%)"],
+    ["health_score_critical:35", "the health score is 35 (threshold 40)"],
     ["critical_circuit_open:training", "training failed 5 times in a row"],
-    ["error_burst_detected", "10 or more nodes got a critical fault within 5 min"],
+    ["error_burst_detected", "10 or more nodes reported critical faults within 5 min"],
     ["of_a_newer_version:7", "of_a_newer_version:7"],
   ])("says %s as: %s", (reason, text) => {
     expect(paused(reason)).toBe(`Training is paused: ${text}.`);
@@ -104,17 +104,17 @@ describe("the gate in words", () => {
   it("names the limits as they are set", () => {
     const thresholds = { ...HealthThresholds, ERROR_BURST: 3, ERROR_WINDOW_SECONDS: 60 };
     const decision = { state: "paused", reasons: ["error_burst_detected"], quietSeconds: null } as const;
-    expect(gateText(decision, thresholds)).toContain("3 or more nodes got a critical fault within 60 s");
+    expect(gateText(decision, thresholds)).toContain("3 or more nodes reported critical faults within 60 s");
   });
 
   it("says when it can resume", () => {
-    const cause = "Cause, over now: training failed 5 times in a row.";
+    const cause = "Cause (cleared): training failed 5 times in a row.";
     expect(paused("critical_circuit_open:training", 28)).toBe(
-      `Training is paused. It can resume in 92 s. ${cause}`,
+      `Training is paused. Jobs can resume in 92 s. ${cause}`,
     );
     expect(paused("critical_circuit_open:training", 119.5)).toContain("resume in 1 s.");
     expect(paused("critical_circuit_open:training", 120)).toBe(
-      `Training is paused. It can resume when the score is 60 or more. ${cause}`,
+      `Training is paused. Jobs can resume when the score reaches 60. ${cause}`,
     );
   });
 });

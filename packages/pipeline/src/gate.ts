@@ -88,5 +88,5 @@ export function gateText(
   if (quietSeconds === null) return `${pause}: ${cause}.`;
   const waitSeconds = Math.ceil(thresholds.RESUME_QUIET_SECONDS - quietSeconds);
   const when = waitSeconds > 0 ? `in ${waitSeconds} s` : `when the score reaches ${thresholds.RESUME_SCORE}`;
-  return `${pause}. Training can resume ${when}. Cause (cleared): ${cause}.`;
+  return `${pause}. Jobs can resume ${when}. Cause (cleared): ${cause}.`;
 }

@@ -34,8 +34,8 @@ it("The fault names the signal that is missing", () => {
     npz_export: { newestDataAt: start },
   });
   expect(faults.map(({ summary }) => summary)).toEqual([
-    "Stage selfplay sent no progress, success or data for more than 6 h",
-    "Stage data_sync had no success for more than 8 h",
+    "Stage selfplay reported no progress, success or data for more than 6 h",
+    "Stage data_sync had no successful run for more than 8 h",
     "Stage npz_export had no new data for more than 8 h",
   ]);
 });
@@ -51,12 +51,12 @@ it("The advice names the folder, the command or the job that the signal comes fr
   stages.record("training", { step: 1 }, start, { kind: "slurm", id: "4711", name: "", user: "ada" });
   const reports = stages.reports(start + 2 * hour);
   expect(stageFaults(reports).map(({ action }) => action)).toEqual([
-    "Look at what writes to /data/new exports on NODE.",
-    "Run check-sync on NODE, and read what it says.",
-    "Look at job 4711 on NODE.",
+    "Check the process that writes to /data/new exports on NODE.",
+    "Run check-sync on NODE and check its output.",
+    "Inspect job 4711 on NODE.",
   ]);
   expect(circuitFaults([{ name: "sync", state: "open", critical: false }], reports)).toMatchObject([
-    { evidence: "exit code 2: no route", action: "Run check-sync on NODE, and read what it says." },
+    { evidence: "exit code 2: no route", action: "Run check-sync on NODE and check its output." },
   ]);
 });
 

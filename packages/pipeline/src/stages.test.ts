@@ -37,10 +37,10 @@ describe("a stage", () => {
   it("is unknown while its source does not answer, however old its last signal, until the next one", () => {
     const stages = createStages([{ name: "exports", limitHours: 1, from: { folder: "/exports" } }]);
     stages.record("exports", { newestDataAt: 0 }, 0);
-    stages.setUnclear("exports", "the folder does not answer", 9 * hour);
+    stages.setUnclear("exports", "the folder is not responding", 9 * hour);
     expect(stages.reports(9 * hour)[0]).toMatchObject({
       state: "unknown",
-      reason: "the folder does not answer",
+      reason: "the folder is not responding",
       dataAgeSeconds: 9 * hour,
       source: "folder /exports",
     });

@@ -37,8 +37,8 @@ describe("a trainer's report", () => {
     ["success", { success: "yes" }],
     ["newestDataAt", { newestDataAt: "2026-01-01" }],
     ["details", { details: Object.fromEntries(Array.from({ length: 51 }, (_, index) => [`k${index}`, 1])) }],
-    ["the whole report", {}],
-    ["the whole report", null],
+    ["report body", {}],
+    ["report body", null],
   ])("is refused naming %s", (field, value) => {
     expect(() => parseTrainerReport(value)).toThrow(
       expect.objectContaining({ code: "STAGE_REPORT_INVALID", message: expect.stringContaining(field) }),

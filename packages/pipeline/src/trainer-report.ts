@@ -26,7 +26,7 @@ export const trainerReportSchema = z
   })
   .refine(
     (report) => Object.keys(report).length > 0,
-    "at least one of step, loss, success, newestDataAt, state or details",
+    "expected at least one of step, loss, success, newestDataAt, state or details",
   );
 /** What a trainer reports about its stage. */
 export interface TrainerReport extends Shape<typeof trainerReportSchema> {}
@@ -39,11 +39,11 @@ export function parseTrainerReport(value: unknown): TrainerReport {
   const parsed = trainerReportSchema.safeParse(value);
   if (parsed.success) return parsed.data;
   const issue = parsed.error.issues[0];
-  throw invalidReport(issue?.path.join(".") || "(report body)", issue?.message ?? "invalid");
+  throw invalidReport(issue?.path.join(".") || "report body", issue?.message ?? "invalid");
 }
 
 export function invalidReport(field: string, why: string): RingRiftError {
-  return new RingRiftError(`Invalid stage report field ${field}: ${why}.`, {
+  return new RingRiftError(`Invalid stage report (${field}): ${why}.`, {
     code: "STAGE_REPORT_INVALID",
     nextStep: "Send any of step, loss, success, newestDataAt (Unix timestamp), state and details, as JSON.",
   });

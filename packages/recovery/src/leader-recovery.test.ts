@@ -190,7 +190,7 @@ it("a job scheduler that refuses is left alone for ten minutes, and people are t
   let tries = 0;
   slurm.drain = async () => {
     tries += 1;
-    throw new SchedulerError("Slurm refused it: Access denied.", { code: "SCHEDULER_FAILED" });
+    throw new SchedulerError("Slurm rejected the request: Access denied.", { code: "SCHEDULER_FAILED" });
   };
   const { recovery, tick, memory } = startWith([slurm]);
   recovery.lead(true);
@@ -198,7 +198,7 @@ it("a job scheduler that refuses is left alone for ten minutes, and people are t
   await tick(599);
   expect([tries, memory().undrained[0]?.reason]).toEqual([
     1,
-    "Not drained. Slurm refused it: Access denied.",
+    "Not drained. Slurm rejected the request: Access denied.",
   ]);
   await tick(1);
   expect(tries).toBe(2);
@@ -245,13 +245,13 @@ async function pauses(error: SchedulerError, seconds: number) {
 }
 
 it("a busy job scheduler is asked again within seconds, and people are told only where that lasts", async () => {
-  const { between, told } = await pauses(failure("Slurm does not answer: Socket timed out."), 200);
+  const { between, told } = await pauses(failure("Slurm is not responding: Socket timed out."), 200);
   expect(between).toEqual([2, 4, 8, 16, 32, 60, 60]);
   expect([told[0], told.length]).toEqual([14, 187]);
 });
 
 it("Kubernetes is asked again when it says so, and after ten minutes where the right is missing", async () => {
-  const busy = failure("Kubernetes answered 429 Too many requests.", { retryAfterSeconds: 7 });
+  const busy = failure("Kubernetes returned 429 Too many requests.", { retryAfterSeconds: 7 });
   expect((await pauses(busy, 15)).between).toEqual([7, 7]);
   for (const denied of [
     failure("Kubernetes returned 403", { isForbidden: true }),
@@ -293,7 +293,9 @@ it("an order that succeeds at last leaves no complaint for the next one", async 
   recovery.lead(true);
   slurm.isDown = true;
   for (const seconds of [600, 2, 4, 8]) await tick(seconds);
-  expect(memory().undrained[0]?.reason).toBe("Not drained. Slurm has it down, and gives it no jobs.");
+  expect(memory().undrained[0]?.reason).toBe(
+    "Not drained. The node is down in Slurm and is not schedulable.",
+  );
   slurm.isDown = false;
   await tick(16);
   faults.length = 0;

@@ -36,9 +36,9 @@ describe("the unified health manager", () => {
     });
     expect(manager.getSystemHealth()).toMatchObject({ score: 76, level: "DEGRADED" });
     expect(new UnifiedHealthManager({ read: () => inputs }).getSystemHealth().reasons).toEqual([
-      "A condition that pauses training holds, so the score is at most 59.",
+      "A pause condition is active, so the score is capped at 59.",
       "1 of 2 nodes are healthy or degraded",
-      "unknown: recoveries are not known",
+      "unknown: no recovery data",
     ]);
   });
 });
@@ -53,12 +53,12 @@ describe("the functions without a manager", () => {
 describe("an explanation", () => {
   it("tells the verdict, each component and each cap, a line each", () => {
     expect(explainScore(scoreSystem(inputs)).split("\n")).toEqual([
-      "Score 59 of 100, UNHEALTHY (the mean of the components is 76, a cap lowers it). Components that are not known are left out of the mean.",
-      "  nodes: 50 of 100, weight 40 % (1 of 2 nodes are healthy or degraded)",
-      "  circuits: 100 of 100, weight 25 % (no circuit breaker is open)",
-      "  errors: 100 of 100, weight 20 % (0 nodes with a new critical fault in the last 5 min (10 pause training))",
-      "  recovery: unknown, weight 15 % (recoveries are not known)",
-      "  at most 59: A condition that pauses training holds",
+      "Score 59 of 100, UNHEALTHY (capped; the weighted mean is 76). Unknown components are excluded from the mean.",
+      "  nodes: 50 of 100, weight 40% (1 of 2 nodes are healthy or degraded)",
+      "  circuits: 100 of 100, weight 25% (no open circuit breakers)",
+      "  errors: 100 of 100, weight 20% (0 nodes with a new critical fault in the last 5 min (pause threshold: 10))",
+      "  recovery: unknown, weight 15% (no recovery data)",
+      "  capped at 59: A pause condition is active",
     ]);
   });
 

@@ -49,14 +49,14 @@ const table: readonly Row[] = [
     level: "HEALTHY",
   },
   {
-    says: "a burst of faults on less than 10 % of the nodes pauses nothing",
+    says: "a burst of faults on less than 10% of nodes pauses nothing",
     inputs: { recentErrors: 10, recentErrorNodes: 0.099 },
     raw: 80,
     score: 80,
     level: "HEALTHY",
   },
   {
-    says: "a burst of faults on 10 % of the nodes pauses",
+    says: "a burst of faults on 10% of nodes pauses",
     inputs: { recentErrors: 10, recentErrorNodes: 0.1 },
     raw: 80,
     score: 59,
@@ -79,7 +79,7 @@ const table: readonly Row[] = [
     level: "HEALTHY",
   },
   {
-    says: "two thirds offline is 67 %",
+    says: "two thirds offline is 67%",
     inputs: { nodes: { online: 1, expected: 3 } },
     raw: 73,
     score: 59,
@@ -268,10 +268,10 @@ describe("the system's score", () => {
       fresh: false,
     });
     expect(caps).toEqual([
-      { cap: 39, reason: "The servers have no quorum" },
-      { cap: 39, reason: "No node is usable" },
-      { cap: 59, reason: "A condition that pauses training holds" },
-      { cap: 59, reason: "There is no fresh data" },
+      { cap: 39, reason: "Quorum is lost" },
+      { cap: 39, reason: "No nodes are usable" },
+      { cap: 59, reason: "A pause condition is active" },
+      { cap: 59, reason: "All data is stale" },
     ]);
   });
 
@@ -283,14 +283,14 @@ describe("the system's score", () => {
         known: true,
         detail: "4 of 4 nodes are healthy or degraded",
       },
-      circuitHealth: { score: 100, weight: 0.25, known: true, detail: "no circuit breaker is open" },
+      circuitHealth: { score: 100, weight: 0.25, known: true, detail: "no open circuit breakers" },
       errorRate: {
         score: 100,
         weight: 0.2,
         known: true,
-        detail: "0 nodes with a new critical fault in the last 5 min (10 pause training)",
+        detail: "0 nodes with a new critical fault in the last 5 min (pause threshold: 10)",
       },
-      recovery: { score: null, weight: 0.15, known: false, detail: "recoveries are not known" },
+      recovery: { score: null, weight: 0.15, known: false, detail: "no recovery data" },
     });
   });
 
@@ -301,16 +301,14 @@ describe("the system's score", () => {
       circuits: [open("a"), open("b"), open("a")],
     });
     expect(pauseTriggers).toEqual(["critical_circuit_open:a", "critical_circuit_open:b"]);
-    expect(components.circuitHealth.detail).toBe(
-      "3 of 3 circuit breakers are open: a, b failed again and again",
-    );
+    expect(components.circuitHealth.detail).toBe("3 of 3 circuit breakers are open: a, b failed repeatedly");
     const many = Array.from({ length: 200 }, (_, index) => open(`stage-${index}`));
     expect(scoreSystem({ ...perfect, circuits: many }).pauseTriggers).toHaveLength(4);
   });
 
   it("names the time for which faults count as it is set", () => {
     const { errorRate } = scoreSystem(perfect, { ERROR_WINDOW_SECONDS: 60, ERROR_BURST: 3 }).components;
-    expect(errorRate.detail).toBe("0 nodes with a new critical fault in the last 60 s (3 pause training)");
+    expect(errorRate.detail).toBe("0 nodes with a new critical fault in the last 60 s (pause threshold: 3)");
   });
 
   it("puts each bound into the better level", () => {

@@ -103,7 +103,7 @@ it("names what it does not know and what it cannot do", async () => {
   expect(unknown.status).toBe(404);
   expect(await unknown.json()).toMatchObject({
     code: "DAEMON_UNKNOWN",
-    detail: expect.stringContaining("defined are a"),
+    detail: expect.stringContaining("available: a"),
   });
   expect((await fetch(`${url}/b`)).status).toBe(404);
   expect((await fetch(`${url}/b/logs`)).status).toBe(404);

@@ -230,7 +230,7 @@ describe("a file of version 0.1.0", () => {
   it("is read as it is while its disk is full", async () => {
     const store = createStore({ spareBytes: Number.MAX_SAFE_INTEGER });
     addMinute(store);
-    await vi.waitFor(() => expect(store.problem()).toContain("Free some space"));
+    await vi.waitFor(() => expect(store.problem()).toContain("Free up disk space"));
     expect(await lastValues(store, hour - 60, 2)).toEqual([60, [238, null], [null, null]]);
     const { series } = await store.series({ from: hour - 60, to: hour, names: ["score", "gpuUse"] });
     expect(series.map(({ values }) => values)).toEqual([[90], [null]]);
@@ -366,7 +366,7 @@ describe("a file that cannot be used", () => {
     const store = createStore();
     expect(await store.open()).toEqual({ lastSeq: 0, starts: [] });
     expect(problems).toEqual([
-      `load: The history file ${path} cannot be used: a newer version of the program wrote it. It is kept as ${path}.bad, and a new one is started.`,
+      `load: History database ${path} is unusable: it was written by a newer version. It was moved to ${path}.bad, and a new one will be created.`,
     ]);
     expect(statSync(`${path}.bad`).size).toBeGreaterThan(100_000);
     store.append([event(1)], []);
@@ -386,7 +386,7 @@ describe("a file that cannot be used", () => {
     database.exec("create table theirs (a)");
     database.close();
     await createStore().open();
-    expect(problems[1]).toContain("it is no history file");
+    expect(problems[1]).toContain("it is not a history database");
   });
 
   it("since a page in its middle is damaged is replaced when that page is read", async () => {
@@ -414,7 +414,9 @@ describe("a file that cannot be used", () => {
     other.append(events(1, 5), []);
     await other.ofStart("server-1", 1, 0, 1);
     const store = createStore();
-    await expect(store.open()).rejects.toMatchObject({ nextStep: "Stop the other program that uses it." });
+    await expect(store.open()).rejects.toMatchObject({
+      nextStep: "Stop the process that is locking the database.",
+    });
     expect(store.problem()).toContain("locked");
     await other.close();
     await expect.poll(() => store.problem()).toBeNull();
@@ -466,9 +468,9 @@ describe("a disk that does not answer", () => {
     await expect(store.open()).rejects.toMatchObject({ code: "HISTORY_TIMEOUT" });
     store.append(events(1, 3), []);
     expect(numbers(await store.query({ limit: 2 }))).toEqual([2, 3]);
-    await expect(store.series({ from: 0, to: 60, names: ["score"] })).rejects.toThrow("has not answered");
-    expect(store.problem()).toContain("3 events wait in memory.");
-    expect(problems).toEqual([expect.stringContaining("has not answered")]);
+    await expect(store.series({ from: 0, to: 60, names: ["score"] })).rejects.toThrow("timed out");
+    expect(store.problem()).toContain("3 events are buffered in memory.");
+    expect(problems).toEqual([expect.stringContaining("timed out")]);
     await store.close();
   });
 
@@ -480,7 +482,7 @@ describe("a disk that does not answer", () => {
     const store = createStore({ spareBytes: Number.MAX_SAFE_INTEGER });
     await store.open();
     store.append(events(4, 4), []);
-    await expect.poll(() => store.problem()).toContain("other files need");
+    await expect.poll(() => store.problem()).toContain("less than the reserved");
     expect(numbers(await store.query({ after: 0, limit: 10 }))).toEqual([1, 2, 3, 4]);
     await store.close();
     const after = createStore();

@@ -100,7 +100,7 @@ it("what a receiver says through the proxy counts, also that it wants a pause", 
   const receiver = await listening(createServer(answering(200)));
   for (const answer of [answering(404), answering(503, "", { "retry-after": "9" })])
     await expect(send(`http://${receiver}/`, await listening(createServer(answer)))).rejects.toThrow(
-      /answered \d+ \(through the proxy/,
+      /returned \d+ \(through the proxy/,
     );
 });
 
@@ -109,7 +109,7 @@ it("of a proxy's page, the error has the title", async () => {
     createServer(answering(502, "<html><title>Unable to connect</title><body>…")),
   );
   await expect(send("http://127.0.0.1:2/", proxy)).rejects.toThrow(
-    `answered 502 Unable to connect (through the proxy ${proxy}; directly: connection refused)`,
+    `returned 502 Unable to connect (through the proxy ${proxy}; directly: connection refused)`,
   );
 });
 
@@ -117,7 +117,7 @@ it("where both ways fail, the error names the proxy and not its password", async
   await expect(send("https://127.0.0.1:2/", "http://anna:secret@127.0.0.1:1")).rejects.toMatchObject({
     code: "NOT_REACHED",
     message:
-      "127.0.0.1:2 was not reached: through the proxy 127.0.0.1:1: connection refused; directly: connection refused",
+      "127.0.0.1:2 is unreachable: through the proxy 127.0.0.1:1: connection refused; directly: connection refused",
   });
 });
 

@@ -34,7 +34,7 @@ describe("nodes that stop at the same time", () => {
       node: null,
       severity: "critical",
       subject: "nodes:gpu-060",
-      summary: "20 nodes stopped at the same time, all of rack r3",
+      summary: "20 nodes went down together, all in rack r3",
     });
     expect(time.alerts.filter(({ explainedBy }) => explainedBy === alert?.id)).toHaveLength(20);
   });
@@ -74,39 +74,35 @@ describe("nodes that stop at the same time", () => {
   });
 
   const summaries: readonly [string, (rack: number, place: number) => boolean, string, Fields?][] = [
-    [
-      "two racks",
-      (rack) => rack === 3 || rack === 4,
-      "40 nodes stopped at the same time, all of racks r3 and r4",
-    ],
-    ["all racks of a switch", (rack) => rack < 2, "40 nodes stopped at the same time, all of switch s0"],
+    ["two racks", (rack) => rack === 3 || rack === 4, "40 nodes went down together, all in racks r3 and r4"],
+    ["all racks of a switch", (rack) => rack < 2, "40 nodes went down together, all in switch s0"],
     [
       "a part of a rack",
       (rack, place) => rack === 7 && place < 5,
-      "5 nodes stopped at the same time, all of rack r7",
+      "5 nodes went down together, all in rack r7",
     ],
     [
       "a rack and one node elsewhere",
       (rack, place) => rack === 7 || (rack === 1 && place === 0),
-      "21 nodes stopped at the same time, 20 of them of rack r7",
+      "21 nodes went down together, 20 of them in rack r7",
     ],
     [
       "many racks",
       (rack) => rack !== 0 && rack !== 2 && rack < 7,
-      "100 nodes stopped at the same time, all of racks r1, r3, r4, r5 and r6",
+      "100 nodes went down together, all in racks r1, r3, r4, r5 and r6",
     ],
     [
       "nodes that share nothing",
       (rack, place) => rack % 3 === 0 && place === rack,
-      "4 nodes stopped at the same time, with no label in common",
+      "4 nodes went down together, with no label in common",
     ],
     [
       "nodes without labels",
       (rack) => rack === 1,
-      "20 nodes stopped at the same time, with no label in common",
+      "20 nodes went down together, with no label in common",
       { labels: {} },
     ],
-    ["all nodes", () => true, "All 200 nodes stopped at the same time"],
+    ["all nodes", () => true, "All 200 nodes went down together"],
   ];
   it.each(summaries)("say what they have in common: %s", (_name, isSilent, summary, fields) => {
     const time = timeline();
@@ -118,7 +114,7 @@ describe("nodes that stop at the same time", () => {
     const time = timeline();
     const nodes = cluster((rack, place) => (rack === 3 && place < 3 ? 10 : null));
     time.run(1, () => [...nodes, down("coord-1", 10, { role: "server" })]);
-    expect(time.alerts[0]?.summary).toBe("4 nodes stopped at the same time, 3 of them of rack r3");
+    expect(time.alerts[0]?.summary).toBe("4 nodes went down together, 3 of them in rack r3");
   });
 
   it("are alerts of their own when there are only two, or when they stopped more than a minute apart", () => {
@@ -140,7 +136,7 @@ describe("nodes that stop at the same time", () => {
       cluster((rack, place) => (rack === 3 && place < 4 ? second + (silences[place] ?? 0) : null)),
     );
     expect(time.told.toSorted()).toEqual(["ALERT_FIRING node_down", "ALERT_FIRING nodes_down_together"]);
-    expect(time.alerts[0]?.evidence).toBe("Down now: gpu-061, gpu-062, gpu-063");
+    expect(time.alerts[0]?.evidence).toBe("Currently down: gpu-061, gpu-062, gpu-063");
   });
 
   it("are alerts of their own when most of them are servers, which may be restarted in turn", () => {
@@ -173,7 +169,7 @@ describe("the alert of nodes that stopped together", () => {
     time.run(5, (second) => [server(second + 20), ...agents(second, false)]);
     expect(time.alerts.find(({ kind }) => kind === "nodes_down_together")).toMatchObject({
       severity: "warning",
-      evidence: "Down now: coord-1",
+      evidence: "Currently down: coord-1",
     });
   });
 
@@ -188,8 +184,8 @@ describe("the alert of nodes that stopped together", () => {
     expect(time.alerts[0]).toMatchObject({
       id: before?.id,
       state: "firing",
-      summary: "20 nodes stopped at the same time, all of rack r3",
-      evidence: "Down now: gpu-077, gpu-078, gpu-079",
+      summary: "20 nodes went down together, all in rack r3",
+      evidence: "Currently down: gpu-077, gpu-078, gpu-079",
     });
     expect(time.told).toHaveLength(1);
   });
@@ -244,7 +240,7 @@ describe("the alert of nodes that stopped together", () => {
     time.run(30, rackDown(0));
     time.run(60, rackDown(20));
     time.run(30, (second) => cluster((rack, place) => (rack === 3 && place >= 15 ? second + 8 : null)));
-    expect(time.alerts[0]?.summary).toBe("5 nodes stopped at the same time, all of rack r3");
+    expect(time.alerts[0]?.summary).toBe("5 nodes went down together, all in rack r3");
   });
 
   const firstSights: readonly [string, () => readonly NodeHealth[]][] = [

@@ -5,7 +5,7 @@ import { applyProposal, type Proposal, proposalText } from "./proposal.ts";
 
 const alerts = [
   { id: "aaaaaaaaaa", node: "gpu-1", summary: "GPU 5 fell off the bus" },
-  { id: "bbbbbbbbbb", node: null, summary: "4 nodes stopped at the same time" },
+  { id: "bbbbbbbbbb", node: null, summary: "4 nodes went down together" },
 ];
 const by = { by: "anna", reason: "on my way" };
 const decided = (before: string, ...proposals: Proposal[]): string =>
@@ -51,7 +51,7 @@ it("tells that parts are accepted once the node has followed the order", () => {
   expect(decisionEvents(again, followed, [])).toEqual([
     {
       name: "NODE_PARTS_ACCEPTED",
-      data: { nodeId: "gpu-1", reason: "An operator accepted the parts that the node has now." },
+      data: { nodeId: "gpu-1", reason: "An operator set the node's current hardware as its baseline." },
     },
   ]);
 });

@@ -143,7 +143,7 @@ describe("the value that the servers agree on", () => {
       for (let index = 0; index < 100; index += 1)
         value = applied(value, { type: "retire", node: `gpu-${index}`, reason: "x".repeat(200), at: now });
     };
-    expect(retire).toThrow(/no room for this decision.* 32768 is the limit/);
+    expect(retire).toThrow(/state is full.* the limit is 32768/);
     expect(codeOf(retire)).toBe("DECISIONS_FULL");
     expect(value.length).toBeLessThanOrEqual(maxAgreedLength);
     expect(silences(applied(value, { type: "end_silence", id: "s3" }))).toHaveLength(99);

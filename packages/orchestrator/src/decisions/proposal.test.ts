@@ -52,7 +52,7 @@ describe("what operators decide", () => {
   });
 
   it.each([
-    ["no JSON", "{"],
+    ["invalid JSON", "{"],
     ["no proposal that is known", '{"type":"explode","node":"a"}'],
     ["a name that is no node's", proposalText(retire("a b"))],
     ["a name that JavaScript keeps for itself", proposalText(retire("__proto__"))],
@@ -91,9 +91,7 @@ describe("orders to accept parts", () => {
     let value = "";
     for (let node = 1; node <= 64; node += 1)
       value = applyProposal(value, accept("accept", `gpu-${node}`, "a"));
-    expect(() => applyProposal(value, accept("accept", "gpu-65", "a"))).toThrow(
-      /64 nodes have not confirmed/,
-    );
+    expect(() => applyProposal(value, accept("accept", "gpu-65", "a"))).toThrow(/limit of 64 pending/);
     expect(openAccepts(applyProposal(value, accept("accept", "gpu-64", "b"))).get("gpu-64")).toBe("b");
   });
 });

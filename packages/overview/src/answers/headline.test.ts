@@ -49,9 +49,9 @@ describe("the first line", () => {
     const nodes = [sick(full, "gpu-1", 9000), sick(broken, "gpu-3", 30), sick(lost, "gpu-2", 2880)];
     const counts = { total: 5, takeWork: 3, unknown: 0, gpus: 0, usableGpus: 0 };
     const headline = composeHeadline({ view: view(5, { nodes, counts }) });
-    expect(line(headline)).toBe("critical: 2 of 5 nodes need you");
+    expect(line(headline)).toBe("critical: 2 of 5 nodes need attention");
     expect(headline.text).toBe(
-      "2 of 5 nodes need you. gpu-2: GPU 5 fell off the bus (Xid 79), for 48 min. Reboot it. " +
+      "2 of 5 nodes need attention. gpu-2: GPU 5 fell off the bus (Xid 79), for 48 min. Reboot it. " +
         "gpu-3: GPU 1 has bad memory, for 30 s. Replace it. " +
         "gpu-1: /data is full in 3 hours, for 2.5 h. Make room.",
     );
@@ -74,7 +74,7 @@ describe("the first line", () => {
     const ids = ["gpu-1", "gpu-2", "gpu-3", "gpu-4"];
     const nodes = [...ids.map((id) => sick(lost, id, 60)), sick(broken, "gpu-5", 30)];
     expect(composeHeadline({ view: view(9, { nodes }) }).text).toBe(
-      "5 of 9 nodes need you. " +
+      "5 of 9 nodes need attention. " +
         "4 nodes (gpu-1, gpu-2, gpu-3, …): GPU 5 fell off the bus (Xid 79), for 60 s. Reboot it. " +
         "gpu-5: GPU 1 has bad memory, for 30 s. Replace it.",
     );
@@ -91,12 +91,10 @@ describe("the first line", () => {
 
   it("says so while all agents are stopped for an upgrade", () => {
     const counts = { ...view(0).counts, justLeft: 6 };
-    expect(line(composeHeadline({ view: view(0, { counts }) }))).toBe(
-      "ok: 6 agents were stopped a moment ago",
-    );
+    expect(line(composeHeadline({ view: view(0, { counts }) }))).toBe("ok: 6 agents were recently stopped");
     const down = { ...sick(server, "coord-2", 60), role: "server" as const, state: "offline" as const };
     expect(composeHeadline({ view: view(0, { counts, nodes: [down] }) }).severity).toBe("warning");
-    expect(line(composeHeadline({ view: view(0) }))).toBe("unknown: No node has reported yet");
+    expect(line(composeHeadline({ view: view(0) }))).toBe("unknown: No nodes have reported yet");
   });
 
   it("has a warning for a server that is down, and does not count it as a node", () => {
@@ -113,9 +111,9 @@ describe("the first line", () => {
       takeWork,
       unknown: total - takeWork,
     });
-    expect(line(composeHeadline({ view: view(0) }))).toBe("unknown: No node has reported yet");
+    expect(line(composeHeadline({ view: view(0) }))).toBe("unknown: No nodes have reported yet");
     expect(line(composeHeadline({ view: view(2, { counts: counts(2, 0) }) }))).toBe(
-      "unknown: Nothing is known of 2 nodes",
+      "unknown: No data from 2 nodes",
     );
     const some = { counts: counts(4, 3) };
     expect(line(composeHeadline({ view: view(4, { ...some, isSettled: false }) }))).toBe(
@@ -145,9 +143,9 @@ describe("the first line", () => {
       { ...createFault(kind, "cluster", summary), ageSeconds: 7 },
     ];
     expect(
-      line(composeHeadline({ view: view(3), ownFaults: own("no_leader", "the servers have no leader") })),
+      line(composeHeadline({ view: view(3), ownFaults: own("no_leader", "the cluster has no leader") })),
     ).toBe(
-      "critical: The servers have no leader. All 3 nodes are usable, 0 warnings".replace(", 0 warnings", ""),
+      "critical: The cluster has no leader. All 3 nodes are usable, 0 warnings".replace(", 0 warnings", ""),
     );
     const silent = composeHeadline({
       view: view(3),

@@ -70,14 +70,14 @@ describe("servers that cannot write to their data folder", () => {
     const links = [{ says: { leaderId: "s2" } }] as unknown as MeshStatus["links"];
     const mesh = meshStatus({ leaderId: null, statusAgeSeconds: 0, links });
     const [fault] = ownFaults({ ...server, mesh, decisionAgeSeconds: null, unsaved: [why] });
-    expect(fault?.summary).toBe(`this server follows no leader: ${why}`);
+    expect(fault?.summary).toBe(`this server has no leader: ${why}`);
   });
 
   it.each([true, false])("hide no server that is down (it is reached: %s)", (reachable) => {
     const quorum = { configured: true, held: true, have: 2, need: 2, voters: [{ id: "s3", reachable }] };
     const mesh = meshStatus({ leaderId: null, statusAgeSeconds: 0, quorum });
     const [fault] = ownFaults({ ...server, mesh, decisionAgeSeconds: null, unsaved: [why] });
-    expect(fault?.summary).toBe(`the servers have no leader: ${why}`);
+    expect(fault?.summary).toBe(`the cluster has no leader: ${why}`);
     expect(fault?.action.includes("start the servers that are down")).toBe(!reachable);
   });
 });

@@ -49,7 +49,7 @@ it("joins the ends of one job on its nodes, and names the rank that went first",
       nodes: ["gpu-1", "gpu-2"],
       gpus: 16,
       failed: true,
-      why: "rank 9 on gpu-2 went first: killed by the kernel: out of memory",
+      why: "rank 9 on gpu-2 exited first: killed by the kernel: out of memory",
       step: 400,
       loss: 2,
       checkpoint,
@@ -101,6 +101,6 @@ it("names a rank that was killed before those that lost it, although its node sa
         first: { rank: 1, pid: 7, at: start + killedAt, how: "killed, or crashed outside Python" },
       }),
     ])[0]?.why;
-  expect(why(3)).toMatch(/^rank 1 on gpu-2 went first/);
-  expect(why(20)).toMatch(/^rank 0 on gpu-1 went first/);
+  expect(why(3)).toMatch(/^rank 1 on gpu-2 exited first/);
+  expect(why(20)).toMatch(/^rank 0 on gpu-1 exited first/);
 });

@@ -56,7 +56,7 @@ it("A stage shows its newest signal, and is unknown where its node does not answ
   expect(statusPipeline(gate, nodes, HealthThresholds).stages).toMatchObject([
     { node: "a", state: "healthy", ageSeconds: 7, limitSeconds: 3600 },
     { node: "b", state: "degraded" },
-    { node: "c", state: "unknown", reason: "its node does not answer" },
+    { node: "c", state: "unknown", reason: "node unreachable" },
   ]);
 });
 

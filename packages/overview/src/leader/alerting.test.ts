@@ -65,7 +65,7 @@ describe("an alert", () => {
     leader.at(11);
     const [before] = leader.overview.alerts() ?? [];
     expect(before).toMatchObject({ node: "a", kind: "custom:hot", subject: "gpu:3", state: "firing" });
-    expect(leader.overview.status().headline.title).toContain("1 of 2 nodes needs you");
+    expect(leader.overview.status().headline.title).toContain("1 of 2 nodes needs attention");
 
     const next = follower(leader.overview.decided());
     const restarted = createHost({

@@ -155,7 +155,7 @@ describe("the leader's view", () => {
     const faultsWith = (...nodes: NodeHealth[]) =>
       view(facts(nodes, { mesh: meshStatus({ quorum }) })).faults;
     expect(faultsWith(node({}))).toMatchObject([
-      { kind: "server_down", summary: "2 of 3 servers do not answer", evidence: "v2, v3" },
+      { kind: "server_down", summary: "2 of 3 servers are unreachable", evidence: "v2, v3" },
     ]);
     expect(faultsWith(down)).toHaveLength(1);
     expect(faultsWith(down, { ...down, id: "s3" })).toEqual([]);

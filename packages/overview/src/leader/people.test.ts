@@ -20,12 +20,12 @@ it("What a message adds is true of all nodes that it is about, and its command d
   ];
   const others = [alertOf("c", { state: "resolved" }), alertOf("d", { kind: "disk_full" })];
   expect(adviseOn(notification, [alertOf("a"), alertOf("b"), ...others], nodes, gate)).toEqual({
-    effects: ["1 of them is unhealthy.", "Training is paused: 50 % of the nodes are unhealthy or offline."],
+    effects: ["1 of them is unhealthy.", "Training is paused: 50% of nodes are unhealthy or offline."],
     command: `scontrol update nodename=a,b state=drain reason='GPU 5 fell off the bus'`,
   });
   expect(adviseOn(notification, [alertOf("b")], nodes, gate).effects[0]).toBe("The node is unhealthy.");
   expect(adviseOn({ ...notification, node: null }, [], nodes, gate)).toEqual({
-    effects: ["Training is paused: 50 % of the nodes are unhealthy or offline."],
+    effects: ["Training is paused: 50% of nodes are unhealthy or offline."],
     command: null,
   });
 });
@@ -50,7 +50,7 @@ it("A message says whether its nodes are drained, and offers no command to drain
   expect(advise([alertOf("b")], { drains, undrained: [] })).toEqual({
     effects: [
       "The node is unhealthy.",
-      "Drained by RingRift Health in Slurm at 02:04 UTC. Job 88121 runs on.",
+      "Drained by RingRift Health in Slurm at 02:04 UTC. Job 88121 is still running.",
     ],
     command: null,
   });
@@ -59,7 +59,7 @@ it("A message says whether its nodes are drained, and offers no command to drain
     "at 1970-01-01 02:04 UTC.",
   );
   expect(advise([alertOf("a"), alertOf("b")], { drains, undrained: [] })).toMatchObject({
-    effects: ["1 of them is unhealthy.", "1 of them is drained. 1 job runs on."],
+    effects: ["1 of them is unhealthy.", "1 of them is drained. 1 job is still running."],
     command: expect.stringContaining("nodename=a state=drain"),
   });
   const undrained = [

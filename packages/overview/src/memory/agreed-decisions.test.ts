@@ -33,7 +33,7 @@ it("goes on by the last value when a newer one cannot be read, and says why", ()
   const agreed = new AgreedDecisions();
   agreed.take({ value: retiring("a"), stamp: "1.1", confirmed: true });
   expect(agreed.take({ value: "{", stamp: "1.2", confirmed: true })).toBe(false);
-  expect(agreed.fault).toMatch(/cannot be read here.*same version/);
+  expect(agreed.fault).toMatch(/cannot read the replicated state.*same version/);
   expect(taken(agreed, { value: retiring("b"), stamp: "1.3", confirmed: true })).toEqual(["b"]);
   expect(agreed.fault).toBeNull();
 });

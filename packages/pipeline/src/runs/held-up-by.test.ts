@@ -15,12 +15,12 @@ const outOf = (odd: Readonly<Record<number, Fields>>) =>
 
 describe("the rank that holds up a job", () => {
   it.each<[string, Fields]>([
-    ["has ended: out of memory", { process: "ended", end: "out of memory" }],
+    ["exited: out of memory", { process: "ended", end: "out of memory" }],
     ["is stopped", { process: "stopped", processAt: now - 100 }],
-    ["does not answer", { isHeard: false }],
-    ["waits for a disk or a driver", { process: "disk_wait", processAt: now - 100 }],
-    ["waits for its data", { progress: stillFor(100, { phase: "data" }) }],
-    ["saves a checkpoint", { progress: stillFor(100, { phase: "checkpoint" }) }],
+    ["is not responding", { isHeard: false }],
+    ["is blocked on disk or driver I/O", { process: "disk_wait", processAt: now - 100 }],
+    ["is blocked in the data loader", { progress: stillFor(100, { phase: "data" }) }],
+    ["is saving a checkpoint", { progress: stillFor(100, { phase: "checkpoint" }) }],
     ["is at step 399, behind the others", { progress: stillFor(100, { step: 399 }) }],
   ])("is the one that %s", (why, fields) => {
     expect(outOf({ 2: fields }).heldUpBy).toEqual({
@@ -38,9 +38,12 @@ describe("the rank that holds up a job", () => {
       outOf(threads.map((thread) => ({ ...waits, ...(thread == null ? {} : { thread }) }))).heldUpBy;
     expect(threads("waiting", "waiting", "running", "waiting")).toMatchObject({
       rank: 2,
-      why: "computes while the others wait",
+      why: "is computing while the others wait",
     });
-    expect(threads("sleeping", "waiting", "waiting", "waiting")).toMatchObject({ rank: 0, why: "sleeps" });
+    expect(threads("sleeping", "waiting", "waiting", "waiting")).toMatchObject({
+      rank: 0,
+      why: "is sleeping",
+    });
     expect(threads("waiting", "running", "sleeping", "waiting")).toBeNull();
     expect(threads("waiting", "waiting", "running", null)).toBeNull();
   });
@@ -48,7 +51,7 @@ describe("the rank that holds up a job", () => {
   it("is the one whose GPU rests while those of the others wait at full use", () => {
     const load = (kind: "idle" | "weak") => ({ load: { kind, at: now - 60, usualWatts: 600 } });
     const all = { 0: load("weak"), 1: load("weak"), 2: load("weak"), 3: load("idle") };
-    expect(outOf(all).heldUpBy).toMatchObject({ rank: 3, why: "has its GPU at 0 %" });
+    expect(outOf(all).heldUpBy).toMatchObject({ rank: 3, why: "has an idle GPU" });
   });
 
   it("is none where all wait for one another", () => {
@@ -62,14 +65,14 @@ describe("the rank that holds up a job", () => {
     });
     expect(heldUpBy).toBeNull();
     expect(evidence).toEqual([
-      "rank 1 on gpu-0 waits for a disk or a driver",
-      "rank 3 on gpu-1 waits for its data",
+      "rank 1 on gpu-0 is blocked on disk or driver I/O",
+      "rank 3 on gpu-1 is blocked in the data loader",
     ]);
   });
 
   it("is the one that has ended, whatever others do: it cannot go on", () => {
     const odd = { 1: { process: "ended" }, 3: { progress: stillFor(100, { phase: "data" }) } } as const;
-    expect(outOf(odd).heldUpBy).toMatchObject({ rank: 1, why: "has ended" });
+    expect(outOf(odd).heldUpBy).toMatchObject({ rank: 1, why: "exited" });
   });
 
   it("is not one whose GPU has rested for a moment only", () => {
@@ -89,7 +92,7 @@ describe("the rank that holds up a job", () => {
     const data: Fields = { progress: stillFor(100, { phase: "data" }) };
     expect(outOf({ 0: data, 1: data })).toMatchObject({
       heldUpBy: { rank: 0, more: 1 },
-      evidence: ["rank 0 on gpu-0 waits for its data (1 more as well)"],
+      evidence: ["rank 0 on gpu-0 is blocked in the data loader (and 1 more)"],
     });
   });
 

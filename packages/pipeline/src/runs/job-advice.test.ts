@@ -20,7 +20,7 @@ it("begins with what helps the rank that holds up the job, and restarts last", (
   ]);
   expect(commandsFor({ process: "disk_wait", progress: stillFor(100) })[0]).toBe("ringrift node gpu-0");
   expect(commandsFor({ process: "ended", progress: stillFor(100) }, "user")).toEqual([
-    "Read the output of the job. It does not go on.",
+    "Check the job's output. The job cannot continue.",
     "Restart the job from step 300.",
   ]);
 });

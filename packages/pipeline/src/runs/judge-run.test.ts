@@ -115,7 +115,7 @@ describe("a job that says nothing of its steps", () => {
     expect(judgeRun(runOf(ranks), now)).toMatchObject({
       motion: "may_be_stuck",
       step: null,
-      heldUpBy: { rank: 2, node: "gpu-1", why: "has its GPU at 0 %" },
+      heldUpBy: { rank: 2, node: "gpu-1", why: "has an idle GPU" },
     });
     expect(motionOf(load("idle", 179), load("full"))).toBe("unknown");
     expect(motionOf(load("idle"), load("mixed"))).toBe("unknown");
@@ -167,26 +167,24 @@ describe("a job whose agents look for work", () => {
 
   it("is at work while one rank is, unless a rank has failed or is stopped", () => {
     const works = { ...still(200), work };
-    expect(told([works, still(200)])).toBe("at work, no step");
-    expect(told([works, { ...still(200), process: "ended" }])).toBe("at work, no step");
+    expect(told([works, still(200)])).toBe("busy, no step completed");
+    expect(told([works, { ...still(200), process: "ended" }])).toBe("busy, no step completed");
     expect(told([works, { ...still(200), process: "ended", end: "killed" }])).toBe(
-      "stuck: rank 1 has ended: killed",
+      "stuck: rank 1 exited: killed",
     );
     expect(told([works, { ...still(200), process: "stopped" }])).toBe("stuck: rank 1 is stopped");
   });
 
   it("is not at work by another program of its user, nor idle by a notebook beside it", () => {
     const alone = { kind: "user", world: null, isOneRun: false } as const;
-    expect(told([still(200), { progress: null, work }], alone)).toBe(
-      "stuck: rank 0 stands still in step 401",
-    );
+    expect(told([still(200), { progress: null, work }], alone)).toBe("stuck: rank 0 is stalled in step 401");
     expect(told([{ stops }, { ...still(900), isInteractive: true }], alone)).toMatch(/^step 400/);
-    expect(told([starting(9000)], alone)).toBe("does not say how far it is");
+    expect(told([starting(9000)], alone)).toBe("progress not reported");
   });
 
   it("gives a first checkpoint its time, although a rank without anything to save is through", () => {
     const through = { stops, progress: stillFor(100, { longestCheckpointSeconds: 0.01 }) };
-    expect(told([still(100, "checkpoint"), through])).toBe("saves a checkpoint");
+    expect(told([still(100, "checkpoint"), through])).toBe("saving a checkpoint");
   });
 
   it("lets a rank that is done wait for those that go on", () => {
@@ -195,23 +193,23 @@ describe("a job whose agents look for work", () => {
 
   it("is stuck after 3.5 minutes where all ranks are done and stay, but not with an older agent", () => {
     const done = (seconds: number) => told([still(seconds, "done"), still(seconds, "done")]);
-    expect([done(210), done(211)]).toEqual(["idle", "stuck: no rank stands out"]);
+    expect([done(210), done(211)]).toEqual(["idle", "stuck: no stalled rank identified"]);
     const old = { progress: stillFor(900, { phase: "done" }) };
-    expect(told([old, old])).toBe("does not say how far it is");
+    expect(told([old, old])).toBe("progress not reported");
   });
 
   it("is stuck where its only rank is done and hangs in a disk", () => {
     const hung = { ...still(900, "done"), process: "disk_wait" } as const;
     expect([told([still(900, "done")]), told([hung])]).toEqual([
       "idle",
-      "stuck: rank 0 waits for a disk or a driver",
+      "stuck: rank 0 is blocked on disk or driver I/O",
     ]);
   });
 
   it("names the rank with more batches, and the one that hangs in the last step", () => {
     const done = still(100, "done");
     expect(told([done, done, still(100)])).toBe(
-      "stuck: rank 2 goes on alone: the others left their loop at step 400",
+      "stuck: rank 2 is still in its loop; the others finished at step 400",
     );
     expect(told([done, done, still(100, "step", 399)])).toBe(
       "stuck: rank 2 is at step 399, behind the others",
@@ -220,11 +218,11 @@ describe("a job whose agents look for work", () => {
 
   it("names a rank that never came only where it would be seen", () => {
     const two = [starting(300), starting(300)];
-    expect(told(two, { world: 4 })).toBe("stuck: rank 2 never came");
+    expect(told(two, { world: 4 })).toBe("stuck: rank 2 never started");
     expect(told(two, { world: 4, kind: "kubernetes" })).toBe("starts");
     const later = two.map((one, index) => ({ ...one, rank: 2 + index }));
     expect(told(later, { world: 4 })).toBe("starts");
-    expect(told(later, { world: 4, meeting: "127.0.0.1:1" })).toBe("stuck: rank 0 never came");
+    expect(told(later, { world: 4, meeting: "127.0.0.1:1" })).toBe("stuck: rank 0 never started");
   });
 
   it("does not blame ranks that watch no loader", () => {
@@ -232,7 +230,9 @@ describe("a job whose agents look for work", () => {
   });
 
   it("names the rank that stands still while the others go on", () => {
-    expect(told([{ stops }, still(100, "data", 300), { stops }])).toBe("stuck: rank 1 waits for its data");
+    expect(told([{ stops }, still(100, "data", 300), { stops }])).toBe(
+      "stuck: rank 1 is blocked in the data loader",
+    );
   });
 });
 

@@ -18,7 +18,7 @@ function after(...looks: readonly Look[]) {
 }
 const times = (count: number, look: Look): readonly Look[] => Array(count).fill(look);
 
-it("is more than 5 % of a core", () => {
+it("is more than 5% of a core", () => {
   expect(after(...times(3, { cores: 0.06 }))).toEqual({ by: "processor", from: 15, at: 25 });
   expect(after(...times(3, { cores: 0.04 }))).toBeNull();
 });

@@ -5,7 +5,7 @@ const component = { score: 100, weight: 0.25, known: true, detail: "" };
 const document: StatusDocument = {
   schema: statusSchemaName,
   node: { id: "server-1", role: "server", version: "0.1.0", uptimeSeconds: 1 },
-  headline: { severity: "unknown", title: "No node has reported yet", text: "" },
+  headline: { severity: "unknown", title: "No nodes have reported yet", text: "" },
   score: null,
   level: "UNKNOWN",
   partial: true,

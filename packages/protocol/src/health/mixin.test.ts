@@ -30,11 +30,11 @@ describe("a class with the health check mixin", () => {
 
   it.each([
     [7, 3, "healthy", ""],
-    [69, 31, "healthy", "warning: error rate 31 % is above 30 %"],
-    [5, 5, "healthy", "warning: error rate 50 % is above 30 %"],
-    [49, 51, "degraded", "error rate 51 % is above 50 %"],
-    [1, 99, "degraded", "error rate 99 % is above 50 %"],
-    [0, 10, "unhealthy", "error rate 100 %: all of the last 10 failed"],
+    [69, 31, "healthy", "warning: error rate 31% is above 30%"],
+    [5, 5, "healthy", "warning: error rate 50% is above 30%"],
+    [49, 51, "degraded", "error rate 51% is above 50%"],
+    [1, 99, "degraded", "error rate 99% is above 50%"],
+    [0, 10, "unhealthy", "error rate 100%: the last 10 operations failed"],
   ])("with %i successes and %i errors is %s", (ok, failed, status, message) => {
     expect(new Clocked().calls(ok, failed).healthCheck()).toMatchObject({ status, message });
   });
@@ -42,7 +42,7 @@ describe("a class with the health check mixin", () => {
   it("has a warning in its details, with the last error", () => {
     const { details } = new Clocked().calls(6, 4).healthCheck();
     expect(details).toMatchObject({ errors: 4, samples: 10, errorRate: 0.4, lastError: "boom" });
-    expect(details.warning).toContain("40 %");
+    expect(details.warning).toContain("40%");
   });
 
   it("sees a fresh outage that lifetime counters would hide, and forgets errors after 300 s", () => {

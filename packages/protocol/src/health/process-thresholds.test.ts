@@ -21,8 +21,8 @@ it("A value that is not accepted is reported and changes nothing", () => {
   const env = { RINGRIFT_ERROR_RATE_WARNING: "30%", RINGRIFT_ERROR_MINIMUM_SAMPLES: "0" };
   expect(thresholdsFrom(env, (problem) => problems.push(problem))).toEqual(HealthThresholds);
   expect(problems).toEqual([
-    'RINGRIFT_ERROR_RATE_WARNING is "30%", not a number from 0 to 1. The default 0.3 is used.',
-    'RINGRIFT_ERROR_MINIMUM_SAMPLES is "0", not a number from 1 to 100000. The default 10 is used.',
+    'RINGRIFT_ERROR_RATE_WARNING is "30%"; expected a number from 0 to 1. Using the default, 0.3.',
+    'RINGRIFT_ERROR_MINIMUM_SAMPLES is "0"; expected a number from 1 to 100000. Using the default, 10.',
   ]);
 });
 
@@ -34,7 +34,7 @@ it("Every class with the health check mixin uses the thresholds of the process",
   setProcessThresholds({ ...HealthThresholds, ERROR_MINIMUM_SAMPLES: 3, ERROR_RATE_CRITICAL: 0.2 });
   expect(sync.healthCheck()).toMatchObject({
     status: "degraded",
-    message: "error rate 33.3 % is above 20 %",
+    message: "error rate 33.3% is above 20%",
   });
   setProcessThresholds(HealthThresholds);
 });

@@ -36,7 +36,7 @@ function silent(id: string): OpenFault {
     subject: "node",
     severity: "critical",
     summary: "does not answer",
-    action: `Check its power and network, then its agent. If it is gone for good: ringrift retire ${id}`,
+    action: `Check the node's power and network, then its agent. If it was permanently removed: ringrift retire ${id}`,
     ageSeconds: 1234,
   };
 }

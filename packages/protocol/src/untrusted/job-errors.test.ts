@@ -44,3 +44,10 @@ it.each([
   expect(maskReport({ faults: [fault] }, detail).faults).toEqual([{ ...fault, ...texts(error) }]);
   expect(maskEvent({ data: stored }, detail).data.summary).toBe(texts(error).summary);
 });
+
+it("reduces the error in an alert event that this version stored", () => {
+  const event = (error: string): { data: { summary: string } } => ({
+    data: { summary: `job 7 is stuck: rank 1 on gpu-1 exited: ${error} (and 2 more)` },
+  });
+  expect(maskEvent(event("KeyError: patient 17"), "class")).toEqual(event("KeyError"));
+});

@@ -52,7 +52,7 @@ describe("the faults of one node", () => {
     expect(joinGpuFaults(hot, null)).toEqual([
       {
         ...hot[1],
-        summary: "2 GPUs are too hot",
+        summary: "2 GPUs are overheating",
         evidence: "GPU 0 shuts down at 2 °C more; GPU 1 is at 91 °C",
         ageSeconds: 90,
         parts: 2,

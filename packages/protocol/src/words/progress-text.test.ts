@@ -24,23 +24,19 @@ const text = (motion: JobMotion, fields: Partial<JobProgress> = {}): string =>
 const held = { node: "gpu-1", pid: 7, gpu: 0, why: "is stopped", more: 0 };
 
 it("says in a few words whether a job moves, for how long it has not, and why", () => {
-  expect(text("moving", { since: null })).toBe("step 400, 1.5 steps a second");
+  expect(text("moving", { since: null })).toBe("step 400, 1.5 steps/s");
   expect(text("moving", { stepsPerMinute: null })).toBe("step 400");
   expect(text("stuck", { heldUpBy: { ...held, rank: 2 } })).toBe("stuck for 3 min: rank 2 is stopped");
   expect(text("may_be_stuck", { heldUpBy: { ...held, rank: null } })).toBe(
     "may be stuck for 3 min: process 7 is stopped",
   );
-  expect(text("stuck")).toBe("stuck for 3 min: no rank stands out");
-  expect(text("checkpoint")).toBe("saves a checkpoint for 3 min");
-  expect(text("unknown", { since: null })).toBe("does not say how far it is");
+  expect(text("stuck")).toBe("stuck for 3 min: no stalled rank identified");
+  expect(text("checkpoint")).toBe("is saving a checkpoint for 3 min");
+  expect(text("unknown", { since: null })).toBe("progress not reported");
 });
 
 it("gives the rate in the unit that reads well, and none where it is unknown", () => {
-  expect([rateText(11.33), rateText(126), rateText(null)]).toEqual([
-    "11.3 steps a minute",
-    "2.1 steps a second",
-    "",
-  ]);
+  expect([rateText(11.33), rateText(126), rateText(null)]).toEqual(["11.3 steps/min", "2.1 steps/s", ""]);
 });
 
 it("says how far a job is on one node by its slowest rank, and nothing where no rank says it", () => {
@@ -50,6 +46,6 @@ it("says how far a job is on one node by its slowest rank, and nothing where no 
     ...job,
     ranks: [rankAt(401, 0.4), rankAt(400, 0.5), { progress: null }],
   } as unknown as NodeRun;
-  expect(runText([run], job)).toBe("step 400, 2 steps a second, loss 1.93");
+  expect(runText([run], job)).toBe("step 400, 2 steps/s, loss 1.93");
   expect(runText([run], { ...job, id: "4712" })).toBe("");
 });

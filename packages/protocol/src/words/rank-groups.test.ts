@@ -8,7 +8,7 @@ const rank = (number: number | null, fields: Partial<JobRank> = {}): JobRank => 
   pid: 100 + (number ?? 0),
   gpu: 0,
   tone: "ok",
-  doing: "waiting for the others",
+  doing: "waiting for other ranks",
   doingSince: 1000,
   process: "running",
   step: 18_204,
@@ -34,13 +34,13 @@ describe("the ranks of a job as few rows", () => {
       rank(1, { doing: "loading data" }),
       rank(2),
     ]);
-    expect(first).toMatchObject({ name: "rank 37", doing: "loading data", doingSince: 1000, gpuUse: "0 %" });
+    expect(first).toMatchObject({ name: "rank 37", doing: "loading data", doingSince: 1000, gpuUse: "0%" });
     expect(others).toMatchObject({
       name: "3 others",
-      doing: "waiting for the others",
+      doing: "waiting for other ranks",
       doingSince: null,
       step: "18204 to 18205",
-      gpuUse: "98 to 100 %",
+      gpuUse: "98 to 100%",
       power: "120 to 131 W (usually 640 W)",
     });
     expect(more).toEqual([]);

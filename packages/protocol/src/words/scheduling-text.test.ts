@@ -23,7 +23,7 @@ it.each([
   [["a"], [], [open("b")], ""],
   [["a"], [], [open("a")], "Unhealthy, not drained: Slurm can still schedule jobs here."],
   [["a"], [], [open("a", "degraded")], "Not drained: Slurm can still schedule jobs here."],
-  [["a"], [drain], [open("a")], "Drained by ops in Slurm: fans. No job runs on it."],
+  [["a"], [drain], [open("a")], "Drained by ops in Slurm: fans. No jobs are running on it."],
   [
     ["a", "b"],
     [],
@@ -34,7 +34,7 @@ it.each([
     ["a", "b", "c"],
     [drain],
     [open("b")],
-    "1 of them is drained. No job runs on it. Unhealthy, not drained: Slurm can still schedule jobs on 1 of the 3 nodes.",
+    "1 of them is drained. No jobs are running on it. Unhealthy, not drained: Slurm can still schedule jobs on 1 of the 3 nodes.",
   ],
 ])("states only what the scheduler reported (case %#)", (nodes, drains, schedulable, text) => {
   expect(schedulingText(nodes, { drains, schedulable }, String)).toBe(text);

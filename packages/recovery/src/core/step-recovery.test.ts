@@ -84,7 +84,7 @@ describe("a node with a fault", () => {
         name: "RECOVERY_ADVISED",
         data: {
           nodeId: "a",
-          reason: `It should be drained: ${summary}.`,
+          reason: `Drain recommended: ${summary}.`,
           command: `scontrol update nodename=a state=drain reason='${summary}'`,
         },
       },
@@ -118,7 +118,7 @@ describe("the brakes", () => {
   });
 
   it("hold while the job scheduler refuses orders, and people are told why", () => {
-    const refusal = "Slurm refused it: Access denied.";
+    const refusal = "Slurm rejected the request: Access denied.";
     expect(whyNot({ refusal })).toBe("refused");
     expect(step({ refusal }).events[0]?.data).toMatchObject({ reason: `Not drained. ${refusal}` });
     const drains = [drainOf("a")];
@@ -129,7 +129,9 @@ describe("the brakes", () => {
       wellSince: new Map([["a", 3540]]),
     });
     expect(order).toBeNull();
-    expect(events.at(-1)?.data).toMatchObject({ reason: `It is well, but stays drained. ${refusal}` });
+    expect(events.at(-1)?.data).toMatchObject({
+      reason: `The node has recovered but remains drained. ${refusal}`,
+    });
   });
 
   it("hold for ten minutes after a change of leader", () => {
@@ -277,7 +279,7 @@ describe("what became of drained nodes", () => {
     const before = step({ drains: [drainOf("a")] });
     const after = step({ drains: [], memory: before.memory });
     expect(after.events).toMatchObject([
-      { name: "RECOVERY_FINISHED", data: { reason: "A person decided that." } },
+      { name: "RECOVERY_FINISHED", data: { reason: "Undrained manually." } },
       { name: "RECOVERY_ADVISED" },
     ]);
     expect(after.order).toBeNull();

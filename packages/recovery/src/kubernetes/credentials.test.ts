@@ -81,7 +81,7 @@ it("a mistake on the line of the token does not show the token", () => {
 
 it("several files are refused, and so is one that is not there", () => {
   const file = kubeconfig(ours, "{ token: a }");
-  expect(() => readCredentials({ KUBECONFIG: `${file}:${file}` })).toThrow("several files");
+  expect(() => readCredentials({ KUBECONFIG: `${file}:${file}` })).toThrow("multiple files");
   expect(() => readCredentials({ KUBECONFIG: join(folder, "none") })).toThrow("ENOENT");
 });
 

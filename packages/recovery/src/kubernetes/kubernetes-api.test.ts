@@ -54,22 +54,22 @@ it("only Kubernetes itself can say that a node is not there, or was changed", as
 });
 
 it.each<[string, RequestListener, RegExp, RegExp]>([
-  ["an error", refusal(500, { message: "etcd is away" }), /answered 500 etcd is away\.$/, /readyz/],
-  ["an old token", refusal(401, { message: "Unauthorized" }), /answered 401/, /token/],
+  ["an error", refusal(500, { message: "etcd is away" }), /returned 500 etcd is away\.$/, /readyz/],
+  ["an old token", refusal(401, { message: "Unauthorized" }), /returned 401/, /token/],
   [
     "no right",
     refusal(403, { message: "nodes is forbidden" }),
     /403 nodes is forbidden/,
     /ringrift-recovery/,
   ],
-  ["text", (_, response) => response.end("<html>"), /cannot be read/, /address/],
-  ["something else", refusal(200, { kind: "Pod" }), /cannot be read/, /address/],
-  ["a redirect", refusal(302, null), /answered 302\.$/, /readyz/],
+  ["text", (_, response) => response.end("<html>"), /invalid response/, /address/],
+  ["something else", refusal(200, { kind: "Pod" }), /invalid response/, /address/],
+  ["a redirect", refusal(302, null), /returned 302\.$/, /readyz/],
   [
     "half an answer",
     (_, response) => void response.write("{", () => response.destroy()),
-    /cannot be asked/,
-    /reaches/,
+    /is unreachable/,
+    /can reach/,
   ],
 ])(
   "an API that answers with %s is an error that says what to do",

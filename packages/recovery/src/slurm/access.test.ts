@@ -15,13 +15,16 @@ function accessOf(level: string, number = 990, storage = "slurmdbd") {
 it("an administrator may drain nodes, and an operator may not", async () => {
   expect(await accessOf("Administrator")).toMatchObject({ problem: null });
   expect(await accessOf("Operator")).toMatchObject({
-    problem: "The user ringrift may not drain nodes in Slurm.",
-    nextStep: "Make it an administrator: sacctmgr modify user ringrift set adminlevel=Administrator",
+    problem: "User ringrift is not authorized to drain nodes in Slurm.",
+    nextStep:
+      "Make the user a Slurm administrator: sacctmgr modify user ringrift set adminlevel=Administrator",
   });
   expect((await accessOf(""))?.nextStep).toMatch(/add user ringrift account=root adminlevel=Administrator$/);
   expect((await accessOf("", 990, "none"))?.nextStep).toMatch(/^Run the server as slurm/);
 });
 
 it.each([991, 4294967294])("an administrator whom the controller knows as %d may not", async (number) => {
-  expect((await accessOf("Administrator", number))?.nextStep).toMatch(/the number 990 on that host too/);
+  expect((await accessOf("Administrator", number))?.nextStep).toMatch(
+    /UID 990 to user ringrift on that host/,
+  );
 });

@@ -66,8 +66,8 @@ it.each([
 });
 
 it.each([
-  ["slurm_update error: Socket timed out on send/recv operation", /^Slurm does not answer/],
-  ["slurm_update error: Invalid user id", /^Slurm refused it.*no administrator/],
+  ["slurm_update error: Socket timed out on send/recv operation", /^Slurm is not responding/],
+  ["slurm_update error: Invalid user id", /^Slurm rejected the request.*not a Slurm administrator/],
 ])("%s is explained", async (error, text) => {
   const order = { reason: "fans", by: "anna", alert: null };
   await expect(slurmWith("idle", false, error).drain(node, order)).rejects.toThrow(text);

@@ -38,7 +38,10 @@ function need(kind: string, summary: string, more: Partial<LiveNeed> = {}): Live
   };
 }
 const lost = need("gpu_lost", "GPU 5 (0000:15:00.0) fell off the bus (Xid 79)");
-const stuck = need("job_stuck", "job 7 is stuck: rank 37 waits for its data", { node: null, cost: stopped });
+const stuck = need("job_stuck", "job 7 is stuck: rank 37 is blocked in the data loader", {
+  node: null,
+  cost: stopped,
+});
 
 /** The headline of so many nodes with 8 GPUs, of which the server says `The server's title`. */
 function headline(
@@ -72,14 +75,14 @@ function headline(
 }
 
 it.each([
-  [7, "7 of 8 GPUs are at work"],
-  [1, "1 of 8 GPUs is at work"],
-  [8, "All 8 GPUs are at work"],
+  [7, "7 of 8 GPUs are in use"],
+  [1, "1 of 8 GPUs is in use"],
+  [8, "All 8 GPUs are in use"],
   [0, "All 8 GPUs are free"],
 ])("says of a healthy node with %i busy GPUs: %s", (busy, title) => {
   expect(headline(1, [], busy)).toEqual([
     title,
-    "**gpu-1** is healthy: all 27 checks passed. Nothing needs you.",
+    "**gpu-1** is healthy: all 27 checks passed. Nothing needs attention.",
   ]);
 });
 
@@ -88,8 +91,8 @@ it("names the fault of the only node, and what waits for it", () => {
   expect(
     headline(1, [{ ...lost, cost: stopped, others: ["hot", "20 more faults"], otherCount: 21 }]),
   ).toEqual([
-    "GPU 5 is lost, a job stands still",
-    "**128 GPUs** wait since TIME. **2 other jobs** run. There are **21 more faults**.",
+    "GPU 5 is lost, and a job is stuck",
+    "**128 GPUs** have been stalled since TIME. **2 other jobs** are running. There are **21 more faults**.",
   ]);
   expect(headline(1, [stuck])[0]).toBe("Job 7 is stuck");
 });
@@ -97,7 +100,7 @@ it("names the fault of the only node, and what waits for it", () => {
 it("counts stuck jobs, lost GPUs and nodes that are down, and keeps the server's words below", () => {
   expect(headline(64, [stuck, lost])).toEqual([
     "1 job is stuck and 1 GPU is lost",
-    "The server's title. **128 GPUs** wait since TIME. **2 other jobs** run.",
+    "The server's title. **128 GPUs** have been stalled since TIME. **2 other jobs** are running.",
   ]);
   const down = need("node_down", "does not answer", { node: null, nodes: ["a", "b"], parts: 2 });
   expect(headline(64, [need("gpu_lost", "3 of 8 GPUs fell off the bus", { parts: 3 }), down])[0]).toBe(
@@ -131,13 +134,13 @@ it.each<[string, number, LiveNeed[], number | null, Partial<LiveSummary>]>([
 
 it("says what a fault costs", () => {
   expect(costText(stuck, now)).toMatch(
-    /^llama of ada has stood still since [\w :]+, which has cost 13 GPU-hours\. Its last checkpoint is 9 min old\.$/,
+    /^llama \(ada\) has been stuck since [\w :]+, wasting 13 GPU-hours\. Its last checkpoint is 9 min old\.$/,
   );
   const cost = { gpus: 8, jobs: [{ ...job, stoppedAt: null }], moreJobs: 0 };
   expect(costText({ ...lost, cost, jobs: ["job 6 ended"] }, now)).toBe(
-    "Job 6 ended there. llama of ada still runs there. Usable capacity is down by 8 GPUs.",
+    "Job 6 ended there. llama (ada) is still running there. Usable capacity is down by 8 GPUs.",
   );
-  expect(costText({ ...lost, cost: { ...cost, gpus: 0 }, jobs: ["job 7 ran on it"] }, now)).toBe(
-    "Job 7 ran on it.",
+  expect(costText({ ...lost, cost: { ...cost, gpus: 0 }, jobs: ["job 7 was running on it"] }, now)).toBe(
+    "Job 7 was running on it.",
   );
 });

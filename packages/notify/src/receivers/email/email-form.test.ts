@@ -41,9 +41,9 @@ it("keeps the options that a command has put into the target", () => {
 });
 
 it.each([
-  [{ server: "mail example" }, "This is not the name of a mail server."],
-  [{ server: "https://mail.example.org" }, "This is not the name of a mail server."],
-  [{ to: "ops" }, "From and To need e-mail addresses."],
+  [{ server: "mail example" }, "Invalid SMTP server address."],
+  [{ server: "https://mail.example.org" }, "Invalid SMTP server address."],
+  [{ to: "ops" }, "From and To must be email addresses."],
 ])("says what is wrong with %j in the words of the form", (changes, said) => {
   expect(() => emailForm.join({ ...entered, ...changes }, "")).toThrow(said);
 });

@@ -30,8 +30,8 @@ it("options of the mail server stay with it", () => {
 });
 
 it.each([
-  ["from=a@example.org", "does not say who gets the mail"],
-  ["to=ops@example.org", "does not name the sender"],
+  ["from=a@example.org", "has no recipient"],
+  ["to=ops@example.org", "has no sender"],
 ])("%s is refused: the target %s", (query, why) => {
   expect(mistakeInEmailTarget(`smtp://mail.example.org?${query}`)).toContain(why);
 });
@@ -44,6 +44,6 @@ it.each([
   ["to=ops@example.org,night&from=a@example.org", '"night"'],
 ])("%s is refused, since %s is no address", (query, wrong) => {
   expect(mistakeInEmailTarget(`smtp://mail.example.org?${query}`)).toContain(
-    `This is not an e-mail address: ${wrong}.`,
+    `Invalid email address ${wrong}.`,
   );
 });

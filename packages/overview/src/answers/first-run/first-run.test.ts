@@ -63,10 +63,10 @@ it("says how a host without GPUs is, what it has, and which checks passed", () =
   expect(firstRunSchema.parse(run)).toEqual(run);
   expect(run).toMatchObject({
     title: "This host is healthy",
-    text: "2 of 3 checks passed. There are no GPUs on laptop yet.",
+    text: "2 of 3 checks passed. No GPUs detected on laptop.",
   });
   expect(run?.host?.amounts.map(({ name, amount, of }) => `${name}: ${amount} ${of}`)).toEqual([
-    "CPU: 12 % of 8 cores busy",
+    "CPU: 12% of 8 cores busy",
     "Memory: 12 GiB of 16 GiB free",
     "Disk /: 125 GiB of 500 GiB free",
   ]);
@@ -96,7 +96,7 @@ it("calls no host healthy before all of its checks have run, and invents no valu
   const run = composeFirstRun(facts({ nodes }));
   expect(run?.title).toBe("The node is usable");
   expect(run?.text).toMatch(/^0 of 1 checks passed/);
-  expect(run?.host?.checks).toEqual([{ name: "Disk speed", state: "unknown", text: "has not run yet" }]);
+  expect(run?.host?.checks).toEqual([{ name: "Disk I/O", state: "unknown", text: "has not run yet" }]);
   expect(run?.host?.amounts.map(({ amount, usedRatio }) => [amount, usedRatio])).toEqual([
     ["unknown", null],
     ["unknown", null],
@@ -121,7 +121,7 @@ it("shows how much of each amount is used, of the two largest disks, each with i
   const readings = [...disk("/boot", 1, 1), ...disk("/", 100, 25), ...disk("/data", 4096, 3072)];
   const run = composeFirstRun(facts({ nodes: [laptop({ checks: [check("disks", { readings })] })] }));
   expect(run?.host?.amounts.map(({ name, amount, usedRatio }) => [name, amount, usedRatio])).toEqual([
-    ["CPU", "12 %", 0.123],
+    ["CPU", "12%", 0.123],
     ["Memory", "unknown", null],
     ["Disk /data", "3 TiB", 0.25],
     ["Disk /", "25 GiB", 0.75],

@@ -39,7 +39,7 @@ function acknowledge({ overview }: Host, alerts: readonly string[]): void {
 it("has each alert of the command on one card, and one card for the same fault on several nodes", () => {
   const host = leading({ a: [lostGpu, warning("clock")], b: [warning("clock")], c: [warning("swap", 40)] });
   const { headline, cards } = pageOf(host);
-  expect(headline).toMatchObject({ tone: "critical", title: "3 alerts need you" });
+  expect(headline).toMatchObject({ tone: "critical", title: "3 alerts need attention" });
   expect(cards.map(({ node, nodes, fault, others }) => [node ?? nodes, fault.kind, others])).toEqual([
     ["a", "gpu_lost", []],
     [["a", "b"], "clock", []],
@@ -52,7 +52,7 @@ it("has each alert of the command on one card, and one card for the same fault o
 it("keeps a fault that is no alert yet apart, until the time that it names", () => {
   const host = leading({ a: [warning("late", 45), warning("soon", 30)] });
   expect(pageOf(host)).toMatchObject({
-    headline: { tone: "unknown", title: "No alert is open" },
+    headline: { tone: "unknown", title: "No open alerts" },
     cards: [],
     pending: [
       { kind: "soon", firesAt: start + 30 },
@@ -69,7 +69,11 @@ it("counts an acknowledged alert apart, and has it on a card apart from the same
   const host = leading({ a: [lostGpu, warning("clock")], b: [warning("clock")] });
   acknowledge(host, host.overview.alerts()?.flatMap(({ id, node }) => (node === "a" ? id : [])) ?? []);
   const { headline, cards } = pageOf(host);
-  expect(headline).toEqual({ tone: "warning", title: "1 alert needs you", text: "2 more are acknowledged." });
+  expect(headline).toEqual({
+    tone: "warning",
+    title: "1 alert needs attention",
+    text: "2 more are acknowledged.",
+  });
   expect(cards.map(({ node, handled }) => `${node} ${handled?.by}`).sort()).toEqual([
     "a Kim",
     "a Kim",
@@ -85,14 +89,14 @@ it("leaves out handled cards first where there are too many, and a search finds 
   });
   acknowledge(host, pageOf(host).cards[0]?.alerts ?? []);
   const { headline, cards, moreCards } = pageOf(host);
-  expect([headline.title, cards.length, moreCards]).toEqual(["52 alerts need you", 50, 3]);
+  expect([headline.title, cards.length, moreCards]).toEqual(["52 alerts need attention", 50, 3]);
   expect(cards.filter(({ handled }) => handled !== null)).toEqual([]);
   expect(pageOf(host, "FELL lost")).toMatchObject({ headline, cards: [{ node: "lost" }], moreCards: 0 });
 });
 
 it("is not green without a leader, which alone can raise an alert", () => {
   const host = leading({ a: [] });
-  expect(pageOf(host).headline).toEqual({ tone: "ok", title: "No alert is open", text: "" });
+  expect(pageOf(host).headline).toEqual({ tone: "ok", title: "No open alerts", text: "" });
   host.mesh.leaderId = null;
   expect(pageOf(host).headline).toMatchObject({
     tone: "unknown",
@@ -113,7 +117,7 @@ it("has one card for nodes that stopped together, which names them and is found 
   const facts = { drains: [], scheduler: null, isAlone: false, jobs: [], node: () => null, hasLeader: true };
   expect(composeLiveAlerts({ ...facts, alerts, receivers: "none", wallSeconds: start }, "n10")).toMatchObject(
     {
-      headline: { title: "1 alert needs you" },
+      headline: { title: "1 alert needs attention" },
       cards: [{ nodes: ["n1", "n2", "n10"], alerts: ["rack"] }],
     },
   );

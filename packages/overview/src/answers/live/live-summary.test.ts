@@ -38,7 +38,7 @@ function sickCluster(faultsOfB: readonly OpenFault[]): ReturnType<typeof createH
 it("has a row for each node with a fault, the worst first, with what to do and which job it hit", () => {
   const { overview } = sickCluster([full, lostGpu]);
   const { headline, needs, moreNeeds } = overview.live("slurm");
-  expect(headline).toEqual({ severity: "critical", title: "1 of 4 nodes needs you" });
+  expect(headline).toEqual({ severity: "critical", title: "1 of 4 nodes needs attention" });
   expect(moreNeeds).toBe(0);
   expect(needs.map(({ node, fault }) => [node, fault.summary])).toEqual([
     ["b", "GPU 5 fell off the bus"],

@@ -71,20 +71,17 @@ const weak = { load: { kind: "weak", at: start, usualWatts: 640 } } as const;
 
 describe("the headline of a job that reports no steps", () => {
   it.each<[string, readonly Partial<NodeReport>[]]>([
-    ["ok: Runs on 4 GPUs at 96 %", [nodeWith([94, 98]), nodeWith([96, 96])]],
-    ["ok: Runs on 1 GPU at 50 %", [nodeWith([50])]],
-    ["unknown: Runs on 2 GPUs, but GPU 1 of gpu-1 is idle", [nodeWith([100, 0])]],
-    ["unknown: Holds 2 GPUs, idle for 5 min", [nodeWith([0, 0], {}, start - 300)]],
-    ["unknown: Runs on 2 GPUs at 100 %, but with little power", [nodeWith([100, 100], weak)]],
-    ["unknown: Runs on 2 GPUs with unknown load", [nodeWith([null, null])]],
-    ["unknown: Runs on 2 GPUs with unknown load on 1 of them", [nodeWith([99, null])]],
-    ["unknown: Runs on gpu-1 and uses no GPU", [{ ...nodeWith([null], { gpu: null }), jobs: [] }]],
-    ["warning: Runs on 1 GPU at 90 %, but gpu-1 has a fault", [{ ...nodeWith([90]), faults: [fullDisk] }]],
-    [
-      "warning: May be stuck for 5 min: rank 2 has its GPU at 0 %",
-      [nodeWith([100, 100, 0], {}, start - 300)],
-    ],
-    ["critical: Has lost GPU 1 of gpu-2", [nodeWith([100, 100]), { ...nodeWith([100, 100]), ...lost }]],
+    ["ok: Running on 4 GPUs at 96%", [nodeWith([94, 98]), nodeWith([96, 96])]],
+    ["ok: Running on 1 GPU at 50%", [nodeWith([50])]],
+    ["unknown: Running on 2 GPUs, but GPU 1 on gpu-1 is idle", [nodeWith([100, 0])]],
+    ["unknown: Holding 2 GPUs, idle for 5 min", [nodeWith([0, 0], {}, start - 300)]],
+    ["unknown: Running on 2 GPUs at 100%, but with low power draw", [nodeWith([100, 100], weak)]],
+    ["unknown: Running on 2 GPUs with unknown utilization", [nodeWith([null, null])]],
+    ["unknown: Running on 2 GPUs with unknown utilization on 1 of them", [nodeWith([99, null])]],
+    ["unknown: Running on gpu-1 without GPUs", [{ ...nodeWith([null], { gpu: null }), jobs: [] }]],
+    ["warning: Running on 1 GPU at 90%; gpu-1 has a fault", [{ ...nodeWith([90]), faults: [fullDisk] }]],
+    ["warning: May be stuck for 5 min: rank 2 has an idle GPU", [nodeWith([100, 100, 0], {}, start - 300)]],
+    ["critical: Lost GPU 1 on gpu-2", [nodeWith([100, 100]), { ...nodeWith([100, 100]), ...lost }]],
   ])("says %s", (text, reports) => {
     expect(said(jobOn(reports))).toBe(text);
   });
@@ -101,10 +98,10 @@ describe("the headline of a job that reports no steps", () => {
 describe("what is known without steps", () => {
   it("promises an alert only where GPUs wait for one another", () => {
     expect(known(jobOn([nodeWith([94, 98])]))).toMatch(
-      /^ok: gpu-1 has no fault now.\nok: All 2 GPUs are at 94 to 98 %.\nunknown: It is an alert if a GPU/,
+      /^ok: gpu-1 has no active faults.\nok: All 2 GPUs are at 94 to 98%.\nunknown: An alert fires if one GPU/,
     );
     for (const uses of [[94], [94, null]])
-      expect(known(jobOn([nodeWith(uses)]))).toContain("There is no alert");
+      expect(known(jobOn([nodeWith(uses)]))).toContain("Hang detection for this job requires");
   });
 
   it("has the GPUs of the job alone, and of 200 nodes first the one that differs", () => {
@@ -113,7 +110,7 @@ describe("what is known without steps", () => {
     expect([hosts.length, moreHosts]).toEqual([4, 196]);
     expect(hosts[0]).toMatchObject({ id: "gpu-151", model: "2 × H100", gpus: [{ use: 96 }, { use: 30 }] });
     expect(known(detail)).toContain(
-      "unknown: 400 GPUs are at 30 to 96 %. GPU 1 of gpu-151 has the least load.",
+      "unknown: 400 GPUs are at 30 to 96%. GPU 1 on gpu-151 has the lowest utilization.",
     );
   });
 
