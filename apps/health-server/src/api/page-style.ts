@@ -49,6 +49,9 @@ li{margin:4px 0}
 blockquote{margin:0;padding-left:14px;border-left:3px solid var(--line)}
 img{max-width:100%;border:1px solid var(--line);border-radius:7px}
 .crumb{margin-bottom:8px;font-size:14px}
+.search{display:flex;gap:8px;max-width:26em;margin-bottom:20px}
+.search *{min-height:44px;padding:0 12px;border:1px solid var(--line);border-radius:7px;background:var(--page);color:inherit;font:inherit}
+.search input{flex:1;min-width:0}
 .say{padding:10px 16px;border:1px solid color-mix(in srgb,var(--warning) 35%,transparent);border-radius:10px;background:var(--warn-soft)}
 code{padding:1px 5px;border-radius:4px;background:var(--soft);font:.875em ui-monospace,monospace}
 pre{margin:0 0 16px;padding:12px 14px;overflow-x:auto;border-radius:7px;background:var(--soft);font:15px/1.4 ui-monospace,monospace}

@@ -37,7 +37,7 @@ export function plainPage({ title, main, nav }: PlainPage, path: string): string
 <header class="top"><a class="name" href="/">RingRift Health</a><nav aria-label="Server">${links.join("")}</nav></header>
 <div class="sheet"><main>${jump}${main}</main>${side}</div>
 <footer>${links.join("")}</footer></body></html>
-`.replace(/ (href|src)="\//g, ` $1="${root}`);
+`.replace(/ (href|src|action)="\//g, ` $1="${root}`);
 }
 
 /** A remark that stands out, above the title of a page. */

@@ -10,7 +10,7 @@ const headers = {
     `style-src 'sha256-${createHash("sha256").update(pageStyle).digest("base64")}'`,
     "img-src 'self' data:",
     "base-uri 'none'",
-    "form-action 'none'",
+    "form-action 'self'",
     "frame-ancestors 'none'",
   ].join("; "),
 };
