@@ -196,8 +196,7 @@ export class DaemonRecord {
       return { kind: "ended", success, reason };
     }
     const decision = this.#policy.exited(now, readySince, random);
-    const isSentence = /^[A-Z]/.test(decision.reason);
-    const reason = `${exitText(exit)}${isSentence ? "." : ";"} ${decision.reason}`;
+    const reason = `${exitText(exit)}${decision.kind === "degraded" ? "." : ";"} ${decision.reason}`;
     this.#enter("restarting", reason);
     return { ...decision, reason };
   }

@@ -125,8 +125,7 @@ export function problemOfSelf(name: string, { own, other }: Difference, others: 
 }
 
 function worded(name: string, has: string, othersHave: string, toGet: string): Problem {
-  const rest =
-    othersHave !== "" ? `, and the others ${othersHave}` : /^(an)?other/.test(has) ? " than the others" : "";
+  const rest = othersHave === "" ? "" : `, and the others ${othersHave}`;
   return { summary: `${name} has ${has}${rest}`, action: toGet.replaceAll("NAME", name) };
 }
 
