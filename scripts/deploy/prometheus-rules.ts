@@ -15,10 +15,10 @@ const server = "http://ringrift:8790";
 export function faultRules(): GeneratedPage {
   return {
     path: "deploy/prometheus/ringrift-faults.rules.yml",
-    text: `# Alerts of Prometheus for the faults that RingRift Health finds.
+    text: `# Prometheus alerting rules for the faults that RingRift Health detects.
 #
-# Load this file only if your health-servers do NOT send their alerts to Alertmanager themselves. With both, people are told twice.
-# Replace ${server} by the address of one of your servers: that is where the runbooks are.
+# Load this file only if your servers do NOT send alerts directly to Alertmanager. Using both causes duplicate notifications.
+# Replace ${server} with the address of one of your servers, which host the runbooks.
 groups:
   - name: ringrift-faults
     rules:
@@ -34,14 +34,14 @@ function ruleText({ kind, part, expr, forSeconds }: FaultExpression): string {
   const name = part === "gpu" ? "GPU {{ $labels.gpu }}" : `{{ $labels.${part} }}`;
   // A job runs on several nodes.
   const where =
-    part === undefined ? "{{ $labels.node }}" : part === "id" ? name : `${name} of {{ $labels.node }}`;
+    part === undefined ? "{{ $labels.node }}" : part === "id" ? name : `${name} on {{ $labels.node }}`;
   return `      - alert: ${alertName(kind)}
         expr: ${quoted(expr)}
         for: ${lasts}s
         labels: { severity: ${severity} }
         annotations:
           summary: ${quoted(`${runbookOf(kind).title}: ${where}`)}
-          description: ${quoted(`${meaning} What to do: ${action}`)}
+          description: ${quoted(`${meaning} Remediation: ${action}`)}
           runbook_url: ${server}/runbooks/${kind}`;
 }
 

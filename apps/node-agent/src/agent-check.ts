@@ -21,12 +21,12 @@ export function createAgentCheck({ dataDir, damaged, nowSeconds }: AgentCheckOpt
   return hostProbe(
     {
       name: "agent",
-      title: "The agent itself",
-      reads: `${dataDir}: whether it takes a file`,
+      title: "Agent self-check",
+      reads: `${dataDir} (write test)`,
       intervalSeconds: 60,
       timeoutSeconds: 10,
       rules: [],
-      cost: "one small file, written and removed",
+      cost: "writes and deletes one small file",
       check: async () => {
         const refusal = await refusalOf(dataDir);
         const old = nowSeconds() - startedAt < reportedSeconds ? damaged : [];
@@ -34,7 +34,7 @@ export function createAgentCheck({ dataDir, damaged, nowSeconds }: AgentCheckOpt
           ...(refusal === null ? [] : [cannotSave(dataDir, refusal)]),
           ...(old.length === 0 ? [] : [damagedFiles(old)]),
         ];
-        return { judgement: { faults, reason: `saves its data in ${dataDir}` } };
+        return { judgement: { faults, reason: `data directory ${dataDir} is writable` } };
       },
     },
     nowSeconds,
@@ -42,16 +42,16 @@ export function createAgentCheck({ dataDir, damaged, nowSeconds }: AgentCheckOpt
 }
 
 function cannotSave(folder: string, evidence: string): Fault {
-  const action = `Free space on the disk of ${folder}, or make the folder writable. The daemons keep running.`;
-  return createFault("agent_cannot_save", "node", "The agent cannot save its data", { action, evidence });
+  const action = `Free up disk space for ${folder}, or make the directory writable. Daemons keep running.`;
+  return createFault("agent_cannot_save", "node", "The agent cannot write to its data directory", { action, evidence });
 }
 
 function damagedFiles(problems: readonly string[]): Fault {
   const what =
     problems.length === 1
-      ? "a saved file, because it is"
-      : `${problems.length} saved files, because they are`;
-  return createFault("agent_file_damaged", "node", `The agent started without ${what} damaged`, {
+      ? "a corrupt state file"
+      : `${problems.length} corrupt state files`;
+  return createFault("agent_file_damaged", "node", `The agent ignored ${what} at startup`, {
     evidence: problems.join(" "),
   });
 }
@@ -64,7 +64,7 @@ async function refusalOf(folder: string): Promise<string | null> {
     await writeFile(path, Buffer.alloc(writtenBytes), { mode: 0o600 });
     return null;
   } catch (error) {
-    return `The agent cannot save its data in ${folder}: ${errorText(error)}.`;
+    return `Failed to write to data directory ${folder}: ${errorText(error)}.`;
   } finally {
     await rm(path, { force: true }).catch(() => undefined);
   }

@@ -18,13 +18,13 @@ export function createCheckMetrics(): CheckMetrics {
   const labels = { labelNames: ["check"] as const, registers: [registry] };
   const durations = new Histogram({
     name: "ringrift_check_duration_seconds",
-    help: "How long runs of each check took.",
+    help: "Duration of check runs, by check.",
     buckets: [0.001, 0.01, 0.1, 0.5, 1, 5, 10],
     ...labels,
   });
   const failures = new Counter({
     name: "ringrift_check_failures_total",
-    help: "Runs of each check that found a fault or gave no result.",
+    help: "Check runs that found a fault or returned no result.",
     ...labels,
   });
 

@@ -118,6 +118,6 @@ function onceSoon(work: () => void): () => void {
 
 function reportCutFaults(names: readonly string[]): readonly Fault[] {
   if (names.length === 0) return [];
-  const summary = "The servers do not get all that this node reports: it is too much";
-  return [createFault("report_cut", "node", summary, { evidence: `Too large: ${names.join(", ")}.` })];
+  const summary = "Node report truncated: size limit exceeded";
+  return [createFault("report_cut", "node", summary, { evidence: `Oversized sections: ${names.join(", ")}.` })];
 }

@@ -36,7 +36,7 @@ export function createDrills({ nodeId, gpus, nowSeconds, setFaults }: DrillOptio
     begin: ({ drill, seconds }) => {
       tick();
       if (endsAt !== null)
-        throw new RingRiftError(`${nodeId} has a drill already.`, {
+        throw new RingRiftError(`A drill is already running on ${nodeId}.`, {
           code: "DRILL_RUNS",
           nextStep: `It ends in ${Math.ceil(endsAt - nowSeconds())} s.`,
         });

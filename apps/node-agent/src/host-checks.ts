@@ -180,12 +180,12 @@ export function createHostChecks(options: HostChecksOptions): HostChecks {
     onOutcome: addOutcome,
     onError: (error, check) => {
       runs.recordError(error);
-      log.error({ err: error, check }, "a check could not be run");
+      log.error({ err: error, check }, "failed to run check");
     },
   });
   /** The result of a check's first run is sent as soon as it is there. */
   function tellOnceDone(run: Promise<void>): void {
-    run.then(onChange).catch((error: unknown) => log.error({ err: error }, "the first checks failed"));
+    run.then(onChange).catch((error: unknown) => log.error({ err: error }, "initial checks failed"));
   }
   const askForEvents = createProbeEvents(
     probes.filter(({ poll }) => poll !== undefined).map(watch),
@@ -193,7 +193,7 @@ export function createHostChecks(options: HostChecksOptions): HostChecks {
       for (const outcome of outcomes) addOutcome(outcome);
       onChange();
     },
-    (error) => log.error({ err: error }, "the kernel log could not be followed"),
+    (error) => log.error({ err: error }, "failed to follow the kernel log"),
   );
 
   return {

@@ -276,7 +276,7 @@ function unread(gpu: GpuStatus): GpuStatus {
   return {
     ...gpu,
     state: "unknown",
-    reason: "nvidia-smi reads no GPU while one is lost",
+    reason: "nvidia-smi cannot query any GPU while one is lost",
     utilizationRatio: null,
     memoryUsedBytes: null,
     memoryTotalBytes: null,

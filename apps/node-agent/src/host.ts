@@ -86,7 +86,7 @@ export class Host extends EventEmitter<HostSignals> {
       nowSeconds,
       onError: (error) =>
         log.warn(
-          `The labels of pods cannot be read, so only MASTER_ADDR says which pods are one job. The agent needs the right to get pods. ${errorText(error)}`,
+          `Failed to read pod labels, so pods are grouped into jobs by MASTER_ADDR only. The agent needs permission to get pods. ${errorText(error)}`,
         ),
     });
     this.runs = createHostRuns({
@@ -100,7 +100,7 @@ export class Host extends EventEmitter<HostSignals> {
       reported: () => memory.stages.runs(nowSeconds()),
       onEvent: (event) => this.emit("event", event),
       onChange: () => this.emit("change"),
-      onError: (error) => log.error({ err: error }, "the training runs could not be read"),
+      onError: (error) => log.error({ err: error }, "failed to read training runs"),
     });
     this.#stageSources = createStageSources({
       nodeId,

@@ -61,7 +61,7 @@ export async function startNodeAgent(config: NodeAgentConfig, context: ProgramCo
     confirm: (order) => host.set({ acceptedOrder: order }),
   });
   const showServers = learntServersWriter(config, (err) =>
-    log.warn({ err }, "commands on this host cannot learn the list of servers"),
+    log.warn({ err }, "failed to publish the server list for CLI commands on this host"),
   );
   mesh.onEvent((event) => {
     if (event.type === "servers") void showServers(event.servers);
@@ -103,8 +103,8 @@ export async function startNodeAgent(config: NodeAgentConfig, context: ProgramCo
     const { refused } = mesh.status();
     const urls = mesh.servers().map(({ url }) => url);
     if (refused.refused_by_peer === undefined && refused.key === undefined)
-      log.warn(`No server has answered yet: ${urls.join(", ")}. Check the address and its port.`);
-    else log.warn("The servers refuse this agent. `ringrift doctor` with its settings says why.");
+      log.warn(`No server has responded yet: ${urls.join(", ")}. Check the address and port.`);
+    else log.warn("The servers rejected this agent. Run `ringrift doctor` with the agent's settings to find the cause.");
   }, noServerMs);
 
   /**

@@ -53,7 +53,7 @@ export class OwnDelay {
     this.#look(now);
     if (this.#lateSince === null || now - this.#lateUntil > breakSeconds) return [];
     if (this.#lateUntil - this.#lateSince < reportedSeconds) return [];
-    return [createFault("agent_slow", "node", "The agent gets too little CPU time to check this node")];
+    return [createFault("agent_slow", "node", "Checks are delayed: the agent is starved of CPU time")];
   }
 
   /** What is late right now: nobody has noted it yet. */

@@ -31,10 +31,10 @@ function pageOf({ status, servers, isClosed }: OwnPageParts): Markup {
 <html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width,initial-scale=1">
 <meta http-equiv="refresh" content="5"><title>${now?.node.id ?? "node"} · RingRift Health</title>
 <style>${style}</style></head><body>
-${now === null ? html`<h1>This is an agent. Reading needs the API token.</h1>` : html`<h1>${now.headline.title}</h1>`}
+${now === null ? html`<h1>RingRift Health agent: API token required</h1>` : html`<h1>${now.headline.title}</h1>`}
 <ul>${(node?.faults ?? []).map(faultItem)}</ul>
-<p>The page of the cluster: ${servers().map(({ url }) => html`<a href="${pageUrl(url)}">${pageUrl(url)}</a> `)}</p>
-<p>On this node: <code>${typed("ringrift scan")}</code></p>
+<p>Cluster dashboard: ${servers().map(({ url }) => html`<a href="${pageUrl(url)}">${pageUrl(url)}</a> `)}</p>
+<p>To check this node, run: <code>${typed("ringrift scan")}</code></p>
 </body></html>`;
 }
 

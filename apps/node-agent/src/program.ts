@@ -10,7 +10,7 @@ await runProgram({
   name: "ringrift-node-agent",
   version: String(JSON.parse(readFileSync(new URL("../package.json", import.meta.url), "utf8")).version),
   description:
-    "Agent of RingRift Health: checks this host, supervises its daemons and reports to the servers.",
+    "RingRift Health agent: runs health checks on this host, supervises daemons and reports to the servers.",
   examples: [
     "ringrift-node-agent",
     "ringrift-node-agent --servers ws://10.0.0.1:8790/mesh --mesh-key-file /etc/ringrift/mesh.keys --expected-gpus 8",

@@ -69,7 +69,7 @@ export async function serveAgent(
     servers,
     publicUrl,
     readToken: tokenToRead ? token : null,
-    onError: (error, path) => log.error({ err: error, path }, "a request failed"),
+    onError: (error, path) => log.error({ err: error, path }, "request failed"),
   });
   addOwnPage(app, { status: () => overview.status(), servers, isClosed: tokenToRead });
   addReadingRoutes(app, overview);
@@ -90,7 +90,7 @@ export async function serveAgent(
   });
   const listening = await listenOnceThere({ app, host: config.host, port: config.port }, (problem) => {
     if (problem !== null) log.error(problem);
-    const summary = "The agent cannot listen on its address";
+    const summary = "The agent failed to bind its listen address";
     const fault =
       problem === null ? [] : [createFault("address_missing", "node", summary, { evidence: problem })];
     // The first report follows once the daemons have started.
@@ -116,13 +116,13 @@ function gates(overview: Overview, { daemons, report }: Host, checks: HostChecks
     {
       name: "mesh",
       ok: isConnected,
-      reason: isConnected ? `leader ${leaderId ?? "none"}` : "no server has answered for 5 s",
+      reason: isConnected ? `leader ${leaderId ?? "none"}` : "no server has responded for 5 s",
     },
     {
       name: "daemons",
       ok: daemons.readinessProbe(),
       reason: daemons.readinessProbe()
-        ? "every daemon is ready"
+        ? "all daemons are ready"
         : `not ready: ${unready || "the supervisor is not running"}`,
     },
   ];

@@ -10,9 +10,9 @@ export type StageSignal =
   | { readonly kind: "unclear"; readonly reason: string };
 
 const refusals: Readonly<Record<string, string>> = {
-  ENOENT: "the folder does not exist",
-  ENOTDIR: "it is no folder",
-  EACCES: "the agent may not read the folder",
+  ENOENT: "directory does not exist",
+  ENOTDIR: "not a directory",
+  EACCES: "permission denied on the directory",
 };
 
 /** @param run Of the program that looks for the newest file. */
@@ -21,13 +21,13 @@ export function signalOfFolder(run: ProgramRun): StageSignal {
     case "exited": {
       if (run.code === 0) return { kind: "data", scan: JSON.parse(run.stdout) };
       const code = run.stderr.trim();
-      return { kind: "failure", reason: refusals[code] ?? `the folder cannot be read: ${code}` };
+      return { kind: "failure", reason: refusals[code] ?? `failed to read the directory: ${code}` };
     }
     case "timed_out":
     case "hung":
-      return { kind: "unclear", reason: "the folder does not answer" };
+      return { kind: "unclear", reason: "timed out reading the directory" };
     default:
-      return { kind: "unclear", reason: "the agent could not look at the folder" };
+      return { kind: "unclear", reason: "failed to scan the directory" };
   }
 }
 
@@ -40,14 +40,14 @@ export function signalOfCommand(run: ProgramRun): StageSignal {
       return { kind: "failure", reason: `exit code ${run.code}${said === "" ? "" : `: ${said}`}` };
     }
     case "missing":
-      return { kind: "failure", reason: "the program does not exist" };
+      return { kind: "failure", reason: "command not found" };
     case "failed":
       return { kind: "failure", reason: run.reason };
     case "too_long":
-      return { kind: "failure", reason: `it printed more than ${run.limitBytes} bytes and was ended` };
+      return { kind: "failure", reason: `command killed: output exceeded ${run.limitBytes} bytes` };
     case "timed_out":
-      return { kind: "failure", reason: `it took longer than ${run.afterSeconds} s and was ended` };
+      return { kind: "failure", reason: `command timed out after ${run.afterSeconds} s` };
     case "hung":
-      return { kind: "unclear", reason: "the command hangs and cannot be ended" };
+      return { kind: "unclear", reason: "command is hung and cannot be killed" };
   }
 }

@@ -58,7 +58,7 @@ export function createStageSources(options: StageSourcesOptions): StageSources {
     nodeId,
     checks: [],
     onOutcome: (signal, stage) => take(stage, signal),
-    onError: (error, stage) => log.error({ err: error, stage }, "the source of a stage could not be asked"),
+    onError: (error, stage) => log.error({ err: error, stage }, "failed to poll stage source"),
   });
 
   /** Stages with the same source share its runs. */

@@ -114,7 +114,7 @@ class Manager extends HealthCheckBase implements DaemonManager {
       // What is left of the time is shared with those that can only be stopped afterwards.
       const longestGraceMs = Math.max(0, before - this.#host.nowMs()) / this.#plan.stopsFrom(name);
       await runner.stop({
-        reason: "The daemon was stopped with its supervisor.",
+        reason: "The daemon was stopped because the supervisor shut down.",
         byOperator: false,
         longestGraceMs,
       });
@@ -232,7 +232,7 @@ class Manager extends HealthCheckBase implements DaemonManager {
     const { leaving, toStart } = this.#prepare(new Map(definitions.map((one) => [one.name, one])));
     await this.#inStopOrder([...leaving], async (runner) => {
       if (runner.wanted) toStart.add(runner.definition.name);
-      await runner.stop({ reason: "A reload stopped the daemon.", byOperator: false });
+      await runner.stop({ reason: "The daemon was stopped by a configuration reload.", byOperator: false });
     });
     const old = new Map(this.#runners);
     this.#runners.clear();
@@ -277,7 +277,7 @@ class Manager extends HealthCheckBase implements DaemonManager {
 
   #mustRun(name: string): void {
     if (this.#started) return;
-    throw new RingRiftError(`Daemon "${name}" cannot be started: the supervisor is not running.`, {
+    throw new RingRiftError(`Cannot start daemon "${name}": the supervisor is not running.`, {
       code: "SUPERVISOR_NOT_RUNNING",
       nextStep: "Start the supervisor first.",
     });
@@ -312,7 +312,7 @@ class Manager extends HealthCheckBase implements DaemonManager {
   #runner(name: string): DaemonRunner {
     const runner = this.#runners.get(name);
     if (runner !== undefined) return runner;
-    throw new RingRiftError(`There is no daemon "${name}"; ${definedNames(this.#runners.keys())}.`, {
+    throw new RingRiftError(`Unknown daemon "${name}"; ${definedNames(this.#runners.keys())}.`, {
       code: "DAEMON_UNKNOWN",
       nextStep: "Use a name from the daemons file.",
     });

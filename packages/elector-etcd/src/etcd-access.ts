@@ -32,16 +32,16 @@ function readPassword(file: string): string {
   try {
     password = readFileSync(file, "utf8").replace(/\r?\n$/, "");
   } catch (cause) {
-    throw bad(`The file ${file} cannot be read: ${errorText(cause)}.`, cause);
+    throw bad(`Failed to read ${file}: ${errorText(cause)}.`, cause);
   }
-  if (password === "") throw bad(`The file ${file} holds no password.`);
+  if (password === "") throw bad(`Password file ${file} is empty.`);
   return password;
 }
 
 function bad(message: string, cause?: unknown): EtcdError {
   return new EtcdError(message, {
     code: "ETCD_PASSWORD_FILE",
-    nextStep: "Put the password of etcd's user alone into that file and let this program read it.",
+    nextStep: "The file must contain only the etcd user's password and be readable by this process.",
     ...(cause === undefined ? {} : { cause }),
   });
 }

@@ -79,10 +79,10 @@ export class EtcdClient {
       }
       this.next(endpoint);
     }
-    throw new EtcdError(`No etcd endpoint answered; the last was ${why}.`, {
+    throw new EtcdError(`No etcd endpoint responded. Last attempt: ${why}.`, {
       code: "ETCD_UNREACHABLE",
       nextStep:
-        nextSteps[fault] ?? `Check that etcd has a quorum and can be reached at ${endpoints.join(", ")}.`,
+        nextSteps[fault] ?? `Check that etcd has a quorum and is reachable at ${endpoints.join(", ")}.`,
     });
   }
 
@@ -112,7 +112,7 @@ export class EtcdClient {
     // The bodies of errors differ between versions of etcd; their status does not.
     if (status >= 400 && status < 500)
       return refusalOf(endpoint, status, text, this.#access.user?.name ?? null);
-    return new EtcdError(`it answered ${status}: ${text.slice(0, 200)}`, { code: "ETCD_FAILED" });
+    return new EtcdError(`HTTP ${status}: ${text.slice(0, 200)}`, { code: "ETCD_FAILED" });
   }
 
   /** Streams the answer's lines until either side ends it. @throws what the connection throws, and EtcdError when refused */
@@ -184,12 +184,12 @@ export class EtcdClient {
 }
 
 const nextSteps: Partial<Readonly<Record<ConnectionFault, string>>> = {
-  untrusted: "Name the authority that signs etcd's certificates with RINGRIFT_ETCD_CA_FILE.",
-  expired: "Renew etcd's certificate, or that of its authority.",
-  wrong_name: "Name etcd by an address that its certificate has in RINGRIFT_ETCD_ENDPOINTS.",
+  untrusted: "Set RINGRIFT_ETCD_CA_FILE to the CA that signed the etcd certificates.",
+  expired: "Renew the etcd certificate or its CA certificate.",
+  wrong_name: "In RINGRIFT_ETCD_ENDPOINTS, use an address that is listed in the etcd certificate.",
   certificate_refused:
-    "Give a certificate that etcd trusts: RINGRIFT_ETCD_CERT_FILE and RINGRIFT_ETCD_KEY_FILE.",
-  no_tls: "Use http:// in RINGRIFT_ETCD_ENDPOINTS, or turn TLS on in etcd.",
+    "Set RINGRIFT_ETCD_CERT_FILE and RINGRIFT_ETCD_KEY_FILE to a client certificate that etcd trusts.",
+  no_tls: "Use http:// in RINGRIFT_ETCD_ENDPOINTS, or enable TLS in etcd.",
 };
 
 async function firstLine({ body }: HttpAnswer): Promise<string> {

@@ -133,7 +133,7 @@ class KeyedElector implements EtcdElector {
       try {
         this.#open();
         this.#refusedAt = null;
-        this.#options.log("info", "the disk holds this server's epoch again");
+        this.#options.log("info", "epoch saved to disk after earlier failures");
       } catch (error) {
         this.#noteRefusal(error);
       }
@@ -204,7 +204,7 @@ class KeyedElector implements EtcdElector {
     }
     if (own.overtakenBy === null) this.#step({ type: "generation_seen", generation });
     else {
-      this.#options.log("error", "Other servers use another elector. This server no longer leads.", {
+      this.#options.log("error", "Other servers use a different elector. This server can no longer be the leader.", {
         elector: this.kind,
         others: own.overtakenBy,
         nextStep: "Set the same RINGRIFT_ELECTOR on every server and restart this one.",
@@ -271,7 +271,7 @@ class KeyedElector implements EtcdElector {
     this.#options.log("error", this.#refusalText, {
       dataDir: this.#options.dataDir,
       error: errorText(error),
-      nextStep: "Make room on the disk of the data directory, or make it writable.",
+      nextStep: "Free up disk space for the data directory, or make it writable.",
     });
     this.#onChange();
   }
@@ -298,9 +298,9 @@ class KeyedElector implements EtcdElector {
     if (failed?.code === this.#failed?.code) return;
     this.#failed = failed;
     const { log } = this.#options;
-    if (failed === null) log("info", "etcd answers again", { endpoint: this.#client.endpoint });
+    if (failed === null) log("info", "etcd connection restored", { endpoint: this.#client.endpoint });
     else
-      log("error", "etcd cannot be asked", {
+      log("error", "etcd request failed", {
         error: failed.message,
         code: failed.code,
         nextStep: failed.nextStep,
@@ -310,7 +310,7 @@ class KeyedElector implements EtcdElector {
   /** A failure only needs a log line: the lease ends by itself. */
   #revoke(lease: string): void {
     this.#client.post("/v3/lease/revoke", { ID: lease }, this.#ended.signal).catch((error: unknown) =>
-      this.#options.log("warn", "The lease could not be revoked. It ends by itself.", {
+      this.#options.log("warn", "Failed to revoke the lease. It will expire automatically.", {
         error: errorText(error),
       }),
     );
@@ -331,7 +331,7 @@ class KeyedElector implements EtcdElector {
         })
         .catch((error: unknown) => {
           if (!signal.aborted)
-            this.#options.log("debug", "the watch of the leader's key ended", { error: errorText(error) });
+            this.#options.log("debug", "watch on the leader key closed", { error: errorText(error) });
         });
       await pause(defaultEtcdTiming.retryMs);
     }
@@ -341,22 +341,22 @@ class KeyedElector implements EtcdElector {
     const state = this.#state;
     if (this.#refusedAt !== null) return this.#refusalText;
     const overtakenBy = this.#generation?.overtakenBy ?? null;
-    if (overtakenBy !== null) return `other servers have moved on to the elector ${overtakenBy}`;
+    if (overtakenBy !== null) return `other servers have switched to the ${overtakenBy} elector`;
     if (state === null) return "not started";
     if (!fresh(state, at) && this.#failed instanceof EtcdRefusal)
-      return `etcd refuses this server: ${this.#failed.message}`;
+      return `etcd rejected this server: ${this.#failed.message}`;
     if (!fresh(state, at)) {
       const age = Number.isFinite(state.answeredAt)
         ? `for ${((at - state.answeredAt) / 1000).toFixed(1)} s`
         : "yet";
-      return `etcd has not answered ${age}${state.failure === null ? "" : `: ${state.failure}`}`;
+      return `etcd has not responded ${age}${state.failure === null ? "" : `: ${state.failure}`}`;
     }
     const named = state.latest?.leader?.voter ?? null;
     if (state.latest?.agreed?.stored === "unreadable")
-      return `The key /ringrift/${this.#options.clusterId}/agreed in etcd has a value that no server wrote. Delete the key, then repeat your last changes.`;
+      return `The etcd key /ringrift/${this.#options.clusterId}/agreed contains a value that was not written by a server. Delete the key, then reapply your recent changes.`;
     if (named !== null && !state.voters.includes(named))
-      return `The leader in etcd is "${named}", which is not in the list of servers.`;
-    return `etcd answers at ${this.#client.endpoint}`;
+      return `The leader recorded in etcd, "${named}", is not in the server list.`;
+    return `etcd is reachable at ${this.#client.endpoint}`;
   }
 }
 

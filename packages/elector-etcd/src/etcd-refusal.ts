@@ -14,36 +14,36 @@ const meanings: readonly {
   {
     text: /authentication failed/i,
     code: "ETCD_CREDENTIALS",
-    problem: (user) => `does not take the user ${user} with this password`,
+    problem: (user) => `rejected the credentials for user ${user}`,
     nextStep:
-      "Check RINGRIFT_ETCD_USERNAME and the file of RINGRIFT_ETCD_PASSWORD_FILE. A changed file is read within a minute.",
+      "Check RINGRIFT_ETCD_USERNAME and RINGRIFT_ETCD_PASSWORD_FILE. Changes to the file take effect within 1 minute.",
   },
   {
     text: /user name is empty/i,
     code: "ETCD_USER_NEEDED",
-    problem: () => "asks for a user",
+    problem: () => "requires authentication",
     nextStep: "Set RINGRIFT_ETCD_USERNAME and RINGRIFT_ETCD_PASSWORD_FILE and restart.",
   },
   {
     text: /authentication is not enabled/i,
     code: "ETCD_WITHOUT_USERS",
-    problem: (user) => `has no users, and ${user} was given`,
-    nextStep: "Enable authentication there (etcdctl auth enable), or leave the user out.",
+    problem: (user) => `has authentication disabled, but user ${user} is configured`,
+    nextStep: "Enable authentication in etcd (etcdctl auth enable), or unset RINGRIFT_ETCD_USERNAME.",
   },
   {
     // The gateway shows etcd a certificate of its own, so the name in the client's would be lost.
     text: /CommonName of client/,
     code: "ETCD_COMMON_NAME",
-    problem: () => "takes no certificate with a common name beside a user",
+    problem: () => "rejects client certificates with a common name when authentication is enabled",
     nextStep:
-      "Give a certificate whose subject has no CN (openssl req -subj /O=ringrift) in RINGRIFT_ETCD_CERT_FILE.",
+      "Set RINGRIFT_ETCD_CERT_FILE to a certificate whose subject has no CN (openssl req -subj /O=ringrift).",
   },
   {
     text: /permission denied/i,
     code: "ETCD_PERMISSION",
-    problem: (user) => `does not let the user ${user} read and write this cluster's keys`,
+    problem: (user) => `denied user ${user} read/write access to this cluster's keys`,
     nextStep:
-      "Grant a role of that user: etcdctl role grant-permission ROLE --prefix readwrite /ringrift/CLUSTER_ID/.",
+      "Grant access to one of the user's roles: etcdctl role grant-permission ROLE --prefix readwrite /ringrift/CLUSTER_ID/.",
   },
 ];
 
@@ -51,13 +51,13 @@ const meanings: readonly {
 export function refusalOf(endpoint: string, status: number, body: string, user: string | null): EtcdRefusal {
   const meaning = meanings.find(({ text }) => text.test(body));
   if (meaning !== undefined)
-    return new EtcdRefusal(`${endpoint} ${meaning.problem(user ?? "without a name")}`, {
+    return new EtcdRefusal(`${endpoint} ${meaning.problem(user ?? "(anonymous)")}`, {
       code: meaning.code,
       nextStep: meaning.nextStep,
     });
-  return new EtcdRefusal(`${endpoint} answered ${status}: ${body.slice(0, 200)}`, {
+  return new EtcdRefusal(`${endpoint} returned HTTP ${status}: ${body.slice(0, 200)}`, {
     code: "ETCD_REFUSED",
-    nextStep: "Read the log of that etcd.",
+    nextStep: "Check the logs of that etcd member.",
   });
 }
 

@@ -13,7 +13,7 @@ export async function readLines(
     const lines = [first, ...others];
     rest = lines.pop() ?? "";
     if (rest.length > maxBytes)
-      throw new EtcdError(`An answer of etcd is longer than ${maxBytes} bytes.`, {
+      throw new EtcdError(`The etcd response exceeds ${maxBytes} bytes.`, {
         code: "ETCD_ANSWER_TOO_LONG",
       });
     for (const line of lines) {

@@ -22,7 +22,7 @@ export function loadClientTls({ caFile, certFile, keyFile }: ClientTlsFiles): Cl
   if (certFile === null || keyFile === null) {
     const alone = certFile ?? keyFile;
     if (alone !== null)
-      throw bad(`The file ${alone} is given without its ${certFile === null ? "certificate" : "key"}.`);
+      throw bad(`${alone} was specified without its ${certFile === null ? "certificate" : "key"}.`);
     return { ca, own: null };
   }
   const own = { cert: readCertificate(certFile), key: read(keyFile) };
@@ -31,9 +31,9 @@ export function loadClientTls({ caFile, certFile, keyFile }: ClientTlsFiles): Cl
     // That accepts an empty key, and a key of another algorithm.
     const crypto = cryptoModule();
     if (!new crypto.X509Certificate(own.cert).checkPrivateKey(crypto.createPrivateKey(own.key)))
-      throw new Error("it is another key");
+      throw new Error("key mismatch");
   } catch (cause) {
-    throw bad(`The key ${keyFile} does not fit the certificate ${certFile}: ${errorText(cause)}.`, cause);
+    throw bad(`Private key ${keyFile} does not match certificate ${certFile}: ${errorText(cause)}.`, cause);
   }
   return { ca, own };
 }
@@ -44,10 +44,10 @@ function readCertificate(file: string): string {
   try {
     certificate = new (cryptoModule().X509Certificate)(pem);
   } catch (cause) {
-    throw bad(`The file ${file} holds no certificate: ${errorText(cause)}.`, cause);
+    throw bad(`No valid certificate in ${file}: ${errorText(cause)}.`, cause);
   }
   if (Date.parse(certificate.validTo) < Date.now())
-    throw bad(`The certificate ${file} has expired on ${certificate.validTo}.`);
+    throw bad(`Certificate ${file} expired on ${certificate.validTo}.`);
   return pem;
 }
 
@@ -55,7 +55,7 @@ function read(file: string): string {
   try {
     return readFileSync(file, "utf8");
   } catch (cause) {
-    throw bad(`The file ${file} cannot be read: ${errorText(cause)}.`, cause);
+    throw bad(`Failed to read ${file}: ${errorText(cause)}.`, cause);
   }
 }
 
@@ -63,7 +63,7 @@ function bad(message: string, cause?: unknown): HttpClientError {
   return new HttpClientError(message, {
     code: "BAD_TLS",
     nextStep:
-      "Use PEM files: the authority's certificate, and a certificate that is still valid with its key.",
+      "Provide PEM files: the CA certificate, and an unexpired certificate with its private key.",
     ...(cause === undefined ? {} : { cause }),
   });
 }

@@ -23,33 +23,33 @@ interface Described {
 
 const byCode: readonly (readonly [RegExp, ConnectionFault, string])[] = [
   [/^ECONNREFUSED$/, "refused", "connection refused"],
-  [/^(?:ETIMEDOUT|EHOSTUNREACH|ENETUNREACH)$/, "timeout", "the host does not answer"],
-  [/^(?:ENOTFOUND|EAI_AGAIN)$/, "unknown_host", "its host name is not known"],
+  [/^(?:ETIMEDOUT|EHOSTUNREACH|ENETUNREACH)$/, "timeout", "host unreachable"],
+  [/^(?:ENOTFOUND|EAI_AGAIN)$/, "unknown_host", "hostname not found"],
   [
     /SELF_SIGNED_CERT|^UNABLE_TO_(?:VERIFY_LEAF|GET_ISSUER)|^CERT_UNTRUSTED$|^INVALID_CA$/,
     "untrusted",
-    "its certificate is self-signed or of an authority that is not trusted here",
+    "certificate is self-signed or issued by an untrusted CA",
   ],
-  [/^CERT_HAS_EXPIRED$/, "expired", "its certificate, or that of its authority, has expired"],
-  [/^CERT_NOT_YET_VALID$/, "not_yet_valid", "its certificate is not valid yet"],
-  [/^ERR_TLS_CERT_ALTNAME_INVALID$/, "wrong_name", "its certificate is for another host name"],
+  [/^CERT_HAS_EXPIRED$/, "expired", "certificate or CA certificate has expired"],
+  [/^CERT_NOT_YET_VALID$/, "not_yet_valid", "certificate is not yet valid"],
+  [/^ERR_TLS_CERT_ALTNAME_INVALID$/, "wrong_name", "certificate does not match the hostname"],
   [
     /^ERR_SSL_.*ALERT_(?:CERTIFICATE|BAD_CERTIFICATE|UNKNOWN_CA|UNKNOWN_ISSUER|NO_CERTIFICATE|ACCESS_DENIED|HANDSHAKE_FAILURE)/,
     "certificate_refused",
-    "it needs a client certificate and did not accept this one",
+    "client certificate missing or rejected",
   ],
   [
     /^(?:ERR_SSL_WRONG_VERSION_NUMBER|ERR_SSL_PACKET_LENGTH_TOO_LONG|EPROTO)$/,
     "no_tls",
-    "it does not speak TLS",
+    "endpoint does not use TLS",
   ],
-  [/^(?:ECONNRESET|EPIPE|HPE_)/, "hung_up", "it ended the connection without an answer"],
+  [/^(?:ECONNRESET|EPIPE|HPE_)/, "hung_up", "connection closed without a response"],
 ];
 
 /** What a failed question says of the other side. */
 export function connectionFault(error: unknown): Described {
   if (error instanceof Error && error.name === "TimeoutError")
-    return { fault: "timeout", reason: "no answer in time" };
+    return { fault: "timeout", reason: "request timed out" };
   const code = error instanceof Error && "code" in error ? String(error.code) : "";
   const known = byCode.find(([pattern]) => pattern.test(code));
   if (known === undefined) return { fault: "other", reason: errorText(error) };

@@ -73,7 +73,7 @@ export async function readBody({ body }: HttpAnswer, maxBytes: number): Promise<
   for await (const chunk of body) {
     length += chunk.byteLength;
     if (length > maxBytes)
-      throw new HttpClientError(`The answer is longer than ${maxBytes} bytes.`, { code: "ANSWER_TOO_LONG" });
+      throw new HttpClientError(`The response exceeds ${maxBytes} bytes.`, { code: "ANSWER_TOO_LONG" });
     chunks.push(chunk);
   }
   return Buffer.concat(chunks).toString("utf8");

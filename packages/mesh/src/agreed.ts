@@ -19,7 +19,7 @@ export const noAgreedValue: AgreedView = { value: "", stamp: "0.0", confirmed: f
 
 /** @throws MeshError `AGREED_TOO_LONG`, `BAD_AGREED_VALUE` */
 export function checkAgreed(value: string): void {
-  check("The value that the servers would agree on", value, maxAgreedLength);
+  check("The resulting replicated state", value, maxAgreedLength);
 }
 
 /** @throws MeshError `AGREED_TOO_LONG`, `BAD_AGREED_VALUE` */
@@ -29,14 +29,14 @@ export function checkProposal(proposal: string): void {
 
 function check(what: string, text: string, longest: number): void {
   if (text.length > longest)
-    throw new MeshError(`${what} has ${text.length} characters; at most ${longest} are taken.`, {
+    throw new MeshError(`${what} is ${text.length} characters long; the limit is ${longest}.`, {
       code: "AGREED_TOO_LONG",
-      nextStep: "Remove what is no longer needed, or say it more briefly.",
+      nextStep: "Remove entries that are no longer needed, or shorten the text.",
     });
   // Half a surrogate pair would come back from UTF-8 as another character.
   if (!text.isWellFormed())
-    throw new MeshError(`${what} is no well-formed Unicode text.`, {
+    throw new MeshError(`${what} is not well-formed Unicode.`, {
       code: "BAD_AGREED_VALUE",
-      nextStep: "Leave out the half of a surrogate pair in it.",
+      nextStep: "Remove the unpaired surrogate.",
     });
 }

@@ -54,19 +54,19 @@ function electionTiming({ electionTiming = defaultElectionTiming }: MeshOptions)
 function checkOptions({ role, self, servers, nodeId, heartbeatIntervalMs, elector }: MeshOptions): void {
   if (!/^[A-Za-z0-9][A-Za-z0-9._-]{0,99}$/.test(nodeId))
     throw bad(
-      `The node id "${nodeId}" is not one.`,
-      "Use letters, digits, dot, dash and underscore, at most 100.",
+      `Invalid node ID "${nodeId}".`,
+      "Use up to 100 letters, digits, dots, hyphens and underscores.",
     );
   if (!(heartbeatIntervalMs >= 50 && heartbeatIntervalMs <= 60_000))
-    throw bad(`The heartbeat interval is ${heartbeatIntervalMs} ms.`, "Use 50 to 60,000 ms.");
+    throw bad(`Invalid heartbeat interval: ${heartbeatIntervalMs} ms.`, "Use 50 to 60,000 ms.");
   if (servers.length === 0 || servers.length > 7)
-    throw bad(`${servers.length} servers are named.`, "Name 1 to 7.");
+    throw bad(`Invalid number of servers: ${servers.length}.`, "Specify 1 to 7 servers.");
   if (role === "agent" && self !== null)
-    throw bad(`An agent was given the voter id ${self}.`, "Agents do not vote.");
+    throw bad(`Voter ID ${self} was set on an agent.`, "Agents do not vote.");
   // With the servers' own vote, it may wait to be added.
   const mayWait = self !== null && elector === undefined;
   if (role === "server" && !mayWait && !servers.some((server) => server.voter === self))
-    throw bad(`The voter id ${self} is not among the servers.`, "Take it from findSelf.");
+    throw bad(`Voter ID ${self} is not in the server list.`, "Use the ID returned by findSelf.");
 }
 
 function bad(message: string, nextStep: string): MeshError {

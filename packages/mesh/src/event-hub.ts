@@ -50,7 +50,7 @@ export class EventHub {
     if (leaderId === previous && (leaderId === null || term === this.#leaderTerm)) return false;
     this.#leaderId = leaderId;
     this.#leaderTerm = term;
-    this.#log("info", leaderId === null ? "the cluster has no leader" : "a leader is known", {
+    this.#log("info", leaderId === null ? "the cluster has no leader" : "leader elected", {
       leaderId,
       previous,
       term,
@@ -74,8 +74,8 @@ export class EventHub {
     if ((failure === null) === (previous === null)) return;
     const message =
       failure === null
-        ? "nodes that do not answer can be marked as down again"
-        : "many agents stopped answering at once; none is marked as down for now";
+        ? "resumed marking unresponsive nodes as down"
+        : "many agents stopped responding simultaneously; not marking them as down yet";
     this.#log("warn", message, { ...(failure ?? previous) });
     this.#emit({ type: "mass_failure", failure, previous });
   }
@@ -93,7 +93,7 @@ export class EventHub {
   }
 
   servers(servers: readonly ServerAddress[]): void {
-    this.#log("info", "the list of servers has changed", { servers: servers.map(({ voter }) => voter) });
+    this.#log("info", "server list changed", { servers: servers.map(({ voter }) => voter) });
     this.#emit({ type: "servers", servers });
   }
 
@@ -126,8 +126,8 @@ export class EventHub {
   reportCut(names: readonly string[]): void {
     const message =
       names.length === 0
-        ? "the whole report can be sent again"
-        : "parts of the report are too large to be sent whole";
+        ? "report is within the size limit again"
+        : "oversized report sections truncated";
     this.#log("warn", message, { names });
     this.#emit({ type: "report_cut", names });
   }
@@ -148,7 +148,7 @@ export class EventHub {
     this.#links.set(member.id, member.link);
     if (this.#links.size > limits.membersRemembered) this.#links.delete(oldestOf(this.#links) ?? "");
     const { id: memberId, link, reason, unreachableFrom } = member;
-    this.#memberLog.write(this.#memberLevel, "a member's link has changed", {
+    this.#memberLog.write(this.#memberLevel, "member link state changed", {
       memberId,
       link,
       previous,
@@ -168,7 +168,7 @@ export class EventHub {
       try {
         listener(event);
       } catch (error) {
-        this.#log("error", "a listener of mesh events threw", { event: event.type, error: errorText(error) });
+        this.#log("error", "mesh event listener threw an exception", { event: event.type, error: errorText(error) });
       }
     }
   }

@@ -71,7 +71,7 @@ export class ReadingsExporter {
 
   #family(name: string, texts: readonly string[]): MetricFamily {
     const own = Object.hasOwn(this.#help, name) ? this.#help[name] : undefined;
-    const help = meaningOf(name) ?? own ?? "A value that a check of the node reports.";
+    const help = meaningOf(name) ?? own ?? "Metric reported by a node check.";
     return { name: `ringrift_${name}`, type: typeOf(name), help, samples: [], texts };
   }
 }

@@ -104,11 +104,11 @@ export class ProcessMetrics {
       singleValue(
         "process_start_time_seconds",
         "gauge",
-        "Start of this process since the Unix epoch.",
+        "Process start time since the Unix epoch.",
         this.#startTime(),
       ),
-      info("nodejs_version_info", "Node.js that runs this process.", { version: process.version }),
-      info("ringrift_build_info", "What this process is.", {
+      info("nodejs_version_info", "Node.js version information.", { version: process.version }),
+      info("ringrift_build_info", "Build information for this process.", {
         program: this.#program,
         version: this.#version,
       }),
@@ -122,7 +122,7 @@ export class ProcessMetrics {
     const lagSeconds = this.eventLoopLagSeconds();
     if (lagSeconds !== null) {
       const help =
-        "Longest delay of the event loop in the last minute, or since the scrape before where that is longer.";
+        "Maximum event loop delay over the last minute or since the previous scrape, whichever is longer.";
       families.push(singleValue("ringrift_event_loop_lag_seconds", "gauge", help, lagSeconds));
     }
     return families;

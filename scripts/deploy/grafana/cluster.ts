@@ -8,7 +8,7 @@ export const nodeStateWords: Readonly<Record<NodeState, readonly [text: string, 
   unhealthy: ["unhealthy", "orange"],
   evicted: ["unhealthy", "red"],
   offline: ["offline", "dark-red"],
-  provider_down: ["provider is down", "purple"],
+  provider_down: ["provider down", "purple"],
   retired: ["retired", "gray"],
   unknown: ["unknown", "blue"],
 };
@@ -23,26 +23,26 @@ export const clusterDashboard: Dashboard = {
   panels: [
     {
       title: "Critical alerts",
-      description: "Alerts that need a person now. `ringrift alerts` lists them.",
+      description: "Alerts that need immediate attention. List them with `ringrift alerts`.",
       type: "stat",
       queries: [{ expr: `max(ringrift_alerts{${servers}, severity="critical"})`, legend: "critical" }],
       redFrom: 1,
       width: 4,
     },
     {
-      title: "Nodes that answer",
-      description: "Nodes that the servers hear, and all that are in use.",
+      title: "Nodes up",
+      description: "Reachable nodes and total nodes in service.",
       type: "stat",
       queries: [
-        { expr: `sum(max by (node) (ringrift_node_up{${agents}}))`, legend: "answer" },
-        { expr: `count(max by (node) (ringrift_node_up{${agents}}))`, legend: "in use" },
+        { expr: `sum(max by (node) (ringrift_node_up{${agents}}))`, legend: "up" },
+        { expr: `count(max by (node) (ringrift_node_up{${agents}}))`, legend: "total" },
       ],
       width: 5,
     },
     {
-      title: "GPUs that are missing",
+      title: "Missing GPUs",
       description:
-        "GPUs that a node should have and nvidia-smi does not list. Nodes that do not answer are not counted.",
+        "Expected GPUs that nvidia-smi does not list. Excludes unreachable nodes.",
       type: "stat",
       queries: [
         {
@@ -54,30 +54,30 @@ export const clusterDashboard: Dashboard = {
       width: 4,
     },
     {
-      title: "Training",
-      description: "Whether the pipeline lets training run. `ringrift pipeline` says why not.",
+      title: "Training gate",
+      description: "Whether the pipeline allows training. Run `ringrift pipeline` to see why it is paused.",
       type: "stat",
       queries: [{ expr: `max(ringrift_pipeline_paused{${servers}})`, legend: "training" }],
-      words: { 0: ["runs", "green"], 1: ["is paused", "red"] },
+      words: { 0: ["runs", "green"], 1: ["paused", "red"] },
       width: 4,
     },
     {
       title: "Health-servers",
-      description: "Without a leader, nothing new is decided and no alert is sent.",
+      description: "Without a leader, cluster state is not updated and no notifications are sent.",
       type: "stat",
       queries: [{ expr: `max(ringrift_quorum_held{${servers}})`, legend: "leader" }],
-      words: { 0: ["no leader", "red"], 1: ["have a leader", "green"] },
+      words: { 0: ["no leader", "red"], 1: ["leader elected", "green"] },
       width: 4,
     },
     {
-      title: "Score",
-      description: "The health of the cluster from 0 to 100.",
+      title: "Health score",
+      description: "Cluster health score, from 0 to 100.",
       type: "stat",
       queries: [{ expr: `min(ringrift_health_score{${servers}})`, legend: "score" }],
       width: 3,
     },
     {
-      title: "State of each node and server",
+      title: "Node and server states",
       description: "Health only. A scheduler can still start jobs on an unhealthy node until it is drained.",
       type: "state-timeline",
       queries: [
@@ -90,8 +90,8 @@ export const clusterDashboard: Dashboard = {
       width: 24,
     },
     {
-      title: "GPU load of each node",
-      description: "Average of the node's GPUs. One node far below the others may hold up the job.",
+      title: "GPU utilization by node",
+      description: "Average across the node's GPUs. A node far below its peers may be a straggler.",
       type: "timeseries",
       queries: [{ expr: "avg by (node) (ringrift_gpu_utilization_ratio)", legend: "{{node}}" }],
       unit: "percentunit",
@@ -99,8 +99,8 @@ export const clusterDashboard: Dashboard = {
       width: 12,
     },
     {
-      title: "Hottest GPU of each node",
-      description: "The temperature of its chip.",
+      title: "Maximum GPU temperature by node",
+      description: "Core temperature of the hottest GPU.",
       type: "timeseries",
       queries: [{ expr: "max by (node) (ringrift_gpu_temperature_celsius)", legend: "{{node}}" }],
       unit: "celsius",
@@ -108,7 +108,7 @@ export const clusterDashboard: Dashboard = {
     },
     {
       title: "GPU power",
-      description: "What all GPUs draw together.",
+      description: "Total power draw of all GPUs.",
       type: "timeseries",
       queries: [{ expr: "sum(max by (node, gpu) (ringrift_gpu_power_watts))", legend: "all GPUs" }],
       unit: "watt",
@@ -116,14 +116,14 @@ export const clusterDashboard: Dashboard = {
     },
     {
       title: "Open alerts",
-      description: "Without those that are acknowledged, silenced, or follow from another one.",
+      description: "Excludes acknowledged, silenced and inhibited alerts.",
       type: "timeseries",
       queries: [{ expr: `max by (severity) (ringrift_alerts{${servers}})`, legend: "{{severity}}" }],
       width: 12,
     },
     {
       title: "Nodes",
-      description: "As they are now. Click a heading to sort.",
+      description: "Current values. Click a column header to sort.",
       type: "table",
       queries: [
         { expr: "max by (node) (ringrift_gpus)", legend: "GPUs" },

@@ -166,7 +166,7 @@ function mapped(words: Words): object {
 
 /** A table names its columns after the letters of its queries. A node leads to its own dashboard. */
 function columnsOf(queries: readonly Query[]): readonly object[] {
-  const link = { title: "Show this node", url: `/d/ringrift-node?var-node=\${__value.text}` };
+  const link = { title: "View node", url: `/d/ringrift-node?var-node=\${__value.text}` };
   return [
     { matcher: { id: "byName", options: "node" }, properties: [{ id: "links", value: [link] }] },
     ...queries.map(({ legend }, index) => ({

@@ -26,52 +26,52 @@ export const gpuDashboard: Dashboard = {
     {
       title: "Memory errors",
       description:
-        "Errors that ECC could not correct, since the driver was loaded. Any of them needs a reset.",
+        "Uncorrectable ECC errors since the driver was loaded. Any such error requires a GPU reset.",
       type: "stat",
       queries: [
         {
           expr: `sum(max by (node, gpu, location) (ringrift_gpu_ecc_errors_total{${here}, kind="uncorrected", scope="volatile"}))`,
-          legend: "not corrected",
+          legend: "uncorrectable",
         },
       ],
       redFrom: 1,
       width: 8,
     },
     {
-      title: "Repairs that wait for a reset",
-      description: "GPUs that replace bad memory at their next reset.",
+      title: "Pending memory repairs",
+      description: "GPUs that will remap or retire faulty memory at the next reset.",
       type: "stat",
       queries: [{ expr: `sum(max by (node, gpu) (ringrift_gpu_reset_pending{${here}}))`, legend: "GPUs" }],
       redFrom: 1,
       width: 8,
     },
     {
-      title: "Degrees left until a GPU slows down",
-      description: "Of the hottest GPU, by its own limit.",
+      title: "Thermal headroom",
+      description: "Smallest margin between a GPU's temperature and its slowdown threshold.",
       type: "stat",
-      queries: [{ expr: `min(ringrift_gpu_temperature_slowdown_margin_celsius{${here}})`, legend: "left" }],
+      queries: [{ expr: `min(ringrift_gpu_temperature_slowdown_margin_celsius{${here}})`, legend: "headroom" }],
       unit: "celsius",
       width: 8,
     },
-    chart("Load", "Share of the time in which a GPU ran a kernel.", "utilization_ratio", "percentunit"),
-    chart("Memory in use", "GPU memory that programs and the driver use.", "memory_used_bytes", "bytes"),
-    chart("Temperature", "The temperature of the chip.", "temperature_celsius", "celsius"),
-    chart("Power", "What the GPU draws.", "power_watts", "watt"),
+    chart("Utilization", "Fraction of time the GPU was executing a kernel.", "utilization_ratio", "percentunit"),
+    chart("Memory usage", "GPU memory used by processes and the driver.", "memory_used_bytes", "bytes"),
+    chart("Temperature", "GPU core temperature.", "temperature_celsius", "celsius"),
+    chart("Power", "GPU power draw.", "power_watts", "watt"),
     chart(
-      "Clock",
-      "Of the multiprocessors. It is low while a GPU is idle, hot or short of power.",
+      "SM clock",
+      "Streaming multiprocessor clock. Drops when the GPU is idle, thermally throttled or power limited.",
       "sm_clock_hertz",
       "hertz",
     ),
     chart(
-      "Traffic to the host",
+      "PCIe transmit throughput",
       "PCIe traffic from the GPU to the host.",
       "pcie_transmit_bytes_per_second",
       "Bps",
     ),
     {
-      title: "Slower than it could be",
-      description: "Whether a GPU runs slower now because it is too hot or its chassis limits the power.",
+      title: "Throttling",
+      description: "Whether the GPU is throttled by temperature or by a chassis power brake.",
       type: "state-timeline",
       queries: [
         {
@@ -83,8 +83,8 @@ export const gpuDashboard: Dashboard = {
       width: 24,
     },
     {
-      title: "Errors in the kernel log (Xid)",
-      description: "Errors of each GPU by their number. `ringrift events` says what they mean.",
+      title: "Xid errors",
+      description: "Errors by GPU and Xid code. Run `ringrift events` for descriptions.",
       type: "table",
       queries: [
         { expr: `max by (node, gpu, xid) (ringrift_gpu_xid_errors_total{${here}})`, legend: "Errors" },
@@ -92,8 +92,8 @@ export const gpuDashboard: Dashboard = {
       width: 12,
     },
     {
-      title: "Programs on the GPUs",
-      description: "The eight largest of each GPU.",
+      title: "GPU processes",
+      description: "Top 8 processes on each GPU by memory usage.",
       type: "table",
       queries: [
         {

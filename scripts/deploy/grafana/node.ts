@@ -12,8 +12,8 @@ const daemonStateWords: Readonly<Record<DaemonState, readonly [text: string, col
   completed: ["completed", "green"],
   failed: ["failed", "red"],
   restarting: ["restarts", "yellow"],
-  degraded: ["crashes again and again", "red"],
-  start_refused: ["cannot start", "red"],
+  degraded: ["crash loop", "red"],
+  start_refused: ["failed to start", "red"],
   stuck: ["stuck", "dark-red"],
 };
 
@@ -42,8 +42,8 @@ export const nodeDashboard: Dashboard = {
       width: 24,
     },
     {
-      title: "GPU load",
-      description: "Share of the time in which a GPU ran a kernel.",
+      title: "GPU utilization",
+      description: "Fraction of time the GPU was executing a kernel.",
       type: "timeseries",
       queries: [
         {
@@ -57,7 +57,7 @@ export const nodeDashboard: Dashboard = {
     },
     {
       title: "GPU temperature",
-      description: "The temperature of each GPU chip.",
+      description: "GPU core temperature.",
       type: "timeseries",
       queries: [
         {
@@ -69,8 +69,8 @@ export const nodeDashboard: Dashboard = {
       width: 12,
     },
     {
-      title: "Processor load",
-      description: "Share of the cores' time that was neither idle nor waiting for a disk.",
+      title: "CPU utilization",
+      description: "Fraction of CPU time excluding idle and I/O wait.",
       type: "timeseries",
       queries: [{ expr: `max by (node) (ringrift_cpu_utilization_ratio{${here}})`, legend: "{{node}}" }],
       unit: "percentunit",
@@ -78,8 +78,8 @@ export const nodeDashboard: Dashboard = {
       width: 12,
     },
     {
-      title: "Memory that is available",
-      description: "Memory that programs can still get without swapping.",
+      title: "Available memory",
+      description: "Memory available to processes without swapping.",
       type: "timeseries",
       queries: [{ expr: `max by (node) (ringrift_memory_available_bytes{${here}})`, legend: "{{node}}" }],
       unit: "bytes",
@@ -87,7 +87,7 @@ export const nodeDashboard: Dashboard = {
     },
     {
       title: "Free space",
-      description: "Free space of each file system.",
+      description: "Available space by file system.",
       type: "timeseries",
       queries: [
         {
@@ -99,8 +99,8 @@ export const nodeDashboard: Dashboard = {
       width: 12,
     },
     {
-      title: "Waiting for memory, disks or processor",
-      description: "Share of the last minute in which tasks had to wait.",
+      title: "Pressure stalls (CPU, memory, I/O)",
+      description: "Fraction of the last minute in which some tasks were stalled.",
       type: "timeseries",
       queries: [
         {
@@ -114,7 +114,7 @@ export const nodeDashboard: Dashboard = {
     },
     {
       title: "Network",
-      description: "Traffic of each interface.",
+      description: "Throughput by interface.",
       type: "timeseries",
       queries: [
         {
@@ -126,8 +126,8 @@ export const nodeDashboard: Dashboard = {
       width: 12,
     },
     {
-      title: "Errors in the kernel log",
-      description: "Lines of the kernel log that report a fault, within an hour.",
+      title: "Kernel log errors",
+      description: "Kernel log messages that reported a fault in the last hour.",
       type: "timeseries",
       queries: [
         {
@@ -139,7 +139,7 @@ export const nodeDashboard: Dashboard = {
     },
     {
       title: "Daemons",
-      description: "The programs that the agent starts and watches.",
+      description: "Processes supervised by the agent.",
       type: "status-history",
       queries: [
         {

@@ -24,7 +24,7 @@ function shortageFaults(daemons: readonly DaemonHealth[]): readonly Fault[] {
   const names = concerned.slice(0, mostNamed).map(({ name }) => name);
   const more = concerned.length - names.length;
   const which = concerned.length === 1 ? `Daemon ${first.name}` : `${concerned.length} daemons`;
-  const evidence = `Within the last minute: ${names.join(", ")}${more > 0 ? ` and ${more} more` : ""}.`;
+  const evidence = `Affected in the last minute: ${names.join(", ")}${more > 0 ? ` and ${more} more` : ""}.`;
   if (down.length === 0)
     return [
       createFault("check_gave_no_result", "check:daemons", `${which} could not be checked: ${reason}`, {
@@ -34,7 +34,7 @@ function shortageFaults(daemons: readonly DaemonHealth[]): readonly Fault[] {
     ];
   const severity = down.some(({ critical }) => critical) ? "critical" : "warning";
   return [
-    createFault("daemon_not_started", "daemons", `${which} could not start: ${reason}`, {
+    createFault("daemon_not_started", "daemons", `${which} failed to start: ${reason}`, {
       severity,
       action,
       evidence,
@@ -46,7 +46,7 @@ function faultOf(daemon: DaemonHealth): Fault | null {
   const { name, state, critical, reason, lastExit, crashLoop, impairment } = daemon;
   const subject = `daemon:${name}`;
   const severity = critical ? "critical" : "warning";
-  const readLogs = `Read its last output: ringrift logs ${shellWord(name)}`;
+  const readLogs = `Check the daemon's logs: ringrift logs ${shellWord(name)}`;
   switch (state) {
     case "degraded":
       return createFault("daemon_crash_loop", subject, `Daemon ${name} ${crashText(crashLoop)}`, {
@@ -58,10 +58,10 @@ function faultOf(daemon: DaemonHealth): Fault | null {
       return createFault(
         "daemon_not_started",
         subject,
-        `Daemon ${name} cannot start: ${lastExit ?? reason}`,
+        `Daemon ${name} failed to start: ${lastExit ?? reason}`,
         {
           severity,
-          action: `Correct the cause. To start it at once, run: ringrift daemon start ${shellWord(name)}`,
+          action: `Fix the cause. To retry immediately, run: ringrift daemon start ${shellWord(name)}`,
           evidence: reason,
         },
       );
@@ -85,7 +85,7 @@ function faultOf(daemon: DaemonHealth): Fault | null {
 
 /** `crashed 5 times in 2 minutes`. An older agent sends no numbers. */
 function crashText(loop: DaemonHealth["crashLoop"]): string {
-  if (loop === undefined || loop.crashes < 2) return "crashes again and again";
+  if (loop === undefined || loop.crashes < 2) return "is in a crash loop";
   return `crashed ${loop.crashes} times in ${spanText(loop.windowSeconds)}`;
 }
 

@@ -93,7 +93,7 @@ export class DaemonPlan {
       ];
     });
     const ending = (this.#goesDown.get(name) ?? []).filter((other) => facts(other)?.state === "stopping");
-    return [...waits, ...ending.map((other) => `${other} to end`)];
+    return [...waits, ...ending.map((other) => `${other} to stop`)];
   }
 
   /**
@@ -113,7 +113,7 @@ export class DaemonPlan {
           found.set(dependent, {
             name: dependent,
             reaction,
-            why: `The daemon depends on ${lost}, which stopped.`,
+            why: `Dependency ${lost} stopped.`,
           });
       }
     }
@@ -121,7 +121,7 @@ export class DaemonPlan {
   }
 
   #groupLosses(name: string): (readonly [string, Loss])[] {
-    const why = `${name}, which is in the same group, stopped.`;
+    const why = `Group member ${name} stopped.`;
     return (this.#goesDown.get(name) ?? []).map((other) => [
       other,
       { name: other, reaction: this.#neverRestarted.has(other) ? "stop" : "restart", why },

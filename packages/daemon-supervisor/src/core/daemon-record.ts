@@ -128,7 +128,7 @@ export class DaemonRecord {
   /** It is to start again after having been taken down; nothing is forgotten. */
   comesBack(): void {
     const down: readonly DaemonState[] = ["stopped", "start_refused", "completed", "failed"];
-    if (down.includes(this.#state)) this.#enter("initializing", "to be started");
+    if (down.includes(this.#state)) this.#enter("initializing", "start pending");
   }
 
   /** The last request of an operator. It is saved before it is done, so that a later supervisor can finish it. */
@@ -148,7 +148,7 @@ export class DaemonRecord {
   }
 
   restartPaused(waitMs: number): void {
-    this.#reason = `Too many daemons restarted in a short time. The next restart is in ${Math.ceil(waitMs / 1000)} s.`;
+    this.#reason = `Global restart limit reached. Next restart in ${Math.ceil(waitMs / 1000)} s.`;
   }
 
   starting(now: number, isRestart: boolean): RunRecord {
@@ -218,7 +218,7 @@ export class DaemonRecord {
     this.#notStarted = reason;
     this.#lastExit = { text: reason, at: now };
     if (shortage !== null) this.#shortage = { shortage, at: now };
-    const next = delayMs === null ? "" : `; trying again in ${Math.round(delayMs / 100) / 10} s`;
+    const next = delayMs === null ? "" : `; retrying in ${Math.round(delayMs / 100) / 10} s`;
     const full = `${reason}${next}`;
     // What the host lacks is no fault of this daemon.
     this.#enter(shortage === null ? "start_refused" : "restarting", full);

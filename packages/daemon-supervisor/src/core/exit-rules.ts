@@ -29,8 +29,8 @@ export function exitMeaning(rules: ExitRules, exit: Exit): ExitMeaning {
   const meaning = (restart: boolean, why: string): ExitMeaning => ({ success, restart, why });
   if (isIn(rules.prevent, exit)) return meaning(false, `${exitText(exit)} is in restart.prevent`);
   if (isIn(rules.force, exit)) return meaning(true, `${exitText(exit)} is in restart.force`);
-  if (rules.mode === "on-failure" && success) return meaning(false, "ended in success");
-  return meaning(rules.mode !== "never", `restart is ${rules.mode}`);
+  if (rules.mode === "on-failure" && success) return meaning(false, "completed successfully");
+  return meaning(rules.mode !== "never", `restart mode is ${rules.mode}`);
 }
 
 // A failed check and an unknown exit code are in no set: they are failures.

@@ -49,11 +49,11 @@ export class MemoryWatch {
     this.#above += 1;
     this.#growing = grows || this.#first === null ? this.#growing + 1 : 0;
     this.#first ??= this.#last;
-    const uses = `uses ${megabytes(bytes)} MB, more than its limit of ${megabytes(this.#maxBytes)} MB`;
+    const uses = `memory usage of ${megabytes(bytes)} MB exceeds the ${megabytes(this.#maxBytes)} MB limit`;
     const forMs = now - this.#first.at;
     if (this.#above >= this.#samples && forMs >= (this.#samples - 1) * sampleMs)
-      return this.#samples === 1 ? uses : `${uses}, for ${Math.round(forMs / 1000)} s`;
-    return this.#growing >= this.#samples ? `${uses}, and goes on growing` : null;
+      return this.#samples === 1 ? uses : `${uses} (for ${Math.round(forMs / 1000)} s)`;
+    return this.#growing >= this.#samples ? `${uses} and is still growing` : null;
   }
 
   /** Milliseconds until the next measurement of so many processes. */

@@ -84,11 +84,11 @@ export class ProbeThresholds {
       this.#startedUp = true;
       this.#isFirstQuestion = true;
       if (readiness === null) return this.#clean("passed", reason);
-      return this.#clean("waiting", `started up: ${reason}`);
+      return this.#clean("waiting", `startup check passed: ${reason}`);
     }
     this.#failures += 1;
     const limit = startup?.failures ?? 1;
-    const count = `start-up check failed ${this.#failures} of ${limit} in a row: ${reason}`;
+    const count = `startup check failed (${this.#failures} of ${limit} attempts): ${reason}`;
     return { kind: this.#failures >= limit ? "failed" : "waiting", reason: count };
   }
 
@@ -99,7 +99,7 @@ export class ProbeThresholds {
     if (this.#passes >= needed) return this.#clean("passed", reason);
     return {
       kind: "failing",
-      reason: `health check passed ${this.#passes} of ${needed} in a row: ${reason}`,
+      reason: `health check passed (${this.#passes} of ${needed} required): ${reason}`,
     };
   }
 
@@ -108,11 +108,11 @@ export class ProbeThresholds {
     this.#failing = true;
     this.#passes = 0;
     if (this.inGrace(now))
-      return { kind: "failing", reason: `health check fails within the start-up grace: ${reason}` };
+      return { kind: "failing", reason: `health check failed during the startup grace period: ${reason}` };
     this.#failures += 1;
     if (this.#failures >= (liveness?.failures ?? 1))
       return { kind: "failed", reason: `health check failed ${this.#failures} times in a row: ${reason}` };
-    return { kind: "failing", reason: `health check failed ${this.#failures} in a row: ${reason}` };
+    return { kind: "failing", reason: `health check failed (${this.#failures} in a row): ${reason}` };
   }
 
   #clean(kind: "passed" | "waiting", reason: string): ProbeVerdict {

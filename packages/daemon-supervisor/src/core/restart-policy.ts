@@ -60,14 +60,14 @@ export function unreachableLimit(limits: RestartLimits): string | null {
   const burst = shortestSpanMs(limits, limits.burstDeaths);
   // A crash as old as the window is no longer in it.
   if (burst >= limits.burstWindowMs) {
-    return `${limits.burstDeaths} crashes take at least ${seconds(burst)} s (${delaysText(limits, limits.burstDeaths)}) and do not fit into the window of ${seconds(limits.burstWindowMs)} s, so a crash loop would never be found`;
+    return `${limits.burstDeaths} crashes take at least ${seconds(burst)} s (${delaysText(limits, limits.burstDeaths)}), which exceeds the ${seconds(limits.burstWindowMs)} s window, so a crash loop would never be detected`;
   }
   if (limits.burstWindowMs <= hourMs && limits.burstDeaths > limits.hourlyDeaths + 1) {
-    return `${limits.burstDeaths} crashes in ${seconds(limits.burstWindowMs)} s can never be reached: crash ${limits.hourlyDeaths + 1} already exceeds the limit of ${limits.hourlyDeaths} in an hour`;
+    return `${limits.burstDeaths} crashes in ${seconds(limits.burstWindowMs)} s can never be reached: crash ${limits.hourlyDeaths + 1} already exceeds the hourly limit of ${limits.hourlyDeaths}`;
   }
   const hourly = shortestSpanMs(limits, limits.hourlyDeaths + 1);
   if (hourly >= hourMs) {
-    return `${limits.hourlyDeaths + 1} crashes take at least ${seconds(hourly)} s (${delaysText(limits, limits.hourlyDeaths + 1)}) and do not fit into an hour, so the hourly limit would never be reached`;
+    return `${limits.hourlyDeaths + 1} crashes take at least ${seconds(hourly)} s (${delaysText(limits, limits.hourlyDeaths + 1)}), which exceeds 1 hour, so the hourly limit would never be reached`;
   }
   return null;
 }
@@ -77,7 +77,7 @@ function delaysText(limits: RestartLimits, crashes: number): string {
     seconds(i === 0 ? 0 : backoffMs(limits, i - 1)),
   );
   const more = crashes - 1 > delays.length ? "+…" : "";
-  return `delays ${delays.join("+")}${more} s, less ${Math.round(limits.jitterRatio * 100)} % jitter`;
+  return `delays ${delays.join("+")}${more} s, minus ${Math.round(limits.jitterRatio * 100)}% jitter`;
 }
 
 function seconds(ms: number): string {
@@ -184,16 +184,16 @@ export class RestartPolicy {
         ? `crashed ${inBurst} times in ${limits.burstWindowMs / 1000} s`
         : hourly
           ? `crashed ${inHour} times in an hour`
-          : "crashed again before it was stable";
+          : "crashed again before becoming stable";
       return {
         kind: "degraded",
         delayMs: limits.degradedRetryMs,
-        reason: `The daemon ${why}. The next restart is in ${limits.degradedRetryMs / 1000} s.`,
+        reason: `The daemon ${why}. Next restart in ${limits.degradedRetryMs / 1000} s.`,
       };
     }
     if (wasStable || isFirst) {
       const what = wasStable ? "first crash after a stable run" : "first crash";
-      return { kind: "restart", delayMs: 0, reason: `${what}, restarting at once` };
+      return { kind: "restart", delayMs: 0, reason: `${what}, restarting immediately` };
     }
     const delayMs = this.#spread(backoffMs(limits, this.#attempt), random);
     this.#attempt += 1;

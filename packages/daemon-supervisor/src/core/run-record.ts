@@ -117,10 +117,10 @@ export class RunRecord {
     // That it is ready may have been heard by a supervisor that died before it saved that.
     const saysReady = said.kind === "ready" || (said.kind === "alive" && this.#isAdopted);
     if (saysReady && this.#definition.readiness?.kind === "notify" && !this.ready)
-      this.#becomeReady(now, "said that it is ready");
+      this.#becomeReady(now, "reported ready");
     else if (said.kind === "extend") this.#deadline?.extend(said.byMs, now);
     else if (said.kind === "status") this.#reason = said.text;
-    else if (said.kind === "failing") return "told its watchdog to restart it";
+    else if (said.kind === "failing") return "triggered a watchdog restart";
     else if (said.kind === "alive" && this.ready) this.#deadline?.alive(now);
     return null;
   }
@@ -139,7 +139,7 @@ export class RunRecord {
   wrote(line: string, now: number): void {
     this.#lastOutputAt = now;
     if (this.awaitsLine && this.#readyLine?.test(line) === true)
-      this.#becomeReady(now, `wrote "${line.slice(0, 100)}"`);
+      this.#becomeReady(now, `logged "${line.slice(0, 100)}"`);
   }
 
   sampled(use: ResourceUse): void {
@@ -161,8 +161,8 @@ export class RunRecord {
     if (this.deadlineInMs(now) !== 0) return null;
     const { readiness, watchdogMs } = this.#definition;
     return this.ready
-      ? `watchdog: no sign of life for ${(watchdogMs ?? 0) / 1000} s`
-      : `not ready within ${(readiness?.withinMs ?? 0) / 1000} s of its start`;
+      ? `watchdog timeout: no keepalive for ${(watchdogMs ?? 0) / 1000} s`
+      : `not ready within ${(readiness?.withinMs ?? 0) / 1000} s of starting`;
   }
 
   /** Ready long enough to count as stable. */

@@ -12,7 +12,7 @@ export type Exit =
 export function exitText(exit: Exit): string {
   if (exit.kind === "code") return `exited with code ${exit.code}`;
   if (exit.kind === "signal") return `was killed by ${exit.signal}`;
-  return exit.kind === "failed" ? exit.reason : "ended, exit code unknown";
+  return exit.kind === "failed" ? exit.reason : "exited with an unknown code";
 }
 
 /** Why a program never ran. */
@@ -51,7 +51,7 @@ export interface RunEnding {
 
 /** How a stopped run ended, for people. */
 export function endingText({ killed }: Pick<RunEnding, "killed">): string {
-  return killed ? "It did not end in time and was killed." : "All its processes ended in time.";
+  return killed ? "It was killed after the stop timeout." : "All processes exited within the stop timeout.";
 }
 
 /** What names a run of processes, also for a later supervisor. */

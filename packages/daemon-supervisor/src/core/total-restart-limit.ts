@@ -29,7 +29,7 @@ export function checkTotalRestartLimits(limits: TotalRestartLimits): void {
   const limit = Math.min(restarts, restartsAtStart);
   if (most >= limit) return;
   throw new RingRiftError(
-    `The limit of ${limit} restarts in ${windowMs / 1000} s can never be reached: ${restartBurst} at once and ${restartsPerSecond} a second are ${most} at most.`,
+    `The limit of ${limit} restarts in ${windowMs / 1000} s can never be reached: a burst of ${restartBurst} plus ${restartsPerSecond} per second allows at most ${most}.`,
     {
       code: "FLEET_LIMITS_INVALID",
       nextStep: "Lower restarts and restartsAtStart, or raise restartsPerSecond.",

@@ -23,11 +23,11 @@ export function thisHost(folder: string = process.cwd()): DefinitionHost {
       const found =
         findAccount(readFileSync("/etc/passwd", "utf8"), name) ??
         findAccount(asked("getent", ["passwd", name]), name);
-      if (found === null) return `there is no account "${name}" on this host`;
+      if (found === null) return `user "${name}" does not exist on this host`;
       const own = process.getuid?.() ?? 0;
       if (own === found.uid) return found;
       if (own === 0) return withGroups(found);
-      return `only root can run a daemon as another account; this process runs as uid ${own}`;
+      return `running a daemon as another user requires root; this process runs as UID ${own}`;
     },
     envFile: (path) => readEnvFile(resolve(folder, path)),
     memoryBytes: totalmem(),
@@ -44,13 +44,13 @@ function asked(program: string, args: readonly string[]): string {
 function withGroups(account: Account): Account | string {
   const answer = asked("id", ["-G", account.name]);
   if (answer === "")
-    return `the groups of "${account.name}" cannot be read: \`id -G ${account.name}\` gave no answer`;
+    return `failed to look up the groups of "${account.name}": \`id -G ${account.name}\` returned no result`;
   const groups = furtherGroups(answer, account.gid);
   if (groups.length === 0) return account;
   try {
     findProgram("setpriv");
   } catch {
-    return `"${account.name}" is also in the groups ${groups.join(", ")}, which only the program setpriv can give to a daemon; install util-linux`;
+    return `"${account.name}" has supplementary groups (${groups.join(", ")}), which require setpriv; install util-linux`;
   }
   return { ...account, groups };
 }
@@ -79,7 +79,7 @@ function readEnvFile(path: string): Readonly<Record<string, string>> | string {
   try {
     text = readFileSync(path, "utf8");
   } catch (error) {
-    return `cannot be read: ${errorText(error)}`;
+    return `is unreadable: ${errorText(error)}`;
   }
   const { variables, problems } = parseEnvFile(text);
   const [first] = problems;

@@ -27,7 +27,7 @@ function duplicateProblems(
 ): DefinitionProblem[] {
   const earlier = first.get(name);
   if (earlier === index) return [];
-  return [{ path: ["daemons", index, "name"], reason: `duplicate name "${name}", also daemons[${earlier}]` }];
+  return [{ path: ["daemons", index, "name"], reason: `duplicate name "${name}", already used by daemons[${earlier}]` }];
 }
 
 function restartProblems({ restart, exits, schedule }: DaemonDefinition, index: number): DefinitionProblem[] {
@@ -40,15 +40,15 @@ function restartProblems({ restart, exits, schedule }: DaemonDefinition, index: 
     problems.push(
       problem(
         "maxDelaySeconds",
-        `${restart.maxDelayMs / 1000} s is less than firstDelaySeconds, ${restart.firstDelayMs / 1000} s`,
+        `${restart.maxDelayMs / 1000} s is less than firstDelaySeconds (${restart.firstDelayMs / 1000} s)`,
       ),
     );
   const unreachable = unreachableLimit(restart);
   if (unreachable !== null) problems.push(problem(null, unreachable));
   const both = exits.force.filter((exit) => exits.prevent.includes(exit));
-  if (both.length > 0) problems.push(problem("force", `${both.join(", ")} is also in prevent`));
+  if (both.length > 0) problems.push(problem("force", `${both.join(", ")} is also listed in prevent`));
   if (schedule !== null && exits.mode === "always")
-    problems.push(problem("mode", "a job that is always restarted would never wait for its schedule"));
+    problems.push(problem("mode", "a scheduled job cannot use restart mode always"));
   return problems;
 }
 
@@ -68,11 +68,11 @@ function dependencyProblems(
       return [
         {
           path,
-          reason: `${name} never completes, since its restart mode is always; on-failure or never would let it`,
+          reason: `${name} never completes because its restart mode is always; use on-failure or never`,
         },
       ];
     if (condition === "completed" && whenLost !== "keep")
-      return [{ path, reason: `whenLost is ${whenLost}, but what has completed cannot be lost` }];
+      return [{ path, reason: `whenLost: ${whenLost} does not apply to a completed dependency` }];
     return [];
   });
 }
@@ -89,7 +89,7 @@ function cycleProblems(
       const own = definitions.find((one) => one.name === name)?.dependsOn ?? [];
       return next !== undefined && !own.some((one) => one.name === next);
     });
-    const note = inGroup ? "; members of a group wait for the one defined before them" : "";
+    const note = inGroup ? "; group members start in definition order" : "";
     return {
       path: ["daemons", index, inGroup ? "group" : "dependsOn"],
       reason: `dependency cycle: ${cycle.join(" -> ")}${note}`,
@@ -111,7 +111,7 @@ export function problemsError(texts: readonly string[]): RingRiftError {
   const more = texts.length > 20 ? [`and ${texts.length - 20} more`] : [];
   return new RingRiftError([...texts.slice(0, 20), ...more].join("\n"), {
     code: "DAEMONS_INVALID",
-    nextStep: "Correct the daemon definitions and load them again; nothing was changed.",
+    nextStep: "Fix the daemon definitions and reload them; nothing was changed.",
   });
 }
 

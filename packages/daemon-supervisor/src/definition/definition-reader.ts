@@ -72,7 +72,7 @@ function fromProgram(
   if (memory !== null && memory.maxBytes > host.memoryBytes)
     complain(
       ["memory", "maxMegabytes"],
-      `${megabytes(memory.maxBytes)} MB can never be reached: this host has ${megabytes(host.memoryBytes)} MB`,
+      `${megabytes(memory.maxBytes)} MB exceeds this host's total memory of ${megabytes(host.memoryBytes)} MB`,
     );
   return {
     ...common(draft, groups, complain),

@@ -12,7 +12,7 @@ const daemonName = z
   .string()
   .regex(
     /^[A-Za-z0-9][A-Za-z0-9._-]{0,99}$/,
-    "must start with a letter or digit and hold only letters, digits, '.', '_' and '-', at most 100",
+    "must start with a letter or digit and contain only letters, digits, '.', '_' and '-' (at most 100 characters)",
   );
 
 const isExit = (exit: number | string): boolean =>
@@ -21,7 +21,7 @@ const exitSet = z
   .array(
     z
       .union([z.number(), z.string()])
-      .refine(isExit, "must be an exit code from 0 to 255 or the name of a signal, such as SIGTERM"),
+      .refine(isExit, "must be an exit code from 0 to 255 or a signal name, such as SIGTERM"),
   )
   .max(300);
 
@@ -104,7 +104,7 @@ const commonKeys = {
 const programKeys = {
   command: argv,
   cwd: word.optional(),
-  env: z.record(z.string().regex(/^[^=\0]+$/, "must be a variable name"), word).default({}),
+  env: z.record(z.string().regex(/^[^=\0]+$/, "must be a valid environment variable name"), word).default({}),
   envFiles: z.array(word).max(20).default([]),
   user: z.string().min(1).max(100).optional(),
   readiness: readiness.optional(),

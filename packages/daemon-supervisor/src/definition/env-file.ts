@@ -15,8 +15,8 @@ export function parseEnvFile(text: string) {
     if (line === "" || line.startsWith("#")) continue;
     const parts = /^([A-Za-z_][A-Za-z0-9_]*)\s*=\s*(.*)$/.exec(line);
     // The text itself may be a secret, so it is not repeated.
-    if (parts === null) problems.push({ line: index + 1, reason: "is not NAME=value" });
-    else if (raw.includes("\0")) problems.push({ line: index + 1, reason: "holds a NUL character" });
+    if (parts === null) problems.push({ line: index + 1, reason: "is not in NAME=value format" });
+    else if (raw.includes("\0")) problems.push({ line: index + 1, reason: "contains a NUL character" });
     else variables[parts[1] ?? ""] = unquoted(parts[2] ?? "");
   }
   return { variables, problems };

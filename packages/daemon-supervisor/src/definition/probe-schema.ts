@@ -7,7 +7,7 @@ const targetKeys = {
   tcp: z
     .string()
     .regex(/^(\[[0-9a-fA-F:.]+\]|[^\s:[\]]+):\d{1,5}$/, "must be host:port, such as 127.0.0.1:5432")
-    .refine((text) => portOf(text) >= 1 && portOf(text) <= 65_535, "port must be 1 to 65535")
+    .refine((text) => portOf(text) >= 1 && portOf(text) <= 65_535, "port must be between 1 and 65535")
     .optional(),
   exec: argv.optional(),
 };
@@ -32,7 +32,7 @@ function targetOf({ http, tcp = "", exec }: TargetInput): ProbeTarget {
 const isGiven = (value: unknown): boolean => value !== undefined;
 const oneTarget = ({ http, tcp, exec }: TargetInput): boolean =>
   [http, tcp, exec].filter(isGiven).length === 1;
-const oneTargetMessage = "needs exactly one of http, tcp and exec";
+const oneTargetMessage = "requires exactly one of http, tcp or exec";
 
 const probeTimes = { intervalSeconds: span.default(10), timeoutSeconds: span.default(5) };
 const failures = z.int().min(1).max(1000);
@@ -47,15 +47,15 @@ function probeOf(input: TargetInput & { intervalSeconds: number; timeoutSeconds:
 
 export const readiness = section({
   ...targetKeys,
-  notify: z.literal(true, "must be true or left out").optional(),
-  logLine: z.string().min(1).max(1000).refine(isPattern, "is not a regular expression").optional(),
+  notify: z.literal(true, "must be true or omitted").optional(),
+  logLine: z.string().min(1).max(1000).refine(isPattern, "is not a valid regular expression").optional(),
   intervalSeconds: span.default(1),
   timeoutSeconds: span.default(5),
   withinSeconds: span.default(60),
 })
   .refine(
     ({ http, tcp, exec, notify, logLine }) => [http, tcp, exec, notify, logLine].filter(isGiven).length === 1,
-    "needs exactly one of http, tcp, exec, notify and logLine",
+    "requires exactly one of http, tcp, exec, notify or logLine",
   )
   .transform((input): Readiness => {
     const withinMs = input.withinSeconds * 1000;

@@ -10,11 +10,11 @@ const unworded = /^(Invalid|Too)\b/;
 const wanted: Readonly<Record<string, string>> = {
   boolean: "true or false",
   number: "a number without a unit",
-  int: "a whole number",
-  string: "a text",
-  array: "a list, such as [program, argument]",
-  object: "keys with values",
-  record: "keys with values",
+  int: "an integer",
+  string: "a string",
+  array: "a list, such as [command, argument]",
+  object: "a mapping",
+  record: "a mapping",
 };
 
 /** Of an issue that was reported with its input. */
@@ -23,26 +23,26 @@ export function reasonOf(issue: z.core.$ZodIssue): string {
   if (issue.code === "invalid_type") return typeReason(wanted[issue.expected] ?? issue.expected, issue.input);
   if (issue.code === "invalid_value") return choiceReason(issue.values.map(String), issue.input);
   if (issue.code === "too_small")
-    return `must be ${issue.inclusive === false ? "more than" : "at least"} ${measure(issue, issue.minimum)}`;
+    return `must be ${issue.inclusive === false ? "greater than" : "at least"} ${measure(issue, issue.minimum)}`;
   if (issue.code === "too_big")
     return `must be ${issue.inclusive === false ? "less than" : "at most"} ${measure(issue, issue.maximum)}`;
   return issue.message;
 }
 
 function typeReason(want: string, input: unknown): string {
-  if (input === undefined) return `is missing; it must be ${want}`;
-  if (input === null) return `is empty; it must be ${want}`;
+  if (input === undefined) return `is required; expected ${want}`;
+  if (input === null) return `is empty; expected ${want}`;
   if (want === wanted.string && (typeof input === "number" || typeof input === "boolean"))
-    return `must be a text; write it in quotes`;
+    return "must be a string; enclose it in quotes";
   return `must be ${want}, not ${kindOf(input)}`;
 }
 
 function kindOf(input: unknown): string {
   if (Array.isArray(input)) return "a list";
   return typeof input === "object"
-    ? "keys with values"
+    ? "a mapping"
     : typeof input === "string"
-      ? "a text"
+      ? "a string"
       : `the ${typeof input} ${String(input)}`;
 }
 

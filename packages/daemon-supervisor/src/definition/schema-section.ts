@@ -6,7 +6,7 @@ export function section<Keys extends z.core.$ZodLooseShape>(shape: Keys) {
   return z.strictObject(shape, {
     error: (issue) => {
       if (issue.code === "invalid_type" && issue.input !== undefined)
-        return `must be keys with values; known are ${Object.keys(shape).join(", ")}`;
+        return `must be a mapping; valid keys: ${Object.keys(shape).join(", ")}`;
       if (issue.code !== "unrecognized_keys") return undefined;
       const keys: readonly string[] = Array.isArray(issue.keys) ? issue.keys : [];
       return keys.map((key) => unknownKeyText(key, Object.keys(shape))).join("\n");
@@ -16,14 +16,14 @@ export function section<Keys extends z.core.$ZodLooseShape>(shape: Keys) {
 
 function unknownKeyText(key: string, known: readonly string[]): string {
   const near = nearestName(key, known);
-  return near === null ? `unknown key; known are ${known.join(", ")}` : `unknown key; did you mean ${near}?`;
+  return near === null ? `unknown key; valid keys: ${known.join(", ")}` : `unknown key; did you mean ${near}?`;
 }
 
 export const word = z.string().refine((text) => !text.includes("\0"), "must not contain a NUL character");
 export const argv = z
   .array(word)
-  .min(1, "needs a program")
+  .min(1, "requires an executable")
   .max(1000)
-  .refine((words) => words[0] !== "", { message: "needs a program, not an empty string", path: [0] });
+  .refine((words) => words[0] !== "", { message: "requires an executable, not an empty string", path: [0] });
 /** Seconds, up to a day. */
 export const span = z.number().positive().max(86_400);

@@ -135,7 +135,7 @@ export class LogWriter {
     // Once for a host that has no process or file descriptor for it for a long time.
     if (how !== this.#problem)
       this.#options.onProblem(
-        `The process that writes the daemons' logs ended (${how}). It is started again; the daemons keep running.`,
+        `The daemon log writer exited (${how}) and is being restarted. Daemons keep running.`,
       );
     this.#problem = how;
     this.#restart = setTimeout(() => {

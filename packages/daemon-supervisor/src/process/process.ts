@@ -44,7 +44,7 @@ export class DaemonProcess implements Run {
     try {
       const held = containment.holders?.().map(({ pid }) => pid) ?? [];
       if (held.length > 0)
-        throw new Error(`another copy of it still runs: pid ${held.slice(0, 10).join(", ")}`);
+        throw new Error(`another instance is still running: pid ${held.slice(0, 10).join(", ")}`);
       pipes = files?.openRun(notifyFd, definition.user ?? null) ?? null;
       try {
         child = spawnChild(definition, surroundings, pipes?.ends.stdio ?? pipeEnds(notifyFd));

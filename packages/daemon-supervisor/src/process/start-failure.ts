@@ -7,11 +7,11 @@ import type { StartFailure } from "../core/run.ts";
 export function startFailure(error: unknown, program: string, cwd: string | null): StartFailure {
   const shortage = shortageOf(error);
   if (shortage !== null)
-    return { reason: `could not start ${program}: ${shortages[shortage].reason}`, isFinal: false, shortage };
+    return { reason: `failed to start ${program}: ${shortages[shortage].reason}`, isFinal: false, shortage };
   const code = error instanceof Error && "code" in error ? error.code : undefined;
   const isFinal = code === "E2BIG" || code === "ERR_INVALID_ARG_VALUE";
   return {
-    reason: reasonOf(code, program, cwd) ?? `could not start ${program}: ${errorText(error)}`,
+    reason: reasonOf(code, program, cwd) ?? `failed to start ${program}: ${errorText(error)}`,
     isFinal,
     shortage,
   };
@@ -23,16 +23,16 @@ function reasonOf(code: unknown, program: string, cwd: string | null): string | 
     case "ENOTDIR":
       if (cwd !== null && !isDirectory(cwd)) return `working directory ${cwd} does not exist`;
       return program.includes("/") && existsSync(resolve(cwd ?? "", program))
-        ? `the interpreter that program ${program} names in its first line is not found`
-        : `program ${program} not found`;
+        ? `interpreter in the shebang line of ${program} not found`
+        : `executable ${program} not found`;
     case "EACCES":
     case "EPERM":
     case "ENOEXEC":
-      return `program ${program} may not be executed (${code})`;
+      return `permission denied to execute ${program} (${code})`;
     case "ETXTBSY":
-      return `program ${program} is being written (ETXTBSY)`;
+      return `executable ${program} is open for writing (ETXTBSY)`;
     case "E2BIG":
-      return `could not start ${program}: its arguments and environment are too large`;
+      return `failed to start ${program}: arguments and environment are too large`;
     default:
       return null;
   }

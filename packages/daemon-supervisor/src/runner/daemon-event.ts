@@ -26,6 +26,6 @@ export function emitEvent(
     checkEventData(occurrence);
     onEvent(occurrence);
   } catch (error) {
-    log("error", `A listener of ${name} failed: ${errorText(error)}`, { daemon });
+    log("error", `Event listener for ${name} failed: ${errorText(error)}`, { daemon });
   }
 }

@@ -200,7 +200,7 @@ export class DaemonRunner {
         if (!current()) return;
         record.nowRuns(pid, this.#host.nowMs());
         if (adopted !== null) record.adopted(adopted.ready, this.#host.nowMs());
-        const how = pid === null ? "in this process" : `pid ${pid}${adopted === null ? "" : ", adopted"}`;
+        const how = pid === null ? "in-process" : `pid ${pid}${adopted === null ? "" : ", adopted"}`;
         if (!this.record.crashLooping) this.#emit("DAEMON_STARTED", how);
         this.#watch.awaitNext();
         this.#publish();

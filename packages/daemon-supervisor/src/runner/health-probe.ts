@@ -86,9 +86,9 @@ async function probeHttp(url: string, timeoutMs: number, signal: AbortSignal): P
     );
     const [{ statusCode = 0 }] = (await once(asked, "response")) as [IncomingMessage];
     asked.destroy();
-    return { ok: statusCode >= 200 && statusCode < 300, reason: `${url} answered ${statusCode}` };
+    return { ok: statusCode >= 200 && statusCode < 300, reason: `${url} returned HTTP ${statusCode}` };
   } catch (error) {
-    if (limit.aborted) return { ok: false, reason: `${url} gave no answer in ${timeoutMs / 1000} s` };
+    if (limit.aborted) return { ok: false, reason: `${url} timed out after ${timeoutMs / 1000} s` };
     return failed(error, `${url}: ${errorText(error)}`);
   }
 }
@@ -103,9 +103,9 @@ function probeTcp(host: string, port: number, timeoutMs: number, signal: AbortSi
     };
     const answer = (ok: boolean, reason: string): void =>
       settle({ ok, reason: `${hostAndPort(host, port)} ${reason}` });
-    const timer = setTimeout(() => answer(false, `gave no answer in ${timeoutMs / 1000} s`), timeoutMs);
-    signal.addEventListener("abort", () => answer(false, "was not waited for"), { once: true });
-    socket.once("connect", () => answer(true, "accepts connections"));
+    const timer = setTimeout(() => answer(false, `timed out after ${timeoutMs / 1000} s`), timeoutMs);
+    signal.addEventListener("abort", () => answer(false, "was canceled"), { once: true });
+    socket.once("connect", () => answer(true, "is accepting connections"));
     socket.on("error", (error) => settle(failed(error, `${hostAndPort(host, port)} ${errorText(error)}`)));
   });
 }
@@ -118,14 +118,14 @@ function probeService(
 ): Promise<ProbeOutcome> {
   return new Promise((resolve, reject) => {
     const timer = setTimeout(
-      () => resolve({ ok: false, reason: `gave no answer in ${timeoutMs / 1000} s` }),
+      () => resolve({ ok: false, reason: `timed out after ${timeoutMs / 1000} s` }),
       timeoutMs,
     );
     const settle = (outcome: ProbeOutcome): void => {
       clearTimeout(timer);
       resolve(outcome);
     };
-    signal.addEventListener("abort", () => settle({ ok: false, reason: "was not waited for" }), {
+    signal.addEventListener("abort", () => settle({ ok: false, reason: "was canceled" }), {
       once: true,
     });
     Promise.resolve(service?.healthCheck?.()).then(
@@ -135,7 +135,7 @@ function probeService(
         else
           settle({
             ok: answer === true,
-            reason: answer === true ? "says it is well" : "says it is not well",
+            reason: answer === true ? "reported healthy" : "reported unhealthy",
           });
       },
       (error: unknown) => {
@@ -169,8 +169,8 @@ function probeExec(
       files: null,
     };
     const run = new DaemonProcess({ ...daemon, command: argv, notifyFd: null }, surroundings, listener);
-    const timer = setTimeout(() => answer(`took longer than ${timeoutMs / 1000} s`), timeoutMs);
-    signal.addEventListener("abort", () => answer("was not waited for"), { once: true });
+    const timer = setTimeout(() => answer(`timed out after ${timeoutMs / 1000} s`), timeoutMs);
+    signal.addEventListener("abort", () => answer("was canceled"), { once: true });
     function answer(how: string, ok = false, lacked: Shortage | null = null): void {
       // What is ended for being late also exits.
       if (answered) return;

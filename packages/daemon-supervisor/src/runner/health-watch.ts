@@ -48,7 +48,7 @@ export class HealthWatch {
     if (left.length > 0) {
       this.#onOutcome({
         ok: false,
-        reason: `an earlier check still runs: pid ${left.slice(0, 10).join(", ")}`,
+        reason: `the previous check is still running: pid ${left.slice(0, 10).join(", ")}`,
       });
       return;
     }

@@ -49,7 +49,7 @@ export class JobTimer {
   arm(busySince: number | null): string {
     this.#setNext();
     const skipped = busySince === null ? 0 : skippedRuns(this.#schedule, busySince, this.#wallMs());
-    return skipped === 0 ? this.#nextText() : `${this.#nextText()} (${skipped} skipped while it ran)`;
+    return skipped === 0 ? this.#nextText() : `${this.#nextText()} (${skipped} skipped during the previous run)`;
   }
 
   cancel(): void {
@@ -65,7 +65,7 @@ export class JobTimer {
   }
 
   #nextText(): string {
-    if (this.#dueAt === null) return "no time any more";
+    if (this.#dueAt === null) return "(none scheduled)";
     return new Date(this.#dueAt).toISOString().replace(".000Z", "Z");
   }
 }

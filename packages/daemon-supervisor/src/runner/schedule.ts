@@ -59,9 +59,9 @@ function localTime({ timeZone }: JobSchedule, atMs: number): string {
 /** Why a schedule cannot be used, or null when it can. */
 export function scheduleProblem(schedule: JobSchedule, nowMs: number): string | null {
   try {
-    return nextRunAt(schedule, nowMs) === null ? `"${schedule.cron}" never comes` : null;
+    return nextRunAt(schedule, nowMs) === null ? `"${schedule.cron}" never matches a date` : null;
   } catch (error) {
-    return `"${schedule.cron}" cannot be used: five or six cron fields, such as "0 3 * * *", or @hourly, @daily and the like are accepted, in a time zone such as Europe/Berlin (${errorText(error)})`;
+    return `invalid schedule "${schedule.cron}": expected 5 or 6 cron fields ("0 3 * * *") or a macro (@hourly, @daily), and a time zone such as Europe/Berlin (${errorText(error)})`;
   }
 }
 

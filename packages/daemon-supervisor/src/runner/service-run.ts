@@ -12,7 +12,7 @@ export class ServiceRun implements Run {
   readonly pids: readonly number[] = [];
   readonly #service: InProcessService;
   readonly #started: Promise<void>;
-  #left: Remains = ["its start() has not returned"];
+  #left: Remains = ["start() has not returned"];
   #ended = false;
 
   constructor(service: InProcessService, listener: RunListener) {
@@ -43,13 +43,13 @@ export class ServiceRun implements Run {
       // One that throws at its stop has nothing more to say.
       .catch(() => undefined)
       .then(() => {
-        this.#left = ["its start() has not returned"];
+        this.#left = ["start() has not returned"];
         return this.#started;
       })
       .then(() => {
         this.#left = [];
       });
-    this.#left = ["its stop() has not returned"];
+    this.#left = ["stop() has not returned"];
     await within(stopped, graceMs);
     return this.#left;
   }

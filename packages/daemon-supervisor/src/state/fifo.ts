@@ -13,11 +13,11 @@ export function makeFifos(paths: readonly string[]): void {
   const { error, status, stderr } = spawnSync("mkfifo", ["-m", "600", "--", ...missing]);
   if (error === undefined && status === 0) return;
   throw new RingRiftError(
-    `Cannot make the named pipe ${missing[0]}: ${error?.message ?? stderr.toString().trim()}`,
+    `Failed to create named pipe ${missing[0]}: ${error?.message ?? stderr.toString().trim()}`,
     {
       code: "STATE_UNUSABLE",
       nextStep:
-        "Keep the state directory on a local file system, and install the program mkfifo (coreutils).",
+        "Keep the state directory on a local file system, and install mkfifo (coreutils).",
     },
   );
 }

@@ -17,15 +17,15 @@ export function takeSupervisorLock(path: string, sinceMs: number): () => void {
   }
   closeSync(fd);
   if (error !== undefined) {
-    throw new RingRiftError(`Cannot lock ${path}: ${error.message}`, {
+    throw new RingRiftError(`Failed to lock ${path}: ${error.message}`, {
       code: "STATE_UNUSABLE",
-      nextStep: "Install the program flock (util-linux).",
+      nextStep: "Install flock (util-linux).",
     });
   }
   const holder = readFileSync(path, "utf8").trim() || "pid unknown";
-  throw new RingRiftError(`Another supervisor runs on ${path}: ${holder}.`, {
+  throw new RingRiftError(`Another supervisor is using ${path}: ${holder}.`, {
     code: "SUPERVISOR_ALREADY_RUNNING",
-    nextStep: "Stop that one first, or give this one a state directory of its own.",
+    nextStep: "Stop the other supervisor, or use a separate state directory.",
   });
 }
 
@@ -39,9 +39,9 @@ function openLock(path: string): number {
       problem ??= error;
     }
   }
-  throw new RingRiftError(`Cannot make the lock ${path}: ${errorText(problem)}.`, {
+  throw new RingRiftError(`Failed to create lock file ${path}: ${errorText(problem)}.`, {
     code: "STATE_UNUSABLE",
-    nextStep: "Make room on its disk, or let this program's user write to it.",
+    nextStep: "Free up disk space, or grant this user write permission.",
     cause: problem,
   });
 }

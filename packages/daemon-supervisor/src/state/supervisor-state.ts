@@ -41,11 +41,11 @@ export function readState(path: string, onProblem: (text: string) => void): Supe
     const code = error instanceof Error && "code" in error ? error.code : undefined;
     if (code === "ENOENT" || code === "ENOTDIR") return null;
     const why = error instanceof z.ZodError ? z.prettifyError(error).slice(0, 300) : errorText(error);
-    onProblem(`The supervisor's state ${path} is set aside as ${path}.bad, and counts begin anew: ${why}`);
+    onProblem(`Moved supervisor state file ${path} to ${path}.bad and reset the restart counts: ${why}`);
     try {
       renameSync(path, `${path}.bad`);
     } catch (cause) {
-      onProblem(`The supervisor's state ${path} could not be set aside: ${errorText(cause)}`);
+      onProblem(`Failed to rename supervisor state file ${path}: ${errorText(cause)}`);
     }
     return null;
   }
@@ -115,7 +115,7 @@ export class StateWriter {
       return null;
     } catch (error) {
       const problem = errorText(error);
-      if (problem !== this.#problem) this.#onProblem(`The supervisor's state cannot be written: ${problem}`);
+      if (problem !== this.#problem) this.#onProblem(`Failed to write supervisor state: ${problem}`);
       this.#problem = problem;
       return state;
     }

@@ -92,7 +92,7 @@ export class SupervisorStore {
     if (this.#isReported) return;
     this.#isReported = true;
     this.#onProblem(
-      `Cannot use the state directory ${this.#folder}: ${problem} The daemons run all the same; their logs and restart counts are not kept. Make room on its disk, or let this program's user write to it.`,
+      `Cannot use state directory ${this.#folder}: ${problem} Daemons still run, but their logs and restart counts are not saved. Free up disk space, or grant this user write permission.`,
     );
   }
 

@@ -182,7 +182,7 @@ export class SupervisorTakeover {
           const before = logs.problem;
           logs.take(update);
           if (logs.problem !== null && logs.problem !== before)
-            log("error", `Some output of ${update.name} is lost: ${logs.problem}`, { daemon: update.name });
+            log("error", `Some output from ${update.name} was lost: ${logs.problem}`, { daemon: update.name });
         },
         onProblem: (text) => log("error", text),
       },
@@ -220,7 +220,7 @@ export class SupervisorTakeover {
     const byOperator = record.stoppedByOperator;
     runner.adopt(run, store.files(definition.name));
     if (!changed && !byOperator) return;
-    const reason = byOperator ? "An operator stopped the daemon." : "Its definition has changed.";
+    const reason = byOperator ? "An operator stopped the daemon." : "The daemon definition changed.";
     void runner.stop({ reason, byOperator });
     // Wanted again at once, it starts when what it was is gone.
     if (changed && !byOperator) runner.start();
@@ -228,10 +228,10 @@ export class SupervisorTakeover {
 
   async #endLeft(name: string, run: SavedRun): Promise<void> {
     const { log } = this.#options;
-    log("info", `ending ${name}, pid ${run.pid}, which is no longer defined`, { daemon: name });
+    log("info", `stopping ${name} (pid ${run.pid}), which is no longer defined`, { daemon: name });
     const left = await endLeftRun(run, this.containment(name, run.token));
     if (left.length > 0)
-      log("error", `${name} could not be killed: pid ${left.join(", ")}`, { daemon: name });
+      log("error", `failed to kill ${name}: pid ${left.join(", ")}`, { daemon: name });
   }
 }
 

@@ -143,14 +143,14 @@ export class AgentLinks {
     this.#links.set(url, link);
     const entry = this.#entries.get(url);
     if (entry !== undefined) entry.linklessSince = null;
-    mesh.log("info", "a connection is open", { nodeId: link.peer.nodeId });
+    mesh.log("info", "connection opened", { nodeId: link.peer.nodeId });
     onOpen(voter, link);
   }
 
   #closed(url: string, link: Link, end: LinkEnd, detail: string): void {
     const { mesh, refusals, clock, onLost } = this.#options;
     if (this.#links.get(url) === link) this.#links.delete(url);
-    mesh.log("info", "a connection has ended", { nodeId: link.peer.nodeId, end, detail });
+    mesh.log("info", "connection closed", { nodeId: link.peer.nodeId, end, detail });
     if (isFault(end)) refusals.add(end, link.peer, detail);
     const voter = peerKey(link.peer);
     if (!this.all().some(({ peer }) => peer.voter === voter)) onLost(voter);

@@ -103,7 +103,7 @@ export class AgentPeer extends HealthCheckBase implements Mesh {
       },
       onFrame: (voter, link, frame) => this.#receive(voter, link, frame),
       onLost: (voter) => {
-        this.recordError(`The connection with ${voter} ended.`);
+        this.recordError(`The connection to ${voter} closed.`);
         this.#clusterView.forget(voter);
         this.#clocks.forget(voter);
         this.#known.forget(voter);
@@ -208,7 +208,7 @@ export class AgentPeer extends HealthCheckBase implements Mesh {
   reload(credentials: Credentials): void {
     takeCredentials(this.#local, credentials);
     this.#links.retry();
-    this.#options.log("info", "new handshakes use the reloaded keys", { ...this.status().proof });
+    this.#options.log("info", "keys reloaded for new connections", { ...this.status().proof });
   }
 
   onEvent(listener: (event: MeshEvent) => void): () => void {
@@ -220,11 +220,11 @@ export class AgentPeer extends HealthCheckBase implements Mesh {
   }
 
   async ask(): Promise<never> {
-    throw this.#notServer("asks no other agent");
+    throw this.#notServer("cannot query other agents");
   }
 
   assertLeader(): void {
-    throw new MeshError(`${this.#options.nodeId} is an agent and never leads.`, {
+    throw new MeshError(`${this.#options.nodeId} is an agent and cannot be the leader.`, {
       code: "NOT_LEADER",
       nextStep: "Send the request to the leader.",
     });
@@ -248,7 +248,7 @@ export class AgentPeer extends HealthCheckBase implements Mesh {
   #notServer(why: string): MeshError {
     return new MeshError(`${this.#options.nodeId} is an agent and ${why}.`, {
       code: "NOT_A_SERVER",
-      nextStep: "Ask a server.",
+      nextStep: "Send the request to a server.",
     });
   }
 

@@ -46,7 +46,7 @@ export class Answers {
     const { answerQuestion, nodeId, version } = this.#options.mesh;
     if (question.type === "unknown" || answerQuestion === undefined) throw agentTooOld(nodeId, version);
     if (this.#pending > limits.answersPending)
-      throw full(`${nodeId} carries out ${limits.answersPending} orders already.`, "Try again in a moment.");
+      throw full(`${nodeId} is already processing ${limits.answersPending} requests.`, "Try again in a moment.");
     return await answerQuestion(question);
   }
 
@@ -57,18 +57,18 @@ export class Answers {
     const fits = isShort || this.#longAnswers.take(this.#options.now(), bytes);
     if (fits && (link.sendMessage("question", text) || !link.isOpen)) return;
     throw full(
-      `${this.#options.mesh.nodeId} cannot send an answer of ${Math.ceil(bytes / 1024)} KiB now.`,
-      "Ask for fewer lines, or try again in a moment.",
+      `${this.#options.mesh.nodeId} is currently unable to send a ${Math.ceil(bytes / 1024)} KiB response.`,
+      "Request fewer lines, or try again in a moment.",
     );
   }
 
   #typed(error: unknown): RingRiftError {
     if (error instanceof RingRiftError) return error;
     const { nodeId, log } = this.#options.mesh;
-    log("error", "a question of a server could not be answered", { error: errorText(error) });
-    return new MeshError(`${nodeId} failed to do this: ${errorText(error)}`, {
+    log("error", "failed to handle server request", { error: errorText(error) });
+    return new MeshError(`Request failed on ${nodeId}: ${errorText(error)}`, {
       code: "ANSWER_FAILED",
-      nextStep: "Its log says more.",
+      nextStep: "See the agent log for details.",
     });
   }
 }

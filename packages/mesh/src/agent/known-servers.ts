@@ -111,7 +111,7 @@ export class KnownServers {
       .filter((voter) => this.isStranger(voter))
       .map(
         (voter) =>
-          `${voter} is not of the cluster of ${own}, so this agent does not follow it. If that cluster is lost, run \`ringrift servers reset\` on ${voter}`,
+          `Ignoring ${voter}: it is not in the same cluster as ${own}. If the original cluster is permanently lost, run \`ringrift servers reset\` on ${voter}`,
       );
   }
 

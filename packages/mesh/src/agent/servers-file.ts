@@ -47,7 +47,7 @@ export class ServersFile {
     this.#writing = this.#writing
       .then(() => (text === this.#text ? this.#write(text) : undefined))
       .catch((error: unknown) =>
-        this.#log("warn", "the list of servers could not be saved", { error: errorText(error) }),
+        this.#log("warn", "failed to save the server list", { error: errorText(error) }),
       );
   }
 

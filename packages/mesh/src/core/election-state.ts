@@ -150,13 +150,13 @@ function checkVoters(self: string, voters: readonly string[]): void {
   if (!voters.includes(self)) {
     throw new VotersError(`Server "${self}" is not among the configured voters (${list}).`, {
       code: "VOTERS_WITHOUT_SELF",
-      nextStep: "Add this server to the list of servers, the same list on every server.",
+      nextStep: "Add this server to the server list, and use the same list on every server.",
     });
   }
   if (new Set(voters).size !== voters.length) {
-    throw new VotersError(`The configured voters (${list}) name one server twice.`, {
+    throw new VotersError(`The configured voters (${list}) contain a duplicate.`, {
       code: "VOTERS_REPEATED",
-      nextStep: "Name each server once.",
+      nextStep: "List each server only once.",
     });
   }
 }

@@ -21,7 +21,7 @@ export class ElectionTimingError extends RingRiftError {
   constructor(relation: string, actual: string) {
     super(`Election timing must satisfy ${relation}, but ${actual}.`, {
       code: "ELECTION_TIMING",
-      nextStep: "Change one of the two times, or use the default profile.",
+      nextStep: "Change one of the two values, or use the default profile.",
     });
     this.relation = relation;
   }
@@ -38,7 +38,7 @@ export function validateTiming(timing: ElectionTiming): ElectionTiming {
     [
       [heartbeatMs, electionTimeoutMinMs, electionTimeoutMaxMs, leaseMs].every(Number.isFinite) &&
         heartbeatMs > 0,
-      "every time finite and heartbeatMs > 0",
+      "all durations finite and heartbeatMs > 0",
       `heartbeatMs is ${heartbeatMs}, electionTimeoutMinMs ${electionTimeoutMinMs}, electionTimeoutMaxMs ${electionTimeoutMaxMs}, leaseMs ${leaseMs}`,
     ],
     [

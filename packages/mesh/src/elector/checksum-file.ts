@@ -26,7 +26,7 @@ export function openChecksumFile<Value>(
   const setAside = (why: string): null => {
     rmSync(`${path}.bad`, { recursive: true, force: true });
     renameSync(path, `${path}.bad`);
-    onDamage(`The file ${path} is damaged and is not used: ${why}. It is kept as ${path}.bad.`);
+    onDamage(`Ignoring corrupt file ${path}: ${why}. It was moved to ${path}.bad.`);
     return null;
   };
   return {
@@ -37,13 +37,13 @@ export function openChecksumFile<Value>(
         text = readIfThere(path);
       } catch (error) {
         if (error instanceof Error && "code" in error && error.code === "EISDIR")
-          return setAside("it is a folder");
+          return setAside("is a directory");
         throw error;
       }
       if (text === null) return null;
       const fields = checkedFields(text);
-      if (fields === null) return setAside("its checksum does not match");
-      return parse(fields) ?? setAside("it is of another format");
+      if (fields === null) return setAside("checksum mismatch");
+      return parse(fields) ?? setAside("unrecognized format");
     },
     write: (fields) => {
       const body = JSON.stringify(fields);

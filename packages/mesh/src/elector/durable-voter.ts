@@ -149,7 +149,7 @@ export abstract class DurableVoter {
     try {
       this.#open();
       this.refusal = null;
-      this.options.log("info", "the disk holds this server's vote again");
+      this.options.log("info", "vote saved to disk after earlier failures");
       this.#greetAll();
       this.onChange();
     } catch (error) {
@@ -178,7 +178,7 @@ export abstract class DurableVoter {
     this.#onCopy = null;
     const voting = this.able();
     if (voting === null)
-      throw new MeshError(this.refusal?.why ?? "This server does not vote now.", { code: "SERVERS_UNSAFE" });
+      throw new MeshError(this.refusal?.why ?? "This server is not currently voting.", { code: "SERVERS_UNSAFE" });
     const kept = voting.state === null ? voting.joiningVoter.newest : voting.state.copy;
     const copy = copies.reduce((a, b) => (compareStamps(b, a) > 0 ? b : a), kept);
     const term = Math.max(voting.state?.term ?? 0, copy.term, firstTermAt(wallMs())) + resetTerms;
@@ -299,14 +299,14 @@ export abstract class DurableVoter {
     if (joiningVoter.terms.size > joiningVoter.fresh.size)
       state.electionDueAt +=
         this.options.now() - joiningVoter.bornAt + this.options.timing.electionTimeoutMinMs;
-    this.options.log("info", "this server votes from now on", { term: vote.term });
+    this.options.log("info", "this server is now a voter", { term: vote.term });
     this.#greetAll();
     // A single voter leads at once.
     this.tick();
   }
 
   #rejoin(files: VoterFiles, list: ServerList): void {
-    this.options.log("warn", "this server gives up its own list of servers, and joins the others", {
+    this.options.log("warn", "discarding the local server list to join the other servers", {
       own: votersOf(this.#list),
       others: votersOf(list),
     });
@@ -333,7 +333,7 @@ export abstract class DurableVoter {
     log("error", this.refusal.why, {
       dataDir,
       error: errorText(error),
-      nextStep: "Make room on the disk of the data directory, or make it writable.",
+      nextStep: "Free up disk space for the data directory, or make it writable.",
     });
     this.onStep();
     this.onChange();

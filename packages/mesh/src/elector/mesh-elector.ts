@@ -59,16 +59,16 @@ export class MeshElector extends DurableVoter implements Elector {
     const state = this.able()?.state ?? null;
     const now = this.options.now();
     if (state === null || !this.leaseHeld() || !mayWrite(state, now))
-      throw new MeshError("This server does not hold the leader's lease; nothing was changed.", {
+      throw new MeshError("This server does not hold the leader lease; nothing was changed.", {
         code: "NO_LEADER",
         nextStep: "Try again in a moment.",
       });
     if (stampText(state.copy) !== over)
       throw new MeshError(
-        `The agreed value is that of ${stampText(state.copy)} by now; nothing was changed.`,
+        `The replicated state has advanced to version ${stampText(state.copy)}; nothing was changed.`,
         {
           code: "AGREED_MOVED",
-          nextStep: "Look at the newer value first.",
+          nextStep: "Read the current state before retrying.",
         },
       );
     const { term } = state;
@@ -91,7 +91,7 @@ export class MeshElector extends DurableVoter implements Elector {
     if (!isNew) return;
     const { overtakenBy } = own;
     if (overtakenBy !== null) {
-      this.options.log("error", "other servers use another elector; this one neither votes nor leads", {
+      this.options.log("error", "other servers use a different elector; this server is excluded from elections", {
         elector: this.kind,
         others: overtakenBy,
         nextStep: "Set the same RINGRIFT_ELECTOR on every server and restart this one.",
@@ -119,9 +119,9 @@ export class MeshElector extends DurableVoter implements Elector {
     if (this.refusal !== null) return this.refusal.why;
     if (this.isWaiting) return waitsForOthers;
     const overtakenBy = this.voting?.files.generation.overtakenBy ?? null;
-    if (overtakenBy !== null) return `other servers have moved on to the elector ${overtakenBy}`;
+    if (overtakenBy !== null) return `other servers have switched to the ${overtakenBy} elector`;
     const unheard = this.voting?.joiningVoter ? missing(this.voting.joiningVoter) : 0;
-    if (unheard > 0) return `This server has no saved vote. It votes after ${unheard} more servers answer.`;
+    if (unheard > 0) return `This server has no saved vote. It can vote once ${unheard} more of the servers respond.`;
     return `${have} of ${this.list.servers.length} voters reachable, ${need} needed`;
   }
 }

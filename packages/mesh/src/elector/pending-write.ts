@@ -20,10 +20,10 @@ export function settleWrite(
   }
   reject(
     new MeshError(
-      "The servers did not confirm the change: this server lost the lead before a majority had answered.",
+      "The servers did not confirm the change: this server lost leadership before a majority responded.",
       {
         code: "NOT_AGREED",
-        nextStep: "Check with `ringrift nodes`, then try again.",
+        nextStep: "Check the current state with `ringrift nodes` before retrying.",
       },
     ),
   );

@@ -8,7 +8,7 @@ import { MeshError } from "../mesh-error.ts";
 import { keptKind } from "./generation.ts";
 
 /** What a server says whose elector has not begun. */
-export const waitsForOthers = "This server waits until most servers have its elector.";
+export const waitsForOthers = "Waiting for a majority of servers to use the same elector.";
 
 /** Servers that run have connected by then. */
 const hearOthersMs = 1_000;
@@ -58,7 +58,7 @@ export class WaitingElector implements Elector {
     if (!this.#mayBegin()) return;
     const { log } = this.#options;
     this.#begin().catch((error: unknown) =>
-      log("error", "the elector could not start", { error: errorText(error) }),
+      log("error", "failed to start the elector", { error: errorText(error) }),
     );
   }
 

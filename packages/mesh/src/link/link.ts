@@ -151,7 +151,7 @@ export class Link {
     const taken = this.#sentBytes - waiting;
     this.#stuckTicks = waiting > 0 && taken <= this.#takenBytes ? this.#stuckTicks + 1 : 0;
     this.#takenBytes = taken;
-    if (this.#stuckTicks * this.#periodMs >= limits.stuckMs) this.end("slow_peer", `${waiting} bytes wait`);
+    if (this.#stuckTicks * this.#periodMs >= limits.stuckMs) this.end("slow_peer", `${waiting} bytes queued`);
   }
 
   /** The link as the status shows it. */
@@ -204,7 +204,7 @@ export class Link {
     if (isRefused(frame)) {
       if (frame.refused === "unknown_type") this.#handlers?.onDrop("unknown_type");
       else this.end("bad_frame", `${frame.refused} ${frame.detail}`);
-    } else if (frame.type === "refused") this.end("closed_by_peer", "it refused the handshake");
+    } else if (frame.type === "refused") this.end("closed_by_peer", "peer rejected the handshake");
     else if (!maySend(this.peer.role, this.#localRole, frame.type)) this.end("role", frame.type);
     else if (this.#isAdmitted(this.#budget.admit(frame, this.#now())) && !this.#isReplay(frame))
       this.#handlers?.onFrame(frame, message);
@@ -213,7 +213,7 @@ export class Link {
   /** Null for a message beyond the limits of the peer. */
   #unpack(message: Buffer): Frame | RefusedFrame | null {
     const text = readsPacked(this.peer) ? inflateFrame(message) : null;
-    if (text === null) return { refused: "not_json", detail: "a binary message that holds no frame" };
+    if (text === null) return { refused: "not_json", detail: "binary message contains no frame" };
     // What it takes to read counts as well as what came over the wire.
     const admission = this.#budget?.admitBytes(text.length, this.#now()) ?? "dropped";
     return this.#isAdmitted(admission) ? decodeFrame(text, maxInflatedBytes) : null;
@@ -232,7 +232,7 @@ export class Link {
   #isAdmitted(admission: Admission): boolean {
     if (admission === "admitted") return true;
     this.#handlers?.onDrop("rate_limit");
-    if (admission === "excess") this.end("flood", "far more frames than the rate limit");
+    if (admission === "excess") this.end("flood", "frame rate limit exceeded");
     return false;
   }
 

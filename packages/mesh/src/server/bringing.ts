@@ -38,7 +38,7 @@ export class Bringing {
     } catch (error) {
       // The file stays for the next start.
       this.#value = null;
-      this.#options.log("error", "the decisions that this server has brought could not be taken over", {
+      this.#options.log("error", "failed to merge this server's previous state into the replicated state", {
         error: errorText(error),
       });
     } finally {
@@ -61,7 +61,7 @@ export class Bringing {
       await this.#propose(proposal);
     } catch (error) {
       if (error instanceof RingRiftError && passing.has(error.code)) return;
-      this.#options.log("error", "the servers refused a part of the decisions that this server has brought", {
+      this.#options.log("error", "the servers rejected part of this server's previous state", {
         error: errorText(error),
       });
     }

@@ -6,7 +6,7 @@ import type { RefusalReason } from "../link/handshake/auth.ts";
 
 /** One server's part of a difference. */
 interface Side {
-  /** After "has": `the elector etcd`. */
+  /** After "has": `the etcd elector`. */
   readonly has: string;
   /** How another server gets the same, with NAME for that server. */
   readonly toGet: string;
@@ -33,12 +33,12 @@ export function settingsDifference(own: Settings, other: Settings): Difference |
     const elector = election === null ? "etcd" : "mesh";
     return [
       {
-        has: `the cluster id ${plain(clusterId)}`,
+        has: `cluster ID ${plain(clusterId)}`,
         toGet: `Set RINGRIFT_CLUSTER_ID=${plain(clusterId)} ${restart}`,
       },
-      { has: `the elector ${elector}`, toGet: `Set RINGRIFT_ELECTOR=${elector} ${restart}` },
+      { has: `the ${elector} elector`, toGet: `Set RINGRIFT_ELECTOR=${elector} ${restart}` },
       {
-        has: `a heartbeat every ${heartbeatMs / 1000} s`,
+        has: `a ${heartbeatMs / 1000} s heartbeat interval`,
         toGet: `Set RINGRIFT_HEARTBEAT_INTERVAL=${heartbeatMs / 1000} ${restart}`,
       },
     ];
@@ -54,8 +54,8 @@ export function settingsDifference(own: Settings, other: Settings): Difference |
 /** Of two servers that are not of one cluster. */
 export function listDifference(own: ServerList, other: ServerList): Difference {
   const side = (list: ServerList, wrong: ServerList): Side => ({
-    has: `the list of servers ${votersOf(list).join(", ")}`,
-    toGet: `${isLed(wrong) ? "NAME belongs to another cluster. If that is gone, move its data folder away. " : ""}${setList(list)}`,
+    has: `server list ${votersOf(list).join(", ")}`,
+    toGet: `${isLed(wrong) ? "NAME belongs to another cluster. If that cluster no longer exists, move the data directory on NAME aside. " : ""}${setList(list)}`,
   });
   return { own: side(own, other), other: side(other, own) };
 }
@@ -72,7 +72,7 @@ export function refusalDifference(
   switch (other?.reason) {
     case "cluster":
       return (
-        settingsDifference(own, other.peer) ?? unknown("another cluster id", "Compare RINGRIFT_CLUSTER_ID.")
+        settingsDifference(own, other.peer) ?? unknown("a different cluster ID", "Check that RINGRIFT_CLUSTER_ID is the same on all servers.")
       );
     case "voter_unknown":
     case "voters_differ":
@@ -80,29 +80,29 @@ export function refusalDifference(
         ((other.peer.timing.election === null) === (own.timing.election === null)
           ? null
           : settingsDifference(own, other.peer)) ?? {
-          own: { has: "", toGet: `It counts by its start command. ${setList(own.list)}` },
+          own: { has: "", toGet: `That server uses the list from its startup configuration. ${setList(own.list)}` },
           other: {
-            has: "another list of servers",
-            toGet: `Give NAME the RINGRIFT_SERVERS of the others, and restart it.`,
+            has: "a different server list",
+            toGet: "Set RINGRIFT_SERVERS on NAME to match the other servers, and restart it.",
           },
         }
       );
     case "timing":
-      return unknown("other times of the election", "Give NAME the times of the others, and restart it.");
+      return unknown("different election timing", "Set the election timing on NAME to match the other servers, and restart it.");
     case "version":
-      return unknown("a version with another protocol", "Install the version of the others on NAME.");
+      return unknown("an incompatible protocol version", "Install the same version on NAME as on the other servers.");
     case "certificate":
       return unknown(
-        "a certificate that is not accepted",
-        "Check the dates, the authority and the name in the certificate of NAME.",
+        "an invalid certificate",
+        "Check the validity period, CA and subject alternative name of the certificate on NAME.",
       );
     case "key":
     case "refused_by_peer":
-      return unknown("another key", "Copy the key file of the others to NAME.");
+      return unknown("a different cluster key", "Copy the cluster key file from another server to NAME.");
     default:
       return unknown(
-        "a key, cluster id, list of servers or name that does not fit",
-        "Give NAME the key file, RINGRIFT_CLUSTER_ID and RINGRIFT_SERVERS of the others, and a RINGRIFT_NODE_ID that no other node has. Then restart it.",
+        "a conflicting cluster key, cluster ID, server list or node ID",
+        "Configure NAME with the same key file, RINGRIFT_CLUSTER_ID and RINGRIFT_SERVERS as the other servers, and a unique RINGRIFT_NODE_ID. Then restart it.",
       );
   }
 }
@@ -118,14 +118,14 @@ export function problemOfSelf(name: string, { own, other }: Difference, others: 
   if (others === null) return worded(name, has, theyHave, other.toGet);
   const summary =
     theyHave === ""
-      ? `${name} and ${others} refuse each other: one has ${has}`
-      : `${name} has ${has}, and ${others} ${theyHave}`;
-  const action = `Make them the same. If ${others} is right: ${other.toGet.replaceAll("NAME", name)}`;
+      ? `${name} and ${others} reject each other: one has ${has}`
+      : `${name} has ${has}, versus ${theyHave} on ${others}`;
+  const action = `The settings must match. If ${others} is correct: ${other.toGet.replaceAll("NAME", name)}`;
   return { summary, action };
 }
 
 function worded(name: string, has: string, othersHave: string, toGet: string): Problem {
-  const rest = othersHave === "" ? "" : `, and the others ${othersHave}`;
+  const rest = othersHave === "" ? "" : `, but the other servers have ${othersHave}`;
   return { summary: `${name} has ${has}${rest}`, action: toGet.replaceAll("NAME", name) };
 }
 
@@ -136,11 +136,11 @@ export function notListed(
   called: readonly string[],
   url: string | null,
 ): Problem {
-  const summary = `${name} is not in the list of servers, which is ${called.join(", ")}`;
+  const summary = `${name} is not in the server list (${called.join(", ")})`;
   const add = `run \`ringrift servers add ${shellWord(url ?? "ADDRESS")}\``;
   const action = isLed(list)
     ? `To add it, ${add}. If it was removed, stop it.`
-    : `To add it to a cluster, ${add} there. If it is one of this list, name its entry in RINGRIFT_SERVERS: ${name}=ws://HOST:PORT/mesh.`;
+    : `To add it to a cluster, ${add} on that cluster. If it is already listed, prefix its RINGRIFT_SERVERS entry with the node ID: ${name}=ws://HOST:PORT/mesh.`;
   return { summary, action };
 }
 

@@ -54,13 +54,13 @@ export class ListChanges {
   needAllToAgree(): void {
     const [peer] = this.#fixing();
     if (peer === undefined) return;
-    const why = readsList(peer) ? "has another elector" : `runs an older build (${peer.programVersion})`;
+    const why = readsList(peer) ? "uses a different elector" : `runs an older build (${peer.programVersion})`;
     throw new MeshError(
-      `${peer.nodeId} ${why}, and counts by its start command. So the list cannot change.`,
+      `Cannot change the server list: ${peer.nodeId} ${why} and takes the list from its startup configuration.`,
       {
         code: "SERVERS_FIXED",
         nextStep: readsList(peer)
-          ? `Set the elector of the others on ${peer.nodeId}.`
+          ? `Configure ${peer.nodeId} with the same elector as the other servers.`
           : `Upgrade ${peer.nodeId} first.`,
       },
     );
@@ -81,7 +81,7 @@ export class ListChanges {
    */
   async carryOut({ add, remove }: ListOrder): Promise<void> {
     if (this.#isBusy)
-      throw new MeshError("Another change of the list is under way; nothing was changed.", {
+      throw new MeshError("Another server list change is in progress; nothing was changed.", {
         code: "SERVERS_BUSY",
         nextStep: "Try again in a moment.",
       });
@@ -103,27 +103,27 @@ export class ListChanges {
     const staying = servers.filter(({ voter }) => voter !== remove);
     if (add === undefined) {
       if (staying.length === 0)
-        throw refusal("SERVERS_UNSAFE", "This is the last server", "Add another one first.");
+        throw refusal("SERVERS_UNSAFE", "Cannot remove the last server", "Add another server first.");
       return;
     }
     if (staying.length === maxServers && !staying.some(({ url }) => url === add))
       throw refusal(
         "BAD_SERVERS",
-        `The list has ${maxServers} servers, and holds no more`,
-        "Remove one first.",
+        `The cluster already has the maximum of ${maxServers} servers`,
+        "Remove a server first.",
       );
     const hidden = isLoopbackUrl(add) ? undefined : staying.find(({ url }) => isLoopbackUrl(url));
     if (hidden !== undefined)
       throw refusal(
         "BAD_SERVERS",
         `Other hosts cannot reach ${this.#options.views.called(hidden.voter)} at ${hidden.url}`,
-        "First give it an address of its host: `sudo ringrift up --address ADDRESS`, or in RINGRIFT_SERVERS.",
+        "First set a routable address with `sudo ringrift up --address ADDRESS` or in RINGRIFT_SERVERS.",
       );
     if (isLoopbackUrl(add) && !staying.every(({ url }) => isLoopbackUrl(url)))
       throw refusal(
         "BAD_SERVERS",
         `Other hosts cannot reach ${add}`,
-        "Give the address at which they reach the server.",
+        "Specify an address that is reachable from the other hosts.",
       );
   }
 
@@ -142,27 +142,27 @@ export class ListChanges {
     if (outcome === null)
       throw refusal(
         "SERVER_NOT_READY",
-        `No server answers at ${url}`,
-        "Start it first, and check its address and port.",
+        `No server is responding at ${url}`,
+        "Start the server first, and check its address and port.",
       );
     if ("refusal" in outcome)
       throw refusal(
         "SERVER_NOT_READY",
-        `The server at ${url} and this cluster refuse each other`,
-        "It needs the version, the key and the cluster id of the other servers, and a name and an address of its own.",
+        `The handshake with the server at ${url} was rejected`,
+        "It must have the same version, cluster key and cluster ID as the other servers, and a unique node ID and address.",
       );
     const voter = peerKey(outcome.peer);
     const known = ballots.list.servers.find((server) => server.voter === voter);
     if (known !== undefined && voter !== replaced && known.url !== url)
       throw refusal(
         "BAD_SERVERS",
-        `${outcome.peer.nodeId} is in the list already, at ${known.url}`,
-        `If it has moved, run: ringrift servers replace ${shellWord(voter)} ${shellWord(url)}`,
+        `${outcome.peer.nodeId} is already in the server list at ${known.url}`,
+        `If its address has changed, run: ringrift servers replace ${shellWord(voter)} ${shellWord(url)}`,
       );
     if (known === undefined && listed !== undefined && listed.voter !== replaced)
       throw refusal(
         "BAD_SERVERS",
-        `${url} is the address of ${this.#options.views.called(listed.voter)}`,
+        `${url} is already used by ${this.#options.views.called(listed.voter)}`,
         `Run: ringrift servers replace ${shellWord(listed.voter)} ${shellWord(url)}`,
       );
     return await this.#onceReady({ voter, url }, deadline + limits.newServerMs / 2);
@@ -184,8 +184,8 @@ export class ListChanges {
     }
     throw refusal(
       "SERVER_NOT_READY",
-      `${views.called(voter)} has not learnt the list and the decisions`,
-      "It must reach most servers, and be able to write to its disk. `ringrift leader` there says what it lacks.",
+      `${views.called(voter)} has not synchronized the server list and replicated state`,
+      "It must be able to reach a majority of servers and write to its disk. Run `ringrift leader` on it for details.",
     );
   }
 
@@ -202,8 +202,8 @@ export class ListChanges {
         : "";
     throw refusal(
       "SERVER_NOT_READY",
-      `${peer.nodeId} belongs to another cluster, of ${other.servers.length} servers`,
-      `${join}If that cluster is gone, start ${peer.nodeId} with an empty data folder.`,
+      `${peer.nodeId} belongs to another cluster with ${other.servers.length} servers`,
+      `${join}If that cluster no longer exists, start ${peer.nodeId} with an empty data directory.`,
     );
   }
 
@@ -221,7 +221,7 @@ export class ListChanges {
       const voters = votersOf(next);
       if (!(await this.#until(() => isHeld(voters), now() + settleMs))) {
         const silent = voters.filter((voter) => !isReady(voter)).map((voter) => views.called(voter));
-        const why = `Too few servers would be left, since ${silent.join(" and ")} ${silent.length === 1 ? "does" : "do"} not answer`;
+        const why = `The cluster would lose quorum because ${silent.join(" and ")} ${silent.length === 1 ? "is" : "are"} not responding`;
         throw refusal("SERVERS_UNSAFE", why, `Start or remove ${silent[0]} first.`);
       }
       this.needAllToAgree();
@@ -302,12 +302,12 @@ function refusal(code: string, why: string, nextStep: string): MeshError {
 }
 
 export function leaderMoved(): MeshError {
-  return new MeshError("Another server leads by now.", { code: "LEADER_MOVED" });
+  return new MeshError("The leader has changed.", { code: "LEADER_MOVED" });
 }
 
 export function unconfirmed(): MeshError {
-  return new MeshError("The servers did not confirm the change of their list.", {
+  return new MeshError("The servers did not confirm the server list change.", {
     code: "NOT_AGREED",
-    nextStep: "Check with `ringrift servers`, then try again.",
+    nextStep: "Check the current list with `ringrift servers` before retrying.",
   });
 }

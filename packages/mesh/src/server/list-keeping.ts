@@ -55,9 +55,9 @@ export class ListKeeping {
   async change(change: ServersChange): Promise<void> {
     if (this.orders !== null) return await this.orders.give(change);
     const { kind } = this.#options.elector;
-    throw new MeshError(`With the elector ${kind}, the list of servers is that of their start commands.`, {
+    throw new MeshError(`With the ${kind} elector, the server list is fixed at startup.`, {
       code: "SERVERS_FIXED",
-      nextStep: "Set the new RINGRIFT_SERVERS on each server, and restart them one by one.",
+      nextStep: "Update RINGRIFT_SERVERS on each server, and restart them one at a time.",
     });
   }
 }

@@ -51,9 +51,9 @@ export class ListOrders {
     };
     const there = roster.addresses().find(({ url, voter }) => url === order.add && voter !== order.remove);
     if (there !== undefined && order.remove !== undefined)
-      throw new MeshError(`${views.called(there.voter)} is in the list already; nothing was changed.`, {
+      throw new MeshError(`${views.called(there.voter)} is already in the server list; nothing was changed.`, {
         code: "BAD_SERVERS",
-        nextStep: `To go on with one server less: ringrift servers remove ${shellWord(views.called(order.remove))}`,
+        nextStep: `To remove the old server without a replacement, run: ringrift servers remove ${shellWord(views.called(order.remove))}`,
       });
     const deadline = now() + limits.listOrderMs;
     let askedAt: number | null = null;
@@ -73,9 +73,9 @@ export class ListOrders {
       }
     }
     if (askedAt !== null) throw unconfirmed();
-    throw new MeshError("This server knows no leader; nothing was changed.", {
+    throw new MeshError("This server has no known leader; nothing was changed.", {
       code: "NO_LEADER",
-      nextStep: "Start more servers, or ask another one. If most are lost for good: ringrift servers reset",
+      nextStep: "Start more servers, or try another server. If a majority is permanently lost, run: ringrift servers reset",
     });
   }
 
@@ -129,10 +129,10 @@ export class ListOrders {
     if (only !== undefined && second === undefined) return only.voter;
     const all = listed.map((server) => server.name ?? server.voter).join(", ");
     throw new MeshError(
-      `${only === undefined ? "No server" : "More than one server"} of the list is called ${name}.`,
+      `${only === undefined ? "No server" : "More than one server"} in the list is named ${name}.`,
       {
         code: "SERVER_UNKNOWN",
-        nextStep: `Name one of these: ${all}.`,
+        nextStep: `Specify one of: ${all}.`,
       },
     );
   }
@@ -144,23 +144,23 @@ export class ListOrders {
     const wasLed = links.servers().some((link) => link.view().says?.leaderId != null);
     const isAboutToElect = quorum.held && !ballots.isJoining && names(ballots.list, self);
     if (!isAlone && leader !== null)
-      throw new MeshError("The servers have a leader; nothing was changed.", {
+      throw new MeshError("The cluster still has a leader; nothing was changed.", {
         code: "SERVERS_UNSAFE",
-        nextStep: "To take servers out of a cluster that works: ringrift servers remove NAME",
+        nextStep: "To remove a server from a working cluster, run: ringrift servers remove NAME",
       });
     if (!isAlone && (wasLed || isAboutToElect))
       throw new MeshError(
-        "Other servers answered a moment ago, and may have a leader; nothing was changed.",
+        "Other servers responded recently and may have a leader; nothing was changed.",
         {
           code: "SERVERS_UNSAFE",
-          nextStep: "Check with `ringrift servers`. If they are lost for good, try again in half a minute.",
+          nextStep: "Check with `ringrift servers`. If they are permanently lost, retry in 30 s.",
         },
       );
     const own = [...roster.addresses(), ...roster.started].find(({ voter }) => voter === self);
     if (own === undefined)
-      throw new MeshError("No list has the address of this server; nothing was changed.", {
+      throw new MeshError("This server's address is not in any server list; nothing was changed.", {
         code: "BAD_SERVERS",
-        nextStep: "Add its own address to its RINGRIFT_SERVERS, and restart it.",
+        nextStep: "Add the server's own address to RINGRIFT_SERVERS, and restart it.",
       });
     await ballots.reset(own);
   }
@@ -170,7 +170,7 @@ export class ListOrders {
 function urlOf(text: string): string {
   const [only, second] = parseServers(text);
   if (only !== undefined && second === undefined && only.url.length <= 400) return only.url;
-  throw new MeshError(`"${text.slice(0, 100)}" is not the address of one server.`, {
+  throw new MeshError(`"${text.slice(0, 100)}" is not a single server address.`, {
     code: "BAD_SERVERS",
     nextStep: "Add one server at a time.",
   });

@@ -229,12 +229,12 @@ export class MemberTable {
 const livingHost: ReadonlySet<ClusterMember["reason"]> = new Set(["close", "refused"]);
 
 const reasonText: Readonly<Record<ClusterMember["reason"], string>> = {
-  heard: "The node answers.",
-  relayed: "The node answers another server.",
+  heard: "The node is responding.",
+  relayed: "The node is reachable through another server.",
   silence: "heartbeats stopped",
-  close: "its host closed the connection",
-  refused: "its host refuses connections",
-  leave: "The program on this node was stopped.",
-  other: "for a reason that only a newer server knows",
-  flapping: "The node loses its connection again and again. It is suspect until it stays connected for 60 s.",
+  close: "connection closed by the host",
+  refused: "connection refused by the host",
+  leave: "RingRift Health was stopped on this node.",
+  other: "unrecognized reason reported by a newer server",
+  flapping: "The node's connection is flapping. It remains suspect until it stays connected for 60 s.",
 };

@@ -34,8 +34,8 @@ export function misplacement(parts: Parts, voter: string, name: string): Problem
     return {
       summary:
         successor.nodeId === name
-          ? `${name} runs under the new id ${peerKey(successor)}, and does not vote`
-          : `${name} has given its address to ${successor.nodeId}, which does not vote`,
+          ? `${name} is running with the new ID ${peerKey(successor)} and is not a voter`
+          : `${name} was replaced at its address by ${successor.nodeId}, which is not a voter`,
       action: `Run \`ringrift servers replace ${shellWord(name)} ${shellWord(url)}\`.`,
     };
   const [only, second] = links.of(voter);
@@ -44,7 +44,7 @@ export function misplacement(parts: Parts, voter: string, name: string): Problem
   const said = roster.saidBy(only.peer)?.url;
   if (said === url || (said === undefined && !links.isClosedAt(url))) return null;
   return {
-    summary: `${name} runs, and does not answer at its address ${url}`,
-    action: `If it has moved, run \`ringrift servers replace ${shellWord(name)} ${shellWord(said ?? "ADDRESS")}\`.`,
+    summary: `${name} is running but unreachable at its listed address ${url}`,
+    action: `If its address has changed, run \`ringrift servers replace ${shellWord(name)} ${shellWord(said ?? "ADDRESS")}\`.`,
   };
 }

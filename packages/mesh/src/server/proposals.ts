@@ -52,17 +52,17 @@ export class Proposals {
     checkProposal(proposal);
     const { elector, voter, links, now } = this.#options;
     const { leader } = elector.view();
-    if (leader === null) throw noLeader("The servers have no leader now");
+    if (leader === null) throw noLeader("The cluster has no leader");
     if (this.#pending.size >= limits.proposalsPending)
-      throw full(`${this.#pending.size} proposals wait already`);
+      throw full(`${this.#pending.size} proposals are already pending`);
     // Checked here, since a frame that the leader drops would leave the outcome unknown.
     if (!this.#rate.take(now()))
-      throw full(`This server made more than ${limits.proposals.perSecond} proposals a second`);
+      throw full(`This server exceeded the limit of ${limits.proposals.perSecond} proposals per second`);
     const id = this.#nextId;
     this.#nextId += 1;
     const link =
       leader === voter ? null : links.of(leader).find((each) => each.send({ type: "propose", id, proposal }));
-    if (link === undefined) throw noLeader(`The leader ${leader} cannot be reached from here`);
+    if (link === undefined) throw noLeader(`Leader ${leader} is unreachable from this server`);
     const outcome = new Promise<AgreedView>((resolve, reject) => {
       this.#pending.set(id, { link, deadline: now() + limits.proposalMs, resolve, reject });
     });
@@ -93,9 +93,9 @@ export class Proposals {
     const now = this.#options.now();
     for (const [id, { link, deadline }] of this.#pending) {
       if (link?.isOpen === false)
-        this.#settle(id, unknownOutcome(`the link to the leader ${link.peer.nodeId} broke`));
+        this.#settle(id, unknownOutcome(`the connection to leader ${link.peer.nodeId} was lost`));
       else if (now >= deadline)
-        this.#settle(id, unknownOutcome(`there was no outcome within ${limits.proposalMs / 1000} s`));
+        this.#settle(id, unknownOutcome(`timed out after ${limits.proposalMs / 1000} s`));
     }
   }
 
@@ -113,7 +113,7 @@ export class Proposals {
 
   /** The leader's queue: each proposal is applied to the result of the one before it. */
   async #enqueue(proposal: string): Promise<AgreedView> {
-    if (this.#queued >= limits.proposalsQueued) throw full(`${this.#queued} proposals wait already`);
+    if (this.#queued >= limits.proposalsQueued) throw full(`${this.#queued} proposals are already pending`);
     const deadline = this.#options.now() + limits.proposalMs;
     this.#queued += 1;
     const turn = this.#last.then(() => this.#carryOut(proposal, deadline));
@@ -130,11 +130,11 @@ export class Proposals {
     const { nodeId } = this.#options.mesh;
     for (let attempt = 1; ; attempt += 1) {
       // The sender has given up by now, and may have proposed the opposite since.
-      if (now() >= deadline) throw full("The proposal's turn did not come in time");
+      if (now() >= deadline) throw full("The proposal timed out in the queue");
       this.#assertLeader();
       const current = elector.agreed();
       // On an old value the rule could refuse a correct proposal.
-      if (!current.confirmed) throw noLeader(`The leader ${nodeId} has no confirmed decisions yet`);
+      if (!current.confirmed) throw noLeader(`Leader ${nodeId} has not confirmed the replicated state yet`);
       const value = this.#apply(current.value, proposal);
       checkAgreed(value);
       try {
@@ -150,14 +150,14 @@ export class Proposals {
     try {
       this.#options.assertLeader();
     } catch {
-      throw noLeader(`${this.#options.mesh.nodeId} is not the leader now`);
+      throw noLeader(`${this.#options.mesh.nodeId} is not the current leader`);
     }
   }
 
   #apply(value: string, proposal: string): string {
     const { applyProposal, nodeId, log } = this.#options.mesh;
     if (applyProposal === undefined)
-      throw new MeshError(`The leader ${nodeId} takes no proposals.`, {
+      throw new MeshError(`Leader ${nodeId} does not accept proposals.`, {
         code: "NO_PROPOSALS",
         nextStep: "Run the same version on every server.",
       });
@@ -165,10 +165,10 @@ export class Proposals {
       return applyProposal(value, proposal);
     } catch (error) {
       if (error instanceof RingRiftError) throw error;
-      log("error", "a proposal could not be applied", { error: errorText(error) });
-      throw new MeshError(`The leader ${nodeId} could not apply the proposal: ${errorText(error)}`, {
+      log("error", "failed to apply proposal", { error: errorText(error) });
+      throw new MeshError(`Leader ${nodeId} failed to apply the proposal: ${errorText(error)}`, {
         code: "PROPOSAL_REFUSED",
-        nextStep: "Its log says more.",
+        nextStep: "See the leader's log for details.",
         cause: error,
       });
     }
@@ -190,7 +190,7 @@ function noLeader(why: string): MeshError {
 function unknownOutcome(why: string): MeshError {
   return new MeshError(`The servers did not confirm the change: ${why}.`, {
     code: "NOT_AGREED",
-    nextStep: "Check with `ringrift nodes`, then try again.",
+    nextStep: "Check the current state with `ringrift nodes` before retrying.",
   });
 }
 

@@ -47,13 +47,13 @@ export class Questions {
     if (link?.peer.role !== "agent") throw notConnected(agent, nodeId);
     if (link.peer.version < firstVersionWithQuestions) throw agentTooOld(agent, link.peer.programVersion);
     if (this.#open.size >= limits.questionsOpen)
-      throw full(`${this.#open.size} questions of ${nodeId} wait for an answer already`);
+      throw full(`${nodeId} already has ${this.#open.size} pending requests`);
     const toAgent = [...this.#open.values()].filter((open) => open.link === link).length;
     if (toAgent >= limits.questionsPerAgent)
-      throw full(`${toAgent} questions to ${agent} wait for an answer already`);
+      throw full(`${toAgent} requests to ${agent} are already pending`);
     // Checked here, since the agent would drop the question without an answer.
     if (!this.#rate.take(now()))
-      throw full(`${nodeId} asked more than ${limits.questions.perSecond} questions a second`);
+      throw full(`${nodeId} exceeded the limit of ${limits.questions.perSecond} requests per second`);
     const id = this.#nextId;
     this.#nextId += 1;
     if (!link.send({ type: "ask", id, question })) throw notConnected(agent, nodeId);
@@ -78,15 +78,15 @@ export class Questions {
     const now = this.#options.now();
     for (const [id, { link, deadline }] of this.#open) {
       const { nodeId } = link.peer;
-      if (!link.isOpen) this.#giveUp(id, `The connection to ${nodeId} broke before it answered.`);
+      if (!link.isOpen) this.#giveUp(id, `The connection to ${nodeId} was lost before it responded.`);
       else if (now >= deadline)
-        this.#giveUp(id, `${nodeId} did not answer within ${limits.questionMs / 1000} s.`);
+        this.#giveUp(id, `${nodeId} did not respond within ${limits.questionMs / 1000} s.`);
     }
   }
 
   stop(): void {
     for (const id of [...this.#open.keys()])
-      this.#giveUp(id, `${this.#options.nodeId} was stopped before the answer came.`);
+      this.#giveUp(id, `${this.#options.nodeId} was stopped before the response arrived.`);
   }
 
   #giveUp(id: number, why: string): void {
@@ -97,7 +97,7 @@ export class Questions {
 }
 
 function notConnected(agent: string, server: string): MeshError {
-  return new MeshError(`${agent} has no connection to ${server} now.`, { code: "NOT_CONNECTED" });
+  return new MeshError(`${agent} is not connected to ${server}.`, { code: "NOT_CONNECTED" });
 }
 
 function full(why: string): MeshError {

@@ -12,9 +12,9 @@ export interface OwnSettings {
 
 type Cause = readonly [why: string, action: string];
 
-const reload = "then run `systemctl reload ringrift-agent` there.";
+const reload = "then run `systemctl reload ringrift-agent` on the node.";
 const newKey =
-  "Give the node a new key: run `sudo ringrift up` on a server, and the line that it prints on the node.";
+  "Issue a new node key: run `sudo ringrift up` on a server, then run the printed join command on the node.";
 
 /**
  * Why an agent is refused, and what to do; null for a refusal that passes by itself.
@@ -27,9 +27,9 @@ export function refusalFault(
   address: string,
   own: OwnSettings,
 ): Fault | null {
-  const evidence = `Refused: ${peer.nodeId} at ${address}`;
+  const evidence = `Rejected: ${peer.nodeId} at ${address}`;
   if (reason === "duplicate_node") {
-    const summary = `an agent is refused: two hosts call themselves ${peer.nodeId}`;
+    const summary = `agent rejected: two hosts use node ID ${peer.nodeId}`;
     return { ...createFault("name_taken", "node", "", { evidence }), summary };
   }
   const [why, action] = causeOf(reason, peer, own) ?? [];
@@ -37,7 +37,7 @@ export function refusalFault(
   // Not cut: its end is what people need.
   return {
     ...createFault("agent_refused", "node", "", { action, evidence }),
-    summary: `its agent is refused: ${why}`,
+    summary: `agent rejected: ${why}`,
   };
 }
 
@@ -50,22 +50,22 @@ function causeOf(reason: RefusalReason, peer: PeerIdentity, own: OwnSettings): C
     // The agent has checked the server's proof first.
     case "refused_by_peer":
       return kid === null
-        ? ["it rejects the certificate of a server", "Run `ringrift doctor` on the node."]
-        : [`it signs with another key ${plain(kid)} than the servers hold`, newKey];
+        ? ["server certificate not trusted", "Run `ringrift doctor` on the node."]
+        : [`key ${plain(kid)} does not match the servers' key`, newKey];
     case "cluster":
       return [
-        `it belongs to the cluster ${plain(peer.clusterId)}, not to ${own.clusterId}`,
+        `wrong cluster ID ${plain(peer.clusterId)} (expected ${own.clusterId})`,
         `Set RINGRIFT_CLUSTER_ID to ${own.clusterId} on the node, then restart its agent.`,
       ];
     case "version":
       return [
-        `it runs version ${plain(peer.programVersion)}, which has no protocol in common with the servers`,
-        "Install the version of the servers on the node.",
+        `version ${plain(peer.programVersion)} is incompatible with the servers`,
+        "Install the same version on the node as on the servers.",
       ];
     case "certificate":
       return [
-        "it shows no certificate that the servers accept",
-        `Check its dates against the servers' clock, and its authority and name. Renew it, ${reload}`,
+        "missing or invalid certificate",
+        `Check the certificate's CA and name, and compare its validity period with the server clocks. Renew it, ${reload}`,
       ];
     default:
       return null;
@@ -74,8 +74,8 @@ function causeOf(reason: RefusalReason, peer: PeerIdentity, own: OwnSettings): C
 
 function keyCause(kid: string | null, { kids }: OwnSettings): Cause {
   if (kid === null)
-    return ["it signs with no key", `If its keys have an end, check the node's clock. ${newKey}`];
+    return ["no key presented", `If the keys have an expiration date, check the node's clock. ${newKey}`];
   return kids.includes(kid)
-    ? [`it signs with key ${kid}, which has expired by the servers' clock`, `Compare the clocks. ${newKey}`]
-    : [`it signs with key ${plain(kid)}, which the servers do not hold`, newKey];
+    ? [`key ${kid} has expired according to the server clock`, `Check that the node and server clocks agree. ${newKey}`]
+    : [`unknown key ${plain(kid)}`, newKey];
 }

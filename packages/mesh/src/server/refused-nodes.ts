@@ -71,7 +71,7 @@ export class RefusedNodes {
     const { local, ballots, log, now } = this.#options;
     if (!ofSettings.has(reason) || !local.voters.includes(voter)) return;
     if (!this.refuses(voter))
-      log("warn", `${name} refuses this server. \`ringrift servers\` says what to change.`);
+      log("warn", `${name} rejected this server. Run \`ringrift servers\` to see how to fix it.`);
     this.#servers.set(voter, { name, at: now() });
     ballots?.refusedBy(voter);
   }

@@ -190,7 +190,7 @@ export class ServerInbox {
       // A report on the node's own link is newer than one that another server passes on.
       if (nodeId === link.peer.nodeId || !links.has(nodeId)) hub.report(nodeId, report);
       passed.passedBy(link, nodeId);
-    } else if (nodeId !== link.peer.nodeId) link.end("role", "a report of another node");
+    } else if (nodeId !== link.peer.nodeId) link.end("role", "received a report for a different node");
     else {
       hub.report(nodeId, report);
       passed.pass(link, report, message);

@@ -215,9 +215,9 @@ export class ServerLinks {
       return;
     }
     this.#table.add(link);
-    this.#log(link, "a connection is open", { role: peer.role });
+    this.#log(link, "connection opened", { role: peer.role });
     const warning = timingWarning(this.#options.local.timing, peer);
-    if (warning !== null) this.#agentLog.write("warn", "a linked node is set otherwise", { warning });
+    if (warning !== null) this.#agentLog.write("warn", "peer configuration mismatch", { warning });
     this.#options.onOpen(link, address);
   }
 
@@ -226,7 +226,7 @@ export class ServerLinks {
     if (isFault(end)) this.#options.refusals.add(end, peer, detail);
     if (end === "slow_peer") this.#options.dropped.add("slow_peer");
     const last = this.#table.remove(link);
-    this.#log(link, "a connection has ended", { end, detail });
+    this.#log(link, "connection closed", { end, detail });
     if (direction === "out") this.#dialer.linkEnded(link);
     if (last && !this.#stopped) this.#options.onLost(link, end);
   }

@@ -337,7 +337,7 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
   reload(credentials: Credentials): void {
     takeCredentials(this.#local, credentials);
     this.#links.retry();
-    this.#options.log("info", "new handshakes use the reloaded keys", { ...this.status().proof });
+    this.#options.log("info", "keys reloaded for new connections", { ...this.status().proof });
   }
 
   onEvent(listener: (event: MeshEvent) => void): () => void {
@@ -354,7 +354,7 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
 
   assertLeader(): void {
     if (this.#running && this.#stopping === null && this.#elector.leaseHeld()) return;
-    throw new MeshError(`${this.#options.nodeId} is not the leader now.`, {
+    throw new MeshError(`${this.#options.nodeId} is not the current leader.`, {
       code: "NOT_LEADER",
       nextStep: "Send the request to the leader.",
     });
@@ -429,7 +429,7 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
     for (const voter of this.#local.voters) {
       if (voter === this.#voter) continue;
       if (this.#list.circle.reaches(voter)) this.recordSuccess();
-      else this.recordError(`There is no connection with ${voter}.`);
+      else this.recordError(`Not connected to ${voter}.`);
     }
   }
 }

@@ -134,7 +134,7 @@ export class StatusPublisher {
       role: "server",
       link: "alive",
       lastSeenSeconds: 0,
-      reason: "This server has started.",
+      reason: "Server started.",
       unreachableFrom: [],
       version,
     };

@@ -136,7 +136,7 @@ export class LogFile {
       this.#lookAt = performance.now() + lookMs;
       if ((await this.#handle.stat()).nlink === 0) {
         await this.#forget();
-        this.#publish("its log file was removed. A new one is begun.");
+        this.#publish("the log file was deleted. Starting a new file.");
       }
     }
     if (this.#handle !== null) return this.#handle;

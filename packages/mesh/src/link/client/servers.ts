@@ -11,7 +11,7 @@ export interface ServerAddress {
 }
 
 const defaultPorts: Readonly<Record<string, string>> = { "ws:": "80", "wss:": "443" };
-const accepted = "Accepted: a comma list of ws://host:port/mesh or wss://…, each optionally as id=url.";
+const accepted = "Expected a comma-separated list of ws://host:port/mesh or wss://… URLs, each optionally written as id=url.";
 
 /**
  * The servers of a comma list such as `ws://10.0.0.1:8790/mesh,b=wss://b.example:8790/mesh`.
@@ -24,13 +24,13 @@ export function parseServers(text: string): ServerAddress[] {
     .split(",")
     .map((entry) => entry.trim())
     .filter((entry) => entry !== "");
-  if (entries.length === 0) throw bad("The list of servers is empty.");
+  if (entries.length === 0) throw bad("The server list is empty.");
   if (entries.length > maxServers)
-    throw bad(`The list names ${entries.length} servers; at most ${maxServers} vote.`);
+    throw bad(`The server list has ${entries.length} entries; the maximum is ${maxServers}.`);
   const servers = entries.map(parseEntry);
   const seen = new Set<string>();
   for (const { voter } of servers) {
-    if (seen.has(voter)) throw bad(`The list of servers names ${voter} twice.`);
+    if (seen.has(voter)) throw bad(`The server list contains ${voter} twice.`);
     seen.add(voter);
   }
   return servers;
@@ -43,13 +43,13 @@ function parseEntry(entry: string): ServerAddress {
   try {
     url = new URL(text);
   } catch (cause) {
-    throw bad(`"${entry}" in the list of servers is not a URL.`, cause);
+    throw bad(`Server list entry "${entry}" is not a URL.`, cause);
   }
   const defaultPort = defaultPorts[url.protocol];
   const port = url.port === "" ? defaultPort : url.port;
   if (port === undefined || defaultPort === undefined)
-    throw bad(`"${entry}" in the list of servers is not a WebSocket URL.`);
-  if (url.hash !== "" || url.username !== "") throw bad(`"${entry}" has a fragment or a user name.`);
+    throw bad(`Server list entry "${entry}" is not a WebSocket URL.`);
+  if (url.hash !== "" || url.username !== "") throw bad(`"${entry}" must not contain a fragment or a username.`);
   return { voter: match?.[1] ?? `${url.hostname}:${port}`, url: url.href };
 }
 
@@ -77,16 +77,16 @@ export function findSelf(servers: readonly ServerAddress[], facts: SelfFacts): s
   const names = servers.map((server) => server.voter).join(", ");
   if (only === undefined)
     throw new MeshError(
-      `This server (${hostAndPort(facts.host, facts.port)}, node ${facts.nodeId}) is not in the list of servers: ${names}.`,
+      `This server (${hostAndPort(facts.host, facts.port)}, node ${facts.nodeId}) is not in the server list: ${names}.`,
       {
         code: "SELF_NOT_IN_SERVERS",
-        nextStep: `Add it to the list, or name its entry: ${facts.nodeId}=ws://host:port/mesh.`,
+        nextStep: `Add it to the list, or prefix its entry with the node ID: ${facts.nodeId}=ws://host:port/mesh.`,
       },
     );
   if (second !== undefined)
     throw new MeshError(
-      `Several entries of the list of servers may be this server: ${matches.map((server) => server.voter).join(", ")}.`,
-      { code: "SELF_NOT_IN_SERVERS", nextStep: `Name its entry: ${facts.nodeId}=ws://host:port/mesh.` },
+      `Multiple server list entries match this server: ${matches.map((server) => server.voter).join(", ")}.`,
+      { code: "SELF_NOT_IN_SERVERS", nextStep: `Prefix its entry with the node ID: ${facts.nodeId}=ws://host:port/mesh.` },
     );
   return only.voter;
 }

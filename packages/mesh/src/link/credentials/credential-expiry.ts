@@ -25,7 +25,7 @@ function expiriesOf({ certificateExpiresAt, keyringExpiresAt }: StatusProof): Ex
       : [{ part: "certificate" as const, what: "the certificate", at: certificateExpiresAt }]),
     ...(keyringExpiresAt === null
       ? []
-      : [{ part: "keyring" as const, what: "the last key of the keyring", at: keyringExpiresAt }]),
+      : [{ part: "keyring" as const, what: "the last key in the keyring", at: keyringExpiresAt }]),
   ];
 }
 
@@ -79,7 +79,7 @@ export function credentialsReport(
   return {
     check: "mesh-credentials",
     state: result?.status ?? "not_applicable",
-    reason: result?.message ?? "this node has neither key nor certificate",
+    reason: result?.message ?? "no key or certificate is configured on this node",
     details: { ...proof },
     readings: [],
     observedAt: nowSeconds,

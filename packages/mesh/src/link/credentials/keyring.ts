@@ -19,7 +19,7 @@ export interface Keyring {
 const minSecretBytes = 32;
 const maxKeys = 16;
 const accepted =
-  "Accepted: one kid:base64key[:notAfter] a line, kid/node for an agent's own key, 32 random bytes or more, notAfter as ISO 8601.";
+  "Expected one kid:base64key[:notAfter] per line (kid/node for a node key), with at least 32 random bytes and notAfter in ISO 8601 format.";
 
 /** Reads a keyring file. @throws MeshError `BAD_KEYRING` naming the file and the line. */
 export function loadKeyring(path: string): Keyring {
@@ -27,7 +27,7 @@ export function loadKeyring(path: string): Keyring {
   try {
     text = readFileSync(path, "utf8");
   } catch (cause) {
-    throw new MeshError(`The keyring ${path} cannot be read: ${errorText(cause)}.`, {
+    throw new MeshError(`Failed to read keyring ${path}: ${errorText(cause)}.`, {
       code: "BAD_KEYRING",
       nextStep: accepted,
       cause,
@@ -42,36 +42,36 @@ export function parseKeyring(text: string, name: string): Keyring {
   for (const [index, raw] of text.split("\n").entries()) {
     const line = raw.trim();
     if (line === "" || line.startsWith("#")) continue;
-    const key = parseLine(line, `line ${index + 1} of the keyring ${name}`);
+    const key = parseLine(line, `line ${index + 1} of keyring ${name}`);
     if (keys.some((other) => other.kid === key.kid))
-      throw bad(`line ${index + 1} of the keyring ${name} repeats the key id ${key.kid}.`);
+      throw bad(`line ${index + 1} of keyring ${name} has duplicate key ID ${key.kid}.`);
     keys.push(key);
   }
-  if (keys.length === 0) throw bad(`the keyring ${name} holds no key.`);
-  if (keys.length > maxKeys) throw bad(`the keyring ${name} holds more than ${maxKeys} keys.`);
+  if (keys.length === 0) throw bad(`keyring ${name} contains no keys.`);
+  if (keys.length > maxKeys) throw bad(`keyring ${name} contains more than ${maxKeys} keys.`);
   return { keys };
 }
 
 function parseLine(line: string, where: string): MeshKey {
   const match = /^([^:]*):([^:]*)(?::(.*))?$/.exec(line);
-  if (match === null) throw bad(`${where} is not kid:base64key[:notAfter].`);
+  if (match === null) throw bad(`${where} is not in kid:base64key[:notAfter] format.`);
   const [, kid = "", encoded = "", until] = match;
   if (!/^[A-Za-z0-9][A-Za-z0-9._-]{0,39}(?:\/[A-Za-z0-9][A-Za-z0-9._-]{0,99})?$/.test(kid))
-    throw bad(`${where} has a bad key id; letters, digits, dot, dash and underscore, at most 40.`);
-  if (!/^[A-Za-z0-9+/]+={0,2}$/.test(encoded)) throw bad(`${where} has a key that is not base64.`);
+    throw bad(`${where} has an invalid key ID: expected up to 40 letters, digits, dots, hyphens and underscores.`);
+  if (!/^[A-Za-z0-9+/]+={0,2}$/.test(encoded)) throw bad(`${where} has a key that is not valid base64.`);
   const secret = Buffer.from(encoded, "base64");
   if (secret.length < minSecretBytes)
-    throw bad(`${where} has a key of ${secret.length} bytes; ${minSecretBytes} are needed.`);
+    throw bad(`${where} has a ${secret.length}-byte key; at least ${minSecretBytes} bytes are required.`);
   const notAfterMs = until === undefined ? null : Date.parse(until);
   if (notAfterMs !== null && Number.isNaN(notAfterMs))
-    throw bad(`${where} has a notAfter that is not a date.`);
+    throw bad(`${where} has an invalid notAfter date.`);
   return { kid, secret, notAfterMs };
 }
 
 function bad(problem: string): MeshError {
   return new MeshError(`${problem[0]?.toUpperCase() ?? ""}${problem.slice(1)}`, {
     code: "BAD_KEYRING",
-    nextStep: `${accepted} Make one with: echo "k1:$(openssl rand -base64 32)".`,
+    nextStep: `${accepted} Generate a key with: echo "k1:$(openssl rand -base64 32)".`,
   });
 }
 

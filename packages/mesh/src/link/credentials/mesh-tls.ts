@@ -39,7 +39,7 @@ export function loadMeshTls(
   expired: "refused" | "taken" = "refused",
 ): MeshTls {
   const [cert, key, ca] = [certFile, keyFile, caFile].map(read);
-  if (cert === undefined || key === undefined || ca === undefined) throw bad("A file is missing.");
+  if (cert === undefined || key === undefined || ca === undefined) throw bad("A required TLS file is missing.");
   const leaf = parse(cert, certFile);
   const authority = parse(ca, caFile);
   if (expired === "refused") {
@@ -49,12 +49,12 @@ export function loadMeshTls(
   try {
     createSecureContext({ cert, key, ca });
     // That accepts an empty key, and a key of another algorithm.
-    if (!leaf.checkPrivateKey(createPrivateKey(key))) throw new Error("it is another key");
+    if (!leaf.checkPrivateKey(createPrivateKey(key))) throw new Error("key mismatch");
   } catch (cause) {
-    throw bad(`The key ${keyFile} does not fit the certificate ${certFile}: ${errorText(cause)}.`, cause);
+    throw bad(`Private key ${keyFile} does not match certificate ${certFile}: ${errorText(cause)}.`, cause);
   }
   const name = certifiedName(leaf.subjectAltName);
-  if (name === null) throw bad(`The certificate ${certFile} does not name exactly one node.`);
+  if (name === null) throw bad(`Certificate ${certFile} must identify exactly one node.`);
   return { cert, key, ca, notAfterMs: Date.parse(leaf.validTo), name };
 }
 
@@ -79,7 +79,7 @@ function read(file: string): string {
   try {
     return readFileSync(file, "utf8");
   } catch (cause) {
-    throw bad(`The file ${file} cannot be read: ${errorText(cause)}.`, cause);
+    throw bad(`Failed to read ${file}: ${errorText(cause)}.`, cause);
   }
 }
 
@@ -87,19 +87,19 @@ function parse(pem: string, file: string): X509Certificate {
   try {
     return new X509Certificate(pem);
   } catch (cause) {
-    throw bad(`The file ${file} holds no certificate: ${errorText(cause)}.`, cause);
+    throw bad(`No valid certificate in ${file}: ${errorText(cause)}.`, cause);
   }
 }
 
 function refuseExpired({ validTo }: X509Certificate, file: string): void {
-  if (Date.parse(validTo) < Date.now()) throw bad(`The certificate ${file} has expired on ${validTo}.`);
+  if (Date.parse(validTo) < Date.now()) throw bad(`Certificate ${file} expired on ${validTo}.`);
 }
 
 function bad(message: string, cause?: unknown): MeshError {
   return new MeshError(message, {
     code: "BAD_TLS",
     nextStep:
-      "Use PEM files: a certificate with the name URI:ringrift://CLUSTER/server/NODE or …/agent/NODE, its key, and the authority's certificate.",
+      "Provide PEM files: a certificate with the subject alternative name URI:ringrift://CLUSTER/server/NODE or …/agent/NODE, its private key, and the CA certificate.",
     ...(cause === undefined ? {} : { cause }),
   });
 }

@@ -34,16 +34,16 @@ export function verifyCredentials(
   const name = tls?.name ?? { clusterId, role, nodeId };
   if (name.clusterId !== clusterId || name.role !== role || name.nodeId !== nodeId)
     throw new MeshError(
-      `The certificate is of the ${name.role} ${name.nodeId} in the cluster ${name.clusterId}, this is the ${role} ${nodeId} in ${clusterId}.`,
-      { code: "BAD_MESH_OPTIONS", nextStep: "Give each node a certificate of its own." },
+      `The certificate was issued to ${name.role} ${name.nodeId} in cluster ${name.clusterId}, but this is ${role} ${nodeId} in cluster ${clusterId}.`,
+      { code: "BAD_MESH_OPTIONS", nextStep: "Issue a separate certificate for each node." },
     );
   const foreign = keyring?.keys.find(
     ({ kid }) => nodeOfKid(kid) !== null && (role === "server" || nodeOfKid(kid) !== nodeId),
   );
   if (foreign !== undefined)
-    throw new MeshError(`The key ${foreign.kid} belongs to one agent, and this is the ${role} ${nodeId}.`, {
+    throw new MeshError(`Key ${foreign.kid} is the node key of a specific agent and cannot be used by ${role} ${nodeId}.`, {
       code: "BAD_MESH_OPTIONS",
-      nextStep: "Give servers the whole key, and each agent the key that was made for its node id.",
+      nextStep: "Use the cluster key on servers. On each agent, use the node key issued for its node ID.",
     });
 }
 

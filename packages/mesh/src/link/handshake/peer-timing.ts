@@ -26,12 +26,12 @@ function holds(leader: Election, { electionTimeoutMinMs, electionTimeoutMaxMs }:
 /** In which times a linked peer differs from this node, in a sentence; null when it does not. */
 export function timingWarning(own: PeerTiming, { nodeId, timing }: PeerIdentity): string | null {
   if (timing.heartbeatMs !== own.heartbeatMs)
-    return `${nodeId} sends a heartbeat every ${timing.heartbeatMs} ms and this node every ${own.heartbeatMs} ms: set RINGRIFT_HEARTBEAT_INTERVAL alike on every node`;
+    return `heartbeat interval is ${timing.heartbeatMs} ms on ${nodeId} but ${own.heartbeatMs} ms on this node: set the same RINGRIFT_HEARTBEAT_INTERVAL on every node`;
   const differs = (Object.keys(timing.election ?? {}) as (keyof Election)[]).find(
     (name) => own.election !== null && timing.election?.[name] !== own.election[name],
   );
   if (differs === undefined) return null;
-  return `${nodeId} elects with ${differs} ${timing.election?.[differs]} and this node with ${own.election?.[differs]}: start all servers with the same times`;
+  return `${differs} is ${timing.election?.[differs]} on ${nodeId} but ${own.election?.[differs]} on this node: use the same election timing on all servers`;
 }
 
 const mostWarnings = 20;

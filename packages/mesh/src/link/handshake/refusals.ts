@@ -34,7 +34,7 @@ export class Refusals {
     this.#counts.add(reason);
     const { nodeId = null, role, kid = null } = peer ?? {};
     this.#newest = [{ reason, address, nodeId, kid, at }, ...this.#newest].slice(0, limits.refusalsShown);
-    this.#log.write("warn", "a connection with another node was refused", {
+    this.#log.write("warn", "peer connection rejected", {
       reason,
       address,
       nodeId,

@@ -24,7 +24,7 @@ export function joinToken(
 ): { readonly token: string; readonly endsAtMs: number } {
   const [key] = clusterKeys(keyring, nowMs);
   if (key === undefined)
-    throw new MeshError("This host has no valid key of the cluster, so it cannot let others join.", {
+    throw new MeshError("This host has no valid cluster key, so it cannot add nodes to the cluster.", {
       code: "BAD_KEYRING",
     });
   const end = Buffer.alloc(4);
@@ -38,10 +38,10 @@ export function tokenParts(token: string): TokenParts {
   const [, ticket, secret] = /^([\w-]{27})\.([\w-]{22})$/.exec(token.trim()) ?? [];
   if (ticket === undefined || secret === undefined)
     throw new MeshError(
-      `This is no token to join with: it has ${token.trim().length} characters, and one has 50, with a dot in the middle.`,
+      `Invalid join token: got ${token.trim().length} characters, expected 50 with a dot in the middle.`,
       {
         code: "BAD_TOKEN",
-        nextStep: "Copy all of it from the line that `sudo ringrift up` prints on a server.",
+        nextStep: "Copy the complete token from the join command that `sudo ringrift up` prints on a server.",
       },
     );
   return { ticket, secret: Buffer.from(secret, "base64url") };

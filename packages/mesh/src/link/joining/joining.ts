@@ -70,9 +70,9 @@ export function askToJoin(
       const secret = (token ?? key)?.secret;
       const text = secret === undefined ? null : sealing.open(sealed, secret, publicKey);
       if (text === null)
-        throw new MeshError("The answer does not come from a server of this cluster.", {
+        throw new MeshError("The response did not come from a server in this cluster.", {
           code: "JOIN_NOT_PROVEN",
-          nextStep: "Check the address, and what lies between the two hosts.",
+          nextStep: "Check the address and any proxies between the two hosts.",
         });
       return JSON.parse(text);
     },
@@ -132,15 +132,15 @@ function keyLine({ kid, secret, notAfterMs }: MeshKey): string {
   return `${kid}:${Buffer.from(secret).toString("base64")}${end}\n`;
 }
 
-const newToken = "On a server of this cluster, `sudo ringrift up` prints a line with a new token.";
+const newToken = "Run `sudo ringrift up` on a server in this cluster to get a new join token.";
 const refusals = {
-  token: ["JOIN_REFUSED", "The token is not one of this cluster.", newToken],
-  key: ["JOIN_REFUSED", "The key of this host is not one of this cluster.", newToken],
-  ended: ["JOIN_TOKEN_ENDED", "The token is older than an hour.", newToken],
+  token: ["JOIN_REFUSED", "The join token is not valid for this cluster.", newToken],
+  key: ["JOIN_REFUSED", "This host's key is not valid for this cluster.", newToken],
+  ended: ["JOIN_TOKEN_ENDED", "The join token has expired (it is valid for 1 hour).", newToken],
   taken: [
     "JOIN_NAME_TAKEN",
-    "Another host with this name is connected.",
-    "If that is this host, stop its agent first. Else give this one a name of its own: add --set nodeId=NAME",
+    "Another host with this node ID is already connected.",
+    "If it is this host, stop its agent first. Otherwise, choose a unique node ID: add --set nodeId=NAME",
   ],
 } as const;
 
