@@ -12,19 +12,18 @@ import {
 const maxSummaries = 3;
 const maxEvidenceLength = 500;
 
-/** The fault for something that could not be read. */
+/** The fault for something that could not be read. `shortSummary` replaces a summary that would be truncated. */
 export function noResult(
   subject: string,
   summary: string,
   action?: string,
   drainAdvice?: Fault["drainAdvice"],
+  shortSummary: string = summary,
 ): Fault {
   const more = action === undefined ? {} : { action, drainAdvice };
   const faultOf = (text: string): Fault => createFault("check_gave_no_result", subject, text, more);
   const whole = faultOf(summary);
-  // What a program said stands in brackets at the end. Better without it than cut in the middle of a word.
-  const short = faultOf(summary.replace(/ \(nvidia-smi ended .*/s, ""));
-  return withWholeText(whole.summary === summary ? whole : short, summary);
+  return withWholeText(whole.summary === summary ? whole : faultOf(shortSummary), summary);
 }
 
 /** The fault with its summary as evidence too, where that was too long for a summary. */

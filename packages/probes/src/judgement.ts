@@ -17,6 +17,8 @@ export interface Judgement {
   readonly faults: readonly Fault[];
   /** One sentence for a check without faults: "8 GPUs healthy", or why nothing could be read. */
   readonly reason: string;
+  /** `reason` without quoted command output, for a summary that would otherwise be truncated. */
+  readonly shortReason?: string;
   /** Where something could not be read, or does not exist on this host. */
   readonly absence?: "unknown" | "not_applicable";
   /** What to do where `absence` is unknown, if the judge knows it better than the catalogue. */
@@ -92,13 +94,14 @@ function readingsCut(check: string, dropped: number): Fault {
 /** What follows from a judgement: all faults, the state and the reason. */
 export function conclude(
   check: string,
-  { faults: found, reason, absence, action, drainAdvice, reportedBy }: Judgement,
+  { faults: found, reason, shortReason = reason, absence, action, drainAdvice, reportedBy }: Judgement,
 ): { readonly faults: readonly Fault[]; readonly state: SignalState; readonly reason: string } {
   const known = distinctFaults(found);
   if (absence === "unknown" && reportedBy === undefined) {
+    const summary = (why: string): string => `Check ${check} gave no result: ${why}`;
     const faults = [
       ...known,
-      noResult(`check:${check}`, `Check ${check} gave no result: ${reason}`, action, drainAdvice),
+      noResult(`check:${check}`, summary(reason), action, drainAdvice, summary(shortReason)),
     ];
     return {
       faults,

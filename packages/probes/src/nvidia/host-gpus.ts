@@ -163,7 +163,8 @@ function explain({
   const { driverLoaded } = hardware;
   const failure = explainRun(run, { isContainer, driverLoaded });
   const action = pod && podAdvice(run, pod, driverLoaded);
-  return action == null ? failure : { reason: failure.reason, action };
+  const { drainAdvice: _, ...reasons } = failure;
+  return action == null ? failure : { ...reasons, action };
 }
 
 /** @param foundNone nvidia-smi works and lists no GPU, which is more than its absence says. */
@@ -177,7 +178,7 @@ function judgeNone(observation: GpuObservation, foundNone: boolean): GpuJudgemen
   const rest = { utilizationRatio: null };
   const isExpected = expectedGpus !== null && expectedGpus > 0;
   const isConfirmed = foundNone || (isConfirmedAbsent(hardware) && lost.length === 0);
-  const { reason, ...advice } = explain(observation);
+  const { reason, shortReason = reason, ...advice } = explain(observation);
   const why = foundNone ? "nvidia-smi finds no GPU" : reason;
   if (isConfirmed && faults.length > 0) {
     const explained = faults.map((fault) =>
@@ -199,7 +200,14 @@ function judgeNone(observation: GpuObservation, foundNone: boolean): GpuJudgemen
   return {
     ...rest,
     gpus: null,
-    judgement: { faults: [], absence: "unknown", reason: `${known}, but ${why}`, ...advice, details },
+    judgement: {
+      faults: [],
+      absence: "unknown",
+      reason: `${known}, but ${why}`,
+      shortReason: `${known}, but ${foundNone ? why : shortReason}`,
+      ...advice,
+      details,
+    },
   };
 }
 

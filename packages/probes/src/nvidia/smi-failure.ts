@@ -7,6 +7,8 @@ import { startCauses } from "./start-causes.ts";
 /** Why nvidia-smi gave no usable answer, for a person. */
 export interface SmiFailure {
   readonly reason: string;
+  /** `reason` without the exit code and output of nvidia-smi. */
+  readonly shortReason?: string;
   readonly action: string;
   readonly drainAdvice?: Fault["drainAdvice"];
 }
@@ -192,7 +194,11 @@ function explainExit(code: number, output: string, place?: SmiPlace): SmiFailure
   const { reason, inContainer, withModule, ...usual } = known;
   const onHost = place?.driverLoaded === true ? withModule : undefined;
   const action = place?.isContainer === true ? inContainer : onHost;
-  return { reason: `${reason} (${ending}${quote})`, ...(action === undefined ? usual : { action }) };
+  return {
+    reason: `${reason} (${ending}${quote})`,
+    shortReason: reason,
+    ...(action === undefined ? usual : { action }),
+  };
 }
 
 /** Exit codes of a whole answer: 0, and those that remark on one GPU (power cable, infoROM). */

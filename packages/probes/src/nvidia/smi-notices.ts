@@ -48,8 +48,9 @@ export function noticeFaults(
   if (code === inforomCode && inforomRemarks(lines.join("\n")) === "") lines.push("infoROM is corrupted");
   // nvidia-smi also fails over a GPU that is lost.
   if (lines.length === 0 && code !== 0 && lost.size === 0) {
-    const { reason, action, drainAdvice } = explain();
-    return [noResult("node", `The GPUs were read, but ${reason}`, action, drainAdvice)];
+    const { reason, shortReason = reason, action, drainAdvice } = explain();
+    const summary = (why: string): string => `The GPUs were read, but ${why}`;
+    return [noResult("node", summary(reason), action, drainAdvice, summary(shortReason))];
   }
   return lines.map((line) => {
     const [busId = gpus.length === 1 ? gpus[0]?.busId : undefined] = busIdsIn(line);

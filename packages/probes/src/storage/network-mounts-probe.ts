@@ -41,7 +41,6 @@ export const networkMountsCheck: Check<NetworkMountsOptions> = {
   timeoutSeconds: 30,
   startsProgram: true,
   cost: "up to 10 ms a server, most of it to start `stat`",
-  isSaidOutright: isProven,
   faults: ["network_mount_down", "disk_full", "inodes_low"],
   readings: [...spaceReadings, ofMount("error", "1 while a network file system does not answer")],
   start,
@@ -56,6 +55,7 @@ function start(options: NetworkMountsOptions): Started {
   let unseen = 0;
   /** The last answer of each, by its path. */
   let answers: ReadonlyMap<string, LastAnswer> = new Map();
+  let asked: readonly AskedNetworkMount[] = [];
 
   async function askServer(
     mounts: readonly NetworkMount[],
@@ -86,6 +86,7 @@ function start(options: NetworkMountsOptions): Started {
   }
 
   return {
+    isSaidOutright: (fault) => isProven(fault, asked),
     async check(signal) {
       const first = await readFirstProcess(options, "mountinfo", signal);
       const own = first
@@ -116,7 +117,7 @@ function start(options: NetworkMountsOptions): Started {
       await Promise.all(open);
       signal.throwIfAborted();
       answers = told;
-      const asked = mounts.flatMap((mount): AskedNetworkMount[] => {
+      asked = mounts.flatMap((mount): AskedNetworkMount[] => {
         const answer = told.get(mount.path)?.answer;
         return answer === undefined ? [] : [{ mount, answer }];
       });

@@ -158,8 +158,14 @@ function unseenFaults(count: number): Fault[] {
 }
 
 /** Whether several looks have found it so, and not only this one. */
-export function isProven({ kind, summary }: Fault): boolean {
-  return kind === "network_mount_down" && summary.includes("not answered");
+export function isProven({ kind, subject }: Fault, asked: readonly AskedNetworkMount[]): boolean {
+  return (
+    kind === "network_mount_down" &&
+    asked.some(
+      ({ mount, answer }) =>
+        subject === `server:${mount.server}` && answer.kind === "hung" && hasLasted(answer),
+    )
+  );
 }
 
 function measuresOf({ mount: { path, source, readOnly }, answer }: AskedNetworkMount): Measure[] {

@@ -88,9 +88,8 @@ function gpuSummary(
   if (code === recoveryChange && action !== "ignore")
     return `${gpu} needs a ${action === "reboot" ? "reboot of the node" : "reset"} (Xid ${code})`;
   if (!reason.includes("Xid ")) return `${gpu} fell off the bus and does not answer its driver`;
-  const isSentence = entry.name.startsWith("the GPU ");
-  return isSentence
-    ? `${gpu} ${entry.name.slice("the GPU ".length)} (Xid ${code})`
+  return entry.predicate !== undefined
+    ? `${gpu} ${entry.predicate} (Xid ${code})`
     : `Xid ${code} on ${gpu}: ${entry.name}`;
 }
 

@@ -19,6 +19,8 @@ export interface XidEntry {
   readonly code: number;
   /** Our own text, as part of a sentence. */
   readonly name: string;
+  /** Set where the fault summary is a sentence about the GPU: "GPU 3 " followed by this text. */
+  readonly predicate?: string;
   readonly action: ErrorAction;
   /** What to do beyond the text of the action; absent where that says it all. */
   readonly advice?: string;
@@ -59,6 +61,10 @@ function entry(code: number, name: string, action: ErrorAction, advice?: string)
   return { code, name, action, ...(advice === undefined ? {} : { advice }) };
 }
 
+function gpuState(code: number, predicate: string, action: ErrorAction, advice?: string): XidEntry {
+  return { ...entry(code, `the GPU ${predicate}`, action, advice), predicate };
+}
+
 function programError(code: number, what: string, action: ErrorAction, advice?: string): XidEntry {
   return { ...entry(code, `error of a program: ${what}`, action, advice), ofProgram: true };
 }
@@ -89,7 +95,7 @@ const entries: readonly XidEntry[] = [
     "restart_app",
     "It often follows another error. Look at that one first.",
   ),
-  entry(46, "the GPU stopped working", "reset_gpu", again),
+  gpuState(46, "stopped working", "reset_gpu", again),
   entry(48, "a memory error that ECC could not correct", "reset_gpu", again),
   entry(
     54,
@@ -117,7 +123,7 @@ const entries: readonly XidEntry[] = [
     "restart_app",
     "Make the driver versions of host and guest fit.",
   ),
-  entry(79, "the GPU fell off the bus", "reboot"),
+  gpuState(79, "fell off the bus", "reboot"),
   entry(80, "corrupt data pushed to the GPU", "restart_app"),
   entry(82, "error in JPEG engine 0", "restart_app"),
   ...engines([83, 84, 88, 89, 96, 97, 98], "video decoder", 1),
@@ -151,7 +157,7 @@ const entries: readonly XidEntry[] = [
   entry(140, "ECC found errors that it could not correct", "reset_gpu", again),
   entry(141, "error in the fast path of a channel", "ignore", again),
   entry(142, "error in video encoder 3", "inspect_hardware"),
-  entry(143, "the GPU could not be initialised", "reset_gpu", again),
+  gpuState(143, "could not be initialised", "reset_gpu", again),
   ...["SAW", "RLW", "TLW", "TREX", "NVLPW control", "NETIR", "MSE"].map((part, index) =>
     entry(
       144 + index,
@@ -182,7 +188,7 @@ const entries: readonly XidEntry[] = [
   entry(165, "power smoothing hardware is worn out", "inspect_hardware"),
   entry(166, "NVLink encryption failed", "reset_gpu"),
   entry(167, "a fatal PCIe timeout", "reboot"),
-  entry(168, "the GPU has less memory than it should", "inspect_hardware"),
+  gpuState(168, "has less memory than it should", "inspect_hardware"),
   entry(169, "the security processor halted", "reset_gpu"),
   entry(170, "NVLink security error", "reset_gpu"),
   entry(171, "a DRAM error that could not be corrected", "reset_gpu", again),

@@ -49,8 +49,11 @@ export function isOverByRoster(
 
 /** The fault with what nvidia-smi knows better than its line. */
 export function besideRoster(fault: KeptFault, roster: GpuRoster): KeptFault {
-  if (fault.key.startsWith("gpu_unsupported/") && roster.withWorkingTwin.includes(fault.subject))
-    return { ...fault, ...startCauses.unlikeItsTwin, severity: "critical" };
+  // The key determines the cause: an earlier version may have saved the fault with different wording.
+  if (fault.key.startsWith("gpu_unsupported/"))
+    return roster.withWorkingTwin.includes(fault.subject)
+      ? { ...fault, ...startCauses.unlikeItsTwin, severity: "critical" }
+      : { ...fault, ...startCauses.unsupported };
   if (fault.key.startsWith("card_power/") && roster.isOneBoard)
     return {
       ...fault,
