@@ -1,5 +1,5 @@
-# Lets a server of RingRift Health cordon and uncordon nodes, and nothing else: it can neither end nor start a pod.
-# The namespace must be there: kubectl create namespace ringrift
+# Allows a RingRift Health server to cordon and uncordon nodes. It grants no permission to create or delete pods.
+# Create the namespace first: kubectl create namespace ringrift
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -14,7 +14,7 @@ rules:
   - apiGroups: [""]
     resources: [nodes]
     verbs: [get, list, patch]
-  # To say which pods still run on a cordoned node.
+  # Used to report which pods are still running on a cordoned node.
   - apiGroups: [""]
     resources: [pods]
     verbs: [list]

@@ -1,29 +1,29 @@
-# `ringrift manual kubernetes` explains the values that people change. Each server shows the same at /manual/kubernetes.
+# For common configurations, see `ringrift manual kubernetes`, or /manual/kubernetes on any server.
 image:
   repository: localhost/ringrift
-  tag: "" # empty: the version of this chart
+  tag: "" # Defaults to the chart version
   pullPolicy: IfNotPresent
-  pullSecrets: [] # such as [{ name: registry }]
+  pullSecrets: [] # Example: [{ name: registry }]
 
-# The name of your own Secret with the keys mesh.keys and api-token. Empty: the chart makes one and keeps it.
+# Name of an existing Secret with the keys mesh.keys and api-token. If empty, the chart generates one and preserves it.
 existingSecret: ""
 
-# Variables for all programs, such as RINGRIFT_LOG_LEVEL: debug. `ringrift manual settings` lists them.
+# Environment variables for servers and agents, such as RINGRIFT_LOG_LEVEL: debug. See `ringrift manual settings`.
 settings: {}
 
-# True: `helm uninstall` leaves the servers' volumes and the agents' files.
+# If true, `helm uninstall` retains the server volumes and agent data.
 keepData: false
 
 servers:
   count: 3 # 1, 3, 5 or 7
-  listed: null # once `ringrift servers` has changed the list: the number of servers in it. Null: the list follows count
-  storage: 1Gi # for each server. Empty: no volume, and its history ends with its pod
-  storageClass: null # null: the default class
-  drain: false # true: the servers may cordon nodes
-  publicUrl: "" # where people open the page, such as an Ingress
-  rules: "" # the text of a rules file, see `ringrift manual rules`
+  listed: null # Size of the server list after changing it with `ringrift servers`. If null, the list follows count
+  storage: 1Gi # Volume size per server. If empty, no volume is created and history is lost with the pod
+  storageClass: null # If null, uses the default StorageClass
+  drain: false # Allow the servers to cordon nodes
+  publicUrl: "" # External dashboard URL, such as an Ingress address
+  rules: "" # Contents of an alert rules file. See `ringrift manual rules`
   resources: { requests: { cpu: 50m, memory: 192Mi }, limits: { memory: 2Gi } }
-  priorityClassName: "" # empty: the chart's own, which takes no other pod's place
+  priorityClassName: "" # Defaults to the chart's non-preempting PriorityClass
   nodeSelector: {}
   tolerations: []
   extraEnv: []
@@ -31,10 +31,10 @@ servers:
   extraVolumeMounts: []
 
 agent:
-  nodeSelector: {} # empty: every Linux node
-  runtimeClassName: "" # such as nvidia
-  expectedGpus: null # null: as many as the node has had
-  jobLabel: "" # your own label of pods that names their job
+  nodeSelector: {} # Defaults to all Linux nodes
+  runtimeClassName: "" # Example: nvidia
+  expectedGpus: null # If null, uses each node's hardware baseline
+  jobLabel: "" # Custom pod label that contains the job name
   resources: { requests: { cpu: 10m, memory: 128Mi }, limits: { memory: 1Gi } }
   priorityClassName: ""
   tolerations: [{ operator: Exists }]
@@ -44,5 +44,5 @@ agent:
   extraVolumeMounts: []
 
 serviceMonitor:
-  enabled: null # null: where the Prometheus Operator is installed
-  labels: {} # by which your Prometheus finds it, such as release: prometheus
+  enabled: null # If null, enabled when the Prometheus Operator is installed
+  labels: {} # Labels that match your Prometheus serviceMonitorSelector, such as release: prometheus

@@ -1,20 +1,20 @@
-# Alertmanager for alerts of RingRift Health: an example. Replace the receivers, and keep the grouping and the inhibition.
-# The alerts have the labels alertname (GpuLost), severity, cluster, node and, for a part of a node, subject (gpu:0000:3b:00.0).
+# Example Alertmanager configuration for RingRift Health. Replace the receivers; keep the grouping and inhibition rules.
+# The alerts have the labels alertname (GpuLost), severity, cluster, node and, for a component, subject (gpu:0000:3b:00.0).
 route:
   receiver: chat
-  # One message for all nodes with the same fault: when a switch fails, that is one message and not two hundred.
+  # Group nodes with the same fault, so that a switch failure sends one notification instead of hundreds.
   group_by: [cluster, alertname]
   group_wait: 30s
   group_interval: 5m
   repeat_interval: 12h
   routes:
-    # The services behind these two call you when the messages stop, which come once a minute: the first when Prometheus is silent, the
-    # second when the health-servers are. Each needs a check of its own, or one would hide that the other has stopped.
+    # Dead man's switches page you when these once-a-minute notifications stop. The first monitors Prometheus and the
+    # second monitors the RingRift servers. Use a separate check for each, so that one cannot mask a failure of the other.
     - matchers: [alertname = RingriftWatchdog, severity = info]
       receiver: dead-mans-switch
       group_wait: 0s
       group_interval: 1m
-      # Shorter than the interval: else every second message is left out.
+      # Must be shorter than group_interval, or every other notification is skipped.
       repeat_interval: 50s
     - matchers: [alertname = RingriftWatchdog]
       receiver: dead-mans-switch-of-servers
@@ -26,13 +26,13 @@ route:
       repeat_interval: 4h
 
 inhibit_rules:
-  # While a node does not answer, nobody knows how its parts are.
+  # Component health is unknown while a node is unreachable.
   - source_matchers:
       [alertname =~ "NodeDown|NodeNotBack|NodeSendsNoReports|ProviderDown|ServerDown", node != ""]
     target_matchers:
       [alertname !~ "NodeDown|NodeNotBack|NodeSendsNoReports|ProviderDown|ServerDown", node != ""]
     equal: [cluster, node]
-  # What the servers say of nodes and servers is more exact than what Prometheus sees itself.
+  # Alerts from the RingRift servers are more specific than Prometheus scrape failures.
   - source_matchers: [alertname =~ "NodesDownTogether|ManyNodesSilent"]
     target_matchers: [alertname = RingriftAgentDown]
     equal: [cluster]
@@ -51,7 +51,7 @@ receivers:
   - name: pager
     pagerduty_configs:
       - routing_key_file: /etc/alertmanager/pagerduty-key
-        description: "{{ (index .Alerts 0).Annotations.summary }}{{ if gt (len .Alerts) 1 }} and {{ len .Alerts }} alerts in all{{ end }}"
+        description: "{{ (index .Alerts 0).Annotations.summary }}{{ if gt (len .Alerts) 1 }} ({{ len .Alerts }} alerts in total){{ end }}"
   - name: dead-mans-switch
     webhook_configs:
       - url: https://dead-mans-switch.example/your-id

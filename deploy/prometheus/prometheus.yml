@@ -1,40 +1,40 @@
-# Prometheus for a cluster with health-servers on 10.0.0.1 to 10.0.0.3. Replace these addresses and the name of the cluster.
+# Example Prometheus configuration for servers at 10.0.0.1 to 10.0.0.3. Replace the addresses and the cluster name.
 global:
   scrape_interval: 15s
   evaluation_interval: 15s
-  # Every alert carries it, so that several clusters can share one Alertmanager.
+  # Added to every alert, so that several clusters can share one Alertmanager.
   external_labels: { cluster: main }
 
 rule_files:
   - ringrift.rules.yml
-  # Only if your health-servers do not send their alerts to Alertmanager themselves:
+  # Enable only if your servers do not send alerts directly to Alertmanager:
   # - ringrift-faults.rules.yml
 
 alerting:
   alertmanagers:
     - static_configs: [{ targets: ["127.0.0.1:9093"] }]
 
-# Rules and dashboards use the names of the first two jobs.
+# Rules and dashboards depend on the first two job names.
 scrape_configs:
-  # The cluster as each server sees it, without the values that the agents have measured.
+  # Each server's view of the cluster, excluding agent metrics.
   - job_name: ringrift-servers
     params: { nodes: ["no"] }
     static_configs:
       - targets: ["10.0.0.1:8790", "10.0.0.2:8790", "10.0.0.3:8790"]
 
-  # The values of agents that listen on loopback only, as they do unless told otherwise: one server has those of all nodes. Leave this
-  # job out when Prometheus reaches every agent with the next one. In a large cluster this saves much.
+  # Agent metrics, scraped through one server. Use this job when agents listen only on loopback (the default).
+  # Omit it if the next job reaches every agent, which greatly reduces server load in a large cluster.
   - job_name: ringrift-nodes
     static_configs:
       - targets: ["10.0.0.1:8790"]
 
-  # The values of agents that Prometheus can reach. The servers tell where they are.
+  # Agent metrics, scraped directly. The servers provide service discovery.
   - job_name: ringrift-agents
     http_sd_configs:
       - url: http://10.0.0.1:8790/v1/http_sd
       - url: http://10.0.0.2:8790/v1/http_sd
       - url: http://10.0.0.3:8790/v1/http_sd
-    # Without http_sd, name the agents yourself:
+    # Without http_sd, list the agents statically:
     # static_configs:
     #   - targets: ['10.0.1.1:8791']
     relabel_configs:

@@ -1,50 +1,50 @@
-# Load this file always. It tells when RingRift Health itself cannot tell you anything, and adds up what dashboards show over months.
-# Replace http://ringrift:8790 by the address of one of your servers: that is where the runbooks are.
+# Always load this file. It alerts when RingRift Health itself is down, and defines recording rules for long-range dashboards.
+# Replace http://ringrift:8790 with the address of one of your servers, which host the runbooks.
 groups:
   - name: ringrift-itself
     rules:
-      # Always fires. Send it to a service that calls you when it stops coming: then Prometheus, Alertmanager or the network is broken.
+      # Always firing. Route it to a dead man's switch to detect failures of Prometheus, Alertmanager or the network.
       - alert: RingriftWatchdog
         expr: vector(1)
         labels: { severity: info }
         annotations:
-          summary: Alerts can reach you
-          description: This alert always fires. If it stops, no alert reaches you.
+          summary: The alerting pipeline is working
+          description: This alert is always firing. If it stops arriving, alert delivery is broken.
           runbook_url: http://ringrift:8790/runbooks
       - alert: RingriftServersDown
         expr: absent(up{job="ringrift-servers"} == 1)
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: No health-server answers
-          description: Nobody watches the cluster now. Training goes on. Check the hosts of the servers and their network, then start the servers again.
+          summary: All RingRift servers are unreachable
+          description: The cluster is not being monitored. Training is not affected. Check the server hosts and network, then restart the servers.
           runbook_url: http://ringrift:8790/runbooks/server_down
       - alert: RingriftServerDown
         expr: up{job="ringrift-servers"} == 0
         for: 2m
         labels: { severity: warning }
         annotations:
-          summary: "Health-server {{ $labels.instance }} does not answer"
-          description: The others go on while more than half of them are left. Check its host and network, then start it again. If it is gone for good, start a new server and run `ringrift servers replace OLD NEW`.
+          summary: "RingRift server {{ $labels.instance }} is unreachable"
+          description: Monitoring continues as long as a majority of servers is available. Check the server's host and network, then restart it. If it is permanently lost, start a new server and run `ringrift servers replace OLD NEW`.
           runbook_url: http://ringrift:8790/runbooks/server_down
       - alert: RingriftNoLeader
         expr: max without (instance) (ringrift_quorum_held{job="ringrift-servers"}) == 0
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: The health-servers have no leader
-          description: Nothing new is decided, and no server sends alerts. Start the servers that are down. More than half of them must run and reach one another. If half of them or more are gone for good, run `ringrift servers reset` on one that is left.
+          summary: The RingRift servers have no leader
+          description: Cluster state is not being updated, and no server sends alerts. Start any servers that are down. A majority must be running and able to reach each other. If half or more are permanently lost, run `ringrift servers reset` on a surviving server.
           runbook_url: http://ringrift:8790/runbooks/no_leader
       - alert: RingriftAgentDown
         expr: label_replace(up{job="ringrift-agents"} == 0, "node", "$1", "instance", "(.*)")
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "Prometheus cannot read the metrics of {{ $labels.node }}"
-          description: The node or its agent is down, or a firewall keeps Prometheus from the agent's port. Run ringrift node {{ $labels.node }} to see what the servers know.
+          summary: "Prometheus cannot scrape {{ $labels.node }}"
+          description: The node or its agent is down, or a firewall is blocking the agent's port. Run ringrift node {{ $labels.node }} to see its last known state.
           runbook_url: http://ringrift:8790/runbooks/node_down
 
-  # Servers and agents tell the same values of a node, so each is taken once before anything is added up.
+  # Servers and agents expose the same node metrics, so series are deduplicated before aggregation.
   - name: ringrift-totals
     rules:
       - record: cluster:ringrift_nodes_up:sum

@@ -30,8 +30,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: ringrift-servers, instance: s2 }
             exp_annotations:
-              summary: Health-server s2 does not answer
-              description: The others go on while more than half of them are left. Check its host and network, then start it again. If it is gone for good, start a new server and run `ringrift servers replace OLD NEW`.
+              summary: RingRift server s2 is unreachable
+              description: Monitoring continues as long as a majority of servers is available. Check the server's host and network, then restart it. If it is permanently lost, start a new server and run `ringrift servers replace OLD NEW`.
               runbook_url: http://ringrift:8790/runbooks/server_down
 
   - name: All servers down is critical, also when Prometheus forgot them

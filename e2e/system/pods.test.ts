@@ -68,7 +68,7 @@ async function train(...runs: readonly PodRun[]): Promise<void> {
   await run(`
     kubectl create namespace ml
     cd ${folder}
-    ${manual("Trainings")}
+    ${manual("Training jobs")}
     kubectl --namespace ml create configmap code --from-file ringrift.py --from-file ${import.meta.dirname}/pods/train.py
     until kubectl --namespace ml get serviceaccount default; do sleep 0.2; done
     kubectl --namespace ml create --filename ${file}`);
@@ -94,7 +94,7 @@ async function waitUntilNamed(runs: readonly PodRun[]): Promise<void> {
 }
 
 async function remove(): Promise<void> {
-  const [uninstall = "", deleteNamespace = ""] = manual("Removal").split("\n");
+  const [uninstall = "", deleteNamespace = ""] = manual("Uninstalling").split("\n");
   await run(`kubectl delete namespace ml\n${uninstall}`);
   await expect.poll(leftovers, { interval: 1000 }).toBe(nothing);
   await run(deleteNamespace);
@@ -109,14 +109,14 @@ describe("the image", { timeout: long }, () => {
   });
 
   it("watches a host by the line of README, and is a server without root by that of the manual", async () => {
-    const line = /^docker run .*\\\n.*/m.exec(readFileSync(join(repository, "README.md"), "utf8"))?.[0];
+    const line = /^docker run .*\\\n.*/m.exec(readFileSync(join(repository, "docs/docker.md"), "utf8"))?.[0];
     const status = "curl --silent http://127.0.0.1:8790";
     await inDocker(`(${line}) >/dev/null 2>&1 &`);
     await expect
       .poll(async () => faultsOf(await run(`${status}/v1/nodes`, "gpu-2")), { interval: 1000 })
       .toMatchObject({ "gpu-2": [] });
     expect(await run("stat --format %a /run/ringrift/runs", "gpu-2")).toBe("1777");
-    await inDocker(`docker stop --all\n${manual("Without Kubernetes")}`);
+    await inDocker(`docker stop --all\n${commandsOf("docker", "Server only")[0]}`);
     await soon(`${status}/readyz?verbose`, "gpu-2").toMatch(/\[\+\] ?leader/);
     await inDocker("docker rm --all --force; rm -r /run/ringrift");
   });
@@ -245,7 +245,7 @@ describe("one server of the last release", { timeout: long }, () => {
   });
 
   it("becomes three, of which the leader may fail", async () => {
-    await run(manual("From one server to three"));
+    await run(manual("Scaling up"));
     await soon("ringrift status").toContain("quorum 3 of 3");
     await expectDecisions();
     const leader = "ringrift leader | awk '$1 == \"leader\" { print $2 }'";
@@ -265,7 +265,7 @@ describe("one server of the last release", { timeout: long }, () => {
 
   it("becomes one again", async () => {
     await soon("ringrift status").toContain("quorum 3 of 3");
-    await run(manual("Fewer servers"));
+    await run(manual("Scaling down"));
     await soon("ringrift leader").toMatch(/^leader +ringrift-server-0$/m);
     await expectDecisions();
     await soon("ringrift members").not.toMatch(/ringrift-server-[12]/);

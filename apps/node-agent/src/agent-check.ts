@@ -43,14 +43,14 @@ export function createAgentCheck({ dataDir, damaged, nowSeconds }: AgentCheckOpt
 
 function cannotSave(folder: string, evidence: string): Fault {
   const action = `Free up disk space for ${folder}, or make the directory writable. Daemons keep running.`;
-  return createFault("agent_cannot_save", "node", "The agent cannot write to its data directory", { action, evidence });
+  return createFault("agent_cannot_save", "node", "The agent cannot write to its data directory", {
+    action,
+    evidence,
+  });
 }
 
 function damagedFiles(problems: readonly string[]): Fault {
-  const what =
-    problems.length === 1
-      ? "a corrupt state file"
-      : `${problems.length} corrupt state files`;
+  const what = problems.length === 1 ? "a corrupt state file" : `${problems.length} corrupt state files`;
   return createFault("agent_file_damaged", "node", `The agent ignored ${what} at startup`, {
     evidence: problems.join(" "),
   });

@@ -119,5 +119,7 @@ function onceSoon(work: () => void): () => void {
 function reportCutFaults(names: readonly string[]): readonly Fault[] {
   if (names.length === 0) return [];
   const summary = "Node report truncated: size limit exceeded";
-  return [createFault("report_cut", "node", summary, { evidence: `Oversized sections: ${names.join(", ")}.` })];
+  return [
+    createFault("report_cut", "node", summary, { evidence: `Oversized sections: ${names.join(", ")}.` }),
+  ];
 }

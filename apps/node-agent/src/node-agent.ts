@@ -104,7 +104,10 @@ export async function startNodeAgent(config: NodeAgentConfig, context: ProgramCo
     const urls = mesh.servers().map(({ url }) => url);
     if (refused.refused_by_peer === undefined && refused.key === undefined)
       log.warn(`No server has responded yet: ${urls.join(", ")}. Check the address and port.`);
-    else log.warn("The servers rejected this agent. Run `ringrift doctor` with the agent's settings to find the cause.");
+    else
+      log.warn(
+        "The servers rejected this agent. Run `ringrift doctor` with the agent's settings to find the cause.",
+      );
   }, noServerMs);
 
   /**

@@ -26,7 +26,7 @@ labels: {{ include "ringrift.labels" (list (first .) (last .)) }}
 {{- define "ringrift.image" -}}
 image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
 imagePullPolicy: {{ .Values.image.pullPolicy }}
-# Without it, a wrong setting shows only as exit code 78.
+# Without this, an invalid setting is reported only as exit code 78.
 terminationMessagePolicy: FallbackToLogsOnError
 {{- end }}
 

@@ -37,12 +37,12 @@ spec:
             {{- $_ := set $own "NVIDIA_VISIBLE_DEVICES" (ternary "" "all" (empty $agent.runtimeClassName)) }}
             {{- include "ringrift.env" (list . $own) | trim | nindent 12 }}
             {{- with $agent.extraEnv }}{{ toYaml . | nindent 12 }}{{ end }}
-          # It listens on the node's loopback, where only the kubelet and the node's own programs reach it.
+          # The agent listens on loopback, so only the kubelet and local processes can reach it.
           {{- $port := .Values.settings.RINGRIFT_AGENT_PORT | default 8791 | int }}
           readinessProbe: { httpGet: { host: 127.0.0.1, path: /readyz, port: {{ $port }} }, periodSeconds: 3, timeoutSeconds: 3, failureThreshold: 5 }
           livenessProbe: { httpGet: { host: 127.0.0.1, path: /livez, port: {{ $port }} }, periodSeconds: 30, timeoutSeconds: 15, failureThreshold: 10 }
           resources: {{ toJson $agent.resources }}
-          # For the kernel log, the GPUs, the drives, and the environment of ranks.
+          # Required to read the kernel log, GPUs, drives and the environment of training processes.
           securityContext: { privileged: true, runAsUser: 0, runAsGroup: 0, readOnlyRootFilesystem: true }
           volumeMounts:
             - { name: host, mountPath: /host, readOnly: true, mountPropagation: HostToContainer }

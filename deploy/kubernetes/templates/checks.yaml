@@ -1,21 +1,21 @@
 {{- /* Says at once what would else be pods that never start, or a value that does nothing. */}}
 {{- $count := int .Values.servers.count }}
 {{- if or (lt $count 1) (gt $count 7) }}
-{{- fail "servers.count must be 1 to 7. With 3, one server may fail." }}
+{{- fail "servers.count must be between 1 and 7. Use 3 to tolerate the failure of one server." }}
 {{- end }}
 {{- $name := include "ringrift.name" . }}
 {{- $before := lookup "apps/v1" "StatefulSet" .Release.Namespace (print $name "-server") | dig "spec" "replicas" 0 | int }}
 {{- $listed := int .Values.servers.listed }}
 {{- /* Once `ringrift servers` has changed the list, it no longer follows the pods, and the chart cannot read it. */}}
 {{- if and $listed (gt $count $listed) }}
-{{- fail (printf "servers.listed is %d, so new servers do not join by themselves. Add --set servers.listed=%d. After the upgrade, run for each new pod: ringrift servers add ws://POD.%s-servers.%s.svc:8790/mesh" $listed $count $name .Release.Namespace) }}
+{{- fail (printf "servers.listed is %d, so new servers do not join automatically. Add --set servers.listed=%d. After the upgrade, run for each new pod: ringrift servers add ws://POD.%s-servers.%s.svc:8790/mesh" $listed $count $name .Release.Namespace) }}
 {{- /* Kubernetes ends the pods at once, and only a majority of the present list can remove them from it. */}}
 {{- else if or (lt $count $listed) (and (not $listed) (le (mul 2 $count) $before)) }}
 {{- $steps := list }}
 {{- range $i := untilStep (sub (max $before $listed) 1 | int) (sub $count 1 | int) -1 }}
 {{- $steps = append $steps (printf "ringrift servers remove %s-server-%d" $name $i) }}
 {{- end }}
-{{- $why := ternary (printf "servers.listed is %d, so the list of servers does not follow servers.count" $listed) (printf "%d of %d servers cannot elect a leader" $count $before) (gt $listed 0) }}
+{{- $why := ternary (printf "servers.listed is %d, so the server list does not follow servers.count" $listed) (printf "%d of %d servers cannot elect a leader" $count $before) (gt $listed 0) }}
 {{- fail (printf "%s. First run: %s. Then upgrade with --set servers.count=%d --set servers.listed=%d" $why (join "; " $steps) $count $count) }}
 {{- end }}
 {{- $known := dict "" (list "image" "existingSecret" "settings" "keepData" "servers" "agent" "serviceMonitor" "global" "enabled") }}
@@ -27,7 +27,7 @@
 {{- range $group, $names := $known }}
 {{- range $key := keys (ternary (omit $.Values) (get $.Values $group) (empty $group)) }}
 {{- if not (has $key $names) }}
-{{- fail (printf "The chart has no value %s. It has: %s." (trimPrefix "." (print $group "." $key)) (join ", " (without $names "global" (ternary "enabled" "" (empty $group))))) }}
+{{- fail (printf "Unknown chart value %s. Valid values: %s." (trimPrefix "." (print $group "." $key)) (join ", " (without $names "global" (ternary "enabled" "" (empty $group))))) }}
 {{- end }}
 {{- end }}
 {{- end }}
@@ -41,12 +41,12 @@
 {{- end }}
 {{- end }}
 {{- if not $hasDefault }}
-{{- fail "This cluster has no default StorageClass for the servers' volumes. Name one with --set servers.storageClass=NAME, or go without volumes: --set servers.storage=" }}
+{{- fail "This cluster has no default StorageClass for the server volumes. Specify one with --set servers.storageClass=NAME, or disable persistence: --set servers.storage=" }}
 {{- end }}
 {{- end }}
 {{- with .Values.agent.runtimeClassName }}
 {{- if not (lookup "node.k8s.io/v1" "RuntimeClass" "" .) }}
-{{- fail (printf "This cluster has no RuntimeClass %s, so no agent would start. See: kubectl get runtimeclasses" .) }}
+{{- fail (printf "This cluster has no RuntimeClass %s, so agent pods cannot start. List the available classes with: kubectl get runtimeclasses" .) }}
 {{- end }}
 {{- end }}
 {{- end }}

@@ -1,4 +1,4 @@
-# Trainings do not push these pods from their nodes. And unlike system-node-critical, it never ends a training to make room.
+# Protects these pods from preemption by training jobs. Unlike system-node-critical, this class never preempts other pods.
 apiVersion: scheduling.k8s.io/v1
 kind: PriorityClass
 metadata:

@@ -9,7 +9,7 @@ kind: ConfigMap
 metadata: {{- include "ringrift.metadata" (list . (print $name "-installed") "removal") | nindent 2 }}
 data: { installed: "true" }
 ---
-# Runs after `helm uninstall`: it removes what the agents have written on their nodes.
+# Runs after `helm uninstall` to remove agent data from the nodes.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata: {{- include "ringrift.metadata" (list . (print $name "-removal") "removal") | nindent 2 }}
@@ -27,7 +27,7 @@ spec:
       containers:
         - name: removal
           {{- include "ringrift.image" . | nindent 10 }}
-          # Again and again, since an agent saves its state while it ends. A node that `ringrift up` has set up keeps its files.
+          # Repeats because agents save their state during shutdown. Nodes set up with `ringrift up` keep their files.
           command:
             - sh
             - -c

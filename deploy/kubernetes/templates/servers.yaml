@@ -7,7 +7,7 @@ metadata: {{- include "ringrift.metadata" (list . (print $name "-server") "serve
 spec:
   serviceName: {{ $name }}-servers
   replicas: {{ $servers.count }}
-  # All start at once. An upgrade goes one by one, and each has time to join the others before the next one stops.
+  # Pods start in parallel. Upgrades are rolling, with time for each server to rejoin before the next one stops.
   podManagementPolicy: Parallel
   minReadySeconds: 5
   persistentVolumeClaimRetentionPolicy: { whenDeleted: {{ ternary "Retain" "Delete" .Values.keepData }}, whenScaled: Retain }
@@ -37,7 +37,7 @@ spec:
             {{- include "ringrift.env" (list . $own) | trim | nindent 12 }}
             {{- with $servers.extraEnv }}{{ toYaml . | nindent 12 }}{{ end }}
           ports: [{ name: http, containerPort: 8790 }]
-          # Not /readyz: people need the page most when there is no quorum, and an upgrade that brings it back must not wait for it.
+          # Not /readyz: the dashboard must stay reachable without a quorum, and an upgrade that restores quorum must not block on it.
           readinessProbe: { httpGet: { path: /livez, port: http }, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 5 }
           livenessProbe: { httpGet: { path: /livez, port: http }, periodSeconds: 20, timeoutSeconds: 10, failureThreshold: 6 }
           resources: {{ toJson $servers.resources }}

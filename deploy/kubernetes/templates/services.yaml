@@ -1,5 +1,5 @@
 {{- $name := include "ringrift.name" . }}
-# Gives each server a name. The names are there from their first second.
+# Headless Service that gives each server a DNS name, even before it is ready.
 apiVersion: v1
 kind: Service
 metadata: {{- include "ringrift.metadata" (list . (print $name "-servers") "mesh") | nindent 2 }}
@@ -9,7 +9,7 @@ spec:
   selector: {{ include "ringrift.labels" (list . "server") }}
   ports: [{ name: http, port: 8790 }]
 ---
-# For people and programs: any server that answers.
+# Dashboard and API endpoint. Routes to any available server.
 apiVersion: v1
 kind: Service
 metadata: {{- include "ringrift.metadata" (list . $name "server") | nindent 2 }}
@@ -27,7 +27,7 @@ metadata:
   labels: {{ include "ringrift.labels" (list . "server") | fromJson | merge (deepCopy .Values.serviceMonitor.labels) | toJson }}
 spec:
   selector: { matchLabels: {{ include "ringrift.selector" (list . "server") }} }
-  # The rules and dashboards of RingRift use these two names of jobs. One server has the values of all nodes.
+  # The bundled rules and dashboards depend on these two job names. Every server exposes the metrics of all nodes.
   endpoints:
     {{- range $job := list "ringrift-servers" "ringrift-nodes" }}
     - port: http
@@ -44,7 +44,7 @@ spec:
         {{- end }}
         - { action: replace, targetLabel: job, replacement: {{ $job }} }
         - { action: replace, targetLabel: instance, sourceLabels: [__meta_kubernetes_pod_name] }
-        # Rules compare servers in all but `instance`.
+        # The rules require server series to differ only in `instance`.
         - { action: labeldrop, regex: pod }
     {{- end }}
 {{- end }}

@@ -204,11 +204,15 @@ class KeyedElector implements EtcdElector {
     }
     if (own.overtakenBy === null) this.#step({ type: "generation_seen", generation });
     else {
-      this.#options.log("error", "Other servers use a different elector. This server can no longer be the leader.", {
-        elector: this.kind,
-        others: own.overtakenBy,
-        nextStep: "Set the same RINGRIFT_ELECTOR on every server and restart this one.",
-      });
+      this.#options.log(
+        "error",
+        "Other servers use a different elector. This server can no longer be the leader.",
+        {
+          elector: this.kind,
+          others: own.overtakenBy,
+          nextStep: "Set the same RINGRIFT_ELECTOR on every server and restart this one.",
+        },
+      );
       this.#step({ type: "resign" });
     }
   }

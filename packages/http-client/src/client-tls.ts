@@ -62,8 +62,7 @@ function read(file: string): string {
 function bad(message: string, cause?: unknown): HttpClientError {
   return new HttpClientError(message, {
     code: "BAD_TLS",
-    nextStep:
-      "Provide PEM files: the CA certificate, and an unexpired certificate with its private key.",
+    nextStep: "Provide PEM files: the CA certificate, and an unexpired certificate with its private key.",
     ...(cause === undefined ? {} : { cause }),
   });
 }

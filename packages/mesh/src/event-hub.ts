@@ -125,9 +125,7 @@ export class EventHub {
   /** The names are those of all facts and checks that are cut now. */
   reportCut(names: readonly string[]): void {
     const message =
-      names.length === 0
-        ? "report is within the size limit again"
-        : "oversized report sections truncated";
+      names.length === 0 ? "report is within the size limit again" : "oversized report sections truncated";
     this.#log("warn", message, { names });
     this.#emit({ type: "report_cut", names });
   }
@@ -168,7 +166,10 @@ export class EventHub {
       try {
         listener(event);
       } catch (error) {
-        this.#log("error", "mesh event listener threw an exception", { event: event.type, error: errorText(error) });
+        this.#log("error", "mesh event listener threw an exception", {
+          event: event.type,
+          error: errorText(error),
+        });
       }
     }
   }

@@ -5,8 +5,11 @@ export class MeshError extends RingRiftError {}
 
 /** An agent that does not know a question. */
 export function agentTooOld(agent: string, version: string): MeshError {
-  return new MeshError(`The agent on ${agent} runs version ${version}, which does not support this operation.`, {
-    code: "AGENT_TOO_OLD",
-    nextStep: "Upgrade ringrift-node-agent on that node to the server's version.",
-  });
+  return new MeshError(
+    `The agent on ${agent} runs version ${version}, which does not support this operation.`,
+    {
+      code: "AGENT_TOO_OLD",
+      nextStep: "Upgrade ringrift-node-agent on that node to the server's version.",
+    },
+  );
 }

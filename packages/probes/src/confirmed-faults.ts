@@ -117,7 +117,7 @@ function unconfirmed(fault: Fault, { confirmed, worse }: Held, raise: number): F
   const severity = confirmed === "degraded" ? "warning" : "info";
   return withEvidence(
     { ...fault, severity },
-    `Seen in ${worse} of the ${raise} looks in a row that confirm it`,
+    `Awaiting confirmation: seen in ${worse} of ${raise} consecutive runs`,
   );
 }
 

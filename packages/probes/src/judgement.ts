@@ -87,7 +87,7 @@ export function toFinding(
 }
 
 function readingsCut(check: string, dropped: number): Fault {
-  const summary = `Check ${check} finds more values than its report holds: ${dropped} are left out`;
+  const summary = `Check ${check} exceeded the report size limit: ${dropped} metrics dropped`;
   return createFault("report_cut", `check:${check}`, summary);
 }
 
@@ -98,7 +98,7 @@ export function conclude(
 ): { readonly faults: readonly Fault[]; readonly state: SignalState; readonly reason: string } {
   const known = distinctFaults(found);
   if (absence === "unknown" && reportedBy === undefined) {
-    const summary = (why: string): string => `Check ${check} gave no result: ${why}`;
+    const summary = (why: string): string => `Check ${check} unavailable: ${why}`;
     const faults = [
       ...known,
       noResult(`check:${check}`, summary(reason), action, drainAdvice, summary(shortReason)),
@@ -110,7 +110,7 @@ export function conclude(
     };
   }
   if (known.length > 0) return { faults: known, state: stateOfFaults(known), reason: reasonOfFaults(known) };
-  const pointer = reportedBy === undefined ? "" : `; see the check ${reportedBy}`;
+  const pointer = reportedBy === undefined ? "" : `; see the ${reportedBy} check`;
   return { faults: [], state: absence ?? "healthy", reason: reason + pointer };
 }
 

@@ -103,8 +103,8 @@ async function readInThread(path: string, isRecord: boolean, signal: AbortSignal
 function tooLong(path: string): ProbeError {
   return new ProbeError(
     "PROBE_BAD_INPUT",
-    `${path} is longer than ${maxFileBytes} bytes.`,
-    "Check that RINGRIFT_HOST_ROOT names the root of a real host.",
+    `${path} exceeds ${maxFileBytes} bytes.`,
+    "Check that RINGRIFT_HOST_ROOT points to the host's root file system.",
   );
 }
 
@@ -138,8 +138,8 @@ export async function requireKernelFile(path: string, signal: AbortSignal): Prom
   if (text !== null) return text;
   throw new ProbeError(
     "PROBE_UNREADABLE",
-    `${path} does not exist, so there is nothing to judge.`,
-    "This check needs Linux with procfs. In a container, mount the host's / with all below it and name the place with RINGRIFT_HOST_ROOT.",
+    `${path} does not exist.`,
+    "This check requires Linux with procfs. In a container, mount the host's / recursively and set RINGRIFT_HOST_ROOT to the mount point.",
   );
 }
 
@@ -171,7 +171,7 @@ function isAbsent(error: unknown): boolean {
 function unreadable(path: string, error: unknown): ProbeError {
   return new ProbeError(
     "PROBE_UNREADABLE",
-    `${path} could not be read: ${errorText(error)}.`,
+    `Failed to read ${path}: ${errorText(error)}.`,
     "Check the permissions of the user that runs the agent.",
     error,
   );

@@ -15,7 +15,7 @@ export class ProbeError extends RingRiftError {
 export function badInput(source: string, expected: string): ProbeError {
   return new ProbeError(
     "PROBE_BAD_INPUT",
-    `${source} does not have the expected form: ${expected}.`,
-    `Look at ${source} on this host; if it is right, report it as a parser fault.`,
+    `Failed to parse ${source}: expected ${expected}.`,
+    `Inspect ${source} on this host. If its contents are valid, report a parser bug.`,
   );
 }

@@ -135,9 +135,9 @@ export function createProgramRunner(
         // A shell that could not start what its script asks for has found nothing.
         const lacked = code === 0 ? null : shortageSaid(said);
         if (ending !== null) settle(ending);
-        else if (killedBy !== null) settle({ kind: "failed", reason: `ended by ${killedBy}` });
+        else if (killedBy !== null) settle({ kind: "failed", reason: `killed by ${killedBy}` });
         else if (lacked !== null)
-          settle({ kind: "failed", reason: `it could start nothing: ${shortages[lacked].reason}` });
+          settle({ kind: "failed", reason: `failed to start a subprocess: ${shortages[lacked].reason}` });
         else settle({ kind: "exited", code: code ?? 255, stdout: stdout.text(), stderr: said });
       });
     });
@@ -199,7 +199,7 @@ function isMissing(error: unknown): boolean {
 
 function startProblem(error: unknown): string {
   const shortage = shortageOf(error);
-  return shortage === null ? errorText(error) : `it could not be started: ${shortages[shortage].reason}`;
+  return shortage === null ? errorText(error) : `failed to start: ${shortages[shortage].reason}`;
 }
 
 function killGroup(child: ChildProcess): void {

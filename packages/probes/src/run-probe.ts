@@ -21,7 +21,7 @@ export async function runProbe(probe: Probe, nowSeconds: () => number): Promise<
     const ageSeconds = Math.max(0, Math.round(startedAt - since));
     return failed(
       probe,
-      `The last run of this check is not finished after ${ageSeconds} s. No new run was started.`,
+      `The previous run is still in progress after ${ageSeconds} s. This run was skipped.`,
       "Look for processes in uninterruptible sleep (ps -eo state,pid,cmd | grep ^D); a hung driver or disk needs a reboot.",
       startedAt,
       startedAt,
@@ -43,8 +43,8 @@ export async function runProbe(probe: Probe, nowSeconds: () => number): Promise<
       controller.abort(new Error("time-out"));
       return failed(
         probe,
-        `no answer within ${probe.timeoutSeconds} s`,
-        `Check what it reads: ${probe.reads}.`,
+        `timed out after ${probe.timeoutSeconds} s`,
+        `Inspect the check's data sources: ${probe.reads}.`,
         nowSeconds(),
         startedAt,
         true,

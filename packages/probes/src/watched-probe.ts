@@ -108,7 +108,7 @@ const lookAgainSeconds = 15;
 function withoutTimeouts(outcome: ProbeOutcome): ProbeOutcome {
   const faults = outcome.faults.filter((fault) => !isTimeout(fault));
   if (faults.length === outcome.faults.length) return outcome;
-  const reason = "The agent itself was too slow to check. It checks again soon.";
+  const reason = "The check timed out because the agent was overloaded. It will be retried shortly.";
   return { ...outcome, faults, lookAgainSeconds, report: { ...outcome.report, state: "unknown", reason } };
 }
 

@@ -41,8 +41,7 @@ export const clusterDashboard: Dashboard = {
     },
     {
       title: "Missing GPUs",
-      description:
-        "Expected GPUs that nvidia-smi does not list. Excludes unreachable nodes.",
+      description: "Expected GPUs that nvidia-smi does not list. Excludes unreachable nodes.",
       type: "stat",
       queries: [
         {

@@ -27,7 +27,12 @@ function duplicateProblems(
 ): DefinitionProblem[] {
   const earlier = first.get(name);
   if (earlier === index) return [];
-  return [{ path: ["daemons", index, "name"], reason: `duplicate name "${name}", already used by daemons[${earlier}]` }];
+  return [
+    {
+      path: ["daemons", index, "name"],
+      reason: `duplicate name "${name}", already used by daemons[${earlier}]`,
+    },
+  ];
 }
 
 function restartProblems({ restart, exits, schedule }: DaemonDefinition, index: number): DefinitionProblem[] {

@@ -32,7 +32,7 @@ function defaultsOf(table: string): (readonly [string, string])[] {
       .map((cell) => cell.trim()),
   );
   return lines.flatMap(([names = "", ...cells]) =>
-    head[1] === "default"
+    head[1] === "Default"
       ? names.split(", ").map((name, place) => [name, cells[0]?.split(", ")[place] ?? ""] as const)
       : cells.flatMap((cell, place) =>
           cell === "–" ? [] : [[`${head[place + 1]}.${names}`, cell] as const],
@@ -43,7 +43,7 @@ function defaultsOf(table: string): (readonly [string, string])[] {
 const rows = new Map(
   readFileSync(new URL("../../../../docs/daemons.md", import.meta.url), "utf8")
     .split("\n\n")
-    .filter((block) => block.startsWith("| key |"))
+    .filter((block) => block.startsWith("| Key |"))
     .flatMap(defaultsOf),
 );
 

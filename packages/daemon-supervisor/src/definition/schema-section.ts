@@ -16,7 +16,9 @@ export function section<Keys extends z.core.$ZodLooseShape>(shape: Keys) {
 
 function unknownKeyText(key: string, known: readonly string[]): string {
   const near = nearestName(key, known);
-  return near === null ? `unknown key; valid keys: ${known.join(", ")}` : `unknown key; did you mean ${near}?`;
+  return near === null
+    ? `unknown key; valid keys: ${known.join(", ")}`
+    : `unknown key; did you mean ${near}?`;
 }
 
 export const word = z.string().refine((text) => !text.includes("\0"), "must not contain a NUL character");

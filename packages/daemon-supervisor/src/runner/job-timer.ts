@@ -49,7 +49,9 @@ export class JobTimer {
   arm(busySince: number | null): string {
     this.#setNext();
     const skipped = busySince === null ? 0 : skippedRuns(this.#schedule, busySince, this.#wallMs());
-    return skipped === 0 ? this.#nextText() : `${this.#nextText()} (${skipped} skipped during the previous run)`;
+    return skipped === 0
+      ? this.#nextText()
+      : `${this.#nextText()} (${skipped} skipped during the previous run)`;
   }
 
   cancel(): void {

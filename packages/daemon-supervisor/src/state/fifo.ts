@@ -16,8 +16,7 @@ export function makeFifos(paths: readonly string[]): void {
     `Failed to create named pipe ${missing[0]}: ${error?.message ?? stderr.toString().trim()}`,
     {
       code: "STATE_UNUSABLE",
-      nextStep:
-        "Keep the state directory on a local file system, and install mkfifo (coreutils).",
+      nextStep: "Keep the state directory on a local file system, and install mkfifo (coreutils).",
     },
   );
 }

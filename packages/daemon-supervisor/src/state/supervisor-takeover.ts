@@ -182,7 +182,9 @@ export class SupervisorTakeover {
           const before = logs.problem;
           logs.take(update);
           if (logs.problem !== null && logs.problem !== before)
-            log("error", `Some output from ${update.name} was lost: ${logs.problem}`, { daemon: update.name });
+            log("error", `Some output from ${update.name} was lost: ${logs.problem}`, {
+              daemon: update.name,
+            });
         },
         onProblem: (text) => log("error", text),
       },
@@ -230,8 +232,7 @@ export class SupervisorTakeover {
     const { log } = this.#options;
     log("info", `stopping ${name} (pid ${run.pid}), which is no longer defined`, { daemon: name });
     const left = await endLeftRun(run, this.containment(name, run.token));
-    if (left.length > 0)
-      log("error", `failed to kill ${name}: pid ${left.join(", ")}`, { daemon: name });
+    if (left.length > 0) log("error", `failed to kill ${name}: pid ${left.join(", ")}`, { daemon: name });
   }
 }
 

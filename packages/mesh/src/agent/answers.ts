@@ -46,7 +46,10 @@ export class Answers {
     const { answerQuestion, nodeId, version } = this.#options.mesh;
     if (question.type === "unknown" || answerQuestion === undefined) throw agentTooOld(nodeId, version);
     if (this.#pending > limits.answersPending)
-      throw full(`${nodeId} is already processing ${limits.answersPending} requests.`, "Try again in a moment.");
+      throw full(
+        `${nodeId} is already processing ${limits.answersPending} requests.`,
+        "Try again in a moment.",
+      );
     return await answerQuestion(question);
   }
 

@@ -178,7 +178,9 @@ export abstract class DurableVoter {
     this.#onCopy = null;
     const voting = this.able();
     if (voting === null)
-      throw new MeshError(this.refusal?.why ?? "This server is not currently voting.", { code: "SERVERS_UNSAFE" });
+      throw new MeshError(this.refusal?.why ?? "This server is not currently voting.", {
+        code: "SERVERS_UNSAFE",
+      });
     const kept = voting.state === null ? voting.joiningVoter.newest : voting.state.copy;
     const copy = copies.reduce((a, b) => (compareStamps(b, a) > 0 ? b : a), kept);
     const term = Math.max(voting.state?.term ?? 0, copy.term, firstTermAt(wallMs())) + resetTerms;

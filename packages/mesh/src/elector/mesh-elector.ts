@@ -91,11 +91,15 @@ export class MeshElector extends DurableVoter implements Elector {
     if (!isNew) return;
     const { overtakenBy } = own;
     if (overtakenBy !== null) {
-      this.options.log("error", "other servers use a different elector; this server is excluded from elections", {
-        elector: this.kind,
-        others: overtakenBy,
-        nextStep: "Set the same RINGRIFT_ELECTOR on every server and restart this one.",
-      });
+      this.options.log(
+        "error",
+        "other servers use a different elector; this server is excluded from elections",
+        {
+          elector: this.kind,
+          others: overtakenBy,
+          nextStep: "Set the same RINGRIFT_ELECTOR on every server and restart this one.",
+        },
+      );
     }
     this.onChange();
   }
@@ -121,7 +125,8 @@ export class MeshElector extends DurableVoter implements Elector {
     const overtakenBy = this.voting?.files.generation.overtakenBy ?? null;
     if (overtakenBy !== null) return `other servers have switched to the ${overtakenBy} elector`;
     const unheard = this.voting?.joiningVoter ? missing(this.voting.joiningVoter) : 0;
-    if (unheard > 0) return `This server has no saved vote. It can vote once ${unheard} more of the servers respond.`;
+    if (unheard > 0)
+      return `This server has no saved vote. It can vote once ${unheard} more of the servers respond.`;
     return `${have} of ${this.list.servers.length} voters reachable, ${need} needed`;
   }
 }

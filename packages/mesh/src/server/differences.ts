@@ -72,7 +72,8 @@ export function refusalDifference(
   switch (other?.reason) {
     case "cluster":
       return (
-        settingsDifference(own, other.peer) ?? unknown("a different cluster ID", "Check that RINGRIFT_CLUSTER_ID is the same on all servers.")
+        settingsDifference(own, other.peer) ??
+        unknown("a different cluster ID", "Check that RINGRIFT_CLUSTER_ID is the same on all servers.")
       );
     case "voter_unknown":
     case "voters_differ":
@@ -80,7 +81,10 @@ export function refusalDifference(
         ((other.peer.timing.election === null) === (own.timing.election === null)
           ? null
           : settingsDifference(own, other.peer)) ?? {
-          own: { has: "", toGet: `That server uses the list from its startup configuration. ${setList(own.list)}` },
+          own: {
+            has: "",
+            toGet: `That server uses the list from its startup configuration. ${setList(own.list)}`,
+          },
           other: {
             has: "a different server list",
             toGet: "Set RINGRIFT_SERVERS on NAME to match the other servers, and restart it.",
@@ -88,9 +92,15 @@ export function refusalDifference(
         }
       );
     case "timing":
-      return unknown("different election timing", "Set the election timing on NAME to match the other servers, and restart it.");
+      return unknown(
+        "different election timing",
+        "Set the election timing on NAME to match the other servers, and restart it.",
+      );
     case "version":
-      return unknown("an incompatible protocol version", "Install the same version on NAME as on the other servers.");
+      return unknown(
+        "an incompatible protocol version",
+        "Install the same version on NAME as on the other servers.",
+      );
     case "certificate":
       return unknown(
         "an invalid certificate",

@@ -51,10 +51,13 @@ export class ListOrders {
     };
     const there = roster.addresses().find(({ url, voter }) => url === order.add && voter !== order.remove);
     if (there !== undefined && order.remove !== undefined)
-      throw new MeshError(`${views.called(there.voter)} is already in the server list; nothing was changed.`, {
-        code: "BAD_SERVERS",
-        nextStep: `To remove the old server without a replacement, run: ringrift servers remove ${shellWord(views.called(order.remove))}`,
-      });
+      throw new MeshError(
+        `${views.called(there.voter)} is already in the server list; nothing was changed.`,
+        {
+          code: "BAD_SERVERS",
+          nextStep: `To remove the old server without a replacement, run: ringrift servers remove ${shellWord(views.called(order.remove))}`,
+        },
+      );
     const deadline = now() + limits.listOrderMs;
     let askedAt: number | null = null;
     for (
@@ -75,7 +78,8 @@ export class ListOrders {
     if (askedAt !== null) throw unconfirmed();
     throw new MeshError("This server has no known leader; nothing was changed.", {
       code: "NO_LEADER",
-      nextStep: "Start more servers, or try another server. If a majority is permanently lost, run: ringrift servers reset",
+      nextStep:
+        "Start more servers, or try another server. If a majority is permanently lost, run: ringrift servers reset",
     });
   }
 
@@ -149,13 +153,10 @@ export class ListOrders {
         nextStep: "To remove a server from a working cluster, run: ringrift servers remove NAME",
       });
     if (!isAlone && (wasLed || isAboutToElect))
-      throw new MeshError(
-        "Other servers responded recently and may have a leader; nothing was changed.",
-        {
-          code: "SERVERS_UNSAFE",
-          nextStep: "Check with `ringrift servers`. If they are permanently lost, retry in 30 s.",
-        },
-      );
+      throw new MeshError("Other servers responded recently and may have a leader; nothing was changed.", {
+        code: "SERVERS_UNSAFE",
+        nextStep: "Check with `ringrift servers`. If they are permanently lost, retry in 30 s.",
+      });
     const own = [...roster.addresses(), ...roster.started].find(({ voter }) => voter === self);
     if (own === undefined)
       throw new MeshError("This server's address is not in any server list; nothing was changed.", {

@@ -76,6 +76,9 @@ function keyCause(kid: string | null, { kids }: OwnSettings): Cause {
   if (kid === null)
     return ["no key presented", `If the keys have an expiration date, check the node's clock. ${newKey}`];
   return kids.includes(kid)
-    ? [`key ${kid} has expired according to the server clock`, `Check that the node and server clocks agree. ${newKey}`]
+    ? [
+        `key ${kid} has expired according to the server clock`,
+        `Check that the node and server clocks agree. ${newKey}`,
+      ]
     : [`unknown key ${plain(kid)}`, newKey];
 }

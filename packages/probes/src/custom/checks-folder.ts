@@ -31,8 +31,8 @@ export function loadChecksFolder(folder: string, taken: ReadonlySet<string>): Ch
       .filter((file) => !isLeftoverFile(file))
       .sort();
   } catch (error) {
-    const reason = `The folder ${folder} cannot be read: ${errorText(error)}`;
-    const action = `Create the folder and let the agent's user read it, or correct RINGRIFT_CHECKS_DIR. ${thenReload}`;
+    const reason = `Failed to read directory ${folder}: ${errorText(error)}`;
+    const action = `Create the directory and make it readable by the agent's user, or correct RINGRIFT_CHECKS_DIR. ${thenReload}`;
     return { definitions: [], refused: [{ name: freeName(folderName, taken), reason, action }] };
   }
   const programs = files.flatMap((file) => {
@@ -42,8 +42,8 @@ export function loadChecksFolder(folder: string, taken: ReadonlySet<string>): Ch
   });
   // Such a folder was hardly made for checks, so that none of its programs may run.
   if (programs.length > maxChecks) {
-    const reason = `The folder ${folder} has ${programs.length} programs (limit ${maxChecks}), so none of them runs`;
-    const action = `Correct RINGRIFT_CHECKS_DIR, or remove programs from the folder. ${thenReload}`;
+    const reason = `Skipped directory ${folder}: it contains ${programs.length} executables (limit ${maxChecks})`;
+    const action = `Correct RINGRIFT_CHECKS_DIR, or remove executables from the directory. ${thenReload}`;
     return { definitions: [], refused: [{ name: freeName(folderName, taken), reason, action }] };
   }
   const names = new Set(taken);
@@ -75,17 +75,17 @@ function mistakeOf(
 ): Omit<RefusedCheck, "name"> | null {
   if (!checkName.test(name))
     return {
-      reason: `${path} does not run: "${name}" cannot be the name of a check`,
-      action: `Rename the file: a letter first, then up to 49 letters, digits, dashes and underscores, then any ending. ${thenReload}`,
+      reason: `${path} was skipped: "${name}" is not a valid check name`,
+      action: `Rename the file: use a letter followed by up to 49 letters, digits, hyphens and underscores, with any extension. ${thenReload}`,
     };
   if ((mode & 0o022) !== 0)
     return {
-      reason: `${path} does not run: its group or everyone may change the file`,
+      reason: `${path} was skipped: the file is group- or world-writable`,
       action: `Run: chmod go-w ${shellWord(path)}. ${thenReload}`,
     };
   if (names.has(name))
     return {
-      reason: `${path} does not run: another check is called ${name}`,
+      reason: `${path} was skipped: duplicate check name ${name}`,
       action: `Rename the file. ${thenReload}`,
     };
   return null;

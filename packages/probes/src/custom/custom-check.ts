@@ -82,7 +82,7 @@ function createRefusedCheck({ name, reason, action }: RefusedCheck, nowSeconds: 
     {
       name: `custom.${name}`,
       title: `Custom check ${name}`,
-      reads: "the folder of custom checks",
+      reads: "the custom checks directory",
       intervalSeconds: standardCheck.intervalSeconds,
       timeoutSeconds: standardCheck.timeoutSeconds,
       cost: "nothing",
@@ -109,10 +109,10 @@ export function createCustomCheck(definition: CheckDefinition, nowSeconds: () =>
     {
       name,
       title: `Custom check ${definition.name}`,
-      reads: `${program}: its exit code and what it prints`,
+      reads: `${program}: exit code and output`,
       intervalSeconds: definition.intervalSeconds,
       timeoutSeconds: timeoutSeconds + marginSeconds,
-      cost: "what the program takes",
+      cost: "depends on the command",
       startsProgram: true,
       confirmRuns,
       async check(signal) {
@@ -139,10 +139,10 @@ function runOf(program: string, run: ProgramRun): PluginRun {
     case "failed":
       return { kind: "no_answer", reason: `${program}: ${run.reason}` };
     case "too_long":
-      return { kind: "no_answer", reason: `printed more than ${run.limitBytes} bytes and was ended` };
+      return { kind: "no_answer", reason: `killed after its output exceeded ${run.limitBytes} bytes` };
     case "timed_out":
-      return { kind: "no_answer", reason: `gave no answer within ${run.afterSeconds} s and was ended` };
+      return { kind: "no_answer", reason: `timed out after ${run.afterSeconds} s and was killed` };
     case "hung":
-      return { kind: "no_answer", reason: `could not be ended for ${Math.round(run.forSeconds)} s` };
+      return { kind: "no_answer", reason: `hung for ${Math.round(run.forSeconds)} s and cannot be killed` };
   }
 }

@@ -40,7 +40,7 @@ const units: Readonly<Record<string, { readonly reading: string; readonly factor
 
 export const customReadings: readonly CatalogedReading[] = [
   ...new Set(Object.values(units).map(({ reading }) => reading)),
-].map((name) => ({ name, labels: ["check", "label"], meaning: "performance data of your own check" }));
+].map((name) => ({ name, labels: ["check", "label"], meaning: "performance data from a custom check" }));
 
 /**
  * Judges one run by its exit code. The text is the reason, the performance data become readings.
@@ -53,7 +53,7 @@ export function judgePlugin(name: string, run: PluginRun, severity: CheckSeverit
       faults: [],
       absence: "unknown",
       reason: run.reason,
-      action: "Run the check's program by hand as the agent's user.",
+      action: "Run the check command manually as the agent's user.",
     };
   }
   const { text, more, perfdata } = splitOutput(run.stdout);
@@ -81,7 +81,7 @@ export function judgePlugin(name: string, run: PluginRun, severity: CheckSeverit
 }
 
 function reasonOf(code: number, isKnown: boolean, said: string): string {
-  if (!isKnown) return `exit code ${code} is none of 0 to 3${said === "" ? "" : `: ${said}`}`;
+  if (!isKnown) return `unexpected exit code ${code} (expected 0 to 3)${said === "" ? "" : `: ${said}`}`;
   return said === "" ? `exit code ${code}, no output` : said;
 }
 

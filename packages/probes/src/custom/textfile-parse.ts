@@ -18,7 +18,7 @@ export type TextfileReading =
   | { readonly ok: true; readonly families: readonly TextFamily[] }
   | { readonly ok: false; readonly line: number; readonly problem: string };
 
-const noHelp = "From a text file on this host.";
+const noHelp = "Metric read from a text file on this host.";
 const maxSamples = 2000;
 const maxLabels = 20;
 const maxLabelLength = 200;
@@ -50,7 +50,7 @@ export function parseTextfile(text: string): TextfileReading {
     if (typeof sample === "string") return { ok: false, line: index + 1, problem: sample };
     count += 1;
     if (count > maxSamples)
-      return { ok: false, line: index + 1, problem: `is one of more than ${maxSamples} samples` };
+      return { ok: false, line: index + 1, problem: `exceeds the limit of ${maxSamples} samples` };
     const list = samples.get(sample.name);
     if (list === undefined) samples.set(sample.name, [sample]);
     else list.push(sample);
@@ -84,7 +84,7 @@ function readComment(
   if (kind === "HELP") heads.set(name, { ...heads.get(name), help: rest });
   if (kind !== "TYPE") return null;
   const type = typeOf(rest);
-  if (type === null) return `type ${rest.slice(0, 40)} is not offered`;
+  if (type === null) return `has unsupported type ${rest.slice(0, 40)}`;
   heads.set(name, { ...heads.get(name), type });
   return null;
 }
@@ -92,13 +92,13 @@ function readComment(
 /** @returns the sample, or what is wrong with the line. */
 function readSample(line: string): TextSample | string {
   const [, name, labelText, valueText = "", timestamp] = sampleLine.exec(line) ?? [];
-  if (name === undefined) return "is no sample";
-  if (reserved.test(name)) return `${name} is a name of RingRift's own metrics`;
-  if (timestamp !== undefined) return "has a time stamp";
+  if (name === undefined) return "is not a valid sample";
+  if (reserved.test(name)) return `uses the reserved metric name ${name}`;
+  if (timestamp !== undefined) return "has a timestamp, which is not supported";
   const value = parseValue(valueText);
-  if (value === null) return "has no number";
+  if (value === null) return "has no numeric value";
   const labels = parseLabels(labelText ?? "");
-  return labels === null ? "has labels of another form, or too many" : { name, labels, value };
+  return labels === null ? "has invalid or too many labels" : { name, labels, value };
 }
 
 function typeOf(text: string): TextFamily["type"] | null {

@@ -51,11 +51,11 @@ function judgeTextfiles(readings: readonly FileReading[], skipped: number): Judg
   });
   if (skipped > 0) {
     const action = `Use at most ${maxFiles} files and ${maxSeries} series.`;
-    const summary = `${skipped} metric files or series are left out: there are too many`;
+    const summary = `${skipped} metric files or series were skipped: limit exceeded`;
     faults.push(createFault("metric_file_stale", "node", summary, { action }));
   }
   const reason =
-    readings.length === 1 ? "1 metric file is fresh" : `${readings.length} metric files are fresh`;
+    readings.length === 1 ? "1 metric file is up to date" : `${readings.length} metric files are up to date`;
   return { faults, reason, details, measures };
 }
 
@@ -107,7 +107,7 @@ function readFile(
     if (!read.ok) return bad(ageSeconds, `line ${read.line} ${read.problem}`);
     return { file, ageSeconds, families: read.families, problem: null };
   } catch (error) {
-    return bad(0, `cannot be read: ${errorText(error)}`);
+    return bad(0, `is unreadable: ${errorText(error)}`);
   }
 }
 
@@ -118,7 +118,7 @@ export function createTextfiles(folder: string, nowSeconds: () => number): Textf
     {
       name: "textfiles",
       title: "Metric files",
-      reads: `${folder}: every *.prom file, as Prometheus text`,
+      reads: `${folder}: all *.prom files, in Prometheus text format`,
       intervalSeconds: 15,
       timeoutSeconds: 5,
       cost: "reading and parsing the files",

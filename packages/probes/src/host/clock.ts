@@ -46,15 +46,15 @@ export function judgeClock(facts: ClockFacts, limitSeconds: number, nowSeconds: 
     return {
       faults,
       absence: "not_applicable",
-      reason: "No time service runs here. In a container, the host sets the clock.",
+      reason: "No time service is running. Containers use the host's clock.",
       ...rest,
     };
   if (isUnknown)
     return {
       faults,
       absence: "unknown",
-      reason: "no known time service runs, and timedatectl does not say whether the clock is kept",
-      action: "Run timedatectl; install chrony where nothing keeps the clock.",
+      reason: "no known time service is running, and timedatectl reports no synchronization status",
+      action: "Run timedatectl. If the clock is not synchronized, install chrony.",
       ...rest,
     };
   const source = facts.clockSource === null ? "" : `, clock source ${facts.clockSource}`;
@@ -62,10 +62,10 @@ export function judgeClock(facts: ClockFacts, limitSeconds: number, nowSeconds: 
 }
 
 function keeperText({ service, synchronized }: ClockFacts): string {
-  if (service !== null) return synchronized === true ? `${service} keeps the clock` : `${service} runs`;
+  if (service !== null) return synchronized === true ? `synchronized by ${service}` : `${service} is running`;
   return synchronized === true
-    ? "the kernel's clock is kept"
-    : "no time service runs here, and the clock is right as far as is known";
+    ? "the kernel clock is synchronized"
+    : "no time service is running; no clock offset detected";
 }
 
 /** Several wrong clocks of one node are one fault. */
@@ -75,27 +75,38 @@ function clockWrong(summary: string): Fault {
 
 function stepFaults({ stepSeconds }: ClockFacts, limit: number): Fault[] {
   if (stepSeconds === null || Math.abs(stepSeconds) <= limit) return [];
-  return [clockWrong(`The clock was set by ${stepSeconds.toFixed(1)} s since the last check`)];
+  return [clockWrong(`The clock was stepped by ${stepSeconds.toFixed(1)} s since the last check`)];
 }
 
 function serviceFaults({ service, synchronized, answer, hasSystemd }: ClockFacts, limit: number): Fault[] {
   if (service === null && hasSystemd && synchronized === false)
     return [
-      createFault("clock_not_synchronized", "node", "No time service keeps the clock right", {
-        action: "Install chrony. Logs, certificates and training frameworks need clocks that agree.",
-        evidence: "Looked for chronyd, ntpd and systemd-timesyncd",
-      }),
+      createFault(
+        "clock_not_synchronized",
+        "node",
+        "The clock is not synchronized: no time service is running",
+        {
+          action: "Install chrony. Logs, certificates and training frameworks depend on synchronized clocks.",
+          evidence: "Checked for chronyd, ntpd and systemd-timesyncd",
+        },
+      ),
     ];
   if (service === null) return [];
   if (synchronized === false)
     return [
-      createFault("clock_not_synchronized", "node", `${service} runs but follows no time source`, {
-        action: "Check its servers and UDP port 123 (chronyc sources, ntpq -p, timedatectl timesync-status).",
-      }),
+      createFault(
+        "clock_not_synchronized",
+        "node",
+        `${service} is running but not synchronized to a time source`,
+        {
+          action:
+            "Check the NTP servers and UDP port 123 (chronyc sources, ntpq -p, timedatectl timesync-status).",
+        },
+      ),
     ];
   const offset = answer?.offsetSeconds ?? null;
   if (offset === null || Math.abs(offset) <= limit) return [];
-  return [clockWrong(`The clock is ${aheadText(offset)} the time source of ${service}`)];
+  return [clockWrong(`The clock is ${aheadText(offset)} the ${service} time source`)];
 }
 
 /** One server that differs may be the one that is wrong; this clock is at fault when most of them say so. */

@@ -56,8 +56,8 @@ const runtimes: readonly Runtime[] = [
 const advice: Readonly<Record<string, string>> = {
   "cri-dockerd": "Run: systemctl status cri-docker docker",
   "k3s-containerd":
-    "Run: systemctl status 'k3s*' 'rke2*'. They start containerd, whose log is /var/lib/rancher/*/agent/containerd/containerd.log.",
-  "k0s-containerd": "Run: k0s status; systemctl status 'k0s*'. k0s starts containerd.",
+    "Run: systemctl status 'k3s*' 'rke2*'. These services manage containerd, which logs to /var/lib/rancher/*/agent/containerd/containerd.log.",
+  "k0s-containerd": "Run: k0s status; systemctl status 'k0s*'. k0s manages containerd.",
   "microk8s-containerd": "Run: microk8s inspect; systemctl status snap.microk8s.daemon-containerd",
 };
 
@@ -76,7 +76,7 @@ function faultsOf({ runtime, answer, service = runtime }: RuntimeAnswer): Fault[
         createFault(
           "container_runtime_down",
           subject,
-          `${runtime} does not answer within ${answerMs / 1000} s`,
+          `${runtime} did not respond within ${answerMs / 1000} s`,
         ),
       ];
     case "refused":
@@ -84,33 +84,28 @@ function faultsOf({ runtime, answer, service = runtime }: RuntimeAnswer): Fault[
         createFault(
           "container_runtime_down",
           subject,
-          `${runtime} does not run: its socket refuses connections`,
+          `${runtime} is not running: connection refused on its socket`,
         ),
       ];
     case "denied":
-      return [noResult(subject, `The agent's user may not connect to ${runtime}`, askAsRoot)];
+      return [noResult(subject, `Permission denied on the ${runtime} socket`, askAsRoot)];
     case "stopped":
       return [
-        createFault(
-          "container_runtime_down",
-          subject,
-          `${runtime} is stopped; systemd starts it when it is used`,
-          {
-            severity: "info",
-            action: `Nothing, if somebody stopped it on purpose. Otherwise run: systemctl start ${shellWord(service)}`,
-          },
-        ),
+        createFault("container_runtime_down", subject, `${runtime} is stopped; systemd starts it on demand`, {
+          severity: "info",
+          action: `No action required if it was stopped intentionally. Otherwise, run: systemctl start ${shellWord(service)}`,
+        }),
       ];
     case "failed":
       return [
-        createFault("container_runtime_down", subject, `${runtime} does not run: ${service} has failed`),
+        createFault("container_runtime_down", subject, `${runtime} is not running: ${service} has failed`),
       ];
     case "unsure":
       return [
         noResult(
           subject,
-          `Whether ${runtime} runs could not be found out`,
-          `Run: systemctl status ${shellWord(service)}. The check does not connect, because that could start it.`,
+          `Failed to determine whether ${runtime} is running`,
+          `Run: systemctl status ${shellWord(service)}. The check avoids connecting because that could trigger socket activation.`,
         ),
       ];
   }
@@ -128,7 +123,7 @@ function mayBeLeftOver({ runtime, answer }: RuntimeAnswer, all: readonly Runtime
 
 export function judgeRuntimes(answers: readonly RuntimeAnswer[]): Judgement {
   if (answers.length === 0)
-    return { faults: [], absence: "not_applicable", reason: "no socket of a container runtime here" };
+    return { faults: [], absence: "not_applicable", reason: "no container runtime socket found" };
   return {
     faults: answers.flatMap((answer) => {
       const action = isDown(answer.answer) ? advice[answer.runtime] : undefined;
@@ -136,7 +131,7 @@ export function judgeRuntimes(answers: readonly RuntimeAnswer[]): Judgement {
       const more = mayBeLeftOver(answer, answers) ? ({ action, severity: "warning" } as const) : { action };
       return faultsOf(answer).map((fault) => ({ ...fault, ...more }));
     }),
-    reason: answers.map(({ runtime }) => `${runtime} answers`).join("; "),
+    reason: answers.map(({ runtime }) => `${runtime} is responding`).join("; "),
     // The other results come from systemd, without connecting to the socket.
     accesses: answers
       .filter(({ service }) => service === undefined)
@@ -202,12 +197,12 @@ export const containerRuntimeCheck: Check<RuntimeNeeds> = {
   name: "container-runtime",
   title: "Container runtime",
   reads:
-    "/run/docker.sock, /run/containerd/containerd.sock, /run/crio/crio.sock, and the sockets of cri-dockerd, k3s, RKE2, k0s and MicroK8s: does the runtime answer",
+    "/run/docker.sock, /run/containerd/containerd.sock, /run/crio/crio.sock, and the sockets of cri-dockerd, k3s, RKE2, k0s and MicroK8s: runtime responsiveness",
   intervalSeconds: 30,
   timeoutSeconds: 10,
-  cost: "under 0.3 ms a runtime; where its service does not run, systemctl every 15 minutes at most",
+  cost: "under 0.3 ms per runtime; if the service is stopped, systemctl at most every 15 minutes",
   faults: ["container_runtime_down"],
-  readings: [reading("container_runtime_up", "1 while the container runtime answers", "runtime")],
+  readings: [reading("container_runtime_up", "1 if the container runtime is responding", "runtime")],
   start,
 };
 

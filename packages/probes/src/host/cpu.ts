@@ -25,7 +25,7 @@ export function parseCpuTimes(text: string): CpuTimes {
   const known = [user, nice, system, idle, iowait, irq, softirq, steal];
   const cores = lines.filter((line) => /^cpu\d+ /.test(line)).length;
   if (label !== "cpu" || cores === 0 || known.some((value) => typeof value !== "number")) {
-    throw badInput("/proc/stat", "a `cpu` line of at least four numbers, then a line per core");
+    throw badInput("/proc/stat", "a `cpu` line with at least 4 numbers, followed by one line per core");
   }
   const totalTicks = sum(known);
   return { busyTicks: totalTicks - sum([idle, iowait]), stealTicks: steal ?? 0, totalTicks, cores };
@@ -58,15 +58,16 @@ export function judgeCpu(before: CpuTimes, after: CpuTimes): Judgement {
     return {
       faults: [],
       absence: "unknown",
-      reason: "CPU counters did not move forward between two readings",
-      action: "Read /proc/stat twice. It stands still in a copy of files, and in a frozen container.",
+      reason: "CPU counters did not advance between samples",
+      action:
+        "Check that /proc/stat changes between reads. It is static in a snapshot or a frozen container.",
       details,
       measures,
     };
   }
   return {
     faults: [],
-    reason: `${percent(utilization)} of ${after.cores} cores busy`,
+    reason: `${percent(utilization)} utilization across ${after.cores} cores`,
     details,
     measures,
   };
@@ -75,16 +76,16 @@ export function judgeCpu(before: CpuTimes, after: CpuTimes): Judgement {
 export const cpuCheck: Check<Pick<Host, "procRoot">> = {
   name: "cpu",
   title: "CPU",
-  reads: "/proc/stat, twice: how much of the cores' time was work",
-  notes: "A busy processor is no fault.",
+  reads: "/proc/stat (2 samples): CPU utilization",
+  notes: "High CPU utilization is not a fault.",
   intervalSeconds: 10,
   timeoutSeconds: 5,
   cost: "under 0.1 ms",
   faults: [],
   readings: [
-    reading("cpu_utilization_ratio", "share of the cores' time that was neither idle nor waiting for a disk"),
-    reading("cpu_steal_ratio", "share of the cores' time that the hypervisor gave to other virtual machines"),
-    reading("cpu_cores", "cores that are online"),
+    reading("cpu_utilization_ratio", "fraction of CPU time excluding idle and I/O wait"),
+    reading("cpu_steal_ratio", "fraction of CPU time stolen by the hypervisor"),
+    reading("cpu_cores", "number of online CPU cores"),
   ],
   start,
 };

@@ -78,7 +78,7 @@ export function parseDisks(text: string): Map<string, DiskCounters> {
     });
   }
   if (lines === 0 && text.trim() !== "")
-    throw badInput("/proc/diskstats", "lines of a device and ten or more counters");
+    throw badInput("/proc/diskstats", "one line per device with at least 10 counters");
   return disks;
 }
 
@@ -101,7 +101,7 @@ export function diskSample(
 /** Judges what each disk did between two samples; a disk that is merely busy does its work. */
 export function judgeDiskIo(before: DiskSample, after: DiskSample): Judgement {
   if (after.disks.size === 0)
-    return { faults: [], absence: "not_applicable", reason: "no block device has been used here" };
+    return { faults: [], absence: "not_applicable", reason: "no block devices with I/O activity" };
   const seconds = after.atSeconds - before.atSeconds;
   const faults: Fault[] = [];
   const measures: Measure[] = [];
@@ -113,15 +113,15 @@ export function judgeDiskIo(before: DiskSample, after: DiskSample): Judgement {
     const subject = `disk:${disk}`;
     const stillSeconds = Math.round(after.atSeconds - (after.stillSince.get(disk) ?? after.atSeconds));
     if (stillSeconds >= stalledSeconds) {
-      const summary = `Disk ${disk} finished none of ${now.inFlight} requests in ${stillSeconds} s`;
+      const summary = `Disk ${disk} is hung: 0 of ${now.inFlight} requests completed in ${stillSeconds} s`;
       faults.push(createFault("disk_hung", subject, summary));
     } else if (work.requests >= slow.requests && work.meanSeconds > slow.seconds) {
-      const summary = `Disk ${disk} is slow: ${work.meanSeconds.toFixed(1)} s for a request on average`;
+      const summary = `Disk ${disk} is slow: average latency ${work.meanSeconds.toFixed(1)} s`;
       faults.push(createFault("disk_slow", subject, summary));
     }
   }
-  const disks = after.disks.size === 1 ? "the disk answers" : `${after.disks.size} disks answer`;
-  return { faults, reason: `${disks} in time`, measures };
+  const disks = after.disks.size === 1 ? "1 disk" : `${after.disks.size} disks`;
+  return { faults, reason: `${disks} with normal latency`, measures };
 }
 
 interface Work {
@@ -165,19 +165,19 @@ function measuresOf(disk: string, now: DiskCounters, work: Work | null, seconds:
 export const diskIoCheck: Check<Pick<Host, "procRoot" | "nowSeconds">> = {
   name: "disk-io",
   title: "Disk latency",
-  reads: "/proc/diskstats, twice: how long requests take, per disk",
+  reads: "/proc/diskstats (2 samples): request latency per disk",
   intervalSeconds: 15,
   timeoutSeconds: 5,
   cost: "under 0.1 ms",
   faults: ["disk_hung", "disk_slow"],
   readings: [
-    reading("disk_reads_completed_total", "reads of a disk since boot", "disk"),
-    reading("disk_writes_completed_total", "writes of a disk since boot", "disk"),
+    reading("disk_reads_completed_total", "disk reads completed since boot", "disk"),
+    reading("disk_writes_completed_total", "disk writes completed since boot", "disk"),
     reading("disk_read_bytes_total", "bytes read from a disk since boot", "disk"),
     reading("disk_written_bytes_total", "bytes written to a disk since boot", "disk"),
-    reading("disk_requests_in_flight", "requests that a disk has not finished yet", "disk"),
-    reading("disk_request_mean_seconds", "mean time of a disk request since the last run", "disk"),
-    reading("disk_busy_ratio", "share of the time in which a disk was busy, since the last run", "disk"),
+    reading("disk_requests_in_flight", "disk requests in flight", "disk"),
+    reading("disk_request_mean_seconds", "mean disk request latency since the previous run", "disk"),
+    reading("disk_busy_ratio", "fraction of time the disk was busy since the previous run", "disk"),
   ],
   start,
 };

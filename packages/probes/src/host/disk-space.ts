@@ -61,10 +61,10 @@ export function nextLookSeconds(checked: readonly CheckedMount[]): number | unde
 /** Judges every mount on its own. `skipped`: mounts beyond the limit, which were not read. */
 export function judgeDisks(checked: readonly CheckedMount[], skipped = 0): Judgement {
   if (checked.length === 0)
-    return { faults: [], absence: "not_applicable", reason: "no block filesystem is mounted here" };
+    return { faults: [], absence: "not_applicable", reason: "no block-device file systems are mounted" };
   return {
     faults: joinSharedSpace(checked).flatMap((one) => faultsOf(one).map((fault) => byUse(fault, one))),
-    reason: `${checked.length} ${checked.length === 1 ? "filesystem has" : "filesystems have"} room`,
+    reason: `${checked.length} ${checked.length === 1 ? "file system has" : "file systems have"} enough free space`,
     details: {
       skipped,
       mounts: checked.map(({ mount, answer }) => ({
@@ -88,7 +88,8 @@ function byUse(fault: Fault, { mount, answer, pool }: CheckedMount): Fault {
     // The drive may be the node's own, and the next pod gets it too.
     if (fault.kind === "filesystem_read_only" && /^\/dev\/(?:nvme|md)/.test(mount.device))
       return { ...fault, severity: "warning", evidence: mountPoint };
-    const action = "Nothing on the node: the volume belongs to one pod or container. Tell its owner.";
+    const action =
+      "The volume belongs to a single pod or container. Notify its owner; the node needs no action.";
     return { ...fault, severity: "info", action, evidence: mountPoint };
   }
   if (fault.kind !== "disk_full" && fault.kind !== "inodes_low") return fault;
@@ -96,18 +97,18 @@ function byUse(fault: Fault, { mount, answer, pool }: CheckedMount): Fault {
     return {
       ...fault,
       severity: "warning",
-      action: "Remove old kernels. Jobs go on, but the next update fails.",
+      action: "Remove old kernels. Jobs are not affected, but the next kernel update will fail.",
     };
   if (!isInMemory(mount)) return fault;
   if (mountPoint !== "/dev/shm") {
-    const action = `It lies in memory. Find what fills it: du -xh --max-depth=2 ${shellWord(mountPoint)}`;
+    const action = `This file system is memory-backed. Find large directories with: du -xh --max-depth=2 ${shellWord(mountPoint)}`;
     // Services need little room to start a job, and none in /tmp.
     const stopsJobs = !mountPoint.endsWith("/tmp") && answer.kind === "space" && isUsedUp(answer.space);
     return { ...fault, action, severity: stopsJobs ? fault.severity : "warning" };
   }
   // The job that fills it may be running well.
   const action =
-    "NCCL and data loaders of new jobs fail without it. Delete what ended jobs left behind: the files in /dev/shm that no process holds (fuser -v /dev/shm/*).";
+    "NCCL and data loaders in new jobs will fail without shared memory. Delete files in /dev/shm that were left by finished jobs and are no longer open (fuser -v /dev/shm/*).";
   return { ...fault, severity: "warning", action };
 }
 
@@ -117,19 +118,21 @@ function faultsOf({ mount, answer, fullInSeconds = null, pool }: CheckedMount): 
   if (mount.kernelReadOnly)
     return [createFault("filesystem_read_only", subject, `${name} is read-only after a disk error`)];
   if (answer.kind === "broken")
-    return [createFault("filesystem_read_only", subject, `${name} was shut down: it gives only I/O errors`)];
+    return [
+      createFault("filesystem_read_only", subject, `${name} was shut down and returns only I/O errors`),
+    ];
   if (answer.kind === "hung") {
-    const summary = `${name} has not answered for ${answer.afterSeconds} s`;
+    const summary = `${name} has not responded for ${answer.afterSeconds} s`;
     if (!isLate(answer)) return [createFault("disk_hung", subject, summary)];
-    const action = `Run: timeout -s KILL ${hungSeconds} df ${shellWord(mount.mountPoint)}. A busy disk answers in that time, a broken one does not.`;
+    const action = `Run: timeout -s KILL ${hungSeconds} df ${shellWord(mount.mountPoint)}. If it times out, the disk is hung rather than busy.`;
     return [{ ...noResult(subject, `${summary} and may be busy`, action), severity: "info" }];
   }
   if (answer.kind === "notAsked") {
-    const summary = `The free space of ${name} is unknown while other file systems hang`;
+    const summary = `Free space on ${name} is unknown because other file systems are hung`;
     return [{ ...noResult(subject, summary), severity: "info" }];
   }
   if (answer.kind === "failed")
-    return [noResult(subject, `The free space of ${name} could not be read: ${answer.reason}`, seeMounts)];
+    return [noResult(subject, `Failed to read free space on ${name}: ${answer.reason}`, seeMounts)];
   if (mount.readOnly) return [];
   const { space } = answer;
   // One in memory may have no limit.
@@ -140,7 +143,7 @@ function faultsOf({ mount, answer, fullInSeconds = null, pool }: CheckedMount): 
   if (faults.length > 0 || fullInSeconds === null || fullInSeconds >= soonSeconds) return faults;
   const hours = (fullInSeconds / 3600).toFixed(1);
   return [
-    createFault("disk_filling", subject, `${name} is full in ${hours} h at this rate: ${roomOf(space)}`),
+    createFault("disk_filling", subject, `${name} will be full in ${hours} h at this rate: ${roomOf(space)}`),
   ];
 }
 
@@ -167,7 +170,7 @@ function roomOf({ availableBytes, totalBytes }: Space): string {
 }
 
 const seeMounts =
-  "Run `df` on the node. An agent in a container sees later mounts only if the host's / is mounted with rslave.";
+  "Run `df` on the node. A containerized agent sees new mounts only if the host's / is mounted with rslave.";
 
 const maxPathLength = 32;
 

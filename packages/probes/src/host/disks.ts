@@ -59,7 +59,7 @@ export function mountAsker(
     if (inTime !== null) return { mount, answer: inTime };
     // Where other calls hold all threads, those of disks do not even begin.
     if (before !== undefined && (await within(freeThread(), mountTimeoutMs)) === null)
-      return { mount, answer: { kind: "failed", reason: "the agent itself is too busy" } };
+      return { mount, answer: { kind: "failed", reason: "the agent is overloaded" } };
     const afterSeconds = Math.max(0, Math.round(nowSeconds() - since));
     return { mount, answer: { kind: "hung", afterSeconds, isFirstLook: before === undefined } };
   };
@@ -111,8 +111,8 @@ export function ofMount(name: string, meaning: string): CatalogedReading {
 
 /** Network file systems have these too. */
 export const spaceReadings: readonly CatalogedReading[] = [
-  ofMount("size_bytes", "size of a file system"),
-  ofMount("available_bytes", "free space of a file system for programs without root rights"),
+  ofMount("size_bytes", "file system size"),
+  ofMount("available_bytes", "file system space available to non-root users"),
 ];
 
 interface DisksNeeds extends MountPlaces, Clock {
@@ -123,19 +123,19 @@ export const disksCheck: Check<DisksNeeds> = {
   name: "disks",
   title: "Disks",
   reads:
-    "/proc/self/mountinfo and statfs of each block filesystem, and of /dev/shm, /run and /tmp: space, inodes, read-only",
+    "/proc/self/mountinfo, and statfs on each block-device file system, /dev/shm, /run and /tmp: free space, inodes and read-only state",
   intervalSeconds: 60,
   timeoutSeconds: 20,
-  cost: "0.1 ms, and as much a mount for its call in a thread",
+  cost: "0.1 ms, plus 0.1 ms per mount in a worker thread",
   // By then several looks have found the same call open, and the agent's threads free.
   isSaidOutright: ({ kind }) => kind === "disk_hung",
   faults: ["disk_full", "disk_filling", "inodes_low", "filesystem_read_only", "disk_hung"],
   readings: [
     ...spaceReadings,
-    ofMount("inodes", "number of inodes of a file system"),
-    ofMount("inodes_free", "free inodes of a file system"),
-    ofMount("read_only", "1 while a file system is read-only"),
-    ofMount("full_in_seconds", "time until a file system is full, if it keeps filling as fast as now"),
+    ofMount("inodes", "total inodes in the file system"),
+    ofMount("inodes_free", "free inodes in the file system"),
+    ofMount("read_only", "1 if the file system is read-only"),
+    ofMount("full_in_seconds", "projected time until the file system is full at the current growth rate"),
   ],
   start,
 };

@@ -39,11 +39,11 @@ export function flappingPorts(
     const port = shortName(name);
     // Jobs do not miss a port that was never active, or that an operator has accepted as down.
     const isMissed = short.some(({ part, by, now }) => part.id === name && by === "before" && now === 0);
-    const summary = `${fabricOf(adapter)} port ${port} went down ${drops.get(name)?.length} times in an hour${isMissed ? ", and is down now" : ""}`;
+    const summary = `${fabricOf(adapter)} port ${port} went down ${drops.get(name)?.length} times in an hour${isMissed ? " and is currently down" : ""}`;
     return createFault("port_flapping", `port:${port}`, summary, isMissed ? { severity: "critical" } : {});
   });
   return {
     names: new Set(found.map(({ name }) => name)),
-    faults: joinPartFaults(faults, `${fabricOf(...found)} ports go up and down`),
+    faults: joinPartFaults(faults, `${fabricOf(...found)} ports are flapping`),
   };
 }

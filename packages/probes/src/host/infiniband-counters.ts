@@ -28,9 +28,9 @@ const fullAt: Readonly<Record<FaultCounter, number>> = {
 };
 
 const congested =
-  "The port could not send for too long. Look for a switch or a receiver that is stuck or overloaded (ibqueryerrors).";
+  "The port's transmit queue stalled. Check for a hung or congested switch or receiver (ibqueryerrors).";
 const reset =
-  "New errors do not show. Reset the counters (perfquery -R). If they grow again, replace the cable.";
+  "New errors cannot be detected. Reset the counters (perfquery -R). If they increase again, replace the cable.";
 
 /** People know a port by its device: `mlx5_0`. Only a second port of a device has its number. */
 export function shortName(port: string): string {
@@ -54,5 +54,5 @@ export function counterFaults(
   });
   // Healthy ports fill the small counters in time.
   if (grown.length > 0 || now.symbol_error !== fullAt.symbol_error) return grown;
-  return [fault("has a full counter: symbol_error", { severity: "info", action: reset })];
+  return [fault("has a saturated symbol_error counter", { severity: "info", action: reset })];
 }

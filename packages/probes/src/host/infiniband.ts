@@ -105,7 +105,7 @@ export function judgeInfiniband(
   ofCards: readonly Fault[] = [],
 ): Judgement {
   if (ports.length === 0 && short.length === 0 && ofCards.length === 0)
-    return { faults: [], absence: "not_applicable", reason: "no InfiniBand or RoCE port here" };
+    return { faults: [], absence: "not_applicable", reason: "no InfiniBand or RoCE ports found" };
   const byName = new Map(ports.map((port) => [port.name, port]));
   const countersBefore = new Map(before.map(({ name, faults }) => [name, faults]));
   const isUnreported = ({ name }: InfinibandPort): boolean =>
@@ -123,7 +123,7 @@ export function judgeInfiniband(
       ),
       ...joinPartFaults(
         ports.filter(isUnreported).flatMap(waitingFault),
-        "InfiniBand ports wait for a subnet manager",
+        "InfiniBand ports are waiting for a subnet manager",
       ),
       ...joinPartFaults(
         ports.filter(({ name }) => !short.some(({ part }) => part.id === name)).flatMap(crawlingFault),
@@ -150,9 +150,9 @@ function shortFault({ part, wanted, by, now }: ShortPart, port: InfinibandPort |
     return portFault(
       "port_down",
       { name: part.id, model: part.model },
-      "is missing: its driver no longer shows it",
+      "is missing: the driver no longer lists it",
     );
-  const others = by === "before" ? "" : "; the others are up";
+  const others = by === "before" ? "" : "; its peers are up";
   if (now === 0) {
     const down = portFault(
       "port_down",
@@ -162,8 +162,8 @@ function shortFault({ part, wanted, by, now }: ShortPart, port: InfinibandPort |
     // Many hosts switch on every Ethernet interface, with a cable or without.
     return by === "others" && port.physicalState === "no link" ? { ...down, severity: "warning" } : down;
   }
-  const usual = by === "before" ? `before at ${wanted} Gb/s` : `the others at ${wanted} Gb/s`;
-  return portFault("port_slow", port, `runs at ${now} Gb/s, ${usual}`);
+  const usual = by === "before" ? `previously ${wanted} Gb/s` : `peers at ${wanted} Gb/s`;
+  return portFault("port_slow", port, `is running at ${now} Gb/s, ${usual}`);
 }
 
 function portFault(
@@ -178,7 +178,7 @@ function portFault(
 function crawlingFault({ name, model, isCrawling, gigabitsPerSecond }: InfinibandPort): Fault[] {
   if (!isCrawling) return [];
   const action =
-    "Reseat the cable and look at the port with mlxlink. If the rate is wanted, run `ringrift accept NODE`.";
+    "Reseat the cable and check the port with mlxlink. If the rate is intentional, run `ringrift accept NODE`.";
   return [
     {
       ...portFault("port_slow", { name, model }, `has fallen back to ${gigabitsPerSecond} Gb/s`),
@@ -190,17 +190,17 @@ function crawlingFault({ name, model, isCrawling, gigabitsPerSecond }: Infiniban
 
 function waitingFault({ name, model, state, isInternal }: InfinibandPort): Fault[] {
   return !isInternal && (state === "INIT" || state === "ARMED")
-    ? [portFault("port_not_ready", { name, model }, `waits for a subnet manager (${state})`)]
+    ? [portFault("port_not_ready", { name, model }, `is waiting for a subnet manager (${state})`)]
     : [];
 }
 
 function unreadFault({ name, state, problem, ...adapter }: InfinibandPort): Fault[] {
   if (state !== null && problem === null) return [];
-  const what = state === null ? "The state" : "A value";
+  const what = state === null ? "the state" : "an attribute";
   const unread = noResult(
     `port:${shortName(name)}`,
-    `${what} of ${fabricOf(adapter)} port ${shortName(name)} could not be read`,
-    `Read the messages of its driver: dmesg | grep ${adapter.isEfa ? "efa" : "mlx"}`,
+    `Failed to read ${what} of ${fabricOf(adapter)} port ${shortName(name)}`,
+    `Check the driver messages: dmesg | grep ${adapter.isEfa ? "efa" : "mlx"}`,
   );
   return [problem === null ? unread : withEvidence(unread, problem)];
 }

@@ -29,10 +29,10 @@ interface Limit {
 /** @param use Null where the kernel has no such limit. */
 export function judgeLimit(use: LimitUse | null, check: Limit): Judgement {
   if (use === null)
-    return { faults: [], absence: "not_applicable", reason: `the kernel counts no ${check.things} here` };
+    return { faults: [], absence: "not_applicable", reason: `the kernel does not report ${check.things}` };
   const { used, limit } = use;
   const ratio = used / limit;
-  const summary = `${used} ${check.things} of at most ${limit} (${percent(ratio)})`;
+  const summary = `${used} ${check.things} (${percent(ratio)} of the ${limit} limit)`;
   const urgency =
     ratio > nearlyNone
       ? { severity: "critical" as const, action: check.nearlyNoneAdvice }
@@ -65,7 +65,7 @@ export function parseConntrack(countText: string | null, limitText: string | nul
   if (used === null || limit === null || limit === 0)
     throw badInput(
       "/proc/sys/net/netfilter/nf_conntrack_count and _max",
-      "one number each, the limit above zero",
+      "one number in each file, with a limit greater than 0",
     );
   return { used, limit };
 }
@@ -75,21 +75,21 @@ const openFiles: Limit = {
   things: "open files",
   reading: "open_files",
   nearlyNoneAdvice:
-    "Find who holds them (lsof | awk '{print $1}' | sort | uniq -c | sort -n) and restart it.",
-  scarceAdvice: "Find who holds them with lsof, or raise fs.file-max.",
+    "Find the process with the most open files (lsof | awk '{print $1}' | sort | uniq -c | sort -n) and restart it.",
+  scarceAdvice: "Use lsof to find the processes with the most open files, or increase fs.file-max.",
 };
 
 export const filesCheck: Check<Pick<Host, "procRoot">> = {
   name: "files",
   title: "Open files",
-  reads: "/proc/sys/fs/file-nr: files open on the whole host, of the kernel's limit",
+  reads: "/proc/sys/fs/file-nr: system-wide open file count and limit",
   intervalSeconds: 30,
   timeoutSeconds: 5,
   cost: "under 0.1 ms",
   faults: [openFiles.fault],
   readings: [
-    reading("open_files", "open files of all programs"),
-    reading("open_files_limit", "number of files that can be open at the same time"),
+    reading("open_files", "open file handles, system-wide"),
+    reading("open_files_limit", "maximum number of open file handles"),
   ],
   start: ({ procRoot }) => ({
     async check(signal) {
@@ -104,21 +104,21 @@ const connections: Limit = {
   things: "tracked connections",
   reading: "conntrack_entries",
   nearlyNoneAdvice:
-    "New connections are about to be dropped: raise net.netfilter.nf_conntrack_max, or find who opens them (ss -s).",
-  scarceAdvice: "Find who opens so many connections (ss -s).",
+    "New connections will soon be dropped. Increase net.netfilter.nf_conntrack_max, or find the source of the connections (ss -s).",
+  scarceAdvice: "Find the source of the connections (ss -s).",
 };
 
 export const conntrackCheck: Check<Pick<Host, "procRoot">> = {
   name: "conntrack",
   title: "Connection tracking",
-  reads: "/proc/sys/net/netfilter/nf_conntrack_count and nf_conntrack_max: entries of the firewall's table",
+  reads: "/proc/sys/net/netfilter/nf_conntrack_count and nf_conntrack_max: conntrack table usage",
   intervalSeconds: 30,
   timeoutSeconds: 5,
   cost: "under 0.1 ms",
   faults: [connections.fault],
   readings: [
-    reading("conntrack_entries", "connections that the firewall tracks now"),
-    reading("conntrack_entries_limit", "number of connections that the firewall can track"),
+    reading("conntrack_entries", "current number of conntrack entries"),
+    reading("conntrack_entries_limit", "maximum number of conntrack entries"),
   ],
   start: ({ procRoot }) => ({
     async check(signal) {

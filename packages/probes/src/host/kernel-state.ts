@@ -11,15 +11,15 @@ import { findKernelCrashes, type KernelCrash } from "../storage/kernel-crashes.t
 
 /** Bits of the kernel's taint mask that mean a fault. Foreign modules (bits 0, 12, 13), as GPU drivers are, do not. */
 const faultBits: readonly (readonly [bit: number, meaning: string])[] = [
-  [4, "The hardware reported a machine check since boot"],
-  [5, "The kernel found a bad memory page since boot"],
-  [7, "The kernel had an internal error (oops) since boot"],
-  [14, "A CPU made no progress (soft lockup) since boot"],
+  [4, "A machine check exception has occurred since boot"],
+  [5, "The kernel has detected a bad memory page since boot"],
+  [7, "A kernel oops has occurred since boot"],
+  [14, "A CPU soft lockup has occurred since boot"],
 ];
 const warnings: readonly (readonly [bit: number, meaning: string])[] = [
-  [1, "a module was loaded by force"],
-  [9, "the kernel has warned"],
-  [11, "firmware has a known fault"],
+  [1, "a module was force-loaded"],
+  [9, "the kernel issued a warning"],
+  [11, "a firmware bug workaround is active"],
 ];
 
 /** What the taint mask says: faults since boot, and facts that are none. */
@@ -55,7 +55,7 @@ export function judgeKernel(
   crashes: readonly KernelCrash[] = [],
 ): Judgement {
   const taints = readTaints(mask);
-  const notes = [...taints.notes, ...(rebootRequired ? ["updates wait for a reboot"] : [])];
+  const notes = [...taints.notes, ...(rebootRequired ? ["reboot required for updates"] : [])];
   return {
     faults: [
       ...taints.faults.map((summary) =>
@@ -63,7 +63,7 @@ export function judgeKernel(
       ),
       ...crashFaults(crashes),
     ],
-    reason: notes.length > 0 ? notes.join("; ") : "no kernel fault since boot",
+    reason: notes.length > 0 ? notes.join("; ") : "no kernel faults since boot",
     details: { taintMask: mask, notes, rebootRequired },
     measures: [
       { name: "kernel_taint_mask", value: mask },
@@ -78,14 +78,14 @@ export const kernelCheck: Check<KernelPlaces & Clock> = {
   name: "kernel",
   title: "Kernel state",
   reads:
-    "/proc/sys/kernel/tainted, /run/reboot-required, and the records of crashes in /sys/fs/pstore, /var/lib/systemd/pstore and /var/crash: kernel faults since boot, a crash before it, and updates that wait for a reboot, which are no fault",
+    "/proc/sys/kernel/tainted, /run/reboot-required, and crash records in /sys/fs/pstore, /var/lib/systemd/pstore and /var/crash: kernel faults since boot, earlier crashes, and pending reboots (not a fault)",
   intervalSeconds: 60,
   timeoutSeconds: 5,
   cost: "under 0.1 ms",
   faults: ["kernel_fault", "kernel_crashed"],
   readings: [
-    reading("kernel_taint_mask", "taint mask of the kernel; 0 is a clean kernel"),
-    reading("reboot_required", "1 while updates wait for a reboot"),
+    reading("kernel_taint_mask", "kernel taint mask (0 if untainted)"),
+    reading("reboot_required", "1 if updates require a reboot"),
   ],
   start,
 };

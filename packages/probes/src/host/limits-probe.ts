@@ -36,7 +36,7 @@ async function threads(read: Read): Promise<Limit> {
     things: "processes and threads",
     used: parseCount(/\/(\d+) /.exec(await read("loadavg"))?.[1]),
     limit: setting === "pid_max" ? ids : most,
-    action: `Find who has so many (ps -eo nlwp,pid,comm --sort=-nlwp | head), or raise kernel.${setting}.`,
+    action: `Find the processes with the most threads (ps -eo nlwp,pid,comm --sort=-nlwp | head), or increase kernel.${setting}.`,
   };
 }
 
@@ -52,20 +52,20 @@ async function neighbours(read: Read, family: "ipv4" | "ipv6", table: string): P
   const counts = limit !== null && (entries <= limit * nearRatio || isCrowded());
   return {
     subject: "neighbours",
-    things: `${family === "ipv4" ? "IPv4" : "IPv6"} neighbours`,
+    things: `${family === "ipv4" ? "IPv4" : "IPv6"} neighbor entries`,
     used: counts && Number.isFinite(entries) ? entries : null,
     limit,
-    action: `Raise net.${family}.neigh.default.gc_thresh3 and gc_thresh2. With a full table, connections to other hosts fail by chance.`,
+    action: `Increase net.${family}.neigh.default.gc_thresh3 and gc_thresh2. When the table is full, connections to other hosts fail intermittently.`,
   };
 }
 
 async function socketMemory(read: Read): Promise<Limit> {
   return {
     subject: "socket_memory",
-    things: "pages of TCP memory",
+    things: "TCP memory pages",
     used: parseCount(/^TCP:.* mem (\d+)/m.exec(await read("net/sockstat"))?.[1]),
     limit: parseCount(fieldsOf(await read("sys/net/ipv4/tcp_mem"))[2]),
-    action: "Find the sockets that nobody reads (ss -tmp), or raise net.ipv4.tcp_mem.",
+    action: "Find sockets with full queues (ss -tmp), or increase net.ipv4.tcp_mem.",
   };
 }
 
@@ -74,10 +74,10 @@ async function rootKeys(read: Read): Promise<Limit[]> {
   const [, ...counts] = /^\s*0:\s+\d+ \S+ (\d+)\/(\d+) (\d+)\/(\d+)/m.exec(await read("key-users")) ?? [];
   return (["keys", "bytes"] as const).map((what, index) => ({
     subject: "keys",
-    things: what === "keys" ? "keys of root" : "bytes in keys of root",
+    things: what === "keys" ? "root keyring keys" : "root keyring bytes",
     used: parseCount(counts[index * 2]),
     limit: parseCount(counts[index * 2 + 1]),
-    action: `Raise kernel.keys.root_max${what}. Without a free key, no container starts.`,
+    action: `Increase kernel.keys.root_max${what}. Containers cannot start when the key quota is exhausted.`,
   }));
 }
 
@@ -95,12 +95,12 @@ async function groupTasks(sysRoot: string, signal: AbortSignal): Promise<Limit[]
       if (limit === null) continue;
       limits.push({
         subject: name.replace(/\.\w+$/, ""),
-        things: `tasks of ${isOfPods ? "all pods" : name}`,
+        things: `tasks for ${isOfPods ? "all pods" : name}`,
         used: await read(group, "pids.current"),
         limit,
         action: isOfPods
-          ? "Find the pod that has so many (systemd-cgtop -t). The kubelet's podPidsLimit holds each pod to its share."
-          : `Look at them (systemctl status ${shellWord(name)}), or raise the limit: systemctl set-property ${shellWord(name)} TasksMax=infinity`,
+          ? "Find the pod with the most tasks (systemd-cgtop -t). Set the kubelet's podPidsLimit to cap each pod."
+          : `Inspect the tasks (systemctl status ${shellWord(name)}), or increase the limit: systemctl set-property ${shellWord(name)} TasksMax=infinity`,
       });
     }
   }
@@ -109,15 +109,15 @@ async function groupTasks(sysRoot: string, signal: AbortSignal): Promise<Limit[]
 
 function faultsOf({ subject, things, used, limit, action }: Limit): Fault[] {
   if (used === null || limit === null || used <= limit * nearRatio || used > limit * beyondRatio) return [];
-  const summary = `The node has ${used} ${things}, of at most ${limit}`;
+  const summary = `Using ${used} of ${limit} allowed ${things}`;
   return [createFault("kernel_limit", `limit:${subject}`, summary, { action })];
 }
 
 export const limitsCheck: Check<LimitRoots> = {
   name: "limits",
-  title: "Limits of the kernel",
+  title: "Kernel limits",
   reads:
-    "/proc and /sys/fs/cgroup: threads, neighbour tables, TCP memory, keys of root, and tasks of the services that start jobs, each of its limit",
+    "/proc and /sys/fs/cgroup: usage and limits for threads, neighbor tables, TCP memory, root keyring quotas, and tasks in services that launch jobs",
   intervalSeconds: 300,
   keepsInterval: true,
   timeoutSeconds: 5,
@@ -141,9 +141,9 @@ function start({ procRoot, sysRoot }: LimitRoots): Started {
       ].filter(({ used, limit }) => used !== null && limit !== null);
       if (limits.length === 0)
         return {
-          judgement: { faults: [], absence: "not_applicable", reason: "the kernel shows no limits here" },
+          judgement: { faults: [], absence: "not_applicable", reason: "no kernel limits found" },
         };
-      const reason = `${limits.length} ${limits.length === 1 ? "limit has" : "limits have"} room`;
+      const reason = `${limits.length} ${limits.length === 1 ? "limit has" : "limits have"} enough headroom`;
       return { judgement: { faults: limits.flatMap(faultsOf), reason } };
     },
   };

@@ -26,7 +26,7 @@ export function parseLoad(text: string): Load {
   const [load1, load5, load15] = [one, five, fifteen].map(parseDecimal);
   const values = [load1, load5, load15, runnable, tasks];
   if (values.some((value) => typeof value !== "number" || value < 0)) {
-    throw badInput("/proc/loadavg", "three averages, then running/total tasks");
+    throw badInput("/proc/loadavg", "3 load averages followed by running/total tasks");
   }
   return {
     load1: load1 ?? 0,
@@ -57,25 +57,23 @@ export function judgeLoad(load: Load, cores: number): Judgement {
 /** The load also counts threads in uninterruptible sleep. They need no CPU, so it does not help to move jobs. */
 function loadFault({ load1, load15, runnable }: Load, cores: number, evidence: string): Fault {
   if (runnable > cores) {
-    const summary = `${Math.round(load15 / cores)} tasks wait for each CPU core, over the last 15 minutes`;
+    const summary = `The 15-minute load average is ${Math.round(load15 / cores)} per CPU core`;
     return createFault("overloaded", "node", summary, { evidence });
   }
-  const summary = `About ${Math.round(load1 - runnable)} tasks wait for a disk, a mount or a driver, not for a CPU`;
-  const action = "Find what they wait for: ps -eLo state,pid,wchan:30,comm | grep ^D";
+  const summary = `About ${Math.round(load1 - runnable)} tasks are blocked on a disk, mount or driver`;
+  const action = "Check where the tasks are blocked: ps -eLo state,pid,wchan:30,comm | grep ^D";
   return createFault("overloaded", "node", summary, { evidence, action });
 }
 
 export const loadCheck: Check<Pick<Host, "procRoot">> = {
   name: "load",
-  title: "Load",
-  reads: "/proc/loadavg: tasks that run or wait",
+  title: "Load average",
+  reads: "/proc/loadavg: load averages",
   intervalSeconds: 15,
   timeoutSeconds: 5,
   cost: "under 0.1 ms",
   faults: ["overloaded"],
-  readings: [
-    reading("load_average", "tasks that ran or waited, averaged over 1, 5 or 15 minutes", "minutes"),
-  ],
+  readings: [reading("load_average", "load average over 1, 5 or 15 minutes", "minutes")],
   start,
 };
 

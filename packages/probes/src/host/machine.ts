@@ -31,8 +31,8 @@ export function judgeMachine(facts: MachineFacts): Judgement {
     return {
       faults: [],
       absence: "unknown",
-      reason: "the operating system does not describe this host",
-      action: "Nothing is broken. The servers only cannot compare this node with others.",
+      reason: "the operating system provides no host information",
+      action: "No action required. This node is excluded from peer comparison.",
     };
   }
   return {
@@ -52,12 +52,12 @@ const firmwareEverySeconds = 3600;
 
 export const machineCheck: Check<MachineOptions & Clock> = {
   name: "machine",
-  title: "Machine",
+  title: "Host information",
   reads:
-    "/etc/os-release, /sys/class/dmi/id, kernel, CPU model, firmware and the parts that other checks see: what this host is",
+    "/etc/os-release, /sys/class/dmi/id, kernel version, CPU model, firmware versions, and the hardware inventory from other checks",
   intervalSeconds: 3600,
   timeoutSeconds: 5,
-  cost: "about 2 ms in its first run and once an hour, else 0.1 ms",
+  cost: "about 2 ms on the first run and hourly; otherwise 0.1 ms",
   comparesParts: true,
   faults: [],
   readings: [],

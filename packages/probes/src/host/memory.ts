@@ -15,7 +15,8 @@ export const exhaustedAvailableRatio = 0.02;
 export function judgeMemory(info: MemoryInfo): Judgement {
   const total = info.get("MemTotal");
   const available = info.get("MemAvailable");
-  if (total === undefined || total <= 0) throw badInput("/proc/meminfo", "a MemTotal line above zero");
+  if (total === undefined || total <= 0)
+    throw badInput("/proc/meminfo", "a MemTotal line with a value greater than 0");
   const measures = [
     { name: "memory_total_bytes", value: total },
     { name: "memory_available_bytes", value: available ?? null },
@@ -33,13 +34,13 @@ export function judgeMemory(info: MemoryInfo): Judgement {
   const ratio = Math.min(1, available / total);
   const room = `${byteText(available)} of ${byteText(total)} available (${percent(ratio)})`;
   const huge = info.get("Hugetlb") ?? 0;
-  const aside = `${byteText(huge)} more are set aside as huge pages`;
+  const aside = `another ${byteText(huge)} is reserved for huge pages`;
   const severity = ratio < exhaustedAvailableRatio ? "critical" : "warning";
   return {
     faults:
       ratio < lowAvailableRatio
         ? [
-            createFault("memory_low", "node", `Memory is almost full: ${room}`, {
+            createFault("memory_low", "node", `Memory is low: ${room}`, {
               severity,
               ...(huge > 0 ? { evidence: aside } : {}),
             }),
@@ -63,14 +64,14 @@ export const memoryCheck: Check<MemoryRoots> = {
   name: "memory",
   title: "Memory",
   reads:
-    "/proc/meminfo: MemAvailable of MemTotal, without huge pages and NUMA nodes of GPUs, and with the cache that ZFS gives back",
+    "/proc/meminfo: MemAvailable and MemTotal, excluding huge pages and GPU NUMA nodes, and including the reclaimable ZFS ARC",
   intervalSeconds: 10,
   timeoutSeconds: 5,
   cost: "under 0.1 ms",
   faults: ["memory_low"],
   readings: [
-    reading("memory_total_bytes", "memory of the host, without huge pages and the memory of GPUs"),
-    reading("memory_available_bytes", "memory that programs can still get without swapping"),
+    reading("memory_total_bytes", "total host memory, excluding huge pages and GPU memory"),
+    reading("memory_available_bytes", "memory available to processes without swapping"),
   ],
   start,
 };

@@ -40,7 +40,7 @@ export const leastReceived = 10_000;
 export function parseInterfaces(text: string): Map<string, InterfaceCounters> {
   const lines = text.split("\n");
   if (!lines[0]?.startsWith("Inter-|"))
-    throw badInput("/proc/net/dev", "two heading lines, then one per interface");
+    throw badInput("/proc/net/dev", "2 header lines followed by one line per interface");
   const interfaces = new Map<string, InterfaceCounters>();
   for (const line of lines.slice(2)) {
     // An interface may be called "eth0:1"; the counters follow the last colon.
@@ -80,7 +80,7 @@ export function judgeNetwork(before: NetworkSample, after: NetworkSample): Judge
     return {
       faults: [],
       absence: "not_applicable",
-      reason: "no network interface with a device behind it, as in a container",
+      reason: "no device-backed network interfaces found (typical in a container)",
     };
   }
   const faults: Fault[] = [];
@@ -106,7 +106,7 @@ export function judgeNetwork(before: NetworkSample, after: NetworkSample): Judge
       action: "Wait for the next run.",
     };
   const interfaces = `${names.length} ${names.length === 1 ? "interface" : "interfaces"}`;
-  return { ...rest, reason: `${interfaces} without new errors` };
+  return { ...rest, reason: `${interfaces} with no new errors` };
 }
 
 function faultsOf(name: string, direction: (typeof directions)[number], delta: Traffic): Fault[] {
@@ -144,36 +144,21 @@ async function readPhysical(sysRoot: string, signal: AbortSignal): Promise<Reado
 export const networkCheck: Check<Pick<Host, "procRoot" | "sysRoot" | "hostRoot">> = {
   name: "network",
   title: "Network",
-  reads: "/proc/net/dev, twice, and /sys/class/net: new errors and drops per interface",
+  reads: "/proc/net/dev (2 samples) and /sys/class/net: new errors and drops per interface",
   intervalSeconds: 30,
   timeoutSeconds: 5,
   cost: "under 0.1 ms",
   faults: ["port_errors"],
   readings: [
-    reading(
-      "network_bytes_total",
-      "bytes that a network interface moved since it came up",
-      "interface",
-      "direction",
-    ),
+    reading("network_bytes_total", "bytes transferred since the interface came up", "interface", "direction"),
     reading(
       "network_packets_total",
-      "packets that a network interface moved since it came up",
+      "packets transferred since the interface came up",
       "interface",
       "direction",
     ),
-    reading(
-      "network_errors_total",
-      "bad packets of a network interface since it came up",
-      "interface",
-      "direction",
-    ),
-    reading(
-      "network_drops_total",
-      "packets that a network interface dropped since it came up",
-      "interface",
-      "direction",
-    ),
+    reading("network_errors_total", "packet errors since the interface came up", "interface", "direction"),
+    reading("network_drops_total", "packets dropped since the interface came up", "interface", "direction"),
   ],
   start,
 };

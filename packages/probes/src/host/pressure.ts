@@ -40,18 +40,18 @@ export function judgePressure(pressure: Pressure): Judgement {
     return {
       faults: [],
       absence: "not_applicable",
-      reason: "this kernel keeps no pressure stall information (CONFIG_PSI, or the boot option psi=1)",
+      reason:
+        "pressure stall information is disabled in this kernel (see CONFIG_PSI and the psi=1 boot option)",
     };
   }
   const memory = pressure.memory?.full ?? null;
   const io = pressure.io?.full ?? null;
   const faults: Fault[] = [];
   const summary = (what: string, ratio: number): string =>
-    `All tasks waited for ${what} for ${percent(ratio)} of the last minute`;
+    `All tasks were stalled on ${what} for ${percent(ratio)} of the last minute`;
   if (memory !== null && memory > fullMemoryLimit)
     faults.push(createFault("memory_pressure", "node", summary("memory", memory)));
-  if (io !== null && io > fullIoLimit)
-    faults.push(createFault("disk_pressure", "node", summary("disks", io)));
+  if (io !== null && io > fullIoLimit) faults.push(createFault("disk_pressure", "node", summary("I/O", io)));
   const shares = resources.map((resource) => `${resource} ${stallText(pressure[resource])}`).join(", ");
   return {
     faults,
@@ -62,7 +62,7 @@ export function judgePressure(pressure: Pressure): Judgement {
 }
 
 function stallText(stall: Stall | null): string {
-  return stall === null ? "not kept" : percent(stall.some);
+  return stall === null ? "unavailable" : percent(stall.some);
 }
 
 function measuresOf(resource: Resource, stall: Stall | null): Measure[] {
@@ -77,7 +77,7 @@ function measuresOf(resource: Resource, stall: Stall | null): Measure[] {
 export const pressureCheck: Check<Pick<Host, "procRoot">> = {
   name: "pressure",
   title: "Pressure stall",
-  reads: "/proc/pressure: time in which tasks waited for cores, memory or disks",
+  reads: "/proc/pressure: time that tasks were stalled on CPU, memory or I/O",
   intervalSeconds: 30,
   timeoutSeconds: 5,
   cost: "under 0.1 ms",
@@ -85,7 +85,7 @@ export const pressureCheck: Check<Pick<Host, "procRoot">> = {
   readings: [
     reading(
       "pressure_stalled_ratio",
-      "share of the last minute in which tasks waited for a resource",
+      "fraction of the last minute that tasks were stalled on a resource",
       "resource",
       "kind",
     ),

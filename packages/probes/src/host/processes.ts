@@ -55,7 +55,7 @@ export function judgeProcesses(
       ...(zombies.length >= manyZombies ? [zombieFault(zombies)] : []),
     ],
     ...(areHidden
-      ? { absence: "unknown", reason: "the processes of other users are hidden (hidepid)", action: showAll }
+      ? { absence: "unknown", reason: "other users' processes are hidden (hidepid)", action: showAll }
       : { reason: `${processes.length} processes, none stuck` }),
     // Configured patterns must not go unchecked without a warning.
     accesses:
@@ -76,7 +76,7 @@ export function judgeProcesses(
 }
 
 const showAll =
-  "Run the agent as root or with CAP_SYS_PTRACE, or add its user to the group that the option gid of /proc names.";
+  "Run the agent as root or with CAP_SYS_PTRACE, or add its user to the group set by the gid mount option of /proc.";
 
 /** How many command lines hold the pattern; a zombie does no work. */
 function matching(processes: readonly KnownProcess[], pattern: string): number {
@@ -98,12 +98,12 @@ function missingFault(pattern: string, unsure: number): Fault {
 
 function stuckFault(stuck: readonly KnownProcess[]): Fault {
   const count = stuck.length === 1 ? "1 process is" : `${stuck.length} processes are`;
-  const summary = `${count} stuck in the kernel: ${namesOf(stuck)}`;
+  const summary = `${count} stuck in D state: ${namesOf(stuck)}`;
   return createFault("process_stuck", "node", summary, { evidence: namesOf(stuck) });
 }
 
 function zombieFault(zombies: readonly KnownProcess[]): Fault {
-  const summary = `${zombies.length} processes ended and were not collected (zombies)`;
+  const summary = `${zombies.length} zombie processes have not been reaped`;
   return createFault("many_zombies", "node", summary, { evidence: namesOf(zombies) });
 }
 
@@ -136,7 +136,7 @@ async function listPids(procRoot: string, signal: AbortSignal): Promise<number[]
   throw new ProbeError(
     "PROBE_UNREADABLE",
     `${procRoot} lists no processes.`,
-    "This check needs Linux with procfs. In a container, mount the host's / with all below it and name the place with RINGRIFT_HOST_ROOT.",
+    "This check requires Linux with procfs. In a container, mount the host's / recursively and set RINGRIFT_HOST_ROOT to the mount point.",
   );
 }
 
@@ -161,20 +161,17 @@ export const processesCheck: Check<Pick<Host, "procRoot" | "processPatterns" | "
   name: "processes",
   title: "Processes",
   reads:
-    "/proc/<pid>/stat and, with patterns, /proc/<pid>/cmdline: new and suspect processes, others in turn",
+    "/proc/<pid>/stat, and /proc/<pid>/cmdline if patterns are configured: new and suspect processes on every run, others in rotation",
   intervalSeconds: 15,
   timeoutSeconds: 20,
-  cost: "2 microseconds a process, and 10 for each that is read: new and blocked ones, a sixteenth of the others",
+  cost: "2 µs per process, plus 10 µs per process read (all new and blocked processes, and 1 in 16 of the rest)",
   faults: ["process_missing", "process_stuck", "many_zombies"],
   readings: [
     reading("processes", "number of processes"),
-    reading(
-      "processes_zombie",
-      "processes that ended, but whose parent has not read their exit code (zombies)",
-    ),
-    reading("processes_uninterruptible", "processes in uninterruptible sleep now"),
-    reading("processes_stuck", "processes in uninterruptible sleep in two runs in a row"),
-    reading("processes_matching", "processes whose command line holds an expected part", "pattern"),
+    reading("processes_zombie", "number of zombie processes"),
+    reading("processes_uninterruptible", "processes currently in uninterruptible sleep"),
+    reading("processes_stuck", "processes in uninterruptible sleep for 2 consecutive runs"),
+    reading("processes_matching", "processes whose command line matches a configured pattern", "pattern"),
   ],
   start,
 };

@@ -58,15 +58,13 @@ function lackedBy(unit: string, slots: Slots): string | null {
 export const servicesCheck: Check<ServicesOptions & Clock> = {
   name: "services",
   title: "systemd units",
-  reads: `/etc/systemd/system/*.wants, /run/systemd/units and control groups in /sys/fs/cgroup: do these units run where they are enabled: ${watched.join(", ")}`,
+  reads: `/etc/systemd/system/*.wants, /run/systemd/units and /sys/fs/cgroup: the state of these units, if enabled: ${watched.join(", ")}`,
   intervalSeconds: 30,
   timeoutSeconds: 5,
   cost: "under 0.5 ms",
   comparesParts: true,
   faults: ["service_down"],
-  readings: [
-    reading("systemd_unit_running", "1 while an enabled systemd unit has a running process", "unit"),
-  ],
+  readings: [reading("systemd_unit_running", "1 if an enabled systemd unit has a running process", "unit")],
   start,
 };
 
@@ -138,7 +136,7 @@ function start(options: ServicesOptions & Clock): Started {
       const units = withoutAccepted(await withCards(await withBoot(read, signal), signal));
       if (hasSystemd || units.length > 0) return { judgement: judgeServices(units) };
       return {
-        judgement: { faults: [], absence: "not_applicable", reason: "systemd does not run this host" },
+        judgement: { faults: [], absence: "not_applicable", reason: "this host does not use systemd" },
       };
     },
   };

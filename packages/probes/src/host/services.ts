@@ -32,7 +32,7 @@ export function judgeServices(all: readonly Unit[]): Judgement {
     return {
       faults: [],
       absence: "not_applicable",
-      reason: "none of the units that this check watches is enabled here",
+      reason: "no monitored units are enabled",
     };
   const units = all.filter(({ lacked }) => lacked === undefined);
   const dead = units.filter(({ running }) => running === false).map(({ name }) => name);
@@ -44,7 +44,7 @@ export function judgeServices(all: readonly Unit[]): Judgement {
   }));
   return {
     faults: all.flatMap(faultsOf),
-    reason: `${units.length} enabled units run`,
+    reason: `${units.length} enabled units running`,
     accesses: units.map(({ name, running, isNeeded }) => ({
       source: isNeeded ? "host processes" : "systemd units",
       subject: `service:${name}`,
@@ -56,7 +56,7 @@ export function judgeServices(all: readonly Unit[]): Judgement {
 }
 
 const showProcesses =
-  "Let the agent see all processes of the host: in Kubernetes with hostPID, and as root where /proc has hidepid.";
+  "Give the agent access to all host processes: set hostPID in Kubernetes, and run it as root if /proc is mounted with hidepid.";
 
 function faultsOf({ name, running, lacked, isNeeded, startedBy, isEarly }: Unit): Fault[] {
   const subject = `service:${name}`;
@@ -65,45 +65,40 @@ function faultsOf({ name, running, lacked, isNeeded, startedBy, isEarly }: Unit)
     return [
       noResult(
         subject,
-        `The state of ${name} could not be read`,
-        isNeeded ? showProcesses : "Look at /sys/fs/cgroup.",
+        `Failed to read the state of ${name}`,
+        isNeeded ? showProcesses : "Check /sys/fs/cgroup.",
       ),
     ];
   if (isEarly) {
-    const more = { severity: "info", action: "Wait: the node has just booted." } as const;
-    return [createFault("service_down", subject, `${name} does not run yet`, more)];
+    const more = { severity: "info", action: "Wait for the node to finish booting." } as const;
+    return [createFault("service_down", subject, `${name} has not started yet`, more)];
   }
   if (lacked !== undefined) {
     const summary = `${name} is enabled, but the node has no ${lacked}`;
-    const action = `Nothing needs it here. Run: systemctl disable --no-reload ${shellWord(name)}`;
+    const action = `This node does not need the unit. Run: systemctl disable --no-reload ${shellWord(name)}`;
     return [createFault("service_down", subject, summary, { severity: "info", action })];
   }
   const action = `Run: systemctl status ${shellWord(name)}; journalctl -u ${shellWord(name)} -e`;
   if (startedBy === "talos")
     return [
-      createFault("service_down", subject, `${name} does not run`, {
+      createFault("service_down", subject, `${name} is not running`, {
         action: `Run: talosctl service ${shellWord(name)}; talosctl logs ${shellWord(name)}`,
       }),
     ];
   if (startedBy === "other")
     return [
-      createFault("service_down", subject, `${name} does not run, and ran before`, {
-        action: `${action}. If it is stopped on purpose, run \`ringrift accept NODE\`.`,
+      createFault("service_down", subject, `${name} is no longer running`, {
+        action: `${action}. If it was stopped intentionally, run \`ringrift accept NODE\`.`,
         drainAdvice: "keep_drained",
       }),
     ];
   if (!isNeeded)
-    return [createFault("service_down", subject, `${name} is enabled but does not run`, { action })];
+    return [createFault("service_down", subject, `${name} is enabled but not running`, { action })];
   return [
-    createFault(
-      "service_down",
-      subject,
-      "The fabric manager does not run, and the NVSwitches of the node need it",
-      {
-        action: `${action}. It must be installed in the very version of the driver. On B200 and B300 it also needs nvlsm and the modules mlx5_ib and ib_umad. Without it, CUDA fails with error 802. If the node is to work without it, run \`ringrift accept NODE\`.`,
-        drainAdvice: "keep_drained",
-      },
-    ),
+    createFault("service_down", subject, "Fabric Manager is not running but is required for NVSwitch", {
+      action: `${action}. The Fabric Manager version must exactly match the driver. B200 and B300 also require nvlsm and the mlx5_ib and ib_umad modules. Without Fabric Manager, CUDA fails with error 802. If this is intentional, run \`ringrift accept NODE\`.`,
+      drainAdvice: "keep_drained",
+    }),
   ];
 }
 

@@ -55,13 +55,7 @@ export function judgeSwap(before: SwapSample, after: SwapSample, isZram = false)
   const facts = `${percent(used)} of ${byteText(total)} used`;
   const faults: Fault[] = [];
   if (rate !== null && rate > thrashingPagesPerSecond * (isZram ? zramFactor : 1))
-    faults.push(
-      createFault(
-        "swapping",
-        "node",
-        `The node moves ${Math.round(rate)} pages of memory a second to and from swap`,
-      ),
-    );
+    faults.push(createFault("swapping", "node", `Heavy swapping: ${Math.round(rate)} pages per second`));
   if (used > nearlyFullRatio && (memoryUsedRatio(after.info) ?? 1) > tightMemoryRatio)
     faults.push(createFault("swap_low", "node", `Swap is almost full: ${facts}`));
   return {
@@ -79,15 +73,15 @@ export function judgeSwap(before: SwapSample, after: SwapSample, isZram = false)
 export const swapCheck: Check<MemoryRoots & Clock> = {
   name: "swap",
   title: "Swap",
-  reads: "/proc/meminfo (SwapFree of SwapTotal) and /proc/vmstat (pages moved)",
+  reads: "/proc/meminfo (SwapFree and SwapTotal) and /proc/vmstat (pages swapped)",
   intervalSeconds: 30,
   timeoutSeconds: 5,
   cost: "under 0.1 ms",
   faults: ["swapping", "swap_low"],
   readings: [
-    reading("swap_total_bytes", "size of the swap space"),
-    reading("swap_free_bytes", "swap space that is free"),
-    reading("swap_pages_per_second", "pages moved to and from the swap space per second, since the last run"),
+    reading("swap_total_bytes", "total swap space"),
+    reading("swap_free_bytes", "free swap space"),
+    reading("swap_pages_per_second", "pages swapped in and out per second since the previous run"),
   ],
   start,
 };

@@ -82,7 +82,7 @@ function nextTrend(before: PortTrend | undefined, counts: TransportCounts, at: n
 
 /** It must not suggest `ringrift accept` or draining: servers keep a node drained for either. */
 const action =
-  "Retransmissions slow down jobs, and NCCL may time out. The cause may be a peer or a switch, because the sender counts these errors. Check the other nodes of the job first. If only this node is affected, check its link (rdma statistic show).";
+  "Retransmissions slow down jobs, and NCCL may time out. The cause may be a peer or a switch, because the sender counts these errors. Check the job's other nodes first. If only this node is affected, check its link (rdma statistic show).";
 
 /** One warning for the node, since one dead peer affects all of its ports. */
 export function transportFaults(trends: TransportTrends, ports: readonly Port[]): Fault[] {

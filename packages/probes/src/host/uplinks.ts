@@ -30,7 +30,7 @@ export function uplinkFaults(uplinks: readonly Uplink[], parts: HostParts): read
   const faults = [...Map.groupBy(dead, ({ device }) => device)].map(([device, own]) => {
     const summary = `RoCE card ${device} has no link on ${own.length} ${own.length === 1 ? "uplink" : "uplinks"}`;
     const names = own.map(({ name, card }) => `${name} (${card.address})`).join(", ");
-    const evidence = `Enabled but down here, and up on other cards: ${names}`;
+    const evidence = `Enabled but down on this card, and up on its peers: ${names}`;
     return createFault("port_down", `card:${device}`, summary, {
       severity: "warning",
       action,

@@ -44,7 +44,7 @@ export function createDrill(name: DrillName, gpu: DrillGpu | null, id: string, n
   const faults = createKernelFaults("drill", roster);
   faults.take({ position: id, bootId: "drill", at: nowSeconds, message: kernelLine }, nowSeconds);
   const [kept] = faults.gpuFaults(nowSeconds);
-  if (kept === undefined) throw new Error(`the line of the drill ${name} has no fault`);
+  if (kept === undefined) throw new Error(`the log line for drill ${name} produced no fault`);
   const real = reportedGpuFault(kept, roster);
   const fault = createFault("drill", `drill:${id}`, `DRILL: ${real.summary}`, {
     severity: real.severity,

@@ -124,8 +124,8 @@ export function createFileSource(path: string, options: SourceOptions): KernelLo
           hasMore: found.rest > 0,
         };
       } catch (error) {
-        const reason = `${path} can't be read: ${errorText(error)}`;
-        const action = "Check the path in RINGRIFT_KMSG and that the agent's user may read the file.";
+        const reason = `failed to read ${path}: ${errorText(error)}`;
+        const action = "Check that the path in RINGRIFT_KMSG exists and is readable by the agent's user.";
         const denied = error instanceof Error && "code" in error && error.code === "EACCES";
         return { lines: [], lost: 0, cursor: null, problem: { reason, action, absent: false, denied } };
       }
@@ -140,9 +140,8 @@ export function createFileSource(path: string, options: SourceOptions): KernelLo
 
 function strangeFile(path: string): SourceProblem {
   return {
-    reason: `${path} has an unknown form, so errors in it are not seen`,
-    action:
-      "Set RINGRIFT_KMSG to /dev/kmsg, to journald, or to a text file as syslog, dmesg or journalctl writes it.",
+    reason: `${path} has an unrecognized format, so errors cannot be detected`,
+    action: "Set RINGRIFT_KMSG to /dev/kmsg, journald, or a text file in syslog, dmesg or journalctl format.",
     absent: false,
   };
 }

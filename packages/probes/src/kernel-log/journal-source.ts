@@ -76,7 +76,7 @@ export function createJournalSource(
       complaint = (complaint + chunk).slice(-500);
     });
     started.on("close", (code) =>
-      end(code === 0 ? null : `it ended with ${code ?? "a signal"}: ${complaint.trim()}`),
+      end(code === 0 ? null : `exited with ${code ?? "a signal"}: ${complaint.trim()}`),
     );
   }
 
@@ -99,7 +99,7 @@ export function createJournalSource(
       isThere ||= text.startsWith("{");
     };
     launch(["-n", "1"], see, (why, complaint) =>
-      caught(why ?? (isThere ? null : complaint || "it shows no journal to this user")),
+      caught(why ?? (isThere ? null : complaint || "no journal is visible to this user")),
     );
   }
 
@@ -114,7 +114,7 @@ export function createJournalSource(
   async function caughtUp(): Promise<void> {
     const timer = setTimeout(() => {
       stop();
-      fail(`it did not come to the journal's end within ${catchUpMs / 1000} s`);
+      fail(`did not reach the end of the journal within ${catchUpMs / 1000} s`);
     }, catchUpMs);
     await new Promise<void>((resolve) => {
       wake = resolve;
@@ -132,14 +132,14 @@ export function createJournalSource(
   function follow(): void {
     problem = null;
     launch([...kernelLines(), "-f", "--no-tail", "-q"], take, (why, complaint) =>
-      fail(why ?? `it ended: ${complaint}`),
+      fail(why ?? `exited: ${complaint}`),
     );
   }
 
   function fail(why: string): void {
     restartAt = clock().monotonic + restartSeconds;
     problem = {
-      reason: `${program} does not follow the kernel's log: ${why}`,
+      reason: `${program} failed to follow the kernel log: ${why}`,
       action: "Run `journalctl -k -n 1` as the agent's user, or set RINGRIFT_KMSG to /dev/kmsg.",
       absent: false,
     };

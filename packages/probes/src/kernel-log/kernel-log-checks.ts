@@ -15,15 +15,15 @@ export type LogNeeds = Pick<
 /** More lines of a fault that is already reported wait at least this long. */
 const recountSeconds = 5;
 
-const ofLog = { intervalSeconds: 30, timeoutSeconds: 5, cost: "microseconds a new line" } as const;
+const ofLog = { intervalSeconds: 30, timeoutSeconds: 5, cost: "microseconds per new line" } as const;
 
 export const xidCheck: Check<LogNeeds> = {
   name: "xid",
   title: "GPU errors in the kernel log",
-  reads: "kernel log: Xid and SXid lines of the NVIDIA driver",
+  reads: "kernel log: Xid and SXid messages from the NVIDIA driver",
   ...ofLog,
   notes:
-    "Lines from before the start are judged once nvidia-smi has responded or timed out, because the GPU may have recovered. New lines are judged immediately. A reboot ends every fault but `gpu_fails_programs`, and a reset ends those that asked for one. Otherwise a fault ends a day after an error that needs a reset, a week after a worse one, and 10 minutes after a lighter one. After a repair, `echo 'ringrift: cleared BUS_ID' > /dev/kmsg` ends it. An error that needs a reset or a reboot asks for an inspection in its third boot, unless it stayed away for 30 days.",
+    "Messages logged before the agent started are evaluated once nvidia-smi has responded or timed out, because the GPU may have recovered. New messages are evaluated immediately. A reboot clears every fault except `gpu_fails_programs`, and a GPU reset clears faults that required a reset. Otherwise, a fault expires after 24 hours if it requires a reset, after 7 days if it is more severe, and after 10 minutes if it is less severe. To clear a fault after a repair, run `echo 'ringrift: cleared BUS_ID' > /dev/kmsg`. An error that requires a reset or reboot escalates to a hardware inspection when it is seen in a third boot; the count resets after 30 days without the error.",
   isSaidOutright: () => true,
   faults: [
     "gpu_lost",
@@ -35,10 +35,10 @@ export const xidCheck: Check<LogNeeds> = {
     "gpu_fails_programs",
   ],
   readings: [
-    gpuReading("xid_errors_total", "errors of the GPU in the kernel log, by Xid number", "xid"),
+    gpuReading("xid_errors_total", "GPU errors in the kernel log, by Xid code", "xid"),
     reading(
       "nvswitch_sxid_errors_total",
-      "errors of an NVSwitch in the kernel log, by SXid number",
+      "NVSwitch errors in the kernel log, by SXid code",
       "switch",
       "sxid",
     ),
@@ -69,27 +69,21 @@ export const xidCheck: Check<LogNeeds> = {
 
 export const kernelLogCheck: Check<LogNeeds> = {
   name: "kernel-log",
-  title: "Faults of the host in the kernel log",
+  title: "Host faults in the kernel log",
   reads:
-    "kernel log: lines of the kernel and its drivers; for a disk with errors, /sys/class/block and the mounts; for a module that did not load, /sys/module",
+    "kernel log: kernel and driver messages; /sys/class/block and the mount table for disks with errors; /sys/module for modules that failed to load",
   ...ofLog,
   notes:
-    "A fault ends with a repair, with a reboot or with time. `echo 'ringrift: cleared all' > /dev/kmsg` ends all. A fault that follows from another is not shown.",
+    "Faults clear after a repair, a reboot or a timeout. To clear all faults manually, run `echo 'ringrift: cleared all' > /dev/kmsg`. Faults caused by another fault are suppressed.",
   // A file server may be away for some seconds.
   isSaidOutright: ({ kind }) => kind !== "network_mount_down",
   faults: hostFaultKinds,
   readings: [
-    reading("kernel_log_faults_total", "events in the kernel log that are a fault", "kind"),
-    reading("kernel_log_lines_total", "lines of the kernel log that the agent read since its start"),
-    reading(
-      "kernel_log_lost_lines_total",
-      "lines of the kernel log that were overwritten before the agent read them",
-    ),
-    reading(
-      "kernel_log_suppressed_errors_total",
-      "errors that were counted but not reported, because there were too many",
-    ),
-    reading("kernel_log_untold_errors_total", "old name of kernel_log_suppressed_errors_total; it will go"),
+    reading("kernel_log_faults_total", "kernel log events that indicate a fault", "kind"),
+    reading("kernel_log_lines_total", "kernel log lines read since the agent started"),
+    reading("kernel_log_lost_lines_total", "kernel log lines overwritten before the agent read them"),
+    reading("kernel_log_suppressed_errors_total", "errors counted but not reported because of rate limiting"),
+    reading("kernel_log_untold_errors_total", "deprecated alias of kernel_log_suppressed_errors_total"),
   ],
   start: (host) => ({
     ...watching(host, {

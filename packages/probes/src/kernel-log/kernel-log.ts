@@ -76,7 +76,7 @@ export function createKernelLog(options: KernelLogOptions): KernelLog {
     const bootId = await readBootId(options.procRoot);
     const loaded = memoryFile === null ? null : await loadKernelLogMemory(memoryFile);
     if (loaded === "damaged")
-      memoryProblem = `${memoryFile ?? ""} was damaged, so the lines of this boot are reported again`;
+      memoryProblem = `${memoryFile ?? ""} was corrupt, so messages from this boot will be reported again`;
     const memory = loaded === "damaged" ? null : loaded;
     wasReadBefore = memory?.cursor != null;
     const sourceOptions: SourceOptions = {
@@ -128,7 +128,7 @@ export function createKernelLog(options: KernelLogOptions): KernelLog {
       await saveKernelLogMemory(memoryFile, { cursor, faults: faults.memory() });
       saved = { cursor: cursor.position, at: nowSeconds() };
     } catch (error) {
-      memoryProblem = `${memoryFile} can't be written: ${errorText(error)}`;
+      memoryProblem = `failed to write ${memoryFile}: ${errorText(error)}`;
     }
   }
 

@@ -95,10 +95,10 @@ function problemOf(path: string, error: unknown): SourceProblem {
   const code = error instanceof Error && "code" in error ? error.code : undefined;
   const denied = code === "EPERM" || code === "EACCES";
   return {
-    reason: denied ? `${path} may not be read by this user` : `${path} can't be read: ${errorText(error)}`,
+    reason: denied ? `permission denied on ${path}` : `failed to read ${path}: ${errorText(error)}`,
     action: denied
-      ? "Give the agent CAP_SYSLOG, or add its user to the group systemd-journal and set RINGRIFT_KMSG to journald, or name a log file that it may read."
-      : "Set RINGRIFT_KMSG to journald or to a file with the kernel's log.",
+      ? "Grant the agent CAP_SYSLOG. Alternatively, add its user to the systemd-journal group and set RINGRIFT_KMSG to journald, or set RINGRIFT_KMSG to a readable log file."
+      : "Set RINGRIFT_KMSG to journald or to a kernel log file.",
     // A log that may not be read does exist, and what it says is unknown.
     absent: code === "ENOENT" || code === "ENXIO" || code === "ENODEV",
     denied,

@@ -25,14 +25,14 @@ const settings: readonly Setting[] = [
     ],
   },
   { name: "ECC", places: ["ecc_mode/current_ecc"] },
-  { name: "a memory of", places: ["fb_memory_usage/total"] },
-  { name: "a BAR1 memory of", places: ["bar1_memory_usage/total"] },
-  { name: "the compute mode", places: ["compute_mode"] },
-  { name: "SM clocks up to", places: ["max_clocks/sm_clock"] },
-  { name: "memory clocks up to", places: ["max_clocks/mem_clock"] },
+  { name: "a memory size of", places: ["fb_memory_usage/total"] },
+  { name: "a BAR1 size of", places: ["bar1_memory_usage/total"] },
+  { name: "compute mode", places: ["compute_mode"] },
+  { name: "a maximum SM clock of", places: ["max_clocks/sm_clock"] },
+  { name: "a maximum memory clock of", places: ["max_clocks/mem_clock"] },
   { name: "an application clock of", places: ["applications_clocks/graphics_clock"] },
-  { name: "a PCIe link of at most", places: ["pci/pci_gpu_link_info/link_widths/max_link_width"] },
-  { name: "a PCIe link of at most generation", places: ["pci/pci_gpu_link_info/pcie_gen/max_link_gen"] },
+  { name: "a maximum PCIe width of", places: ["pci/pci_gpu_link_info/link_widths/max_link_width"] },
+  { name: "a maximum PCIe generation of", places: ["pci/pci_gpu_link_info/pcie_gen/max_link_gen"] },
   {
     name: "a PCIe width of",
     places: ["pci/pci_gpu_link_info/link_widths/current_link_width"],
@@ -63,7 +63,7 @@ export function differences(
   { notApplicable }: LackingParts,
 ): Fault[] {
   const { subject, name: gpuName } = nameGpu(gpu);
-  const summary = `${gpuName} has no ${notApplicable.join(", ")}, the other GPUs do`;
+  const summary = `${gpuName} does not report ${notApplicable.join(", ")}, unlike its peers`;
   const lacking =
     notApplicable.length === 0 ? [] : [createFault("gpu_differs", subject, summary, { severity: "info" })];
   const different = settings.flatMap(({ name, places, isWidth = false }) => {
@@ -72,7 +72,7 @@ export function differences(
     if (own === null || usual === null || isSame(own, usual)) return [];
     if (isWidth && (numberIn(own) >= numberIn(usual) || (slotWidth !== null && numberIn(own) >= slotWidth)))
       return [];
-    return [createFault("gpu_differs", subject, `${gpuName} has ${name} ${own}, the other GPUs ${usual}`)];
+    return [createFault("gpu_differs", subject, `${gpuName} has ${name} ${own} (peers: ${usual})`)];
   });
   return [...different, ...lacking];
 }

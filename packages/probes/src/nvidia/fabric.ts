@@ -73,11 +73,11 @@ export function fabricFault(
   if (!/^completed$/i.test(state))
     return { reason: `the NVLink fabric is not ready (${state})`, broken: false };
   if (status !== null && !/^success$/i.test(status))
-    return { reason: `joining the NVLink fabric failed (${status})`, broken: true };
+    return { reason: `failed to join the NVLink fabric (${status})`, broken: true };
   if (health !== null && /unhealthy|limited|degraded/i.test(health))
     return { reason: `the NVLink fabric reports "${health}"`, broken: isBroken(health) };
   return isApart(fabric, others)
-    ? { reason: "it is in another NVLink clique than the other GPUs", broken: false }
+    ? { reason: "NVLink clique differs from the other GPUs", broken: false }
     : null;
 }
 

@@ -27,18 +27,18 @@ export function heatFaults(facts: GpuFacts, { subject, name }: NamedGpu): Fault[
   const isBraked = isActive("hw_power_brake_slowdown");
   if (isHot) {
     const severity = isActive("hw_slowdown") ? "critical" : "warning";
-    const summary = `${name} runs slower because it is too hot`;
+    const summary = `${name} is thermally throttled`;
     faults.push(createFault("gpu_overheating", subject, summary, { severity }));
   } else if (isCooled && !isMobile(facts)) {
-    const summary = `The driver lowers the clocks of ${name} because it is too hot`;
+    const summary = `${name} is thermally throttled by the driver`;
     faults.push(createFault("gpu_overheating", subject, summary, { severity: "warning" }));
   }
   // A laptop's GPU is made to run at its limit of heat, and is braked on battery.
   if (isMobile(facts)) return faults;
   if (isBraked)
-    faults.push(createFault("gpu_slowed", subject, `${name} runs slower: its chassis limits the power`));
+    faults.push(createFault("gpu_slowed", subject, `${name} is throttled by the chassis power brake`));
   if (isActive("hw_slowdown") && !isHot && !isBraked)
-    faults.push(createFault("gpu_slowed", subject, `${name} runs slower: its hardware lowers the clocks`));
+    faults.push(createFault("gpu_slowed", subject, `${name} is throttled by a hardware slowdown`));
   return faults;
 }
 
@@ -50,19 +50,19 @@ function temperatureFaults(temperatures: Temperatures, { subject, name }: NamedG
     const distance = left <= 0 ? "has reached" : `is ${left} °C below`;
     const summary =
       gpu.value === null
-        ? `${name} ${distance} the temperature at which it ${then}`
-        : `${name} is at ${gpu.value} °C and ${then} at ${gpu.value + left} °C`;
+        ? `${name} ${distance} its ${then} threshold`
+        : `${name} is at ${gpu.value} °C (${then} threshold ${gpu.value + left} °C)`;
     return createFault("gpu_overheating", subject, summary, { severity });
   };
   const faults: Fault[] = [];
-  if (toShutdown !== null && toShutdown <= 0) faults.push(fault("critical", toShutdown, "shuts down"));
+  if (toShutdown !== null && toShutdown <= 0) faults.push(fault("critical", toShutdown, "shutdown"));
   else if (toSlowdown !== null && toSlowdown < warmMarginCelsius)
-    faults.push(fault(toSlowdown <= 0 ? "critical" : "warning", toSlowdown, "slows down"));
+    faults.push(fault(toSlowdown <= 0 ? "critical" : "warning", toSlowdown, "slowdown"));
   else if (gpu.value !== null && slowdown.value === null && gpu.value >= alwaysHotCelsius)
     faults.push(createFault("gpu_overheating", subject, `${name} is at ${gpu.value} °C`));
   const memoryLimit = memoryMax.value ?? memoryLimitCelsius;
   if (memory.value !== null && memory.value >= memoryLimit) {
-    const summary = `The memory of ${name} is at ${memory.value} °C (limit ${memoryLimit} °C)`;
+    const summary = `${name} has a memory temperature of ${memory.value} °C (limit ${memoryLimit} °C)`;
     faults.push(createFault("gpu_overheating", subject, summary, { severity: "warning" }));
   }
   return faults;

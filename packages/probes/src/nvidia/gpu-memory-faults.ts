@@ -19,29 +19,30 @@ export function memoryFaults(facts: GpuFacts, { subject, name }: NamedGpu): Faul
   const faults: Fault[] = [];
   const broken = (what: string) => faults.push(createFault("gpu_broken", subject, `${name} ${what}`));
   const pending = (what: string) =>
-    faults.push(createFault("gpu_repair_pending", subject, `${name} ${what} at its next reset`));
-  if (facts.remapFailure.value === true) broken("has bad memory and no spare rows left");
-  else if (facts.remapPending.value === true) pending("replaces a bad memory row");
-  if (facts.unrepairableMemory.value === true) broken("has memory that cannot be repaired");
-  if (facts.sramThresholdExceeded.value === true) broken("had too many SRAM errors in its life");
-  if (facts.retirementPending.value === true) pending("retires bad memory pages");
-  if (facts.repairPending.value === true) pending("repairs a part of its chip");
+    faults.push(createFault("gpu_repair_pending", subject, `${name} ${what} pending until the next reset`));
+  if (facts.remapFailure.value === true) broken("has a row remapping failure");
+  else if (facts.remapPending.value === true) pending("has a row remap");
+  if (facts.unrepairableMemory.value === true) broken("has unrepairable memory");
+  if (facts.sramThresholdExceeded.value === true) broken("exceeded its lifetime SRAM error threshold");
+  if (facts.retirementPending.value === true) pending("has a page retirement");
+  if (facts.repairPending.value === true) pending("has an on-chip repair");
   const fullBanks = facts.readings.find(
     ({ name: reading, labels }) => reading === "gpu_row_remap_banks" && labels.available === "none",
   )?.cell.value;
   if ((fullBanks ?? 0) > 0) {
     const summary = `${name} has no spare memory rows left in ${fullBanks} of its banks`;
-    const action = "Plan to replace the GPU. The next bad row in such a bank cannot be replaced.";
+    const action = "Plan to replace the GPU. Further faulty rows in these banks cannot be remapped.";
     faults.push(createFault("gpu_broken", subject, summary, { severity: "warning", action }));
   }
   const uncorrected = uncorrectedSinceLoad(facts);
   if (uncorrected > 0) {
-    const errors = uncorrected === 1 ? "1 memory error" : `${uncorrected} memory errors`;
-    const summary = `${name} had ${errors} that ECC could not correct`;
+    const errors =
+      uncorrected === 1 ? "1 uncorrectable ECC error" : `${uncorrected} uncorrectable ECC errors`;
+    const summary = `${name} had ${errors}`;
     const rows = facts.readings.find(
       ({ name: reading, labels }) => reading === "gpu_remapped_rows" && labels.cause === "uncorrected",
     )?.cell.value;
-    const action = `Drain the node and have the GPU replaced: it has lost ${rows} memory rows already, and a reset will not last. Tell the owners of its jobs: their results can be wrong.`;
+    const action = `Drain the node and replace the GPU: ${rows} memory rows have already been remapped, so a reset is only a temporary fix. Notify the job owners: their results may be corrupted.`;
     faults.push(
       createFault(
         "gpu_memory_errors",
@@ -81,13 +82,13 @@ function wearFaults(
   const worn = (what: string): Fault[] => [
     createFault("gpu_broken", subject, `${name} ${what}`, {
       severity: "warning",
-      action: "Plan to replace the GPU. A reset does not help.",
+      action: "Plan to replace the GPU. A reset will not help.",
     }),
   ];
   const pages = counted("gpu_retired_pages");
-  if (pages >= manyRetiredPages) return worn(`has retired ${pages} memory pages, and 64 is the limit`);
+  if (pages >= manyRetiredPages) return worn(`has retired ${pages} memory pages (limit 64)`);
   const rows = counted("gpu_remapped_rows", "uncorrected");
-  if (rows >= mostRemappedRows) return worn(`has replaced ${rows} bad memory rows, and can do no more`);
+  if (rows >= mostRemappedRows) return worn(`has remapped ${rows} memory rows and reached the limit`);
   // Newer drivers judge this themselves, for each bank.
   if (sramThresholdExceeded.value !== null) return [];
   const sram = sum(
@@ -95,7 +96,7 @@ function wearFaults(
       .filter(({ kind, scope, location }) => `${kind} ${scope} ${location}` === "uncorrected aggregate sram")
       .map(({ count }) => count),
   );
-  return sram > mostSramErrors ? worn(`had ${sram} uncorrected SRAM errors in its life`) : [];
+  return sram > mostSramErrors ? worn(`has ${sram} lifetime uncorrectable SRAM errors`) : [];
 }
 
 /** Since the driver was loaded. */

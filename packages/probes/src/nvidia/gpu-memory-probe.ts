@@ -20,14 +20,14 @@ export interface GpuMemoryOptions {
 
 export const gpuMemoryCheck: Check<GpuMemoryOptions> = {
   name: "gpu-memory",
-  title: "GPU memory without a process",
+  title: "Orphaned GPU memory",
   reads:
-    "what the gpu check got from nvidia-smi, and /proc: does the memory in use belong to processes that live",
+    "nvidia-smi output from the gpu check, and /proc: whether allocated memory belongs to running processes",
   intervalSeconds: 30,
   timeoutSeconds: 30,
-  cost: "a file of /proc for each process on a GPU; nvidia-smi is not run again",
+  cost: "one /proc file per GPU process; no additional nvidia-smi call",
   faults: ["gpu_memory_held"],
-  readings: [gpuReading("memory_unowned_bytes", "GPU memory in use that belongs to no running process")],
+  readings: [gpuReading("memory_unowned_bytes", "allocated GPU memory not owned by a running process")],
   start,
 };
 
@@ -43,7 +43,7 @@ function start({ latest, smiProcRoot: ownProcRoot, nowSeconds }: GpuMemoryOption
           judgement: {
             faults: [],
             absence: "not_applicable",
-            reason: "no NVIDIA GPU here and none is expected",
+            reason: "no NVIDIA GPUs found or expected",
           },
         };
       if (report === null || nowSeconds() - at > staleSeconds)
@@ -51,7 +51,7 @@ function start({ latest, smiProcRoot: ownProcRoot, nowSeconds }: GpuMemoryOption
           judgement: {
             faults: [],
             absence: "unknown",
-            reason: "nvidia-smi gave no answer",
+            reason: "nvidia-smi returned no data",
             reportedBy: "gpu",
           },
         };

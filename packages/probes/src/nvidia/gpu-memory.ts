@@ -33,9 +33,9 @@ interface MemoryVerdict {
   readonly unownedBytes: number | null;
 }
 
-const readMemory = "Run `nvidia-smi -q -d MEMORY,PIDS` and read the kernel log for NVRM lines.";
+const readMemory = "Run `nvidia-smi -q -d MEMORY,PIDS` and check the kernel log for NVRM messages.";
 const seeAll =
-  "Let the agent see all processes (hostPID in Kubernetes, --pid=host in docker; CAP_SYS_PTRACE where /proc hides them).";
+  "Give the agent access to all host processes (hostPID in Kubernetes, --pid=host in Docker, CAP_SYS_PTRACE if /proc uses hidepid).";
 
 /** Judges the memory of all GPUs: what is in use should belong to a running process. */
 export function judgeGpuMemory(gpus: readonly GpuFacts[], view: ProcessView): Judgement {
@@ -52,7 +52,7 @@ export function judgeGpuMemory(gpus: readonly GpuFacts[], view: ProcessView): Ju
   return {
     faults: found("held").map(({ facts, verdict }) => {
       const { subject, name } = nameGpu(facts);
-      const summary = `${byteText(verdict.unownedBytes ?? 0)} of ${name} belong to no running process`;
+      const summary = `${name} has ${byteText(verdict.unownedBytes ?? 0)} allocated with no owning process`;
       const evidence = verdict.reason === "" ? {} : { evidence: verdict.reason };
       return createFault("gpu_memory_held", subject, summary, evidence);
     }),
@@ -97,17 +97,15 @@ function judgeMemoryOf(
     unownedBytes: null,
   });
   const unknown = (reason: string): MemoryVerdict => without("unknown", reason);
-  if (fault !== null) return without("unread", "it does not answer");
+  if (fault !== null) return without("unread", "not responding");
   if (memoryUsedBytes.absence === "not_applicable")
     return without(
       "shared",
-      migEnabled
-        ? "with MIG, the driver tells the memory of each instance"
-        : "it uses the memory of the host",
+      migEnabled ? "with MIG enabled, memory is reported per instance" : "memory is shared with the host",
     );
-  if (used === null) return without("unread", "its memory in use is not known");
+  if (used === null) return without("unread", "memory usage is unknown");
   if (isForeignDriver)
-    return without("shared", "programs of another system use it too, such as those of Windows");
+    return without("shared", "memory is shared with another operating system, such as Windows");
   // Drivers before 510 count the host's share of a virtual GPU too.
   const hostShare = isGuest(virtualization) ? (memoryTotalBytes.value ?? 0) * hostShareRatio : 0;
   const own = Math.max(ownMemoryBytes, hostShare);
@@ -121,13 +119,12 @@ function judgeMemoryOf(
   // A process of unknown size may be the owner of it all.
   if (ofUnknownSize || left <= own)
     return { kind: "fine", reason: "", unownedBytes: ofUnknownSize ? null : left };
-  if (facts.isCoherent) return without("shared", "the kernel keeps files there too");
-  const text = `${byteText(left)} in use belong to no process`;
+  if (facts.isCoherent) return without("shared", "memory is also used by the kernel page cache");
+  const text = `${byteText(left)} is allocated but not owned by any process`;
   if (migEnabled) return without("shared", "the driver does not list all processes");
-  if (processes === null)
-    return unknown(`${byteText(used)} are in use and the driver lists no processes here`);
-  if (!seesAll) return unknown(`${text} that the agent can see`);
-  const reason = processes.length > living.length ? "The processes that the driver lists have ended" : "";
+  if (processes === null) return unknown(`${byteText(used)} is allocated, but the driver lists no processes`);
+  if (!seesAll) return unknown(`${text} visible to the agent`);
+  const reason = processes.length > living.length ? "The processes listed by the driver have exited" : "";
   return { kind: "held", reason, unownedBytes: left };
 }
 

@@ -20,9 +20,9 @@ export interface GpuPresenceOptions {
 
 /** Where a GPU shows, with what is wrong when it no longer does. */
 const absences = {
-  bus: "is lost: it is no longer on the PCI bus",
-  driver: "is lost: its driver no longer shows it",
-  answer: "is lost: it does not answer on the PCI bus",
+  bus: "is lost: no longer on the PCI bus",
+  driver: "is lost: no longer listed by the driver",
+  answer: "is lost: not responding on the PCI bus",
 } as const;
 type Place = keyof typeof absences;
 const places = Object.keys(absences) as Place[];
@@ -35,11 +35,11 @@ const places = Object.keys(absences) as Place[];
 export const gpuPresenceCheck: Check<GpuPresenceOptions> = {
   name: "gpu-presence",
   title: "GPUs on the PCI bus",
-  reads: "/sys/bus/pci/devices and /proc/driver/nvidia/gpus: whether every GPU is still there",
+  reads: "/sys/bus/pci/devices and /proc/driver/nvidia/gpus: presence of each GPU",
   // So that a GPU is an alert 70 s after it went: it must be gone for 60 s.
   intervalSeconds: 8,
   timeoutSeconds: 5,
-  cost: "0.1 ms a GPU; nvidia-smi is not run",
+  cost: "0.1 ms per GPU; does not run nvidia-smi",
   comparesParts: true,
   faults: ["gpu_lost", "gpu_driver_failed"],
   readings: [],
@@ -67,7 +67,7 @@ function start(options: GpuPresenceOptions): Started {
   return {
     async check(signal) {
       const expected = expectedGpusOf(parts.known("gpu"), []);
-      const reason = "no NVIDIA GPU has worked here yet";
+      const reason = "no working NVIDIA GPU has been detected yet";
       if (expected.size === 0) return { judgement: { faults: [], absence: "not_applicable", reason } };
       const entries = (await listKernelFolder(join(procRoot, "driver/nvidia/gpus"), signal)) ?? [];
       const inDriver = new Set(entries.map(busKey));
@@ -86,7 +86,7 @@ function start(options: GpuPresenceOptions): Started {
       }
       requestQueryIfChanged(lost.map(({ status }) => status.busId).join());
       const faults = lost.map(({ fault }) => fault);
-      return { judgement: { faults, reason: `${expected.size} GPUs are there` } };
+      return { judgement: { faults, reason: `${expected.size} GPUs present` } };
     },
   };
 }

@@ -54,21 +54,23 @@ export function linkSpeedFaults(
   const missing = missingLanes(facts, slotWidth);
   const more = isFixed(facts)
     ? {
-        action: "Drain the node and reboot it. If the link stays slow, have the GPU inspected.",
+        action: "Drain the node and reboot it. If the link is still degraded, have the GPU inspected.",
         drainAdvice: "drain" as const,
       }
     : {};
   const faults: Fault[] = [];
   // A x8 slot is a choice, not a fault, so without the slot's width nothing is proven.
   if (missing !== null && slotWidth !== null && slotWidth !== madeUpWidth)
-    faults.push(createFault("gpu_pcie_lanes_missing", subject, `${name} uses ${missing} under load`, more));
+    faults.push(
+      createFault("gpu_pcie_lanes_missing", subject, `${name} is using ${missing} under load`, more),
+    );
   if (
     isLoaded(facts) &&
     linkGeneration.value !== null &&
     linkGenerationMax.value !== null &&
     linkGeneration.value < linkGenerationMax.value
   ) {
-    const summary = `${name} uses PCIe generation ${linkGeneration.value} of ${linkGenerationMax.value} under load`;
+    const summary = `${name} is at PCIe generation ${linkGeneration.value} of ${linkGenerationMax.value} under load`;
     faults.push(createFault("gpu_pcie_slow", subject, summary, more));
   }
   return faults;
@@ -89,13 +91,13 @@ export function clockFaults(facts: GpuFacts, { subject, name }: NamedGpu): Fault
   ).flatMap(([clock, now, max]) =>
     now === null || max === null || now >= max * slowClockRatio
       ? []
-      : [`${name} runs its ${clock} clock at ${now / 1e6} of ${max / 1e6} MHz under load`],
+      : [`${name} has a low ${clock} clock under load: ${now / 1e6} of ${max / 1e6} MHz`],
   );
   const state = readingOf(facts, "gpu_performance_state");
   if (state !== null && state >= savingState)
-    slow.push(`${name} stays in power-saving state P${state} under load`);
+    slow.push(`${name} is stuck in power-saving state P${state} under load`);
   const action =
-    "Look for locked clocks (`nvidia-smi -q -d CLOCK`, `nvidia-smi -rgc`). If there are none, drain the node and reset the GPU.";
+    "Check for locked clocks (`nvidia-smi -q -d CLOCK`, `nvidia-smi -rgc`). If there are none, drain the node and reset the GPU.";
   return slow.map((summary) => createFault("gpu_slowed", subject, summary, { action }));
 }
 
@@ -121,7 +123,7 @@ export function powerFaults(
 ): Fault[] {
   if (!isStarved(facts) || !alike.filter(isLoaded).every(isStarved)) return [];
   const [now, limit] = [facts.powerWatts, facts.powerLimitWatts].map(({ value }) => Math.round(value ?? 0));
-  return [createFault("gpu_slowed", subject, `${name} is slowed for power at only ${now} of ${limit} W`)];
+  return [createFault("gpu_slowed", subject, `${name} is power-throttled at only ${now} of ${limit} W`)];
 }
 
 function readingOf({ readings }: GpuFacts, wanted: string): number | null {
@@ -134,5 +136,5 @@ export function loweredPowerLimit(facts: GpuFacts): string | null {
   const limit = facts.powerLimitWatts.value;
   if (facts.slowdowns.sw_power_cap.value !== true || limit === null || usual === null) return null;
   if (limit >= usual * 0.98) return null;
-  return `slowed by its power limit of ${Math.round(limit)} W (standard: ${Math.round(usual)} W)`;
+  return `throttled by a ${Math.round(limit)} W power limit (default: ${Math.round(usual)} W)`;
 }

@@ -81,25 +81,28 @@ export function judgeGpu(
 /** What the driver itself says is wrong, or wants done. */
 function driverFaults({ fault, recoveryAction }: GpuFacts, { subject, name }: NamedGpu): Fault[] {
   if (fault === "lost")
-    return [createFault("gpu_lost", subject, `${name} is lost: its driver cannot reach it`)];
+    return [createFault("gpu_lost", subject, `${name} is lost: the driver cannot reach it`)];
   if (fault === "requires_reset") return [createFault("gpu_needs_reset", subject, `${name} needs a reset`)];
   if (recoveryAction === null) return [];
-  const summary = `The driver of ${name} asks for "${recoveryAction}"`;
+  const summary = `${name} needs recovery: the driver asks for "${recoveryAction}"`;
   // Newer drivers have more words than any list.
   const advice = /reboot|bus reset/i.test(recoveryAction)
     ? { action: "Drain the node, then reboot it.", drainAdvice: "drain" as const }
     : /reset|drain/i.test(recoveryAction)
       ? {}
-      : { action: "Read the kernel log. For an IMEX domain, restart nvidia-imex on all its nodes." };
+      : {
+          action:
+            "Check the kernel log. For an IMEX domain error, restart nvidia-imex on all nodes in the domain.",
+        };
   const isUrgent = /reset|reboot/i.test(recoveryAction) && !/drain/i.test(recoveryAction);
   const kind = isUrgent ? "gpu_needs_reset" : "gpu_repair_pending";
   return [createFault(kind, subject, summary, advice)];
 }
 
 const startLinks =
-  "Check the fabric manager and the driver's option NVreg_NvLinkDisable, then reset all GPUs together. If the node is to work without NVLink, run `ringrift accept NODE`.";
+  "Check Fabric Manager and the NVreg_NvLinkDisable driver option, then reset all GPUs together. If NVLink is disabled intentionally, run `ringrift accept NODE`.";
 const askRack =
-  "Read `nvidia-smi -q | grep -A 12 Fabric`. Check the node's partition and the fabric manager on the switch trays of the rack. Then drain the node and reset its GPUs.";
+  "Run `nvidia-smi -q | grep -A 12 Fabric`. Check the node's partition and Fabric Manager on the rack's switch trays. Then drain the node and reset its GPUs.";
 
 function nvlinkFaults({ fault, errors, unread }: NvlinkFindings, { subject, name }: NamedGpu): Fault[] {
   const faults: Fault[] = [];
@@ -109,12 +112,12 @@ function nvlinkFaults({ fault, errors, unread }: NvlinkFindings, { subject, name
     faults.push(withWholeText(createFault("nvlink_down", subject, summary, more), summary));
   }
   if (errors !== null) {
-    const summary = `${name} damages data on its NVLinks again and again`;
+    const summary = `${name} has recurring NVLink errors`;
     faults.push(createFault("nvlink_errors", subject, summary, { evidence: errors }));
   }
   if (unread !== null) {
     const action = "Run `nvidia-smi nvlink -s` on the node.";
-    faults.push(noResult(subject, `${name} has no value for the state of ${unread}`, action));
+    faults.push(noResult(subject, `${name} did not report the state of ${unread}`, action));
   }
   return faults;
 }
@@ -137,7 +140,7 @@ function fabricFaults(facts: GpuFacts, alike: readonly GpuFacts[], { subject, na
 function licenseFaults({ license }: GpuFacts, { subject, name }: NamedGpu): Fault[] {
   if (license === null || !/^(?:unlicensed|expired)/i.test(license)) return [];
   const hasGrace = /\(unrestricted\)/i.test(license);
-  const summary = `${name} has no licence: its driver ${hasGrace ? "will slow" : "slows"} it down`;
+  const summary = `${name} is unlicensed and ${hasGrace ? "will be" : "is being"} throttled by the driver`;
   return [createFault("gpu_unlicensed", subject, summary, hasGrace ? { severity: "info" } : {})];
 }
 
@@ -167,24 +170,23 @@ function unreadFaults(facts: GpuFacts, lacking: LackingParts, { subject, name }:
   );
   const action = unreadable.every(({ text }) => /permission/i.test(text))
     ? deviceRights
-    : "Run `nvidia-smi -q -i BUS_ID` and read the kernel log for NVRM lines.";
-  return [noResult(subject, `${name} has no value for ${[...cells].join(", ")}`, action)];
+    : "Run `nvidia-smi -q -i BUS_ID` and check the kernel log for NVRM messages.";
+  return [noResult(subject, `${name} did not report ${[...cells].join(", ")}`, action)];
 }
 
 function notesOf(facts: GpuFacts, slotWidth: number | null): string[] {
   const notes: string[] = [];
   const missing = missingLanes(facts, slotWidth);
-  if (missing !== null) notes.push(`uses ${missing}`);
+  if (missing !== null) notes.push(`using ${missing}`);
   const loweredLimit = loweredPowerLimit(facts);
   if (loweredLimit !== null) notes.push(loweredLimit);
-  if (isWithoutValues(facts)) notes.push("its driver gives no values");
+  if (isWithoutValues(facts)) notes.push("the driver reports no metrics");
   if (facts.persistence.value === false) notes.push("persistence mode is off");
   const setting = (place: string): string | undefined => facts.safety.get(place)?.text;
-  if (setting("compute_mode") === "Prohibited") notes.push("its compute mode lets no program run");
+  if (setting("compute_mode") === "Prohibited") notes.push("compute mode is Prohibited");
   const ecc = [setting("ecc_mode/current_ecc"), setting("ecc_mode/pending_ecc")];
-  if (ecc.includes("Enabled") && ecc.includes("Disabled"))
-    notes.push("a change of ECC mode waits for a reset");
-  if (facts.migChangePending) notes.push("a change of MIG mode waits for a reset");
+  if (ecc.includes("Enabled") && ecc.includes("Disabled")) notes.push("ECC mode change pending a reset");
+  if (facts.migChangePending) notes.push("MIG mode change pending a reset");
   if (facts.migEnabled) notes.push(`MIG with ${facts.migDevices.length} devices`);
   return notes;
 }

@@ -119,7 +119,7 @@ function judgeListed(observation: GpuObservation, report: SmiReport): GpuJudgeme
         ...noticeFaults(report, observation.run, lostIds, () => explain(observation)),
       ],
       ...(report.gpus.every(isWithoutValues)
-        ? { absence: "not_applicable", reason: `${counted} here, and the driver gives no values` }
+        ? { absence: "not_applicable", reason: `${counted} found, but the driver reports no metrics` }
         : { reason: `${counted} healthy` }),
       details: {
         driverVersion: report.driverVersion,
@@ -144,8 +144,8 @@ function judgeListed(observation: GpuObservation, report: SmiReport): GpuJudgeme
 /** The driver may count more GPUs than it describes. */
 function undescribed({ attachedGpus, gpus }: SmiReport, known: number): Fault[] {
   if (attachedGpus === null || attachedGpus <= known) return [];
-  const summary = `The GPU driver counts ${attachedGpus} GPUs, but describes only ${gpus.length}`;
-  return [noResult("node", summary, "Run `nvidia-smi -L` on the node and compare.")];
+  const summary = `The driver reports ${attachedGpus} attached GPUs but returned data for only ${gpus.length}`;
+  return [noResult("node", summary, "Compare with the output of `nvidia-smi -L` on the node.")];
 }
 
 function explain({
@@ -157,7 +157,7 @@ function explain({
 }: GpuObservation): SmiFailure {
   if (hasFreeDriver(otherDriver) && (run.kind === "missing" || (run.kind === "exited" && run.code === 9)))
     return {
-      reason: `the driver ${otherDriver} holds the GPUs`,
+      reason: `the GPUs are bound to the ${otherDriver} driver`,
       action: `Blacklist ${otherDriver}, install the NVIDIA driver and reboot.`,
     };
   const { driverLoaded } = hardware;
@@ -179,7 +179,7 @@ function judgeNone(observation: GpuObservation, foundNone: boolean): GpuJudgemen
   const isExpected = expectedGpus !== null && expectedGpus > 0;
   const isConfirmed = foundNone || (isConfirmedAbsent(hardware) && lost.length === 0);
   const { reason, shortReason = reason, ...advice } = explain(observation);
-  const why = foundNone ? "nvidia-smi finds no GPU" : reason;
+  const why = foundNone ? "nvidia-smi found no GPUs" : reason;
   if (isConfirmed && faults.length > 0) {
     const explained = faults.map((fault) =>
       explainMissing(fault, `0 of ${expectedGpus} GPUs were found`, why),
@@ -191,12 +191,13 @@ function judgeNone(observation: GpuObservation, foundNone: boolean): GpuJudgemen
   if (!isExpected && !isPresent && lost.length === 0) {
     const none =
       observation.otherDriver == null
-        ? "no NVIDIA GPU here and none is expected"
-        : `the driver ${observation.otherDriver} has the GPUs`;
+        ? "no NVIDIA GPUs found or expected"
+        : `the GPUs are bound to the ${observation.otherDriver} driver`;
     return { ...rest, gpus: [], judgement: { faults: [], absence: "not_applicable", reason: none, details } };
   }
-  const wanted = lost.length > 0 ? `this node had ${lost.length} GPUs` : `${expectedGpus} GPUs are expected`;
-  const known = isPresent ? "NVIDIA hardware is here" : wanted;
+  const wanted =
+    lost.length > 0 ? `this node previously had ${lost.length} GPUs` : `${expectedGpus} GPUs are expected`;
+  const known = isPresent ? "NVIDIA GPUs detected" : wanted;
   return {
     ...rest,
     gpus: null,
@@ -223,7 +224,7 @@ function judgeFailure(observation: GpuObservation): GpuJudgement {
   const hasExitedWell = run.kind === "exited" && run.code === 0;
   const failure =
     hasExitedWell && fault !== null
-      ? { reason: fault, action: "Run `nvidia-smi -q -x` on the node and look at what it prints." }
+      ? { reason: fault, action: "Run `nvidia-smi -q -x` on the node and inspect the output." }
       : explain(observation);
   const details = { ...hardwareDetails(observation), driverHang: run.kind === "hung" };
   const calledLost = [...gpusCalledLost(run), ...allRefused(observation)];
@@ -248,7 +249,9 @@ function judgeFailure(observation: GpuObservation): GpuJudgement {
     judgement: { faults: faults.map((fault) => withEvidence(fault, failure.reason)), reason: "", details },
     gpus: [
       ...lost.map(({ status }) => status),
-      ...[...others.values()].map((gpu) => unknownGpu(gpu, "nvidia-smi reads no GPU while one is lost")),
+      ...[...others.values()].map((gpu) =>
+        unknownGpu(gpu, "nvidia-smi cannot query any GPU while one is lost"),
+      ),
     ],
     utilizationRatio: null,
   };
@@ -256,7 +259,7 @@ function judgeFailure(observation: GpuObservation): GpuJudgement {
 
 /** With its age: it has lasted already, so it is an alert at once. */
 function driverHung(evidence: string, silentSeconds: number): OpenFault {
-  const summary = "nvidia-smi hangs: the state of the GPUs is unknown";
+  const summary = "nvidia-smi is hung: GPU health is unknown";
   const fault = createFault("gpu_driver_hung", "node", summary, { evidence });
   return { ...fault, ageSeconds: Math.round(silentSeconds) };
 }

@@ -7,7 +7,7 @@ import type { GpuHardware } from "./pci-devices.ts";
 
 const notListed = "is on the PCI bus, but nvidia-smi does not list it";
 const neverAnswered =
-  "`dmesg | grep NVRM` says why. If the driver does not support the GPU, install one that does, or run `ringrift accept NODE`. Otherwise drain the node, then reboot it.";
+  "Run `dmesg | grep NVRM` to find the cause. If the driver does not support the GPU, install one that does, or run `ringrift accept NODE`. Otherwise drain the node, then reboot it.";
 
 /** What says which GPUs should answer. */
 export interface GpuExpectation {
@@ -67,7 +67,7 @@ export function findLostGpus(
     .map(({ busId }) => busId);
   // A container sees GPUs on the bus that are not its own. With more of them than are missing, nothing says which ones are.
   if (onBus.length <= countUnnamed()) add(onBus, notListed);
-  const summary = `${present.size} of ${expectedGpus} expected GPUs answer`;
+  const summary = `${present.size} of ${expectedGpus} expected GPUs detected`;
   return {
     lost: [...lost.values()],
     faults: [

@@ -26,7 +26,7 @@ const mostNamed = 6;
 const allInactive: Nvlink = { link: -1, active: false, bytesPerSecond: 0 };
 /** Fewer modules are the share of a virtual machine, which often has no NVLink. */
 export const leastOnBoard = 4;
-export const noActiveLink = "no NVLink is active, on any GPU of the board";
+export const noActiveLink = "no active NVLinks on any GPU of the baseboard";
 const gpuLine = /^GPU \d+: .*\(UUID: (GPU-[0-9a-f-]+)\)/;
 const linkLine = /^\s*Link (\d{1,2}): (?:(\d+(?:\.\d+)?) GB\/s|<?(inactive|disabled)>?|\S.*)\s*$/i;
 

@@ -20,12 +20,12 @@ const pauseSeconds = 120;
 
 const actions = {
   clock:
-    "Look for locked clocks (`nvidia-smi -q -d CLOCK`, `nvidia-smi -rgc`). If there are none, drain the node when it suits you and reset the GPU.",
+    "Check for locked clocks (`nvidia-smi -q -d CLOCK`, `nvidia-smi -rgc`). If there are none, drain the node when convenient and reset the GPU.",
   power:
-    "Ask the owner of the job whether this GPU has less to do. If not, drain the node when it suits you and reset the GPU.",
-  memory: "Let its job end, then have the GPU inspected or replaced. The results of the job are right.",
-  pcie: "Drain the node when it suits you, then reseat the GPU or its riser.",
-  nvlink: "Drain the node when it suits you, then reset all its GPUs together.",
+    "Ask the job owner whether this GPU has a lighter workload. If not, drain the node when convenient and reset the GPU.",
+  memory: "After the job finishes, have the GPU inspected or replaced. Job results are not affected.",
+  pcie: "Drain the node when convenient, then reseat the GPU or its riser.",
+  nvlink: "Drain the node when convenient, then reset all its GPUs together.",
 } as const;
 
 /** One answer of nvidia-smi, with what else is known at that time. */
@@ -96,21 +96,21 @@ function speedFaults(gpu: GpuFacts, mates: readonly GpuFacts[]): Fault[] {
   const faults: Fault[] = [];
   const add = (action: keyof typeof actions, text: string) => faults.push(odd(gpu, action, text));
   if (clock !== null && clock.ratio < (works ? working.clockRatio : farRatio.clock))
-    add("clock", `runs at ${figure(clock.own / 1e6)} MHz, the others at ${figure(clock.middle / 1e6)}`);
+    add("clock", `is running at ${figure(clock.own / 1e6)} MHz (peers: ${figure(clock.middle / 1e6)} MHz)`);
   if (memoryClock !== null && memoryClock.ratio < farRatio.clock) {
     const { own, middle } = memoryClock;
-    add("clock", `runs its memory at ${figure(own / 1e6)} MHz, the others at ${figure(middle / 1e6)}`);
+    add("clock", `has a memory clock of ${figure(own / 1e6)} MHz (peers: ${figure(middle / 1e6)} MHz)`);
   }
   // Where several draw little, the job gives them other work.
   const drawLittle = mates.filter(
     ({ powerWatts }) => (powerWatts.value ?? 0) < (power?.middle ?? 0) * farRatio.power,
   );
   if (power !== null && power.ratio < farRatio.power && mates.length > 1 && drawLittle.length === 0)
-    add("power", `draws ${figure(power.own)} W, the others ${figure(power.middle)}`);
+    add("power", `is drawing ${figure(power.own)} W (peers: ${figure(power.middle)} W)`);
   // A slot of an older generation is a setting, which `differences` tells.
   const isAtItsBest = gpu.linkGeneration.value === gpu.linkGenerationMax.value;
   if (generation !== null && generation.ratio < 1 && !isAtItsBest)
-    add("pcie", `uses PCIe generation ${generation.own}, the others ${generation.middle}`);
+    add("pcie", `is at PCIe generation ${generation.own} (peers: ${generation.middle})`);
   return faults;
 }
 
@@ -123,8 +123,8 @@ function errorFaults(
 ): Fault[] {
   const seconds = Math.max(1, Math.round(latest.at - first.at));
   const texts = {
-    memory: (count: string) => `corrected ${count} memory errors`,
-    pcie: (count: string) => `sent ${count} PCIe packets again`,
+    memory: (count: string) => `had ${count} correctable ECC errors`,
+    pcie: (count: string) => `had ${count} PCIe replays`,
   };
   return (["memory", "pcie"] as const).flatMap((kind) => {
     const grown = ({ uuid }: GpuFacts): number | null => {
@@ -135,7 +135,7 @@ function errorFaults(
     const middle = middleOf(alike.map(grown));
     const least = leastErrors[kind] * Math.max(1, seconds / 30);
     if (own < least || (own < (middle ?? 0) * 10 && own < least * 100)) return [];
-    const others = middle === null ? "" : `, the others ${figure(middle)}`;
+    const others = middle === null ? "" : ` (peers: ${figure(middle)})`;
     return [odd(gpu, kind, `${texts[kind](figure(own))} in ${seconds} s${others}`)];
   });
 }
@@ -154,7 +154,7 @@ function nvlinkFaults(gpu: GpuFacts, alike: readonly GpuFacts[], { nvlinkSpeed }
   const speed = compared(gpu, alike, ({ uuid }) => nvlinkSpeed(uuid));
   if (speed === null || speed.ratio >= farRatio.nvlink) return [];
   const [own, middle] = [speed.own, speed.middle].map((bytes) => Number((bytes / 1e9).toFixed(1)));
-  return [odd(gpu, "nvlink", `has an NVLink of ${own} GB/s, the others ${middle}`)];
+  return [odd(gpu, "nvlink", `has an NVLink at ${own} GB/s (peers: ${middle} GB/s)`)];
 }
 
 /** Null where one of the two values is unknown. */

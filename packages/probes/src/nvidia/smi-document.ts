@@ -20,14 +20,14 @@ const unread = ["accounted_processes", "supported_clocks"] as const;
 export function parseSmiXml(output: string): SmiXml {
   const start = output.indexOf(opening);
   const end = output.lastIndexOf(closing);
-  if (start < 0) throw badOutput("nvidia-smi printed no XML document");
-  if (end < start) throw badOutput("the XML of nvidia-smi is cut off");
+  if (start < 0) throw badOutput("nvidia-smi returned no XML document");
+  if (end < start) throw badOutput("nvidia-smi returned truncated XML");
   const body = escapeNames(unread.reduce(withoutElement, output.slice(start, end + closing.length)));
   let root: SmiElement;
   try {
     root = readElements(body);
   } catch (error) {
-    throw badOutput(`the XML of nvidia-smi is malformed: ${errorText(error)}`);
+    throw badOutput(`nvidia-smi returned malformed XML: ${errorText(error)}`);
   }
   // Some drivers print the definition of the document with it.
   const before = output
@@ -44,7 +44,7 @@ function badOutput(message: string): ProbeError {
   return new ProbeError(
     "PROBE_BAD_INPUT",
     `${message}.`,
-    "Run `nvidia-smi -q -x` on the host and look at what it prints.",
+    "Run `nvidia-smi -q -x` on the host and inspect the output.",
   );
 }
 

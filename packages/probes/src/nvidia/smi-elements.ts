@@ -51,14 +51,14 @@ export function readElements(xml: string): SmiElement {
     }
     otherPart.lastIndex = at;
     const part = otherPart.exec(xml);
-    if (part === null) throw new SyntaxError(`a tag in <${inner.name}> cannot be read`);
+    if (part === null) throw new SyntaxError(`invalid tag in <${inner.name}>`);
     at = otherPart.lastIndex;
     takePart(part, inner, open);
     inner = open.at(-1) ?? outside;
   }
-  if (inner !== outside) throw new SyntaxError(`<${inner.name}> has no end`);
+  if (inner !== outside) throw new SyntaxError(`<${inner.name}> is not closed`);
   const [root, ...more] = outside.children;
-  if (root === undefined || more.length > 0) throw new SyntaxError("it is not one document");
+  if (root === undefined || more.length > 0) throw new SyntaxError("expected a single root element");
   return root;
 }
 
@@ -68,9 +68,9 @@ function takePart(part: RegExpExecArray, inner: OpenElement, open: OpenElement[]
   addText(inner, decode(text));
   addText(inner, asItIs.trim());
   if (ended !== undefined && open.pop()?.name !== ended)
-    throw new SyntaxError(`</${ended}> does not end <${inner.name}>`);
+    throw new SyntaxError(`</${ended}> does not match <${inner.name}>`);
   if (name === undefined) return;
-  if (open.length > maxDepth) throw new SyntaxError(`it nests deeper than ${maxDepth} levels`);
+  if (open.length > maxDepth) throw new SyntaxError(`nesting exceeds ${maxDepth} levels`);
   const element: OpenElement = { name, id: idIn(attributes), text: "", children: [], names: [] };
   inner.children.push(element);
   inner.names.push(name);
@@ -95,5 +95,5 @@ function letterOf(written: string, name: string = ""): string {
   if (Object.hasOwn(entities, name)) return entities[name] ?? "";
   const code = /^#(?:\d+|x[\da-f]+)$/i.test(name) ? Number(`0${name.slice(1)}`) : 0;
   if (code > 0 && code <= 0x10ffff) return String.fromCodePoint(code);
-  throw new SyntaxError(`${written.slice(0, 40)} stands for no letter`);
+  throw new SyntaxError(`invalid character reference ${written.slice(0, 40)}`);
 }

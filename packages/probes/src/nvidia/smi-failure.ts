@@ -27,38 +27,39 @@ interface Advice extends SmiFailure {
   readonly withModule?: string;
 }
 
-const install = "Install the NVIDIA driver's tools, or name the program with RINGRIFT_NVIDIA_SMI.";
-const giveTools = "Give this container the GPUs and their tools (docker run --gpus all).";
+const install = "Install the NVIDIA driver utilities, or set RINGRIFT_NVIDIA_SMI to the path of nvidia-smi.";
+const giveTools = "Expose the GPUs and driver utilities to this container (docker run --gpus all).";
 const keepDriver =
-  "Install no second driver: one is loaded. That of the GPU operator is in /run/nvidia/driver: let the agent read it.";
-const reboot = "Drain the node and reboot it; if it happens again, have the GPU inspected.";
+  "A driver is already loaded; do not install another. If the GPU Operator manages it, give the agent read access to /run/nvidia/driver.";
+const reboot = "Drain the node and reboot it. If the fault recurs, have the GPU inspected.";
 const driver =
-  "Drain the node, then load or install the NVIDIA driver again (dkms status, modprobe nvidia, dmesg | grep NVRM). With Secure Boot (mokutil --sb-state), its modules must be signed.";
+  "Drain the node, then reload or reinstall the NVIDIA driver (dkms status, modprobe nvidia, dmesg | grep NVRM). With Secure Boot (mokutil --sb-state), its modules must be signed.";
 // The agent's sandbox keeps nvidia-smi from creating device files, and it then blames the driver.
 const deviceFiles =
   "The NVIDIA module is loaded, so /dev/nvidia* may be missing. Run nvidia-smi as root to create them. If that fails too, drain the node and reinstall the driver.";
-const askHost = "Run nvidia-smi on the host: its driver serves this container too.";
+const askHost = "Run nvidia-smi on the host: this container uses the host's driver.";
 const updated = startCauses.twoVersions.advice;
-const restart = "Restart this container: the driver of its host was updated.";
+const restart = "Restart this container: the host's driver was updated.";
 export const deviceRights =
-  "Let the agent's user read and write /dev/nvidia*, with MIG also /dev/nvidia-caps/*.";
+  "Grant the agent's user read/write access to /dev/nvidia* (and /dev/nvidia-caps/* for MIG).";
 
-const wait = "Wait until a reset or a start of the driver has ended. If it lasts, read `dmesg | grep NVRM`.";
+const wait =
+  "Wait for the GPU reset or driver initialization to finish. If this persists, check `dmesg | grep NVRM`.";
 // Whoever changes the cgroup of a container, as systemd does at a daemon-reload, may take its devices away.
 const blocked: Advice = {
-  reason: "nvidia-smi may not use the GPUs",
-  action: `${deviceRights} If root gets no answer either, drain the node and reboot it.`,
-  inContainer: "Restart this container: it lost its access to the GPUs. Those of the host may be fine.",
+  reason: "nvidia-smi was denied access to the GPUs",
+  action: `${deviceRights} If nvidia-smi also fails as root, drain the node and reboot it.`,
+  inContainer: "Restart this container: it lost access to the GPUs. They may still be healthy on the host.",
 };
 
 /** The errors of NVML by their number, with which nvidia-smi ends. For some it ends with 255. */
 const exitCodes: Readonly<Record<number, Advice>> = {
   2: {
-    reason: "an argument was refused",
-    action: "The driver may be too old: 418 is the first that is supported.",
+    reason: "an argument was rejected",
+    action: "The driver may be too old: version 418 or later is required.",
   },
-  3: { reason: "the operation is not available on this device", action: "Run `nvidia-smi -q -x` by hand." },
-  4: { reason: "no permission", action: deviceRights },
+  3: { reason: "the operation is not available on this device", action: "Run `nvidia-smi -q -x` manually." },
+  4: { reason: "permission denied", action: deviceRights },
   6: { reason: "no GPU was found", action: "Compare with lspci -d 10de: and dmesg | grep NVRM." },
   8: {
     reason: "a GPU's external power cables are not connected",
@@ -72,7 +73,7 @@ const exitCodes: Readonly<Record<number, Advice>> = {
     withModule: deviceFiles,
     inContainer: askHost,
   },
-  10: { reason: "the kernel found an interrupt problem with a GPU", action: startCauses.interrupts.advice },
+  10: { reason: "the kernel detected a GPU interrupt problem", action: startCauses.interrupts.advice },
   12: { reason: "the NVML library was not found", action: install, inContainer: giveTools },
   13: {
     reason: "the NVML library is older than nvidia-smi",
@@ -80,8 +81,8 @@ const exitCodes: Readonly<Record<number, Advice>> = {
     drainAdvice: "drain",
     inContainer: restart,
   },
-  14: { reason: "the infoROM of a GPU is corrupt", action: "Have the GPU inspected." },
-  15: { reason: "a GPU fell off the bus or cannot be reached", action: reboot, drainAdvice: "drain" },
+  14: { reason: "a GPU has a corrupted infoROM", action: "Have the GPU inspected." },
+  15: { reason: "a GPU fell off the bus or is inaccessible", action: reboot, drainAdvice: "drain" },
   16: {
     reason: "a GPU needs a reset",
     action: "Drain the node, then reset its GPUs or reboot it.",
@@ -89,15 +90,15 @@ const exitCodes: Readonly<Record<number, Advice>> = {
   },
   17: blocked,
   18: {
-    reason: "driver and NVML library have different versions",
+    reason: "the driver and NVML library versions differ",
     action: updated,
     drainAdvice: "drain",
     inContainer: restart,
   },
-  19: { reason: "another program has the GPUs to itself", action: wait },
+  19: { reason: "another process has exclusive use of the GPUs", action: wait },
   20: {
-    reason: "nvidia-smi got too little memory",
-    action: "Free memory of the node, or raise the agent's limit.",
+    reason: "nvidia-smi ran out of memory",
+    action: "Free up memory on the node, or increase the agent's memory limit.",
   },
   27: { reason: "the driver is not ready", action: wait },
   28: {
@@ -105,7 +106,12 @@ const exitCodes: Readonly<Record<number, Advice>> = {
     action: startCauses.unsupported.advice,
     drainAdvice: "keep_drained",
   },
-  255: { reason: "an internal driver error", action: driver, drainAdvice: "drain", inContainer: askHost },
+  255: {
+    reason: "an internal driver error occurred",
+    action: driver,
+    drainAdvice: "drain",
+    inContainer: askHost,
+  },
 };
 
 const wrongLibraries = /driver\/library version mismatch/i;
@@ -122,7 +128,7 @@ const messages: readonly (readonly [RegExp, number | Advice])[] = [
   [
     /couldn't communicate with the NVIDIA driver|driver not loaded/i,
     {
-      reason: "the NVIDIA driver does not answer",
+      reason: "the NVIDIA driver is not responding",
       action: driver,
       drainAdvice: "drain",
       withModule: deviceFiles,
@@ -151,22 +157,22 @@ export function explainRun(run: ProgramRun, place?: SmiPlace): SmiFailure {
     case "missing":
       return { reason: "nvidia-smi is not installed", action: missingTools(place) };
     case "failed":
-      return { reason: `nvidia-smi could not be run: ${run.reason}`, action: install };
+      return { reason: `nvidia-smi failed to run: ${run.reason}`, action: install };
     case "too_long":
       return {
-        reason: `nvidia-smi printed more than ${run.limitBytes} bytes`,
-        action: "Check that the program is nvidia-smi.",
+        reason: `nvidia-smi output exceeded ${run.limitBytes} bytes`,
+        action: "Check that the configured executable is nvidia-smi.",
       };
     case "timed_out":
       return {
-        reason: `nvidia-smi gave no answer for ${Math.round(run.afterSeconds)} s and was killed`,
+        reason: `nvidia-smi timed out after ${Math.round(run.afterSeconds)} s and was killed`,
         action:
-          "Look for NVRM lines in the kernel log: the driver may hang. Without persistence mode it may only be slow: systemctl enable --no-reload --now nvidia-persistenced.",
+          "Check the kernel log for NVRM messages: the driver may be hung. If persistence mode is off, it may just be slow. Enable it with: systemctl enable --no-reload --now nvidia-persistenced.",
       };
     case "hung":
       return {
-        reason: `nvidia-smi hangs in the driver for ${Math.round(run.forSeconds)} s and cannot be killed`,
-        action: "The GPU driver hangs: drain the node and reboot it.",
+        reason: `nvidia-smi has been hung for ${Math.round(run.forSeconds)} s and cannot be killed`,
+        action: "The GPU driver is hung: drain the node and reboot it.",
       };
     case "exited":
       return explainExit(run.code, `${run.stdout}\n${run.stderr}`, place);
@@ -188,7 +194,7 @@ function explainExit(code: number, output: string, place?: SmiPlace): SmiFailure
   const known = typeof meaning === "number" ? exitCodes[meaning] : meaning;
   const said = output.includes("<") ? "" : output.replace(/\s+/g, " ").trim();
   const quote = said === "" ? "" : `: ${clip(said, 300)}`;
-  const ending = `nvidia-smi ended with exit code ${code}`;
+  const ending = `nvidia-smi exited with code ${code}`;
   if (known === undefined)
     return { reason: `${ending}${quote}`, action: "Run `nvidia-smi -q -x` on the host." };
   const { reason, inContainer, withModule, ...usual } = known;

@@ -49,7 +49,7 @@ export function noticeFaults(
   // nvidia-smi also fails over a GPU that is lost.
   if (lines.length === 0 && code !== 0 && lost.size === 0) {
     const { reason, shortReason = reason, action, drainAdvice } = explain();
-    const summary = (why: string): string => `The GPUs were read, but ${why}`;
+    const summary = (why: string): string => `GPU data was collected, but ${why}`;
     return [noResult("node", summary(reason), action, drainAdvice, summary(shortReason))];
   }
   return lines.map((line) => {
@@ -59,7 +59,11 @@ export function noticeFaults(
       busId === undefined ? null : { busId, index: null, ...gpus.find((each) => each.busId === busId) };
     const { subject, name } = gpu === null ? { subject: "node", name: "A GPU" } : nameGpu(gpu);
     return corruptInforom.test(line)
-      ? createFault("gpu_inforom_corrupt", subject, `${name} has a damaged infoROM`)
-      : noResult(subject, `nvidia-smi says: ${clip(line.trim(), 300)}`, "Run `nvidia-smi -q` on the node.");
+      ? createFault("gpu_inforom_corrupt", subject, `${name} has a corrupted infoROM`)
+      : noResult(
+          subject,
+          `nvidia-smi reported: ${clip(line.trim(), 300)}`,
+          "Run `nvidia-smi -q` on the node.",
+        );
   });
 }

@@ -7,7 +7,7 @@ import { startCauses, startFault } from "./start-causes.ts";
 
 const maxLines = 64;
 const askHost =
-  "Run nvidia-smi on the host. If it lists the GPU, restart this container: it has no access to it. If not, drain the node and reboot it.";
+  "Run nvidia-smi on the host. If it lists the GPU, restart this container to restore access. If not, drain the node and reboot it.";
 
 /** What NVML gives as the reason why it cannot reach a GPU. With any other reason, the GPU is lost. */
 const reasons: readonly (readonly [RegExp, (busId: string, isContainer: boolean) => Fault])[] = [
@@ -20,21 +20,24 @@ const reasons: readonly (readonly [RegExp, (busId: string, isContainer: boolean)
   ],
   [
     /inforom/i,
-    (busId) =>
-      createFault("gpu_broken", `gpu:${busId}`, `GPU ${busId} cannot be used: its infoROM is damaged`),
+    (busId) => createFault("gpu_broken", `gpu:${busId}`, `GPU ${busId} is unusable: corrupted infoROM`),
   ],
   [
     /insufficient permissions|blocked by the operating system/i,
     (busId, isContainer) =>
-      noResult(`gpu:${busId}`, `nvidia-smi may not use GPU ${busId}`, isContainer ? askHost : deviceRights),
+      noResult(
+        `gpu:${busId}`,
+        `nvidia-smi was denied access to GPU ${busId}`,
+        isContainer ? askHost : deviceRights,
+      ),
   ],
   [
     /in use by another|insufficient (?:memory|resources)|not in (?:ready|correct) state/i,
     (busId) =>
       noResult(
         `gpu:${busId}`,
-        `nvidia-smi cannot open GPU ${busId} now`,
-        "Wait until a reset or a start of the driver has ended. If it lasts, read `dmesg | grep NVRM`.",
+        `nvidia-smi is temporarily unable to open GPU ${busId}`,
+        "Wait for the GPU reset or driver initialization to finish. If this persists, check `dmesg | grep NVRM`.",
       ),
   ],
 ];

@@ -13,35 +13,35 @@ export const startCauses = {
   unsupported: {
     summary: "The loaded driver does not support this GPU (%)",
     advice:
-      "A reboot does not help. Install a driver that supports the GPU: the open kernel modules and drivers after 580 need Turing or newer. To go on without the GPU, run `ringrift accept NODE`.",
+      "Rebooting will not help. Install a driver that supports the GPU: the open kernel modules and drivers after 580 require Turing or newer. To continue without the GPU, run `ringrift accept NODE`.",
     drainAdvice: "keep_drained",
   },
   // The driver says "not supported" also where it cannot read the chip.
   unlikeItsTwin: {
-    summary: "The driver takes GPUs of this model, but not this one (%)",
+    summary: "The driver supports this GPU model but rejected this unit (%)",
     advice:
-      "The GPU is broken, not the driver. Drain the node and switch it off and on. If it stays so, have the GPU replaced.",
+      "This indicates a faulty GPU rather than a driver problem. Drain the node and power-cycle it. If the fault persists, replace the GPU.",
     drainAdvice: "drain",
   },
   needsOpenModules: {
-    summary: "This GPU needs NVIDIA's open kernel modules (%)",
-    advice: "A reboot does not help. Install the open kernel modules in place of the proprietary ones.",
+    summary: "This GPU requires the NVIDIA open kernel modules (%)",
+    advice: "Rebooting will not help. Replace the proprietary kernel modules with the open ones.",
   },
   twoVersions: {
-    summary: "The NVIDIA libraries of the node do not fit its driver",
+    summary: "NVIDIA driver/library version mismatch",
     advice:
-      "Drain the node, then reboot it: the driver was updated. If it stays so, two versions are installed: give all NVIDIA packages the same one, and renew the initramfs.",
+      "Drain the node, then reboot it to load the updated driver. If the fault persists, two versions are installed: align all NVIDIA packages on one version, and rebuild the initramfs.",
     drainAdvice: "drain",
   },
   power: {
-    summary: "A power cable of this GPU is not plugged in (%)",
-    advice: "Drain the node and switch it off. Then plug in all power cables of the GPU, or reseat them.",
+    summary: "A GPU power cable is disconnected (%)",
+    advice: "Drain the node and power it off. Then connect or reseat all GPU power cables.",
     drainAdvice: "drain",
   },
   interrupts: {
-    summary: "The interrupts of this GPU do not reach its driver (%)",
+    summary: "GPU interrupts are not reaching the driver (%)",
     advice:
-      "Turn on MSI and interrupt remapping in the BIOS or the hypervisor, and remove pci=nomsi from the kernel's command line. Then reboot the node.",
+      "Enable MSI and interrupt remapping in the BIOS or the hypervisor, and remove pci=nomsi from the kernel command line. Then reboot the node.",
   },
 } as const satisfies Readonly<Record<string, StartCause>>;
 

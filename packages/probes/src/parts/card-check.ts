@@ -39,7 +39,7 @@ export function checkCards(
   return {
     faults: [
       ...cardFaults(unexplained, slots.isBooting),
-      ...joinPartFaults(gone.map(goneFault), "cards have left the PCI bus"),
+      ...joinPartFaults(gone.map(goneFault), "devices are missing from the PCI bus"),
     ],
     explain: (part, fault) =>
       withCause(
@@ -53,10 +53,10 @@ export function checkCards(
 }
 
 function goneFault({ part: { id, name } }: ShortPart): Fault {
-  return createFault("card_unusable", `card:${id}`, `${name} ${id} has left the PCI bus`, {
+  return createFault("card_unusable", `card:${id}`, `${name} ${id} is missing from the PCI bus`, {
     severity: "critical",
     action:
-      "Drain the node, then switch it off and on. If the card stays away, have it replaced. If the change is wanted, run `ringrift accept NODE`.",
+      "Drain the node, then power-cycle it. If the device is still missing, replace it. If the change is intentional, run `ringrift accept NODE`.",
     drainAdvice: "drain",
   });
 }

@@ -32,10 +32,11 @@ export const leastFabricCards = 4;
 const readLog = "dmesg | grep ADDRESS";
 
 function noDriver(module?: string): Lack {
-  const load = module === undefined ? "`lspci -k -s ADDRESS` names its module" : `Run: modprobe ${module}`;
+  const load =
+    module === undefined ? "Identify the module with `lspci -k -s ADDRESS`" : `Run: modprobe ${module}`;
   return {
     what: module === undefined ? "driver" : `driver (${module})`,
-    action: `${load}. If that module is loaded, it gave the card up (${readLog}). If the kernel lacks it, install it for this kernel.`,
+    action: `${load}. If the module is already loaded, it failed to initialize the device (${readLog}). If it is missing, install it for the running kernel.`,
   };
 }
 
@@ -80,13 +81,13 @@ function rdmaLack(card: Card, slots: Slots): Lack | null {
   if (slots.cards.some(({ hasVerbs }) => hasVerbs))
     return {
       what: "verbs device",
-      action: `Programs find the other cards only. Read why (${readLog}), then restart the node when it is free.`,
+      action: `Applications cannot see this adapter. Find the cause (${readLog}), then reboot the node when it is idle.`,
     };
   if (slots.hasVerbs) return null;
   return {
     what: "verbs device: is ib_uverbs loaded?",
     action:
-      "Run: modprobe ib_uverbs. Install rdma-core, which loads it at boot. Until then programs find no RDMA device.",
+      "Run: modprobe ib_uverbs. Install rdma-core, which loads it at boot. Until then, applications cannot use RDMA.",
   };
 }
 
@@ -123,7 +124,7 @@ function judgeCard(card: Card, slots: Slots): Omit<JudgedCard, "card"> | null {
 
 const unboundSwitch: Lack = {
   what: "driver",
-  action: `The driver of the GPUs did not take it (${readLog}). Drain the node, then switch it off and on.`,
+  action: `The GPU driver did not bind to the device (${readLog}). Drain the node, then power-cycle it.`,
   drainAdvice: "drain",
 };
 
@@ -133,7 +134,7 @@ function isHelper(card: Card, { cards }: Slots): boolean {
 }
 
 function nvmeLack({ driver, hasDevice }: Card): Lack | null {
-  const action = `The driver gives up a drive that does not answer (${readLog}). Switch the node off and on. If that does not help, replace the drive.`;
+  const action = `The driver detaches unresponsive drives (${readLog}). Power-cycle the node. If the fault persists, replace the drive.`;
   if (driver === null) return { what: "driver", action: `If \`modprobe nvme\` does not help: ${action}` };
   return driver === "nvme" && !hasDevice ? { what: "device", action } : null;
 }
@@ -148,7 +149,7 @@ function amdLack({ driver }: Card, { hasKfd }: Slots): Lack | null {
   if (driver !== "amdgpu" || hasKfd) return null;
   return {
     what: "compute device (/dev/kfd)",
-    action: "Read why: dmesg | grep -i kfd. Install the amdgpu driver that belongs to ROCm.",
+    action: "Find the cause: dmesg | grep -i kfd. Install the amdgpu driver that ships with ROCm.",
   };
 }
 
@@ -180,9 +181,9 @@ export function cardFaults(lacking: readonly JudgedCard[], isBooting: boolean): 
     const all = [first, ...others].map((one) => one.card.address).join(", ");
     return createFault("card_unusable", `card:${card.address}`, `${who} no ${lack.what}`, {
       severity: isBooting ? "info" : "warning",
-      action: `${lack.action.replaceAll("ADDRESS", card.address)} If the card is not in use, run \`ringrift accept NODE\`.`,
+      action: `${lack.action.replaceAll("ADDRESS", card.address)} If the device is unused, run \`ringrift accept NODE\`.`,
       drainAdvice: lack.drainAdvice ?? "keep_drained",
-      evidence: `PCI id ${card.model} at ${all}`,
+      evidence: `PCI ID ${card.model} at ${all}`,
     });
   });
 }

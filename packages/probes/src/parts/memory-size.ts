@@ -31,7 +31,7 @@ export function createMemoryCheck(
       .update("memory", seen, (known) => ofGpus > 0 && known.place !== place)
       .filter(({ wanted, now }) => wanted - (now ?? 0) >= leastMemoryLost)
       .map(({ wanted, now }) => {
-        const summary = `The node has ${byteText(now ?? 0)} of memory, before ${byteText(wanted)}`;
+        const summary = `Total memory dropped from ${byteText(wanted)} to ${byteText(now ?? 0)}`;
         return createFault("memory_missing", "node", summary);
       });
     return { size, faults };

@@ -35,14 +35,14 @@ export interface PartsProbeOptions extends MountPlaces {
 /** Parts that no other check looks after: a host that comes back with less of them is told. */
 export const partsCheck: Check<PartsProbeOptions> = {
   name: "parts",
-  title: "Parts of the host",
+  title: "Hardware inventory",
   reads:
-    "/sys/class/net, /sys/class/nvme, /sys/bus/pci and /proc: Ethernet ports, NVMe drives, mounts, memory size and CPUs, compared with what this host had, and whether its cards have their drivers and full PCIe links without ACS redirection",
+    "/sys/class/net, /sys/class/nvme, /sys/bus/pci and /proc: Ethernet ports, NVMe drives, mounts, memory size and CPUs, compared with the hardware baseline; PCI device drivers, PCIe link speed and width, and ACS redirection",
   intervalSeconds: 30,
   timeoutSeconds: 10,
   cost: "under 1 ms",
   notes:
-    "A missing or smaller part is a fault until it is whole, is replaced by one in its place or of its model, or is accepted. The agent does not remember removable devices, network disks of clouds, virtual functions, loop devices, bind mounts, mounts on demand, and what containers own. PCIe links and ACS settings are read every 10 minutes.",
+    "A missing or degraded component remains a fault until it recovers, is replaced (in the same slot or by the same model), or is accepted as the new baseline. The baseline excludes removable devices, cloud network disks, virtual functions, loop devices, bind mounts, automounts and container-owned resources. PCIe links and ACS settings are read every 10 minutes.",
   comparesParts: true,
   faults: [
     "port_down",
@@ -114,7 +114,7 @@ function start(options: PartsProbeOptions): Started {
         judgement: {
           faults: [
             ...joinPartFaults(portFaults, "Ethernet ports are down or slow"),
-            ...joinPartFaults(driveFaults, "NVMe drives are missing or smaller"),
+            ...joinPartFaults(driveFaults, "NVMe drives are missing or have lost capacity"),
             ...joinPartFaults(shortMounts.map(mountFault), "file systems are not mounted"),
             ...memory.faults,
             ...(await checkProcessors(sysRoot, parts, signal)),
@@ -123,7 +123,7 @@ function start(options: PartsProbeOptions): Started {
             ...ports.filter(isUnread).map(({ name }) => unread(`port:${name}`, `Ethernet port ${name}`)),
             ...drives.filter(isUnread).map(({ id, name }) => unread(`drive:${id}`, `NVMe drive ${name}`)),
           ],
-          reason: `${found} and ${memory.size === null ? "unknown" : byteText(memory.size)} of memory, as before`,
+          reason: `${found} and ${memory.size === null ? "unknown" : byteText(memory.size)} of memory, matching the baseline`,
         },
       };
     },
@@ -135,25 +135,21 @@ function isUnread({ size }: Part): boolean {
 }
 
 function unread(subject: string, what: string): Fault {
-  return noResult(
-    subject,
-    `The state of ${what} could not be read`,
-    "Read the messages of its driver (dmesg).",
-  );
+  return noResult(subject, `Failed to read the state of ${what}`, "Check the driver messages (dmesg).");
 }
 
-const accept = "If the change is wanted, run `ringrift accept NODE`.";
+const accept = "If the change is intentional, run `ringrift accept NODE`.";
 
 function portFault({ part: { name }, wanted, now }: ShortPart, isInBond: boolean): Fault {
-  const what = `${now === null ? "is missing" : "is down"}${isInBond ? ": its bond lacks a member" : ", and was up before"}`;
-  const action = `Check cable, transceiver and switch port (ethtool ${shellWord(name)}). ${accept}`;
+  const what = `${now === null ? "is missing" : "is down"}${isInBond ? ": its bond is degraded" : " (previously up)"}`;
+  const action = `Check the cable, transceiver and switch port (ethtool ${shellWord(name)}). ${accept}`;
   const more = { severity: "warning", action, drainAdvice: "keep_drained" } as const;
   return now === null || now === 0
     ? createFault("port_down", `port:${name}`, `Ethernet port ${name} ${what}`, more)
     : createFault(
         "port_slow",
         `port:${name}`,
-        `Ethernet port ${name} runs at ${now} Mb/s, before at ${wanted} Mb/s`,
+        `Ethernet port ${name} is running at ${now} Mb/s, previously ${wanted} Mb/s`,
         more,
       );
 }
@@ -162,14 +158,14 @@ function driveFault({ part: { id, name, place, model }, wanted, now }: ShortPart
   const summary =
     now === null
       ? `NVMe drive ${name} is missing (${byteText(wanted)})`
-      : `NVMe drive ${name} ${now === 0 ? "does not work" : `has ${byteText(now)} of ${byteText(wanted)}`}`;
+      : `NVMe drive ${name} ${now === 0 ? "has failed" : `shrank from ${byteText(wanted)} to ${byteText(now)}`}`;
   return createFault("drive_missing", `drive:${id}`, summary, {
     evidence: `${model}, serial number ${id}, at ${place}`,
   });
 }
 
 function mountFault({ part: { name } }: ShortPart): Fault {
-  return createFault("mount_missing", `mount:${name}`, `Nothing is mounted at ${name}`);
+  return createFault("mount_missing", `mount:${name}`, `${name} is not mounted`);
 }
 
 /** A disk that can be pulled out, or that hangs on USB. */

@@ -28,7 +28,7 @@ export async function checkProcessors(
   const before = parts.known("cpu")[0]?.size ?? 0;
   if (online === null || online >= before) return [];
   const fault = (why: string, action: string): Fault[] => [
-    createFault("cpus_missing", "node", `The node has ${online} CPUs, before ${before}${why}`, {
+    createFault("cpus_missing", "node", `CPU count dropped from ${before} to ${online}${why}`, {
       action,
       drainAdvice: "keep_drained",
     }),
@@ -38,13 +38,13 @@ export async function checkProcessors(
   if (online * 2 === before && ["off", "forceoff", "notsupported"].includes(smt))
     return fault(
       ": SMT (hyper-threading) is off",
-      `Look at the firmware's settings, the boot option nosmt and /sys/devices/system/cpu/smt/control. If it is off on purpose, ${accept}`,
+      `Check the BIOS settings, the nosmt boot option and /sys/devices/system/cpu/smt/control. If SMT is disabled intentionally, ${accept}`,
     );
   const offline = (countCpus(await read("present")) ?? 0) - online;
   if (offline > 0)
     return fault(
       `: ${offline} ${offline === 1 ? "is" : "are"} offline`,
-      `\`lscpu\` names them, and dmesg may say why. \`chcpu -e LIST\` brings them back. If the change is wanted, ${accept}`,
+      `List the offline CPUs with \`lscpu\` and check dmesg for the cause. Bring them online with \`chcpu -e LIST\`. If the change is intentional, ${accept}`,
     );
-  return [createFault("cpus_missing", "node", `The node has ${online} CPUs, before ${before}`)];
+  return [createFault("cpus_missing", "node", `CPU count dropped from ${before} to ${online}`)];
 }

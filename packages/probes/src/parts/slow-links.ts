@@ -47,8 +47,8 @@ export function slowLinkFaults(links: readonly PciLink[], parts: HostParts): rea
       createFault(
         "pcie_link_slow",
         `card:${address}`,
-        `${name} ${address} has PCIe ${textOf(now)}, not ${textOf(best)}`,
+        `${name} ${address} has PCIe ${textOf(now)}, expected ${textOf(best)}`,
       ),
     );
-  return joinPartFaults(faults, "PCIe links are slow");
+  return joinPartFaults(faults, "PCIe links are degraded");
 }

@@ -66,7 +66,7 @@ export function createRunner<Outcome>(maxConcurrent: number, timers: Timers): Ru
       try {
         if (stopped) {
           controllers.delete(check.name);
-          throw new RingRiftError(`Check ${check.name} did not run: the schedule was stopped.`, {
+          throw new RingRiftError(`Check ${check.name} did not run: the scheduler was stopped.`, {
             code: "CHECK_STOPPED",
           });
         }
@@ -89,15 +89,15 @@ async function start<Outcome>(check: Runnable<Outcome>, signal: AbortSignal): Pr
 }
 
 function timedOut(name: string, timeoutSeconds: number): RingRiftError {
-  return new RingRiftError(`Check ${name} gave no answer within ${timeoutSeconds} s.`, {
+  return new RingRiftError(`Check ${name} timed out after ${timeoutSeconds} s.`, {
     code: "CHECK_TIMED_OUT",
-    nextStep: "Look at what it reads, or give it a longer timeoutSeconds.",
+    nextStep: "Inspect the check's data sources, or increase timeoutSeconds.",
   });
 }
 
 function stillRunning(name: string): RingRiftError {
-  return new RingRiftError(`Check ${name} was not started: its last run has not come back.`, {
+  return new RingRiftError(`Check ${name} was skipped: the previous run has not finished.`, {
     code: "CHECK_STILL_RUNNING",
-    nextStep: "Make the check end when its AbortSignal fires.",
+    nextStep: "Make the check return when its AbortSignal fires.",
   });
 }

@@ -144,13 +144,14 @@ export function createSchedule<Outcome>(options: ScheduleOptions<Outcome>): Sche
 function refuseInvalid(checks: readonly ScheduledCheck<unknown>[]): void {
   const names = new Set<string>();
   for (const { name, intervalSeconds, timeoutSeconds = intervalSeconds } of checks) {
-    if (names.has(name)) throw invalid(`Check ${name} is scheduled twice.`, "Give each check its own name.");
+    if (names.has(name))
+      throw invalid(`Check ${name} is scheduled twice.`, "Use a unique name for each check.");
     names.add(name);
     for (const [field, seconds] of Object.entries({ intervalSeconds, timeoutSeconds }))
       if (!(seconds > 0 && seconds <= maxSeconds))
         throw invalid(
-          `Check ${name} has ${field} ${seconds}.`,
-          `Use a number of seconds above 0 and at most ${maxSeconds}.`,
+          `Check ${name} has an invalid ${field}: ${seconds}.`,
+          `Use a value greater than 0 and at most ${maxSeconds} seconds.`,
         );
   }
 }

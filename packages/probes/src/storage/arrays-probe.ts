@@ -8,11 +8,11 @@ import { judgeArrays, parseArrays, type RaidArray, type ZfsPool } from "./arrays
 export const arraysCheck: Check<Pick<Host, "procRoot" | "parts">> = {
   name: "arrays",
   title: "RAID arrays and ZFS pools",
-  reads: "/proc/mdstat and /proc/spl/kstat/zfs/*/state: do arrays and pools have all their drives",
+  reads: "/proc/mdstat and /proc/spl/kstat/zfs/*/state: array and pool state",
   intervalSeconds: 60,
   keepsInterval: true,
   timeoutSeconds: 5,
-  cost: "under 0.1 ms, with ZFS 0.3 ms",
+  cost: "under 0.1 ms (0.3 ms with ZFS)",
   comparesParts: true,
   faults: ["array_degraded"],
   readings: [],

@@ -58,7 +58,8 @@ export function judgeArrays(
   worked: ReadonlySet<string> = new Set(),
 ): Judgement {
   const count = arrays.filter(({ state }) => state !== "container").length + pools.length;
-  if (count === 0) return { faults: [], absence: "not_applicable", reason: "no RAID array or ZFS pool here" };
+  if (count === 0)
+    return { faults: [], absence: "not_applicable", reason: "no RAID arrays or ZFS pools found" };
   return {
     faults: [
       ...arrays.flatMap((array) =>
@@ -66,7 +67,7 @@ export function judgeArrays(
       ),
       ...pools.flatMap(poolFault),
     ],
-    reason: count === 1 ? "the array has all its drives" : `${count} arrays have all their drives`,
+    reason: count === 1 ? "1 array healthy" : `${count} arrays healthy`,
     details: { arrays: arrays.map((array) => ({ ...array })), pools: pools.map((pool) => ({ ...pool })) },
   };
 }
@@ -82,7 +83,7 @@ function arrayFault(array: RaidArray, accepted: number | null, hasWorked: boolea
     const severity = hasWorked ? "critical" : "info";
     const action = `Run: mdadm --detail /dev/${shellWord(name)}; mdadm --assemble --scan. Drives may be missing.`;
     return [
-      createFault("array_degraded", subject, `RAID array ${name} is not active`, {
+      createFault("array_degraded", subject, `RAID array ${name} is inactive`, {
         severity,
         action,
         ...evidence,
@@ -94,9 +95,9 @@ function arrayFault(array: RaidArray, accepted: number | null, hasWorked: boolea
   // Without copies, one drive is enough.
   const isLost = drives === null ? failed.length > 0 : used === 0 || missing > (spareCopies[level] ?? wanted);
   if (state === "broken" || isLost) {
-    const summary = `RAID array ${name} lost more drives than it can: its data cannot be read`;
+    const summary = `RAID array ${name} has lost too many drives and is unreadable`;
     const action =
-      "Drain the node. Check the cables and the controller of the drives before you write to any of them.";
+      "Drain the node. Check the drive cables and controller before writing to any of the drives.";
     return [
       createFault("array_degraded", subject, summary, {
         severity: "critical",
@@ -108,15 +109,15 @@ function arrayFault(array: RaidArray, accepted: number | null, hasWorked: boolea
   }
   if (missing > 0 && (accepted === null || used < accepted)) return [degradedFault(array, used, wanted)];
   if (failed.length === 0) return [];
-  const summary = `RAID array ${name} replaced a failed drive by its spare: ${names}`;
-  return [createFault("array_degraded", subject, summary, { action: `Replace the drive ${names}.` })];
+  const summary = `RAID array ${name} replaced a failed drive with a spare: ${names}`;
+  return [createFault("array_degraded", subject, summary, { action: `Replace drive ${names}.` })];
 }
 
 function degradedFault({ name, failed, rebuild }: RaidArray, used: number, wanted: number): Fault {
-  const summary = `RAID array ${name} works with ${used} of ${wanted} drives`;
+  const summary = `RAID array ${name} is degraded (${used} of ${wanted} drives)`;
   const evidence = failed.length === 0 ? {} : { evidence: `Failed: ${failed.join(", ")}` };
   if (rebuild === null) {
-    const action = `Replace the drive soon: one more that fails can cost the data. If ${name} was made so on purpose, run \`ringrift accept NODE\`.`;
+    const action = `Replace the drive soon: another failure could cause data loss. If ${name} is intentionally degraded, run \`ringrift accept NODE\`.`;
     return createFault("array_degraded", `array:${name}`, summary, {
       action,
       drainAdvice: "keep_drained",
@@ -126,11 +127,11 @@ function degradedFault({ name, failed, rebuild }: RaidArray, used: number, wante
   return createFault(
     "array_degraded",
     `array:${name}`,
-    `${summary} and rebuilds${rebuild.endsWith("%") ? ` (${rebuild} done)` : ""}`,
+    `${summary} and rebuilding${rebuild.endsWith("%") ? ` (${rebuild} done)` : ""}`,
     {
       // Without a failed drive, somebody has put in a new one, or the array is new.
       severity: failed.length === 0 ? "info" : "warning",
-      action: "Wait until it has rebuilt. Then replace the drives that failed.",
+      action: "Wait for the rebuild to finish, then replace the failed drives.",
       ...evidence,
     },
   );
@@ -140,14 +141,14 @@ function poolFault({ name, state }: ZfsPool): Fault[] {
   if (state === "ONLINE") return [];
   const isDegraded = state === "DEGRADED";
   const summary = isDegraded
-    ? `ZFS pool ${name} lost a drive and works without it`
-    : `ZFS pool ${name} does not work: its state is ${state}`;
+    ? `ZFS pool ${name} is degraded`
+    : `ZFS pool ${name} is unavailable (state ${state})`;
   return [
     createFault("array_degraded", `array:${name}`, summary, {
       severity: isDegraded ? "warning" : "critical",
       action: isDegraded
-        ? `Run: zpool status ${shellWord(name)}. Replace the drive that it names.`
-        : `Run: zpool status ${shellWord(name)}. Bring its drives back, then run: zpool clear ${shellWord(name)}`,
+        ? `Run: zpool status ${shellWord(name)}. Replace the failed drive.`
+        : `Run: zpool status ${shellWord(name)}. Reconnect the drives, then run: zpool clear ${shellWord(name)}`,
     }),
   ];
 }

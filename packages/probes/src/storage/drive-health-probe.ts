@@ -28,17 +28,17 @@ export interface DriveHealthOptions extends DriveSnapshotOptions {
 
 export const driveHealthCheck: Check<DriveHealthOptions> = {
   name: "drive-health",
-  title: "Health of drives",
-  reads: "smartctl, or nvme, for each drive of the host once an hour: what the drive says of itself",
+  title: "Drive health",
+  reads: "smartctl or nvme, hourly for each drive: SMART health data",
   intervalSeconds: 120,
   keepsInterval: true,
   timeoutSeconds: 30,
   startsProgram: true,
-  cost: "20 ms a drive and hour, in the program",
+  cost: "20 ms per drive per hour, in a subprocess",
   faults: ["drive_failing"],
   readings: [],
   notes:
-    "An agent without root reads the output that `ringrift-drive-health.timer` saves. Without smartctl 7 or nvme, [drives are not monitored](../operating.md#drive-health).",
+    "An agent without root reads the output that `ringrift-drive-health.timer` saves. Without smartctl 7 or nvme, [drives are not monitored](../drive-health.md).",
   start: (options) => ((options.isRoot ?? process.getuid?.() === 0) ? queryDirectly : readSnapshots)(options),
 };
 

@@ -96,8 +96,10 @@ function badBlocksOf(all: Fields): Pick<DriveHealth, "badBlocks"> {
 function damageOf({ badBlocks, errors }: DriveHealth): string | null {
   if (badBlocks === undefined) return null;
   const { count, areReplaced } = badBlocks;
-  if (!areReplaced) return count >= manyPending ? `fails: it cannot read ${count} of its sectors` : null;
-  return errors ? `fails: ${counted(errors, "uncorrected error")}, ${counted(count, "bad block")}` : null;
+  if (!areReplaced) return count >= manyPending ? `is failing: ${counted(count, "unreadable sector")}` : null;
+  return errors
+    ? `is failing: ${counted(errors, "uncorrectable error")}, ${counted(count, "bad block")}`
+    : null;
 }
 
 /**
@@ -115,15 +117,15 @@ export function driveFault(name: string, health: DriveHealth, newErrors: number)
   const subject = `drive:${health.serial || name}`;
   const fault = (summary: string, severity: "warning" | "critical" = "warning"): Fault =>
     createFault("drive_failing", subject, `Drive ${name} ${summary}`, { severity });
-  if (has(bits.readOnly)) return fault("takes no more writes", "critical");
-  if (isFailing) return fault("says that it fails");
-  if (isShort) return fault(`has few spare blocks left${spare === null ? "" : `: ${spare}%`}`);
-  if (newErrors > 0) return fault(`lost data ${counted(newErrors, "time")} in the last day`);
+  if (has(bits.readOnly)) return fault("has become read-only", "critical");
+  if (isFailing) return fault("failed its SMART health check");
+  if (isShort) return fault(`is low on spare blocks${spare === null ? "" : `: ${spare}%`}`);
+  if (newErrors > 0) return fault(`had ${counted(newErrors, "media error")} in the last 24 hours`);
   const damage = damageOf(health);
   if (damage !== null) return fault(damage);
   if (!isWorn) return null;
-  const action = "Plan to replace it. It may work on for long, so watch its spare blocks.";
-  return { ...fault(`is worn out: ${percent(used / 100)} of the writes that it was made for`), action };
+  const action = "Plan to replace the drive. It may keep working for some time; monitor its spare blocks.";
+  return { ...fault(`is worn out: ${percent(used / 100)} of rated write endurance used`), action };
 }
 
 function parseJson(text: string): unknown {

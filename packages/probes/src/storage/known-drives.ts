@@ -57,12 +57,12 @@ export function judgeDrives(names: readonly string[], known: ReadonlyMap<string,
     };
   const gap = whyUnmonitored(unmonitored, known);
   if (current.length === 0) return { ...found, absence: "not_applicable", reason: gap };
-  const healthy = current.length === 1 ? "1 drive is well" : `${current.length} drives are well`;
+  const healthy = current.length === 1 ? "1 drive healthy" : `${current.length} drives healthy`;
   return { ...found, reason: unmonitored.length === 0 ? healthy : `${healthy}; ${gap}` };
 }
 
 function whyUnmonitored(names: readonly string[], known: ReadonlyMap<string, KnownDrive>): string {
-  if (names.length === 0) return "no drive tells its health here, as in a virtual machine";
+  if (names.length === 0) return "no drives report SMART data (typical in a virtual machine)";
   const withoutTool = names.filter((name) => known.get(name)?.hasTool === false);
   if (withoutTool.length === 0) return `no SMART data from ${names.join(", ")}`;
   const missing = withoutTool.some((name) => name.startsWith("nvme"))

@@ -83,12 +83,12 @@ export function createMountAsker(options: MountAskerOptions): {
       }
       known.hungSince = null;
       known.looks = 0;
-      if (run.kind === "missing") return { kind: "unread", reason: `the program ${program} is missing` };
+      if (run.kind === "missing") return { kind: "unread", reason: `${program} is not installed` };
       if (run.kind !== "exited")
         return { kind: "unread", reason: run.kind === "failed" ? run.reason : run.kind };
       if (run.code !== 0) return answerOfError(run.stderr, known.hasAnswered);
       const space = parseSpace(run.stdout);
-      if (space === null) return { kind: "unread", reason: `${program} printed something else` };
+      if (space === null) return { kind: "unread", reason: `unexpected output from ${program}` };
       known.hasAnswered = true;
       return { kind: "space", space };
     },

@@ -35,14 +35,14 @@ export const networkMountsCheck: Check<NetworkMountsOptions> = {
   name: "network-mounts",
   title: "Network file systems",
   reads:
-    "/proc/self/mountinfo and `stat -f` of each network file system (NFS, Lustre, Ceph, GPFS, WEKA, BeeGFS, SMB and others): does it answer, space, inodes",
+    "/proc/self/mountinfo and `stat -f` on each network file system (NFS, Lustre, Ceph, GPFS, WEKA, BeeGFS, SMB and others): responsiveness, free space and inodes",
   intervalSeconds: 30,
   keepsInterval: true,
   timeoutSeconds: 30,
   startsProgram: true,
-  cost: "up to 10 ms a server, most of it to start `stat`",
+  cost: "up to 10 ms per file server, mostly to spawn `stat`",
   faults: ["network_mount_down", "disk_full", "inodes_low"],
-  readings: [...spaceReadings, ofMount("error", "1 while a network file system does not answer")],
+  readings: [...spaceReadings, ofMount("error", "1 if the network file system is not responding")],
   start,
 };
 

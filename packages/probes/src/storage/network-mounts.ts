@@ -45,11 +45,13 @@ export function judgeNetworkMounts(all: readonly AskedNetworkMount[], unseen = 0
     return {
       faults: [],
       absence: "not_applicable",
-      reason: "no network file system is mounted here (those that autofs unmounts after use are not asked)",
+      reason: "no network file systems are mounted (expiring autofs mounts are not checked)",
     };
   const servers = Map.groupBy(asked, ({ mount }) => mount.server);
   const answering =
-    asked.length === 1 ? "1 network file system answers" : `${asked.length} network file systems answer`;
+    asked.length === 1
+      ? "1 network file system responding"
+      : `${asked.length} network file systems responding`;
   return {
     faults: [...[...servers.values()].flatMap(faultsOfServer), ...unseenFaults(unseen)],
     reason: answering,
@@ -88,21 +90,21 @@ function silentFault(
 ): Fault {
   const { server, path } = mount;
   const isOne = all.length === 1;
-  const name = isOne ? `${shortPath(path)} of ${server}` : `${all.length} file systems of ${server}`;
+  const name = isOne ? `${shortPath(path)} on ${server}` : `${all.length} file systems on ${server}`;
   const trouble =
     answer.kind === "fails"
-      ? `${isOne ? "fails" : "fail"}: ${answer.reason}`
-      : `${isOne ? "has" : "have"} not answered for ${answer.kind === "hung" ? answer.seconds : 0} s`;
+      ? `${isOne ? "is inaccessible" : "are inaccessible"}: ${answer.reason}`
+      : `${isOne ? "has" : "have"} not responded for ${answer.kind === "hung" ? answer.seconds : 0} s`;
   const subject = `mount:${path}`;
   const where = shellWord(path);
   if (!isDown) {
-    const action = `Run: timeout -s KILL ${silentSeconds} stat -f ${where}. A busy server answers in that time.`;
+    const action = `Run: timeout -s KILL ${silentSeconds} stat -f ${where}. A server that is only busy responds within this timeout.`;
     return { ...noResult(subject, `${name} ${trouble} and may be busy`, action), severity: "info" };
   }
   const more =
     answer.kind === "fails"
       ? {
-          action: `Mount it again: umount -l ${where}; mount ${where}. Where that fails too, or other nodes have the same fault, look at the server.`,
+          action: `Remount the file system: umount -l ${where}; mount ${where}. If that fails or other nodes have the same fault, check the file server.`,
         }
       : {};
   const fault = createFault("network_mount_down", `server:${server}`, `${name} ${trouble}`, more);
@@ -126,7 +128,7 @@ function secondsOf(answer: NetworkAnswer): number {
 
 function unreadFaults({ mount: { path }, answer }: AskedNetworkMount): Fault[] {
   if (answer.kind !== "unread") return [];
-  const summary = `The free space of ${shortPath(path)} could not be read: ${answer.reason}`;
+  const summary = `Failed to read free space on ${shortPath(path)}: ${answer.reason}`;
   const action = `Run as the agent's user: stat -f ${shellWord(path)}`;
   return [{ ...noResult(`mount:${path}`, summary, action), severity: "info" }];
 }

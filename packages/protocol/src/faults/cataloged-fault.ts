@@ -3,6 +3,8 @@ import type { FaultSeverity } from "./fault-severity.ts";
 
 /** What the catalogue says of one kind of fault. */
 export interface CatalogedFault {
+  /** Runbook title, if the one derived from the kind is unclear. */
+  readonly title?: string;
   readonly severity: FaultSeverity;
   /** What it means, for its runbook. */
   readonly meaning: string;

@@ -5,73 +5,79 @@ import { faultsOfPart } from "./cataloged-fault.ts";
 export const clusterFaults = faultsOfPart({
   node_down: {
     severity: "critical",
-    meaning: "The node does not answer, and most servers confirmed it.",
+    meaning: "The node is unreachable, as confirmed by a majority of servers.",
     howToTell:
-      "`ringrift members` shows since when the node does not answer, and which servers cannot reach it. `ping NODE` shows whether its network works.",
-    action: "Check its power and network, then its agent.",
+      "`ringrift members` shows how long the node has been unreachable, and from which servers. Test its network with `ping NODE`.",
+    action: "Check the node's power and network, then its agent.",
     explains: "node",
   },
   agent_stopped: {
     severity: "warning",
     meaning:
-      "The agent of the node has ended, and its host still answers. Its last report counts for 5 minutes. After that, the state of the node is unknown. Its jobs run on.",
+      "The agent has exited, but its host is still reachable. The last report remains valid for 5 minutes, after which the node state is unknown. Running jobs are not affected.",
     howToTell:
-      "`systemctl status ringrift-agent` on the node shows how the agent ended. In Kubernetes, `kubectl get pods -A -l app.kubernetes.io/name=ringrift --field-selector spec.nodeName=NODE` finds its pod.",
-    action: "Start it again on the node: `systemctl restart ringrift-agent`",
+      "Run `systemctl status ringrift-agent` on the node to see why the agent exited. In Kubernetes, find its pod with `kubectl get pods -A -l app.kubernetes.io/name=ringrift --field-selector spec.nodeName=NODE`.",
+    action: "Restart the agent on the node: `systemctl restart ringrift-agent`",
   },
   agent_refused: {
+    title: "Agent rejected",
     severity: "warning",
     meaning:
-      "The agent of the node runs, and the servers refuse its connection: its key, certificate, cluster or version does not fit. The state of the node is unknown. Its jobs run on, and training is not paused. A refusal counts only from the address that the node had.",
+      "The agent is running, but the servers reject its connection because of a key, certificate, cluster ID or version mismatch. The node state is unknown. Running jobs are not affected, and training is not paused. Only rejected connections from the node's last known address raise this fault.",
     howToTell:
-      "`ringrift doctor` on the node says why. `ringrift members` lists the last refused connections.",
+      "Run `ringrift doctor` on the node to find the cause. `ringrift members` lists recently rejected connections.",
     action: "Run `ringrift doctor` on the node.",
   },
   name_taken: {
+    title: "Duplicate node ID",
     severity: "warning",
     meaning:
-      "The agents of two hosts have the same name, as after an image was cloned. The servers refuse the second one, so nobody watches its host.",
-    howToTell: "`ringrift members` lists the address of the refused one, with the reason `duplicate_node`.",
-    action: "Give the refused host its own name with RINGRIFT_NODE_ID, then restart its agent.",
+      "Agents on two hosts use the same node ID, typically because a machine image was cloned. The servers reject the second agent, so its host is not monitored.",
+    howToTell: "`ringrift members` lists the rejected agent's address with the reason `duplicate_node`.",
+    action: "Set a unique RINGRIFT_NODE_ID on the rejected host, then restart its agent.",
   },
   nodes_down_together: {
+    title: "Multiple nodes down",
     severity: "critical",
     meaning:
-      "Three or more nodes stopped answering within a minute. The alert names the labels that they share and stands for the alerts of all of them. It is a warning when only servers are down.",
-    howToTell: "`ringrift nodes --bad` lists the nodes. `ping` one of them from another rack.",
-    action: "Check what these nodes share: power, switch, rack or provider.",
+      "Three or more nodes became unreachable within 1 minute. This alert lists their common labels and replaces their individual alerts. The severity is warning if only servers are down.",
+    howToTell: "List the nodes with `ringrift nodes --bad`, then `ping` one of them from another rack.",
+    action: "Check shared infrastructure: power, switch, rack or provider.",
     // Their switch may lose its links for some seconds.
     alertAfterSeconds: 25,
     explains: "nodes",
   },
   node_not_back: {
+    title: "Node did not reconnect",
     severity: "warning",
     meaning:
-      "The agent was stopped cleanly more than 15 minutes ago and has not come back. A reboot may have failed.",
+      "The agent shut down cleanly more than 15 minutes ago and has not reconnected. A reboot may have failed.",
     howToTell: "`ringrift members` shows the node as `left`. `ssh NODE uptime` shows whether it has booted.",
-    action: "Start the agent again, or retire the node if it is gone for good.",
+    action: "Restart the agent, or retire the node if it has been decommissioned.",
     explains: "node",
   },
   nodes_never_reported: {
     severity: "warning",
-    meaning: "Fewer nodes than expected have ever reported.",
-    howToTell: "`ringrift nodes` lists all nodes that have reported. Compare it with your list.",
-    action: "Start the agents that are missing, or correct RINGRIFT_EXPECTED_NODES.",
+    meaning: "Fewer nodes than expected have registered with the servers.",
+    howToTell: "Compare the output of `ringrift nodes` with your inventory.",
+    action: "Start the missing agents, or correct RINGRIFT_EXPECTED_NODES.",
     alertAfterSeconds: 300,
   },
   provider_down: {
     severity: "critical",
-    meaning: "A program that uses our packages has marked the provider of the node as down.",
+    meaning: "An application using the RingRift libraries has marked the node's provider as down.",
     howToTell: "`ringrift node NODE` shows the provider and the reason.",
-    action: "Ask the provider when it is back.",
+    action: "Contact the provider for an estimated recovery time.",
     explains: "node",
   },
   node_differs: {
+    title: "Node hardware mismatch",
     severity: "warning",
     meaning:
-      "The node has other hardware than three or more equal nodes of its model: GPUs, memory, processors, RDMA cards, NVMe drives or Ethernet. A part may have been broken or missing from the start. A job runs at the speed of its slowest node.",
-    howToTell: "`ringrift node NODE` shows each difference, with what the like nodes have.",
-    action: "Have the node repaired or completed. If it is meant to differ, run `ringrift accept NODE`.",
+      "The node's hardware (GPUs, memory, CPUs, RDMA adapters, NVMe drives or Ethernet) differs from that of 3 or more identical peers of the same model. A component may have been faulty or missing since installation. A distributed job runs at the speed of its slowest node.",
+    howToTell: "`ringrift node NODE` shows each difference alongside the peer value.",
+    action:
+      "Repair the node or install the missing components. If the difference is intentional, run `ringrift accept NODE`.",
     drainAdvice: "keep_drained",
     // A host that boots finds its parts one after the other.
     alertAfterSeconds: 300,
@@ -79,88 +85,97 @@ export const clusterFaults = faultsOfPart({
   node_outdated: {
     severity: "warning",
     meaning:
-      "For a day the node has had an older GPU driver, kernel or firmware than 95 % of the other nodes of its model. An upgrade may have missed it. On the first day it is only noted, and a newer version is never a fault.",
-    howToTell: "`ringrift node NODE` shows each older version, with what the like nodes have.",
-    action: "Upgrade the node when it suits you. If it is meant to stay so, run `ringrift accept NODE`.",
+      "The node's GPU driver, kernel or firmware has been older than that of 95% of its peers for 24 hours. It may have missed an upgrade. The fault is informational for the first 24 hours. A newer version is never a fault.",
+    howToTell: "`ringrift node NODE` shows each outdated version alongside the peer version.",
+    action: "Upgrade the node when convenient. If the version is intentional, run `ringrift accept NODE`.",
     drainAdvice: "keep_drained",
   },
   server_down: {
     severity: "warning",
-    meaning: "A health-server does not answer. The others go on while more than half of them are left.",
-    howToTell: "`ringrift servers` lists the servers and shows which ones are reached.",
+    meaning: "A server is unreachable. Monitoring continues as long as a majority of servers is available.",
+    howToTell: "`ringrift servers` shows which servers are reachable.",
     action:
-      "Check its host and network, then start it again. If it is gone for good, start a new server and run `ringrift servers replace OLD NEW`.",
+      "Check the server's host and network, then restart it. If it is permanently lost, start a new server and run `ringrift servers replace OLD NEW`.",
     alertAfterSeconds: 120,
     explains: "node",
   },
   server_differs: {
+    title: "Server configuration mismatch",
     severity: "warning",
     meaning:
-      "A health-server runs with other settings than most servers, such as another election method, timing, cluster id or key, or under another id or address than their list has. The others go on while more than half of the servers agree, and it sends no notifications then. A server that is not in the list of servers shows this fault too, but only on its own screens.",
-    howToTell: "`ringrift servers` names the server and says how it differs.",
+      "A server's configuration (such as its elector, timing, cluster ID or cluster key) differs from the majority's, or its ID or address does not match the server list. As long as a majority of servers agree, they continue to operate and the mismatched server sends no notifications. A server that is not in the server list also reports this fault, but only in its own dashboard and status output.",
+    howToTell: "`ringrift servers` identifies the server and the mismatch.",
     action:
-      "Give it the settings of the other servers, then start it again. If it is not in the list and should be, run `ringrift servers add URL`.",
+      "Configure the server to match the others, then restart it. If it is missing from the server list, run `ringrift servers add URL`.",
     // As long as a server that is down: a change of settings goes from server to server.
     alertAfterSeconds: 120,
   },
   no_leader: {
     severity: "critical",
-    meaning: "The servers have no leader, so nothing new is decided.",
+    meaning: "The servers have no leader, so cluster state cannot be updated.",
     howToTell:
-      "`ringrift leader` shows no leader, which servers are reached, and which cannot write to their data folder.",
+      "`ringrift leader` reports no leader, and shows which servers are reachable and which cannot write to their data directory.",
     action:
-      "Run `ringrift leader` and start the servers that are down: more than half of them must run and reach one another. If half of them or more are gone for good, run `ringrift servers reset` on one that is left.",
+      "Run `ringrift leader` and start any servers that are down: a majority must be running and able to reach each other. If half or more are permanently lost, run `ringrift servers reset` on a surviving server.",
     alertAfterSeconds: 30,
   },
   no_server_reached: {
+    title: "Servers unreachable",
     severity: "warning",
-    meaning: "This agent reaches no server, so its reports do not arrive. Training goes on.",
+    meaning:
+      "This agent cannot reach any server, so its reports are not being delivered. Training is not affected.",
     howToTell:
-      "`ringrift status --server http://127.0.0.1:8791` on the node asks the agent itself. Its first line says whether it reaches a server.",
+      "Query the agent directly by running `ringrift status --server http://127.0.0.1:8791` on the node. The first line shows whether it is connected to a server.",
     action: "Run `ringrift doctor` on this host.",
   },
   leader_silent: {
+    title: "Leader not responding",
     severity: "info",
     meaning:
-      "This server has had no decision of the leader for 5 seconds and answers from the reports that it gets itself.",
-    howToTell: "`ringrift leader` shows the leader and when it last answered.",
-    action: "If this stays: check the network between the servers.",
+      "This server has received no update from the leader for 5 s and is serving status from the agent reports that it receives directly.",
+    howToTell: "`ringrift leader` shows the leader and when it last responded.",
+    action: "If this persists, check the network between the servers.",
   },
   node_sends_no_reports: {
+    title: "Node not reporting",
     severity: "warning",
-    meaning: "The agent answers, but sends no report of its node.",
-    howToTell: "`ringrift node NODE` shows when the node reported last.",
-    action: "Read the agent's log on the node, then restart the agent.",
+    meaning: "The agent is connected but is not sending health reports.",
+    howToTell: "`ringrift node NODE` shows the time of the last report.",
+    action: "Check the agent log on the node, then restart the agent.",
     explains: "node",
   },
   full_report_missing: {
     severity: "warning",
     meaning:
-      "The agent answers and sends what changes, but the full report of its host has not arrived for a minute. So some of its GPUs, jobs or checks are unknown.",
+      "The agent is connected and sending incremental updates, but no full host report has arrived for 1 minute. The state of some GPUs, jobs or checks is unknown.",
     howToTell:
-      "`ringrift node NODE` shows what is known of the node, and the version of its agent. Agents before 0.1.0 cannot send the report of a host with 8 GPUs and their links.",
+      "`ringrift node NODE` shows the available data and the agent version. Agents older than 0.1.0 cannot send a full report for a host with 8 GPUs and their links.",
     action:
-      "Upgrade its agent. If it is the newest: read the agent's log on the node, then restart the agent.",
+      "Upgrade the agent. If it is up to date, check the agent log on the node, then restart the agent.",
   },
   many_nodes_silent: {
+    title: "Many nodes not responding",
     severity: "warning",
     meaning:
-      "Many agents stopped answering at the same time, which is more likely one broken network than many broken nodes.",
+      "Many agents stopped responding at the same time. A network failure is more likely than many simultaneous node failures.",
     howToTell: "`ringrift members` shows which agents are suspect, and which servers cannot reach them.",
-    action: "Check what they share: a switch, a rack, or this server's network.",
+    action: "Check shared infrastructure: a switch, a rack, or this server's network.",
     explains: "nodes",
   },
   decisions_unreadable: {
+    title: "Replicated state unreadable",
     severity: "warning",
-    meaning: "This server cannot read what the operators decided, such as retired nodes.",
+    meaning:
+      "This server cannot read the replicated state, which stores operator changes such as retired nodes.",
     howToTell: "`ringrift members` shows the version of each server.",
     action: "Run the same version on every server.",
   },
   messages_not_taken: {
+    title: "Notification delivery failing",
     severity: "warning",
-    meaning: "Messages about alerts do not arrive at a receiver, so people do not get them.",
-    howToTell: "`ringrift notify` shows what each receiver answers.",
-    action: "Correct the receiver with `ringrift notify add`, then run `ringrift notify test`.",
+    meaning: "Alert notifications cannot be delivered to a receiver.",
+    howToTell: "`ringrift notify` shows the delivery status of each receiver.",
+    action: "Fix the receiver configuration with `ringrift notify add`, then run `ringrift notify test`.",
     alertAfterSeconds: 300,
   },
 });

@@ -6,51 +6,52 @@ export const daemonFaults = faultsOfPart({
   daemon_crash_loop: {
     severity: "warning",
     meaning:
-      "A daemon crashes so often that the agent waits minutes between restarts. Critical for a critical daemon.",
-    howToTell: "`ringrift daemons` on the node shows how often the daemon was restarted.",
-    action: "Read its last output: ringrift logs DAEMON",
+      "A daemon is crashing repeatedly, and the agent has backed off to several minutes between restarts. The severity is critical if the daemon is marked critical.",
+    howToTell: "Run `ringrift daemons` on the node to see the restart count.",
+    action: "Check the daemon's logs: ringrift logs DAEMON",
   },
   daemon_not_started: {
+    title: "Daemon failed to start",
     severity: "warning",
     meaning:
-      "A daemon cannot start: its program or working directory is missing, or its definition is wrong. Critical for a critical daemon.",
-    howToTell: "`ringrift daemons` on the node shows the error, and when the agent tries again.",
+      "A daemon failed to start because its executable or working directory is missing, or its definition is invalid. The severity is critical if the daemon is marked critical.",
+    howToTell: "Run `ringrift daemons` on the node to see the error and the next retry time.",
     action:
-      "Put the program or folder in its place: the agent finds it within about a minute. Else correct the definition in the daemons file.",
+      "Restore the executable or directory; the agent retries within about 1 minute. Otherwise, fix the definition in the daemons file.",
   },
   daemon_failed: {
     severity: "warning",
     meaning:
-      "A daemon ended with an error, and its settings do not restart it; or the last run of a job failed. Critical for a critical daemon.",
-    howToTell: "`ringrift daemons` on the node shows how the daemon ended.",
-    action: "Read its last output: ringrift logs DAEMON",
+      "A daemon exited with an error and its restart policy does not restart it, or the last run of a scheduled job failed. The severity is critical if the daemon is marked critical.",
+    howToTell: "Run `ringrift daemons` on the node to see the exit status.",
+    action: "Check the daemon's logs: ringrift logs DAEMON",
   },
   daemon_impaired: {
     severity: "warning",
     meaning:
-      "A daemon runs, but too many of its health checks fail, or it wrote no output for too long. The limits are RINGRIFT_ERROR_RATE_THRESHOLD and RINGRIFT_INACTIVITY.",
-    howToTell: "`ringrift daemons` on the node shows which limit was passed.",
-    action: "Read its last output: ringrift logs DAEMON",
+      "A daemon is running, but too many of its health checks are failing or it has produced no output for too long. The thresholds are RINGRIFT_ERROR_RATE_THRESHOLD and RINGRIFT_INACTIVITY.",
+    howToTell: "Run `ringrift daemons` on the node to see which threshold was exceeded.",
+    action: "Check the daemon's logs: ringrift logs DAEMON",
   },
   daemon_stuck: {
     severity: "warning",
     meaning:
-      "A process of a daemon cannot be killed, as happens when a driver hangs. Critical for a critical daemon.",
+      "A daemon process cannot be killed, typically because of a hung driver. The severity is critical if the daemon is marked critical.",
     howToTell: "`ps -eo state,pid,cmd | grep ^D` on the node lists the process.",
     action: "Drain the node, then reboot it.",
     drainAdvice: "drain",
   },
   stage_overdue: {
     severity: "warning",
-    meaning: "A stage of the pipeline has shown no progress, success or new data for longer than its limit.",
+    meaning: "A pipeline stage has reported no progress, success or new data within its configured timeout.",
     howToTell: "`ringrift pipeline` shows the stage, its node, its source and the age of its last signal.",
-    action: "Look at the trainer of this stage.",
+    action: "Check the trainer for this stage.",
   },
   stage_failing: {
     severity: "critical",
     meaning:
-      "A stage of the pipeline failed 5 times in a row. It is a warning unless the stage has `pauses: true`.",
+      "A pipeline stage failed 5 consecutive times. The severity is warning unless the stage has `pauses: true`.",
     howToTell: "`ringrift pipeline` shows the stage, its node and the error.",
-    action: "Read the trainer's output on this node.",
+    action: "Check the trainer output on this node.",
   },
 });

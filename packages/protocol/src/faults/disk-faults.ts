@@ -6,77 +6,81 @@ export const diskFaults = faultsOfPart({
   disk_full: {
     severity: "critical",
     meaning:
-      "Almost no space is left on a file system: under 3 % and 2 GiB. It is a warning under 10 % and 20 GiB, and on a file system of another host, /boot, /dev/shm and a /tmp in memory. The volume of one pod or container does not count.",
-    howToTell: "`df -h` on the node shows the file system with its free space.",
-    action: "Delete old checkpoints. Find large folders with: du -xh --max-depth=2",
+      "A file system has less than 3% and less than 2 GiB free. The severity is warning below 10% and 20 GiB, and for network file systems, /boot, /dev/shm and a memory-backed /tmp. Volumes that belong to a single pod or container are excluded.",
+    howToTell: "Run `df -h` on the node to see the free space.",
+    action: "Delete old checkpoints. Find large directories with: du -xh --max-depth=2",
     lookAgainSeconds: 15,
     alertAfterSeconds: 60,
   },
   disk_filling: {
     severity: "warning",
-    meaning: "At the rate of the last hour, a file system is full within 4 hours.",
+    meaning: "A file system is projected to fill up within 4 hours, based on its growth over the last hour.",
     howToTell: "Run `df -h` on the node twice, a few minutes apart.",
-    action: "Find what writes (du, lsof +D) and free space.",
+    action: "Identify the writing process (du, lsof +D) and free up space.",
     lookAgainSeconds: 60,
   },
   inodes_low: {
     severity: "warning",
     meaning:
-      "A file system has under 5 % of its inodes left, so that it soon takes no new files. It is critical once none is left.",
-    howToTell: "`df -i` on the node shows the file system with its free inodes.",
-    action: "Delete small files that nobody needs (df -i shows the file system).",
+      "A file system has less than 5% of its inodes free, so file creation will soon fail. The severity is critical when no inodes are left.",
+    howToTell: "Run `df -i` on the node to see inode usage.",
+    action: "Delete unneeded small files (df -i shows inode usage).",
     lookAgainSeconds: 15,
     alertAfterSeconds: 60,
   },
   filesystem_read_only: {
+    title: "File system read-only",
     severity: "critical",
     meaning:
-      "The kernel made a file system read-only after an error, or shut it down. It is a warning on a drive that only pods use.",
+      "The kernel remounted a file system read-only or shut it down after an error. The severity is warning if only pods use the drive.",
     howToTell:
-      "`touch MOUNT/test` on the node fails with `Read-only file system` or `Input/output error`. The options of the file system in `/proc/self/mountinfo` have `ro`, `emergency_ro` or `shutdown`, but XFS shows none of them.",
-    action: "Drain the node, read dmesg for I/O errors, then check the file system (fsck).",
+      "`touch MOUNT/test` on the node fails with `Read-only file system` or `Input/output error`. The mount options in `/proc/self/mountinfo` include `ro`, `emergency_ro` or `shutdown`, except on XFS.",
+    action: "Drain the node, check dmesg for I/O errors, then run fsck on the file system.",
     drainAdvice: "drain",
     looks: 1,
   },
   filesystem_damaged: {
+    title: "File system corrupted",
     severity: "critical",
-    meaning: "The kernel found damaged data in a file system. It is a warning on a drive that only pods use.",
+    meaning:
+      "The kernel detected file system corruption. The severity is warning if only pods use the drive.",
     howToTell:
-      "`dmesg -T --level=emerg,alert,crit,err,warn` on the node shows the error with the name of the file system.",
-    action: "Unmount it and check it (fsck). Check the drive (smartctl -a, nvme smart-log).",
+      "`dmesg -T --level=emerg,alert,crit,err,warn` on the node shows the error and the affected file system.",
+    action: "Unmount the file system and run fsck. Check the drive (smartctl -a, nvme smart-log).",
     looks: 1,
   },
   disk_hung: {
     severity: "critical",
-    meaning: "A disk or a file system has not answered for 30 s.",
-    howToTell: "`timeout -s KILL 5 df MOUNT` on the node ends without an answer.",
-    action: "Drain the node. Read dmesg for I/O errors of the disk and its controller.",
+    meaning: "A disk or file system has been unresponsive for 30 s.",
+    howToTell: "`timeout -s KILL 5 df MOUNT` on the node times out.",
+    action: "Drain the node. Check dmesg for disk and controller I/O errors.",
     drainAdvice: "drain",
     lookAgainSeconds: 15,
     alertAfterSeconds: 15,
   },
   disk_slow: {
     severity: "warning",
-    meaning: "Requests to a disk take over 0.5 s on average, over at least 20 requests.",
+    meaning: "Average disk latency exceeds 0.5 s, measured over at least 20 requests.",
     howToTell:
-      "`iostat -x 5 2` on the node: the columns `r_await` and `w_await` show the milliseconds of a request.",
-    action: "Check the drive (smartctl -a, nvme smart-log) and who writes (iotop).",
+      "Run `iostat -x 5 2` on the node. The `r_await` and `w_await` columns show latency in milliseconds.",
+    action: "Check the drive (smartctl -a, nvme smart-log) and look for heavy writers (iotop).",
     lookAgainSeconds: 15,
     looksToEnd: 2,
     alertAfterSeconds: 300,
   },
   disk_errors: {
     severity: "warning",
-    meaning: "Reads or writes of a disk fail.",
-    howToTell: "`dmesg -T | grep -i 'i/o error'` on the node names the disk.",
-    action: "Check the drive (smartctl -a, nvme smart-log), its cable and its controller. Move the data.",
+    meaning: "A disk is returning read or write errors.",
+    howToTell: "`dmesg -T | grep -i 'i/o error'` on the node identifies the disk.",
+    action:
+      "Check the drive (smartctl -a, nvme smart-log), its cable and its controller. Move the data to another drive.",
     looks: 1,
   },
   disk_pressure: {
     severity: "warning",
-    meaning: "All tasks of the node had to wait for disks for over 80 % of the last minute.",
-    howToTell: "`cat /proc/pressure/io` on the node: `avg60` of the line `full` is high.",
-    action: "Find what uses the disks most (pidstat -d 5) and move it.",
+    meaning: "All non-idle tasks were stalled on I/O for more than 80% of the last minute.",
+    howToTell: "Run `cat /proc/pressure/io` on the node and check `avg60` on the `full` line.",
+    action: "Find the heaviest I/O workload (pidstat -d 5) and move it.",
     lookAgainSeconds: 30,
     looksToEnd: 2,
     alertAfterSeconds: 300,
@@ -84,48 +88,47 @@ export const diskFaults = faultsOfPart({
   drive_missing: {
     severity: "warning",
     meaning:
-      "An NVMe drive that the node had is missing, does not work or became smaller. A restart of the node does not end this fault.",
-    howToTell: "`lsblk -d -o NAME,SIZE,SERIAL` on the node does not list the drive, or with a smaller size.",
+      "An NVMe drive in the hardware baseline is missing, has failed or has lost capacity. This fault persists across reboots.",
+    howToTell: "`lsblk -d -o NAME,SIZE,SERIAL` on the node does not list the drive, or shows a smaller size.",
     action:
-      "Read the kernel log for nvme lines and reseat the drive. If the change is wanted, run `ringrift accept NODE`.",
+      "Check the kernel log for nvme messages and reseat the drive. If the change is intentional, run `ringrift accept NODE`.",
     drainAdvice: "keep_drained",
     lookAgainSeconds: 15,
   },
   drive_failing: {
     severity: "warning",
     meaning:
-      "The drive says itself that it fails, loses data, has too few spare blocks or is worn out. It is critical once it takes no more writes.",
+      "The drive's SMART data indicates imminent failure, data loss, low spare capacity or wear-out. The severity is critical if the drive has become read-only.",
     howToTell:
-      "`smartctl -a DEVICE`, or `nvme smart-log DEVICE`, on the node shows `FAILED`, a critical warning, or uncorrected errors.",
-    action: "Move the data and have the drive replaced.",
+      "Run `smartctl -a DEVICE` or `nvme smart-log DEVICE` on the node and look for `FAILED`, a critical warning or uncorrectable errors.",
+    action: "Back up the data and replace the drive.",
     lookAgainSeconds: 60,
   },
   array_degraded: {
     severity: "warning",
     meaning:
-      "A RAID array or a ZFS pool lost a drive and works without it, or with a spare. It is critical once data cannot be read.",
+      "A RAID array or ZFS pool has lost a drive and is running degraded or on a spare. The severity is critical if the data is unreadable.",
     howToTell:
-      "`cat /proc/mdstat` on the node shows `_` in the place of a drive, such as `[U_]`. For ZFS, `zpool status -x` names the pool. If an array lacks a drive on purpose, run `ringrift accept NODE`.",
-    action: "Replace the drive soon: one more that fails can cost the data.",
+      "`cat /proc/mdstat` on the node shows `_` for a missing drive, as in `[U_]`. For ZFS, run `zpool status -x`. If the array is intentionally degraded, run `ringrift accept NODE`.",
+    action: "Replace the drive soon: another failure could cause data loss.",
     lookAgainSeconds: 15,
   },
   mount_missing: {
     severity: "warning",
     meaning:
-      "A file system that the node had is not mounted. Jobs that use it fail, or fill the system disk.",
+      "A file system in the hardware baseline is not mounted. Jobs that use it will fail or fill the system disk.",
     howToTell: "`findmnt MOUNT` on the node prints nothing.",
-    action: "Mount it (`mount -a`). If the change is wanted, run `ringrift accept NODE`.",
+    action: "Mount the file system (`mount -a`). If the change is intentional, run `ringrift accept NODE`.",
     drainAdvice: "keep_drained",
     lookAgainSeconds: 15,
   },
   network_mount_down: {
     severity: "critical",
     meaning:
-      "A file system of another host has not answered for 45 s, or refuses this node. Programs that use it hang or fail. Such a silence is an alert after 10 s more. It is a warning when only the kernel log shows it.",
-    howToTell:
-      "`timeout -s KILL 10 stat -f MOUNT` on the node ends without an answer, or says `Stale file handle`.",
+      "A network file system has been unresponsive for 45 s or is denying access to this node. Processes that use it hang or fail. For an unresponsive mount, the alert fires after another 10 s. The severity is warning if the only evidence is in the kernel log.",
+    howToTell: "`timeout -s KILL 10 stat -f MOUNT` on the node times out or reports `Stale file handle`.",
     action:
-      "Check the file server and the network to it. If other nodes reach it, mount it again on this one (umount -l MOUNT, mount MOUNT).",
+      "Check the file server and the network path to it. If other nodes can reach it, remount it on this node (umount -l MOUNT, mount MOUNT).",
     lookAgainSeconds: 15,
     alertAfterSeconds: 60,
   },

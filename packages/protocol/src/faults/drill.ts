@@ -1,8 +1,8 @@
 /** Drills by name: what would have happened if it were real. */
 export const drills = {
   xid79: "a GPU falls off the bus",
-  xid48: "the memory of a GPU returns wrong data",
-  xid74: "an NVLink of a GPU fails",
+  xid48: "a GPU has an uncorrectable ECC error",
+  xid74: "an NVLink fails",
 } as const;
 export type DrillName = keyof typeof drills;
 export const drillNames: readonly DrillName[] = Object.keys(drills) as DrillName[];

@@ -5,11 +5,11 @@ import { faultsOfPart } from "./cataloged-fault.ts";
 export const gpuFaults = faultsOfPart({
   gpu_lost: {
     severity: "critical",
-    meaning: "The GPU does not answer any more. It fell off the bus, or nvidia-smi no longer lists it.",
+    meaning: "The GPU is not responding. It fell off the bus, or nvidia-smi no longer lists it.",
     howToTell:
       "`nvidia-smi -L` on the node does not list the GPU or shows an error for it. `dmesg -T | grep Xid` often shows Xid 79.",
     action:
-      "Drain the node, then reboot it. If the GPU does not come back, have it inspected. If it was taken out on purpose, run `ringrift accept NODE`.",
+      "Drain the node, then reboot it. If the GPU is still missing, have it inspected. If it was removed intentionally, run `ringrift accept NODE`.",
     drainAdvice: "drain",
     stopsWork: true,
     lookAgainSeconds: 5,
@@ -18,8 +18,8 @@ export const gpuFaults = faultsOfPart({
   gpus_missing: {
     severity: "critical",
     meaning:
-      "Fewer GPUs answer than RINGRIFT_EXPECTED_GPUS says, and the PCI bus does not show which ones are missing.",
-    howToTell: "`nvidia-smi -L | wc -l` on the node counts fewer GPUs than it should have.",
+      "Fewer GPUs were detected than RINGRIFT_EXPECTED_GPUS specifies, and the missing GPUs cannot be identified from the PCI bus.",
+    howToTell: "`nvidia-smi -L | wc -l` on the node reports fewer GPUs than expected.",
     action: "Compare `lspci -d 10de:` with `nvidia-smi -L`, or correct RINGRIFT_EXPECTED_GPUS.",
     stopsWork: true,
     lookAgainSeconds: 5,
@@ -27,47 +27,47 @@ export const gpuFaults = faultsOfPart({
   },
   gpu_needs_reset: {
     severity: "critical",
-    meaning: "The GPU stopped working and needs a reset.",
+    meaning: "The GPU has stopped working and requires a reset.",
     howToTell:
-      "`dmesg -T | grep Xid` on the node shows the error. With a new driver, `nvidia-smi -q | grep 'Recovery Action'` shows what the GPU needs.",
+      "`dmesg -T | grep Xid` on the node shows the error. With recent drivers, `nvidia-smi -q | grep 'Recovery Action'` shows the required recovery action.",
     action: "Drain the node, then reset the GPU (nvidia-smi --gpu-reset -i BUS_ID) or reboot.",
     drainAdvice: "drain",
     stopsWork: true,
     looks: 1,
   },
   gpu_broken: {
+    title: "GPU hardware failure",
     severity: "critical",
     meaning:
-      "The GPU has a hardware fault that a reset does not repair, such as memory without spare rows. It is a warning while the GPU is only worn.",
+      "The GPU has a hardware fault that a reset cannot fix, such as a row remapping failure. The severity is warning if the GPU only shows signs of wear.",
     howToTell:
       "`nvidia-smi -q -d ROW_REMAPPER` on the node shows `Remapping Failure Occurred: Yes`, or `dmesg -T | grep Xid` shows the error.",
-    action: "Drain the node and have the GPU replaced.",
+    action: "Drain the node and replace the GPU.",
     drainAdvice: "drain",
     looks: 1,
   },
   gpu_memory_errors: {
     severity: "critical",
-    meaning: "The memory of the GPU returned wrong data that ECC could not correct.",
+    meaning: "The GPU reported uncorrectable ECC memory errors.",
     howToTell: "`nvidia-smi -q -d ECC` on the node shows uncorrectable errors under Volatile.",
-    action: "Drain the node, then reset the GPU. Tell the owners of its jobs: their results can be wrong.",
+    action: "Drain the node, then reset the GPU. Notify the job owners: their results may be corrupted.",
     drainAdvice: "drain",
     looks: 1,
   },
   gpu_repair_pending: {
     severity: "warning",
     meaning:
-      "The GPU found bad memory and replaces it at its next reset, or its driver asks for a repair that can wait.",
+      "A row remap or page retirement is pending until the next GPU reset, or the driver recommends a non-urgent recovery action.",
     howToTell: "`nvidia-smi -q -d ROW_REMAPPER,PAGE_RETIREMENT` on the node shows `Pending: Yes`.",
-    action: "Drain the node when it suits you, then reset the GPU.",
+    action: "Drain the node when convenient, then reset the GPU.",
     drainAdvice: "drain",
     looks: 1,
   },
   gpu_overheating: {
     severity: "critical",
     meaning:
-      "The GPU is so hot that it slows down. It is a warning from 5 °C below that limit, and when only its memory is too hot.",
-    howToTell:
-      "`nvidia-smi -q -d TEMPERATURE` on the node shows the temperature and the limit at which the GPU slows down.",
+      "The GPU is thermally throttled. The severity is warning if the GPU is within 5 °C of its slowdown threshold, or if only its memory is overheating.",
+    howToTell: "`nvidia-smi -q -d TEMPERATURE` on the node shows the temperature and the slowdown threshold.",
     action: "Check fans, airflow, inlet temperature and power limit.",
     looks: 3,
     lookAgainSeconds: 30,
@@ -75,11 +75,12 @@ export const gpuFaults = faultsOfPart({
     alertAfterSeconds: 60,
   },
   gpu_slowed: {
+    title: "GPU throttled",
     severity: "warning",
     meaning:
-      "The clocks of the GPU are lower than they should be, usually because of its power supply or of locked clocks. Under load, a clock below a third of the highest counts too, and so does a power-saving state.",
-    howToTell: "`nvidia-smi -q -d PERFORMANCE` on the node shows which reason for a slowdown is active.",
-    action: "Check the power supplies and power cables of the chassis.",
+      "GPU clocks are lower than expected, usually because of a power supply problem or locked clocks. The fault is also raised if a GPU under load runs below 33% of its maximum clock or stays in a power-saving state.",
+    howToTell: "`nvidia-smi -q -d PERFORMANCE` on the node shows the active throttle reasons.",
+    action: "Check the chassis power supplies and power cables.",
     looks: 3,
     lookAgainSeconds: 30,
     looksToEnd: 3,
@@ -87,9 +88,10 @@ export const gpuFaults = faultsOfPart({
   },
   gpu_pcie_lanes_missing: {
     severity: "warning",
-    meaning: "Under load, the GPU uses fewer PCIe lanes than GPU and slot have, so that data moves slowly.",
+    meaning:
+      "Under load, the GPU's PCIe link is narrower than the GPU and slot support, which reduces bandwidth.",
     howToTell:
-      "`nvidia-smi --query-gpu=index,pcie.link.width.current,pcie.link.width.max --format=csv` on the node shows the lanes in use and the lanes that there are.",
+      "`nvidia-smi --query-gpu=index,pcie.link.width.current,pcie.link.width.max --format=csv` on the node shows the current and maximum link width.",
     action: "Drain the node and reseat the GPU or its riser.",
     drainAdvice: "drain",
     looks: 3,
@@ -98,10 +100,10 @@ export const gpuFaults = faultsOfPart({
   },
   gpu_pcie_slow: {
     severity: "warning",
-    meaning: "The PCIe link of the GPU runs at a lower generation than it can while the GPU is busy.",
+    meaning: "Under load, the GPU's PCIe link is running below its maximum generation.",
     howToTell:
       "Run `nvidia-smi --query-gpu=index,pcie.link.gen.current,pcie.link.gen.max --format=csv` on the node while the GPU is busy. An idle GPU always shows a low generation.",
-    action: "Drain the node and reseat the GPU or its riser. Then check the PCIe settings of the BIOS.",
+    action: "Drain the node and reseat the GPU or its riser. Then check the PCIe settings in the BIOS.",
     drainAdvice: "drain",
     looks: 3,
     lookAgainSeconds: 30,
@@ -109,22 +111,25 @@ export const gpuFaults = faultsOfPart({
     alertAfterSeconds: 300,
   },
   gpu_differs: {
+    title: "GPU configuration mismatch",
     severity: "warning",
     meaning:
-      "The GPU has another power limit, ECC mode, compute mode, memory size, clock or PCIe width than the other GPUs of its model in the node. Jobs that use them all run at the speed of the slowest.",
+      "The GPU's power limit, ECC mode, compute mode, memory size, clocks or PCIe width differ from other GPUs of the same model in the node. Multi-GPU jobs run at the speed of the slowest GPU.",
     howToTell:
       "`nvidia-smi --query-gpu=index,power.limit,ecc.mode.current,memory.total,clocks.max.sm --format=csv` on the node shows the GPUs side by side.",
     action:
-      "Set the GPU like the others with nvidia-smi. If it does not take the setting, have it inspected.",
+      "Use nvidia-smi to match the settings of the other GPUs. If the setting cannot be applied, have the GPU inspected.",
     lookAgainSeconds: 30,
   },
   gpu_odd: {
+    title: "GPU outlier",
     severity: "warning",
     meaning:
-      "For 5 minutes the GPU has been far from the other GPUs of its model in the node. It is slower or draws less power while they work for the same job, has a slower link, or corrects many errors. A job runs at the speed of its slowest GPU.",
+      "The GPU has been an outlier among GPUs of the same model in the node for 5 minutes. It has lower clocks or power draw than peers running the same job, a slower link, or a high correctable error rate. A job runs at the speed of its slowest GPU.",
     howToTell:
-      "`nvidia-smi dmon -s puce` on the node shows power, load, clocks and errors of the GPUs side by side. `nvidia-smi nvlink -s` shows the speed of the NVLinks.",
-    action: "Drain the node when it suits you, then reset the GPU. If it comes back, have the GPU inspected.",
+      "`nvidia-smi dmon -s puce` on the node shows power, utilization, clocks and errors for each GPU. `nvidia-smi nvlink -s` shows NVLink speeds.",
+    action:
+      "Drain the node when convenient, then reset the GPU. If the fault recurs, have the GPU inspected.",
     drainAdvice: "drain",
     looks: 11,
     lookAgainSeconds: 30,
@@ -134,17 +139,18 @@ export const gpuFaults = faultsOfPart({
   gpu_inforom_corrupt: {
     severity: "warning",
     meaning:
-      "The memory in which the GPU keeps its serial number and its history of errors is damaged. The GPU computes, but it may forget which of its memory is bad.",
-    howToTell: "`nvidia-smi` on the node ends with `WARNING: infoROM is corrupted at gpu` and the bus id.",
-    action: "Have the GPU inspected when it suits you. Its jobs can run on.",
+      "The infoROM, which stores the GPU's serial number and error history, is corrupted. The GPU still works, but may lose its record of faulty memory.",
+    howToTell:
+      "`nvidia-smi` on the node prints `WARNING: infoROM is corrupted at gpu` followed by the bus ID.",
+    action: "Have the GPU inspected when convenient. Running jobs can continue.",
     lookAgainSeconds: 30,
   },
   gpu_unlicensed: {
     severity: "warning",
-    meaning: "The virtual GPU has no licence. Its driver slows it down more and more.",
+    meaning: "The vGPU is unlicensed. The driver progressively reduces its performance.",
     howToTell: "`nvidia-smi -q | grep -A 3 License` in the virtual machine shows `Unlicensed`.",
     action:
-      "Check the licence server and its token (/etc/nvidia/ClientConfigToken), then run: systemctl restart nvidia-gridd",
+      "Check the license server and client token (/etc/nvidia/ClientConfigToken), then run: systemctl restart nvidia-gridd",
     looks: 3,
     lookAgainSeconds: 30,
     alertAfterSeconds: 600,
@@ -152,20 +158,21 @@ export const gpuFaults = faultsOfPart({
   nvlink_down: {
     severity: "warning",
     meaning:
-      "An NVLink of the GPU went down or did not recover from an error. Among four or more GPUs, it also counts when one has fewer active links than most, or when their board has none.",
+      "An NVLink went down or failed to recover from an error. On nodes with 4 or more GPUs, the fault is also raised if a GPU has fewer active links than most of its peers, or if the baseboard has no active links.",
     howToTell:
-      "`nvidia-smi nvlink --status` on the node shows a link as inactive, or `dmesg -T | grep NVRM` shows Xid 74 or lines about links.",
+      "`nvidia-smi nvlink --status` on the node shows a link as inactive, or `dmesg -T | grep NVRM` shows Xid 74 or link errors.",
     action:
-      "Read the kernel log for Xid 74 and SXid lines. Drain the node, then reset all its GPUs together.",
+      "Check the kernel log for Xid 74 and SXid errors. Drain the node, then reset all its GPUs together.",
     drainAdvice: "drain",
     lookAgainSeconds: 30,
   },
   nvlink_errors: {
     severity: "warning",
-    meaning: "An NVLink of the GPU damages data again and again. It sends it anew, which costs speed.",
-    howToTell: "Run `nvidia-smi nvlink -e` on the node twice, a minute apart: the counters grow.",
+    meaning: "An NVLink has recurring transmission errors. The resulting retransmissions reduce bandwidth.",
+    howToTell:
+      "Run `nvidia-smi nvlink -e` on the node twice, 1 minute apart, and check whether the counters increase.",
     action:
-      "Drain the node when it suits you, then reset all its GPUs together. If the errors come back, have the GPU inspected.",
+      "Drain the node when convenient, then reset all its GPUs together. If the errors recur, have the GPU inspected.",
     drainAdvice: "drain",
     looks: 3,
     lookAgainSeconds: 60,
@@ -174,22 +181,22 @@ export const gpuFaults = faultsOfPart({
   nvlink_fabric_error: {
     severity: "critical",
     meaning:
-      "The GPU could not join the NVLink fabric, or an NVSwitch failed. GPUs cannot exchange data at full speed. It is a warning when the fabric is only limited or not ready, or the GPU is in another NVLink clique than the others.",
+      "The GPU failed to join the NVLink fabric, or an NVSwitch failed. GPUs cannot communicate at full bandwidth. The severity is warning if the fabric is only degraded or not ready, or if the GPU is in a different NVLink clique from its peers.",
     howToTell:
-      "`nvidia-smi -q | grep -A 3 Fabric` on the node shows anything but `Completed` and `Success`, or `dmesg -T | grep SXid` shows an error.",
-    action:
-      "Check the fabric manager (systemctl status nvidia-fabricmanager). Drain the node, then reboot it.",
+      "`nvidia-smi -q | grep -A 3 Fabric` on the node shows a state other than `Completed` and `Success`, or `dmesg -T | grep SXid` shows an error.",
+    action: "Check Fabric Manager (systemctl status nvidia-fabricmanager). Drain the node, then reboot it.",
     drainAdvice: "drain",
     lookAgainSeconds: 15,
     alertAfterSeconds: 60,
   },
   gpu_memory_held: {
+    title: "Orphaned GPU memory",
     severity: "warning",
     meaning:
-      "Over 2 GiB of the GPU's memory are in use, but no running process owns them. New jobs run out of memory.",
-    howToTell: "`nvidia-smi` on the node shows memory in use, but no process of this GPU.",
+      "More than 2 GiB of GPU memory is allocated but not owned by any running process. New jobs may run out of memory.",
+    howToTell: "`nvidia-smi` on the node shows memory in use but lists no process for the GPU.",
     action:
-      "Find the process that holds the GPU (fuser -v /dev/nvidia*) and ask its owner to end it. If there is none, drain the node and reset the GPU.",
+      "Find the process holding the GPU (fuser -v /dev/nvidia*) and ask its owner to stop it. If there is none, drain the node and reset the GPU.",
     looks: 3,
     lookAgainSeconds: 30,
     alertAfterSeconds: 300,
@@ -197,46 +204,48 @@ export const gpuFaults = faultsOfPart({
   gpu_error: {
     severity: "warning",
     meaning:
-      "The GPU driver logged an error that ended a program, or a GPU that hangs. The hardware can be the cause.",
-    howToTell:
-      "`dmesg -T | grep -E 'NVRM|amdgpu'` on the node shows the error and the program that it ended.",
-    action: "Start the job again. If other jobs fail on this GPU too, have it inspected.",
+      "The GPU driver logged a GPU hang or an error that terminated an application. The cause may be a hardware fault.",
+    howToTell: "`dmesg -T | grep -E 'NVRM|amdgpu'` on the node shows the error and the affected process.",
+    action: "Restart the job. If other jobs also fail on this GPU, have it inspected.",
     looks: 1,
   },
   gpu_program_error: {
+    title: "GPU application error",
     severity: "info",
     meaning:
-      "A program used the GPU wrongly (Xid 13, 31, 43 or 45), or brought libraries that do not fit the driver. The GPU is fine.",
-    howToTell: "`dmesg -T | grep NVRM` on the node shows the error and the program that made it.",
-    action: "Read the log of the job.",
+      "An application caused a GPU error (Xid 13, 31, 43 or 45) or loaded libraries that are incompatible with the driver. This is not a hardware fault.",
+    howToTell: "`dmesg -T | grep NVRM` on the node shows the error and the process that caused it.",
+    action: "Check the job log.",
     looks: 1,
   },
   gpu_fails_programs: {
+    title: "Repeated application failures on a GPU",
     severity: "warning",
     meaning:
-      "Three different programs made errors on the same GPU within a week (Xid 13, 31 or 43). One program is at fault for its own errors; for those of three the GPU may be. All Python jobs count as one program. An error on several GPUs at once counts for none.",
+      "Three different applications hit errors (Xid 13, 31 or 43) on the same GPU within 7 days. Such errors are normally application bugs, but failures across applications suggest faulty hardware. All Python jobs count as one application. Errors that occur on several GPUs simultaneously are ignored.",
     howToTell:
-      "`ringrift node NODE` names the programs. `dmesg -T | grep Xid` on the node shows their errors.",
-    action: "Drain the node and test the GPU (dcgmi diag -r 3). If the test fails, have the GPU replaced.",
+      "`ringrift node NODE` lists the applications. `dmesg -T | grep Xid` on the node shows their errors.",
+    action: "Drain the node and run GPU diagnostics (dcgmi diag -r 3). If they fail, replace the GPU.",
     drainAdvice: "drain",
     looks: 1,
   },
   gpu_driver_failed: {
     severity: "critical",
     meaning:
-      "The GPU driver could not start, or cannot use one GPU. Where the fault names a cause, such as a power cable, missing firmware or a GPU that the driver does not support, a reboot does not help: do what the fault says. A GPU that it does not support is a warning while others work.",
+      "The GPU driver failed to load or failed to initialize a GPU. If the fault reports a specific cause, such as a disconnected power cable, missing firmware or an unsupported GPU, follow its recommended action: rebooting will not help. An unsupported GPU is a warning if other GPUs are working.",
     howToTell:
-      "`nvidia-smi` on the node fails or lacks the GPU, and `dmesg -T | grep -E 'NVRM|nvidia|amdgpu'` shows why.",
-    action: "Drain the node, then reboot it. If it happens again, install the driver again.",
+      "`nvidia-smi` on the node fails or omits the GPU, and `dmesg -T | grep -E 'NVRM|nvidia|amdgpu'` shows the cause.",
+    action: "Drain the node, then reboot it. If the fault recurs, reinstall the driver.",
     drainAdvice: "drain",
     looks: 1,
   },
   gpu_driver_hung: {
     severity: "critical",
     meaning:
-      "nvidia-smi has not answered for 2 minutes, so the state of the GPUs is unknown. The GPU driver hangs, often because of one GPU.",
-    howToTell: "`timeout -s KILL 30 nvidia-smi` on the node ends without an answer.",
-    action: "Drain the node, then reboot it. Read the kernel log for NVRM lines: they often name the GPU.",
+      "nvidia-smi has not responded for 2 minutes, so GPU health is unknown. The driver is hung, often because of a single faulty GPU.",
+    howToTell: "`timeout -s KILL 30 nvidia-smi` on the node times out.",
+    action:
+      "Drain the node, then reboot it. Check the kernel log for NVRM messages, which often identify the GPU.",
     drainAdvice: "drain",
     stopsWork: true,
     looks: 1,

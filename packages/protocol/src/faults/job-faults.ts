@@ -6,26 +6,26 @@ export const jobFaults = faultsOfPart({
   job_stuck: {
     severity: "critical",
     meaning:
-      "A job has made no step and has shown no work on its GPUs, its processors or its files: for a minute inside its loop, or for 3.5 minutes before, between and after its loops. A job with slow steps, or one that has rested before, gets longer. The job goes on by itself if its cause ends: nothing stops or restarts it.",
+      "A job has completed no steps and shown no GPU, CPU or file activity for 1 minute inside its training loop, or for 3.5 minutes outside it. The timeout is extended for jobs with slow steps or earlier pauses. The job is never killed or restarted, so it resumes if the cause clears.",
     howToTell:
-      "`ringrift job ID` shows every rank, and which one the others wait for. On its node, `py-spy dump --nonblocking --pid PID` shows the line of code.",
-    action: "Look at its ranks: `ringrift job ID`",
+      "`ringrift job ID` lists all ranks and identifies the stalled rank. On that rank's node, run `py-spy dump --nonblocking --pid PID` to get a stack trace.",
+    action: "Inspect the job's ranks: `ringrift job ID`",
     alertAfterSeconds: 2,
   },
   job_may_be_stuck: {
     severity: "warning",
     meaning:
-      "A job is at work, but has made no step for 30 minutes, or for 3 times its longest such stop. It may be in an endless loop. Or a job does not say how far it is, and its GPUs look as if it stood still. Either one GPU has been at 0 % for 3 minutes while the others are at 100 %: then the others wait for its rank, and the alert is critical. Or all GPUs are at 100 % and use far less power than usual: then all ranks wait, and no rank stands out.",
+      "A job is active but has completed no steps for 30 minutes, or for 3 times its longest previous gap, and may be in an infinite loop. For jobs that do not report progress, a stall is inferred from GPU metrics. If one GPU is at 0% utilization for 3 minutes while the others are at 100%, its rank is blocking the job and the alert is critical. If all GPUs are at 100% but draw far less power than usual, all ranks are waiting and no single rank can be identified.",
     howToTell:
-      "`ringrift job ID` shows which rank works, and load and power of each GPU. The output of the job shows whether its steps go on. With `ringrift.py` in the job, a hang is told after a minute: see `ringrift manual training`.",
-    action: "Look at its ranks: `ringrift job ID`",
+      "`ringrift job ID` shows the active ranks, and utilization and power for each GPU. Check the job output for progress. Jobs instrumented with `ringrift.py` report hangs after 1 minute; see `ringrift manual training`.",
+    action: "Inspect the job's ranks: `ringrift job ID`",
     alertAfterSeconds: 2,
   },
   loss_invalid: {
     severity: "warning",
-    meaning: "The loss of a job is infinite or not a number. From there on, the training learns nothing.",
-    howToTell: "`ringrift job ID` shows the last loss, and since when it is invalid.",
-    action: "Go back to its last checkpoint, with a lower learning rate or without the bad data.",
+    meaning: "The training loss is NaN or infinite. Further steps will not improve the model.",
+    howToTell: "`ringrift job ID` shows the latest loss and when it became invalid.",
+    action: "Resume from the last checkpoint with a lower learning rate, or skip the bad data.",
     alertAfterSeconds: 30,
   },
 });

@@ -4,13 +4,14 @@ import { faultsOfPart } from "./cataloged-fault.ts";
 /** Faults of what is in the slots and sockets of a node, and of what its kernel has room for. */
 export const partFaults = faultsOfPart({
   card_unusable: {
+    title: "PCI device unusable",
     severity: "warning",
     meaning:
-      "Programs cannot use a card: 5 minutes after boot it is on the PCI bus without its driver or its device. It is critical when an NVSwitch or an AMD GPU has left the bus. Cards for virtual machines, DPDK or SPDK do not count. Ethernet cards need an RDMA device where a node with GPUs has four equal ones.",
+      "A PCI device is unusable because it still has no driver or device node 5 minutes after boot. The severity is critical if an NVSwitch or AMD GPU has disappeared from the bus. Devices assigned to virtual machines, DPDK or SPDK are excluded. Ethernet adapters are expected to have an RDMA device if a GPU node has 4 identical ones.",
     howToTell:
-      "`lspci -k -s ADDRESS` on the node shows the card without `Kernel driver in use`, or not at all. `ibv_devices` lists the RDMA devices that programs find.",
+      "`lspci -k -s ADDRESS` on the node shows no `Kernel driver in use` line, or does not list the device. `ibv_devices` lists the RDMA devices available to applications.",
     action:
-      "Load the driver of the card, and read what the kernel log says of its address. If the card is not in use, run `ringrift accept NODE`.",
+      "Load the device driver, and search the kernel log for the PCI address. If the device is unused, run `ringrift accept NODE`.",
     drainAdvice: "keep_drained",
     lookAgainSeconds: 15,
     // A driver that is being updated is away for minutes.
@@ -19,10 +20,11 @@ export const partFaults = faultsOfPart({
   pcie_link_slow: {
     severity: "warning",
     meaning:
-      "The PCIe link of an RDMA card has fewer lanes or a lower speed than both its ends can do. For another network card, a drive, an AMD GPU or a PCIe switch, it does less than before or than equal ones. Links are read every 10 minutes.",
-    howToTell: "`lspci -vv -s ADDRESS` on the node shows less under `LnkSta` than under `LnkCap`.",
+      "An RDMA adapter's PCIe link is narrower or slower than both ends support. Other NICs, drives, AMD GPUs and PCIe switches are compared with their baseline and with identical devices. Links are checked every 10 minutes.",
+    howToTell:
+      "`lspci -vv -s ADDRESS` on the node shows a lower speed or width in `LnkSta` than in `LnkCap`.",
     action:
-      "Drain the node when it suits you, then switch it off and on. If the link stays slow, reseat the card and its riser. If it is meant to be so, run `ringrift accept NODE`.",
+      "Drain the node when convenient, then power-cycle it. If the link is still degraded, reseat the card and its riser. If this is intentional, run `ringrift accept NODE`.",
     drainAdvice: "drain",
     lookAgainSeconds: 30,
   },
@@ -37,22 +39,23 @@ export const partFaults = faultsOfPart({
     lookAgainSeconds: 30,
   },
   cpus_missing: {
+    title: "CPUs missing",
     severity: "warning",
-    meaning: "The node has fewer CPUs online than it had. A restart of the node does not end this fault.",
-    howToTell: "`lscpu` on the node shows its sockets, the threads of a core, and the CPUs that are offline.",
+    meaning: "The node has fewer CPUs online than its hardware baseline. This fault persists across reboots.",
+    howToTell: "`lscpu` on the node shows sockets, threads per core and offline CPUs.",
     action:
-      "Look for a processor that failed (lscpu, ipmitool sel list), and at the boot options maxcpus and nr_cpus. If the change is wanted, run `ringrift accept NODE`.",
+      "Check for a failed CPU (lscpu, ipmitool sel list), and check the maxcpus and nr_cpus boot options. If the change is intentional, run `ringrift accept NODE`.",
     drainAdvice: "keep_drained",
     lookAgainSeconds: 15,
   },
   kernel_limit: {
     severity: "warning",
     meaning:
-      "A table or a reserve of the kernel is over 90 % full, or the kernel says that it is full: threads, network neighbours, memory of sockets, keys, or tasks of a service. At the limit, programs and connections fail by chance.",
+      "A kernel resource is more than 90% used, or the kernel has logged that it is exhausted: threads, neighbor table entries, socket memory, keys, or a service's tasks. At the limit, processes and connections fail intermittently.",
     howToTell:
-      "The fault names the setting. `sysctl SETTING`, or `systemctl status UNIT`, on the node shows the limit.",
+      "The fault identifies the setting. Run `sysctl SETTING` or `systemctl status UNIT` on the node to see the limit.",
     action:
-      "Raise the setting that the fault names (sysctl -w), and keep it in /etc/sysctl.d. Or find what uses so much.",
+      "Increase the setting shown in the fault (sysctl -w) and persist it in /etc/sysctl.d, or find the process that is consuming the resource.",
     lookAgainSeconds: 60,
     alertAfterSeconds: 300,
   },

@@ -4,75 +4,82 @@ import { faultsOfPart } from "./cataloged-fault.ts";
 /** Faults of the agents and servers themselves: their files, addresses and credentials. */
 export const programFaults = faultsOfPart({
   agent_cannot_save: {
+    title: "Agent data directory not writable",
     severity: "warning",
-    meaning: "The agent cannot write to its data folder. Its checks and daemons keep running.",
+    meaning: "The agent cannot write to its data directory. Checks and daemons keep running.",
     howToTell:
-      "`ringrift doctor` on the node, run as the agent's user with the agent's settings, tries to write to the data folder.",
-    action: "Free space in its data folder, or make the folder writable.",
+      "To test write access, run `ringrift doctor` on the node as the agent's user and with the agent's settings.",
+    action: "Free up disk space for the data directory, or make it writable.",
     lookAgainSeconds: 15,
   },
   agent_file_damaged: {
+    title: "Agent state file corrupted",
     severity: "warning",
-    meaning:
-      "The agent could not read a file that it saved before. It set the file aside and started without it.",
-    howToTell: "`ringrift node NODE` names the file.",
-    action: "Check the disk of the agent's data folder. The fault ends after a day.",
+    meaning: "The agent could not read one of its state files. It renamed the file and started without it.",
+    howToTell: "`ringrift node NODE` identifies the file.",
+    action: "Check the disk that holds the agent's data directory. The fault clears after 24 hours.",
     looks: 1,
   },
   agent_slow: {
     severity: "warning",
     meaning:
-      "The agent has been late for 2 minutes, because other programs use all CPU time or a disk keeps its threads waiting. Its checks time out, which says nothing of the parts that they look at.",
+      "The agent has been running behind schedule for 2 minutes because of CPU contention or blocked disk I/O. Checks may time out even though the monitored components are healthy.",
     howToTell:
-      "`uptime` on the node: the load is far above the number of cores that `nproc` prints. `ps -eo state,pid,cmd | grep ^D` lists processes that wait for a disk.",
+      "`uptime` on the node shows a load average far above the core count from `nproc`. `ps -eo state,pid,cmd | grep ^D` lists processes blocked on I/O.",
     action:
-      "Find who uses the CPU: ps -eo pcpu,user,pid,cmd --sort=-pcpu | head. Leave a core to the system: training is slow for the same reason.",
+      "Find the top CPU consumers: ps -eo pcpu,user,pid,cmd --sort=-pcpu | head. Reserve a core for the system; CPU contention also slows down training.",
     looks: 1,
   },
   report_cut: {
+    title: "Report truncated",
     severity: "info",
     meaning:
-      "A check or a list of this node is larger than one message to the servers may be. The node's state arrives; the readings of that check, or the end of that list, do not.",
-    howToTell: "`ringrift node NODE` names what is too large. The node's own `/metrics` has all readings.",
+      "A check result or list exceeds the maximum report size. The servers still receive the node state, but the check's metrics or the end of the list are dropped.",
+    howToTell:
+      "`ringrift node NODE` shows which section is too large. The agent's `/metrics` endpoint still exposes all metrics.",
     action:
-      "Upgrade servers older than 0.1.0, which take shorter reports. Else let Prometheus read the node itself, or let a check of yours print fewer values.",
+      "Upgrade any servers older than 0.1.0, which have a lower size limit. Otherwise, scrape the agent directly with Prometheus, or reduce the number of metrics from custom checks.",
   },
   server_cannot_save: {
+    title: "Server data directory not writable",
     severity: "warning",
     meaning:
-      "The server cannot write to its data folder. It answers, but does not vote while its vote cannot be saved. It votes again by itself.",
+      "The server cannot write to its data directory. It continues to serve requests, but does not take part in elections while it cannot persist its vote. It recovers automatically once writes succeed.",
     howToTell: "`ringrift node SERVER` shows the error. `df -h` on its host shows whether the disk is full.",
     action:
-      "Let the server's user write to the data folder, or free space there, or name another folder in RINGRIFT_DATA_DIR.",
+      "Make the data directory writable by the server's user, free up disk space, or set RINGRIFT_DATA_DIR to another directory.",
   },
   server_file_damaged: {
+    title: "Server state file corrupted",
     severity: "warning",
     meaning:
-      "The server could not read a file that it saved before. It set the file aside and took over what the other servers know.",
-    howToTell: "`ringrift node SERVER` names the file.",
+      "The server could not read one of its state files. It renamed the file and recovered the state from the other servers.",
+    howToTell: "`ringrift node SERVER` identifies the file.",
     action:
-      "After a return to an older version this is expected. Else check the disk of the server's data folder. The fault ends after a day.",
+      "This is expected after a downgrade. Otherwise, check the disk that holds the server's data directory. The fault clears after 24 hours.",
   },
   address_missing: {
+    title: "Listen address unavailable",
     severity: "warning",
     meaning:
-      "The program cannot listen on its address, as when a network is not up yet. It works without its own page and tries again.",
+      "The process cannot bind its listen address, for example because the network is not up yet. It runs without its HTTP endpoints and keeps retrying.",
     howToTell:
-      "`ip -br address` on the node does not list the address, or `ss -ltnp` shows another program on the port.",
-    action: "Check the network of the node, or choose another address with --host.",
+      "`ip -br address` on the node does not list the address, or `ss -ltnp` shows another process using the port.",
+    action: "Check the node's network, or set a different address with --host.",
   },
   credentials_expiring: {
     severity: "warning",
-    meaning: "The key or the certificate of this program expires soon. It is critical once it has expired.",
+    meaning:
+      "The key or certificate of an agent or server expires soon. The severity is critical after it expires.",
     howToTell:
-      "`ringrift node NODE` names the file's last day. `openssl x509 -enddate -noout -in FILE` reads it from a certificate.",
+      "`ringrift node NODE` shows the expiration date. For a certificate, you can also run `openssl x509 -enddate -noout -in FILE`.",
     action:
-      "Put the renewed files in place of the old ones. The program reads them within a minute, or at once on SIGHUP.",
+      "Replace the files with renewed ones. They are reloaded within 1 minute, or immediately on SIGHUP.",
   },
   drill: {
     severity: "critical",
-    meaning: "Somebody tests with `ringrift drill` whether alerts reach people. Nothing is wrong.",
-    howToTell: "The text of the alert begins with DRILL.",
-    action: "Nothing: this is a drill. It ends by itself.",
+    meaning: "An operator is testing alert delivery with `ringrift drill`. There is no real fault.",
+    howToTell: "The alert summary starts with DRILL.",
+    action: "No action required. This is a drill and resolves automatically.",
   },
 });

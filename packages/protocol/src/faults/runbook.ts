@@ -21,15 +21,14 @@ export interface Runbook {
 export function runbookOf(kind: FaultKind): Runbook {
   const fault: CatalogedFault = faultCatalog[kind];
   const { meaning, howToTell, action, explains } = fault;
-  const follows =
-    explains === undefined ? [] : [{ heading: "What follows from it", text: followText[explains] }];
+  const follows = explains === undefined ? [] : [{ heading: "Inhibited alerts", text: followText[explains] }];
   return {
-    title: faultTitle(kind),
+    title: fault.title ?? faultTitle(kind),
     parts: [
-      { heading: "What it means", text: meaning },
-      { heading: "How to tell", text: howToTell },
-      { heading: "What to do", text: /\bdrain\b/i.test(action) ? `${action} ${howToDrain}` : action },
-      { heading: "How urgent it is", text: urgencyText(kind, fault) },
+      { heading: "Meaning", text: meaning },
+      { heading: "Diagnosis", text: howToTell },
+      { heading: "Remediation", text: /\bdrain\b/i.test(action) ? `${action} ${howToDrain}` : action },
+      { heading: "Severity", text: urgencyText(kind, fault) },
       ...follows,
     ],
   };
@@ -52,17 +51,17 @@ const ownSpelling: Readonly<Record<string, string>> = {
 };
 
 const followText = {
-  node: "All other alerts of the node follow from this one. While it lasts, the state of the node's parts is unknown.",
-  nodes: "The alerts of the single nodes follow from this one.",
+  node: "This alert inhibits all other alerts for the node. While it is firing, the state of the node's components is unknown.",
+  nodes: "This alert inhibits the alerts for the individual nodes.",
 } as const;
 
 const howToDrain =
   "An alert does not drain the node unless you enabled automatic draining. Draining stops new jobs and lets running jobs finish: `scontrol update nodename=NODE state=drain reason=TEXT` in Slurm, `kubectl cordon NODE` in Kubernetes.";
 
 const needs = {
-  critical: "Critical: it needs a person now.",
-  warning: "Warning: it needs a person this week.",
-  info: "Info: it needs nobody, and it is never an alert.",
+  critical: "Critical: needs immediate attention.",
+  warning: "Warning: needs attention within a week.",
+  info: "Info: requires no action and never raises an alert.",
 } as const;
 
 function urgencyText(kind: string, fault: CatalogedFault): string {
@@ -74,7 +73,7 @@ function urgencyText(kind: string, fault: CatalogedFault): string {
   return [
     needs[fault.severity],
     ...looksText(fault),
-    ...(delay === null ? [] : [`It is an alert once it has lasted for ${durationText(delay)}.`]),
+    ...(delay === null ? [] : [`The alert fires after the fault has persisted for ${durationText(delay)}.`]),
     ...(fault.stopsWork === true
       ? [
           "The node is marked unhealthy as soon as the fault is confirmed. A scheduler can still start jobs on it until it is drained.",
@@ -87,7 +86,7 @@ function urgencyText(kind: string, fault: CatalogedFault): string {
 function looksText({ looks = 2, lookAgainSeconds }: CatalogedFault): string[] {
   if (lookAgainSeconds === undefined) return [];
   return [
-    `It counts once ${looks} looks in a row, at most ${durationText(lookAgainSeconds)} apart, have seen it.`,
+    `The fault is confirmed after ${looks} consecutive check runs, at most ${durationText(lookAgainSeconds)} apart.`,
   ];
 }
 

@@ -11,7 +11,8 @@ export interface ServerAddress {
 }
 
 const defaultPorts: Readonly<Record<string, string>> = { "ws:": "80", "wss:": "443" };
-const accepted = "Expected a comma-separated list of ws://host:port/mesh or wss://… URLs, each optionally written as id=url.";
+const accepted =
+  "Expected a comma-separated list of ws://host:port/mesh or wss://… URLs, each optionally written as id=url.";
 
 /**
  * The servers of a comma list such as `ws://10.0.0.1:8790/mesh,b=wss://b.example:8790/mesh`.
@@ -49,7 +50,8 @@ function parseEntry(entry: string): ServerAddress {
   const port = url.port === "" ? defaultPort : url.port;
   if (port === undefined || defaultPort === undefined)
     throw bad(`Server list entry "${entry}" is not a WebSocket URL.`);
-  if (url.hash !== "" || url.username !== "") throw bad(`"${entry}" must not contain a fragment or a username.`);
+  if (url.hash !== "" || url.username !== "")
+    throw bad(`"${entry}" must not contain a fragment or a username.`);
   return { voter: match?.[1] ?? `${url.hostname}:${port}`, url: url.href };
 }
 
@@ -86,7 +88,10 @@ export function findSelf(servers: readonly ServerAddress[], facts: SelfFacts): s
   if (second !== undefined)
     throw new MeshError(
       `Multiple server list entries match this server: ${matches.map((server) => server.voter).join(", ")}.`,
-      { code: "SELF_NOT_IN_SERVERS", nextStep: `Prefix its entry with the node ID: ${facts.nodeId}=ws://host:port/mesh.` },
+      {
+        code: "SELF_NOT_IN_SERVERS",
+        nextStep: `Prefix its entry with the node ID: ${facts.nodeId}=ws://host:port/mesh.`,
+      },
     );
   return only.voter;
 }

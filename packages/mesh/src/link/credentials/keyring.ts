@@ -57,14 +57,15 @@ function parseLine(line: string, where: string): MeshKey {
   if (match === null) throw bad(`${where} is not in kid:base64key[:notAfter] format.`);
   const [, kid = "", encoded = "", until] = match;
   if (!/^[A-Za-z0-9][A-Za-z0-9._-]{0,39}(?:\/[A-Za-z0-9][A-Za-z0-9._-]{0,99})?$/.test(kid))
-    throw bad(`${where} has an invalid key ID: expected up to 40 letters, digits, dots, hyphens and underscores.`);
+    throw bad(
+      `${where} has an invalid key ID: expected up to 40 letters, digits, dots, hyphens and underscores.`,
+    );
   if (!/^[A-Za-z0-9+/]+={0,2}$/.test(encoded)) throw bad(`${where} has a key that is not valid base64.`);
   const secret = Buffer.from(encoded, "base64");
   if (secret.length < minSecretBytes)
     throw bad(`${where} has a ${secret.length}-byte key; at least ${minSecretBytes} bytes are required.`);
   const notAfterMs = until === undefined ? null : Date.parse(until);
-  if (notAfterMs !== null && Number.isNaN(notAfterMs))
-    throw bad(`${where} has an invalid notAfter date.`);
+  if (notAfterMs !== null && Number.isNaN(notAfterMs)) throw bad(`${where} has an invalid notAfter date.`);
   return { kid, secret, notAfterMs };
 }
 

@@ -39,7 +39,8 @@ export function loadMeshTls(
   expired: "refused" | "taken" = "refused",
 ): MeshTls {
   const [cert, key, ca] = [certFile, keyFile, caFile].map(read);
-  if (cert === undefined || key === undefined || ca === undefined) throw bad("A required TLS file is missing.");
+  if (cert === undefined || key === undefined || ca === undefined)
+    throw bad("A required TLS file is missing.");
   const leaf = parse(cert, certFile);
   const authority = parse(ca, caFile);
   if (expired === "refused") {

@@ -41,10 +41,13 @@ export function verifyCredentials(
     ({ kid }) => nodeOfKid(kid) !== null && (role === "server" || nodeOfKid(kid) !== nodeId),
   );
   if (foreign !== undefined)
-    throw new MeshError(`Key ${foreign.kid} is the node key of a specific agent and cannot be used by ${role} ${nodeId}.`, {
-      code: "BAD_MESH_OPTIONS",
-      nextStep: "Use the cluster key on servers. On each agent, use the node key issued for its node ID.",
-    });
+    throw new MeshError(
+      `Key ${foreign.kid} is the node key of a specific agent and cannot be used by ${role} ${nodeId}.`,
+      {
+        code: "BAD_MESH_OPTIONS",
+        nextStep: "Use the cluster key on servers. On each agent, use the node key issued for its node ID.",
+      },
+    );
 }
 
 /** Replaces the credentials of this node. @throws as {@link verifyCredentials} */

@@ -32,7 +32,7 @@ const switchStopped: ReadonlySet<number> = new Set([
 
 /** For what neither a reset nor a reboot of this node repairs. */
 const askPerson =
-  "Read the errors from the same time. If it is an IMEX domain, restart nvidia-imex on all nodes of its NVLink domain.";
+  "Check other errors logged at the same time. For an IMEX domain error, restart nvidia-imex on all nodes in the NVLink domain.";
 
 /** What one error line means: the fault it stands for, with what to do. */
 export function gpuFault(line: XidLine): LoggedFault {
@@ -101,11 +101,13 @@ function gpuMeaning(line: XidLine): Meaning {
   if (entry === null)
     return {
       action: "restart_app",
-      title: `Xid ${line.code} (not in the catalogue)`,
-      advice: `Xid ${line.code} is newer or rarer than this version knows; look it up at NVIDIA.`,
+      title: `Xid ${line.code} (unrecognized)`,
+      advice: `This version does not recognize Xid ${line.code}; see the NVIDIA Xid catalog.`,
     };
   const isNumbered = !line.text.startsWith("fallen off the bus and");
-  const title = isNumbered ? `Xid ${entry.code}, ${entry.name}` : "did not answer when its driver started";
+  const title = isNumbered
+    ? `Xid ${entry.code}, ${entry.name}`
+    : "not responding during driver initialization";
   const wanted = line.code === recoveryChange ? recoveryAction(line.text) : null;
   if (line.code === recoveryChange && wanted === null)
     return { action: "restart_app", title, isForPerson: true };
@@ -118,7 +120,7 @@ function gpuMeaning(line: XidLine): Meaning {
 /** Where the text of an error says more than its code. */
 function ownMeaning({ code, text }: XidLine, title: string): Meaning | null {
   if (code === 94 && text.includes("RST: Yes"))
-    return { action: "reset_gpu", title, advice: "Other GPU instances can finish their work first." };
+    return { action: "reset_gpu", title, advice: "Workloads on other MIG instances can finish first." };
   const cause = Number(/caused by previous Xid (\d+)/.exec(text)?.[1]);
   const entry = xidEntry(cause);
   if (code !== workRemoved || Number.isNaN(cause) || entry?.ofProgram === true) return null;
@@ -126,21 +128,21 @@ function ownMeaning({ code, text }: XidLine, title: string): Meaning | null {
   const mayBeOfPeer = cause >= 144 && cause <= 150 && cause !== 149;
   return {
     action: entry === null || entry.action === "ignore" || mayBeOfPeer ? "restart_app" : entry.action,
-    title: `Xid ${code}, work was removed after Xid ${cause}`,
-    summary: `GPU % lost its work after ${mayBeOfPeer || cause === 149 ? "an NVLink error" : "an error"} (Xid ${cause})`,
-    advice: `The program is not at fault: Xid ${cause} is the cause${mayBeOfPeer ? ", which can come from another GPU of the job" : ""}.`,
+    title: `Xid ${code}, preemptive cleanup after Xid ${cause}`,
+    summary: `GPU % aborted its workload after ${mayBeOfPeer || cause === 149 ? "an NVLink error" : "an error"} (Xid ${cause})`,
+    advice: `This is not an application error. The cause is Xid ${cause}${mayBeOfPeer ? ", which may originate on another GPU in the job" : ""}.`,
   };
 }
 
 function switchMeaning(line: XidLine): Meaning {
   const title = `SXid ${line.code}`;
-  if (/^non-?fatal\b/i.test(line.text)) return { action: "ignore", title: `${title}, not fatal` };
-  if (line.code === switchCooled) return { action: "ignore", title: `${title}, cool again` };
+  if (/^non-?fatal\b/i.test(line.text)) return { action: "ignore", title: `${title}, non-fatal` };
+  if (line.code === switchCooled) return { action: "ignore", title: `${title}, temperature back to normal` };
   if (line.code === switchHot)
     return {
       action: "restart_app",
-      title: `${title}, too hot`,
-      summary: `NVSwitch % is so hot that it slows down (${title})`,
+      title: `${title}, overheating`,
+      summary: `NVSwitch % is thermally throttled (${title})`,
       advice: "Check fans, airflow and inlet temperature.",
       isAllAdvice: true,
     };
@@ -153,8 +155,8 @@ function switchMeaning(line: XidLine): Meaning {
     };
   return {
     action: "restart_app",
-    title: `${title}, of unknown weight`,
-    advice: "Look the code up at NVIDIA.",
+    title: `${title}, unknown severity`,
+    advice: "Look up the code in the NVIDIA SXid documentation.",
   };
 }
 

@@ -51,7 +51,7 @@ export function suppressedLines(
 /** The fault of one rule, for a line that fits another one. */
 export function faultByRule(name: string, message: string, own: Wording): HostFault {
   const rule = ruleOf({ key: name });
-  if (rule === undefined) throw new Error(`there is no rule ${name}`);
+  if (rule === undefined) throw new Error(`unknown rule ${name}`);
   return faultOf(rule, [], message, own);
 }
 

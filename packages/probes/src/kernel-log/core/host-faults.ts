@@ -8,7 +8,7 @@ import { createPcieRecovery } from "./pcie-recovery.ts";
 import { createVolumes, type DiskFacts } from "./volumes.ts";
 import { weightOf } from "./xid-followers.ts";
 
-const ofOtherPart = "The firmware reported a hardware error that was not corrected";
+const ofOtherPart = "The firmware reported an uncorrectable hardware error";
 
 /** What the lines of the log without the number of a GPU error add up to. */
 export interface HostFaults {

@@ -51,7 +51,7 @@ export function judgeXids(
     return {
       faults: [],
       absence: "not_applicable",
-      reason: `no NVIDIA hardware here${evidence.problem === null ? ", and no error of any in the kernel log" : ""}`,
+      reason: `no NVIDIA hardware found${evidence.problem === null ? ", and no GPU errors in the kernel log" : ""}`,
       measures,
     };
   const faults = [
@@ -61,7 +61,7 @@ export function judgeXids(
   const { problem } = evidence;
   const isReportedBefore = problem !== null && (expected.logWanted || !problem.absent);
   return {
-    ...whatIsKnown(evidence, expected.logWanted || expected.gpus, "The kernel log shows no open GPU error."),
+    ...whatIsKnown(evidence, expected.logWanted || expected.gpus, "No active GPU errors in the kernel log."),
     ...(isReportedBefore ? { reportedBy: "kernel-log" } : {}),
     faults,
     details: detailsOf(evidence, kept, nowSeconds),
@@ -94,7 +94,7 @@ export function judgeKernelLog(
     total("kernel_log_untold_errors_total", faults.unreported),
   ];
   return {
-    ...whatIsKnown(evidence, expected.logWanted, "The kernel log shows no open fault."),
+    ...whatIsKnown(evidence, expected.logWanted, "No active faults in the kernel log."),
     faults: kept.map(reportedHostFault),
     details: detailsOf(evidence, kept, nowSeconds),
     measures,
@@ -111,7 +111,7 @@ function whatIsKnown(
   const { reason, action, absent } = problem;
   if (!absent || isWanted) return { reason, action, absence: "unknown" };
   return {
-    reason: `${reason}. A container has no kernel log: the host's own agent reads it`,
+    reason: `${reason}. The kernel log is not available in a container; the agent on the host monitors it`,
     absence: "not_applicable",
   };
 }

@@ -27,7 +27,7 @@ export function createRecurrence(saved: readonly Recurring[]): {
         action: "inspect_hardware",
         severity: "critical",
         reason: `${fault.reason}; seen in ${now.length} boots`,
-        advice: `${actionTexts.inspect_hardware} Reset and reboot have not helped.`,
+        advice: `${actionTexts.inspect_hardware} The error has persisted across resets and reboots.`,
       };
     },
     all: () => [...known.values()],

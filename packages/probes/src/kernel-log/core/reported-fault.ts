@@ -40,7 +40,7 @@ function filled(summary: string, name: string | null): string {
     return summary.replace("%", () => clip(name, Math.max(8, maxSummary + 1 - summary.length)));
   return summary
     .replace(/ \([^()]*%[^()]*\)/, "")
-    .replace(/^%/, "A part")
+    .replace(/^%/, "A device")
     .replace(/ ?%/, "");
 }
 
@@ -52,7 +52,7 @@ export function reportedGpuFault(kept: KeptFault, roster: GpuRoster): Fault {
     drainAdvice: isBroken(kept) && kept.severity !== "info" ? ("drain" as const) : undefined,
   };
   if (log === "sxid") {
-    const summary = filled(kept.summary ?? `NVSwitch % had an error (SXid ${code})`, kept.subject);
+    const summary = filled(kept.summary ?? `NVSwitch % reported an error (SXid ${code})`, kept.subject);
     return createFault("nvlink_fabric_error", `nvswitch:${kept.subject}`, summary, parts);
   }
   const entry = xidEntry(Number(code));
@@ -64,7 +64,7 @@ export function reportedGpuFault(kept: KeptFault, roster: GpuRoster): Fault {
 
 /** A GPU on which program after program fails. */
 export function suspectGpuFault({ busId: subject, programs }: SuspectGpu, roster: GpuRoster): Fault {
-  const summary = `${programs.length} different programs failed on GPU ${roster.nameOf(subject)} within a week`;
+  const summary = `${programs.length} different applications failed on GPU ${roster.nameOf(subject)} within a week`;
   return createFault("gpu_fails_programs", `gpu:${subject}`, summary, { evidence: programs.join(", ") });
 }
 
@@ -81,13 +81,13 @@ function gpuSummary(
   entry: XidEntry | null,
   { action, reason }: KeptFault,
 ): string {
-  if (entry === null) return `${gpu} had an error that is not in the catalogue (Xid ${code})`;
-  if (entry.ofProgram === true) return `A program made an error on ${gpu} (Xid ${code})`;
+  if (entry === null) return `${gpu} reported an unrecognized error (Xid ${code})`;
+  if (entry.ofProgram === true) return `Application error on ${gpu} (Xid ${code})`;
   if (code === recoveryChange && action === "restart_app")
-    return `${gpu} waits for a person: ${/to \w+ \(([^)]+)/.exec(reason)?.[1] ?? "see its error"} (Xid ${code})`;
+    return `${gpu} needs manual recovery: ${/to \w+ \(([^)]+)/.exec(reason)?.[1] ?? "see the kernel log"} (Xid ${code})`;
   if (code === recoveryChange && action !== "ignore")
-    return `${gpu} needs a ${action === "reboot" ? "reboot of the node" : "reset"} (Xid ${code})`;
-  if (!reason.includes("Xid ")) return `${gpu} fell off the bus and does not answer its driver`;
+    return `${gpu} needs a ${action === "reboot" ? "node reboot" : "reset"} (Xid ${code})`;
+  if (!reason.includes("Xid ")) return `${gpu} fell off the bus and is not responding`;
   return entry.predicate !== undefined
     ? `${gpu} ${entry.predicate} (Xid ${code})`
     : `Xid ${code} on ${gpu}: ${entry.name}`;

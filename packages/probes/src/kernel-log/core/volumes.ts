@@ -36,13 +36,13 @@ const failingDrive =
   /^(?:ata[\d.]+: (?:exception|failed command|disable)|mpt\dsas_cm\d+: (?:log_info|remov))/;
 /** The disk has no size any more, or the kernel ended its file system since it went away. */
 const gone = / limit=0\b|shut down requested \(2\)|Block device removal/;
-const ofImage = "It is an image in a file. Tell the owner of that file (losetup -l). The node is fine.";
-const ofMedium = "It is a USB stick, a card or a virtual medium of the BMC. The node is fine.";
+const ofImage = "This is a loop device, not a node fault. Notify the owner of the backing file (losetup -l).";
+const ofMedium = "This is removable media (USB drive, memory card or BMC virtual media), not a node fault.";
 const ofPods =
-  "It belongs to a pod: start that pod again, and look at the storage that serves it. The node is fine.";
+  "The volume belongs to a pod. Restart the pod and check the storage backend. This is not a node fault.";
 
 const ofPodsDrive =
-  "Only pods use it, so other jobs can go on. Stop those pods, check the drive (smartctl -a), and repair its file system.";
+  "Only pods use this drive, so other jobs can continue. Stop those pods, check the drive (smartctl -a), and repair its file system.";
 
 /** @param lookAt Asked at most once a minute for a disk, and only for one that has errors. */
 export function createVolumes(lookAt: (disk: string) => DiskFacts): Volumes {
@@ -106,7 +106,7 @@ export function createVolumes(lookAt: (disk: string) => DiskFacts): Volumes {
     if (isBroken && !subject.startsWith("dm-")) mark(subject, true);
     return faultByRule("volume", fault.reason, {
       subject,
-      ...(isBroken || goesOn ? {} : { summary: "The file system on volume % is damaged or read-only" }),
+      ...(isBroken || goesOn ? {} : { summary: "The file system on volume % is corrupted or read-only" }),
       ...(facts.mountedBy === "pods" ? { severity: "info", advice: ofPods } : {}),
     });
   }

@@ -42,20 +42,19 @@ export function severityOf(action: ErrorAction): ErrorSeverity {
 
 /** Advice of each action, for a person who is tired. */
 export const actionTexts: Readonly<Record<ErrorAction, string>> = {
-  ignore: "Nothing to do. Other errors from the same time show the cause.",
-  restart_app:
-    "Start the application again; if it happens with other applications too, have the GPU inspected.",
+  ignore: "No action required. Check other errors logged at the same time for the cause.",
+  restart_app: "Restart the application. If other applications also fail, have the GPU inspected.",
   reset_gpu: "Drain the node, then reset the GPU (nvidia-smi --gpu-reset -i BUS_ID) or reboot.",
-  reboot: "Drain the node and reboot it; if it happens again, have the hardware inspected.",
+  reboot: "Drain the node and reboot it. If the fault recurs, have the hardware inspected.",
   inspect_hardware: "Drain the node and have the hardware inspected.",
 };
 
 /** Advice for an error of a program, in place of the text of the action. */
 export const programAdvice =
-  "This is an error of the program, not a fault of the GPU. Read the log of the job. If different programs fail on this GPU, have it inspected.";
+  "This is an application error, not a GPU fault. Check the job log. If different applications fail on this GPU, have it inspected.";
 
-const again = "If it comes back, have the GPU inspected.";
-const updateDriver = "If it comes back, update the driver and firmware.";
+const again = "If the error recurs, have the GPU inspected.";
+const updateDriver = "If the error recurs, update the driver and firmware.";
 
 function entry(code: number, name: string, action: ErrorAction, advice?: string): XidEntry {
   return { code, name, action, ...(advice === undefined ? {} : { advice }) };
@@ -66,11 +65,11 @@ function gpuState(code: number, predicate: string, action: ErrorAction, advice?:
 }
 
 function programError(code: number, what: string, action: ErrorAction, advice?: string): XidEntry {
-  return { ...entry(code, `error of a program: ${what}`, action, advice), ofProgram: true };
+  return { ...entry(code, `application error: ${what}`, action, advice), ofProgram: true };
 }
 
 function engines(codes: readonly number[], name: string, first: number): XidEntry[] {
-  return codes.map((code, index) => entry(code, `error in ${name} ${first + index}`, "restart_app"));
+  return codes.map((code, index) => entry(code, `${name} ${first + index} error`, "restart_app"));
 }
 
 /**
@@ -78,126 +77,126 @@ function engines(codes: readonly number[], name: string, first: number): XidEntr
  * where it has none, ours is the safer of two. The texts are ours.
  */
 const entries: readonly XidEntry[] = [
-  entry(8, "a channel stayed idle for too long", "restart_app"),
-  entry(11, "a command that this GPU does not know", "restart_app"),
-  programError(13, "it gave the GPU an invalid instruction or address", "restart_app"),
-  entry(25, "an illegal notification from a program", "restart_app"),
-  programError(31, "it used GPU memory that is not its own", "restart_app"),
-  entry(32, "a corrupt command stream", "restart_app"),
-  entry(37, "a method that the firmware does not know", "ignore"),
-  entry(38, "the context switch firmware was slow", "ignore", updateDriver),
+  entry(8, "channel idle timeout", "restart_app"),
+  entry(11, "unsupported GPU command", "restart_app"),
+  programError(13, "illegal instruction or address", "restart_app"),
+  entry(25, "illegal application notification", "restart_app"),
+  programError(31, "GPU memory page fault", "restart_app"),
+  entry(32, "corrupted push buffer stream", "restart_app"),
+  entry(37, "unimplemented firmware method", "ignore"),
+  entry(38, "context switch firmware watchdog timeout", "ignore", updateDriver),
   ...engines([39, 40, 41, 70, 71, 72, 75, 76, 77, 85], "copy engine", 0),
-  programError(43, "its work on the GPU was stopped", "ignore"),
-  entry(44, "a fault while switching contexts", "ignore", again),
+  programError(43, "GPU stopped processing the workload", "ignore"),
+  entry(44, "fault during a context switch", "ignore", again),
   programError(
     45,
-    "its work was removed from the GPU",
+    "preemptive cleanup",
     "restart_app",
-    "It often follows another error. Look at that one first.",
+    "This often follows another error; investigate that error first.",
   ),
-  gpuState(46, "stopped working", "reset_gpu", again),
-  entry(48, "a memory error that ECC could not correct", "reset_gpu", again),
+  gpuState(46, "stopped processing", "reset_gpu", again),
+  entry(48, "uncorrectable double-bit ECC error", "reset_gpu", again),
   entry(
     54,
-    "too little auxiliary power, so clocks are cut",
+    "clocks reduced by insufficient auxiliary power",
     "inspect_hardware",
-    "Check the power cables of the GPU.",
+    "Check the GPU power cables.",
   ),
-  entry(60, "error in the security processor", "restart_app", updateDriver),
-  entry(62, "the power management unit halted", "reset_gpu", again),
-  entry(63, "a bad memory row or page was set aside", "ignore", "It takes effect at the next reset."),
-  entry(64, "a bad memory row or page could not be set aside", "reset_gpu", again),
-  entry(66, "the context switch firmware used a wrong register", "ignore", updateDriver),
-  entry(67, "the context switch firmware failed its own check", "ignore", again),
-  entry(68, "error in video decoder 0", "restart_app"),
-  entry(69, "the graphics engine refused a class of commands", "restart_app"),
+  entry(60, "security processor error", "restart_app", updateDriver),
+  entry(62, "power management unit halted", "reset_gpu", again),
   entry(
-    74,
-    "NVLink error",
-    "reset_gpu",
-    "If it comes back on the same link, have the link's both ends inspected.",
+    63,
+    "row remapping or page retirement event",
+    "ignore",
+    "The repair takes effect at the next GPU reset.",
   ),
-  entry(
-    78,
-    "a virtual GPU could not be started",
-    "restart_app",
-    "Make the driver versions of host and guest fit.",
-  ),
+  entry(64, "row remapping or page retirement failure", "reset_gpu", again),
+  entry(66, "illegal register access by context switch firmware", "ignore", updateDriver),
+  entry(67, "context switch firmware verification failure", "ignore", again),
+  entry(68, "video decoder 0 error", "restart_app"),
+  entry(69, "graphics engine class error", "restart_app"),
+  entry(74, "NVLink error", "reset_gpu", "If the error recurs on the same link, have both ends inspected."),
+  entry(78, "vGPU failed to start", "restart_app", "Install compatible host and guest driver versions."),
   gpuState(79, "fell off the bus", "reboot"),
-  entry(80, "corrupt data pushed to the GPU", "restart_app"),
-  entry(82, "error in JPEG engine 0", "restart_app"),
+  entry(80, "corrupted data sent to the GPU", "restart_app"),
+  entry(82, "JPEG engine 0 error", "restart_app"),
   ...engines([83, 84, 88, 89, 96, 97, 98], "video decoder", 1),
-  entry(86, "error in the optical flow engine", "restart_app"),
-  entry(92, "many memory errors that ECC corrected", "ignore", again),
-  entry(93, "the infoROM was written too often", "ignore", again),
+  entry(86, "optical flow engine error", "restart_app"),
+  entry(92, "high single-bit ECC error rate", "ignore", again),
+  entry(93, "infoROM wear limit exceeded", "ignore", again),
   entry(
     94,
-    "a memory error contained in one program",
+    "contained memory error",
     "restart_app",
-    "The others on this GPU go on; reset it when drained.",
+    "Other applications on this GPU are not affected. Reset the GPU once it is drained.",
   ),
-  entry(95, "a memory error that was not contained", "reset_gpu", "Everything that ran on the GPU is lost."),
+  entry(95, "uncontained memory error", "reset_gpu", "All workloads on the GPU are affected."),
   ...engines([99, 100, 101, 102, 103, 104, 105], "JPEG engine", 1),
-  entry(106, "a test message of the management bus", "ignore"),
-  entry(107, "a silent test message of the management bus", "ignore"),
-  entry(109, "a context switch timed out", "reset_gpu"),
-  entry(110, "a security fault", "reset_gpu", updateDriver),
-  entry(119, "the GPU's own processor (GSP) did not answer", "reset_gpu", updateDriver),
-  entry(120, "the GPU's own processor (GSP) failed", "reset_gpu", updateDriver),
-  entry(121, "an error on the link to the CPU that was corrected", "ignore", again),
+  entry(106, "management bus test message", "ignore"),
+  entry(107, "silent management bus test message", "ignore"),
+  entry(109, "context switch timeout", "reset_gpu"),
+  entry(110, "security fault", "reset_gpu", updateDriver),
+  entry(119, "GSP RPC timeout", "reset_gpu", updateDriver),
+  entry(120, "GSP error", "reset_gpu", updateDriver),
+  entry(121, "corrected C2C link error", "ignore", again),
   ...engines([126, 127, 128, 129, 130, 131, 132, 133, 134, 135], "copy engine", 10),
   entry(
     136,
-    "an NVLink could not be trained",
+    "NVLink training failure",
     "reset_gpu",
-    "If it comes back, have the link's both ends inspected.",
+    "If the error recurs, have both ends of the link inspected.",
   ),
-  entry(137, "an NVLink peer was refused access", "ignore", "Look at the program on the other GPU."),
-  entry(139, "error in optical flow engine 1", "restart_app"),
-  entry(140, "ECC found errors that it could not correct", "reset_gpu", again),
-  entry(141, "error in the fast path of a channel", "ignore", again),
-  entry(142, "error in video encoder 3", "inspect_hardware"),
-  gpuState(143, "could not be initialised", "reset_gpu", again),
+  entry(137, "NVLink peer access denied", "ignore", "Check the application on the peer GPU."),
+  entry(139, "optical flow engine 1 error", "restart_app"),
+  entry(140, "unrecovered ECC error", "reset_gpu", again),
+  entry(141, "channel fast path error", "ignore", again),
+  entry(142, "video encoder 3 error", "inspect_hardware"),
+  gpuState(143, "failed to initialize", "reset_gpu", again),
   ...["SAW", "RLW", "TLW", "TREX", "NVLPW control", "NETIR", "MSE"].map((part, index) =>
     entry(
       144 + index,
-      `NVLink 5 error in ${part}`,
+      `NVLink 5 ${part} error`,
       "reset_gpu",
-      "If it comes back, have the link's both ends inspected.",
+      "If the error recurs, have both ends of the link inspected.",
     ),
   ),
-  entry(151, "the keys of a channel could not be rotated", "reboot", "A guest: restart the virtual machine."),
-  entry(152, "memory fault of the deep learning accelerator", "ignore", again),
-  entry(153, "the deep learning accelerator timed out", "ignore", again),
+  entry(151, "channel key rotation failure", "reboot", "In a guest, restart the virtual machine."),
+  entry(152, "deep learning accelerator memory fault", "ignore", again),
+  entry(153, "deep learning accelerator timeout", "ignore", again),
   entry(
     154,
-    "the driver changed what it wants done",
+    "GPU recovery action changed",
     "ignore",
-    "Its text says what. Another error says why.",
+    "The message states the required action. An accompanying Xid indicates the cause.",
   ),
-  entry(155, "NVLink error reported by software", "reset_gpu"),
-  entry(156, "a part of the GPU was retired", "reset_gpu"),
-  entry(157, "a part of the GPU could not be retired", "ignore", again),
-  entry(158, "a fatal timeout", "reset_gpu", again),
-  entry(159, "the coherent link of a channel failed", "restart_app"),
-  entry(160, "a memory channel was retired", "ignore"),
-  entry(161, "a memory channel could not be retired", "ignore", again),
-  entry(162, "power smoothing works again", "ignore"),
-  entry(163, "power smoothing stopped", "ignore"),
-  entry(164, "power smoothing hardware is nearly worn out", "ignore", "Plan its replacement."),
-  entry(165, "power smoothing hardware is worn out", "inspect_hardware"),
-  entry(166, "NVLink encryption failed", "reset_gpu"),
-  entry(167, "a fatal PCIe timeout", "reboot"),
-  gpuState(168, "has less memory than it should", "inspect_hardware"),
-  entry(169, "the security processor halted", "reset_gpu"),
+  entry(155, "software-defined NVLink error", "reset_gpu"),
+  entry(156, "resource retirement event", "reset_gpu"),
+  entry(157, "resource retirement failure", "ignore", again),
+  entry(158, "fatal timeout", "reset_gpu", again),
+  entry(159, "channel coherent link error", "restart_app"),
+  entry(160, "memory channel retirement event", "ignore"),
+  entry(161, "memory channel retirement failure", "ignore", again),
+  entry(162, "power smoothing re-enabled", "ignore"),
+  entry(163, "power smoothing disabled", "ignore"),
+  entry(164, "power smoothing hardware near end of life", "ignore", "Plan to replace the GPU."),
+  entry(165, "power smoothing hardware at end of life", "inspect_hardware"),
+  entry(166, "NVLink encryption failure", "reset_gpu"),
+  entry(167, "fatal PCIe timeout", "reboot"),
+  gpuState(168, "has reduced memory capacity", "inspect_hardware"),
+  entry(169, "security processor halted", "reset_gpu"),
   entry(170, "NVLink security error", "reset_gpu"),
-  entry(171, "a DRAM error that could not be corrected", "reset_gpu", again),
-  entry(172, "an SRAM error that could not be corrected", "reset_gpu", again),
-  entry(173, "the link between GPU and CPU (C2C) failed", "reboot", again),
-  entry(174, "the work of a program was removed from the GPU", "ignore"),
-  entry(175, "the memory of the GPU did not answer", "reset_gpu", again),
-  entry(176, "many PCIe errors, all corrected", "ignore", "If it comes back, reseat the GPU or its riser."),
-  entry(182, "a reset of the PCIe link failed", "reboot", again),
+  entry(171, "uncorrectable DRAM error", "reset_gpu", again),
+  entry(172, "uncorrectable SRAM error", "reset_gpu", again),
+  entry(173, "GPU-to-CPU (C2C) link failure", "reboot", again),
+  entry(174, "application workload evicted from the GPU", "ignore"),
+  entry(175, "GPU memory timeout", "reset_gpu", again),
+  entry(
+    176,
+    "high rate of correctable PCIe errors",
+    "ignore",
+    "If the error recurs, reseat the GPU or its riser.",
+  ),
+  entry(182, "PCIe link reset failure", "reboot", again),
 ];
 
 const byCode: ReadonlyMap<number, XidEntry> = new Map(entries.map((item) => [item.code, item]));

@@ -68,7 +68,7 @@ function spreadsTo(cause: KeptFault, fault: KeptFault): boolean {
 function withFollowers(cause: KeptFault, followers: readonly KeptFault[]): KeptFault {
   if (followers.length === 0) return cause;
   const codes = [...new Set(followers.map(codeOf))].slice(0, 8);
-  const reason = `${cause.reason.slice(0, 340)}; with errors ${codes.join(", ")}`;
+  const reason = `${cause.reason.slice(0, 340)}; related errors: ${codes.join(", ")}`;
   const needsReboot = cause.action === "reset_gpu" && followers.some(({ action }) => action === "reboot");
   return needsReboot
     ? { ...cause, reason, action: "reboot", advice: actionTexts.reboot }

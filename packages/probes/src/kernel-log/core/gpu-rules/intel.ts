@@ -7,18 +7,18 @@ export const intelRules: readonly FaultRule[] = [
     name: "gpu_hardware",
     kind: "gpu_needs_reset",
     part: "gpu",
-    summary: "An accelerator did not come back",
+    summary: "An accelerator failed to recover",
     shapes: [
       new RegExp(`^(?:habanalabs|accel) \\S+: ${bus} Failed to reset! Device is NOT usable`),
       new RegExp(`^(?:habanalabs|accel) \\S+: ${bus} .*, stopping hard reset`),
       new RegExp(`^xe ${bus}: .*Xe has declared device \\S+ as wedged`),
     ],
     words: ([busId]) => ({
-      summary: "Accelerator % did not come back after a reset",
+      summary: "Accelerator % failed to recover after a reset",
       // This one is part of the processor, and serves the screen.
       ...(busId === "0000:00:02.0" ? { severity: "warning" } : {}),
     }),
-    advice: "Drain the node and reboot it. If it happens again, have the card inspected.",
+    advice: "Drain the node and reboot it. If the fault recurs, have the card inspected.",
     drainAdvice: "drain",
     windowSeconds: day,
   },
@@ -26,9 +26,9 @@ export const intelRules: readonly FaultRule[] = [
     name: "gpu_hang",
     kind: "gpu_error",
     part: "gpu",
-    summary: "A GPU hangs",
+    summary: "GPU hang detected",
     shapes: [new RegExp(`^(?:i915 ${bus}: )?\\[drm\\] GPU HANG: `)],
-    words: () => ({ summary: "An Intel GPU hung, and its driver resets it (%)" }),
+    words: () => ({ summary: "An Intel GPU hung and is being reset by the driver (%)" }),
     windowSeconds: 10 * minute,
   },
 ];

@@ -5,7 +5,7 @@ import type { KeptFault } from "../kernel-memory.ts";
 const refused = ": (?:Unknown symbol|disagrees about version of symbol|version magic) ";
 
 const efaPeerMemory = "efa_nv_peermem";
-const refusedPeerMemory = "GPUDirect RDMA does not work: the kernel denies access to the NVIDIA module";
+const refusedPeerMemory = "GPUDirect RDMA is unavailable: the kernel denied access to the NVIDIA module";
 
 /** True for a license refusal, when this line says that the open kernel module is being loaded. */
 export function isResolvedByOpenModule({ key }: KeptFault, message: string): boolean {
@@ -17,20 +17,20 @@ export const nvidiaModuleRules: readonly FaultRule[] = [
   {
     name: "gpu_module",
     kind: "gpu_driver_failed",
-    summary: "Module % does not fit the kernel, so no program can use a GPU",
+    summary: "Module % does not match the kernel, so GPUs are unusable",
     shapes: [new RegExp(`^(nvidia|nvidia_uvm)${refused}`)],
-    advice: "Build or install the driver again for the kernel that runs (dkms status), then load it.",
+    advice: "Rebuild or reinstall the driver for the running kernel (dkms status), then load it.",
     // Each program that wants a GPU tries to load it again.
     windowSeconds: hour,
   },
   {
     name: "gpu_direct",
     kind: "gpu_driver_failed",
-    summary: "Module % cannot be loaded, so GPUDirect may not work",
+    summary: "Module % failed to load, so GPUDirect may not work",
     shapes: [new RegExp(`^(nvidia_peermem|nv_peer_mem|nvidia_fs|gdrdrv)${refused}`)],
     severity: "warning",
     advice:
-      "Build the module again after the drivers of GPUs and network cards (dkms status). If no job needs it, stop loading it.",
+      "Rebuild the module against the installed GPU and NIC drivers (dkms status). If no jobs need it, stop loading it.",
     windowSeconds: day,
   },
   {
@@ -45,27 +45,27 @@ export const nvidiaModuleRules: readonly FaultRule[] = [
     words: () => ({ subject: efaPeerMemory, summary: refusedPeerMemory }),
     severity: "warning",
     advice:
-      "Traffic between the GPUs of different nodes fails or is slow. Install NVIDIA's open kernel modules and, on AWS, a current EFA driver with efa_nv_peermem. Then reboot.",
+      "Inter-node GPU traffic will fail or be slow. Install NVIDIA's open kernel modules and, on AWS, a current EFA driver with efa_nv_peermem. Then reboot.",
     windowSeconds: day,
   },
   {
     name: "gpu_virtual",
     kind: "gpu_driver_failed",
-    summary: "A virtual GPU could not start, so its virtual machine has none",
+    summary: "A vGPU failed to start, leaving its virtual machine without a GPU",
     shapes: [/^\[nvidia-vgpu-vfio\] \S+ start failed/],
     severity: "warning",
     advice:
-      "Read why: journalctl -u nvidia-vgpu-mgr -u nvidia-vgpud. Both services must run. Other virtual machines can go on.",
+      "Check the logs: journalctl -u nvidia-vgpu-mgr -u nvidia-vgpud. Both services must be running. Other virtual machines are not affected.",
     windowSeconds: hour,
   },
   {
     // The driver runs, and has refused one program. Where the host's own libraries are the wrong ones, nvidia-smi fails too.
     name: "gpu_client",
     kind: "gpu_program_error",
-    summary: "A program brought NVIDIA libraries that do not fit the driver (%)",
+    summary: "An application's NVIDIA libraries do not match the driver (%)",
     shapes: [/^NVRM: API mismatch(?:: the client '([^']+)')?/],
     advice:
-      "The GPUs are fine. Remove the driver's libraries, such as libcuda.so, from the image of the job: the container runtime brings those of the node.",
+      "This is not a GPU fault. Remove driver libraries such as libcuda.so from the job's image; the container runtime injects them from the node.",
     windowSeconds: 10 * minute,
   },
 ];

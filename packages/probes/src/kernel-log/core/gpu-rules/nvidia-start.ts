@@ -8,9 +8,9 @@ const adapter = `^NVRM: (?:GPU ${bus}: )?RmInitAdapter failed! \\(`;
 const withStatus = (status: string): RegExp => new RegExp(`${adapter}0x\\w+:0x(?:${status}):`);
 
 const firmware: StartCause = {
-  summary: "The driver finds no firmware of its version for this GPU (%)",
+  summary: "No GPU firmware found for this driver version (%)",
   advice:
-    "Install the GSP firmware of the loaded driver in /lib/firmware/nvidia/VERSION, and renew the initramfs. Then load the driver again.",
+    "Install the GSP firmware for the loaded driver in /lib/firmware/nvidia/VERSION, rebuild the initramfs, and reload the driver.",
 };
 
 function cause(
@@ -55,9 +55,9 @@ export const nvidiaStartRules: readonly FaultRule[] = [
   cause(
     "gpu_start",
     {
-      summary: "The BIOS gave this GPU no address space (%)",
+      summary: "The BIOS did not assign BAR address space to a GPU (%)",
       advice:
-        "Turn on Above 4G Decoding in the BIOS, or boot with pci=realloc. Give a virtual machine more 64-bit MMIO space.",
+        "Enable Above 4G Decoding in the BIOS, or boot with pci=realloc. For a virtual machine, increase the 64-bit MMIO window.",
     },
     [
       new RegExp(`^NVRM: .*BAR\\d is \\d+M @ 0x\\w+ \\(PCI:${bus}\\)`),
@@ -68,9 +68,9 @@ export const nvidiaStartRules: readonly FaultRule[] = [
   cause(
     "gpu_start",
     {
-      summary: "The kernel cannot add the memory of this GPU (%)",
+      summary: "The kernel failed to bring GPU memory online (%)",
       advice:
-        "Boot with memhp_default_state=online_movable, and turn off udev rules that bring new memory online.",
+        "Boot with memhp_default_state=online_movable, and disable udev rules that bring new memory online.",
     },
     [
       new RegExp(`${theGpu} requires auto onlining mode`),
@@ -96,16 +96,16 @@ export const nvidiaStartRules: readonly FaultRule[] = [
   cause(
     "gpu_start",
     {
-      summary: "This GPU is set up for confidential computing, the node is not (%)",
-      advice: "Turn the GPU's confidential mode off, or use the GPU in a confidential virtual machine.",
+      summary: "Confidential computing is enabled on the GPU but not the node (%)",
+      advice: "Disable confidential computing mode on the GPU, or use it in a confidential virtual machine.",
     },
     [new RegExp(`${nvrm}.*CPU does not support confidential compute`)],
   ),
   cause(
     "gpu_start",
     {
-      summary: "The memory of this GPU failed when the driver started it (%)",
-      advice: "Drain the node and switch it off and on. If it happens again, have the GPU replaced.",
+      summary: "GPU memory failed during driver initialization (%)",
+      advice: "Drain the node and power-cycle it. If the fault recurs, replace the GPU.",
       drainAdvice: "drain",
     },
     // A broken frame buffer, an ECC error, training that failed, a test that failed.
@@ -114,9 +114,9 @@ export const nvidiaStartRules: readonly FaultRule[] = [
   cause(
     "gpu_start",
     {
-      summary: "Another driver holds this GPU (%)",
+      summary: "A GPU is bound to another driver (%)",
       advice:
-        "`lspci -nnk -d 10de:` names the driver. If it is nouveau or nova, blacklist it in /etc/modprobe.d, renew the initramfs and reboot the node.",
+        "`lspci -nnk -d 10de:` shows the bound driver. If it is nouveau or nova, blacklist it in /etc/modprobe.d, rebuild the initramfs and reboot the node.",
     },
     [
       new RegExp(`^NVRM: GPU ${bus} is already bound to (?!\\S*vfio|pci-stub)`),
@@ -127,24 +127,24 @@ export const nvidiaStartRules: readonly FaultRule[] = [
     name: "gpu_driver",
     kind: "gpu_driver_failed",
     part: "gpu",
-    summary: "The GPU driver could not start (%)",
+    summary: "The GPU driver failed to initialize (%)",
     shapes: [
       new RegExp(`^NVRM: (?:GPU ${bus}: )?(?:RmInitAdapter|rm_init_adapter\\S*) failed`),
       new RegExp(`^(?:nvidia|amdgpu)(?:: probe of ${bus}| ${bus}: probe with driver \\w+) failed with error`),
       /^NVRM: The NVIDIA (probe routine) failed/,
       /^NVRM: None of the NVIDIA (?:devices|graphics adapters) were (initialized)/,
     ],
-    words: ([first = ""]) => (/^[pi]/.test(first) ? { summary: "The GPU driver could not start" } : {}),
+    words: ([first = ""]) => (/^[pi]/.test(first) ? { summary: "The GPU driver failed to initialize" } : {}),
     windowSeconds: day,
   },
   {
     name: "gpu_taken",
     kind: "gpu_driver_failed",
     part: "gpu",
-    summary: "Another driver holds % of the GPUs, so NVIDIA's cannot use them",
+    summary: "Another driver has claimed % of the GPUs, blocking the NVIDIA driver",
     shapes: [/^NVRM: The NVIDIA probe routine was not called for (\d+) device/],
     advice:
-      "`lspci -nnk -d 10de:` names the driver. If it is nouveau, blacklist it in /etc/modprobe.d, renew the initramfs and reboot the node.",
+      "`lspci -nnk -d 10de:` shows the bound driver. If it is nouveau, blacklist it in /etc/modprobe.d, rebuild the initramfs and reboot the node.",
     windowSeconds: day,
   },
 ];

@@ -13,14 +13,14 @@ export const nvlinkRules: readonly FaultRule[] = [
   {
     name: "gpu_links",
     kind: "nvlink_down",
-    summary: "The GPU driver cannot bring up the NVLinks of a GPU",
+    summary: "The GPU driver failed to bring up NVLinks",
     shapes: [
       new RegExp(
         `${nvrm}.*(?:Failed to update Rx Detect Link mask|postRxDetLinkMask failed|Links failed to train|link training between GPU\\d+ and SWITCH failed|Timedout while checking to see if training complete|Failed to change ALI Links to active|GPU\\d+ marked Degraded|Failed to recover from uncontained NVLINK error)`,
       ),
     ],
     advice:
-      "`nvidia-smi nvlink --status` shows which GPU it is. Drain the node, then reset all its GPUs together or reboot it.",
+      "`nvidia-smi nvlink --status` identifies the affected GPU. Drain the node, then reset all its GPUs together or reboot it.",
     drainAdvice: "drain",
     // No line says that a reset has helped, and the check of GPUs sees links that stay down.
     windowSeconds: hour,
@@ -30,18 +30,18 @@ export const nvlinkRules: readonly FaultRule[] = [
       /^nvidia-nvswitch\d+: ?Failed (?:to (?:initialize|enable PCI|map BAR0|request memory)|during device post init)/,
       /^nvidia-nvswitch(?:: probe of \S+| \S+: probe with driver \S+) failed with error/,
     ],
-    advice: "Drain the node and switch it off and on. If it happens again, have the GPU board inspected.",
+    advice: "Drain the node and power-cycle it. If the fault recurs, have the GPU baseboard inspected.",
     drainAdvice: "drain",
     windowSeconds: day,
   }),
-  fabric("The driver switched off the interrupts of an NVSwitch", {
+  fabric("The driver disabled interrupts on an NVSwitch", {
     shapes: [/^nvidia-nvswitch\d+: ?Interrupts disabled to avoid a storm/],
     severity: "warning",
-    advice: "Its errors may go unseen. Reboot the node when its job has ended.",
+    advice: "NVSwitch errors may go undetected. Reboot the node after the job finishes.",
     windowSeconds: day,
   }),
   // The check of GPUs sees whether it lasts.
-  fabric("A GPU could not join the NVLink fabric", {
+  fabric("A GPU failed to join the NVLink fabric", {
     shapes: [
       new RegExp(
         `${nvrm}.*(?:Fabric Probe failed: |\\[NV_ERR_(?:NVLINK_FABRIC_FAILURE|FABRIC_MANAGER_NOT_PRESENT)\\])`,
@@ -50,26 +50,26 @@ export const nvlinkRules: readonly FaultRule[] = [
     severity: "warning",
     windowSeconds: 10 * minute,
   }),
-  fabric("The fabric manager refuses multicast (NVLS), so NCCL jobs fail", {
+  fabric("Fabric Manager rejected multicast (NVLS) setup, so NCCL jobs will fail", {
     shapes: [new RegExp(`${nvrm}.*\\[NV_ERR_OBJECT_NOT_FOUND\\].* from status @ mem_multicast_fabric`)],
     severity: "warning",
     advice:
-      "It was probably started again without a reset of the GPUs. Drain the node and reboot it. Until then, jobs can set NCCL_NVLS_ENABLE=0.",
+      "Fabric Manager was probably restarted without a GPU reset. Drain the node and reboot it. As a workaround, jobs can set NCCL_NVLS_ENABLE=0.",
     drainAdvice: "drain",
     windowSeconds: hour,
   }),
   // It can also be an exporter with an old library.
-  fabric("The fabric manager or its library does not fit the GPU driver", {
+  fabric("Fabric Manager or its library does not match the GPU driver version", {
     shapes: [/^nvidia-nvswitch: Version mismatch/],
     severity: "warning",
     advice:
-      "Install nvidia-fabricmanager and libnvidia-nscq in the version of the driver, then start the fabric manager again.",
+      "Install the nvidia-fabricmanager and libnvidia-nscq versions that match the driver, then restart Fabric Manager.",
     windowSeconds: hour,
   }),
-  fabric("nvidia-imex ended abruptly, so jobs lost the GPU memory of other nodes", {
+  fabric("nvidia-imex exited unexpectedly; jobs lost access to remote GPU memory", {
     shapes: [new RegExp(`${nvrm}.*Abrupt nvidia-imex daemon shutdown detected`)],
     severity: "warning",
-    advice: "Read the log of nvidia-imex and start it again. Then start the jobs again.",
+    advice: "Check the nvidia-imex log and restart the service. Then restart the jobs.",
     windowSeconds: 10 * minute,
   }),
 ];

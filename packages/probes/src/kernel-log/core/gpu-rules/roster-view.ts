@@ -58,7 +58,7 @@ export function besideRoster(fault: KeptFault, roster: GpuRoster): KeptFault {
     return {
       ...fault,
       severity: "info",
-      advice: "Nothing: the built-in card of a DGX Spark says this at each boot.",
+      advice: "No action required. The onboard NIC of a DGX Spark logs this message on every boot.",
     };
   return roster.hasWrongLibraries ? ofHostLibraries(fault) : fault;
 }

@@ -5,15 +5,15 @@ const drive = "((?!fd|sr|loop|zram)(?:x?[shv]d[a-z]+|nvme\\d+(?:c\\d+)?n\\d+|[nr
 const nvme = "^(?:nvme )?(nvme\\d+)(?:n\\d+)?: ";
 
 const ifAgain =
-  "If it happens again, boot with nvme_core.default_ps_max_latency_us=0 pcie_aspm=off, or have the drive replaced.";
+  "If the fault recurs, boot with nvme_core.default_ps_max_latency_us=0 pcie_aspm=off, or replace the drive.";
 
 function nvmeWords(message: string): Wording {
   if (message.includes("controller is down"))
-    return { summary: "NVMe drive % stopped answering, and its driver resets it", advice: ifAgain };
+    return { summary: "NVMe drive % stopped responding and is being reset", advice: ifAgain };
   if (!/Disabling device|Removing after probe/.test(message)) return {};
   return {
-    summary: "NVMe drive % does not answer, also after a reset",
-    advice: `Drain the node and switch it off and on. ${ifAgain}`,
+    summary: "NVMe drive % is still unresponsive after a reset",
+    advice: `Drain the node and power-cycle it. ${ifAgain}`,
   };
 }
 
@@ -23,10 +23,10 @@ export const diskRules: readonly FaultRule[] = [
     name: "lost_completion",
     kind: "interrupts_lost",
     part: "disk",
-    summary: "Interrupts of drive % get lost, so it is slow",
+    summary: "Drive % is slow because of lost interrupts",
     shapes: [new RegExp(`${nvme}I/O .* timeout, completion polled`)],
     advice:
-      "The data is fine. Update the firmware of the drive and of the board, or boot with pcie_aspm=off. In a virtual machine, tell its provider.",
+      "Data is not affected. Update the drive and motherboard firmware, or boot with pcie_aspm=off. For a virtual machine, contact the provider.",
     windowSeconds: hour,
   },
   {
@@ -34,7 +34,7 @@ export const diskRules: readonly FaultRule[] = [
     name: "volume",
     kind: "volume_disconnected",
     part: "disk",
-    summary: "The connection to volume % broke, or it was detached in use",
+    summary: "Volume % lost its connection or was detached while in use",
     shapes: [
       /^(session\d+): session recovery timed out/,
       new RegExp(
@@ -52,7 +52,7 @@ export const diskRules: readonly FaultRule[] = [
     name: "io_error",
     kind: "disk_errors",
     part: "disk",
-    summary: "Reads or writes of disk % fail",
+    summary: "I/O errors on disk %",
     shapes: [
       new RegExp(
         `^(?:\\w+: )?(?:I/O|critical (?:medium|target|nexus|space allocation)|protection|timeout|device offline) error, dev ${drive}(?!.*\\((?:DISCARD|WRITE_ZEROES)\\))`,
@@ -75,17 +75,17 @@ export const diskRules: readonly FaultRule[] = [
     name: "disk_controller",
     kind: "hardware_error",
     part: "pci",
-    summary: "Disk controller % stopped working",
+    summary: "Disk controller % failed",
     shapes: [
       /^megaraid_sas (\S+): .*(?:FW in FAULT state|killing adapter|HBA is killed)/,
       /^(?:hpsa|smartpqi) (\S+): (?:Controller lockup detected|controller is offline)/,
       /^(mpt[23]sas_cm\d+): (?:SAS host is non-operational|fault_state\()/,
     ],
     words: (_, message) =>
-      /fault.state/i.test(message) ? { summary: "Disk controller % failed, and its driver resets it" } : {},
+      /fault.state/i.test(message) ? { summary: "Disk controller % failed and is being reset" } : {},
     // A file system that fails with it is critical by its own lines.
     severity: "warning",
-    advice: "Drain the node. Read the log of the controller (storcli, ssacli), and update its firmware.",
+    advice: "Drain the node. Check the controller log (storcli, ssacli), and update its firmware.",
     drainAdvice: "drain",
     windowSeconds: day,
   },

@@ -19,7 +19,7 @@ export const iommuRules: readonly FaultRule[] = [
     name: "iommu_fault",
     kind: "iommu_fault",
     part: "pci",
-    summary: "The IOMMU blocks transfers of a PCIe device (%)",
+    summary: "The IOMMU blocked DMA from a PCIe device (%)",
     shapes: [
       /AMD-Vi: Event logged \[(?:IO_PAGE_FAULT|INVALID_DEVICE_REQUEST|ILLEGAL_DEV_TABLE_ENTRY) device=([0-9a-f:.]+)/,
       /^\S+ ([0-9a-f:.]+): (?:AMD-Vi: )?Event logged \[IO_PAGE_FAULT/,
@@ -36,7 +36,7 @@ export const iommuRules: readonly FaultRule[] = [
     name: "iommu_timeout",
     kind: "iommu_fault",
     part: "pci",
-    summary: "The IOMMU waits in vain for a PCIe device (%)",
+    summary: "The IOMMU timed out waiting for a PCIe device (%)",
     shapes: [
       /AMD-Vi: Event logged \[IOTLB_INV_TIMEOUT device=([0-9a-f:.]+)/,
       /^AMD-Vi: Completion-Wait loop timed out/,
@@ -45,7 +45,7 @@ export const iommuRules: readonly FaultRule[] = [
       /^arm-smmu-v3 \S+ CMDQ error .*ATC invalidate timeout/,
     ],
     words: (groups) => ofDevice(groups, ""),
-    advice: "The device may hang. Drain the node and reboot it. If it happens again, boot with pci=noats.",
+    advice: "The device may hang. Drain the node and reboot it. If the fault recurs, boot with pci=noats.",
     drainAdvice: "drain",
     windowSeconds: hour,
   },

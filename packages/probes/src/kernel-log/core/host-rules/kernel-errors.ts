@@ -6,14 +6,14 @@ export const kernelErrorRules: readonly FaultRule[] = [
     name: "hung_task",
     kind: "process_stuck",
     part: "process",
-    summary: "Process % is stuck in the kernel",
+    summary: "Process % is blocked in the kernel (hung task)",
     shapes: [/^INFO: task (.{1,32}?):\d+ blocked(?: in I\/O wait)? for more than \d+ seconds/],
     windowSeconds: 15 * minute,
   },
   {
     name: "cpu_stall",
     kind: "kernel_fault",
-    summary: "A CPU made no progress (%)",
+    summary: "CPU lockup or stall detected (%)",
     shapes: [
       /^(?:(?:NMI )?watchdog: )?BUG: soft lockup - (CPU#\d+) stuck/,
       /^(?:rcu: )?INFO: (rcu(?!_tasks)\w*) (?:self-)?detected (?:expedited )?stalls?(?!.*\} \d{1,3} jiffies)/,
@@ -24,20 +24,20 @@ export const kernelErrorRules: readonly FaultRule[] = [
   {
     name: "work_stall",
     kind: "kernel_fault",
-    summary: "Work of the kernel has waited for a CPU for half a minute or more",
+    summary: "A kernel workqueue has been stalled for at least 30 s",
     shapes: [/^BUG: workqueue lockup - pool/],
     severity: "warning",
     advice:
-      "Look for a real-time process or a driver that holds the CPU (top). If it goes on, drain the node and reboot it.",
+      "Check for a real-time process or driver monopolizing the CPU (top). If this persists, drain the node and reboot it.",
     windowSeconds: 5 * minute,
   },
   {
     name: "device_held",
     kind: "kernel_fault",
-    summary: "The kernel cannot remove network device %, so containers may hang",
+    summary: "The kernel cannot unregister network device %, so containers may hang",
     shapes: [/^unregister_netdevice: waiting for (\S+) to become free/],
     severity: "warning",
-    advice: "If it lasts, drain the node and reboot it. A newer kernel may not have this bug.",
+    advice: "If this persists, drain the node and reboot it. A kernel upgrade may fix the bug.",
     // The kernel says it every 10 seconds for as long as it lasts.
     windowSeconds: 2 * minute,
     needed: 3,
@@ -45,7 +45,7 @@ export const kernelErrorRules: readonly FaultRule[] = [
   {
     name: "kernel_bug",
     kind: "kernel_fault",
-    summary: "The kernel had an internal error: %",
+    summary: "Internal kernel error: %",
     shapes: [
       /^(BUG: (?:kernel NULL pointer dereference|unable to handle(?: kernel NULL pointer| kernel paging request| page fault)?|Bad page|scheduling while atomic|\w* ?stack guard page))/,
       /^(Unable to handle kernel (?:NULL pointer|paging request|access|(?:write|execute|read)))/,
@@ -63,14 +63,14 @@ export const kernelErrorRules: readonly FaultRule[] = [
   {
     name: "interrupt_off",
     kind: "interrupts_lost",
-    summary: "The kernel switched off interrupt %, so its device is slow or stands still",
+    summary: "The kernel disabled IRQ %; the device may be slow or stalled",
     shapes: [/^irq (\d+): nobody cared/],
     windowSeconds: day,
   },
   {
     name: "slow_clock",
     kind: "clock_source_slow",
-    summary: "The kernel gave up the TSC, and reads the time from the slow clock %",
+    summary: "The TSC is unstable; the kernel switched to the slower % clock source",
     shapes: [
       /^(?:clocksource: )?Switch(?:ed|ing) to clocksource (hpet|acpi_pm|\w*-?jiffies) \(after an unstable TSC\)/,
     ],

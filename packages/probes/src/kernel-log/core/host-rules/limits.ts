@@ -16,7 +16,7 @@ function limit(subject: string, summary: string, advice: string, ...shapes: read
   };
 }
 
-const ownLimit = "A container, job or user reached its own limit of processes and threads";
+const ownLimit = "A container, job or user reached its process and thread limit";
 
 /** A service of the node needs a person. A container, a job or a user has only met its own limit. */
 function processLimit(group: string): Wording {
@@ -24,8 +24,8 @@ function processLimit(group: string): Wording {
   if (service === undefined) return { subject: "processes", summary: ownLimit, severity: "info" };
   return {
     subject: service,
-    summary: "Service % cannot start more processes or threads",
-    advice: `Find what it started (systemctl status ${shellWord(service)}), or raise its TasksMax.`,
+    summary: "Service % reached its process and thread limit",
+    advice: `Inspect the service's tasks (systemctl status ${shellWord(service)}), or increase its TasksMax.`,
   };
 }
 
@@ -34,7 +34,7 @@ export const limitRules: readonly FaultRule[] = [
   {
     name: "open_files",
     kind: "open_files_low",
-    summary: "Programs could not open files, because the kernel's limit was reached",
+    summary: "The system-wide open file limit was reached",
     shapes: [/^VFS: file-max limit \d+ reached/],
     severity: "critical",
     windowSeconds: 10 * minute,
@@ -42,43 +42,43 @@ export const limitRules: readonly FaultRule[] = [
   {
     name: "connections",
     kind: "connections_low",
-    summary: "The firewall drops packets, because it tracks too many connections",
+    summary: "The conntrack table is full; packets are being dropped",
     shapes: [/^(?:(?:nf|ip)_conntrack: )+table full(?: in netns \d+)?, dropping packet/],
     severity: "critical",
     windowSeconds: 10 * minute,
   },
   limit(
     "neighbours",
-    "The table of network neighbours is full, so connections fail by chance",
-    "Raise net.ipv4.neigh.default.gc_thresh3 above the number of addresses that the node talks to, and gc_thresh2 with it. For ndisc_cache it is net.ipv6.",
+    "The neighbor table is full; connections may fail intermittently",
+    "Increase net.ipv4.neigh.default.gc_thresh3 and gc_thresh2 above the number of addresses that the node communicates with. For ndisc_cache, use the net.ipv6 settings.",
     /^(?:\w+: ){0,2}neighbou?r table overflow/i,
   ),
   limit(
     "routes",
-    "The cache of network routes is full, so packets are dropped",
-    "Raise net.ipv6.route.max_size, or net.ipv4.route.max_size.",
+    "The route cache is full; packets are being dropped",
+    "Increase net.ipv6.route.max_size or net.ipv4.route.max_size.",
     /^(?:\w+: )?Route cache is full/,
     /^(?:\w+: )?dst cache overflow/,
   ),
   limit(
     "socket_memory",
-    "TCP sockets use all memory that they may, so connections stall or break",
-    "Find the sockets with full queues (ss -tmp), or raise net.ipv4.tcp_mem.",
+    "TCP socket memory is exhausted; connections may stall or reset",
+    "Find sockets with full queues (ss -tmp), or increase net.ipv4.tcp_mem.",
     /^(?:TCP: )?out of memory -- consider tuning tcp_mem/,
     /^(?:TCP: )?Out of socket memory/,
   ),
   limit(
     "closed_sockets",
-    "Too many closed TCP connections wait for their end, so the kernel drops them",
-    "Find what closes so many connections (ss -s), or raise net.ipv4.tcp_max_orphans and net.ipv4.tcp_max_tw_buckets.",
+    "Too many orphaned or TIME_WAIT TCP sockets; the kernel is dropping them",
+    "Find the source of the connection churn (ss -s), or increase net.ipv4.tcp_max_orphans and net.ipv4.tcp_max_tw_buckets.",
     /^(?:TCP: )?too many (?:of )?orphaned sockets/,
     /^TCP: time wait bucket table overflow/,
   ),
   {
     ...limit(
       "listen_queue",
-      "More connections came at once than a program's queue holds",
-      "If ranks time out when a large job starts, raise net.core.somaxconn and net.ipv4.tcp_max_syn_backlog.",
+      "A TCP listen queue overflowed",
+      "If ranks time out when a large job starts, increase net.core.somaxconn and net.ipv4.tcp_max_syn_backlog.",
       /^TCP: (?:\w+: )?Possible SYN flooding on port/,
     ),
     // The kernel answers with cookies, and the connections come about.
@@ -88,14 +88,14 @@ export const limitRules: readonly FaultRule[] = [
     ...limit(
       "processes",
       ownLimit,
-      "Let it start fewer threads (OMP_NUM_THREADS), or raise its pids.max (podPidsLimit, --pids-limit, TasksMax). The node is fine.",
+      "Reduce the thread count (OMP_NUM_THREADS), or increase pids.max (podPidsLimit, --pids-limit, TasksMax). This is not a node fault.",
       /^cgroup: fork rejected by pids controller in ?(\S*)/,
     ),
     words: ([group = ""]) => processLimit(group),
   },
   limit(
     "swiotlb",
-    "The kernel's buffer for transfers of devices (swiotlb) is full",
+    "The DMA bounce buffer (swiotlb) is full",
     "Boot with a larger buffer, such as swiotlb=524288 for 1 GiB.",
     // Drivers of graphics cards once asked for 2 MiB first, and took less without harm.
     /^(?:\S+ \S+: )?swiotlb buffer is full(?! \(sz: 2097152 bytes\)$)/,
@@ -103,8 +103,8 @@ export const limitRules: readonly FaultRule[] = [
   ),
   limit(
     "kernel_memory",
-    "The kernel found no free memory for a driver or for itself",
-    "Look at `free -h` and /proc/buddyinfo. If memory is free but in small pieces, raise vm.min_free_kbytes and write 1 to /proc/sys/vm/compact_memory.",
+    "A kernel memory allocation failed",
+    "Check `free -h` and /proc/buddyinfo. If memory is free but fragmented, increase vm.min_free_kbytes and write 1 to /proc/sys/vm/compact_memory.",
     /^.{1,40}: page allocation failure[:.] order:\d/,
     /^XFS: .*possible memory allocation deadlock/,
     /^vmap allocation for size \d+ failed/,
@@ -113,8 +113,8 @@ export const limitRules: readonly FaultRule[] = [
   {
     ...limit(
       "hugepages",
-      "The kernel set aside fewer hugepages than it was asked for",
-      "Compare HugePages_Total in /proc/meminfo with the boot option hugepages, and ask for fewer.",
+      "The kernel reserved fewer huge pages than requested",
+      "Compare HugePages_Total in /proc/meminfo with the hugepages boot option, and request fewer pages.",
       /^HugeTLB: allocating \d+ of page size .* failed/,
     ),
     windowSeconds: day,
@@ -122,16 +122,16 @@ export const limitRules: readonly FaultRule[] = [
   {
     ...limit(
       "rdma_memory",
-      "An RDMA card can register no more memory, so jobs fail to use it",
-      "Look for processes that ended jobs left behind (rdma resource show), and at free memory. If it stays so, reboot the node when it suits you.",
+      "RDMA memory registration failed; jobs cannot use the adapter",
+      "Check for processes left by finished jobs (rdma resource show), and check free memory. If this persists, reboot the node when convenient.",
       /^(?:infiniband )?mlx5_\w+:.*async reg mr failed/,
     ),
     needed: 10,
   },
   limit(
     "interrupts",
-    "The CPUs have no interrupt vectors left for a device",
-    "Give the network cards fewer queues (ethtool -L) or fewer virtual functions.",
+    "No CPU interrupt vectors are left for a device",
+    "Reduce the number of NIC queues (ethtool -L) or virtual functions.",
     /^(?:\w+: )?Managed startup irq \d+, no vector available/,
   ),
 ];

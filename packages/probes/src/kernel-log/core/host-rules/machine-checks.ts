@@ -10,7 +10,7 @@ function uncorrectedWords(message: string): Wording {
   if (module === undefined) return {};
   return {
     summary: "A memory module failed (%)",
-    advice: `Drain the node, and have the memory module ${module} replaced. Tell the owners of its jobs: their results can be wrong.`,
+    advice: `Drain the node and replace memory module ${module}. Notify the job owners: their results may be corrupted.`,
   };
 }
 
@@ -18,9 +18,9 @@ function correctedWords(message: string): Wording {
   const module = moduleOf(message);
   if (module !== undefined)
     return {
-      advice: `When the job has ended, have the memory module ${module} replaced (ras-mc-ctl --error-count).`,
+      advice: `Replace memory module ${module} after the job finishes (ras-mc-ctl --error-count).`,
     };
-  const summary = "Memory or a processor has many errors, all corrected";
+  const summary = "High rate of correctable memory or CPU errors";
   return message.includes("CMCI storm") ? { summary, needed: 1 } : { summary };
 }
 
@@ -29,7 +29,7 @@ export const machineCheckRules: readonly FaultRule[] = [
   {
     name: "hardware_reset",
     kind: "hardware_error",
-    summary: "A hardware error ended the boot before this one",
+    summary: "A fatal hardware error occurred during the previous boot",
     shapes: [
       // Records of the running boot have a number before them.
       /^\[Hardware Error\]: event severity: fatal/,
@@ -38,14 +38,13 @@ export const machineCheckRules: readonly FaultRule[] = [
       /^(?:mce: )?\[Hardware Error\]: CPU \d+: Machine Check: 0 Bank (?!128:|255:)\d+: [bf][2367abef]/,
     ],
     severity: "warning",
-    advice:
-      "Read the event log of the board (ipmitool sel list). If it happens again, have the hardware inspected.",
+    advice: "Check the BMC event log (ipmitool sel list). If the fault recurs, have the hardware inspected.",
     windowSeconds: day,
   },
   {
     name: "machine_check",
     kind: "hardware_error",
-    summary: "Memory or a processor failed (%)",
+    summary: "Uncorrectable memory or CPU error (%)",
     shapes: [
       // The third bit of the status says that the error was not corrected. Bank 128 is heat.
       // Firmware leaves records with bit 57 and without bit 60 behind at each start of some healthy boards.
@@ -64,18 +63,17 @@ export const machineCheckRules: readonly FaultRule[] = [
   {
     name: "board_error",
     kind: "hardware_error",
-    summary: "The board reported a fatal error of a device (%)",
+    summary: "The motherboard reported a fatal device error (%)",
     shapes: [/^NMI: (?:PCI system error \((SERR)\)|(IOCK) error)/],
     // The kernel goes on, or has a line that it does not.
     severity: "warning",
-    advice:
-      "Read the event log of the board (ipmitool sel list), and have the device that it names inspected.",
+    advice: "Identify the device in the BMC event log (ipmitool sel list), and have it inspected.",
     windowSeconds: day,
   },
   {
     name: "memory_corrected",
     kind: "hardware_error",
-    summary: "The memory has many errors, all corrected (%)",
+    summary: "High rate of correctable memory errors (%)",
     shapes: [
       /^EDAC (\w+): (?:\d+ )?CE\b/,
       /^(mce): \[Hardware Error\]: Machine check events logged/i,
@@ -86,7 +84,7 @@ export const machineCheckRules: readonly FaultRule[] = [
     words: (_, message) => correctedWords(message),
     severity: "warning",
     advice:
-      "Find the part (ras-mc-ctl --errors, ipmitool sel list), and have it replaced when the job has ended.",
+      "Identify the component (ras-mc-ctl --errors, ipmitool sel list), and replace it after the job finishes.",
     windowSeconds: hour,
     needed: 20,
     events: /^EDAC \w+: (\d+) CE\b/,
@@ -95,7 +93,7 @@ export const machineCheckRules: readonly FaultRule[] = [
   {
     name: "overheating",
     kind: "cpu_overheating",
-    summary: "The processor slows down because it is too hot",
+    summary: "The CPU is thermally throttled",
     shapes: [
       /^(?:mce: |CPU\d+: )*(?:Package|Core) temperature (?:is )?above threshold/i,
       /^(?:thermal (\S+): (?:\S+: )?)?critical temperature reached/i,

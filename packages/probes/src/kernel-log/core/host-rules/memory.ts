@@ -6,21 +6,22 @@ export const memoryRules: readonly FaultRule[] = [
     name: "memory_limit",
     kind: "out_of_memory",
     part: "process",
-    summary: "The kernel killed % because it hit its own memory limit",
+    summary: "Process % was OOM-killed: it exceeded its memory limit",
     shapes: [
       /^Memory cgroup out of memory(?: \([^)]*\))?: Kill(?:ed)? process \d+(?:, UID \d+,)? \(([^)]*)\)/,
       // All pods together are the node.
       /^oom-kill:constraint=CONSTRAINT_MEMCG,(?!.*oom_memcg=\/kubepods(?:\.slice)?,).*,task=([^,]+),/,
     ],
     severity: "info",
-    advice: "Give the job or container more memory, or let it use less. The node is fine.",
+    advice:
+      "Increase the job or container memory limit, or reduce its memory usage. This is not a node fault.",
     windowSeconds: 10 * minute,
   },
   {
     name: "oom_kill",
     kind: "out_of_memory",
     part: "process",
-    summary: "The kernel killed % because the memory was full",
+    summary: "Process % was OOM-killed: the node ran out of memory",
     shapes: [
       /^Out of memory(?: \([^)]*\))?: Kill(?:ed)? process \d+(?:, UID \d+,)? \(([^)]*)\)/,
       /^oom-kill:.*,task=([^,]+),/,
@@ -28,8 +29,9 @@ export const memoryRules: readonly FaultRule[] = [
     words: (_, message) =>
       /^oom-kill:constraint=CONSTRAINT_(?:CPUSET|MEMORY_POLICY)/.test(message)
         ? {
-            summary: "The kernel killed % because its NUMA nodes were full",
-            advice: "Let the job use more NUMA nodes (numactl, cpuset.mems), or less memory.",
+            summary: "Process % was OOM-killed: its NUMA nodes ran out of memory",
+            advice:
+              "Allow the job to use more NUMA nodes (numactl, cpuset.mems), or reduce its memory usage.",
           }
         : {},
     windowSeconds: 10 * minute,

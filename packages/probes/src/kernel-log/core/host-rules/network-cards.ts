@@ -7,16 +7,16 @@ const card = `^${drivers} ([0-9a-f:]+)\\.\\d(?: [^:]+)?: .*`;
 /** `DRIVER ADDRESS PORT: `, or as much of it as the driver writes. */
 const port = "^(?:\\S+ ){0,2}?([\\w.:-]+?):? ";
 
-const moveCard = "Move the card to a slot with more power, or connect its power cable.";
+const moveCard = "Move the card to a higher-power slot, or connect its auxiliary power cable.";
 const restartCard =
-  "Drain the node and switch it off and on. If it happens again, update the firmware of the card, or have it replaced.";
+  "Drain the node and power-cycle it. If the fault recurs, update the NIC firmware or replace the card.";
 
-const firmwareError = "The firmware of network card % had an error";
+const firmwareError = "NIC % reported a firmware error";
 
 const stoppedByHeat: Wording = {
-  summary: "Network card % stopped working because it is too hot",
+  summary: "NIC % shut down after overheating",
   severity: "critical",
-  advice: "Drain the node. Check fans and airflow, then switch it off and on.",
+  advice: "Drain the node. Check fans and airflow, then power-cycle the node.",
 };
 
 /** Network cards, their ports and bonds. */
@@ -25,7 +25,7 @@ export const networkCardRules: readonly FaultRule[] = [
     name: "card_power",
     kind: "hardware_error",
     part: "pci",
-    summary: "Network card % gets too little power from its slot",
+    summary: "NIC % has insufficient power from its PCIe slot",
     shapes: [new RegExp(`${mlx5}Detected insufficient power on the PCIe slot`)],
     severity: "warning",
     advice: moveCard,
@@ -35,7 +35,7 @@ export const networkCardRules: readonly FaultRule[] = [
     name: "card_heat",
     kind: "hardware_error",
     part: "pci",
-    summary: "Network card % or its transceiver is too hot",
+    summary: "NIC % or its transceiver is overheating",
     shapes: [
       new RegExp(
         `${mlx5}(?:High temperature on sensors|Cable error, High Temperature|(?:issue observed,|synd 0x\\w+:) High temp)`,
@@ -53,14 +53,14 @@ export const networkCardRules: readonly FaultRule[] = [
     name: "card_cable",
     kind: "hardware_error",
     part: "pci",
-    summary: "Network card % cannot use its cable or transceiver",
+    summary: "NIC % has a faulty or unsupported cable or transceiver",
     shapes: [
       new RegExp(`${mlx5}Port module event\\[error\\]: module \\d+, Cable error`),
       new RegExp(`${card}because an unsupported (?:SFP|module)`),
     ],
     words: (_, message) =>
       message.includes("powered down")
-        ? { summary: "Network card % switched off its ports for lack of power", advice: moveCard }
+        ? { summary: "NIC % disabled its ports because of insufficient power", advice: moveCard }
         : {},
     severity: "warning",
     advice: "Reseat the cable. If that does not help, replace it.",
@@ -70,7 +70,7 @@ export const networkCardRules: readonly FaultRule[] = [
     name: "card_failed",
     kind: "hardware_error",
     part: "pci",
-    summary: "Network card % stopped working",
+    summary: "NIC % failed",
     shapes: [
       new RegExp(`${mlx5}Health issue observed, .*severity\\([0-2]\\)`),
       new RegExp(`${mlx5}synd 0x\\w+: unrecoverable hardware error(?!.*only a warning)`),
@@ -107,28 +107,28 @@ export const networkCardRules: readonly FaultRule[] = [
     ],
     words: () => ({ summary: firmwareError }),
     severity: "warning",
-    advice: "Check that its ports work (ibstat). If it happens again, update the firmware of the card.",
+    advice: "Check that the ports are active (ibstat). If the fault recurs, update the NIC firmware.",
     windowSeconds: hour,
   },
   {
     name: "card_driver",
     kind: "hardware_error",
     part: "pci",
-    summary: "The driver of network card % could not start",
+    summary: "The driver failed to initialize NIC %",
     shapes: [
       new RegExp(`^${drivers}: probe of ([0-9a-f:]+)\\.\\d failed with error`),
       new RegExp(`${card}probe with driver \\w+ failed with error`),
     ],
     severity: "warning",
     advice:
-      "The lines before this one in dmesg give the reason. Check that the firmware of the card fits its driver.",
+      "See the preceding dmesg lines for the cause. Check that the NIC firmware is compatible with the driver.",
     windowSeconds: day,
   },
   {
     name: "port_hung",
     kind: "port_hung",
     part: "port",
-    summary: "Port % hangs: it did not send its packets, and its driver resets it",
+    summary: "Port % hit a transmit timeout and is being reset",
     shapes: [
       /^NETDEV WATCHDOG: (\S+?):? .*transmit (?:queue \d+ )?timed out/,
       new RegExp(`${port}NETDEV WATCHDOG: CPU`),
@@ -149,17 +149,18 @@ export const networkCardRules: readonly FaultRule[] = [
     name: "bond_down",
     kind: "port_down",
     part: "port",
-    summary: "Bond % has no port with a link",
+    summary: "Bond % has no active links",
     shapes: [/^(?:bonding: )?(\S+): now running without any active interface/],
     severity: "warning",
-    advice: "/proc/net/bonding shows its ports. Check their cables, and LACP on the switch.",
+    advice:
+      "Find the member ports in /proc/net/bonding. Check their cables and the switch's LACP configuration.",
     windowSeconds: hour,
   },
   {
     name: "link_down",
     kind: "port_flapping",
     part: "port",
-    summary: "The link of % goes up and down",
+    summary: "The link on % is flapping",
     shapes: [
       // Each pod that gets a part of a card calls it net1, and starts it anew.
       /^(?:\S+ ){0,2}?(?!SATA|net\d)([a-z][\w.-]{0,14})(?: \([^)]*\))?(?:: (?:\w+: \w+ )?(?:NIC )?| NIC )Link (?:is )?Down(?!.*as before)/i,
@@ -172,7 +173,7 @@ export const networkCardRules: readonly FaultRule[] = [
     name: "bond_link_down",
     kind: "port_flapping",
     part: "port",
-    summary: "The link of % goes up and down",
+    summary: "The link on % is flapping",
     shapes: [
       /^(?:bonding: )?\S+: (?:\(slave (\S+)\): )?link status definitely down(?: for interface ([^\s,]+))?/,
     ],

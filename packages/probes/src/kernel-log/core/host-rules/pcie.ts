@@ -1,7 +1,7 @@
 import { day, type FaultRule, hour, type Wording } from "../fault-rule.ts";
 import { majorDriver } from "./line-context.ts";
 
-const checkSlot = "Reseat the device. Check its riser and its cable.";
+const checkSlot = "Reseat the device, and check its riser and cable.";
 /** A port that does not know which device it was names 0000:00:00.0. */
 const source = "error(?: message)? received(?:: | from )(?!0000:00:00\\.0)([0-9a-f:.]+)";
 /** Errors that the firmware reports. */
@@ -24,13 +24,13 @@ export function afterPcieError(message: string): Wording | null {
   if (/\[21\] ACSViol/.test(message))
     return {
       advice:
-        "Access control (ACS) blocked a transfer between devices. Switch it off on the PCIe switches (lspci -vvv | grep ACSCtl).",
+        "Access Control Services (ACS) blocked a peer-to-peer transfer. Disable ACS on the PCIe switches (lspci -vvv | grep ACSCtl).",
     };
   const result = /: AER: [Dd]evice recovery (successful|failed)/.exec(message)?.[1];
   if (result === undefined) return null;
   return result === "failed"
     ? {}
-    : { severity: "warning", summary: "PCIe device % had an error that was not corrected, and works again" };
+    : { severity: "warning", summary: "PCIe device % recovered from an uncorrectable error" };
 }
 
 /** The PCIe bus: errors, devices that left it, and devices without addresses. */
@@ -39,7 +39,7 @@ export const pcieRules: readonly FaultRule[] = [
     name: "pcie_uncorrected",
     kind: "hardware_error",
     part: "pci",
-    summary: "PCIe device % has errors that were not corrected",
+    summary: "PCIe device % has uncorrectable errors",
     shapes: [
       new RegExp(`AER: (?:Multiple )?Uncorrect(?:ed|able) \\([\\w-]+\\) ${source}`, "i"),
       /^\S+ ([0-9a-f:.]+): (?:AER: )?(?:PCIe Bus Error: (?:severity=)?|Multiple )?Uncorrect(?:ed|able)/i,
@@ -55,7 +55,7 @@ export const pcieRules: readonly FaultRule[] = [
     name: "pcie_corrected",
     kind: "hardware_error",
     part: "pci",
-    summary: "PCIe device % has many errors, all corrected",
+    summary: "PCIe device % has a high rate of correctable errors",
     shapes: [
       new RegExp(`AER: (?:Multiple )?Correct(?:ed|able) ${source}`, "i"),
       /^\S+ ([0-9a-f:.]+): (?:AER: )?(?:PCIe Bus Error: (?:severity=)?|Multiple )?Correct(?:ed|able)/i,
@@ -71,7 +71,7 @@ export const pcieRules: readonly FaultRule[] = [
     name: "pcie_lost",
     kind: "hardware_error",
     part: "pci",
-    summary: "PCIe device % does not answer",
+    summary: "PCIe device % is not responding",
     shapes: [
       new RegExp(`^${majorDriver} (\\S+): (?:Unable to|can't) change power state .*inaccessible`),
       new RegExp(`^${majorDriver} (\\S+): not ready \\d+ms after .*; giving up`),
@@ -79,7 +79,7 @@ export const pcieRules: readonly FaultRule[] = [
     ],
     // Jobs may do without a drive or an Ethernet port.
     words: (_, message) => (/^(?:nvidia|amdgpu|vfio|mlx5|efa)/.test(message) ? {} : { severity: "warning" }),
-    advice: `Drain the node and switch it off and on. If it happens again: ${checkSlot}`,
+    advice: `Drain the node and power-cycle it. If the fault recurs: ${checkSlot}`,
     drainAdvice: "drain",
     windowSeconds: day,
   },
@@ -87,38 +87,38 @@ export const pcieRules: readonly FaultRule[] = [
     name: "slot_down",
     kind: "hardware_error",
     part: "pci",
-    summary: "The device in the slot of PCIe port % lost its link or power",
+    summary: "The device on PCIe port % lost its link or power",
     // Behind Intel's VMD, from domain 10000 on, empty bays have a power fault at each boot.
     shapes: [
       /^(?:pcieport|pciehp) ([0-9a-f]{4}:[0-9a-f:]+\.\d)(?::pcie\d+)?: (?:pciehp: )?Slot\([^)]*\): (?:Link Down(?!\/)|Power fault|Cannot train link)/i,
     ],
     severity: "warning",
-    advice: `If nobody took it out: ${checkSlot}`,
+    advice: `If the device was not removed intentionally: ${checkSlot}`,
     windowSeconds: hour,
   },
   {
     name: "no_addresses",
     kind: "hardware_error",
     part: "pci",
-    summary: "PCIe device % got no addresses for its memory",
+    summary: "PCIe device % was not assigned BAR address space",
     // Ports, ROMs, virtual functions and windows of bridges go without on healthy hosts.
     shapes: [
       /^pci (\S+): BAR [0-5](?:: failed to assign \[mem| \[mem[^\]]*\]: failed to assign)(?!.*minor device)/,
     ],
     severity: "warning",
     advice:
-      "Switch on Above 4G Decoding in the firmware, or boot with pci=realloc. Give a virtual machine a larger 64-bit MMIO window.",
+      "Enable Above 4G Decoding in the BIOS, or boot with pci=realloc. For a virtual machine, increase the 64-bit MMIO window.",
     windowSeconds: day,
   },
   {
     name: "addresses_held",
     kind: "hardware_error",
     part: "pci",
-    summary: "A virtual machine cannot get PCIe device %: the host holds it",
+    summary: "Passthrough of PCIe device % failed: in use by the host",
     shapes: [/^vfio-pci (\S+): BAR \d: can't reserve \[mem/],
     severity: "warning",
     advice:
-      "/proc/iomem names what holds its memory. If it is the console, boot with initcall_blacklist=sysfb_init. The device is not broken.",
+      "Check /proc/iomem for the owner of the device's memory region. If it is the console, boot with initcall_blacklist=sysfb_init. This is not a hardware fault.",
     windowSeconds: hour,
   },
 ];
