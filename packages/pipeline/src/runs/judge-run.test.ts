@@ -219,9 +219,9 @@ describe("a job whose agents look for work", () => {
   it("names a rank that never came only where it would be seen", () => {
     const two = [starting(300), starting(300)];
     expect(told(two, { world: 4 })).toBe("stuck: rank 2 never started");
-    expect(told(two, { world: 4, kind: "kubernetes" })).toBe("starts");
+    expect(told(two, { world: 4, kind: "kubernetes" })).toBe("starting");
     const later = two.map((one, index) => ({ ...one, rank: 2 + index }));
-    expect(told(later, { world: 4 })).toBe("starts");
+    expect(told(later, { world: 4 })).toBe("starting");
     expect(told(later, { world: 4, meeting: "127.0.0.1:1" })).toBe("stuck: rank 0 never started");
   });
 

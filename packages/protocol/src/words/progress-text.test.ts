@@ -31,7 +31,7 @@ it("says in a few words whether a job moves, for how long it has not, and why", 
     "may be stuck for 3 min: process 7 is stopped",
   );
   expect(text("stuck")).toBe("stuck for 3 min: no stalled rank identified");
-  expect(text("checkpoint")).toBe("is saving a checkpoint for 3 min");
+  expect(text("checkpoint")).toBe("saving a checkpoint for 3 min");
   expect(text("unknown", { since: null })).toBe("progress not reported");
 });
 
