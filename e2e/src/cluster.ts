@@ -159,7 +159,7 @@ function member(
     try {
       return await (await fetch(`${url}${path}`, { signal: AbortSignal.timeout(2000) })).json();
     } catch (error) {
-      throw new Error(`${id} does not answer at ${url}${path}: ${whyNot(error, self.program)}`, {
+      throw new Error(`${id} is not responding at ${url}${path}: ${whyNot(error, self.program)}`, {
         cause: error,
       });
     }
@@ -187,6 +187,6 @@ function member(
 function whyNot(error: unknown, program: Program): string {
   const { exitCode, signalCode } = program.process;
   if (exitCode !== null || signalCode !== null)
-    return `it ended with ${exitCode ?? signalCode}, and its output ends with: ${program.output().slice(-1_000)}`;
+    return `exited with ${exitCode ?? signalCode}, and its output ends with: ${program.output().slice(-1_000)}`;
   return error instanceof Error && error.cause !== undefined ? `${error}, ${error.cause}` : String(error);
 }

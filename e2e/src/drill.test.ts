@@ -18,7 +18,7 @@ describe("a drill", () => {
     const status = await cluster.servers[0]?.status();
     const node = status?.nodes.find(({ id }) => id === "agent-2");
     return {
-      needsPerson: /needs? you/.test(status?.headline.title ?? ""),
+      needsPerson: /needs? attention/.test(status?.headline.title ?? ""),
       gate: status?.pipeline.state,
       takesWork: node?.state === "healthy" || node?.state === "degraded",
       gpus: node?.gpus,
@@ -33,12 +33,14 @@ describe("a drill", () => {
     });
     const before = await standing();
     const run = drill("xid79", "--node", "agent-2", "--for", "20s");
-    await waitFor("the alert", async () => (run.output().includes("The leader has the alert") ? true : null));
+    await waitFor("the alert", async () => (run.output().includes("is firing") ? true : null));
     expect(await standing()).toEqual(before);
     expect(await run.exited, run.output()).toBe(1);
-    expect(run.output()).toContain("No message arrived. There is no receiver. Add one: ringrift notify add");
+    expect(run.output()).toContain(
+      "No notification was delivered. No receivers are configured. Add one: ringrift notify add",
+    );
     expect(run.output()).toMatch(
-      /agent-2 has the fault "DRILL: GPU \S+ fell off the bus \(Xid 79\)".*the alert \w{10} \(critical\).*the alert is resolved/s,
+      /Injected fault "DRILL: GPU \S+ fell off the bus \(Xid 79\)" on agent-2.*Alert \w{10} is firing \(critical\).*resolved/s,
     );
     const told = (await cluster.servers[0]?.events())?.filter(({ data }) => data.kind === "drill");
     expect(told?.map(({ name }) => name)).toEqual(["ALERT_FIRING", "ALERT_RESOLVED"]);

@@ -77,7 +77,7 @@ export async function startEtcd(count: number, tls: EtcdTls | null = null): Prom
   const cluster: EtcdCluster = {
     members,
     leader: () =>
-      waitFor("etcd to have a leader", async () => {
+      waitFor("etcd to leader elected", async () => {
         for (const member of members) {
           const status = await member.status();
           if (status !== null && status.leader !== "0" && status.leader === status.self) return member;

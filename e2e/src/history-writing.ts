@@ -22,7 +22,7 @@ for (let number = 1; ; number += 20) {
     time: lastSeq / 1000,
     epoch: "1.1",
     name: "NODE_DOWN",
-    data: { nodeId: `gpu-${index}`, reason: "no answer" },
+    data: { nodeId: `gpu-${index}`, reason: "no response" },
   }));
   store.append(events, [{ emitter, start: Number(start), upTo }]);
   store.addMinute({

@@ -23,8 +23,8 @@ it("Whose work is on a GPU is shown, and with a fault the job that ended then", 
   const jobs = await shows(/job 88121/, "jobs");
   // The mark before the state is of the node: a busy machine is one with a warning.
   expect(jobs).toMatch(new RegExp(`^job 88121 +llama +${username} +[●▲] running +1 .* gpu-1 `, "m"));
-  expect(jobs).toMatch(new RegExp(`^work of ${username} +sleep +${username} +[●▲] running +1 `, "m"));
-  expect(await ringrift("gpus")).toContain(`job 88121, work of ${username}`);
+  expect(jobs).toMatch(new RegExp(`^workload of ${username} +sleep +${username} +[●▲] running +1 `, "m"));
+  expect(await ringrift("gpus")).toContain(`job 88121, workload of ${username}`);
   expect(await ringrift("node", "gpu-1")).toMatch(new RegExp(`^job 88121 +${username} +0 +${job.pid} `, "m"));
   const answer = await (await fetch(`${server}/v1/jobs`)).json();
   expect(jobListSchema.safeParse(answer).error).toBeUndefined();
@@ -34,7 +34,7 @@ it("Whose work is on a GPU is shown, and with a fault the job that ended then", 
   loseGpu();
   await job.kill("SIGKILL");
   await shows(/^■ gpu-1 .*GPU.*, job 88121 ended/m, "status");
-  expect(await shows(/^○ job 88121 \(llama\): Has ended/, "job", "88121")).toMatch(
+  expect(await shows(/^○ job 88121 \(llama\): Ended/, "job", "88121")).toMatch(
     /gpu-1 +■ GPU .* fell off the bus/,
   );
 });

@@ -36,12 +36,12 @@ export class Observers {
     this.#leaders.set(member, null);
     member.program.onLine((line) => {
       const { msg, memberId, link, leaderId, term } = read(line);
-      if (msg === "a member's link has changed" && memberId !== undefined && link !== undefined) {
+      if (msg === "member link state changed" && memberId !== undefined && link !== undefined) {
         links.set(memberId, link);
         if (link === "down") this.#downs.push(`${member.id} lists ${memberId} as down`);
       } else if (
         leaderId !== undefined &&
-        (msg === "a leader is known" || msg === "the cluster has no leader")
+        (msg === "leader elected" || msg === "the cluster has no leader")
       ) {
         this.#leaders.set(member, leaderId);
         if (leaderId !== null && term !== undefined)

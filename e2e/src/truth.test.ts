@@ -36,13 +36,13 @@ describe("the truth about agents", () => {
     expect(await wrong("All 2 nodes are usable", ["healthy", "healthy"])).toEqual([]);
     truth.note("agent-2", false);
     now += 20_000;
-    expect(await wrong("1 of 2 nodes needs you", ["healthy", "offline"])).toEqual([]);
+    expect(await wrong("1 of 2 nodes needs attention", ["healthy", "offline"])).toEqual([]);
   });
 
   it("notices a living agent that is called offline, and a dead one that is called healthy", async () => {
     truth.note("agent-2", false);
     now += 20_000;
-    expect(await wrong("1 of 2 nodes needs you", ["offline", "healthy"])).toEqual([
+    expect(await wrong("1 of 2 nodes needs attention", ["offline", "healthy"])).toEqual([
       "agent-1 is offline, and its agent runs",
       "agent-2 is healthy, and its agent is dead",
     ]);
@@ -50,8 +50,8 @@ describe("the truth about agents", () => {
 
   it("notices a first line that counts wrong, a bad score and a pause without a cause", async () => {
     const pipeline = { state: "paused", text: "Training is paused: 100 %." } as StatusDocument["pipeline"];
-    expect(await wrong("2 of 2 nodes need you", ["healthy", "healthy"], { pipeline })).toEqual([
-      '"2 of 2 nodes need you", and 0 agents are dead',
+    expect(await wrong("2 of 2 nodes need attention", ["healthy", "healthy"], { pipeline })).toEqual([
+      '"2 of 2 nodes need attention", and 0 agents are dead',
       "Training is paused: 100 %.",
     ]);
     truth = new Truth(agents);
@@ -66,6 +66,6 @@ describe("the truth about agents", () => {
     now += 7_000;
     expect(await wrong("All 2 nodes are usable", ["healthy", "healthy"])).toEqual([]);
     now += 12_000;
-    expect(await wrong("1 of 2 nodes needs you", ["unknown", "unknown"])).toEqual([]);
+    expect(await wrong("1 of 2 nodes needs attention", ["unknown", "unknown"])).toEqual([]);
   });
 });

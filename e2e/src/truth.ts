@@ -102,7 +102,7 @@ function judgeNode(nodes: readonly NamedState[], id: string, { isRunning }: Life
 
 function judgeCluster(status: StatusDocument, down: number, all: number): string[] {
   const { node, headline, pipeline, score, level } = status;
-  const needing = Number(/(\d+) of \d+ nodes? needs? you/.exec(headline.title)?.[1] ?? 0);
+  const needing = Number(/(\d+) of \d+ nodes? needs? attention/.exec(headline.title)?.[1] ?? 0);
   const found: string[] = [];
   if (node.role === "server" && needing !== down)
     found.push(`"${headline.title}", and ${down} agents are dead`);

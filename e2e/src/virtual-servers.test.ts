@@ -39,9 +39,9 @@ describe("people are told once", () => {
       time.at(second, () => servers[0]?.hear([], second < 2 ? new Set() : silent));
     await time.run();
     expect(receivers.chat.map(({ title }) => title)).toEqual([
-      expect.stringMatching(/^CRITICAL c: 2000 nodes stopped at the same time/),
+      expect.stringMatching(/^CRITICAL c: 2000 nodes went down together/),
     ]);
-    expect(receivers.chat[0]?.text).toMatch(/Down now: (gpu-\d+, ){4}gpu-\d+ and 1995 more/);
+    expect(receivers.chat[0]?.text).toMatch(/Currently down: (gpu-\d+, ){4}gpu-\d+ and 1995 more/);
   });
 
   it("that there is no leader for an hour, and hear afterwards what happened meanwhile", async () => {
@@ -68,11 +68,11 @@ describe("people are told once", () => {
       ({ title, isMarked }) => `${title.split(",")[0]}${isMarked ? " (repeat)" : ""}`,
     );
     expect(shown.toSorted()).toEqual([
-      "CRITICAL c: the servers have no leader",
-      "CRITICAL c: the servers have no leader (repeat)",
+      "CRITICAL c: the cluster has no leader",
+      "CRITICAL c: the cluster has no leader (repeat)",
       "CRITICAL gpu-1: GPU 5 fell off the bus (Xid 79)",
-      "RESOLVED c: the servers have no leader",
-      "RESOLVED c: the servers have no leader (repeat)",
+      "RESOLVED c: the cluster has no leader",
+      "RESOLVED c: the cluster has no leader (repeat)",
     ]);
   });
 });

@@ -25,7 +25,7 @@ const lost = fault("gpu_lost", "GPU 5 fell off the bus (Xid 79)", {
 const faultsOf: Readonly<Record<string, readonly OpenFault[]>> = {
   "gpu-1": [lost, fault("disk_full", "/scratch is 96 % full", { alertAfterSeconds: 3600 })],
   "gpu-2": [fault("clock_wrong", "the clock is wrong")],
-  "gpu-3": [fault("clock_wrong", "the clock is wrong"), fault("custom:slurmd", "slurmd does not run")],
+  "gpu-3": [fault("clock_wrong", "the clock is wrong"), fault("custom:slurmd", "slurmd is not running")],
 };
 const token = "a-token-for-tests";
 const headers = { authorization: `Bearer ${token}`, "content-type": "application/json" };
@@ -112,26 +112,26 @@ async function listedByCommand(): Promise<string> {
 describe("the page of alerts", () => {
   it("counts as the command does, and keeps apart a fault that is no alert yet", async () => {
     const page = await open("alerts");
-    await headline(page, "4 alerts need you");
-    expect(await listedByCommand()).toMatch(/^4 alerts need you\.\n\n1 new fault becomes an alert/m);
+    await headline(page, "4 alerts need attention");
+    expect(await listedByCommand()).toMatch(/^4 alerts need attention\.\n\n1 pending alert/m);
     await page.getByRole("link", { name: "Alerts 4" }).waitFor();
     expect(await page.getByRole("article").count()).toBe(3);
     await button(card(page, "the clock is wrong"), "Acknowledge all 2").waitFor();
-    const soon = page.getByRole("region", { name: "Not alerts yet" });
+    const soon = page.getByRole("region", { name: "Pending" });
     expect(await soon.textContent()).toMatch(
-      /\/scratch is 96 % fullgpu-1 · alert in (5\d|60) min, at (\w+ )?\d\d:\d\d/,
+      /\/scratch is 96 % fullgpu-1 · fires in (5\d|60) min, at (\w+ )?\d\d:\d\d/,
     );
     expect(await soon.getByRole("button").count()).toBe(0);
   });
 
   it.each([
     ["fell off the bus", /Drain the node/],
-    ["slurmd does not run", /check/i],
+    ["slurmd is not running", /check/i],
   ])("leads from the alert '%s' to its page of the manual", async (text, said) => {
     const page = await open("alerts");
     const [answer] = await Promise.all([
       page.waitForResponse((each) => each.request().isNavigationRequest() && each.status() !== 302),
-      card(page, text).getByRole("link", { name: "All steps" }).click(),
+      card(page, text).getByRole("link", { name: "Runbook" }).click(),
     ]);
     expect([answer.status(), await answer.text()]).toEqual([200, expect.stringMatching(said)]);
   });
@@ -141,7 +141,7 @@ describe("the page of alerts", () => {
     await page.getByRole("contentinfo").getByRole("link", { name: "Manual" }).click();
     await page.waitForURL(/\/manual\/?$/);
     await page.getByRole("main").locator("a[href*=notifications]").first().click();
-    await headline(page, "Messages about alerts");
+    await headline(page, "Notifications");
   });
 });
 
@@ -166,21 +166,22 @@ describe.each([
     await press(button(sheet, "Sign in"));
     await write(sheet.getByLabel("Your name"), "Kim");
     await expectNoFaults(page);
-    await press(button(sheet, "Part is ordered"));
+    await press(button(sheet, "Replacement ordered"));
     // It stays where it was, so that a second tap answers no other alert.
-    await first.getByText("Acknowledged by Kim: Part is ordered").waitFor();
-    await headline(page, "3 alerts need you");
-    expect(await listedByCommand()).toContain("3 alerts need you. 1 more is acknowledged.");
-    if (handsOn === keyboard) expect(await page.evaluate("document.activeElement.textContent")).toBe("Undo");
+    await first.getByText("Acknowledged by Kim: Replacement ordered").waitFor();
+    await headline(page, "3 alerts need attention");
+    expect(await listedByCommand()).toContain("3 alerts need attention. 1 more is acknowledged.");
+    if (handsOn === keyboard)
+      expect(await page.evaluate("document.activeElement.textContent")).toBe("Unacknowledge");
     await expectNoFaults(page);
 
-    await press(page.getByRole("link", { name: /^(Choose who gets messages|Nobody gets a message)/ }));
-    await headline(page, "Nobody gets a message when a GPU fails");
+    await press(page.getByRole("link", { name: /^(Configure notifications|No notification receivers)/ }));
+    await headline(page, "No notification receivers configured");
     await choose(page.getByRole("radio", { name: /^Webhook/ }));
     await write(page.getByLabel("URL", { exact: true }), `${sink.url}${handsOn.name}`);
-    await press(button(page, "Add and send a test message"));
-    await page.getByText("The test message was taken.").waitFor();
-    await headline(page, "Webhook gets messages");
+    await press(button(page, "Add and send test"));
+    await page.getByText("Test notification delivered.").waitFor();
+    await headline(page, "Webhook is receiving notifications");
     await expectNoFaults(page);
     const tests = (): number =>
       sink.calls.filter(({ path, text }) => path === `/${handsOn.name}` && text.includes("TEST")).length;
@@ -189,8 +190,8 @@ describe.each([
     await expect.poll(tests).toBe(2);
 
     await press(page.getByRole("link", { name: "Alerts 3" }));
-    await press(button(card(page, lost.summary), "Undo"));
-    await headline(page, "4 alerts need you");
+    await press(button(card(page, lost.summary), "Unacknowledge"));
+    await headline(page, "4 alerts need attention");
   });
 
   it("people silence an alert with one choice, and end that", async () => {
@@ -209,7 +210,7 @@ describe.each([
     );
     expect(hours).toEqual([4]);
     await press(button(page, "End"));
-    await headline(page, "4 alerts need you");
+    await headline(page, "4 alerts need attention");
   });
 });
 
@@ -239,30 +240,30 @@ describe("the page of messages", () => {
     });
     const page = await open("messages", phone, true);
     await button(page, "Test email").tap();
-    await headline(page, "E-mail gets no messages");
-    await page.getByText("Check the user and the password.").first().waitFor();
+    await headline(page, "Email is not receiving notifications");
+    await page.getByText("Check the username and password.").first().waitFor();
     await expectNoFaults(page);
-    await button(page, "Change email").tap();
+    await button(page, "Edit email").tap();
     const sheet = page.getByRole("dialog");
     expect(await sheet.getByLabel("To", { exact: true }).inputValue()).toBe("ops+gpu@example.org");
     await sheet.getByLabel("Password").fill(password);
     await expectNoFaults(page);
-    await button(sheet, "Save and send a test message").tap();
-    await sheet.getByText("The test message was taken.").waitFor();
+    await button(sheet, "Save and send test").tap();
+    await sheet.getByText("Test notification delivered.").waitFor();
     await button(sheet, "Close").tap();
-    await headline(page, "E-mail gets messages");
+    await headline(page, "Email is receiving notifications");
 
-    await button(page, "Change email").tap();
+    await button(page, "Edit email").tap();
     await sheet.getByLabel("To", { exact: true }).fill("night@example.org");
-    await button(sheet, "Save and send a test message").tap();
-    await sheet.getByText("The test message was taken.").waitFor();
+    await button(sheet, "Save and send test").tap();
+    await sheet.getByText("Test notification delivered.").waitFor();
     expect(mail.lines).toEqual(
       expect.arrayContaining(["RCPT TO:<ops+gpu@example.org>", "RCPT TO:<night@example.org>"]),
     );
     expect(await receivers()).toMatchObject([settings]);
     page.on("dialog", (question) => question.accept());
     await button(sheet, "Remove").tap();
-    await headline(page, "Nobody gets a message");
+    await headline(page, "No notification receivers");
     mail.close();
   });
 
@@ -273,14 +274,14 @@ describe("the page of messages", () => {
       await page.keyboard.press("Enter");
       await page.getByRole("region", { name: "Add a receiver" }).getByText(said).waitFor();
     };
-    await send("hooks.example.org", "This is not a URL.");
-    await send(`${sink.url}gone`, "Its address or key is wrong");
+    await send("hooks.example.org", "Invalid URL.");
+    await send(`${sink.url}gone`, "The URL or key is invalid");
     await expectNoFaults(page);
-    await send(` ${sink.url}first `, "The test message was taken.");
-    await headline(page, "Slack gets messages");
+    await send(` ${sink.url}first `, "Test notification delivered.");
+    await headline(page, "Slack is receiving notifications");
     await page.getByRole("textbox", { name: "Webhook URL" }).fill(`${sink.url}second`);
     await page.keyboard.press("Enter");
-    await headline(page, "Slack and slack-2 get messages");
+    await headline(page, "Slack and slack-2 are receiving notifications");
     expect((await receivers()).map(({ name }) => name)).toEqual(["slack", "slack-2"]);
   });
 

@@ -119,7 +119,7 @@ describe("three servers and three agents", () => {
     await Promise.all(victims.map((victim) => victim.program.kill("SIGKILL")));
     const status = await waitFor("the survivor to say that nobody leads", async () => {
       const seen = await survivor.status();
-      return seen.headline.title.startsWith("The servers have no leader") ? seen : null;
+      return seen.headline.title.startsWith("The cluster has no leader") ? seen : null;
     });
     expect(status.headline.severity).toBe("critical");
     expect(status.score).not.toBeNull();

@@ -26,7 +26,7 @@ beforeAll(async () => {
   prometheus = await startPrometheus(configForDemo(), folder);
   await waitFor(
     "all hosts to be up",
-    async () => (demo.output().includes("all are up") ? true : null),
+    async () => (demo.output().includes("Cluster is ready") ? true : null),
     () => demo.output(),
   );
 });
@@ -61,9 +61,9 @@ describe("the demo", () => {
       .toMatchObject([{ node: "gpu-03", scheduler: "slurm" }]);
     const second = startCommand(process.execPath, [ringrift, "demo"], {});
     expect(await second.exited).toBe(1);
-    expect(second.output()).toMatch(/^Port 8890 is in use by another program\.\n.+\n$/);
+    expect(second.output()).toMatch(/^Port 8890 is in use by another process\.\n.+\n$/);
     await waitFor("the end of the fault that the demo tells of", async () =>
-      demo.output().includes("is repaired") ? true : null,
+      demo.output().includes("marked as repaired") ? true : null,
     );
     await waitFor("the GPUs of the node to be well", async () => {
       const node = (await status()).nodes.find(({ id }) => id === "gpu-03");

@@ -84,7 +84,7 @@ describe("draining nodes in a real Slurm", () => {
     await page.keyboard.press("Tab");
     await page.keyboard.type("Kim");
     await page.keyboard.press("Enter");
-    const told = new RegExp(`^Drained by Kim in Slurm at .*: new fans\\. Job ${job} runs on\\.$`);
+    const told = new RegExp(`^Drained by Kim in Slurm at .*: new fans\\. Job ${job} is still running\\.$`);
     await dialog.getByText(told).waitFor();
     expect(await stateOf("gpu-1")).toBe("draining");
     expect(await slurm.ask("squeue", "--noheader", "--format=%i %T")).toBe(`${job} RUNNING\n`);
@@ -95,7 +95,7 @@ describe("draining nodes in a real Slurm", () => {
     await page.keyboard.press("Enter");
     await tabTo(page, "Undrain");
     await page.keyboard.press("Enter");
-    await dialog.getByText("It gets new jobs again.").waitFor();
+    await dialog.getByText("Returned to service.").waitFor();
     expect(await stateOf("gpu-1")).toBe("allocated");
     expect(complaints).toEqual([]);
   });
@@ -107,21 +107,23 @@ describe("draining nodes in a real Slurm", () => {
       await page.getByRole("button", { name: "Drain all 2…" }).click();
       await dialog.getByLabel("Reason").fill("rack r12");
       await dialog.getByRole("button", { name: "Drain" }).click();
-      await dialog.getByText("2 of 2 nodes would get no new jobs. Drain them all the same?").waitFor();
+      await dialog.getByText("2 of 2 nodes would be out of service. Drain them anyway?").waitFor();
     };
     await begin();
     await page.keyboard.press("Enter");
     await dialog.waitFor({ state: "detached" });
     expect([await stateOf("gpu-1"), await stateOf("gpu-2")]).toEqual(["allocated", "idle"]);
     await begin();
-    await dialog.getByRole("button", { name: "Drain all the same" }).click();
-    await dialog.getByText(/^gpu-2: Drained by .* in Slurm .*: rack r12\. No job runs on it\.$/).waitFor();
+    await dialog.getByRole("button", { name: "Drain anyway" }).click();
+    await dialog
+      .getByText(/^gpu-2: Drained by .* in Slurm .*: rack r12\. No jobs are running on it\.$/)
+      .waitFor();
     expect([await stateOf("gpu-1"), await stateOf("gpu-2")]).toEqual(["draining", "drained"]);
     await dialog.getByRole("button", { name: "Done" }).click();
-    await page.getByText("2 of them are drained. 1 job runs on.").waitFor();
+    await page.getByText("2 of them are drained. 1 job is still running.").waitFor();
     await page.getByRole("button", { name: "Undrain all 2…" }).click();
     await dialog.getByRole("button", { name: "Undrain" }).click();
-    await dialog.getByText("gpu-2: It gets new jobs again.").waitFor();
+    await dialog.getByText("gpu-2: Returned to service.").waitFor();
     expect([await stateOf("gpu-1"), await stateOf("gpu-2")]).toEqual(["allocated", "idle"]);
   });
 
@@ -131,7 +133,7 @@ describe("draining nodes in a real Slurm", () => {
     const dialog = page.getByRole("dialog");
     await dialog.getByLabel("Reason").fill("new fans");
     await dialog.getByRole("button", { name: "Drain" }).click();
-    await dialog.getByRole("alert").getByText("its host has no Slurm and no Kubernetes").waitFor();
+    await dialog.getByRole("alert").getByText("neither Slurm nor Kubernetes").waitFor();
     expect(await dialog.getByLabel("Reason").inputValue()).toBe("new fans");
   });
 
@@ -145,16 +147,16 @@ describe("draining nodes in a real Slurm", () => {
       const asked = startCommand("sh", ["-c", `echo ${answer} | script -qec '${command}' /dev/null`], env);
       return [await asked.exited, asked.output()];
     };
-    const question = "2 of 2 nodes would get no new jobs. Drain them all the same? (y/N)";
+    const question = "2 of 2 nodes would be out of service. Drain them anyway? (y/N)";
     const [noCode, no] = await atTerminal("");
     expect([noCode, no]).toEqual([1, expect.stringContaining(question)]);
-    expect(no).toContain("Nothing was changed.");
+    expect(no).toContain("No changes were made.");
     expect(await stateOf("gpu-1")).toBe("allocated");
-    expect(await atTerminal("y")).toEqual([0, expect.stringContaining(`Job ${job} runs on.`)]);
+    expect(await atTerminal("y")).toEqual([0, expect.stringContaining(`Job ${job} is still running.`)]);
     expect(await stateOf("gpu-1")).toBe("draining");
     const undone = startProgram("cli", ["undrain", ...nodes], env);
     expect(await undone.exited).toBe(0);
-    expect(undone.output()).toBe("gpu-1  It gets new jobs again.\ngpu-2  It gets new jobs again.\n");
+    expect(undone.output()).toBe("gpu-1  Returned to service.\ngpu-2  Returned to service.\n");
   });
 
   it.each(looks)("has dialogs without a fault that axe finds, %s and %i pixels wide", async (...look) => {

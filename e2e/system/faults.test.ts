@@ -158,7 +158,7 @@ describe("three servers and two agents with every path through a proxy", () => {
     const follower = others(named(before.id))[0];
     const [agent] = cluster.agents;
     if (follower === undefined || agent === undefined) throw new Error("no member");
-    const endsToldOf = (): number => follower.program.output().split("a connection has ended").length;
+    const endsToldOf = (): number => follower.program.output().split("connection closed").length;
     const toldBefore = endsToldOf();
     for (const { path } of ways(follower)) path.reset();
     for (const server of cluster.servers) cluster.path(agent, server).reset();
@@ -178,7 +178,7 @@ describe("three servers and two agents with every path through a proxy", () => {
     if (blind === undefined || bridge === undefined) throw new Error("no follower");
     cluster.path(leader, blind).hold();
     cluster.path(blind, leader).hold();
-    await waitFor(`${blind.id} to say that it knows no leader`, async () => {
+    await waitFor(`${blind.id} to say that no known leader`, async () => {
       const { leaderId, quorum } = (await blind.status()).cluster;
       // Two of three reach one another, which is a quorum all the same.
       return leaderId === null && quorum.held ? true : null;

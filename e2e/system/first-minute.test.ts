@@ -72,7 +72,7 @@ describe("the first minute", () => {
     // The servers write a message down before they send it, which takes long on a busy machine.
     const drills = cluster.agents.map(({ id }) => ringrift(`drill xid79 --node ${id} --for 25s`));
     for (const { code, text } of await Promise.all(drills))
-      expect([code, text]).toEqual([0, expect.stringContaining("webhook took the message.")]);
+      expect([code, text]).toEqual([0, expect.stringContaining("Notification delivered to webhook.")]);
     expect(new Set(sink.calls.flatMap(({ text }) => /agent-\d: DRILL/.exec(text) ?? [])).size).toBe(2);
   });
 
@@ -86,9 +86,9 @@ describe("the first minute", () => {
     expect((await ringrift("status")).text).not.toContain("paused");
     expect(await gateOf(cluster.agents[1])).toBe(409);
     // A fault that was no alert yet ends with the first good run.
-    await headline(/^1 of 2 nodes needs you, training is paused/);
+    await headline(/^1 of 2 nodes needs attention, training is paused/);
     hosts[0]?.list([1], true);
-    await headline(/agent-1: back for \d+ s, being watched/);
+    await headline(/agent-1: recovering, clear for \d+ s/);
     await headline(/^All 2 nodes are usable, training is paused/);
   });
 
@@ -120,11 +120,11 @@ describe("the first minute", () => {
       RINGRIFT_MESH_KEY_FILE: keyFiles.agent,
     };
     const clone = startProgram("node-agent", [], env);
-    await headline(/^1 agent is refused: two hosts call themselves agent-2/);
+    await headline(/^1 agent rejected: two hosts use node ID agent-2/);
     const { code, text } = await ringrift("doctor", env);
     expect([code === 0, text]).toEqual([
       false,
-      expect.stringContaining("another host calls itself agent-2 too"),
+      expect.stringContaining("another host is also using node ID agent-2"),
     ]);
     await clone.kill("SIGTERM");
   });
@@ -136,8 +136,8 @@ describe("the first minute", () => {
       await agent.program.kill("SIGTERM");
       agent.start();
     }
-    await headline(/^2 agents are refused: they sign with key k1, which the servers do not hold/);
-    expect((await cluster.agents[0]?.status())?.headline.title).toMatch(/^The servers refuse this agent/);
+    await headline(/^2 agents rejected: unknown key k1/);
+    expect((await cluster.agents[0]?.status())?.headline.title).toMatch(/^The servers rejected this agent/);
     writeKey("k3", keyFiles.server, keyFiles.agent);
     for (const { program } of [...cluster.servers, ...cluster.agents]) program.process.kill("SIGHUP");
     await headline(/^All 2 nodes are usable/);

@@ -81,14 +81,14 @@ describe("the page of one node with GPUs", () => {
 
   it("has a row for each GPU with its last minutes and whose work it is, and the node's own values", async () => {
     const { page, complaints } = await openPage(browser, url);
-    await title(page, "7 of 8 GPUs are at work");
-    expect(await textOf(gpuRow(page, 0))).toMatch(/\d+ % 21 GiB 57 °C 702 W$/);
+    await title(page, "7 of 8 GPUs are in use");
+    expect(await textOf(gpuRow(page, 0))).toMatch(/\d+% 21 GiB 57 °C 702 W$/);
     await gpuRow(page, 0).locator(".tape path.area[d^=M]").waitFor();
     const groups = page.getByRole("rowgroup");
     await groups.filter({ hasText: /llama-sft ada · Slurm job 88121.*step18,\d{3}.*GPU 0.*GPU 3/ }).waitFor();
     await groups.filter({ hasText: /^eval .*GPU 4.*GPU 6/ }).waitFor();
     await groups.filter({ hasText: /^FreeGPU 7/ }).waitFor();
-    const own = /CPU\d+ % of 192 cores.*Memory\d+ % of 2,048 GiB.*Disks[\d.]+ MB\/s.*Network[\d,.]+ Gb\/s/;
+    const own = /CPU\d+% of 192 cores.*Memory\d+% of 2,048 GiB.*Disk I\/O[\d.]+ MB\/s.*Network[\d,.]+ Gb\/s/;
     await page.locator(".figures").filter({ hasText: own }).waitFor(long);
     expect(await page.getByRole("navigation").textContent()).not.toMatch(/Pipeline|Daemons/);
     expect(complaints).toEqual([]);
@@ -107,17 +107,17 @@ describe("the page of one node with GPUs", () => {
 
   it("shows a lost GPU without values, what it costs, what to do, and that nobody got a message", async () => {
     const { page } = await openPage(browser, url);
-    await title(page, "7 of 8 GPUs are at work");
+    await title(page, "7 of 8 GPUs are in use");
     hosts[0]?.list([2], false);
     hosts[0]?.log("NVRM: Xid (PCI:0000:12:00): 79, pid=10016, name=python3, GPU has fallen off the bus.");
     run.holdUp(2);
     await title(page, "GPU 2 is lost");
     await gpuRow(page, 2).getByText("Lost").waitFor();
-    expect(await textOf(gpuRow(page, 2))).toMatch(/^GPU 2 ■ Lost .+ ago\. No values since \d\d:\d\d$/);
-    await title(page, "GPU 2 is lost, a job stands still");
-    await page.getByText("Nobody got a message about it.").waitFor(long);
+    expect(await textOf(gpuRow(page, 2))).toMatch(/^GPU 2 ■ Lost .+ ago\. No data since \d\d:\d\d$/);
+    await title(page, "GPU 2 is lost, and a job is stuck");
+    await page.getByText("No notification was delivered for this fault.").waitFor(long);
     expect(await textOf(page.getByRole("article"))).toMatch(
-      /fell off the bus.*llama-sft of ada has stood still since .*Drain the node\. scontrol update.*Reboot agent-1\. This also ends job/,
+      /fell off the bus.*llama-sft \(ada\) has been stuck since .*Drain the node\. scontrol update.*Reboot agent-1\. This also terminates job/,
     );
     expect(await page.title()).toMatch(/^GPU 2 is lost/);
     expect(await page.locator("link[rel=icon]").getAttribute("href")).toContain("d93a2f");
@@ -127,7 +127,7 @@ describe("the page of one node with GPUs", () => {
     const { page, complaints } = await openPage(browser, `${url}/#/nodes/agent-1`);
     await title(page, "agent-1: GPU 2 is lost");
     await page.getByText("ssh agent-1 sudo systemctl reboot").waitFor();
-    const curves = page.getByRole("region", { name: "Curves and faults" });
+    const curves = page.getByRole("region", { name: "Metrics and faults" });
     const pointer = curves.getByRole("slider");
     for (const span of ["1 hour", "30 days"]) {
       await curves.getByLabel(span).check();
@@ -137,13 +137,15 @@ describe("the page of one node with GPUs", () => {
         .waitFor({ state: "attached", ...long });
       await curves
         .getByRole("listitem")
-        .filter({ hasText: /GPU 2 .*fell off the bus.*still there/ })
+        .filter({ hasText: /GPU 2 .*fell off the bus.*ongoing/ })
         .waitFor();
       expect(await curves.locator(".lines .critical").count()).toBe(1);
     }
-    expect(await pointer.getAttribute("aria-valuetext")).toMatch(/^now: GPU load \d+ %, Hottest GPU \d+ °C/);
+    expect(await pointer.getAttribute("aria-valuetext")).toMatch(
+      /^now: GPU utilization \d+%, Max GPU temp \d+ °C/,
+    );
     await pointer.press("Home");
-    expect(await pointer.getAttribute("aria-valuetext")).toMatch(/: GPU load unknown/);
+    expect(await pointer.getAttribute("aria-valuetext")).toMatch(/: GPU utilization unknown/);
     expect(complaints).toEqual([]);
   });
 
@@ -151,7 +153,7 @@ describe("the page of one node with GPUs", () => {
     const page = await openForAxe(browser, url, look);
     await title(page, "GPU 2 is lost");
     await expectUsable(page, look[1]);
-    await page.getByRole("link", { name: "All of agent-1" }).click();
+    await page.getByRole("link", { name: "Details for agent-1" }).click();
     await page.getByRole("heading", { name: "Checks" }).click();
     await page.getByRole("heading", { name: "Events" }).click();
     await page.getByRole("region", { name: "Table of events" }).waitFor();
@@ -161,13 +163,13 @@ describe("the page of one node with GPUs", () => {
   it("says who got a message once there is a receiver", async () => {
     sink = await startSink();
     const { page } = await openPage(browser, url);
-    await page.getByRole("link", { name: "Choose who gets messages" }).click();
+    await page.getByRole("link", { name: "Configure notifications" }).click();
     await page.getByRole("textbox", { name: "Webhook URL" }).fill(sink.url);
     await page.keyboard.press("Enter");
-    await title(page, "Slack gets messages");
+    await title(page, "Slack is receiving notifications");
     await page.getByRole("link", { name: "Home" }).click();
-    await page.getByText(/^Told slack .+ ago\.$/).waitFor(long);
-    expect(await page.getByText("Nobody got a message").count()).toBe(0);
+    await page.getByText(/^Notified: slack .+ ago\.$/).waitFor(long);
+    expect(await page.getByText("No notification was delivered").count()).toBe(0);
   });
 
   it("stands still with its last values while the server is away, and can still be read", async () => {
@@ -188,7 +190,7 @@ describe("the page of three nodes", () => {
 
   it("has a card for each node, with its GPUs and their work", async () => {
     const { page } = await openPage(browser, url);
-    await title(page, "21 of 24 GPUs are at work");
+    await title(page, "21 of 24 GPUs are in use");
     const card = page.getByRole("region", { name: "agent-2" });
     expect(await card.getByRole("listitem").count()).toBe(8);
     expect(await textOf(card)).toMatch(
@@ -198,17 +200,17 @@ describe("the page of three nodes", () => {
 
   it("gives each of many faults its advice, and shows no values of a node that does not answer", async () => {
     const { page } = await openPage(browser, url);
-    await title(page, "21 of 24 GPUs are at work");
+    await title(page, "21 of 24 GPUs are in use");
     hosts[1]?.begin("many");
     void cluster.agents[2]?.program.kill("SIGSTOP");
     const silent = page.getByRole("region", { name: "agent-3" });
     await silent.getByText(/^no data since/).waitFor(long);
-    expect(await textOf(silent)).toMatch(/(no data.*){9}Work unknown$/);
-    expect(await textOf(silent)).not.toMatch(/\d (%|W|°C)/);
+    expect(await textOf(silent)).toMatch(/(no data.*){9}Workload unknown$/);
+    expect(await textOf(silent)).not.toMatch(/\d ?(%|W|°C)/);
     const row = page.getByRole("article").filter({ hasText: "agent-2" });
     await row
-      .filter({ hasText: /Check cable/ })
-      .filter({ hasText: /Check fans/ })
+      .filter({ hasText: /Check the cable/ })
+      .filter({ hasText: /Check (the )?fans/ })
       .waitFor(long);
   });
 

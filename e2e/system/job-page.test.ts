@@ -8,7 +8,7 @@ import { type Cluster, startCluster } from "../src/cluster.ts";
 import { waitFor } from "../src/program.ts";
 
 const gpus = 4;
-const stuck = /Stuck for .+: rank 6 waits for its data$/;
+const stuck = /Stuck for .+: rank 6 is blocked in the data loader$/;
 
 let browser: Browser;
 let cluster: Cluster;
@@ -56,10 +56,10 @@ describe("a job of which one rank gets no data", () => {
     const permissions = ["clipboard-read", "clipboard-write"];
     const { page, complaints } = await openPage(browser, url, { permissions });
     await page.getByRole("heading", { name: "1 job is stuck" }).waitFor({ timeout: 30_000 });
-    await tabTo(page, "Open the job");
+    await tabTo(page, "View job");
     await page.keyboard.press("Enter");
     await page.getByRole("heading", { name: stuck }).waitFor();
-    await page.getByText("7 ranks wait").waitFor();
+    await page.getByText("7 ranks waiting").waitFor();
     await page.getByRole("row", { name: /rank 6 agent-2 loading data/ }).waitFor();
     await tabTo(page, "Copy");
     await page.keyboard.press("Enter");
@@ -78,13 +78,13 @@ describe("a job of which one rank gets no data", () => {
 });
 
 describe("a job that reports no steps", () => {
-  const runs = { name: /^bert runs on 2 GPUs at \d+ %$/ };
+  const runs = { name: /^bert: running on 2 GPUs at \d+%$/ };
 
   it("begins with what is known, shows its own GPUs, and has lines to copy that bring its steps", async () => {
     const permissions = ["clipboard-read", "clipboard-write"];
     const { page, complaints } = await openPage(browser, `${url}/#/jobs/4712`, { permissions });
     await page.getByRole("heading", runs).waitFor({ timeout: 30_000 });
-    await page.getByText("ada started it 2 days ago on agent-3.").waitFor();
+    await page.getByText("Started by ada 2 days ago on agent-3.").waitFor();
     expect(await page.getByRole("rowheader").allTextContents()).toEqual(["GPU 0", "GPU 1"]);
     expect(await page.getByRole("main").textContent()).not.toContain("?");
     const copied: string[] = [];
@@ -107,7 +107,7 @@ describe("a job that reports no steps", () => {
 
   it("does not push what is wrong with other jobs off the list with its long name", async () => {
     const { page } = await openPage(browser, `${url}/#/jobs`, { viewport: { width: 1366, height: 900 } });
-    await page.getByRole("cell", { name: "rank 6 on agent-2 waits for its data" }).waitFor();
+    await page.getByRole("cell", { name: "rank 6 on agent-2 is blocked in the data loader" }).waitFor();
     const cut =
       "[...document.querySelectorAll('.scroll')].some((each) => each.scrollWidth > each.clientWidth)";
     expect(await page.evaluate(cut)).toBe(false);

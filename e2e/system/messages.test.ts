@@ -103,9 +103,7 @@ describe("messages about alerts", () => {
       pager.url.replace("//", "//0123456789abcdef0123@"),
       "--beside-alertmanager",
     );
-    expect(await notify("test")).toMatch(
-      /alertmanager took the test message.*\n.*pagerduty took the test message/,
-    );
+    expect(await notify("test")).toMatch(/delivered to alertmanager.*\n.*delivered to pagerduty/);
     const testCalls = pager.calls.length;
 
     writeFileSync(broken, "");

@@ -106,14 +106,14 @@ describe("the page", () => {
   it("shows a fault without a reload, with what to do, and loads nothing from elsewhere", async () => {
     const { url } = server(0);
     const { page, complaints, origins } = await openPage(browser, url);
-    await text(page, "All 8 GPUs are at work");
+    await text(page, "All 8 GPUs are in use");
     await addAgent("gpu-02", [lost]);
     await waitFor("the alert", async () => {
       const { alerts } = (await (await fetch(`${url}/v1/alerts`)).json()) as AlertList;
       return alerts.some(({ node }) => node === "gpu-02") ? true : null;
     });
     await page.getByRole("heading", { name: "1 GPU is lost" }).waitFor({ timeout: 20_000 });
-    await text(page, "1 of 2 nodes needs you.");
+    await text(page, "1 of 2 nodes needs attention.");
     const row = page.getByRole("article").filter({ hasText: "gpu-02" });
     expect(await row.textContent()).toMatch(/GPU 5 fell off the bus.*Drain the node\..*Reboot gpu-02\./);
     expect(await page.title()).toMatch(/^1 GPU is lost/);
@@ -140,15 +140,15 @@ describe("the page", () => {
     const dialog = page.getByRole("dialog");
     await dialog.getByLabel("API token").fill("wrong");
     await dialog.getByRole("button", { name: "Sign in" }).click();
-    await text(page, /This is not the API token/);
+    await text(page, /Invalid API token/);
     await dialog.getByLabel("API token").fill(token);
     await dialog.getByRole("button", { name: "Sign in" }).click();
     await dialog.getByLabel("Your name").fill("Kim");
     await page.keyboard.press("Enter");
     await text(page, /^Acknowledged by Kim$/);
-    await row.getByRole("button", { name: "Undo" }).click();
+    await row.getByRole("button", { name: "Unacknowledge" }).click();
     await row.getByRole("button", { name: "Silence…" }).click();
-    await dialog.getByRole("button", { name: "Write a reason…" }).click();
+    await dialog.getByRole("button", { name: "Custom reason…" }).click();
     await dialog.getByLabel("Reason").fill("being repaired");
     await dialog.getByRole("button", { name: "4 hours" }).click();
     await text(page, /Silenced by Kim until .*: being repaired/);
@@ -159,7 +159,7 @@ describe("the page", () => {
     const [cookie] = await page.context().cookies();
     expect(cookie).toMatchObject({ httpOnly: true, sameSite: "Strict" });
     await pressShortcut(page, "a");
-    await page.getByRole("region", { name: "Silences" }).getByRole("button", { name: "End" }).click();
+    await page.getByRole("region", { name: "Silences" }).getByRole("button", { name: "Expire" }).click();
     await page.getByRole("region", { name: "Silences" }).waitFor({ state: "detached" });
   });
 
@@ -190,7 +190,7 @@ describe("the page", () => {
     const silenced = page.getByRole("article").filter({ hasText: /2 nodes.*Silenced/ });
     await silenced.waitFor();
     await addAgent("gpu-05", [lost]);
-    await text(page, /1 of 4 nodes needs you/);
+    await text(page, /1 of 4 nodes needs attention/);
     await page
       .getByRole("article")
       .filter({ hasText: /gpu-05.*Drain the node/ })
@@ -198,13 +198,13 @@ describe("the page", () => {
     await removeAgent("gpu-05");
     await removeAgent("gpu-04");
     await pressShortcut(page, "a");
-    await page.getByRole("region", { name: "Silences" }).getByRole("button", { name: "End" }).click();
+    await page.getByRole("region", { name: "Silences" }).getByRole("button", { name: "Expire" }).click();
     await page.getByRole("region", { name: "Silences" }).waitFor({ state: "detached" });
   });
 
   it("shows what a daemon wrote, and restarts it", async () => {
     const { page } = await openPage(browser, `${server(0).url}/#/daemons`);
-    await page.getByRole("button", { name: "Log and restart…" }).click();
+    await page.getByRole("button", { name: "Logs and restart…" }).click();
     const dialog = page.getByRole("dialog");
     await dialog.getByLabel("API token").fill(token);
     await dialog.getByRole("button", { name: "Sign in" }).click();
@@ -232,7 +232,7 @@ describe("the page", () => {
     await page.getByRole("heading", { name: "gpu-02" }).waitFor();
     await text(page, "ssh gpu-02 sudo systemctl reboot");
     await page.goto(`${server(0).url}/#/alerts?q=nothing`);
-    await text(page, "No open alert has these words.");
+    await text(page, "No open alerts match the search.");
     await page.getByLabel("Search alerts").fill("fell");
     await page.waitForURL(/#\/alerts\?q=fell$/);
     const colleague = await openPage(browser, page.url());
@@ -244,16 +244,16 @@ describe("the page", () => {
     const { page } = await openPage(browser, server(0).url);
     await text(page, "gpu-02");
     await page.keyboard.press("?");
-    await page.getByRole("dialog", { name: "Keys" }).waitFor();
+    await page.getByRole("dialog", { name: "Keyboard shortcuts" }).waitFor();
     await page.keyboard.press("Escape");
     await pressShortcut(page, "/");
     await page.keyboard.type("fell off");
     await page.keyboard.press("Enter");
     await page.getByRole("heading", { name: "gpu-02" }).waitFor();
     await page.keyboard.press("h");
-    await page.getByRole("button", { name: "Skip to the content" }).press("Enter");
+    await page.getByRole("button", { name: "Skip to content" }).press("Enter");
     await page.keyboard.press("Tab");
-    expect(await page.evaluate("document.activeElement.textContent")).toBe("Choose who gets messages");
+    expect(await page.evaluate("document.activeElement.textContent")).toBe("Configure notifications");
   });
 
   it.each(looks)("has no fault that axe finds, %s and %i pixels wide", async (...look) => {
@@ -285,18 +285,18 @@ describe("the page", () => {
     const begun = page.waitForRequest(isStream);
     await turn(false);
     await begun;
-    await page.getByText("Live, newest data of").waitFor({ state: "attached" });
+    await page.getByText("Live, last updated at").waitFor({ state: "attached" });
   });
 
   it("reads on from another server when its own dies, and comes back to it", async () => {
     const { page } = await openPage(browser, server(0).url);
     await text(page, "gpu-02");
     await server(0).program.kill("SIGKILL");
-    await text(page, /does not answer\. This page reads from/);
+    await text(page, /is unreachable\. Showing read-only data from/);
     await removeAgent("gpu-02", 1);
     await page.getByRole("table", { name: "GPUs of agent-1" }).waitFor();
     server(0).start();
-    await page.getByText(/This page reads from/).waitFor({ state: "detached", timeout: 30_000 });
+    await page.getByText(/Showing read-only data from/).waitFor({ state: "detached", timeout: 30_000 });
     await page.getByRole("table", { name: "GPUs of agent-1" }).waitFor();
   });
 
@@ -304,11 +304,11 @@ describe("the page", () => {
     const { page } = await openPage(browser, server(0).url);
     await page.getByRole("table", { name: "GPUs of agent-1" }).waitFor();
     await Promise.all(cluster.servers.map(({ program }) => program.kill("SIGKILL")));
-    await text(page, /No server has answered for \d+ s\. This page shows how things were then\./);
+    await text(page, /No server has responded for \d+ s\. Showing the last known state\./);
     const filter = await page.evaluate('getComputedStyle(document.querySelector(".hero")).filter');
     expect(filter).toBe("grayscale(1)");
     for (const each of cluster.servers) each.start();
-    await page.getByText(/No server has answered/).waitFor({ state: "detached", timeout: 60_000 });
+    await page.getByText(/No server has responded/).waitFor({ state: "detached", timeout: 60_000 });
   });
 
   it("asks people to sign in before they read, where reading needs the token", async () => {
@@ -324,7 +324,7 @@ describe("the page", () => {
     const { page } = await openPage(browser, url);
     await page.getByLabel("API token").fill(token);
     await page.getByRole("button", { name: "Sign in" }).click();
-    await text(page, /No node has reported yet/);
+    await text(page, /No nodes have reported yet/);
   });
 });
 
@@ -348,9 +348,9 @@ describe("the page of a host without GPUs that has just started", () => {
   it("says how the host is and what to do next, with commands to copy, until a node with GPUs is there", async () => {
     const permissions = ["clipboard-read", "clipboard-write"];
     const { page, complaints } = await openPage(browser, server(0).url, { permissions });
-    await text(page, /\d+ of \d+ checks passed\. There are no GPUs on agent-1 yet\./);
-    const step = page.getByRole("listitem").filter({ hasText: "See the demo" });
-    await step.getByText("See the demo").click();
+    await text(page, /\d+ of \d+ checks passed\. No GPUs detected on agent-1\./);
+    const step = page.getByRole("listitem").filter({ hasText: "Try the demo" });
+    await step.getByText("Try the demo").click();
     await step.getByRole("button", { name: "Copy" }).click();
     await step.getByRole("button", { name: "Copied" }).waitFor();
     expect(await page.evaluate("navigator.clipboard.readText()")).toBe("ringrift demo");
@@ -361,8 +361,8 @@ describe("the page of a host without GPUs that has just started", () => {
       RINGRIFT_DATA_DIR: join(folder, "data"),
       RINGRIFT_SERVERS: `${server(0).url.replace("http", "ws")}/mesh`,
     });
-    await text(page, "All 8 GPUs are at work");
-    expect(await page.getByText("See the demo").count()).toBe(0);
+    await text(page, "All 8 GPUs are in use");
+    expect(await page.getByText("Try the demo").count()).toBe(0);
     expect(complaints).toEqual([]);
   });
 });
@@ -379,7 +379,7 @@ describe("the page of a fleet", () => {
         await text(page, "Usable capacity is down by 16 GPUs.");
         await page.getByRole("region", { name: "Jobs" }).getByRole("link", { name: "sweep-3" }).waitFor();
         await page.getByRole("button", { name: "2 nodes" }).press("Enter");
-        await text(page, "Bright: the nodes of the open row.");
+        await text(page, "Highlighted: nodes affected by the selected alert.");
         await expect.poll(() => page.locator(".patch > canvas").count(), { timeout: 20_000 }).toBe(8);
         expect(await findFaults(page)).toEqual({ violations: [], wide: 0 });
       } finally {
@@ -395,15 +395,15 @@ describe.each([1000, 10_000])("the map of %i nodes", (nodes) => {
     try {
       fleet.fail(nodes - 1, lost);
       const { page, complaints } = await openPage(browser, fleet.url);
-      await text(page, `1 of ${nodes} nodes needs you`);
-      await page.getByLabel("Group by").selectOption("not grouped");
+      await text(page, `1 of ${nodes} nodes needs attention`);
+      await page.getByLabel("Group by").selectOption("No grouping");
       await page.getByLabel("Temperature").check();
       await page.getByRole("application").press("ArrowRight");
       const tip = page.getByRole("status").filter({ hasText: "GPU 7" });
-      expect(await tip.textContent()).toMatch(/^gpu-1.*GPU 0\d+ %\d+ °C\d+ % memory\d+ W/);
+      expect(await tip.textContent()).toMatch(/^gpu-1.*GPU 0\d+%\d+ °C\d+% memory\d+ W/);
       await page.keyboard.press("Enter");
       await page.getByRole("heading", { name: "gpu-1 is healthy" }).waitFor();
-      await page.getByLabel("Find a node").fill(`gpu-${nodes}`);
+      await page.getByLabel("Search nodes, jobs").fill(`gpu-${nodes}`);
       await page.keyboard.press("Enter");
       await page.getByRole("heading", { name: `gpu-${nodes}: GPU 5 is lost` }).waitFor();
       expect(complaints.filter((text) => !text.includes("404"))).toEqual([]);

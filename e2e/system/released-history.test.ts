@@ -38,7 +38,9 @@ async function change(
   between: (database: DatabaseSync) => void,
 ): Promise<void> {
   expect(await server.program.kill("SIGTERM")).toBe(0);
-  expect(server.program.output()).not.toMatch(/history file|could not be stored/);
+  expect(server.program.output()).not.toMatch(
+    /history file|could not be stored|History database|Failed to store/,
+  );
   const database = new DatabaseSync(historyOf(server));
   between(database);
   database.close();

@@ -39,9 +39,9 @@ it("an operator may not drain nodes, and the role of the manual may", async () =
   await all.slurm.ask("sacctmgr", "-i", "delete", "user", user);
   const [, words = ""] = /^sacctmgr (.*)$/m.exec(manual) ?? [];
   await all.slurm.ask("sacctmgr", "-i", ...words.replace("ringrift", user).split(" "));
-  await until(/has the right to drain nodes in Slurm/, "doctor");
+  await until(/has permission to drain nodes in Slurm/, "doctor");
   await until(/Drained by anna in Slurm/, "drain", "agent-1", "--reason=fans", "--by=anna");
-  expect(await ringrift("undrain", "agent-1")).toContain("It gets new jobs again.");
+  expect(await ringrift("undrain", "agent-1")).toContain("Returned to service.");
 });
 
 it("a node that is rebooted twice, once with a GPU missing, is drained once and gets jobs when it is repaired", async () => {
@@ -50,12 +50,14 @@ it("a node that is rebooted twice, once with a GPU missing, is drained once and 
   const reboot = async (gpus: number, state: RegExp): Promise<void> => {
     await all.slurm.ask("scontrol", "reboot", "agent-2");
     await all.untilState("agent-2", /^reboot\^/);
-    await until(/It was drained already/, "drain", "agent-2", "--reason=again");
+    await until(/Already drained/, "drain", "agent-2", "--reason=again");
     await all.slurm.boot("agent-2", gpus);
     await all.untilState("agent-2", state);
   };
   await reboot(1, /^inval/);
-  expect(await ringrift("undrain", "agent-2")).toMatch(/Slurm has agent-2 as invalid: .*Restart slurmd/);
+  expect(await ringrift("undrain", "agent-2")).toMatch(
+    /agent-2 has an invalid registration in Slurm: .*Restart slurmd/,
+  );
   await all.slurm.boot("agent-2", 2);
   await all.untilState("agent-2", /^drained\|/);
   // Slurm 22.05 deletes our mark at the second reboot, later versions when a GPU is missing.
@@ -84,12 +86,12 @@ it("a node that Slurm has down is shown with the reason, and undrain brings it b
     "reason=Node unexpectedly rebooted",
   );
   await until(
-    /Slurm has it as down since .*: Node unexpectedly rebooted.*ringrift undrain agent-1/,
+    /Marked down in Slurm since .*: Node unexpectedly rebooted.*ringrift undrain agent-1/,
     "node",
     "agent-1",
   );
   expect(await ringrift("status")).toContain("agent-1 down in Slurm");
-  expect(await ringrift("undrain", "agent-1")).toContain("It gets new jobs again.");
+  expect(await ringrift("undrain", "agent-1")).toContain("Returned to service.");
   expect(await all.stateOf("agent-1")).toMatch(/^idle\|/);
 }, 300_000);
 

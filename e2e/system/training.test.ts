@@ -72,15 +72,15 @@ it("real trainings that hang, crash, diverge and pause are told apart", async ()
   );
   expect(held).toEqual({
     stopped: "2 is stopped",
-    loading: "2 waits for its data",
-    disk: "2 waits for a disk or a driver",
+    loading: "2 is blocked in the data loader",
+    disk: "2 is blocked on disk or driver I/O",
     lost: "2 sleeps",
   });
 
   const past = await ask<PastJob>("past-jobs");
   expect(past.map(({ name, failed, why }) => [name, failed, why]).toSorted()).toEqual([
-    ["killed", true, "rank 2 on gpu-1 went first: killed, or crashed outside Python"],
-    ["raised", true, "rank 2 on gpu-1 went first: RuntimeError: bad sample"],
+    ["killed", true, "rank 2 on gpu-1 exited first: killed, or crashed outside Python"],
+    ["raised", true, "rank 2 on gpu-1 exited first: RuntimeError: bad sample"],
   ]);
 
   jobs.stopped.signal(2, "SIGCONT");

@@ -51,7 +51,7 @@ it("A job of Slurm, a container and a plain process on one GPU are told apart", 
   // The mark before the state is of the node: a busy machine is one with a warning.
   expect(jobs).toMatch(new RegExp(`^job ${job.id} +a=b +root +[●▲] running +1 `, "m"));
   expect(jobs).toMatch(new RegExp(`^container ${container} +sleep +root +[●▲] running +1 `, "m"));
-  expect(jobs).toMatch(/^work of root +sleep +root +[●▲] running +1 /m);
+  expect(jobs).toMatch(/^workload of root +sleep +root +[●▲] running +1 /m);
 });
 
 it("A killed job of Slurm stays in the list, with its last step and its exit code", async () => {
@@ -64,7 +64,7 @@ it("A killed job of Slurm stays in the list, with its last step and its exit cod
   const variables = `RINGRIFT_RUNS=${runs} PYTHONPATH=${module} PYTHONDONTWRITEBYTECODE=1`;
   const job = await slurm.startJob("llama", `env ${variables} python3 ${script}`);
   const { shows } = await watchGpu(folder, [job.pid], { ...slurm.env, RINGRIFT_RUNS: runs });
-  await shows(/^job .*moving/m, "jobs");
+  await shows(/^job .*training/m, "jobs");
   process.kill(job.pid, "SIGKILL");
   const jobs = await shows(/^job /m, "jobs", "--ended");
   expect(jobs).toMatch(new RegExp(`^job ${job.id} +llama +root +■ failed .*Slurm: `, "m"));

@@ -25,5 +25,5 @@ it("a server keeps the id under which it has voted when its settings get an entr
 });
 
 it("several entries that may be this server are an error", () => {
-  expect(() => voterWith(["10.0.0.2", "10.1.0.2"])).toThrow(/Several entries/);
+  expect(() => voterWith(["10.0.0.2", "10.1.0.2"])).toThrow(/Multiple server list entries/);
 });

@@ -239,7 +239,7 @@ function troublesOfPrograms(
 /** Real faults that only real processes can have. */
 function faultOfProgram({ program }: Member): Readonly<Record<string, HostFault>> {
   return {
-    "a host does not answer": {
+    "a host is not responding": {
       kinds: /^node_/,
       withinSeconds: 20,
       begin: () => program.process.kill("SIGSTOP"),

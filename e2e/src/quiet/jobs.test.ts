@@ -53,7 +53,7 @@ describe("a hang", () => {
 
   it("outside of the loop is told within 5 minutes, with its rank", () => {
     const job = new WatchedJob({ step: 1, stops: [], start: hang });
-    expect(job.run(300)).toEqual(["critical: job 4711 is stuck: rank 3 on gpu-1 has its GPU at 0 %"]);
+    expect(job.run(300)).toEqual(["critical: job 4711 is stuck: rank 3 on gpu-1 has an idle GPU"]);
     expect(trained().stop({ seconds: 300, phase: "done", does: spins })?.alert).toMatch(/^critical/);
   });
 
@@ -89,10 +89,10 @@ describe("what a run once did", () => {
     const job = trained();
     const metrics = { seconds: 3000, does: computes, others: spins };
     expect(job.stop(metrics)).toEqual({
-      alert: "warning: job 4711 works without a step: rank 3 on gpu-1 computes on its processor",
+      alert: "warning: job 4711 is busy without progress: rank 3 on gpu-1 is computing on the CPU",
       afterSeconds: expect.closeTo(1820, -2),
     });
-    expect(job.says).toMatch(/^May be stuck: at work, no step for 30 min/);
+    expect(job.says).toMatch(/^May be stuck: busy, no step completed for 30 min/);
     expect(job.run(7200)).toEqual([]);
     expect(job.stop({ ...metrics, seconds: 10_000 })?.afterSeconds).toBeCloseTo(9000, -3);
   });

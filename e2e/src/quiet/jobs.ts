@@ -93,7 +93,8 @@ interface Witnessed {
 }
 
 const { spins, blocks, computes, sleeps } = signs;
-const atWork = (why: string): RegExp => new RegExp(`^At work, no step for .*; rank \\d on gpu-\\d ${why}`);
+const atWork = (why: string): RegExp =>
+  new RegExp(`^Busy, no step completed for .*; rank \\d on gpu-\\d ${why}`);
 const stuck = (who: string): Pick<Witnessed, "says" | "alert"> => ({
   says: /^Stuck for /,
   alert: `critical: job 4711 is stuck: ${who}`,
@@ -101,44 +102,47 @@ const stuck = (who: string): Pick<Witnessed, "says" | "alert"> => ({
 
 /** The rows of the table in docs/decisions/0025. */
 export const witnessed: Readonly<Record<string, Witnessed>> = {
-  "all ranks evaluate": { stop: { does: signs.evaluates }, says: atWork("computes on its GPU") },
-  "all ranks evaluate at full load": { stop: { does: signs.generates }, says: atWork("computes on its GPU") },
+  "all ranks evaluate": { stop: { does: signs.evaluates }, says: atWork("is computing on its GPU") },
+  "all ranks evaluate at full load": {
+    stop: { does: signs.generates },
+    says: atWork("is computing on its GPU"),
+  },
   "a single rank computes metrics": {
     stop: { does: computes },
     habits: { ranks: 1 },
-    says: atWork("computes on its processor$"),
+    says: atWork("is computing on the CPU$"),
   },
   "one rank computes metrics and the others spin": {
     stop: { does: computes, others: spins },
-    says: /rank 3 on gpu-1 computes on its processor; 3 GPUs show full load but little power/,
+    says: /rank 3 on gpu-1 is computing on the CPU; 3 GPUs show full utilization at low power/,
   },
   "one rank computes metrics and the others block": {
     stop: { does: computes, others: blocks },
-    says: atWork("computes on its processor;"),
+    says: atWork("is computing on the CPU;"),
   },
-  "one rank saves": { stop: { does: signs.saves, others: spins }, says: atWork("reads or writes files") },
-  "all ranks spin in NCCL": { stop: { does: spins }, ...stuck("no rank stands out") },
-  "all ranks block in NCCL": { stop: { does: blocks }, ...stuck("no rank stands out") },
+  "one rank saves": { stop: { does: signs.saves, others: spins }, says: atWork("is performing file I/O") },
+  "all ranks spin in NCCL": { stop: { does: spins }, ...stuck("no stalled rank identified") },
+  "all ranks block in NCCL": { stop: { does: blocks }, ...stuck("no stalled rank identified") },
   "one rank hangs and the others spin": {
     stop: { does: sleeps, others: spins },
-    ...stuck("rank 3 on gpu-1 has its GPU at 0 %"),
+    ...stuck("rank 3 on gpu-1 has an idle GPU"),
   },
   "a small model hangs in NCCL": {
     habits: { trains: { cpu: 1, load: 1, watts: 150, memoryUse: 0.2 } },
     stop: { does: { ...spins, memoryUse: 0 } },
-    ...stuck("no rank stands out"),
+    ...stuck("no stalled rank identified"),
   },
   "one rank hangs in its loader": {
     stop: { phase: "data", does: sleeps, others: spins },
-    ...stuck("rank 3 on gpu-1 waits for its data"),
+    ...stuck("rank 3 on gpu-1 is blocked in the data loader"),
   },
   "one rank waits for a worker that works": {
     stop: { phase: "data", does: signs.waitsForWorker, others: spins },
-    says: atWork("has processes that work for it"),
+    says: atWork("has busy child processes"),
   },
   "a loader is in an endless loop": {
     stop: { phase: "data", does: computes, others: spins },
-    ...stuck("rank 3 on gpu-1 waits for its data"),
+    ...stuck("rank 3 on gpu-1 is blocked in the data loader"),
   },
   "a notebook waits for its user": {
     habits: { ranks: 1, isNotebook: true },

@@ -24,7 +24,7 @@ const perDay: Readonly<Record<string, number>> = {
   "an InfiniBand port stays down": 0.5,
   "nvidia-smi hangs": 0.3,
   "a disk is full": 0.3,
-  "a critical daemon crashes again and again": 0.3,
+  "a critical daemon is in a crash loop": 0.3,
   "an agent is killed and started again": 5,
   "a virtual machine moves and stands still for 8 s": 5,
   "the switch of a rack is away for 3 s to 20 s": 0.3,
@@ -45,7 +45,7 @@ const reportedFaults = {
     fault: createFault("disk_full", "mount:/scratch", "/scratch is full"),
     foundAfter: [1, 30, 60],
   },
-  "a critical daemon crashes again and again": {
+  "a critical daemon is in a crash loop": {
     kinds: /^daemon_crash_loop$/,
     withinSeconds: 15,
     fault: createFault("daemon_crash_loop", "daemon:trainer", "trainer crashed 5 times", {

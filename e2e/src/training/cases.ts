@@ -11,7 +11,7 @@ export interface RunCase {
   readonly isReported?: boolean;
 }
 
-const atWork = "At work, no step";
+const atWork = "Busy, no step completed";
 const reported = (cases: readonly RunCase[]): readonly RunCase[] =>
   cases.map((one) => ({ ...one, isReported: true }));
 
@@ -20,48 +20,56 @@ export const runCases: readonly RunCase[] = [
   ...reported([
     { command: "evaluates-without-a-word.py", says: atWork },
     { command: "iterator-in-hand.py", says: atWork },
-    { command: "hang-after-the-loop.py", ranks: 3, says: "Stuck: rank 1 sleeps" },
-    { command: "hang-after-a-restart.py", says: "Stuck: rank 2 waits for its data" },
+    { command: "hang-after-the-loop.py", ranks: 3, says: "Stuck: rank 1 is sleeping" },
+    { command: "hang-after-a-restart.py", says: "Stuck: rank 2 is blocked in the data loader" },
     { command: "uneven-data.py", ranks: 3, says: "Stuck: rank 1 left its loop at step 60" },
-    { command: "rank-left-with-code-0.py", ranks: 3, says: "Stuck: rank 1 left at step 101" },
+    { command: "rank-left-with-code-0.py", ranks: 3, says: "Stuck: rank 1 exited at step 101" },
     {
       command: "hang-with-one-rank.py",
       env: { SLURM_PROCID: "0" },
-      says: "Stuck: rank 0 waits for its data",
+      says: "Stuck: rank 0 is blocked in the data loader",
     },
     {
       command: "all-are-rank-0.py",
       env: { SLURM_PROCID: "0", SLURM_NTASKS: "1" },
-      says: "Stuck: rank 2 sleeps",
+      says: "Stuck: rank 2 is sleeping",
     },
   ]),
   // Slurm names the tasks of a job also to a script that starts none.
   { command: "plain.py finishes-and-stays", env: { SLURM_PROCID: "0", SLURM_NTASKS: "4" }, says: "Idle" },
   { command: "notebook/ipykernel_launcher.py", says: "Idle" },
-  { command: "plain.py prepares-for-long", says: "Starts" },
+  { command: "plain.py prepares-for-long", says: "Starting" },
   { command: "plain.py waits-for-its-job", says: atWork },
   { command: "plain.py hangs-at-its-start", ranks: 1, says: "Stuck: rank 0 is still starting" },
-  { command: "plain.py hangs-at-its-start", ranks: [2, 3], says: "Stuck: rank 2 never came" },
-  { command: "plain.py hangs-after-an-evaluation", ranks: 1, says: "Stuck: rank 0 sleeps in step 120" },
-  { command: "plain.py hangs-beside-a-logger", ranks: 1, says: "Stuck: rank 0 sleeps in step 60" },
+  { command: "plain.py hangs-at-its-start", ranks: [2, 3], says: "Stuck: rank 2 never started" },
+  { command: "plain.py hangs-after-an-evaluation", ranks: 1, says: "Stuck: rank 0 is sleeping in step 120" },
+  { command: "plain.py hangs-beside-a-logger", ranks: 1, says: "Stuck: rank 0 is sleeping in step 60" },
   {
     command: "plain.py fails-and-does-not-end",
     ranks: 1,
-    says: "Stuck: rank 0 has failed, and does not end: ZeroDivisionError: division by zero",
+    says: "Stuck: rank 0 failed but has not exited: ZeroDivisionError: division by zero",
   },
   {
     command: "plain.py hangs-as-its-loader-begins-again",
     ranks: 1,
-    says: "Stuck: rank 0 waits for its data",
+    says: "Stuck: rank 0 is blocked in the data loader",
   },
   {
     command: "plain.py one-fails-at-once",
     ranks: 3,
-    says: "Stuck: rank 0 has ended: ZeroDivisionError: division by zero",
+    says: "Stuck: rank 0 exited: ZeroDivisionError: division by zero",
   },
-  { command: "plain.py one-is-started-again", ranks: 3, says: "Stuck: rank 1 was started again alone" },
-  { command: "plain.py one-does-not-end", ranks: 3, says: "Stuck: rank 2 does not end" },
-  { command: "distributed.py one-does-not-join", ranks: 3, says: "Stuck: rank 2 has not joined the others" },
+  {
+    command: "plain.py one-is-started-again",
+    ranks: 3,
+    says: "Stuck: rank 1 restarted without the other ranks",
+  },
+  { command: "plain.py one-does-not-end", ranks: 3, says: "Stuck: rank 2 has not exited" },
+  {
+    command: "distributed.py one-does-not-join",
+    ranks: 3,
+    says: "Stuck: rank 2 has not joined the process group",
+  },
   { command: "distributed.py a-worker-works", ranks: 2, says: atWork },
   { command: "distributed.py one-evaluates-alone", ranks: 2, says: atWork },
 ];
@@ -69,9 +77,9 @@ export const runCases: readonly RunCase[] = [
 /** More of the same, for who has the time. */
 export const furtherCases: readonly RunCase[] = [
   { command: "distributed.py one-does-not-begin", ranks: 4, says: "Stuck: rank 1 is still starting" },
-  { command: "distributed.py one-does-not-begin", ranks: [2, 3], says: "Stuck: rank 2 never came" },
+  { command: "distributed.py one-does-not-begin", ranks: [2, 3], says: "Stuck: rank 2 never started" },
   { command: "distributed.py one-breaks-off", ranks: 2, says: "Stuck: rank 1 left its loop at step 31" },
-  { command: "distributed.py one-hangs-between-loops", ranks: 2, says: "Stuck: rank 0 sleeps" },
+  { command: "distributed.py one-hangs-between-loops", ranks: 2, says: "Stuck: rank 0 is sleeping" },
 ];
 
 const lightning = (what: string, says: string): RunCase => ({
@@ -82,20 +90,20 @@ const onTwo = (what: string, says: string): RunCase => ({ command: `libraries.py
 
 /** Those that need Lightning, Transformers, Accelerate and Jupyter. */
 export const libraryCases: readonly RunCase[] = [
-  { command: "lightning-saves.py", says: "Saves a checkpoint", isReported: true },
+  { command: "lightning-saves.py", says: "Saving a checkpoint", isReported: true },
   { command: "real-notebook.py", says: "Idle" },
-  { command: "torchrun.py", says: "Stuck: rank 2 waits for its data" },
-  lightning("data-hangs", "Stuck: rank 1 waits for its data"),
-  lightning("evaluation-works", "Evaluates"),
-  lightning("evaluation-hangs", "Stuck: rank 1 sleeps"),
-  lightning("checkpoint-works", "Saves a checkpoint"),
-  lightning("end-hangs", "Stuck: rank 1 sleeps"),
-  onTwo("trainer-data-hangs", "Stuck: rank 1 waits for its data"),
-  onTwo("trainer-evaluation-works", "Evaluates"),
-  onTwo("trainer-checkpoint-works", "Saves a checkpoint"),
-  onTwo("trainer-checkpoint-hangs", "Stuck: rank 1 saves a checkpoint"),
-  onTwo("trainer-end-hangs", "Stuck: rank 1 sleeps"),
-  onTwo("accelerate-data-hangs", "Stuck: rank 1 waits for its data"),
+  { command: "torchrun.py", says: "Stuck: rank 2 is blocked in the data loader" },
+  lightning("data-hangs", "Stuck: rank 1 is blocked in the data loader"),
+  lightning("evaluation-works", "Evaluating"),
+  lightning("evaluation-hangs", "Stuck: rank 1 is sleeping"),
+  lightning("checkpoint-works", "Saving a checkpoint"),
+  lightning("end-hangs", "Stuck: rank 1 is sleeping"),
+  onTwo("trainer-data-hangs", "Stuck: rank 1 is blocked in the data loader"),
+  onTwo("trainer-evaluation-works", "Evaluating"),
+  onTwo("trainer-checkpoint-works", "Saving a checkpoint"),
+  onTwo("trainer-checkpoint-hangs", "Stuck: rank 1 is saving a checkpoint"),
+  onTwo("trainer-end-hangs", "Stuck: rank 1 is sleeping"),
+  onTwo("accelerate-data-hangs", "Stuck: rank 1 is blocked in the data loader"),
   onTwo("accelerate-checkpoint-works", atWork),
-  onTwo("accelerate-end-hangs", "Stuck: rank 1 sleeps"),
+  onTwo("accelerate-end-hangs", "Stuck: rank 1 is sleeping"),
 ];

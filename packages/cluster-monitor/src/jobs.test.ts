@@ -127,10 +127,10 @@ describe("the jobs of the cluster", () => {
   });
 
   it("of a node that does not answer are its last ones for an hour, with that fault", () => {
-    const down = { ...createFault("node_down", "node", "does not answer"), ageSeconds: 300 };
+    const down = { ...createFault("node_down", "node", "is not responding"), ageSeconds: 300 };
     const silent = { jobs: [job(8)], state: "offline", link: "down", faults: [down] } as const;
     expect(composeJobs([node({ ...silent, reportAgeSeconds: 300 })], now)).toMatchObject({
-      jobs: [{ nodes: [{ fault: { summary: "does not answer" } }] }],
+      jobs: [{ nodes: [{ fault: { summary: "is not responding" } }] }],
       unknownNodes: [],
     });
     for (const gone of [{ ...silent, reportAgeSeconds: 3601 }, { jobs: [job(8)], link: "left" } as const])

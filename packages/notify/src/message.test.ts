@@ -61,7 +61,7 @@ describe("the words of a message", () => {
             command: null,
           });
           const text = `${message.title}\n${plainBody(message)}`;
-          expect(text).not.toMatch(/undefined|null|NaN|\[object|\(\s*\)|\[\s*\]|\{|\.\./);
+          expect(text).not.toMatch(/undefined|null|(?<!loss is )NaN|\[object|\(\s*\)|\[\s*\]|\{|\.\./);
           for (const line of message.lines) expect(line).toMatch(/^[A-Z0-9].*[.!?]$/);
         }
     expect(kinds.length).toBeGreaterThan(70);

@@ -61,7 +61,7 @@ describe("a new fault", () => {
 
   it("is named where it takes GPUs out of the count, as a first silence of nvidia-smi does", () => {
     const host = createLeader();
-    const silent = open("check_gave_no_result", "check:gpu", "nvidia-smi gave no answer", {
+    const silent = open("check_gave_no_result", "check:gpu", "nvidia-smi returned no data", {
       severity: "info",
     });
     host.report("a", { state: "degraded", faults: [silent] });
@@ -69,7 +69,7 @@ describe("a new fault", () => {
     host.at(2);
     expect(rows(host)).toEqual([
       ["b", "GPU 1 is hot", "new"],
-      ["a", "nvidia-smi gave no answer", "new"],
+      ["a", "nvidia-smi returned no data", "new"],
     ]);
   });
 

@@ -10,7 +10,7 @@ type Row = NonNullable<MeshStatus["servers"]>[number];
 
 const problem = {
   summary:
-    "s3 has an election timeout of 3000 ms and heartbeats each 500 ms, and the others 1000 ms and 100 ms",
+    "s3 has an election timeout of 3000 ms and heartbeats each 500 ms, but the other servers have 1000 ms and 100 ms",
   action: "Start s3 with the timing of the others.",
 };
 const differs = { state: "differs", problem } as const;

@@ -6,10 +6,10 @@ import { createHost, type Host, start } from "./overview.test.kit.ts";
 
 const ids = ["a", "b", "c"];
 const addressOf = (id: string): string => `10.0.0.${ids.indexOf(id) + 1}`;
-const why = "it signs with key k1, which the servers do not hold";
+const why = "unknown key k1";
 const wrongKey = createFault("agent_refused", "node", `its agent rejected: ${why}`);
-const taken = createFault("name_taken", "node", "an agent rejected: two hosts call themselves a");
-const allRefused = "3 agents rejected: they sign with key k1, which the servers do not hold";
+const taken = createFault("name_taken", "node", "an agent rejected: two hosts use node ID a");
+const allRefused = "3 agents rejected: unknown key k1";
 
 function createLeader(): Host {
   const host = createHost({ members: ids.map((id) => member(id, { address: addressOf(id) })) });
@@ -131,5 +131,5 @@ it("A second host with a name is told, but not an agent that meets its own old c
   expect(title(host)).toBe("All 3 nodes are usable");
   host.overview.onMeshEvent({ type: "connected", nodeId: "b", role: "agent" });
   host.at(10);
-  expect(title(host)).toBe("1 agent rejected: two hosts call themselves a. All 3 nodes are usable");
+  expect(title(host)).toBe("1 agent rejected: two hosts use node ID a. All 3 nodes are usable");
 });

@@ -20,7 +20,7 @@ it("A stage without progress for longer than its limit is a fault", () => {
       subject: "stage:training",
       severity: "warning",
       summary: "Stage training made no progress for more than 24 h",
-      action: "Look at the trainer of this stage.",
+      action: "Check the trainer for this stage.",
       alertAfterSeconds: 60,
       evidence: "progress 25 h ago; the limit is 24 h",
     },

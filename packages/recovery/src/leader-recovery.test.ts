@@ -25,7 +25,7 @@ class TestScheduler implements WorkScheduler {
   }
 
   async drains() {
-    if (this.fails) throw new Error("no answer");
+    if (this.fails) throw new Error("no response");
     return this.drain_ === null ? [] : [this.drain_];
   }
 
@@ -95,7 +95,7 @@ function startWith(
 it("only a leader acts, and only while it still leads", async () => {
   const slurm = new TestScheduler("slurm");
   const { recovery, tick } = startWith([slurm], () => {
-    throw new Error("another server leads");
+    throw new Error("this server is not the leader");
   });
   await tick();
   recovery.lead(true);

@@ -62,7 +62,7 @@ it("stops, starts and restarts a daemon, and answers with what became of it", as
     daemon: {
       name: "a",
       state: "stopped",
-      reason: "An operator stopped the daemon. All its processes ended in time.",
+      reason: "An operator stopped the daemon. All processes exited within the stop timeout.",
     },
     health: { status: "unhealthy" },
   });
@@ -78,7 +78,7 @@ it("answers a start and a restart with the refusal, where the program cannot be 
   const url = await served(null, "exec sleep 1000", ["no-such-program-here"]);
   for (const act of ["start", "restart"])
     expect(await (await post(`${url}/a/${act}`)).json()).toMatchObject({
-      daemon: { state: "start_refused", lastExit: "program no-such-program-here not found" },
+      daemon: { state: "start_refused", lastExit: "executable no-such-program-here not found" },
     });
 });
 

@@ -52,7 +52,7 @@ function event(number: number, more: Partial<ListedEvent> = {}): ListedEvent {
     time: noon + number + 0.25,
     epoch: "1.7",
     name: "NODE_DOWN",
-    data: { nodeId: `gpu-${number % 3}`, reason: "no answer" },
+    data: { nodeId: `gpu-${number % 3}`, reason: "no response" },
     ...more,
   };
 }

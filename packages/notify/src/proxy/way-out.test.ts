@@ -69,9 +69,7 @@ it("a message with TLS goes through a tunnel, and its receiver does not see the 
 
 it("the certificate is checked in a tunnel too", async () => {
   const [receiver, proxy] = [await secureReceiver(false), await listening(tunnelling([]))];
-  await expect(send(`https://${receiver}/`, proxy)).rejects.toThrow(
-    /through the proxy .*: its certificate is/,
-  );
+  await expect(send(`https://${receiver}/`, proxy)).rejects.toThrow(/through the proxy .*: certificate is/);
 });
 
 it("a receiver is asked directly where the proxy is gone, refuses, or keeps silent", async () => {

@@ -19,7 +19,7 @@ const components = {
 const lost = createFault("gpu_lost", "gpu:00", "GPU 5 fell off the bus (Xid 79)", { action: "Reboot it" });
 const broken = createFault("gpu_broken", "gpu:00", "GPU 1 has bad memory", { action: "Replace it" });
 const full = createFault("disk_filling", "mount:/data", "/data is full in 3 hours", { action: "Make room." });
-const server = createFault("server_down", "node", "does not answer", { action: "Start it again." });
+const server = createFault("server_down", "node", "is not responding", { action: "Start it again." });
 
 function view(total: number, fields: Partial<LeaderView> = {}): LeaderView {
   return {
@@ -101,7 +101,7 @@ describe("the first line", () => {
     const down = { ...sick(server, "coord-2", 60), role: "server" as const, state: "offline" as const };
     const headline = composeHeadline({ view: view(3, { nodes: [down] }) });
     expect(line(headline)).toBe("warning: All 3 nodes are usable, 1 warning");
-    expect(headline.text).toContain("coord-2: does not answer, for 60 s. Start it again.");
+    expect(headline.text).toContain("coord-2: is not responding, for 60 s. Start it again.");
   });
 
   it("never takes what is unknown for good or bad", () => {
@@ -159,6 +159,6 @@ describe("the first line", () => {
     const faults = [{ ...createFault("nodes_never_reported", "cluster", summary), ageSeconds: 0 }];
     const { severity, text } = composeHeadline({ view: view(3, { faults }) });
     expect(severity).toBe("warning");
-    expect(text).toContain(`. ${summary}. Start the agents that are missing`);
+    expect(text).toContain(`. ${summary}. Start the missing agents`);
   });
 });

@@ -32,6 +32,6 @@ it("asks for the nodes where no rank stands out, for nothing while the job moves
   ]);
   expect(commandsFor({}, "slurm", 1)).toEqual([]);
   expect(commandsFor({ progress: { loss: "NaN" } }, "slurm", 1)).toEqual([
-    "Go back to its last checkpoint, with a lower learning rate or without the bad data.",
+    "Resume from the last checkpoint with a lower learning rate, or skip the bad data.",
   ]);
 });

@@ -16,7 +16,7 @@ describe("an event", () => {
   });
 
   it("becomes a CloudEvent with an id unique per emitter", () => {
-    const data = { nodeId: "gpu-1", reason: "no answer" };
+    const data = { nodeId: "gpu-1", reason: "no response" };
     const event = {
       start: 3,
       number: 7,

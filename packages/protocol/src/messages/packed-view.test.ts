@@ -35,7 +35,7 @@ function silent(id: string): OpenFault {
     kind: "node_down",
     subject: "node",
     severity: "critical",
-    summary: "does not answer",
+    summary: "is not responding",
     action: `Check the node's power and network, then its agent. If it was permanently removed: ringrift retire ${id}`,
     ageSeconds: 1234,
   };

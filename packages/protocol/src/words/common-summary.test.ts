@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { commonSummary, summaryPattern } from "./common-summary.ts";
 
 it.each([
-  [["does not answer", "does not answer"], "do not answer"],
+  [["is not responding", "is not responding"], "are not responding"],
   [["GPU 5 fell off the bus (Xid 79)", "GPU 2 fell off the bus (Xid 79)"], "A GPU fell off the bus (Xid 79)"],
   [["GPU 5 needs a reset", "GPU 5 needs a reset"], "GPU 5 needs a reset"],
   [["GPU 5 is at 91 °C", "3 of 8 GPUs are at 88 °C"], "GPUs are at 88 to 91 °C"],

@@ -15,19 +15,24 @@ const lost = [0, 1, 2, 3, 4, 5, 6, 7].map((gpu) =>
 describe("the faults of one node", () => {
   it("are one where all GPUs fell off the bus, and what follows from it needs nobody", () => {
     const resets = [0, 3].map((gpu) => of("gpu_needs_reset", gpu, "needs a reset (Xid 154)"));
-    const missing = { ...createFault("gpus_missing", "node", "0 of 8 expected GPUs answer"), ageSeconds: 0 };
+    const missing = {
+      ...createFault("gpus_missing", "node", "0 of 8 expected GPUs detected"),
+      ageSeconds: 0,
+    };
     const full = { ...createFault("disk_full", "mount:/", "/ is full"), ageSeconds: 0 };
     const found = joinGpuFaults([...resets, missing, ...lost, full], 8);
     expect(found.map(({ severity, summary }) => `${severity}: ${summary}`)).toEqual([
       "info: 2 of 8 GPUs need a reset or a reboot",
-      "info: 0 of 8 expected GPUs answer",
+      "info: 0 of 8 expected GPUs detected",
       "critical: 8 of 8 GPUs fell off the bus (Xid 79)",
       "critical: / is full",
     ]);
   });
 
   it("are one where the driver asks for a reboot in the name of the GPUs beside a lost one", () => {
-    const reboot = of("gpu_needs_reset", 1, "", { summary: 'The driver of GPU 1 asks for "Reboot"' });
+    const reboot = of("gpu_needs_reset", 1, "", {
+      summary: 'GPU 1 needs recovery: the driver asks for "Reboot"',
+    });
     const severities = (...faults: OpenFault[]) => joinGpuFaults(faults, 8).map(({ severity }) => severity);
     expect(severities(reboot, ...lost.slice(0, 1))).toEqual(["info", "critical"]);
     expect(severities(reboot)).toEqual(["critical"]);
@@ -67,7 +72,10 @@ describe("the faults of one node", () => {
   });
 
   it("need nobody where one lost GPU causes them, and take the text of the worst", () => {
-    const missing = { ...createFault("gpus_missing", "node", "7 of 8 expected GPUs answer"), ageSeconds: 0 };
+    const missing = {
+      ...createFault("gpus_missing", "node", "7 of 8 expected GPUs detected"),
+      ageSeconds: 0,
+    };
     expect(joinGpuFaults([of("gpu_lost", 1, "is lost"), missing], 8)[1]?.severity).toBe("info");
     const hot = [1, 2].map((gpu) => of("gpu_overheating", gpu, "is hot", { severity: "warning" }));
     const worst = of("gpu_overheating", 3, "is about to shut down", {

@@ -19,7 +19,7 @@ it("drains all nodes of a row with one command, and names no node where a comman
 });
 
 it("is the command that the action names, with the name of the node, and none that takes the fault for right", () => {
-  const accept = "If the change is wanted, run `ringrift accept NODE`.";
+  const accept = "If the change is intentional, run `ringrift accept NODE`.";
   const fault = createFault("mount_missing", "mount:/scratch", "/scratch is not mounted", {
     action: `Mount it. ${accept}`,
   });

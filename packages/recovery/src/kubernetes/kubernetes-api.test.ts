@@ -101,7 +101,7 @@ it("an API with an expired certificate is not asked, and one that hangs is given
   for (const hang of silent)
     await expect(ask(hang)).rejects.toMatchObject({
       code: "SCHEDULER_FAILED",
-      message: expect.stringContaining("no answer in time"),
+      message: expect.stringContaining("request timed out"),
     });
   expect(limit.mock.calls).toEqual([[10_000], [10_000]]);
 });

@@ -102,7 +102,7 @@ it("counts stuck jobs, lost GPUs and nodes that are down, and keeps the server's
     "1 job is stuck and 1 GPU is lost",
     "The server's title. **128 GPUs** have been stalled since TIME. **2 other jobs** are running.",
   ]);
-  const down = need("node_down", "does not answer", { node: null, nodes: ["a", "b"], parts: 2 });
+  const down = need("node_down", "is not responding", { node: null, nodes: ["a", "b"], parts: 2 });
   expect(headline(64, [need("gpu_lost", "3 of 8 GPUs fell off the bus", { parts: 3 }), down])[0]).toBe(
     "3 GPUs are lost and 2 nodes are down",
   );

@@ -44,7 +44,7 @@ function laptop(fields: Partial<NodeHealth> = {}): NodeHealth {
           reading("filesystem_available_bytes", 125 * gib, { mount: "/" }),
         ],
       }),
-      check("kernel-log", { state: "unknown", reason: "it cannot be read" }),
+      check("kernel-log", { state: "unknown", reason: "it failed to read" }),
     ],
     ...fields,
   });
@@ -154,7 +154,7 @@ it("names the host where others reach the server, and says how another node join
 
 it.each([
   ["of several nodes", [laptop(), laptop({ id: "desktop" })]],
-  ["of a node that does not answer", [laptop({ link: "down" })]],
+  ["of a node that is not responding", [laptop({ link: "down" })]],
 ])("shows no host %s, but what to do next", (_, nodes) => {
   const run = composeFirstRun(facts({ nodes }));
   expect(run).toMatchObject({ title: "The node is usable", host: null });

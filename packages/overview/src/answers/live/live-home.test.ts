@@ -118,7 +118,7 @@ describe("the first screen", () => {
 
   it.each<[string, number, HostPlan, string[]]>([
     ["no node", 0, {}, ["watch", "message"]],
-    ["one node", 1, {}, ["message", "node", "job"]],
+    ["Check specific nodes", 1, {}, ["message", "node", "job"]],
     ["two nodes and a receiver", 2, { receivers: () => ["slack"] }, ["job"]],
     ["an Alertmanager", 2, { hasAlertmanager: () => true }, ["job"]],
   ])("lists the steps that are left with %s", (_, nodes, plan, open) => {

@@ -15,8 +15,8 @@ it("gives draining and rebooting a step and a command each, and says what a rebo
   expect(steps(faultCatalog.gpu_lost.action, { command: drain })).toEqual([
     ["Drain the node.", drain],
     ["Reboot gpu-1. This also terminates job 7.", "ssh gpu-1 sudo systemctl reboot"],
-    "If the GPU does not come back, have it inspected.",
-    "If it was taken out on purpose, run `ringrift accept gpu-1`.",
+    "If the GPU is still missing, have it inspected.",
+    "If it was removed intentionally, run `ringrift accept gpu-1`.",
   ]);
 });
 
