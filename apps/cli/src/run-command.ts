@@ -81,8 +81,8 @@ const commands = [
   addCompletion,
 ];
 
-/** Does what the command line says, and sets the exit code. */
-export async function runCommand(): Promise<void> {
+/** The command tree, from which the CLI reference is also generated. */
+export function createProgram(): Command {
   const program = new Command("ringrift")
     .description("Health monitoring and alerting for GPU training clusters.")
     .version(version, "-V, --version", "Print the version")
@@ -112,7 +112,12 @@ export async function runCommand(): Promise<void> {
     .exitOverride();
   const line = new CommandLine(program);
   for (const add of commands) add(program, line);
+  return program;
+}
 
+/** Runs the command line and sets the exit code. */
+export async function runCommand(): Promise<void> {
+  const program = createProgram();
   guardOutput();
   // `ringrift events | head` closes the pipe early, and has what it wants. EIO: the terminal was closed.
   process.stdout.on("error", (error: NodeJS.ErrnoException) => {
