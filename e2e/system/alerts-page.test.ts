@@ -209,7 +209,7 @@ describe.each([
       silenced === null ? [] : (silenced.until - silenced.at) / 3600,
     );
     expect(hours).toEqual([4]);
-    await press(button(page, "End"));
+    await press(button(page, "Expire"));
     await headline(page, "4 alerts need attention");
   });
 });

@@ -167,7 +167,7 @@ describe("the page of one node with GPUs", () => {
     await page.getByRole("textbox", { name: "Webhook URL" }).fill(sink.url);
     await page.keyboard.press("Enter");
     await title(page, "Slack is receiving notifications");
-    await page.getByRole("link", { name: "Home" }).click();
+    await page.getByRole("link", { name: "Overview" }).click();
     await page.getByText(/^Notified: slack .+ ago\.$/).waitFor(long);
     expect(await page.getByText("No notification was delivered").count()).toBe(0);
   });

@@ -169,7 +169,7 @@ describe("a leader", () => {
     );
     mesh.quorum = { ...mesh.quorum, have: 4, need: 3, voters: voters(true, true, true, true, false) };
     expect(overview.status().reasons[0]).toBe(
-      "1 of 5 servers is not responding: v5. Quorum is maintained if 1 more fail.",
+      "1 of 5 servers is not responding: v5. The cluster can lose 1 more and keep quorum.",
     );
   });
 

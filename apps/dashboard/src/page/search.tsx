@@ -54,7 +54,7 @@ export function Search(): JSX.Element {
         aria-expanded={hits.length > 0}
         aria-controls="hits"
         aria-label="Search nodes, jobs and faults"
-        placeholder="Search nodes, jobs, faults"
+        placeholder="Search"
         value={words.value}
         autocomplete="off"
         onInput={(event) => {

@@ -77,3 +77,8 @@ export function jobName(job: JobOwner & { readonly command: string }): string {
   if (job.name !== "") return job.name;
   return (job.kind === "user" && job.command.split(" ").at(-1)) || jobText(job);
 }
+
+/** "57 °C", "80%". */
+export function withUnit([value, unit]: Figure): string {
+  return `${value}${unit === "%" ? "" : " "}${unit}`;
+}

@@ -83,7 +83,7 @@ function ofSpareServers({ quorum }: StatusCluster, differing: readonly string[])
   const more =
     spare <= 0
       ? "One more server failure would cause a loss of quorum."
-      : `Quorum is maintained if ${spare} more fail.`;
+      : `The cluster can lose ${spare} more and keep quorum.`;
   const verb = missing.length === 1 ? "is" : "are";
   const what = missing.some((id) => differing.includes(id)) ? "voting" : "responding";
   return [

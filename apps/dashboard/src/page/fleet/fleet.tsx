@@ -5,7 +5,7 @@ import { go, nodeLink, setQuery, view } from "../address.ts";
 import { Choices } from "../choices.tsx";
 import { fleet, fleetShape, home, summary } from "../live.ts";
 import { nodeSet, openNodes } from "../open-row.ts";
-import { counted } from "../words.ts";
+import { counted, withUnit } from "../words.ts";
 import { modes, readPalette } from "./colours.ts";
 import { groupings } from "./grouping.ts";
 import { type Look, Patch } from "./patch.tsx";
@@ -151,7 +151,7 @@ function Legend({ children }: { children: ComponentChildren }): JSX.Element {
   return (
     <div class="legend dim">
       <span title="Each tile is a node; each cell is a GPU.">
-        {mode.from} <i class="scale" /> {mode.to} {mode.unit}
+        {mode.from} <i class="scale" /> {withUnit([String(mode.to), mode.unit])}
       </span>
       <span>
         <b class="critical">■</b> critical

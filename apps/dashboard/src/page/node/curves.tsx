@@ -9,7 +9,7 @@ import { type Axis, firstTime, highest, noSamples, partOf, seriesOf, valueAt } f
 import { TimePointer } from "../curve/time-pointer.tsx";
 import type { Recent } from "../host/hour.ts";
 import { Sign, Value } from "../sign.tsx";
-import { counted, span, timeText } from "../words.ts";
+import { counted, span, timeText, withUnit } from "../words.ts";
 import { lanesOf, samplesOf } from "./lanes.ts";
 import { type Mark, marksOf, placeNames } from "./marks.ts";
 
@@ -92,7 +92,7 @@ export function Curves(props: {
           axis={axis}
           time={pointed}
           label="Chart time cursor"
-          text={`${when}: ${shown.map(({ name, shown: figure }) => `${name} ${figure.join(" ")}`).join(", ")}`}
+          text={`${when}: ${shown.map(({ name, shown: figure }) => `${name} ${withUnit(figure)}`).join(", ")}`}
           onPoint={setPointed}
         >
           <Bands marks={marks} axis={axis} />

@@ -23,7 +23,7 @@ export function WorstFault({ need, alerts }: { need: LiveNeed; alerts: readonly 
     ["Evidence", fault.evidence],
     ["Impact", costText(need, dataTime.value)],
     ["History", beforeText(need, alerts)],
-    ["Notifications", (told ?? untold) !== undefined && messages],
+    ["Delivery", (told ?? untold) !== undefined && messages],
     ["Response", handled && handledText(handled)],
   ];
   return (

@@ -66,7 +66,7 @@ function Leader({
         {quorum.held
           ? spare === 0
             ? "One more server failure would cause a loss of quorum."
-            : `Quorum is maintained if ${spare} more fail.`
+            : `The cluster can lose ${spare} more and keep quorum.`
           : "No leader can be elected without quorum."}
       </p>
       <ul>
