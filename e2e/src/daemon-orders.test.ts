@@ -72,7 +72,7 @@ describe("an operator at a server", () => {
 
     expect(await call("POST", "agent-1/daemons/nothing/stop")).toMatchObject({
       status: 404,
-      json: { code: "DAEMON_UNKNOWN", detail: expect.stringContaining("defined are worker") },
+      json: { code: "DAEMON_UNKNOWN", detail: expect.stringContaining("available: worker") },
     });
     expect((await call("POST", "agent-9/daemons/worker/stop")).status).toBe(404);
 

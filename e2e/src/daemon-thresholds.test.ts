@@ -30,7 +30,7 @@ afterAll(() => rmSync(directory, { recursive: true, force: true }));
 it.each([
   [
     "shaky",
-    /error rate [\d.]+ % is above 20 %$/,
+    /error rate [\d.]+% is above 20%$/,
     {
       RINGRIFT_ERROR_RATE_THRESHOLD: "0.2",
       RINGRIFT_ERROR_RATE_WARNING: "0.1",
@@ -39,7 +39,7 @@ it.each([
   ],
   [
     "shaky",
-    /warning: error rate [\d.]+ % is above 10 %$/,
+    /warning: error rate [\d.]+% is above 10%$/,
     { RINGRIFT_ERROR_RATE_THRESHOLD: "0.9", RINGRIFT_ERROR_RATE_WARNING: "0.1" },
   ],
   ["silent", /no activity for more than 1 s$/, { RINGRIFT_INACTIVITY: "1" }],

@@ -98,17 +98,15 @@ describe("the daemons of an agent", () => {
     const stopped = await ringrift("daemon", "stop", "worker", "--token-file", tokenFile);
     expect(stopped).toEqual({
       code: 0,
-      output: "worker  ○ stopped  An operator stopped the daemon. All its processes ended in time.\n",
+      output:
+        "worker  ○ stopped  An operator stopped the daemon. All processes exited within the stop timeout.\n",
     });
     await daemonIs("worker", ({ state }) => state === "stopped", server);
     const started = await ringrift("daemon", "start", "worker", "--json", "--token-file", tokenFile);
     expect(JSON.parse(started.output)).toMatchObject({ schema: "ringrift.daemon/1" });
     await daemonIs("worker", ({ state }) => state === "running", server);
     const unknown = await ringrift("daemon", "restart", "nothing", "--token-file", tokenFile);
-    expect([unknown.code, unknown.output]).toEqual([
-      1,
-      expect.stringContaining("defined are ticker, worker"),
-    ]);
+    expect([unknown.code, unknown.output]).toEqual([1, expect.stringContaining("available: ticker, worker")]);
     const unreadable = await ringrift("daemon", "stop", "worker", "--token-file", "/nowhere");
     expect([unreadable.code, unreadable.output]).toEqual([78, expect.stringContaining("/nowhere")]);
   });

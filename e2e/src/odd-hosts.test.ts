@@ -36,7 +36,7 @@ it("a host that came with a drive less is a warning until an operator accepts it
     const { faults } = nodeDetailSchema.parse(await (await fetch(url)).json()).node;
     return faults.filter(({ kind }) => kind === "node_differs").map(({ summary }) => summary);
   };
-  await expect.poll(differences).toEqual(["has 7 NVMe drives; 3 like nodes have 8 NVMe drives"]);
+  await expect.poll(differences).toEqual(["has 7 NVMe drives; 3 peers have 8 NVMe drives"]);
   const headers = { "content-type": "application/json" };
   expect((await fetch(`${url}/accept`, { method: "POST", headers, body: "{}" })).ok).toBe(true);
   await expect.poll(differences).toEqual([]);

@@ -65,7 +65,7 @@ describe("a key is rotated by SIGHUP on running programs", () => {
     const server = await start("health-server", "server-1", port);
     const agent = await start("node-agent", "agent-1", await freePort());
     const both = [server, agent];
-    await waitFor("the agent's link", async () => (logged(agent, "a connection is open") >= 1 ? true : null));
+    await waitFor("the agent's link", async () => (logged(agent, "connection opened") >= 1 ? true : null));
 
     const rotate = async (keys: readonly string[], times: number): Promise<void> => {
       for (const id of ["server-1", "agent-1"]) keyFile(id, keys);
@@ -87,7 +87,7 @@ describe("a key is rotated by SIGHUP on running programs", () => {
     const late = await start("node-agent", "agent-2", await freePort());
     await waitFor("the refusal", async () => (logged(server, '"reason":"key"') > 0 ? true : null));
     await late.kill("SIGKILL");
-    for (const program of both) expect(logged(program, "a connection has ended")).toBe(0);
+    for (const program of both) expect(logged(program, "connection closed")).toBe(0);
     expect(await agent.kill("SIGTERM")).toBe(0);
     expect(await server.kill("SIGTERM")).toBe(0);
   });
@@ -105,7 +105,7 @@ describe("mutual TLS between running programs", () => {
       ...environment("agent-1", await freePort(), url),
       ...tls("agent-1"),
     });
-    await waitFor("the agent's link", async () => (logged(agent, "a connection is open") >= 1 ? true : null));
+    await waitFor("the agent's link", async () => (logged(agent, "connection opened") >= 1 ? true : null));
     const ca = readFileSync(fixture("authority"), "utf8");
     const status = await new Promise<number | undefined>((resolve, reject) => {
       get(`https://127.0.0.1:${port}/health`, { ca }, (answer) => {
@@ -116,7 +116,7 @@ describe("mutual TLS between running programs", () => {
     expect(status).toBe(200);
     server.process.kill("SIGHUP");
     await waitFor("the reload", async () => (logged(server, '"reloaded"') === 1 ? true : null));
-    expect(logged(agent, "a connection has ended")).toBe(0);
+    expect(logged(agent, "connection closed")).toBe(0);
     expect(await agent.kill("SIGTERM")).toBe(0);
     expect(await server.kill("SIGTERM")).toBe(0);
   });
@@ -169,7 +169,7 @@ describe("mutual TLS between running programs", () => {
       RINGRIFT_MESH_TLS_CERT_FILE: fixture("agent-1"),
     });
     expect(await half.exited).toBe(78);
-    expect(half.output()).toContain("needs RINGRIFT_MESH_TLS_KEY_FILE and RINGRIFT_MESH_TLS_CA_FILE as well");
+    expect(half.output()).toContain("also requires RINGRIFT_MESH_TLS_KEY_FILE and RINGRIFT_MESH_TLS_CA_FILE");
   });
 });
 
@@ -191,7 +191,7 @@ describe("the command line asks a server with mutual TLS", () => {
       ...environment("agent-1", await freePort(), url),
       ...tls("agent-1"),
     });
-    await waitFor("the agent's link", async () => (logged(agent, "a connection is open") >= 1 ? true : null));
+    await waitFor("the agent's link", async () => (logged(agent, "connection opened") >= 1 ? true : null));
     const server = ["--server", `https://127.0.0.1:${port}`];
     const ca = ["--mesh-tls-ca-file", fixture("authority")];
 
@@ -210,7 +210,7 @@ describe("the command line asks a server with mutual TLS", () => {
 
     const untrusted = await ringrift(["status", ...server]);
     expect(untrusted.code).toBe(69);
-    expect(untrusted.output).toContain("not trusted here");
+    expect(untrusted.output).toContain("untrusted CA");
     expect(untrusted.output).toContain("RINGRIFT_MESH_TLS_CA_FILE");
     expect((await ringrift(["check", ...server])).code).toBe(3);
     const plain = await ringrift(["status", "--server", `http://127.0.0.1:${port}`]);
@@ -224,7 +224,7 @@ describe("the command line asks a server with mutual TLS", () => {
       fixture("expired-key"),
     ];
     const old = await ringrift(["status", ...server, ...ca, ...expired]);
-    expect(old).toMatchObject({ code: 78, output: expect.stringContaining("expired.pem has expired") });
+    expect(old).toMatchObject({ code: 78, output: expect.stringContaining("expired.pem expired on") });
   });
 
   it("and is told when the certificate is of another host", async () => {
@@ -238,7 +238,7 @@ describe("the command line asks a server with mutual TLS", () => {
       const { code, output } = await ringrift(ask, { RINGRIFT_MESH_TLS_CA_FILE: fixture("authority") });
       return output.includes("connection refused") ? null : `${code} ${output}`;
     });
-    expect(told).toMatch(/^69 .*another host name/);
-    expect(told).toContain("Use an address that the certificate names");
+    expect(told).toMatch(/^69 .*does not match the hostname/);
+    expect(told).toContain("Use an address listed in the certificate");
   });
 });

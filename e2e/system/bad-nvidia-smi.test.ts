@@ -49,12 +49,12 @@ afterAll(async () => {
 });
 
 const expected: Readonly<Record<string, RegExp>> = {
-  hang: /no answer|hangs in the driver|earlier run/,
+  hang: /timed out|has been hung|previous run/,
   garbage: /no XML|malformed/,
-  half: /cut off/,
-  flood: /more than 4194304 bytes/,
-  "exit:9": /exit code 9|driver does not answer/,
-  "exit:15": /exit code 15|lost/,
+  half: /truncated/,
+  flood: /exceeded 4194304 bytes/,
+  "exit:9": /exited with code 9|driver is not responding/,
+  "exit:15": /exited with code 15|lost/,
 };
 
 async function gpuCheck(url: string): Promise<CheckReport | null> {

@@ -100,7 +100,7 @@ describe("the data directory of one of three servers", () => {
     start(follower);
     expect(await agreedLeader(all, cluster.servers)).toEqual({ id: leader.id, epoch });
     await waitFor("it to keep a vote again", async () =>
-      follower.program.output().includes("votes from now on") ? true : null,
+      follower.program.output().includes("is now a voter") ? true : null,
     );
   });
 
@@ -142,7 +142,7 @@ describe("the data directory of one of three servers", () => {
     expect(() => writeFileSync(ballast, Buffer.alloc(1024 * 1024))).toThrow("ENOSPC");
     expect(await leader.program.kill("SIGTERM")).toBe(0);
     await saysItCannotVote(follower);
-    expect(follower.program.output()).toContain("Make room on the disk of the data directory");
+    expect(follower.program.output()).toContain("Free up disk space for the data directory");
     expect((await fetch(`${follower.url}/health`)).status).toBe(200);
     start(leader);
     // Two of three can vote, and the full one is none of them.

@@ -97,13 +97,13 @@ async function refused(reason: string, nextStep: string): Promise<void> {
 // The steps build on one another.
 describe("two servers and an etcd with users and certificates", () => {
   it("have no leader with a wrong password, and say so", async () => {
-    await refused("does not take the user ringrift with this password", "RINGRIFT_ETCD_PASSWORD_FILE");
+    await refused("rejected the credentials for user ringrift", "RINGRIFT_ETCD_PASSWORD_FILE");
   });
 
   it("have none while the user lacks permission, once the password was put right by SIGHUP", async () => {
     password("right");
     for (const { program } of cluster.servers) program.process.kill("SIGHUP");
-    await refused("does not let the user ringrift read and write", "etcdctl role grant-permission");
+    await refused("denied user ringrift read/write access", "etcdctl role grant-permission");
   });
 
   it("have one as soon as permission is granted", async () => {

@@ -62,7 +62,7 @@ describe("three servers whose leader etcd chooses", () => {
     };
     await move(first);
     // One that differs takes the lead from nobody.
-    await expect.poll(async () => JSON.stringify(await first.status())).toContain("the elector etcd");
+    await expect.poll(async () => JSON.stringify(await first.status())).toContain("the etcd elector");
     await leaderless([first], false);
     expect((await agreedLeader([second, third, ...cluster.agents], [second, third])).epoch).toMatch(/^1\./);
     await move(second);
@@ -139,7 +139,7 @@ describe("three servers whose leader etcd chooses", () => {
     for (const server of cluster.servers) {
       const ready = await fetch(`${server.url}/ready`);
       expect(ready.status).toBe(503);
-      expect(await ready.text()).toContain("etcd has not answered for");
+      expect(await ready.text()).toContain("etcd has not responded for");
     }
     for (const member of lost) member.start();
     const after = await agreedLeader(all, cluster.servers);

@@ -53,7 +53,7 @@ it("on a full disk events wait and can be read, and are stored once there is roo
   rmSync(join(disk, "other"));
   await expect.poll(() => store.problem()).toBeNull();
   expect(await countStored(store)).toBe(3000);
-  expect(problems).toEqual([expect.stringContaining("Free some space on its disk.")]);
+  expect(problems).toEqual([expect.stringContaining("Free up disk space.")]);
 });
 
 it("from a read-only disk, a file that has no hours and no rates yet gives its minutes", async () => {
@@ -95,7 +95,7 @@ it("from a disk that has become read-only, a program that starts reads what is t
   const store = createStore();
   expect((await store.open()).starts).toEqual([{ emitter: "server-1", start: 1, upTo: 100 }]);
   append(store, 101, 110);
-  await expect.poll(() => store.problem()).toContain("10 events wait in memory");
+  await expect.poll(() => store.problem()).toContain("10 events are buffered in memory");
   expect(await store.query({ limit: 1000 })).toHaveLength(110);
   execFileSync("mount", ["-o", "remount,rw", disk]);
   await expect.poll(() => store.problem()).toBeNull();

@@ -63,7 +63,7 @@ describe("the clock beside a real chronyd", () => {
     await room.ready();
     const first = chronyd(room, config("kept.conf", [...common, "port 0", "local stratum 3"]));
     await waitFor("the clock is kept", async () =>
-      (await room.scan("clock")).reason.startsWith("chronyd keeps the clock") ? true : null,
+      (await room.scan("clock")).reason.startsWith("synchronized by chronyd") ? true : null,
     );
     await first.kill("SIGTERM");
 
@@ -72,7 +72,7 @@ describe("the clock beside a real chronyd", () => {
       const report = await room.scan("clock");
       return report.state === "degraded" ? report : null;
     });
-    expect(unkept.reason).toBe("chronyd runs but follows no time source");
+    expect(unkept.reason).toBe("chronyd is running but not synchronized to a time source");
     await lonely.kill("SIGTERM");
 
     chronyd(
@@ -94,7 +94,7 @@ describe("the clock beside a real chronyd", () => {
     });
     expect(wrong).toMatchObject({
       state: "degraded",
-      reason: "The clock is 5.00 s behind the time source of chronyd",
+      reason: "The clock is 5.00 s behind the chronyd time source",
     });
   });
 });
@@ -106,7 +106,7 @@ describe("a host of systemd on which nobody answers", () => {
     await room.start("mkdir", "-p", "/run/systemd/system").exited;
     expect(await room.scan("clock")).toMatchObject({
       state: "unknown",
-      reason: "no known time service runs, and timedatectl does not say whether the clock is kept",
+      reason: "no known time service is running, and timedatectl reports no synchronization status",
     });
   });
 });
@@ -118,19 +118,19 @@ describe("a real containerd", () => {
     expect((await room.scan("container-runtime")).state).toBe("not_applicable");
     const paths = ["--root", join(directory, "root"), "--state", join(directory, "state")];
     const containerd = room.start("containerd", ...paths);
-    await waitFor("containerd answers", async () =>
-      (await room.scan("container-runtime")).reason === "containerd answers" ? true : null,
+    await waitFor("containerd is responding", async () =>
+      (await room.scan("container-runtime")).reason === "containerd is responding" ? true : null,
     );
     containerd.process.kill("SIGSTOP");
     expect(await room.scan("container-runtime")).toMatchObject({
       state: "unhealthy",
-      reason: "containerd does not answer within 2 s",
+      reason: "containerd did not respond within 2 s",
     });
     containerd.process.kill("SIGCONT");
     await containerd.kill("SIGKILL");
     expect(await room.scan("container-runtime")).toMatchObject({
       state: "unhealthy",
-      reason: "containerd does not run: its socket refuses connections",
+      reason: "containerd is not running: connection refused on its socket",
     });
   });
 });
@@ -167,7 +167,7 @@ os.posix_spawn("/bin/true", ["true"], {}, file_actions=[(os.POSIX_SPAWN_OPEN, 0,
       // One look proves nothing, so its state follows with the second.
       return report?.state === "degraded" && report.reason.includes(name) ? report : null;
     });
-    expect(told.reason).toContain("stuck in the kernel");
+    expect(told.reason).toContain("stuck in D state");
     writeFileSync(pipe, "");
     await stuck.exited;
     await waitFor("the check is quiet", async () =>

@@ -172,7 +172,10 @@ it("a change that comes first wins, unless it has nothing to do with the drain",
 
   first = () => kubectl("agent-3", true);
   const refused = await order("agent-3", "drain", { confirmed: true });
-  expect([refused.status, await refused.text()]).toEqual([409, expect.stringContaining("Somebody else")]);
+  expect([refused.status, await refused.text()]).toEqual([
+    409,
+    expect.stringContaining("modified concurrently"),
+  ]);
   expect(await ordered("agent-3", "drain")).toMatchObject({ changed: false, drain: { by: "kubectl" } });
 
   // The kubelet writes now and then.
@@ -204,6 +207,6 @@ it("an API server that hangs is an error after ten seconds, and the next drain w
   kubernetes.program.process.kill("SIGSTOP");
   const refused = await order("agent-1", "drain");
   kubernetes.program.process.kill("SIGCONT");
-  expect([refused.status, await refused.text()]).toEqual([409, expect.stringContaining("no answer in time")]);
+  expect([refused.status, await refused.text()]).toEqual([409, expect.stringContaining("request timed out")]);
   expect(await ordered("agent-1", "drain")).toMatchObject({ changed: true });
 });

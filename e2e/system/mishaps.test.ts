@@ -79,12 +79,12 @@ describe("three servers and two agents", () => {
       return refused > 0 ? true : null;
     });
     expect((await server.status()).nodes.find(({ id }) => id === first.id)?.link).toBe("alive");
-    expect(second.output()).not.toContain("a connection is open");
+    expect(second.output()).not.toContain("connection opened");
     await first.program.kill("SIGKILL");
     // One that was refused looks again within half a minute.
     await waitFor(
       "the second to be taken",
-      async () => (second.output().includes("a connection is open") ? true : null),
+      async () => (second.output().includes("connection opened") ? true : null),
       second.output,
     );
     await waitFor("the name to be alive", async () =>

@@ -52,6 +52,6 @@ it.each([
   const own = join(folder, `ringrift-${uid}`);
   expect(statSync(own)).toMatchObject({ uid, mode: 0o40700 });
   for (const name of ["health-server", "node-agent"]) expect(existsSync(join(own, name))).toBe(true);
-  expect(server.output()).toContain("set RINGRIFT_DATA_DIR");
+  expect(server.output()).toContain("Set RINGRIFT_DATA_DIR");
   expect([await server.kill("SIGTERM"), await agent.kill("SIGTERM")]).toEqual([0, 0]);
 });

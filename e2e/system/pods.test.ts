@@ -135,7 +135,9 @@ describe("the Helm chart without values", { timeout: long }, () => {
     await expect
       .poll(async () => faultsOf(await run("ringrift nodes --json")), { interval: 1000 })
       .toMatchObject({ "gpu-1": [], "gpu-2": [] });
-    expect(await run("kubectl --namespace ringrift logs ringrift-server-0")).not.toContain("others may read");
+    expect(await run("kubectl --namespace ringrift logs ringrift-server-0")).not.toContain(
+      "accessible to other users",
+    );
     expect(await run(manual("Install", 3).split("\n")[0] ?? "")).toMatch(/^\w{40}$/);
   });
 
@@ -159,12 +161,12 @@ describe("the Helm chart without values", { timeout: long }, () => {
   });
 
   it.each([
-    ["server.count=1", "The chart has no value server."],
+    ["server.count=1", "Unknown chart value server."],
     [
       "servers.count=1",
       "1 of 3 servers cannot elect a leader. First run: ringrift servers remove ringrift-server-2;",
     ],
-    ["servers.count=5,servers.listed=3", "new servers do not join by themselves"],
+    ["servers.count=5,servers.listed=3", "new servers do not join automatically"],
     ["agent.runtimeClassName=nvidia", "has no RuntimeClass nvidia"],
   ])("refuses %s", async (value, why) => {
     await expect(run(`${upgrade} --set ${value}`)).rejects.toThrow(why);
@@ -182,7 +184,7 @@ describe("the Helm chart without values", { timeout: long }, () => {
         .sort();
     await expect.poll(subjects).toEqual(hungRuns.map((one) => `job:kubernetes:${idOf(one)}`).sort());
     expect(await run("ringrift job mixtral")).toMatch(
-      /rank 2 in pod mixtral-2-\w+ waits for its data\n +3 ranks wait/,
+      /rank 2 in pod mixtral-2-\w+ is blocked in the data loader\n +3 ranks waiting/,
     );
     const command = /\$ (kubectl logs .*)/.exec(await run("ringrift job of-kubeflow-0"))?.[1] ?? "false";
     expect(await run(command)).toContain("ValueError: bad sample");

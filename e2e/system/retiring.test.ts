@@ -137,7 +137,7 @@ describe("a node that is gone on purpose", () => {
     if (server === undefined) throw new Error("no server");
     expect(await ringrift("retire", "agent-9", "--server", server.url)).toMatchObject({
       code: 1,
-      output: expect.stringContaining("There is no node agent-9"),
+      output: expect.stringContaining("Node agent-9 was not found"),
     });
     expect(await ringrift("retire", "server-2", "--server", server.url)).toMatchObject({
       code: 1,

@@ -54,7 +54,7 @@ it("A drill ends by itself, and only then another one may begin, under another n
   const { drills, after } = createHost();
   const first = drills.begin({ drill: "xid79", seconds: 60 });
   after(50);
-  expect(() => drills.begin({ drill: "xid48", seconds: 60 })).toThrow("gpu-1 has a drill already.");
+  expect(() => drills.begin({ drill: "xid48", seconds: 60 })).toThrow("A drill is already running on gpu-1.");
   expect(after(10).faults).toEqual([]);
   expect(drills.begin({ drill: "xid48", seconds: 60 }).subject).not.toBe(first.subject);
 });

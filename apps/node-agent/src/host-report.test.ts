@@ -243,7 +243,7 @@ describe("the events of a host", () => {
 
   it("hold a driver of GPUs that hangs", () => {
     const { report, events } = withEvents();
-    const hung = createFault("gpu_driver_hung", "node", "nvidia-smi does not answer");
+    const hung = createFault("gpu_driver_hung", "node", "nvidia-smi is not responding");
     report.addOutcome(run("gpu", "unhealthy", hung), start);
     expect(events).toMatchObject([{ name: "GPU_ERROR", data: { gpu: "all", reason: hung.summary } }]);
   });
@@ -259,7 +259,7 @@ describe("the events of a host", () => {
       pid: 4242,
       program: "python3",
       severity: "error",
-      reason: "a memory error that was not contained",
+      reason: "uncontained memory error",
       action: "reset",
       bootId: "boot",
       at: start,

@@ -31,6 +31,6 @@ it("says what is wrong with this node, and names the page of the cluster", async
 
 it("says nothing of the node where reading needs the token", async () => {
   const page = await pageOf(true);
-  expect(page).toContain("Reading needs the API token");
+  expect(page).toContain("API token required");
   expect(page).not.toMatch(/gpu-03|full/);
 });

@@ -55,7 +55,7 @@ it("A folder is as new as its newest file, also one in a sub-folder", async () =
     reason: "newest data 83 min ago; the limit is 60 min; 1 file is dated in the future",
   });
   expect(Math.round(exports?.dataAgeSeconds ?? 0)).toBeCloseTo(5000, -2);
-  expect(lost?.failure?.text).toBe("the folder does not exist");
+  expect(lost?.failure?.text).toBe("directory does not exist");
 });
 
 it("A folder that does not answer is unknown, and costs one process at a time, however many stages need it", async () => {
@@ -70,8 +70,8 @@ it("A folder that does not answer is unknown, and costs one process at a time, h
   await vi.waitFor(
     () =>
       expect(reports()).toMatchObject([
-        { state: "unknown", reason: "the folder does not answer" },
-        { state: "unknown", reason: "the folder does not answer" },
+        { state: "unknown", reason: "timed out reading the directory" },
+        { state: "unknown", reason: "timed out reading the directory" },
       ]),
     10_000,
   );
@@ -92,5 +92,5 @@ it("A command succeeds by its exit code; else its last line says why", async () 
   const of = (name: string) => reports().find(({ stage }) => stage === name);
   expect(of("good")).toMatchObject({ state: "healthy", source: `command ${good}` });
   expect(of("bad")?.failure?.text).toBe("exit code 2: no export since Monday");
-  expect(of("slow")?.failure?.text).toBe("it took longer than 1 s and was ended");
+  expect(of("slow")?.failure?.text).toBe("command timed out after 1 s");
 });

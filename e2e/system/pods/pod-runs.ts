@@ -14,17 +14,17 @@ export const ownLabel = "example.org/run";
 
 /** Without their operators, the pods of JobSet, Kubeflow and Ray are pods with those labels. */
 export const hungRuns: readonly PodRun[] = [
-  { name: "mixtral", pods: 4, label: null, hang: [2, "data", "waits for its data"] },
+  { name: "mixtral", pods: 4, label: null, hang: [2, "data", "is blocked in the data loader"] },
   { name: "of-jobset", pods: 8, label: "jobset.sigs.k8s.io/jobset-name", hang: [5, "sleep", "sleeps"] },
   {
     name: "of-kubeflow",
     pods: 2,
     label: "training.kubeflow.org/job-name",
-    hang: [1, "crash", "has ended: ValueError: bad sample"],
+    hang: [1, "crash", "exited: ValueError: bad sample"],
   },
   { name: "of-ray", pods: 3, label: "ray.io/cluster", hang: [0, "stopped", "is stopped"] },
   { name: "of-user", pods: 3, label: ownLabel, hang: [1, "short", "left its loop at step 20"] },
-  { name: "unlabelled", pods: 2, label: "", hang: [0, "read", "waits for a file or a connection"] },
+  { name: "unlabelled", pods: 2, label: "", hang: [0, "read", "is blocked on a file or socket"] },
 ];
 
 /** What `ringrift jobs` calls it. */

@@ -61,7 +61,7 @@ it("kills a daemon that ignores the stop signal", async () => {
   expect(groupMembers(pid ?? 0)).toEqual([]);
   expect(real.one("deaf")).toMatchObject({
     state: "stopped",
-    reason: "An operator stopped the daemon. It did not end in time and was killed.",
+    reason: "An operator stopped the daemon. It was killed after the stop timeout.",
   });
 });
 
@@ -103,7 +103,7 @@ it("starts a daemon only when its dependencies are ready, and stops it before th
     { name: "worker", command: sh(forever), dependsOn: ["store"] },
     { name: "store", command: sh(forever), liveness: { exec: ["test", "-e", ready], intervalSeconds: 0.05 } },
   ]);
-  await until(() => expect(real.one("store").reason).toContain("start-up grace"));
+  await until(() => expect(real.one("store").reason).toContain("startup grace"));
   expect(real.one("worker")).toMatchObject({
     state: "initializing",
     reason: "waiting for store to be ready",
@@ -141,7 +141,7 @@ it("kills a health check that hangs", async () => {
       liveness: { exec: sh("sleep 1000"), intervalSeconds: 0.02, timeoutSeconds: 0.05, graceSeconds: 0 },
     },
   ]);
-  await until(() => expect(real.one("slow").reason).toContain("took longer than 0.05 s"));
+  await until(() => expect(real.one("slow").reason).toContain("timed out after 0.05 s"));
 });
 
 it("survives a listener that throws and names the daemons there are", async () => {
@@ -152,7 +152,7 @@ it("survives a listener that throws and names the daemons there are", async () =
   });
   await until(() => expect(real.one("a").ready).toBe(true));
   expect(real.told.join("\n")).toContain("listener broke");
-  expect(() => daemons.getDaemonHealth("b")).toThrow('There is no daemon "b"; defined are a.');
+  expect(() => daemons.getDaemonHealth("b")).toThrow('Unknown daemon "b"; available: a.');
 });
 
 it("keeps the last line of a daemon, also without a newline and with broken UTF-8", async () => {

@@ -30,7 +30,9 @@ it("a daemon that leaks is restarted soon after it has crossed its limit, and it
   await vi.waitFor(() => expect(daemons.daemons()[0]?.restarts).toBe(1));
   const [leaking, small] = daemons.daemons();
   const [, used] =
-    /^uses (\d+) MB, more than its limit of 100 MB, and goes on growing$/.exec(leaking?.lastExit ?? "") ?? [];
+    /^memory usage of (\d+) MB exceeds the 100 MB limit and is still growing$/.exec(
+      leaking?.lastExit ?? "",
+    ) ?? [];
   // Three samples five seconds apart would have let it have 600 MB more.
   expect(Number(used)).toBeLessThan(400);
   expect(small).toMatchObject({ state: "running", restarts: 0 });

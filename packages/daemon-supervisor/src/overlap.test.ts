@@ -160,7 +160,9 @@ it("runs no further copy of a health check that cannot be killed", async () => {
   const daemons = await startedWithCheck(`echo $$ >> ${file}; exec sleep 1000`, { timeoutSeconds: 0.05 });
   nextEndFails();
   const pid = await fileNumber(file);
-  await until(() => expect(daemons.daemons()[0]?.reason).toContain(`earlier check still runs: pid ${pid}`));
+  await until(() =>
+    expect(daemons.daemons()[0]?.reason).toContain(`previous check is still running: pid ${pid}`),
+  );
   await pause(100);
   expect(readFileSync(file, "utf8").trim()).toBe(String(pid));
   process.kill(-pid, "SIGKILL");

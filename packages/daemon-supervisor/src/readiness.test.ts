@@ -57,7 +57,7 @@ it("by notification comes before dependents start, and a silent watchdog restart
     dependsOn: [a]
 `);
   await until(() => expect(daemons.daemons()).toMatchObject([{ reason: "busy" }, { state: "running" }]));
-  await until(() => expect(daemons.daemons()[0]?.lastExit).toBe("watchdog: no sign of life for 0.3 s"));
+  await until(() => expect(daemons.daemons()[0]?.lastExit).toBe("watchdog timeout: no keepalive for 0.3 s"));
 });
 
 it("by log line comes when the line is written", async () => {
@@ -67,7 +67,7 @@ it("by log line comes when the line is written", async () => {
     readiness: { logLine: "^serving on [0-9]+$" }
 `);
   await until(() =>
-    expect(daemons.daemons()).toMatchObject([{ state: "running", reason: 'wrote "serving on 80"' }]),
+    expect(daemons.daemons()).toMatchObject([{ state: "running", reason: 'logged "serving on 80"' }]),
   );
 });
 
@@ -80,7 +80,7 @@ it("never said is a failed start at its time-out, and dependents stay down", asy
     command: [sleep, "1000"]
     dependsOn: [a]
 `);
-  await until(() => expect(daemons.daemons()[0]?.lastExit).toBe("not ready within 0.2 s of its start"));
+  await until(() => expect(daemons.daemons()[0]?.lastExit).toBe("not ready within 0.2 s of starting"));
   expect(daemons.daemons()[1]).toMatchObject({ state: "initializing", reason: "waiting for a to be ready" });
 });
 

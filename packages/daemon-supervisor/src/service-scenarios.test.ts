@@ -43,7 +43,7 @@ describe("a service inside the process", () => {
     await pass(11_000);
     expect(sick.starts).toHaveLength(2);
     expect(virtual.manager.daemons()[0]?.lastExit).toBe(
-      "health check failed 3 times in a row: says it is not well",
+      "health check failed 3 times in a row: reported unhealthy",
     );
   });
 
@@ -60,7 +60,7 @@ describe("a service inside the process", () => {
       await virtual.start();
       await pass(30_000);
       expect(virtual.manager.getDaemonHealth("d").status).toBe("degraded");
-      expect(virtual.manager.daemons()[0]?.reason).toMatch(/boom|no answer in 5 s/);
+      expect(virtual.manager.daemons()[0]?.reason).toMatch(/boom|timed out after 5 s/);
       await pass(100_000);
       expect(daemon.starts.length).toBeGreaterThan(1);
       await virtual.manager.stop();
@@ -77,7 +77,7 @@ describe("a service inside the process", () => {
     await pass(2_000);
     await restart;
     expect(virtual.state("deaf")).toBe("stuck");
-    expect(virtual.manager.daemons()[0]?.reason).toBe("could not be killed: its stop() has not returned");
+    expect(virtual.manager.daemons()[0]?.reason).toBe("could not be killed: stop() has not returned");
     expect(virtual.state("fine")).toBe("running");
     await pass(57_000);
     expect(deaf.starts).toHaveLength(1);
@@ -143,7 +143,7 @@ describe("a job", () => {
     expect(job.starts).toHaveLength(1);
     job.crash();
     await pass(10);
-    expect(virtual.manager.daemons()[0]?.reason).toContain("(2 skipped while it ran)");
+    expect(virtual.manager.daemons()[0]?.reason).toContain("(2 skipped during the previous run)");
   });
 
   it("runs at its time by the wall clock, though that was set meanwhile", async () => {

@@ -81,7 +81,7 @@ describe("when the supervisor's own loop stood still", () => {
     await pass(1_000);
     expect(ends).toEqual([]);
     await pass(9_000);
-    expect(ends).toEqual(["watchdog: no sign of life for 10 s"]);
+    expect(ends).toEqual(["watchdog timeout: no keepalive for 10 s"]);
     await watch.end();
   });
 

@@ -37,17 +37,17 @@ it("is named with its cause and the time of the next try, and is no crash", asyn
   );
   closeSync(writer);
   expect(reasons).toEqual({
-    busy: `program ${busy} is being written (ETXTBSY); trying again in N s`,
-    missing: "program no-such-program-here not found; trying again in N s",
-    folder: `working directory ${join(real.folder, "nowhere")} does not exist; trying again in N s`,
-    forbidden: `program ${real.folder} may not be executed (EACCES); trying again in N s`,
-    interpreter: `the interpreter that program ${script} names in its first line is not found; trying again in N s`,
+    busy: `executable ${busy} is open for writing (ETXTBSY); retrying in N s`,
+    missing: "executable no-such-program-here not found; retrying in N s",
+    folder: `working directory ${join(real.folder, "nowhere")} does not exist; retrying in N s`,
+    forbidden: `permission denied to execute ${real.folder} (EACCES); retrying in N s`,
+    interpreter: `interpreter in the shebang line of ${script} not found; retrying in N s`,
     // Only another definition helps.
-    large: "could not start /bin/sh: its arguments and environment are too large",
+    large: "failed to start /bin/sh: arguments and environment are too large",
   });
   await until(() => expect(real.one("missing").reason).toMatch(/in [24] s$/));
   expect(real.one("missing").restarts).toBe(0);
-  expect(real.one("large").reason).not.toContain("again");
+  expect(real.one("large").reason).not.toContain("retrying");
   // Once, and not at every try.
   expect(real.names("missing")).toEqual(["DAEMON_FAILED", "COORDINATOR_UNHEALTHY"]);
 });
@@ -70,7 +70,7 @@ it("ends soon after a deployment: a program or folder that was away is found aga
   await until(() => expect(real.one("replaced").state).toBe("running"));
   rmSync(program);
   await until(() => expect(real.one("replaced")).toMatchObject({ state: "start_refused", critical: true }));
-  expect(real.one("replaced").reason).toMatch(/^program .* not found; trying again in/);
+  expect(real.one("replaced").reason).toMatch(/^executable .* not found; retrying in/);
   deploy();
   mkdirSync(folder);
   await until(() => expect(real.manager.daemons().map(({ state }) => state)).toEqual(["running", "running"]));
@@ -83,7 +83,7 @@ it("of a job is made up for when its program comes soon", async () => {
   const soon = new Date(Date.now() + 2_000);
   const cron = `${soon.getUTCSeconds()} ${soon.getUTCMinutes()} ${soon.getUTCHours()} * * *`;
   await real.start([{ name: "job", command: [program], schedule: { cron, timeZone: "UTC" } }]);
-  await until(() => expect(real.one("job").reason).toContain("not found; trying again in"));
+  await until(() => expect(real.one("job").reason).toContain("not found; retrying in"));
   writeFileSync(`${program}.new`, `#!/bin/sh\necho run >> ${real.folder}/runs\n`, { mode: 0o755 });
   renameSync(`${program}.new`, program);
   await until(() => expect(real.one("job").reason).toMatch(/^exited with code 0; next run at/));
@@ -113,9 +113,7 @@ it.runIf(process.getuid?.() === 0)(
     try {
       await daemons.start();
       await until(() =>
-        expect(daemons.daemons()[0]?.lastExit).toBe(
-          "could not start sleep: no more processes are allowed (EAGAIN)",
-        ),
+        expect(daemons.daemons()[0]?.lastExit).toBe("failed to start sleep: process limit reached (EAGAIN)"),
       );
     } finally {
       limit(before);

@@ -49,7 +49,7 @@ const silent = "exec sleep 1000";
 /** Signs of life until the file is there. */
 const pinging = (): string =>
   `i=0; while [ ! -e ${folder}/hush ]; do i=$((i+1)); printf "WATCHDOG=1\\nSTATUS=$i\\n" >&3; sleep 0.05; done; ${silent}`;
-const overdue = "watchdog: no sign of life for 0.5 s";
+const overdue = "watchdog timeout: no keepalive for 0.5 s";
 
 async function started(
   one: Record<string, unknown>,
@@ -137,7 +137,7 @@ it("a sign of life from what an earlier run left behind does not count for the n
   const old = openSync(`/proc/${pid}/fd/3`, "r+");
   pings = setInterval(() => writeSync(old, "WATCHDOG=1\n"), 100);
   process.kill(pid, "SIGKILL");
-  await until(() => expect(seen(daemons)?.lastExit).toBe("watchdog: no sign of life for 1 s"));
+  await until(() => expect(seen(daemons)?.lastExit).toBe("watchdog timeout: no keepalive for 1 s"));
   clearInterval(pings);
   closeSync(old);
 });
@@ -159,5 +159,5 @@ it("the signs of life of a daemon are heard by the supervisor that takes it over
   await until(() => expect(Number(seen(daemons)?.reason)).toBeGreaterThan(heard));
   expect(seen(daemons)).toMatchObject({ state: "running", pid, restarts: 0 });
   writeFileSync(join(folder, "hush"), "");
-  await until(() => expect(seen(daemons)?.lastExit).toBe("watchdog: no sign of life for 2 s"));
+  await until(() => expect(seen(daemons)?.lastExit).toBe("watchdog timeout: no keepalive for 2 s"));
 });

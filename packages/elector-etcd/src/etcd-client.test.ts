@@ -30,7 +30,7 @@ const refusing = "http://127.0.0.1:1";
 describe("a request to etcd", () => {
   it.each([
     ["refuses connections", async () => refusing],
-    ["does not answer", () => endpoint(() => undefined)],
+    ["is not responding", () => endpoint(() => undefined)],
     ["answers 503", () => endpoint((_, response) => response.writeHead(503).end("no leader"))],
     ["resets", () => endpoint((request) => request.socket.destroy())],
     ["answers without end", () => endpoint((_, response) => void response.write("x".repeat(70_000)))],
@@ -54,7 +54,7 @@ describe("a request to etcd", () => {
     const tired = await endpoint((_, response) => response.writeHead(503).end("etcdserver: no leader"));
     await expect(client(refusing, tired).post("/v3/kv/txn", {}, never)).rejects.toMatchObject({
       code: "ETCD_UNREACHABLE",
-      message: expect.stringContaining("answered 503: etcdserver: no leader"),
+      message: expect.stringContaining("HTTP 503: etcdserver: no leader"),
       nextStep: expect.stringContaining(`${refusing}, ${tired}`),
     });
   });

@@ -125,7 +125,7 @@ describe("a client tells apart", () => {
     clients.push(client);
     const answer = await client.ask(url, { method: "GET", signal: AbortSignal.timeout(5_000) });
     expect(answer.status).toBe(302);
-    await expect(readBody(answer, 1_000)).rejects.toThrow(/longer than 1000 bytes/);
+    await expect(readBody(answer, 1_000)).rejects.toThrow(/exceeds 1000 bytes/);
   });
 });
 
@@ -133,12 +133,12 @@ describe("files of a client are refused, by name, when", () => {
   const none = { caFile: null, certFile: null, keyFile: null };
 
   it.each([
-    [{ caFile: "/nowhere/ca.pem" }, /ca\.pem cannot be read/],
-    [{ certFile: file("expired"), keyFile: file("expired-key") }, /expired\.pem has expired/],
-    [{ certFile: file("agent-1"), keyFile: file("server-1-key") }, /server-1-key\.pem does not fit/],
-    [{ certFile: file("agent-1"), keyFile: "/dev/null" }, /null does not fit/],
-    [{ certFile: file("agent-1") }, /agent-1\.pem is given without its key/],
-    [{ keyFile: file("agent-1-key") }, /agent-1-key\.pem is given without its certificate/],
+    [{ caFile: "/nowhere/ca.pem" }, /Failed to read .*ca\.pem/],
+    [{ certFile: file("expired"), keyFile: file("expired-key") }, /expired\.pem expired on/],
+    [{ certFile: file("agent-1"), keyFile: file("server-1-key") }, /server-1-key\.pem does not match/],
+    [{ certFile: file("agent-1"), keyFile: "/dev/null" }, /null does not match/],
+    [{ certFile: file("agent-1") }, /agent-1\.pem was specified without its key/],
+    [{ keyFile: file("agent-1-key") }, /agent-1-key\.pem was specified without its certificate/],
   ])("%j", (files, message) => {
     expect(() => loadClientTls({ ...none, ...files })).toThrow(message);
   });
@@ -147,7 +147,7 @@ describe("files of a client are refused, by name, when", () => {
     const directory = mkdtempSync(join(tmpdir(), "ringrift-http-"));
     const caFile = join(directory, "ca.pem");
     writeFileSync(caFile, "hello");
-    expect(() => loadClientTls({ ...none, caFile })).toThrow(/ca\.pem holds no certificate/);
+    expect(() => loadClientTls({ ...none, caFile })).toThrow(/No valid certificate in .*ca\.pem/);
     rmSync(directory, { recursive: true });
   });
 });

@@ -84,7 +84,7 @@ describe("a server whose leader another back end chooses", () => {
     await eventually("it is named", () => [old, other, moved].every((node) => problemAt(node) !== null));
     for (const node of [old, other, moved])
       expect(problemAt(node)).toEqual({
-        summary: "server-3 has the elector etcd, and the others the elector mesh",
+        summary: "server-3 has the etcd elector, but the other servers have the mesh elector",
         action: "Set RINGRIFT_ELECTOR=mesh on server-3, and restart it.",
       });
     await sleep(2000);
@@ -94,7 +94,7 @@ describe("a server whose leader another back end chooses", () => {
     await other.mesh.stop();
     await cluster.server(2, { elector: outerElector("v3", { generation: 2, term: 1 }, () => false) });
     await eventually("it has heard of the other elector", () =>
-      (old.mesh.status().elector?.detail ?? "").includes("moved on to the elector etcd"),
+      (old.mesh.status().elector?.detail ?? "").includes("switched to the etcd elector"),
     );
     expect(old.mesh.status().leaderId).toBeNull();
     expect(() => old.mesh.assertLeader()).toThrow(expect.objectContaining({ code: "NOT_LEADER" }));

@@ -60,7 +60,7 @@ describe.concurrent("an operator's change of the list", () => {
 
     const { mesh } = await cluster.start(dead, [1, 2, 3]);
     const own = (): unknown => mesh.status().servers?.find(({ isSelf }) => isSelf)?.problem?.summary;
-    await eventually("it knows that it was removed", () => /is not in the list/.test(String(own())));
+    await eventually("it knows that it was removed", () => /is not in the server list/.test(String(own())));
     expect(cluster.leader()).toBe(leader);
     expect(cluster.overlaps).toEqual([]);
   });
@@ -74,7 +74,7 @@ describe.concurrent("an operator's change of the list", () => {
     const moved = await cluster.start(4, [], { self: "v3", nodeId: "server-3", servers });
     await expect
       .poll(() => cluster.node(1).mesh.status().servers?.[2]?.problem?.action)
-      .toBe(`If it has moved, run \`ringrift servers replace server-3 ${cluster.url(4)}\`.`);
+      .toBe(`If its address has changed, run \`ringrift servers replace server-3 ${cluster.url(4)}\`.`);
     await cluster.node(1).mesh.changeServers({ remove: "v3", add: cluster.url(4) });
     await eventually("it has the decisions", () => moved.mesh.status().agreed?.value === "receiver silence");
     await eventually("all have the address", () => cluster.node(2).mesh.servers()[2]?.url === cluster.url(4));
@@ -116,13 +116,13 @@ describe.concurrent("an operator's change of the list", () => {
     await cluster.start(4, [4], { clusterId: "other" });
     const { mesh } = cluster.node(1);
     for (const [change, code, text] of [
-      [{ remove: "server-9" }, "SERVER_UNKNOWN", "No server of the list is called server-9"],
+      [{ remove: "server-9" }, "SERVER_UNKNOWN", "No server in the list is named server-9"],
       [{ add: "http://a" }, "BAD_SERVERS", "not a WebSocket URL"],
-      [{ add: cluster.url(5) }, "SERVER_NOT_READY", "No server answers"],
-      [{ add: cluster.url(4) }, "SERVER_NOT_READY", "refuse each other"],
-      [{ remove: "server-2" }, "SERVERS_UNSAFE", "server-3 does not answer"],
-      [{ remove: "server-3", add: cluster.url(2) }, "BAD_SERVERS", "server-2 is in the list already"],
-      ["reset", "SERVERS_UNSAFE", "have a leader"],
+      [{ add: cluster.url(5) }, "SERVER_NOT_READY", "No server is responding"],
+      [{ add: cluster.url(4) }, "SERVER_NOT_READY", "was rejected"],
+      [{ remove: "server-2" }, "SERVERS_UNSAFE", "server-3 is not responding"],
+      [{ remove: "server-3", add: cluster.url(2) }, "BAD_SERVERS", "server-2 is already in the server list"],
+      ["reset", "SERVERS_UNSAFE", "still has a leader"],
     ] as const)
       await expect(mesh.changeServers(change)).rejects.toMatchObject({
         code,
@@ -130,7 +130,7 @@ describe.concurrent("an operator's change of the list", () => {
       });
     await cluster.start(5, [1], { heartbeatIntervalMs: 300 });
     await expect(mesh.changeServers({ add: cluster.url(5) })).rejects.toThrow(
-      "server-5 has a heartbeat every 0.3 s",
+      "server-5 has a 0.3 s heartbeat interval",
     );
     expect(mesh.servers()).toEqual(cluster.list([1, 2, 3]));
   });
@@ -143,7 +143,7 @@ describe.concurrent("an operator's change of the list", () => {
     await cluster.form([1, 2, 3]);
     const { mesh } = await cluster.start(4, [4]);
     await expect(mesh.changeServers({ add: cluster.url(1) })).rejects.toMatchObject({
-      message: "server-1 belongs to another cluster, of 3 servers; nothing was changed.",
+      message: "server-1 belongs to another cluster with 3 servers; nothing was changed.",
       nextStep: expect.stringContaining(`run on server-1: \`ringrift servers add ${cluster.url(4)}\``),
     });
     expect(mesh.status().servers?.map(({ voter }) => voter)).toEqual(["v4"]);

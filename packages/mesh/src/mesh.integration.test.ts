@@ -22,7 +22,7 @@ describe("a cluster of one server", () => {
     const agent = await cluster.agent(1);
     await eventually("the agent knows the leader", () => agent.mesh.status().leaderId === "server-1");
     expect(agent.mesh.status()).toMatchObject({ isLeader: false, quorum: { held: true, have: 1, need: 1 } });
-    expect(() => agent.mesh.assertLeader()).toThrow(/never leads/);
+    expect(() => agent.mesh.assertLeader()).toThrow(/cannot be the leader/);
   });
 
   it("leaves an agent without it knowing neither leader nor quorum", async () => {

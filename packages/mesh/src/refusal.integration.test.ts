@@ -326,13 +326,13 @@ describe("a server tells its listeners why an agent is refused", () => {
   });
 
   it.each([
-    ["it signs with key k0, which the servers do not hold", keyed("k0")],
-    ["it signs with another key k1 than the servers hold", keyed("k1")],
-    ["it signs with no key", { credentials: { keyring: null, tls: null } }],
-    ["it belongs to the cluster lab, not to test", { clusterId: "lab" }],
-    ["it belongs to the cluster (unreadable), not to test", { clusterId: "<!channel> click here" }],
+    ["unknown key k0", keyed("k0")],
+    ["key k1 does not match the servers' key", keyed("k1")],
+    ["no key presented", { credentials: { keyring: null, tls: null } }],
+    ["wrong cluster ID lab (expected test)", { clusterId: "lab" }],
+    ["wrong cluster ID (unreadable) (expected test)", { clusterId: "<!channel> click here" }],
     [
-      "it runs version 9.0.0, which has no protocol in common with the servers",
+      "version 9.0.0 is incompatible with the servers",
       { programVersion: "9.0.0", versions: { oldest: 99, newest: 99 } },
     ],
   ])("%s", async (why, changes) => {
@@ -342,7 +342,7 @@ describe("a server tells its listeners why an agent is refused", () => {
       {
         nodeId: "intruder",
         address: "127.0.0.1",
-        fault: { kind: "agent_refused", summary: `its agent is refused: ${why}` },
+        fault: { kind: "agent_refused", summary: `agent rejected: ${why}` },
       },
     ]);
   });
@@ -352,7 +352,7 @@ describe("a server tells its listeners why an agent is refused", () => {
     server.mesh.reload({ keyring: parseKeyring(`k2:${secret}\nk0:${secret}:2020-01-01`, "test"), tls: null });
     await intruder(keyed("k0"));
     await eventually("a refusal is told", () => refusals().length > 0);
-    expect(refusals()[0]?.fault.summary).toContain("key k0, which has expired by the servers' clock");
+    expect(refusals()[0]?.fault.summary).toContain("key k0 has expired according to the server clock");
   });
 
   it("its name is taken, from whichever address, but only with a proof", async () => {

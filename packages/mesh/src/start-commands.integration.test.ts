@@ -27,7 +27,7 @@ describe.concurrent("servers that are started with a new list", () => {
     await cluster.form([1]);
     await cluster.stop(1);
     for (const number of [2, 3]) await cluster.start(number, three);
-    await eventually("they have a leader", () => cluster.leader() > 0);
+    await eventually("they leader elected", () => cluster.leader() > 0);
     await cluster.node(2).mesh.propose("meanwhile");
     await cluster.start(1, three);
     await cluster.settled(three, "meanwhile receiver silence");
@@ -73,8 +73,8 @@ describe.concurrent("a server with a wrong list or data folder", () => {
   });
 
   it.for([
-    ["server-1", "server-1 runs under the new id new, and does not vote"],
-    ["another", "server-1 has given its address to another, which does not vote"],
+    ["server-1", "server-1 is running with the new ID new and is not a voter"],
+    ["another", "server-1 was replaced at its address by another, which is not a voter"],
   ] as const)(
     "does not lead alone at its old address under a new id: %s",
     async ([nodeId, summary], context) => {
@@ -159,7 +159,7 @@ describe.concurrent("a server with a wrong list or data folder", () => {
     await cluster.stop(1);
     for (const number of [2, 3]) await cluster.stop(number, "lost");
     for (const number of [2, 3]) await cluster.start(number, three);
-    await eventually("they have a leader", () => cluster.leader() > 0);
+    await eventually("they leader elected", () => cluster.leader() > 0);
     await cluster.start(1, three);
     await cluster.settled(three);
   });
@@ -204,13 +204,13 @@ describe.concurrent("a server that is set otherwise than the majority", () => {
   it.for([
     [
       { clusterId: "other" },
-      "the cluster id other, and the others the cluster id test",
+      "cluster ID other, but the other servers have cluster ID test",
       "RINGRIFT_CLUSTER_ID=test",
     ],
-    [{ keyring }, "another key than the others", "Copy the key file"],
+    [{ keyring }, "a different cluster key", "Copy the cluster key file"],
     [
       { heartbeatIntervalMs: 300 },
-      "a heartbeat every 0.3 s, and the others a heartbeat every 0.2 s",
+      "a 0.3 s heartbeat interval, but the other servers have a 0.2 s heartbeat interval",
       "INTERVAL=0.2",
     ],
   ] as const)("is named on all of them, and does not lead: %$", async ([changes, has, action], context) => {

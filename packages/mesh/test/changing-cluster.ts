@@ -58,7 +58,7 @@ export class ChangingCluster {
 
   node(number: number): LocalNode {
     const node = this.#running.get(number);
-    if (node === undefined) throw new Error(`server ${number} does not run`);
+    if (node === undefined) throw new Error(`server ${number} is not running`);
     return node;
   }
 

@@ -38,13 +38,13 @@ describe("ReadingsExporter", () => {
     ]);
     expect(text).toBe(
       [
-        "# HELP ringrift_coffee_litres A value that a check of the node reports.",
+        "# HELP ringrift_coffee_litres Metric reported by a node check.",
         "# TYPE ringrift_coffee_litres gauge",
         'ringrift_coffee_litres{node="c"} 2',
         "# HELP ringrift_dropped_total Items dropped because a limit was reached, by kind.",
         "# TYPE ringrift_dropped_total counter",
         'ringrift_dropped_total{what="series"} 0',
-        "# HELP ringrift_gpu_power_watts Power that the GPU draws; some GPUs report an average.",
+        "# HELP ringrift_gpu_power_watts GPU power draw (averaged on some models).",
         "# TYPE ringrift_gpu_power_watts gauge",
         'ringrift_gpu_power_watts{gpu="0",node="a"} 300',
         'ringrift_gpu_power_watts{gpu="0",node="b"} 0',

@@ -39,7 +39,7 @@ async function passedOnBy(
       const next = left.shift() ?? [];
       const judgement =
         typeof next === "string"
-          ? { faults: [], absence: next, reason: "no answer" }
+          ? { faults: [], absence: next, reason: "no response" }
           : { faults: next, reason: "fine" };
       return toFinding("disk-io", "", judgement, now, now);
     },
@@ -68,7 +68,7 @@ describe("a fault", () => {
     expect(severities(outcomes)).toEqual(["disk:a info", "", "disk:a info", "disk:a warning"]);
     expect(outcomes.map(({ report }) => report.state)).toEqual(["healthy", "healthy", "healthy", "degraded"]);
     expect(outcomes[0]?.report).toMatchObject({ reason: "Disk a is slow", details: { seen: "degraded" } });
-    expect(outcomes[0]?.faults[0]?.evidence).toBe("Seen in 1 of the 2 looks in a row that confirm it");
+    expect(outcomes[0]?.faults[0]?.evidence).toBe("Awaiting confirmation: seen in 1 of 2 consecutive runs");
   });
 
   it("goes on at once where it was open before a restart, and one that was not confirmed does not", async () => {
@@ -166,12 +166,12 @@ describe("a check that gives no result", () => {
       "check:disk-io info",
       "disk:a warning",
     ]);
-    expect(outcomes[1]?.report).toMatchObject({ state: "unknown", reason: "no answer" });
+    expect(outcomes[1]?.report).toMatchObject({ state: "unknown", reason: "no response" });
   });
 
   it("while the agent itself is late says nothing of the host, and looks again soon", async () => {
     const [whole] = await passedOnBy({ isLate: true }, "unknown");
-    const reason = "The agent itself was too slow to check. It checks again soon.";
+    const reason = "The check timed out because the agent was overloaded. It will be retried shortly.";
     expect(whole).toMatchObject({ faults: [], lookAgainSeconds: 15, report: { state: "unknown", reason } });
     const late = await passedOnBy({ isLate: true, openBefore: [slow("c")] }, [unread, slow("a")]);
     expect(severities(late)).toEqual(["disk:c warning, disk:a info"]);
@@ -193,7 +193,7 @@ describe("a check that gives no result", () => {
 });
 
 it("A check that got no answer says itself when it is asked again", async () => {
-  const judgement = { faults: [], absence: "unknown", reason: "no answer" } as const;
+  const judgement = { faults: [], absence: "unknown", reason: "no response" } as const;
   const run = async () => ({ ...toFinding("gpu", "", judgement, 0, 0), lookAgainSeconds: 22 });
   const probe = { name: "gpu", timeoutSeconds: 1, run } as unknown as Probe;
   expect((await watchedProbe(probe, { nowSeconds: () => 0 }).run()).lookAgainSeconds).toBe(22);

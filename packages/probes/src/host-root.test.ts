@@ -89,7 +89,7 @@ describe("the mounts of a host below another folder", () => {
       { mountPoint: "/gone" },
       { mountPoint: "/scratch", room: expect.any(String) },
     ]);
-    expect(report.reason).toContain("The free space of /gone could not be read");
+    expect(report.reason).toContain("Failed to read free space on /gone");
   });
 
   it("are found among those of a container where the first process hides its own", () => {
@@ -132,7 +132,7 @@ describe("the checks of a host below another folder", () => {
       },
     );
     expect((await run("machine")).report.details).toMatchObject({ distribution: "Host Linux 7" });
-    expect((await run("services")).faults).toEqual(["slurmd.service is enabled but does not run"]);
+    expect((await run("services")).faults).toEqual(["slurmd.service is enabled but not running"]);
     expect((await run("network")).report.readings).toContainEqual(
       expect.objectContaining({ labels: { interface: "eno1", direction: "receive" } }),
     );
@@ -144,6 +144,6 @@ describe("the checks of a host below another folder", () => {
     const server = createServer((socket) => socket.end("HTTP/1.0 200 OK\r\n\r\nOK"));
     await new Promise<void>((resolve) => server.listen(join(root, "run/podman/podman.sock"), resolve));
     onTestFinished(() => void server.close());
-    expect((await run("container-runtime")).report.reason).toBe("docker answers");
+    expect((await run("container-runtime")).report.reason).toBe("docker is responding");
   });
 });

@@ -36,28 +36,28 @@ describe("a judgement", () => {
   });
 
   it("that nothing could be read for is unknown, and that is a fault of the check", () => {
-    const { faults, report } = find({ absence: "unknown", reason: "no answer", action: "Reboot." });
-    expect(report).toMatchObject({ state: "unknown", reason: "no answer" });
+    const { faults, report } = find({ absence: "unknown", reason: "no response", action: "Reboot." });
+    expect(report).toMatchObject({ state: "unknown", reason: "no response" });
     expect(faults).toMatchObject([
       {
         kind: "check_gave_no_result",
         subject: "check:disks",
-        summary: "Check disks gave no result: no answer",
+        summary: "Check disks unavailable: no response",
         action: "Reboot.",
       },
     ]);
   });
 
   it("that another check explains is unknown, without a fault of its own", () => {
-    const { faults, report } = find({ absence: "unknown", reason: "no answer", reportedBy: "gpu" });
-    expect(report).toMatchObject({ state: "unknown", reason: "no answer; see the check gpu" });
+    const { faults, report } = find({ absence: "unknown", reason: "no response", reportedBy: "gpu" });
+    expect(report).toMatchObject({ state: "unknown", reason: "no response; see the gpu check" });
     expect(faults).toEqual([]);
   });
 
   it("that knows only a part has its faults and the missing part", () => {
-    const { faults, report } = find({ faults: [full], absence: "unknown", reason: "no answer" });
+    const { faults, report } = find({ faults: [full], absence: "unknown", reason: "no response" });
     expect(report.state).toBe("unhealthy");
-    expect(report.reason).toBe("/ is full: 0 of 7.0 TiB free; Check disks gave no result: no answer");
+    expect(report.reason).toBe("/ is full: 0 of 7.0 TiB free; Check disks unavailable: no response");
     expect(faults.map(({ subject }) => subject)).toEqual(["mount:/", "check:disks"]);
   });
 

@@ -35,7 +35,7 @@ it("tells a program that is not there from one that may not be run", async () =>
 });
 
 it("takes no answer from a shell that could start nothing", async () => {
-  const reason = "it could start nothing: no more processes are allowed (EAGAIN)";
+  const reason = "failed to start a subprocess: process limit reached (EAGAIN)";
   const dash = addProgram("dash-script", 0o755, "echo 'sh: 1: Cannot fork' >&2; exit 2");
   expect(await run(dash)).toEqual({ kind: "failed", reason });
   const bash = addProgram(

@@ -65,7 +65,7 @@ describe("runProbe", () => {
         kind: "check_gave_no_result",
         subject: "check:memory",
         severity: "warning",
-        summary: "Check memory gave no result: no such file",
+        summary: "Check memory unavailable: no such file",
         action: "Mount it.",
         alertAfterSeconds: 300,
       },
@@ -99,7 +99,7 @@ describe("runProbe", () => {
     await vi.advanceTimersByTimeAsync(5000);
     expect(await first).toMatchObject({ report: { state: "unknown", details: { hung: true } }, gpus: null });
     expect(aborted).toBe(true);
-    expect((await runProbe(probe, now)).report.reason).toContain("is not finished");
+    expect((await runProbe(probe, now)).report.reason).toContain("is still in progress");
     expect(calls).toBe(1);
     finish(fine);
     await vi.advanceTimersByTimeAsync(0);

@@ -28,7 +28,7 @@ const crashLoop = {
   subject: "daemon:trainer",
   severity: "warning",
   summary: "Daemon trainer crashed 5 times in 2 minutes",
-  action: "Read its last output: ringrift logs trainer",
+  action: "Check the daemon's logs: ringrift logs trainer",
   evidence: "Last exit: exited with code 1",
   alertAfterSeconds: 60,
 };
@@ -90,7 +90,7 @@ it("What the host lacks to check its daemons is one fault for all, until a minut
     subject: "check:daemons",
     severity: "warning",
     summary: "12 daemons could not be checked: too many open files (EMFILE)",
-    evidence: "Within the last minute: d0, d1, d2, d3, d4, d5, d6, d7, d8, d9 and 2 more.",
+    evidence: "Affected in the last minute: d0, d1, d2, d3, d4, d5, d6, d7, d8, d9 and 2 more.",
   });
   expect(daemonFaults([daemon.health(now + 60_000)])).toEqual([]);
 });
@@ -105,9 +105,9 @@ it("Daemons that the host has no process for are one fault too, critical when on
   const healths = [daemon, critical].map((one) => one.health(now));
   expect(healths[0]).toMatchObject({
     state: "restarting",
-    reason: "could not start train; trying again in 1 s",
+    reason: "could not start train; retrying in 1 s",
   });
-  const summary = "2 daemons could not start: no more processes are allowed (EAGAIN)";
+  const summary = "2 daemons failed to start: process limit reached (EAGAIN)";
   expect(daemonFaults(healths)).toMatchObject([
     { kind: "daemon_not_started", subject: "daemons", severity: "critical", summary },
   ]);
@@ -124,15 +124,15 @@ it("A single crash that is followed by a restart is no fault", () => {
 it("A daemon whose program is missing is a fault with the reason", () => {
   const daemon = trainer({ critical: true });
   daemon.starting(now, false);
-  daemon.notStarted({ reason: "program train not found", isFinal: false, shortage: null }, now, 0.5);
+  daemon.notStarted({ reason: "executable train not found", isFinal: false, shortage: null }, now, 0.5);
   expect(daemonFaults([daemon.health(now)])).toMatchObject([
     {
       kind: "daemon_not_started",
       subject: "daemon:trainer",
       severity: "critical",
-      summary: "Daemon trainer cannot start: program train not found",
-      action: "Correct the cause. To start it at once, run: ringrift daemon start trainer",
-      evidence: "program train not found; trying again in 1 s",
+      summary: "Daemon trainer failed to start: executable train not found",
+      action: "Fix the cause. To retry immediately, run: ringrift daemon start trainer",
+      evidence: "executable train not found; retrying in 1 s",
     },
   ]);
 });
@@ -150,8 +150,8 @@ it("A daemon that failed and is not restarted is a fault; one that completed is 
       subject: "daemon:trainer",
       severity: "critical",
       summary: "Daemon trainer failed: exited with code 3",
-      action: "Read its last output: ringrift logs trainer",
-      evidence: "exited with code 3; not restarted: restart is never",
+      action: "Check the daemon's logs: ringrift logs trainer",
+      evidence: "exited with code 3; not restarted: restart mode is never",
     },
   ]);
 });
@@ -182,6 +182,6 @@ it("Four states of a daemon are faults, and the others are none", () => {
 it("A crash loop without numbers, as an older agent sends it, has a text all the same", () => {
   const health: DaemonHealth = { ...trainer().health(now), state: "degraded" };
   expect(daemonFaults([health])).toMatchObject([
-    { summary: "Daemon trainer crashes again and again", evidence: "Last exit: unknown" },
+    { summary: "Daemon trainer is in a crash loop", evidence: "Last exit: unknown" },
   ]);
 });

@@ -53,7 +53,7 @@ describe("what a daemon waits for", () => {
     const group = { name: "g", strategy: "one_for_all" } as const;
     const grouped = new DaemonPlan([member("a", [], group), member("b", [], group)]);
     const state = (name: string): PeerFacts => facts({ state: name === "b" ? "stopping" : "restarting" });
-    expect(grouped.unmet("a", state)).toEqual(["b to end"]);
+    expect(grouped.unmet("a", state)).toEqual(["b to stop"]);
   });
 });
 

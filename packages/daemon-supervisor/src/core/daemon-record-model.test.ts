@@ -79,7 +79,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   },
 );
 
-const missing = { reason: "program a not found", isFinal: false, shortage: null };
+const missing = { reason: "executable a not found", isFinal: false, shortage: null };
 
 /** A record and its model, taken through the same life. */
 class Pair {

@@ -45,8 +45,8 @@ describe("a daemon's record", () => {
     a.starting(0, false).nowRuns(7, 0);
     a.probed(true, "ok", 1);
     const outcomes = [false, false, true, false, false, false];
-    const asked = outcomes.map((ok, i) => a.probed(ok, "no answer", 60_000 + i));
-    const why = "health check failed 3 times in a row: no answer";
+    const asked = outcomes.map((ok, i) => a.probed(ok, "no response", 60_000 + i));
+    const why = "health check failed 3 times in a row: no response";
     expect(asked).toEqual([null, null, null, null, null, why]);
   });
 
@@ -54,10 +54,10 @@ describe("a daemon's record", () => {
     const a = record(live);
     a.starting(0, false).nowRuns(7, 0);
     a.probed(true, "ok", 1);
-    a.probed(false, "no answer", 60_000);
+    a.probed(false, "no response", 60_000);
     expect(a.verdict(0)).toEqual({
       status: "degraded",
-      message: "health check failed 1 in a row: no answer",
+      message: "health check failed (1 in a row): no response",
     });
     expect(a.ready).toBe(true);
   });
@@ -66,10 +66,10 @@ describe("a daemon's record", () => {
     const a = record(live);
     a.starting(0, false).nowRuns(7, 0);
     a.probed(true, "ok", 1);
-    a.probed(false, "no answer", 2);
+    a.probed(false, "no response", 2);
     expect(a.verdict(0)).toEqual({
       status: "degraded",
-      message: "health check fails within the start-up grace: no answer",
+      message: "health check failed during the startup grace period: no response",
     });
     a.probed(true, "ok", 3);
     expect(a.verdict(0).status).toBe("healthy");
@@ -78,10 +78,10 @@ describe("a daemon's record", () => {
   it("does not count failing checks within the start-up grace, neither then nor later", () => {
     const a = record(live);
     a.starting(0, false).nowRuns(7, 0);
-    for (let i = 0; i < 50; i += 1) expect(a.probed(false, "no answer", 59_999)).toBe(null);
-    expect(a.probed(false, "no answer", 60_000)).toBe(null);
-    expect(a.probed(false, "no answer", 60_001)).toBe(null);
-    expect(a.probed(false, "no answer", 60_002)).toContain("3 times in a row");
+    for (let i = 0; i < 50; i += 1) expect(a.probed(false, "no response", 59_999)).toBe(null);
+    expect(a.probed(false, "no response", 60_000)).toBe(null);
+    expect(a.probed(false, "no response", 60_001)).toBe(null);
+    expect(a.probed(false, "no response", 60_002)).toContain("3 times in a row");
   });
 
   it("has an error rate only from ten checks on", () => {
@@ -104,19 +104,19 @@ describe("a daemon's record", () => {
   });
 
   it.each([
-    [0.4, "healthy", "fine; warning: error rate 40 % is above 30 %", undefined],
+    [0.4, "healthy", "fine; warning: error rate 40% is above 30%", undefined],
     [
       0.6,
       "degraded",
-      "fine; error rate 60 % is above 50 %",
+      "fine; error rate 60% is above 50%",
       [
         {
           kind: "daemon_impaired",
           subject: "daemon:a",
           severity: "warning",
-          summary: "Daemon a is impaired: error rate 60 % is above 50 %",
-          action: "Read its last output: ringrift logs a",
-          evidence: "fine; error rate 60 % is above 50 %",
+          summary: "Daemon a is impaired: error rate 60% is above 50%",
+          action: "Check the daemon's logs: ringrift logs a",
+          evidence: "fine; error rate 60% is above 50%",
           alertAfterSeconds: 60,
         },
       ],
@@ -125,23 +125,23 @@ describe("a daemon's record", () => {
     const a = running();
     for (let i = 0; i < 20; i += 1) {
       const isFailure = Math.floor((i + 1) * rate) > Math.floor(i * rate);
-      expect(a.probed(!isFailure, "no answer", afterGrace)).toBe(null);
+      expect(a.probed(!isFailure, "no response", afterGrace)).toBe(null);
     }
     // The last of them passed.
     for (const ok of rate === 0.4 ? [false, true, true, false, true] : [false, true, false, false, true])
-      a.probed(ok, ok ? "fine" : "no answer", afterGrace);
+      a.probed(ok, ok ? "fine" : "no response", afterGrace);
     expect(a.verdict(afterGrace)).toEqual({ status, message });
     expect(daemonFaults([a.health(afterGrace)])).toEqual(faults);
   });
 
   it("judges its error rate by the thresholds that it is given", () => {
     const a = running({ ...HealthThresholds, ERROR_MINIMUM_SAMPLES: 2, ERROR_RATE_CRITICAL: 0.4 });
-    a.probed(false, "no answer", afterGrace);
+    a.probed(false, "no response", afterGrace);
     expect(a.health(afterGrace).errorRate).toBe(null);
     a.probed(true, "fine", afterGrace);
     expect(a.verdict(afterGrace)).toEqual({
       status: "degraded",
-      message: "fine; error rate 50 % is above 40 %",
+      message: "fine; error rate 50% is above 40%",
     });
   });
 
@@ -216,9 +216,7 @@ describe("a daemon's record", () => {
     expect(a.health(60_000).reason).toBe("running, stable");
     a.exited(crash, 60_001, 0.5);
     a.restartPaused(1_001);
-    expect(a.health(60_002).reason).toBe(
-      "Too many daemons restarted in a short time. The next restart is in 2 s.",
-    );
+    expect(a.health(60_002).reason).toBe("Global restart limit reached. Next restart in 2 s.");
   });
 
   it("names at most ten processes that could not be killed, and bounds its texts", () => {

@@ -137,7 +137,7 @@ describe("a dependency", () => {
     expect(virtual.state("silent")).toBe("starting");
     await pass(1);
     const health = virtual.manager.daemons().find((daemon) => daemon.name === "silent");
-    expect(health?.lastExit).toBe("not ready within 30 s of its start");
+    expect(health?.lastExit).toBe("not ready within 30 s of starting");
     await pass(600_000);
     expect(virtual.manager.unready()).toContain("worker (initializing)");
     expect(worker.starts).toEqual([]);

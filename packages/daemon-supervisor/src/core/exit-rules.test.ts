@@ -29,7 +29,7 @@ describe("what follows an exit", () => {
 
   it("says which rule decided", () => {
     expect(exitMeaning(rules("always"), code(64)).why).toBe("exited with code 64 is in restart.prevent");
-    expect(exitMeaning(rules("on-failure"), code(0)).why).toBe("ended in success");
-    expect(exitMeaning(rules("never"), code(1)).why).toBe("restart is never");
+    expect(exitMeaning(rules("on-failure"), code(0)).why).toBe("completed successfully");
+    expect(exitMeaning(rules("never"), code(1)).why).toBe("restart mode is never");
   });
 });

@@ -27,7 +27,7 @@ describe("a memory limit", () => {
 
   it("crossed for as long as its samples take ends the run, and says by how much", () => {
     expect(lookUntil(watch(), () => 150, 60_000)).toMatchObject({
-      said: "uses 150 MB, more than its limit of 100 MB, for 10 s",
+      said: "memory usage of 150 MB exceeds the 100 MB limit (for 10 s)",
       at: 10_000,
     });
     const back = lookUntil(watch(), (ms) => (ms % 9_000 === 0 ? 99 : 150), 60_000);
@@ -37,14 +37,14 @@ describe("a memory limit", () => {
   it("that goes on being outgrown ends the run within a second, however fast the leak", () => {
     for (const megabytesPerSecond of [10, 50, 100]) {
       const { said, at } = lookUntil(watch(), (ms) => 20 + (megabytesPerSecond * ms) / 1000, 60_000);
-      expect(said).toContain("goes on growing");
+      expect(said).toContain("is still growing");
       expect(at - (80 / megabytesPerSecond) * 1000).toBeLessThanOrEqual(1_000);
     }
   });
 
   it("of one sample is final at once, and not crossed at exactly its value", () => {
     expect(watch(1).looked(100 * megabyte, 0)).toBeNull();
-    expect(watch(1).looked(100 * megabyte + 1, 0)).toBe("uses 100 MB, more than its limit of 100 MB");
+    expect(watch(1).looked(100 * megabyte + 1, 0)).toBe("memory usage of 100 MB exceeds the 100 MB limit");
   });
 
   it("is measured once a second far from it, four times near it, and less often for many processes", () => {

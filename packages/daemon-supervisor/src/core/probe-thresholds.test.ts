@@ -60,6 +60,6 @@ it("does not count failures of the start-up probe for the liveness probe", () =>
   expect(probes.answered(true, "answers", false, 5)).toEqual({ kind: "passed", reason: "answers" });
   expect(probes.answered(false, "refused", true, 6)).toEqual({
     kind: "failing",
-    reason: "health check failed 1 in a row: refused",
+    reason: "health check failed (1 in a row): refused",
   });
 });

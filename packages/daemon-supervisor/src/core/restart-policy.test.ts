@@ -141,17 +141,17 @@ describe("the restart policy", () => {
       policy.exited(900_000, null, noJitter),
     ].map(({ reason }) => reason);
     expect(reasons).toEqual([
-      "first crash, restarting at once",
+      "first crash, restarting immediately",
       "restarting in 1 s",
-      "first crash after a stable run, restarting at once",
+      "first crash after a stable run, restarting immediately",
       "restarting in 0.9 s",
-      "The daemon crashed 5 times in 120 s. The next restart is in 900 s.",
-      "The daemon crashed again before it was stable. The next restart is in 900 s.",
+      "The daemon crashed 5 times in 120 s. Next restart in 900 s.",
+      "The daemon crashed again before becoming stable. Next restart in 900 s.",
     ]);
     const hourly = new RestartPolicy({ ...limits, hourlyDeaths: 1 });
     hourly.exited(0, null, noJitter);
     expect(hourly.exited(3_599_999, null, noJitter).reason).toBe(
-      "The daemon crashed 2 times in an hour. The next restart is in 900 s.",
+      "The daemon crashed 2 times in an hour. Next restart in 900 s.",
     );
   });
 
@@ -248,13 +248,13 @@ describe("limits that can never be reached", () => {
   it("are refused with the arithmetic", () => {
     const slow = { ...limits, firstDelayMs: 50_000, jitterRatio: 0 };
     expect(unreachableLimit(slow)).toBe(
-      "5 crashes take at least 170 s (delays 0+50+60+60 s, less 0 % jitter) and do not fit into the window of 120 s, so a crash loop would never be found",
+      "5 crashes take at least 170 s (delays 0+50+60+60 s, minus 0% jitter), which exceeds the 120 s window, so a crash loop would never be detected",
     );
     expect(unreachableLimit({ ...limits, burstDeaths: 10 })).toBe(
-      "10 crashes take at least 146.4 s (delays 0+1+2+4+8+16+32+60+… s, less 20 % jitter) and do not fit into the window of 120 s, so a crash loop would never be found",
+      "10 crashes take at least 146.4 s (delays 0+1+2+4+8+16+32+60+… s, minus 20% jitter), which exceeds the 120 s window, so a crash loop would never be detected",
     );
     expect(unreachableLimit({ ...limits, hourlyDeaths: 100 })).toBe(
-      "101 crashes take at least 4514.4 s (delays 0+1+2+4+8+16+32+60+… s, less 20 % jitter) and do not fit into an hour, so the hourly limit would never be reached",
+      "101 crashes take at least 4514.4 s (delays 0+1+2+4+8+16+32+60+… s, minus 20% jitter), which exceeds 1 hour, so the hourly limit would never be reached",
     );
   });
 
@@ -262,7 +262,7 @@ describe("limits that can never be reached", () => {
     const fast = { ...limits, firstDelayMs: 1, maxDelayMs: 1 };
     expect(unreachableLimit({ ...fast, burstDeaths: 11 })).toBe(null);
     expect(unreachableLimit({ ...fast, burstDeaths: 12 })).toBe(
-      "12 crashes in 120 s can never be reached: crash 11 already exceeds the limit of 10 in an hour",
+      "12 crashes in 120 s can never be reached: crash 11 already exceeds the hourly limit of 10",
     );
     expect(unreachableLimit({ ...fast, burstDeaths: 12, burstWindowMs: 3_600_000 })).not.toBe(null);
     expect(unreachableLimit({ ...fast, burstDeaths: 12, burstWindowMs: 3_600_001 })).toBe(null);

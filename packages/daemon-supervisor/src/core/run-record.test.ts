@@ -22,7 +22,7 @@ describe("a watchdog", () => {
     const run = watched();
     expect(run.ready).toBe(true);
     expect(run.overdue(10_999)).toBe(null);
-    expect(run.overdue(11_000)).toBe("watchdog: no sign of life for 10 s");
+    expect(run.overdue(11_000)).toBe("watchdog timeout: no keepalive for 10 s");
   });
 
   it("accepts a bare line as well as READY=1", () => {
@@ -62,7 +62,7 @@ describe("a watchdog", () => {
   });
 
   it("lets a daemon report itself", () => {
-    expect(watched().notified("WATCHDOG=trigger", 2_000)).toBe("told its watchdog to restart it");
+    expect(watched().notified("WATCHDOG=trigger", 2_000)).toBe("triggered a watchdog restart");
   });
 
   it("ignores signals from before the daemon was ready, and unknown ones", () => {
@@ -70,7 +70,7 @@ describe("a watchdog", () => {
     run.notified("WATCHDOG=1", 59_000);
     run.notified("hello", 59_000);
     expect(run.ready).toBe(false);
-    expect(run.overdue(60_000)).toBe("not ready within 60 s of its start");
+    expect(run.overdue(60_000)).toBe("not ready within 60 s of starting");
   });
 });
 
@@ -79,7 +79,7 @@ describe("readiness", () => {
     const run = runOf({ readiness: { notify: true, withinSeconds: 5 } });
     run.notified("EXTEND_TIMEOUT_USEC=20000000", 4_000);
     expect(run.overdue(5_000)).toBe(null);
-    expect(run.overdue(24_000)).toBe("not ready within 5 s of its start");
+    expect(run.overdue(24_000)).toBe("not ready within 5 s of starting");
   });
 
   it("by a log line comes with the first line that matches", () => {
@@ -87,7 +87,7 @@ describe("readiness", () => {
     run.wrote("loading", 10);
     expect(run.ready).toBe(false);
     run.wrote("now listening on 80", 20);
-    expect([run.ready, run.reason]).toEqual([true, 'wrote "now listening on 80"']);
+    expect([run.ready, run.reason]).toEqual([true, 'logged "now listening on 80"']);
     expect(run.awaitsLine).toBe(false);
   });
 
@@ -125,7 +125,7 @@ describe("a start-up probe", () => {
     const run = runOf(slow);
     const answers = [1, 2, 3, 4].map((i) => run.probed(false, "refused", i * 10_000));
     expect(answers.slice(0, 3)).toEqual([null, null, null]);
-    expect(answers[3]).toBe("start-up check failed 4 of 4 in a row: refused");
+    expect(answers[3]).toBe("startup check failed (4 of 4 attempts): refused");
   });
 
   it("takes the place of the grace: once passed, failures count at once", () => {
@@ -162,7 +162,7 @@ describe("a check that could not be made", () => {
     run.notAsked("connect EMFILE", 59_000);
     expect([run.ready, run.overdue(118_999)]).toEqual([false, null]);
     expect(run.reason).toBe("running, not ready yet; not checked: connect EMFILE");
-    expect(run.overdue(119_000)).toBe("not ready within 60 s of its start");
+    expect(run.overdue(119_000)).toBe("not ready within 60 s of starting");
   });
 
   it("is no failure among others, and no pass", () => {

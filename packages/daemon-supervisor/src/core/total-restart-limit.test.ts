@@ -23,6 +23,6 @@ it("spaces restarts out, and pauses those of non-critical daemons when there wer
 it("is refused with a limit that its own rate never reaches, with the arithmetic", () => {
   expect(() => checkTotalRestartLimits(defaultTotalRestartLimits)).not.toThrow();
   expect(() => checkTotalRestartLimits({ ...defaultTotalRestartLimits, restartsPerSecond: 0.05 })).toThrow(
-    "The limit of 25 restarts in 300 s can never be reached: 5 at once and 0.05 a second are 20 at most.",
+    "The limit of 25 restarts in 300 s can never be reached: a burst of 5 plus 0.05 per second allows at most 20.",
   );
 });

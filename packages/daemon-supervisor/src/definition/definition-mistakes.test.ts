@@ -22,27 +22,27 @@ describe("a daemons file with mistakes", () => {
     [
       "a shell string",
       "daemons:\n  - name: a\n    command: a --b\n",
-      "d.yaml:3: daemons[0].command: must be a list, such as [program, argument], not a text",
+      "d.yaml:3: daemons[0].command: must be a list, such as [command, argument], not a string",
     ],
     [
       "an empty program",
       'daemons:\n  - name: a\n    command: [""]\n',
-      "d.yaml:3: daemons[0].command[0]: needs a program",
+      "d.yaml:3: daemons[0].command[0]: requires an executable",
     ],
     [
       "a missing command",
       "daemons:\n  - name: a\n",
-      "d.yaml:2: daemons[0].command: is missing; it must be a list",
+      "d.yaml:2: daemons[0].command: is required; expected a list",
     ],
     [
       "a switch that is none",
       "daemons:\n  - {name: a, command: [a], critical: yes}\n",
-      "d.yaml:2: daemons[0].critical: must be true or false, not a text",
+      "d.yaml:2: daemons[0].critical: must be true or false, not a string",
     ],
     [
       "a time with a unit",
       "daemons:\n  - {name: a, command: [a], stop: {graceSeconds: 10s}}\n",
-      "d.yaml:2: daemons[0].stop.graceSeconds: must be a number without a unit, not a text",
+      "d.yaml:2: daemons[0].stop.graceSeconds: must be a number without a unit, not a string",
     ],
     [
       "a time that is too long",
@@ -52,7 +52,7 @@ describe("a daemons file with mistakes", () => {
     [
       "a section that is a text",
       "daemons:\n  - {name: a, command: [a], memory: 500MB}\n",
-      "d.yaml:2: daemons[0].memory: must be keys with values; known are maxMegabytes, samples",
+      "d.yaml:2: daemons[0].memory: must be a mapping; valid keys: maxMegabytes, samples",
     ],
     [
       "a value that is nearly right",
@@ -73,7 +73,7 @@ describe("a daemons file with mistakes", () => {
     [
       "an unknown dependency",
       "daemons:\n  - name: a\n    command: [a]\n    dependsOn:\n      - b\n",
-      'd.yaml:5: daemons[0].dependsOn[0]: unknown daemon "b"; defined are a',
+      'd.yaml:5: daemons[0].dependsOn[0]: unknown daemon "b"; available: a',
     ],
     [
       "a cycle",
@@ -93,12 +93,12 @@ describe("a daemons file with mistakes", () => {
     [
       "two targets",
       "daemons:\n  - name: a\n    command: [a]\n    liveness: {tcp: 'x:1', exec: [x]}\n",
-      "d.yaml:4: daemons[0].liveness: needs exactly one",
+      "d.yaml:4: daemons[0].liveness: requires exactly one",
     ],
     [
       "no target in a liveness probe",
       "daemons:\n  - name: a\n    command: [a]\n    liveness: {}\n",
-      "d.yaml:4: daemons[0].liveness: needs exactly one",
+      "d.yaml:4: daemons[0].liveness: requires exactly one",
     ],
     [
       "a port too high",
@@ -118,7 +118,7 @@ describe("a daemons file with mistakes", () => {
     [
       "a number for a variable",
       "daemons:\n  - name: a\n    command: [a]\n    env: {PORT: 80}\n",
-      "d.yaml:4: daemons[0].env.PORT: must be a text; write it in quotes",
+      "d.yaml:4: daemons[0].env.PORT: must be a string; enclose it in quotes",
     ],
     [
       "an unknown key deep inside",
@@ -133,37 +133,37 @@ describe("a daemons file with mistakes", () => {
     [
       "a cycle that the order of a group closes",
       "groups: {g: one_for_all}\ndaemons:\n  - {name: a, command: [a], group: g, dependsOn: [b]}\n  - {name: b, command: [b], group: g}\n",
-      "d.yaml:3: daemons[0].group: dependency cycle: a -> b -> a; members of a group wait",
+      "d.yaml:3: daemons[0].group: dependency cycle: a -> b -> a; group members start",
     ],
     [
       "an unknown group",
       "groups: {web: one_for_one}\ndaemons:\n  - {name: a, command: [a], group: wbe}\n",
-      'd.yaml:3: daemons[0].group: unknown group "wbe"; defined are web',
+      'd.yaml:3: daemons[0].group: unknown group "wbe"; available: web',
     ],
     [
       "a wait for what never completes",
       "daemons:\n  - {name: a, command: [a]}\n  - {name: b, command: [b], dependsOn: [{name: a, condition: completed}]}\n",
-      "d.yaml:3: daemons[1].dependsOn[0]: a never completes, since its restart mode is always",
+      "d.yaml:3: daemons[1].dependsOn[0]: a never completes because its restart mode is always",
     ],
     [
       "a burst limit behind the hourly one",
       "daemons:\n  - name: a\n    command: [a]\n    restart: {burstDeaths: 12, burstWindowSeconds: 3600}\n",
-      "d.yaml:4: daemons[0].restart: 12 crashes in 3600 s can never be reached: crash 11 already exceeds the limit of 10 in an hour",
+      "d.yaml:4: daemons[0].restart: 12 crashes in 3600 s can never be reached: crash 11 already exceeds the hourly limit of 10",
     ],
     [
       "an exit in two sets that contradict each other",
       "daemons:\n  - name: a\n    command: [a]\n    restart: {prevent: [1, 2], force: [2]}\n",
-      "d.yaml:4: daemons[0].restart.force: 2 is also in prevent",
+      "d.yaml:4: daemons[0].restart.force: 2 is also listed in prevent",
     ],
     [
       "a memory limit above what the host has",
       "daemons:\n  - name: a\n    command: [a]\n    memory: {maxMegabytes: 99999999}\n",
-      "d.yaml:4: daemons[0].memory.maxMegabytes: 99999999 MB can never be reached: this host has ",
+      "d.yaml:4: daemons[0].memory.maxMegabytes: 99999999 MB exceeds this host's total memory of ",
     ],
     [
       "a schedule that never comes",
       "daemons:\n  - name: a\n    command: [a]\n    schedule: {cron: '0 0 30 2 *'}\n",
-      'd.yaml:4: daemons[0].schedule: "0 0 30 2 *" never comes',
+      'd.yaml:4: daemons[0].schedule: "0 0 30 2 *" never matches',
     ],
     [
       "a schedule that is none",
@@ -173,22 +173,22 @@ describe("a daemons file with mistakes", () => {
     [
       "an account that does not exist",
       "daemons:\n  - name: a\n    command: [a]\n    user: nobody-of-that-name\n",
-      'd.yaml:4: daemons[0].user: there is no account "nobody-of-that-name" on this host',
+      'd.yaml:4: daemons[0].user: user "nobody-of-that-name" does not exist on this host',
     ],
     [
       "an env file that is not there",
       "daemons:\n  - name: a\n    command: [a]\n    envFiles: [none.env]\n",
-      "d.yaml:4: daemons[0].envFiles[0]: cannot be read: ",
+      "d.yaml:4: daemons[0].envFiles[0]: is unreadable: ",
     ],
     [
       "a broken regular expression",
       "daemons:\n  - name: a\n    command: [a]\n    readiness: {logLine: '('}\n",
-      "d.yaml:4: daemons[0].readiness.logLine: is not a regular expression",
+      "d.yaml:4: daemons[0].readiness.logLine: is not a valid regular expression",
     ],
     [
       "an exit code that is none",
       "daemons:\n  - name: a\n    command: [a]\n    restart: {success: [256]}\n",
-      "d.yaml:4: daemons[0].restart.success[0]: must be an exit code from 0 to 255 or the name of a signal",
+      "d.yaml:4: daemons[0].restart.success[0]: must be an exit code from 0 to 255 or a signal name",
     ],
     ["the same key twice", "daemons:\n  - name: a\n    name: b\n", "d.yaml:3: "],
     ["broken YAML", "daemons: [\n", "d.yaml:"],
@@ -216,11 +216,11 @@ describe("a daemons file with mistakes", () => {
 
   it("names every mistake, up to twenty", () => {
     const text = `daemons:\n${"  - {name: a, command: [a], bad: 1}\n".repeat(25)}`;
-    expect(() => parse(text)).toThrow("d.yaml:3: daemons[1].bad: unknown key; known are name, critical");
+    expect(() => parse(text)).toThrow("d.yaml:3: daemons[1].bad: unknown key; valid keys: name, critical");
     expect(() => parse(text)).toThrow("and 5 more");
   });
 
   it("says which file cannot be read", () => {
-    expect(() => loadDaemonsFile("/nowhere/d.yaml")).toThrow("Cannot read the daemons file /nowhere/d.yaml");
+    expect(() => loadDaemonsFile("/nowhere/d.yaml")).toThrow("Failed to read daemons file /nowhere/d.yaml");
   });
 });

@@ -62,7 +62,7 @@ describe.runIf(process.getuid?.() === 0)("a daemon with an account", () => {
     const daemons = await started({ command: ["no-such-program-here"] });
     await until(() =>
       expect(daemons.daemons()).toMatchObject([
-        { state: "start_refused", lastExit: "program no-such-program-here not found" },
+        { state: "start_refused", lastExit: "executable no-such-program-here not found" },
       ]),
     );
   });

@@ -48,8 +48,8 @@ describe("an env file", () => {
 
   it("names the lines that are none, without repeating what may be a secret", () => {
     expect(parseEnvFile("A=1\nhunter2\n1B=2\n").problems).toEqual([
-      { line: 2, reason: "is not NAME=value" },
-      { line: 3, reason: "is not NAME=value" },
+      { line: 2, reason: "is not in NAME=value format" },
+      { line: 3, reason: "is not in NAME=value format" },
     ]);
   });
 });

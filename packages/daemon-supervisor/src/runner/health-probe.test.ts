@@ -50,7 +50,7 @@ describe("an http check", () => {
     const url = `http://127.0.0.1:${port}`;
     expect(await probe({ kind: "http", url: `${url}/204` })).toEqual({
       ok: true,
-      reason: `${url}/204 answered 204`,
+      reason: `${url}/204 returned HTTP 204`,
     });
     for (const status of [302, 404, 503]) {
       expect(await probe({ kind: "http", url: `${url}/${status}` })).toMatchObject({ ok: false });
@@ -63,7 +63,7 @@ describe("an http check", () => {
     const url = `http://127.0.0.1:${silent}/`;
     expect(await probe({ kind: "http", url }, 50)).toEqual({
       ok: false,
-      reason: `${url} gave no answer in 0.05 s`,
+      reason: `${url} timed out after 0.05 s`,
     });
     for (const socket of sockets) socket.destroy();
     expect((await probe({ kind: "http", url: "http://127.0.0.1:1/" })).reason).toContain(
@@ -96,7 +96,7 @@ describe("an exec check", () => {
   it.each([
     ["passed", "exit 0", { ok: true }],
     ["failed", "exit 1", { ok: false }],
-    ["took too long", "exec sleep 1000", { ok: false, reason: expect.stringContaining("took longer") }],
+    ["took too long", "exec sleep 1000", { ok: false, reason: expect.stringContaining("timed out") }],
   ])("that %s leaves nothing behind, not even in a session of its own", async (_, end, outcome) => {
     const folder = mkdtempSync(join(tmpdir(), "check-"));
     const escapee = `setsid sh -c "sleep 1000 > /dev/null 2>&1 & echo \\$! > ${folder}/pid" &`;

@@ -115,7 +115,7 @@ it("notices the end of an adopted daemon, says that its code is unknown, and sta
   const daemons = await supervise([daemon]);
   process.kill(pidOf(before, "a"), "SIGKILL");
   await until(() => expect(daemons.daemons()).toMatchObject([{ state: "running", restarts: 1 }]));
-  expect(daemons.daemons()).toMatchObject([{ lastExit: "ended, exit code unknown" }]);
+  expect(daemons.daemons()).toMatchObject([{ lastExit: "exited with an unknown code" }]);
   // The new copy is found by its environment, which reads as empty while it begins.
   await until(() => expect(copies("a")).toEqual([pidOf(daemons.daemons(), "a")]));
 });
@@ -128,7 +128,7 @@ it.each([
   writeFileSync(join(folder, "state.json"), text);
   const daemons = await supervise([counter("a")]);
   await until(() => running(daemons.daemons()));
-  expect(told.join("\n")).toContain("set aside");
+  expect(told.join("\n")).toContain("reset the restart counts");
   expect(readFileSync(join(folder, "state.json.bad"), "utf8")).toBe(text);
   expect(pidOf(daemons.daemons(), "a")).toBe(pidOf(before, "a"));
   expect(copies("a")).toEqual([pidOf(before, "a")]);
@@ -140,7 +140,9 @@ it("starts no second copy of one that hid its environment, and names the first",
   const before = await leftBehind([hidden], running);
   rmSync(join(folder, "state.json"));
   const daemons = await supervise([hidden]);
-  await until(() => expect(daemons.daemons()[0]?.lastExit).toContain("another copy of it still runs: pid"));
+  await until(() =>
+    expect(daemons.daemons()[0]?.lastExit).toContain("another instance is still running: pid"),
+  );
   expect(copies("a")).toEqual([pidOf(before, "a")]);
   process.kill(-pidOf(before, "a"), "SIGKILL");
 });

@@ -107,7 +107,7 @@ it("a log writer that is killed is started again, and the daemon goes on", async
   await writesOn();
   const at = written();
   await until(() => expect(Number(manager.logs("a").lines.at(-1)?.text)).toBeGreaterThan(at));
-  expect(real.told.join()).toContain("The process that writes the daemons' logs ended (SIGKILL)");
+  expect(real.told.join()).toContain("The daemon log writer exited (SIGKILL)");
   expect(real.one("a").restarts).toBe(0);
 });
 

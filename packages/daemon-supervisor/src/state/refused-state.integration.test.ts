@@ -17,7 +17,7 @@ it("daemons run where the state directory cannot be made, and a log says what th
   });
   await until(() => expect(real.one("worker").state).toBe("running"));
   await until(() => expect(manager.logs("worker").lines.map(({ text }) => text)).toEqual(["hello"]));
-  expect(real.told.filter((text) => text.includes("The daemons run all the same"))).toHaveLength(1);
+  expect(real.told.filter((text) => text.includes("Daemons still run"))).toHaveLength(1);
 });
 
 it("daemons run where the lock is there and cannot be opened", async () => {
@@ -28,7 +28,7 @@ it("daemons run where the lock is there and cannot be opened", async () => {
   await once(socket, "listening");
   await real.start([{ name: "worker", command: sh(forever) }], { stateDir });
   await until(() => expect(real.one("worker").state).toBe("running"));
-  expect(real.told.join()).toContain("Cannot make the lock");
+  expect(real.told.join()).toContain("Failed to create lock file");
   socket.close();
 });
 
@@ -38,7 +38,7 @@ it("a daemon runs where its own pipes cannot be made", async () => {
   writeFileSync(join(stateDir, "pipes", "worker"), "");
   await real.start([{ name: "worker", command: sh(forever) }], { stateDir });
   await until(() => expect(real.one("worker").state).toBe("running"));
-  expect(real.told.join()).toContain("Cannot use the state directory");
+  expect(real.told.join()).toContain("Cannot use state directory");
 });
 
 it.each(["its directory", "a daemon's pipes"])(

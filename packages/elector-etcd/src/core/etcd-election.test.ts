@@ -168,7 +168,7 @@ describe("with lost and late messages, frozen and restarted servers, and an empt
         check();
         led ||= servers.holders().length === 1;
       });
-      expect(led, "a server leads once etcd answers again").toBe(true);
+      expect(led, "a server leads once etcd connection restored").toBe(true);
     },
   );
 });

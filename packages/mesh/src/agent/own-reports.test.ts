@@ -54,6 +54,6 @@ describe("the report of a large host", () => {
     await eventually("all reports are there", () => reportsAt(server).length === 3);
     expect(reportsAt(server)[0]?.checks).toEqual([{ ...check("gpu", 0), details: {} }, check("cpu", 1)]);
     expect(cutsOf(agent)).toEqual([["gpu"], []]);
-    expect(agent.logged.filter((line) => line.includes("too large"))).toHaveLength(1);
+    expect(agent.logged.filter((line) => line.includes("oversized"))).toHaveLength(1);
   });
 });

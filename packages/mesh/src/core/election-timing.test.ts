@@ -6,8 +6,8 @@ test("the default profile satisfies its own relations", () => {
 });
 
 test.each([
-  [{ heartbeatMs: 0 }, "every time finite and heartbeatMs > 0"],
-  [{ electionTimeoutMaxMs: Number.NaN }, "every time finite and heartbeatMs > 0"],
+  [{ heartbeatMs: 0 }, "all durations finite and heartbeatMs > 0"],
+  [{ electionTimeoutMaxMs: Number.NaN }, "all durations finite and heartbeatMs > 0"],
   [{ heartbeatMs: 401 }, "heartbeatMs * 2 <= leaseMs"],
   [{ leaseMs: 801 }, "leaseMs * 1.25 <= electionTimeoutMinMs"],
   [{ electionTimeoutMaxMs: 1_000 }, "electionTimeoutMinMs < electionTimeoutMaxMs"],

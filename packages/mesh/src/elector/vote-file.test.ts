@@ -28,7 +28,7 @@ describe("a vote file", () => {
       problems.length = 0;
       writeFileSync(file.path, content);
       expect(file.read(), what).toBeNull();
-      expect(problems, what).toEqual([expect.stringContaining(`${file.path} is damaged`)]);
+      expect(problems, what).toEqual([expect.stringContaining(`Ignoring corrupt file ${file.path}`)]);
       expect(readFileSync(`${file.path}.bad`, "utf8")).toBe(content);
     };
     // The last byte is a line end, which does not matter.

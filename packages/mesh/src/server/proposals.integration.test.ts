@@ -109,7 +109,7 @@ describe("a proposal", () => {
     for (const socket of cluster.sockets(2)) socket.destroy();
     await expect(made).rejects.toMatchObject({
       code: "NOT_AGREED",
-      message: expect.stringContaining("the link to the leader server-1 broke"),
+      message: expect.stringContaining("the connection to leader server-1 was lost"),
     });
   });
 

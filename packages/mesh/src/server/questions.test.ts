@@ -86,7 +86,7 @@ describe("a question of a server to an agent", () => {
     for (const socket of cluster.sockets(1)) socket.destroy();
     await expect(made).rejects.toMatchObject({
       code: "NO_ANSWER",
-      message: "The connection to agent-1 broke before it answered.",
+      message: "The connection to agent-1 was lost before it responded.",
     });
   });
 

@@ -10,14 +10,12 @@ const summaryOf = (reason: RefusalReason, kid: string | null): string | undefine
   })?.summary;
 
 it("The key of one agent goes by the key that it comes from, so that many agents have one cause", () => {
-  expect(summaryOf("key", "k1/gpu-7")).toBe(
-    "its agent is refused: it signs with key k1, which the servers do not hold",
-  );
+  expect(summaryOf("key", "k1/gpu-7")).toBe("agent rejected: unknown key k1");
 });
 
 it("The side whose certificate is not accepted is named", () => {
-  expect(summaryOf("certificate", null)).toContain("it shows no certificate that the servers accept");
-  expect(summaryOf("refused_by_peer", null)).toContain("it rejects the certificate of a server");
+  expect(summaryOf("certificate", null)).toContain("missing or invalid certificate");
+  expect(summaryOf("refused_by_peer", null)).toContain("server certificate not trusted");
 });
 
 it.each(["handshake_timeout", "too_many", "bad_frame"] as const)(

@@ -67,14 +67,14 @@ describe("a custom check", () => {
       reason: "/nowhere/check does not exist",
     });
     const flood = script(join(folder(), "check"), "while :; do echo aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa; done");
-    expect((await reportOf(check([flood]))).reason).toContain("printed more than 65536 bytes");
+    expect((await reportOf(check([flood]))).reason).toContain("output exceeded 65536 bytes");
   });
 
   it("ends at its time-out with all that it started", async () => {
     const place = folder();
     const program = script(join(place, "check"), `sleep 600 & echo $! > ${place}/pid; wait`);
     const report = await reportOf(check([program], { timeoutSeconds: 1 }));
-    expect(report).toMatchObject({ state: "unknown", reason: "gave no answer within 1 s and was ended" });
+    expect(report).toMatchObject({ state: "unknown", reason: "timed out after 1 s and was killed" });
     const pid = Number(readFileSync(join(place, "pid"), "utf8"));
     await vi.waitFor(() => expect(isAlive(pid)).toBe(false));
   });
@@ -194,7 +194,9 @@ describe("definitions of custom checks", () => {
     expect(message("checks: [{name: Load, command: [x]}]")).toContain("checks.0.name");
     expect(message("checks: [{name: load, command: 'x y'}]")).toContain("checks.0.command");
     expect(message("checks: [{name: a, command: [x], shell: true}]")).toContain("shell");
-    expect(message("checks: [{name: a, command: [x]}, {name: a, command: [y]}]")).toContain("two checks");
+    expect(message("checks: [{name: a, command: [x]}, {name: a, command: [y]}]")).toContain(
+      "duplicate check name",
+    );
     expect(message("checks: [")).toContain("c.yaml");
   });
 });
@@ -236,7 +238,7 @@ describe("a folder of programs", () => {
     expect(before.get("custom.good")?.state).toBe("healthy");
     expect(before.get("custom.bad")).toMatchObject({
       state: "unknown",
-      reason: `${bad} does not run: its group or everyone may change the file`,
+      reason: `${bad} was skipped: the file is group- or world-writable`,
       faults: [{ action: expect.stringContaining(`chmod go-w ${bad}`) }],
     });
     expect(existsSync(ran)).toBe(false);
@@ -265,8 +267,8 @@ describe("a folder of programs", () => {
       "custom.load-2 unknown",
       `custom.${"x".repeat(50)} unknown`,
     ]);
-    expect(reports.get("custom.disk-2")?.reason).toContain("7 Disk!.sh does not run");
-    expect(reports.get("custom.disk-3")?.reason).toContain("another check is called disk");
+    expect(reports.get("custom.disk-2")?.reason).toContain("7 Disk!.sh was skipped");
+    expect(reports.get("custom.disk-3")?.reason).toContain("duplicate check name disk");
   });
 
   it("that does not exist is a check of its own until it does", async () => {
@@ -277,7 +279,7 @@ describe("a folder of programs", () => {
       state: "unknown",
       faults: [{ action: expect.stringContaining("RINGRIFT_CHECKS_DIR") }],
     });
-    expect(report?.reason).toContain(`The folder ${place} cannot be read`);
+    expect(report?.reason).toContain(`Failed to read directory ${place}`);
     mkdirSync(place);
     script(join(place, "a"), "exit 0");
     checks.reload();
@@ -289,7 +291,7 @@ describe("a folder of programs", () => {
     for (let number = 0; number < 51; number += 1) script(join(place, `c${number}`), "exit 0");
     const reports = await reportsOf(open(place));
     expect([...reports.values()]).toMatchObject([{ check: "custom.checks-folder", state: "unknown" }]);
-    expect(reports.get("custom.checks-folder")?.reason).toContain("51 programs (limit 50)");
+    expect(reports.get("custom.checks-folder")?.reason).toContain("51 executables (limit 50)");
     rmSync(join(place, "c50"));
     expect(open(place).probes).toHaveLength(50);
   });
@@ -314,7 +316,7 @@ describe("a folder of metric files", () => {
       {
         name: "jobs_total",
         type: "counter",
-        help: "From a text file on this host.",
+        help: "Metric read from a text file on this host.",
         samples: [{ name: "jobs_total", labels: { queue: "a b" }, value: 3 }],
       },
     ]);

@@ -36,9 +36,9 @@ describe("a plugin's answer", () => {
   it("is unknown for any other exit code, and never healthy without one", () => {
     expect(exited(127, "", "sh: not found\n")).toMatchObject({
       state: "unknown",
-      reason: "exit code 127 is none of 0 to 3: sh: not found",
+      reason: "unexpected exit code 127 (expected 0 to 3): sh: not found",
     });
-    const noAnswer = { kind: "no_answer", reason: "no answer within 10 s" } as const;
+    const noAnswer = { kind: "no_answer", reason: "timed out after 10 s" } as const;
     expect(concludePlugin("x", noAnswer, "critical").state).toBe("unknown");
     expect(exited(0, "").reason).toBe("exit code 0, no output");
   });

@@ -19,7 +19,7 @@ describe("metric text", () => {
         {
           name: "b",
           type: "unknown",
-          help: "From a text file on this host.",
+          help: "Metric read from a text file on this host.",
           samples: [{ name: "b", labels: {}, value: Number.NaN }],
         },
       ],
@@ -28,11 +28,11 @@ describe("metric text", () => {
 
   it.each([
     ["a{b=1} 2", "labels"],
-    ["a 1 1700000000", "time stamp"],
-    ["a one", "number"],
-    ["a", "no sample"],
-    ["ringrift_health_score 100", "own metrics"],
-    ["# TYPE a histogram", "not offered"],
+    ["a 1 1700000000", "timestamp"],
+    ["a one", "numeric value"],
+    ["a", "not a valid sample"],
+    ["ringrift_health_score 100", "reserved metric name"],
+    ["# TYPE a histogram", "unsupported type"],
     [`a{${Array.from({ length: 21 }, (_, index) => `l${index}="x"`).join(",")}} 1`, "too many"],
   ])("is refused whole with line and reason: %s", (line, reason) => {
     expect(parseTextfile(`ok 1\n${line}\n`)).toMatchObject({

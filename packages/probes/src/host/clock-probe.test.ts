@@ -41,13 +41,13 @@ describe("the clock's probe", () => {
     mkdirSync(join(options.runRoot, "systemd/timesync"), { recursive: true });
     expect(await reportOf(options)).toMatchObject({
       state: "degraded",
-      reason: "systemd-timesyncd runs but follows no time source",
+      reason: "systemd-timesyncd is running but not synchronized to a time source",
     });
     writeFileSync(marker, "");
     utimesSync(marker, wall - 4000, wall - 4000);
     expect(await reportOf(options)).toMatchObject({
       state: "healthy",
-      reason: "systemd-timesyncd keeps the clock",
+      reason: "synchronized by systemd-timesyncd",
     });
     utimesSync(marker, wall + 1e8, wall + 1e8);
     expect((await reportOf(options)).state).toBe("degraded");
@@ -66,7 +66,7 @@ describe("the clock's probe", () => {
     clock.steady += 30;
     expect((await runProbe(probe, () => wall)).report).toMatchObject({
       state: "degraded",
-      reason: "The clock was set by 10.0 s since the last check",
+      reason: "The clock was stepped by 10.0 s since the last check",
     });
   });
 
@@ -79,7 +79,10 @@ describe("the clock's probe", () => {
     const options = host({ kernelClock });
     expect((await reportOf(options)).state).toBe("not_applicable");
     mkdirSync(join(options.runRoot, "systemd/system"), { recursive: true });
-    expect(await reportOf(options)).toMatchObject({ state: "healthy", reason: "the kernel's clock is kept" });
+    expect(await reportOf(options)).toMatchObject({
+      state: "healthy",
+      reason: "the kernel clock is synchronized",
+    });
     mkdirSync(join(options.runRoot, "systemd/timesync"), { recursive: true });
     await reportOf(options);
     expect(asked).toBe(1);

@@ -26,14 +26,14 @@ const server = (offsetSeconds: number, fields: Partial<ServerClock> = {}): Serve
 describe("the clock", () => {
   it("is healthy with a service that does not answer, which is not the same as synchronized", () => {
     const judged = judge({});
-    expect(judged).toMatchObject({ state: "healthy", reason: "chronyd runs, clock source tsc" });
+    expect(judged).toMatchObject({ state: "healthy", reason: "chronyd is running, clock source tsc" });
     expect(judged.measures?.[0]).toMatchObject({ value: null, absence: "unknown" });
   });
 
   it("is as right as its service finds it", () => {
     const answer = { synchronized: true, offsetSeconds: 0.001, errorBoundSeconds: 0.02, at: 990 };
     const judged = judge({ synchronized: true, answer });
-    expect(judged).toMatchObject({ state: "healthy", reason: "chronyd keeps the clock, clock source tsc" });
+    expect(judged).toMatchObject({ state: "healthy", reason: "synchronized by chronyd, clock source tsc" });
     expect(judged.measures?.slice(0, 3)).toMatchObject([
       { name: "clock_synchronized", value: 1, observedAt: 990 },
       { name: "clock_offset_seconds", value: 0.001, observedAt: 990 },
@@ -41,18 +41,18 @@ describe("the clock", () => {
     ]);
     expect(judge({ synchronized: true, answer: { ...answer, offsetSeconds: -0.75 } })).toMatchObject({
       state: "degraded",
-      reason: "The clock is 0.75 s behind the time source of chronyd",
+      reason: "The clock is 0.75 s behind the chronyd time source",
     });
     expect(judge({ synchronized: false })).toMatchObject({
       state: "degraded",
-      reason: "chronyd runs but follows no time source",
+      reason: "chronyd is running but not synchronized to a time source",
     });
   });
 
   it("that was set is degraded", () => {
     expect(judge({ stepSeconds: -2 })).toMatchObject({
       state: "degraded",
-      reason: "The clock was set by -2.0 s since the last check",
+      reason: "The clock was stepped by -2.0 s since the last check",
     });
     expect(judge({ stepSeconds: null }).state).toBe("healthy");
   });
@@ -67,7 +67,7 @@ describe("the clock", () => {
   it("is compared with the servers', each within what the message's way leaves open", () => {
     expect(judge({ servers: [server(0.01)] })).toMatchObject({
       state: "healthy",
-      reason: "chronyd runs, clock source tsc, 10.0 ms ahead of server-1 (± 2.0 ms)",
+      reason: "chronyd is running, clock source tsc, 10.0 ms ahead of server-1 (± 2.0 ms)",
     });
     expect(judge({ servers: [server(-0.7)] })).toMatchObject({
       state: "degraded",

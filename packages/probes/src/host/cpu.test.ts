@@ -33,7 +33,7 @@ describe("cpu", () => {
 
   it("refuses what is no /proc/stat", () => {
     for (const bad of ["", "cpu", "cpu 1 2 x 4\ncpu0 1 2 3 4", "cpu  1 2 3 4 5"]) {
-      expect(() => parseCpuTimes(bad)).toThrowError(/does not have the expected form/);
+      expect(() => parseCpuTimes(bad)).toThrowError(/Failed to parse/);
     }
   });
 });

@@ -51,7 +51,7 @@ describe("disk latency", () => {
     expect(judge(waiting, waiting).state).toBe("healthy");
     expect(judge(waiting, waiting, waiting)).toMatchObject({
       state: "unhealthy",
-      reason: "Disk nvme0n1 finished none of 2 requests in 20 s",
+      reason: "Disk nvme0n1 is hung: 0 of 2 requests completed in 20 s",
     });
     expect(judge({ ...waiting, reads: 101 }, waiting, waiting).state).toBe("healthy");
     expect(judge(waiting, { inFlight: 0 }, waiting).state).toBe("healthy");

@@ -27,7 +27,7 @@ describe("a filesystem with room", () => {
   it("is healthy, and its room is in the details", () => {
     expect(withFree(126 * gib)).toMatchObject({
       state: "healthy",
-      reason: "1 filesystem has room",
+      reason: "1 file system has enough free space",
       faults: [],
       details: { skipped: 0, mounts: [{ mountPoint: "/data", room: "126.0 GiB of 252.0 GiB free (50%)" }] },
     });
@@ -45,7 +45,7 @@ describe("a filesystem with room", () => {
         3,
       ),
     ).toMatchObject({
-      reason: "2 filesystems have room",
+      reason: "2 file systems have enough free space",
       details: { skipped: 3 },
     });
   });
@@ -90,7 +90,7 @@ describe("a filesystem that runs out of space", () => {
         {
           kind: "disk_filling",
           severity: "warning",
-          summary: "/data is full in 1.5 h at this rate: 126.0 GiB of 252.0 GiB free (50%)",
+          summary: "/data will be full in 1.5 h at this rate: 126.0 GiB of 252.0 GiB free (50%)",
         },
       ],
     });
@@ -145,7 +145,7 @@ describe("a filesystem that is read-only", () => {
   it("is unhealthy where it gives only I/O errors", () => {
     expect(concludeDisks([{ mount, answer: { kind: "broken" } }])).toMatchObject({
       state: "unhealthy",
-      faults: [{ kind: "filesystem_read_only", summary: "/data was shut down: it gives only I/O errors" }],
+      faults: [{ kind: "filesystem_read_only", summary: "/data was shut down and returns only I/O errors" }],
     });
   });
 
@@ -161,11 +161,11 @@ describe("a filesystem that gives no answer", () => {
   it("is unhealthy once its call is open for 30 s, and unknown until then", () => {
     expect(hung(30, false)).toMatchObject({
       state: "unhealthy",
-      faults: [{ kind: "disk_hung", subject: "mount:/data", summary: "/data has not answered for 30 s" }],
+      faults: [{ kind: "disk_hung", subject: "mount:/data", summary: "/data has not responded for 30 s" }],
     });
     expect(hung(29, false)).toMatchObject({
       state: "unknown",
-      reason: "/data has not answered for 29 s and may be busy",
+      reason: "/data has not responded for 29 s and may be busy",
       faults: [{ severity: "info", action: expect.stringContaining("timeout -s KILL 30 df /data") }],
     });
   });
@@ -177,7 +177,7 @@ describe("a filesystem that gives no answer", () => {
   it("is unknown where its space cannot be read, or makes no sense", () => {
     expect(concludeDisks([{ mount, answer: { kind: "failed", reason: "EACCES" } }])).toMatchObject({
       state: "unknown",
-      reason: "The free space of /data could not be read: EACCES",
+      reason: "Failed to read free space on /data: EACCES",
     });
     const space = { totalBytes: 0, availableBytes: 0, inodes: null };
     expect(concludeDisks([{ mount, answer: { kind: "space", space } }])).toMatchObject({
@@ -199,7 +199,7 @@ describe("a filesystem that gives no answer", () => {
   it("does not apply to a host without any", () => {
     expect(concludeDisks([])).toMatchObject({
       state: "not_applicable",
-      reason: "no block filesystem is mounted here",
+      reason: "no block-device file systems are mounted",
     });
   });
 });

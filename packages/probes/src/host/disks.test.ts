@@ -141,7 +141,7 @@ describe("the free space of a mount", () => {
     await at("/hung");
     const answer = at("/hung");
     await vi.advanceTimersByTimeAsync(2000);
-    expect(await answer).toEqual({ kind: "failed", reason: "the agent itself is too busy" });
+    expect(await answer).toEqual({ kind: "failed", reason: "the agent is overloaded" });
   });
 
   it("hangs for no negative time where the clock was set back", async () => {
@@ -186,10 +186,13 @@ describe("the check of disks", () => {
 
   it("reads every mount, also those that came later", async () => {
     const { run, mountAll } = host(line(1, "/", "sda1"));
-    expect((await run()).report).toMatchObject({ state: "healthy", reason: "1 filesystem has room" });
+    expect((await run()).report).toMatchObject({
+      state: "healthy",
+      reason: "1 file system has enough free space",
+    });
     mountAll(line(1, "/", "sda1") + line(2, "/data", "sdb1"));
     expect((await run()).report).toMatchObject({
-      reason: "2 filesystems have room",
+      reason: "2 file systems have enough free space",
       details: { skipped: 0 },
     });
   });
@@ -216,7 +219,10 @@ describe("the check of disks", () => {
   it("reads at most 200 mounts and counts the others", async () => {
     const mounts = Array.from({ length: 203 }, (_, id) => line(id, `/data${id}`, `sd${id}`)).join("");
     const { report } = await host(mounts).run();
-    expect(report).toMatchObject({ reason: "200 filesystems have room", details: { skipped: 3 } });
+    expect(report).toMatchObject({
+      reason: "200 file systems have enough free space",
+      details: { skipped: 3 },
+    });
   });
 
   it("reads no further mount after its time-out", async () => {
@@ -269,7 +275,10 @@ describe("the check of disks", () => {
     }
     const { faults, report } = await run();
     expect(faults).toMatchObject([
-      { kind: "disk_filling", summary: "/ is full in 3.1 h at this rate: 92.5 GiB of 200.0 GiB free (46%)" },
+      {
+        kind: "disk_filling",
+        summary: "/ will be full in 3.1 h at this rate: 92.5 GiB of 200.0 GiB free (46%)",
+      },
     ]);
     const forecasts = report.readings.filter(({ name }) => name === "filesystem_full_in_seconds");
     expect(forecasts.map(({ labels, value }) => [labels.mount, value && Math.round(value)])).toEqual([

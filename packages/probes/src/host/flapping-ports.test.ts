@@ -20,7 +20,7 @@ it("a port that goes down three times within an hour has one fault, also while i
   await after(30, "4: ACTIVE", 9);
   expect(await after(30, "4: ACTIVE", 9)).toEqual([]);
   expect(await after(600, "1: DOWN", 10)).toEqual([
-    "critical: InfiniBand port mlx5_0 went down 3 times in an hour, and is down now",
+    "critical: InfiniBand port mlx5_0 went down 3 times in an hour and is currently down",
   ]);
   expect(await after(30, "4: ACTIVE", 11)).toEqual([
     "warning: InfiniBand port mlx5_0 went down 4 times in an hour",

@@ -57,8 +57,8 @@ async function host({ inContainer = false, listensAt = "docker.sock" } = {}) {
   };
 }
 
-const stopped = ["healthy", "docker is stopped; systemd starts it when it is used", "info"];
-const answers = ["healthy", "docker answers", undefined];
+const stopped = ["healthy", "docker is stopped; systemd starts it on demand", "info"];
+const answers = ["healthy", "docker is responding", undefined];
 
 describe("a container runtime whose socket systemd holds", () => {
   it("is not started by the check after somebody stopped it", async () => {
@@ -78,12 +78,12 @@ describe("a container runtime whose socket systemd holds", () => {
     const { root, state, write, unit, check } = await host();
     unit(join(root, "run/docker.sock"));
     write("answer", "");
-    expect(await check()).toEqual(["unknown", "Whether docker runs could not be found out", "warning"]);
+    expect(await check()).toEqual(["unknown", "Failed to determine whether docker is running", "warning"]);
     write("answer", `${listening}Id=docker.service\nActiveState=failed\nSubState=failed\n`);
     state.now += 120;
     expect(await check()).toEqual([
       "unhealthy",
-      "docker does not run: docker.service has failed",
+      "docker is not running: docker.service has failed",
       "critical",
     ]);
     expect(state.connections).toBe(0);

@@ -63,7 +63,7 @@ export function watchedHost(): WatchedHost {
       });
       const run = (check: string): Promise<ProbeOutcome> => {
         const probe = probes.find(({ name }) => name === check);
-        if (probe === undefined) throw new Error(`There is no check ${check}.`);
+        if (probe === undefined) throw new Error(`No check matches ${check}.`);
         return runProbe(probe, nowSeconds);
       };
       return { parts, run, find: async (check) => told((await run(check)).faults) };

@@ -83,7 +83,7 @@ describe("the probes on trees of files", () => {
     writeFileSync(join(wants, "kubelet.service"), "");
     expect(await run("services", { ...real, runRoot, etcRoot })).toMatchObject({
       state: "degraded",
-      reason: "kubelet.service is enabled but does not run",
+      reason: "kubelet.service is enabled but not running",
     });
     expect((await run("services", { ...real, runRoot: folder(), etcRoot })).state).toBe("not_applicable");
   });

@@ -41,7 +41,7 @@ describe("a port that was never up", () => {
       });
     expect(await faultsOf(cards(up))).toEqual([]);
     expect(await faultsOf(cards(polling))).toEqual([
-      "critical: InfiniBand port mlx5_4 is down (DOWN, Polling); the others are up",
+      "critical: InfiniBand port mlx5_4 is down (DOWN, Polling); its peers are up",
     ]);
   });
 
@@ -52,7 +52,7 @@ describe("a port that was never up", () => {
     expect(await faultsOf(host)).toEqual([]);
     host.write({ [flags]: "0x1003" });
     expect(await faultsOf(host)).toEqual([
-      "warning: RoCE port mlx5_0 is down (DOWN, no link); the others are up",
+      "warning: RoCE port mlx5_0 is down (DOWN, no link); its peers are up",
     ]);
     writePort(host, "mlx5_0", { ...roce, rate: "200 Gb/sec (4X HDR)" });
     await faultsOf(host);
@@ -125,7 +125,7 @@ describe("the only port of a host", () => {
     const host = hostWith({ "01:00.0": { ...up, "counters/symbol_error": "65535", [integrity]: "0" } });
     const agent = host.start();
     expect(await agent.find("infiniband")).toEqual([
-      "info: InfiniBand port mlx5_0 has a full counter: symbol_error",
+      "info: InfiniBand port mlx5_0 has a saturated symbol_error counter",
     ]);
     writePort(host, "mlx5_0", { [integrity]: "2" });
     expect(await agent.find("infiniband")).toEqual([

@@ -51,7 +51,7 @@ describe("InfiniBand ports", () => {
       {
         kind: "port_not_ready",
         subject: "node",
-        summary: expect.stringContaining("4 InfiniBand ports wait"),
+        summary: expect.stringContaining("4 InfiniBand ports are waiting"),
       },
     ]);
   });
@@ -125,7 +125,7 @@ describe("the ports of sysfs", () => {
     rmSync(join(root, "class/infiniband/mlx5_0"), { recursive: true });
     expect(await report()).toMatchObject({
       state: "unhealthy",
-      reason: "InfiniBand port mlx5_0 is missing: its driver no longer shows it",
+      reason: "InfiniBand port mlx5_0 is missing: the driver no longer lists it",
     });
   });
 
@@ -217,7 +217,7 @@ describe("the ports of sysfs", () => {
       const first = await report();
       expect(first).toMatchObject({
         state: "unknown",
-        reason: "A value of InfiniBand port mlx5_1 could not be read",
+        reason: "Failed to read an attribute of InfiniBand port mlx5_1",
       });
       expect(downs(first)).toEqual([0, "unknown"]);
       write("mlx5_0", polling);

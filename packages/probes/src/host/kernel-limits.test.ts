@@ -22,8 +22,8 @@ describe("a limit of the kernel", () => {
     ]);
     expect(judged.map(({ reason }) => reason)).toEqual([
       "80 open files",
-      "81 open files of at most 100 (81%)",
-      "96 open files of at most 100 (96%)",
+      "81 open files (81% of the 100 limit)",
+      "96 open files (96% of the 100 limit)",
     ]);
   });
 
@@ -34,7 +34,7 @@ describe("a limit of the kernel", () => {
   it("is read as the kernel writes it, or not at all", () => {
     expect(parseOpenFiles("1664\t64\t9223372036854775807\n")).toMatchObject({ used: 1600 });
     expect(parseConntrack("812\n", "262144\n")).toEqual({ used: 812, limit: 262_144 });
-    expect(() => parseConntrack("812\n", "0\n")).toThrow("the limit above zero");
+    expect(() => parseConntrack("812\n", "0\n")).toThrow("a limit greater than 0");
     expect(() => parseOpenFiles("1664")).toThrow("three numbers");
   });
 });

@@ -40,25 +40,25 @@ describe("a limit of the kernel", () => {
         "proc/sys/kernel/threads-max": "1000",
       }),
     ],
-    ["IPv4 neighbours", (used) => neighbours(used, 12)],
+    ["IPv4 neighbor entries", (used) => neighbours(used, 12)],
     [
-      "pages of TCP memory",
+      "TCP memory pages",
       (used) => ({
         "proc/net/sockstat": `TCP: inuse 4 orphan 0 tw 4 alloc 17 mem ${used}\nUDP: inuse 0 mem 0`,
         "proc/sys/net/ipv4/tcp_mem": "500\t700\t1000",
       }),
     ],
     [
-      "keys of root",
+      "root keyring keys",
       (used) => ({
         "proc/key-users": `    0:    9 8/8 ${used}/1000 50/25000\n 1000:   200 200/200 200/200 9/20000`,
       }),
     ],
-    ["tasks of containerd.service", (used) => group("system.slice/containerd.service", used)],
-    ["tasks of all pods", (used) => group("pids/kubepods", used)],
+    ["tasks for containerd.service", (used) => group("system.slice/containerd.service", used)],
+    ["tasks for all pods", (used) => group("pids/kubepods", used)],
   ])("is near above 90 %%: %s", async (things, files) => {
     expect(await find(files(900))).toEqual([]);
-    expect(await find(files(901))).toEqual([`warning: The node has 901 ${things}, of at most 1000`]);
+    expect(await find(files(901))).toEqual([`warning: Using 901 of 1000 allowed ${things}`]);
   });
 
   it("is not near for permanent neighbours, or for a unit that starts no jobs", async () => {
@@ -73,8 +73,8 @@ describe("a high load", () => {
 
   it("says whether the tasks wait for CPUs, and ends when they are gone", () => {
     expect([summaryOf(500, 480), summaryOf(500, 2), summaryOf(3, 2)]).toEqual([
-      "63 tasks wait for each CPU core, over the last 15 minutes",
-      "About 498 tasks wait for a disk, a mount or a driver, not for a CPU",
+      "The 15-minute load average is 63 per CPU core",
+      "About 498 tasks are blocked on a disk, mount or driver",
       undefined,
     ]);
   });

@@ -25,8 +25,11 @@ describe("the kernel's state", () => {
     expect(concludeKernel(1 + 2 ** 12 + 2 ** 13, false).state).toBe("healthy");
     expect(concludeKernel(2 ** 4 + 1, false)).toMatchObject({
       state: "degraded",
-      reason: "The hardware reported a machine check since boot",
+      reason: "A machine check exception has occurred since boot",
     });
-    expect(concludeKernel(0, true)).toMatchObject({ state: "healthy", reason: "updates wait for a reboot" });
+    expect(concludeKernel(0, true)).toMatchObject({
+      state: "healthy",
+      reason: "reboot required for updates",
+    });
   });
 });

@@ -84,7 +84,7 @@ describe("processes", () => {
   it("is unknown where those of other users are hidden, and misses none of them", () => {
     expect(concludeProcesses(table(known(7)), ["train.py"], 0, true)).toMatchObject({
       state: "unknown",
-      reason: "the processes of other users are hidden (hidepid)",
+      reason: "other users' processes are hidden (hidepid)",
     });
   });
 

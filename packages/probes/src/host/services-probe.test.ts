@@ -23,7 +23,7 @@ function enable(host: WatchedHost, name: string, isPopulated: boolean, folder = 
     host.write({ [`sys/fs/cgroup/system.slice/${name}.service/cgroup.events`]: "populated 1" });
 }
 
-const dead = (name: string): string[] => [`warning: ${name}.service is enabled but does not run`];
+const dead = (name: string): string[] => [`warning: ${name}.service is enabled but not running`];
 
 describe("a unit", () => {
   it.each(["k3s", "rke2-agent", "k0sworker", "snap.microk8s.daemon-kubelite", "crio"])(
@@ -64,9 +64,9 @@ describe("a unit", () => {
     host.link(active, "0b");
     expect((await agent.run("services")).report.state).toBe("healthy");
     host.remove(active);
-    expect(await agent.find("services")).toEqual(["warning: slurmd.service does not run, and ran before"]);
+    expect(await agent.find("services")).toEqual(["warning: slurmd.service is no longer running"]);
     host.write({ "proc/uptime": "20.00 1.00" });
-    expect(await host.start().find("services")).toEqual(["info: slurmd.service does not run yet"]);
+    expect(await host.start().find("services")).toEqual(["info: slurmd.service has not started yet"]);
     await agent.parts.accept();
     expect(await host.start().find("services")).toEqual([]);
     host.link(active, "0c");
@@ -86,9 +86,9 @@ describe("a unit", () => {
     });
     expect((await host.start().run("services")).report.state).toBe("healthy");
     host.write({ [`${group}/kubelet/cgroup.events`]: "populated 0" });
-    expect(await host.start().find("services")).toEqual(["warning: kubelet does not run"]);
+    expect(await host.start().find("services")).toEqual(["warning: kubelet is not running"]);
     host.write({ "proc/uptime": "20.00 1.00" });
-    expect(await host.start().find("services")).toEqual(["info: kubelet does not run yet"]);
+    expect(await host.start().find("services")).toEqual(["info: kubelet has not started yet"]);
   });
 
   it("of NVIDIA need not run on a host without their GPUs", async () => {
@@ -103,7 +103,7 @@ describe("a unit", () => {
 });
 
 describe("the fabric manager", () => {
-  const needed = ["warning: The fabric manager does not run, and the NVSwitches of the node need it"];
+  const needed = ["warning: Fabric Manager is not running but is required for NVSwitch"];
   const withSwitch = (driver = "nvidia-nvswitch"): WatchedHost => {
     const host = systemdHost();
     host.card("0000:05:00.0", "068000 10de:22a3", driver);
@@ -187,11 +187,11 @@ describe("the containerd of a distribution", () => {
     const server = createServer((client) => client.on("error", () => {}).end("\0\0\0\u0004\0\0\0\0\0"));
     await new Promise<void>((resolve) => server.listen(path, resolve));
     onTestFinished(() => void server.close());
-    expect((await host.start().run("container-runtime")).report.reason).toBe(`${name} answers`);
+    expect((await host.start().run("container-runtime")).report.reason).toBe(`${name} is responding`);
     host.remove(socket);
     host.write({ [socket]: "" });
     expect(await host.start().find("container-runtime")).toEqual([
-      `${name.startsWith("micro") ? "warning" : "critical"}: ${name} does not run: its socket refuses connections`,
+      `${name.startsWith("micro") ? "warning" : "critical"}: ${name} is not running: connection refused on its socket`,
     ]);
   });
 

@@ -53,7 +53,7 @@ describe("the memory that programs can get", () => {
     const short = hostWith({ MemTotal: 2000, MemAvailable: 1010 });
     addNode(short, 1000, 1000);
     expect(await short.start().find("memory")).toEqual([
-      "critical: Memory is almost full: 10.0 GiB of 1000.0 GiB available (1.0%)",
+      "critical: Memory is low: 10.0 GiB of 1000.0 GiB available (1.0%)",
     ]);
     const busy = hostWith({ MemTotal: 2000, MemAvailable: 90 });
     addNode(busy, 1000, 0);
@@ -87,9 +87,7 @@ describe("the size of the memory", () => {
     expect(await agent.find("parts")).toEqual([]);
     addNode(host, 1000, 1000);
     host.write({ "proc/meminfo": lines({ MemTotal: 1900 }) });
-    expect(await agent.find("parts")).toEqual([
-      "warning: The node has 900.0 GiB of memory, before 1000.0 GiB",
-    ]);
+    expect(await agent.find("parts")).toEqual(["warning: Total memory dropped from 1000.0 GiB to 900.0 GiB"]);
   });
 });
 

@@ -31,7 +31,7 @@ function gpuHost() {
       const probes = createProbes({ ...files, nvidiaSmi, expectedGpus: 1, nowSeconds, ...options });
       const watch = (check: string) => {
         const probe = probes.find(({ name }) => name === check);
-        if (probe === undefined) throw new Error(`There is no check ${check}.`);
+        if (probe === undefined) throw new Error(`No check matches ${check}.`);
         // Short timeouts are meant for nvidia-smi only.
         return watchedProbe({ ...probe, timeoutSeconds: 60 }, { nowSeconds, openBefore });
       };

@@ -13,7 +13,7 @@ it("A drill is what a real line of the driver says, marked as a drill", () => {
       subject: "drill:k3f9",
       severity: "critical",
       summary: "DRILL: GPU 5 fell off the bus (Xid 79)",
-      action: "Nothing: this is a drill. It ends by itself.",
+      action: "No action required. This is a drill and resolves automatically.",
       alertAfterSeconds: 10,
       evidence:
         "NVRM: Xid (PCI:0000:3b:00): 79, pid='<unknown>', name=<unknown>, GPU has fallen off the bus.",

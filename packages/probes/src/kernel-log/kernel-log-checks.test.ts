@@ -153,7 +153,7 @@ describe("the checks of the kernel log", () => {
     write(log, xid(63));
     const noted = (await runProbe(xids, nowSeconds)).report;
     expect(noted.state).toBe("healthy");
-    expect(noted.reason).toContain("Xid 63 on GPU 0000:3b:00.0: a bad memory row");
+    expect(noted.reason).toContain("Xid 63 on GPU 0000:3b:00.0: row remapping");
     write(log, xid(94));
     expect((await runProbe(xids, nowSeconds)).report.state).toBe("degraded");
   });
@@ -168,7 +168,7 @@ describe("the checks of the kernel log", () => {
       {
         kind: "gpu_program_error",
         severity: "info",
-        summary: `A program made an error on GPU 0000:3b:00.0 (Xid ${code})`,
+        summary: `Application error on GPU 0000:3b:00.0 (Xid ${code})`,
         evidence: expect.stringContaining("process python (pid 7)"),
       },
     ]);
@@ -178,7 +178,7 @@ describe("the checks of the kernel log", () => {
         severity: "info",
         pid: 7,
         program: "python",
-        action: expect.stringContaining("not a fault of the GPU"),
+        action: expect.stringContaining("not a GPU fault"),
       },
     ]);
   });

@@ -103,7 +103,7 @@ describe("a kernel log in a file", () => {
     const { folder, start } = host();
     const path = join(folder, "later.log");
     const following = start({ log: path });
-    expect((await following.poll()).problem?.reason).toContain("later.log can't be read");
+    expect((await following.poll()).problem?.reason).toMatch(/failed to read .*later\.log/);
     write(path, xid(79));
     expect(await news(following)).toEqual([79]);
     expect((await following.poll()).problem).toBeNull();
@@ -124,7 +124,7 @@ describe("a kernel log in a file", () => {
     write(log, `2026/12/01-12.00.00|gpu-7|kernel|${xid(79)}`);
     const following = start();
     const { problem } = await following.poll();
-    expect(problem?.reason).toContain("kern.log has an unknown form");
+    expect(problem?.reason).toContain("kern.log has an unrecognized format");
     expect(problem?.action).toContain("/dev/kmsg");
     expect((await start().poll()).problem).toEqual(problem);
     write(log, `Dec  1 12:00:00 gpu-7 kernel: ${xid(79)}`);
@@ -146,7 +146,7 @@ describe("a kernel log in a file", () => {
       writeFileSync(join(folder, "memory.json"), text);
       write(log, xid(79));
       const view = await start().poll();
-      expect(view.memoryProblem).toContain("damaged");
+      expect(view.memoryProblem).toContain("corrupt");
       expect(view.faults.gpuFaults(nowSeconds())).toHaveLength(1);
     }
     expect(JSON.parse(readFileSync(join(folder, "memory.json"), "utf8"))).toMatchObject({ version: 1 });
@@ -207,7 +207,7 @@ describe("a kernel log in the journal", () => {
     journal(folder, entry(1, xid(48)));
     vi.stubEnv("JOURNAL_FAKE_HIDDEN", "1");
     const { problem } = await start({ log: "journald" }).poll();
-    expect(problem?.reason).toContain("shows no journal to this user");
+    expect(problem?.reason).toContain("no journal is visible to this user");
   });
 
   it("that can't be followed is a problem with journalctl's own words", async () => {

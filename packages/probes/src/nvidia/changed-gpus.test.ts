@@ -60,7 +60,7 @@ describe("a host with eight GPUs", () => {
     const { state, faults } = judge(withChanges(eight, [[3, "remapped_rows", "N/A"]]));
     expect([state, faults.map(({ severity, summary }) => `${severity} ${summary}`)]).toEqual([
       "healthy",
-      ["info GPU 3 has no remapped rows, the other GPUs do"],
+      ["info GPU 3 does not report remapped rows, unlike its peers"],
     ]);
   });
 

@@ -89,7 +89,7 @@ describe("the reason why nvidia-smi cannot reach a GPU decides its fault", () =>
     ["Insufficient External Power", "gpu_driver_failed", /power cables/],
     ["Interrupt Request Issue", "gpu_driver_failed", /MSI/],
     ["GPU requires reset", "gpu_needs_reset", /reset/],
-    ["Corrupted infoROM", "gpu_broken", /replaced/],
+    ["Corrupted infoROM", "gpu_broken", /replace the GPU/],
     ["Insufficient Permissions", "check_gave_no_result", /\/dev\/nvidia/],
     ["In use by another client", "check_gave_no_result", /^Wait/],
     ["Unknown Error", "gpu_lost", /reboot/],
@@ -135,7 +135,7 @@ describe("a GPU that the driver does not support", () => {
     const [logged] = await one.log(unsupported(second));
     expect(logged).toMatchObject({
       severity: "warning",
-      action: expect.stringMatching(/^A reboot does not/),
+      action: expect.stringMatching(/^Rebooting will not/),
     });
     expect(await one.smi(ofFirst)).toEqual([logged]);
   });
@@ -158,7 +158,9 @@ describe("a GPU that the driver does not support", () => {
       rmSync(join(one.folder, "proc/driver/nvidia/gpus", second), { recursive: true });
       if (order === "smi") await one.smi(ofFirst);
       await one.log(unsupported(second));
-      const faults = [{ severity: "critical", action: expect.stringMatching(/^The GPU is broken/) }];
+      const faults = [
+        { severity: "critical", action: expect.stringMatching(/^This indicates a faulty GPU/) },
+      ];
       expect(await one.smi(ofFirst)).toMatchObject(faults);
       expect(await one.log("")).toMatchObject(faults);
     },
@@ -196,7 +198,7 @@ describe("a GPU that the driver does not support", () => {
     ["0x102d", closed("470.256.02"), null],
     ["0x102d", closed("535.54.03"), /does not support/],
     ["0x1eb8", open, null],
-    ["0x2901", closed("570.144"), /needs NVIDIA's open/],
+    ["0x2901", closed("570.144"), /requires the NVIDIA open/],
     ["0x2901", open, null],
     [null, open, null],
     ["0x1db6", null, null],

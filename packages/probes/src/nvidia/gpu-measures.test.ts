@@ -6,7 +6,7 @@ import { type GpuFacts, parseSmi } from "./smi-parse.ts";
 const [gpu] = parseSmi(
   readFileSync(new URL("../../fixtures/xml/rtx-3080-v13.xml", import.meta.url), "utf8"),
 ).gpus;
-if (gpu === undefined) throw new Error("no GPU");
+if (gpu === undefined) throw new Error("no GPUs");
 const seriesOf = (name: string, fields: Partial<GpuFacts>) =>
   gpuMeasures({ ...gpu, ...fields }).filter((measure) => measure.name === name);
 

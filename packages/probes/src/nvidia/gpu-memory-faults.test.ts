@@ -7,7 +7,7 @@ const capture = readFileSync(new URL("../../fixtures/xml/h100-sxm5-v13.xml", imp
 
 it.each([
   [7, /^Drain the node, then reset/],
-  [8, /^Drain the node and have the GPU replaced: it has lost 8 memory rows/],
+  [8, /^Drain the node and replace the GPU: 8 memory rows/],
 ])("a GPU with a new memory error and %i lost rows has one fault", (rows, action) => {
   const xml = capture
     .replace("<dram_uncorrectable>0", "<dram_uncorrectable>2")
@@ -17,7 +17,7 @@ it.each([
     {
       kind: "gpu_memory_errors",
       action: expect.stringMatching(action),
-      evidence: "GPU 0 replaces a bad memory row at its next reset",
+      evidence: "GPU 0 has a row remap pending until the next reset",
     },
   ]);
 });

@@ -16,7 +16,7 @@ const report = parseSmi(
   readFileSync(new URL("../../fixtures/xml/rtx-3080-v13.xml", import.meta.url), "utf8"),
 );
 const [gpu] = report.gpus;
-if (gpu === undefined) throw new Error("no GPU");
+if (gpu === undefined) throw new Error("no GPUs");
 
 const GiB = 1024 ** 3;
 const process = (pid: number, memoryGiB: number | null): NonNullable<GpuFacts["processes"]>[number] => ({
@@ -49,7 +49,7 @@ describe("GPU memory", () => {
   it("without a process is a fault, as is what is left beside the processes", () => {
     expect(judge(facts(40))).toMatchObject({
       state: "degraded",
-      reason: "40.0 GiB of GPU 0 belong to no running process",
+      reason: "GPU 0 has 40.0 GiB allocated with no owning process",
     });
     expect(judge(facts(40, { processes: [process(7, 10)] })).measures?.[0]?.value).toBe(30 * GiB);
   });
@@ -61,9 +61,9 @@ describe("GPU memory", () => {
     if (first === undefined || second === undefined || third === undefined) throw new Error("no GPUs");
     const mixed = [first, second, { ...third, memoryUsedBytes: { value: 50 * GiB } }];
     expect(concludeGpuMemory(mixed, host).faults).toMatchObject([
-      { subject: "gpu:0000:00:00.0", summary: "40.0 GiB of GPU 0 belong to no running process" },
-      { subject: "gpu:0000:01:00.0", summary: "40.0 GiB of GPU 1 belong to no running process" },
-      { subject: "gpu:0000:02:00.0", summary: "50.0 GiB of GPU 2 belong to no running process" },
+      { subject: "gpu:0000:00:00.0", summary: "GPU 0 has 40.0 GiB allocated with no owning process" },
+      { subject: "gpu:0000:01:00.0", summary: "GPU 1 has 40.0 GiB allocated with no owning process" },
+      { subject: "gpu:0000:02:00.0", summary: "GPU 2 has 50.0 GiB allocated with no owning process" },
     ]);
   });
 
@@ -71,7 +71,7 @@ describe("GPU memory", () => {
     const listed = facts(40, { processes: [process(7, 39.5)] });
     expect(judge(listed, { gone: new Set([7]) })).toMatchObject({
       state: "degraded",
-      faults: [{ kind: "gpu_memory_held", evidence: "The processes that the driver lists have ended" }],
+      faults: [{ kind: "gpu_memory_held", evidence: "The processes listed by the driver have exited" }],
     });
   });
 
@@ -85,7 +85,7 @@ describe("GPU memory", () => {
     const memoryUsedBytes = { value: null, absence: "not_applicable", text: "N/A" } as const;
     expect(judge(facts(0, { migEnabled: true, memoryUsedBytes }))).toMatchObject({
       state: "not_applicable",
-      reason: "GPU 0: with MIG, the driver tells the memory of each instance",
+      reason: "GPU 0: with MIG enabled, memory is reported per instance",
     });
   });
 

@@ -46,17 +46,17 @@ it.each([
   [
     "leaves the PCI bus",
     (host: Host) => host.remove("sys/bus/pci/devices/0000:11:00.0"),
-    "it is no longer on the PCI bus",
+    "no longer on the PCI bus",
   ],
   [
     "is given up by its driver",
     (host: Host) => host.remove("proc/driver/nvidia/gpus/0000:11:00.0"),
-    "its driver no longer shows it",
+    "no longer listed by the driver",
   ],
   [
     "gives no answer on the bus",
     (host: Host) => host.silence("0000:11:00.0"),
-    "it does not answer on the PCI bus",
+    "not responding on the PCI bus",
   ],
 ])("A GPU that %s is lost, without a word of nvidia-smi", async (_, lose, what) => {
   const host = start();

@@ -226,9 +226,9 @@ exit 14
 
   it.each([
     ["garbage", /no XML/],
-    ["half", /cut off/],
-    ["flood", /more than 4194304 bytes/],
-    ["exit:9", /does not answer .*exit code 9/],
+    ["half", /truncated/],
+    ["flood", /exceeded 4194304 bytes/],
+    ["exit:9", /is not responding .*exited with code 9/],
     ["exit:3", /not available/],
   ])("is unknown on %s", async (mode, reason) => {
     replay(mode);
@@ -243,7 +243,7 @@ exit 14
     replay("hang");
     const { report, gpus } = await runProbe(probe(replayer, null, 1000), nowSeconds);
     expect(report).toMatchObject({ state: "unknown", readings: [] });
-    expect(report.reason).toContain("no answer for 1 s and was killed");
+    expect(report.reason).toContain("timed out after 1 s and was killed");
     expect(gpus).toBeNull();
   });
 
@@ -303,7 +303,7 @@ exit 14
   it("is unknown when the program may not be run", async () => {
     const { report } = await runProbe(probe(capture("tesla-t4.xml")), nowSeconds);
     expect(report).toMatchObject({ state: "unknown" });
-    expect(report.reason).toContain("could not be run");
+    expect(report.reason).toContain("failed to run");
   });
 });
 

@@ -15,7 +15,7 @@ type Cells = Readonly<Record<string, string>>;
 function gpuWith(cells: Cells, file = "h100-sxm5-v13.xml"): GpuFacts {
   const changes = Object.entries(cells).map(([place, text]) => [0, place, text] as const);
   const [gpu] = parseSmi(withChanges(readFileSync(fixture(`xml/${file}`), "utf8"), changes)).gpus;
-  if (gpu === undefined) throw new Error("no GPU");
+  if (gpu === undefined) throw new Error("no GPUs");
   return gpu;
 }
 
@@ -36,7 +36,7 @@ it("believes that the driver cools a cool GPU only while it works", () => {
 it("tells of busy GPUs that are all slowed for power which they do not draw", () => {
   const capped = { [`${reason}_sw_power_cap`]: "Active", "clocks/sm_clock": "735 MHz" };
   const starved = gpuWith({ ...capped, "gpu_power_readings/average_power_draw": "151.00 W" });
-  expect(found(starved, 16)).toEqual(["warning: GPU 0 is slowed for power at only 151 of 700 W"]);
+  expect(found(starved, 16)).toEqual(["warning: GPU 0 is power-throttled at only 151 of 700 W"]);
   expect(found(gpuWith(capped), 16)).toEqual([]);
   expect(found(starved, 16, undefined, [starved, gpuWith({})])).toEqual([]);
 });
@@ -55,7 +55,7 @@ describe("few PCIe lanes", () => {
     expect(found(gpuWith({ [width]: "1x", product_name: "NVIDIA GH200 480GB" }), 16)).toEqual([]);
     expect(found(gpuWith({ [width]: "8x" }), 32)).toEqual([]);
     expect(found(gpuWith({ [width]: "1x" }), 16)).toEqual([
-      "warning: GPU 0 uses 1 of 16 PCIe lanes under load",
+      "warning: GPU 0 is using 1 of 16 PCIe lanes under load",
     ]);
   });
 });
@@ -64,7 +64,7 @@ describe("the fabric of a GPU", () => {
   it.each<[Cells, string]>([
     [
       { "fabric/status": "Unknown Error" },
-      "critical: GPU 0: joining the NVLink fabric failed (Unknown Error)",
+      "critical: GPU 0: failed to join the NVLink fabric (Unknown Error)",
     ],
     [
       { "fabric/health/partition_assigned": "False" },
@@ -86,7 +86,7 @@ describe("the fabric of a GPU", () => {
     expect(all.map((gpu) => judgeGpu(gpu, 16, undefined, all).faults)).toMatchObject([
       [
         {
-          summary: expect.stringContaining("another NVLink clique"),
+          summary: expect.stringContaining("NVLink clique differs"),
           action: expect.stringContaining("rack"),
         },
       ],
@@ -112,12 +112,12 @@ describe("the wear of a GPU", () => {
 
   it.each<[string, Cells, string[]]>([
     ["tesla-t4.xml", pages(50, 9), []],
-    ["tesla-t4.xml", pages(50, 10), ["warning: GPU 0 has retired 60 memory pages, and 64 is the limit"]],
-    ["tesla-t4.xml", pages(0, 63), ["warning: GPU 0 has retired 63 memory pages, and 64 is the limit"]],
+    ["tesla-t4.xml", pages(50, 10), ["warning: GPU 0 has retired 60 memory pages (limit 64)"]],
+    ["tesla-t4.xml", pages(0, 63), ["warning: GPU 0 has retired 63 memory pages (limit 64)"]],
     ["a10g.xml", sram(4), []],
-    ["a10g.xml", sram(5), ["warning: GPU 0 had 5 uncorrected SRAM errors in its life"]],
+    ["a10g.xml", sram(5), ["warning: GPU 0 has 5 lifetime uncorrectable SRAM errors"]],
     ["a10g.xml", rows(511), []],
-    ["a10g.xml", rows(512), ["warning: GPU 0 has replaced 512 bad memory rows, and can do no more"]],
+    ["a10g.xml", rows(512), ["warning: GPU 0 has remapped 512 memory rows and reached the limit"]],
   ])("counts near its limit: %s %o", (file, cells, faults) => {
     expect(found(gpuWith(cells, file), null)).toEqual(faults);
   });
@@ -127,9 +127,6 @@ it("notes settings that a site may have chosen", () => {
   const gpu = gpuWith({ compute_mode: "Prohibited", "ecc_mode/pending_ecc": "Disabled" });
   expect(judgeGpu(gpu, 16)).toMatchObject({
     faults: [],
-    notes: expect.arrayContaining([
-      "its compute mode lets no program run",
-      "a change of ECC mode waits for a reset",
-    ]),
+    notes: expect.arrayContaining(["compute mode is Prohibited", "ECC mode change pending a reset"]),
   });
 });

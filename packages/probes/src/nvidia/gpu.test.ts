@@ -27,7 +27,7 @@ function verdictOn(file: string, changes: Readonly<Record<string, string>>, slot
     text = text.replace(new RegExp(`<${name}>[^<]*</${name}>`), `<${name}>${value}</${name}>`);
   }
   const [gpu] = parseSmi(text).gpus;
-  if (gpu === undefined) throw new Error("no GPU");
+  if (gpu === undefined) throw new Error("no GPUs");
   return concludeGpu(gpu, slotWidth);
 }
 
@@ -58,7 +58,7 @@ describe("judgeGpu", () => {
       "unhealthy",
     ]);
     expect(verdictOn("tesla-t4.xml", { gpu_temp: "96 C" }).reason).toBe(
-      "GPU 0 is at 96 °C and shuts down at 96 °C",
+      "GPU 0 is at 96 °C (shutdown threshold 96 °C)",
     );
   });
 
@@ -88,7 +88,7 @@ describe("judgeGpu", () => {
   it("asks for a replacement when remapping failed, whatever else is pending", () => {
     const verdict = verdictOn("a10g.xml", { remapped_row_failure: "Yes", remapped_row_pending: "Yes" });
     expect(verdict.state).toBe("unhealthy");
-    expect(verdict.faults.map(({ action }) => action)).toEqual([expect.stringContaining("replaced")]);
+    expect(verdict.faults.map(({ action }) => action)).toEqual([expect.stringContaining("replace the GPU")]);
     expect(stateOn("h100-mig.xml", { unrepairable_memory: "Yes" })).toBe("unhealthy");
   });
 
@@ -117,7 +117,7 @@ describe("judgeGpu", () => {
   it("takes missing lanes as a fault only under load and when the slot has them", () => {
     expect(verdictOn("tesla-t4.xml", {}, 16)).toMatchObject({
       state: "healthy",
-      notes: ["uses 8 of 16 PCIe lanes", "persistence mode is off"],
+      notes: ["using 8 of 16 PCIe lanes", "persistence mode is off"],
     });
     expect(stateOn("tesla-t4.xml", { gpu_util: "10 %" }, 16)).toBe("degraded");
     expect(stateOn("tesla-t4.xml", { gpu_util: "9 %" }, 16)).toBe("healthy");
@@ -134,7 +134,7 @@ describe("judgeGpu", () => {
     const capped = { clocks_event_reason_sw_power_cap: "Active" };
     expect(notesOn("a100-sxm4-v12.xml", capped)).toEqual(notesOn("a100-sxm4-v12.xml", {}));
     expect(notesOn("a100-sxm4-v12.xml", { ...capped, current_power_limit: "250.00 W" })).toContain(
-      "slowed by its power limit of 250 W (standard: 500 W)",
+      "throttled by a 250 W power limit (default: 500 W)",
     );
     expect(notesOn("h100-mig.xml", {}).join()).toMatch(/MIG with \d+ devices/);
   });
@@ -208,7 +208,7 @@ describe("judgeGpu", () => {
 
   it("names the NVLinks and the fabric that failed", () => {
     const [gpu] = parseSmi(xml("h100-sxm5-v13.xml")).gpus;
-    if (gpu === undefined) throw new Error("no GPU");
+    if (gpu === undefined) throw new Error("no GPUs");
     const fabric = (state: string, status: string) => ({ ...gpu, fabric: { state, status, health: null } });
     const faults = [
       ...concludeGpu(gpu, null, { fault: "NVLink 3 went down", errors: null, unread: null }).faults,
@@ -218,7 +218,7 @@ describe("judgeGpu", () => {
     expect(faults.map(({ kind, severity, summary }) => `${severity} ${kind}: ${summary}`)).toEqual([
       "warning nvlink_down: GPU 0: NVLink 3 went down",
       "warning nvlink_fabric_error: GPU 0: the NVLink fabric is not ready (In Progress)",
-      "critical nvlink_fabric_error: GPU 0: joining the NVLink fabric failed (Failure)",
+      "critical nvlink_fabric_error: GPU 0: failed to join the NVLink fabric (Failure)",
     ]);
   });
 
@@ -237,7 +237,7 @@ describe("judgeGpu", () => {
 
   it("is unknown when the sensors fail, and a virtual GPU without sensors is not", () => {
     const broken = verdictOn("tesla-t4.xml", { gpu_temp: "ERR!" });
-    expect(broken).toMatchObject({ state: "unknown", reason: "GPU 0 has no value for temperature (ERR!)" });
+    expect(broken).toMatchObject({ state: "unknown", reason: "GPU 0 did not report temperature (ERR!)" });
     expect(stateOn("tesla-t4.xml", { gpu_temp: "0 C" })).toBe("unknown");
     expect(stateOn("tesla-t4.xml", { gpu_temp: "N/A", virtualization_mode: "VGPU" })).toBe("healthy");
   });
@@ -254,13 +254,13 @@ describe("judgeGpu", () => {
     ["tesla-t4.xml", "dram_uncorrectable", "ECC errors"],
     ["h100-mig.xml", "sram_uncorrectable_parity", "ECC errors"],
     ["tesla-t4.xml", "current_link_width", "PCIe link"],
-    ["a10g.xml", "clocks_throttle_reason_hw_slowdown", "slowdown reasons"],
+    ["a10g.xml", "clocks_throttle_reason_hw_slowdown", "throttle reasons"],
   ])("%s is unknown when %s cannot be read, and names the value", (file, cell, name) => {
     for (const text of ["ERR!", "Unknown Error", "[Insufficient Permissions]", ""]) {
       const verdict = verdictOn(file, { [cell]: text });
       expect(verdict).toMatchObject({
         state: "unknown",
-        reason: `GPU 0 has no value for ${name} (${text || "empty"})`,
+        reason: `GPU 0 did not report ${name} (${text || "empty"})`,
       });
     }
     for (const text of ["N/A", "[Not Supported]", "[Function Not Found]"])
@@ -280,7 +280,7 @@ describe("judgeGpu", () => {
     const [gpu] = parseSmi(text).gpus;
     expect(gpu && concludeGpu(gpu, null)).toMatchObject({
       state: "unknown",
-      reason: "GPU 0 has no value for remapped rows (ERR!)",
+      reason: "GPU 0 did not report remapped rows (ERR!)",
     });
   });
 
@@ -288,108 +288,100 @@ describe("judgeGpu", () => {
     [
       "tesla-t4.xml",
       { gpu_temp: "89 C" },
-      "warning gpu_overheating: GPU 0 is at 89 °C and slows down at 93 °C",
+      "warning gpu_overheating: GPU 0 is at 89 °C (slowdown threshold 93 °C)",
     ],
     [
       "tesla-t4.xml",
       { gpu_temp: "93 C" },
-      "critical gpu_overheating: GPU 0 is at 93 °C and slows down at 93 °C",
+      "critical gpu_overheating: GPU 0 is at 93 °C (slowdown threshold 93 °C)",
     ],
     [
       "h100-mig.xml",
       { gpu_temp_tlimit: "2 C" },
-      "warning gpu_overheating: GPU 0 is at 42 °C and slows down at 46 °C",
+      "warning gpu_overheating: GPU 0 is at 42 °C (slowdown threshold 46 °C)",
     ],
     [
       "h100-mig.xml",
       { gpu_temp_tlimit: "-2 C", gpu_temp: "N/A" },
-      "critical gpu_overheating: GPU 0 has reached the temperature at which it slows down",
+      "critical gpu_overheating: GPU 0 has reached its slowdown threshold",
     ],
     [
       "h100-mig.xml",
       { gpu_temp_tlimit: "-1 C", gpu_temp: "N/A" },
-      "warning gpu_overheating: GPU 0 is 1 °C below the temperature at which it slows down",
+      "warning gpu_overheating: GPU 0 is 1 °C below its slowdown threshold",
     ],
     [
       "a100-sxm4-v12.xml",
       { memory_temp: "95 C" },
-      "warning gpu_overheating: The memory of GPU 0 is at 95 °C (limit 95 °C)",
+      "warning gpu_overheating: GPU 0 has a memory temperature of 95 °C (limit 95 °C)",
     ],
     [
       "a100-sxm4-v12.xml",
       { clocks_event_reason_hw_thermal_slowdown: "Active" },
-      "warning gpu_overheating: GPU 0 runs slower because it is too hot",
+      "warning gpu_overheating: GPU 0 is thermally throttled",
     ],
     [
       "a100-sxm4-v12.xml",
       { clocks_event_reason_hw_power_brake_slowdown: "Active" },
-      "warning gpu_slowed: GPU 0 runs slower: its chassis limits the power",
+      "warning gpu_slowed: GPU 0 is throttled by the chassis power brake",
     ],
     [
       "a100-sxm4-v12.xml",
       { clocks_event_reason_hw_slowdown: "Active" },
-      "warning gpu_slowed: GPU 0 runs slower: its hardware lowers the clocks",
+      "warning gpu_slowed: GPU 0 is throttled by a hardware slowdown",
     ],
     [
       "tesla-t4.xml",
       { fan_speed: "GPU is lost" },
-      "critical gpu_lost: GPU 0 is lost: its driver cannot reach it",
+      "critical gpu_lost: GPU 0 is lost: the driver cannot reach it",
     ],
     ["tesla-t4.xml", { gpu_util: "[GPU requires reset]" }, "critical gpu_needs_reset: GPU 0 needs a reset"],
     [
       "h100-mig.xml",
       { gpu_recovery_action: "Reboot" },
-      'critical gpu_needs_reset: The driver of GPU 0 asks for "Reboot"',
+      'critical gpu_needs_reset: GPU 0 needs recovery: the driver asks for "Reboot"',
     ],
     [
       "h100-mig.xml",
       { gpu_recovery_action: "Drain and Reset" },
-      'warning gpu_repair_pending: The driver of GPU 0 asks for "Drain and Reset"',
+      'warning gpu_repair_pending: GPU 0 needs recovery: the driver asks for "Drain and Reset"',
     ],
-    [
-      "a10g.xml",
-      { remapped_row_failure: "Yes" },
-      "critical gpu_broken: GPU 0 has bad memory and no spare rows left",
-    ],
+    ["a10g.xml", { remapped_row_failure: "Yes" }, "critical gpu_broken: GPU 0 has a row remapping failure"],
     [
       "a10g.xml",
       { remapped_row_pending: "Yes" },
-      "warning gpu_repair_pending: GPU 0 replaces a bad memory row at its next reset",
+      "warning gpu_repair_pending: GPU 0 has a row remap pending until the next reset",
     ],
-    [
-      "h100-mig.xml",
-      { unrepairable_memory: "Yes" },
-      "critical gpu_broken: GPU 0 has memory that cannot be repaired",
-    ],
+    ["h100-mig.xml", { unrepairable_memory: "Yes" }, "critical gpu_broken: GPU 0 has unrepairable memory"],
     [
       "h100-mig.xml",
       { sram_threshold_exceeded: "Yes" },
-      "critical gpu_broken: GPU 0 had too many SRAM errors in its life",
+      "critical gpu_broken: GPU 0 exceeded its lifetime SRAM error threshold",
     ],
     [
       "tesla-t4.xml",
       { pending_retirement: "Yes" },
-      "warning gpu_repair_pending: GPU 0 retires bad memory pages at its next reset",
+      "warning gpu_repair_pending: GPU 0 has a page retirement pending until the next reset",
     ],
     [
       "rtx-3080-v13.xml",
       { tpc_repair_pending: "Yes" },
-      "warning gpu_repair_pending: GPU 0 repairs a part of its chip at its next reset",
+      "warning gpu_repair_pending: GPU 0 has an on-chip repair pending until the next reset",
     ],
     [
       "tesla-t4.xml",
       { dram_uncorrectable: "1" },
-      "critical gpu_memory_errors: GPU 0 had 1 memory error that ECC could not correct",
+      "critical gpu_memory_errors: GPU 0 had 1 uncorrectable ECC error",
     ],
     [
       "tesla-t4.xml",
       { dram_uncorrectable: "3" },
-      "critical gpu_memory_errors: GPU 0 had 3 memory errors that ECC could not correct",
+      "critical gpu_memory_errors: GPU 0 had 3 uncorrectable ECC errors",
     ],
     [
       "tesla-t4.xml",
       { gpu_util: "90 %" },
-      "warning gpu_pcie_lanes_missing: GPU 0 uses 8 of 16 PCIe lanes under load",
+      "warning gpu_pcie_lanes_missing: GPU 0 is using 8 of 16 PCIe lanes under load",
     ],
   ])("%s with %o says which GPU has which fault", (file, changes, text) => {
     const { faults } = verdictOn(file, changes, 16);
@@ -399,6 +391,6 @@ describe("judgeGpu", () => {
   it("is as bad as what is known beside a value that cannot be read", () => {
     const verdict = verdictOn("a10g.xml", { remapped_row_failure: "ERR!", dram_uncorrectable: "3" });
     expect(verdict.state).toBe("unhealthy");
-    expect(verdict.reason).toContain("GPU 0 has no value for remapped rows (ERR!)");
+    expect(verdict.reason).toContain("GPU 0 did not report remapped rows (ERR!)");
   });
 });

@@ -208,17 +208,17 @@ describe("a host whose nvidia-smi gives nothing", () => {
   });
 
   it.each<[string, ProgramRun, RegExp]>([
-    ["hangs in the driver", { kind: "hung", forSeconds: 40 }, /hangs in the driver for 40 s/],
-    ["is killed for taking too long", { kind: "timed_out", afterSeconds: 20 }, /no answer for 20 s/],
-    ["floods", { kind: "too_long", limitBytes: 5 }, /more than 5 bytes/],
-    ["may not be run", { kind: "failed", reason: "EACCES" }, /could not be run: EACCES/],
+    ["hangs in the driver", { kind: "hung", forSeconds: 40 }, /has been hung for 40 s/],
+    ["is killed for taking too long", { kind: "timed_out", afterSeconds: 20 }, /timed out after 20 s/],
+    ["floods", { kind: "too_long", limitBytes: 5 }, /exceeded 5 bytes/],
+    ["may not be run", { kind: "failed", reason: "EACCES" }, /failed to run: EACCES/],
     [
       "finds no driver",
       { kind: "exited", code: 9, stdout: "", stderr: "" },
-      /driver is not loaded \(nvidia-smi ended with exit code 9\)/,
+      /driver is not loaded \(nvidia-smi exited with code 9\)/,
     ],
     ["cannot reach a GPU", { kind: "exited", code: 15, stdout: "", stderr: "" }, /fell off the bus/],
-    ["ends oddly", { kind: "exited", code: 77, stdout: "", stderr: "what?" }, /exit code 77: what\?/],
+    ["ends oddly", { kind: "exited", code: 77, stdout: "", stderr: "what?" }, /exited with code 77: what\?/],
     [
       "does not fit the driver",
       {
@@ -227,7 +227,7 @@ describe("a host whose nvidia-smi gives nothing", () => {
         stdout: "Failed to initialize NVML: Driver/library version mismatch",
         stderr: "",
       },
-      /different versions/,
+      /versions differ/,
     ],
   ])("is unknown with the reason when it %s", (_, run, reason) => {
     const { judgement, gpus, utilizationRatio } = observe({ run, hardware: present });
@@ -275,15 +275,18 @@ describe("a host whose nvidia-smi gives nothing", () => {
 
     it("names that driver where NVIDIA's should have them", () => {
       const { judgement } = observe({ run: failed, ...held("nouveau") });
-      expect([judgement.state, judgement.reason]).toEqual(["unknown", "the driver nouveau holds the GPUs"]);
+      expect([judgement.state, judgement.reason]).toEqual([
+        "unknown",
+        "the GPUs are bound to the nouveau driver",
+      ]);
       expect(judgement.faults[0]?.action).toContain("Blacklist nouveau");
       expect(observe({ run: missing, expectedGpus: 4, ...held("nouveau") }).judgement).toMatchObject({
         state: "unhealthy",
-        reason: "0 of 4 GPUs were found: the driver nouveau holds the GPUs",
+        reason: "0 of 4 GPUs were found: the GPUs are bound to the nouveau driver",
       });
       const { seen } = observe({ stdout: hostXml(4) });
       const lost = observe({ run: failed, seen, ...held("nouveau") }).judgement;
-      expect([lost.state, lost.reason]).toEqual(["unknown", "the driver nouveau holds the GPUs"]);
+      expect([lost.state, lost.reason]).toEqual(["unknown", "the GPUs are bound to the nouveau driver"]);
     });
   });
 

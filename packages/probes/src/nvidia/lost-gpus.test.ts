@@ -45,7 +45,7 @@ describe("GPUs that should answer", () => {
   });
 
   it("are one fault of the node where nothing names them", () => {
-    const some = "node: 2 of 4 expected GPUs answer";
+    const some = "node: 2 of 4 expected GPUs detected";
     expect(faultsOf([0, 1], { expectedGpus: 4 })).toEqual([some]);
     // A container that was given 2 of 8 GPUs sees them all on the bus.
     expect(

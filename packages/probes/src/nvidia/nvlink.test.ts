@@ -94,7 +94,7 @@ describe("NVLinks", () => {
     const parts = createHostParts();
     const watch = createNvlinkWatch(parts);
     watch.take(four, 0);
-    expect(watch.fault(uuid)).toBe("no NVLink is active, on any GPU of the board");
+    expect(watch.fault(uuid)).toBe("no active NVLinks on any GPU of the baseboard");
     await parts.accept();
     watch.take(four, 1);
     expect(watch.fault(uuid)).toBeNull();

@@ -51,11 +51,11 @@ const slow: Change = [5, clock, "735 MHz"];
 
 describe("a GPU beside the others of its job", () => {
   it.each<[string, Change]>([
-    ["GPU 5 runs at 735 MHz, the others at 1,755", slow],
-    ["GPU 5 runs at 1,395 MHz, the others at 1,755", [5, clock, "1395 MHz"]],
-    ["GPU 5 runs its memory at 1,593 MHz, the others at 2,619", [5, "clocks/mem_clock", "1593 MHz"]],
-    ["GPU 5 draws 151 W, the others 655", [5, power, "151.20 W"]],
-    ["GPU 5 uses PCIe generation 3, the others 5", [5, "pci/pcie_gen/current_link_gen", "3"]],
+    ["GPU 5 is running at 735 MHz (peers: 1,755 MHz)", slow],
+    ["GPU 5 is running at 1,395 MHz (peers: 1,755 MHz)", [5, clock, "1395 MHz"]],
+    ["GPU 5 has a memory clock of 1,593 MHz (peers: 2,619 MHz)", [5, "clocks/mem_clock", "1593 MHz"]],
+    ["GPU 5 is drawing 151 W (peers: 655 W)", [5, power, "151.20 W"]],
+    ["GPU 5 is at PCIe generation 3 (peers: 5)", [5, "pci/pcie_gen/current_link_gen", "3"]],
   ])("is named with both values: %s", (summary, change) => {
     expect(told({ gpus: gpus([change]) })).toEqual([summary]);
   });
@@ -170,9 +170,9 @@ describe("errors of a GPU", () => {
         [2, corrected, String(count)],
       ]),
     }));
-    expect(told(...looks)).toEqual(["GPU 2 corrected 531,000 memory errors in 30 s, the others 0"]);
+    expect(told(...looks)).toEqual(["GPU 2 had 531,000 correctable ECC errors in 30 s (peers: 0)"]);
     expect(told(...counts("pci/replay_counter", [3, 0], [3, 50]))).toEqual([
-      "GPU 3 sent 50 PCIe packets again in 30 s, the others 0",
+      "GPU 3 had 50 PCIe replays in 30 s (peers: 0)",
     ]);
   });
 
@@ -191,7 +191,7 @@ describe("errors of a GPU", () => {
   it("are counted over half a minute, also where the agent looks more often or more seldom", () => {
     const at = (now: number, count: number) => ({ gpus: gpus([[0, corrected, String(count)]], 1), now });
     expect(told(at(0, 0), at(10, 20), at(20, 40), at(30, 60), at(31, 60))).toEqual([
-      "GPU 0 corrected 60 memory errors in 31 s",
+      "GPU 0 had 60 correctable ECC errors in 31 s",
     ]);
     expect(told(at(0, 0), at(600, 599))).toEqual([]);
   });
@@ -200,6 +200,6 @@ describe("errors of a GPU", () => {
 it("a GPU with an NVLink at half the speed is named", () => {
   const nvlinkSpeed = (uuid: string) => (uuid.startsWith("GPU-03") ? 13.281e9 : 26.562e9);
   expect(told({ gpus: gpus([]), nvlinkSpeed })).toEqual([
-    "GPU 3 has an NVLink of 13.3 GB/s, the others 26.6",
+    "GPU 3 has an NVLink at 13.3 GB/s (peers: 26.6 GB/s)",
   ]);
 });

@@ -27,7 +27,7 @@ it("The driver of a container is that of its host", () => {
     ended(255, ""),
   ]) {
     const [onHost, inContainer] = advice(run, false);
-    expect(onHost).toContain("install the NVIDIA driver again");
+    expect(onHost).toContain("reinstall the NVIDIA driver");
     expect(inContainer).toMatch(/^Run nvidia-smi on the host/);
   }
 });
@@ -40,9 +40,9 @@ it("suspects missing device files when the module is loaded but unreachable", ()
 it("Where the driver is loaded and its tools are missing, no second driver is asked for", () => {
   for (const text of advice(missing)) {
     expect(text).toContain("/run/nvidia/driver");
-    expect(text).toContain("no second driver");
+    expect(text).toContain("do not install another");
   }
   const [onHost, inContainer] = advice(missing, false);
-  expect(onHost).toMatch(/^Install the NVIDIA driver's tools/);
-  expect(inContainer).toMatch(/^Give this container the GPUs/);
+  expect(onHost).toMatch(/^Install the NVIDIA driver utilities/);
+  expect(inContainer).toMatch(/^Expose the GPUs/);
 });

@@ -45,7 +45,7 @@ const cells = captures.flatMap((xml, capture) => {
 
 function valuesOf(xml: string): ReadonlyMap<string, number | null> {
   const [gpu] = parseSmi(xml).gpus;
-  if (gpu === undefined) throw new Error("no GPU");
+  if (gpu === undefined) throw new Error("no GPUs");
   return new Map(
     gpuMeasures(gpu).map(({ name, labels, value }) => [`${name} ${JSON.stringify(labels)}`, value]),
   );

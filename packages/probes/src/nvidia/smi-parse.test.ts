@@ -176,10 +176,10 @@ describe("parseSmi", () => {
   it("says whether the document is missing, cut off or malformed", () => {
     const real = xml("a10g.xml");
     expect(() => parseSmi("")).toThrowError(/no XML/);
-    expect(() => parseSmi(real.slice(0, real.length / 2))).toThrowError(/cut off/);
+    expect(() => parseSmi(real.slice(0, real.length / 2))).toThrowError(/truncated/);
     expect(() => parseSmi("<nvidia_smi_log><gpu></nvidia_smi_log>")).toThrowError(/malformed/);
     const deep = `${"<a>".repeat(50)}${"</a>".repeat(50)}`;
-    expect(() => parseSmi(`<nvidia_smi_log>${deep}</nvidia_smi_log>`)).toThrowError(/deeper/);
+    expect(() => parseSmi(`<nvidia_smi_log>${deep}</nvidia_smi_log>`)).toThrowError(/nesting exceeds/);
     const bottomless = `${"<a>".repeat(100_000)}${"</a>".repeat(100_000)}`;
     expect(() => parseSmi(`<nvidia_smi_log>${bottomless}</nvidia_smi_log>`)).toThrowError();
   });

@@ -213,7 +213,7 @@ describe("a card on the PCI bus", () => {
     const host = hostWith(four([nvswitch, "nvidia-nvswitch"]));
     await faultsOf(host);
     host.remove("sys/bus/pci/devices/0000:02:00.0");
-    expect(await faultsOf(host)).toEqual(["critical: NVSwitch 0000:02:00.0 has left the PCI bus"]);
+    expect(await faultsOf(host)).toEqual(["critical: NVSwitch 0000:02:00.0 is missing from the PCI bus"]);
   });
 });
 

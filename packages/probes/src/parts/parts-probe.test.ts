@@ -69,12 +69,12 @@ describe("the parts of a host", () => {
     remove("sys/class/nvme/nvme1");
     drive("nvme0", "S1", 50);
     const missing = [
-      "port_slow: Ethernet port eth0 runs at 1000 Mb/s, before at 25000 Mb/s",
-      "port_down: Ethernet port eth1 is down, and was up before",
-      "drive_missing: NVMe drive nvme0 has 50.0 GiB of 100.0 GiB",
+      "port_slow: Ethernet port eth0 is running at 1000 Mb/s, previously 25000 Mb/s",
+      "port_down: Ethernet port eth1 is down (previously up)",
+      "drive_missing: NVMe drive nvme0 shrank from 100.0 GiB to 50.0 GiB",
       "drive_missing: NVMe drive nvme1 is missing (100.0 GiB)",
-      "mount_missing: Nothing is mounted at /data",
-      "memory_missing: The node has 32.0 GiB of memory, before 64.0 GiB",
+      "mount_missing: /data is not mounted",
+      "memory_missing: Total memory dropped from 64.0 GiB to 32.0 GiB",
     ];
     for (let restart = 0; restart < 3; restart += 1) expect(await start().check()).toEqual(missing);
     memory(64);
@@ -109,7 +109,7 @@ describe("the parts of a host", () => {
     mount();
     remove("sys/class/nvme");
     expect(await start().check()).toEqual([
-      "drive_missing: 4 NVMe drives are missing or smaller: S1, S2, nvme2, nvme3",
+      "drive_missing: 4 NVMe drives are missing or have lost capacity: S1, S2, nvme2, nvme3",
       "mount_missing: 4 file systems are not mounted: /a, /b, /c, /d",
     ]);
   });
@@ -153,10 +153,10 @@ describe("the parts of a host", () => {
     }
     remove("sys/class/net/eth1");
     expect(await start().check()).toEqual([
-      "port_down: Ethernet port eth1 is missing, and was up before",
-      "check_gave_no_result: The state of Ethernet port eth0 could not be read",
-      "check_gave_no_result: The state of NVMe drive nvme0 could not be read",
-      "check_gave_no_result: The state of NVMe drive nvme1 could not be read",
+      "port_down: Ethernet port eth1 is missing (previously up)",
+      "check_gave_no_result: Failed to read the state of Ethernet port eth0",
+      "check_gave_no_result: Failed to read the state of NVMe drive nvme0",
+      "check_gave_no_result: Failed to read the state of NVMe drive nvme1",
     ]);
   });
 
@@ -164,7 +164,7 @@ describe("the parts of a host", () => {
     const { write, remove, start } = host();
     await start().check();
     remove("sys/class/net/eth1");
-    expect(await start().check()).toEqual(["port_down: Ethernet port eth1 is missing, and was up before"]);
+    expect(await start().check()).toEqual(["port_down: Ethernet port eth1 is missing (previously up)"]);
     write({ "sys/bus/pci/devices/0000:05:00.1/driver": "" });
     expect(await start().check()).toBe("healthy");
   });

@@ -3,9 +3,9 @@ import { watchedHost } from "../host/host-files.test.kit.ts";
 
 describe("the CPUs of a host", () => {
   it.each([
-    ["0-95", "0-95", "on", "96 CPUs, before 192"],
-    ["0-95", "0-191", "off", "96 CPUs, before 192: SMT (hyper-threading) is off"],
-    ["0-6,8-191", "0-191", "on", "191 CPUs, before 192: 1 is offline"],
+    ["0-95", "0-95", "on", "192 to 96"],
+    ["0-95", "0-191", "off", "192 to 96: SMT (hyper-threading) is off"],
+    ["0-6,8-191", "0-191", "on", "192 to 191: 1 is offline"],
   ])(
     "are missed after a reboot until that is accepted: %s of %s, SMT %s",
     async (online, present, smt, text) => {
@@ -15,7 +15,7 @@ describe("the CPUs of a host", () => {
       expect(await host.start().find("parts")).toEqual([]);
       host.write({ [`${cpu}/online`]: online, [`${cpu}/present`]: present, [`${cpu}/smt/control`]: smt });
       const agent = host.start();
-      expect(await agent.find("parts")).toEqual([`warning: The node has ${text}`]);
+      expect(await agent.find("parts")).toEqual([`warning: CPU count dropped from ${text}`]);
       await agent.parts.accept();
       expect(await host.start().find("parts")).toEqual([]);
     },

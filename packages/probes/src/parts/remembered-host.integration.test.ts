@@ -107,8 +107,8 @@ describe("InfiniBand ports of a host", () => {
     port(3, "1: DOWN", "10 Gb/sec (4X SDR)");
     port(5, "4: ACTIVE", "100 Gb/sec (4X EDR)");
     const faults = [
-      "InfiniBand port mlx5_3 is down (DOWN, Polling); the others are up",
-      "InfiniBand port mlx5_5 runs at 100 Gb/s, the others at 400 Gb/s",
+      "InfiniBand port mlx5_3 is down (DOWN, Polling); its peers are up",
+      "InfiniBand port mlx5_5 is running at 100 Gb/s, peers at 400 Gb/s",
     ];
     const agent = start();
     expect([await agent.faultsOf("infiniband"), await agent.faultsOf("infiniband")]).toEqual([
@@ -136,10 +136,10 @@ describe("InfiniBand ports of a host", () => {
     expect(await faultsAfter({})).toEqual([]);
     expect(await faultsAfter({ "mlx5_bond_0/ports/1/state": "1: DOWN" })).toEqual([]);
     expect(await faultsAfter({ "mlx5_6/ports/1/state": "1: DOWN" })).toEqual([
-      "InfiniBand port mlx5_6 is down (DOWN, LinkUp); the others are up",
+      "InfiniBand port mlx5_6 is down (DOWN, LinkUp); its peers are up",
     ]);
     expect(await faultsAfter({ "mlx5_6/ports/1/rate": "100 Gb/sec (4X EDR)" })).toEqual([
-      "InfiniBand port mlx5_6 runs at 100 Gb/s, the others at 400 Gb/s",
+      "InfiniBand port mlx5_6 is running at 100 Gb/s, peers at 400 Gb/s",
     ]);
   });
 
@@ -150,7 +150,7 @@ describe("InfiniBand ports of a host", () => {
     port(0, "1: DOWN");
     expect(await start().faultsOf("infiniband")).toEqual([
       "InfiniBand port mlx5_0 is down (DOWN, Polling)",
-      "InfiniBand port mlx5_7 is missing: its driver no longer shows it",
+      "InfiniBand port mlx5_7 is missing: the driver no longer lists it",
     ]);
   });
 });

@@ -43,7 +43,7 @@ describe("RoCE ports", () => {
 
   it("are missed where they are more than the bond has, and a bond is missed too", async () => {
     const missing = (name: string, kind = "RoCE") => [
-      `critical: ${kind} port ${name} is missing: its driver no longer shows it`,
+      `critical: ${kind} port ${name} is missing: the driver no longer lists it`,
     ];
     expect(await after({ ...two, mlx5_2: roce }, { mlx5_bond_0: roce })).toEqual([missing("mlx5_2")]);
     expect(await after({ ...two, mlx5_2: fabric }, { mlx5_bond_0: roce })).toEqual([
@@ -76,7 +76,7 @@ describe("a bond", () => {
     host.write({ "sys/class/net/eth0/operstate": state, "sys/class/net/eth0/bonding_slave/state": "active" });
     return host;
   }
-  const lost = ["warning: Ethernet port eth0 is down: its bond lacks a member"];
+  const lost = ["warning: Ethernet port eth0 is down: its bond is degraded"];
 
   it("that loses a member is a fault, though its RDMA device stays active", async () => {
     const host = bondedHost("up");

@@ -40,7 +40,7 @@ describe("the PCIe link of an RDMA card", () => {
     plug(host, 0, infiniband, "32x8");
     const agent = host.start();
     expect(await agent.find("parts")).toEqual([
-      "warning: InfiniBand card 0000:10:00.0 has PCIe x8 at 32 GT/s, not x16 at 32 GT/s",
+      "warning: InfiniBand card 0000:10:00.0 has PCIe x8 at 32 GT/s, expected x16 at 32 GT/s",
     ]);
     await agent.parts.accept();
     expect(await agent.find("parts")).toEqual([]);
@@ -57,7 +57,7 @@ describe("the PCIe link of an RDMA card", () => {
 });
 
 describe("the PCIe link of a drive", () => {
-  const slow = ["warning: NVMe controller 0000:10:00.0 has PCIe x2 at 32 GT/s, not x16 at 32 GT/s"];
+  const slow = ["warning: NVMe controller 0000:10:00.0 has PCIe x2 at 32 GT/s, expected x16 at 32 GT/s"];
 
   it("may be narrow, but not narrower than before; that is seen within 10 minutes", async () => {
     const host = watchedHost();
@@ -91,6 +91,6 @@ it("misses the lanes of a switch above a GPU, but not its speed, nor the GPU's o
   expect(await host.start().find("parts")).toEqual([]);
   setLink(host, upstream, "32x16", "32x8");
   expect(await host.start().find("parts")).toEqual([
-    "warning: PCIe switch 0000:05:00.0 has PCIe x8 at 32 GT/s, not x16 at 32 GT/s",
+    "warning: PCIe switch 0000:05:00.0 has PCIe x8 at 32 GT/s, expected x16 at 32 GT/s",
   ]);
 });

@@ -286,7 +286,7 @@ describe("the schedule of checks", () => {
     const cpu = { name: "cpu", intervalSeconds: 10 };
     expect(() => schedule(cpu, cpu)).toThrow("Check cpu is scheduled twice.");
     for (const intervalSeconds of [0, -1, Number.NaN, 1_000_001])
-      expect(() => schedule({ ...cpu, intervalSeconds })).toThrow(/cpu has intervalSeconds/);
+      expect(() => schedule({ ...cpu, intervalSeconds })).toThrow(/cpu has an invalid intervalSeconds/);
   });
 
   it("goes on with other checks when told, without disturbing those that stay", async () => {

@@ -40,39 +40,39 @@ describe("RAID arrays", () => {
 
   it.each([
     [
-      "warning RAID array md0 works with 1 of 2 drives",
+      "warning RAID array md0 is degraded (1 of 2 drives)",
       "md0 : active raid1 sda1[0] sdb1[1](F)\n      487104 blocks super 1.2 [2/1] [U_]",
     ],
     [
       // The drive was missing when the host booted, so that no line names it.
-      "warning RAID array md1 works with 1 of 2 drives",
+      "warning RAID array md1 is degraded (1 of 2 drives)",
       "md1 : active raid1 sda1[0]\n      487104 blocks [2/1] [U_]\n      bitmap: 3/4 pages [12KB], 65536KB chunk",
     ],
     [
-      "warning RAID array md5 works with 3 of 4 drives and rebuilds (8.5% done)",
+      "warning RAID array md5 is degraded (3 of 4 drives) and rebuilding (8.5% done)",
       "md5 : active raid5 sde1[5] sdc1[2](F) sdd1[3] sdb1[1] sda1[0]\n      5860 blocks super 1.2 level 5, 512k chunk, algorithm 2 [4/3] [UU_U]\n      [=>.......]  recovery =  8.5% (498/5860) finish=71.0min speed=59K/sec",
     ],
     [
-      "info RAID array md6 works with 3 of 4 drives and rebuilds (0.2% done)",
+      "info RAID array md6 is degraded (3 of 4 drives) and rebuilding (0.2% done)",
       "md6 : active raid5 sdd1[4] sdc1[2] sdb1[1] sda1[0]\n      5860 blocks super 1.2 level 5, 512k chunk, algorithm 2 [4/3] [UUU_]\n      [>........]  recovery =  0.2% (12/5860) finish=71.0min speed=59K/sec",
     ],
     [
-      "warning RAID array md7 replaced a failed drive by its spare: sdc",
+      "warning RAID array md7 replaced a failed drive with a spare: sdc",
       "md7 : active raid1 sdb[2] sdc[1](F) sda[0]\n      487104 blocks super 1.2 [2/2] [UU]",
     ],
     [
-      "critical RAID array md8 lost more drives than it can: its data cannot be read",
+      "critical RAID array md8 has lost too many drives and is unreadable",
       "md8 : active raid5 sdc1[2](F) sdb1[1](F) sda1[0]\n      5860 blocks super 1.2 level 5, 512k chunk, algorithm 2 [3/1] [U__]",
     ],
     [
-      "critical RAID array md9 lost more drives than it can: its data cannot be read",
+      "critical RAID array md9 has lost too many drives and is unreadable",
       "md9 : broken raid0 nvme3n1[1] nvme2n1[0]\n      7501 blocks super 1.2 512k chunks",
     ],
     [
-      "critical RAID array md11 lost more drives than it can: its data cannot be read",
+      "critical RAID array md11 has lost too many drives and is unreadable",
       "md11 : active raid0 nvme3n1[1](F) nvme2n1[0]\n      7501 blocks super 1.2 512k chunks",
     ],
-    ["info RAID array md10 is not active", "md10 : inactive sdj1[0](S)\n      1046528 blocks super 1.2"],
+    ["info RAID array md10 is inactive", "md10 : inactive sdj1[0](S)\n      1046528 blocks super 1.2"],
   ])("have a fault: %s", (fault, array) => {
     expect(faultsOf(array)).toEqual([fault]);
   });
@@ -129,7 +129,7 @@ describe("the check of arrays", () => {
     writeFileSync(join(procRoot, "spl/kstat/zfs/tank/state"), "DEGRADED\n");
     expect(await state()).toMatchObject({
       state: "degraded",
-      reason: "ZFS pool tank lost a drive and works without it",
+      reason: "ZFS pool tank is degraded",
     });
   });
 });

@@ -59,24 +59,24 @@ describe("a drive", () => {
       '{"smartctl":{"exit_status":2,"messages":[{"string":"Device is in STANDBY mode, exit(2)"}]}}',
     ],
     ["behind a RAID controller", '{"smartctl":{"exit_status":4},"device":{"protocol":"SCSI"}}'],
-    ["of which nothing can be read", "smartctl: command failed"],
+    ["of which nothing is readable", "smartctl: command failed"],
     ["with spinning disks", ata(true, 3)],
   ])("is left alone: one %s", (_, text) => {
     expect(judge(text)).toBeNull();
   });
 
   it.each([
-    ["critical drive:S64A0001 Drive nvme0 takes no more writes", nvme({ critical_warning: 12 })],
-    ["warning drive:S64A0001 Drive nvme0 says that it fails", nvme({ critical_warning: 4 })],
-    ["warning drive:ZA1 Drive nvme0 says that it fails", ata(false)],
-    ["warning drive:S64A0001 Drive nvme0 has few spare blocks left: 7%", nvme({ available_spare: 7 })],
+    ["critical drive:S64A0001 Drive nvme0 has become read-only", nvme({ critical_warning: 12 })],
+    ["warning drive:S64A0001 Drive nvme0 failed its SMART health check", nvme({ critical_warning: 4 })],
+    ["warning drive:ZA1 Drive nvme0 failed its SMART health check", ata(false)],
+    ["warning drive:S64A0001 Drive nvme0 is low on spare blocks: 7%", nvme({ available_spare: 7 })],
     [
       // Samsung's set the warning for that alone, while all spare blocks are left.
-      "warning drive:S64A0001 Drive nvme0 is worn out: 104% of the writes that it was made for",
+      "warning drive:S64A0001 Drive nvme0 is worn out: 104% of rated write endurance used",
       nvme({ critical_warning: 4, percentage_used: 104 }),
     ],
     [
-      "warning drive:nvme0 Drive nvme0 has few spare blocks left: 5%",
+      "warning drive:nvme0 Drive nvme0 is low on spare blocks: 5%",
       '{"critical_warning":1,"avail_spare":5,"spare_thresh":10,"percent_used":40,"media_errors":"0"}',
     ],
   ])("has a fault: %s", (fault, text) => {
@@ -133,7 +133,7 @@ describe("the check of drives", () => {
     state.now += 3600;
     await save();
     await run();
-    expect((await run()).reason).toBe("Drive nvme0 lost data 3 times in the last day");
+    expect((await run()).reason).toBe("Drive nvme0 had 3 media errors in the last 24 hours");
     expect(asked()).toHaveLength(2);
   });
 
@@ -176,7 +176,7 @@ describe("the check of drives", () => {
     await save();
     await run();
     rmSync(path);
-    expect((await run()).reason).toMatch(/says that it fails.*is missing/);
+    expect((await run()).reason).toMatch(/failed its SMART health check.*is missing/);
   });
 
   it("says that the timer found no smartctl", async () => {
@@ -205,7 +205,7 @@ describe("the check of drives", () => {
   it("asks each drive once an hour, one at a time, and wakes none", async () => {
     const { say, state, run, asked } = host(["sda", "sda1", "nvme0n1", "nvme0n1p1", "vda", "dm-0"]);
     say(nvme());
-    expect(await run()).toMatchObject({ state: "healthy", reason: "2 drives are well" });
+    expect(await run()).toMatchObject({ state: "healthy", reason: "2 drives healthy" });
     expect(asked().map((line) => line.split(" ").at(-1))).toEqual(["/dev/nvme0", "/dev/sda"]);
     expect(asked()[0]).toContain("-n standby");
     state.now += 3599;
@@ -232,7 +232,7 @@ describe("the check of drives", () => {
     expect((await run()).state).toBe("healthy");
     say(nvme({ media_errors: 43 }));
     state.now += 3600;
-    expect((await run()).reason).toBe("Drive nvme0 lost data 3 times in the last day");
+    expect((await run()).reason).toBe("Drive nvme0 had 3 media errors in the last 24 hours");
     state.now += 86_400;
     expect((await run()).state).toBe("healthy");
   });
@@ -257,7 +257,7 @@ describe("the check of drives", () => {
   it.each([
     ["nvme0n1", "smartctl and nvme are not installed; install smartmontools to check the drives"],
     ["sda", "smartctl is not installed; install smartmontools to check the drives"],
-    ["vda", "no drive tells its health here, as in a virtual machine"],
+    ["vda", "no drives report SMART data (typical in a virtual machine)"],
   ])("names the program that is missing for %s", async (drive, reason) => {
     const { create, run } = host([drive]);
     expect((await run(create(true, "/nowhere/smartctl"))).reason).toBe(reason);

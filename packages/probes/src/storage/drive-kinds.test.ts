@@ -22,14 +22,14 @@ const ata = (id: number, name: string, value: number, string = `${value}`): obje
 
 describe("a SAS drive", () => {
   it("fails where its bad blocks have cost data, though it says that it passed", () => {
-    expect(summaryOf(sas(9, 1, 7))).toBe("Drive sda fails: 8 uncorrected errors, 9 bad blocks");
+    expect(summaryOf(sas(9, 1, 7))).toBe("Drive sda is failing: 8 uncorrectable errors, 9 bad blocks");
     expect([summaryOf(sas(56, 0, 0)), summaryOf(sas(0, 1, 0))]).toEqual([undefined, undefined]);
   });
 
   it("fails where it expects to, and not where it only warns of its temperature", () => {
     const saying = (asc: number): object => ({ smart_status: { passed: false, scsi: { asc, ascq: 1 } } });
     expect([summaryOf(saying(0x5d)), summaryOf(saying(0x0b))]).toEqual([
-      "Drive sda says that it fails",
+      "Drive sda failed its SMART health check",
       undefined,
     ]);
   });
@@ -42,10 +42,7 @@ describe("a SAS drive", () => {
 describe("an ATA drive", () => {
   it("fails where it cannot read 10 sectors", () => {
     const pending = (count: number) => summaryOf(ata(197, "Current_Pending_Sector", count));
-    expect([pending(9), pending(10)]).toEqual([
-      undefined,
-      "Drive sda fails: it cannot read 10 of its sectors",
-    ]);
+    expect([pending(9), pending(10)]).toEqual([undefined, "Drive sda is failing: 10 unreadable sectors"]);
   });
 
   it("has no errors in an attribute that its maker uses for something else", () => {

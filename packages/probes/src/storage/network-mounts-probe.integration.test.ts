@@ -52,7 +52,7 @@ describe("the check of network file systems", () => {
     expect(asked()).toEqual(expect.arrayContaining(["/nas2/home", "/nas3/sets"]));
     state.now += 46;
     expect((await run()).faults).toMatchObject([
-      { kind: "network_mount_down", summary: "6 file systems of nas1 have not answered for 46 s" },
+      { kind: "network_mount_down", summary: "6 file systems on nas1 have not responded for 46 s" },
     ]);
   });
 
@@ -62,7 +62,7 @@ describe("the check of network file systems", () => {
     await run();
     expect(asked()).toHaveLength(17);
     state.now += 60;
-    expect((await run()).report.reason).toBe("21 network file systems answer");
+    expect((await run()).report.reason).toBe("21 network file systems responding");
     expect(new Set(asked()).size).toBe(21);
     const count = asked().length;
     state.now += 60;

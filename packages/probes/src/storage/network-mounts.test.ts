@@ -38,7 +38,7 @@ describe("a server that does not answer", () => {
           kind: "network_mount_down",
           severity: "critical",
           subject: "server:nas1",
-          summary: "20 file systems of nas1 have not answered for 51 s",
+          summary: "20 file systems on nas1 have not responded for 51 s",
           evidence: expect.stringContaining("/data19"),
         },
       ],
@@ -71,7 +71,7 @@ describe("a file system that refuses", () => {
     expect(conclude([{ mount: mount("/data"), answer }]).faults).toMatchObject([
       {
         kind: "network_mount_down",
-        summary: `/data of nas1 fails: ${text.replace(/ \(.*/, "")}`,
+        summary: `/data on nas1 is inaccessible: ${text.replace(/ \(.*/, "")}`,
         action: expect.stringContaining("umount -l /data; mount /data"),
       },
     ]);
@@ -100,7 +100,7 @@ describe("a full file system of another host", () => {
       faults: [{ kind: "disk_full", subject: "mount:/home", summary: "/home is full: 0 of 500.0 TiB free" }],
     });
     const sets = { mount: mount("/sets", { readOnly: true }), answer: full };
-    expect(conclude([sets])).toMatchObject({ state: "healthy", reason: "1 network file system answers" });
+    expect(conclude([sets])).toMatchObject({ state: "healthy", reason: "1 network file system responding" });
   });
 
   it("is no fault of the node where it is the volume of a pod", () => {

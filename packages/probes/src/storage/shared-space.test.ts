@@ -47,8 +47,8 @@ describe("datasets of one ZFS pool", () => {
 
   it("have one forecast", () => {
     expect(faultsWith(() => 900, { fullInSeconds: 3600 })).toMatchObject([
-      ["warning disk_filling mount:/", expect.stringContaining("/ is full in 1.0 h")],
-      ["warning disk_filling mount:/srv", expect.stringContaining("ZFS pool pool1 is full in 1.0 h")],
+      ["warning disk_filling mount:/", expect.stringContaining("/ will be full in 1.0 h")],
+      ["warning disk_filling mount:/srv", expect.stringContaining("ZFS pool pool1 will be full in 1.0 h")],
     ]);
   });
 
@@ -60,8 +60,8 @@ describe("datasets of one ZFS pool", () => {
       return { mount, answer };
     });
     expect(judgeDisks(checked).faults.map(({ summary }) => summary)).toEqual([
-      "/ was shut down: it gives only I/O errors",
-      "ZFS pool pool1 has not answered for 42 s",
+      "/ was shut down and returns only I/O errors",
+      "ZFS pool pool1 has not responded for 42 s",
     ]);
   });
 });

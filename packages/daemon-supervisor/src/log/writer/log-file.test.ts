@@ -85,7 +85,7 @@ it("notices that its directory was removed, reports it and starts a new file", a
   log.append(lines("two\n"));
   await log.close();
   expect(read()).toBe("two\n");
-  expect(told.join()).toContain("removed");
+  expect(told.join()).toContain("deleted");
 });
 
 it("keeps at most a megabyte waiting for the disk, and counts the rest exactly", async () => {

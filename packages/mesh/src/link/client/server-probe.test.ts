@@ -66,7 +66,7 @@ describe("an agent that only asks", () => {
 
   it("may not show the key of another agent", () => {
     const keys = cluster.keyring.keys.map((key) => agentKey(key, "gpu-8"));
-    expect(() => ask({ trust: { keyring: { keys }, tls: null } })).toThrow(/belongs to one agent/);
+    expect(() => ask({ trust: { keyring: { keys }, tls: null } })).toThrow(/node key of a specific agent/);
   });
 });
 

@@ -38,7 +38,7 @@ describe("the credentials of a node", () => {
     const result = judgeCredentials(proof, HealthThresholds, now);
     expect(result?.status).toBe("unhealthy");
     expect(result?.message).toMatch(
-      /^the certificate expires in 9.0 days, .*; the last key of the keyring has expired/,
+      /^the certificate expires in 9.0 days, .*; the last key in the keyring has expired/,
     );
   });
 
@@ -52,7 +52,7 @@ describe("the credentials of a node", () => {
       {
         subject: "credentials:keyring",
         severity: "critical",
-        summary: "The last key of the keyring has expired",
+        summary: "The last key in the keyring has expired",
         action: expect.stringContaining("SIGHUP"),
       },
     ]);

@@ -55,7 +55,7 @@ describe("a keyring that is rotated", () => {
       [agent, late].every(({ mesh }) => mesh.status().leaderId === "server-1"),
     );
     for (const { logged } of [server, agent, late])
-      expect(logged.filter((line) => line.includes("a connection has ended"))).toEqual([]);
+      expect(logged.filter((line) => line.includes("connection closed"))).toEqual([]);
   });
 
   it("does not accept a key after its notAfter", async () => {
@@ -78,7 +78,7 @@ describe("an agent's own key", () => {
 
   it("proves that agent to servers that hold the key it comes from, and the servers to it", async () => {
     const [whole] = cluster.keyring.keys;
-    if (whole === undefined) throw new Error("no key");
+    if (whole === undefined) throw new Error("no cluster key");
     const server = await cluster.server(1);
     await cluster.server(2);
     const agent = await cluster.agent(1, { keyring: { keys: [agentKey(whole, "agent-1")] } });
@@ -91,11 +91,11 @@ describe("an agent's own key", () => {
 
   it("proves neither another agent nor a server, and no server is started with it", async () => {
     const [whole] = cluster.keyring.keys;
-    if (whole === undefined) throw new Error("no key");
+    if (whole === undefined) throw new Error("no cluster key");
     const stolen = { keyring: { keys: [agentKey(whole, "agent-1")] } };
     await cluster.server(1);
-    await expect(cluster.agent(2, stolen)).rejects.toThrow(/belongs to one agent/);
-    await expect(cluster.server(2, stolen)).rejects.toThrow(/belongs to one agent/);
+    await expect(cluster.agent(2, stolen)).rejects.toThrow(/node key of a specific agent/);
+    await expect(cluster.server(2, stolen)).rejects.toThrow(/node key of a specific agent/);
   });
 });
 
@@ -203,9 +203,9 @@ describe("mutual TLS", () => {
 
 describe("certificate files are refused, by name, when", () => {
   it.each([
-    ["expired", /expired\.pem has expired/],
-    ["two-names", /two-names\.pem does not name exactly one node/],
-    ["absent", /absent\.pem cannot be read/],
+    ["expired", /expired\.pem expired on/],
+    ["two-names", /two-names\.pem must identify exactly one node/],
+    ["absent", /Failed to read .*absent\.pem/],
   ])("%s", (name, message) => {
     expect(() => loadMeshTls(files(name))).toThrow(message);
   });
@@ -221,17 +221,17 @@ describe("certificate files are refused, by name, when", () => {
     const other = generateKeyPairSync("ed25519").privateKey.export({ type: "pkcs8", format: "pem" });
     for (const key of ["", other]) {
       writeFileSync(keyFile, key);
-      expect(() => loadMeshTls({ ...files("agent-1"), keyFile })).toThrow(/key\.pem does not fit/);
+      expect(() => loadMeshTls({ ...files("agent-1"), keyFile })).toThrow(/key\.pem does not match/);
     }
   });
 
   it("the key is another's, or a file holds no certificate", () => {
     const mixed = { ...files("agent-1"), keyFile: join(fixtures, "server-1-key.pem") };
-    expect(() => loadMeshTls(mixed)).toThrow(/server-1-key\.pem does not fit the certificate .*agent-1\.pem/);
+    expect(() => loadMeshTls(mixed)).toThrow(/server-1-key\.pem does not match certificate .*agent-1\.pem/);
     const directory = mkdtempSync(join(tmpdir(), "ringrift-tls-"));
     const caFile = join(directory, "ca.pem");
     writeFileSync(caFile, "hello");
-    expect(() => loadMeshTls({ ...files("agent-1"), caFile })).toThrow(/ca\.pem holds no certificate/);
+    expect(() => loadMeshTls({ ...files("agent-1"), caFile })).toThrow(/No valid certificate in .*ca\.pem/);
     rmSync(directory, { recursive: true });
   });
 
@@ -254,6 +254,8 @@ describe("certificate files are refused, by name, when", () => {
     };
     expect(() => createMesh(options)).not.toThrow();
     for (const change of [{ nodeId: "agent-2" }, { clusterId: "other" }])
-      expect(() => createMesh({ ...options, ...change })).toThrow(/The certificate is of the agent agent-1/);
+      expect(() => createMesh({ ...options, ...change })).toThrow(
+        /The certificate was issued to agent agent-1/,
+      );
   });
 });

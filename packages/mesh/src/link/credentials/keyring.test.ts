@@ -17,12 +17,12 @@ describe("a keyring", () => {
   });
 
   it.each([
-    ["", /holds no key/],
-    ["k1", /Line 1 of the keyring keys/],
-    [`a:${secret}\nb:short`, /Line 2 of the keyring keys has a key of \d+ bytes/],
-    [`a:${secret}\na:${secret}`, /Line 2 of the keyring keys repeats/],
-    [`a:${secret}:never`, /Line 1 of the keyring keys has a notAfter/],
-    [`a:!!!`, /Line 1 of the keyring keys has a key that is not base64/],
+    ["", /contains no keys/],
+    ["k1", /Line 1 of keyring keys/],
+    [`a:${secret}\nb:short`, /Line 2 of keyring keys has a \d+-byte key/],
+    [`a:${secret}\na:${secret}`, /Line 2 of keyring keys has duplicate/],
+    [`a:${secret}:never`, /Line 1 of keyring keys has an invalid notAfter/],
+    [`a:!!!`, /Line 1 of keyring keys has a key that is not valid base64/],
   ])("refuses %j by naming the line", (text, message) => {
     expect(() => parseKeyring(text, "keys")).toThrow(message);
   });

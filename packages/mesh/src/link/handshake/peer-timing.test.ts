@@ -38,7 +38,7 @@ describe("servers that are set apart", () => {
   it("refuse one another by reason timing where two leases could overlap, and the others elect without it", async () => {
     const [first, second] = [await cluster.server(1), await cluster.server(2)];
     const odd = await cluster.server(3, { electionTiming: slow });
-    await eventually("the two have a leader", () => first.mesh.status().leaderId !== null);
+    await eventually("the two leader elected", () => first.mesh.status().leaderId !== null);
     await eventually("both sides count it", () =>
       [first, odd].every(({ mesh }) => (mesh.status().refused.timing ?? 0) > 0),
     );
@@ -52,10 +52,10 @@ describe("servers that are set apart", () => {
     await cluster.agent(1, { heartbeatIntervalMs: 400 });
     await eventually("two warnings", () => first.mesh.status().warnings.length === 2);
     const warnings = first.mesh.status().warnings.join("\n");
-    expect(warnings).toContain("server-2 elects with electionTimeoutMaxMs 3000 and this node with 2000");
-    expect(warnings).toContain("agent-1 sends a heartbeat every 400 ms and this node every 200 ms");
+    expect(warnings).toContain("electionTimeoutMaxMs is 3000 on server-2 but 2000 on this node");
+    expect(warnings).toContain("heartbeat interval is 400 ms on agent-1 but 200 ms on this node");
     expect(
-      first.logged.filter((line) => line.startsWith("warn") && line.includes("is set otherwise")),
+      first.logged.filter((line) => line.startsWith("warn") && line.includes("configuration mismatch")),
     ).not.toEqual([]);
   });
 

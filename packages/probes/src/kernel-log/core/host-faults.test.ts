@@ -40,7 +40,7 @@ describe("a later line says more of an error", () => {
         "kernel: {2}[Hardware Error]: event severity: recoverable",
         "kernel: {2}[Hardware Error]:   section type: unknown, c8b328a8-9917-4af6-9a13-2e08ab2e7586",
       ),
-    ).toMatchObject([{ summary: "The firmware reported a hardware error that was not corrected" }]);
+    ).toMatchObject([{ summary: "The firmware reported an uncorrectable hardware error" }]);
   });
 });
 
@@ -65,13 +65,13 @@ describe("a summary", () => {
 
   it("keeps its end where a name is long", () => {
     expect(summaries(`nfs: server ${"a".repeat(60)} not responding, still trying`)).toEqual([
-      expect.stringMatching(/a… does not answer, or refuses this node$/),
+      expect.stringMatching(/a… is unresponsive or denying access$/),
     ]);
   });
 
   it.each(["host", "$&"])("names a program that is called %s", (name) => {
     expect(summaries(`Out of memory: Killed process 7 (${name}) total-vm:1kB`)).toEqual([
-      `The kernel killed ${name} because the memory was full`,
+      `Process ${name} was OOM-killed: the node ran out of memory`,
     ]);
   });
 });
@@ -92,8 +92,8 @@ it("Each limit keeps its own words over a restart of the agent", () => {
   const rest = { bootId: "boot", gpuFaults: [], errors: [], errorCounts: [], recurring: [] };
   const { faults } = kernelLogSchema.parse({ version: 1, cursor: null, faults: { ...rest, ...saved } });
   expect(createHostFaults(faults, true).current(now).map(reportedHostFault)).toMatchObject([
-    { summary: expect.stringContaining("neighbours"), action: expect.stringContaining("gc_thresh3") },
-    { summary: expect.stringContaining("closed TCP"), action: expect.stringContaining("tcp_max_orphans") },
+    { summary: expect.stringContaining("neighbor table"), action: expect.stringContaining("gc_thresh3") },
+    { summary: expect.stringContaining("TIME_WAIT"), action: expect.stringContaining("tcp_max_orphans") },
   ]);
 });
 

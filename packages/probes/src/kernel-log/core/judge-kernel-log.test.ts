@@ -11,7 +11,7 @@ const roster = createGpuRoster();
 const evidence = (absent: boolean): KernelLogEvidence => ({
   faults: createKernelFaults("boot", roster),
   from: "/dev/kmsg",
-  problem: { reason: "/dev/kmsg may not be read by this user", action: "Give the agent CAP_SYSLOG.", absent },
+  problem: { reason: "permission denied on /dev/kmsg", action: "Give the agent CAP_SYSLOG.", absent },
   memoryProblem: null,
   linesRead: 0,
   linesLost: 0,
@@ -23,7 +23,7 @@ describe("a kernel log that is there and may not be read", () => {
   it("is unknown with what to do, on any host", () => {
     expect(concludeKernelLog(evidence(false), nobody, now)).toMatchObject({
       state: "unknown",
-      reason: "/dev/kmsg may not be read by this user",
+      reason: "permission denied on /dev/kmsg",
       action: "Give the agent CAP_SYSLOG.",
     });
   });
@@ -31,7 +31,7 @@ describe("a kernel log that is there and may not be read", () => {
   it("leaves errors of GPUs unknown only where there are GPUs", () => {
     expect(concludeXids(evidence(false), nobody, roster, now)).toMatchObject({
       state: "not_applicable",
-      reason: "no NVIDIA hardware here",
+      reason: "no NVIDIA hardware found",
     });
     expect(concludeXids(evidence(false), { ...nobody, gpus: true }, roster, now).state).toBe("unknown");
   });

@@ -17,44 +17,44 @@ describe("a fault of the host", () => {
   it.each([
     [
       "Out of memory: Killed process 4242 (python) total-vm:1kB",
-      "warning out_of_memory process:python: The kernel killed python because the memory was full",
+      "warning out_of_memory process:python: Process python was OOM-killed: the node ran out of memory",
     ],
     [
       "I/O error, dev nvme0n1, sector 2048 op 0x1:(WRITE)",
-      "warning disk_errors disk:nvme0n1: Reads or writes of disk nvme0n1 fail",
+      "warning disk_errors disk:nvme0n1: I/O errors on disk nvme0n1",
     ],
     [
       "EXT4-fs error (device sda1): ext4_find_entry:1455",
-      "critical filesystem_damaged disk:sda1: The file system on sda1 is damaged",
+      "critical filesystem_damaged disk:sda1: The file system on sda1 is corrupted",
     ],
     [
       "EXT4-fs (sda1): Remounting filesystem read-only",
-      "critical filesystem_read_only disk:sda1: The file system on sda1 became read-only after an error",
+      "critical filesystem_read_only disk:sda1: The file system on sda1 was remounted read-only after an error",
     ],
     [
       "INFO: task nfsd:123 blocked for more than 120 seconds.",
-      "warning process_stuck process:nfsd: Process nfsd is stuck in the kernel",
+      "warning process_stuck process:nfsd: Process nfsd is blocked in the kernel (hung task)",
     ],
     [
       "watchdog: BUG: soft lockup - CPU#3 stuck for 23s! [python:4242]",
-      "critical kernel_fault node: A CPU made no progress (CPU#3)",
+      "critical kernel_fault node: CPU lockup or stall detected (CPU#3)",
     ],
-    ["Oops: 0000 [#1] SMP", "critical kernel_fault node: The kernel had an internal error: Oops"],
+    ["Oops: 0000 [#1] SMP", "critical kernel_fault node: Internal kernel error: Oops"],
     [
       "pcieport 0000:3a:00.0: AER: Corrected error received: 0000:3b:00.0",
-      "warning hardware_error pci:0000:3b:00.0: PCIe device 0000:3b:00.0 has many errors, all corrected",
+      "warning hardware_error pci:0000:3b:00.0: PCIe device 0000:3b:00.0 has a high rate of correctable errors",
     ],
     [
       "pcieport 0000:3a:00.0: AER: Uncorrected (Fatal) error received: 0000:3b:00.0",
-      "critical hardware_error pci:0000:3b:00.0: PCIe device 0000:3b:00.0 has errors that were not corrected",
+      "critical hardware_error pci:0000:3b:00.0: PCIe device 0000:3b:00.0 has uncorrectable errors",
     ],
     [
       "ice 0000:12:00.0 ens1f0: NIC Link is Down",
-      "warning port_flapping port:ens1f0: The link of ens1f0 goes up and down",
+      "warning port_flapping port:ens1f0: The link on ens1f0 is flapping",
     ],
     [
       "EDAC MC0: 1 CE memory read error on CPU_SrcID#0",
-      "warning hardware_error node: The memory has many errors, all corrected (MC0)",
+      "warning hardware_error node: High rate of correctable memory errors (MC0)",
     ],
     [
       "EDAC MC0: 1 UE memory read error on CPU_SrcID#0",
@@ -62,43 +62,43 @@ describe("a fault of the host", () => {
     ],
     [
       "CPU3: Package temperature above threshold, cpu clock throttled",
-      "warning cpu_overheating node: The processor slows down because it is too hot",
+      "warning cpu_overheating node: The CPU is thermally throttled",
     ],
     [
       "NVRM: GPU 0000:3b:00.0: RmInitAdapter failed! (0x26:0xffff:1290)",
-      "critical gpu_driver_failed gpu:0000:3b:00.0: The GPU driver could not start (0000:3b:00.0)",
+      "critical gpu_driver_failed gpu:0000:3b:00.0: The GPU driver failed to initialize (0000:3b:00.0)",
     ],
     [
       "NVRM: API mismatch: the client has the version 535.1, but",
-      "info gpu_program_error node: A program brought NVIDIA libraries that do not fit the driver",
+      "info gpu_program_error node: An application's NVIDIA libraries do not match the driver",
     ],
     [
       "Memory cgroup out of memory: Killed process 4242 (python) total-vm:1kB",
-      "info out_of_memory process:python: The kernel killed python because it hit its own memory limit",
+      "info out_of_memory process:python: Process python was OOM-killed: it exceeded its memory limit",
     ],
     [
       "md/raid1:md1: Disk failure on sda3, disabling device.",
-      "warning array_degraded array:md1: RAID array md1 works without one of its drives",
+      "warning array_degraded array:md1: RAID array md1 is degraded",
     ],
     [
       "nfs: server nas1 not responding, still trying",
-      "warning network_mount_down server:nas1: Network storage nas1 does not answer, or refuses this node",
+      "warning network_mount_down server:nas1: Network storage nas1 is unresponsive or denying access",
     ],
     [
       "mlx5_core 0000:12:00.0: temp_warn:170:(pid 0): High temperature on sensors with bit set 0 1",
-      "warning hardware_error pci:0000:12:00: Network card 0000:12:00 or its transceiver is too hot",
+      "warning hardware_error pci:0000:12:00: NIC 0000:12:00 or its transceiver is overheating",
     ],
     [
       "NVRM: The NVIDIA probe routine was not called for 3 device(s).",
-      "critical gpu_driver_failed node: Another driver holds 3 of the GPUs, so NVIDIA's cannot use them",
+      "critical gpu_driver_failed node: Another driver has claimed 3 of the GPUs, blocking the NVIDIA driver",
     ],
     [
       "NVRM: GPU0 _kgspRpcRecvPoll: GSP RM heartbeat timed out",
-      "critical gpu_needs_reset node: A GPU needs a reset (its driver calls it GPU0)",
+      "critical gpu_needs_reset node: A GPU needs a reset (driver ID GPU0)",
     ],
     [
       "amdgpu 0000:68:00.0: {1}uncorrectable hardware error(ERREVENT_ATHUB_INTERRUPT) detected!",
-      "critical gpu_needs_reset gpu:0000:68:00.0: GPU 0000:68:00.0 had an error that was not corrected",
+      "critical gpu_needs_reset gpu:0000:68:00.0: GPU 0000:68:00.0 had an uncorrectable error",
     ],
   ])("%s", (line, expected) => {
     const { severity, kind, subject, summary, evidence } = reportedHostFault(keep(hostFault(line)));
@@ -125,28 +125,28 @@ describe("an error of a GPU", () => {
 
   it.each([
     [xid(79), "critical gpu_lost: GPU 5 fell off the bus (Xid 79)"],
-    [xid(46), "critical gpu_needs_reset: GPU 5 stopped working (Xid 46)"],
-    [xid(48), "critical gpu_needs_reset: Xid 48 on GPU 5: a memory error that ECC could not correct"],
-    [xid(54), "critical gpu_broken: Xid 54 on GPU 5: too little auxiliary power, so clocks are cut"],
-    [xid(94), "warning gpu_error: Xid 94 on GPU 5: a memory error contained in one program"],
-    [xid(63), "info gpu_error: Xid 63 on GPU 5: a bad memory row or page was set aside"],
-    [xid(13), "info gpu_program_error: A program made an error on GPU 5 (Xid 13)"],
-    [xid(999), "warning gpu_error: GPU 5 had an error that is not in the catalogue (Xid 999)"],
+    [xid(46), "critical gpu_needs_reset: GPU 5 stopped processing (Xid 46)"],
+    [xid(48), "critical gpu_needs_reset: Xid 48 on GPU 5: uncorrectable double-bit ECC error"],
+    [xid(54), "critical gpu_broken: Xid 54 on GPU 5: clocks reduced by insufficient auxiliary power"],
+    [xid(94), "warning gpu_error: Xid 94 on GPU 5: contained memory error"],
+    [xid(63), "info gpu_error: Xid 63 on GPU 5: row remapping or page retirement event"],
+    [xid(13), "info gpu_program_error: Application error on GPU 5 (Xid 13)"],
+    [xid(999), "warning gpu_error: GPU 5 reported an unrecognized error (Xid 999)"],
     [
       xid(154, "GPU recovery action changed from 0x0 (None) to 0x1 (GPU Reset Required)"),
       "critical gpu_needs_reset: GPU 5 needs a reset (Xid 154)",
     ],
     [
       xid(154, "GPU recovery action changed from 0x0 (None) to 0x2 (Node Reboot Required)"),
-      "critical gpu_needs_reset: GPU 5 needs a reboot of the node (Xid 154)",
+      "critical gpu_needs_reset: GPU 5 needs a node reboot (Xid 154)",
     ],
     [
       xid(154, "GPU recovery action changed from 0x0 (None) to 0x5 (Recover IMEX Domain)"),
-      "warning gpu_error: GPU 5 waits for a person: Recover IMEX Domain (Xid 154)",
+      "warning gpu_error: GPU 5 needs manual recovery: Recover IMEX Domain (Xid 154)",
     ],
     [
       "nvidia-nvswitch3: SXid (PCI:0000:05:00.0): 19084, Fatal, Link 28 AN1 Heartbeat Timeout Error",
-      "critical nvlink_fabric_error: NVSwitch 0000:05:00.0 had an error (SXid 19084)",
+      "critical nvlink_fabric_error: NVSwitch 0000:05:00.0 reported an error (SXid 19084)",
     ],
   ])("%s", (line, expected) => {
     const { severity, kind, summary } = reported(line);

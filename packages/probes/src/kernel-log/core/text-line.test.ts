@@ -28,7 +28,7 @@ describe("a line of the kernel in a file", () => {
     ["of dmesg -T in German", `[Di Dez  1 12:00:00 2026] ${xid}`, local],
     ["of dmesg -T in French", `[mar. déc.  1 12:00:00 2026] ${xid}`, local],
     ["of dmesg -T in Chinese", `[二 12月  1 12:00:00 2026] ${xid}`, local],
-    ["of dmesg -T in a language without a name here", `[Xy Qwe  1 12:00:00 2026] ${xid}`, local],
+    ["of dmesg -T in a language (anonymous) here", `[Xy Qwe  1 12:00:00 2026] ${xid}`, local],
     ["of dmesg -e", `[Dec 1 12:00] ${xid}`, local],
     ["of dmesg -e, further on", `[  +0.000012] ${xid}`, null],
     ["of dmesg in ISO time", `2026-12-01T12:00:00,123456+00:00 ${xid}`, utc],

@@ -38,7 +38,7 @@ describe("the catalogue", () => {
 
   it("names an unknown code by its number and says that it does not know it", () => {
     const fault = faultOf("NVRM: Xid (PCI:0000:3b:00): 4711, something new");
-    expect(fault.reason).toContain("Xid 4711 (not in the catalogue)");
+    expect(fault.reason).toContain("Xid 4711 (unrecognized)");
     expect(fault.severity).toBe("warning");
   });
 
@@ -46,9 +46,9 @@ describe("the catalogue", () => {
     const fault = faultOf("NVRM: Xid (PCI:0000:3b:00): 45, pid=1, name=python, Ch 0000000b");
     expect(fault).toMatchObject({
       severity: "info",
-      advice: expect.stringMatching(/^This is an error of the program/),
+      advice: expect.stringMatching(/^This is an application error/),
     });
-    expect(fault.advice).toMatch(/ It often follows another error\. Look at that one first\.$/);
+    expect(fault.advice).toMatch(/ This often follows another error; investigate that error first\.$/);
   });
 
   it("follows the driver where it says itself what it wants", () => {

@@ -39,8 +39,8 @@ describe("a GPU that does not start", () => {
     [[failed("0x24:0x1c")], /power cables/],
     [[failed("0x11:0x45")], /MSI/],
     [[failed("0x61:0x56")], /GSP firmware/],
-    [[failed("0x24:0x72")], /replaced/],
-    [[failed("0x26:0x56")], /install the driver again/],
+    [[failed("0x24:0x72")], /replace the GPU/],
+    [[failed("0x26:0x56")], /reinstall the driver/],
     [["NVRM: GPU memory zone movable auto onlining failed!", failed("0x25:0x40")], /online_movable/],
     [
       ["NVRM: Can't find an IRQ for your NVIDIA card!", "nvidia: probe of 0000:3b:00.0 failed with error -1"],
@@ -95,7 +95,7 @@ describe("errors of one event", () => {
       {
         summary: expect.stringContaining("Xid 119"),
         action: expect.stringMatching(/^Drain the node and reboot it/),
-        evidence: expect.stringContaining("with errors 154, 45"),
+        evidence: expect.stringContaining("related errors: 154, 45"),
       },
     ]);
   });
@@ -111,7 +111,7 @@ describe("errors of one event", () => {
     const ended = (name: string) =>
       xid("3b", 45, `pid=1, name=${name}, Ch 00000001 caused by previous Xid 145`);
     expect(after(0, ...["a", "b", "c"].map(ended))).toMatchObject([
-      { kind: "gpu_error", summary: "GPU 0000:3b:00.0 lost its work after an NVLink error (Xid 145)" },
+      { kind: "gpu_error", summary: "GPU 0000:3b:00.0 aborted its workload after an NVLink error (Xid 145)" },
     ]);
   });
 });
