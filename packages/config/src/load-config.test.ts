@@ -369,7 +369,7 @@ describe("mutual TLS", () => {
   it("needs all three files, and wss:// servers", () => {
     const { RINGRIFT_MESH_TLS_CA_FILE: _, ...two } = files;
     expect(problemsOf({ env: two, machine: there })[0]?.problem).toBe(
-      "needs RINGRIFT_MESH_TLS_CA_FILE as well",
+      "also requires RINGRIFT_MESH_TLS_CA_FILE",
     );
     const plain = { ...files, RINGRIFT_SERVERS: "wss://a:1/mesh,b=ws://b:1/mesh" };
     expect(problemsOf({ env: plain, machine: there }, "node-agent")).toMatchObject([
@@ -382,7 +382,7 @@ describe("mutual TLS", () => {
     const config = loadConfig("cli", { env: { RINGRIFT_MESH_TLS_CA_FILE }, machine: there });
     expect(config.tlsFiles).toEqual({ caFile: "/a", certFile: null, keyFile: null });
     expect(problemsOf({ env: { RINGRIFT_MESH_TLS_CERT_FILE }, machine: there }, "cli")).toMatchObject([
-      { key: "meshTlsCertFile", problem: "needs RINGRIFT_MESH_TLS_KEY_FILE as well" },
+      { key: "meshTlsCertFile", problem: "also requires RINGRIFT_MESH_TLS_KEY_FILE" },
     ]);
   });
 });
@@ -410,8 +410,8 @@ describe("the way into etcd", () => {
   });
 
   it.each([
-    [{ RINGRIFT_ETCD_USERNAME: "ringrift" }, "needs RINGRIFT_ETCD_PASSWORD_FILE as well"],
-    [{ RINGRIFT_ETCD_CERT_FILE: "/c" }, "needs RINGRIFT_ETCD_KEY_FILE as well"],
+    [{ RINGRIFT_ETCD_USERNAME: "ringrift" }, "also requires RINGRIFT_ETCD_PASSWORD_FILE"],
+    [{ RINGRIFT_ETCD_CERT_FILE: "/c" }, "also requires RINGRIFT_ETCD_KEY_FILE"],
     [{ ...user, RINGRIFT_ETCD_ENDPOINTS: "http://10.0.0.9:2379" }, "would send the etcd password"],
     [{ RINGRIFT_ETCD_CA_FILE: "/a", RINGRIFT_ETCD_ENDPOINTS: "http://127.0.0.1:2379" }, "has no TLS"],
     [{ ...user, RINGRIFT_ELECTOR: "mesh", RINGRIFT_ETCD_ENDPOINTS: undefined }, "but the elector is mesh"],

@@ -106,7 +106,7 @@ describe("runProgram's command line", () => {
     const child = run([], { RINGRIFT_HEARTBEAT_INTERVAL: "fast" });
     expect(await child.exit()).toBe(78);
     expect(child.stderr()).toContain(
-      'heartbeatInterval = "fast" (from RINGRIFT_HEARTBEAT_INTERVAL): is not accepted; expected a number from 0.1 to 60',
+      "heartbeatInterval = \"fast\" (from RINGRIFT_HEARTBEAT_INTERVAL): invalid value; expected a number from 0.1 to 60",
     );
   });
 
@@ -143,7 +143,7 @@ describe("runProgram's command line", () => {
   it("exits 78 when the named file cannot be read", async () => {
     const child = run(["--config", "/nonexistent/ringrift.yaml"]);
     expect(await child.exit()).toBe(78);
-    expect(child.stderr()).toContain("(from --config): cannot be read");
+    expect(child.stderr()).toContain("(from --config): failed to read");
   });
 
   it("checks the configuration without a start", async () => {
@@ -215,7 +215,7 @@ describe("runProgram's life", () => {
     expect(JSON.parse(child.stderr())).toMatchObject({
       level: "fatal",
       code: "PORT_IN_USE",
-      msg: "could not start: Port 1 is in use.",
+      msg: "failed to start: Port 1 is in use.",
     });
   });
 

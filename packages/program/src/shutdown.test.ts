@@ -30,7 +30,7 @@ describe("Shutdown", () => {
     expect(timers.map((timer) => timer.delayMs)).toEqual([stopLimitMs]);
     timers[0]?.callback();
     expect(exits).toEqual([1]);
-    expect(messages.at(-1)).toBe("not stopped after 10 s, exiting anyway");
+    expect(messages.at(-1)).toBe("shutdown timed out after 10 s, forcing exit");
   });
 
   it("exits 1 when the stop fails", async () => {

@@ -67,7 +67,7 @@ it("waits until all files are the same at two looks", async () => {
 it("logs a bad file once, and tries again at the next change", async () => {
   const { key, reload, log, look } = secret();
   reload.mockImplementationOnce(() => {
-    throw new Error("no key");
+    throw new Error("no cluster key");
   });
   rmSync(key);
   await look(5);

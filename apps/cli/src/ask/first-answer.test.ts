@@ -40,6 +40,6 @@ describe("asking several servers", () => {
 
   it("names what each failed with when none answers", async () => {
     const { answer } = ask({ a: error("ONE"), b: error("TWO"), c: error("THREE") });
-    await expect(answer).rejects.toThrow("None of 3 servers answers: ONE. TWO. THREE.");
+    await expect(answer).rejects.toThrow("None of the 3 servers responded: ONE. TWO. THREE.");
   });
 });

@@ -8,6 +8,6 @@ it("an agent that does not answer leaves its daemons' output in a file, which th
     message: "No answer.",
     nextStep: expect.stringContaining("node-agent/NODE/supervisor/daemons/trainer/log"),
   });
-  const other = new RingRiftError("There is no daemon x.", { code: "DAEMON_UNKNOWN" });
+  const other = new RingRiftError("No daemon matches x.", { code: "DAEMON_UNKNOWN" });
   expect(withLogFile(other, "x")).toBe(other);
 });

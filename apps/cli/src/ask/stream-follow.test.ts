@@ -22,7 +22,7 @@ function openStreamOn(response: ServerResponse): void {
 }
 
 function refuse(response: ServerResponse, status: number): void {
-  response.writeHead(status).end(JSON.stringify({ detail: "Too many readers.", code: "TOO_MANY" }));
+  response.writeHead(status).end(JSON.stringify({ detail: "Too many streams.", code: "TOO_MANY" }));
 }
 
 /** Follows until the first message, and gives it. */
@@ -50,7 +50,7 @@ it("leaves a server that says nothing more, not even that it is over", async () 
   });
   const notices: string[] = [];
   expect(await firstMessage([silent, lively], notices)).toBe("here");
-  expect(notices[0]).toBe(`The connection to ${silent.server} is lost; asking ${lively.server}.`);
+  expect(notices[0]).toBe(`Lost connection to ${silent.server}; asking ${lively.server}.`);
 });
 
 it("asks the next server when one refuses, and gives up when all do", async () => {
@@ -61,7 +61,7 @@ it("asks the next server when one refuses, and gives up when all do", async () =
     response.write("data: here\n\n");
   });
   expect(await firstMessage([full, old, free])).toBe("here");
-  await expect(firstMessage([old, full])).rejects.toThrow("Too many readers.");
+  await expect(firstMessage([old, full])).rejects.toThrow("Too many streams.");
 });
 
 it("says once that no server answers, and when one does again", async () => {
@@ -78,8 +78,8 @@ it("says once that no server answers, and when one does again", async () => {
   const notices: string[] = [];
   expect(await firstMessage([server], notices)).toBe("here");
   expect(notices).toEqual([
-    `The connection to ${server.server} is lost; trying again until a server answers.`,
-    `Connected again, to ${server.server}.`,
+    `Lost connection to ${server.server}; retrying.`,
+    `Reconnected to ${server.server}.`,
   ]);
 });
 

@@ -33,7 +33,7 @@ const rack = alert("rack000001", {
 });
 const nodeDown = alert("down000001", {
   kind: "node_down",
-  summary: "The node does not answer",
+  summary: "The node is not responding",
   explainedBy: rack.id,
 });
 const lostGpu = alert("lost000001", { explainedBy: nodeDown.id });
@@ -86,7 +86,7 @@ describe("ringrift alerts", () => {
     );
     expect(stdout).not.toContain("lost000001");
     expect(stdout).not.toContain("pend000001");
-    expect(stdout).toContain("1 new fault becomes an alert if it lasts: ringrift alerts --all");
+    expect(stdout).toContain("1 pending alert: ringrift alerts --all");
   });
 
   it("shows an alert of a node although the alert that explains it is not of that node", async () => {
@@ -130,7 +130,7 @@ describe("ringrift ack", () => {
     answers["POST /v1/alerts/same000002,same000003/ack"] = { ...list, alerts: [first, second] };
     const { stdout, code } = await run("ack", "same000002", "--same");
     expect(code).toBe(0);
-    expect(stdout).toContain("To undo it: ringrift ack --undo --same same000002");
+    expect(stdout).toContain("To undo: ringrift ack --undo --same same000002");
   });
 
   it("takes back with --same what was acknowledged together, and nothing that somebody else did", async () => {
@@ -167,10 +167,7 @@ describe("ringrift ack", () => {
     expect(code).toBe(0);
     expect(asked.at(-1)?.body).toEqual({ by: "anna", reason: "on my way" });
     expect(stdout).toBe(
-      "Acknowledged by anna, until the alert ends:\n" +
-        "  rack000001  cluster  20 nodes with rack=r12 are down\n" +
-        "  slow000001  gpu-2  GPU 2 is slow\n" +
-        "To undo it: ringrift ack --undo rack000001 slow000001\n",
+      "Acknowledged by anna until resolved:\n  rack000001  cluster  20 nodes with rack=r12 are down\n  slow000001  gpu-2  GPU 2 is slow\nTo undo: ringrift ack --undo rack000001 slow000001\n",
     );
   });
 
@@ -203,7 +200,7 @@ describe("ringrift ack", () => {
       timestamp: now,
     };
     const { stdout } = await run("ack", "--undo", "slow");
-    expect(stdout).toBe("Not acknowledged any more:\n  slow000001  gpu-2  GPU 2 is slow\n");
+    expect(stdout).toBe("Acknowledgment removed:\n  slow000001  gpu-2  GPU 2 is slow\n");
   });
 });
 
@@ -234,9 +231,7 @@ describe("ringrift silence", () => {
       durationSeconds: 7200,
     });
     expect(stdout).toBe(
-      "Silenced for 2 h, until 2027-01-15 10:00 UTC: gpu_slowed on gpu-2.\n" +
-        "It silences 1 open alert now.\n" +
-        "To end it earlier: ringrift unsilence 4fa1b2c3\n",
+      "Silenced for 2 h, until 2027-01-15 10:00 UTC: gpu_slowed on gpu-2.\nMatches 1 open alert.\nTo expire it early: ringrift unsilence 4fa1b2c3\n",
     );
   });
 
@@ -268,6 +263,6 @@ describe("ringrift silence", () => {
     answers["GET /v1/silences"] = silences(0);
     answers["DELETE /v1/silences/4fa1b2c3"] = silences(0);
     expect((await run("silences")).stdout).toMatch(/\n4fa1b2c3 +2 h +anna +none +gpu_slowed on gpu-2\n$/);
-    expect((await run("unsilence", "4f")).stdout).toBe("Not silenced any more: gpu_slowed on gpu-2.\n");
+    expect((await run("unsilence", "4f")).stdout).toBe("Silence expired: gpu_slowed on gpu-2.\n");
   });
 });

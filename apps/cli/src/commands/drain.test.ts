@@ -26,11 +26,11 @@ function serverWith(at: number, schedulers: readonly SchedulerAccess[]): SmallSe
     orders.push({ at, call: url.replace("/v1/nodes/", ""), body });
     const [, node = "", order] = /nodes\/(.*)\/(.*)$/.exec(url) ?? [];
     const answer = { schema: "ringrift.drain/1", node };
-    if (node === "gpu-9") return refuse(409, "NODE_NOT_SCHEDULED", "Slurm has no node gpu-9.");
+    if (node === "gpu-9") return refuse(409, "NODE_NOT_SCHEDULED", "Node gpu-9 was not found in Slurm.");
     if (node === "gpu-1" && order === "drain")
       return response.end(JSON.stringify({ ...answer, changed: false, drain: told }));
     if (order === "drain" && !body.confirmed && body.others?.length > 0)
-      return refuse(409, "MANY_DRAINED", "2 of 9 nodes would get no new jobs.");
+      return refuse(409, "MANY_DRAINED", "2 of 9 nodes would be out of service.");
     const drain = order === "undrain" ? null : { ...told, ...body, node, jobs: 0, jobIds: [] };
     response.end(JSON.stringify({ ...answer, changed: true, drain }));
   });
@@ -51,7 +51,7 @@ const drain = (...args: readonly string[]): Promise<CliRun> =>
 it("drains a node through the first server that has a job scheduler, and says which jobs still run", async () => {
   const { code, stdout } = await drain("gpu-2", "gpu-2");
   expect(stdout).toBe(
-    "gpu-2  Drained by anna in Slurm at 2027-01-15 08:00 UTC: rack r12. No job runs on it.\n",
+    "gpu-2  Drained by anna in Slurm at 2027-01-15 08:00 UTC: rack r12. No jobs are running on it.\n",
   );
   expect(code).toBe(0);
   const body = { reason: "rack r12", by: "anna", confirmed: false, others: [] };
@@ -60,7 +60,7 @@ it("drains a node through the first server that has a job scheduler, and says wh
 
 it("leaves a node that is drained already as it is, and says by whom and why", async () => {
   const { code, stdout } = await drain("gpu-1");
-  expect(stdout).toContain("It was drained already and stays as it is. Drained by bob in Slurm at");
+  expect(stdout).toContain("Already drained; no changes made. Drained by bob in Slurm at");
   expect(stdout).toContain("new fans. Job 88121 runs on.");
   expect(code).toBe(0);
 });
@@ -68,7 +68,7 @@ it("leaves a node that is drained already as it is, and says by whom and why", a
 it("drains many nodes only with --yes where nobody is there to be asked", async () => {
   const refused = await drain("gpu-2", "gpu-3");
   expect(refused.stderr).toBe(
-    "2 of 9 nodes would get no new jobs. Nothing was changed.\nTo drain them all the same, add --yes.\n",
+    "2 of 9 nodes would be out of service. No changes were made.\nTo drain anyway, add --yes.\n",
   );
   expect([refused.code, refused.stdout, orders.length]).toEqual([1, "", 1]);
   const done = await drain("gpu-2", "gpu-3", "--yes");
@@ -78,12 +78,12 @@ it("drains many nodes only with --yes where nobody is there to be asked", async 
 it("goes on after a node that is refused, and fails in the end", async () => {
   const { code, stdout, stderr } = await ringrift(urls, "undrain", "gpu-9", "gpu-2");
   expect(stderr).toBe("gpu-9  Slurm has no node gpu-9.\n");
-  expect(stdout).toBe("gpu-2  It gets new jobs again.\n");
+  expect(stdout).toBe("gpu-2  Returned to service.\n");
   expect(code).toBe(1);
 });
 
 it("says why no server can drain nodes, and what to do about it", async () => {
-  const problem = "The user ringrift may not drain nodes in Slurm.";
+  const problem = "User ringrift is not authorized to drain nodes in Slurm.";
   servers[1]?.kill();
   servers[1] = serverWith(1, [{ ...slurm, problem, nextStep: "Run sacctmgr." }]);
   urls = [servers[0]?.url ?? "", await servers[1].start()];

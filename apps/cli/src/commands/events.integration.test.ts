@@ -215,7 +215,7 @@ describe("ringrift events --follow", () => {
     const { code, stdout, stderr } = await follow.interrupt();
     expect(code).toBe(0);
     expect(numbers(stdout)).toEqual([1, 2, 3, 4, 5]);
-    expect(stderr).toContain(`The connection to ${first.url} is lost; asking ${second.url}.`);
+    expect(stderr).toContain(`Lost connection to ${first.url}; asking ${second.url}.`);
   });
 
   it("goes on although the first server died before it sent anything", async () => {

@@ -39,7 +39,7 @@ async function serverWith(answers: Readonly<Record<string, object>>): Promise<st
   const server = new SmallServer(({ url = "" }, response) => {
     const answer = answers[url];
     response.statusCode = answer === undefined ? 404 : 200;
-    response.end(JSON.stringify(answer ?? { detail: `${url} does not exist.`, code: "NOT_FOUND" }));
+    response.end(JSON.stringify(answer ?? { detail: `${url} was not found.`, code: "NOT_FOUND" }));
   });
   servers.push(server);
   return await server.start();

@@ -31,7 +31,7 @@ const three = [row(1), row(2), row(3)];
 const survivor = [row(1, { state: "voting" }), row(2, { state: "unreachable" })];
 
 it("lists the servers, and what to do about each", async () => {
-  const problem = { summary: "coord-5 has another elector", action: "Set RINGRIFT_ELECTOR=mesh there." };
+  const problem = { summary: "coord-5 uses a different elector", action: "Set RINGRIFT_ELECTOR=mesh there." };
   const { url } = await server([
     row(1),
     row(2),
@@ -43,17 +43,17 @@ it("lists the servers, and what to do about each", async () => {
     "NAME     ADDRESS                  STATE              VERSION
     coord-1  ws://10.0.0.1:8790/mesh  ● leader           0.1.0
     coord-2  ws://10.0.0.2:8790/mesh  ● voting           0.1.0
-    coord-3  ws://10.0.0.3:8790/mesh  ■ does not answer  unknown
-    coord-4                           ○ not in the list  0.1.0
+    coord-3  ws://10.0.0.3:8790/mesh  ■ is not responding  unknown
+    coord-4                           ○ not a member  0.1.0
     coord-5                           ■ differs          0.1.0
 
     The cluster has 3 servers. No further server may fail.
 
-    coord-3 does not answer. Start it, or set up another server: ringrift servers replace coord-3 ADDRESS
+    coord-3 is unreachable. Start it, or replace it: ringrift servers replace coord-3 ADDRESS
 
-    coord-4 runs, and is not in the list. Stop it, or add it: ringrift servers add ADDRESS
+    coord-4 is running but is not a member. Stop it, or add it: ringrift servers add ADDRESS
 
-    coord-5 has another elector. Set RINGRIFT_ELECTOR=mesh there.
+    coord-5 uses a different elector. Set RINGRIFT_ELECTOR=mesh there.
     "
   `);
 });

@@ -28,7 +28,7 @@ describe("the agent's port", () => {
     await new Promise((resolve) => server.close(resolve));
     for (let looks = 0; looks < 2; looks += 1)
       expect(await look({ host, port: free })).toMatchObject({ finding: { state: "ok" }, agent: null });
-    expect((await look({ host, port: 0 })).finding.text).toBe("any free one");
+    expect((await look({ host, port: 0 })).finding.text).toBe("assigned automatically");
   });
 
   it("may be taken by the agent itself, and by nobody else", async () => {

@@ -21,7 +21,7 @@ describe("the settings of an agent", () => {
     const { config, findings } = look({ RINGRIFT_NODE_ID: "gpu-7", PATH: "/bin" });
     expect(config.nodeId).toBe("gpu-7");
     expect(findings).toEqual([
-      { check: "settings", state: "ok", text: "1 given, the others are at their defaults" },
+      { check: "settings", state: "ok", text: "1 configured, using defaults for the rest" },
     ]);
     expect(look({}).findings).toMatchObject([
       { state: "ok", text: expect.stringContaining("none is given") },
@@ -36,7 +36,7 @@ describe("the settings of an agent", () => {
     });
     expect(config).toMatchObject({ nodeId: "gpu-7", port: 8791 });
     expect(findings.map(({ state, text }) => [state, text])).toEqual([
-      ["failed", "RINGRIFT_SEVERS: is not known; did you mean RINGRIFT_SERVERS?"],
+      ["failed", "RINGRIFT_SEVERS: unknown setting; did you mean RINGRIFT_SERVERS?"],
       ["failed", expect.stringContaining('agentPort = "99999" (from RINGRIFT_AGENT_PORT)')],
     ]);
   });

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { drainFindings } from "./drain-findings.ts";
 
 const slurm: SchedulerAccess = { scheduler: "slurm", problem: null, nextStep: null };
-const problem = "The user ringrift may not drain nodes in Slurm.";
+const problem = "User ringrift is not authorized to drain nodes in Slurm.";
 
 it("says of each server whether it can drain nodes, and what to do where it may not", () => {
   const found = drainFindings([
@@ -12,7 +12,7 @@ it("says of each server whether it can drain nodes, and what to do where it may 
     { id: "coord-3", schedulers: [] },
   ]);
   expect(found.map(({ state, text, nextStep }) => [state, text, nextStep])).toEqual([
-    ["ok", "coord-1 has the right to drain nodes in Slurm", undefined],
+    ["ok", "coord-1 has permission to drain nodes in Slurm", undefined],
     ["warning", `coord-2: ${problem}`, "Run sacctmgr."],
     ["ok", expect.stringContaining("while it leads, RingRift Health only gives advice"), undefined],
   ]);
@@ -24,7 +24,7 @@ it("needs one quiet line where no server has a job scheduler, and none where no 
     {
       check: "draining",
       state: "ok",
-      text: "No server has Slurm or Kubernetes: RingRift Health only gives advice.",
+      text: "Draining is unavailable: no server has access to Slurm or Kubernetes.",
     },
   ]);
   expect(drainFindings([null, null])).toEqual([]);

@@ -10,14 +10,14 @@ afterAll(() => rmSync(directory, { recursive: true }));
 
 describe("the data directory", () => {
   it("is written to where it is there, and nothing is left in it", () => {
-    expect(checkDataDir(directory)).toMatchObject({ state: "ok", text: `${directory} can be written` });
+    expect(checkDataDir(directory)).toMatchObject({ state: "ok", text: `${directory} is writable` });
     expect(readdirSync(directory)).toEqual([]);
   });
 
   it("need not be there yet, and is not made", () => {
     expect(checkDataDir(join(directory, "a/b"))).toMatchObject({
       state: "ok",
-      text: `${directory}/a/b will be made in ${directory}`,
+      text: `${directory}/a/b will be created in ${directory}`,
     });
     expect(readdirSync(directory)).toEqual([]);
   });

@@ -9,9 +9,9 @@ const resolved: AlertRow = { ...pending, state: "resolved" };
 it("Each step of a drill is told once, also where several came at the same time", () => {
   expect(drillSteps(null, pending)).toEqual([expect.stringContaining("The leader has the fault")]);
   expect(drillSteps(pending, pending)).toEqual([]);
-  expect(drillSteps(pending, firing)).toEqual(["The leader has the alert k3f9 (critical)."]);
+  expect(drillSteps(pending, firing)).toEqual(["Alert k3f9 is firing (critical)."]);
   expect(drillSteps(firing, firing)).toEqual([]);
-  expect(drillSteps(firing, resolved)[0]).toBe("The drill is over, and the alert is resolved.");
+  expect(drillSteps(firing, resolved)[0]).toBe("The drill finished and the alert is resolved.");
   expect(drillSteps(null, resolved)).toHaveLength(2);
 });
 
@@ -25,7 +25,7 @@ it("People see who was told", () => {
     { receiver: "slack", at: 1, state: "told" },
     { receiver: "mail", at: 1, state: "sending" },
   ] as const;
-  expect(drillSteps(firing, { ...firing, told })).toEqual(["slack took the message."]);
+  expect(drillSteps(firing, { ...firing, told })).toEqual(["Notification delivered to slack."]);
   expect(drillSteps({ ...firing, told }, { ...firing, told })).toEqual([]);
 });
 
@@ -35,23 +35,23 @@ const over: AlertRow = { ...resolved, acknowledged: null };
 const silence = { id: "4fa1" } as NonNullable<AlertRow["silenced"]>;
 
 it.each([
-  ["There is no receiver.", over, [receiver("heartbeat", "works")]],
-  ["slack did not take it: 404 Not Found.", over, [receiver("slack", "fails")]],
+  ["No receivers are configured.", over, [receiver("heartbeat", "works")]],
+  ["Delivery to slack failed: 404 Not Found.", over, [receiver("slack", "fails")]],
   [
-    "mail has not taken it.",
+    "Delivery to mail is unconfirmed.",
     { ...over, told: [{ receiver: "mail", at: 1, state: "sending" }] },
     [receiver("mail", "unknown")],
   ],
-  ["The silence 4fa1 matches the drill.", { ...over, silenced: silence }, [receiver("slack", "works")]],
+  ["Silence 4fa1 matches the drill.", { ...over, silenced: silence }, [receiver("slack", "works")]],
   [
-    "alertmanager did not take it: 404 Not Found.",
+    "Delivery to alertmanager failed: 404 Not Found.",
     over,
     [receiver("alertmanager", "fails"), receiver("slack", "off")],
   ],
 ] as const)("A drill without a message says why: %s", (why, alert, receivers) => {
   expect(drillOutcome(alert, receivers)).toMatchObject({
     hasArrived: false,
-    text: `No message arrived. ${why}`,
+    text: `No notification was delivered. ${why}`,
   });
 });
 

@@ -25,15 +25,15 @@ it.each<[EventOccurrence["name"], Readonly<Record<string, unknown>>, string]>([
   ["NODE_DOWN", { nodeId: "gpu-6", reason: "no heartbeat" }, "gpu-6 | no heartbeat"],
   [
     "NODE_RECOVERED",
-    { nodeId: "gpu-6", reason: "It recovered after 12 min.", durationSeconds: 720 },
+    { nodeId: "gpu-6", reason: "Recovered after 12 min.", durationSeconds: 720 },
     "gpu-6 | recovered after 12 min",
   ],
   ["NODE_DRAINED", { ...drained, reason: "new fans" }, "gpu-6 | was drained in Slurm: new fans"],
-  ["NODE_UNDRAINED", drained, "gpu-6 | gets new jobs in Slurm again"],
+  ["NODE_UNDRAINED", drained, "gpu-6 | returned to service in Slurm"],
   [
     "NODE_EMPTY",
     { ...drained, action: "Reboot the node." },
-    "gpu-6 | is drained, and no job runs on it any more. Reboot the node.",
+    "gpu-6 | is drained and has no running jobs. Reboot the node.",
   ],
   [
     "RECOVERY_ADVISED",
@@ -48,26 +48,26 @@ it.each<[EventOccurrence["name"], Readonly<Record<string, unknown>>, string]>([
   [
     "RECOVERY_FINISHED",
     { ...drained, alertId: "eg7xkga68w", durationSeconds: 720 },
-    "gpu-6 | gets new jobs in Slurm again after 12 min",
+    "gpu-6 | returned to service in Slurm after 12 min",
   ],
   [
     "PIPELINE_PAUSED",
     { reasons: ["nodes_offline:83%", "critical_circuit_open:training"] },
-    "cluster | trainers that ask must wait: 83 % of the nodes are unhealthy or offline, training failed several times in a row",
+    "cluster | training gate closed: 83 % of nodes are unhealthy or offline, training failed several times in a row",
   ],
   ["ALERT_FIRING", alert, "gpu-6 | critical: GPU 5 fell off the bus (alert eg7xkga68w)"],
   [
     "ALERT_RESOLVED",
     { ...alert, nodeId: undefined, reason: "The node was retired." },
-    "cluster | over: GPU 5 fell off the bus (alert eg7xkga68w), lasted 49 min. The node was retired.",
+    "cluster | resolved: GPU 5 fell off the bus (alert eg7xkga68w), lasted 49 min. The node was retired.",
   ],
   [
     "GPU_ERROR",
     { nodeId: "gpu-6", gpu: "0000:65:00.0", reason: "GPU 5 (0000:65:00.0) is lost", action: "" },
     "gpu-6 | GPU 5 (0000:65:00.0) is lost",
   ],
-  ["LEADER_ELECTED", { leaderId: "coord-2", term: 4 }, "coord-2 | leads the servers in term 4"],
-  ["QUORUM_LOST", { have: 1, need: 2 }, "cluster | servers connected: 1 (2 needed)"],
+  ["LEADER_ELECTED", { leaderId: "coord-2", term: 4 }, "coord-2 | elected leader in term 4"],
+  ["QUORUM_LOST", { have: 1, need: 2 }, "cluster | servers connected: 1 (2 required)"],
 ])("says of %s which node it is about, and what happened", (name, data, text) => {
   expect(eventSchemas[name].safeParse(data).error).toBeUndefined();
   expect(line(name, data)).toBe(`2027-01-15T08:00:00Z | ${name} | ${text}`);

@@ -5,7 +5,7 @@ import { statusScreen } from "./status-screen.ts";
 
 const firstRun: FirstRun = {
   title: "This host is healthy",
-  text: "1 of 2 checks passed. There are no GPUs on laptop yet.",
+  text: "1 of 2 checks passed. No GPUs detected on laptop.",
   host: {
     id: "laptop",
     amounts: [
@@ -13,18 +13,18 @@ const firstRun: FirstRun = {
       { name: "Memory", amount: "12.0 GiB", of: "of 16.0 GiB free", usedRatio: 0.25 },
     ],
     checks: [
-      { name: "Kernel log", state: "unknown", text: "it cannot be read" },
+      { name: "Kernel log", state: "unknown", text: "it failed to read" },
       { name: "Memory", state: "healthy", text: "12.0 GiB of 16.0 GiB available (75%)" },
     ],
   },
   steps: [
     {
-      title: "Add a node with GPUs",
+      title: "Add a GPU node",
       text: "Stop `ringrift start` first.",
       commands: [{ label: "", command: "ringrift start --host 10.0.0.5" }],
     },
     {
-      title: "See the demo: 12 GPU nodes and their faults",
+      title: "Try the demo: 12 simulated GPU nodes",
       text: "",
       commands: [{ label: "", command: "ringrift demo" }],
     },
@@ -38,18 +38,18 @@ it("shows how a host without GPUs is, the checks that did not pass, and what to 
   expect(first).toMatch(/^● This host is healthy {3}prod, /);
   expect(lines.slice(0, 15)).toEqual([
     "",
-    "1 of 2 checks passed. There are no GPUs on laptop yet.",
+    "1 of 2 checks passed. No GPUs detected on laptop.",
     "CPU     unknown",
     "Memory  12.0 GiB of 16.0 GiB free",
     "",
     "CHECK       STATE      WHY",
-    "Kernel log  ○ unknown  it cannot be read",
+    "Kernel log  ○ unknown  it failed to read",
     "",
-    "next steps:",
-    "1. Add a node with GPUs",
+    "Next steps:",
+    "1. Add a GPU node",
     "   Stop ringrift start first.",
     "   ringrift start --host 10.0.0.5",
-    "2. See the demo: 12 GPU nodes and their faults",
+    "2. Try the demo: 12 simulated GPU nodes",
     "   ringrift demo",
     "",
   ]);

@@ -11,7 +11,7 @@ const rank = (number: number, fields: Partial<JobRank> = {}): JobRank => ({
   pid: 23_000 + number,
   gpu: number % 8,
   tone: "ok",
-  doing: "waiting for the others",
+  doing: "waiting for other ranks",
   doingSince: stoppedAt,
   process: "running",
   step: 18_204,
@@ -55,7 +55,7 @@ const detail: JobDetail = {
     { node: "gpu-2", severity: "warning", summary: "/data is slow", from: now - 600, to: now - 200 },
     { node: "gpu-2", severity: "critical", summary: "/data hangs", from: now - 170, to: null },
   ],
-  advice: [{ text: "Continue the process on gpu-2.", command: "kill -CONT 23015" }],
+  advice: [{ text: "Resume the process on gpu-2.", command: "kill -CONT 23015" }],
   knownFrom: ["the trainer's status file"],
   timestamp: now,
 };
@@ -80,24 +80,23 @@ beforeEach(() => {
 
 describe("the screen of one job", () => {
   it("says what holds the job up, what happened in which order, and what to do", () => {
-    expect(jobDetailScreen(detail, false)).toBe(`\
-■ job 4711 (llama-sft): Stuck for 3 min: rank 15 is stopped
+    expect(jobDetailScreen(detail, false)).toBe(`■ job 4711 (llama-sft): Stuck for 3 min: rank 15 is stopped
   15 ranks wait
   user anna, 16 GPUs on 2 nodes, started 2 h ago
 
-RANK         NODE     GPU  STEP   GPU LOAD  WHAT IT DOES
+RANK         NODE     GPU  STEP   GPU LOAD  ACTIVITY
 ■ rank 15    gpu-2    7    18204  0 %       loading data for 3 min, stopped
-● 15 others  2 nodes       18204  100 %     waiting for the others
+● 15 others  2 nodes       18204  100 %     waiting for other ranks
 
 gpu-1 ●●●●●●●●   gpu-2 ●●●●●●●■
 
 WHEN        NODE   WHAT HAPPENED
-21 min ago         checkpoint of step 18000
+21 min ago         checkpoint at step 18000
 10 min ago  gpu-2  ▲ /data is slow, over after 7 min
 3 min ago          last step: 18204
 3 min ago   gpu-2  ■ /data hangs
 
-Continue the process on gpu-2.
+Resume the process on gpu-2.
   $ kill -CONT 23015
 
 known from the trainer's status file`);
@@ -108,7 +107,7 @@ known from the trainer's status file`);
     const setup = [{ text: "Import it.", command: "import ringrift" }];
     const withoutSteps = { known, hosts: [], moreHosts: 0, setup };
     expect(jobDetailScreen({ ...detail, advice: [], withoutSteps }, false)).toContain(
-      "● gpu-1 has no fault now.\n\nTo see its steps:\nImport it.\n    import ringrift\n",
+      "● gpu-1 has no fault now.\n\nTo enable step tracking:\nImport it.\n    import ringrift\n",
     );
   });
 
@@ -136,13 +135,13 @@ describe("jobs that have ended", () => {
     const unknown = { ...past, failed: null, why: "", step: null, loss: null, checkpoint: null };
     const text = pastJobScreen({ ...unknown, lostGpuHours: null }, now);
     expect(text).toMatch(/^○ job 4711 .* ended 2 h ago/);
-    expect(text).toContain("Nothing says how it ended.");
+    expect(text).toContain("Exit status unknown.");
   });
 
   it("lists them on one line each", () => {
     expect(pastJobsScreen([past], now).split("\n")[1]).toMatch(
       /^job 4711 +llama-sft +■ failed +2 h ago +8 +9100 +rank 3/,
     );
-    expect(pastJobsScreen([], now)).toBe("No job has ended in the last 7 days.");
+    expect(pastJobsScreen([], now)).toBe("No jobs ended in the last 7 days.");
   });
 });

@@ -86,7 +86,7 @@ describe("the screen of the jobs", () => {
       "",
       "unknown | the jobs of a, b, c, d, e and 1 more nodes",
     ]);
-    expect(screen([])).toEqual(["No job is known."]);
+    expect(screen([])).toEqual(["No jobs found."]);
   });
 
   it("has a line for each node of one job", () => {

@@ -58,7 +58,7 @@ describe("the screen of the members", () => {
     });
     expect(screen).toMatch(/gpu-1 +agent +■ down +9 s ago +heartbeats stopped +server-1, server-2 +1\.2/);
     expect(screen).toMatch(/server-2 +dialled .* nobody +1\.7 +1, 2 needed/);
-    expect(screen).toContain("refused since the start: key 2");
+    expect(screen).toContain("Connections rejected since startup: key 2");
     expect(screen).toMatch(/key +10\.0\.0\.9 +\? +old +5 s ago/);
   });
 });

@@ -58,7 +58,7 @@ describe("the screen of a node", () => {
   it("says that a node is drained, also of a healthy one", () => {
     const drain = drainOf("gpu-7", { jobs: 0, jobIds: [] });
     const [, , text] = screenOf({ node: { ...node, state: "healthy" }, drain }, false).split("\n");
-    expect(text).toBe("Drained by anna in Slurm at 2027-01-15 08:00 UTC: new fans. No job runs on it.");
+    expect(text).toBe("Drained by anna in Slurm at 2027-01-15 08:00 UTC: new fans. No jobs are running on it.");
   });
 
   it("warns that the scheduler can still use an unhealthy node, only if the scheduler reported it", () => {

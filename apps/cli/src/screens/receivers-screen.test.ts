@@ -56,7 +56,7 @@ it("A new receiver that Alertmanager replaces is said to be off", () => {
 it("A test message shows what the receiver answered, without its control characters", () => {
   const test = { schema: "", receiver: "slack", sender: "coord-1", milliseconds: 12 };
   expect(receiverTestText({ ...test, ok: true, answer: "200 ok" })).toBe(
-    "● slack took the test message after 12 ms: 200 ok. coord-1 sent it.",
+    "● Test notification delivered to slack in 12 ms: 200 ok. Sent by coord-1.",
   );
   expect(receiverTestText({ ...test, ok: false, answer: "404 \u001b[2Jgone" })).toMatch(
     /^■ slack did not take the test message: 404 \P{Cc}*gone\. coord-1 sent it\.$/u,

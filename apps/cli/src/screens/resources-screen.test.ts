@@ -41,13 +41,13 @@ describe("the screen of resources", () => {
     const idleNodes = Array.from({ length: 30 }, (_, at) => ({
       node: `n${at}`,
       gpus: 8,
-      reason: "nobody uses its 8 GPUs",
+      reason: "8 GPUs unused",
     }));
     expect(resourcesScreen(list({ idleNodes }), false)).toContain("n7 and 22 more: nobody uses its 8 GPUs");
     expect(resourcesScreen(list({ idleNodes }), true)).toContain("n29: nobody uses its 8 GPUs");
   });
 
   it("says so where no node is known", () => {
-    expect(resourcesScreen(list({ groups: [] }), false)).toBe("No node is known.");
+    expect(resourcesScreen(list({ groups: [] }), false)).toBe("No members.");
   });
 });

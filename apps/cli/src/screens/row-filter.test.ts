@@ -20,7 +20,7 @@ describe("a long list", () => {
   });
 
   it("of which the options leave nothing is not an empty one", () => {
-    expect(noneLeft(rows, [], "rows")).toBe("None of 3 rows matches these options.");
+    expect(noneLeft(rows, [], "rows")).toBe("No rows match the filters (3 total).");
     expect([noneLeft([], [], "rows"), noneLeft(rows, rows, "rows")]).toEqual([null, null]);
   });
 

@@ -15,18 +15,18 @@ const test: RuleTest = {
     { node: "gpu-2", alerts: 1, seconds: 1800, lastAt: 1_799_990_000 },
   ],
   prometheus: null,
-  note: "Judged by one-minute averages.",
+  note: "Evaluated on 1-minute averages.",
 };
 
 it("The screen of a tested rule has the number of alerts first, then the nodes", () => {
   expect(ruleTestScreen(test)).toBe(`hot_gpu: gpu_temperature_celsius > 85 for 10m
-In the last 7 days: 3 alerts on 2 nodes, 2.5 h in all.
+In the last 7 days: 3 alerts on 2 nodes, 2.5 h in total.
 
 NODE   ALERTS  FIRED FOR  LAST
 gpu-1  2       2 h        2027-01-15 07:43 UTC
 gpu-2  1       30 min     2027-01-15 05:13 UTC
 
-Judged by one-minute averages.`);
+Evaluated on 1-minute averages.`);
 });
 
 it("A rule that would have raised no alert has one line for it", () => {
@@ -38,8 +38,8 @@ it("What the history does not keep is a question for Prometheus", () => {
     ...test,
     alerts: null,
     prometheus: "sum(x)",
-    note: "The history does not keep this reading.",
+    note: "This metric is not stored in the history.",
   });
-  expect(screen).toContain("The history does not keep this reading. Ask Prometheus");
+  expect(screen).toContain("This metric is not stored in the history. Ask Prometheus");
   expect(screen).toContain("\n  sum(x)");
 });

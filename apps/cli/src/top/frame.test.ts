@@ -128,7 +128,7 @@ describe("ringrift top", () => {
       "■ a lost GPU, for 48 min",
       "  Mend a lost GPU.",
       "",
-      "GPU  LOAD              TEMP  MEMORY      POWER  WORK OR FAULT",
+      "GPU  LOAD              TEMP  MEMORY      POWER  JOB OR FAULT",
       "  0  █████·····  50%   50°C   20/80 GiB   700W  job 88121 (alice)",
     ]);
     expect(operator.type(back).table()).toHaveLength(4);
@@ -160,9 +160,9 @@ describe("ringrift top", () => {
   it("shows only the nodes with the text that is typed, whatever letters it has, until Esc", () => {
     const operator = new Operator().hear().type("/sq");
     expect(operator.hasQuit).toBe(false);
-    expect(operator.lines()).toContain("No node fits the filter.");
+    expect(operator.lines()).toContain("No nodes match the filter.");
     expect(operator.type("\u007f\u007fWARM").table()).toEqual([">gpu-3"]);
-    expect(operator.lines().at(-1)).toBe("/WARM_   1 of 4 nodes   Enter keep  Esc clear");
+    expect(operator.lines().at(-1)).toBe("/WARM_   1 of 4 nodes   Enter apply  Esc clear");
     expect(operator.type("\r").table()).toEqual([">gpu-3"]);
     expect(operator.type(back).table()).toHaveLength(4);
     expect(operator.type("/88121").table()).toEqual([">gpu-1", "gpu-2"]);
@@ -182,7 +182,7 @@ describe("ringrift top", () => {
       .hearNothing(now + 10)
       .hearNothing(now + 40);
     expect(operator.lines(now + 70).slice(0, 2)).toEqual([
-      "■ No server answers for 60 s   prod, asked coord-2, 70 s old",
+      "■ Servers unreachable for 60 s   prod, asked coord-2, 70 s old",
       "Before that: 2 of 4 nodes need you. Connection refused.",
     ]);
     expect(operator.table()).toHaveLength(4);
@@ -191,7 +191,7 @@ describe("ringrift top", () => {
 
   it("says why there is no cluster view yet", () => {
     const lines = new Operator().hearNothing(now).lines();
-    expect(lines.slice(0, 3)).toEqual(["■ No server answers", "", "Connection refused."]);
+    expect(lines.slice(0, 3)).toEqual(["■ Servers unreachable", "", "Connection refused."]);
   });
 
   it("shows no old values of a node that does not answer", () => {

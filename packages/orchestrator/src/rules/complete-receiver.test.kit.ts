@@ -4,7 +4,7 @@ import type { CompleteReceiver } from "./file-receivers.ts";
 /** Takes every receiver with a URL. */
 export const complete: CompleteReceiver = ({ type, target, ...given }) => {
   if (!target.startsWith("https://"))
-    throw new RingRiftError("This is not a URL.", { code: "BAD_RECEIVER", nextStep: "Give a URL." });
+    throw new RingRiftError("Invalid URL.", { code: "BAD_RECEIVER", nextStep: "Give a URL." });
   return {
     type,
     target,

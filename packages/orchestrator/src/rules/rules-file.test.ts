@@ -61,9 +61,9 @@ it("A rules file can name who gets messages, and says in which line one is wrong
   expect(
     mistakesIn("receivers:\n  slack: hooks\n  ntfy: { targt: https://ntfy.sh/a, remind: 1m }\n"),
   ).toEqual([
-    "rules.yaml:2:3: receivers.slack cannot be used. This is not a URL. Give a URL.",
+    "rules.yaml:2:3: receivers.slack is invalid. Invalid URL. Give a URL.",
     expect.stringMatching(/^rules.yaml:3:11: receivers.ntfy.targt is unknown; .* Did you mean target\?$/),
-    'rules.yaml:3:3: receivers.ntfy has the reminder "1m"; never, or a time of 5m or more such as 4h, is accepted',
+    "rules.yaml:3:3: receivers.ntfy has invalid reminder interval \"1m\"; expected never, or a duration of at least 5m, such as 4h",
   ]);
 });
 
@@ -89,25 +89,25 @@ rule: {}
 `),
   ).toEqual([
     "rules.yaml:13:1: rule is unknown; faults, rules, receivers is accepted. Did you mean rules?",
-    "rules.yaml:2:3: faults.gpu_slow is no kind of fault. Did you mean gpu_slowed? See `ringrift manual runbooks`",
-    'rules.yaml:3:15: faults.swap_low.severity is "wrning"; info (no alert), warning or critical is accepted. Did you mean warning?',
-    'rules.yaml:3:33: faults.swap_low.after is "soon"; a time such as 30m, 2h, 3d or 2w, at most 1d, is accepted',
-    "rules.yaml:4:3: faults.no_leader cannot be changed, because no leader is there to judge it",
-    "rules.yaml:6:3: rules.Hot cannot be the name of a rule; a lower-case letter, then up to 49 of these, digits, dashes and underscores are accepted",
-    'rules.yaml:9:5: rules.hot.for is unknown; write it behind the condition: "when: gpu_temperature_celsius > 85 for 10m"',
-    "rules.yaml:10:5: rules.hot.summary has {index}, which is unknown here; {gpu}, {uuid}, {value}, {limit} is accepted",
-    'rules.yaml:11:3: rules.cold has no condition; add for example "when: gpu_temperature_celsius > 85 for 10m"',
+    "rules.yaml:2:3: faults.gpu_slow is not a known fault kind. Did you mean gpu_slowed? See `ringrift manual runbooks`",
+    "rules.yaml:3:15: faults.swap_low.severity is \"wrning\"; expected info (no alert), warning or critical. Did you mean warning?",
+    "rules.yaml:3:33: faults.swap_low.after is \"soon\"; expected a time such as 30m, 2h, 3d or 2w, up to 1d",
+    "rules.yaml:4:3: faults.no_leader cannot be overridden because it fires when there is no leader to evaluate rules",
+    "rules.yaml:6:3: rules.Hot is not a valid rule name; expected up to 50 lowercase letters, digits, dashes and underscores, starting with a letter",
+    "rules.yaml:9:5: rules.hot.for is unknown; append it to the condition: \"when: gpu_temperature_celsius > 85 for 10m\"",
+    "rules.yaml:10:5: rules.hot.summary contains unknown placeholder {index}; expected one of {gpu}, {uuid}, {value}, {limit}",
+    "rules.yaml:11:3: rules.cold has no condition; add one such as \"when: gpu_temperature_celsius > 85 for 10m\"",
     'rules.yaml:12:3: rules.odd is "gpu_temprature_celsius > 85": gpu_temprature_celsius is no reading. Did you mean gpu_temperature_celsius?',
   ]);
 });
 
 it.each([
-  ["rules: [a]", "rules.yaml:1:1: rules must be a map: one `key: value` a line"],
-  ["- a", "rules.yaml:1:1: The file must be a map: one `key: value` a line"],
-  ["rules:\n  a: b\n  a: c\n", "rules.yaml:3:3: is not valid YAML: Map keys must be unique"],
+  ["rules: [a]", "rules.yaml:1:1: rules must be a mapping with one `key: value` per line"],
+  ["- a", "rules.yaml:1:1: The file must be a mapping with one `key: value` per line"],
+  ["rules:\n  a: b\n  a: c\n", "rules.yaml:3:3: invalid YAML: Map keys must be unique"],
   [
     `rules:\n${Array.from({ length: 101 }, (_, index) => `  r${index}: load_average > 1\n`).join("")}`,
-    "rules.yaml:102:3: rules.r100 is rule number 101; at most 100 are accepted",
+    "rules.yaml:102:3: rules.r100 is rule number 101; the limit is 100",
   ],
 ])("A file of another form is refused: %j", (text, mistake) => {
   expect(mistakesIn(text)[0]).toContain(mistake);
