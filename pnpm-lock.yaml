@@ -435,9 +435,6 @@ importers:
       '@ringrift/protocol':
         specifier: workspace:*
         version: link:../protocol
-      yaml:
-        specifier: 'catalog:'
-        version: 2.9.1
 
   packages/daemon-supervisor:
     dependencies:
@@ -447,9 +444,6 @@ importers:
       croner:
         specifier: 'catalog:'
         version: 11.0.1
-      yaml:
-        specifier: 'catalog:'
-        version: 2.9.1
       zod:
         specifier: 'catalog:'
         version: 4.6.7
@@ -560,9 +554,6 @@ importers:
       '@ringrift/protocol':
         specifier: workspace:*
         version: link:../protocol
-      yaml:
-        specifier: 'catalog:'
-        version: 2.9.1
       zod:
         specifier: 'catalog:'
         version: 4.6.7
@@ -611,9 +602,6 @@ importers:
       '@ringrift/protocol':
         specifier: workspace:*
         version: link:../protocol
-      yaml:
-        specifier: 'catalog:'
-        version: 2.9.1
       zod:
         specifier: 'catalog:'
         version: 4.6.7
@@ -623,9 +611,6 @@ importers:
       '@ringrift/protocol':
         specifier: workspace:*
         version: link:../protocol
-      yaml:
-        specifier: 'catalog:'
-        version: 2.9.1
       zod:
         specifier: 'catalog:'
         version: 4.6.7
@@ -657,6 +642,9 @@ importers:
 
   packages/protocol:
     dependencies:
+      yaml:
+        specifier: 'catalog:'
+        version: 2.9.1
       zod:
         specifier: 'catalog:'
         version: 4.6.7
@@ -672,9 +660,6 @@ importers:
       '@ringrift/protocol':
         specifier: workspace:*
         version: link:../protocol
-      yaml:
-        specifier: 'catalog:'
-        version: 2.9.1
       zod:
         specifier: 'catalog:'
         version: 4.6.7

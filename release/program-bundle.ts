@@ -60,7 +60,10 @@ export async function bundleProgram(
 }
 
 async function bundleYaml(): Promise<Bundle> {
-  const bundle = await rolldown({ input: join(root, "packages/config/node_modules/yaml"), platform: "node" });
+  const bundle = await rolldown({
+    input: join(root, "packages/protocol/node_modules/yaml"),
+    platform: "node",
+  });
   const { output } = await bundle.generate({ format: "cjs", minify: true });
   await bundle.close();
   const [{ code, moduleIds }] = output;

@@ -51,6 +51,12 @@ export function gatherValues(
       ...(line === undefined ? [] : [line]),
     ];
   };
+  const usesTls = ({ kind }: Setting): boolean => {
+    const files = kind === "endpoints" ? ["etcdCaFile", "etcdCertFile"] : ["meshTlsCaFile"];
+    return settings.some(
+      (each) => files.includes(each.key) && (flags[each.flag] !== undefined || shared(each).length > 0),
+    );
+  };
   const entries = known.map((setting): ConfigEntry => {
     const flag = flags[setting.flag];
     const given = [
@@ -58,14 +64,14 @@ export function gatherValues(
       ...(isNeeded(setting.key) ? shared(setting) : []),
     ];
     // Checks also a value that another one overrides: it counts when the other one is removed.
-    problems.push(...given.flatMap((one) => problemIn(setting, one)));
+    problems.push(...given.flatMap((one) => problemIn(setting, one, usesTls(setting))));
     const { text, source } = given[0] ?? { text: setting.default, source: "default" };
-    const result = text === null ? null : parseValue(setting, text);
+    const result = text === null ? null : parseValue(setting, text, usesTls(setting));
     return { setting, value: result?.ok === true ? result.value : null, source };
   });
   const problemsOfOthers = settings
     .filter((setting) => !known.includes(setting))
-    .flatMap((setting) => shared(setting).flatMap((one) => problemIn(setting, one)));
+    .flatMap((setting) => shared(setting).flatMap((one) => problemIn(setting, one, usesTls(setting))));
   const values = new Map(entries.map(({ setting, value }) => [setting.key, value]));
   const get = (key: string): SettingValue => values.get(key) ?? null;
   const complete = entries.map((entry): ConfigEntry => {
@@ -83,8 +89,8 @@ export function gatherValues(
   return { entries: complete, problems, problemsOfOthers };
 }
 
-function problemIn(setting: Setting, { text, source }: Given): ConfigProblem[] {
-  const result = parseValue(setting, text);
+function problemIn(setting: Setting, { text, source }: Given, isSecure: boolean): ConfigProblem[] {
+  const result = parseValue(setting, text, isSecure);
   return result.ok
     ? []
     : [{ key: setting.key, source, value: shown(setting, text), problem: result.problem }];
@@ -94,7 +100,7 @@ function problemIn(setting: Setting, { text, source }: Given): ConfigProblem[] {
 function shown(setting: Setting, text: string): string {
   if (setting.secret) return "****";
   const cut = text.length > 200 ? `${text.slice(0, 199)}…` : text;
-  return cut.replace(/\/\/[^/@,]*@/g, "//****@");
+  return cut.replace(/(\/\/|(?:^|,)(?=[^/@,]*:))[^/@,]*@/g, "$1****@");
 }
 
 function readFile(

@@ -105,7 +105,7 @@ describe("loadConfig", () => {
         key: "hostRoot",
         source: "RINGRIFT_HOST_ROOT",
         value: "/hots",
-        problem: expect.stringMatching(/^\/hots\/proc cannot be read .*mount the host's \/ there/),
+        problem: expect.stringMatching(/^\/hots\/proc: failed to read .*mount the host's root file system/),
       },
     ]);
     expect(problemsOf(read("host"), "node-agent")).toMatchObject([{ key: "hostRoot", value: "host" }]);
@@ -162,14 +162,14 @@ describe("loadConfig", () => {
     const text = "heartbeatInterval: fast\nnope: 1\nnodeId: [[1]]\n";
     const problems = problemsOf({
       flags: { port: "99999", config: "c.yaml" },
-      env: { RINGRIFT_SERVERS: "http://a", RINGRIFT_NODEID: "x" },
+      env: { RINGRIFT_SERVERS: "ftp://a", RINGRIFT_NODEID: "x" },
       machine: machine({ "c.yaml": { text, mode: 0o644 } }),
     });
     const short = problems.map(({ key, source, value }) => [key, source, value]);
     expect(short).toEqual(
       expect.arrayContaining([
         ["healthServerPort", "--port", "99999"],
-        ["servers", "RINGRIFT_SERVERS", "http://a"],
+        ["servers", "RINGRIFT_SERVERS", "ftp://a"],
         ["RINGRIFT_NODEID", "environment", null],
         ["heartbeatInterval", "c.yaml:1:1", "fast"],
         ["nope", "c.yaml:2:1", null],
@@ -243,7 +243,7 @@ describe("loadConfig", () => {
       elector: "etcd",
       etcdEndpoints: ["http://a:2379", "https://b"],
     });
-    expect(withEnv({ RINGRIFT_ELECTOR: "etcd" })[0]?.problem).toContain("needs RINGRIFT_ETCD_ENDPOINTS");
+    expect(withEnv({ RINGRIFT_ELECTOR: "etcd" })[0]?.problem).toContain("requires RINGRIFT_ETCD_ENDPOINTS");
     expect(withEnv({ RINGRIFT_ETCD_ENDPOINTS: "http://a" })[0]?.problem).toContain(
       "the elector is standalone (from default)",
     );
@@ -413,7 +413,7 @@ describe("the way into etcd", () => {
     [{ RINGRIFT_ETCD_USERNAME: "ringrift" }, "also requires RINGRIFT_ETCD_PASSWORD_FILE"],
     [{ RINGRIFT_ETCD_CERT_FILE: "/c" }, "also requires RINGRIFT_ETCD_KEY_FILE"],
     [{ ...user, RINGRIFT_ETCD_ENDPOINTS: "http://10.0.0.9:2379" }, "would send the etcd password"],
-    [{ RINGRIFT_ETCD_CA_FILE: "/a", RINGRIFT_ETCD_ENDPOINTS: "http://127.0.0.1:2379" }, "has no TLS"],
+    [{ RINGRIFT_ETCD_CA_FILE: "/a", RINGRIFT_ETCD_ENDPOINTS: "http://127.0.0.1:2379" }, "does not use TLS"],
     [{ ...user, RINGRIFT_ELECTOR: "mesh", RINGRIFT_ETCD_ENDPOINTS: undefined }, "but the elector is mesh"],
   ])("is refused when it is half or open: %j", (env, problem) => {
     expect(problemsOf({ env: { ...etcd, ...env }, machine: there })[0]?.problem).toContain(problem);
@@ -462,7 +462,7 @@ describe("labels of a node", () => {
     const problemOf = (text: string) =>
       problemsOf({ env: { RINGRIFT_LABELS: text }, machine: machine() }, "node-agent")[0]?.problem;
     const labels = Array.from({ length: 21 }, (_, index) => `l${index}=x`);
-    expect(problemOf("rack=r1,rack=r2")).toContain("gives rack twice");
+    expect(problemOf("rack=r1,rack=r2")).toContain("duplicate key rack");
     expect(problemOf(labels.join(","))).toContain("has 21 labels");
     expect(problemOf(labels.slice(1).join(","))).toBeUndefined();
   });
@@ -471,7 +471,7 @@ describe("labels of a node", () => {
     const input = { flags: { config: "c.yaml" }, env: {} };
     const text = "nodeId: { rack: r12 }\n";
     const problems = problemsOf({ ...input, machine: machine({ "c.yaml": { text, mode: 0o644 } }) });
-    expect(problems).toMatchObject([{ key: "nodeId", problem: expect.stringContaining("not nested") }]);
+    expect(problems).toMatchObject([{ key: "nodeId", problem: expect.stringContaining("flat list") }]);
   });
 });
 

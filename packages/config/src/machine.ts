@@ -6,11 +6,11 @@ import {
   mkdirSync,
   mkdtempSync,
   readdirSync,
-  readFileSync,
   statSync,
 } from "node:fs";
 import { homedir, hostname, tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { readYamlText } from "@ringrift/protocol/yaml";
 
 /** What the configuration needs to know of the machine; tests pass their own. */
 export interface Machine {
@@ -28,18 +28,13 @@ export interface Machine {
   ownFolder?(wanted: string): string;
 }
 
-const largestFileBytes = 1024 * 1024;
-
 /** The machine this process runs on. */
 export function thisMachine(): Machine {
   return {
     hostName: hostname(),
     homeDirectory: homeDirectory(),
     isRoot: process.getuid?.() === 0,
-    readFile: (path) => {
-      if (statSync(path).size > largestFileBytes) throw new Error("is larger than 1 MiB");
-      return readFileSync(path, "utf8");
-    },
+    readFile: readYamlText,
     fileMode: (path) => {
       const stat = statSync(path);
       if (stat.isDirectory()) throw new Error("is a directory");

@@ -1,5 +1,13 @@
 import { resolve } from "node:path/posix";
-import { isLoopbackAddress, maxLabelLength, maxLabels } from "@ringrift/protocol";
+import {
+  isLoopbackAddress,
+  maxLabelLength,
+  maxLabels,
+  readBoolean,
+  readNumber,
+  readSeconds,
+  readServerAddress,
+} from "@ringrift/protocol";
 import { acceptedText, type Setting, type SettingValue } from "./setting.ts";
 
 export type Parsed =
@@ -10,8 +18,12 @@ const longestText = 4096;
 const mostServers = 99;
 const labelPattern = new RegExp(`^[a-z][a-z0-9_]{0,39}=[\\w.:/-]{1,${maxLabelLength}}$`);
 
-/** Reads one value as typed; an empty one is refused, never taken for the default. */
-export function parseValue(entry: Setting, text: string): Parsed {
+/**
+ * Reads one value as typed; an empty one is refused, never taken for the default.
+ *
+ * @param isSecure Whether addresses without a scheme use TLS.
+ */
+export function parseValue(entry: Setting, text: string, isSecure = false): Parsed {
   const trimmed = text.trim();
   if (trimmed === "") return refuse(entry, "is empty");
   if (trimmed.length > longestText) return refuse(entry, `is longer than ${longestText} characters`);
@@ -30,11 +42,11 @@ export function parseValue(entry: Setting, text: string): Parsed {
     case "choice":
       return parseChoice(entry, trimmed);
     case "flag":
-      return trimmed === "true" || trimmed === "false" ? accept(trimmed) : refuse(entry);
+      return parseFlag(entry, trimmed);
     case "urls":
-      return parseUrls(entry, trimmed, parseServerUrl);
+      return parseUrls(entry, trimmed, (part) => parseServerUrl(part, isSecure));
     case "endpoints":
-      return parseUrls(entry, trimmed, parseEndpoint);
+      return parseUrls(entry, trimmed, (part) => parseEndpoint(part, isSecure));
     case "url":
       return parseUrl(entry, trimmed);
     case "list":
@@ -68,12 +80,17 @@ function parseHost(entry: Setting, text: string): Parsed {
 }
 
 function parseNumber(entry: Setting, text: string, whole: boolean): Parsed {
-  // Number() would also take "", "0x10" and "Infinity".
-  if (!/^[+-]?(\d+\.?\d*|\.\d+)(e[+-]?\d+)?$/i.test(text)) return refuse(entry);
-  const value = Number(text);
+  const { unitSeconds } = entry;
+  const duration = unitSeconds === undefined ? Number.NaN : (readSeconds(text) ?? Number.NaN) / unitSeconds;
+  const value = readNumber(text) ?? duration;
   const inRange = value >= (entry.min ?? -Infinity) && value <= (entry.max ?? Infinity);
   if (!inRange || (whole && !Number.isInteger(value))) return refuse(entry);
   return accept(value);
+}
+
+function parseFlag(entry: Setting, text: string): Parsed {
+  const value = readBoolean(text);
+  return value === null ? refuse(entry) : accept(String(value));
 }
 
 function parseChoice(entry: Setting, text: string): Parsed {
@@ -112,18 +129,14 @@ function parseUrl(entry: Setting, text: string): Parsed {
 }
 
 /** An entry may name its server: that name then stays the voter's when the address changes. */
-function parseServerUrl(entry: string): string | null {
-  const [, name = "", text = ""] = /^([A-Za-z0-9][A-Za-z0-9._-]{0,99}=)?(.*)$/.exec(entry) ?? [];
-  if (!/^wss?:\/\//i.test(text) || !URL.canParse(text)) return null;
-  const url = new URL(text);
-  if (url.username !== "" || url.password !== "" || url.search !== "" || url.hash !== "") return null;
-  if (url.pathname === "/") url.pathname = "/mesh";
-  return `${name}${url.href}`;
+function parseServerUrl(text: string, isSecure: boolean): string | null {
+  const address = readServerAddress(text, { isSecure });
+  return address?.isPlain ? address.entry : null;
 }
 
-function parseEndpoint(text: string): string | null {
-  const url = parseWebUrl(text);
-  return url?.pathname === "/" ? url.origin : null;
+function parseEndpoint(text: string, isSecure: boolean): string | null {
+  const address = /^wss?:|=/i.test(text) ? null : readServerAddress(text, { isSecure, port: 2379 });
+  return address?.isPlain && new URL(address.base).pathname === "/" ? address.base : null;
 }
 
 function parseWebUrl(text: string): URL | null {

@@ -67,6 +67,8 @@ export interface Setting {
   readonly defaultText?: string;
   readonly min?: number;
   readonly max?: number;
+  /** Set for a length of time, which also accepts a duration: the seconds in one unit of the value. */
+  readonly unitSeconds?: number | undefined;
   readonly choices?: readonly string[];
   /** Its value is never shown in a message, and its file should be readable by its owner alone. */
   readonly secret?: boolean;
@@ -85,7 +87,7 @@ export function acceptedText(entry: Setting): string {
     case "port":
       return "an integer from 0 to 65535";
     case "number":
-      return `a number from ${entry.min} to ${entry.max}`;
+      return `a number from ${entry.min} to ${entry.max}${entry.unitSeconds === undefined ? "" : ", or an equivalent duration with a unit"}`;
     case "integer":
       return `an integer from ${entry.min} to ${entry.max}`;
     case "choice":
@@ -113,4 +115,9 @@ export function acceptedText(entry: Setting): string {
     case "labels":
       return `up to ${maxLabels} comma-separated key=value pairs, such as rack=r12,switch=s7 (keys: up to 40 lowercase letters, digits and underscores; values: up to ${maxLabelLength} letters, digits and . _ - : /)`;
   }
+}
+
+/** True for a setting whose value is a comma-separated list. */
+export function isListSetting({ kind }: Setting): boolean {
+  return ["labels", "list", "urls", "endpoints"].includes(kind);
 }

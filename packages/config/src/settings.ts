@@ -181,6 +181,7 @@ const fixedSettings = [
   setting("HEARTBEAT_INTERVAL", {
     property: "heartbeatIntervalSeconds",
     kind: "number",
+    unitSeconds: 1,
     default: "1",
     min: 0.1,
     max: 60,
@@ -190,6 +191,7 @@ const fixedSettings = [
   setting("HEALTH_CHECK_INTERVAL", {
     property: "healthCheckIntervalSeconds",
     kind: "number",
+    unitSeconds: 1,
     default: "60",
     min: 0.1,
     max: 86_400,
@@ -199,6 +201,7 @@ const fixedSettings = [
   setting("HEALTH_CHECK_TIMEOUT", {
     property: "healthCheckTimeoutSeconds",
     kind: "number",
+    unitSeconds: 1,
     default: "5",
     min: 0.05,
     max: 3600,
@@ -405,11 +408,13 @@ function setting<const Variable extends string, const Given extends Declared>(
 }
 
 function thresholdSetting(name: ThresholdName, threshold: Threshold): Setting {
+  const unitSeconds: Partial<Record<Threshold["unit"], number>> = { seconds: 1, hours: 3600, days: 86_400 };
   return setting(threshold.env.replace(/^RINGRIFT_/, ""), {
     kind: threshold.unit === "count" ? "integer" : "number",
     default: String(threshold.default),
     min: threshold.min,
     max: threshold.max,
+    unitSeconds: unitSeconds[threshold.unit],
     threshold: name,
     programs: services,
     meaning: `${threshold.meaning} (${threshold.unit})`,

@@ -25,7 +25,7 @@ describe("the file of stages", () => {
   it.each([
     ["stages:\n  a: 1h\n  b:\n    limit: 2\n    form: report\n", [":5: stages.b.form: "]],
     ["stages:\n  a: soon\n  b:\n    from: { folder: x }\n", [":2: stages.a: ", ":3: stages.b.limit", ":4: "]],
-    ["training: 24h\n", [":1: a map under the key `stages`"]],
+    ["training: 24h\n", [":1: expected a mapping under `stages`"]],
     ["stages: {a: 1h\n", [":2: "]],
     ["stages:\n  a: 1h\n  a: 2h\n", [":3: Map keys must be unique"]],
   ])("that is wrong is refused with the line and the key of each mistake: %j", (text, places) => {

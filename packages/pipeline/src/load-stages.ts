@@ -1,7 +1,5 @@
-import { readFileSync } from "node:fs";
-import { createRequire } from "node:module";
 import { errorText, RingRiftError } from "@ringrift/protocol";
-import type { Scalar } from "yaml";
+import { parseYaml, readYamlText } from "@ringrift/protocol/yaml";
 import { defaultStages, type StageDefinition } from "./stage-definition.ts";
 import { readStages } from "./stage-file.ts";
 
@@ -11,41 +9,23 @@ import { readStages } from "./stage-file.ts";
  */
 export function loadStages(file: string | null): readonly StageDefinition[] {
   if (file === null) return defaultStages;
-  // Loaded for a file alone: most agents have none.
-  const yaml = createRequire(import.meta.url)("yaml") as typeof import("yaml");
-  const lines = new yaml.LineCounter();
+
   let text: string;
   try {
-    text = readFileSync(file, "utf8");
+    text = readYamlText(file);
   } catch (error) {
     throw invalid([`${file}: ${errorText(error)}`]);
   }
-  const { errors, contents } = yaml.parseDocument(text, { lineCounter: lines, prettyErrors: false });
-  const at = (offset: number): string => `${file}:${lines.linePos(offset).line}`;
-  if (errors.length > 0) throw invalid(errors.map(({ pos, message }) => `${at(pos[0])}: ${message}`));
-  // Read anew, since this form bounds what aliases may grow to.
-  const data: unknown = yaml.parse(text, { maxAliasCount: 100 });
+  const { data, errors, positionOf } = parseYaml(text);
+  if (errors.length > 0) throw invalid(errors.map(({ line, message }) => `${file}:${line}: ${message}`));
   const keys = typeof data === "object" && data !== null ? Object.keys(data) : [];
   if (keys.length !== 1 || keys[0] !== "stages")
     throw invalid([`${file}:1: expected a mapping under \`stages\` and no other top-level keys`]);
   const { stages, mistakes } = readStages((data as { readonly stages: unknown }).stages);
   if (mistakes.length === 0) return stages;
 
-  /** Where the last of these keys stands that is there. */
-  function offsetOf(path: readonly string[]): number {
-    let node: unknown = contents;
-    let offset = 0;
-    for (const key of path) {
-      const pairs = yaml.isMap(node) ? node.items : [];
-      const pair = pairs.find((one) => yaml.isScalar(one.key) && String(one.key.value) === key);
-      if (pair === undefined) break;
-      offset = (pair.key as Scalar).range?.[0] ?? offset;
-      node = pair.value;
-    }
-    return offset;
-  }
   const textOf = (path: readonly string[], reason: string): string =>
-    `${at(offsetOf(path))}: ${path.join(".")}: ${reason}`;
+    `${file}:${positionOf(path).line}: ${path.join(".")}: ${reason}`;
   throw invalid(mistakes.map(({ keys, reason }) => textOf(["stages", ...keys], reason)));
 }
 

@@ -29,9 +29,9 @@ describe("a user's own stages", () => {
 
   it.each([
     ["training", { training: 0 }],
-    ["training", { training: "24" }],
+    ["training", { training: "24x" }],
     ["training.limit", { training: { from: "report" } }],
-    ["training.pauses", { training: { limit: 24, pauses: "yes" } }],
+    ["training.pauses", { training: { limit: 24, pauses: "maybe" } }],
     ["Did you mean pauses?", { training: { limit: 24, pause: true } }],
     ["training.from", { training: { limit: 24, from: { folder: "/a", command: ["b"] } } }],
     ["training.from.folder", { training: { limit: 24, from: { folder: "exports" } } }],
@@ -39,7 +39,7 @@ describe("a user's own stages", () => {
     ["training.from.every", { training: { limit: 24, from: { command: ["ls"], every: "2d" } } }],
     ["Training", { Training: 24 }],
     ["0 stages", {}],
-    ["the whole list", ["training"]],
+    ["top level", ["training"]],
     ["101 stages", Object.fromEntries(Array.from({ length: 101 }, (_, index) => [`s${index}`, 1]))],
   ])("are refused naming %s", (named, value) => {
     expect(() => parseStages(value)).toThrow(

@@ -1,5 +1,5 @@
 // core: pure
-import { nearestName, RingRiftError, readSpan } from "@ringrift/protocol";
+import { nearestName, RingRiftError, readBoolean, readNumber, readSpan } from "@ringrift/protocol";
 import type { StageDefinition, StageSource } from "./stage-definition.ts";
 
 // As many as one node's report carries.
@@ -66,7 +66,9 @@ function readStage(name: string, value: unknown, wrong: Complain): StageDefiniti
     );
   const fields = isMap(value) ? value : { limit: value };
   checkKeys([name], fields, stageKeys, wrong);
-  const { limit, pauses, from = "report" } = fields;
+  const { from = "report" } = fields;
+  const limit = converted(fields.limit, readNumber);
+  const pauses = converted(fields.pauses, readBoolean);
   const limitHours = typeof limit === "number" ? limit : secondsOf(limit) / 3600;
   if (!(limitHours > 0 && limitHours <= maxLimitHours))
     wrong(
@@ -127,6 +129,11 @@ function checkKeys(keys: Keys, fields: Entries, known: readonly string[], wrong:
 
 function isMap(value: unknown): value is Entries {
   return typeof value === "object" && value !== null && !Array.isArray(value);
+}
+
+/** YAML scalars arrive as strings. */
+function converted(value: unknown, read: (text: string) => unknown): unknown {
+  return typeof value === "string" ? (read(value) ?? value) : value;
 }
 
 function secondsOf(value: unknown): number {

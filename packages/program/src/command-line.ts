@@ -1,5 +1,6 @@
-import { acceptedText, type ProgramId, type Setting, settingsOf } from "@ringrift/config";
+import { acceptedText, isListSetting, type ProgramId, type Setting, settingsOf } from "@ringrift/config";
 import { Command, CommanderError, Option } from "commander";
+import { listOption, rejectRepeatedOptions } from "./repeated-options.ts";
 
 export type Action =
   | { readonly kind: "start"; readonly flags: Flags }
@@ -58,6 +59,7 @@ export function readCommandLine(texts: CommandLineTexts, argv: readonly string[]
       action = { kind: "check", flags: flagsOf(settings, root) };
     });
 
+  rejectRepeatedOptions(root);
   try {
     root.parse(argv, { from: "user" });
   } catch (error) {
@@ -77,9 +79,10 @@ function optionOf(setting: Setting): Option {
   const meaning = `${setting.meaning} [${facts.join("; ")}]`;
   if (setting.kind === "flag")
     return new Option(`--${setting.flag} [${setting.kind}]`, meaning).preset("true");
-  if (setting.kind === "labels")
-    return new Option(`--${setting.flag} <key=value>`, meaning).argParser((label: string, before?: string) =>
-      before === undefined ? label : `${before},${label}`,
+  if (isListSetting(setting))
+    return listOption(
+      `--${setting.flag} <${setting.kind === "labels" ? "key=value" : setting.kind}>`,
+      meaning,
     );
   return new Option(`--${setting.flag} <${setting.kind}>`, meaning);
 }

@@ -16,5 +16,5 @@ it("a data folder is made once, however many parts of a program need it at the s
 });
 
 it.runIf(process.platform === "linux")("a data folder where none can be made is an error", async () => {
-  await expect(makeDataFolder("/proc/nothing/here")).rejects.toThrow("No folder can be made in /proc");
+  await expect(makeDataFolder("/proc/nothing/here")).rejects.toThrow("Failed to create a directory in /proc");
 });

@@ -11,8 +11,8 @@ describe("nodeVersionProblem", () => {
 
   it("says in one line what is needed and what was found", () => {
     const problem = nodeVersionProblem("9.11.2", 22);
-    expect(problem).toContain("needs Node 22 or newer; this is Node 9.11.2");
+    expect(problem).toContain("requires Node.js 22 or later (found 9.11.2)");
     expect(problem).not.toContain("\n");
-    expect(nodeVersionProblem("22.9.0", 22, 13)).toContain("needs Node 22.13 or newer; this is Node 22.9.0");
+    expect(nodeVersionProblem("22.9.0", 22, 13)).toContain("requires Node.js 22.13 or later (found 22.9.0)");
   });
 });

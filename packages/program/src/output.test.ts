@@ -31,7 +31,7 @@ it("drops and counts the lines that nothing takes, and says how many once it can
   expect(read()).toHaveLength(65_536);
   output.write("first\n");
   output.write("second\n");
-  expect(read()).toMatch(/^first\n3 lines of this output could not be written: EAGAIN: [a-z ]+\.\nsecond\n$/);
+  expect(read()).toMatch(/^first\nDropped 3 lines of output: EAGAIN: [a-z ]+\.\nsecond\n$/);
   expect([output.missing, output.isWhole]).toEqual([null, false]);
 });
 

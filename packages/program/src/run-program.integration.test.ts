@@ -106,7 +106,7 @@ describe("runProgram's command line", () => {
     const child = run([], { RINGRIFT_HEARTBEAT_INTERVAL: "fast" });
     expect(await child.exit()).toBe(78);
     expect(child.stderr()).toContain(
-      "heartbeatInterval = \"fast\" (from RINGRIFT_HEARTBEAT_INTERVAL): invalid value; expected a number from 0.1 to 60",
+      'heartbeatInterval = "fast" (from RINGRIFT_HEARTBEAT_INTERVAL): invalid value; expected a number from 0.1 to 60',
     );
   });
 
@@ -128,9 +128,7 @@ describe("runProgram's command line", () => {
   it("fails when its answer does not fit on the disk, and says so", async () => {
     const child = run(["config", "print"], {}, "> /dev/full");
     expect(await child.exit()).toBe(1);
-    expect(child.stderr()).toMatch(
-      /^\d+ lines of this output could not be written: ENOSPC: no space left on device\.\n$/,
-    );
+    expect(child.stderr()).toMatch(/^Dropped \d+ lines of output: ENOSPC: no space left on device\.\n$/);
   });
 
   it("takes options before and after `config print`", async () => {
@@ -184,7 +182,7 @@ describe("runProgram's life", () => {
     // Options, since the mixin reads the environment by itself.
     const child = run(["--error-minimum-samples", "2", "--error-rate-threshold", "0.4"]);
     await child.until("ready");
-    expect(JSON.parse(child.stderr())).toMatchObject({ sync: "error rate 50 % is above 40 %" });
+    expect(JSON.parse(child.stderr())).toMatchObject({ sync: "error rate 50% is above 40%" });
   });
 
   it("exits 130 at once on a second Ctrl-C", async () => {
@@ -228,7 +226,7 @@ describe("runProgram's life", () => {
 
   it("lives on when the host has no file descriptor for a new connection", async () => {
     const child = run([], { SERVICE_MODE: "accepts-nothing" });
-    await child.until("Connections to this program are not accepted at present: accept EMFILE.");
+    await child.until("Failed to accept connections: accept EMFILE.");
     child.process.kill("SIGTERM");
     expect(await child.exit()).toBe(0);
     expect(child.stderr().match(/accept EMFILE/g)).toHaveLength(1);

@@ -54,7 +54,7 @@ describe("a state file", () => {
       writeFileSync(path, text);
       const { file, problems } = stateFile(path);
       expect(file.load()).toBeNull();
-      expect(problems).toEqual([expect.stringContaining(`${path} failed to read`)]);
+      expect(problems).toEqual([expect.stringContaining(`Ignoring unreadable file ${path}`)]);
       file.save({ version: 1, count: 1 });
       await file.flushed();
       expect(readFileSync(`${path}.bad`, "utf8")).toBe(text);

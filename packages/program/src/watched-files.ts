@@ -1,4 +1,4 @@
-import { readFileSync, statSync } from "node:fs";
+import { readFileSync, type Stats, statSync } from "node:fs";
 import { readFile, stat } from "node:fs/promises";
 import { isDeepStrictEqual } from "node:util";
 import type { Logger } from "pino";
@@ -77,7 +77,8 @@ export class WatchedFiles {
 /** To read a pipe would take its content away, or wait for ever. */
 async function content(path: string): Promise<string | null> {
   try {
-    return (await stat(path)).isFile() ? await readFile(path, "utf8") : null;
+    const stats = await stat(path);
+    return stats.isFile() ? (stampIfLarge(stats) ?? (await readFile(path, "utf8"))) : null;
   } catch {
     return null;
   }
@@ -85,8 +86,14 @@ async function content(path: string): Promise<string | null> {
 
 function contentNow(path: string): string | null {
   try {
-    return statSync(path).isFile() ? readFileSync(path, "utf8") : null;
+    const stats = statSync(path);
+    return stats.isFile() ? (stampIfLarge(stats) ?? readFileSync(path, "utf8")) : null;
   } catch {
     return null;
   }
+}
+
+/** A file above 1 MiB is compared by size and modification time instead of being held in memory. */
+function stampIfLarge({ size, mtimeMs }: Stats): string | null {
+  return size > 1024 * 1024 ? `${size} ${mtimeMs}` : null;
 }

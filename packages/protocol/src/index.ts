@@ -247,6 +247,12 @@ export {
   thresholds,
 } from "./health/thresholds.ts";
 export { hostAndPort } from "./host-and-port.ts";
+export { readSeconds, readSpan, spanText } from "./input/duration.ts";
+export { matchesGlob } from "./input/glob.ts";
+export { expandNodeList } from "./input/node-list.ts";
+export { matchNodes, nodePatterns, selectNodes } from "./input/node-selection.ts";
+export { readBoolean, readNumber } from "./input/scalar.ts";
+export { readServerAddress } from "./input/server-address.ts";
 export { isLoopbackAddress } from "./loopback.ts";
 export {
   type AgentAnswer,
@@ -427,7 +433,7 @@ export {
   worstFaultText,
 } from "./words/concerns.ts";
 export { drainAnswerText, drainsText, drainText, schedulerNames } from "./words/drain-text.ts";
-export { durationText, readSpan, spanText } from "./words/duration.ts";
+export { durationText } from "./words/duration.ts";
 export { endOrder, rankEnds } from "./words/end-text.ts";
 export { eventTitle, occurrenceText } from "./words/event-text.ts";
 export { figureText } from "./words/figure-text.ts";

@@ -4,6 +4,20 @@ import { parseDaemonsFile } from "./definition-file.ts";
 const parse = (text: string): ReturnType<typeof parseDaemonsFile> => parseDaemonsFile(text, "d.yaml");
 
 describe("a daemons file", () => {
+  it("keeps unquoted text as written, and accepts durations and capitalized booleans", () => {
+    const [daemon] = parse(
+      "daemons: [{ name: 007, command: [a, 1e-3], env: { V: 1.10, B: True }, critical: True, restart: { maxDelaySeconds: 1m30s, prevent: [78] } }]",
+    );
+    expect(daemon).toMatchObject({
+      name: "007",
+      command: ["a", "1e-3"],
+      env: { V: "1.10", B: "True" },
+      critical: true,
+      restart: { maxDelayMs: 90_000 },
+      exits: { prevent: [78] },
+    });
+  });
+
   it("fills in every default", () => {
     expect(parse("daemons:\n  - name: a\n    command: [a, --b]\n")).toEqual([
       {

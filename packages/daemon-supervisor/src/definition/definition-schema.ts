@@ -1,5 +1,5 @@
 import { constants } from "node:os";
-import type { Shape } from "@ringrift/protocol";
+import { readNumber, type Shape } from "@ringrift/protocol";
 import { z } from "zod";
 import { restartModes } from "../core/exit-rules.ts";
 import { dependencyConditions, groupStrategies, lossReactions, stopSignals } from "./definition.ts";
@@ -20,7 +20,7 @@ const isExit = (exit: number | string): boolean =>
 const exitSet = z
   .array(
     z
-      .union([z.number(), z.string()])
+      .union([z.number(), z.string().transform((text) => readNumber(text) ?? text)])
       .refine(isExit, "must be an exit code from 0 to 255 or a signal name, such as SIGTERM"),
   )
   .max(300);

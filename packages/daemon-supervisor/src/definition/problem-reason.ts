@@ -9,7 +9,7 @@ const unworded = /^(Invalid|Too)\b/;
 
 const wanted: Readonly<Record<string, string>> = {
   boolean: "true or false",
-  number: "a number without a unit",
+  number: "a number",
   int: "an integer",
   string: "a string",
   array: "a list, such as [command, argument]",

@@ -54,13 +54,13 @@ describe("a silence", () => {
     const nodes = [heard("gpu-1", [], { labels }), heard("gpu-2")];
     expect(silenceMistake({ node: "gpu-*", label: "rack=r12" }, nodes)).toBeNull();
     expect(silenceMistake({ kind: "custom:mine" }, nodes)).toBeNull();
-    expect(silenceMistake({ node: "gpu-3" }, nodes)).toBe("No node is called gpu-3.");
+    expect(silenceMistake({ node: "gpu-3" }, nodes)).toBe("No node matches gpu-3.");
     expect(silenceMistake({ label: "rack=12" }, nodes)).toBe("No node has the label rack=12.");
     expect(silenceMistake({ node: "gpu-2", label: "rack=r12" }, nodes)).toBe(
-      "No node called gpu-2 has the label rack=r12.",
+      "No node matching gpu-2 has the label rack=r12.",
     );
     expect(silenceMistake({ kind: "gpu_lots" }, nodes)).toBe(
-      "There is no kind of fault called gpu_lots. Did you mean gpu_lost?",
+      "Unknown fault kind gpu_lots. Did you mean gpu_lost?",
     );
   });
 });

@@ -3,11 +3,12 @@ import {
   type Alert,
   type FaultKind,
   faultCatalog,
+  matchesGlob,
   nearestName,
   type Silence,
   silencedNodes,
 } from "@ringrift/protocol";
-import { fits, fitsLabel } from "../pattern.ts";
+import { fitsLabel } from "../pattern.ts";
 import { type LabelledNode, labelsOf } from "./node-labels.ts";
 
 /**
@@ -39,13 +40,13 @@ function fitsAlert(
 ): boolean {
   return (
     (node === undefined || fitsNode(node, alert.node ?? "")) &&
-    (kind === undefined || fits(kind, alert.kind)) &&
+    (kind === undefined || matchesGlob(kind, alert.kind)) &&
     (label === undefined || fitsLabel(label, labels))
   );
 }
 
 function fitsNode(nodes: string, id: string): boolean {
-  return silencedNodes(nodes).some((name) => fits(name, id));
+  return silencedNodes(nodes).some((name) => matchesGlob(name, id));
 }
 
 /**
@@ -59,7 +60,8 @@ export function silenceMistake(
     const near = nearestName(kind, Object.keys(faultCatalog));
     return `Unknown fault kind ${kind}.${near === null ? "" : ` Did you mean ${near}?`}`;
   }
-  const named = nodes.filter(({ id }) => node === undefined || fitsNode(node, id));
+  const patterns = silencedNodes(node ?? "*");
+  const named = nodes.filter(({ id }) => patterns.some((pattern) => matchesGlob(pattern, id)));
   if (node !== undefined && named.length === 0) return `No node matches ${node}.`;
   if (label === undefined || named.some((one) => fitsLabel(label, labelsOf(one)))) return null;
   return `No node${node === undefined ? "" : ` matching ${node}`} has the label ${label}.`;
@@ -67,5 +69,5 @@ export function silenceMistake(
 
 function isKnownKind(kind: string): boolean {
   const kinds = Object.keys(faultCatalog) as FaultKind[];
-  return kind.startsWith("custom:") || kinds.some((known) => fits(kind, known));
+  return /^custom:[^\s,]+$/.test(kind) || kinds.some((known) => matchesGlob(kind, known));
 }

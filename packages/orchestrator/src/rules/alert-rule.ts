@@ -1,4 +1,5 @@
 // core: pure
+
 import {
   alertAfterSeconds,
   type FaultSeverity,
@@ -6,7 +7,8 @@ import {
   type ReceiverSettings,
 } from "@ringrift/protocol";
 import { type LabelledNode, labelsOf } from "../alerts/node-labels.ts";
-import { fits, fitsLabel } from "../pattern.ts";
+import { fitsLabel } from "../pattern.ts";
+import { selectsNode } from "./node-selector.ts";
 
 export type Comparison = ">" | ">=" | "<" | "<=" | "==" | "!=";
 
@@ -86,8 +88,8 @@ export function isEventRule(rule: AlertRule): rule is AlertRule<EventCondition> 
 }
 
 /** True for a node that the rule is about. */
-export function isAbout({ nodes, label }: Pick<AlertRule, "nodes" | "label">, node: LabelledNode): boolean {
-  return (nodes === null || fits(nodes, node.id)) && (label === null || fitsLabel(label, labelsOf(node)));
+export function isAbout(rule: Pick<AlertRule, "nodes" | "label">, node: LabelledNode): boolean {
+  return selectsNode(rule, node.id) && (rule.label === null || fitsLabel(rule.label, labelsOf(node)));
 }
 
 /** A fault that waits as long as others of its severity does so with its new one. */

@@ -1,4 +1,10 @@
-import { type NewReceiver, type ReceiverSettings, RingRiftError, readSpan } from "@ringrift/protocol";
+import {
+  type NewReceiver,
+  type ReceiverSettings,
+  RingRiftError,
+  readBoolean,
+  readSpan,
+} from "@ringrift/protocol";
 import type { YamlEntry, YamlPlaces } from "./yaml-places.ts";
 
 /** Checks a receiver and adds what was left out. @throws RingRiftError that says what is wrong */
@@ -29,6 +35,11 @@ export function readReceiver(
     );
     return [];
   }
+  const besideAlertmanager = readBoolean(fields.get("besideAlertmanager") || "false");
+  if (besideAlertmanager === null) {
+    places.mistake(entry, "has an invalid besideAlertmanager value; expected true or false");
+    return [];
+  }
   try {
     const given = complete({
       name: entry.key,
@@ -38,7 +49,7 @@ export function readReceiver(
       remindSeconds,
       quiet: fields.get("quiet"),
       timeZone: fields.get("timeZone"),
-      besideAlertmanager: fields.get("besideAlertmanager") === "true",
+      besideAlertmanager,
     });
     return [given];
   } catch (error) {

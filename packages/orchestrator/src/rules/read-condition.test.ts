@@ -26,16 +26,19 @@ describe("the condition of a rule", () => {
   it.each([
     ["gpu_temprature_celsius > 85", "Did you mean gpu_temperature_celsius?"],
     ["GPU_EROR 5 times within 1h", "Did you mean GPU_ERROR?"],
-    ["ALERT_FIRING 5 times within 1h", "ALERT_FIRING is no event of a node"],
-    ["cpu_utilization_ratio > 95", "is a share from 0 to 1, so this can never be. Write 95% for 95 percent"],
-    ["gpu_temperature_celsius > 85 GB", 'the unit is "GB"'],
-    ["gpu_temperature_celsius > 85 for ever", 'behind "for" is "ever"'],
-    ["gpu_temperature_celsius > 85 for 2d", "at most 1d"],
-    ["gpu_temperature_celsius{mount=/} > 85", "gpu, uuid is accepted"],
-    ["gpu_temperature_celsius", "it is not complete"],
-    ["gpu_temperature_celsius high", "it is not complete"],
-    ["GPU_ERROR 0 times within 1h", "1 to 100 times"],
-    ["", "it is no condition"],
+    ["ALERT_FIRING 5 times within 1h", "unknown node event ALERT_FIRING"],
+    [
+      "cpu_utilization_ratio > 95",
+      "is a ratio from 0 to 1, so the threshold is out of range. Use 95% for 95 percent",
+    ],
+    ["gpu_temperature_celsius > 85 GB", 'invalid unit "GB"'],
+    ["gpu_temperature_celsius > 85 for ever", 'invalid "for" duration "ever"'],
+    ["gpu_temperature_celsius > 85 for 2d", "up to 1d"],
+    ["gpu_temperature_celsius{mount=/} > 85", "expected one of gpu, uuid"],
+    ["gpu_temperature_celsius", "incomplete condition"],
+    ["gpu_temperature_celsius high", "incomplete condition"],
+    ["GPU_ERROR 0 times within 1h", "expected 1 to 100"],
+    ["", "invalid syntax"],
   ])("is refused with what is accepted: %s", (text, part) => {
     expect(mistakeIn(text)).toContain(part);
   });

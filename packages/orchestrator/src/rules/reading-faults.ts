@@ -1,7 +1,6 @@
 // core: pure
-import type { CheckReport, OpenFault, Reading } from "@ringrift/protocol";
+import { type CheckReport, matchesGlob, type OpenFault, type Reading } from "@ringrift/protocol";
 import type { LabelledNode } from "../alerts/node-labels.ts";
-import { fits } from "../pattern.ts";
 import {
   type AlertRule,
   comparisons,
@@ -121,7 +120,7 @@ export class ReadingFaults {
 }
 
 function hasLabels(reading: Reading, labels: Readonly<Record<string, string>>): boolean {
-  return Object.entries(labels).every(([name, pattern]) => fits(pattern, reading.labels[name] ?? ""));
+  return Object.entries(labels).every(([name, pattern]) => matchesGlob(pattern, reading.labels[name] ?? ""));
 }
 
 /** True when the check runs and no longer brings the value, as after a mount is gone, and when the check itself is gone. */

@@ -63,7 +63,7 @@ it("A rules file can name who gets messages, and says in which line one is wrong
   ).toEqual([
     "rules.yaml:2:3: receivers.slack is invalid. Invalid URL. Give a URL.",
     expect.stringMatching(/^rules.yaml:3:11: receivers.ntfy.targt is unknown; .* Did you mean target\?$/),
-    "rules.yaml:3:3: receivers.ntfy has invalid reminder interval \"1m\"; expected never, or a duration of at least 5m, such as 4h",
+    'rules.yaml:3:3: receivers.ntfy has invalid reminder interval "1m"; expected never, or a duration of at least 5m, such as 4h',
   ]);
 });
 
@@ -88,16 +88,16 @@ rules:
 rule: {}
 `),
   ).toEqual([
-    "rules.yaml:13:1: rule is unknown; faults, rules, receivers is accepted. Did you mean rules?",
+    "rules.yaml:13:1: rule is unknown; expected one of faults, rules, receivers. Did you mean rules?",
     "rules.yaml:2:3: faults.gpu_slow is not a known fault kind. Did you mean gpu_slowed? See `ringrift manual runbooks`",
-    "rules.yaml:3:15: faults.swap_low.severity is \"wrning\"; expected info (no alert), warning or critical. Did you mean warning?",
-    "rules.yaml:3:33: faults.swap_low.after is \"soon\"; expected a time such as 30m, 2h, 3d or 2w, up to 1d",
+    'rules.yaml:3:15: faults.swap_low.severity is "wrning"; expected info (no alert), warning or critical. Did you mean warning?',
+    'rules.yaml:3:33: faults.swap_low.after is "soon"; expected a duration such as 30m, 1h30m or 3d, up to 1d',
     "rules.yaml:4:3: faults.no_leader cannot be overridden because it fires when there is no leader to evaluate rules",
     "rules.yaml:6:3: rules.Hot is not a valid rule name; expected up to 50 lowercase letters, digits, dashes and underscores, starting with a letter",
-    "rules.yaml:9:5: rules.hot.for is unknown; append it to the condition: \"when: gpu_temperature_celsius > 85 for 10m\"",
+    'rules.yaml:9:5: rules.hot.for is unknown; append it to the condition: "when: gpu_temperature_celsius > 85 for 10m"',
     "rules.yaml:10:5: rules.hot.summary contains unknown placeholder {index}; expected one of {gpu}, {uuid}, {value}, {limit}",
-    "rules.yaml:11:3: rules.cold has no condition; add one such as \"when: gpu_temperature_celsius > 85 for 10m\"",
-    'rules.yaml:12:3: rules.odd is "gpu_temprature_celsius > 85": gpu_temprature_celsius is no reading. Did you mean gpu_temperature_celsius?',
+    'rules.yaml:11:3: rules.cold has no condition; add one such as "when: gpu_temperature_celsius > 85 for 10m"',
+    'rules.yaml:12:3: rules.odd is "gpu_temprature_celsius > 85": unknown metric gpu_temprature_celsius. Did you mean gpu_temperature_celsius?',
   ]);
 });
 

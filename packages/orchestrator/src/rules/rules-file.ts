@@ -1,15 +1,16 @@
-import { readFileSync } from "node:fs";
-import { createRequire } from "node:module";
 import {
   errorText,
+  expandNodeList,
   type FaultSeverity,
   faultCatalog,
   faultSeverities,
   faultsByPart,
   nearestName,
+  readSeconds,
   readSpan,
   spanText,
 } from "@ringrift/protocol";
+import { readYamlText } from "@ringrift/protocol/yaml";
 import {
   type AlertRule,
   type AlertRules,
@@ -46,7 +47,7 @@ const ofNoNode = ["Agents and servers", "Cluster", "Jobs"].flatMap((part) =>
 export function loadRulesFile(path: string, complete: CompleteReceiver): AlertRules {
   let text: string;
   try {
-    text = readFileSync(path, "utf8");
+    text = readYamlText(path);
   } catch (error) {
     throw new RulesError([`${path}: ${errorText(error)}`]);
   }
@@ -55,9 +56,7 @@ export function loadRulesFile(path: string, complete: CompleteReceiver): AlertRu
 
 /** @param file is named in mistakes. @throws RulesError */
 export function parseRulesFile(text: string, file: string, complete: CompleteReceiver): AlertRules {
-  // Loaded only where there is such a file.
-  const yaml = createRequire(import.meta.url)("yaml") as typeof import("yaml");
-  const places = new YamlPlaces(yaml, text, file);
+  const places = new YamlPlaces(text, file);
   const parts = new Map(
     places.entries(places.root, ["faults", "rules", "receivers"]).map((entry) => [entry.key, entry]),
   );
@@ -109,7 +108,7 @@ function readRecovery(places: YamlPlaces, entry: YamlEntry, kind: string): boole
 }
 
 function readAfter(places: YamlPlaces, entry: YamlEntry): number {
-  const seconds = entry.text === "0" ? 0 : readSpan(entry.text ?? "");
+  const seconds = readSeconds(entry.text ?? "") === 0 ? 0 : readSpan(entry.text ?? "");
   if (seconds !== null && seconds <= maxAfterSeconds) return seconds;
   places.mistake(entry, `${said(entry)}; expected ${spanText}, up to 1d`);
   return 0;
@@ -142,7 +141,7 @@ function readRule(places: YamlPlaces, entry: YamlEntry): AlertRule | null {
     severity: severity === undefined ? "warning" : readSeverity(places, severity),
     summary: summary === undefined ? null : readText(places, summary, condition),
     action: action === undefined ? "" : readText(places, action, condition),
-    nodes: nodes === undefined ? null : textOf(places, nodes),
+    nodes: nodes === undefined ? null : readNodes(places, nodes),
     label: label === undefined ? null : readLabel(places, label),
   };
 }
@@ -155,9 +154,22 @@ function readSeverity(places: YamlPlaces, entry: YamlEntry): FaultSeverity {
   return "warning";
 }
 
+function readNodes(places: YamlPlaces, entry: YamlEntry): string {
+  const { value } = entry;
+  const isList = Array.isArray(value) && value.every((item) => typeof item === "string");
+  const list = isList ? value.join(",") : textOf(places, entry);
+  try {
+    if (isList || list !== "") expandNodeList(list);
+  } catch (error) {
+    places.mistake(entry, `is invalid. ${errorText(error)}`);
+  }
+  return list;
+}
+
 function readLabel(places: YamlPlaces, entry: YamlEntry): string {
   const text = textOf(places, entry);
-  if (!text.includes("=")) places.mistake(entry, `${said(entry)}; expected a label such as rack=r12`);
+  if (!text.includes("=") || text.includes(","))
+    places.mistake(entry, `${said(entry)}; expected a label such as rack=r12`);
   return text;
 }
 

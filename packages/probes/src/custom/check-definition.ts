@@ -1,6 +1,5 @@
-import { readFileSync } from "node:fs";
-import { createRequire } from "node:module";
 import { errorText, type Shape } from "@ringrift/protocol";
+import { parseYaml, readYamlText, withSchemaTypes } from "@ringrift/protocol/yaml";
 import { z } from "zod";
 import { ProbeError } from "../probe-error.ts";
 import { checkSeverities } from "./plugin-output.ts";
@@ -40,14 +39,10 @@ const fileSchema = z.strictObject({ checks: z.array(definition).max(maxChecks) }
  * @throws ProbeError `CHECKS_INVALID` that names every mistake.
  */
 export function parseChecksFile(text: string, file: string): CheckDefinition[] {
-  const yaml = createRequire(import.meta.url)("yaml") as typeof import("yaml");
-  let data: unknown;
-  try {
-    data = yaml.parse(text, { maxAliasCount: 100 });
-  } catch (error) {
-    throw invalid(file, errorText(error));
-  }
-  const parsed = fileSchema.safeParse(data);
+  const { data, errors } = parseYaml(text);
+  if (errors.length > 0)
+    throw invalid(file, errors.map(({ line, message }) => `line ${line}: ${message}`).join("; "));
+  const parsed = fileSchema.safeParse(withSchemaTypes(data, fileSchema));
   if (!parsed.success)
     throw invalid(
       file,
@@ -64,7 +59,7 @@ export function parseChecksFile(text: string, file: string): CheckDefinition[] {
 /** @throws ProbeError `CHECKS_INVALID` also where the file cannot be read. */
 export function loadChecksFile(path: string): CheckDefinition[] {
   try {
-    return parseChecksFile(readFileSync(path, "utf8"), path);
+    return parseChecksFile(readYamlText(path), path);
   } catch (error) {
     if (error instanceof ProbeError) throw error;
     throw invalid(path, errorText(error));

@@ -57,7 +57,7 @@ it.each([
   ["proxy-url", "{ server: 'https://api', proxy-url: 'http://proxy' }", "{ token: a }"],
   ["https://", "{ server: 'http://api' }", "{ token: a }"],
   ["nowhere.pem", "{ server: 'https://api', certificate-authority: nowhere.pem }", "{ token: a }"],
-  ['no user "ours"', ours, "null"],
+  ['user "ours" not found', ours, "null"],
 ])("a KUBECONFIG is refused with a next step: %s", (why, cluster, user) => {
   const KUBECONFIG = kubeconfig(cluster, user);
   const refused = { code: "SCHEDULER_FAILED", message: expect.stringContaining(why) };

@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from "node:fs";
-import { createRequire } from "node:module";
 import { delimiter, dirname, join, resolve } from "node:path";
 import type { ClientTls } from "@ringrift/http-client";
 import { errorText, hostAndPort } from "@ringrift/protocol";
+import { parseYaml, readYamlText } from "@ringrift/protocol/yaml";
 import { SchedulerError } from "../work-scheduler.ts";
 import { badKubeconfig, readKubeconfig } from "./kubeconfig.ts";
 
@@ -49,11 +49,10 @@ function fromKubeconfig(path: string): Credentials {
   const [file = "", ...more] = path.split(delimiter).filter((each) => each !== "");
   if (more.length > 0) throw badKubeconfig("multiple files are not supported");
   try {
-    // Loaded only where there is such a file.
-    const yaml = createRequire(import.meta.url)("yaml") as typeof import("yaml");
-    // A pretty error would quote the line, and with it a token.
-    const document: unknown = yaml.parse(readFileSync(file, "utf8"), { prettyErrors: false });
-    const fields = readKubeconfig(document);
+    const document = parseYaml(readYamlText(file));
+    const [problem] = document.errors;
+    if (problem !== undefined) throw badKubeconfig(`line ${problem.line}: ${problem.message}`);
+    const fields = readKubeconfig(document.data);
     const read = (name: string): string => readFileSync(resolve(dirname(file), name), "utf8");
     const pem = (name: string): string | null => {
       const [data, from] = [fields.get(`${name}-data`), fields.get(name)];

@@ -1,4 +1,5 @@
 // core: pure
+import { readBoolean } from "@ringrift/protocol";
 import { SchedulerError } from "../work-scheduler.ts";
 
 const usable: ReadonlySet<string> = new Set([
@@ -26,7 +27,8 @@ export function readKubeconfig(document: unknown): ReadonlyMap<string, string> {
   const parts = (["cluster", "user"] as const).map((kind) => named(document, kind, fieldOf(context, kind)));
   const fields = new Map<string, string>();
   for (const [name, value] of parts.flatMap((part) => Object.entries(part ?? {}))) {
-    if (idle.has(name) || !value) continue;
+    const isDisabled = !usable.has(name) && typeof value === "string" && readBoolean(value) === false;
+    if (idle.has(name) || !value || isDisabled) continue;
     if (!usable.has(name) || typeof value !== "string") throw badKubeconfig(`${name} is not supported`);
     fields.set(name, value);
   }

@@ -1,10 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Drain } from "@ringrift/protocol";
+import { type Drain, expandNodeList } from "@ringrift/protocol";
 import { markedReason, readReason } from "../drain-mark.ts";
 import { type ScheduledNode, SchedulerError, type WorkScheduler } from "../work-scheduler.ts";
 import { slurmAccess } from "./access.ts";
 import { slurmCommands } from "./commands.ts";
-import { readNodeList } from "./node-list.ts";
 
 const mostJobIds = 8;
 /** Drained nodes whose jobs are asked for: their names are one argument. */
@@ -60,7 +59,8 @@ export function createSlurm(env: Readonly<Record<string, string | undefined>> = 
     const choice = [...wholeCluster, `--nodelist=${busy.join()}`, "--format=%i|%N"];
     for (const line of linesOf(await run("squeue", "--noheader", ...choice))) {
       const [job = "", list = ""] = line.split("|");
-      for (const node of readNodeList(list)) found.get(node)?.push(job);
+      if (list.trim() === "") continue;
+      for (const node of expandNodeList(list)) found.get(node)?.push(job);
     }
     return drains.map((drain) => {
       const own = found.get(drain.node);

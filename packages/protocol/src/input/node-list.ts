@@ -1,0 +1,55 @@
+// core: pure
+import { RingRiftError } from "../health/errors.ts";
+
+const maxNames = 100_000;
+const maxNameLength = 253;
+
+/**
+ * Expands a Slurm-style host list, separated by commas or whitespace. Duplicates are removed and `*` is kept.
+ *
+ * @throws RingRiftError `NODE_LIST_INVALID` if the list is empty, malformed or has more than 100,000 names.
+ *
+ * @example
+ * expandNodeList("gpu-[01-04,07] r[1-2]n[1-8],login");
+ */
+export function expandNodeList(list: string): readonly string[] {
+  const names: string[] = [];
+  for (const term of list.match(/(?:\[[^[\]]*\]|[^,\s])+/g) ?? [])
+    for (const name of expandTerm(term, maxNames - names.length)) names.push(name);
+  if (names.length === 0) throw invalid(list, "no nodes specified");
+  return [...new Set(names)];
+}
+
+function expandTerm(term: string, room: number): readonly string[] {
+  // An unnamed server is identified by its address, which may be IPv6.
+  if (/^\[[\da-f]*:[\da-f:.]+\]:\d+$/i.test(term)) return [term];
+  let names = [""];
+  for (const [index, part] of term.split(/\[([^[\]]*)\]/).entries()) {
+    if (/[[\]]/.test(part)) throw invalid(term, "unbalanced brackets");
+    const endings = index % 2 === 0 ? [part] : expandRanges(part, term, room / names.length);
+    names = names.flatMap((name) => endings.map((ending) => name + ending));
+    if (names.some(({ length }) => length > maxNameLength)) throw invalid(term, "node name is too long");
+  }
+  return names;
+}
+
+/** `08-10,12` is 08, 09, 10 and 12. */
+function expandRanges(ranges: string, term: string, room: number): readonly string[] {
+  const numbers: string[] = [];
+  for (const range of ranges.split(",")) {
+    const [, first, last = first] = /^(\d{1,15})(?:\s*-\s*(\d{1,15}))?$/.exec(range.trim()) ?? [];
+    const count = Number(last) - Number(first) + 1;
+    if (first === undefined || count < 1)
+      throw invalid(term, "expected ascending numeric ranges, such as gpu-[01-04,07]");
+    if (numbers.length + count > room) throw invalid(term, "expands to more than 100,000 nodes");
+    for (let step = 0; step < count; step += 1)
+      numbers.push(String(Number(first) + step).padStart(first.length, "0"));
+  }
+  return numbers;
+}
+
+function invalid(text: string, reason: string): RingRiftError {
+  return new RingRiftError(`Invalid node list ${JSON.stringify(text.slice(0, 100))}: ${reason}.`, {
+    code: "NODE_LIST_INVALID",
+  });
+}
