@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
+import { type EndpointsApp, maxBodyBytes, routeAdder } from "@ringrift/endpoints";
 import {
   type LabelledNode,
   labelsOf,
@@ -11,7 +11,6 @@ import {
 } from "@ringrift/orchestrator";
 import {
   type AlertRow,
-  maxSilencedLength,
   RingRiftError,
   type Silence,
   type SilenceList,
@@ -21,6 +20,7 @@ import {
 import { z } from "zod";
 import { type AlertParts, alertsUnknownYet, refuseUnknownAlerts } from "./alert-routes.ts";
 import { decisionRefusals, refusedOrUndecided, undecided } from "./node-decision.ts";
+import { splitSilence } from "./silence-split.ts";
 
 const patternOf = (most: number) =>
   z
@@ -35,8 +35,8 @@ const silenceBody = z
       .regex(/^[a-z0-9]{4,10}$/, "expected 4 to 10 lowercase letters and digits")
       .optional()
       .describe("Client-supplied ID that makes the request idempotent."),
-    node: patternOf(maxSilencedLength).describe(
-      "Node list, such as `gpu-1,gpu-[03-08]`. `*` is a wildcard in node, kind and label. An alert must satisfy all specified matchers.",
+    node: patternOf(maxBodyBytes).describe(
+      "Node list, such as `gpu-1,gpu-[03-08]`. `*` is a wildcard in node, kind and label. An alert must satisfy all specified matchers. A list that expands to more than 700 characters creates several silences.",
     ),
     kind: pattern.describe("Fault kind, as listed at `/runbooks`."),
     label: pattern.describe("Node label, such as `rack=r12`."),
@@ -62,6 +62,7 @@ export function addSilenceRoutes(app: EndpointsApp, parts: SilenceParts): void {
   const addRoute = routeAdder(app, "alerts and decisions", {
     ...decisionRefusals,
     SILENCE_FITS_NONE: { status: 400, title: "Silence matches nothing" },
+    NODE_LIST_INVALID: { status: 400, title: "Invalid node list" },
     SILENCE_UNKNOWN: { status: 404, title: "Silence not found" },
   });
   const current = (): readonly Silence[] =>
@@ -85,15 +86,18 @@ export function addSilenceRoutes(app: EndpointsApp, parts: SilenceParts): void {
     handle: async ({ body }) => {
       const { durationSeconds, from = 0, id = randomBytes(4).toString("hex"), ...what } = body;
       const at = Math.max(from, parts.wallSeconds());
-      const silence: Silence = { ...what, id, at, until: at + durationSeconds };
       const alerts = parts.alerts() ?? refuseUnknownAlerts();
+      const known = [...parts.nodes().map((node) => node.id), ...alerts.flatMap(({ node }) => node ?? [])];
+      const requested: Silence = { ...what, id, at, until: at + durationSeconds };
+      const silences = splitSilence(requested, known);
+      const silence = { ...requested, node: what.node && silences.map(({ node }) => node).join(",") };
       // Somebody would be woken in spite of a mistyped silence. What fits an alert is no mistake,
       // also when only newer versions know it.
       const mistake = silenceMistake(silence, parts.nodes());
       if (mistake !== null && countSilenced([silence], alerts, parts.nodes(), at)[0]?.alerts === 0)
         throw new RingRiftError(`${mistake} Nothing was silenced.`, { code: "SILENCE_FITS_NONE" });
-      await parts.propose({ type: "silence", ...silence });
-      return listOf(current().filter((one) => one.id === id));
+      await proposeAll(silences, parts);
+      return listOf(current().filter((one) => silences.some((part) => part.id === one.id)));
     },
   });
   addRoute("DELETE /v1/silences/:id", {
@@ -113,6 +117,20 @@ export function addSilenceRoutes(app: EndpointsApp, parts: SilenceParts): void {
       return listOf(ended);
     },
   });
+}
+
+/** If one silence is rejected, the earlier ones are withdrawn, so that a failed request does not mute part of its nodes. */
+async function proposeAll(silences: readonly Silence[], parts: SilenceParts): Promise<void> {
+  const created: string[] = [];
+  try {
+    for (const silence of silences) {
+      await parts.propose({ type: "silence", ...silence });
+      created.push(silence.id);
+    }
+  } catch (error) {
+    for (const id of created) await parts.propose({ type: "end_silence", id });
+    throw error;
+  }
 }
 
 /** How many open alerts each silence fits: an alert names only one of its silences. */

@@ -114,7 +114,7 @@ describe("the test of an alert rule", () => {
   it.each([
     ["hot_gp", "Did you mean hot_gpu?"],
     ["gpu_temprature_celsius > 85", "Did you mean gpu_temperature_celsius?"],
-    ["", "it is no condition"],
+    ["", "invalid syntax"],
   ])("refuses what it does not know: %j", async (rule, part) => {
     const { status, body } = await (await createServer()).ask(rule);
     expect([status, body.detail]).toEqual([400, expect.stringContaining(part)]);

@@ -1,0 +1,21 @@
+import { expandNodeList, maxSilencedLength } from "@ringrift/protocol";
+import { expect, it } from "vitest";
+import { splitSilence } from "./silence-split.ts";
+
+const known = expandNodeList("gpu-[0001-4000]");
+const split = (node: string) =>
+  splitSilence({ id: "abcd", node, by: "", reason: "", at: 0, until: 60 }, known);
+
+it("stores a large range as plain lists within the limit of released servers", () => {
+  const parts = split("GPU-[0001-1500]");
+  expect(parts.flatMap(({ node = "" }) => node.split(","))).toEqual(known.slice(0, 1500));
+  expect(parts.every(({ node = "" }) => node.length <= maxSilencedLength)).toBe(true);
+  expect(new Set(parts.map(({ id }) => id)).size).toBe(parts.length);
+  expect(split("GPU-[0001-1500]")).toEqual(parts);
+});
+
+it("rejects unknown names and lists that would fill the replicated state", () => {
+  expect(() => split("gpu-0001,gpu-2")).toThrow("No node matches gpu-2. Nothing was silenced.");
+  expect(() => split("gpu-[0001-4000]")).toThrow("Too many nodes");
+  expect(split("gpu-*")).toMatchObject([{ id: "abcd", node: "gpu-*" }]);
+});

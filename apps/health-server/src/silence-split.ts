@@ -1,0 +1,46 @@
+import { createHash } from "node:crypto";
+import {
+  expandNodeList,
+  maxSilencedLength,
+  nodePatterns,
+  RingRiftError,
+  type Silence,
+} from "@ringrift/protocol";
+
+/** About half of the replicated state, which also holds acknowledgments and receivers. */
+const maxParts = 24;
+
+/**
+ * Resolves a silence's node list into the form that every released server understands: case-sensitive names and wildcards,
+ * separated by commas. A list that is too long for one silence is split across several.
+ *
+ * @throws RingRiftError `SILENCE_FITS_NONE`, `NODE_LIST_INVALID`
+ */
+export function splitSilence(silence: Silence, known: readonly string[]): readonly Silence[] {
+  if (silence.node === undefined) return [silence];
+  const lists: string[] = [];
+  for (const pattern of patternsOf(silence.node, known)) {
+    const hasRoom = (lists.at(-1)?.length ?? maxSilencedLength) + pattern.length < maxSilencedLength;
+    lists.push(hasRoom ? `${lists.pop()},${pattern}` : pattern);
+  }
+  if (lists.length > maxParts)
+    throw new RingRiftError("Too many nodes to silence by name. Nothing was silenced.", {
+      code: "NODE_LIST_INVALID",
+      nextStep: "Use a wildcard such as gpu-*, or a label.",
+    });
+  return lists.map((node, index) => ({ ...silence, node, id: partId(silence.id, index) }));
+}
+
+function patternsOf(list: string, known: readonly string[]): readonly string[] {
+  try {
+    return nodePatterns(expandNodeList(list), known);
+  } catch (error) {
+    if (!(error instanceof RingRiftError) || error.code !== "NODE_UNKNOWN") throw error;
+    throw new RingRiftError(`${error.message} Nothing was silenced.`, { code: "SILENCE_FITS_NONE" });
+  }
+}
+
+/** Deterministic, so that a retried request replaces its own silences. */
+function partId(id: string, index: number): string {
+  return index === 0 ? id : createHash("sha256").update(`${id} ${index}`).digest("hex").slice(0, 8);
+}
