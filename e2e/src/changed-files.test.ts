@@ -51,7 +51,7 @@ it("programs take changed keys and rules without a signal, and an agent leaves i
   put("rules.yaml", "faults: [\n");
   const key = newKey("shared");
   for (const id of ["server-1", "agent-1"]) put(`${id}.keys`, key);
-  await expect.poll(agent.output).toContain("a connection is open");
+  await expect.poll(agent.output).toContain("connection opened");
   await expect.poll(server.output).toContain("reload failed");
 
   put("rules.yaml", "faults: { swap_low: critical }\n");

@@ -39,7 +39,7 @@ describe("the command line", () => {
   it("shows the cluster for people and as the server's own document for scripts", async () => {
     const screen = await ringrift("status", "--server", server);
     expect(screen.code).toBe(0);
-    expect(screen.output).toMatch(/^● (The node is usable|This host is healthy) {3}.*asked server-1\n/);
+    expect(screen.output).toMatch(/^● (The node is usable|This host is healthy) {3}.*via server-1\n/);
     expect(screen.output).toContain("score 100");
     expect((await ringrift("status", "--all", "--server", server)).output).toContain("agent-1");
     const json = await ringrift("status", "--server", server, "--json");
@@ -76,10 +76,10 @@ describe("the command line", () => {
     await heard("node_up");
     const [member] = cluster.servers;
     await member?.program.kill("SIGKILL");
-    await heard("trying again");
+    await heard("retrying");
     const before = lines().length;
     member?.start();
-    await heard("Connected again");
+    await heard("Reconnected");
     // The server begins with a new number of its start, so its events are new ones.
     await waitFor("an event of the new run", async () => (lines().length > before ? true : null));
     const ids = lines().map(({ id }) => id);

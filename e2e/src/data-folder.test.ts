@@ -29,7 +29,7 @@ it("servers without a leader name the data folder that they cannot write to, and
       const status = await server.status();
       return status.faults.some(({ evidence }) => evidence?.includes(why("server-3"))) ? status : null;
     });
-    expect(headline.title).toContain(`The servers have no leader: server-2 ${why("server-2")}`);
+    expect(headline.title).toContain(`The cluster has no leader: server-2 ${why("server-2")}`);
     expect(headline.text).toContain(advice);
     expect(headline.text).not.toContain("servers that are down");
   }

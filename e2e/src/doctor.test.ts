@@ -88,7 +88,7 @@ describe("the doctor", () => {
     expect(findings.filter(({ state }) => state !== "ok")).toEqual([]);
     expect(code).toBe(0);
     expect(findings.find(({ check }) => check === door())?.text).toContain(
-      "server-1 would let this agent in",
+      "handshake with server-1 succeeded",
     );
     expect(findings.at(-1)).toMatchObject({ check: "clock", text: expect.stringContaining("server-1") });
     const status = await cluster.servers[0]?.status();
@@ -99,9 +99,9 @@ describe("the doctor", () => {
   it("tells a wrong key, an unknown key and another cluster apart from a server that is not there", async () => {
     const key = randomBytes(32).toString("base64");
     const wrong = await found(door(), { RINGRIFT_MESH_KEY_FILE: keys("wrong.keys", `k1:${key}`) });
-    expect(wrong.text).toContain("does not hold the key");
+    expect(wrong.text).toContain("does not have this agent's signing key");
     const unknown = await found(door(), { RINGRIFT_MESH_KEY_FILE: keys("unknown.keys", `k9:${key}`) });
-    expect(unknown.text).toContain("does not hold the key");
+    expect(unknown.text).toContain("does not have this agent's signing key");
     const other = await found(door(), { RINGRIFT_CLUSTER_ID: "elsewhere" });
     expect(other).toMatchObject({
       text: expect.stringContaining("another cluster"),
@@ -111,9 +111,7 @@ describe("the doctor", () => {
     const absent = await found(nobody, { RINGRIFT_SERVERS: nobody });
     expect(absent.text).toContain("connection refused");
     const nowhere = "ws://no-such-host.invalid:8790/mesh";
-    expect((await found(nowhere, { RINGRIFT_SERVERS: nowhere })).text).toContain(
-      "its host name is not known",
-    );
+    expect((await found(nowhere, { RINGRIFT_SERVERS: nowhere })).text).toContain("hostname not found");
   });
 
   it("tells a server with TLS, a key file that is none, and an nvidia-smi that fails", async () => {
@@ -124,7 +122,9 @@ describe("the doctor", () => {
       RINGRIFT_SERVERS: secure,
     });
     expect(plain.text).toContain("does not speak TLS");
-    const key = await found("key or certificate", { RINGRIFT_MESH_KEY_FILE: keys("bad.keys", "no key") });
+    const key = await found("key or certificate", {
+      RINGRIFT_MESH_KEY_FILE: keys("bad.keys", "no cluster key"),
+    });
     expect(key).toMatchObject({ state: "failed", nextStep: expect.stringContaining("openssl rand") });
     const replayer = fileURLToPath(
       new URL("../../packages/probes/fixtures/nvidia-smi-replayer.mjs", import.meta.url),
@@ -137,7 +137,7 @@ describe("the doctor", () => {
     const broken = await found("nvidia-smi", { ...smi, NVIDIA_SMI_REPLAY_MODE: "exit:9" });
     expect(broken).toMatchObject({
       state: "failed",
-      text: expect.stringContaining("driver does not answer"),
+      text: expect.stringContaining("driver is not responding"),
     });
   });
 
@@ -154,7 +154,7 @@ describe("the doctor", () => {
     await waitFor("the server", async () => (server.output().includes("health-server is up") ? true : null));
     const keyless = { RINGRIFT_MESH_KEY_FILE: undefined };
     const ours = { ...certificate("agent-1"), ...at, ...keyless, RINGRIFT_NODE_ID: "agent-1" };
-    expect((await found(secure, ours)).text).toContain("server-1 would let this agent in");
+    expect((await found(secure, ours)).text).toContain("handshake with server-1 succeeded");
     const { code, findings } = await doctor({ ...ours, RINGRIFT_NODE_ID: "agent-2" });
     expect(code).toBe(1);
     expect(findings.find(({ check }) => check === "key or certificate")).toMatchObject({

@@ -70,6 +70,6 @@ it("an agent that no server answers names the address, for whoever mistyped it",
     RINGRIFT_SERVERS: address,
   });
   const isSaid = async () =>
-    agent.output().includes(`No server has answered yet: ${address}`) ? true : null;
+    agent.output().includes(`No server has responded yet: ${address}`) ? true : null;
   await waitFor("the agent to say so", isSaid, agent.output);
 });

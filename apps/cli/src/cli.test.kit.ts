@@ -89,3 +89,8 @@ export class SmallServer {
     this.#server.close();
   }
 }
+
+/** A response to `GET /v1/nodes`, against which commands resolve node names. */
+export const nodesResponse: string = JSON.stringify({
+  nodes: [1, 2, 3, 7].map((number) => ({ id: `gpu-${number}`, role: "agent" })),
+});

@@ -1,5 +1,6 @@
 import { type CliConfig, loadConfig } from "@ringrift/config";
-import { commandName, withCommandName } from "@ringrift/protocol";
+import { listOption } from "@ringrift/program";
+import { commandName, readSeconds, readServerAddress, withCommandName } from "@ringrift/protocol";
 import { type Command, Option } from "commander";
 import type { ClientOptions } from "./ask/client.ts";
 import { type FirstAnswer, firstAnswer } from "./ask/first-answer.ts";
@@ -20,6 +21,8 @@ interface Options {
 
 /** The servers answer within 5 s, at the latest that the outcome is not known. */
 const longestAgreementMs = 10_000;
+/** Agents serve plain HTTP, even in a cluster with mutual TLS. */
+const agentPort = 8791;
 
 /** What a verb has to say, for programs and for people. */
 export interface Answer {
@@ -36,12 +39,16 @@ export class CommandLine {
   constructor(program: Command) {
     this.#program = program
       .addOption(
-        new Option(
-          "--server <url>",
+        listOption(
+          "--server <address>",
           "Server or agent to query: host, host:port or URL; a list is tried in order (default: RINGRIFT_SERVERS, the configuration file, or 127.0.0.1:8790)",
         ),
       )
-      .addOption(new Option("--timeout <seconds>", "Request timeout").default(5).argParser(seconds))
+      .addOption(
+        new Option("--timeout <duration>", "Request timeout, in seconds or with a unit")
+          .default(5)
+          .argParser(seconds),
+      )
       .option("--json", "Print JSON output")
       .option("--config <file>", "Configuration file (default: /etc/ringrift/ringrift.yaml, if present)")
       .option(
@@ -62,7 +69,7 @@ export class CommandLine {
   }
 
   get timeoutMs(): number {
-    return this.#options().timeout * 1000;
+    return Math.ceil(this.#options().timeout * 1000);
   }
 
   /** The options that are settings too, by their names. */
@@ -106,35 +113,33 @@ export class CommandLine {
     return value;
   }
 
-  /** One program to ask, where only one can be. @throws as {@link ask} */
-  server(): ClientOptions {
-    const [first] = this.servers();
-    if (first === undefined) throw new Error("no server is configured");
-    return first;
-  }
-
   /** This host's agent, unless `--server` names another program. @throws as {@link ask} */
   agent(options: TokenOption): ClientOptions {
-    const first = this.server();
-    const server = this.#options().server ?? "http://127.0.0.1:8791";
+    const [first, second] = this.servers();
+    const { server: given } = this.#options();
+    if (first === undefined || (given !== undefined && second !== undefined))
+      throw badValue("server", given ?? "", "a single agent address, unless --node is specified");
+    const server = baseUrl(given?.split(",")[0] ?? "127.0.0.1", { port: agentPort });
     return { ...first, server, token: readToken(options) ?? first.token ?? null };
   }
 
   /** The server that `--server` names, or the configured ones. @throws as {@link ask} */
   servers(): readonly ClientOptions[] {
     const { server } = this.#options();
-    if (server !== undefined && (!URL.canParse(server) || !/^https?:$/.test(new URL(server).protocol)))
-      throw badValue("server", server, "an http:// or https:// address");
+
     this.#settings ??= askingSettings(this.flags, notice);
-    const { http, servers, tokenFile } = this.#settings;
+    const { http, servers, tokenFile, isSecure } = this.#settings;
     // The token of this cluster goes to no other.
-    const { origin, hostname } = new URL(server ?? "http://localhost");
-    const isOurs = servers.includes(origin) || /^(?:localhost|127\.0\.0\.1|\[::1\])$/.test(hostname);
-    return (server === undefined ? servers : [server]).map((address) => ({
+    const isOurs = (address: string): boolean =>
+      servers.includes(address) || /^(?:localhost|127\.0\.0\.1|\[::1\])$/.test(new URL(address).hostname);
+    const given = server
+      ?.split(",")
+      .map((text) => baseUrl(text, { isSecure: isSecure && !text.endsWith(`:${agentPort}`) }));
+    return [...new Set(given ?? servers)].map((address) => ({
       server: address,
       timeoutMs: this.timeoutMs,
       http,
-      token: tokenIfReadable(isOurs ? tokenFile : null),
+      token: tokenIfReadable(isOurs(address) ? tokenFile : null),
     }));
   }
 
@@ -175,8 +180,14 @@ export function interrupted(): AbortSignal {
   return interrupt.signal;
 }
 
+function baseUrl(text: string, defaults: Parameters<typeof readServerAddress>[1]): string {
+  const address = readServerAddress(text, defaults);
+  if (address === null) throw badValue("server", text, "host, host:port or an HTTP(S) URL");
+  return address.base;
+}
+
 function seconds(text: string): number {
-  const value = Number(text);
-  if (Number.isFinite(value) && value > 0 && value <= 3600) return value;
-  throw badValue("timeout", text, "a number of seconds above 0 up to 3600");
+  const value = readSeconds(text);
+  if (value !== null && value > 0 && value <= 3600) return value;
+  throw badValue("timeout", text, "a positive duration up to 1h, such as 10 or 30s");
 }

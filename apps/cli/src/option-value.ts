@@ -19,7 +19,7 @@ export function readTime(option: string): (text: string) => number {
   return (text) => {
     const at = readMoment(text, Date.now() / 1000);
     if (at === null) throw badValue(option, text, momentText);
-    return at;
+    return Math.max(0, at);
   };
 }
 
@@ -33,13 +33,21 @@ export function readDuration(option: string): (text: string) => number {
 }
 
 /** What {@link readStart} takes, for messages. */
-export const startText = "a date such as 2026-12-24T22:00, or a delay such as 3h";
+export const startText =
+  "a delay such as 3h, or a future date such as 2027-12-24T22:00 (local time unless a zone is given)";
 
 /** Reads `--from`, as seconds since 1970. @throws CommanderError */
 export function readStart(text: string): number {
   const now = Date.now() / 1000;
-  const span = readSpan(text);
-  const at = span === null ? readMoment(text, now) : now + span;
-  if (at === null || at < now - 60) throw badValue("from", text, `${startText} (not in the past)`);
+  const at = readMoment(text, now, 1);
+  if (at === null || at < now - 60) throw badValue("from", text, startText);
   return at;
+}
+
+/** Validates an option such as `--port 9000`. @throws CommanderError */
+export function readPort(option: string): (text: string) => string {
+  return (text) => {
+    if (/^[1-9]\d*$/.test(text) && Number(text) <= 65_535) return text;
+    throw badValue(option, text, "a port from 1 to 65535");
+  };
 }

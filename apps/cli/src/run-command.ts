@@ -1,7 +1,7 @@
 import { ConfigError } from "@ringrift/config";
-import { exitCodes, guardOutput } from "@ringrift/program";
+import { exitCodes, guardOutput, rejectRepeatedOptions } from "@ringrift/program";
 import { errorText, RingRiftError } from "@ringrift/protocol";
-import { Command, CommanderError } from "commander";
+import { Command, CommanderError, Help } from "commander";
 import { CommandLine, examples, notice, typed } from "./command-line.ts";
 import { addAccept } from "./commands/accept.ts";
 import { addAck } from "./commands/ack.ts";
@@ -35,57 +35,46 @@ import { addSilence, addSilences, addUnsilence } from "./commands/silence.ts";
 import { addStatus } from "./commands/status.ts";
 import { addTop } from "./commands/top.ts";
 import { addDown, addUp } from "./commands/up.ts";
+import { addVersion } from "./commands/version.ts";
 import { version } from "./version.ts";
 
 /** In the order of the help text. */
-const commands = [
-  addStatus,
-  addTop,
-  addNodes,
-  addNode,
-  addGpus,
-  addResources,
-  addJobs,
-  addJob,
-  addLeader,
-  addServers,
-  addMembers,
-  addDaemons,
-  addPipeline,
-  addAlerts,
-  addAck,
-  addNotify,
-  addSilence,
-  addSilences,
-  addUnsilence,
-  addEvents,
-  addLogs,
-  addDaemon,
-  addDrain,
-  addUndrain,
-  addRetire,
-  addUnretire,
-  addAccept,
-  addDrill,
-  addCheck,
-  addScan,
-  addSaveDriveHealth,
-  addDoctor,
-  addConfig,
-  addUp,
-  addDown,
-  addServices,
-  addStart,
-  addDemo,
-  addManual,
-  addCompletion,
-];
+const commandGroups = {
+  "Monitoring:": [
+    addStatus,
+    addTop,
+    addNodes,
+    addNode,
+    addGpus,
+    addResources,
+    addJobs,
+    addJob,
+    addPipeline,
+    addEvents,
+  ],
+  "Alerting:": [addAlerts, addAck, addSilence, addSilences, addUnsilence, addNotify, addDrill],
+  "Node maintenance:": [addDrain, addUndrain, addRetire, addUnretire, addAccept],
+  "Process supervision:": [addDaemons, addDaemon, addLogs],
+  "Cluster management:": [addLeader, addServers, addMembers],
+  "Diagnostics:": [addCheck, addScan, addSaveDriveHealth, addDoctor],
+  "Setup:": [addDemo, addStart, addUp, addDown, addConfig, addServices],
+  "Help:": [addManual, addCompletion, addVersion],
+};
+
+const valueFormats = `
+Value formats:
+  Nodes      gpu-01,gpu-02   'gpu-[01-04,07]'   'gpu-*'
+  Durations  90s   1h30m   1.5h   '3 days'
+  Dates      2026-12-17   '2026-12-17 03:00' (local time)   2026-12-17T03:00Z
+  Addresses  host   host:8790   '[fd00::1]:8790'   https://host/ringrift`;
 
 /** The command tree, from which the CLI reference is also generated. */
 export function createProgram(): Command {
   const program = new Command("ringrift")
     .description("Health monitoring and alerting for GPU training clusters.")
     .version(version, "-V, --version", "Print the version")
+    .helpOption("-h, --help", "Print this help")
+    .addHelpText("after", valueFormats)
     .addHelpText(
       "after",
       examples(
@@ -103,7 +92,11 @@ export function createProgram(): Command {
         "ringrift manual                  read the manual and changelog",
       ),
     )
-    .configureHelp({ showGlobalOptions: true })
+    .configureHelp({
+      showGlobalOptions: true,
+      subcommandTerm: (command) =>
+        command.parent?.parent === null ? command.name() : new Help().subcommandTerm(command),
+    })
     .configureOutput({
       writeOut: (text) => process.stdout.write(typed(text)),
       writeErr: (text) => process.stderr.write(typed(text)),
@@ -111,7 +104,12 @@ export function createProgram(): Command {
     .showHelpAfterError("See ringrift --help.")
     .exitOverride();
   const line = new CommandLine(program);
-  for (const add of commands) add(program, line);
+  for (const [heading, commands] of Object.entries(commandGroups)) {
+    program.commandsGroup(heading);
+    for (const add of commands) add(program, line);
+  }
+  program.helpCommand("help [command]", "Print help for a command");
+  rejectRepeatedOptions(program);
   return program;
 }
 
@@ -148,6 +146,7 @@ function exitCodeOf(error: unknown): number {
   )
     return exitCodes.configuration;
   if (!(error instanceof RingRiftError)) return exitCodes.failed;
+  if (error.code === "NODE_LIST_INVALID") return exitCodes.usage;
   if (error.code === "SERVER_UNREACHABLE") return exitCodes.unreachable;
   return error.code === "SERVER_DENIED" ? exitCodes.denied : exitCodes.failed;
 }

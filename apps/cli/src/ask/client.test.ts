@@ -2,8 +2,8 @@ import { expect, it } from "vitest";
 import { ringrift, SmallServer } from "../cli.test.kit.ts";
 
 it.each([
-  [401, "TOKEN_MISSING", "give its file with --token-file"],
-  [403, "TOKEN_WRONG", "The token that was sent is not that server's"],
+  [401, "TOKEN_MISSING", "specify --token-file"],
+  [403, "TOKEN_WRONG", "The API token is invalid for this server"],
 ])("says at HTTP %i with %s what to do about the token", async (status, code, advice) => {
   const server = new SmallServer((_request, response) => {
     response.statusCode = status;

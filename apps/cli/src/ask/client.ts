@@ -55,7 +55,7 @@ export async function deleteJson(path: string, options: ClientOptions): Promise<
 
 /** False also where the program does not answer. */
 export async function hasPage(path: string, options: ClientOptions): Promise<boolean> {
-  const url = new URL(path, options.server);
+  const url = new URL(options.server + path);
   try {
     const answer = await ask(url, options, { method: "GET" }, AbortSignal.timeout(options.timeoutMs));
     await textOf(url, options, answer);
@@ -66,7 +66,7 @@ export async function hasPage(path: string, options: ClientOptions): Promise<boo
 }
 
 async function askJson(path: string, options: ClientOptions, question: Question): Promise<unknown> {
-  const url = new URL(path, options.server);
+  const url = new URL(options.server + path);
   const answer = await ask(url, options, question, AbortSignal.timeout(options.timeoutMs));
   const text = await textOf(url, options, answer);
   if (!isGood(answer.status)) throw refusal(url, answer.status, text);
@@ -105,7 +105,7 @@ export async function openStream(
   lastId: string | null,
   signal: AbortSignal,
 ): Promise<AsyncIterable<Uint8Array>> {
-  const url = new URL(path, options.server);
+  const url = new URL(options.server + path);
   const connecting = new AbortController();
   const timer = setTimeout(
     () => connecting.abort(new DOMException("no response", "TimeoutError")),

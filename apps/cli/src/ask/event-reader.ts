@@ -15,7 +15,8 @@ import { followStream } from "./stream-follow.ts";
 export interface EventFilter {
   readonly since?: number | undefined;
   readonly until?: number | undefined;
-  readonly node?: string | undefined;
+  /** Servers filter by one node only, so several are filtered here. */
+  readonly nodes?: ReadonlySet<string> | undefined;
   readonly names?: readonly string[] | undefined;
 }
 
@@ -44,8 +45,30 @@ export class EventReader {
   async newest(limit: number): Promise<EventList> {
     // Asked without `since`, a server begins at the end: one answer is enough, however long the time is.
     const { since = 0, ...filter } = this.#filter;
-    const page = await this.#page(() => ({ ...filter, limit }));
-    return { ...page, events: page.events.filter(({ time }) => time >= since) };
+    const isList = (filter.nodes?.size ?? 0) > 1;
+    const page = await this.#page(() => ({ ...filter, limit: isList ? mostPerPage : limit }));
+    const mayHaveOlder = isList && page.events.length < limit && page.size === mostPerPage;
+    const events = mayHaveOlder ? await this.#newestPerNode(filter, limit) : page.events.slice(-limit);
+    return { ...page, events: events.filter(({ time }) => time >= since) };
+  }
+
+  /** Queries only the server that answered last, since `seq` differs between servers. */
+  async #newestPerNode(filter: EventFilter, limit: number): Promise<EventList["events"]> {
+    let events: EventList["events"] = [];
+    for (const node of filter.nodes ?? []) {
+      const path = pathOf({ ...filter, nodes: new Set([node]), limit });
+      const { value } = await firstAnswer(this.#lastFirst().slice(0, 1), (server) =>
+        getAnswer(path, eventListSchema, server),
+      );
+      events = [...events, ...value.events].sort((one, other) => one.seq - other.seq).slice(-limit);
+    }
+    for (const event of events) this.#known.add(toCloudEvent(event));
+    return events;
+  }
+
+  /** True the first time that an event of the selected nodes is seen. */
+  #accepts(event: CloudEvent): boolean {
+    return (this.#filter.nodes?.has(String(event.data.nodeId)) ?? true) && this.#known.add(event);
   }
 
   /** All events of the filter, the oldest first, page by page. @throws as `firstAnswer` */
@@ -62,7 +85,7 @@ export class EventReader {
       // New events may come as fast as they are read: those that were there at the start are enough.
       if (server !== this.#place?.server) end = page.lastSeq;
       server = this.#place?.server;
-      if (page.isEmpty || (this.#place?.seq ?? 0) >= end) return;
+      if (page.size === 0 || (this.#place?.seq ?? 0) >= end) return;
     }
   }
 
@@ -78,13 +101,13 @@ export class EventReader {
       onNotice: (text: string) => listener.onNotice(text),
       onMessage: ({ data }: { readonly data: string }) => {
         const event = cloudEventSchema.parse(readJson(data));
-        if (this.#known.add(event)) listener.onEvent(event);
+        if (this.#accepts(event)) listener.onEvent(event);
       },
     };
     await followStream(this.#lastFirst(), stream, signal);
   }
 
-  async #page(queryAt: (server: string) => EventQuery): Promise<EventList & { readonly isEmpty: boolean }> {
+  async #page(queryAt: (server: string) => EventQuery): Promise<EventList & { readonly size: number }> {
     const { value, server } = await firstAnswer(this.#lastFirst(), async (options) => {
       const query = queryAt(options.server);
       return { query, list: await getAnswer(pathOf(query), eventListSchema, options) };
@@ -93,8 +116,8 @@ export class EventReader {
     // An event that came while the server answered may be above `lastSeq` or not, so that is no place to go on from.
     const seq = list.events.at(-1)?.seq ?? query.after ?? Math.max(0, list.lastSeq - overlapMs);
     this.#place = { server, seq };
-    const events = list.events.filter((event) => this.#known.add(toCloudEvent(event)));
-    return { ...list, events, isEmpty: list.events.length === 0 };
+    const events = list.events.filter((event) => this.#accepts(toCloudEvent(event)));
+    return { ...list, events, size: list.events.length };
   }
 
   /** After which event to go on at a server; undefined before the first answer. */
@@ -119,8 +142,9 @@ interface EventQuery extends EventFilter {
   readonly limit?: number | undefined;
 }
 
-function pathOf({ names, ...query }: EventQuery): string {
-  const given = Object.entries({ ...query, name: names?.join(",") }).filter(
+function pathOf({ names, nodes, ...query }: EventQuery): string {
+  const [node] = nodes?.size === 1 ? nodes : [];
+  const given = Object.entries({ ...query, node, name: names?.join(",") }).filter(
     ([, value]) => value !== undefined,
   );
   return `/v1/events?${new URLSearchParams(given.map(([key, value]) => [key, String(value)]))}`;

@@ -58,6 +58,6 @@ it.each(["servers: [", "server: ws://10.0.0.1:8790/mesh"])(
 
 it("a key that the caller names must be there", () => {
   expect(() => read(servers, { "mesh-tls-cert-file": file, "mesh-tls-key-file": "/hidden" })).toThrow(
-    /cannot be read/,
+    /failed to read/,
   );
 });

@@ -1,6 +1,7 @@
 import { accessSync, constants } from "node:fs";
 import { type CliConfig, ConfigError, learntServers, loadConfig } from "@ringrift/config";
 import { HttpClient, loadClientTls } from "@ringrift/http-client";
+import { readServerAddress } from "@ringrift/protocol";
 
 type Values = Readonly<Record<string, string | undefined>>;
 
@@ -21,6 +22,8 @@ const only = ["servers", "dataDir", "meshTlsCaFile", "meshTlsCertFile", "meshTls
 /** All that it takes to ask the servers. */
 export interface AskingSettings {
   readonly http: HttpClient;
+  /** A CA is configured, so addresses without a scheme use HTTPS. */
+  readonly isSecure: boolean;
   /** Those that the services of this host have learnt, then the rest of the settings. */
   readonly servers: readonly string[];
   /** The one that the YAML file names. This user may have no right to read it. */
@@ -61,11 +64,15 @@ export function askingSettings(
     notice(`Ignoring invalid configuration file ${file}. For details, run: ringrift config check`);
   }
   const { tlsFiles, apiTokenFile } = config;
-  const servers = [...new Set([...learntServers(config), ...config.servers].map(pagesOf))];
+  const servers = [
+    ...new Set(
+      [...learntServers(config), ...config.servers].flatMap((entry) => readServerAddress(entry)?.base ?? []),
+    ),
+  ];
   // The node's own certificate is for its services. People need only the authority.
   const hasOwn = [tlsFiles.certFile, tlsFiles.keyFile].every((path) => path === null || isReadable(path));
   const tls = loadClientTls(hasOwn ? tlsFiles : { ...tlsFiles, certFile: null, keyFile: null });
-  return { http: new HttpClient(tls), servers, tokenFile: apiTokenFile };
+  return { http: new HttpClient(tls), isSecure: tlsFiles.caFile !== null, servers, tokenFile: apiTokenFile };
 }
 
 function isReadable(path: string): boolean {
@@ -75,9 +82,4 @@ function isReadable(path: string): boolean {
   } catch {
     return false;
   }
-}
-
-/** Where a server's pages are, from the address of its mesh: `coord-1=wss://10.0.0.1:8790/mesh`. */
-function pagesOf(meshAddress: string): string {
-  return new URL(meshAddress.replace(/^[\w.-]+=/, "").replace(/^ws/, "http")).origin;
 }

@@ -13,8 +13,8 @@ export async function runbookAddresses(
     faults.filter(({ severity }) => severity === one),
   );
   const kinds = [...new Set(worstFirst.map(({ kind }) => kind))].slice(0, maxRunbooks);
-  const { origin } = new URL(options.server);
+  const { origin, pathname } = new URL(options.server);
   const paths = kinds.map((kind) => `/runbooks/${encodeURIComponent(kind)}`);
   const areThere = await Promise.all(paths.map((path) => hasPage(path, options)));
-  return paths.filter((_, at) => areThere[at]).map((path) => origin + path);
+  return paths.filter((_, at) => areThere[at]).map((path) => origin + pathname.replace(/\/$/, "") + path);
 }

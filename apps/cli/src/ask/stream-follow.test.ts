@@ -50,7 +50,7 @@ it("leaves a server that says nothing more, not even that it is over", async () 
   });
   const notices: string[] = [];
   expect(await firstMessage([silent, lively], notices)).toBe("here");
-  expect(notices[0]).toBe(`Lost connection to ${silent.server}; asking ${lively.server}.`);
+  expect(notices[0]).toBe(`Lost connection to ${silent.server}; trying ${lively.server}.`);
 });
 
 it("asks the next server when one refuses, and gives up when all do", async () => {

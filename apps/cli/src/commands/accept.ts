@@ -3,30 +3,34 @@ import type { Command } from "commander";
 import { postJson } from "../ask/client.ts";
 import { readToken, type TokenOption, tokenOption } from "../ask/token-file.ts";
 import { type CommandLine, examples } from "../command-line.ts";
+import { forEachNode } from "../each-node.ts";
 
 /** The servers agree within 5 s, and wait 5 s for the agent. */
 const longestAnswerMs = 15_000;
 
 export function addAccept(program: Command, line: CommandLine): void {
   program
-    .command("accept <id>")
+    .command("accept <nodes...>")
+    .summary("Set a node's current hardware as its baseline")
     .description(
       "Set a node's current hardware (GPUs, ports, drives) as its baseline, clearing faults for missing components and differences from peers",
     )
     .addOption(tokenOption())
     .addHelpText("after", examples("ringrift accept gpu-7 --token-file token"))
-    .action(async (id: string, options: TokenOption) => {
-      const token = readToken(options);
-      const timeoutMs = Math.max(line.timeoutMs, longestAnswerMs);
-      const path = `/v1/nodes/${encodeURIComponent(id)}/accept`;
-      const { value: answer } = await line.ask(async (server) =>
-        acceptAnswerSchema.parse(
-          await postJson(path, { ...server, token: token ?? server.token ?? null, timeoutMs }, {}),
-        ),
-      );
-      const screen = answer.confirmed
-        ? `Updated the hardware baseline of ${answer.node}. Missing components and differences from peers are no longer reported as faults.`
-        : `Baseline update saved, but ${answer.node} has not confirmed it yet. It is applied once the agent is connected.`;
-      line.print({ json: answer, screen });
-    });
+    .action((nodes: readonly string[], options: TokenOption) =>
+      forEachNode(line, nodes, options, async (id) => {
+        const token = readToken(options);
+        const timeoutMs = Math.max(line.timeoutMs, longestAnswerMs);
+        const path = `/v1/nodes/${encodeURIComponent(id)}/accept`;
+        const { value: answer } = await line.ask(async (server) =>
+          acceptAnswerSchema.parse(
+            await postJson(path, { ...server, token: token ?? server.token ?? null, timeoutMs }, {}),
+          ),
+        );
+        const screen = answer.confirmed
+          ? `Updated the hardware baseline of ${answer.node}. Missing components and differences from peers are no longer reported as faults.`
+          : `Baseline update saved, but ${answer.node} has not confirmed it yet. It is applied once the agent is connected.`;
+        return { json: answer, screen };
+      }),
+    );
 }

@@ -1,7 +1,14 @@
-import { type AlertRow, alertListSchema, causeOf, shellWord } from "@ringrift/protocol";
+import {
+  type AlertRow,
+  alertListSchema,
+  causeOf,
+  RingRiftError,
+  selectNodes,
+  shellWord,
+} from "@ringrift/protocol";
 import type { Command } from "commander";
-import { getAnswer, postJson } from "../ask/client.ts";
-import { findById } from "../ask/id-prefix.ts";
+import { alertTargets } from "../ask/alert-targets.ts";
+import { postJson } from "../ask/client.ts";
 import { byOption } from "../ask/operator-name.ts";
 import { type TokenOption, tokenOption } from "../ask/token-file.ts";
 import { type CommandLine, examples } from "../command-line.ts";
@@ -31,30 +38,38 @@ export function addAck(program: Command, line: CommandLine): void {
         "ringrift ack k3f9 --undo",
       ),
     )
-    .action(async (names: readonly string[], { reason, by, undo = false, same, ...options }: Options) => {
-      const { alerts } = await openAlerts(line);
-      const named = names.flatMap((name) => findOpenAlerts(alerts, name));
-      const others = same === true ? sameElsewhere(alerts, named, undo) : [];
-      const ids = new Set([...named, ...others].map(({ id }) => id));
-      const path = `/v1/alerts/${[...ids].join(",")}/${undo ? "unack" : "ack"}`;
-      const answer = await line.change(options, async (server) =>
-        alertListSchema.parse(await postJson(path, server, undo ? { by } : { by, reason })),
-      );
-      const again =
-        same === true ? `--same ${names.map(shellWord).join(" ")}` : [...ids].map(shellWord).join(" ");
-      line.print({ json: answer, screen: undo ? undoneText(answer.alerts) : doneText(answer.alerts, again) });
-    });
+    .action((names: readonly string[], options: Options) => acknowledge(line, names, options));
+  program
+    .command("unack <alerts...>")
+    .description("Remove acknowledgments (same as ack --undo)")
+    .addOption(byOption())
+    .option("--same", "Include alerts for the same fault that were acknowledged together")
+    .addOption(tokenOption())
+    .addHelpText("after", examples("ringrift unack k3f9"))
+    .action((names: readonly string[], options: Options) =>
+      acknowledge(line, names, { ...options, undo: true }),
+    );
 }
 
-/** Every open alert, as one server knows them. */
-export async function openAlerts(line: CommandLine): Promise<{ readonly alerts: readonly AlertRow[] }> {
-  return (await line.ask((server) => getAnswer("/v1/alerts", alertListSchema, server))).value;
-}
-
-/** Those of the node with this name, or the one whose id begins so. @throws as `findById` */
-function findOpenAlerts(alerts: readonly AlertRow[], name: string): readonly AlertRow[] {
-  const ofNode = alerts.filter(({ node }) => node === name);
-  return ofNode.length > 0 ? ofNode : [findOpenAlert(alerts, name)];
+async function acknowledge(
+  line: CommandLine,
+  names: readonly string[],
+  { reason, by, undo = false, same, ...options }: Options,
+): Promise<void> {
+  const { open: alerts, byId, nodeNames, known } = await alertTargets(line, names, options);
+  const nodes = new Set<string | null>(selectNodes(nodeNames, known));
+  const named = [...byId, ...alerts.filter(({ node }) => nodes.has(node))];
+  if (named.length === 0)
+    throw new RingRiftError(`No open alerts on ${names.join(" ")}.`, { code: "ID_UNKNOWN" });
+  const others = same === true ? sameElsewhere(alerts, named, undo) : [];
+  const ids = new Set([...named, ...others].map(({ id }) => id));
+  const path = `/v1/alerts/${[...ids].join(",")}/${undo ? "unack" : "ack"}`;
+  const answer = await line.change(options, async (server) =>
+    alertListSchema.parse(await postJson(path, server, undo ? { by } : { by, reason })),
+  );
+  const again =
+    same === true ? `--same ${names.map(shellWord).join(" ")}` : [...ids].map(shellWord).join(" ");
+  line.print({ json: answer, screen: undo ? undoneText(answer.alerts) : doneText(answer.alerts, again) });
 }
 
 /** Alerts of other nodes with the same cause that nobody has answered; to undo it, those that were answered together. */
@@ -68,11 +83,6 @@ function sameElsewhere(
   return alerts.filter(
     (alert) => alert.node !== null && times.has(alert.acknowledged?.at) && causes.has(causeOf(alert)),
   );
-}
-
-/** The alert whose id begins so. @throws as `findById` */
-export function findOpenAlert(alerts: readonly AlertRow[], name: string): AlertRow {
-  return findById(alerts, name, "open alert", "ringrift alerts --all");
 }
 
 /** @param again What names the same alerts once more. */

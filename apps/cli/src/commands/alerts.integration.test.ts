@@ -1,7 +1,7 @@
 import { text } from "node:stream/consumers";
 import type { AlertRow, SilenceList } from "@ringrift/protocol";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { ringrift, SmallServer } from "../cli.test.kit.ts";
+import { nodesResponse, ringrift, SmallServer } from "../cli.test.kit.ts";
 
 const now = 1_800_000_000;
 
@@ -60,6 +60,7 @@ beforeEach(async () => {
   const list = (alerts: readonly AlertRow[]) => ({ schema: "ringrift.alerts/1", alerts, timestamp: now });
   answers = { "GET /v1/alerts": list(open), "GET /v1/alerts?since=1799913600": list([...open, past]) };
   server = new SmallServer(async (request, response) => {
+    if (request.url === "/v1/nodes") return void response.end(nodesResponse);
     const body = await text(request);
     const call = `${request.method} ${request.url}`;
     asked.push({ call, body: body === "" ? null : JSON.parse(body) });
@@ -77,12 +78,12 @@ describe("ringrift alerts", () => {
   it("lists what needs a person, with who takes care of it, and counts what follows from it", async () => {
     const { stdout, code } = await run("alerts");
     expect(code).toBe(0);
-    expect(stdout).toMatch(/^ALERT +SEVERITY +NODE +OPEN FOR +WHAT\n/);
+    expect(stdout).toMatch(/^ALERT +SEVERITY +NODE +AGE +SUMMARY\n/);
     expect(stdout).toMatch(
-      /rack000001 +■ critical +cluster +48 min +20 nodes with rack=r12 are down\n +Check the switch\.\n +2 more alerts follow from it\./,
+      /rack000001 +■ critical +cluster +48 min +20 nodes with rack=r12 are down\n +Check the switch\.\n +2 dependent alerts\./,
     );
     expect(stdout).toMatch(
-      /slow000001 +○ warning +gpu-2 .*\n +Acknowledged by anna 12 min ago: new power supply ordered\n +.*came back 3 times\.\n +It is gone now, for 3 min\./,
+      /slow000001 +○ warning +gpu-2 .*\n +Acknowledged by anna 12 min ago: new power supply ordered\n +.*recurred 3 times\.\n +The fault cleared 3 min ago\./,
     );
     expect(stdout).not.toContain("lost000001");
     expect(stdout).not.toContain("pend000001");
@@ -91,9 +92,7 @@ describe("ringrift alerts", () => {
 
   it("shows an alert of a node although the alert that explains it is not of that node", async () => {
     const { stdout } = await run("alerts", "--node", "gpu-1");
-    expect(stdout).toMatch(
-      /down000001 .*\n +1 more alert follows from it\.\n +It follows from alert rack000001\./,
-    );
+    expect(stdout).toMatch(/down000001 .*\n +1 dependent alert\.\n +Caused by alert rack000001\./);
     expect(stdout).not.toContain("lost000001");
   });
 
@@ -237,7 +236,7 @@ describe("ringrift silence", () => {
 
   it("silences a whole node by its name, also while it has no alert", async () => {
     answers["POST /v1/silences"] = silences(0);
-    for (const node of ["gpu-2", "gpu-77"]) {
+    for (const node of ["gpu-2", "gpu-7"]) {
       expect((await run("silence", node, "--for", "2h")).code).toBe(0);
       expect(asked.at(-1)?.body).toMatchObject({ node });
       expect(asked.at(-1)?.body).not.toHaveProperty("kind");
@@ -248,14 +247,14 @@ describe("ringrift silence", () => {
     answers["POST /v1/silences"] = silences(0);
     const { stdout } = await run("silence", "--label", "rack=r12", "--node", "gpu-*", "--for", "1.5h");
     expect(asked.at(-1)?.body).toMatchObject({ node: "gpu-*", label: "rack=r12", durationSeconds: 5400 });
-    expect(stdout).toContain("No open alert matches it now.");
+    expect(stdout).toContain("No open alerts match.");
   });
 
   it("needs an end, and to know what to silence", async () => {
     expect((await run("silence", "slow")).code).toBe(64);
     expect((await run("silence", "--for", "2h")).code).toBe(64);
     expect((await run("silence", "slow", "--node", "gpu-1", "--for", "2h")).code).toBe(64);
-    expect((await run("silence", "slow", "--for", "long")).stderr).toContain("2h, 3d");
+    expect((await run("silence", "slow", "--for", "long")).stderr).toContain("1h30m");
     expect(asked).toEqual([]);
   });
 

@@ -1,6 +1,7 @@
 import { alertListSchema, needsPerson, ruleTestSchema, withoutExplained } from "@ringrift/protocol";
 import { type Command, Option } from "commander";
 import { getAnswer } from "../ask/client.ts";
+import { filteredNodes } from "../ask/node-names.ts";
 import { type CommandLine, examples } from "../command-line.ts";
 import { readTime } from "../option-value.ts";
 import { alertsScreen } from "../screens/alerts-screen.ts";
@@ -38,7 +39,12 @@ export function addAlerts(program: Command, line: CommandLine): void {
     .action(async ({ all = false, since, limit, ...filter }: Options) => {
       const path = since === undefined ? "/v1/alerts" : `/v1/alerts?since=${since}`;
       const { value } = await line.ask((server) => getAnswer(path, alertListSchema, server));
-      const wanted = filterRows(value.alerts, filter, (alert) => ({
+      const selected = await filteredNodes(
+        line,
+        filter.node,
+        value.alerts.flatMap(({ node }) => node ?? []),
+      );
+      const wanted = filterRows(value.alerts, { ...filter, selected }, (alert) => ({
         isBad: needsPerson(alert),
         nodes: alert.node === null ? [] : [alert.node],
       })).rows;
@@ -79,7 +85,9 @@ ${examples(
     )
     .action(async (rule: string, _options: unknown, command: Command) => {
       // `alerts` has the same option, and takes it wherever it stands.
-      const { since } = command.optsWithGlobals<Pick<Options, "since">>();
+      const { since, node } = command.optsWithGlobals<Options>();
+      if (node !== undefined)
+        command.error("error: alerts test does not support --node; set `nodes` in the rule instead");
       const query = new URLSearchParams({
         rule,
         ...(since === undefined ? {} : { since: since.toFixed(3) }),

@@ -1,9 +1,16 @@
 import { exitCodes } from "@ringrift/program";
-import { errorText } from "@ringrift/protocol";
+import { errorText, expandNodeList, matchNodes } from "@ringrift/protocol";
 import { type Command, CommanderError } from "commander";
 import { getStatus } from "../ask/client.ts";
 import { type CommandLine, examples } from "../command-line.ts";
-import { checkCluster, checkNode, type PluginAnswer, pluginJson, pluginLine } from "../scan/plugin-check.ts";
+import {
+  checkCluster,
+  checkNode,
+  type PluginAnswer,
+  pluginJson,
+  pluginLine,
+  worstAnswer,
+} from "../scan/plugin-check.ts";
 import { cleanText } from "../screens/clean-text.ts";
 
 export function addCheck(program: Command, line: CommandLine): void {
@@ -34,13 +41,19 @@ ${examples(
       await finish(line, async () => checkCluster((await line.ask(getStatus)).value));
     });
   check
-    .command("node <id>")
-    .description("Check specific nodes")
-    .action(async (id: string) =>
-      finish(
-        line,
-        async () => checkNode((await line.ask(getStatus)).value, id) ?? unknown(`node ${id} not found`),
-      ),
+    .command("node <nodes...>")
+    .description("Check specific nodes and report the worst state")
+    .action((words: readonly string[]) =>
+      finish(line, async () => {
+        const names = expandNodeList(words.join(" "));
+        const { value: status } = await line.ask(getStatus);
+        const matches = matchNodes(
+          names,
+          status.nodes.map(({ id }) => id),
+        );
+        const ids = new Set([...matches].flatMap(([name, found]) => (found.length > 0 ? found : name)));
+        return worstAnswer([...ids].map((id) => checkNode(status, id) ?? unknown(`node ${id} not found`)));
+      }),
     );
 }
 

@@ -1,8 +1,10 @@
+import { listOption } from "@ringrift/program";
 import { daemonAnswerSchema } from "@ringrift/protocol";
 import type { Command } from "commander";
 import { postJson } from "../ask/client.ts";
 import { type TokenOption, tokenOption } from "../ask/token-file.ts";
-import { type CommandLine, examples } from "../command-line.ts";
+import { type Answer, type CommandLine, examples } from "../command-line.ts";
+import { forEachNode } from "../each-node.ts";
 import { stateWord } from "../screens/table.ts";
 
 /** Stopping waits for the daemon's grace, which is longer than other answers take. */
@@ -36,20 +38,26 @@ ${examples(
     daemon
       .command(`${act} <name>`)
       .description(description)
-      .option("--node <id>", "Nodes that run the daemon (default: this host)")
+      .addOption(listOption("--node <nodes>", "Nodes that run the daemon (default: this host)"))
       .addOption(tokenOption())
       .action(async (name: string, options: Options) => {
-        const answer = await order(line, `/daemons/${encodeURIComponent(name)}/${act}`, options);
-        const { state, reason } = daemonAnswerSchema.parse(answer).daemon;
-        line.print({ json: answer, screen: `${name}  ${stateWord(state)}  ${reason}` });
-        // It did what it could; what became of it is not what was asked for.
-        if (state === "stuck" || state === "start_refused") process.exitCode = 1;
+        const run = async (node?: string, prefix = ""): Promise<Answer> => {
+          const answer = await order(line, `/daemons/${encodeURIComponent(name)}/${act}`, options, node);
+          const { state, reason } = daemonAnswerSchema.parse(answer).daemon;
+
+          // It did what it could; what became of it is not what was asked for.
+          if (state === "stuck" || state === "start_refused") process.exitCode = 1;
+          return { json: answer, screen: `${prefix}${name}  ${stateWord(state)}  ${reason}` };
+        };
+        if (options.node === undefined) return line.print(await run());
+        await forEachNode(line, [options.node], options, (node, _, { length }) =>
+          run(node, length > 1 ? `${node}  ` : ""),
+        );
       });
   }
 }
 
-async function order(line: CommandLine, act: string, options: Options): Promise<unknown> {
-  const { node } = options;
+async function order(line: CommandLine, act: string, options: TokenOption, node?: string): Promise<unknown> {
   if (node !== undefined)
     return await line.change(options, (server) =>
       postJson(`/v1/nodes/${encodeURIComponent(node)}${act}`, server),

@@ -1,7 +1,7 @@
 import { text } from "node:stream/consumers";
 import type { SchedulerAccess } from "@ringrift/protocol";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { type CliRun, ringrift, SmallServer } from "../cli.test.kit.ts";
+import { type CliRun, nodesResponse, ringrift, SmallServer } from "../cli.test.kit.ts";
 import { drainOf } from "../status.test.kit.ts";
 
 const slurm: SchedulerAccess = { scheduler: "slurm", problem: null, nextStep: null };
@@ -15,6 +15,7 @@ let orders: { readonly at: number; readonly call: string; readonly body: unknown
 /** A server with these job schedulers, in which bob drained gpu-1; gpu-9 is unknown to it, and two drained nodes are many. */
 function serverWith(at: number, schedulers: readonly SchedulerAccess[]): SmallServer {
   return new SmallServer(async (request, response) => {
+    if (request.url === "/v1/nodes") return void response.end(nodesResponse);
     const { url = "", method } = request;
     const refuse = (status: number, code: string, detail: string): unknown =>
       response.writeHead(status).end(JSON.stringify({ code, detail }));
@@ -61,7 +62,7 @@ it("drains a node through the first server that has a job scheduler, and says wh
 it("leaves a node that is drained already as it is, and says by whom and why", async () => {
   const { code, stdout } = await drain("gpu-1");
   expect(stdout).toContain("Already drained; no changes made. Drained by bob in Slurm at");
-  expect(stdout).toContain("new fans. Job 88121 runs on.");
+  expect(stdout).toContain("new fans. Job 88121 is still running.");
   expect(code).toBe(0);
 });
 
@@ -77,7 +78,7 @@ it("drains many nodes only with --yes where nobody is there to be asked", async 
 
 it("goes on after a node that is refused, and fails in the end", async () => {
   const { code, stdout, stderr } = await ringrift(urls, "undrain", "gpu-9", "gpu-2");
-  expect(stderr).toBe("gpu-9  Slurm has no node gpu-9.\n");
+  expect(stderr).toBe("gpu-9  Node gpu-9 was not found in Slurm.\n");
   expect(stdout).toBe("gpu-2  Returned to service.\n");
   expect(code).toBe(1);
 });

@@ -12,7 +12,8 @@ import type { Command } from "commander";
 import { type ClientOptions, getAnswer, postJson } from "../ask/client.ts";
 import { byOption } from "../ask/operator-name.ts";
 import { readToken, type TokenOption, tokenOption } from "../ask/token-file.ts";
-import { type CommandLine, examples, notice } from "../command-line.ts";
+import { type CommandLine, examples } from "../command-line.ts";
+import { forEachNode } from "../each-node.ts";
 import { dateTime } from "../screens/table.ts";
 
 interface Options extends TokenOption {
@@ -50,7 +51,7 @@ ${examples('ringrift drain gpu-7 --reason "new fans"', "ringrift drain 'gpu-[07-
       ) => {
         let confirmed = yes;
         const send = orders(line, options, "drain");
-        await changeAll(line, nodes, "drain", async (node, others) => {
+        await changeAll(line, nodes, options, "drain", async (node, others) => {
           try {
             return await send(node, { reason, by, confirmed, others });
           } catch (error) {
@@ -72,7 +73,7 @@ export function addUndrain(program: Command, line: CommandLine): void {
     .addHelpText("after", examples("ringrift undrain gpu-7"))
     .action(async (nodes: readonly string[], options: TokenOption) => {
       const send = orders(line, options, "undrain");
-      await changeAll(line, nodes, "undrain", (node) => send(node, {}));
+      await changeAll(line, nodes, options, "undrain", (node) => send(node, {}));
     });
 }
 
@@ -82,24 +83,20 @@ type Order = "drain" | "undrain";
 async function changeAll(
   line: CommandLine,
   named: readonly string[],
+  options: TokenOption,
   order: Order,
   change: (node: string, others: readonly string[]) => Promise<DrainAnswer>,
 ): Promise<void> {
-  const answers: DrainAnswer[] = [];
-  const nodes = [...new Set(named)];
-  for (const [index, node] of nodes.entries())
-    try {
+  await forEachNode(
+    line,
+    named,
+    { ...options, schema: "ringrift.drain-answers/1" },
+    async (node, index, nodes) => {
       const answer = await change(node, nodes.slice(index + 1));
-      answers.push(answer);
-      if (!line.asJson) line.print({ json: answer, screen: answerText(answer, order) });
       if ((answer.drain === null) === (order === "drain")) process.exitCode = exitCodes.failed;
-    } catch (error) {
-      const isOfNode = error instanceof RingRiftError && ["REFUSED", "NOT_FOUND"].includes(error.code);
-      if (!isOfNode || nodes.length === 1) throw error;
-      notice(`${node}  ${error.message}`);
-      process.exitCode = exitCodes.failed;
-    }
-  if (line.asJson) line.print({ json: { schema: "ringrift.drain-answers/1", answers }, screen: "" });
+      return { json: answer, screen: answerText(answer, order) };
+    },
+  );
 }
 
 function answerText(answer: DrainAnswer, order: Order): string {

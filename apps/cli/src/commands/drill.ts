@@ -18,6 +18,7 @@ import {
 } from "@ringrift/protocol";
 import { type Command, CommanderError, Option } from "commander";
 import { type ClientOptions, getAnswer, postJson } from "../ask/client.ts";
+import { targetNode } from "../ask/node-names.ts";
 import { type TokenOption, tokenOption } from "../ask/token-file.ts";
 import { type CommandLine, examples, typed } from "../command-line.ts";
 import { badValue, readDuration } from "../option-value.ts";
@@ -40,7 +41,7 @@ export function addDrill(program: Command, line: CommandLine): void {
     .description("Test alert delivery with a simulated fault")
     .option("--node <id>", "Node to run the drill on (default: this host)")
     .addOption(
-      new Option("--for <time>", "Drill duration, from 20s to 1h")
+      new Option("--for <duration>", "Drill duration, from 20s to 1h")
         .argParser(readDuration("for"))
         .default(drillSeconds.standard, `${drillSeconds.standard}s`),
     )
@@ -85,7 +86,7 @@ async function begin(line: CommandLine, name: string, options: Options): Promise
   if (seconds < drillSeconds.least || seconds > drillSeconds.most)
     throw badValue("for", `${seconds}s`, "a duration from 20s to 1h");
   const order = { drill, seconds };
-  const { node } = options;
+  const node = options.node === undefined ? undefined : await targetNode(line, options.node, options);
   const answer =
     node === undefined
       ? await postJson("/v1/drill", line.agent(options), order)

@@ -1,7 +1,7 @@
 import type { ServerResponse } from "node:http";
 import { type ListedEvent, toCloudEvent } from "@ringrift/protocol";
 import { afterEach, describe, expect, it } from "vitest";
-import { onTerminal, ringrift, SmallServer, StartedCli } from "../cli.test.kit.ts";
+import { nodesResponse, onTerminal, ringrift, SmallServer, StartedCli } from "../cli.test.kit.ts";
 
 const now = Math.floor(Date.now() / 1000);
 
@@ -36,6 +36,7 @@ class EventServer {
   constructor(id: string) {
     this.#id = id;
     this.#http = new SmallServer((request, response) => {
+      if (request.url === "/v1/nodes") return void response.end(nodesResponse);
       const query = new URL(request.url ?? "", "http://server").searchParams;
       this.asked.push(query);
       if (this.asked.length > this.crashAfter) return this.kill();
@@ -115,6 +116,20 @@ const numbers = (stdout: string): number[] =>
     .map((line) => Number(JSON.parse(line).id.split("/").at(-1)));
 
 describe("ringrift events", () => {
+  it("filters by a node list, even if other nodes fill the latest page", async () => {
+    const server = await startServer("s1");
+    for (let number = 1; number <= 1100; number += 1) server.take(number, event(number));
+    const run = (...args: string[]) => ringrift([server.url], "events", "--json-lines", "--node", ...args);
+    expect(numbers((await run("GPU-[1,3]")).stdout)).toEqual([1, 3]);
+    expect(numbers((await run("gpu-3,gpu-1,gpu-2", "--limit", "2")).stdout)).toEqual([2, 3]);
+    // Only the history contains this node.
+    expect(numbers((await run("gpu-50")).stdout)).toEqual([50]);
+    expect(await run("gpu-01")).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining("No node matches gpu-01"),
+    });
+  });
+
   it("shows the newest events: when, what, about which node, and why", async () => {
     const server = await startServer("s1");
     for (let number = 1; number <= 150; number += 1) server.take(number, event(number));
@@ -126,7 +141,7 @@ describe("ringrift events", () => {
     expect(code).toBe(0);
     expect(lines).toHaveLength(20);
     expect(lines.at(-1)).toMatch(/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ {2}NODE_DOWN +gpu-150 +no heartbeat$/);
-    expect(stderr).toContain("ringrift events --since");
+    expect(stderr).toContain("use --since");
     const all = await ringrift([server.url], "events", "--all");
     expect(all.stdout.trim().split("\n")).toHaveLength(150);
   });
@@ -166,15 +181,15 @@ describe("ringrift events", () => {
     });
     const newest = await ringrift([server.url], "events", "--since", "2h", "--limit", "2", "--json");
     expect(JSON.parse(newest.stdout).events.map(({ number }: ListedEvent) => number)).toEqual([3, 4]);
-    const none = await ringrift([server.url], "events", "--node", "gpu-9", "--json");
+    const none = await ringrift([server.url], "events", "--node", "gpu-7", "--json");
     expect(JSON.parse(none.stdout)).toMatchObject({ events: [], lastSeq: now * 1000 + 4 });
   });
 
   it("refuses what it does not understand, and names what was most likely meant", async () => {
     const name = await ringrift([], "events", "--name", "NODE_DWN");
     expect(name).toMatchObject({ code: 64, stderr: expect.stringContaining("Did you mean NODE_DOWN?") });
-    const time = await ringrift([], "events", "--since", "yesterday");
-    expect(time).toMatchObject({ code: 64, stderr: expect.stringContaining("2h, 3d") });
+    const time = await ringrift([], "events", "--since", "2026-02-30");
+    expect(time).toMatchObject({ code: 64, stderr: expect.stringContaining("1h30m") });
     expect((await ringrift([], "events", "--limit", "1001")).code).toBe(64);
     expect((await ringrift([], "events", "--follow", "--until", "2h")).code).toBe(64);
   });
@@ -215,7 +230,7 @@ describe("ringrift events --follow", () => {
     const { code, stdout, stderr } = await follow.interrupt();
     expect(code).toBe(0);
     expect(numbers(stdout)).toEqual([1, 2, 3, 4, 5]);
-    expect(stderr).toContain(`Lost connection to ${first.url}; asking ${second.url}.`);
+    expect(stderr).toContain(`Lost connection to ${first.url}; trying ${second.url}.`);
   });
 
   it("goes on although the first server died before it sent anything", async () => {
@@ -239,7 +254,7 @@ describe("ringrift events --follow", () => {
     server.take(0, event(1));
     server.crashAfter = 1;
     const follow = new StartedCli(["events", "--follow", "--json-lines"], [server.url]);
-    await follow.until(({ stderr }) => stderr.includes("trying again"));
+    await follow.until(({ stderr }) => stderr.includes("retrying"));
     expect(await follow.interrupt()).toMatchObject({ code: 0 });
   });
 });

@@ -1,22 +1,27 @@
-import { exitCodes } from "@ringrift/program";
+import { exitCodes, listOption } from "@ringrift/program";
 import {
   type CloudEvent,
   type EventList,
   eventSchemas,
   eventTitle,
+  expandNodeList,
   joinEvents,
+  matchNodes,
   nearestName,
+  selectNodes,
   toCloudEvent,
 } from "@ringrift/protocol";
 import { type Command, CommanderError, Option } from "commander";
 import { type EventFilter, EventReader, mostPerPage } from "../ask/event-reader.ts";
+import { isPlainName, knownNodes } from "../ask/node-names.ts";
 import { type CommandLine, examples, interrupted, notice } from "../command-line.ts";
 import { readLimit, readTime } from "../option-value.ts";
 import { eventLine } from "../screens/event-line.ts";
 import { momentText } from "../screens/moment.ts";
 import { mostShown } from "../screens/row-filter.ts";
 
-interface Options extends EventFilter {
+interface Options extends Pick<EventFilter, "since" | "until"> {
+  readonly node?: string;
   readonly name?: readonly string[];
   readonly limit?: number;
   readonly follow?: boolean;
@@ -32,6 +37,7 @@ const eventsPerLine = 20;
 export function addEvents(program: Command, line: CommandLine): void {
   program
     .command("events")
+    .summary("List or stream events")
     .description(
       `List events, oldest first (default: the last ${mostShown}). Crash loops and identical alerts on multiple nodes are grouped`,
     )
@@ -40,9 +46,9 @@ export function addEvents(program: Command, line: CommandLine): void {
       new Option("--until <time>", "End time, in the same format as --since").argParser(readTime("until")),
     )
     .option("--all", "Show all stored events without grouping")
-    .option("--node <id>", "Filter by node list, such as gpu-[01-04]")
+    .addOption(listOption("--node <nodes>", "Filter by node list, such as gpu-[01-04]"))
     .addOption(
-      new Option("--name <names>", "Filter by event name, such as NODE_DOWN (comma-separated)").argParser(
+      listOption("--name <names>", "Filter by event name, such as NODE_DOWN (comma-separated)").argParser(
         readNames,
       ),
     )
@@ -65,11 +71,27 @@ export function addEvents(program: Command, line: CommandLine): void {
       const { name: names, since, until, node, follow = false } = options;
       if (follow && until !== undefined)
         throw new CommanderError(exitCodes.usage, "until", "--until and --follow cannot be used together.");
-      const reader = new EventReader(line.servers(), { since, until, node, names });
+      if (since !== undefined && until !== undefined && since > until)
+        throw new CommanderError(exitCodes.usage, "until", "--since must be earlier than --until.");
+      const nodes = node === undefined ? undefined : await eventNodes(line, node, follow);
+      const reader = new EventReader(line.servers(), { since, until, nodes, names });
       const asLines = options.jsonLines === true || (line.asJson && follow);
       if (line.asJson && !asLines) return await printDocument(pagesOf(reader, options, newestInJson));
       await show(reader, options, asLines, line.isShort && !asLines ? mostShown : newestInJson);
     });
+}
+
+/** A single name may also be a former node that only the history contains or, with --follow, one that has yet to join. */
+async function eventNodes(line: CommandLine, list: string, follow: boolean): Promise<ReadonlySet<string>> {
+  const names = expandNodeList(list);
+  const known = await knownNodes(line);
+  if (isPlainName(list) && matchNodes(names, known).get(list)?.length === 0) {
+    const nodes = new Set(names);
+    const { events } = await new EventReader(line.servers(), { nodes }).newest(1);
+    if (follow) notice(`Node ${list} is not in the cluster. Waiting for its events.`);
+    if (follow || events.length > 0) return nodes;
+  }
+  return new Set(selectNodes(names, known));
 }
 
 /** Prints the events, and those that come later where they are followed. */

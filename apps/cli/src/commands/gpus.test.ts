@@ -38,7 +38,7 @@ it("ringrift gpus shows the 20 worst on a terminal, and says how to see the othe
   const { stdout } = await onTerminal([server.url], "gpus");
   expect(rowsOf(stdout)).toHaveLength(20);
   expect(rowsOf(stdout)[0]).toMatch(/^gpu-1 +29 .* ■ unhealthy/);
-  expect(stdout).toMatch(/\n\nand 10 more: add --all to see them\n$/);
+  expect(stdout).toMatch(/\n\nand 10 more \(use --all to show\)\n$/);
   expect(rowsOf((await onTerminal([server.url], "gpus", "--all")).stdout)).toHaveLength(30);
 });
 

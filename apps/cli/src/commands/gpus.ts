@@ -1,6 +1,7 @@
 import { gpuListSchema } from "@ringrift/protocol";
 import type { Command } from "commander";
 import { getAnswer } from "../ask/client.ts";
+import { filteredNodes } from "../ask/node-names.ts";
 import { type CommandLine, examples } from "../command-line.ts";
 import { worstFirst } from "../scan/checks.ts";
 import { withStableIndices } from "../screens/gpu-cells.ts";
@@ -21,6 +22,7 @@ interface Options extends RowFilter {
 
 export function addGpus(program: Command, line: CommandLine): void {
   addRowFilter(program.command("gpus"))
+    .summary("List GPUs, least healthy first")
     .description(`List the ${mostShown} least healthy GPUs with their metrics, jobs and last error`)
     .option("--all", "Show all GPUs")
     .addHelpText(
@@ -35,11 +37,19 @@ ${examples("ringrift gpus --bad", "ringrift gpus --server http://127.0.0.1:8791 
       const { value } = await line.ask((server) => getAnswer("/v1/gpus", gpuListSchema, server));
       const limit = filter.limit ?? (all || !line.isShort ? undefined : mostShown);
       const gpus = line.asJson ? value.gpus : withStableIndices(value.gpus);
-      const { rows, more } = filterRows(worstFirst(gpus), { ...filter, limit }, ({ node, state }) => ({
-        isBad: state !== "healthy",
-        nodes: [node],
-      }));
-      const unknownNodes = filterNodes(value.unknownNodes, filter);
+      const selected = await filteredNodes(line, filter.node, [
+        ...gpus.map(({ node }) => node),
+        ...value.unknownNodes,
+      ]);
+      const { rows, more } = filterRows(
+        worstFirst(gpus),
+        { ...filter, limit, selected },
+        ({ node, state }) => ({
+          isBad: state !== "healthy",
+          nodes: [node],
+        }),
+      );
+      const unknownNodes = filterNodes(value.unknownNodes, selected);
       const shown = { ...value, gpus: rows, unknownNodes };
       const screen =
         (unknownNodes.length > 0 ? null : noneLeft(value.gpus, rows, "GPUs")) ??

@@ -62,5 +62,5 @@ it("says how a job ended that is over, and lists all of them", async () => {
   expect((await ringrift([server], "jobs", "--ended")).stdout).toMatch(/^job 4700 .* rank 3 ended first$/m);
   const unknown = await ringrift([server], "job", "1");
   expect(unknown).toMatchObject({ code: 1, stdout: "" });
-  expect(unknown.stderr).toContain("No job 1 is on a GPU");
+  expect(unknown.stderr).toContain("Job 1 not found");
 });

@@ -8,6 +8,7 @@ import {
 } from "@ringrift/protocol";
 import type { Command } from "commander";
 import { getAnswer } from "../ask/client.ts";
+import { filteredNodes } from "../ask/node-names.ts";
 import { type Answer, type CommandLine, examples } from "../command-line.ts";
 import { jobDetailScreen, pastJobScreen, pastJobsScreen } from "../screens/job-screen.ts";
 import { jobNodesTable, jobScreen, jobsScreen } from "../screens/jobs-screen.ts";
@@ -21,13 +22,18 @@ export function addJobs(program: Command, line: CommandLine): void {
     .action(async ({ ended = false, ...filter }: RowFilter & { readonly ended?: boolean }) => {
       if (ended) return await printPastJobs(line, filter);
       const { value } = await line.ask((server) => getAnswer("/v1/jobs", jobListSchema, server));
-      const { rows, more } = filterRows(value.jobs, filter, (job) => ({
+      const selected = await filteredNodes(
+        line,
+        filter.node,
+        value.jobs.flatMap(({ nodes }) => nodes.map(({ node }) => node)),
+      );
+      const { rows, more } = filterRows(value.jobs, { ...filter, selected }, (job) => ({
         isBad:
           job.nodes.some(({ fault }) => fault !== null) ||
           ["warning", "critical"].includes(jobState(job).tone),
         nodes: job.nodes.map(({ node }) => node),
       }));
-      const unknownNodes = filterNodes(value.unknownNodes, filter);
+      const unknownNodes = filterNodes(value.unknownNodes, selected);
       const shown = { ...value, jobs: rows, unknownNodes };
       line.print({ json: shown, screen: noneLeft(value.jobs, rows, "jobs") ?? jobsScreen(shown, more) });
     });
@@ -35,7 +41,12 @@ export function addJobs(program: Command, line: CommandLine): void {
 
 async function printPastJobs(line: CommandLine, filter: RowFilter): Promise<void> {
   const { value } = await line.ask((server) => getAnswer("/v1/past-jobs", pastJobListSchema, server));
-  const { rows, more } = filterRows(value.jobs, filter, ({ failed, nodes }) => ({
+  const selected = await filteredNodes(
+    line,
+    filter.node,
+    value.jobs.flatMap(({ nodes }) => nodes),
+  );
+  const { rows, more } = filterRows(value.jobs, { ...filter, selected }, ({ failed, nodes }) => ({
     isBad: failed === true,
     nodes,
   }));

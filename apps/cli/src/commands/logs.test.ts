@@ -1,6 +1,6 @@
 import type { DaemonLogsAnswer } from "@ringrift/protocol";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { ringrift, SmallServer, StartedCli } from "../cli.test.kit.ts";
+import { nodesResponse, ringrift, SmallServer, StartedCli } from "../cli.test.kit.ts";
 
 let texts: string[];
 let asked: string[];
@@ -10,6 +10,7 @@ beforeEach(async () => {
   texts = ["one", "two"];
   asked = [];
   server = new SmallServer((request, response) => {
+    if (request.url === "/v1/nodes") return void response.end(nodesResponse);
     asked.push(request.url ?? "");
     const lines = texts.map((text, timeMs) => ({ stream: "stdout", text, timeMs }) as const);
     const rest = { dropped: 0, file: null, droppedOnDisk: 0, problem: null };

@@ -13,6 +13,7 @@ import { z } from "zod";
 import { type ClientOptions, getAnswer } from "../ask/client.ts";
 import { withLogFile } from "../ask/log-file-hint.ts";
 import { followNodeLog } from "../ask/node-log.ts";
+import { targetNode } from "../ask/node-names.ts";
 import { type FollowedStream, followStream } from "../ask/stream-follow.ts";
 import { readToken, type TokenOption, tokenOption } from "../ask/token-file.ts";
 import { type CommandLine, examples, interrupted, notice } from "../command-line.ts";
@@ -44,7 +45,8 @@ that runs on exactly one other node is located automatically.
 ${examples("ringrift logs trainer --lines 20", "ringrift logs trainer --node gpu-7 --follow")}`,
     )
     .action(async (name: string, options: Options) => {
-      if (options.node !== undefined) return await showNodeLog(line, options.node, name, options);
+      if (options.node !== undefined)
+        return await showNodeLog(line, await targetNode(line, options.node, options), name, options);
       const agent = line.agent(options);
       const path = (lines: string): string =>
         `/v1/daemons/${encodeURIComponent(name)}/logs?lines=${encodeURIComponent(lines)}`;

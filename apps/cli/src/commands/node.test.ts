@@ -1,6 +1,6 @@
 import { nodeDetailSchemaName, unknownFacts } from "@ringrift/protocol";
 import { expect, it, onTestFinished } from "vitest";
-import { ringrift, SmallServer } from "../cli.test.kit.ts";
+import { nodesResponse, ringrift, SmallServer } from "../cli.test.kit.ts";
 import { fault, node } from "../status.test.kit.ts";
 
 const faults = (
@@ -18,6 +18,7 @@ const faults = (
 async function runbookLines(hasPage: (path: string) => boolean): Promise<readonly string[]> {
   const shown = { ...node("gpu-7"), ...unknownFacts, faults, version: "1", checks: [] };
   const server = new SmallServer(({ url = "" }, response) => {
+    if (url === "/v1/nodes") return void response.end(nodesResponse);
     if (url === "/v1/nodes/gpu-7")
       response.end(JSON.stringify({ schema: nodeDetailSchemaName, node: shown, timestamp: 0 }));
     else response.writeHead(hasPage(url) ? 200 : 404).end();

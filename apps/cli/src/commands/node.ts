@@ -3,23 +3,26 @@ import type { Command } from "commander";
 import { getAnswer } from "../ask/client.ts";
 import { runbookAddresses } from "../ask/runbook-addresses.ts";
 import { type CommandLine, examples } from "../command-line.ts";
+import { forEachNode } from "../each-node.ts";
 import { nodeScreen } from "../screens/node-screen.ts";
 
 export function addNode(program: Command, line: CommandLine): void {
   program
-    .command("node <id>")
+    .command("node <nodes...>")
     .description("Show a node's faults, GPUs and failing checks")
     .option("--all", "Include passing checks, GPU processes, bus IDs and GPU models")
     .addHelpText("after", examples("ringrift node gpu-7"))
-    .action(async (id: string, { all = false }: { readonly all?: boolean }) => {
-      const path = `/v1/nodes/${encodeURIComponent(id)}`;
-      const {
-        value: { detail, asked },
-      } = await line.ask(async (server) => ({
-        detail: await getAnswer(path, nodeDetailSchema, server),
-        asked: server,
-      }));
-      const runbooks = line.asJson ? [] : await runbookAddresses(detail.node.faults, asked);
-      line.print({ json: detail, screen: nodeScreen(detail, all, runbooks) });
-    });
+    .action((nodes: readonly string[], { all = false }: { readonly all?: boolean }) =>
+      forEachNode(line, nodes, {}, async (id, index) => {
+        const path = `/v1/nodes/${encodeURIComponent(id)}`;
+        const {
+          value: { detail, asked },
+        } = await line.ask(async (server) => ({
+          detail: await getAnswer(path, nodeDetailSchema, server),
+          asked: server,
+        }));
+        const runbooks = line.asJson ? [] : await runbookAddresses(detail.node.faults, asked);
+        return { json: detail, screen: (index === 0 ? "" : "\n") + nodeScreen(detail, all, runbooks) };
+      }),
+    );
 }

@@ -1,6 +1,7 @@
 import { nodeListSchema } from "@ringrift/protocol";
 import type { Command } from "commander";
 import { getAnswer } from "../ask/client.ts";
+import { filteredNodes } from "../ask/node-names.ts";
 import { type CommandLine, examples } from "../command-line.ts";
 import { worstNodesFirst } from "../screens/node-order.ts";
 import { addRowFilter, filterRows, noneLeft, type RowFilter } from "../screens/row-filter.ts";
@@ -15,10 +16,19 @@ export function addNodes(program: Command, line: CommandLine): void {
     )
     .action(async (filter: RowFilter) => {
       const { value } = await line.ask((server) => getAnswer("/v1/nodes", nodeListSchema, server));
-      const { rows, more } = filterRows(worstNodesFirst(value.nodes), filter, ({ id, state, retired }) => ({
-        isBad: retired == null && state !== "healthy",
-        nodes: [id],
-      }));
+      const selected = await filteredNodes(
+        line,
+        filter.node,
+        value.nodes.map(({ id }) => id),
+      );
+      const { rows, more } = filterRows(
+        worstNodesFirst(value.nodes),
+        { ...filter, selected },
+        ({ id, state, retired }) => ({
+          isBad: retired == null && state !== "healthy",
+          nodes: [id],
+        }),
+      );
       const rest = more === 0 ? "" : `\n\nand ${more} more`;
       line.print({
         json: { ...value, nodes: rows },

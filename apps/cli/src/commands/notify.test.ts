@@ -48,6 +48,6 @@ it("A test of a slow receiver sends one message, though other servers could be a
   servers.push(server(), server(), server());
   const urls = await Promise.all(servers.map((each) => each.start()));
   const { code, stdout } = await ringrift(urls, "notify", "test");
-  expect(stdout).toContain("email took the test message after 2500 ms: 250 taken. a sent it.");
+  expect(stdout).toContain("Test notification delivered to email in 2500 ms: 250 taken. Sent by a.");
   expect([code, sent]).toEqual([0, 1]);
 });

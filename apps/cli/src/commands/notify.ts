@@ -10,7 +10,7 @@ import { newReceiverText, receiversScreen, receiverTestText } from "../screens/r
 interface Options extends TokenOption {
   readonly name?: string;
   readonly severity: string;
-  readonly remind?: number | null;
+  readonly remind?: number | "never";
   readonly quiet?: string;
   readonly timeZone?: string;
   readonly besideAlertmanager?: boolean;
@@ -86,7 +86,7 @@ function addAdd(notify: Command, line: CommandLine): void {
         .default("warning"),
     )
     .addOption(
-      new Option("--remind <time>", "Reminder interval, such as 4h, or never").argParser(readReminder),
+      new Option("--remind <duration>", "Reminder interval, such as 4h, or never").argParser(readReminder),
     )
     .option("--quiet <hours>", "Quiet hours during which warnings are deferred, such as 22:00-07:00")
     .option("--time-zone <name>", "Time zone for quiet hours and timestamps, such as Europe/Berlin")
@@ -103,7 +103,12 @@ function addAdd(notify: Command, line: CommandLine): void {
       ),
     )
     .action(async (type: string, target: string, { remind, tokenFile, ...settings }: Options) => {
-      const body = { type, target, ...settings, ...(remind === undefined ? {} : { remindSeconds: remind }) };
+      const body = {
+        type,
+        target,
+        ...settings,
+        ...(remind === undefined ? {} : { remindSeconds: remind === "never" ? null : remind }),
+      };
       const answer = await line.change(tokenFile === undefined ? {} : { tokenFile }, async (server) =>
         receiverListSchema.parse(await postJson(receivers, server, body)),
       );
@@ -111,9 +116,9 @@ function addAdd(notify: Command, line: CommandLine): void {
     });
 }
 
-/** Null for `never`. */
-function readReminder(text: string): number | null {
-  if (text === "never") return null;
+/** Commander would replace null with an empty string. */
+function readReminder(text: string): number | "never" {
+  if (text.toLowerCase() === "never") return "never";
   const seconds = readDuration("remind")(text);
   if (seconds < 300) throw badValue("remind", text, "a duration of at least 5m");
   return seconds;

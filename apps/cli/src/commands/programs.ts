@@ -1,6 +1,7 @@
 import type { Command } from "commander";
 import { importBeside } from "../beside.ts";
 import { examples } from "../command-line.ts";
+import { readPort } from "../option-value.ts";
 import { runService, type ServiceVerb, services } from "../services.ts";
 
 /** Runs one server and one agent. */
@@ -9,8 +10,19 @@ export function addStart(program: Command): void {
     .command("start")
     .description("Run a local server and agent for evaluation")
     .option("--host <address>", "Listen address, so that agents on other hosts can connect")
-    .addHelpText("after", examples("ringrift start", "ringrift start --host 10.0.0.5"))
-    .action(async ({ host }: { readonly host?: string }) => {
+    .option("--port <port>", "Server and dashboard port (default: 8790)", readPort("port"))
+    .option("--agent-port <port>", "Agent port (default: 8791)", readPort("agent-port"))
+    .addHelpText(
+      "after",
+      examples(
+        "ringrift start",
+        "ringrift start --port 9000 --agent-port 9001",
+        "ringrift start --host 10.0.0.5",
+      ),
+    )
+    .action(async ({ host, port, agentPort }: Partial<Record<"host" | "port" | "agentPort", string>>) => {
+      if (port !== undefined) process.env.RINGRIFT_HEALTH_SERVER_PORT = port;
+      if (agentPort !== undefined) process.env.RINGRIFT_AGENT_PORT = agentPort;
       const { start } = await importBeside<{ start(host?: string): Promise<void> }>("./start.js");
       await start(host);
     });

@@ -2,12 +2,13 @@ import { retirementAnswerSchema } from "@ringrift/protocol";
 import type { Command } from "commander";
 import { postJson } from "../ask/client.ts";
 import { type TokenOption, tokenOption } from "../ask/token-file.ts";
-import { type CommandLine, examples } from "../command-line.ts";
+import { type Answer, type CommandLine, examples } from "../command-line.ts";
+import { forEachNode } from "../each-node.ts";
 import { dateTime, stateWord } from "../screens/table.ts";
 
 export function addRetire(program: Command, line: CommandLine): void {
   program
-    .command("retire <id>")
+    .command("retire <nodes...>")
     .description("Retire decommissioned nodes from monitoring")
     .option("--reason <text>", "Reason shown with the node (one line, up to 200 characters)")
     .addOption(tokenOption())
@@ -16,17 +17,19 @@ export function addRetire(program: Command, line: CommandLine): void {
       `
 Retired nodes are excluded from counts, scores, alerts, events and daemon lists.
 RINGRIFT_EXPECTED_NODES is not adjusted. Servers cannot be retired.
-${examples('ringrift retire gpu-7 --reason "sent back" --token-file token')}`,
+${examples('ringrift retire gpu-7 --reason "RMA" --token-file token')}`,
     )
-    .action(async (id: string, options: TokenOption & { readonly reason?: string }) => {
+    .action(async (nodes: readonly string[], options: TokenOption & { readonly reason?: string }) => {
       const { reason } = options;
-      await sendRetirement(line, `/v1/nodes/${encodeURIComponent(id)}/retire`, options, { reason });
+      await forEachNode(line, nodes, options, (id) =>
+        sendRetirement(line, `/v1/nodes/${encodeURIComponent(id)}/retire`, options, { reason }),
+      );
     });
 }
 
 export function addUnretire(program: Command, line: CommandLine): void {
   program
-    .command("unretire <id>")
+    .command("unretire <nodes...>")
     .description("Resume monitoring of retired nodes")
     .addOption(tokenOption())
     .addHelpText(
@@ -35,8 +38,10 @@ export function addUnretire(program: Command, line: CommandLine): void {
 A node's state is unknown until its next report.
 ${examples("ringrift unretire gpu-7 --token-file token")}`,
     )
-    .action(async (id: string, options: TokenOption) =>
-      sendRetirement(line, `/v1/nodes/${encodeURIComponent(id)}/unretire`, options, {}),
+    .action(async (nodes: readonly string[], options: TokenOption) =>
+      forEachNode(line, nodes, options, (id) =>
+        sendRetirement(line, `/v1/nodes/${encodeURIComponent(id)}/unretire`, options, {}),
+      ),
     );
 }
 
@@ -45,7 +50,7 @@ async function sendRetirement(
   path: string,
   options: TokenOption,
   body: object,
-): Promise<void> {
+): Promise<Answer> {
   const answer = await line.change(options, async (server) =>
     retirementAnswerSchema.parse(await postJson(path, server, body)),
   );
@@ -54,5 +59,5 @@ async function sendRetirement(
     retired === null
       ? `Node ${node} is no longer retired. Its state is unknown until its next report.`
       : `${node}  ${stateWord("retired")}  since ${dateTime(retired.at)}  ${retired.reason}`.trimEnd();
-  line.print({ json: answer, screen });
+  return { json: answer, screen };
 }

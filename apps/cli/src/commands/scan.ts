@@ -7,6 +7,7 @@ import { scanScreen } from "../screens/scan-screen.ts";
 export function addScan(program: Command, line: CommandLine): void {
   program
     .command("scan")
+    .summary("Run local health checks without a server")
     .description(
       "Run all health checks once on this host, without a server. Exit codes match `ringrift check`",
     )

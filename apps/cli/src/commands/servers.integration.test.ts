@@ -40,14 +40,14 @@ it("lists the servers, and what to do about each", async () => {
     row(5, { state: "differs", isListed: false, url: null, problem }),
   ]);
   expect((await ringrift([url], "servers")).stdout).toMatchInlineSnapshot(`
-    "NAME     ADDRESS                  STATE              VERSION
-    coord-1  ws://10.0.0.1:8790/mesh  ● leader           0.1.0
-    coord-2  ws://10.0.0.2:8790/mesh  ● voting           0.1.0
-    coord-3  ws://10.0.0.3:8790/mesh  ■ is not responding  unknown
+    "NAME     ADDRESS                  STATE           VERSION
+    coord-1  ws://10.0.0.1:8790/mesh  ● leader        0.1.0
+    coord-2  ws://10.0.0.2:8790/mesh  ● voting        0.1.0
+    coord-3  ws://10.0.0.3:8790/mesh  ■ unreachable   unknown
     coord-4                           ○ not a member  0.1.0
-    coord-5                           ■ differs          0.1.0
+    coord-5                           ■ mismatch      0.1.0
 
-    The cluster has 3 servers. No further server may fail.
+    The cluster has 3 servers and can tolerate no further failures.
 
     coord-3 is unreachable. Start it, or replace it: ringrift servers replace coord-3 ADDRESS
 
@@ -64,8 +64,8 @@ it("advises no change of the list where no leader could make it", async () => {
     row(4, { isSelf: true, isListed: false, state: "waiting" }),
   ];
   for (const [rows, advice] of [
-    [survivor, "Start the others"],
-    [waiting, "Ask another one"],
+    [survivor, "Start the other servers"],
+    [waiting, "Try another server"],
   ] as const) {
     const { stdout } = await ringrift([(await server(rows)).url], "servers");
     expect(stdout).toContain(advice);
@@ -82,14 +82,14 @@ it("passes over a server that is too old, or that waits, and says so where there
   expect((await ringrift([old.url, waiting.url], "servers")).stdout).toContain("coord-4");
   expect(await ringrift([old.url], "servers", "add", "10.0.0.2")).toMatchObject({
     code: 1,
-    stderr: expect.stringContaining("upgrade all servers first"),
+    stderr: expect.stringContaining("upgrade all servers"),
   });
 });
 
 it("adds a server by its host, and warns of two", async () => {
   const { url, posts } = await server([row(1)], [row(1), row(2)]);
   expect((await ringrift([url], "servers", "add", "10.0.0.2")).stdout).toMatch(
-    /^coord-2 was added.*needs both/s,
+    /^coord-2 was added.*requires both/s,
   );
   expect((await ringrift([url], "servers", "add", "ftp://x")).code).toBe(64);
   expect(posts).toEqual(['/v1/servers {"add":"ws://10.0.0.2:8790/mesh"}']);
@@ -98,14 +98,14 @@ it("adds a server by its host, and warns of two", async () => {
 it("says where a server was in the list before", async () => {
   const { url } = await server(three, three);
   expect((await ringrift([url], "servers", "add", "10.0.0.2")).stdout).toMatch(
-    /^coord-2 was in the list already/,
+    /^coord-2 is already a member/,
   );
 });
 
 it("replaces a server by its address, and says that it can be stopped", async () => {
   const { url, posts } = await server(three, [row(1), row(2), row(4)]);
   expect((await ringrift([url], "servers", "replace", "10.0.0.3", "10.0.0.4")).stdout).toMatch(
-    /^coord-4 was added. coord-3 was removed. You can stop it now.*1 of them may fail/s,
+    /^coord-4 was added. coord-3 was removed. You can stop it now.*can tolerate 1 failure/s,
   );
   expect(posts).toEqual(['/v1/servers {"add":"ws://10.0.0.4:8790/mesh","remove":"10.0.0.3:8790"}']);
 });
@@ -122,7 +122,7 @@ it("does not blame the others on the screen of a server that differs", async () 
   const problem = { summary: "coord-1 has another key", action: "Copy the key file." };
   const { url } = await server([row(1, { state: "differs", problem }), row(2, { state: "differs" })]);
   expect((await ringrift([url], "servers")).stdout).toMatch(
-    /^coord-1 .*■ differs .*\ncoord-2 .*○ differs from this one /m,
+    /^coord-1 .*■ mismatch .*\ncoord-2 .*○ mismatch with this server /m,
   );
 });
 
@@ -136,9 +136,9 @@ it("resets only with --yes where there is no terminal, and names the server and 
   const { url, posts } = await server(survivor, [row(1)]);
   const { code, stderr } = await ringrift([url], "servers", "reset");
   expect([code, posts]).toEqual([64, []]);
-  expect(stderr).toMatch(/makes coord-1 .*removes coord-2.*two leaders.*--yes/s);
+  expect(stderr).toMatch(/makes coord-1 .*to remove: coord-2.*two leaders.*--yes/s);
   expect((await ringrift([url], "servers", "reset", "--yes")).stdout).toContain(
-    "coord-1 is the whole cluster",
+    "coord-1 is now the only server in the cluster",
   );
   expect(posts).toEqual(["/v1/servers/reset {}"]);
 });
@@ -147,6 +147,6 @@ it("resets no server that it would have to guess, and none beside a leader", asy
   const all = [await server(survivor), await server(survivor), await server(three)];
   const urls = all.map(({ url }) => url);
   expect((await ringrift(urls, "servers", "reset", "--yes")).stderr).toContain("--server URL");
-  expect((await ringrift(urls.slice(2), "servers", "reset", "--yes")).stderr).toContain("needs no reset");
+  expect((await ringrift(urls.slice(2), "servers", "reset", "--yes")).stderr).toContain("No reset is needed");
   expect(all.flatMap(({ posts }) => posts)).toEqual([]);
 });

@@ -1,10 +1,17 @@
 import { createInterface } from "node:readline/promises";
 import { exitCodes } from "@ringrift/program";
-import { RingRiftError, type ServerRow, type ServersAnswer, serversAnswerSchema } from "@ringrift/protocol";
+import {
+  matchNodes,
+  RingRiftError,
+  readServerAddress,
+  type ServerRow,
+  type ServersAnswer,
+  serversAnswerSchema,
+} from "@ringrift/protocol";
 import { type Command, CommanderError } from "commander";
 import { type ClientOptions, getAnswer, postJson } from "../ask/client.ts";
 import type { FirstAnswer } from "../ask/first-answer.ts";
-import { isOfThisHost, meshAddress } from "../ask/server-address.ts";
+import { isOfThisHost } from "../ask/server-address.ts";
 import { type TokenOption, tokenOption } from "../ask/token-file.ts";
 import { type CommandLine, examples, notice } from "../command-line.ts";
 import { changedScreen, serverName, serversScreen } from "../screens/servers-screen.ts";
@@ -104,7 +111,8 @@ async function change(
   const { value: before, server } = await askForList(line);
   const listed = before.servers.filter(({ isListed }) => isListed);
   const isSecure = listed.some(({ url }) => url?.startsWith("wss:"));
-  const add = wanted.add === undefined ? undefined : meshAddress(wanted.add, isSecure);
+  const add =
+    wanted.add === undefined ? undefined : (readServerAddress(wanted.add, { isSecure })?.mesh ?? null);
   if (add === null) throw usage(`Invalid server address "${wanted.add}": expected host, host:port or a URL.`);
   const removed = wanted.remove === undefined ? undefined : findServer(listed, wanted.remove, isSecure);
   const answer = await post(line, options, server, path, { add, remove: removed?.voter ?? wanted.remove });
@@ -112,9 +120,11 @@ async function change(
 }
 
 function findServer(listed: readonly ServerRow[], text: string, isSecure: boolean): ServerRow | undefined {
-  const address = meshAddress(text, isSecure);
+  const address = readServerAddress(text, { isSecure })?.mesh;
+  const names = listed.flatMap(({ name, voter }) => [name ?? voter, voter]);
+  const [id] = text.includes("*") ? [] : (matchNodes([text], names).get(text) ?? []);
   return (
-    listed.find(({ name, voter }) => name === text || voter === text) ??
+    listed.find(({ name, voter }) => name === id || voter === id) ??
     listed.find(({ url }) => url !== null && url === address)
   );
 }

@@ -1,14 +1,22 @@
-import { exitCodes } from "@ringrift/program";
-import { type SilenceList, silenceListSchema, silenceText, spanText } from "@ringrift/protocol";
+import { exitCodes, listOption } from "@ringrift/program";
+import {
+  expandNodeList,
+  nodePatterns,
+  type SilenceList,
+  silenceListSchema,
+  silenceText,
+  spanText,
+} from "@ringrift/protocol";
 import { type Command, CommanderError, Option } from "commander";
+import { alertTargets } from "../ask/alert-targets.ts";
 import { deleteJson, getAnswer, postJson } from "../ask/client.ts";
 import { findById } from "../ask/id-prefix.ts";
+import { knownNodes } from "../ask/node-names.ts";
 import { byOption } from "../ask/operator-name.ts";
 import { type TokenOption, tokenOption } from "../ask/token-file.ts";
 import { type CommandLine, examples } from "../command-line.ts";
 import { readDuration, readStart, startText } from "../option-value.ts";
 import { newSilenceText, silencesScreen } from "../screens/silences-screen.ts";
-import { findOpenAlert, openAlerts } from "./ack.ts";
 
 interface Options extends TokenOption {
   readonly node?: string;
@@ -22,13 +30,13 @@ interface Options extends TokenOption {
 
 export function addSilence(program: Command, line: CommandLine): void {
   program
-    .command("silence [alert|node]")
+    .command("silence [alert|nodes...]")
     .description("Mute notifications by alert, node, fault kind or label")
-    .option("--node <id>", "Match a node list, such as gpu-[01-04] or gpu-*")
+    .addOption(listOption("--node <nodes>", "Match a node list, such as gpu-[01-04] or gpu-*"))
     .option("--kind <kind>", "Match a fault kind, such as gpu_slowed (* is a wildcard)")
     .option("--label <key=value>", "Match a node label, such as rack=r12")
     .addOption(
-      new Option("--for <time>", `Length of the silence: ${spanText}`)
+      new Option("--for <duration>", `Length of the silence: ${spanText}`)
         .argParser(readDuration("for"))
         .makeOptionMandatory(),
     )
@@ -42,21 +50,23 @@ export function addSilence(program: Command, line: CommandLine): void {
       "after",
       examples(
         "ringrift silence k3f9 --for 2h",
-        'ringrift silence gpu-7 --for 4h --reason "new fans"',
+        `ringrift silence 'gpu-[01-04]' --for 1h30m --reason "new fans"`,
         `ringrift silence --node 'gpu-*' --kind gpu_slowed --for 3d --reason "new power supplies on Monday"`,
-        "ringrift silence --label rack=r12 --from 2026-12-24T22:00 --for 4h",
+        "ringrift silence --label rack=r12 --from 2027-12-24T22:00 --for 4h",
       ),
     )
     .action(
-      async (alert: string | undefined, { node, kind, label, by, reason, from, ...options }: Options) => {
+      async (words: readonly string[], { node, kind, label, by, reason, from, ...options }: Options) => {
         const isGiven = node !== undefined || kind !== undefined || label !== undefined;
-        if (isGiven === (alert !== undefined))
+        if (isGiven === words.length > 0)
           throw new CommanderError(
             exitCodes.usage,
             "silence",
-            "Specify either alert IDs or nodes as arguments, or matchers with --node, --kind and --label.",
+            "Specify either an alert ID or nodes as arguments, or matchers with --node, --kind and --label.",
           );
-        const what = alert === undefined ? { node, kind, label } : await named(line, alert);
+        const what = isGiven
+          ? { node: await nodeMatcher(line, node, options), kind, label }
+          : await named(line, words, options);
         // With an id of ours, a second server that is asked makes no second silence.
         const id = crypto.randomUUID().slice(0, 8);
         const body = { id, ...what, by, reason, from, durationSeconds: options.for };
@@ -81,27 +91,53 @@ export function addSilences(program: Command, line: CommandLine): void {
 
 export function addUnsilence(program: Command, line: CommandLine): void {
   program
-    .command("unsilence <id>")
+    .command("unsilence <ids...>")
     .description("Expire silences by ID or ID prefix")
     .addOption(tokenOption())
     .addHelpText("after", examples("ringrift unsilence 4fa1"))
-    .action(async (name: string, options: TokenOption) => {
-      const { silences } = await allSilences(line);
-      const silence = findById(silences, name, "silence", "ringrift silences");
-      const answer = await line.change(options, async (server) =>
-        silenceListSchema.parse(await deleteJson(`/v1/silences/${silence.id}`, server)),
-      );
-      line.print({ json: answer, screen: `Silence expired: ${silenceText(silence)}.` });
+    .action(async (words: readonly string[], options: TokenOption) => {
+      const list = await allSilences(line);
+      const found = words
+        .flatMap((word) => word.split(","))
+        .map((id) => findById(list.silences, id, "silence", "ringrift silences"));
+      const silences = [...new Set(found)];
+      for (const silence of silences) {
+        await line.change(options, async (server) =>
+          silenceListSchema.parse(await deleteJson(`/v1/silences/${silence.id}`, server)),
+        );
+        if (!line.asJson) line.print({ json: null, screen: `Silence expired: ${silenceText(silence)}.` });
+      }
+      if (line.asJson) line.print({ json: { ...list, silences }, screen: "" });
     });
 }
 
-/** All that is like the alert whose id begins so; else the name is a node's, and the server refuses one that it does not know. */
-async function named(line: CommandLine, name: string): Promise<{ node?: string; kind?: string }> {
-  const { alerts } = await openAlerts(line);
-  const start = name.toLowerCase();
-  if (alerts.some(({ node }) => node === name) || !alerts.some(({ id }) => id.startsWith(start)))
-    return { node: name };
-  const { node, kind } = findOpenAlert(alerts, name);
+/** Resolved here as well as on the server, because older servers ignore ranges and unknown names within a list. */
+async function nodeMatcher(
+  line: CommandLine,
+  list: string | undefined,
+  options: TokenOption,
+): Promise<string | undefined> {
+  return list === undefined
+    ? undefined
+    : nodePatterns(expandNodeList(list), await knownNodes(line, options)).join(",");
+}
+
+/** Matchers for the given nodes, or for the node and kind of one alert. */
+async function named(
+  line: CommandLine,
+  words: readonly string[],
+  options: TokenOption,
+): Promise<{ node?: string; kind?: string }> {
+  const { byId, nodeNames, known } = await alertTargets(line, words, options);
+  const [alert] = byId;
+  if (alert === undefined) return { node: nodePatterns(nodeNames, known).join(",") };
+  if (byId.length + nodeNames.length > 1)
+    throw new CommanderError(
+      exitCodes.usage,
+      "silence",
+      `Alert ${alert.id} cannot be combined with other arguments. Specify one alert, or a list of nodes.`,
+    );
+  const { node, kind } = alert;
   return node === null ? { kind } : { node, kind };
 }
 

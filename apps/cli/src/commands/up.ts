@@ -1,4 +1,4 @@
-import { exitCodes } from "@ringrift/program";
+import { exitCodes, listOption } from "@ringrift/program";
 import { type Command, CommanderError, Option } from "commander";
 import { importBeside } from "../beside.ts";
 import { examples } from "../command-line.ts";
@@ -9,6 +9,7 @@ const add = (value: string, others: readonly string[] = []): readonly string[] =
 
 export function addUp(program: Command): void {
   hostVerb(program, "up")
+    .summary("Install or upgrade the services on this host")
     .description(
       "Install or upgrade this host as a server with a local agent, or as a cluster node with --join",
     )
@@ -20,9 +21,13 @@ export function addUp(program: Command): void {
         "Address advertised to other hosts (default: a private address)",
       ).conflicts("join"),
     )
-    .option("--set <key=value>", "Write a setting to the configuration file (repeatable)", add)
     .addOption(
-      new Option(
+      listOption("--set <key=value>", "Write a setting to the configuration file (repeatable)").argParser(
+        add,
+      ),
+    )
+    .addOption(
+      listOption(
         "--archive <file>",
         "Additional release archive to serve to joining hosts (repeatable)",
       ).argParser(add),

@@ -33,7 +33,7 @@ describe("the agent's port", () => {
 
   it("may be taken by the agent itself, and by nobody else", async () => {
     expect(await look({ host, port: port() })).toMatchObject({
-      finding: { state: "failed", text: expect.stringContaining("in use by another program") },
+      finding: { state: "failed", text: expect.stringContaining("in use by another process") },
       agent: null,
     });
     body = JSON.stringify({ node: { id: "gpu-7", role: "agent" } });

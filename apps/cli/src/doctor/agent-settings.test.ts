@@ -24,7 +24,7 @@ describe("the settings of an agent", () => {
       { check: "settings", state: "ok", text: "1 configured, using defaults for the rest" },
     ]);
     expect(look({}).findings).toMatchObject([
-      { state: "ok", text: expect.stringContaining("none is given") },
+      { state: "ok", text: expect.stringContaining("using defaults for all settings") },
     ]);
   });
 
@@ -60,7 +60,9 @@ describe("the settings of an agent", () => {
         text: expect.stringContaining("RINGRIT_NODE_ID"),
         nextStep: "Did you mean RINGRIFT_NODE_ID?",
       }),
-      expect.objectContaining({ text: expect.stringMatching(/mesh\.keys \(mode 644\); run chmod 600/) }),
+      expect.objectContaining({
+        text: expect.stringMatching(/mesh\.keys is accessible to other users \(mode 644\); run chmod 600/),
+      }),
     ]);
   });
 });

@@ -16,13 +16,13 @@ describe("what the doctor found", () => {
     });
     expect(screen.split("\n\n").slice(1)).toEqual([
       [
-        "CHECK          STATE      FOUND",
+        "CHECK          STATE      DETAILS",
         "settings       ● ok       all good",
         "nvidia-smi     ■ failed   is not installed",
         "clock          ▲ warning  is off",
         "ws://a:1/mesh  ○ unknown  was not asked",
       ].join("\n"),
-      "What to do\n  nvidia-smi\n    Install it.\n  clock\n    Set it.",
+      "Recommended actions\n  nvidia-smi\n    Install it.\n  clock\n    Set it.",
       "1 failed, 1 unknown, 1 warning, 1 ok",
     ]);
   });

@@ -14,7 +14,7 @@ it("says of each server whether it can drain nodes, and what to do where it may 
   expect(found.map(({ state, text, nextStep }) => [state, text, nextStep])).toEqual([
     ["ok", "coord-1 has permission to drain nodes in Slurm", undefined],
     ["warning", `coord-2: ${problem}`, "Run sacctmgr."],
-    ["ok", expect.stringContaining("while it leads, RingRift Health only gives advice"), undefined],
+    ["ok", expect.stringContaining("draining is unavailable while it is the leader"), undefined],
   ]);
 });
 
@@ -32,5 +32,5 @@ it("needs one quiet line where no server has a job scheduler, and none where no 
 
 it("does not speak for a server that did not answer", () => {
   const [found] = drainFindings([{ id: "coord-1", schedulers: [] }, null]);
-  expect(found?.text).toMatch(/^coord-1 has no Slurm or Kubernetes/);
+  expect(found?.text).toMatch(/^coord-1 has no access to Slurm or Kubernetes/);
 });

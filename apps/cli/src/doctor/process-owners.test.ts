@@ -21,6 +21,6 @@ it("Whether an agent could say whose work is on the GPUs follows from what this 
   writeFileSync(join(procRoot, "1/environ"), "HOME=/\0");
   expect(checkProcessOwners(procRoot)).toMatchObject({
     state: "ok",
-    text: expect.stringMatching("can read"),
+    text: expect.stringMatching("can attribute"),
   });
 });

@@ -4,6 +4,7 @@ import {
   drainListSchema,
   leaderAnswerSchema,
   nodeDetailSchema,
+  readServerAddress,
   type SchedulerAccess,
   type ServerClock,
 } from "@ringrift/protocol";
@@ -28,7 +29,7 @@ export class ServerPages {
   constructor(server: ServerAddress, http: HttpClient, timeoutMs: number) {
     this.#http = http;
     this.#timeoutMs = timeoutMs;
-    this.#base = server.url.replace(/^ws/, "http");
+    this.#base = readServerAddress(server.url)?.base ?? server.url;
   }
 
   /** Why the server refused `nodeId` just now, from its own status; null where that does not say it. */
@@ -91,6 +92,6 @@ export class ServerPages {
 
   #ask(path: string): ReturnType<HttpClient["ask"]> {
     const signal = AbortSignal.timeout(this.#timeoutMs);
-    return this.#http.ask(new URL(path, this.#base), { method: "GET", signal });
+    return this.#http.ask(new URL(this.#base + path), { method: "GET", signal });
   }
 }

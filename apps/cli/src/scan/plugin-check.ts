@@ -94,3 +94,21 @@ export function scanExitCode(states: readonly SignalState[]): PluginAnswer["exit
   if (states.includes("unknown") || states.length === 0) return 3;
   return 0;
 }
+
+/** Combines the answers for several nodes: the worst state, the first problems, and a count per state. */
+export function worstAnswer(answers: readonly PluginAnswer[]): PluginAnswer {
+  const [first] = answers;
+  if (first !== undefined && answers.length === 1) return first;
+  const withCode = (code: number): readonly PluginAnswer[] =>
+    answers.filter(({ exitCode }) => exitCode === code);
+  const problems = [exitCodes.critical, exitCodes.warning, exitCodes.unknown].flatMap(withCode);
+  const summary = `${answers.length - problems.length} of ${answers.length} nodes OK`;
+  return {
+    exitCode: problems[0]?.exitCode ?? exitCodes.ok,
+    subject: "NODE",
+    text: [summary, ...problems.slice(0, 5).map(({ text }) => text)].join("; "),
+    perfdata: Object.entries(exitCodes)
+      .map(([state, code]) => `${state}=${withCode(code).length}`)
+      .join(" "),
+  };
+}

@@ -7,7 +7,7 @@ const firing: AlertRow = { ...pending, state: "firing" };
 const resolved: AlertRow = { ...pending, state: "resolved" };
 
 it("Each step of a drill is told once, also where several came at the same time", () => {
-  expect(drillSteps(null, pending)).toEqual([expect.stringContaining("The leader has the fault")]);
+  expect(drillSteps(null, pending)).toEqual([expect.stringContaining("The leader received the fault")]);
   expect(drillSteps(pending, pending)).toEqual([]);
   expect(drillSteps(pending, firing)).toEqual(["Alert k3f9 is firing (critical)."]);
   expect(drillSteps(firing, firing)).toEqual([]);
@@ -61,7 +61,7 @@ it("A drill has arrived once one receiver has it, and names those that fail", ()
     drillOutcome({ ...over, told }, [receiver("slack", "works"), receiver("mail", "fails")]),
   ).toMatchObject({
     hasArrived: true,
-    text: expect.stringMatching(/^mail did not take it: 404 Not Found\. Who has/),
+    text: expect.stringMatching(/^Delivery to mail failed: 404 Not Found\. A resolved/),
   });
   expect(drillOutcome(over, [receiver("alertmanager", "works")]).hasArrived).toBe(true);
 });

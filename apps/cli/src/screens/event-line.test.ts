@@ -53,7 +53,7 @@ it.each<[EventOccurrence["name"], Readonly<Record<string, unknown>>, string]>([
   [
     "PIPELINE_PAUSED",
     { reasons: ["nodes_offline:83%", "critical_circuit_open:training"] },
-    "cluster | training gate closed: 83 % of nodes are unhealthy or offline, training failed several times in a row",
+    "cluster | training gate closed: 83% of nodes are unhealthy or offline, training failed several times in a row",
   ],
   ["ALERT_FIRING", alert, "gpu-6 | critical: GPU 5 fell off the bus (alert eg7xkga68w)"],
   [

@@ -42,7 +42,7 @@ it("shows how a host without GPUs is, the checks that did not pass, and what to 
     "CPU     unknown",
     "Memory  12.0 GiB of 16.0 GiB free",
     "",
-    "CHECK       STATE      WHY",
+    "CHECK       STATE      REASON",
     "Kernel log  ○ unknown  it failed to read",
     "",
     "Next steps:",
@@ -63,5 +63,5 @@ it("fits into a narrow terminal", () => {
   vi.stubEnv("COLUMNS", "48");
   const lines = screen(false).split("\n").slice(1, 17);
   expect(lines.filter((line) => line.length > 48)).toEqual([]);
-  expect(lines).toContain("laptop yet.");
+  expect(lines).toContain("laptop.");
 });

@@ -47,7 +47,7 @@ const others = Array.from({ length: 15 }, (_, number) => rank(number));
 const detail: JobDetail = {
   schema: "ringrift.job/1",
   job: row,
-  headline: { tone: "critical", title: "Stuck for 3 min: rank 15 is stopped", more: ["15 ranks wait"] },
+  headline: { tone: "critical", title: "Stuck for 3 min: rank 15 is stopped", more: ["15 ranks waiting"] },
   ranks: [rank(15, odd), ...others],
   points: [],
   checkpoints: [],
@@ -81,25 +81,25 @@ beforeEach(() => {
 describe("the screen of one job", () => {
   it("says what holds the job up, what happened in which order, and what to do", () => {
     expect(jobDetailScreen(detail, false)).toBe(`■ job 4711 (llama-sft): Stuck for 3 min: rank 15 is stopped
-  15 ranks wait
+  15 ranks waiting
   user anna, 16 GPUs on 2 nodes, started 2 h ago
 
-RANK         NODE     GPU  STEP   GPU LOAD  ACTIVITY
-■ rank 15    gpu-2    7    18204  0 %       loading data for 3 min, stopped
-● 15 others  2 nodes       18204  100 %     waiting for other ranks
+RANK         NODE     GPU  STEP   GPU UTIL  ACTIVITY
+■ rank 15    gpu-2    7    18204  0%        loading data for 3 min, stopped
+● 15 others  2 nodes       18204  100%      waiting for other ranks
 
 gpu-1 ●●●●●●●●   gpu-2 ●●●●●●●■
 
-WHEN        NODE   WHAT HAPPENED
+TIME        NODE   EVENT
 21 min ago         checkpoint at step 18000
-10 min ago  gpu-2  ▲ /data is slow, over after 7 min
+10 min ago  gpu-2  ▲ /data is slow, resolved after 7 min
 3 min ago          last step: 18204
 3 min ago   gpu-2  ■ /data hangs
 
 Resume the process on gpu-2.
   $ kill -CONT 23015
 
-known from the trainer's status file`);
+Sources: the trainer's status file`);
   });
 
   it("says what is known of a job without steps, and the lines for its script without a prompt", () => {

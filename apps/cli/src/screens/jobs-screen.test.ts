@@ -70,7 +70,7 @@ describe("the screen of the jobs", () => {
     const jobs = [row({ progress }), row({ progress: { ...progress, motion: "moving", heldUpBy: null } })];
     expect(screen(jobs).slice(1)).toEqual([
       "job 88121 | llama | alice | ■ stuck | 18204 | 0 | 1.94 | 8 | 8.0 GiB | gpu-1 | 2 h ago | rank 3 on gpu-1 is stopped",
-      "job 88121 | llama | alice | ● moving | 18204 | 0 | 1.94 | 8 | 8.0 GiB | gpu-1 | 2 h ago",
+      "job 88121 | llama | alice | ● training | 18204 | 0 | 1.94 | 8 | 8.0 GiB | gpu-1 | 2 h ago",
     ]);
     vi.stubEnv("COLUMNS", "80");
     const narrow = screen(jobs);
@@ -84,7 +84,7 @@ describe("the screen of the jobs", () => {
       "",
       "and 3 more",
       "",
-      "unknown | the jobs of a, b, c, d, e and 1 more nodes",
+      "unknown | jobs on a, b, c, d, e and 1 more nodes",
     ]);
     expect(screen([])).toEqual(["No jobs found."]);
   });

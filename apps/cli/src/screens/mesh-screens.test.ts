@@ -57,7 +57,7 @@ describe("the screen of the members", () => {
       mesh,
     });
     expect(screen).toMatch(/gpu-1 +agent +■ down +9 s ago +heartbeats stopped +server-1, server-2 +1\.2/);
-    expect(screen).toMatch(/server-2 +dialled .* nobody +1\.7 +1, 2 needed/);
+    expect(screen).toMatch(/server-2 +outbound .* none +1\.7 +1, 2 required/);
     expect(screen).toContain("Connections rejected since startup: key 2");
     expect(screen).toMatch(/key +10\.0\.0\.9 +\? +old +5 s ago/);
   });
@@ -71,9 +71,9 @@ describe("the screen of the leader", () => {
   };
 
   it("says how new what the servers agreed on is, and when that is not confirmed", () => {
-    expect(screen({ stamp: "2.57", confirmed: true })).toMatch(/^agreed +2\.57 is the newest$/m);
-    expect(screen({ stamp: "2.57", confirmed: false })).toMatch(/^agreed +2\.57 .*not confirmed/m);
-    expect(screen({ stamp: "0.0", confirmed: true })).toMatch(/^agreed +none yet$/m);
+    expect(screen({ stamp: "2.57", confirmed: true })).toMatch(/^replicated +2\.57 \(up to date\)$/m);
+    expect(screen({ stamp: "2.57", confirmed: false })).toMatch(/^replicated +2\.57 .*unconfirmed/m);
+    expect(screen({ stamp: "0.0", confirmed: true })).toMatch(/^replicated +empty$/m);
     for (const untold of [null, undefined]) expect(screen(untold)).not.toContain("agreed");
   });
 });

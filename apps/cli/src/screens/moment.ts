@@ -1,16 +1,39 @@
 // core: pure
-import { readSpan, spanText } from "@ringrift/protocol";
+import { readSpan } from "@ringrift/protocol";
 
-/** What {@link readMoment} takes, for messages. */
-export const momentText: string = `${spanText}, or a date such as 2026-12-17T03:00Z`;
+/** Describes the input of {@link readMoment}, for messages. */
+export const momentText =
+  "a duration such as 1h30m, or a date such as 2026-12-17T03:00 (local time unless a zone is given)";
 
-/** Seconds since 1970 of a moment, or of a span before `now`; null for any other text. A moment without a zone is in local time. */
-export function readMoment(text: string, now: number): number | null {
-  const span = readSpan(text);
-  if (span !== null) return now - span;
-  // The screens print "2026-12-17 03:00 UTC"; people copy that.
-  const moment = text.trim().replace(/ ?UTC$/, "Z");
-  if (!/^\d{4}-\d\d-\d\d([T ]\d\d:\d\d(:\d\d(\.\d+)?)?(Z|[+-]\d\d:?\d\d)?)?$/.test(moment)) return null;
-  const at = Date.parse(moment.replace(" ", "T")) / 1000;
-  return Number.isFinite(at) ? at : null;
+const datePattern =
+  /^(\d{4})-(\d\d?)-(\d\d?)(?:(?:t|\s+)(\d\d?):(\d\d)(?::(\d\d)(\.\d+)?)?(?:\s*(?:utc|gmt)?([+-](?:0\d|1[0-4]))(?::?([0-5]\d))?$)?)?\s*(z|utc|gmt)?$/;
+
+/**
+ * Parses a date or a relative time into Unix seconds; null if it is invalid or does not exist.
+ *
+ * @param direction Whether a plain duration counts back from `now` or forward.
+ */
+export function readMoment(text: string, now: number, direction: -1 | 1 = -1): number | null {
+  const word = text.trim().toLowerCase();
+  if (word === "now") return now;
+  const day = ["yesterday", "today", "tomorrow"].indexOf(word);
+  if (day >= 0) return new Date(now * 1000).setHours(24 * (day - 1), 0, 0, 0) / 1000;
+  const span = readSpan(text.trim().replace(direction < 0 ? /^-|\sago$/i : /^(\+|in\s)/i, ""));
+  return span === null ? readDate(word) : now + direction * span;
+}
+
+function readDate(text: string): number | null {
+  const match = datePattern.exec(text);
+  if (match === null) return null;
+  const [, year, ...fields] = match;
+  const [month, day, hour, minute, second] = fields.map((field = "0") => field.padStart(2, "0"));
+  const [fraction = "0", zoneHours, zoneMinutes = "00", utc] = fields.slice(5);
+  const clock = `${year}-${month}-${day}T${hour}:${minute}:${second}`;
+  // Date rolls February 30 over into March.
+  if (new Date(`${clock}Z`).toJSON()?.startsWith(clock) !== true) return null;
+  const isLocal = zoneHours === undefined && utc === undefined;
+  const date = new Date(isLocal ? clock : `${clock}${zoneHours ?? "+00"}:${zoneMinutes}`);
+  // It also shifts a time that daylight saving skips.
+  if (isLocal && fields[2] !== undefined && !date.toTimeString().startsWith(`${hour}:${minute}`)) return null;
+  return date.getTime() / 1000 + Number(fraction);
 }

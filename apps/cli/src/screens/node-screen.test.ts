@@ -58,7 +58,9 @@ describe("the screen of a node", () => {
   it("says that a node is drained, also of a healthy one", () => {
     const drain = drainOf("gpu-7", { jobs: 0, jobIds: [] });
     const [, , text] = screenOf({ node: { ...node, state: "healthy" }, drain }, false).split("\n");
-    expect(text).toBe("Drained by anna in Slurm at 2027-01-15 08:00 UTC: new fans. No jobs are running on it.");
+    expect(text).toBe(
+      "Drained by anna in Slurm at 2027-01-15 08:00 UTC: new fans. No jobs are running on it.",
+    );
   });
 
   it("warns that the scheduler can still use an unhealthy node, only if the scheduler reported it", () => {
@@ -85,14 +87,14 @@ describe("the screen of a node", () => {
   it("leaves out all checks of a node that does not answer", () => {
     const screen = nodeScreen({ ...node, link: "down" }, false);
     expect(screen).not.toMatch(/^xid/m);
-    expect(screen).toMatch(/ checks without a new result: add --all to see them$/);
+    expect(screen).toMatch(/ checks with no recent results hidden \(use --all to show\)$/);
   });
 
   it("leaves out the checks that found nothing, and says how to see them", () => {
     const screen = nodeScreen(node, false);
     expect(screen).toMatch(/^xid +▲ degraded/m);
     expect(screen).not.toContain("cpu");
-    expect(screen).toMatch(/\n\nand 2 checks without a finding: add --all to see them$/);
+    expect(screen).toMatch(/\n\n2 checks with no findings hidden \(use --all to show\)$/);
   });
 
   it("lists the processes on its GPUs with whose they are", () => {

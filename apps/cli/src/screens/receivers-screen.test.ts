@@ -33,17 +33,17 @@ it("The list of receivers says who gets what, and which ones fail", () => {
     waiting: 2,
   };
   const screen = receiversScreen(list(slack, night));
-  expect(screen).toContain("● works");
+  expect(screen).toContain("● working");
   expect(screen).toContain(
-    "critical alerts and warnings, no warnings 22:00-07:00 Europe/Berlin, reminders every 4 h",
+    "critical alerts and warnings, quiet hours 22:00-07:00 Europe/Berlin, reminders every 4 h",
   );
-  expect(screen).toContain("■ fails, 2 messages wait");
+  expect(screen).toContain("■ failing, 2 notifications queued");
   expect(screen).toMatch(/\n\nnight: events.pagerduty.com answered 400 invalid key\nGet a new key\.$/);
 });
 
 it("Without a receiver, the list says how to add one", () => {
   expect(receiversScreen(list())).toMatch(
-    /^No messages about alerts are sent yet\. Add a receiver:\n {2}ringrift notify add slack URL/,
+    /^No notification receivers configured\. To add one:\n {2}ringrift notify add slack URL/,
   );
 });
 
@@ -59,6 +59,6 @@ it("A test message shows what the receiver answered, without its control charact
     "● Test notification delivered to slack in 12 ms: 200 ok. Sent by coord-1.",
   );
   expect(receiverTestText({ ...test, ok: false, answer: "404 \u001b[2Jgone" })).toMatch(
-    /^■ slack did not take the test message: 404 \P{Cc}*gone\. coord-1 sent it\.$/u,
+    /^■ Test notification to slack failed: 404 \P{Cc}*gone\. Sent by coord-1\.$/u,
   );
 });

@@ -43,11 +43,11 @@ describe("the screen of resources", () => {
       gpus: 8,
       reason: "8 GPUs unused",
     }));
-    expect(resourcesScreen(list({ idleNodes }), false)).toContain("n7 and 22 more: nobody uses its 8 GPUs");
-    expect(resourcesScreen(list({ idleNodes }), true)).toContain("n29: nobody uses its 8 GPUs");
+    expect(resourcesScreen(list({ idleNodes }), false)).toContain("n7 and 22 more: 8 GPUs unused");
+    expect(resourcesScreen(list({ idleNodes }), true)).toContain("n29: 8 GPUs unused");
   });
 
   it("says so where no node is known", () => {
-    expect(resourcesScreen(list({ groups: [] }), false)).toBe("No members.");
+    expect(resourcesScreen(list({ groups: [] }), false)).toBe("No nodes found.");
   });
 });

@@ -6,8 +6,8 @@ const rows = [
   { id: 2, isBad: false, nodes: ["a"] },
   { id: 3, isBad: true, nodes: ["c"] },
 ];
-const shown = (filter: RowFilter) => {
-  const { rows: kept, more } = filterRows(rows, filter, (row) => row);
+const shown = (filter: RowFilter, selected?: ReadonlySet<string>) => {
+  const { rows: kept, more } = filterRows(rows, { ...filter, selected }, (row) => row);
   return [kept.map(({ id }) => id), more];
 };
 
@@ -15,7 +15,7 @@ describe("a long list", () => {
   it("shows the rows that were asked for, in their order, and counts those past the limit", () => {
     expect(shown({})).toEqual([[1, 2, 3], 0]);
     expect(shown({ bad: true })).toEqual([[1, 3], 0]);
-    expect(shown({ node: "a" })).toEqual([[1, 2], 0]);
+    expect(shown({}, new Set(["a"]))).toEqual([[1, 2], 0]);
     expect(shown({ bad: true, limit: 1 })).toEqual([[1], 1]);
   });
 
@@ -25,7 +25,7 @@ describe("a long list", () => {
   });
 
   it("names a node of which nothing is known unless another one was asked for", () => {
-    expect(filterNodes(["x", "y"], {})).toEqual(["x", "y"]);
-    expect(filterNodes(["x", "y"], { node: "y" })).toEqual(["y"]);
+    expect(filterNodes(["x", "y"], undefined)).toEqual(["x", "y"]);
+    expect(filterNodes(["x", "y"], new Set(["y"]))).toEqual(["y"]);
   });
 });

@@ -1,3 +1,4 @@
+import { listOption } from "@ringrift/program";
 import { type Command, Option } from "commander";
 import { readLimit } from "../option-value.ts";
 
@@ -21,24 +22,31 @@ export interface RowFacts {
 export function addRowFilter(command: Command, bad = "Show only entries with a fault"): Command {
   return command
     .option("--bad", bad)
-    .option("--node <id>", "Filter by node list, such as gpu-[01-04]")
+    .addOption(listOption("--node <nodes>", "Filter by node list, such as gpu-[01-04]"))
     .addOption(new Option("--limit <count>", "Maximum number of rows").argParser((text) => readLimit(text)));
 }
 
 /** Of the nodes of which nothing is known, those that were asked for. */
-export function filterNodes(nodes: readonly string[], { node }: RowFilter): readonly string[] {
-  return node === undefined ? nodes : nodes.filter((id) => id === node);
+export function filterNodes(
+  nodes: readonly string[],
+  selected: ReadonlySet<string> | undefined,
+): readonly string[] {
+  return nodes.filter((id) => selected?.has(id) ?? true);
 }
 
 /** The rows to show, and how many more there are past the limit. */
 export function filterRows<Row>(
   rows: readonly Row[],
-  { bad, node, limit = Number.POSITIVE_INFINITY }: RowFilter,
+  {
+    bad,
+    selected,
+    limit = Number.POSITIVE_INFINITY,
+  }: RowFilter & { readonly selected: ReadonlySet<string> | undefined },
   factsOf: (row: Row) => RowFacts,
 ): { readonly rows: readonly Row[]; readonly more: number } {
   const wanted = rows.filter((row) => {
     const { isBad, nodes } = factsOf(row);
-    return (bad !== true || isBad) && (node === undefined || nodes.includes(node));
+    return (bad !== true || isBad) && (selected === undefined || nodes.some((id) => selected.has(id)));
   });
   return { rows: wanted.slice(0, limit), more: Math.max(0, wanted.length - limit) };
 }

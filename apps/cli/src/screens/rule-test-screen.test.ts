@@ -22,15 +22,15 @@ it("The screen of a tested rule has the number of alerts first, then the nodes",
   expect(ruleTestScreen(test)).toBe(`hot_gpu: gpu_temperature_celsius > 85 for 10m
 In the last 7 days: 3 alerts on 2 nodes, 2.5 h in total.
 
-NODE   ALERTS  FIRED FOR  LAST
-gpu-1  2       2 h        2027-01-15 07:43 UTC
-gpu-2  1       30 min     2027-01-15 05:13 UTC
+NODE   ALERTS  DURATION  LAST
+gpu-1  2       2 h       2027-01-15 07:43 UTC
+gpu-2  1       30 min    2027-01-15 05:13 UTC
 
 Evaluated on 1-minute averages.`);
 });
 
 it("A rule that would have raised no alert has one line for it", () => {
-  expect(ruleTestScreen({ ...test, alerts: 0, nodes: [], note: "" })).toContain("7 days: no alert.");
+  expect(ruleTestScreen({ ...test, alerts: 0, nodes: [], note: "" })).toContain("7 days: no alerts.");
 });
 
 it("What the history does not keep is a question for Prometheus", () => {
@@ -40,6 +40,6 @@ it("What the history does not keep is a question for Prometheus", () => {
     prometheus: "sum(x)",
     note: "This metric is not stored in the history.",
   });
-  expect(screen).toContain("This metric is not stored in the history. Ask Prometheus");
+  expect(screen).toContain("This metric is not stored in the history. Use this Prometheus query");
   expect(screen).toContain("\n  sum(x)");
 });

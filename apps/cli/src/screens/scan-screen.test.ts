@@ -85,7 +85,7 @@ describe("the screen of a scan", () => {
       "gpus    8 x NVIDIA H100 80GB HBM3, driver 590.48.01",
     ]);
     expect(scanScreen({ host: "a", machine: {}, checks, faults }).split("\n\n")[1]).toBe(
-      "host    a\ngpus    not known",
+      "host    a\ngpus    unknown",
     );
     expect(scanScreen({ host: "a", machine: { gpus: [] }, checks, faults })).toContain("gpus    none");
   });
@@ -93,19 +93,19 @@ describe("the screen of a scan", () => {
 
 describe("a table", () => {
   it("wraps its last column at the screen's edge, under itself", () => {
-    const lines = table(["A", "WHY"], [["x", "one two three four five six seven eight"]], 30).split("\n");
-    expect(lines).toEqual(["A  WHY", "x  one two three four five six", "   seven eight"]);
+    const lines = table(["A", "REASON"], [["x", "one two three four five six seven eight"]], 30).split("\n");
+    expect(lines).toEqual(["A  REASON", "x  one two three four five six", "   seven eight"]);
   });
 
   it("keeps lines whole where there is no screen, and cuts words that no line holds", () => {
-    expect(table(["A", "WHY"], [["x", "y".repeat(200)]]).split("\n")).toHaveLength(2);
-    const cut = table(["A", "WHY"], [["x", "y".repeat(60)]], 30).split("\n");
+    expect(table(["A", "REASON"], [["x", "y".repeat(200)]]).split("\n")).toHaveLength(2);
+    const cut = table(["A", "REASON"], [["x", "y".repeat(60)]], 30).split("\n");
     expect(cut.slice(1).map((line) => line.length)).toEqual([30, 30, 9]);
     expect(wrap("a bb", 4, 30)).toBe("    a bb");
   });
 
   it("leaves a last column that would be too narrow a readable width", () => {
-    const lines = table(["A", "WHY"], [["x".repeat(40), "one two three four five six"]], 20).split("\n");
+    const lines = table(["A", "REASON"], [["x".repeat(40), "one two three four five six"]], 20).split("\n");
     expect(lines[2]).toBe(`${" ".repeat(42)}six`);
   });
 });

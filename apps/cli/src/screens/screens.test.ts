@@ -25,7 +25,7 @@ describe("the table of nodes", () => {
   it("says of a healthy node that it is drained, by whom, and what still runs on it", () => {
     const table = nodesTable([node("gpu-1"), node("gpu-2")], { drains: [drainOf("gpu-2")] });
     expect(table).toMatch(
-      /^gpu-2 .*● healthy .*Drained by anna in Slurm at .*: new fans\. Job 88121 runs on\.$/m,
+      /^gpu-2 .*● healthy .*Drained by anna in Slurm at .*: new fans\. Job 88121 is still running\.$/m,
     );
     expect(table.match(/Drained/g)).toHaveLength(1);
   });

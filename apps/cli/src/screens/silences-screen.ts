@@ -20,15 +20,17 @@ export function silencesScreen({ silences, timestamp }: SilenceList): string {
 
 /** What a new silence does, until when, and how to end it. */
 export function newSilenceText({ silences, timestamp }: SilenceList): string {
-  return silences
-    .map(({ id, at, until, alerts, ...what }) =>
-      [
-        `Silenced ${at > timestamp ? `from ${dateTime(at)}` : `for ${durationText(until - timestamp)}`}, until ${dateTime(until)}: ${silenceText(what)}.`,
-        alerts === 0
-          ? "No open alerts match. The silence applies to new alerts."
-          : `Matches ${alerts} open ${alerts === 1 ? "alert" : "alerts"}.`,
-        `To expire it early: ringrift unsilence ${shellWord(id)}`,
-      ].join("\n"),
-    )
-    .join("\n");
+  const [first] = silences;
+  if (first === undefined) return "The silence is not active. List silences with: ringrift silences";
+  // A long node list is stored as several silences that differ only in their nodes.
+  const { at, until } = first;
+  const what = { ...first, node: first.node && silences.map(({ node }) => node).join(",") };
+  const alerts = silences.reduce((sum, each) => sum + each.alerts, 0);
+  return [
+    `Silenced ${at > timestamp ? `from ${dateTime(at)}` : `for ${durationText(until - timestamp)}`}, until ${dateTime(until)}: ${silenceText(what)}.`,
+    alerts === 0
+      ? "No open alerts match. The silence applies to new alerts."
+      : `Matches ${alerts} open ${alerts === 1 ? "alert" : "alerts"}.`,
+    `To expire it early: ringrift unsilence ${silences.map(({ id }) => shellWord(id)).join(" ")}`,
+  ].join("\n");
 }

@@ -14,11 +14,11 @@ describe("the screen of the status", () => {
     node("gpu-4", { faults: [fault("critical", "silence", 2880)] }),
     node("gpu-5", { faults: [fault("info", "a fault that is not confirmed")] }),
   ];
-  const headline = { severity: "critical", title: "2 of 4 nodes need you", text: "" } as const;
+  const headline = { severity: "critical", title: "2 of 4 nodes need attention", text: "" } as const;
 
   it("begins with who needs a person, since when and what to do, the worst first, and shows no other node", () => {
     const lines = screen({ headline, nodes }).split("\n");
-    expect(lines[0]).toMatch(/^■ 2 of 4 nodes need you {3}prod, \d\d:\d\d, asked coord-2$/);
+    expect(lines[0]).toMatch(/^■ 2 of 4 nodes need attention {3}prod, \d\d:\d\d, via coord-2$/);
     expect(lines.slice(1)).toEqual([
       "",
       "■ gpu-4  silence, 48 min",
@@ -46,7 +46,7 @@ describe("the screen of the status", () => {
     });
     expect(text).toMatch(/^▲ 2 of 4 nodes are usable/);
     expect(text).toContain("■ gpu-1  a lost GPU, new, 4 s\n         Mend a lost GPU.\n");
-    expect(text).toMatch(/ gpu-2 {2}back for 20 s, being watched \(was: a lost GPU\)\n(?! +Mend)/);
+    expect(text).toMatch(/ gpu-2 {2}recovering, clear for 20 s \(was: a lost GPU\)\n(?! +Mend)/);
   });
 
   it("leads to the job where a job is the worst", () => {
@@ -64,7 +64,7 @@ describe("the screen of the status", () => {
 
   it("counts no nodes where there are none", () => {
     const counts = { total: 0, takeWork: 0, unknown: 0, gpus: 0, usableGpus: 0 };
-    expect(screen({ counts })).toMatch(/asked coord-2\n\nquorum 3 of 3/);
+    expect(screen({ counts })).toMatch(/via coord-2\n\nquorum 3 of 3/);
   });
 
   it("names the jobs that a fault hit", () => {
@@ -81,12 +81,12 @@ describe("the screen of the status", () => {
   it("shows every node, and how the score is calculated, when it is asked to", () => {
     const text = screen({ nodes }, [], true);
     expect(text).toMatch(/^gpu-1 +agent/m);
-    expect(text).toContain("100 x 25 %  all is well");
+    expect(text).toContain("100 x 25%  all is well");
   });
 
   it("names the servers that did not answer", () => {
     expect(screen({}, ["http://10.0.0.1:8790", "http://10.0.0.3:8790"])).toContain(
-      "asked coord-2 (10.0.0.1:8790, 10.0.0.3:8790 do not answer)",
+      "via coord-2 (10.0.0.1:8790, 10.0.0.3:8790 unreachable)",
     );
   });
 
@@ -96,15 +96,15 @@ describe("the screen of the status", () => {
       state: "paused",
       text: "Training is paused: a reason.",
     } as const;
-    const text = screen({ faults: [fault("warning", "2 nodes never came")], pipeline });
-    expect(text).toMatch(/^▲ cluster {2}2 nodes never came$/m);
+    const text = screen({ faults: [fault("warning", "2 nodes never started")], pipeline });
+    expect(text).toMatch(/^▲ cluster {2}2 nodes never started$/m);
     expect(text).toMatch(/training is paused\n.*\nTraining is paused: a reason\.$/m);
     expect(screen({ pipeline: { ...pipeline, unasked: true } })).not.toContain("paused");
   });
 
   it("names the nodes that a fault of the cluster is about", () => {
-    const faults = [{ ...fault("warning", "2 servers do not answer"), evidence: "coord-1, coord-3" }];
-    expect(screen({ faults })).toMatch(/2 servers do not answer\n +coord-1, coord-3\n +Mend/);
+    const faults = [{ ...fault("warning", "2 servers are unreachable"), evidence: "coord-1, coord-3" }];
+    expect(screen({ faults })).toMatch(/2 servers are unreachable\n +coord-1, coord-3\n +Mend/);
   });
 
   it("shows the same fault of several nodes once, with a command for all of them", () => {
@@ -131,11 +131,11 @@ describe("the screen of the status", () => {
     const one = screen({ nodes: nodes.slice(0, 1), drains: [drainOf("a")] });
     expect(one.split("\n").slice(3, 6)).toEqual([
       "     Drain the node.",
-      "     Drained by anna in Slurm at 2027-01-15 08:00 UTC: new fans. Job 88121 runs on.",
+      "     Drained by anna in Slurm at 2027-01-15 08:00 UTC: new fans. Job 88121 is still running.",
       "",
     ]);
     const both = screen({ nodes, drains: [drainOf("a")] });
-    expect(both).toContain("1 of them is drained. 1 job runs on.");
+    expect(both).toContain("1 of them is drained. 1 job is still running.");
     expect(both).toContain("scontrol update nodename=b state=drain");
   });
 

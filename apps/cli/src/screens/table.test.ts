@@ -15,10 +15,10 @@ it("gives each node a line of its own where long names leave no room for the las
     ["a-node-with-a-long-name", "1", "it is hot too, and slow"],
     ["b", "0", ""],
   ];
-  expect(table(["NODE", "GPU", "WHY"], rows, 60)).toMatch(/^a-node-with-a-long-name {2}0 {4}it is hot$/m);
-  expect(table(["NODE", "GPU", "WHY"], rows, 40).split("\n")).toEqual([
+  expect(table(["NODE", "GPU", "REASON"], rows, 60)).toMatch(/^a-node-with-a-long-name {2}0 {4}it is hot$/m);
+  expect(table(["NODE", "GPU", "REASON"], rows, 40).split("\n")).toEqual([
     "NODE",
-    "  GPU  WHY",
+    "  GPU  REASON",
     "a-node-with-a-long-name",
     "  0    it is hot",
     "  1    it is hot too, and slow",

@@ -45,7 +45,7 @@ const nodes = [
   }),
 ];
 const gpus = [gpu("gpu-1", 0), gpu("gpu-1", 1), gpu("gpu-2", 0, { utilizationRatio: 0.9 }), gpu("gpu-4", 0)];
-const headline = { severity: "critical", title: "2 of 4 nodes need you", text: "" } as const;
+const headline = { severity: "critical", title: "2 of 4 nodes need attention", text: "" } as const;
 
 /** Somebody who looks at the screen and types. */
 class Operator {
@@ -95,13 +95,13 @@ describe("ringrift top", () => {
     const lines = new Operator().hear().lines(now + 3);
     expect(lines).toHaveLength(24);
     expect(lines.slice(0, 11)).toEqual([
-      "■ 2 of 4 nodes need you   prod, asked coord-2, 3 s old",
+      "■ 2 of 4 nodes need attention   prod, via coord-2, 3 s old",
       "",
       "■ gpu-4  a lost GPU, 48 min, job 7 ended",
       "    Mend a lost GPU.",
       "▲ gpu-3  a warm GPU, 2 min",
       "",
-      "  STATE        NODE   GPUS  LOAD  TEMP  MEM  POWER  FAULT OR JOB",
+      "  STATE        NODE   GPUS  UTIL  TEMP  MEM  POWER  FAULT OR JOB",
       "> ■ unhealthy  gpu-4  1/2    50%  50°C  25%  0.7kW  a lost GPU",
       "  ▲ degraded   gpu-3  ?        ?     ?    ?      ?  a warm GPU",
       "  ● healthy    gpu-1  2/2    50%  51°C  25%  1.4kW  job 88121",
@@ -128,7 +128,7 @@ describe("ringrift top", () => {
       "■ a lost GPU, for 48 min",
       "  Mend a lost GPU.",
       "",
-      "GPU  LOAD              TEMP  MEMORY      POWER  JOB OR FAULT",
+      "GPU  UTIL              TEMP  MEMORY      POWER  JOB OR FAULT",
       "  0  █████·····  50%   50°C   20/80 GiB   700W  job 88121 (alice)",
     ]);
     expect(operator.type(back).table()).toHaveLength(4);
@@ -182,11 +182,11 @@ describe("ringrift top", () => {
       .hearNothing(now + 10)
       .hearNothing(now + 40);
     expect(operator.lines(now + 70).slice(0, 2)).toEqual([
-      "■ Servers unreachable for 60 s   prod, asked coord-2, 70 s old",
-      "Before that: 2 of 4 nodes need you. Connection refused.",
+      "■ Servers unreachable for 60 s   prod, via coord-2, 70 s old",
+      "Last known status: 2 of 4 nodes need attention. Connection refused.",
     ]);
     expect(operator.table()).toHaveLength(4);
-    expect(operator.hear().lines()[0]).toMatch(/^■ 2 of 4 nodes need you/);
+    expect(operator.hear().lines()[0]).toMatch(/^■ 2 of 4 nodes need attention/);
   });
 
   it("says why there is no cluster view yet", () => {

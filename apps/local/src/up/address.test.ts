@@ -50,7 +50,7 @@ it("asks where no other host could reach a private address", () => {
       nextStep: expect.stringMatching(/--address 127\.0\.0\.1\n.*--address 203\.0\.113\.5$/),
     }),
   );
-  expect(() => chooseAddress(host())).toThrow("no address in any network");
+  expect(() => chooseAddress(host())).toThrow("no network address");
 });
 
 it.each([
@@ -70,7 +70,7 @@ it.each([
 
 it("refuses a private address of another host", () => {
   expect(() => chooseAddress(host("eth0 10.0.0.1"), { name: "10.0.0.2", addresses: ["10.0.0.2"] })).toThrow(
-    "not an address of this host",
+    "not a local address",
   );
 });
 

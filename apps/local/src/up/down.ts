@@ -2,7 +2,7 @@ import { existsSync, lstatSync, readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { learntServers, loadConfig, type NodeAgentConfig } from "@ringrift/config";
 import { RingRiftError, shellWord } from "@ringrift/protocol";
-import { Changes, isThere, textOf } from "./changes.ts";
+import { Changes, isThere } from "./changes.ts";
 import { configOf } from "./configs.ts";
 import { lockHost } from "./lock.ts";
 import { runningDaemons, whatIsMissing } from "./own-programs.ts";
@@ -23,7 +23,7 @@ import {
   unitFile,
   unitWithDaemons,
 } from "./services.ts";
-import { valuesIn } from "./settings-text.ts";
+import { readSettingsText, valuesIn } from "./settings-text.ts";
 
 interface DownOptions {
   readonly data?: boolean;
@@ -84,7 +84,7 @@ function clusterNotes(
 /** The name of this host's server; null where the list does not have it. */
 function listedServer(servers: readonly string[], places: Places): string | null {
   try {
-    const settings = textOf(places.settings) ?? "";
+    const settings = readSettingsText(places.settings) ?? "";
     const { nodeId, port } = configOf("health-server", { settings }, places, {
       only: ["nodeId", "healthServerPort"],
     });

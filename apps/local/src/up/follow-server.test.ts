@@ -15,10 +15,10 @@ it("fetches another build from a server that has its archive", () => {
 });
 
 it.each([
-  [[offer("a", "new"), offer("b", "old")], /differ.*a has .*new.*b has .*old/],
+  [[offer("a", "new"), offer("b", "old")], /differ.*a runs .*new.*b runs .*old/],
   [[offer("a", "new", "")], /an archive for x64/],
   [[nothing], /an archive for x64/],
-  [[], /No server said/],
+  [[], /No server reported/],
 ])("keeps its version, and says why", (offers, words) => {
   expect(chooseOffer(offers, "old", "x64")).toEqual([expect.stringMatching(words)]);
 });

@@ -24,7 +24,7 @@ it.each(["10.0.0.1", "10.0.0.1:8790/", "http://10.0.0.1:8790/nodes", "a=ws://10.
 it("says which archives the server lacks, and prints no line that could fetch nothing", () => {
   const lines = (script: string | null): string =>
     invitationLines(invite(new URL("http://a:8790"), token, script), script, "up").join("\n");
-  expect(lines(null)).toMatch(/install RingRift there[\s\S]*no archive for x64 or arm64/);
+  expect(lines(null)).toMatch(/install RingRift on it[\s\S]*no archive for x64 or arm64/);
   expect(lines(null)).not.toContain("curl");
   expect(lines("sum_x64='1'\nsum_arm64=''\n")).toMatch(/curl[\s\S]*no archive for arm64\./);
   expect(lines("sum_x64='1'\nsum_arm64='2'\n")).not.toContain("no archive");

@@ -1,7 +1,6 @@
-import { isIPv6 } from "node:net";
 import { connectionFault } from "@ringrift/http-client";
 import { askToJoin, type Keyring } from "@ringrift/mesh";
-import { RingRiftError } from "@ringrift/protocol";
+import { RingRiftError, readServerAddress } from "@ringrift/protocol";
 import { z } from "zod";
 import { askOwn } from "../ask-own.ts";
 
@@ -20,20 +19,13 @@ export type Welcome = z.output<typeof serverFacts> & { readonly keys: string | n
 
 /** The address of a server's pages, from `10.0.0.1`, `name:9000`, that of its page or that of its mesh. @throws RingRiftError */
 export function serverUrl(text: string): URL {
-  const plain = text
-    .trim()
-    .replace(/^[\w.-]+=/, "")
-    .replace(/^ws/, (found, _, all) => (/^wss?:\/\//.test(all) ? "http" : found));
-  const host = isIPv6(plain) ? `[${plain}]` : plain;
-  const full = host.includes("://")
-    ? host
-    : `http://${/:\d+\/?$/.test(host) ? host : `${host.replace(/\/$/, "")}:8790`}`;
-  if (!URL.canParse(full) || !/^https?:/.test(full))
+  const address = readServerAddress(text);
+  if (address === null)
     throw new RingRiftError(`Invalid server address "${text}".`, {
       code: "ADDRESS_NOT_REACHABLE",
       nextStep: "Specify a host, host:port or URL, such as 10.0.0.1:8790.",
     });
-  return new URL(new URL(full).origin);
+  return new URL(`${address.base}/`);
 }
 
 /** @throws RingRiftError `SERVER_UNREACHABLE`, `SERVER_DENIED` with the server's reason, `SERVER_ANSWER_BAD`, and as `askToJoin` */
@@ -43,7 +35,7 @@ export async function callServer(
   held: { readonly token?: string | undefined; readonly keyring?: Keyring | undefined },
 ): Promise<Welcome> {
   const joining = askToJoin(nodeId, held, Date.now());
-  const { text } = await askOwn(new URL("/v1/join", server).href, limitMs, joining.call).catch(
+  const { text } = await askOwn(new URL("v1/join", server).href, limitMs, joining.call).catch(
     (cause: unknown) => {
       const { fault, reason } = connectionFault(cause);
       throw new RingRiftError(

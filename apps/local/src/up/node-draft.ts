@@ -21,9 +21,7 @@ export async function nodeDraft(
   const oldServers =
     keyring === undefined
       ? []
-      : [...presentServers(settings, places), ...entriesOf(present.servers)].map(
-          (each) => serverUrl(each).host,
-        );
+      : [...presentServers(settings, places), ...entriesOf(present)].map((each) => serverUrl(each).host);
   const isMember = oldServers.includes(server.host);
   if (token === undefined && !isMember)
     throw new RingRiftError("--join requires --token.", {
@@ -77,7 +75,7 @@ export async function nodeDraft(
 /** A lone server may know itself by an address that is of no use here. */
 function serversOf({ servers }: Welcome, asked: URL): readonly string[] {
   const isLone = servers.length === 1 || servers.some((each) => isLoopbackAddress(serverUrl(each).hostname));
-  return isLone ? [`${asked.origin.replace(/^http/, "ws")}/mesh`] : servers;
+  return isLone ? [`${asked.origin.replace(/^http/, "ws")}${asked.pathname}mesh`] : servers;
 }
 
 function nameOf(settings: string | null, places: Places): string {

@@ -152,6 +152,6 @@ it.each<[string, string, string, Wishes, readonly App[]]>([
 it("lets a node that has joined go on while its server is away", async () => {
   have("servers: ws://127.0.0.1:9/mesh\nnodeId: gpu-1\n", "k1/gpu-1");
   expect((await plan({ join: "127.0.0.1:9" })).notes).toEqual([
-    expect.stringMatching(/^No answer.*keeps its key/),
+    expect.stringMatching(/^No response.*keeps its existing key/),
   ]);
 });

@@ -18,7 +18,7 @@ import { hostNetwork } from "./host-network.ts";
 import { nodeDraft } from "./node-draft.ts";
 import type { Places } from "./places.ts";
 import { serverDraft } from "./server-draft.ts";
-import { givenSettings, valuesIn, withSettings } from "./settings-text.ts";
+import { givenSettings, readSettingsText, valuesIn, withSettings } from "./settings-text.ts";
 
 export interface Wishes {
   readonly join?: string | undefined;
@@ -48,7 +48,7 @@ export async function makePlan(
   places: Places,
   enabled: ReadonlyMap<App, Variables>,
 ): Promise<Plan> {
-  const old = textOf(places.settings);
+  const old = readSettingsText(places.settings);
   if (old === null && existsSync(places.settings))
     throw new RingRiftError(`Failed to read ${places.settings}: permission denied.`, {
       code: "SERVER_DENIED",

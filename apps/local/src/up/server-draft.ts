@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { existsSync } from "node:fs";
-import { hostAndPort } from "@ringrift/protocol";
+import { hostAndPort, readBoolean } from "@ringrift/protocol";
 import { configOf, type Draft } from "./configs.ts";
 import { hostNetwork, serverAddress } from "./host-network.ts";
 import { serverUrl } from "./join-call.ts";
@@ -53,7 +53,7 @@ export async function serverDraft(
     ...Object.fromEntries(Object.entries(given).filter(([key]) => key !== "servers")),
   };
   const listed = servers === null ? settings : withSettings(settings, { servers });
-  const notes = isOpen && present.tokenToRead !== "false" ? [publicNote] : [];
+  const notes = isOpen && readBoolean(String(present.tokenToRead)) !== false ? [publicNote] : [];
   return { settings: withSettings(listed, values), secrets, notes };
 }
 
@@ -75,7 +75,7 @@ function serversWith(
   const only = ["nodeId", "healthServerPort"];
   const { nodeId, port } = configOf("health-server", { settings: settings ?? "" }, places, { only });
   const own = entryOf(called, nodeId, present);
-  const written = entriesOf(present.servers);
+  const written = entriesOf(present);
   const isNamed = written.some((entry) => isOwnEntry(entry, { host: listensOn, port, nodeId }));
   const hasSecrets = present.meshKeyFile !== undefined || present.meshTlsCertFile !== undefined;
   if (isGiven) return isNamed || !hasSecrets ? null : withOwnEntry(written, own, nodeId);

@@ -1,5 +1,6 @@
 import { learntServers } from "@ringrift/config";
 import { findSelf, parseServers, type SelfFacts } from "@ringrift/mesh";
+import { readServerAddress } from "@ringrift/protocol";
 import { hostNetwork } from "./host-network.ts";
 import { serverUrl } from "./join-call.ts";
 import type { Places } from "./places.ts";
@@ -9,13 +10,14 @@ const mostServers = 7;
 
 /** The list of a settings file, or the present one where a service of this host has learnt it. */
 export function presentServers(settings: string | null, { data }: Places): readonly string[] {
-  return learntServers({ dataDir: data, servers: entriesOf(valuesIn(settings).servers) });
+  return learntServers({ dataDir: data, servers: entriesOf(valuesIn(settings)) });
 }
 
-export function entriesOf(setting: string | readonly string[] | undefined): readonly string[] {
-  return String(setting ?? "")
+/** The `servers` setting in the canonical form that the services use. */
+export function entriesOf({ servers = "", meshTlsCaFile }: ReturnType<typeof valuesIn>): readonly string[] {
+  return servers
     .split(",")
-    .map((entry) => entry.trim())
+    .map((text) => readServerAddress(text, { isSecure: meshTlsCaFile !== undefined })?.entry ?? text.trim())
     .filter((entry) => entry !== "");
 }
 

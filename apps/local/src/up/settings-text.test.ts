@@ -29,11 +29,12 @@ it.each([null, "", "# Nothing yet.\n", "---\n", "\uFEFFexpectedGpus: 8\r\n"])(
   },
 );
 
-it("joins repeated labels, and takes the last of other values", () => {
-  expect(givenSettings(["labels=rack=r1", "labels=row=2", "expectedGpus=4", "expectedGpus=8"])).toEqual({
+it("joins repeated labels, and rejects conflicting values of other settings", () => {
+  expect(givenSettings(["labels=rack=r1", "labels=row=2", "expectedGpus=8"])).toEqual({
     labels: "rack=r1,row=2",
     expectedGpus: "8",
   });
-  expect(() => givenSettings(["expectedGpus"])).toThrow("needs a key and a value");
+  expect(() => givenSettings(["expectedGpus"])).toThrow("expected key=value");
+  expect(() => givenSettings(["expectedGpus=4", "expectedGpus=8"])).toThrow("more than once");
   expect(() => givenSettings(["dataDir=/data"])).toThrow("dataDir");
 });

@@ -1,6 +1,7 @@
 import { createRequire } from "node:module";
-import { ConfigError, settings } from "@ringrift/config";
+import { ConfigError, isListSetting, settings } from "@ringrift/config";
 import { RingRiftError } from "@ringrift/protocol";
+import { parseYaml, readYamlText } from "@ringrift/protocol/yaml";
 
 export type SettingValues = Readonly<Record<string, string | readonly string[]>>;
 
@@ -9,14 +10,14 @@ const heading =
 
 /** The text of a settings file with these values. All else stays as people wrote it. An empty value removes its key. */
 export function withSettings(text: string | null, values: SettingValues): string {
+  // Validation reports the errors later, with their positions.
+  if (parseYaml(text ?? "").errors.length > 0) return text ?? "";
   const { parseDocument, isMap } = yaml();
   // Without types, a value is written as it is read.
   const document = parseDocument(text ?? "", { schema: "failsafe" });
   // A file with nothing but `---`.
   if (String(document.contents) === "") document.contents = null;
-  // Who reads it next says what is wrong, and where.
-  if (document.errors.length > 0 || !(document.contents === null || isMap(document.contents)))
-    return text ?? "";
+  if (!(document.contents === null || isMap(document.contents))) return text ?? "";
   const present = document.toJS() ?? {};
   const changed = Object.entries(values).filter(
     ([key, value]) => String(present[key] ?? "") !== String(value),
@@ -31,9 +32,8 @@ export function withSettings(text: string | null, values: SettingValues): string
 
 /** The values that a settings file gives, each as one text. */
 export function valuesIn(text: string | null): Readonly<Record<string, string | undefined>> {
-  const document = yaml().parseDocument(text ?? "", { schema: "failsafe" });
-  const values = document.errors.length > 0 ? {} : (document.toJS() ?? {});
-  return Object.fromEntries(Object.entries(values).map(([key, value]) => [key, String(value)]));
+  const values = Object.entries(parseYaml(text ?? "").data ?? {});
+  return Object.fromEntries(values.map(([key, value]) => [key, String(value ?? "")]));
 }
 
 /** The values of `--set key=value`. @throws RingRiftError, ConfigError */
@@ -56,9 +56,11 @@ export function givenSettings(pairs: readonly string[]): SettingValues {
       ]);
     if (key === "servers" && value === "")
       throw new ConfigError([{ key, source: "--set", value, problem: "must not be empty" }]);
-    const isList = settings.some(
-      (setting) => setting.key === key && ["labels", "list"].includes(setting.kind),
-    );
+    const isList = settings.some((setting) => setting.key === key && isListSetting(setting));
+    if (!isList && (values[key] ?? value) !== value)
+      throw new ConfigError([
+        { key, source: "--set", value: null, problem: "accepts one value, but was specified more than once" },
+      ]);
     values[key] = isList && values[key] !== undefined ? `${values[key]},${value}` : value;
   }
   return values;
@@ -75,4 +77,14 @@ export function withSource(error: unknown, pairs: readonly string[]): unknown {
 
 function yaml(): typeof import("yaml") {
   return createRequire(import.meta.url)("yaml");
+}
+
+/** Null if the file is missing or unreadable. @throws ConfigError if it is too large */
+export function readSettingsText(path: string): string | null {
+  try {
+    return readYamlText(path);
+  } catch (error) {
+    if (!(error instanceof RangeError)) return null;
+    throw new ConfigError([{ key: "config", source: path, value: null, problem: error.message }]);
+  }
 }

@@ -1,0 +1,39 @@
+import { type AlertRow, alertListSchema, expandNodeList, matchNodes } from "@ringrift/protocol";
+import type { CommandLine } from "../command-line.ts";
+import { getAnswer } from "./client.ts";
+import { findById } from "./id-prefix.ts";
+import { knownNodes } from "./node-names.ts";
+import { readToken, type TokenOption } from "./token-file.ts";
+
+interface AlertTargets {
+  readonly open: readonly AlertRow[];
+  /** Alerts specified by ID or ID prefix. */
+  readonly byId: readonly AlertRow[];
+  /** The remaining names, each of which matches at least one of `known`. */
+  readonly nodeNames: readonly string[];
+  readonly known: readonly string[];
+}
+
+/** Sorts arguments into nodes and alert IDs. A node name takes precedence over an ID prefix. @throws as `findById` */
+export async function alertTargets(
+  line: CommandLine,
+  words: readonly string[],
+  options: TokenOption,
+): Promise<AlertTargets> {
+  const names = expandNodeList(words.join(" "));
+  const token = readToken(options);
+  const [{ value }, listed] = await Promise.all([
+    line.ask((server) =>
+      getAnswer("/v1/alerts", alertListSchema, { ...server, token: token ?? server.token ?? null }),
+    ),
+    knownNodes(line, options),
+  ]);
+  const open = value.alerts;
+  const known = [...listed, ...open.flatMap(({ node }) => node ?? [])];
+  const matches = matchNodes(names, known);
+  const isNode = (name: string): boolean => matches.get(name)?.length !== 0;
+  const byId = names
+    .filter((name) => !isNode(name))
+    .map((name) => findById(open, name, "node or open alert", "ringrift alerts --all, ringrift nodes"));
+  return { open, byId, nodeNames: names.filter(isNode), known };
+}

@@ -1,0 +1,72 @@
+import { expandNodeList, matchNodes, selectNodes } from "@ringrift/protocol";
+import { z } from "zod";
+import type { CommandLine } from "../command-line.ts";
+import { badValue } from "../option-value.ts";
+import { getAnswer } from "./client.ts";
+import { readToken, type TokenOption } from "./token-file.ts";
+
+const nodesSchema = z.object({ nodes: z.array(z.object({ id: z.string(), role: z.string() })) });
+
+/** True for a single name, as opposed to a list, range or wildcard. */
+export function isPlainName(text: string): boolean {
+  return /^[^\s,*[\]]+$/.test(text);
+}
+
+/** IDs of all nodes, including servers and retired nodes. */
+export async function knownNodes(line: CommandLine, options: TokenOption = {}): Promise<readonly string[]> {
+  return (await fetchNodes(line, options)).map(({ id }) => id);
+}
+
+/**
+ * Resolves the nodes that a command acts on. Wildcards match only agents. Unknown plain names are passed on, since the server
+ * reports each of them and may know nodes that it does not list.
+ *
+ * @throws RingRiftError if part of a list or range matches nothing
+ */
+export async function targetNodes(
+  line: CommandLine,
+  words: readonly string[],
+  options: TokenOption = {},
+): Promise<readonly string[]> {
+  const names = expandNodeList(words.join(" "));
+  const nodes = await fetchNodes(line, options);
+  const literal = new Set(names.map((name) => name.toLowerCase()));
+  const known = nodes
+    .filter(({ id, role }) => role !== "server" || literal.has(id.toLowerCase()))
+    .map(({ id }) => id);
+  if (!words.every(isPlainName)) return selectNodes(names, known);
+  return [...new Set([...matchNodes(names, known)].map(([name, [id]]) => id ?? name))];
+}
+
+/** Resolves `--node` for a command that supports only one node. */
+export async function targetNode(line: CommandLine, list: string, options: TokenOption): Promise<string> {
+  const [node, ...others] = await targetNodes(line, [list], options);
+  if (node === undefined || others.length > 0) throw badValue("node", list, "a single node for this command");
+  return node;
+}
+
+/**
+ * Resolves a `--node` filter.
+ *
+ * @param seen Nodes in the data being filtered, which may have left the cluster.
+ */
+export async function filteredNodes(
+  line: CommandLine,
+  list: string | undefined,
+  seen: readonly string[],
+): Promise<ReadonlySet<string> | undefined> {
+  if (list === undefined) return undefined;
+  if (seen.includes(list)) return new Set([list]);
+  return new Set(selectNodes(expandNodeList(list), [...seen, ...(await knownNodes(line))]));
+}
+
+async function fetchNodes(
+  line: CommandLine,
+  options: TokenOption,
+): Promise<z.output<typeof nodesSchema>["nodes"]> {
+  const token = readToken(options);
+  const { value } = await line.ask((server) =>
+    getAnswer("/v1/nodes", nodesSchema, { ...server, token: token ?? server.token ?? null }),
+  );
+  return value.nodes;
+}

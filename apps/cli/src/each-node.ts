@@ -1,0 +1,36 @@
+import { exitCodes } from "@ringrift/program";
+import { RingRiftError } from "@ringrift/protocol";
+import { isPlainName, targetNodes } from "./ask/node-names.ts";
+import type { TokenOption } from "./ask/token-file.ts";
+import { type Answer, type CommandLine, notice } from "./command-line.ts";
+
+/**
+ * Runs an action on each node of a list and prints the results, continuing after a node that fails.
+ *
+ * @param schema Of the JSON document that collects the answers. Without it, a single plain name prints its answer unwrapped.
+ */
+export async function forEachNode(
+  line: CommandLine,
+  words: readonly string[],
+  { schema, ...options }: TokenOption & { readonly schema?: string },
+  act: (node: string, index: number, nodes: readonly string[]) => Promise<Answer>,
+): Promise<void> {
+  const nodes = await targetNodes(line, words, options);
+  const isCollected = line.asJson && (schema !== undefined || !isPlainName(words.join(" ")));
+  const answers: unknown[] = [];
+  for (const [index, node] of nodes.entries())
+    try {
+      const answer = await act(node, index, nodes);
+      if (isCollected) answers.push(answer.json);
+      else line.print(answer);
+    } catch (error) {
+      if (!isNodeError(error) || nodes.length === 1) throw error;
+      notice(`${node}  ${error.message}`);
+      process.exitCode = exitCodes.failed;
+    }
+  if (isCollected) line.print({ json: { schema: schema ?? "ringrift.node-answers/1", answers }, screen: "" });
+}
+
+function isNodeError(error: unknown): error is RingRiftError {
+  return error instanceof RingRiftError && ["REFUSED", "NOT_FOUND", "NOT_NOW"].includes(error.code);
+}
