@@ -8,20 +8,19 @@ describe("a runbook", () => {
   it("says what a fault means, how to confirm it, what to do and how urgent it is", () => {
     const { title, parts } = runbookOf("gpus_missing");
     expect(title).toBe("GPUs missing");
-    expect(parts.map(({ heading }) => heading)).toEqual([
-      "What it means",
-      "How to tell",
-      "What to do",
-      "How urgent it is",
-    ]);
+    expect(parts.map(({ heading }) => heading)).toEqual(["Meaning", "Diagnosis", "Remediation", "Severity"]);
     expect(parts.at(-1)?.text).toBe(
-      "Critical: it needs a person now. It counts once 2 looks in a row, at most 5 s apart, have seen it. It is an alert once it has lasted for 60 s. The node is marked unhealthy as soon as the fault is confirmed. A scheduler can still start jobs on it until it is drained.",
+      "Critical: needs immediate attention. The fault is confirmed after 2 consecutive check runs, at most 5 s apart. The alert fires after the fault has persisted for 60 s. The node is marked unhealthy as soon as the fault is confirmed. A scheduler can still start jobs on it until it is drained.",
     );
   });
 
+  it("states both alert delays of a lost GPU", () => {
+    expect(runbookOf("gpu_lost").parts.at(-1)?.text).toMatch(/for 60 s\. .*\(Xid 79\).* after 10 s\./);
+  });
+
   it("says so when a fault is never an alert, and when other alerts follow from it", () => {
-    expect(runbookOf("gpu_program_error").parts.at(-1)?.text).toContain("never an alert");
-    expect(runbookOf("node_down").parts.at(-1)?.text).toContain("All other alerts of the node follow");
+    expect(runbookOf("gpu_program_error").parts.at(-1)?.text).toContain("never raises an alert");
+    expect(runbookOf("node_down").parts.at(-1)?.text).toContain("inhibits all other alerts");
   });
 
   it("says how to drain a node without an end to running work, and never tells people to end a job", () => {

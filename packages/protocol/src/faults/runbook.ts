@@ -1,7 +1,7 @@
 // core: pure
 import { durationText } from "../words/duration.ts";
 import type { CatalogedFault } from "./cataloged-fault.ts";
-import { alertDelaySeconds } from "./fault.ts";
+import { alertAfterSeconds, alertDelaySeconds } from "./fault.ts";
 import { type FaultKind, faultCatalog } from "./fault-catalog.ts";
 
 /**
@@ -74,12 +74,36 @@ function urgencyText(kind: string, fault: CatalogedFault): string {
     needs[fault.severity],
     ...looksText(fault),
     ...(delay === null ? [] : [`The alert fires after the fault has persisted for ${durationText(delay)}.`]),
+    ...directReportText(kind, fault),
     ...(fault.stopsWork === true
       ? [
           "The node is marked unhealthy as soon as the fault is confirmed. A scheduler can still start jobs on it until it is drained.",
         ]
       : []),
   ].join(" ");
+}
+
+const inKernelLog = "If the kernel log reports it";
+/** Kinds with their own alert delay that a check can also report outright (see `saidOutright`). */
+const directReports: Readonly<Record<string, string>> = {
+  gpu_lost: `${inKernelLog} (Xid 79)`,
+  gpu_overheating: inKernelLog,
+  nvlink_fabric_error: inKernelLog,
+  disk_full: inKernelLog,
+  kernel_limit: inKernelLog,
+  process_stuck: inKernelLog,
+  port_down: inKernelLog,
+  disk_hung: "If a file system query has remained blocked across several check runs",
+  network_mount_down: "If a query to the file server has remained blocked across several check runs",
+} satisfies Partial<Record<FaultKind, string>>;
+
+/** The sentence about a kind's second, shorter alert delay; empty if it has only one. */
+export function directReportText(kind: string, { severity }: CatalogedFault): string[] {
+  const condition = directReports[kind];
+  if (condition === undefined || severity === "info") return [];
+  return [
+    `${condition}, no further confirmation is needed and a ${severity} alert fires after ${durationText(alertAfterSeconds[severity])}.`,
+  ];
 }
 
 /** How its check makes sure. Faults that no check finds have no such time. */
