@@ -18,7 +18,7 @@ export function unpackNodeArchives(files: readonly string[], directory: string):
     (each) => runtimes.filter(({ processor }) => processor === each).length > 1,
   );
   if (repeated !== undefined)
-    throw new Error(`Several Node archives are for ${repeated}. Give one per architecture.`);
+    throw new Error(`Multiple Node archives for ${repeated}. Specify one per architecture.`);
   return runtimes;
 }
 

@@ -34,7 +34,7 @@ export async function fetchNode(processor: Processor, folder: string): Promise<N
   const file = join(folder, `${name}-${nodeVersion}.tgz`);
   if (hash("sha512", readFileSync(file), "base64") !== checksums[processor])
     throw new Error(
-      `${name} ${nodeVersion} of the registry does not have the checksum in release/node-runtime.ts.`,
+      `Checksum mismatch for ${name} ${nodeVersion}: expected the value in release/node-runtime.ts.`,
     );
   await run("tar", ["-xzf", file, "--strip-components=1", "package/bin/node", "package/LICENSE"], {
     cwd: folder,

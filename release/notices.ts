@@ -19,6 +19,6 @@ function packageOf(id: string): string | null {
 function notice(home: string): string {
   const { name, version } = JSON.parse(readFileSync(join(home, "package.json"), "utf8"));
   const file = readdirSync(home).find((entry) => /^licen[cs]e/i.test(entry));
-  if (file === undefined) throw new Error(`${name} is bundled and has no licence file`);
+  if (file === undefined) throw new Error(`Bundled package ${name} has no license file`);
   return `${name} ${version}\n\n${readFileSync(join(home, file), "utf8")}\n`;
 }

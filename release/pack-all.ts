@@ -61,9 +61,9 @@ try {
   for (const name of [...names, "SHA256SUMS"])
     console.log(`${(statSync(join(folder, name)).size / 1e6).toFixed(1).padStart(5)} MB  ${name}`);
   console.log(`\n${runtimes.map(originLine).join("\n")}`);
-  if (!hasDpkg) console.log("There are no Debian packages, since this machine has no dpkg-deb.");
+  if (!hasDpkg) console.log("Skipping Debian packages: dpkg-deb is not installed.");
   console.log(
-    `\nCopy the folder ${relative(process.cwd(), folder)} to the first server, and run there: sudo sh install.sh`,
+    `\nCopy the ${relative(process.cwd(), folder)} directory to the first server, then run in it: sudo sh install.sh`,
   );
 } catch (error) {
   console.error(error instanceof Error ? error.message : error);

@@ -25,10 +25,13 @@ export async function bundlePage(): Promise<Bundle> {
   const { output } = await bundle.generate({ format: "esm", minify: true, codeSplitting: false });
   await bundle.close();
   const [{ code, moduleIds, imports }] = output;
-  if (imports.length > 0) throw new Error(`The page cannot load ${imports.join(", ")}.`);
+  if (imports.length > 0)
+    throw new Error(`Unsupported imports in the dashboard bundle: ${imports.join(", ")}.`);
   const packages = packagesOf(moduleIds);
   if ([...packages].some((home) => home.endsWith("zod")))
-    throw new Error("The page needs a value from a file with a schema, which doubles its size.");
+    throw new Error(
+      "The dashboard imports a value from a schema module, which would double the bundle size.",
+    );
   // It takes the short names from the most frequent letters, which saves 1 kB after gzip.
   const { code: script = code } = await minify(code, { module: true, compress: false });
   const page = readFileSync(join(source, "frame.html"), "utf8")

@@ -23,7 +23,7 @@ export function withoutSymbols(program: Buffer): Buffer {
     !headers.slice(kept).every(isForDebuggers) ||
     program.readUInt16LE(0x3e) !== headers.length
   )
-    throw new Error("This program does not end with its symbols.");
+    throw new Error("Failed to strip the binary: the symbols are not at the end of the file.");
   const end = start(first);
   const padding = Buffer.alloc(8 - ((end + names.length) % 8));
   ofNames.writeBigUInt64LE(BigInt(end), 0x18);

@@ -70,7 +70,7 @@ function amountsIn(text: string): number[] {
   const amounts = text
     .replace(/\((?:Xid|bit) [^)]*\)/g, "")
     .matchAll(
-      /\b(\d+(?:[,.]\d+)*|(?:three|four|five|ten)\b|an?(?= (?:minute|hour|day|week)\b))(?: (%|GiB|minute|hour|day|week))?/gi,
+      /\b(\d+(?:[,.]\d+)*|(?:three|four|five|ten)\b|an?(?= (?:minute|hour|day|week)\b))(?:[ -]?(%|GiB|minute|hour|day|week))?/gi,
     );
   return [...amounts].map(([, count = "", unit = ""]) =>
     rounded((numberWords[count.toLowerCase()] ?? Number(count.replaceAll(",", ""))) * (units[unit] ?? 1)),
@@ -87,10 +87,11 @@ const { looks = 1, lookAgainSeconds = 0 } = faultCatalog.gpu_odd;
 /** The limits in the code, in the order in which the catalogue names them. A plain number is one that no constant holds. */
 const limits: Partial<Record<FaultKind, readonly number[]>> = {
   gpu_overheating: [warmMarginCelsius],
+  gpu_slowed: [0.33],
   gpu_odd: [(looks - 1) * lookAgainSeconds],
   nvlink_down: [leastOnBoard],
   gpu_memory_held: [ownMemoryBytes],
-  gpu_fails_programs: [neededPrograms, weekSeconds, neededPrograms],
+  gpu_fails_programs: [neededPrograms, weekSeconds],
   gpu_driver_hung: [driverHungSeconds],
   memory_low: [exhaustedAvailableRatio, lowAvailableRatio],
   swap_low: [nearlyFullRatio, 1 - tightMemoryRatio],
@@ -104,14 +105,15 @@ const limits: Partial<Record<FaultKind, readonly number[]>> = {
   disk_pressure: [fullIoLimit],
   network_mount_down: [silentSeconds, alertAfterSeconds.critical],
   port_down: [minAlike],
-  port_errors: [bad.errorRatio, bad.errors, bad.dropRatio, bad.drops, leastReceived, manyErrors],
+  port_slow: [1],
+  port_errors: [bad.errorRatio, bad.errors, bad.dropRatio, bad.drops, leastReceived, 1, manyErrors],
   port_flapping: [flapping.drops, flapping.withinSeconds, logRule("link_down").windowSeconds],
   connections_low: [scarce, nearlyNone],
   open_files_low: [scarce, nearlyNone],
   card_unusable: [bootSeconds, leastFabricCards],
   pcie_link_slow: [linksEverySeconds],
   kernel_limit: [nearRatio],
-  overloaded: [overwhelmedPerCore, 15 * minute],
+  overloaded: [15 * minute, overwhelmedPerCore],
   many_zombies: [manyZombies],
   container_runtime_down: [answerMs / 1000],
   clock_wrong: [HealthThresholds.CLOCK_OFFSET_SECONDS],
@@ -127,7 +129,7 @@ const limits: Partial<Record<FaultKind, readonly number[]>> = {
   nodes_down_together: [leastAgents, togetherSeconds],
   node_not_back: [notBackSeconds],
   node_differs: [leastEqual],
-  node_outdated: [patienceSeconds.node_outdated, newerRatio],
+  node_outdated: [newerRatio, patienceSeconds.node_outdated, patienceSeconds.node_outdated],
   leader_silent: [leaderStaleSeconds],
   full_report_missing: [noFullReportSeconds],
   stage_failing: [HealthThresholds.CIRCUIT_OPEN_FAILURES],

@@ -60,7 +60,7 @@ export RINGRIFT_SERVERS="ws://127.0.0.1:$server_port/mesh"
 mkdir "$sources"
 git -C "$root" archive HEAD | tar -x -C "$sources"
 command=$(sed -n 's/^\(npx .* start\)\b.*/\1/p' "$sources/README.md" | head -n 1)
-[ -n "$command" ] || fail "README does not name the command that starts"
+[ -n "$command" ] || fail "start command not found in the README"
 
 # Job control gives the command a process group of its own, and a SIGINT that is not ignored.
 set -m
@@ -69,25 +69,25 @@ group=$!
 set +m
 
 limit=$((SECONDS + 900))
-until grep -q 'Ctrl-C stops' "$work/log"; do
-  kill -0 "$group" 2>/dev/null || fail "start ended before it was ready"
-  [ "$SECONDS" -lt "$limit" ] || fail "start did not say in time that it runs"
+until grep -q 'Ctrl-C to stop' "$work/log"; do
+  kill -0 "$group" 2>/dev/null || fail "start exited before it was ready"
+  [ "$SECONDS" -lt "$limit" ] || fail "timed out waiting for startup"
   sleep 0.2
 done
 took=$SECONDS
 # Into a file: a reader that has found its line closes a pipe, and curl then fails.
 ask() {
-  curl --silent --show-error --fail --noproxy '*' --max-time 30 --output "$work/answer" "$1" || fail "$1 does not answer with success"
+  curl --silent --show-error --fail --noproxy '*' --max-time 30 --output "$work/answer" "$1" || fail "request to $1 failed"
 }
 ask "http://127.0.0.1:$server_port/"
-grep -q '<title>' "$work/answer" || fail "the server's answer is no page"
+grep -q '<title>' "$work/answer" || fail "the server did not return the dashboard"
 for port in "$server_port" "$agent_port"; do
   for path in health ready metrics status; do ask "http://127.0.0.1:$port/$path"; done
 done
 # What the end of the first status tells people to type next, typed in another folder. Its next steps change things or go on for long.
 # On a host with a fault, the line has two commands.
 hints=$(sed -n 's/^more: //p' "$work/log" | sed 's/    /\n/g')
-[ -n "$hints" ] || fail "the first status names no command"
+[ -n "$hints" ] || fail "the first status suggests no command"
 while read -r hint; do
   (cd / && sh -c "$hint") </dev/null >"$work/hint" 2>&1 || fail "\`$hint\` failed: $(cat "$work/hint")"
 done <<<"$hints"
@@ -96,8 +96,8 @@ kill -INT -- "-$group"
 code=0
 wait "$group" || code=$?
 # npx itself reports an interrupt as 130; pnpm says when what it ran has failed.
-case "$code" in 0 | 130) ;; *) fail "start ended with $code after Ctrl-C" ;; esac
-if grep -q 'ELIFECYCLE' "$work/log"; then fail "start did not end with 0 after Ctrl-C"; fi
+case "$code" in 0 | 130) ;; *) fail "start exited with $code after Ctrl-C" ;; esac
+if grep -q 'ELIFECYCLE' "$work/log"; then fail "start did not exit with 0 after Ctrl-C"; fi
 left=$(ours)
-[ -z "$left" ] || fail "processes are left: $(xargs ps -o pid=,args= -p <<<"$left")"
-echo "first-start: with Node $(node --version) and npm $(npm --version), \`$command\` had its page after $took s"
+[ -z "$left" ] || fail "leftover processes: $(xargs ps -o pid=,args= -p <<<"$left")"
+echo "first-start: with Node $(node --version) and npm $(npm --version), \`$command\` served the dashboard after $took s"

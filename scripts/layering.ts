@@ -118,9 +118,9 @@ export function refusal(from: string, to: string): string | null {
   if (!to.startsWith(scope)) return null;
   const fromRank = ranks[from];
   const toRank = ranks[to];
-  if (toRank === undefined || fromRank === undefined) return `${to} is not a package of the floor plan`;
+  if (toRank === undefined || fromRank === undefined) return `${to} has no rank in scripts/layering.ts`;
   if (toRank >= fromRank)
-    return `${from} (rank ${fromRank}) may not depend on ${to} (rank ${toRank}): arrows point down`;
+    return `${from} (rank ${fromRank}) may not depend on ${to} (rank ${toRank}): dependencies must have a lower rank`;
   const allowed = narrowed[from];
   if (allowed !== undefined && !allowed.includes(to))
     return `${from} may depend only on ${allowed.join(", ")}`;

@@ -4,12 +4,12 @@ import { basename, join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { buildLibraries, packAlone, packable, packPlain, withSiblings } from "./library-tarball.ts";
 
-const usage = `Usage: pnpm pack:library NAME... [--to FOLDER] [--together]
+const usage = `Usage: pnpm pack:library NAME... [--to DIRECTORY] [--together]
 
-Writes a tarball of each package that npm installs alone. The packages of ours that it needs are inside.
-  --to FOLDER  default: this folder
-  --together   for a program that imports several of our packages: each package that they need gets a tarball
-               of its own, so that they share it. Give all of them to one "npm install".
+Pack each library as a standalone tarball that bundles its RingRift dependencies.
+  --to DIRECTORY  Output directory (default: current directory)
+  --together      Pack dependencies as separate tarballs, so that several libraries can share them.
+                  Pass all tarballs to one "npm install".
 
 Names: ${[...packable.keys()].map((name) => basename(name)).join(", ")}`;
 
@@ -42,8 +42,8 @@ if (values.help) {
 // `scorer`, `@ringrift/scorer` and `packages/scorer/` are the same.
 const names = [...new Set(positionals.map((word) => `@ringrift/${basename(word)}`))];
 const unknown = names.find((name) => !packable.has(name));
-if (unknown !== undefined) refuse(`There is no package ${unknown} to pack.`);
-if (names.length === 0) refuse("Name a package.");
+if (unknown !== undefined) refuse(`Unknown package: ${unknown}.`);
+if (names.length === 0) refuse("Specify a package.");
 
 // pnpm runs us in the root, wherever the command was typed.
 const destination = resolve(process.env.INIT_CWD ?? ".", values.to);

@@ -12,7 +12,7 @@ try {
 } catch {
   // The build has said why. A source that is half written, or a checkout of another user, must not keep anybody from asking the cluster.
   if (!existsSync(main) || ["start", "demo"].includes(process.argv[2] ?? "")) process.exit(1);
-  console.error("The build failed, so this command runs as it was built last.");
+  console.error("Build failed. Running the previous build instead.");
 }
 onLauncherGone(() => process.kill(process.pid, "SIGTERM"));
 // As npm sets them: with these the programs know what people type here.

@@ -16,21 +16,21 @@ const usage = `Usage: pnpm sim [--seeds N] [--nodes M] [--from S] [--jobs J] [--
        pnpm sim --operations [--seeds N]
        pnpm sim --detection [--hours H] [--agents N] [--from S]
 
-Runs seeded schedules of crashes, pauses, partitions and bad networks over the election and checks its invariants.
-  --seeds N   how many schedules, default 1000
+Check election invariants under seeded schedules of crashes, pauses, partitions and network faults.
+  --seeds N   number of schedules, default 1000
   --nodes M   voters, 1 to 7; default 3, 4 and 5 in turn
   --from S    first seed, default 1
-  --jobs J    in so many processes, default 1
-  --changes   with spare servers and changes of the list of servers; it begins with 1 to 5 voters in turn
-  --mutants   puts one bug after another into the cores and shows which schedule of each size catches it
-  --exhaustive  follows every order of events among 2 to 5 voters, default 3: loss, duplication, reordering, crashes,
-              restarts, time-outs, hand-overs, and whatever message that binds nobody
-  --terms T   as far as term T, default 3; with more voters than 3 at most 2
-  --failover  from a leader's end to the next, in virtual time
-  --operations  the longest time without a lease holder while the list grows, shrinks or loses a dead server
-  --detection a day of restarts, stops of 4 s, 10 min of 20 % loss and stuck servers: nobody who lives may be declared down
-  --hours H   of the day, default 24
-  --agents N  that three servers watch, default 1000`;
+  --jobs J    parallel processes, default 1
+  --changes   include spare servers and membership changes, starting with 1 to 5 voters
+  --mutants   inject bugs one at a time and show which schedule detects each
+  --exhaustive  explore every event order for 2 to 5 voters, default 3: loss, duplication, reordering, crashes,
+              restarts, timeouts, leadership transfers and arbitrary nonbinding messages
+  --terms T   maximum term, default 3 (at most 2 with more than 3 voters)
+  --failover  measure failover in virtual time
+  --operations  measure the longest time without a lease holder during membership changes
+  --detection check for false down verdicts under restarts, 4 s pauses, 10 min of 20% loss and stalled servers
+  --hours H   simulated duration, default 24
+  --agents N  number of agents (with 3 servers), default 1000`;
 
 const { values } = parseArgs({
   args: process.argv.slice(2).filter((argument) => argument !== "--"),
@@ -65,7 +65,7 @@ else await schedules();
 function count(name: string, text: string, low: number, high: number): number {
   const value = Number(text);
   if (Number.isInteger(value) && value >= low && value <= high) return value;
-  console.error(`--${name} must be a whole number from ${low} to ${high}, not "${text}".\n\n${usage}`);
+  console.error(`Invalid --${name} "${text}": expected an integer from ${low} to ${high}.\n\n${usage}`);
   process.exit(64);
 }
 
@@ -94,7 +94,7 @@ function sum(a: Totals, b: Totals): Totals {
 }
 
 function told({ elections, steps, commands, lists, lostDisks }: Totals): string {
-  return `${elections} elections, ${steps} packets, ${commands} commands, ${lists} changes of the list, ${lostDisks} lost disks`;
+  return `${elections} elections, ${steps} packets, ${commands} commands, ${lists} membership changes, ${lostDisks} lost disks`;
 }
 
 async function schedules(): Promise<void> {
@@ -106,8 +106,8 @@ async function schedules(): Promise<void> {
     process.send(totals);
     return;
   }
-  const healed = `slowest return to one leader ${totals.slowestHealMs.toFixed(0)} ms`;
-  console.log(`${seeds} schedules from seed ${from} hold: ${told(totals)}, ${healed}, ${seconds()} s.`);
+  const healed = `slowest recovery to one leader ${totals.slowestHealMs.toFixed(0)} ms`;
+  console.log(`${seeds} schedules from seed ${from} passed: ${told(totals)}, ${healed}, ${seconds()} s.`);
 }
 
 function range(from: number): Totals {
@@ -157,8 +157,7 @@ async function hunt(): Promise<void> {
   const caught = mutants.length - missed.size;
   const searched = mutants.filter((mutant) => mutant.search !== undefined).length;
   console.log(
-    `${caught} of ${mutants.length} bugs caught by each that must see them, ` +
-      `${searched} of them by the search of every order, in ${seconds()} s.`,
+    `${caught} of ${mutants.length} bugs caught by every applicable method (${searched} by exhaustive search) in ${seconds()} s.`,
   );
   if (missed.size > 0) process.exitCode = 1;
 }
@@ -175,9 +174,7 @@ function exhaustive(): void {
     process.exit(1);
   }
   console.log(
-    `${nodes} voters to term ${maxTerm} hold: ${visits} states (all of them), ${moves} moves, ` +
-      `${situations} situations and ${snapshots} snapshots of single voters, ${seconds()} s. No bound but the term: any number ` +
-      "of restarts, crashes and time-outs, messages lost, repeated and in any order, polls and refusals invented.",
+    `${nodes} voters up to term ${maxTerm} passed: all ${visits} states, ${moves} transitions, ${situations} situations and ${snapshots} voter snapshots, ${seconds()} s. Only the term is bounded: restarts, crashes, timeouts, message loss, duplication and reordering, and spurious polls and rejections are unlimited.`,
   );
 }
 
@@ -192,11 +189,7 @@ function detection(): void {
   const at = (share: number): string =>
     (found[Math.floor((found.length - 1) * share)] ?? Number.NaN).toFixed(0);
   console.log(
-    `${hours} h, ${agents} agents, 3 servers, seed ${seed}: ${day.pauses} stops of 4 s, ${day.crashes} crashes, ` +
-      `${day.leaves} leaves, ${day.restarts} restarts, ${day.stalls} stuck servers; ` +
-      `${(watchedSeconds / 3_600).toFixed(1)} h were not quiet and simulated in full.\n` +
-      `${day.liveDeclaredDown} live members declared down. Crash to down on every server: ` +
-      `median ${at(0.5)} ms, p99 ${at(0.99)} ms (${found.length}). ${seconds()} s.`,
+    `${hours} h, ${agents} agents, 3 servers, seed ${seed}: ${day.pauses} pauses of 4 s, ${day.crashes} crashes, ${day.leaves} leaves, ${day.restarts} restarts, ${day.stalls} server stalls; ${(watchedSeconds / 3_600).toFixed(1)} h of activity simulated in full.\n${day.liveDeclaredDown} live members declared down. Crash detection on every server: median ${at(0.5)} ms, p99 ${at(0.99)} ms (${found.length}). ${seconds()} s.`,
   );
   if (violation === null) return;
   console.error(violation);
@@ -211,8 +204,7 @@ function failover(): void {
       times.sort((a, b) => a - b);
       const at = (share: number): string => (times[Math.floor((seeds - 1) * share)] ?? Number.NaN).toFixed(0);
       console.log(
-        `leader of ${nodes} ${departure}: a majority names one new leader after ${at(0.5)} ms (median), ` +
-          `${at(0.99)} ms (p99), ${at(1)} ms (worst of ${seeds})`,
+        `leader of ${nodes} ${departure}: a majority agrees on a new leader after ${at(0.5)} ms (median), ${at(0.99)} ms (p99), ${at(1)} ms (worst of ${seeds})`,
       );
     }
   }

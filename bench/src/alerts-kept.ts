@@ -13,7 +13,7 @@ export async function run(): Promise<Figure[]> {
     changes: leaderChanges,
   });
   for (const text of [...alerts.changed, ...alerts.toldAgain].slice(0, 10)) console.error(`  ${text}`);
-  const compared = `of ${openAlerts}, ${leaderChanges} changes of the leader, ${alerts.answers} answers`;
+  const compared = `of ${openAlerts}, ${leaderChanges} leader changes, ${alerts.answers} responses`;
   return [
     { name: "alerts_changed", unit: "alerts", value: alerts.changed.length, note: compared },
     { name: "alerts_told_again", unit: "events", value: alerts.toldAgain.length, note: compared },

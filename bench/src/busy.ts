@@ -33,11 +33,11 @@ export async function run({ minutes = 3 }: { readonly minutes?: number }): Promi
         : null;
     });
     observers.takeDowns();
-    const leaderNews = watchLog(servers, /"(a leader is known|the cluster has no leader)"/);
+    const leaderNews = watchLog(servers, /"(leader elected|the cluster has no leader)"/);
     const suspicions = watchLog(servers, /"link":"suspect"/);
     const from = Date.now() / 1000;
     const hogs = hogsPerCore * availableParallelism();
-    console.error(`  ${minutes} minutes beside ${hogs} programs that never rest`);
+    console.error(`  ${minutes} minutes with ${hogs} CPU-bound processes`);
     for (let hog = 0; hog < hogs; hog += 1)
       startCommand("nice", ["-n", "5", "sh", "-c", "while :; do :; done"], {});
     await sleep(minutes * 60_000);

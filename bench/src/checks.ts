@@ -37,7 +37,7 @@ export async function run(): Promise<Figure[]> {
 }
 
 async function trainingHostChecks(): Promise<Figure[]> {
-  console.error("  each check of a training host");
+  console.error("  per-check cost on a simulated host");
   const script = fileURLToPath(new URL("probes/check-costs.ts", import.meta.url));
   const asAnAgent = ["--no-opt", "--no-maglev", "--no-sparkplug"];
   const { stdout } = await withOrdinaryHost((env) =>
@@ -49,7 +49,7 @@ async function trainingHostChecks(): Promise<Figure[]> {
       name: `training_host_check_${check.replaceAll("-", "_")}_cpu_ms`,
       unit: "ms",
       value: ms,
-      note: `every ${intervalSeconds} s, ${readings} readings`,
+      note: `every ${intervalSeconds} s, ${readings} samples`,
     }));
 }
 
@@ -68,7 +68,7 @@ interface OwnersSample {
 
 /** All checks of the host but the GPUs', once, in milliseconds of CPU; and each by itself. */
 async function hostSamples(folder: string): Promise<Figure[]> {
-  console.error("  samples of the host");
+  console.error("  host sampling");
   const { warmMs, coldMs, checks } = await hostSample();
   const note = `${checks.length} checks, no child process`;
   const peer = { name: "systeminformation, 6 calls", ...(await librarySample()) };
@@ -89,7 +89,7 @@ async function hostSamples(folder: string): Promise<Figure[]> {
       name: `host_check_${check.replaceAll("-", "_")}_cpu_ms`,
       unit: "ms",
       value: ms,
-      note: `${Math.round((100 * systemMs) / ms)} % of it in the kernel`,
+      note: `${Math.round((100 * systemMs) / ms)}% system time`,
     })),
   ];
 }
@@ -105,7 +105,7 @@ async function hostSample(procRoot?: string): Promise<HostSample> {
 
 async function oddHosts(folder: string): Promise<Figure[]> {
   const plan = { hosts: 500, odd: 20, withNewerDriver: 5 };
-  const note = `${plan.hosts} hosts of files, ${plan.odd} odd ones, ${plan.withNewerDriver} with a newer driver`;
+  const note = `${plan.hosts} simulated hosts, ${plan.odd} outliers, ${plan.withNewerDriver} with a newer driver`;
   console.error(`  ${note}`);
   const { found, wrong } = await compareFleet(join(folder, "fleet"), plan);
   return [
@@ -116,7 +116,7 @@ async function oddHosts(folder: string): Promise<Figure[]> {
 
 /** Whose work is on the GPUs: what it costs to find that for 16 processes that are new, and for as many that are known. */
 async function processOwners(): Promise<Figure[]> {
-  console.error("  owners of GPU processes");
+  console.error("  GPU process attribution");
   const script = fileURLToPath(new URL("probes/process-owners.ts", import.meta.url));
   const { stdout } = await promisify(execFile)(process.execPath, [script]);
   const { right, firstMs, againMs } = JSON.parse(stdout) as OwnersSample;

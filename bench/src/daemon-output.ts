@@ -49,7 +49,7 @@ interface Training {
 
 /** What supervision costs a daemon that writes, while its supervisor is dead, and what the output costs us. */
 export async function run(): Promise<Figure[]> {
-  console.error("  output of a training whose supervisor is dead");
+  console.error("  job output with a killed supervisor");
   const runs: { readonly ours: Training; readonly free: Training }[] = [];
   for (let run = 0; run < trainings; run += 1) runs.push(await trainBeside());
   const peer = { name: "the same, writing to /dev/null", version: process.version };

@@ -35,7 +35,7 @@ async function detection(members: number, suffix: string): Promise<Figure[]> {
     ]);
     const figure = (name: string, runs: readonly number[], theirs: readonly number[] | null): Figure => {
       const own = { name: `${name}${suffix}`, unit: "s", value: median(runs), runs };
-      if (theirs === null) return { ...own, note: "serf does not tell of suspects" };
+      if (theirs === null) return { ...own, note: "serf does not report suspect members" };
       if (version === null) return { ...own, note: "serf is not installed" };
       return { ...own, peer: { name: "serf, local profile", version, value: median(theirs) } };
     };

@@ -23,7 +23,7 @@ export async function eventsCommand(folder: string, serverId: string): Promise<r
       starts.push(await timed(["--help"]));
       whole.push(await timed(["events", "--since", "24h", "--node", `gpu-${run * 90 + 3}`, "--server", url]));
     }
-    const note = `the start of the command alone: ${median(starts).toFixed(0)} ms`;
+    const note = `CLI startup alone: ${median(starts).toFixed(0)} ms`;
     return [{ name: "events_of_node_command_ms", unit: "ms", value: median(whole), runs: whole, note }];
   } finally {
     await server.kill("SIGKILL");
@@ -35,7 +35,7 @@ async function timed(args: readonly string[]): Promise<number> {
   const program: Program = startProgram("cli", args, {});
   const code = await program.exited;
   const ms = performance.now() - from;
-  if (code !== 0 || program.output().trim() === "" || program.output().includes("There is no such event"))
-    throw new Error(`ringrift ${args.join(" ")} ended with ${code}: ${program.output()}`);
+  if (code !== 0 || program.output().trim() === "" || program.output().includes("No matching events"))
+    throw new Error(`ringrift ${args.join(" ")} exited with ${code}: ${program.output()}`);
   return ms;
 }

@@ -13,9 +13,9 @@ export async function run(): Promise<Figure[]> {
     return [];
   }
   const note = `elector etcd ${version}, leases of 3 s`;
-  console.error("  SIGKILL to our leader, chosen by etcd");
+  console.error("  SIGKILL to the RingRift leader (etcd backend)");
   const ours = await besideEtcd((_, env) => ownLeaderKilled(env));
-  console.error("  SIGKILL to etcd's leader, which chose ours");
+  console.error("  SIGKILL to the etcd leader");
   const theirs = await besideEtcd(etcdLeaderKilled);
   return [
     { name: "leader_sigkill_failover_by_etcd_seconds", unit: "s", value: median(ours), runs: ours, note },

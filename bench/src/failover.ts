@@ -38,7 +38,7 @@ export async function run(): Promise<Figure[]> {
     const figure = (name: string, signal: Signal, of = median, runs = ours[signal]): Figure => {
       const own = { name, unit: "s", value: of(runs), runs };
       if (theirs === null || version === null) return { ...own, note: "etcd is not installed" };
-      const peer = `etcd, its defaults, ${theirs[signal].length} runs`;
+      const peer = `etcd with default settings, ${theirs[signal].length} runs`;
       return { ...own, peer: { name: peer, version, value: of(theirs[signal]) } };
     };
     return [
@@ -93,7 +93,7 @@ export class OwnServers {
     await observers.everyoneAlive();
     await anyHeartbeatMoment();
     const leader = await this.#leader();
-    const moment = new Moment("a majority to name another leader");
+    const moment = new Moment("a majority to agree on a new leader");
     observers.onChange = () => {
       const next = observers.leader();
       if (next !== null && next !== leader.id) moment.done();
@@ -101,7 +101,7 @@ export class OwnServers {
     const from = performance.now();
     leader.program.process.kill(signal);
     const seconds = ((await moment.reached) - from) / 1000;
-    if (observers.termsWithTwoLeaders().length > 0) throw new Error("two leaders were named in one term");
+    if (observers.termsWithTwoLeaders().length > 0) throw new Error("two leaders were elected in one term");
     if (signal === "SIGSTOP") leader.program.process.kill("SIGCONT");
     else {
       await leader.program.exited;
@@ -121,7 +121,7 @@ export class OwnServers {
   }
 
   #leader(): Promise<Member> {
-    return waitFor("one leader that all name", async () => {
+    return waitFor("all servers to agree on a leader", async () => {
       const leader = this.#observers.unanimous();
       return this.#servers.find(({ id }) => id === leader) ?? null;
     });
@@ -157,5 +157,5 @@ async function agreed(members: readonly EtcdMember[], before: string): Promise<v
     if (first !== "0" && first !== before && leaders.every((leader) => leader === first)) return;
     await sleep(10);
   }
-  throw new Error("waited a minute for etcd to name another leader");
+  throw new Error("timed out after 1 minute waiting for a new etcd leader");
 }

@@ -47,7 +47,7 @@ export function table(figures: readonly Figure[]): string {
     peer === undefined ? (note ?? "") : `${peer.name} ${peer.version}: ${round(peer.value)} ${unit}`,
     peer === undefined ? "" : `x${round(value / peer.value)}`,
   ]);
-  const all = [["figure", "ours", "range", "peer", "ours / peer"], ...rows];
+  const all = [["measurement", "result", "range", "comparison", "ratio"], ...rows];
   const widths = all[0]?.map((_, column) => Math.max(...all.map((row) => row[column]?.length ?? 0))) ?? [];
   return all
     .map((row) =>

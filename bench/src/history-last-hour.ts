@@ -71,5 +71,5 @@ for (let now = start; now <= start + 3600; now += 5) {
 const { user, system } = process.cpuUsage(cpuBefore);
 const cost: LastHourCost = { bytes: usedBytes() - before, cpuSeconds: (user + system) / 1e6 };
 if (lastHour.of("gpu-0", start + 3600).gpus[7]?.use.filter(Boolean).length !== 120)
-  throw new Error("the hour is not whole");
+  throw new Error("the last hour is incomplete");
 console.log(JSON.stringify(cost));

@@ -15,7 +15,7 @@ function ask(): Promise<void> {
       answer.on("end", () => {
         took.push(performance.now() - from);
         if (answer.statusCode === 200) resolve();
-        else reject(new Error(`${url} answered ${answer.statusCode}`));
+        else reject(new Error(`${url} returned ${answer.statusCode}`));
       });
     }).on("error", reject);
   });

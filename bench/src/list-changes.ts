@@ -68,7 +68,7 @@ async function longestGap(servers: readonly Server[], change: () => Promise<void
   } finally {
     clearInterval(look);
   }
-  if (overlaps > 0) throw new Error(`two servers might act as leader, at ${overlaps} looks`);
+  if (overlaps > 0) throw new Error(`overlapping leaders in ${overlaps} samples`);
   return longestMs / 1000;
 }
 

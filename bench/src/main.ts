@@ -28,14 +28,14 @@ interface Benchmark {
 
 const benchmarks: Readonly<Record<string, Benchmark>> = {
   "step-time": {
-    measures: "the step time of a PyTorch job with and without an agent, while one core is free",
+    measures: "PyTorch step time overhead of the agent, with one core free",
     minutes: 5,
     goesOn: true,
     needs: ["PyTorch"],
     load: () => import("./step-time.ts"),
   },
   "step-time-full": {
-    measures: "as step-time, while the job takes every core",
+    measures: "step time overhead with all cores busy",
     minutes: 5,
     goesOn: true,
     needs: ["PyTorch"],
@@ -44,202 +44,201 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
     }),
   },
   checks: {
-    measures: "what each check costs, and whether checks find what they must",
+    measures: "cost and detection accuracy of each check",
     minutes: 3,
     load: () => import("./checks.ts"),
   },
   probes: {
-    measures: "memory and CPU time of an agent on an empty host and on one with 8 GPUs, beside node_exporter",
+    measures: "agent memory and CPU usage on idle and 8-GPU hosts, vs. node_exporter",
     minutes: 5,
     needs: ["node_exporter"],
     load: () => import("./probes.ts"),
   },
   detect: {
-    measures: "a killed or frozen agent until every other member knows, beside serf",
+    measures: "time to detect a killed or frozen agent, vs. serf",
     minutes: 5,
     needs: ["serf"],
     load: () => import("./detect.ts"),
   },
   busy: {
-    measures: "false alarms of 30 members while other programs want every core",
+    measures: "false alerts among 30 members under CPU saturation",
     minutes: 4,
     goesOn: true,
     load: () => import("./busy.ts"),
   },
   failover: {
-    measures: "a killed, frozen or stopped leader until a majority names the next, beside etcd",
+    measures: "failover time for a killed, frozen or stopped leader, vs. etcd",
     minutes: 3,
     needs: ["etcd"],
     load: () => import("./failover.ts"),
   },
   "failover-etcd": {
-    measures: "the same where etcd elects our leader",
+    measures: "failover time with the etcd backend",
     minutes: 4,
     needs: ["etcd"],
     load: () => import("./failover-by-etcd.ts"),
   },
   view: {
-    measures: "what the other servers know of 3,000 bad nodes, and what that costs",
+    measures: "completeness and cost of replicating 3,000 unhealthy nodes",
     minutes: 2,
     load: () => import("./view.ts"),
   },
   servers: {
-    measures: "the longest time without a leader while the list of servers grows, changes and shrinks",
+    measures: "longest time without a leader during membership changes",
     minutes: 3,
     load: () => import("./list-changes.ts"),
   },
   scale: {
-    measures: "what 5,000 agents cost one server",
+    measures: "server resource usage with 5,000 agents",
     minutes: 3,
     load: () => import("./scale.ts"),
   },
   server: {
-    measures: "a scrape of a server with 60,000 series, and whom it keeps waiting, beside prom-client",
+    measures: "scrape time and event loop delay with 60,000 series, vs. prom-client",
     minutes: 4,
     load: () => import("./server.ts"),
   },
   answers: {
-    measures: "the CPU time of /status and /metrics with 1,000 nodes, beside prom-client",
+    measures: "CPU time of /status and /metrics with 1,000 nodes, vs. prom-client",
     minutes: 1,
     load: () => import("./answers.ts"),
   },
   reports: {
-    measures:
-      "the reports of hosts with 8 and 16 GPUs: how soon a server has them, how long they are, and what 256 such hosts cost",
+    measures: "report latency and size for 8- and 16-GPU hosts, and server load with 256 hosts",
     minutes: 3,
     load: () => import("./reports.ts"),
   },
   reconnect: {
-    measures: "1,000 agents that lose every link at once until all are back",
+    measures: "time for 1,000 agents to reconnect simultaneously",
     minutes: 3,
     load: () => import("./reconnect.ts"),
   },
   truth: {
-    measures: "how soon all programs say the same, and how often one says what is not true",
+    measures: "status convergence time and rate of incorrect responses",
     minutes: 4,
     load: () => import("./truth.ts"),
   },
   history: {
-    measures: "disk, memory and answers of a server with a month of 1,000 nodes, beside the released version",
+    measures: "disk usage, memory and query time for 1 month of 1,000 nodes, vs. the released version",
     minutes: 4,
     load: () => import("./history-month.ts"),
   },
   "history-events": {
-    measures: "what history costs 2,000 nodes, and a question to ten million events",
+    measures: "history overhead with 2,000 nodes, and query time over 10 million events",
     minutes: 4,
     load: () => import("./history-events.ts"),
   },
   "writer-kills": {
-    measures: "what 200 killed writers of history lose",
+    measures: "data loss after killing the history writer 200 times",
     minutes: 3,
     load: () => import("./writers-killed.ts"),
   },
   "server-kills": {
-    measures: "the events that 100 killed servers lose or repeat",
+    measures: "lost or duplicated events after 100 server kills",
     minutes: 5,
     load: () => import("./servers-killed.ts"),
   },
   alerts: {
-    measures: "500 open alerts through 20 changes of the leader",
+    measures: "retention of 500 open alerts across 20 failovers",
     minutes: 2,
     load: () => import("./alerts-kept.ts"),
   },
   notify: {
-    measures: "a lost GPU until people are told, beside Prometheus, and what 200 killed leaders lose",
+    measures: "notification latency for a lost GPU, vs. Prometheus, and losses after 200 leader kills",
     minutes: 5,
     needs: ["Prometheus", "Alertmanager"],
     load: () => import("./notify.ts"),
   },
   quiet: {
-    measures: "alerts, messages and pauses without a fault, and how soon people hear of a real one",
+    measures: "false alerts, notifications and pauses, and notification latency for real faults",
     minutes: 5,
     goesOn: true,
     load: () => import("./quiet.ts"),
   },
   month: {
-    measures: "false alerts and wrong drains in a month of 1,000 nodes, in virtual time",
+    measures: "false alerts and incorrect drains in a simulated month with 1,000 nodes",
     minutes: 5,
     load: () => import("./month.ts"),
   },
   runs: {
-    measures: "real trainings that hang until their rank is named, and false alarms in a virtual day",
+    measures: "time to identify a hung rank in real jobs, and false alerts in a simulated day",
     minutes: 4,
     needs: ["PyTorch"],
     load: () => import("./runs.ts"),
   },
   "run-cases": {
-    measures: "real trainings that hang, work or rest, and what people are told of each",
+    measures: "diagnosis accuracy for real hung, busy and idle jobs",
     minutes: 5,
     needs: ["PyTorch"],
     load: () => import("./run-cases.ts"),
   },
   "run-lightning": {
-    measures: "as run-cases, with Lightning",
+    measures: "run-cases with Lightning",
     minutes: 5,
     needs: ["training libraries"],
     load: async () => ({ run: async () => (await import("./run-cases.ts")).runWith("lightning") }),
   },
   "run-trainer": {
-    measures: "as run-cases, with the Trainer of Transformers",
+    measures: "run-cases with the Transformers Trainer",
     minutes: 5,
     needs: ["training libraries"],
     load: async () => ({ run: async () => (await import("./run-cases.ts")).runWith("trainer") }),
   },
   "run-others": {
-    measures: "as run-cases, with Accelerate, torchrun and Jupyter",
+    measures: "run-cases with Accelerate, torchrun and Jupyter",
     minutes: 5,
     needs: ["training libraries"],
     load: async () => ({ run: async () => (await import("./run-cases.ts")).runWith("others") }),
   },
   "run-cost": {
-    measures: "what the watch costs a step of a training, and its agent",
+    measures: "instrumentation overhead per step and in the agent",
     minutes: 4,
     needs: ["PyTorch"],
     load: () => import("./run-cost.ts"),
   },
   recovery: {
     measures:
-      "a lost GPU until Slurm gives the node no new jobs, and what 200 killed leaders do twice or forget",
+      "time to drain a Slurm node with a lost GPU, and duplicate or missed drains after 200 leader kills",
     minutes: 4,
     needs: ["Slurm"],
     load: () => import("./recovery.ts"),
   },
   page: {
-    measures: "the page with 1,000 and 10,000 nodes: its first screen, a new fault, and how it moves",
+    measures: "dashboard load, update and frame times with 1,000 and 10,000 nodes",
     minutes: 3,
     needs: ["Chromium"],
     load: () => import("./page.ts"),
   },
   "page-memory": {
-    measures: "how the page's memory grows in an hour of updates of 10,000 nodes",
+    measures: "dashboard memory growth over 1 hour of updates with 10,000 nodes",
     minutes: 2,
     needs: ["Chromium"],
     load: () => import("./page-memory.ts"),
   },
   commands: {
-    measures: "what a start of ringrift costs, beside a Node that does nothing",
+    measures: "CLI startup time, vs. an empty Node.js process",
     minutes: 1,
     load: () => import("./command-start.ts"),
   },
   supervisor: {
-    measures: "daemons kept alive and ended whole, beside runit, s6, supervisord and pm2",
+    measures: "daemon restart time and process cleanup, vs. runit, s6, supervisord and pm2",
     minutes: 3,
     needs: ["runit", "s6", "supervisord", "pm2"],
     load: () => import("./supervisor.ts"),
   },
   "supervisor-load": {
-    measures: "200 daemons that crash at once, and what 10,000 starts and stops leave behind",
+    measures: "recovery from 200 simultaneous crashes, and leaks after 10,000 restarts",
     minutes: 4,
     load: () => import("./supervisor-load.ts"),
   },
   "supervisor-memory": {
-    measures: "the memory that 10 and 100 daemons cost their supervisor, beside the same peers",
+    measures: "supervisor memory with 10 and 100 daemons, vs. the same supervisors",
     minutes: 4,
     needs: ["runit", "s6", "supervisord", "pm2"],
     load: () => import("./supervisor-memory.ts"),
   },
   "daemon-output": {
-    measures: "what the output of a daemon costs it and its supervisor",
+    measures: "logging overhead for a daemon and its supervisor",
     minutes: 2,
     load: () => import("./daemon-output.ts"),
   },
@@ -249,15 +248,15 @@ const names = Object.keys(benchmarks);
 const usage = `Usage: pnpm bench [NAME...] [--minutes N]
        pnpm bench --install-peers
 
-Measures and prints a table, then one line of JSON per figure. Without a name, all of them. The minutes are those of two cores:
+Run the named benchmarks (default: all). Prints a table, then one JSON line per result. Durations are for two cores:
 ${Object.entries(benchmarks)
   .map(([name, { minutes, measures }]) => `  ${name.padEnd(19)}${minutes} min  ${measures}`)
   .join("\n")}
 
-  --minutes N       how long step-time, busy and quiet go on; with 30, quiet brings every kind of fault
-  --install-peers   installs the peers, and all else that benchmarks need; it starts no service
+  --minutes N       Duration of step-time, busy and quiet. With 30, quiet injects every fault scenario.
+  --install-peers   Install comparison tools and other prerequisites without starting any service
 
-Close other programs first: a busy machine shows in every figure.`;
+Use an idle machine, because background load affects every result.`;
 
 const { values, positionals: wanted } = parseArgs({
   args: process.argv.slice(2).filter((argument) => argument !== "--"),
@@ -274,12 +273,12 @@ if (values.help === true) {
 }
 const options = values.minutes === undefined ? {} : { minutes: Number(values.minutes) };
 if (options.minutes !== undefined && !(options.minutes > 0)) {
-  console.error(`--minutes needs a number above 0.\n\n${usage}`);
+  console.error(`Invalid --minutes: expected a positive number.\n\n${usage}`);
   process.exit(64);
 }
 const unknown = wanted.find((name) => benchmarks[name] === undefined);
 if (unknown !== undefined) {
-  console.error(`There is no benchmark "${unknown}".\n\n${usage}`);
+  console.error(`Unknown benchmark "${unknown}".\n\n${usage}`);
   process.exit(64);
 }
 putPeersOnPath();
@@ -288,7 +287,7 @@ if (values["install-peers"] === true) process.exit(installPeers() ? 0 : 1);
 const chosen = wanted.length > 0 ? wanted : names;
 for (const name of chosen.filter((each) => missingOf(each).length > 0)) {
   const missing = missingOf(name).join(", ");
-  console.error(`${name} ${canRun(name) ? "runs without" : "is left out: it needs"} ${missing}.`);
+  console.error(`${name} ${canRun(name) ? "runs without" : "is skipped: it requires"} ${missing}.`);
 }
 if (chosen.some((name) => missingOf(name).length > 0)) console.error(`To install them: ${installCommand}`);
 const runnable = chosen.filter(canRun);

@@ -71,8 +71,8 @@ for (let index = 0; index < agents; index += 1) {
     heartbeatIntervalMs: 1_000,
     fullReport: () => healthyReport(nodeId),
     log: (_level, message) => {
-      if (message === "a connection is open") noteLink(1);
-      if (message === "a connection has ended") noteLink(-1);
+      if (message === "connection opened") noteLink(1);
+      if (message === "connection closed") noteLink(-1);
     },
   });
   await mesh.start();

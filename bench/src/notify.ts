@@ -55,7 +55,7 @@ async function lostGpuTold(): Promise<readonly number[]> {
       headers: { "content-type": "application/json" },
       body: JSON.stringify({ type: "webhook", target: sink.url }),
     });
-    if (!added.ok) throw new Error(`the receiver was refused: ${await added.text()}`);
+    if (!added.ok) throw new Error(`failed to add the receiver: ${await added.text()}`);
     const seconds: number[] = [];
     for (const [index, agent] of cluster.agents.entries()) {
       // Further nodes with the same fault would join the first message.
@@ -150,7 +150,7 @@ alerting: { alertmanagers: [{ static_configs: [{ targets: ["127.0.0.1:${alerts}"
 function heardOf(sink: Sink, name: string): Promise<number> {
   const find = async (): Promise<number | null> =>
     sink.calls.find(({ text }) => text.includes(name))?.at ?? null;
-  return waitFor(`a message about ${name}`, find, undefined, patienceMs);
+  return waitFor(`a notification for ${name}`, find, undefined, patienceMs);
 }
 
 /** A leader that is killed at any moment between a fault and its end, in virtual time. */
@@ -165,7 +165,7 @@ async function leaderKilled(): Promise<Figure[]> {
   );
   const sending = runs.filter(({ wasSending }) => wasSending).length;
   const most = Math.max(...runs.map((run) => Math.max(shown(run, false), shown(run, true)) - 1));
-  const note = `${kills} kills, ${sending} of them while a message was on its way`;
+  const note = `${kills} kills, ${sending} with a notification in flight`;
   return [
     { name: "leader_killed_messages_lost", unit: "messages", value: lost, note },
     {
@@ -174,12 +174,12 @@ async function leaderKilled(): Promise<Figure[]> {
       value: count(({ incidents }) => incidents - 1),
       note,
     },
-    { name: "leader_killed_most_repeats", unit: "repeats of a message", value: most, note },
+    { name: "leader_killed_most_repeats", unit: "duplicate notifications", value: most, note },
   ];
 }
 
 async function flapping(): Promise<Figure> {
   const { length } = await tellOfFlapping(flappingRuns);
-  const note = `${flappingRuns} runs, three bad and three good in turn; rules with a threshold send 40`;
+  const note = `${flappingRuns} runs, alternating 3 failures and 3 passes; threshold rules send 40`;
   return { name: "flapping_messages", unit: "messages", value: length, note };
 }

@@ -73,6 +73,6 @@ async function memoryGrowth(browser: Browser, url: string): Promise<Figure> {
     name: "page_10000_nodes_hour_growth_mb",
     unit: "MB",
     value: last.megabytes - first.megabytes,
-    note: `from ${first.megabytes.toFixed(1)} MB; DOM nodes ${first.elements} and ${last.elements}; an hour of updates, played faster`,
+    note: `from ${first.megabytes.toFixed(1)} MB; DOM nodes ${first.elements} and ${last.elements}; an hour of updates, accelerated`,
   };
 }

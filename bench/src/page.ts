@@ -102,7 +102,7 @@ async function longestFrames(browser: Browser, { url }: LargeFleet): Promise<Fig
   const { page } = await openPage(browser, url);
   await page.locator(".map canvas").first().waitFor();
   await sleep(3_000);
-  const note = "10,000 nodes, each second a tenth of them with new values";
+  const note = "10,000 nodes, 10% updated per second";
   const acts = {
     scroll: 'document.querySelector(".map").scrollTo(0, (turn * 40) % 6000)',
     colour: `if (turn % 30 === 0) document.querySelectorAll('input[name="colour"]')[(turn / 30) % 4].click()`,

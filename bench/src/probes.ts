@@ -54,10 +54,15 @@ async function measure({ startAgent, onHost }: Lab): Promise<Figure[]> {
     { ...rssFigure("agent_idle_rss_mb", empty), ...peer(theirs && Math.max(...theirs.rss)) },
     { ...cpuFigure("agent_training_host_cpu_ratio", often), note: `${ordinaryHost}, checks every 10 s` },
     rssFigure("agent_training_host_rss_mb", often),
-    { ...cpuFigure("agent_training_host_default_cpu_ratio", scraped), note: "checks as by default" },
+    { ...cpuFigure("agent_training_host_default_cpu_ratio", scraped), note: "default check intervals" },
     rssFigure("agent_training_host_default_rss_mb", scraped),
-    { ...cpuFigure("agent_training_host_unscraped_cpu_ratio", unscraped), note: "and nobody scrapes" },
-    { name: "agent_training_host_scrape_cpu_ms", unit: "ms", value: scrapeMs, note: "by their difference" },
+    { ...cpuFigure("agent_training_host_unscraped_cpu_ratio", unscraped), note: "without scrapes" },
+    {
+      name: "agent_training_host_scrape_cpu_ms",
+      unit: "ms",
+      value: scrapeMs,
+      note: "derived from the difference",
+    },
     rssFigure("empty_node_rss_mb", bare),
     { ...rssFigure("agent_floor_rss_mb", least), note: "Node with the built-in modules that an agent needs" },
     {
@@ -120,7 +125,7 @@ interface Throughput {
 }
 
 async function throughput(exporter: Program | null): Promise<Throughput> {
-  console.error(`  ${clients} clients that ask for /metrics without a pause`);
+  console.error(`  ${clients} clients scraping /metrics continuously`);
   await scrape(ports.hurried, clients, loadWindowMs);
   const runs: number[] = [];
   for (let window = 0; window < runsPerFigure; window += 1)

@@ -41,7 +41,7 @@ export async function run(): Promise<Figure[]> {
       const from = performance.now();
       for (const proxy of proxies) proxy.reset();
       seconds.push(((await whole()) - from) / 1_000);
-      console.error(`  all back after ${seconds.at(-1)?.toFixed(1)} s`);
+      console.error(`  all reconnected after ${seconds.at(-1)?.toFixed(1)} s`);
       if ((await leaders()) !== reign) throw new Error(`the leader changed: ${reign}, ${await leaders()}`);
       await sleep(1_000);
     }

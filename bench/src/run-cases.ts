@@ -20,7 +20,7 @@ export async function runWith(library: "lightning" | "trainer" | "others"): Prom
 async function caseFigures(cases: readonly RunCase[], python: string): Promise<Figure[]> {
   const outcomes = await watchCases(cases, python);
   for (const { runCase, told, output } of outcomes.filter(({ isRight }) => !isRight))
-    console.error(`  ${runCase.command} was told as: ${told.join(" | ")}\n${output}`);
+    console.error(`  ${runCase.command} was reported as: ${told.join(" | ")}\n${output}`);
   const right = (name: string, some: readonly Outcome[]): Figure[] =>
     some.length === 0
       ? []

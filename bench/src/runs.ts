@@ -17,7 +17,7 @@ export async function run(): Promise<Figure[]> {
   const right = all.filter(({ rank, hung }) => rank === hung).length;
   const wrong = all.filter(({ rank, hung }) => rank !== hung && rank !== null).length;
   const note = `${all.length} hangs: each of ${ranks} ranks in ${hangs.length} ways`;
-  console.error("  a day of trainings in virtual time");
+  console.error("  1 simulated day of training jobs");
   const alarms = Object.values(habits).flatMap((habit, index) =>
     new WatchedJob(habit, index + 1).run(86_400),
   );
@@ -32,7 +32,7 @@ export async function run(): Promise<Figure[]> {
       name: "false_alarms_in_24_hours",
       unit: "",
       value: alarms.length,
-      note: `of ${Object.keys(habits).length} trainings`,
+      note: `of ${Object.keys(habits).length} jobs`,
     },
   ];
 }
@@ -60,7 +60,7 @@ async function hangTogether(): Promise<readonly Hang[]> {
         const moving = (await rowsOf()).filter(({ progress }) => (progress?.step ?? 0) > 5);
         return moving.length === trainings.size ? true : null;
       };
-      await waitFor("all jobs to move", areMoving, undefined, 400_000);
+      await waitFor("all jobs to make progress", areMoving, undefined, 400_000);
       const hungRanks = new Map<string, number>();
       for (const [index, [name, training]] of [...trainings].entries()) {
         const rank = Math.floor(index / hangs.length);
@@ -70,7 +70,7 @@ async function hangTogether(): Promise<readonly Hang[]> {
         else training.fault(rank, "load", hang);
       }
       const told = new Map<string, Hang>();
-      await waitFor("all jobs to be told as stuck", async () => {
+      await waitFor("all jobs to be reported as stuck", async () => {
         for (const { name, progress } of await rowsOf()) {
           if (progress?.motion !== "stuck" || told.has(name)) continue;
           const toldSeconds = Date.now() / 1000 - (progress.stepAt ?? 0);

@@ -94,12 +94,12 @@ async function oneScraper(server: Member): Promise<Figure[]> {
 }
 
 function longest({ longestMs, longestByClockMs }: LoopTurns): string {
-  return `${longestMs.toFixed(1)} ms of work, ${longestByClockMs.toFixed(1)} ms by the clock`;
+  return `${longestMs.toFixed(1)} ms CPU time, ${longestByClockMs.toFixed(1)} ms wall time`;
 }
 
 /** Beside a server that does nothing else: what that one needs is the machine's part. */
 async function healthUnderScrape(server: Member): Promise<Figure> {
-  console.error(`  ${scrapers} scrapers without a pause`);
+  console.error(`  ${scrapers} continuous scrapers`);
   const bare = createServer((_, answer) => answer.end("{}"));
   await new Promise<void>((resolve) => bare.listen(0, "127.0.0.1", resolve));
   const bareUrl = `http://127.0.0.1:${(bare.address() as AddressInfo).port}/`;
@@ -120,7 +120,7 @@ async function healthUnderScrape(server: Member): Promise<Figure> {
     name: "health_p99_under_scrape_ms",
     unit: "ms",
     value: quantile(asked, 0.99),
-    note: `${perSecond.toFixed(0)} pages a second; a bare server meanwhile ${p99(ofBare)}; without scrapers ${p99(alone)}; ${longest(busy)}`,
+    note: `${perSecond.toFixed(0)} scrapes/s; concurrent baseline server ${p99(ofBare)}; without scrapers ${p99(alone)}; ${longest(busy)}`,
   };
 }
 

@@ -40,7 +40,7 @@ export function run(
       ...runs,
     });
     await sleep(settleMs);
-    console.error(`  ${minutes} minutes in which the agents run and stand in turn`);
+    console.error(`  alternately suspending and resuming the agents for ${minutes} minutes`);
     const before = cpuSeconds();
     const turns = await whileScraped(alternate(agents, minutes * 60_000));
     const busy = (cpuSeconds() - before) / minutes;
@@ -49,7 +49,7 @@ export function run(
     const ends = JSON.parse(readFileSync(endsFile, "utf8")) as number[];
     const { share, bound, stepSeconds } = slowdownOf(ends, turns);
     const percent = (ofHalf: number): number => (100 * ofHalf) / 2;
-    const note = `${turns.length} turns; the job has ${threads} of ${availableParallelism()} cores`;
+    const note = `${turns.length} cycles; the job uses ${threads} of ${availableParallelism()} cores`;
     return [
       { name: "step_time_with_agent_more_percent", unit: "%", value: percent(share), note },
       {

@@ -28,7 +28,7 @@ export async function run(): Promise<Figure[]> {
     const folder = mkdtempSync(join(tmpdir(), "bench-supervisor-"));
     const programs = new SupervisedPrograms(join(folder, "programs"), runsPerFigure);
     const supervisor = await make(folder, programs);
-    console.error(`  ${supervisor.name}: kills, grandchildren, a deaf child`);
+    console.error(`  ${supervisor.name}: kills, grandchildren, a child that ignores signals`);
     try {
       behaviours.push(await behaviour(supervisor, programs));
     } finally {

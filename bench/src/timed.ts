@@ -15,7 +15,10 @@ export class Moment {
 
   constructor(what: string) {
     this.reached = new Promise((resolve, reject) => {
-      const timer = setTimeout(() => reject(new Error(`waited a minute for ${what}`)), 60_000);
+      const timer = setTimeout(
+        () => reject(new Error(`timed out after 1 minute waiting for ${what}`)),
+        60_000,
+      );
       this.#resolve = (at) => {
         clearTimeout(timer);
         resolve(at);

@@ -46,7 +46,7 @@ async function pauseEverywhere(): Promise<Figure> {
       await reportTraining(agent, true);
       await Promise.all(all.map((member) => gateIs(member, 200)));
     }
-    const note = `after the ${holdSeconds} s for which a trigger must hold`;
+    const note = `excluding the ${holdSeconds} s trigger delay`;
     return { name: "pause_everywhere_seconds", unit: "s", value: median(seconds), runs: seconds, note };
   });
 }
@@ -55,7 +55,7 @@ async function reportTraining({ url }: Member, success: boolean): Promise<void> 
   const body = JSON.stringify({ success });
   const headers = { "content-type": "application/json" };
   const answer = await fetch(`${url}/v1/pipeline/training`, { method: "POST", headers, body });
-  if (!answer.ok) throw new Error(`the report was refused: ${await answer.text()}`);
+  if (!answer.ok) throw new Error(`report rejected: ${await answer.text()}`);
 }
 
 /** Resolves with the moment at which a program first answers with this status. */
@@ -67,7 +67,7 @@ async function gateIs({ id, url }: Member, status: number): Promise<number> {
     if (answer.status === status) return performance.now();
     await sleep(5);
   }
-  throw new Error(`the gate of ${id} did not answer ${status} within 30 s`);
+  throw new Error(`the gate of ${id} did not return ${status} within 30 s`);
 }
 
 /** A GPU falls off the bus until every server's first line, which `ringrift check` prints, names it. */
@@ -117,7 +117,7 @@ async function rollingRestart(): Promise<Figure> {
         await sleep(10_000);
       }
     });
-    const note = `in ${asked} answers${wrong.length > 0 ? `, the first: ${wrong[0]?.by} ${wrong[0]?.says}` : ""}`;
+    const note = `in ${asked} responses${wrong.length > 0 ? `, the first: ${wrong[0]?.by} ${wrong[0]?.says}` : ""}`;
     return { name: "wrong_statements_rolling_restart", unit: "answers", value: wrong.length, note };
   });
 }
@@ -150,7 +150,7 @@ async function restartOfAll(): Promise<Figure> {
       for (const server of cluster.servers) server.start();
       await allKnown();
     });
-    const note = `in ${asked} answers${wrong.length > 0 ? `, the first: ${wrong[0]?.by} ${wrong[0]?.says}` : ""}`;
+    const note = `in ${asked} responses${wrong.length > 0 ? `, the first: ${wrong[0]?.by} ${wrong[0]?.says}` : ""}`;
     return { name: "wrong_statements_restart_of_all", unit: "answers", value: wrong.length, note };
   } finally {
     await agents.kill("SIGKILL");

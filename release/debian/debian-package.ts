@@ -62,7 +62,7 @@ export async function packDebian(
   const date = new Date().toUTCString().replace("GMT", "+0000");
   write(
     "usr/share/doc/ringrift/changelog.gz",
-    `ringrift (${version}) stable; urgency=medium\n\n  * RingRift Health ${version} with Node ${nodeVersion}.\n  * CHANGELOG.md beside this file says what changed.\n\n -- ${maintainer}  ${date}\n`,
+    `ringrift (${version}) stable; urgency=medium\n\n  * RingRift Health ${version} with Node ${nodeVersion}.\n  * See CHANGELOG.md in this directory for details.\n\n -- ${maintainer}  ${date}\n`,
   );
   write("usr/share/lintian/overrides/ringrift", beside("lintian-overrides"));
 

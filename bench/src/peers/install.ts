@@ -25,41 +25,37 @@ interface Source {
 
 const sources: Readonly<Record<OtherProgram["source"], Source>> = {
   unpacked: {
-    does: `unpacks Debian's packages into ${debianFolder}`,
+    does: `extracting Debian packages into ${debianFolder}`,
     install: (packages, commands) => {
       if (!hasCommand("apt-get"))
         throw new Error(
-          `This system has no apt. Install them with its own package manager, and put these on the PATH: ${commands.join(", ")}. A benchmark runs without a missing peer.`,
+          `apt not found. Install these commands with your package manager and add them to PATH: ${commands.join(", ")}. Benchmarks skip missing comparison tools.`,
         );
       unpackPackages(packages, commands);
     },
   },
   npm: {
-    does: `installs from npm into ${pm2Folder}`,
+    does: `installing from npm into ${pm2Folder}`,
     install: (packages) => {
-      if (!hasCommand("npm"))
-        throw new Error("That needs npm. Put it on the PATH, and run this command again.");
+      if (!hasCommand("npm")) throw new Error("npm not found. Add it to PATH and retry.");
       const quietly = ["--no-fund", "--no-audit", "--ignore-scripts", "--loglevel=error"];
       run("npm", ["install", "--prefix", pm2Folder, ...quietly, ...packages]);
     },
   },
   system: {
-    does: "installs Debian's packages into the system, with their services stopped and disabled",
+    does: "installing Debian packages system-wide, with their services stopped and disabled",
     install: (packages) => {
       if (!hasCommand("apt-get"))
-        throw new Error(
-          "This system has no apt. Run the benchmarks that need them in a container of Debian.",
-        );
+        throw new Error("apt not found. Run the affected benchmarks in a Debian container.");
       if (process.getuid?.() !== 0)
-        throw new Error(`That needs root. Run: sudo bash ${systemScript} ${packages.join(" ")}`);
+        throw new Error(`Root is required. Run: sudo bash ${systemScript} ${packages.join(" ")}`);
       run("bash", [systemScript, ...packages]);
     },
   },
   "conda-forge": {
-    does: `installs from conda-forge into ${trainersFolder}`,
+    does: `installing from conda-forge into ${trainersFolder}`,
     install: (packages) => {
-      if (!hasCommand("micromamba"))
-        throw new Error("That needs micromamba. Put it on the PATH, and run this command again.");
+      if (!hasCommand("micromamba")) throw new Error("micromamba not found. Add it to PATH and retry.");
       const downloads = join(peersFolder, "conda");
       const places = ["--root-prefix", downloads, "--prefix", trainersFolder];
       const channel = ["--override-channels", "--channel", "conda-forge"];
@@ -79,7 +75,7 @@ export function installPeers(): boolean {
     // The unpacked ones share a folder, which is made as a whole.
     const names = source === "unpacked" ? all : all.filter((name) => !isInstalled(name));
     if (all.every(isInstalled)) {
-      console.error(`${all.join(", ")}: already there`);
+      console.error(`${all.join(", ")}: already installed`);
       continue;
     }
     console.error(`${names.join(", ")}: ${does}`);
@@ -94,7 +90,7 @@ export function installPeers(): boolean {
       isComplete = false;
     }
   }
-  if (isComplete) console.error("All that the benchmarks need is there.");
+  if (isComplete) console.error("All benchmark prerequisites are installed.");
   return isComplete;
 }
 

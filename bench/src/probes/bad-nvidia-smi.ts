@@ -19,7 +19,7 @@ const behaviours = {
 
 /** How long /health takes, 99th percentile, without an nvidia-smi and beside good and bad ones. */
 export async function healthBesideBadSmi(folder: string): Promise<Figure[]> {
-  console.error("  /health beside an nvidia-smi that hangs, prints garbage or 100 MB");
+  console.error("  /health while nvidia-smi hangs, prints garbage or prints 100 MB");
   const figures: Figure[] = [];
   for (const [name, mode] of Object.entries(behaviours)) {
     const agent = startProgram("node-agent", ["--port", String(port)], {
@@ -37,7 +37,7 @@ export async function healthBesideBadSmi(folder: string): Promise<Figure[]> {
       name: `health_p99_${name}_nvidia_smi_ms`,
       unit: "ms",
       value: quantile(latencies, 0.99),
-      note: `${latencies.length} questions, longest ${Math.max(...latencies).toFixed(1)} ms`,
+      note: `${latencies.length} requests, longest ${Math.max(...latencies).toFixed(1)} ms`,
     });
   }
   return figures;

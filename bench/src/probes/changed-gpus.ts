@@ -52,7 +52,7 @@ async function stateWith(folder: string, document: string): Promise<string> {
   const nowSeconds = (): number => Date.now() / 1000;
   const probes = createProbes({ nvidiaSmi, expectedGpus: gpus, nowSeconds });
   const probe = probes.find(({ name }) => name === "gpu");
-  if (probe === undefined) throw new Error("there is no check of GPUs");
+  if (probe === undefined) throw new Error("GPU check not found");
   const { report } = await runProbe(probe, nowSeconds);
   for (const { close } of probes) close?.();
   return report.state;

@@ -21,7 +21,7 @@ export async function healthLatencies(port: number, windowMs: number): Promise<n
 function health(port: number, agent: Agent): Promise<void> {
   return new Promise((resolve, reject) => {
     get({ host: "127.0.0.1", port, path: "/health", agent }, (answer) => {
-      if (answer.statusCode !== 200) reject(new Error(`/health answered ${answer.statusCode}`));
+      if (answer.statusCode !== 200) reject(new Error(`/health returned ${answer.statusCode}`));
       answer.on("end", resolve).on("error", reject).resume();
     }).on("error", reject);
   });

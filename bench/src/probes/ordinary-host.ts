@@ -6,7 +6,7 @@ import { TrainingHost } from "@ringrift/local/training-host";
 const processes = 3_000;
 const tickSeconds = 0.5;
 
-export const ordinaryHost: string = `a host of files with 8 GPUs and ${processes} processes`;
+export const ordinaryHost: string = `a simulated host with 8 GPUs and ${processes} processes`;
 
 /** @param use gets the variables of an agent on that host */
 export async function withOrdinaryHost<Result>(

@@ -54,7 +54,7 @@ class AnswerReader {
       this.#head += chunk.toString("latin1");
       const end = this.#head.indexOf("\r\n\r\n");
       if (end < 0) return;
-      if (!this.#head.startsWith("HTTP/1.1 200")) throw new Error(`answered ${this.#head.slice(0, 60)}`);
+      if (!this.#head.startsWith("HTTP/1.1 200")) throw new Error(`returned ${this.#head.slice(0, 60)}`);
       const length = /^content-length: (\d+)/im.exec(this.#head.slice(0, end))?.[1];
       this.#length = length === undefined ? "chunked" : Number(length);
       body = this.#head.length - end - 4;
