@@ -5,13 +5,14 @@ import { join } from "node:path";
 const kinds = { Upgrade: "Before you upgrade", Changed: "Changed", New: "New", Fixed: "Fixed" } as const;
 const subjects = [
   "Installation",
+  "CLI and configuration",
   "Servers",
   "GPUs",
   "Hosts and network",
   "Jobs",
   "Daemons",
   "Alerts and drains",
-  "Page and manual",
+  "Dashboard and manual",
   "Metrics and API",
   "Libraries",
 ] as const;
@@ -19,7 +20,7 @@ const places: readonly string[] = Object.keys(kinds).flatMap((kind) =>
   kind === "Upgrade" ? [kind] : subjects.map((subject) => `${kind}, ${subject}`),
 );
 
-const begin = "<!-- From here to the next comment, `pnpm run docs` writes what stands in .changeset/. -->";
+const begin = "<!-- From here to the next comment, the text is generated from .changeset/. -->";
 const end = "<!-- The released versions. -->";
 const pending = /^<!-- From here .*\n\n## .*\n([\s\S]*?)^<!-- The released .*\n\n/m;
 
@@ -61,7 +62,7 @@ function paragraphsOf(name: string, changeset: string): { place: string; lines: 
     const place = places.find((one) => paragraph.startsWith(`${one}: `));
     if (place === undefined)
       throw new Error(
-        `.changeset/${name}: "${paragraph.slice(0, 40)}" does not begin with its place in the changelog.\nBegin with "Upgrade: ", or with Changed, New or Fixed and a subject, such as "Fixed, GPUs: ". The subjects are: ${subjects.join(", ")}.`,
+        `.changeset/${name}: missing category in "${paragraph.slice(0, 40)}".\nStart the paragraph with "Upgrade: ", or with Changed, New or Fixed and a topic, such as "Fixed, GPUs: ". Valid topics: ${subjects.join(", ")}.`,
       );
     return { place, lines: paragraph.slice(`${place}: `.length).split("\n") };
   });

@@ -10,9 +10,11 @@ import { gpuDashboard } from "./deploy/grafana/gpu.ts";
 import { nodeDashboard } from "./deploy/grafana/node.ts";
 import { faultRules } from "./deploy/prometheus-rules.ts";
 import type { GeneratedPage } from "./generated-page.ts";
+import { apiPage } from "./manual/api-page.ts";
 import { checksPage } from "./manual/checks-page.ts";
 import { faultsPage } from "./manual/faults-page.ts";
 import { settingsPage, thresholdsPage } from "./manual/settings-pages.ts";
+import { xidPage } from "./manual/xid-page.ts";
 import { repositoryRoot } from "./workspace.ts";
 
 /** The first line that differs, as a hint; null when the page is up to date. */
@@ -39,8 +41,12 @@ async function* generatedPages(): AsyncGenerator<GeneratedPage> {
   yield faultsPage();
   yield settingsPage(settings);
   yield thresholdsPage(thresholds);
+  yield xidPage();
+  yield apiPage();
   yield faultRules();
   yield* [clusterDashboard, nodeDashboard, gpuDashboard].map(dashboardPage);
+  const { commandsPage } = await import("./manual/commands-page.ts");
+  yield commandsPage();
 }
 
 async function main(check: boolean): Promise<void> {
@@ -57,7 +63,7 @@ async function main(check: boolean): Promise<void> {
     writeFileSync(path, page.text);
     console.log(`wrote ${page.path}`);
   }
-  if (check && process.exitCode !== 1) console.log("docs: all is up to date");
+  if (check && process.exitCode !== 1) console.log("docs: up to date");
 }
 
 if (import.meta.main) await main(process.argv.includes("--check"));

@@ -77,6 +77,20 @@ it("each file that a message of a release names is found by the command and by a
   }
 });
 
+it("every released manual page still resolves in the CLI and on a server", async () => {
+  const names = unpacked
+    .flatMap(({ directory }) => globSync("**/*.md", { cwd: join(directory, "package/docs") }))
+    .map((file) => file.replace(/(?:\/README)?\.md$/, ""));
+  expect(names).toEqual(expect.arrayContaining(["operating", "page", "decisions/0018-whose-work"]));
+  for (const name of names) await expectInManual(name);
+  const paths = unpacked
+    .flatMap(({ programs }) => globSync(join(programs, "manual.json")))
+    .map((file) => JSON.parse(readFileSync(file, "utf8")))
+    .flatMap(({ pages, files }) => Object.keys({ ...pages, ...files }));
+  expect(paths).toContain("/manual/packages/mesh");
+  for (const path of paths) expect.soft((await fetch(server + path)).status, path).toBe(200);
+});
+
 it("each runbook that a server or a rule of a release links to has its page", async () => {
   const links = new Set(
     unpacked.flatMap(({ directory }) => found(directory, "*/deploy/prometheus/*", /\/runbooks[\w/]*/g)),

@@ -22,6 +22,7 @@ afterAll(async () => {
 
 it.each([
   "manual",
+  "manual?q=drain",
   "manual/about",
   "manual/training",
   "manual/settings",
@@ -37,18 +38,27 @@ it.each([
   }
 });
 
+it("searches from any page", async () => {
+  const { page, complaints } = await openPage(browser, `${url}/manual/install`, phone);
+  await page.getByRole("searchbox").fill("rollback");
+  await page.getByRole("button", { name: "Search" }).click();
+  await page.getByRole("link", { name: "Upgrades › Rollback" }).click();
+  await page.waitForURL(`${url}/manual/upgrades#rollback`);
+  expect(complaints).toEqual([]);
+});
+
 it("leads on a phone from a runbook to the manual, its picture and the live page, without internet", async () => {
   const { page, complaints, origins } = await openPage(browser, `${url}/runbooks/gpu_lost`, phone);
-  const advice = await page.getByRole("heading", { name: "What to do" }).boundingBox();
+  const advice = await page.getByRole("heading", { name: "Remediation" }).boundingBox();
   expect(advice?.y).toBeLessThan(phone.viewport.height);
-  await page.getByRole("link", { name: "How to drain a node" }).click();
+  await page.getByRole("link", { name: "Draining and remediation" }).click();
   await page.waitForURL(`${url}/manual/recovery`);
   await page.getByRole("contentinfo").getByRole("link", { name: "Manual" }).click();
   await page.getByRole("link", { name: "About RingRift Health" }).click();
   await page.waitForURL(`${url}/manual/about`);
   expect(await page.evaluate("document.images[0].naturalWidth")).toBeGreaterThan(0);
   expect(complaints).toEqual([]);
-  await page.getByRole("banner").getByRole("link", { name: "Live page" }).click();
+  await page.getByRole("banner").getByRole("link", { name: "Dashboard" }).click();
   await page.waitForURL(`${url}/`);
   expect([...origins]).toEqual([url]);
 });

@@ -9,8 +9,13 @@ function manualWith(page: string, others: Readonly<Record<string, string>> = {})
   const root = mkdtempSync(join(tmpdir(), "ringrift-manual-"));
   onTestFinished(() => rmSync(root, { recursive: true }));
   const readme =
-    "# Product\n\nInstall it.\n\n## Manual\n\n| page |\n| --- |\n| [First](docs/a.md) |\n\n## Licence\n";
-  for (const [name, text] of Object.entries({ "README.md": readme, "docs/a.md": page, ...others })) {
+    "# Product\n\nInstall it.\n\n## Documentation\n\n| page |\n| --- |\n| [First](docs/a.md) |\n\n## Licence\n";
+  for (const [name, text] of Object.entries({
+    "README.md": readme,
+    "docs/redirects.json": "{}",
+    "docs/a.md": page,
+    ...others,
+  })) {
     mkdirSync(dirname(join(root, name)), { recursive: true });
     writeFileSync(join(root, name), text);
   }

@@ -40,7 +40,7 @@ export function bundleManual(root: string = join(import.meta.dirname, "../..")):
       files[path] = { source, type: pictureTypes[extname(source)] ?? "text/plain; charset=UTF-8" };
   }
   // The start page links to the list of runbooks.
-  return { pages: pages as Manual["pages"], files };
+  return { pages: pages as Manual["pages"], files, redirects: JSON.parse(read("docs/redirects.json")) };
 }
 
 function namesIn(folder: string): string[] {
@@ -51,15 +51,15 @@ function namesIn(folder: string): string[] {
 
 /** The README begins with how to get the programs. Whoever reads this has them, and needs its table of pages. */
 function startText(readme: string): string {
-  const contents = /^## Manual\n[^#]*?((?:^\|.*\n)+)/m.exec(readme)?.[1];
+  const contents = /^## Documentation\n[^#]*?((?:^\|.*\n)+)/m.exec(readme)?.[1];
   if (contents === undefined)
-    throw new Error('README.md has no table below "## Manual". The start page of the manual is made of it.');
+    throw new Error('Failed to build the manual index: README.md has no table under "## Documentation".');
   return `# Manual
 
-Do you have an alert? Its [runbook](docs/runbooks) says what it means and what to do. Do you upgrade? The [changelog](CHANGELOG.md) says what to do first, and what is new.
+To respond to an alert, open its [runbook](docs/runbooks). Before upgrading, read the [changelog](CHANGELOG.md).
 
 ${contents}
-[About RingRift Health](README.md) says how it works, what its limits are, and which packages it has.
+See [About RingRift Health](README.md) for features and limitations.
 `;
 }
 

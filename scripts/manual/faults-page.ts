@@ -2,22 +2,24 @@ import {
   alertAfterSeconds,
   alertDelaySeconds,
   type CatalogedFault,
+  directReportText,
   durationText,
   faultsByPart,
 } from "@ringrift/protocol";
 import { type GeneratedPage, manualPage } from "../generated-page.ts";
 
 const introduction = [
-  "A fault says what is wrong with one thing. A critical fault needs a person now, a warning needs one this week, and info needs nobody. A check can give another severity or a more exact action than this page. Your own [checks](../custom-checks.md) and [rules](../rules.md) report the kind `custom:NAME`.",
-  `A fault becomes an alert when it has lasted without a break: a critical one for ${durationText(alertAfterSeconds.critical)}, a warning for ${durationText(alertAfterSeconds.warning)}, unless its entry says otherwise. For a node that does not answer, the time begins when the servers agree that it is down.`,
-  "A check looks again before a fault counts. Until then the fault is info. What the kernel or a driver reports itself, such as Xid 79, counts at once and has the time of its severity. A fault that comes for the third time within 10 minutes is an alert at once, unless its kind comes and goes with the load.",
-  'Capitals stand for names, such as NODE. "Unhealthy at once" means that the node is [unhealthy](../states.md#node-states) without waiting for three checks. A scheduler can still start jobs on an unhealthy node until it is [drained](../recovery.md). Each server has a short page for each kind at `/runbooks/KIND`, which also says how often its check looks.',
+  "This page lists every fault kind with its diagnosis and remediation. To read one runbook, run `ringrift manual gpu_lost`, or open `/runbooks/KIND` on any server, which also shows how the fault is confirmed. Uppercase words such as NODE are placeholders.",
+  "Critical faults need immediate attention, warnings need attention within a week, and info faults need none. A check can report a different severity or a more specific action than this page. [Custom checks](../custom-checks.md) and [rules](../rules.md) use the kind `custom:NAME`.",
+  `Unless an entry specifies another delay, an alert fires when a critical fault has persisted for ${durationText(alertAfterSeconds.critical)} or a warning for ${durationText(alertAfterSeconds.warning)}. For an unreachable node, the delay starts when the servers declare it down.`,
+  "A new fault has info severity until repeated check runs confirm it. Faults that the kernel or a driver reports directly, such as Xid 79, need no confirmation and use the default delay. A fault that occurs 3 times in 10 minutes fires immediately, unless its kind fluctuates with load.",
+  '"Immediately unhealthy" means that the node becomes [unhealthy](../states.md#node-states) without waiting for 3 failed checks. A scheduler can still start jobs on it until it is [drained](../recovery.md).',
 ];
 
 /** All kinds of faults: what each means, how to confirm it and what to do. */
 export function faultsPage(): GeneratedPage {
   return manualPage("docs/runbooks/README.md", "packages/protocol/src/faults", [
-    "# Faults and what to do",
+    "# Runbooks",
     ...introduction,
     ...Object.entries(faultsByPart).flatMap(([part, faults]) => [
       `## ${part}`,
@@ -34,8 +36,9 @@ function faultEntry(kind: string, fault: CatalogedFault): string {
   return [
     `### \`${kind}\``,
     `**${urgencyText(kind, fault)}.** ${meaning}`,
-    `*Check:* ${howToTell}`,
-    `*Do:* ${action}`,
+    ...directReportText(kind, fault),
+    `**Diagnosis:** ${howToTell}`,
+    `**Remediation:** ${action}`,
   ].join("\n\n");
 }
 
@@ -46,6 +49,6 @@ function urgencyText(kind: string, fault: CatalogedFault): string {
   return [
     severity.charAt(0).toUpperCase() + severity.slice(1),
     ...(delay === null || isUsual ? [] : [`alert after ${durationText(delay)}`]),
-    ...(stopsWork ? ["unhealthy at once"] : []),
+    ...(stopsWork ? ["immediately unhealthy"] : []),
   ].join(", ");
 }

@@ -1,20 +1,25 @@
 import { acceptedText, type Setting } from "@ringrift/config";
 import type { Threshold } from "@ringrift/protocol";
-import { type GeneratedPage, manualPage, markdownTable } from "../generated-page.ts";
+import {
+  capitalized,
+  type GeneratedPage,
+  manualPage,
+  markdownTable,
+  pageWithReference,
+} from "../generated-page.ts";
 
-/** What most people change after they installed. */
-const commonKeys: readonly string[] = [
-  "labels",
-  "expectedGpus",
-  "expectedNodes",
-  "rulesFile",
-  "checksFile",
-  "daemonsFile",
-  "stagesFile",
-  "publicUrl",
-  "tokenToRead",
-  "logLevel",
-];
+/** A setting is listed under the first topic that matches its key. */
+const topics: Readonly<Record<string, RegExp>> = {
+  Cluster: /^(?:clusterId|nodeId|labels|servers|expectedNodes|heartbeatInterval)$/,
+  Network: /(?:Host|Port|Url)$/,
+  "Authentication and TLS": /^mesh|token/i,
+  "Storage and logging": /^(?:dataDir|log)/,
+  "Health checks": /^(?:healthCheck|expectedGpus|hostRoot|managed|nvidiaSmi|kmsg|processPatterns)/,
+  "Custom checks and rules": /^(?:checks|metrics|rules)/,
+  "Jobs, stages and daemons": /^(?:job|runs|stages)|daemons/i,
+  "Leader election": /^(?:elector|etcd)/,
+};
+const programNames = { "health-server": "server", "node-agent": "agent", cli: "CLI" } as const;
 
 /** The meaning of such a setting says what it takes. */
 const plainKinds: readonly Setting["kind"][] = ["file", "directory", "flag"];
@@ -22,30 +27,33 @@ const plainKinds: readonly Setting["kind"][] = ["file", "directory", "flag"];
 /** Every setting that is not a threshold, with the programs that read it. */
 export function settingsPage(table: readonly Setting[]): GeneratedPage {
   const own = table.filter(({ threshold }) => threshold === undefined);
-  const list = (isCommon: boolean): string =>
-    own
-      .filter(({ key }) => commonKeys.includes(key) === isCommon)
-      .map(settingLine)
-      .join("\n");
-  return manualPage("docs/settings.md", "packages/config/src/settings.ts", [
-    "# Settings",
-    "Each setting has a key in the settings file, a variable and a flag. A flag wins over the variable, and the variable over the file. `--config` or `RINGRIFT_CONFIG` names the file. [Thresholds](thresholds.md) are settings too.",
-    "An unknown key or a value that is not accepted stops the program with exit code 78. `config check` finds it beforehand, also in the settings of the other programs. The variables that Kubernetes makes for a Service called `ringrift` are no settings.",
-    "## What most people change",
-    list(true),
-    "## All others",
-    list(false),
-  ]);
+  return pageWithReference(
+    "docs/settings.md",
+    "packages/config/src/settings.ts",
+    Object.keys(topics).flatMap((topic) => [
+      `## ${topic}`,
+      markdownTable(
+        ["Key, variable and flag", "Description", "Default", "Used by"],
+        own.filter((setting) => topicOf(setting) === topic).map(settingRow),
+      ),
+    ]),
+  );
 }
 
-function settingLine(setting: Setting): string {
+function topicOf({ key }: Setting): string {
+  const [topic] = Object.entries(topics).find(([, pattern]) => pattern.test(key)) ?? [];
+  if (topic === undefined) throw new Error(`Setting ${key} has no topic. Add it in ${import.meta.filename}.`);
+  return topic;
+}
+
+function settingRow(setting: Setting): string[] {
   const { key, env, flag, programs, meaning, kind } = setting;
-  const value = setting.default === null ? setting.defaultText : `\`${setting.default}\``;
   return [
-    `- **\`${key}\`**, \`${env}\`, \`--${flag}\` (${programs.join(", ")}): ${meaning}.`,
-    ...(plainKinds.includes(kind) ? [] : [`Takes ${acceptedText(setting)}.`]),
-    ...(value === undefined ? [] : [`Default: ${value}.`]),
-  ].join(" ");
+    `**\`${key}\`** \`${env}\` \`--${flag}\``,
+    `${capitalized(meaning)}.${plainKinds.includes(kind) ? "" : ` Accepts ${acceptedText(setting)}.`}`,
+    setting.default === null ? (setting.defaultText ?? "") : `\`${setting.default}\``,
+    programs.map((program) => programNames[program]).join(", "),
+  ];
 }
 
 /** Every threshold with its variable, default and range. */
@@ -54,11 +62,12 @@ export function thresholdsPage(table: Readonly<Record<string, Threshold>>): Gene
     `\`${name}\`, \`${env}\``,
     unit === "seconds" || unit === "days" ? `${value} ${unit}` : `${value}`,
     `${min} to ${max}`,
-    meaning,
+    capitalized(meaning),
   ]);
   return manualPage("docs/thresholds.md", "packages/protocol/src/health/thresholds.ts", [
     "# Thresholds",
-    "A value outside its range stops the program with exit code 78. Comparisons are strict where the meaning says above or below.",
-    markdownTable(["threshold and variable", "default", "range", "meaning"], rows),
+    "Thresholds control node states, the health score and the training gate. Set them like any other [setting](settings.md), for example with `RINGRIFT_CLOCK_OFFSET=1`, or `clockOffset: 1` in the configuration file. To alert on a metric such as GPU temperature, use an [alert rule](rules.md) instead.",
+    'An out-of-range value causes exit code 78. "Above" and "below" are strict comparisons.',
+    markdownTable(["Name and environment variable", "Default", "Range", "Description"], rows),
   ]);
 }

@@ -7,14 +7,14 @@ const ownKind = /^custom:([\w-]{1,50})$/;
 
 /** What the pages of the manual answer, to which runbooks lead on. */
 const questions = {
-  training: "How to find the rank that holds up a job",
-  pipeline: "How stages are watched",
-  daemons: "How daemons are started and restarted",
-  "custom-checks": "How your own checks work",
-  rules: "How to change an alert, or write a rule of your own",
-  recovery: "How to drain a node, and how it comes back",
-  checks: "What each check reads",
-  alerts: "How to acknowledge or silence an alert",
+  training: "Training job monitoring",
+  pipeline: "Pipeline stages",
+  daemons: "Process supervision",
+  "custom-checks": "Custom checks",
+  rules: "Alert rules",
+  recovery: "Draining and remediation",
+  checks: "Checks and metrics",
+  alerts: "Alerts and silences",
 } as const;
 type NextPage = keyof typeof questions;
 
@@ -29,19 +29,19 @@ export function runbookPage(kind: string): PlainPage | null {
 /** Checks and rules share their kinds. The page is open to everybody, so it does not say which of them exist. */
 function ownRunbook(name: string): Runbook {
   return {
-    title: `Your own check or rule: ${name}`,
+    title: `Custom check or rule: ${name}`,
     parts: [
       {
-        heading: "What it means",
-        text: "A check or an alert rule that was written for this cluster has found a fault.",
+        heading: "Meaning",
+        text: "A custom check or alert rule for this cluster detected a fault.",
       },
       {
-        heading: "How to tell",
-        text: `\`ringrift node NODE\` shows what was found. If it lists the check \`custom.${name}\`, the fault comes from that check on the node. If not, it comes from the rule \`${name}\` in the rules file of the servers.`,
+        heading: "Diagnosis",
+        text: `Run \`ringrift node NODE\` for details. If the output lists the \`custom.${name}\` check, that check raised the fault. Otherwise, it was raised by the \`${name}\` rule in the servers' rules file.`,
       },
       {
-        heading: "What to do",
-        text: "Do what the alert says. If it names no step, read the check or the rule, or ask the person who wrote it. A rule can name a step in its `action`.",
+        heading: "Remediation",
+        text: "Follow the alert's recommended action. If there is none, review the check or rule, or contact its author. Rules can specify one in the `action` field.",
       },
     ],
   };
@@ -68,7 +68,7 @@ function pageOf(kind: string, { title, parts }: Runbook, next: readonly NextPage
   const main = `<div class="runbook"><p class="crumb"><a href="/runbooks">Runbooks</a></p>
 <h1>${escapeHtml(title)}</h1><p class="dim"><code>${escapeHtml(kind)}</code></p>
 ${sections.join("\n")}
-<h2>In the manual</h2><ul>${links.join("")}</ul></div>`;
+<h2>See also</h2><ul>${links.join("")}</ul></div>`;
   return { title, main, nav: relatedFaults(kind) };
 }
 
@@ -84,5 +84,5 @@ function relatedFaults(kind: string): string {
     (other) =>
       `<li><a href="/runbooks/${other}"${other === kind ? ' aria-current="page"' : ""}>${runbookOf(other as FaultKind).title}</a></li>`,
   );
-  return `<h2>More faults: ${part}</h2><ul>${links.join("")}</ul>`;
+  return `<h2>Related runbooks: ${part}</h2><ul>${links.join("")}</ul>`;
 }

@@ -39,7 +39,7 @@ it.each(["custom:scratch-space", "custom%3Ascratch-space"])(
   async (kind) => {
     const { status, html } = await ask(`/runbooks/${kind}`);
     expect(status).toBe(200);
-    expect(html).toContain("<h1>Your own check or rule: scratch-space</h1>");
+    expect(html).toContain("<h1>Custom check or rule: scratch-space</h1>");
     expect(await manualLinks(kind)).toEqual(["custom-checks", "rules", "alerts"]);
   },
 );

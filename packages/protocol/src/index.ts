@@ -205,7 +205,7 @@ export {
 export { type FaultKind, faultCatalog, faultsByPart } from "./faults/fault-catalog.ts";
 export { byUrgency, type FaultSeverity, faultSeverities, worstSeverity } from "./faults/fault-severity.ts";
 export { type CatalogedReading, meaningOf, readingCatalog } from "./faults/reading-catalog.ts";
-export { alertName, type Runbook, runbookOf } from "./faults/runbook.ts";
+export { alertName, directReportText, type Runbook, runbookOf } from "./faults/runbook.ts";
 export { type Activity, type ActivityVerdict, judgeActivity } from "./health/activity.ts";
 export { type ErrorFacts, errorText, RingRiftError } from "./health/errors.ts";
 export {
@@ -463,5 +463,6 @@ export { type MonitoredSource, type SetupNote, setupNote, unmonitoredSources } f
 export { shownFault } from "./words/shown-fault.ts";
 export { maxSilencedLength, silencedNodes, silenceText } from "./words/silence-text.ts";
 export { type StateTone, signs, stateText, stateTone } from "./words/state-text.ts";
+export { createTextSearch, type SearchSection } from "./words/text-search.ts";
 export { toldText } from "./words/told-text.ts";
 export { byVersion } from "./words/version-order.ts";

@@ -10,20 +10,24 @@ export function addManual(program: Command): void {
   program
     .command("manual")
     .configureHelp({ showGlobalOptions: false })
-    .description("list the pages of the manual, or print one; needs no server")
-    .argument("[page]", "a page, PAGE#SECTION, the kind of a fault, the name of a check, or a file to copy")
+    .description("Read or search the offline manual")
+    .argument("[page]", "Page, PAGE#SECTION, fault kind, check name or deployment file")
+    .option("-s, --search <words...>", "Search the full text of the manual")
     .addHelpText(
       "after",
       examples(
-        "ringrift manual                  the pages, and their folder on this host",
-        "ringrift manual changelog        what changed, and what to do before an upgrade",
-        "ringrift manual gpu_lost         what this fault means, and what to do",
+        "ringrift manual                  list the pages",
+        "ringrift manual changelog        show changes and upgrade notes",
+        "ringrift manual gpu_lost         show the runbook for a fault",
+        "ringrift manual --search maintenance window",
         "ringrift manual rules | less",
         "ringrift manual recovery-role.yaml | kubectl apply -f -",
       ),
     )
-    .action((page: string | undefined) => {
+    .action((page: string | undefined, { search }: { readonly search?: readonly string[] }) => {
       const manual = new InstalledManual(root);
-      process.stdout.write(`${page === undefined ? typed(manual.contents()) : manual.text(page)}\n`);
+      if (search !== undefined)
+        process.stdout.write(`${typed(manual.search([page ?? [], search].flat().join(" ")))}\n`);
+      else process.stdout.write(`${page === undefined ? typed(manual.contents()) : manual.text(page)}\n`);
     });
 }

@@ -12,7 +12,7 @@ const noServer = ["http://127.0.0.1:1"];
 it("lists the pages without a server, and says where they are on this host", async () => {
   const { code, stdout } = await ringrift(noServer, "manual");
   expect(code).toBe(0);
-  expect(stdout).toMatch(/^changelog +What changed$/m);
+  expect(stdout).toMatch(/^changelog +Changelog$/m);
   for (const folder of ["docs", "deploy"]) expect(stdout).toContain(`  ${join(root, folder)}\n`);
 });
 
@@ -34,6 +34,8 @@ it.each([
   ["docs/runbooks/gpu_lost.md", "gpu_lost"],
   ["runbooks#gpu_lost", "gpu_lost"],
   ["checks/gpu", "gpu"],
+  ["page", "dashboard"],
+  ["comparing", "outliers"],
   ["CHANGELOG.md", "changelog"],
   ["custom:scratch", "custom-checks"],
 ])("takes %s for %s", (typed, name) => {
@@ -56,14 +58,31 @@ it("prints a file to copy as it is, and the files of a folder with their place",
 it.each([
   ["ruels", "Did you mean rules? `ringrift manual` lists"],
   ["GpuLost", "Did you mean gpu_lost?"],
-  ["../package.json", 'no page "../package.json".\n`ringrift manual` lists'],
-  ["runbooks#none", "Its sections are: gpu, memory"],
+  ["../package.json", '"../package.json" not found.\n`ringrift manual` lists'],
+  ["runbooks#none", "Available sections: gpu, memory"],
 ])("answers %s with what there is", async (name, hint) => {
   const { code, stdout, stderr } = await ringrift(noServer, "manual", name);
   expect([code, stdout]).toEqual([1, ""]);
   expect(stderr).toContain(hint);
 });
 
+it.each([
+  ["high availability", "high-availability"],
+  ["firewall", "requirements#ports-and-firewall"],
+  ["stragglers", "outliers#slow-gpus-stragglers"],
+  ["Xid 48", "xid#xid-codes"],
+])("a search for %s finds %s first, and every result can be printed", (query, first) => {
+  const addresses = manual.search(query).match(/(?<=^ringrift manual )\S+/gm) ?? [];
+  expect(addresses[0]).toBe(first);
+  for (const address of addresses) expect(manual.text(address)).not.toBe("");
+});
+
+it("searches for several words, and exits with 1 without a result", async () => {
+  expect((await ringrift(noServer, "manual", "--search", "split", "brain")).stdout).toContain("#quorum-loss");
+  const { code, stderr } = await ringrift(noServer, "manual", "--search", "split", "zebra");
+  expect([code, stderr]).toEqual([1, expect.stringContaining('No results for "split zebra"')]);
+});
+
 it("says so where the manual is not installed", () => {
-  expect(() => new InstalledManual(import.meta.dirname)).toThrow("The manual is missing in ");
+  expect(() => new InstalledManual(import.meta.dirname)).toThrow("Manual not found in ");
 });

@@ -1,9 +1,10 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
-import { nearestName, RingRiftError } from "@ringrift/protocol";
+import { createTextSearch, nearestName, RingRiftError } from "@ringrift/protocol";
 import { table, wrap } from "../screens/table.ts";
 import { anchorsOf, type Block, blocksOf, sectionOf } from "./markdown.ts";
 import { pageScreen } from "./page-screen.ts";
+import { searchScreen, searchSections } from "./search.ts";
 
 /** The pages whose sections have names of their own, and the depth of these sections. */
 const catalogs = { runbooks: 3, checks: 2 } as const;
@@ -15,13 +16,15 @@ export class InstalledManual {
   readonly #pages: ReadonlyMap<string, string>;
   /** Paths in the package. */
   readonly #files: readonly string[];
+  /** The current name of each renamed page, by its released name. */
+  readonly #redirects: ReadonlyMap<string, string>;
 
   /** @throws RingRiftError where the manual is missing */
   constructor(root: string) {
     if (!["docs", "deploy", "CHANGELOG.md"].every((part) => existsSync(join(root, part))))
-      throw new RingRiftError(`The manual is missing in ${root}.`, {
+      throw new RingRiftError(`Manual not found in ${root}.`, {
         code: "PROGRAM_MISSING",
-        nextStep: "Install RingRift again. Each server also shows the manual at /manual.",
+        nextStep: "Reinstall RingRift, or open /manual on any server.",
       });
     const filesIn = (folder: string): string[] =>
       readdirSync(join(root, folder), { recursive: true, withFileTypes: true })
@@ -32,6 +35,7 @@ export class InstalledManual {
     this.#root = root;
     this.#pages = new Map(pages.map((path) => [nameOf(path), path]));
     this.#files = filesIn("deploy");
+    this.#redirects = new Map(Object.entries(JSON.parse(this.#read(join("docs", "redirects.json")))));
   }
 
   /** The pages, and where they are on this host. */
@@ -40,11 +44,11 @@ export class InstalledManual {
       .sort()
       .map((name) => [name, this.#titleOf(name)]);
     const places = [
-      ["pages, as Markdown", "docs"],
-      ["files for systemd, Kubernetes, Prometheus, Grafana and Ansible", "deploy"],
-    ].map(([what, folder = ""]) => `${wrap(`The ${what}:`, 0)}\n  ${join(this.#root, folder)}`);
+      ["Markdown sources", "docs"],
+      ["Deployment files (systemd, Kubernetes, Prometheus, Grafana, Ansible)", "deploy"],
+    ].map(([what, folder = ""]) => `${wrap(`${what}:`, 0)}\n  ${join(this.#root, folder)}`);
     const how =
-      "`ringrift manual PAGE` prints a page. It also takes the kind of a fault (gpu_lost), the name of a check (gpu), or the name of a file (recovery-role.yaml).";
+      "Run `ringrift manual PAGE` to print a page, runbook (gpu_lost), check (gpu) or deployment file (recovery-role.yaml). To search, run `ringrift manual --search TEXT`.";
     return [table(["PAGE", "TITLE"], rows), wrap(how, 0), places.join("\n")].join("\n\n");
   }
 
@@ -56,7 +60,9 @@ export class InstalledManual {
    */
   text(typed: string): string {
     const [path = "", anchor] = typed.split("#");
-    const name = path.startsWith("custom:") ? "custom-checks" : nameOf(path);
+    const name = path.startsWith("custom:")
+      ? "custom-checks"
+      : (this.#redirects.get(nameOf(path)) ?? nameOf(path));
     if (this.#pages.has(name)) return this.#pageText(name, anchor);
     const entries = this.#entries();
     const entry = entries.find(({ page, id }) => name === id || name === `${page}/${id}`);
@@ -74,9 +80,20 @@ export class InstalledManual {
       ...this.#files.map((one) => basename(one)),
     ];
     const near = nearestName(name, names) ?? nearestName(basename(name), names);
-    throw new RingRiftError(`The manual has no page "${typed.slice(0, 100)}".`, {
+    throw new RingRiftError(`Manual page "${typed.slice(0, 100)}" not found.`, {
       code: "NO_SUCH_PAGE",
-      nextStep: `${near === null ? "" : `Did you mean ${near}? `}\`ringrift manual\` lists the pages.`,
+      nextStep: `${near === null ? "" : `Did you mean ${near}? `}\`ringrift manual\` lists the pages, and --search searches their text.`,
+    });
+  }
+
+  /** The sections that best match a query. @throws RingRiftError if there are none */
+  search(query: string): string {
+    const sections = [...this.#pages.keys()].flatMap((name) => searchSections(name, this.#blocksOf(name)));
+    const results = createTextSearch(sections)(query);
+    if (results.length > 0) return searchScreen(results);
+    throw new RingRiftError(`No results for "${query.slice(0, 100)}".`, {
+      code: "NO_SUCH_PAGE",
+      nextStep: "Try fewer words, or run `ringrift manual` to list the pages.",
     });
   }
 
@@ -84,9 +101,9 @@ export class InstalledManual {
     const all = this.#blocksOf(name);
     const blocks = anchor === undefined ? all : sectionOf(all, anchor);
     if (blocks.length === 0)
-      throw new RingRiftError(`The page ${name} has no section "${anchor?.slice(0, 100)}".`, {
+      throw new RingRiftError(`Section "${anchor?.slice(0, 100)}" not found on page ${name}.`, {
         code: "NO_SUCH_PAGE",
-        nextStep: `Its sections are: ${anchorsOf(all, 2).join(", ")}.`,
+        nextStep: `Available sections: ${anchorsOf(all, 2).join(", ")}.`,
       });
     return pageScreen(blocks, (target) => this.#wayTo(name, target));
   }

@@ -9,7 +9,7 @@ const screen = (markdown: string): string =>
 it.each([
   ["leaves out comments", "<!-- a\n\nb -->\nText\n<!-- c -->", "Text"],
   ["underlines a heading", "# The `gpu`\nText", "The gpu\n=======\n\nText"],
-  ["says where a link leads", "[`a[0]`](b.md), [c](#d), ![e](f)", "`a[0]` (see b.md), c, Picture: e (see f)"],
+  ["says where a link leads", "[`a[0]`](b.md), [c](#d), ![e](f)", "`a[0]` (see b.md), c, Image: e (see f)"],
   ["names a fault once", "[`gpu_lost`](faults.md#gpu_lost)", "`gpu_lost`"],
   ["drops marks of emphasis", "**A `b`** *c:* 2 * 3 <http://d/>", "A `b` c: 2 * 3 http://d/"],
   ["keeps a star in a command", "`ls *.prom` and `a*`", "`ls *.prom` and `a*`"],

@@ -21,7 +21,7 @@ export function pageScreen(blocks: readonly Block[], wayTo: (target: string) => 
       text.replace(link, (_, picture: string, words: string, target: string) => {
         // The name of a fault or of a check is the way to it.
         const way = words === `\`${target.split("#")[1]}\`` ? null : wayTo(target);
-        return `${picture === "" ? "" : "Picture: "}${words}${way === null ? "" : ` (${way})`}`;
+        return `${picture === "" ? "" : "Image: "}${words}${way === null ? "" : ` (${way})`}`;
       }),
     ).replace(/`[^`]+`/g, (command) =>
       command.length > width - 10 ? command : command.replaceAll(" ", glue),

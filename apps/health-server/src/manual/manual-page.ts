@@ -1,13 +1,14 @@
 // core: pure
 import { escapeHtml, type PlainPage } from "../api/plain-page.ts";
 import type { Manual, ManualPage } from "./manual.ts";
+import { searchForm } from "./search-page.ts";
 
 /** A page of the manual with the list of its sections. @param above HTML that stands before its title. */
 export function manualPage({ title, sections, html }: ManualPage, above: string): PlainPage {
   const links = sections.map(({ id, text }) => `<li><a href="#${id}">${escapeHtml(text)}</a></li>`);
   return {
     title,
-    main: above + html,
+    main: searchForm("") + above + html,
     nav: links.length < 2 ? "" : `<h2>On this page</h2><ul>${links.join("")}</ul>`,
   };
 }

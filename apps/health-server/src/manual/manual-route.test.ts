@@ -41,10 +41,17 @@ async function follow(from: string, link: string): Promise<string | null> {
 }
 
 beforeAll(async () => {
-  for (const path of ["manual", "manual/", "manual/no/such/page", "runbooks/none", "runbooks/custom:scratch"])
+  for (const path of [
+    "manual",
+    "manual/",
+    "manual/no/such/page",
+    "runbooks/none",
+    "runbooks/custom:scratch",
+    "manual?q=drain",
+  ])
     reached.set(path, await ask(path));
   for (const [from, { html }] of reached)
-    for (const [, link = ""] of html.matchAll(/ (?:href(?!="(?:https:|data:))|src)="([^"]*)"/g)) {
+    for (const [, link = ""] of html.matchAll(/ (?:href(?!="(?:https:|data:))|src|action)="([^"]*)"/g)) {
       const wrong = await follow(from, link);
       if (wrong !== null) deadLinks.push(`${from}: ${link} ${wrong}`);
     }
@@ -66,7 +73,7 @@ it("gives each page one title, a way to the live page, a foot with the manual, a
   for (const [path, { html, headers }] of reached) {
     if (html === "") continue;
     expect(html.match(/<h1[ >]/g), path).toHaveLength(1);
-    expect(html, path).toMatch(/<footer>.*>Live page<.*>Manual<.*<\/footer>/);
+    expect(html, path).toMatch(/<footer>.*>Dashboard<.*>Manual<.*<\/footer>/);
     expect(html, path).not.toMatch(/<script| style="/);
     const style = createHash("sha256").update(/<style>(.*)<\/style>/s.exec(html)?.[1] ?? "");
     expect(headers.get("content-security-policy"), path).toContain(
@@ -98,6 +105,8 @@ it.each([
 it.each([
   ["checks/gpu", "manual/checks#gpu"],
   ["docs/checks/kernel-log.md", "manual/checks#kernel-log"],
+  ["page", "manual/dashboard"],
+  ["docs/comparing.md", "manual/outliers"],
   ["runbooks", "runbooks"],
   ["runbooks/", "runbooks"],
   ["runbooks/gpu_lost", "runbooks/gpu_lost"],
@@ -120,11 +129,19 @@ it.each(["%3Cb%3Ebold", "..%2Fpackage.json", "constructor", "checks/none", "runb
   async (name) => {
     const { status, html } = await ask(`manual/${name}`);
     expect(status).toBe(404);
-    expect(html).toContain("The manual has no page");
+    expect(html).toContain("</code> not found.");
     expect(html).toContain('../manual/install"');
     expect(html).not.toContain("<b>bold");
   },
 );
+
+it("searches sections and escapes the query", async () => {
+  const { html } = await ask("manual?q=maintenance+window");
+  expect(html).toContain('</h1><p><a href="./manual/alerts#silences-and-maintenance-windows">');
+  const empty = await ask(`manual?q=${encodeURIComponent('"><zebra>')}`);
+  expect(empty.html).toContain("No results");
+  expect(empty.html).not.toContain("<zebra>");
+});
 
 it("opens no other path to a reader without the token", async () => {
   for (const path of ["manuals", "manual/../status"]) expect((await ask(path)).status).toBe(401);

@@ -1,30 +1,38 @@
 import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
+import { createTextSearch } from "@ringrift/protocol";
 import type { Context } from "hono";
 import { etag } from "hono/etag";
 import { notice } from "../api/plain-page.ts";
 import { sendPage } from "../api/send-page.ts";
 import { type Manual, readManual, readManualFile } from "./manual.ts";
 import { crumbs, manualPage } from "./manual-page.ts";
+import { searchPage, searchSections } from "./search-page.ts";
 
 /** Adds the manual of this version, so that it opens without internet. */
 export function addManualRoutes(app: EndpointsApp): void {
   app.use("/manual/*", etag());
   const addRoute = routeAdder(app, "status");
+  let search: ReturnType<typeof createTextSearch> | undefined;
   addRoute("GET /manual", {
-    does: "Lists the pages of the manual.",
-    answers: { 200: { meaning: "A page without any script.", texts: ["text/html"] } },
-    handle: (_, context) => sendManual(context, "/manual"),
+    does: "Returns the manual index or search results.",
+    parameters: { q: "Full-text search query." },
+    answers: { 200: { meaning: "Static HTML page.", texts: ["text/html"] } },
+    handle: async ({ q = "" }, context) => {
+      if (q.trim() === "") return sendManual(context, "/manual");
+      search ??= createTextSearch(searchSections(await readManual()));
+      return sendPage(context, searchPage(q, search(q)));
+    },
   });
   addRoute("GET /manual/:page{.*}", {
-    does: "Shows a page of the manual, or a file that it links to.",
-    parameters: { page: "Such as `install` or `changelog`." },
+    does: "Returns a manual page or a linked file.",
+    parameters: { page: "Page name, such as `install` or `changelog`." },
     answers: {
       200: {
-        meaning: "A page without any script, a file to copy, or a picture.",
+        meaning: "Static HTML page, deployment file or image.",
         texts: ["text/html", "text/plain", "image/*"],
       },
-      302: { meaning: "The text stands at another address, such as that of `checks/gpu` at `checks#gpu`." },
-      404: { meaning: "The manual has no such page. The answer lists its pages.", texts: ["text/html"] },
+      302: { meaning: "Redirect to a renamed page or a section, such as from `checks/gpu` to `checks#gpu`." },
+      404: { meaning: "Page not found. The response contains the manual index.", texts: ["text/html"] },
     },
     handle: ({ page = "" }, context) => sendManual(context, pathOf(page)),
   });
@@ -36,8 +44,10 @@ function pathOf(page: string): string {
   return `/manual/${name}`.replace(/\/$/, "");
 }
 
-/** Where the text stands that is no page of the manual: a runbook, or a section. */
-function addressOf({ pages }: Manual, path: string): string | null {
+/** Where the text stands that is no page of the manual: a renamed page, a runbook, or a section. */
+function addressOf({ pages, redirects }: Manual, path: string): string | null {
+  const name = path.replace("/manual/", "");
+  if (Object.hasOwn(redirects, name)) return `/manual/${redirects[name]}`;
   if (/^\/manual\/runbooks(?:\/[\w:-]+)?$/.test(path)) return path.replace("/manual", "");
   const [, above = "", id] = /^(.*)\/(.*)$/.exec(path) ?? [];
   return pages[above]?.sections.some((section) => section.id === id) === true ? `${above}#${id}` : null;
@@ -55,6 +65,6 @@ async function sendManual(context: Context, path: string): Promise<Response> {
   // It is relative, so that it also works behind a proxy that adds a path.
   const toRoot = "../".repeat(new URL(context.req.url).pathname.split("/").length - 2);
   if (address !== null) return context.redirect(toRoot + address.slice(1));
-  const why = notice(`The manual has no page \`${path.slice(0, 100)}\`.`);
+  const why = notice(`Manual page \`${path.slice(0, 100)}\` not found.`);
   return sendPage(context, manualPage(manual.pages["/manual"], why), 404);
 }

@@ -21,6 +21,8 @@ export interface ManualFile {
 export interface Manual {
   readonly pages: Readonly<Record<string, ManualPage> & Record<"/manual" | "/runbooks", ManualPage>>;
   readonly files: Readonly<Record<string, ManualFile>>;
+  /** The current name of each renamed page, by its released name. */
+  readonly redirects: Readonly<Record<string, string>>;
 }
 
 const isSource = import.meta.url.endsWith(".ts");

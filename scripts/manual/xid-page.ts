@@ -1,0 +1,36 @@
+import {
+  actionTexts,
+  type ErrorAction,
+  programAdvice,
+  xidCatalog,
+} from "../../packages/probes/src/kernel-log/core/xid-catalog.ts";
+import { capitalized, type GeneratedPage, markdownTable, pageWithReference } from "../generated-page.ts";
+
+const actionNames: Readonly<Record<ErrorAction, string>> = {
+  ignore: "None",
+  restart_app: "Restart application",
+  reset_gpu: "Reset GPU",
+  reboot: "Reboot",
+  inspect_hardware: "Inspect hardware",
+};
+const programAction = "Debug application";
+
+/** Every Xid that the agent recognizes, with its recommended action. */
+export function xidPage(): GeneratedPage {
+  const actions = Object.entries(actionNames).map(([action, name]) => [
+    name,
+    actionTexts[action as ErrorAction],
+  ]);
+  const codes = xidCatalog.map(({ code, name, action, advice = "", ofProgram }) => [
+    `Xid ${code}`,
+    capitalized(name),
+    ofProgram === true ? programAction : actionNames[action],
+    advice,
+  ]);
+  return pageWithReference("docs/xid.md", "the Xid catalog in packages/probes", [
+    "## Recommended actions",
+    markdownTable(["Action", "Procedure"], [...actions, [programAction, programAdvice]]),
+    "## Xid codes",
+    markdownTable(["Code", "Description", "Action", "Notes"], codes),
+  ]);
+}
