@@ -31,7 +31,11 @@ export function markdownPage(markdown: string, addressOf: (link: string) => stri
         // On a phone, the link opens it in full size.
         return `<a href="${escapeHtml(address)}"><img src="${escapeHtml(address)}" alt="${escapeHtml(text)}"></a>`;
       },
-      html: ({ text }) => (text.startsWith("<!--") ? "" : escapeHtml(text)),
+      html({ text }) {
+        // The only way to break a line in a table cell.
+        if (text === "<br>") return " <br>";
+        return text.startsWith("<!--") ? "" : escapeHtml(text);
+      },
       code: ({ text }) => `<pre tabindex="0"><code>${escapeHtml(text)}</code></pre>\n`,
       table({ header, rows }) {
         const names = header.map(({ tokens }) => textOf(tokens));

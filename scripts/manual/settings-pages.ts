@@ -49,7 +49,7 @@ function topicOf({ key }: Setting): string {
 function settingRow(setting: Setting): string[] {
   const { key, env, flag, programs, meaning, kind } = setting;
   return [
-    `**\`${key}\`** \`${env}\` \`--${flag}\``,
+    `**\`${key}\`**<br>\`${env}\`<br>\`--${flag}\``,
     `${capitalized(meaning)}.${plainKinds.includes(kind) ? "" : ` Accepts ${acceptedText(setting)}.`}`,
     setting.default === null ? (setting.defaultText ?? "") : `\`${setting.default}\``,
     programs.map((program) => programNames[program]).join(", "),
@@ -59,7 +59,7 @@ function settingRow(setting: Setting): string[] {
 /** Every threshold with its variable, default and range. */
 export function thresholdsPage(table: Readonly<Record<string, Threshold>>): GeneratedPage {
   const rows = Object.entries(table).map(([name, { env, unit, default: value, min, max, meaning }]) => [
-    `\`${name}\`, \`${env}\``,
+    `\`${name}\`<br>\`${env}\``,
     unit === "seconds" || unit === "days" ? `${value} ${unit}` : `${value}`,
     `${min} to ${max}`,
     capitalized(meaning),

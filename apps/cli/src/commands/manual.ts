@@ -11,8 +11,8 @@ export function addManual(program: Command): void {
     .command("manual")
     .configureHelp({ showGlobalOptions: false })
     .description("Read or search the offline manual")
-    .argument("[page]", "Page, PAGE#SECTION, fault kind, check name or deployment file")
-    .option("-s, --search <words...>", "Search the full text of the manual")
+    .argument("[page...]", "Page, PAGE#SECTION, fault kind, check name or deployment file")
+    .option("-s, --search", "Search the manual for the given words instead")
     .addHelpText(
       "after",
       examples(
@@ -24,10 +24,12 @@ export function addManual(program: Command): void {
         "ringrift manual recovery-role.yaml | kubectl apply -f -",
       ),
     )
-    .action((page: string | undefined, { search }: { readonly search?: readonly string[] }) => {
+    .action((words: readonly string[], { search = false }: { readonly search?: boolean }) => {
       const manual = new InstalledManual(root);
-      if (search !== undefined)
-        process.stdout.write(`${typed(manual.search([page ?? [], search].flat().join(" ")))}\n`);
-      else process.stdout.write(`${page === undefined ? typed(manual.contents()) : manual.text(page)}\n`);
+      const text = (): string => {
+        if (words.length === 0) return typed(manual.contents());
+        return search ? typed(manual.search(words.join(" "))) : manual.text(words.join("-"));
+      };
+      process.stdout.write(`${text()}\n`);
     });
 }

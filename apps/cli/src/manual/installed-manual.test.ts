@@ -21,7 +21,7 @@ it("prints each page without comments, and each link to a page as a command that
   expect(names).toContain("install");
   for (const name of names) {
     const text = manual.text(name);
-    expect(text, name).not.toMatch(/<!--|\]\(|^```/m);
+    expect(text, name).not.toMatch(/<!--|<br>|\]\(|^```/m);
     for (const [, next = ""] of text.matchAll(/\(`ringrift manual (\S+)`\)/g)) names.add(next);
   }
 });

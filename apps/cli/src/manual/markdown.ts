@@ -79,5 +79,5 @@ function isRow(line: string): boolean {
 
 function cellsOf(row: string): string[] {
   const cells = row.split(/(?<!\\)\|/).slice(1, -1);
-  return cells.map((cell) => cell.trim().replaceAll("\\|", "|"));
+  return cells.map((cell) => cell.trim().replaceAll("\\|", "|").replaceAll("<br>", ", "));
 }
