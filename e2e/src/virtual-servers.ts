@@ -95,7 +95,7 @@ export class VirtualReceivers {
         title,
         text: lines.join(" "),
         isEnd,
-        isMarked: lines.some((line) => line.startsWith("This may be a duplicate this message")),
+        isMarked: lines.some((line) => line.startsWith("This may be a duplicate")),
       });
       return;
     }

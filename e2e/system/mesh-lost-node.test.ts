@@ -43,7 +43,7 @@ describe("a cluster of three servers that loses a node", () => {
       () => states(servers),
     );
     expect(last?.mesh.status().quorum).toMatchObject({ held: false, have: 1, need: 2 });
-    expect(() => last?.mesh.assertLeader()).toThrow(/not the leader/);
+    expect(() => last?.mesh.assertLeader()).toThrow(/not the current leader/);
     // At no time was an event about the quorum in conflict with its own count.
     for (const { events, options } of servers) {
       const changes = events.flatMap((event) => (event.type === "quorum" ? [event] : []));

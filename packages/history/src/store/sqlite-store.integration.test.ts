@@ -346,7 +346,9 @@ describe("one-minute averages", () => {
     await expect(store.series({ from: 0, to: 60, names: ["score; drop"] })).rejects.toMatchObject({
       code: "HISTORY_UNKNOWN_SERIES",
     });
-    await expect(store.series({ from: 0, to: 60, names: ["score"], node: "a" })).rejects.toThrow("of a node");
+    await expect(store.series({ from: 0, to: 60, names: ["score"], node: "a" })).rejects.toThrow(
+      "for a node",
+    );
   });
 });
 
