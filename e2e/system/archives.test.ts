@@ -87,22 +87,22 @@ it("runs a server and a node without systemd, root and Node, and leaves nothing"
   };
 
   const server = start(1, "exec sh ../release/install.sh --foreground");
-  await printed(server, "Running;");
+  await printed(server, "Press Ctrl-C to stop");
   const again = await ended(1, "ringrift up --foreground");
   expect(again).toMatch(/^0 /);
   const node = start(2, `${lineIn(again).replace("sudo sh", "exec sh")} --foreground --set nodeId=gpu-1`);
   await printed(server, "gpu-1 has joined");
-  await printed(node, "Running;");
-  expect(await ended(2, "ringrift manual changelog")).toMatch(/^0 What changed/);
+  await printed(node, "Press Ctrl-C to stop");
+  expect(await ended(2, "ringrift manual changelog")).toMatch(/^0 Changelog/);
 
   await run("pkill", ["-KILL", "--parent", String(node.pid)]);
-  await printed(node, "node-agent has ended, and starts again.");
+  await printed(node, "node-agent exited; restarting.");
   // A logout, under nohup.
   await waitFor("the new agent", async () =>
     (await ended(2, "curl -fs http://127.0.0.1:8791/ready")).startsWith("0") ? true : null,
   );
   process.kill(node.pid, "SIGHUP");
-  expect(await ended(2, "ringrift down --data")).toMatch(/^1 An agent that is no service/);
+  expect(await ended(2, "ringrift down --data")).toMatch(/^1 An agent is running outside systemd/);
 
   for (const [host, program] of [
     [2, node],

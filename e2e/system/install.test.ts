@@ -44,7 +44,7 @@ describe("the commands of docs/install.md, on hosts without Node", () => {
     const printed = await timed("a server", server.run(`umask 077; ${commandsOf("install", "1. ")[0]}`));
     expect(printed.split("\n\n")[0]).toBe(dry.replace(/.*would:\n */, ""));
     expect(printed).toContain(
-      "page       http://10.0.0.1:8790/\n  API token  sudo cat /etc/ringrift/api.token",
+      "dashboard  http://10.0.0.1:8790/\n  API token  sudo cat /etc/ringrift/api.token",
     );
     line = lineIn(printed);
   });
@@ -55,10 +55,12 @@ describe("the commands of docs/install.md, on hosts without Node", () => {
     const foreign = /--token (\S+)/.exec(await other.run("sh release/install.sh"))?.[1];
     await other.run("ringrift down --data");
     const withToken = (token = ""): string => line.replace(/\S+$/, token);
-    expect(await failing("gpu-1", withToken(foreign))).toMatch(/not one of this cluster[\s\S]*exit code 77/);
+    expect(await failing("gpu-1", withToken(foreign))).toMatch(
+      /not valid for this cluster[\s\S]*exit code 77/,
+    );
     await host("server-1").run("echo 'const { now } = Date; Date.now = () => now() - 3601_000;' > past.cjs");
     const past = await host("server-1").run("NODE_OPTIONS='--require /root/past.cjs' ringrift up");
-    expect(await failing("gpu-1", lineIn(past))).toMatch(/older than an hour[\s\S]*exit code 77/);
+    expect(await failing("gpu-1", lineIn(past))).toMatch(/join token has expired[\s\S]*exit code 77/);
     expect(await hosts.leftovers(["gpu-1"])).toBe("");
 
     const downloads = "/var/lib/ringrift/downloads";
@@ -81,8 +83,8 @@ describe("the commands of docs/install.md, on hosts without Node", () => {
     );
     const screen = (text: string): Promise<string> =>
       waitFor(text, () => server.run(`grep -q '${text}' screen && cat screen`));
-    await screen("Hosts appear here");
-    expect(await timed("a GPU host", host("gpu-1").run(line))).toContain("gpu-1 is watched");
+    await screen("Waiting for hosts to join");
+    expect(await timed("a GPU host", host("gpu-1").run(line))).toContain("Monitoring gpu-1");
     await hosts.run(gpuHosts.slice(1), `http_proxy=http://127.0.0.1:9; export http_proxy; ${line}`);
     const shown = await screen("(5 connected)");
     for (const name of gpuHosts) expect(shown).toContain(`${name} has joined: 8 GPUs, `);
@@ -115,7 +117,9 @@ describe("the commands of docs/install.md, on hosts without Node", () => {
   });
 
   it("let no second host take a name, and no server join as a node", async () => {
-    expect(await failing("server-3", `${line} --set nodeId=gpu-1`)).toContain("Another host with this name");
+    expect(await failing("server-3", `${line} --set nodeId=gpu-1`)).toContain(
+      "Another host with this node ID",
+    );
     expect(await failing("server-1", line)).toContain("This host is a server");
   });
 
@@ -124,7 +128,7 @@ describe("the commands of docs/install.md, on hosts without Node", () => {
       ?.trim()
       .replace(/ +#.*$/, "")} || echo "exit code $?"`;
     expect(await host("server-1").run(script)).toMatch(
-      /quorum 1 of 1[\s\S]*The leader has the alert[\s\S]*the alert is resolved[\s\S]*There is no receiver.*\nexit code 1/,
+      /quorum 1 of 1[\s\S]*is firing[\s\S]*the alert is resolved[\s\S]*No receivers are configured.*\nexit code 1/,
     );
     expect(await host("gpu-1").run("curl -fs http://10.0.0.1:8790/")).toContain("</html>");
   });
@@ -137,7 +141,7 @@ describe("the commands of docs/install.md, on hosts without Node", () => {
     await hosts.run(["server-1", "gpu-1"], "sudo -u nobody ringrift up --dry-run");
     expect(await asUser("gpu-1", "up")).toMatch(/Use sudo[\s\S]*exit code 77/);
     const silence = "silence --node gpu-2 --for 1m --reason test";
-    expect(await asUser("server-1", silence)).toMatch(/use sudo[\s\S]*exit code 77/);
+    expect(await asUser("server-1", silence)).toMatch(/Use sudo[\s\S]*exit code 77/);
     expect(await failing("gpu-1", `ringrift ${silence}`)).toMatch(/on a server[\s\S]*exit code 77/);
     await host("server-1").run(`ringrift ${silence}`);
     // As the page does it.
@@ -148,12 +152,12 @@ describe("the commands of docs/install.md, on hosts without Node", () => {
   });
 });
 
-describe("the commands of docs/operating.md", () => {
+describe("the commands of the manual", () => {
   it("make three servers of one, and each takes the token of another", async () => {
     // One of the two is a node so far.
     await host("server-3").run(lineIn(await host("server-1").run("ringrift up")));
-    const [, newServer] = commandsOf("operating", "Servers");
-    await host("server-1").run(`${newServer}${commandsOf("operating", "From one server to three")[0]}`);
+    const [, newServer] = commandsOf("high-availability", "Server list");
+    await host("server-1").run(`${newServer}${commandsOf("high-availability", "Scaling up")[0]}`);
     const printed = await host("server-1").run("ringrift up");
     await hosts.run(gpuHosts, lineIn(printed).replace("--join 10.0.0.1", "--join 10.0.0.3"));
     expect((await wholeCluster()).cluster.quorum.voters).toHaveLength(3);
@@ -185,7 +189,7 @@ describe("the commands of docs/operating.md", () => {
     for (const name of ["custom-checks", "pipeline"])
       await hosts.run(["gpu-1"], /`(systemctl reload .*?)`/.exec(manual(name))?.[1]);
     await logs(host("gpu-1"), "ringrift-agent", "reloaded");
-    await hosts.run(["server-3"], commandsOf("notifications", "Through a proxy")[0]);
+    await hosts.run(["server-3"], commandsOf("notifications", "HTTP proxy")[0]);
     await wholeCluster();
     await server.run("ringrift notify add webhook https://alerts.invalid/x");
     expect(await server.run("ringrift notify test --server http://127.0.0.1:8790 || true")).toContain(
@@ -257,7 +261,7 @@ describe("the commands of docs/operating.md", () => {
     await hosts.run(gpuHosts.slice(1), line);
     for (const name of servers) await host(name).run(`sed -i /^k1/d ${keys}; ringrift up --quiet`);
     expect(await failing("gpu-1", "ringrift up")).toMatch(
-      /key of this host is not one of this cluster[\s\S]*exit code 77/,
+      /host's key is not valid for this cluster[\s\S]*exit code 77/,
     );
     await host("gpu-1").run(line);
     await hosts.run(gpuHosts, "systemctl restart ringrift-agent; ringrift up");
@@ -265,7 +269,7 @@ describe("the commands of docs/operating.md", () => {
   });
 
   it("upgrade one server after the other, and then the GPU hosts from them", async () => {
-    const [onServer, onGpuHost] = commandsOf("operating", "Upgrade");
+    const [onServer, onGpuHost] = commandsOf("upgrades", "Rolling upgrade");
     for (const name of servers) {
       host(name).copyIn(later, "ringrift-0.2.0");
       await hosts.run([name], onServer);
@@ -288,13 +292,13 @@ describe("the commands of docs/operating.md", () => {
     const gpuHost = host("gpu-1");
     const daemon = `daemons: [{ name: train, command: [sleep, "4242"] }]`;
     await gpuHost.run(`echo '${daemon}' > /etc/ringrift/daemons.yaml`);
-    await hosts.run(["gpu-1"], commandsOf("operating", "Daemons")[0]);
+    await hosts.run(["gpu-1"], commandsOf("daemons", "systemd unit")[0]);
     const find = "pgrep --exact --full 'sleep 4242'";
     const before = await waitFor("the daemon", () => gpuHost.run(find));
     await gpuHost.run("systemctl restart ringrift-agent-with-daemons");
     await wholeCluster();
     expect(await failing("gpu-1", "ringrift down")).toContain(
-      "The agent runs daemons, so nothing was removed: train.",
+      "Supervised daemons are still running: train. Nothing was removed.",
     );
     expect(await gpuHost.run(find)).toBe(before);
   });
@@ -326,7 +330,7 @@ describe("the commands of docs/operating.md", () => {
     expect(
       await failing("gpu-1", "systemctl stop ringrift-agent-with-daemons; ringrift down --data"),
     ).toContain("still run");
-    await hosts.run(["gpu-1"], commandsOf("operating", "Daemons")[1]);
+    await hosts.run(["gpu-1"], commandsOf("daemons", "systemd unit")[1]);
     await host("gpu-1").run("while grep -qs with-daemons /proc/*/cgroup; do sleep 0.1; done");
     await host("gpu-2").run(
       "mv /etc/ringrift /srv/kept; ln -s /srv/kept /etc/ringrift; mkdir /var/lib/ringrift/disk; mount -t tmpfs none /var/lib/ringrift/disk; touch /var/lib/ringrift/disk/a",
@@ -345,7 +349,7 @@ it("a person whose account is called ringrift keeps it", async () => {
     sh release/install.sh --quiet
     ringrift down --data >/dev/null
     userdel --remove ringrift`);
-  expect(printed).toContain("Who logs in as it can read their keys");
+  expect(printed).toContain("Anyone who can log in as this user can read their keys");
 });
 
 it("the playbook sets up a server and GPU hosts, and changes nothing the second time", async () => {

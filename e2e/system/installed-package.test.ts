@@ -82,7 +82,7 @@ describe("the package ringrift", () => {
       (await run(ringrift, args, { env: variables })).stdout;
     const begin = async () => {
       const program = startCommand(ringrift, ["start"], variables);
-      const isUp = async () => (program.output().includes("Ctrl-C stops both") ? true : null);
+      const isUp = async () => (program.output().includes("Press Ctrl-C to stop") ? true : null);
       await waitFor("the first status", isUp, program.output);
       return program;
     };
@@ -172,7 +172,9 @@ describe("the package ringrift", () => {
     const old = await installNode(join(folder, "old-node"), "20.19.0");
     for (const program of ["ringrift", "ringrift-health-server", "ringrift-node-agent"])
       await expect(run(join(old, "node"), [join(bin, program)])).rejects.toMatchObject({
-        stderr: expect.stringMatching(/^RingRift needs Node 22\.13 or newer; this is Node 20\.19\.0\. .+\n$/),
+        stderr: expect.stringMatching(
+          /^RingRift requires Node.js 22\.13 or later \(found 20\.19\.0\)\. .+\n$/,
+        ),
       });
   });
 });

@@ -57,7 +57,7 @@ describe("a first installation", () => {
   });
 
   it("raises an alert for a failing drive", async () => {
-    await run(`${addFailingSmartctl}\n${commandsOf("operating", "Drive health")[0]}`);
+    await run(`${addFailingSmartctl}\n${commandsOf("drive-health", "# Drive health")[0]}`);
     await expect
       .poll(() => run(`${driveAlert} || true`), { timeout: 240_000, interval: 2000 })
       .toContain("Drive sda");
@@ -158,7 +158,7 @@ describe("an upgrade from 0a990735", () => {
     await node.run(`${lineIn(await run("ringrift up"))}\n${startContainer}`);
     await run("sh previous/install.sh; systemctl start ringrift-drive-health");
     expect(await run(agentNode)).toBe("/usr/local/lib/ringrift/bin/node");
-    expect(await node.run("ringrift up --quiet")).toContain("keeps its version");
+    expect(await node.run("ringrift up --quiet")).toContain("stays on its current version");
     expect(await node.run(countReloads)).toBe("0");
     await node.run(`${stopContainer}; ringrift up`);
     expect(await node.run(agentNode)).toBe("/usr/local/lib/ringrift/bin/node");

@@ -11,7 +11,10 @@ const gpuHost = (): DebianHost => hosts.host("gpu-1");
 const asUser = "setpriv --reuid 1001 --regid 1001 --clear-groups env -u HOME";
 
 function commands(heading: string, block = 0): string {
-  const found = commandsOf("operating", heading)[block];
+  const found = commandsOf(
+    ["Backup", "Disaster recovery"].includes(heading) ? "backup" : "high-availability",
+    heading,
+  )[block];
   if (found === undefined) throw new Error(`${heading} has no block ${block}`);
   // A failure before `&&` does not end the shell.
   return `${found}[ $? = 0 ]`;
@@ -19,7 +22,7 @@ function commands(heading: string, block = 0): string {
 
 /** Commands that need the shell function of the manual. */
 function withFunction(script: string): string {
-  return `${commands("Servers", 1)}\n${script}`;
+  return `${commands("Server list", 1)}\n${script}`;
 }
 
 interface Servers {
@@ -59,13 +62,13 @@ async function lose(...numbers: readonly number[]): Promise<void> {
 /** On a terminal, since the command asks back. */
 function reset(on: DebianHost, reply = "yes"): Promise<string> {
   return on.run(`
-    cat > reset.sh <<'END'\n${commands("All servers are lost", 2)}\nEND
+    cat > reset.sh <<'END'\n${commands("Disaster recovery", 2)}\nEND
     : > screen
     (until grep -q 'Type yes\\|Script done' screen; do sleep 0.1; done; echo ${reply}) |
       script --quiet --flush --return --command 'sh reset.sh' screen`);
 }
 
-describe("the commands of docs/operating.md for the list of servers", () => {
+describe("the commands of the manual for the list of servers", () => {
   it("make three servers of one, without a restart of the first or of an agent", async () => {
     server(1).copyIn(release, "ringrift-0.1.0");
     await gpuHost().run(lineIn(await server(1).run(commandsOf("install", "1. ")[0] ?? "")));
@@ -74,18 +77,18 @@ describe("the commands of docs/operating.md for the list of servers", () => {
       ringrift silence --node gpu-1 --for 2h --reason 'new cables'`);
     const pids = () => hosts.run(["server-1", "gpu-1"], "systemctl show --property=MainPID 'ringrift-*'");
     const before = await pids();
-    const printed = await server(1).run(withFunction(commands("From one server to three")));
+    const printed = await server(1).run(withFunction(commands("Scaling up")));
     expect(printed).toContain("sudo ringrift servers add 10.0.0.2");
     expect(printed).toContain("server-3-server was added");
     await clusterOf(1, 2, 3);
     expect(await pids()).toEqual(before);
-    expect(await server(3).run(commands("Servers"))).toContain("3 servers. 1 of them may fail");
+    expect(await server(3).run(commands("Server list"))).toContain("3 servers and can tolerate 1 failure");
     expect(await server(1).run("ringrift down --dry-run")).toContain("servers remove server-1-server");
     await expectDecisions(server(3));
   });
 
   it("make five of three", async () => {
-    await server(1).run(withFunction(commands("From one server to three", 1)));
+    await server(1).run(withFunction(commands("Scaling up", 1)));
     await clusterOf(1, 2, 3, 4, 5);
   });
 
@@ -105,7 +108,7 @@ describe("the commands of docs/operating.md for the list of servers", () => {
 
   it("replace a dead server, which is the only one in the settings of the GPU host", async () => {
     await lose(1);
-    await server(2).run(withFunction(commands("A server is dead")));
+    await server(2).run(withFunction(commands("Replacing a failed server")));
     await clusterOf(2, 3, 4);
     await expectDecisions(server(4));
     await gpuHost().run("systemctl restart ringrift-agent");
@@ -118,7 +121,7 @@ describe("the commands of docs/operating.md for the list of servers", () => {
 
   it("make a backup, and one server of three", async () => {
     await server(2).run(commands("Backup"));
-    await server(2).run(commands("From three servers to one"));
+    await server(2).run(commands("Scaling down"));
     await clusterOf(2);
     await expectDecisions(server(2));
   });
@@ -127,8 +130,8 @@ describe("the commands of docs/operating.md for the list of servers", () => {
     await server(2).run(withFunction("new_server 10.0.0.3; ringrift servers add 10.0.0.3"));
     await clusterOf(2, 3);
     await lose(3);
-    await waitFor("no leader", () => server(2).run("ringrift servers | grep 'A leader needs 2'"));
-    await expect(reset(server(2), "no")).rejects.toThrow("Nothing was changed");
+    await waitFor("no leader", () => server(2).run("ringrift servers | grep 'Quorum requires 2'"));
+    await expect(reset(server(2), "no")).rejects.toThrow("No changes were made");
     await reset(server(2));
     await clusterOf(2);
     await expectDecisions(server(2));
@@ -136,7 +139,7 @@ describe("the commands of docs/operating.md for the list of servers", () => {
 
   it("bring a cluster back from a backup that is older than that reset", async () => {
     await lose(2);
-    await server(2).run(commands("All servers are lost"));
+    await server(2).run(commands("Disaster recovery"));
     await reset(server(2));
     await clusterOf(2);
     await expectDecisions(server(2));
@@ -146,7 +149,7 @@ describe("the commands of docs/operating.md for the list of servers", () => {
   it("bring it back from the backup on another host, which the GPU hosts join", async () => {
     await lose(2);
     cpSync(server(2).path("ringrift-backup.tar.gz"), server(5).path("ringrift-backup.tar.gz"));
-    await server(5).run(commands("All servers are lost").replace("10.0.0.2", "10.0.0.5"));
+    await server(5).run(commands("Disaster recovery").replace("10.0.0.2", "10.0.0.5"));
     await reset(server(5));
     await gpuHost().run(lineIn(await server(5).run("ringrift up")));
     await waitFor("the GPU host", () => server(5).run("ringrift members | grep 'gpu-1 .*alive'"));
@@ -155,7 +158,7 @@ describe("the commands of docs/operating.md for the list of servers", () => {
 
   it("begin anew without a backup", async () => {
     await lose(5);
-    const printed = await server(5).run(commands("All servers are lost", 1));
+    const printed = await server(5).run(commands("Disaster recovery", 1));
     await reset(server(5));
     await gpuHost().run(lineIn(printed));
     await clusterOf(5);

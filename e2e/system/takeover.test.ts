@@ -140,7 +140,7 @@ it("install.sh, the printed line and the npm package take the hosts over", async
     "/usr/local/lib/ringrift\n/usr/local/libexec/ringrift",
     "/usr/local/lib/node_modules/ringrift",
   ]);
-  await waitFor("the steps of the trainer", () => on("server-1", "ringrift jobs | grep -i moving"));
+  await waitFor("the steps of the trainer", () => on("server-1", "ringrift jobs | grep '● training'"));
 });
 
 it("they go to a later version, and back", async () => {
@@ -173,18 +173,20 @@ it("they go back to the released version, and the Debian package takes them over
   expect(await on("server-1", "sh release/install.sh")).toContain("restart ringrift-server");
   hosts.host("gpu-2").copyIn(release, "release");
   const install = `dpkg --install release/ringrift_*_$(dpkg --print-architecture).deb`;
-  for (const name of names) expect(await on(name, install)).not.toMatch(/--token|Fix that/);
+  for (const name of names) expect(await on(name, install)).not.toMatch(/--token|Fix the error/);
   await expectUnnoticed(version);
   expect(await Promise.all(names.map(programs))).toEqual(names.map(() => "/usr/lib/ringrift"));
   // It packs its own files for hosts that have nothing.
   await on("server-1", "rm -r /var/lib/ringrift/downloads");
   const line = lineIn(await on("server-1", "ringrift up"));
   await on("gpu-2", "dpkg --purge ringrift");
-  expect(await on("gpu-2", line)).toContain("gpu-2 is watched");
+  expect(await on("gpu-2", line)).toContain("Monitoring gpu-2");
 });
 
 it("the Debian package goes without a trace, but not while daemons run", async () => {
-  expect(await on("gpu-1", "dpkg --purge ringrift 2>&1 || true")).toContain("The agent runs daemons");
+  expect(await on("gpu-1", "dpkg --purge ringrift 2>&1 || true")).toContain(
+    "Supervised daemons are still running",
+  );
   await on("gpu-1", "ringrift daemon stop train; pkill python3");
   await hosts.run(["server-1", "gpu-1", "cpu-1"], "dpkg --purge ringrift");
   await expect.poll(() => hosts.leftovers(["server-1", "gpu-1", "cpu-1"]), { timeout: 30_000 }).toBe("");

@@ -210,3 +210,13 @@ describe("silencing alerts", () => {
     expect((await call("POST", "silences", body)).status).toBe(200);
   });
 });
+
+it("withdraws a split silence if one of its parts is rejected", async () => {
+  open = Array.from({ length: 200 }, (_, number) => alert(ids.slow, { node: `gpu-${number}` }));
+  const silence = { type: "silence", node: "gpu-1", by: "", reason: "", at: now, until: now + 60 } as const;
+  for (let id = 0; id < 99; id += 1)
+    decisions = applyProposal(decisions, proposalText({ ...silence, id: String(id) }));
+  const { json } = await call("POST", "silences", { node: "gpu-[0-199]", durationSeconds: 60 });
+  expect(json).toMatchObject({ code: "TOO_MANY_SILENCES" });
+  expect(readDecisions(decisions).silences).toHaveLength(99);
+});

@@ -35,7 +35,7 @@ function pipelineScreen({ state, known, text, stages }: PipelineAnswer): string 
       { heading: "LIMIT", cell: ({ limitSeconds }) => (limitSeconds ? durationText(limitSeconds) : "") },
       { heading: "SOURCE", cell: ({ source = "" }) => source, spare: 1 },
       ...(stages.some(({ step, loss }) => step ?? loss) ? figureColumns : []),
-      { heading: "WHY", cell: whyText },
+      { heading: "REASON", cell: whyText },
     ],
     stages,
   );

@@ -5,6 +5,13 @@ import type { FindingState } from "./finding.ts";
 
 const worstFirst: readonly FindingState[] = ["failed", "unknown", "warning", "ok"];
 
+/** Check names are identifiers in the JSON output, so these differ only on screen. */
+const titles: Readonly<Record<string, string>> = {
+  "node id": "node ID",
+  "own checks": "custom checks",
+  "owners of GPU work": "job attribution",
+};
+
 /** Every finding on a line, what to do about the bad ones, and their count. */
 export function doctorScreen({ host, user, findings }: Diagnosis): string {
   const facts = [
@@ -18,9 +25,9 @@ export function doctorScreen({ host, user, findings }: Diagnosis): string {
     facts.map(([name = "", text = ""]) => `${tint(name.padEnd(6), "dim")}${text}`).join("\n"),
     table(
       ["CHECK", "STATE", "DETAILS"],
-      findings.map(({ check, state, text }) => [check, stateWord(state), text]),
+      findings.map(({ check, state, text }) => [titles[check] ?? check, stateWord(state), text]),
     ),
-    whatToDo(findings.map(({ check, nextStep }) => ({ check, action: nextStep }))),
+    whatToDo(findings.map(({ check, nextStep }) => ({ check: titles[check] ?? check, action: nextStep }))),
     counts
       .map(([count, state]) => `${count} ${state}${state === "warning" && count > 1 ? "s" : ""}`)
       .join(", "),
