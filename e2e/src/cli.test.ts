@@ -118,7 +118,7 @@ describe("the command line", () => {
   it("exits 64 on a verb or option that does not exist, and on a server that is no address", async () => {
     expect((await ringrift("statsu")).code).toBe(64);
     expect((await ringrift("status", "--colour")).code).toBe(64);
-    expect((await ringrift("status", "--server", "here")).code).toBe(64);
+    expect((await ringrift("status", "--server", "127.0.0.1:port")).code).toBe(64);
   });
 
   it("scans this host without any server", async () => {

@@ -22,7 +22,7 @@ it("servers without a leader name the data folder that they cannot write to, and
   });
   const why = (id: string): string =>
     `cannot save its vote to disk in ${join(blocked, "health-server", id)} (ENOTDIR: not a directory)`;
-  const advice = "Let the server's user write to the data folder";
+  const advice = "Make the data directory writable by the server's user";
 
   for (const server of cluster.servers) {
     const { headline } = await waitFor(`${server.id} to name both servers`, async () => {

@@ -104,7 +104,7 @@ describe("the doctor", () => {
     expect(unknown.text).toContain("does not have this agent's signing key");
     const other = await found(door(), { RINGRIFT_CLUSTER_ID: "elsewhere" });
     expect(other).toMatchObject({
-      text: expect.stringContaining("another cluster"),
+      text: expect.stringContaining("different cluster"),
       nextStep: expect.stringContaining("RINGRIFT_CLUSTER_ID"),
     });
     const nobody = `ws://127.0.0.1:${await freePort()}/mesh`;
@@ -121,7 +121,7 @@ describe("the doctor", () => {
       RINGRIFT_NODE_ID: "agent-1",
       RINGRIFT_SERVERS: secure,
     });
-    expect(plain.text).toContain("does not speak TLS");
+    expect(plain.text).toContain("does not use TLS");
     const key = await found("key or certificate", {
       RINGRIFT_MESH_KEY_FILE: keys("bad.keys", "no cluster key"),
     });
@@ -159,7 +159,7 @@ describe("the doctor", () => {
     expect(code).toBe(1);
     expect(findings.find(({ check }) => check === "key or certificate")).toMatchObject({
       state: "failed",
-      text: expect.stringContaining("certificate is of the agent agent-1"),
+      text: expect.stringContaining("certificate was issued to agent agent-1"),
     });
     expect(findings.find(({ check }) => check === secure)?.state).toBe("unknown");
     expect(await server.kill("SIGTERM")).toBe(0);

@@ -41,7 +41,7 @@ describe.each(["health-server", "node-agent"] as const)("%s", (app) => {
       RINGRIFT_SERVERS: `ws://127.0.0.1:${app === "health-server" ? port : await freePort()}/mesh`,
     });
     expect(await program.exited).toBe(1);
-    expect(program.output()).toContain(`Port ${port} on 127.0.0.1 is in use`);
+    expect(program.output()).toContain(`Port ${port} on 127.0.0.1 is already in use`);
     await new Promise((resolve) => blocker.close(resolve));
   });
 

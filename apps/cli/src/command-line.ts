@@ -1,5 +1,4 @@
 import { type CliConfig, loadConfig } from "@ringrift/config";
-import { listOption } from "@ringrift/program";
 import { commandName, readSeconds, readServerAddress, withCommandName } from "@ringrift/protocol";
 import { type Command, Option } from "commander";
 import type { ClientOptions } from "./ask/client.ts";
@@ -39,9 +38,9 @@ export class CommandLine {
   constructor(program: Command) {
     this.#program = program
       .addOption(
-        listOption(
+        new Option(
           "--server <address>",
-          "Server or agent to query: host, host:port or URL; a list is tried in order (default: RINGRIFT_SERVERS, the configuration file, or 127.0.0.1:8790)",
+          "Server or agent to query: host, host:port or URL; a comma-separated list is tried in order (default: RINGRIFT_SERVERS, the configuration file, or 127.0.0.1:8790)",
         ),
       )
       .addOption(

@@ -51,3 +51,12 @@ export function readPort(option: string): (text: string) => string {
     throw badValue(option, text, "a port from 1 to 65535");
   };
 }
+
+/** For a selector that cannot be a list. Keeping only its last value would act on less than was requested. @throws CommanderError */
+export function readOnce(option: string): (text: string, before?: string) => string {
+  return (text, before = text) => {
+    if (before !== text)
+      throw badValue(option, `${before}, ${text}`, "a single value; run the command once for each");
+    return text;
+  };
+}

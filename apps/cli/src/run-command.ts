@@ -1,5 +1,5 @@
 import { ConfigError } from "@ringrift/config";
-import { exitCodes, guardOutput, rejectRepeatedOptions } from "@ringrift/program";
+import { exitCodes, guardOutput, warnOnRepeatedOptions } from "@ringrift/program";
 import { errorText, RingRiftError } from "@ringrift/protocol";
 import { Command, CommanderError, Help } from "commander";
 import { CommandLine, examples, notice, typed } from "./command-line.ts";
@@ -109,7 +109,7 @@ export function createProgram(): Command {
     for (const add of commands) add(program, line);
   }
   program.helpCommand("help [command]", "Print help for a command");
-  rejectRepeatedOptions(program);
+  warnOnRepeatedOptions(program);
   return program;
 }
 

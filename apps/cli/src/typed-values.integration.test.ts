@@ -46,9 +46,15 @@ it.each([
   ["silence --node gpu-01,gpu-2 --for 1h", 1, "No node matches gpu-2"],
   ["retire gpu-[01", 64, "unbalanced brackets"],
   ["drill xid79 --node gpu-*", 64, "a single node"],
-  ["silence --kind a --kind b --for 1h", 64, "'--kind' accepts one value"],
+  ["silence --kind a --kind b --for 1h", 64, "expected a single value"],
   ["start --port 0", 64, "a port from 1"],
 ])("%s changes nothing", async (line, code, message) => {
   expect(await run(line)).toMatchObject({ code, stderr: expect.stringContaining(message) });
   expect(posted).toEqual([]);
+});
+
+it("uses the last of several --server flags, with a warning", async () => {
+  const { stderr } = await run(`notify remove slack --server ${server.url}/other`);
+  expect(stderr).toContain("warning: --server was specified more than once");
+  expect(posted).toMatchObject([{ path: "/other/v1/receivers/slack" }]);
 });

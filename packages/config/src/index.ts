@@ -13,5 +13,5 @@ export { type ConfigInput, loadConfig } from "./load-config.ts";
 export { type Machine, thisMachine } from "./machine.ts";
 export { isLoopback } from "./parse-value.ts";
 export { printConfig, printConfigJson } from "./print-config.ts";
-export { acceptedText, isListSetting, type ProgramId, type Setting } from "./setting.ts";
+export { acceptedText, type ProgramId, type Setting } from "./setting.ts";
 export { settings, settingsOf } from "./settings.ts";

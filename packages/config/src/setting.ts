@@ -116,8 +116,3 @@ export function acceptedText(entry: Setting): string {
       return `up to ${maxLabels} comma-separated key=value pairs, such as rack=r12,switch=s7 (keys: up to 40 lowercase letters, digits and underscores; values: up to ${maxLabelLength} letters, digits and . _ - : /)`;
   }
 }
-
-/** True for a setting whose value is a comma-separated list. */
-export function isListSetting({ kind }: Setting): boolean {
-  return ["labels", "list", "urls", "endpoints"].includes(kind);
-}

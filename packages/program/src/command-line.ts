@@ -1,6 +1,6 @@
-import { acceptedText, isListSetting, type ProgramId, type Setting, settingsOf } from "@ringrift/config";
+import { acceptedText, type ProgramId, type Setting, settingsOf } from "@ringrift/config";
 import { Command, CommanderError, Option } from "commander";
-import { listOption, rejectRepeatedOptions } from "./repeated-options.ts";
+import { listOption, warnOnRepeatedOptions } from "./repeated-options.ts";
 
 export type Action =
   | { readonly kind: "start"; readonly flags: Flags }
@@ -59,7 +59,7 @@ export function readCommandLine(texts: CommandLineTexts, argv: readonly string[]
       action = { kind: "check", flags: flagsOf(settings, root) };
     });
 
-  rejectRepeatedOptions(root);
+  warnOnRepeatedOptions(root);
   try {
     root.parse(argv, { from: "user" });
   } catch (error) {
@@ -79,11 +79,7 @@ function optionOf(setting: Setting): Option {
   const meaning = `${setting.meaning} [${facts.join("; ")}]`;
   if (setting.kind === "flag")
     return new Option(`--${setting.flag} [${setting.kind}]`, meaning).preset("true");
-  if (isListSetting(setting))
-    return listOption(
-      `--${setting.flag} <${setting.kind === "labels" ? "key=value" : setting.kind}>`,
-      meaning,
-    );
+  if (setting.kind === "labels") return listOption(`--${setting.flag} <key=value>`, meaning);
   return new Option(`--${setting.flag} <${setting.kind}>`, meaning);
 }
 

@@ -11,14 +11,17 @@ export function listOption(flags: string, description: string): Option {
   return option;
 }
 
-/** Makes conflicting values for any other option a usage error. Commander would silently keep the last one. */
-export function rejectRepeatedOptions(command: Command): void {
+/** For any other option the last value wins, which aliases and wrapper scripts rely on. This reports each override. */
+export function warnOnRepeatedOptions(command: Command): void {
   for (const option of command.options.filter((each) => !repeatable.has(each))) {
     const values = new Set<unknown>();
     command.on(`option:${option.name()}`, (value: unknown) => {
-      if (values.add(value ?? option.presetArg).size > 1)
-        command.error(`error: option '${option.long}' accepts one value, but was specified more than once`);
+      const given = value ?? option.presetArg;
+      if (!values.has(given) && values.add(given).size === 2)
+        command
+          .configureOutput()
+          .writeErr?.(`warning: ${option.long} was specified more than once; using the last value\n`);
     });
   }
-  for (const child of command.commands) rejectRepeatedOptions(child);
+  for (const child of command.commands) warnOnRepeatedOptions(child);
 }

@@ -15,7 +15,7 @@ import { knownNodes } from "../ask/node-names.ts";
 import { byOption } from "../ask/operator-name.ts";
 import { type TokenOption, tokenOption } from "../ask/token-file.ts";
 import { type CommandLine, examples } from "../command-line.ts";
-import { readDuration, readStart, startText } from "../option-value.ts";
+import { readDuration, readOnce, readStart, startText } from "../option-value.ts";
 import { newSilenceText, silencesScreen } from "../screens/silences-screen.ts";
 
 interface Options extends TokenOption {
@@ -33,8 +33,8 @@ export function addSilence(program: Command, line: CommandLine): void {
     .command("silence [alert|nodes...]")
     .description("Mute notifications by alert, node, fault kind or label")
     .addOption(listOption("--node <nodes>", "Match a node list, such as gpu-[01-04] or gpu-*"))
-    .option("--kind <kind>", "Match a fault kind, such as gpu_slowed (* is a wildcard)")
-    .option("--label <key=value>", "Match a node label, such as rack=r12")
+    .option("--kind <kind>", "Match a fault kind, such as gpu_slowed (* is a wildcard)", readOnce("kind"))
+    .option("--label <key=value>", "Match a node label, such as rack=r12", readOnce("label"))
     .addOption(
       new Option("--for <duration>", `Length of the silence: ${spanText}`)
         .argParser(readDuration("for"))

@@ -106,7 +106,7 @@ export function worstAnswer(answers: readonly PluginAnswer[]): PluginAnswer {
   return {
     exitCode: problems[0]?.exitCode ?? exitCodes.ok,
     subject: "NODE",
-    text: [summary, ...problems.slice(0, 5).map(({ text }) => text)].join("; "),
+    text: [summary, ...problems.slice(0, 5).map(({ text }) => text.replace(/\.$/, ""))].join("; "),
     perfdata: Object.entries(exitCodes)
       .map(([state, code]) => `${state}=${withCode(code).length}`)
       .join(" "),

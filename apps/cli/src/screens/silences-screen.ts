@@ -8,7 +8,7 @@ export function silencesScreen({ silences, timestamp }: SilenceList): string {
     ["SILENCE", "DURATION", "BY", "ALERTS", "MATCHERS"],
     silences.map(({ id, by, at, until, reason, alerts, ...what }) => [
       id,
-      at > timestamp
+      at > Math.ceil(timestamp)
         ? `from ${dateTime(at)}, ${durationText(until - at)}`
         : durationText(Math.max(0, until - timestamp)),
       by,
@@ -27,7 +27,7 @@ export function newSilenceText({ silences, timestamp }: SilenceList): string {
   const what = { ...first, node: first.node && silences.map(({ node }) => node).join(",") };
   const alerts = silences.reduce((sum, each) => sum + each.alerts, 0);
   return [
-    `Silenced ${at > timestamp ? `from ${dateTime(at)}` : `for ${durationText(until - timestamp)}`}, until ${dateTime(until)}: ${silenceText(what)}.`,
+    `Silenced ${at > Math.ceil(timestamp) ? `from ${dateTime(at)}` : `for ${durationText(until - timestamp)}`}, until ${dateTime(until)}: ${silenceText(what)}.`,
     alerts === 0
       ? "No open alerts match. The silence applies to new alerts."
       : `Matches ${alerts} open ${alerts === 1 ? "alert" : "alerts"}.`,

@@ -1,4 +1,4 @@
-import { expect, it } from "vitest";
+import { expect, it, vi } from "vitest";
 import { givenSettings, valuesIn, withSettings } from "./settings-text.ts";
 
 const written = "# Ours.\nexpectedGpus: 8 # eight\nservers:   [ 'ws://a:1/mesh' ]\nclusterId: old\n";
@@ -29,12 +29,14 @@ it.each([null, "", "# Nothing yet.\n", "---\n", "\uFEFFexpectedGpus: 8\r\n"])(
   },
 );
 
-it("joins repeated labels, and rejects conflicting values of other settings", () => {
-  expect(givenSettings(["labels=rack=r1", "labels=row=2", "expectedGpus=8"])).toEqual({
+it("joins repeated labels, and takes the last of other values with a warning", () => {
+  const warn = vi.spyOn(console, "error").mockImplementationOnce(() => {});
+  expect(givenSettings(["labels=rack=r1", "labels=row=2", "expectedGpus=4", "expectedGpus=8"])).toEqual({
     labels: "rack=r1,row=2",
     expectedGpus: "8",
   });
   expect(() => givenSettings(["expectedGpus"])).toThrow("expected key=value");
-  expect(() => givenSettings(["expectedGpus=4", "expectedGpus=8"])).toThrow("more than once");
+  expect(warn).toHaveBeenCalledWith(expect.stringContaining("--set expectedGpus"));
+  warn.mockRestore();
   expect(() => givenSettings(["dataDir=/data"])).toThrow("dataDir");
 });

@@ -1,5 +1,5 @@
 import { createRequire } from "node:module";
-import { ConfigError, isListSetting, settings } from "@ringrift/config";
+import { ConfigError, settings } from "@ringrift/config";
 import { RingRiftError } from "@ringrift/protocol";
 import { parseYaml, readYamlText } from "@ringrift/protocol/yaml";
 
@@ -56,11 +56,11 @@ export function givenSettings(pairs: readonly string[]): SettingValues {
       ]);
     if (key === "servers" && value === "")
       throw new ConfigError([{ key, source: "--set", value, problem: "must not be empty" }]);
-    const isList = settings.some((setting) => setting.key === key && isListSetting(setting));
+    const isList = settings.some(
+      (setting) => setting.key === key && ["labels", "list"].includes(setting.kind),
+    );
     if (!isList && (values[key] ?? value) !== value)
-      throw new ConfigError([
-        { key, source: "--set", value: null, problem: "accepts one value, but was specified more than once" },
-      ]);
+      console.error(`warning: --set ${key} was specified more than once; using the last value`);
     values[key] = isList && values[key] !== undefined ? `${values[key]},${value}` : value;
   }
   return values;
