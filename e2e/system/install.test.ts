@@ -65,7 +65,7 @@ describe("the commands of docs/install.md, on hosts without Node", () => {
 
     const downloads = "/var/lib/ringrift/downloads";
     for (const [file, words] of [
-      [`ringrift-${version}-linux-${process.arch}.tar.gz`, "nothing was installed"],
+      [`ringrift-${version}-linux-${process.arch}.tar.gz`, "Nothing was installed"],
       ["install.sh", "did NOT match"],
     ]) {
       await host("server-1").run(`echo >> ${downloads}/${file}`);

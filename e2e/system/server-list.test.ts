@@ -12,7 +12,7 @@ const asUser = "setpriv --reuid 1001 --regid 1001 --clear-groups env -u HOME";
 
 function commands(heading: string, block = 0): string {
   const found = commandsOf(
-    ["Backup", "Disaster recovery"].includes(heading) ? "backup" : "high-availability",
+    { Backup: "backup", "Disaster recovery": "backup", Rollback: "upgrades" }[heading] ?? "high-availability",
     heading,
   )[block];
   if (found === undefined) throw new Error(`${heading} has no block ${block}`);
@@ -102,7 +102,7 @@ describe("the commands of the manual for the list of servers", () => {
   });
 
   it("write the present list into the settings, for an older version", async () => {
-    for (const each of [1, 2, 3]) await server(each).run(commands("Upgrade", 2));
+    for (const each of [1, 2, 3]) await server(each).run(commands("Rollback"));
     await clusterOf(1, 2, 3);
   });
 

@@ -140,7 +140,7 @@ it("install.sh, the printed line and the npm package take the hosts over", async
     "/usr/local/lib/ringrift\n/usr/local/libexec/ringrift",
     "/usr/local/lib/node_modules/ringrift",
   ]);
-  await waitFor("the steps of the trainer", () => on("server-1", "ringrift jobs | grep '● training'"));
+  await waitFor("the steps of the trainer", () => on("server-1", "ringrift jobs | grep ' training '"));
 });
 
 it("they go to a later version, and back", async () => {
