@@ -7,7 +7,7 @@ import { condaPrograms } from "./conda.ts";
 function render(...args: readonly string[]): string {
   const helm = join(condaPrograms("kubernetes"), "helm");
   const chart = join(import.meta.dirname, "../../deploy/kubernetes");
-  return execFileSync(helm, ["template", "ringrift", chart, ...args], { encoding: "utf8" });
+  return execFileSync(helm, ["template", "ringrift", chart, ...args], { encoding: "utf8", stdio: "pipe" });
 }
 
 it.each(["--set=existingSecret=keys", "--is-upgrade", "--api-versions=apps/v1/DaemonSet"])(
@@ -16,6 +16,24 @@ it.each(["--set=existingSecret=keys", "--is-upgrade", "--api-versions=apps/v1/Da
     expect(render(option)).not.toMatch(/helm\.sh\/hook|rm -rf/);
   },
 );
+
+it.each(["image.tag", "settings.RINGRIFT_CLUSTER_ID", "agent.nodeSelector.rack"])(
+  "rejects an unquoted number for %s",
+  (key) => {
+    expect(() => render(`--set-json=${key}=1.10`)).toThrow(`${key} must be a string`);
+    expect(render(`--set-string=${key}=1.10`)).toContain('1.10"');
+  },
+);
+
+it("mounts the API token for every spelling of true", () => {
+  const mentions = (value: string): number =>
+    render(
+      `--set-string=settings.RINGRIFT_TOKEN_TO_READ=${value}`,
+      "--set=serviceMonitor.enabled=true",
+    ).split("api-token").length;
+  expect(mentions("true")).toBeGreaterThan(mentions("no"));
+  for (const value of ["True", "yes", "ON"]) expect(mentions(value)).toBe(mentions("true"));
+});
 
 it("gives every pod a priority class that never preempts", () => {
   const manifest = render();

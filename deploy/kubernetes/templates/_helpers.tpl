@@ -8,6 +8,11 @@
 
 {{- define "ringrift.secret" -}}{{ .Values.existingSecret | default (include "ringrift.name" .) }}{{- end }}
 
+{{- /* Non-empty if read access requires the API token. Accepts the same spellings as the servers. */}}
+{{- define "ringrift.tokenToRead" -}}
+{{- if has (.Values.settings.RINGRIFT_TOKEN_TO_READ | toString | lower) (list "true" "yes" "on") }}true{{ end }}
+{{- end }}
+
 {{- /* Takes a list: the root, and the component. */}}
 {{- define "ringrift.selector" -}}
 {{- toJson (dict "app.kubernetes.io/instance" (first .).Release.Name "app.kubernetes.io/component" (last .)) }}

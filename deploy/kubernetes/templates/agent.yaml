@@ -1,7 +1,7 @@
 {{- $name := include "ringrift.name" . }}
 {{- $agent := .Values.agent }}
 {{- /* Agents get the API token only where nobody may read without it. */}}
-{{- $needsToken := eq (toString .Values.settings.RINGRIFT_TOKEN_TO_READ) "true" }}
+{{- $needsToken := include "ringrift.tokenToRead" . | eq "true" }}
 apiVersion: apps/v1
 kind: DaemonSet
 metadata: {{- include "ringrift.metadata" (list . (print $name "-agent") "agent") | nindent 2 }}

@@ -32,7 +32,7 @@ spec:
     {{- range $job := list "ringrift-servers" "ringrift-nodes" }}
     - port: http
       honorLabels: true
-      {{- if eq (toString $.Values.settings.RINGRIFT_TOKEN_TO_READ) "true" }}
+      {{- if include "ringrift.tokenToRead" $ }}
       authorization: { credentials: { name: {{ include "ringrift.secret" $ }}, key: api-token } }
       {{- end }}
       {{- if eq $job "ringrift-servers" }}
