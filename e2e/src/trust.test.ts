@@ -206,7 +206,7 @@ describe("the command line asks a server with mutual TLS", () => {
     expect(status).toMatchObject({ code: 0, output: expect.stringContaining("server-1") });
     // A certificate of its own is shown too, as the whole environment of a node names one.
     const leader = await ringrift(["leader", ...server], tls("agent-1"));
-    expect(leader).toMatchObject({ code: 0, output: expect.stringContaining("certificate  until 2120") });
+    expect(leader).toMatchObject({ code: 0, output: expect.stringContaining("certificate  expires 2120") });
 
     const untrusted = await ringrift(["status", ...server]);
     expect(untrusted.code).toBe(69);

@@ -51,7 +51,7 @@ it.each(["node-agent", "health-server"] as const)(
     await reload();
     await waitFor(
       "the number of missing lines",
-      async () => /"\d+ lines of this output could not be written: ENOSPC/.exec(readFileSync(log, "utf8")),
+      async () => /"Dropped \d+ lines of output: ENOSPC/.exec(readFileSync(log, "utf8")),
       () => readFileSync(log, "utf8"),
     );
     expect(await program.kill("SIGTERM")).toBe(0);

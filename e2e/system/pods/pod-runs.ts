@@ -15,7 +15,7 @@ export const ownLabel = "example.org/run";
 /** Without their operators, the pods of JobSet, Kubeflow and Ray are pods with those labels. */
 export const hungRuns: readonly PodRun[] = [
   { name: "mixtral", pods: 4, label: null, hang: [2, "data", "is blocked in the data loader"] },
-  { name: "of-jobset", pods: 8, label: "jobset.sigs.k8s.io/jobset-name", hang: [5, "sleep", "sleeps"] },
+  { name: "of-jobset", pods: 8, label: "jobset.sigs.k8s.io/jobset-name", hang: [5, "sleep", "is sleeping"] },
   {
     name: "of-kubeflow",
     pods: 2,

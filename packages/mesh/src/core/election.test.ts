@@ -189,7 +189,7 @@ describe("heartbeats", () => {
 test.each([
   [[], "not among the configured voters"],
   [["b", "c"], "not among the configured voters"],
-  [["a", "b", "b"], "twice"],
+  [["a", "b", "b"], "duplicate"],
 ])("voters %j are refused", (list, reason) => {
   const create = (): ElectionState =>
     createElection(

@@ -230,7 +230,7 @@ const livingHost: ReadonlySet<ClusterMember["reason"]> = new Set(["close", "refu
 
 const reasonText: Readonly<Record<ClusterMember["reason"], string>> = {
   heard: "The node is responding.",
-  relayed: "The node is reachable through another server.",
+  relayed: "Another server confirmed that the node is alive.",
   silence: "heartbeats stopped",
   close: "connection closed by the host",
   refused: "connection refused by the host",

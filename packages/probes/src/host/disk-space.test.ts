@@ -90,7 +90,7 @@ describe("a filesystem that runs out of space", () => {
         {
           kind: "disk_filling",
           severity: "warning",
-          summary: "/data will be full in 1.5 h at this rate: 126.0 GiB of 252.0 GiB free (50%)",
+          summary: "/data will be full in about 1.5 h: 126.0 GiB of 252.0 GiB free (50%)",
         },
       ],
     });

@@ -142,9 +142,7 @@ function faultsOf({ mount, answer, fullInSeconds = null, pool }: CheckedMount): 
   const faults = [...spaceFaults(space, subject, name), ...inodes];
   if (faults.length > 0 || fullInSeconds === null || fullInSeconds >= soonSeconds) return faults;
   const hours = (fullInSeconds / 3600).toFixed(1);
-  return [
-    createFault("disk_filling", subject, `${name} will be full in ${hours} h at this rate: ${roomOf(space)}`),
-  ];
+  return [createFault("disk_filling", subject, `${name} will be full in about ${hours} h: ${roomOf(space)}`)];
 }
 
 export function spaceFaults(space: Space, subject: string, name: string): Fault[] {

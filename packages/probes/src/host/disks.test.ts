@@ -277,7 +277,7 @@ describe("the check of disks", () => {
     expect(faults).toMatchObject([
       {
         kind: "disk_filling",
-        summary: "/ will be full in 3.1 h at this rate: 92.5 GiB of 200.0 GiB free (46%)",
+        summary: "/ will be full in about 3.1 h: 92.5 GiB of 200.0 GiB free (46%)",
       },
     ]);
     const forecasts = report.readings.filter(({ name }) => name === "filesystem_full_in_seconds");

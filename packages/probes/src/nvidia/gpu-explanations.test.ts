@@ -2,6 +2,8 @@ import { appendFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "
 import { dirname, join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { startCheck } from "../check.test.kit.ts";
+import { besideRoster } from "../kernel-log/core/gpu-rules/roster-view.ts";
+import type { KeptFault } from "../kernel-log/core/kernel-memory.ts";
 import { emptyHost, nowSeconds } from "../kernel-log/kernel-log.test.kit.ts";
 import { createKernelLog } from "../kernel-log/kernel-log.ts";
 import { kernelLogCheck } from "../kernel-log/kernel-log-checks.ts";
@@ -138,6 +140,16 @@ describe("a GPU that the driver does not support", () => {
       action: expect.stringMatching(/^Rebooting will not/),
     });
     expect(await one.smi(ofFirst)).toEqual([logged]);
+  });
+
+  it("gets the current wording when an earlier version saved the fault", () => {
+    const saved = {
+      key: `gpu_unsupported/${second}`,
+      subject: second,
+      summary: "Old wording (%)",
+      advice: "Old advice.",
+    } as KeptFault;
+    expect(besideRoster(saved, createGpuRoster())).toMatchObject(startCauses.unsupported);
   });
 
   it("is known by its model without the kernel log, and is none of the expected GPUs", async () => {

@@ -106,7 +106,7 @@ function judgeCard(card: Card, slots: Slots): Omit<JudgedCard, "card"> | null {
       return { name: "NVMe controller", lack: nvmeLack(card) };
     case "ethernet":
       return {
-        name: "network card",
+        name: "NIC",
         lack: card.driver !== null || isHelper(card, slots) ? null : noDriver(),
       };
     case "nvswitch": {
@@ -176,7 +176,7 @@ export function cardFaults(lacking: readonly JudgedCard[], isBooting: boolean): 
     const { card, name, lack } = first;
     const who =
       others.length === 0
-        ? `${name.replace(/^n/, "N")} ${card.address} has`
+        ? `${name} ${card.address} has`
         : `${others.length + 1} ${name}${name.endsWith("ch") ? "es" : "s"} have`;
     const all = [first, ...others].map((one) => one.card.address).join(", ");
     return createFault("card_unusable", `card:${card.address}`, `${who} no ${lack.what}`, {

@@ -48,7 +48,7 @@ describe("a card on the PCI bus", () => {
       "4 RoCE cards have no RDMA device: is bnxt_re loaded?",
       [...four(["020000 14e4:1760", "bnxt_en"]), [h100, "nvidia"]],
     ],
-    ["Network card 0000:00:00.0 has no driver", [[ethernet, null]]],
+    ["NIC 0000:00:00.0 has no driver", [[ethernet, null]]],
     ["NVMe controller 0000:00:00.0 has no driver", [[nvme, null]]],
     ["NVMe controller 0000:00:00.0 has no device", [[nvme, "nvme"]]],
     ["4 AMD GPUs have no driver (amdgpu)", four([mi300, null])],
@@ -133,7 +133,7 @@ describe("a card on the PCI bus", () => {
     host.card("0000:00:00.1", ethernet, "mlx5_core");
     host.card("0000:01:00.1", ethernet);
     host.card("0000:02:00.1", "020000 15b3:0001");
-    expect(await faultsOf(host)).toEqual(["warning: Network card 0000:01:00.1 has no driver"]);
+    expect(await faultsOf(host)).toEqual(["warning: NIC 0000:01:00.1 has no driver"]);
   });
 
   it("has time to get its driver while the host boots", async () => {

@@ -38,7 +38,7 @@ export async function readPciLinks(sysRoot: string, slots: Slots, signal: AbortS
 
 const names: Readonly<Partial<Record<Card["kind"], string>>> = {
   nvme: "NVMe controller",
-  ethernet: "Network card",
+  ethernet: "NIC",
   "amd-gpu": "AMD GPU",
   "nvidia-gpu": "GPU",
 };

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { concluded } from "../judgement.test.kit.ts";
 import { answerOfError, type NetworkAnswer, parseSpace } from "./mount-answer.ts";
 import type { NetworkMount } from "./network-file-systems.ts";
-import { judgeNetworkMounts } from "./network-mounts.ts";
+import { isProven, judgeNetworkMounts } from "./network-mounts.ts";
 
 const conclude = concluded(judgeNetworkMounts);
 const tib = 1024 ** 4;
@@ -52,6 +52,15 @@ describe("a server that does not answer", () => {
         faults: [{ kind: "check_gave_no_result", severity: "info", subject: "mount:/data" }],
       });
     expect(conclude([{ mount: mount("/data"), answer: hung(45) }]).state).toBe("unhealthy");
+  });
+
+  it("need no further confirmation once hung, unlike those that return an error", () => {
+    const proven = (answer: NetworkAnswer): boolean[] => {
+      const asked = [{ mount: mount("/data"), answer }];
+      return conclude(asked).faults.map((fault) => isProven(fault, asked));
+    };
+    expect(proven(hung(45))).toEqual([true]);
+    expect(proven({ kind: "fails", reason: "Stale file handle" })).toEqual([false]);
   });
 });
 

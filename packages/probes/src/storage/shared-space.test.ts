@@ -47,8 +47,11 @@ describe("datasets of one ZFS pool", () => {
 
   it("have one forecast", () => {
     expect(faultsWith(() => 900, { fullInSeconds: 3600 })).toMatchObject([
-      ["warning disk_filling mount:/", expect.stringContaining("/ will be full in 1.0 h")],
-      ["warning disk_filling mount:/srv", expect.stringContaining("ZFS pool pool1 will be full in 1.0 h")],
+      ["warning disk_filling mount:/", expect.stringContaining("/ will be full in about 1.0 h")],
+      [
+        "warning disk_filling mount:/srv",
+        expect.stringContaining("ZFS pool pool1 will be full in about 1.0 h"),
+      ],
     ]);
   });
 

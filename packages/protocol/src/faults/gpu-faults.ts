@@ -206,7 +206,7 @@ export const gpuFaults = faultsOfPart({
     meaning:
       "The GPU driver logged a GPU hang or an error that terminated an application. The cause may be a hardware fault.",
     howToTell: "`dmesg -T | grep -E 'NVRM|amdgpu'` on the node shows the error and the affected process.",
-    action: "Restart the job. If other jobs also fail on this GPU, have it inspected.",
+    action: "Resubmit the failed job. If other jobs also fail on this GPU, have it inspected.",
     looks: 1,
   },
   gpu_program_error: {

@@ -101,7 +101,7 @@ export const amdgpuRules: readonly FaultRule[] = [
     ],
     words: () => ({ summary: "GPU hang detected (%)" }),
     advice:
-      "The driver usually resets the GPU; restart the job. If the GPU does not recover, drain the node and reboot it.",
+      "The driver usually resets the GPU; resubmit the failed job. If the GPU does not recover, drain the node and reboot it.",
     windowSeconds: day,
   },
   {

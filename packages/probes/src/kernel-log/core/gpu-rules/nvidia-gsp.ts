@@ -75,7 +75,7 @@ export const nvidiaGspRules: readonly FaultRule[] = [
       /^nvidia-modeset: ERROR: GPU:\d+: Error while waiting for GPU progress/,
     ],
     words: () => ({ summary: "A GPU appears to be locked up" }),
-    advice: "Restart the job. If `nvidia-smi` hangs or shows errors, drain the node and reboot it.",
+    advice: "Resubmit the job. If `nvidia-smi` hangs or shows errors, drain the node and reboot it.",
     windowSeconds: 10 * minute,
   },
   {

@@ -69,7 +69,7 @@ export const nvlinkRules: readonly FaultRule[] = [
   fabric("nvidia-imex exited unexpectedly; jobs lost access to remote GPU memory", {
     shapes: [new RegExp(`${nvrm}.*Abrupt nvidia-imex daemon shutdown detected`)],
     severity: "warning",
-    advice: "Check the nvidia-imex log and restart the service. Then restart the jobs.",
+    advice: "Check the nvidia-imex log and restart the service. Then resubmit the failed jobs.",
     windowSeconds: 10 * minute,
   }),
 ];
