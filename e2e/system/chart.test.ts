@@ -22,6 +22,8 @@ it.each(["image.tag", "settings.RINGRIFT_CLUSTER_ID", "agent.nodeSelector.rack"]
   (key) => {
     expect(() => render(`--set-json=${key}=1.10`)).toThrow(`${key} must be a string`);
     expect(render(`--set-string=${key}=1.10`)).toContain('1.10"');
+    expect(render(`--set=${key}=123`)).toContain('123"');
+    expect(render("--is-upgrade", `--set-json=${key}=123`)).toContain('123"');
   },
 );
 

@@ -44,7 +44,8 @@
 {{- end }}
 {{- end }}
 {{- range $key, $value := $texts }}
-{{- if kindIs "float64" $value }}
+{{- /* An existing release already runs with the parsed value, and --reuse-values turns every integer into a float64. */}}
+{{- if and $.Release.IsInstall (kindIs "float64" $value) }}
 {{- fail (printf "%s must be a string, but was parsed as the number %s. Quote the value, or use --set-string." $key (toJson $value)) }}
 {{- end }}
 {{- end }}
