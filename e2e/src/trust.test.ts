@@ -214,7 +214,7 @@ describe("the command line asks a server with mutual TLS", () => {
     expect(untrusted.output).toContain("RINGRIFT_MESH_TLS_CA_FILE");
     expect((await ringrift(["check", ...server])).code).toBe(3);
     const plain = await ringrift(["status", "--server", `http://127.0.0.1:${port}`]);
-    expect(plain).toMatchObject({ code: 69, output: expect.stringContaining("try https://") });
+    expect(plain).toMatchObject({ code: 69, output: expect.stringContaining("use https://") });
     const absent = await ringrift(["status", ...server, "--mesh-tls-ca-file", join(directory, "no.pem")]);
     expect(absent).toMatchObject({ code: 78, output: expect.stringContaining("--mesh-tls-ca-file") });
     const expired = [
