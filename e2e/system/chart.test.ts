@@ -3,12 +3,14 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { condaPrograms } from "./conda.ts";
 
-/** The manifest that `kubectl apply` or Argo CD gets. */
-function render(...args: readonly string[]): string {
-  const helm = join(condaPrograms("kubernetes"), "helm");
+function helm(command: string, ...args: readonly string[]): string {
+  const program = join(condaPrograms("kubernetes"), "helm");
   const chart = join(import.meta.dirname, "../../deploy/kubernetes");
-  return execFileSync(helm, ["template", "ringrift", chart, ...args], { encoding: "utf8", stdio: "pipe" });
+  return execFileSync(program, [command, "ringrift", chart, ...args], { encoding: "utf8", stdio: "pipe" });
 }
+
+/** The manifest that `kubectl apply` or Argo CD gets. */
+const render = (...args: readonly string[]): string => helm("template", ...args);
 
 it.each(["--set=existingSecret=keys", "--is-upgrade", "--api-versions=apps/v1/DaemonSet"])(
   "helm template %s renders no uninstall hook",
@@ -18,12 +20,15 @@ it.each(["--set=existingSecret=keys", "--is-upgrade", "--api-versions=apps/v1/Da
 );
 
 it.each(["image.tag", "settings.RINGRIFT_CLUSTER_ID", "agent.nodeSelector.rack"])(
-  "rejects an unquoted number for %s",
+  "warns about an unquoted number for %s",
   (key) => {
-    expect(() => render(`--set-json=${key}=1.10`)).toThrow(`${key} must be a string`);
+    const install = (option: string): string => helm("install", "--dry-run=client", option);
+    expect(install(`--set-json=${key}=1.10`)).toContain(
+      `\nWARNING: ${key} is text, but Helm parsed it as the number 1.1.`,
+    );
+    expect(install(`--set-string=${key}=1.10`)).not.toContain("WARNING");
     expect(render(`--set-string=${key}=1.10`)).toContain('1.10"');
-    expect(render(`--set=${key}=123`)).toContain('123"');
-    expect(render("--is-upgrade", `--set-json=${key}=123`)).toContain('123"');
+    expect(render(`--set-json=${key}=123`)).toContain('123"');
   },
 );
 

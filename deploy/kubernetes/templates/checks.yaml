@@ -31,24 +31,6 @@
 {{- end }}
 {{- end }}
 {{- end }}
-{{- /* Helm parses unquoted 007 and 1.10 as 7 and 1.1. Integers passed with --set are int64 and keep their spelling. */}}
-{{- $texts := dict "image.tag" .Values.image.tag "existingSecret" .Values.existingSecret "agent.jobLabel" .Values.agent.jobLabel }}
-{{- range $key, $value := .Values.settings }}
-{{- if regexMatch "_(ID|LABELS|USERNAME|PATTERNS)$" $key }}
-{{- $_ := set $texts (print "settings." $key) $value }}
-{{- end }}
-{{- end }}
-{{- range $group := list "servers" "agent" }}
-{{- range $key, $value := (get $.Values $group).nodeSelector }}
-{{- $_ := set $texts (print $group ".nodeSelector." $key) $value }}
-{{- end }}
-{{- end }}
-{{- range $key, $value := $texts }}
-{{- /* An existing release already runs with the parsed value, and --reuse-values turns every integer into a float64. */}}
-{{- if and $.Release.IsInstall (kindIs "float64" $value) }}
-{{- fail (printf "%s must be a string, but was parsed as the number %s. Quote the value, or use --set-string." $key (toJson $value)) }}
-{{- end }}
-{{- end }}
 {{- /* `helm template` sees no cluster. */}}
 {{- if lookup "v1" "Namespace" "" "kube-system" }}
 {{- if and .Release.IsInstall .Values.servers.storage (kindIs "invalid" .Values.servers.storageClass) }}
