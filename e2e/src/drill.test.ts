@@ -56,6 +56,9 @@ describe("a drill", () => {
       expect.stringContaining("Did you mean xid79?"),
     ]);
     const nowhere = drill("xid79", "--node", "agent-9");
-    expect([await nowhere.exited, nowhere.output()]).toEqual([1, expect.stringContaining("no node agent-9")]);
+    expect([await nowhere.exited, nowhere.output()]).toEqual([
+      1,
+      expect.stringContaining("Node agent-9 was not found"),
+    ]);
   });
 });

@@ -52,14 +52,14 @@ describe.each(["d648cda", "1cf08fad"] as const)("servers of release %s", (commit
     await restart(second, todaysPrograms);
     await keepsSilence(cluster.servers);
     expect(await ringrift(first, "servers", "remove", "server-2")).toContain("Upgrade server-3 first");
-    expect(await ringrift(third, "servers")).toContain("too old");
+    expect(await ringrift(third, "servers")).toContain("a server version without membership management");
   });
 
   it("are named where their list is another", async () => {
     await restart(third, released, { RINGRIFT_SERVERS: listOf([first, third]) });
     await expect
       .poll(() => ringrift(first, "servers"))
-      .toContain("server-3 has another list of servers than the others. It counts by its start command.");
+      .toMatch(/server-3 has a different server list.* uses the list from its startup configuration/);
     await agreedLeader([first, second], [first, second]);
     await restart(third, released, { RINGRIFT_SERVERS: listOf(cluster.servers) });
     await keepsSilence(cluster.servers);

@@ -82,7 +82,12 @@ it("says of a stuck job which rank holds it up, in every answer, until it moves 
   expect(detail?.headline).toEqual({
     tone: "critical",
     title: "Stuck for 71 s: rank 2 is blocked in the data loader",
-    more: ["3 ranks waiting", "loss 1.943", "last checkpoint 3 min ago", "a restart now would lose 100 steps"],
+    more: [
+      "3 ranks waiting",
+      "loss 1.943",
+      "last checkpoint 3 min ago",
+      "a restart now would lose 100 steps",
+    ],
   });
   expect(detail?.ranks.map((one) => [one.rank, one.tone, one.doing])).toEqual([
     [2, "critical", "loading data"],
