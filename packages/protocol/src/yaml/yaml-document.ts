@@ -23,6 +23,8 @@ const maxErrors = 20;
 const maxTokens = 150_000;
 /** Bounds the search for keys, which is linear. */
 const maxKeys = 5000;
+/** Resolving an alias is linear too. */
+const maxAliases = 2000;
 
 /** Parses YAML without guessing types: `07`, `1.10` and `True` stay strings until a reader that knows the field converts them. */
 export function parseYaml(text: string): YamlDocument {
@@ -75,6 +77,7 @@ function problemsOf(document: Document, text: string): readonly Problem[] {
     ]);
   const { visit, isNode } = yaml();
   const problems: Problem[] = [];
+  let aliases = 0;
   visit(document, {
     // The parser's own duplicate check takes quadratic time.
     Map: (_, map) => {
@@ -83,6 +86,8 @@ function problemsOf(document: Document, text: string): readonly Problem[] {
         if (second !== undefined) problems.push([startOf(second.key), "Map keys must be unique"]);
     },
     Alias: (_, alias, ancestors) => {
+      if (aliases++ === maxAliases)
+        problems.push([startOf(alias), `File has more than ${maxAliases} aliases`]);
       if (ancestors.some((node) => isNode(node) && node.anchor === alias.source))
         problems.push([startOf(alias), "Alias refers to itself"]);
     },

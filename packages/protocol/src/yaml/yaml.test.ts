@@ -37,6 +37,7 @@ it.each([
   ["no-break space", 2, "a:\n\u00a0\u00a0b: 1"],
   ["refers to itself", 1, "a: &x [*x]"],
   ["too many entries", 1, `[${"a,".repeat(80_000)}]`],
+  ["more than 2000 aliases", 2, `a: &x 1\nb: [${"*x,".repeat(2001)}]`],
   ["more than 5000 keys", 1, Array.from({ length: 5001 }, (_, key) => `${key}: a`).join("\n")],
 ])("reports %s at line %d", (message, line, text) => {
   expect(parseYaml(text)).toMatchObject({
