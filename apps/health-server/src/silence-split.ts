@@ -7,7 +7,7 @@ import {
   type Silence,
 } from "@ringrift/protocol";
 
-/** About half of the replicated state, which also holds acknowledgments and receivers. */
+/** About half of the replicated state, which also holds acknowledgements and receivers. */
 const maxParts = 24;
 
 /**

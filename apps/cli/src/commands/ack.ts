@@ -27,7 +27,7 @@ export function addAck(program: Command, line: CommandLine): void {
     .option("--reason <text>", "Comment (one line, up to 200 characters)")
     .addOption(byOption())
     .option("--same", "Include current alerts for the same fault on other nodes")
-    .option("--undo", "Remove the acknowledgment")
+    .option("--undo", "Remove the acknowledgement")
     .addOption(tokenOption())
     .addHelpText(
       "after",
@@ -41,7 +41,7 @@ export function addAck(program: Command, line: CommandLine): void {
     .action((names: readonly string[], options: Options) => acknowledge(line, names, options));
   program
     .command("unack <alerts...>")
-    .description("Remove acknowledgments (same as ack --undo)")
+    .description("Remove acknowledgements (same as ack --undo)")
     .addOption(byOption())
     .option("--same", "Include alerts for the same fault that were acknowledged together")
     .addOption(tokenOption())
@@ -96,7 +96,7 @@ function doneText(alerts: readonly AlertRow[], again: string): string {
 }
 
 function undoneText(alerts: readonly AlertRow[]): string {
-  return ["Acknowledgment removed:", ...alerts.map(alertText)].join("\n");
+  return ["Acknowledgement removed:", ...alerts.map(alertText)].join("\n");
 }
 
 function alertText({ id, node, summary }: AlertRow): string {

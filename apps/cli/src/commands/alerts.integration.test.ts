@@ -199,7 +199,7 @@ describe("ringrift ack", () => {
       timestamp: now,
     };
     const { stdout } = await run("ack", "--undo", "slow");
-    expect(stdout).toBe("Acknowledgment removed:\n  slow000001  gpu-2  GPU 2 is slow\n");
+    expect(stdout).toBe("Acknowledgement removed:\n  slow000001  gpu-2  GPU 2 is slow\n");
   });
 });
 
