@@ -107,7 +107,7 @@ describe("draining nodes in a real Slurm", () => {
       await page.getByRole("button", { name: "Drain all 2…" }).click();
       await dialog.getByLabel("Reason").fill("rack r12");
       await dialog.getByRole("button", { name: "Drain" }).click();
-      await dialog.getByText("2 of 2 nodes would be out of service. Drain them anyway?").waitFor();
+      await dialog.getByText("2 of 2 nodes would be out of service. Drain anyway?").waitFor();
     };
     await begin();
     await page.keyboard.press("Enter");
@@ -147,7 +147,7 @@ describe("draining nodes in a real Slurm", () => {
       const asked = startCommand("sh", ["-c", `echo ${answer} | script -qec '${command}' /dev/null`], env);
       return [await asked.exited, asked.output()];
     };
-    const question = "2 of 2 nodes would be out of service. Drain them anyway? (y/N)";
+    const question = "2 of 2 nodes would be out of service. Drain anyway? (y/N)";
     const [noCode, no] = await atTerminal("");
     expect([noCode, no]).toEqual([1, expect.stringContaining(question)]);
     expect(no).toContain("No changes were made.");

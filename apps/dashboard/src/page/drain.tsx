@@ -155,7 +155,7 @@ function DrainDialog(props: {
         {problems.map((text) => (
           <p key={text}>{text}</p>
         ))}
-        {question !== "" && <p>{question} Drain them anyway?</p>}
+        {question !== "" && <p>{question} Drain anyway?</p>}
       </div>
       {done.length > 0 && question === "" ? (
         <EndButton name="Done" />
