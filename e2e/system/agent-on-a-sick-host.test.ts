@@ -88,7 +88,7 @@ describe("an agent starts, runs its daemons and tells the servers what is wrong"
   it("with a data disk that is full, and says so no more once there is room", async () => {
     fill();
     await daemonRuns();
-    await told(serverPort, /agent cannot write to its data directory .*ENOSPC/);
+    await told(serverPort, /agent cannot write to its data directory.*ENOSPC/);
     rmSync(join(disk, "ballast"));
     await told(serverPort, /cannot write to its data directory/, false);
   });
@@ -99,13 +99,13 @@ describe("an agent starts, runs its daemons and tells the servers what is wrong"
     await server.kill("SIGKILL");
     fill();
     await daemonRuns();
-    await told(serverPort, /agent cannot write to its data directory .*ENOSPC/);
+    await told(serverPort, /agent cannot write to its data directory.*ENOSPC/);
   });
 
   it("with a data disk that is read-only", async () => {
     execFileSync("mount", ["-o", "remount,ro", disk]);
     await daemonRuns();
-    await told(serverPort, /agent cannot write to its data directory .*EROFS/);
+    await told(serverPort, /agent cannot write to its data directory.*EROFS/);
   });
 
   it("with a damaged stages.json, which it keeps beside the new one", async () => {

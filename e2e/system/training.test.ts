@@ -74,7 +74,7 @@ it("real trainings that hang, crash, diverge and pause are told apart", async ()
     stopped: "2 is stopped",
     loading: "2 is blocked in the data loader",
     disk: "2 is blocked on disk or driver I/O",
-    lost: "2 sleeps",
+    lost: "2 is sleeping",
   });
 
   const past = await ask<PastJob>("past-jobs");
