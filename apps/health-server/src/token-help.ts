@@ -15,7 +15,7 @@ export function tokenHelp({ server, tokenFile, dataDir, userId }: TokenFacts): N
   if (tokenFile !== null)
     return {
       title: "Sign in with the API token",
-      text: `Changes require the API token. An administrator can read it on server ${server} with:`,
+      text: `The API token is required. An administrator can read it on server ${server} with:`,
       commands: [{ label: "", command: `sudo cat ${shellWord(tokenFile)}` }],
     };
   const file = shellWord(`${dataDir}/api.token`);
