@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { concluded } from "../judgement.test.kit.ts";
-import { type CheckedMount, judgeDisks, type Space } from "./disk-space.ts";
+import type { CheckedMount, Space } from "./checked-mount.ts";
+import { judgeDisks } from "./disk-space.ts";
 import type { Mount } from "./mounts.ts";
 
 const concludeDisks = concluded(judgeDisks);

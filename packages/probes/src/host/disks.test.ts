@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { startCheck } from "../check.test.kit.ts";
 import { runProbe } from "../run-probe.ts";
-import type { Space } from "./disk-space.ts";
+import type { Space } from "./checked-mount.ts";
 import { disksCheck, mountAsker } from "./disks.ts";
 import { type Mount, parseMounts } from "./mounts.ts";
 

@@ -1,18 +1,12 @@
 import { stat, statfs } from "node:fs/promises";
 import { join } from "node:path";
-import type { CatalogedReading } from "@ringrift/protocol";
-import { errorText } from "@ringrift/protocol";
+import { type CatalogedReading, errorText } from "@ringrift/protocol";
 import { type Check, type Clock, probeOf, reading, type Started } from "../check.ts";
 import { readIfPossible } from "../kernel-file.ts";
 import type { Probe } from "../probe.ts";
 import { withoutNetworkFolders } from "../storage/network-file-systems.ts";
-import {
-  type CheckedMount,
-  judgeDisks,
-  type MountAnswer,
-  nextLookSeconds,
-  type Space,
-} from "./disk-space.ts";
+import type { CheckedMount, MountAnswer, Space } from "./checked-mount.ts";
+import { judgeDisks, nextLookSeconds } from "./disk-space.ts";
 import { remember, type SpaceHistory, secondsUntilFull } from "./fill-rate.ts";
 import { type MountPlaces, readMountTable } from "./mount-table.ts";
 import { isInMemory, type Mount, parseMounts, withSeenElsewhere } from "./mounts.ts";

@@ -1,17 +1,5 @@
 // core: pure
-
-export interface ProcessState {
-  readonly pid: number;
-  readonly name: string;
-  /** The kernel's letter: R, S, D (uninterruptible), Z (zombie), … */
-  readonly letter: string;
-  /** Pid of the process that started it, or that took it over. */
-  readonly parent: number;
-  /** Ticks after boot; with the pid it names one process for ever. */
-  readonly startTicks: number;
-  /** How often its first thread has gone to sleep. Read only while it is in uninterruptible sleep. */
-  readonly sleeps?: number | undefined;
-}
+import type { ProcessState } from "../process-state.ts";
 
 /** One process as it was last read. */
 export interface KnownProcess extends ProcessState {

@@ -5,10 +5,11 @@ import { fileURLToPath } from "node:url";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { startCheck } from "../check.test.kit.ts";
 import { concluded } from "../judgement.test.kit.ts";
+import { parseProcessState } from "../process-state.ts";
 import { runProbe } from "../run-probe.ts";
 import { watchedHost } from "./host-files.test.kit.ts";
 import { chooseProcesses, type KnownProcess, nextKnown } from "./process-table.ts";
-import { judgeProcesses, parseProcessState, processesCheck } from "./processes.ts";
+import { judgeProcesses, processesCheck } from "./processes.ts";
 
 const concludeProcesses = concluded(judgeProcesses);
 

@@ -7,27 +7,12 @@ import { clip, type Judgement, type Measure } from "../judgement.ts";
 import { listKernelFolder, readKernelRecord, readWaitingFile } from "../kernel-file.ts";
 import { parseCount } from "../number-text.ts";
 import { ProbeError } from "../probe-error.ts";
-import {
-  chooseProcesses,
-  type KnownProcess,
-  nextKnown,
-  type ProcessState,
-  type ProcessTable,
-} from "./process-table.ts";
+import { type ProcessState, parseProcessState } from "../process-state.ts";
+import { chooseProcesses, type KnownProcess, nextKnown, type ProcessTable } from "./process-table.ts";
 
 export const manyZombies = 50;
 const maxProcesses = 20_000;
 const maxNamed = 5;
-
-// pid (name) state parent, 17 fields that do not matter here, start time. The name may hold blanks and brackets.
-const statLine = /^(\d{1,10}) \((.*)\) ([A-Za-z]) (\d+) (?:-?\d+ ){17}(\d{1,19}) /s;
-
-/** One /proc/<pid>/stat; null when the text is none. */
-export function parseProcessState(text: string): ProcessState | null {
-  const [, pid, name, letter, parent, startTicks] = statLine.exec(text) ?? [];
-  if (pid === undefined || name === undefined || letter === undefined) return null;
-  return { pid: Number(pid), name, letter, parent: Number(parent), startTicks: Number(startTicks) };
-}
 
 /**
  * Judges the process table. Being in uninterruptible sleep once is ordinary I/O; in two runs in a row it is stuck.

@@ -1,7 +1,7 @@
 // core: pure
 import { createFault, type Fault } from "@ringrift/protocol";
+import type { GpuFacts } from "./gpu-facts.ts";
 import { nameGpu } from "./gpu-name.ts";
-import type { GpuFacts } from "./smi-parse.ts";
 import type { Absence } from "./smi-value.ts";
 
 interface Setting {

@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { readIfPossible } from "../kernel-file.ts";
-import type { GpuFacts, SmiReport } from "./smi-parse.ts";
+import type { GpuFacts } from "./gpu-facts.ts";
+import type { SmiReport } from "./smi-parse.ts";
 
 const settings = "usr/share/nvidia/nvswitch/fabricmanager.cfg";
 /** On the host, or in the driver's container of the GPU operator. */

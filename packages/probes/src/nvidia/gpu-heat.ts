@@ -1,8 +1,8 @@
 // core: pure
 import { createFault, type Fault } from "@ringrift/protocol";
+import type { GpuFacts, Temperatures } from "./gpu-facts.ts";
 import { isMobile } from "./gpu-model.ts";
 import type { NamedGpu } from "./gpu-name.ts";
-import type { GpuFacts, Temperatures } from "./smi-parse.ts";
 import type { Cell } from "./smi-value.ts";
 
 /** Degrees below its slowdown limit at which a GPU is too warm. */

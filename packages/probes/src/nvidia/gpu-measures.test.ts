@@ -1,7 +1,8 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
+import type { GpuFacts } from "./gpu-facts.ts";
 import { gpuMeasures } from "./gpu-measures.ts";
-import { type GpuFacts, parseSmi } from "./smi-parse.ts";
+import { parseSmi } from "./smi-parse.ts";
 
 const [gpu] = parseSmi(
   readFileSync(new URL("../../fixtures/xml/rtx-3080-v13.xml", import.meta.url), "utf8"),

@@ -1,7 +1,7 @@
 import { clip, type Measure } from "../judgement.ts";
 import { fabricFault } from "./fabric.ts";
+import { type GpuFacts, slowdownReasons } from "./gpu-facts.ts";
 import { margin } from "./gpu-heat.ts";
-import { type GpuFacts, slowdownReasons } from "./smi-parse.ts";
 import type { Cell } from "./smi-value.ts";
 
 /** Every reading of one GPU, in base units; a cell without a value stays without one. */

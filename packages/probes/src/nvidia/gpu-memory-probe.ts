@@ -1,10 +1,10 @@
 import { join } from "node:path";
 import { type Check, gpuReading, type Started } from "../check.ts";
-import { parseProcessState } from "../host/processes.ts";
 import { readIfPossible } from "../kernel-file.ts";
+import { parseProcessState } from "../process-state.ts";
+import type { GpuFacts } from "./gpu-facts.ts";
 import { judgeGpuMemory, type ProcessView } from "./gpu-memory.ts";
 import type { LatestGpuReport } from "./latest-gpu-report.ts";
-import type { GpuFacts } from "./smi-parse.ts";
 
 /** An answer of nvidia-smi that is older says nothing of now. */
 const staleSeconds = 120;

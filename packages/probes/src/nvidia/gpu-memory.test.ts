@@ -5,10 +5,11 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import { startCheck } from "../check.test.kit.ts";
 import { concluded } from "../judgement.test.kit.ts";
 import { runProbe } from "../run-probe.ts";
+import type { GpuFacts } from "./gpu-facts.ts";
 import { judgeGpuMemory, type ProcessView } from "./gpu-memory.ts";
 import { gpuMemoryCheck } from "./gpu-memory-probe.ts";
 import { createLatestGpuReport } from "./latest-gpu-report.ts";
-import { type GpuFacts, parseSmi } from "./smi-parse.ts";
+import { parseSmi } from "./smi-parse.ts";
 
 const concludeGpuMemory = concluded(judgeGpuMemory);
 

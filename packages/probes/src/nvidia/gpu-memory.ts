@@ -1,9 +1,9 @@
 // core: pure
 import { createFault } from "@ringrift/protocol";
 import { byteText, type Judgement, type Measure } from "../judgement.ts";
+import type { GpuFacts } from "./gpu-facts.ts";
 import { isGuest } from "./gpu-model.ts";
 import { nameGpu } from "./gpu-name.ts";
-import type { GpuFacts } from "./smi-parse.ts";
 
 /** What a GPU and its driver use for themselves stays below this. */
 export const ownMemoryBytes = 2 * 1024 ** 3;

@@ -1,5 +1,5 @@
 // core: pure
-import type { GpuFacts } from "./smi-parse.ts";
+import type { GpuFacts } from "./gpu-facts.ts";
 
 /** Stands for the bus id of a GPU that is on no bus. */
 export const integratedBusId = "integrated";

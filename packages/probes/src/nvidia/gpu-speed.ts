@@ -1,8 +1,8 @@
 // core: pure
 import { createFault, type Fault } from "@ringrift/protocol";
+import type { GpuFacts } from "./gpu-facts.ts";
 import { hasOwnLink, isFixed, isMobile, isSuperchip } from "./gpu-model.ts";
 import type { NamedGpu } from "./gpu-name.ts";
-import type { GpuFacts } from "./smi-parse.ts";
 import { quantity } from "./smi-value.ts";
 
 /** Utilisation from which a narrow link costs something. */

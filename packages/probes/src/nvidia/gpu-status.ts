@@ -3,8 +3,8 @@ import { createFault, type Fault, type GpuStatus } from "@ringrift/protocol";
 import { reasonOfFaults, stateOfFaults } from "../check-faults.ts";
 import { clip } from "../judgement.ts";
 import type { GpuVerdict } from "./gpu.ts";
+import type { GpuFacts } from "./gpu-facts.ts";
 import { nameGpu } from "./gpu-name.ts";
-import type { GpuFacts } from "./smi-parse.ts";
 
 /** What names a GPU. It is remembered while the GPU does not answer. */
 export interface GpuIdentity extends Pick<GpuStatus, "index" | "uuid" | "busId" | "name"> {

@@ -2,7 +2,8 @@ import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { fabricFault } from "./fabric.ts";
 import { judgeGpu } from "./gpu.ts";
-import { type GpuFacts, parseSmi } from "./smi-parse.ts";
+import type { GpuFacts } from "./gpu-facts.ts";
+import { parseSmi } from "./smi-parse.ts";
 
 const fixture = (path: string): URL => new URL(`../../fixtures/${path}`, import.meta.url);
 const { withChanges } = (await import(fixture("capture.mjs").href)) as {

@@ -3,6 +3,7 @@ import { createFault, type Fault, type FaultKind } from "@ringrift/protocol";
 import { distinctFaults, noResult, withWholeText } from "../check-faults.ts";
 import { alikeGpus, differences, type LackingParts, lackingParts } from "./alike-gpus.ts";
 import { fabricFault } from "./fabric.ts";
+import type { GpuFacts } from "./gpu-facts.ts";
 import { heatFaults } from "./gpu-heat.ts";
 import { memoryFaults, withRepairsJoined } from "./gpu-memory-faults.ts";
 import { isSuperchip, isWithoutValues } from "./gpu-model.ts";
@@ -10,7 +11,6 @@ import { type NamedGpu, nameGpu } from "./gpu-name.ts";
 import { clockFaults, linkSpeedFaults, loweredPowerLimit, missingLanes, powerFaults } from "./gpu-speed.ts";
 import { noActiveLink } from "./nvlink.ts";
 import { deviceRights } from "./smi-failure.ts";
-import type { GpuFacts } from "./smi-parse.ts";
 import type { Cell } from "./smi-value.ts";
 
 /** What is wrong with the NVLinks of a GPU; null for nothing, and where it is not known. */

@@ -6,6 +6,7 @@ import type { Judgement } from "../judgement.ts";
 import type { ProgramRun } from "../program-run.ts";
 import { judgeGpu } from "./gpu.ts";
 import { hasFreeDriver, hasOtherDriver } from "./gpu-absence.ts";
+import type { GpuFacts } from "./gpu-facts.ts";
 import { gpuMeasures } from "./gpu-measures.ts";
 import { isWithoutValues } from "./gpu-model.ts";
 import { type GpuIdentity, listedGpu, unknownGpu } from "./gpu-status.ts";
@@ -16,7 +17,7 @@ import type { GpuHardware } from "./pci-devices.ts";
 import { type PodKind, podAdvice } from "./pod-advice.ts";
 import { explainRun, gpusCalledLost, lostBusIds, type SmiFailure, saysNoDevices } from "./smi-failure.ts";
 import { noticeFaults } from "./smi-notices.ts";
-import type { GpuFacts, SmiReport } from "./smi-parse.ts";
+import type { SmiReport } from "./smi-parse.ts";
 import { driverHungSeconds } from "./smi-silence.ts";
 
 /** GPUs that answered before, by bus id. */

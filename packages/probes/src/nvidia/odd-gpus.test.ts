@@ -3,8 +3,9 @@ import type { NodeJob } from "@ringrift/protocol";
 import { describe, expect, it } from "vitest";
 import { confirmFaults, heldBefore } from "../confirmed-faults.ts";
 import { judgeGpu } from "./gpu.ts";
+import type { GpuFacts } from "./gpu-facts.ts";
 import { createOddGpus, type GpuLook } from "./odd-gpus.ts";
-import { type GpuFacts, parseSmi } from "./smi-parse.ts";
+import { parseSmi } from "./smi-parse.ts";
 
 type Change = readonly [gpu: number | null, place: string, text: string];
 

@@ -3,8 +3,9 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { stateOfFaults } from "../check-faults.ts";
 import { judgeGpu } from "./gpu.ts";
+import type { GpuFacts } from "./gpu-facts.ts";
 import { gpuMeasures } from "./gpu-measures.ts";
-import { type GpuFacts, parseSmi } from "./smi-parse.ts";
+import { parseSmi } from "./smi-parse.ts";
 import { absent, flag, quantity, quantityWithin } from "./smi-value.ts";
 
 const folder = new URL("../../fixtures/xml/", import.meta.url);

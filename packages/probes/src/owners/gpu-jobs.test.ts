@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { maxListedProcesses, type NodeJob, nodeJobSchema } from "@ringrift/protocol";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { GpuFacts } from "../nvidia/smi-parse.ts";
+import type { GpuFacts } from "../nvidia/gpu-facts.ts";
 import { createGpuJobs } from "./gpu-jobs.ts";
 
 const { signal } = new AbortController();

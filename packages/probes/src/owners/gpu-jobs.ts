@@ -1,5 +1,5 @@
 import { maxListedProcesses, type NodeJob } from "@ringrift/protocol";
-import type { GpuFacts } from "../nvidia/smi-parse.ts";
+import type { GpuFacts } from "../nvidia/gpu-facts.ts";
 import { type KnownProcess, listGpuProcesses, withOwners } from "./gpu-process-list.ts";
 import { groupByOwner } from "./group-by-owner.ts";
 import { createProcessOwners, type ProcessOwnersOptions, readRecord } from "./process-owners.ts";

@@ -1,5 +1,5 @@
 // core: pure
-import type { GpuFacts } from "../nvidia/smi-parse.ts";
+import type { GpuFacts } from "../nvidia/gpu-facts.ts";
 import { commandName } from "./command-name.ts";
 import type { OwnedGpuProcess } from "./group-by-owner.ts";
 import { type OwnedProcess, unknownOwner } from "./process-owner.ts";

@@ -1,9 +1,8 @@
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
-import type { ProcessState } from "../host/process-table.ts";
-import { parseProcessState } from "../host/processes.ts";
 import { followLinks } from "../host-root.ts";
 import { readKernelFile, readKernelRecord } from "../kernel-file.ts";
+import { type ProcessState, parseProcessState } from "../process-state.ts";
 import { seesHostFromContainer } from "./cgroup-owner.ts";
 import { commandName, isNotebook } from "./command-name.ts";
 import { isInNamedPod, type JobOfPod, joinPods } from "./joined-pods.ts";

@@ -1,5 +1,5 @@
 // core: pure
-import type { Space } from "../host/disk-space.ts";
+import type { Space } from "../host/checked-mount.ts";
 import { fieldsOf } from "../number-text.ts";
 
 /** What the file system of other hosts answered. */

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { type CheckedMount, judgeDisks, type MountAnswer } from "../host/disk-space.ts";
+import type { CheckedMount, MountAnswer } from "../host/checked-mount.ts";
+import { judgeDisks } from "../host/disk-space.ts";
 import { parseMounts } from "../host/mounts.ts";
 
 const gib = 1024 ** 3;

@@ -1,5 +1,5 @@
 // core: pure
-import type { CheckedMount, Space } from "../host/disk-space.ts";
+import type { CheckedMount, Space } from "../host/checked-mount.ts";
 
 /** What was written between two reads of the same free space. */
 const driftRatio = 0.01;
