@@ -8,7 +8,7 @@ import type {
   ServerClock,
   SignalState,
 } from "@ringrift/protocol";
-import type { JobOfPod } from "./owners/joined-pods.ts";
+import type { JobOfPod } from "./job-discovery.ts";
 import type { HostParts } from "./parts/host-parts.ts";
 
 /** What one run of one probe brings: its report and, where it knows them, parts of the node's own report. */

@@ -1,4 +1,5 @@
 // core: pure
+import type { GpuProcessList } from "../job-discovery.ts";
 import type { Fabric } from "./fabric.ts";
 import type { GpuProcess } from "./gpu-processes.ts";
 import type { SafetyValues } from "./safety-values.ts";
@@ -103,4 +104,13 @@ export interface GpuFacts {
   readonly readings: readonly SmiReading[];
   /** Every cell that says whether the GPU is safe and fast. */
   readonly safety: SafetyValues;
+}
+
+export function toProcessList({ busId, fault, processes }: GpuFacts): GpuProcessList {
+  return {
+    busId,
+    hasFault: fault !== null,
+    processes:
+      processes?.map(({ pid, name, memoryBytes }) => ({ pid, name, memoryBytes: memoryBytes.value })) ?? null,
+  };
 }

@@ -1,11 +1,11 @@
 import { errorText } from "@ringrift/protocol";
 import { type Check, type Clock, gpuReading, reading, type Started } from "../check.ts";
 import type { Checked } from "../host/host-probe.ts";
-import type { GpuJobs } from "../owners/gpu-jobs.ts";
+import type { GpuJobs } from "../job-discovery.ts";
 import type { ProgramRun } from "../program-run.ts";
 import { withoutUnusedFabric } from "./fabric-mode.ts";
 import { explainGpus } from "./gpu-explanations.ts";
-import type { GpuFacts } from "./gpu-facts.ts";
+import { type GpuFacts, toProcessList } from "./gpu-facts.ts";
 import { isIntegrated } from "./gpu-model.ts";
 import { expectedGpusOf, gpuParts } from "./gpu-parts.ts";
 import type { GpuPresenceOptions } from "./gpu-presence.ts";
@@ -275,7 +275,7 @@ function start(options: GpuProbeOptions): Started {
     const { seen, numbers, report: numbered } = withStableNumbers(report, expected, missing);
     roster.setNumbers(numbers);
     const listed = numbered?.gpus.length === 0 ? null : numbered;
-    const jobs = await readJobs(listed?.gpus ?? null, signal);
+    const jobs = await readJobs(listed?.gpus.map(toProcessList) ?? null, signal);
     const explained = await explainGpus(
       { run, hardware, listed: listed?.gpus.map(({ busId }) => busId) ?? [], missing, seen, isContainer },
       options,

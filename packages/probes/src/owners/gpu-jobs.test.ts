@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { maxListedProcesses, type NodeJob, nodeJobSchema } from "@ringrift/protocol";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { GpuFacts } from "../nvidia/gpu-facts.ts";
+import type { GpuProcessList } from "../job-discovery.ts";
 import { createGpuJobs } from "./gpu-jobs.ts";
 
 const { signal } = new AbortController();
@@ -30,18 +30,16 @@ function start(pid: number, cgroup: string, ticks = 50): void {
 const end = (pid: number): void => rmSync(join(folder, String(pid)), { recursive: true });
 
 /** A GPU with the processes that its driver lists: pid and GiB. */
-const gpu = (busId: string, processes: readonly (readonly [number, number])[] | null): GpuFacts =>
-  ({
-    busId,
-    fault: null,
-    processes:
-      processes?.map(([pid, size]) => ({
-        pid,
-        type: "C",
-        name: "/usr/bin/python3 --key secret",
-        memoryBytes: { value: size * GiB },
-      })) ?? null,
-  }) as unknown as GpuFacts;
+const gpu = (busId: string, processes: readonly (readonly [number, number])[] | null): GpuProcessList => ({
+  busId,
+  hasFault: false,
+  processes:
+    processes?.map(([pid, size]) => ({
+      pid,
+      name: "/usr/bin/python3 --key secret",
+      memoryBytes: size * GiB,
+    })) ?? null,
+});
 const create = () =>
   createGpuJobs({ procRoot: folder, etcRoot: folder, podLogsRoot: folder, nowSeconds: () => now });
 const summary = (jobs: readonly NodeJob[] | null) =>
@@ -78,7 +76,7 @@ describe("the jobs on the GPUs of a node", () => {
     start(8, "/slurm/job_2");
     const read = create();
     await read([gpu("a", [[7, 70]]), gpu("b", [[8, 70]])], signal);
-    const lost: GpuFacts = { ...gpu("a", []), fault: "lost" };
+    const lost = { ...gpu("a", []), hasFault: true };
     expect(summary(await read([lost, gpu("b", [])], signal))).toEqual([["1", "a 7"]]);
     expect(summary(await read([gpu("b", [])], signal))).toEqual([["1", "a 7"]]);
     expect(summary(await read(null, signal))).toEqual([["1", "a 7"]]);

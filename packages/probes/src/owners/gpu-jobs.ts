@@ -1,5 +1,5 @@
-import { maxListedProcesses, type NodeJob } from "@ringrift/protocol";
-import type { GpuFacts } from "../nvidia/gpu-facts.ts";
+import { maxListedProcesses } from "@ringrift/protocol";
+import type { GpuJobs } from "../job-discovery.ts";
 import { type KnownProcess, listGpuProcesses, withOwners } from "./gpu-process-list.ts";
 import { groupByOwner } from "./group-by-owner.ts";
 import { createProcessOwners, type ProcessOwnersOptions, readRecord } from "./process-owners.ts";
@@ -8,15 +8,6 @@ export interface GpuJobsOptions extends ProcessOwnersOptions {
   /** Wall clock, seconds since 1970. */
   readonly nowSeconds: () => number;
 }
-
-/**
- * Says whose work is on the GPUs, null where the driver does not say; the argument is nvidia-smi's answer, null where it gave
- * none.
- */
-export type GpuJobs = (
-  gpus: readonly GpuFacts[] | null,
-  signal: AbortSignal,
-) => Promise<readonly NodeJob[] | null>;
 
 export function createGpuJobs(options: GpuJobsOptions): GpuJobs {
   const { procRoot, nowSeconds } = options;

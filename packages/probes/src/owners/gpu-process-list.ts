@@ -1,5 +1,5 @@
 // core: pure
-import type { GpuFacts } from "../nvidia/gpu-facts.ts";
+import type { GpuProcessList } from "../job-discovery.ts";
 import { commandName } from "./command-name.ts";
 import type { OwnedGpuProcess } from "./group-by-owner.ts";
 import { type OwnedProcess, unknownOwner } from "./process-owner.ts";
@@ -29,16 +29,16 @@ export interface ProcessesSeen {
 
 /** The driver's list. The processes of a GPU that does not answer are those from before, for as long as they run. */
 export function listGpuProcesses(
-  gpus: readonly GpuFacts[] | null,
+  gpus: readonly GpuProcessList[] | null,
   known: readonly KnownProcess[],
 ): readonly ListedProcess[] {
-  const answers = (gpus ?? []).filter(({ processes, fault }) => processes !== null && fault === null);
+  const answers = (gpus ?? []).filter(({ processes, hasFault }) => processes !== null && !hasFault);
   const answering = new Set(answers.map(({ busId }) => busId));
   const listed = answers.flatMap(({ busId, processes }) =>
     (processes ?? []).map(({ pid, name, memoryBytes }) => ({
       gpu: busId,
       pid,
-      memoryBytes: memoryBytes.value,
+      memoryBytes,
       command: commandName(name),
       startTicks: null,
     })),

@@ -1,9 +1,4 @@
-// core: pure
-import type { JobOwner } from "@ringrift/protocol";
 import type { OwnedProcess } from "./process-owner.ts";
-
-/** The name that the labels of a pod give its job; null for none, and where they are unknown. */
-export type JobOfPod = (pod: JobOwner) => Promise<string | null>;
 
 /** Each pod has such an address of its own. */
 const ownAddress = /^(?:localhost|127\.[\d.]+|::1?|0\.0\.0\.0):\d+$/;

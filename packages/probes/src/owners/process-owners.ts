@@ -1,11 +1,12 @@
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { followLinks } from "../host-root.ts";
+import type { JobOfPod } from "../job-discovery.ts";
 import { readKernelFile, readKernelRecord } from "../kernel-file.ts";
 import { type ProcessState, parseProcessState } from "../process-state.ts";
 import { seesHostFromContainer } from "./cgroup-owner.ts";
 import { commandName, isNotebook } from "./command-name.ts";
-import { isInNamedPod, type JobOfPod, joinPods } from "./joined-pods.ts";
+import { isInNamedPod, joinPods } from "./joined-pods.ts";
 import { createMemoryTextReader } from "./memory-text.ts";
 import { plainText } from "./plain-text.ts";
 import {

@@ -10,7 +10,7 @@ import {
   slurmPath,
 } from "@ringrift/protocol";
 import { followLinks, hostTrees } from "../host-root.ts";
-import type { JobOfPod } from "../owners/joined-pods.ts";
+import type { JobOfPod } from "../job-discovery.ts";
 import { readRecord } from "../owners/process-owners.ts";
 import { createProgramRunner } from "../program-run.ts";
 import { endedParts } from "./ended-parts.ts";
