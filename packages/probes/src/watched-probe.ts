@@ -1,7 +1,7 @@
 import type { Fault } from "@ringrift/protocol";
 import { faultKey, reasonOfFaults, stateOfFaults } from "./check-faults.ts";
 import { confirmFaults, heldBefore } from "./confirmed-faults.ts";
-import { withConfirmedFaults } from "./nvidia/gpu-status.ts";
+import { withConfirmedFaults } from "./confirmed-gpu.ts";
 import type { Probe, ProbeOutcome } from "./probe.ts";
 import { runProbe } from "./run-probe.ts";
 

@@ -1,6 +1,8 @@
 // core: pure
+
 import { createFault, type Fault, type GpuStatus } from "@ringrift/protocol";
 import { reasonOfFaults, stateOfFaults } from "../check-faults.ts";
+import { noValues } from "../confirmed-gpu.ts";
 import { clip } from "../judgement.ts";
 import type { GpuVerdict } from "./gpu.ts";
 import type { GpuFacts } from "./gpu-facts.ts";
@@ -10,14 +12,6 @@ import { nameGpu } from "./gpu-name.ts";
 export interface GpuIdentity extends Pick<GpuStatus, "index" | "uuid" | "busId" | "name"> {
   readonly serial?: string | undefined;
 }
-
-const noValues = {
-  utilizationRatio: null,
-  memoryUsedBytes: null,
-  memoryTotalBytes: null,
-  temperatureCelsius: null,
-  powerWatts: null,
-} as const;
 
 /** A GPU that nvidia-smi lists. */
 export function listedGpu(facts: GpuFacts, { faults, notes }: GpuVerdict): GpuStatus {
@@ -34,17 +28,6 @@ export function listedGpu(facts: GpuFacts, { faults, notes }: GpuVerdict): GpuSt
     temperatureCelsius: facts.temperatures.gpu.value,
     powerWatts: facts.powerWatts.value,
   };
-}
-
-/** The GPU in the state that its confirmed faults give. One that does not answer is never healthy, and has no values. */
-export function withConfirmedFaults(gpu: GpuStatus, faults: readonly Fault[]): GpuStatus {
-  const own = faults.filter(({ subject }) => subject === nameGpu(gpu).subject);
-  if (own.length === 0) return gpu;
-  const state = stateOfFaults(own);
-  const isLost = own.some(({ kind }) => kind === "gpu_lost");
-  const reason = clip(reasonOfFaults(own), 1000);
-  if (!isLost) return { ...gpu, state, reason };
-  return { ...gpu, ...noValues, state: state === "healthy" ? "unknown" : state, reason };
 }
 
 /** A GPU that should answer and does not, with its fault. */
