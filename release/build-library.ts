@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { cpSync, globSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
 
 // Run in the folder of a library before it is packed, since Node runs no TypeScript below node_modules. It writes JavaScript and types to `dist/`.
 const root = join(import.meta.dirname, "..");
@@ -18,5 +18,6 @@ writeFileSync(
   }),
 );
 execFileSync(join(root, "node_modules/.bin/tsc"), ["--project", settings], { stdio: "inherit" });
-// What the agent gives to trainers.
-for (const file of globSync("**/ringrift.py", { cwd: "src" })) cpSync(join("src", file), join("dist", file));
+// `readTrainerModule()` reads the Python client from its own directory.
+for (const file of globSync("dist/**/trainer-module.js"))
+  cpSync(join(root, "clients/python/ringrift.py"), join(dirname(file), "ringrift.py"));

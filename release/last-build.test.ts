@@ -42,6 +42,7 @@ it.each([
   ["the changelog is saved", () => write("CHANGELOG.md")],
   ["the README of a package is saved", () => write("packages/a/README.md")],
   ["a file that the manual links to is saved", () => write("deploy/prometheus/rules.test.yml")],
+  ["the Python client is saved", () => write("clients/python/ringrift.py")],
   ["the lockfile changes", () => write("pnpm-lock.yaml")],
   ["the programs are removed", () => rmSync(join(root, "dist"), { recursive: true })],
 ])("joins the programs again, once, after %s", (_, change) => {

@@ -10,6 +10,7 @@ const sources = [
   "release",
   "packages",
   "apps",
+  "clients/python/ringrift.py",
   "package.json",
   "pnpm-lock.yaml",
   "tsconfig.base.json",

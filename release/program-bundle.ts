@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { type InputOption, rolldown } from "rolldown";
 import { bundledBeside, commonPlugins, packagesAtOnce, yamlFile } from "./bundle-plugins.ts";
 import { packagesOf } from "./notices.ts";
@@ -48,9 +48,8 @@ export async function bundleProgram(
   const modules = chunks.flatMap(({ moduleIds }) => moduleIds);
   const packages = packagesOf(modules);
   // The agent serves the file that lies beside this module.
-  const server = modules.find((id) => id.endsWith("/trainer-module.ts"));
-  if (server !== undefined)
-    files.set(trainerModule, readFileSync(join(dirname(server), trainerModule), "utf8"));
+  if (modules.some((id) => id.endsWith("/trainer-module.ts")))
+    files.set(trainerModule, readFileSync(join(root, "clients/python", trainerModule), "utf8"));
   if (![...files.values()].some((code) => code.includes(yamlFile))) return { files, packages };
   const yaml = await bundleYaml();
   return {

@@ -41,6 +41,7 @@ it.each([
   ["packages/mesh/README.md", ["mesh#test", "health-server#test"], ["overview#test"]],
   ["docs/new.md", ["health-server#test"], ["node-agent#test"]],
   ["apps/health-server/src/new.ts", ["cli#test"], ["node-agent#test"]],
+  ["clients/python/ringrift.py", ["probes#build", "node-agent#test"], []],
   ["release/new.ts", ["cli#test", "dashboard#build"], []],
 ])("after a change of %s, turbo runs %j again, and keeps the result of %j", (file, again, kept) => {
   const before = hashes();

@@ -1,11 +1,12 @@
 import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, expect, it } from "vitest";
 
-const script = fileURLToPath(new URL("../../packages/probes/src/ranks/ways-to-read.py", import.meta.url));
+const client = fileURLToPath(new URL("../../clients/python/", import.meta.url));
+const script = join(client, "tests/ways_to_read.py");
 const folder = mkdtempSync(join(tmpdir(), "ringrift-loaders-"));
 const agent = join(folder, "runs");
 mkdirSync(agent);
@@ -13,7 +14,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 /** Reads PyTorch's loaders in all ways. Debian brings PyTorch for this Python alone. */
 function read(how: "plain" | "watched", runs: string): unknown {
-  const env = { PYTHONPATH: dirname(script), PYTHONDONTWRITEBYTECODE: "1", RINGRIFT_RUNS: runs };
+  const env = { PYTHONPATH: client, PYTHONDONTWRITEBYTECODE: "1", RINGRIFT_RUNS: runs };
   return JSON.parse(execFileSync("/usr/bin/python3", [script, how, "torch"], { encoding: "utf8", env }));
 }
 

@@ -56,7 +56,7 @@ it("A job of Slurm, a container and a plain process on one GPU are told apart", 
 
 it("A killed job of Slurm stays in the list, with its last step and its exit code", async () => {
   slurm = await startSlurm(folder);
-  const module = fileURLToPath(new URL("../../packages/probes/src/ranks/", import.meta.url));
+  const module = fileURLToPath(new URL("../../clients/python/", import.meta.url));
   const script = join(folder, "train.py");
   writeFileSync(script, "import ringrift, time\nfor _ in ringrift.watch(range(10**6)): time.sleep(0.1)\n");
   const runs = join(folder, "runs");

@@ -5,9 +5,7 @@ import { freePort } from "../cluster.ts";
 import { startCommand } from "../program.ts";
 
 const script = fileURLToPath(new URL("train.py", import.meta.url));
-export const trainerModule: string = fileURLToPath(
-  new URL("../../../packages/probes/src/ranks/", import.meta.url),
-);
+export const trainerModule: string = fileURLToPath(new URL("../../../clients/python/", import.meta.url));
 
 /** A job of four ranks that train a small model together, with PyTorch on CPUs. */
 export interface Training {

@@ -18,7 +18,7 @@ beforeEach(() => {
 
 const pythonEnv = {
   PATH: process.env.PATH,
-  PYTHONPATH: import.meta.dirname,
+  PYTHONPATH: join(import.meta.dirname, "../../../../clients/python"),
   PYTHONDONTWRITEBYTECODE: "1",
   RINGRIFT_RUNS: folder,
 };

@@ -49,7 +49,7 @@ function train(rank: number, code = "pass"): ChildProcess {
     stdio: "ignore",
     env: {
       PATH: process.env.PATH,
-      PYTHONPATH: import.meta.dirname,
+      PYTHONPATH: join(import.meta.dirname, "../../../../clients/python"),
       PYTHONDONTWRITEBYTECODE: "1",
       RINGRIFT_RUNS: folder,
       RANK: String(rank),

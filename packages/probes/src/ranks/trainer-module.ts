@@ -1,6 +1,8 @@
 import { readFile } from "node:fs/promises";
 
-/** The text of `ringrift.py`, which lies beside this file also where all is joined into one. */
+/** Returns the source of the Python client, `ringrift.py`. */
 export async function readTrainerModule(): Promise<string> {
-  return await readFile(new URL("./ringrift.py", import.meta.url), "utf8");
+  // Builds copy the file next to the compiled module.
+  const directory = import.meta.url.endsWith(".ts") ? "../../../../clients/python/" : "./";
+  return await readFile(new URL(`${directory}ringrift.py`, import.meta.url), "utf8");
 }

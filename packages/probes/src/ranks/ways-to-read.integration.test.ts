@@ -9,7 +9,11 @@ const agent = join(top, "runs");
 mkdirSync(agent);
 afterAll(() => rmSync(top, { recursive: true, force: true }));
 
-const pythonEnv = { PATH: process.env.PATH, PYTHONPATH: import.meta.dirname, PYTHONDONTWRITEBYTECODE: "1" };
+const pythonEnv = {
+  PATH: process.env.PATH,
+  PYTHONPATH: join(import.meta.dirname, "../../../../clients/python"),
+  PYTHONDONTWRITEBYTECODE: "1",
+};
 const works = (python: string, code: string): boolean => spawnSync(python, ["-c", code]).status === 0;
 const hasPython = works("python3", "import sys; sys.exit(sys.version_info < (3, 8))");
 
@@ -21,7 +25,7 @@ const hasPython = works("python3", "import sys; sys.exit(sys.version_info < (3, 
 function compare(): number {
   const agent = mkdtempSync(join(top, "ways-"));
   const read = (how: "plain" | "watched", folder: string): unknown => {
-    const run = spawnSync("python3", [join(import.meta.dirname, "ways-to-read.py"), how, "standard"], {
+    const run = spawnSync("python3", [join(pythonEnv.PYTHONPATH, "tests/ways_to_read.py"), how, "standard"], {
       encoding: "utf8",
       env: { ...pythonEnv, RINGRIFT_RUNS: folder },
     });
@@ -42,7 +46,7 @@ describe.skipIf(!hasPython)("ringrift.watch is as if it were absent", () => {
 
   it("for a signal's handler that raises an error, wherever it interrupts the module", () => {
     for (const folder of [agent, join(top, "missing")]) {
-      const run = spawnSync("python3", [join(import.meta.dirname, "signal-anywhere.py")], {
+      const run = spawnSync("python3", [join(pythonEnv.PYTHONPATH, "tests/signal_anywhere.py")], {
         encoding: "utf8",
         env: { ...pythonEnv, RINGRIFT_RUNS: folder },
       });

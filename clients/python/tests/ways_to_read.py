@@ -1,6 +1,6 @@
 """Reads data in every way, and prints what each way saw: plain, or as `ringrift.watch` gives it.
 
-    python3 ways-to-read.py plain|watched standard|torch
+    python3 ways_to_read.py plain|watched standard|torch
 """
 
 import asyncio
