@@ -6,7 +6,7 @@ import { repository } from "./release.ts";
 // Python versions differ in when they free a loop and run a signal handler.
 it.each(["3.8", "3.14"])("ringrift.py passes its tests with Python %s", async (version) => {
   const script =
-    'cd "$0" && python3 --version && node_modules/.bin/vitest run --maxWorkers=1 ranks/ringrift. ranks/ways-to-read.';
+    'cd "$0" && python3 --version && node_modules/.bin/vitest run --maxWorkers=1 ranks/ringrift. python-client.integration';
   const tests = startCommand("sh", ["-c", script, repository], {
     PATH: `${condaPrograms(`python${version}`)}:${process.env.PATH}`,
   });

@@ -1,5 +1,5 @@
-import { execFileSync, spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
+import { spawnSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { RankProgress } from "@ringrift/protocol";
@@ -270,25 +270,6 @@ os.wait()`);
     ]);
   });
 
-  it("can be read by all, whatever the umask, and is in memory before it is mapped", () => {
-    train("os.umask(0o077); list(ringrift.watch([1]))");
-    const [file = ""] = files();
-    expect(statSync(file)).toMatchObject({ mode: 0o100644, size: 512 });
-  });
-
-  it("is the loader in all else", () => {
-    const said = train(`
-class Loader(list): batch_size = 7
-loader = ringrift.watch(Loader([1, 2]))
-import copy, pickle
-print(len(loader), loader.batch_size, list(copy.copy(loader)), list(ringrift.watch(iter([3]))))
-class Bad:
-  def __iter__(self): raise KeyError("mine")
-try: list(ringrift.watch(Bad()))
-except KeyError as error: print(error)`);
-    expect(said).toBe("2 7 [1, 2] [3]\n'mine'\n");
-  });
-
   it("keeps since when the loss is no number", () => {
     train(`
 for i, value in ringrift.watch(enumerate([1, "nan", "inf", "nan"])):
@@ -297,31 +278,5 @@ for i, value in ringrift.watch(enumerate([1, "nan", "inf", "nan"])):
     const { loss, invalidLossSince, stepAt } = statuses()[0]?.progress ?? {};
     expect(loss).toBe("NaN");
     expect((stepAt ?? 0) - (invalidLossSince ?? 0)).toBeGreaterThan(0.35);
-  });
-
-  it("does nothing, and never fails, where it cannot write", () => {
-    const work = `
-for i in ringrift.watch(range(3)):
-  ringrift.loss(1)
-  ringrift.loss("text")
-  with ringrift.checkpoint(): pass
-print("trained")`;
-    const same = "data = [1]; print(ringrift.watch(data) is data)";
-    expect(train(same, { RINGRIFT_RUNS: join(top, "missing") })).toBe("True\n");
-    expect(train(work, { RINGRIFT_RUNS: join(top, "missing") })).toBe("trained\n");
-    expect(train(work, { RINGRIFT_RUNS: "/proc" })).toBe("trained\n");
-    expect(train(work, { RINGRIFT_RUNS: "/dev/null" })).toBe("trained\n");
-    expect(readdirSync(top)).toEqual(["runs"]);
-  });
-
-  it.skipIf(process.getuid?.() !== 0)("does nothing in a full folder, and leaves no empty file there", () => {
-    const script = `mount -t tmpfs -o size=4k none "$RINGRIFT_RUNS"
-head -c 4096 /dev/zero > "$RINGRIFT_RUNS/full"
-python3 -c 'import ringrift; print(list(ringrift.watch([1, 2])))'; ls "$RINGRIFT_RUNS"`;
-    const said = execFileSync("unshare", ["--mount", "sh", "-ec", script], {
-      env: pythonEnv,
-      encoding: "utf8",
-    });
-    expect(said).toBe("[1, 2]\nfull\n");
   });
 });
