@@ -2,7 +2,7 @@ import { availableParallelism } from "node:os";
 import { fileURLToPath } from "node:url";
 import { configDefaults, defineConfig, type ViteUserConfig } from "vitest/config";
 import { type Suite, suites } from "./scripts/ci/suites.ts";
-import { LongestFirst } from "./vitest.order.ts";
+import { LongestFirst } from "./scripts/vitest/order.ts";
 
 const pathOf = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
 
@@ -35,7 +35,7 @@ const config: ViteUserConfig = defineConfig({
   root: import.meta.dirname,
   test: {
     sequence: { sequencer: LongestFirst },
-    globalSetup: pathOf("vitest.programs.ts"),
+    globalSetup: pathOf("scripts/vitest/programs.ts"),
     slowTestThreshold: 10_000,
     coverage: {
       include: ["{apps,packages}/*/src/**/*.{ts,tsx}"],
@@ -64,7 +64,7 @@ const config: ViteUserConfig = defineConfig({
           },
           // In these two, loading the modules again for each file would take longer than most tests.
           isolate: name !== "unit" && name !== "integration",
-          setupFiles: pathOf("vitest.setup.ts"),
+          setupFiles: pathOf("scripts/vitest/setup.ts"),
           maxWorkers,
           sequence: { groupOrder },
         },

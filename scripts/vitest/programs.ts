@@ -1,8 +1,9 @@
 import type { TestProject } from "vitest/node";
-import { keepProgramsCurrent } from "./release/last-build.ts";
+import { keepProgramsCurrent } from "../../release/last-build.ts";
+import { repositoryRoot } from "../workspace.ts";
 
 /** Tests in these folders start the programs that people install. */
-const withPrograms = ["apps/cli/", "e2e/", "bench/"].map((folder) => `${import.meta.dirname}/${folder}`);
+const withPrograms = ["apps/cli/", "e2e/", "bench/"].map((folder) => `${repositoryRoot}/${folder}`);
 
 /** Vitest calls this once, before the first test. */
 export function setup(project: TestProject): void {
