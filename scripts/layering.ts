@@ -51,6 +51,9 @@ export const narrowed: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
+/** Apps export no modules, and this test program starts a server with other timings. */
+const appImporter = "/e2e/harness/cluster/hasty-server.ts";
+
 const scope = "@ringrift/";
 const pureMark = "// core: pure";
 
@@ -95,7 +98,7 @@ function checkPackage(item: WorkspacePackage, names: ReadonlySet<string>): Viola
       { file: manifestPath, line: 1, why: `${name} has no rank: add it to the table in scripts/layering.ts` },
     ];
   }
-  const files = readSources(join(item.directory, "src"));
+  const files = readSources(join(item.directory, item.folder === "e2e" ? "harness" : "src"));
   return [
     ...checkManifest(item, manifestPath),
     ...files.flatMap((file) => checkImports(item, file, names)),
@@ -144,7 +147,7 @@ function refuseImport(
 ): string | null {
   if (specifier.startsWith(".")) {
     const target = resolve(dirname(file.path), specifier);
-    return target.startsWith(item.directory + sep)
+    return target.startsWith(item.directory + sep) || file.path.endsWith(appImporter)
       ? null
       : `"${specifier}" leaves its package: import the package by name`;
   }

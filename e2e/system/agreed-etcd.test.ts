@@ -1,9 +1,9 @@
 import { rmSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type Agreeing, type AgreeingServer, startAgreeing } from "../src/agreeing.ts";
-import { type EtcdCluster, startEtcd } from "../src/etcd.ts";
-import { FaultProxy } from "../src/fault-proxy.ts";
-import { waitFor } from "../src/program.ts";
+import { type Agreeing, type AgreeingServer, startAgreeing } from "../harness/cluster/agreeing.ts";
+import { waitFor } from "../harness/cluster/program.ts";
+import { FaultProxy } from "../harness/faults/fault-proxy.ts";
+import { type EtcdCluster, startEtcd } from "../harness/services/etcd.ts";
 
 let etcd: EtcdCluster;
 let agreeing: Agreeing;

@@ -1,6 +1,6 @@
 import { rmSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type Agreeing, type AgreeingServer, startAgreeing } from "../src/agreeing.ts";
+import { type Agreeing, type AgreeingServer, startAgreeing } from "../harness/cluster/agreeing.ts";
 
 let agreeing: Agreeing;
 beforeAll(async () => {

@@ -1,6 +1,6 @@
 import { rmSync } from "node:fs";
 import { afterEach, describe, expect, it } from "vitest";
-import { type Agreeing, startAgreeing } from "../src/agreeing.ts";
+import { type Agreeing, startAgreeing } from "../harness/cluster/agreeing.ts";
 
 let agreeing: Agreeing | null = null;
 afterEach(async () => {

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { agreedLeader, compareEpochs } from "../src/agreement.ts";
-import { type Cluster, type Member, startCluster } from "../src/cluster.ts";
-import { Observers } from "../src/observers.ts";
-import { waitFor } from "../src/program.ts";
+import { agreedLeader, compareEpochs } from "../harness/cluster/agreement.ts";
+import { type Cluster, type Member, startCluster } from "../harness/cluster/cluster.ts";
+import { Observers } from "../harness/cluster/observers.ts";
+import { waitFor } from "../harness/cluster/program.ts";
 
 let cluster: Cluster;
 /** Of the last leader before quorum was lost. */

@@ -3,11 +3,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { HttpClient, loadClientTls, readBody } from "@ringrift/http-client";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { agreedLeader } from "../src/agreement.ts";
-import { Authority } from "../src/certificates.ts";
-import { type Cluster, startCluster } from "../src/cluster.ts";
-import { type EtcdCluster, startEtcd } from "../src/etcd.ts";
-import { startProgram, waitFor } from "../src/program.ts";
+import { agreedLeader } from "../harness/cluster/agreement.ts";
+import { type Cluster, startCluster } from "../harness/cluster/cluster.ts";
+import { startProgram, waitFor } from "../harness/cluster/program.ts";
+import { Authority } from "../harness/services/certificates.ts";
+import { type EtcdCluster, startEtcd } from "../harness/services/etcd.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "ringrift-etcd-access-"));
 const authority = new Authority(directory);

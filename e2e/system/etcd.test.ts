@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { agreedLeader, compareEpochs } from "../src/agreement.ts";
-import { type Cluster, type Member, startCluster } from "../src/cluster.ts";
-import { type EtcdCluster, startEtcd } from "../src/etcd.ts";
-import { waitFor } from "../src/program.ts";
+import { agreedLeader, compareEpochs } from "../harness/cluster/agreement.ts";
+import { type Cluster, type Member, startCluster } from "../harness/cluster/cluster.ts";
+import { waitFor } from "../harness/cluster/program.ts";
+import { type EtcdCluster, startEtcd } from "../harness/services/etcd.ts";
 
 let etcd: EtcdCluster;
 let cluster: Cluster;

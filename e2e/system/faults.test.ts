@@ -1,9 +1,9 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
-import { agreedLeader, compareEpochs } from "../src/agreement.ts";
-import type { Cluster, Member } from "../src/cluster.ts";
-import type { Observers } from "../src/observers.ts";
-import { waitFor } from "../src/program.ts";
-import { startWatchedCluster } from "../src/watched-cluster.ts";
+import { agreedLeader, compareEpochs } from "../harness/cluster/agreement.ts";
+import type { Cluster, Member } from "../harness/cluster/cluster.ts";
+import type { Observers } from "../harness/cluster/observers.ts";
+import { waitFor } from "../harness/cluster/program.ts";
+import { startWatchedCluster } from "../harness/cluster/watched-cluster.ts";
 
 /** With SYSTEM_TEST_LONG=1 it freezes for a minute, as a stuck disk or a debugger does. */
 const longFreezeMs = process.env.SYSTEM_TEST_LONG === "1" ? 60_000 : 10_000;

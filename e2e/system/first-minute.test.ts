@@ -4,10 +4,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { TrainingHost } from "@ringrift/local/training-host";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { agreedLeader, disconnectedFrom } from "../src/agreement.ts";
-import { type Cluster, freePort, type Member, startCluster } from "../src/cluster.ts";
-import { startProgram, waitFor } from "../src/program.ts";
-import { type Sink, startSink } from "../src/sink.ts";
+import { type Sink, startSink } from "../harness/alerts/sink.ts";
+import { agreedLeader, disconnectedFrom } from "../harness/cluster/agreement.ts";
+import { type Cluster, freePort, type Member, startCluster } from "../harness/cluster/cluster.ts";
+import { startProgram, waitFor } from "../harness/cluster/program.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "ringrift-first-minute-"));
 const keyFiles = { server: join(folder, "server.keys"), agent: join(folder, "agent.keys") };

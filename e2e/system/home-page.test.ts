@@ -2,11 +2,11 @@ import { TrainingHost } from "@ringrift/local/training-host";
 import { TrainingRun } from "@ringrift/local/training-run";
 import type { Browser, Locator, Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
-import { findFaults, openForAxe } from "../src/axe.ts";
-import { closePages, openPage, startBrowser } from "../src/browser.ts";
-import { type Cluster, startCluster } from "../src/cluster.ts";
-import { waitFor } from "../src/program.ts";
-import { type Sink, startSink } from "../src/sink.ts";
+import { type Sink, startSink } from "../harness/alerts/sink.ts";
+import { findFaults, openForAxe } from "../harness/browser/axe.ts";
+import { closePages, openPage, startBrowser } from "../harness/browser/browser.ts";
+import { type Cluster, startCluster } from "../harness/cluster/cluster.ts";
+import { waitFor } from "../harness/cluster/program.ts";
 
 const long = { timeout: 120_000 };
 const widths = [

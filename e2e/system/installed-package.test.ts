@@ -13,9 +13,9 @@ import { basename, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
-import { freePort } from "../src/cluster.ts";
-import { installNode, oldestNodeVersion } from "../src/installed-node.ts";
-import { killLeftovers, startCommand, waitFor } from "../src/program.ts";
+import { freePort } from "../harness/cluster/cluster.ts";
+import { killLeftovers, startCommand, waitFor } from "../harness/cluster/program.ts";
+import { installNode, oldestNodeVersion } from "../harness/releases/installed-node.ts";
 
 const run = promisify(execFile);
 const root = fileURLToPath(new URL("../..", import.meta.url));

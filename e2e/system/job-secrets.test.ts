@@ -2,9 +2,9 @@ import { copyFileSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { type Cluster, type Member, startCluster } from "../src/cluster.ts";
-import { startCommand, todaysPrograms, waitFor } from "../src/program.ts";
-import { unpackRelease } from "../src/released.ts";
+import { type Cluster, type Member, startCluster } from "../harness/cluster/cluster.ts";
+import { startCommand, todaysPrograms, waitFor } from "../harness/cluster/program.ts";
+import { unpackRelease } from "../harness/releases/released.ts";
 
 const { programs: released, remove } = unpackRelease("0a990735");
 const root = mkdtempSync(join(tmpdir(), "ringrift-secrets-"));

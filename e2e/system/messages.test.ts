@@ -2,9 +2,9 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type Cluster, freePort, startCluster } from "../src/cluster.ts";
-import { type Program, startCommand, startProgram, waitFor } from "../src/program.ts";
-import { type Sink, startSink } from "../src/sink.ts";
+import { type Sink, startSink } from "../harness/alerts/sink.ts";
+import { type Cluster, freePort, startCluster } from "../harness/cluster/cluster.ts";
+import { type Program, startCommand, startProgram, waitFor } from "../harness/cluster/program.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "ringrift-messages-"));
 const broken = join(folder, "broken");

@@ -5,9 +5,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { TrainingHost } from "@ringrift/local/training-host";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type Cluster, type Member, startCluster } from "../src/cluster.ts";
-import { hastyServer, todaysPrograms, waitFor } from "../src/program.ts";
-import { startPrometheus } from "../src/prometheus.ts";
+import { type Cluster, type Member, startCluster } from "../harness/cluster/cluster.ts";
+import { hastyServer, todaysPrograms, waitFor } from "../harness/cluster/program.ts";
+import { startPrometheus } from "../harness/services/prometheus.ts";
 
 let cluster: Cluster;
 let members: readonly Member[];

@@ -10,11 +10,16 @@ import type {
   SilenceList,
 } from "@ringrift/protocol";
 import { afterEach, expect, it, vi } from "vitest";
-import { agreedLeader } from "../src/agreement.ts";
-import { type Cluster, type Member, startCluster } from "../src/cluster.ts";
-import { startProgram, todaysPrograms, waitFor } from "../src/program.ts";
-import { type ReleaseCommit, releases, type UnpackedRelease, unpackRelease } from "../src/released.ts";
-import { type Sink, startSink } from "../src/sink.ts";
+import { type Sink, startSink } from "../harness/alerts/sink.ts";
+import { agreedLeader } from "../harness/cluster/agreement.ts";
+import { type Cluster, type Member, startCluster } from "../harness/cluster/cluster.ts";
+import { startProgram, todaysPrograms, waitFor } from "../harness/cluster/program.ts";
+import {
+  type ReleaseCommit,
+  releases,
+  type UnpackedRelease,
+  unpackRelease,
+} from "../harness/releases/released.ts";
 
 let release: UnpackedRelease;
 let folder: string;

@@ -3,14 +3,14 @@ import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import type { HistoryAnswer, NodeHour } from "@ringrift/protocol";
 import { afterAll, expect, it } from "vitest";
-import { type Member, startCluster } from "../src/cluster.ts";
-import { todaysPrograms, waitFor } from "../src/program.ts";
-import { releases, unpackRelease } from "../src/released.ts";
+import { type Member, startCluster } from "../harness/cluster/cluster.ts";
+import { todaysPrograms, waitFor } from "../harness/cluster/program.ts";
+import { releases, unpackRelease } from "../harness/releases/released.ts";
 
 const originMs = Date.now();
 const thisHour = Math.floor(originMs / 3_600_000);
 const serverEnv = {
-  NODE_OPTIONS: `--import=${new URL("../src/fast-history.ts", import.meta.url)}`,
+  NODE_OPTIONS: `--import=${new URL("../harness/history/fast-history.ts", import.meta.url)}`,
   FAST_HISTORY_ORIGIN_MS: String(originMs),
 };
 // Stopping a cluster kills the processes of all concurrent tests, so cleanup waits for the last one.

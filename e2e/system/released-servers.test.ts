@@ -1,8 +1,8 @@
 import { afterAll, describe, expect, it, onTestFinished } from "vitest";
-import { agreedLeader } from "../src/agreement.ts";
-import { type Cluster, type Member, startCluster } from "../src/cluster.ts";
-import { startProgram, todaysPrograms } from "../src/program.ts";
-import { unpackRelease } from "../src/released.ts";
+import { agreedLeader } from "../harness/cluster/agreement.ts";
+import { type Cluster, type Member, startCluster } from "../harness/cluster/cluster.ts";
+import { startProgram, todaysPrograms } from "../harness/cluster/program.ts";
+import { unpackRelease } from "../harness/releases/released.ts";
 
 async function ringrift(at: Member, ...args: string[]): Promise<string> {
   const program = startProgram("cli", [...args, "--server", at.url], {});

@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type AlertList, createFault } from "@ringrift/protocol";
 import { afterEach, beforeEach, expect, it, onTestFinished } from "vitest";
-import { agreedLeader, disconnectedFrom } from "../src/agreement.ts";
-import { type Cluster, type Member, startCluster } from "../src/cluster.ts";
-import type { FaultProxy } from "../src/fault-proxy.ts";
-import { MeshAgent } from "../src/mesh-agent.ts";
-import { waitFor } from "../src/program.ts";
+import { agreedLeader, disconnectedFrom } from "../harness/cluster/agreement.ts";
+import { type Cluster, type Member, startCluster } from "../harness/cluster/cluster.ts";
+import { MeshAgent } from "../harness/cluster/mesh-agent.ts";
+import { waitFor } from "../harness/cluster/program.ts";
+import type { FaultProxy } from "../harness/faults/fault-proxy.ts";
 
 let cluster: Cluster;
 let leader: Member;

@@ -1,9 +1,9 @@
 import { TrainingHost } from "@ringrift/local/training-host";
 import type { AlertList, AlertRow } from "@ringrift/protocol";
 import { expect, it, onTestFinished } from "vitest";
-import { agreedLeader, compareEpochs } from "../src/agreement.ts";
-import { type Member, startCluster } from "../src/cluster.ts";
-import { startProgram, waitFor } from "../src/program.ts";
+import { agreedLeader, compareEpochs } from "../harness/cluster/agreement.ts";
+import { type Member, startCluster } from "../harness/cluster/cluster.ts";
+import { startProgram, waitFor } from "../harness/cluster/program.ts";
 
 function lostGpuAlert({ id, url }: Member): Promise<AlertRow> {
   return waitFor(`the alert on ${id}`, async () => {

@@ -4,11 +4,16 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { NodeDetail } from "@ringrift/protocol";
 import { afterEach, expect, it, vi } from "vitest";
-import { agreedLeader } from "../src/agreement.ts";
-import { type Cluster, type Member, startCluster } from "../src/cluster.ts";
-import { startProgram, todaysPrograms, waitFor } from "../src/program.ts";
-import { type ReleaseCommit, releases, type UnpackedRelease, unpackRelease } from "../src/released.ts";
-import { ReplacementWatch } from "../src/replacement-watch.ts";
+import { agreedLeader } from "../harness/cluster/agreement.ts";
+import { type Cluster, type Member, startCluster } from "../harness/cluster/cluster.ts";
+import { startProgram, todaysPrograms, waitFor } from "../harness/cluster/program.ts";
+import { ReplacementWatch } from "../harness/cluster/replacement-watch.ts";
+import {
+  type ReleaseCommit,
+  releases,
+  type UnpackedRelease,
+  unpackRelease,
+} from "../harness/releases/released.ts";
 
 const fixtures = fileURLToPath(new URL("../../packages/probes/fixtures/", import.meta.url));
 let release: UnpackedRelease;

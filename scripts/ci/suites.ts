@@ -16,7 +16,13 @@ export interface Suite {
 }
 
 const sources = "{apps,bench,packages,release,scripts}/**";
-const system = (names: string): string[] => names.split(/\s+/).map((name) => `e2e/system/${name}.test.ts`);
+const testsIn =
+  (directory: string) =>
+  (names: string): string[] =>
+    names.split(/\s+/).map((name) => `e2e/${directory}/${name}.test.ts`);
+const system = testsIn("system");
+const platform = testsIn("platform");
+const soak = testsIn("soak");
 const orphans = "packages/probes/src/earlier-runs.test.ts";
 
 export const suites: readonly Suite[] = [
@@ -31,7 +37,7 @@ export const suites: readonly Suite[] = [
   {
     name: "integration",
     tier: "ci",
-    include: [`${sources}/*.integration.test.ts`, "e2e/src/**/*.test.ts"],
+    include: [`${sources}/*.integration.test.ts`, "e2e/integration/*.test.ts"],
     needs: ["python3", "ps"],
   },
   // Any agent that starts kills the check processes of dead agents, and this test needs one to survive.
@@ -62,20 +68,20 @@ export const suites: readonly Suite[] = [
   {
     name: "dashboard-pages",
     tier: "full",
-    include: system("page alerts-page job-page manual-page demo"),
+    include: platform("page alerts-page job-page manual-page demo"),
     needs: ["chromium", "prometheus"],
   },
   {
     name: "failures",
     tier: "full",
-    include: system(`bad-nodes clock-jumps data-directory events-apart full-log history-disk mishaps
+    include: platform(`bad-nodes clock-jumps data-directory events-apart full-log history-disk mishaps
       pulled-cable retiring rolling-restart`),
     needs: ["root", "libfaketime", "ip", "curl"],
   },
   {
     name: "hosts",
     tier: "full",
-    include: system(`agent-in-a-container agent-on-a-sick-host bad-nvidia-smi daemon-logs host-services
+    include: platform(`agent-in-a-container agent-on-a-sick-host bad-nvidia-smi daemon-logs host-services
       kernel-log network-mounts no-account`),
     needs: ["root", "journalctl", "chronyd", "containerd", "python3", "ps"],
   },
@@ -83,14 +89,14 @@ export const suites: readonly Suite[] = [
   {
     name: "hung-driver",
     tier: "full",
-    include: system("hung-program"),
+    include: platform("hung-program"),
     needs: ["root", "cgroup v1"],
     isExclusive: true,
   },
   {
     name: "install",
     tier: "full",
-    include: system(
+    include: platform(
       "install safe-install takeover server-list archives systemd-units deploy completion package-join",
     ),
     needs: [
@@ -117,7 +123,7 @@ export const suites: readonly Suite[] = [
   {
     name: "slurm",
     tier: "full",
-    include: system("recovery slurm-site drain-page whose-work"),
+    include: platform("recovery slurm-site drain-page whose-work"),
     needs: [
       "root",
       "munged",
@@ -135,13 +141,13 @@ export const suites: readonly Suite[] = [
   {
     name: "kubernetes",
     tier: "full",
-    include: system("kubernetes chart"),
+    include: platform("kubernetes chart"),
     needs: ["Kubernetes", "etcd", "openssl"],
   },
   {
     name: "pods",
     tier: "full",
-    include: system("pods"),
+    include: platform("pods"),
     needs: [
       "root",
       "cgroup v1",
@@ -165,19 +171,19 @@ export const suites: readonly Suite[] = [
   {
     name: "training",
     tier: "full",
-    include: system("training stuck-or-at-work watched-loaders python-versions"),
+    include: platform("training stuck-or-at-work watched-loaders python-versions"),
     needs: ["PyTorch", "Python 3.8", "Python 3.14"],
   },
-  { name: "libraries", tier: "full", include: system("libraries"), needs: [] },
-  { name: "first-start", tier: "full", include: system("first-start"), needs: ["curl", "ps"] },
-  { name: "simulator", tier: "full", include: system("simulator"), needs: [] },
-  { name: "quiet", tier: "full", include: system("quiet quiet-month quiet-upgrade"), needs: [] },
+  { name: "libraries", tier: "full", include: platform("libraries"), needs: [] },
+  { name: "first-start", tier: "full", include: platform("first-start"), needs: ["curl", "ps"] },
+  { name: "simulator", tier: "full", include: soak("simulator"), needs: [] },
+  { name: "quiet", tier: "full", include: soak("quiet quiet-month quiet-upgrade"), needs: [] },
   {
     name: "kills",
     tier: "full",
-    include: system("event-kills history-kills message-kills killed-leaders"),
+    include: soak("event-kills history-kills message-kills killed-leaders"),
     needs: [],
   },
   // It checks detection times, which a server extends under CPU pressure.
-  { name: "chaos", tier: "full", include: system("one-truth"), needs: [], isExclusive: true },
+  { name: "chaos", tier: "full", include: soak("one-truth"), needs: [], isExclusive: true },
 ];

@@ -31,7 +31,9 @@ const longest = [
 export class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const rank = ({ moduleId }: TestSpecification): number => {
-      const index = longest.findIndex((name) => moduleId.endsWith(`/system/${name}.test.ts`));
+      const index = longest.findIndex(
+        (name) => moduleId.includes("/e2e/") && moduleId.endsWith(`/${name}.test.ts`),
+      );
       return index < 0 ? longest.length : index;
     };
     return (await super.sort(files)).toSorted((a, b) => rank(a) - rank(b));

@@ -1,0 +1,65 @@
+import { execFileSync } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { archiveName, checksum, installScript, tarArguments, versionOf } from "@ringrift/local/archive";
+
+export const repository: string = fileURLToPath(new URL("../../..", import.meta.url));
+export const version: string = versionOf(repository);
+/** What `pack:all` has built. */
+export const release: string = join(repository, `ringrift-${version}`);
+
+/** The commands below a heading of a page of the manual, block by block and as they stand there. */
+export function commandsOf(page: string, heading: string): readonly string[] {
+  const sections = readFileSync(join(repository, `docs/${page}.md`), "utf8").split(/^## /m);
+  const section = sections.find((text) => text.startsWith(heading));
+  if (section === undefined) throw new Error(`${page} has no heading ${heading}`);
+  return [...section.matchAll(/^```sh\n([\s\S]*?)^```$/gm)].map(([, block = ""]) => block);
+}
+
+/** The line for a host that has nothing, in what `ringrift up` has printed. */
+export function lineIn(printed: string): string {
+  const line = /^ +(f=.*?)\r?$/m.exec(printed)?.[1];
+  if (line === undefined) throw new Error(`There is no line for other hosts in: ${printed}`);
+  return line;
+}
+
+/** Unpacks an archive of the release into a new folder, which the caller removes. */
+export function unpackArchive(processor: string): string {
+  const folder = mkdtempSync(join(tmpdir(), "ringrift-archive-"));
+  execFileSync("tar", ["-xzf", join(release, archiveName(repository, processor)), "-C", folder]);
+  return folder;
+}
+
+/** Makes a folder with today's programs as version 0.2.0, for this processor alone. The caller removes it. */
+export function laterRelease(): string {
+  const folder = unpackArchive(process.arch);
+  const program = join(folder, "ringrift");
+  const manifest = join(program, "package.json");
+  writeFileSync(manifest, readFileSync(manifest, "utf8").replace(/"version": ".*?"/, '"version": "0.2.0"'));
+  writeFileSync(join(program, "dist/build-id"), "0".repeat(16));
+  return repack(folder);
+}
+
+/** Makes a directory with the archive and `install.sh` of 0a990735, for this architecture. The caller removes it. */
+export function previousRelease(): string {
+  const folder = unpackArchive(process.arch);
+  const program = join(folder, "ringrift");
+  for (const part of ["dist", "deploy", "docs"]) rmSync(join(program, part), { recursive: true });
+  const released = join(repository, "e2e/released/package-0a990735.tar.gz");
+  execFileSync("tar", ["-xzf", released, "--strip-components=1", "-C", program]);
+  return repack(folder);
+}
+
+function repack(folder: string): string {
+  const program = join(folder, "ringrift");
+  const archive = join(folder, archiveName(program, process.arch));
+  execFileSync("tar", ["--use-compress-program=gzip -1", "-cf", ...tarArguments(program, archive).slice(1)]);
+  writeFileSync(
+    join(folder, "install.sh"),
+    installScript(program, { [process.arch]: checksum(archive) }, ""),
+  );
+  rmSync(program, { recursive: true });
+  return folder;
+}

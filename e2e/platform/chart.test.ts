@@ -1,0 +1,60 @@
+import { execFileSync } from "node:child_process";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import { condaPrograms } from "../harness/services/conda.ts";
+
+function helm(command: string, ...args: readonly string[]): string {
+  const program = join(condaPrograms("kubernetes"), "helm");
+  const chart = join(import.meta.dirname, "../../deploy/kubernetes");
+  return execFileSync(program, [command, "ringrift", chart, ...args], { encoding: "utf8", stdio: "pipe" });
+}
+
+/** The manifest that `kubectl apply` or Argo CD gets. */
+const render = (...args: readonly string[]): string => helm("template", ...args);
+
+it.each(["--set=existingSecret=keys", "--is-upgrade", "--api-versions=apps/v1/DaemonSet"])(
+  "helm template %s renders no uninstall hook",
+  (option) => {
+    expect(render(option)).not.toMatch(/helm\.sh\/hook|rm -rf/);
+  },
+);
+
+it.each(["image.tag", "settings.RINGRIFT_CLUSTER_ID", "agent.nodeSelector.rack"])(
+  "warns about an unquoted number for %s",
+  (key) => {
+    const install = (option: string): string => helm("install", "--dry-run=client", option);
+    expect(install(`--set-json=${key}=1.10`)).toContain(
+      `\nWARNING: ${key} is text, but Helm parsed it as the number 1.1.`,
+    );
+    expect(install(`--set-string=${key}=1.10`)).not.toContain("WARNING");
+    expect(render(`--set-string=${key}=1.10`)).toContain('1.10"');
+    expect(render(`--set-json=${key}=123`)).toContain('123"');
+  },
+);
+
+it("mounts the API token for every spelling of true", () => {
+  const mentions = (value: string): number =>
+    render(
+      `--set-string=settings.RINGRIFT_TOKEN_TO_READ=${value}`,
+      "--set=serviceMonitor.enabled=true",
+    ).split("api-token").length;
+  expect(mentions("true")).toBeGreaterThan(mentions("no"));
+  for (const value of ["True", "yes", "ON"]) expect(mentions(value)).toBe(mentions("true"));
+});
+
+it("gives every pod a priority class that never preempts", () => {
+  const manifest = render();
+  expect(manifest).toMatch(
+    /kind: PriorityClass\n.*\n +name: default-ringrift\n(?:.*\n){2}preemptionPolicy: Never/,
+  );
+  expect(manifest.match(/priorityClassName: default-ringrift$/gm)?.length).toBe(
+    manifest.match(/ containers:/g)?.length,
+  );
+});
+
+it("binds servers to both address families, and runs agents as managed", () => {
+  const manifest = render();
+  expect(manifest).toContain('{ name: RINGRIFT_HEALTH_SERVER_HOST, value: "::" }');
+  // Agents recognize the chart by this path: an older image would reject a new variable.
+  expect(manifest).toContain('{ name: RINGRIFT_MESH_KEY_FILE, value: "/run/secrets/ringrift/mesh.keys" }');
+});

@@ -1,0 +1,21 @@
+import { expect, it } from "vitest";
+import { runHalfHour } from "../harness/quiet/half-hour.ts";
+
+/** `pnpm bench quiet --minutes 30` goes on for half an hour. */
+const minutes = Number(process.env.QUIET_MINUTES ?? 4);
+/** The programs start, and the last fault is repaired. */
+const aroundMinutes = 6;
+/** How soon people hear is measured by the benchmark: here a machine may be busy. */
+const spareSeconds = 20;
+
+it("people hear of real faults in time and of nothing else while three servers and four agents have ordinary trouble", {
+  timeout: (minutes + aroundMinutes) * 60_000,
+}, async () => {
+  const { falseAlerts, falseMessages, pauses, late } = await runHalfHour(minutes, spareSeconds);
+  expect({ falseAlerts, falseMessages, pauses, late }).toEqual({
+    falseAlerts: [],
+    falseMessages: [],
+    pauses: [],
+    late: [],
+  });
+});

@@ -1,9 +1,0 @@
-import { expect, it } from "vitest";
-import { runCases } from "../src/training/cases.ts";
-import { watchCases } from "../src/training/watch-cases.ts";
-
-it("real runs that hang, work, rest or end unevenly are each told as what they are", async () => {
-  // Debian brings PyTorch for its own Python alone.
-  const outcomes = await watchCases(runCases, "/usr/bin/python3");
-  expect(outcomes.filter(({ isRight }) => !isRight)).toEqual([]);
-}, 900_000);
