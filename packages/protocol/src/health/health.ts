@@ -21,8 +21,10 @@ export interface HealthCheckResultData extends Shape<typeof healthCheckResultSch
  * What every health check at every layer returns.
  *
  * @example
+ * import { HealthCheckResult } from "@ringrift/protocol";
+ *
  * const result = new HealthCheckResult({ status: "degraded", message: "queue is long" });
- * result.isHealthy; // false
+ * console.log(result.isHealthy); // false
  */
 export class HealthCheckResult implements HealthCheckResultData {
   readonly status: HealthStatus;
@@ -45,6 +47,22 @@ export class HealthCheckResult implements HealthCheckResultData {
 
   get isHealthy(): boolean {
     return this.status === "healthy";
+  }
+
+  /**
+   * The result of a check that has no data. `status` has no unknown value, so the result is degraded and
+   * `details.unknown` is true.
+   */
+  static unknown(
+    reason: string,
+    { details, ...rest }: Partial<Pick<HealthCheckResultData, "details" | "timestamp">> = {},
+  ): HealthCheckResult {
+    return new HealthCheckResult({
+      ...rest,
+      status: "degraded",
+      message: `unknown: ${reason}`,
+      details: { ...details, unknown: true },
+    });
   }
 
   /** The answer of a check that threw or timed out: a check error is never health. */

@@ -131,3 +131,30 @@ describe("a class with the health check mixin", () => {
     expect(String(thing.healthCheck().details.lastError)).toHaveLength(500);
   });
 });
+
+describe("the mixin without a base class", () => {
+  class Sync extends HealthCheckMixin() {
+    now = 1_000_000;
+    override nowSeconds(): number {
+      return this.now;
+    }
+  }
+  const unknown = { status: "degraded", isHealthy: false, details: { unknown: true, errorRate: null } };
+
+  it("is unknown until an operation succeeds, and again when that success expires", () => {
+    const sync = new Sync();
+    expect(sync.healthCheck()).toMatchObject({ ...unknown, timestamp: sync.now });
+    sync.recordError();
+    expect(sync.healthCheck()).toMatchObject(unknown);
+    sync.recordSuccess();
+    expect(sync.healthCheck().isHealthy).toBe(true);
+    sync.now += 301;
+    expect(sync.healthCheck()).toMatchObject(unknown);
+  });
+
+  it("is unhealthy when 10 of 10 operations fail", () => {
+    const sync = new Sync();
+    for (let i = 0; i < 10; i += 1) sync.recordError();
+    expect(sync.healthCheck().status).toBe("unhealthy");
+  });
+});

@@ -52,14 +52,42 @@ export type WithHealthCheck<Base extends Constructor> = Omit<Base, "prototype"> 
  * The class is also unhealthy while `isRunning()` is false, and degraded after `INACTIVITY_SECONDS`
  * without a call where `expectsActivity()` is true. A value exactly at a limit is within it.
  *
+ * Without `base`, the class is healthy only if an operation succeeded within the window; an idle instance is
+ * {@link HealthCheckResult.unknown}. With `base`, an idle instance is healthy.
+ *
  * @example
- * class Sync extends HealthCheckMixin(EventEmitter) {}
+ * import { HealthCheckMixin } from "@ringrift/protocol";
+ *
+ * class Sync extends HealthCheckMixin() {}
  * const sync = new Sync();
+ * console.log(sync.healthCheck().isHealthy); // false
  * sync.recordSuccess();
- * sync.healthCheck().isHealthy; // true
+ * console.log(sync.healthCheck().isHealthy); // true
+ *
+ * @example
+ * import { HealthCheckMixin, HealthCheckResult, type HealthStatus } from "@ringrift/protocol";
+ *
+ * class MyCoordinator extends HealthCheckMixin() {
+ *   override healthCheck(): HealthCheckResult {
+ *     let status: HealthStatus = "healthy";
+ *     const details: Record<string, unknown> = {};
+ *     const errorRate = this.getErrorRate();
+ *     if (errorRate === null) return HealthCheckResult.unknown("too few samples");
+ *     if (errorRate > 0.5) {
+ *       status = "degraded";
+ *       details.errorRate = errorRate;
+ *     }
+ *     return new HealthCheckResult({ status, details, timestamp: Date.now() / 1000 });
+ *   }
+ * }
+ * const coordinator = new MyCoordinator();
+ * for (let i = 0; i < 10; i += 1) coordinator.recordError();
+ * console.log(coordinator.healthCheck().details); // { errorRate: 1 }
  */
-export function HealthCheckMixin<Base extends Constructor>(base: Base): WithHealthCheck<Base> {
-  class Checked extends (base as Constructor) implements HealthCheckable, HealthCheckHooks {
+export function HealthCheckMixin<Base extends Constructor = new () => object>(
+  base?: Base,
+): WithHealthCheck<Base> {
+  class Checked extends ((base ?? Object) as Constructor) implements HealthCheckable, HealthCheckHooks {
     #window: SlidingWindow | null = null;
     #lastActivity: number | null = null;
     #lastError: string | null = null;
@@ -106,6 +134,8 @@ export function HealthCheckMixin<Base extends Constructor>(base: Base): WithHeal
           details,
           timestamp: now,
         });
+      if (base === undefined && status === "healthy" && failed === total)
+        return HealthCheckResult.unknown("no recent successful operations", { details, timestamp: now });
       const isWarning = status === "healthy" && message !== "";
       if (isWarning) details.warning = message;
       return new HealthCheckResult({

@@ -123,7 +123,15 @@ export const thresholds = {
 export type ThresholdName = keyof typeof thresholds;
 export type ThresholdValues = { readonly [Name in ThresholdName]: number };
 
-/** The defaults of the table, by name. */
+/**
+ * The default thresholds. `processThresholds()` returns them with environment overrides applied.
+ *
+ * @example
+ * import { HealthThresholds } from "@ringrift/protocol";
+ *
+ * console.log(HealthThresholds.ERROR_RATE_WARNING); // 0.3
+ * console.log(HealthThresholds.ERROR_RATE_CRITICAL); // 0.5
+ */
 export const HealthThresholds: ThresholdValues = Object.fromEntries(
   Object.entries(thresholds).map(([name, threshold]) => [name, threshold.default]),
 ) as ThresholdValues;
