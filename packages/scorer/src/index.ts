@@ -1,4 +1,5 @@
 export { explainScore, reasonsOf } from "./explain.ts";
+export { SystemHealthLevel } from "./level.ts";
 export {
   getSystemHealthLevel,
   getSystemHealthScore,
@@ -7,3 +8,4 @@ export {
   type UnifiedHealthManagerOptions,
 } from "./manager.ts";
 export { type Cap, levelOf, type SystemInputs, type SystemScore, scoreSystem } from "./score.ts";
+export { setSystemHealthSource } from "./source.ts";

@@ -1,6 +1,7 @@
-import type { HealthLevel, ThresholdValues } from "@ringrift/protocol";
+import { type HealthLevel, processThresholds, type ThresholdValues } from "@ringrift/protocol";
 import { reasonsOf } from "./explain.ts";
 import { type SystemInputs, type SystemScore, scoreSystem } from "./score.ts";
+import { readSystemInputs } from "./source.ts";
 
 /** A score with its reasons in words. */
 export interface SystemHealth extends SystemScore {
@@ -15,18 +16,21 @@ export interface UnifiedHealthManagerOptions {
 }
 
 /**
- * Scores a live system each time it is asked.
+ * Scores a live system each time it is asked. Without options, it uses the process-wide source and thresholds.
  *
  * @example
- * const manager = new UnifiedHealthManager({ read: () => inputs });
- * manager.getSystemHealthScore(); // 0-100, null when nothing is known
- * manager.getSystemHealthLevel(); // "HEALTHY", "DEGRADED", "UNHEALTHY", "CRITICAL" or "UNKNOWN"
+ * import { UnifiedHealthManager } from "@ringrift/scorer";
+ *
+ * const { score, level } = new UnifiedHealthManager().getSystemHealth();
+ * console.log(score, level); // null UNKNOWN
  */
 export class UnifiedHealthManager {
   readonly #read: () => SystemInputs;
   readonly #thresholds: Partial<ThresholdValues>;
 
-  constructor(options: UnifiedHealthManagerOptions) {
+  constructor(
+    options: UnifiedHealthManagerOptions = { read: readSystemInputs, thresholds: processThresholds() },
+  ) {
     this.#read = options.read;
     this.#thresholds = options.thresholds ?? {};
   }
@@ -46,18 +50,39 @@ export class UnifiedHealthManager {
   }
 }
 
-/** The score of these inputs, 0-100 after caps; null when no component is known. */
+/**
+ * Returns the score from 0 to 100, or null if no component is known. Without `inputs`, it uses the process-wide
+ * thresholds and the source given to `setSystemHealthSource`.
+ *
+ * @example
+ * import { getSystemHealthScore } from "@ringrift/scorer";
+ *
+ * console.log(getSystemHealthScore()); // null
+ */
 export function getSystemHealthScore(
-  inputs: SystemInputs,
+  inputs?: SystemInputs,
   thresholds?: Partial<ThresholdValues>,
 ): number | null {
-  return scoreSystem(inputs, thresholds).score;
+  return scoreOf(inputs, thresholds).score;
 }
 
-/** The level of these inputs. */
+/**
+ * Returns the level of {@link getSystemHealthScore}, or `UNKNOWN` if there is no score.
+ *
+ * @example
+ * import { getSystemHealthLevel } from "@ringrift/scorer";
+ *
+ * console.log(getSystemHealthLevel()); // UNKNOWN
+ */
 export function getSystemHealthLevel(
-  inputs: SystemInputs,
+  inputs?: SystemInputs,
   thresholds?: Partial<ThresholdValues>,
 ): HealthLevel {
-  return scoreSystem(inputs, thresholds).level;
+  return scoreOf(inputs, thresholds).level;
+}
+
+function scoreOf(inputs?: SystemInputs, thresholds?: Partial<ThresholdValues>): SystemScore {
+  return inputs === undefined
+    ? scoreSystem(readSystemInputs(), { ...processThresholds(), ...thresholds })
+    : scoreSystem(inputs, thresholds);
 }
