@@ -1,6 +1,7 @@
 export { daemonFaults } from "./core/daemon-faults.ts";
 export { agedMemory, type DaemonMemory, daemonMemorySchema } from "./core/daemon-memory.ts";
 export type { TotalRestartLimits } from "./core/total-restart-limit.ts";
+export { type DefaultDaemonManager, getDaemonManager } from "./default-manager.ts";
 export type { DaemonDefinition, DefinitionProblem } from "./definition/definition.ts";
 export { loadDaemonsFile, parseDaemonsFile } from "./definition/definition-file.ts";
 export { defineService, readDefinitions } from "./definition/definition-reader.ts";

@@ -1,3 +1,4 @@
+import { hostname } from "node:os";
 import { setImmediate } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import {
@@ -30,16 +31,17 @@ import { SupervisorTakeover } from "./state/supervisor-takeover.ts";
 const sampleEveryMs = 5_000;
 
 /**
- * Supervises the programs of `definitions`.
+ * Supervises the programs of `definitions`. By default, `nodeId` is the hostname, and events and log messages are
+ * discarded.
  *
  * @throws RingRiftError `DAEMONS_INVALID` for duplicates, unknown dependencies, cycles and
  *   unreachable limits.
  */
-export function createDaemonManager(options: DaemonManagerOptions): DaemonManager {
+export function createDaemonManager(options: Partial<DaemonManagerOptions> = {}): DaemonManager {
   return new Manager(options);
 }
 
-class Manager extends HealthCheckBase implements DaemonManager {
+export class Manager extends HealthCheckBase implements DaemonManager {
   readonly #host: RunnerHost;
   readonly #takeover: SupervisorTakeover;
   #plan: DaemonPlan;
@@ -50,8 +52,10 @@ class Manager extends HealthCheckBase implements DaemonManager {
   #advanceQueued = false;
   #reloading: Promise<void> = Promise.resolve();
 
-  constructor(options: DaemonManagerOptions) {
+  constructor(given: Partial<DaemonManagerOptions>) {
     super();
+    const { definitions = [], nodeId = hostname(), onEvent = () => {}, log = () => {} } = given;
+    const options = { ...given, definitions, nodeId, onEvent, log };
     checkDefinitions(options.definitions);
     const limits = { ...defaultTotalRestartLimits, ...options.totalRestarts };
     checkTotalRestartLimits(limits);

@@ -208,6 +208,7 @@ export { type CatalogedReading, meaningOf, readingCatalog } from "./faults/readi
 export { alertName, directReportText, type Runbook, runbookOf } from "./faults/runbook.ts";
 export { type Activity, type ActivityVerdict, judgeActivity } from "./health/activity.ts";
 export { type ErrorFacts, errorText, RingRiftError } from "./health/errors.ts";
+export { type EventSubscriber, EventSubscribers } from "./health/event-subscribers.ts";
 export {
   type CircuitState,
   circuitStates,
@@ -362,6 +363,7 @@ export {
   type GpuStatus,
   gpuErrorSchema,
   labelsSchema,
+  maxChecksPerReport,
   maxJobsPerStage,
   maxLabelLength,
   maxLabels,
