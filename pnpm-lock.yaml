@@ -554,6 +554,9 @@ importers:
       '@ringrift/protocol':
         specifier: workspace:*
         version: link:../protocol
+      '@ringrift/scorer':
+        specifier: workspace:*
+        version: link:../scorer
       zod:
         specifier: 'catalog:'
         version: 4.6.7

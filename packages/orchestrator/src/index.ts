@@ -35,6 +35,7 @@ export {
   retiredNodes,
   silences,
 } from "./decisions/value.ts";
+export { type DefaultOrchestrator, getHealthOrchestrator } from "./default/default-orchestrator.ts";
 export {
   type CheckOutcome,
   conditionTimes,

@@ -56,7 +56,18 @@ const comparedSeconds = 86_400;
 /**
  * Joins the reports of mesh and nodes into node states and a cluster summary, and emits an event at
  * each transition. It has no clock: calls that depend on time bring `nowSeconds`, and answers are
- * as of the last one.
+ * as of the last one. `getHealthOrchestrator()` returns an instance that has a clock and needs no mesh.
+ *
+ * @example
+ * import { HealthCheckOrchestrator } from "@ringrift/orchestrator";
+ *
+ * const orchestrator = new HealthCheckOrchestrator();
+ * console.log(orchestrator.getNodeHealth("gpu-1")); // null
+ * orchestrator.applyMember(
+ *   { id: "gpu-1", role: "agent", link: "down", lastSeenSeconds: 9, reason: "timeout", version: "1" },
+ *   Date.now() / 1000,
+ * );
+ * console.log(orchestrator.getNodeHealth("gpu-1")?.state); // offline
  */
 export class HealthCheckOrchestrator {
   /** What the alert rules of a user find and change. */
@@ -77,9 +88,9 @@ export class HealthCheckOrchestrator {
   /** All nodes, as they were composed for the first who asked after a change. */
   #nodes: readonly NodeHealth[] | null = null;
 
-  constructor(options: OrchestratorOptions) {
+  constructor(options: Partial<OrchestratorOptions> = {}) {
     this.#thresholds = options.thresholds ?? HealthThresholds;
-    this.#sink = options.emit;
+    this.#sink = options.emit ?? (() => {});
     this.#isInPod = options.isInPod ?? false;
     this.#monitor = createClusterMonitor({
       reportStaleSeconds: this.#thresholds.REPORT_STALE_SECONDS,

@@ -88,7 +88,7 @@ function knownStopSeconds({ state, lastSeenSeconds, faults }: NodeHealth): numbe
   return faults.filter(stopsWork).reduce((longest, { ageSeconds }) => Math.max(longest, ageSeconds), 0);
 }
 
-function recovered(nodeId: string, seconds: number): EventOccurrence {
+export function recovered(nodeId: string, seconds: number): EventOccurrence {
   const durationSeconds = Math.round(seconds);
   const reason = `Recovered after ${durationText(durationSeconds)}.`;
   return { name: "NODE_RECOVERED", data: { nodeId, reason, durationSeconds } };
