@@ -23,11 +23,11 @@ export function checkList(root: string): GeneratedPage {
     path: `${folder}/checks.ts`,
     text: `// biome-ignore-all assist/source/organizeImports: \`pnpm run docs\` adds each new check to this file.
 import type { Check } from "./check.ts";
-import type { Host } from "./host.ts";
+import type { AgentHost } from "./agent-host.ts";
 ${imports.join("\n")}
 
 /** All checks, in the order in which people see them. You may move a line. */
-export const checks: readonly Check<Host>[] = [
+export const checks: readonly Check<AgentHost>[] = [
 ${lines.join("\n")}
 ];
 `,

@@ -2,9 +2,9 @@ import { readdirSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { faultCatalog, faultsByPart, readingCatalog } from "@ringrift/protocol";
 import { describe, expect, it } from "vitest";
+import { createAgentHost } from "./agent-host.ts";
 import { startCheck, undeclared } from "./check.test.kit.ts";
 import { checks } from "./checks.ts";
-import { createHost } from "./host.ts";
 import { gpuMeasures } from "./nvidia/gpu-measures.ts";
 import { gpuCheck } from "./nvidia/gpu-probe.ts";
 import { createNvlinkWatch } from "./nvidia/nvlink.ts";
@@ -22,7 +22,7 @@ describe("a check's own file", () => {
     ["this host", {}],
     ["a tree of files", { procRoot: fixture("proc"), sysRoot: fixture("sys") }],
   ])("names every reading and fault that it brings on %s", async (_, roots) => {
-    const host = createHost({ ...options, ...roots, processPatterns: ["init"] });
+    const host = createAgentHost({ ...options, ...roots, processPatterns: ["init"] });
     const probes = checks.map((check) => startCheck(check, host));
     const outcomes = await Promise.all(probes.map((probe) => runProbe(probe, nowSeconds)));
     for (const probe of probes) probe.close?.();

@@ -1,6 +1,6 @@
 // biome-ignore-all assist/source/organizeImports: `pnpm run docs` adds each new check to this file.
 import type { Check } from "./check.ts";
-import type { Host } from "./host.ts";
+import type { AgentHost } from "./agent-host.ts";
 import { clockCheck } from "./host/clock-probe.ts";
 import { containerRuntimeCheck } from "./host/container-runtime.ts";
 import { cpuCheck } from "./host/cpu.ts";
@@ -28,7 +28,7 @@ import { driveHealthCheck } from "./storage/drive-health-probe.ts";
 import { networkMountsCheck } from "./storage/network-mounts-probe.ts";
 
 /** All checks, in the order in which people see them. You may move a line. */
-export const checks: readonly Check<Host>[] = [
+export const checks: readonly Check<AgentHost>[] = [
   cpuCheck,
   loadCheck,
   memoryCheck,

@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { unmonitoredSources } from "@ringrift/protocol";
 import { describe, expect, it, onTestFinished } from "vitest";
+import type { ProbeOptions } from "./agent-host.ts";
 import { createCoverage } from "./coverage.ts";
 import { judgeRuntimes } from "./host/container-runtime.ts";
 import { type WatchedHost, watchedHost } from "./host/host-files.test.kit.ts";
@@ -10,7 +11,7 @@ import { type Judgement, toFinding } from "./judgement.ts";
 import { judgeGpuMemory } from "./nvidia/gpu-memory.ts";
 import { parseSmi } from "./nvidia/smi-parse.ts";
 import { createHostParts } from "./parts/host-parts.ts";
-import type { ProbeOptions, ProbeOutcome } from "./probe.ts";
+import type { ProbeOutcome } from "./probe.ts";
 import { createProbes } from "./registry.ts";
 import { runProbe } from "./run-probe.ts";
 

@@ -1,3 +1,4 @@
+export type { ProbeOptions } from "./agent-host.ts";
 export {
   type CustomCheckPlaces,
   type CustomChecks,
@@ -11,7 +12,7 @@ export { gpuProcessRoot } from "./host-root.ts";
 export { createDrill, type DrillGpu } from "./kernel-log/drill.ts";
 export { createProcessOwners, type ProcessOwners } from "./owners/process-owners.ts";
 export { createHostParts, type HostParts, type PartsMemory, partsMemorySchema } from "./parts/host-parts.ts";
-export type { CheckRule, Probe, ProbeOptions, ProbeOutcome } from "./probe.ts";
+export type { CheckRule, Probe, ProbeOutcome } from "./probe.ts";
 export { ProbeError, type ProbeErrorCode } from "./probe-error.ts";
 export { createProgramRunner, type ProgramRun } from "./program-run.ts";
 export { createRunWatch, type RunWatch, type RunWatchOptions } from "./ranks/run-watch.ts";

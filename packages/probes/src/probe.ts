@@ -5,11 +5,8 @@ import type {
   GpuStatus,
   NodeJob,
   NodeResources,
-  ServerClock,
   SignalState,
 } from "@ringrift/protocol";
-import type { JobOfPod } from "./job-discovery.ts";
-import type { HostParts } from "./parts/host-parts.ts";
 
 /** What one run of one probe brings: its report and, where it knows them, parts of the node's own report. */
 export interface ProbeOutcome {
@@ -69,47 +66,4 @@ export interface Probe {
   poll?(): Promise<ProbeOutcome | null>;
   /** Ends what it keeps open between runs. */
   close?(): void;
-}
-
-export interface ProbeOptions {
-  /** Path or name of the nvidia-smi program. */
-  readonly nvidiaSmi: string;
-  /** How many GPUs this host should have; null when it is not set. */
-  readonly expectedGpus: number | null;
-  /** Kernel log: a device, a file or `journald`; null, the default, is /dev/kmsg where it may be read. */
-  readonly kernelLog?: string | null;
-  /** Where to remember what was read of the kernel log; without it, each start reads it again. */
-  readonly kernelLogMemory?: string | null;
-  /** This process runs in a pod of Kubernetes, where some advice differs. */
-  readonly isInPod?: boolean;
-  /** The parts of the host as they were; without them, each start learns them anew. */
-  readonly parts?: HostParts;
-  /** Below which the host's files lie: `/` unless given, in a container the folder at which the host's `/` is mounted. */
-  readonly hostRoot?: string;
-  /** Where procfs lies; `proc` below `hostRoot` unless given. */
-  readonly procRoot?: string;
-  /** Where sysfs lies; `sys` below `hostRoot` unless given. */
-  readonly sysRoot?: string;
-  /** Where the host's configuration lies; `etc` below `hostRoot` unless given. */
-  readonly etcRoot?: string;
-  /** Where the system keeps what lasts until the next boot; `run` below `hostRoot` unless given. */
-  readonly runRoot?: string;
-  /** Where services keep their state; `var/lib` below `hostRoot` unless given. */
-  readonly stateRoot?: string;
-  /** Plain parts of command lines; each must be found in at least one running process. */
-  readonly processPatterns?: readonly string[];
-  /** Time-out of a probe, 5 s unless given; slow ones (disks, processes, nvidia-smi) get three to four times as long. */
-  readonly timeoutSeconds?: number;
-  /** A source that this process has never had access to is listed in `details.notMonitored` instead of causing a warning. */
-  readonly allowsSetupNotes?: boolean;
-  /** Each probe runs only once, so the first nvidia-smi call gets the longer timeout of a retry. */
-  readonly isSingleRun?: boolean;
-  /** Seconds from which the clock counts as wrong; those of the table of thresholds unless given. */
-  readonly clockOffsetSeconds?: number;
-  /** This host's clock beside those of the servers, where there is a mesh to ask. */
-  readonly serverClocks?: () => readonly ServerClock[];
-  /** Names the job of a pod. Without it, each pod is a job of its own. */
-  readonly jobOfPod?: JobOfPod | undefined;
-  /** Wall clock, seconds since 1970. */
-  readonly nowSeconds: () => number;
 }

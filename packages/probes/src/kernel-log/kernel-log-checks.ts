@@ -1,16 +1,16 @@
 import { type Check, gpuReading, reading, type Started } from "../check.ts";
 import type { SourceAccess } from "../coverage.ts";
 import type { Checked } from "../host/host-probe.ts";
-import type { Host } from "../host.ts";
 import { readGpuHardware } from "../nvidia/pci-devices.ts";
 import { hostFaultKinds } from "./core/host-fault.ts";
 import { judgeKernelLog, judgeXids, type KernelLogEvidence } from "./core/judge-kernel-log.ts";
+import type { LogHost } from "./log-host.ts";
 
 export type LogNeeds = Pick<
-  Host,
+  LogHost,
   "kernelLog" | "expectedGpus" | "roster" | "procRoot" | "sysRoot" | "nowSeconds"
 > &
-  Partial<Pick<Host, "latest" | "coverage">>;
+  Partial<Pick<LogHost, "latest" | "coverage">>;
 
 /** More lines of a fault that is already reported wait at least this long. */
 const recountSeconds = 5;

@@ -29,7 +29,7 @@ export interface GpuProbeOptions extends GpuPresenceOptions, Clock {
   readonly expectedGpus: number | null;
   readonly latest: LatestGpuReport;
   /** Says whose work is on the GPUs; without it, that is unknown. */
-  readonly readJobs?: GpuJobs;
+  readonly readJobs?: GpuJobs | undefined;
   /** Time for one call of nvidia-smi; 20 s unless given. Where it was not enough, the next ones get more. */
   readonly smiTimeoutMs?: number;
   readonly timeoutScale?: number;

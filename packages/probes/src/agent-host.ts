@@ -1,0 +1,28 @@
+import { createSystemHost, type HostProbeOptions, type SystemHost } from "./host/system-host.ts";
+import { createHost } from "./host.ts";
+import type { JobOfPod } from "./job-discovery.ts";
+import { createLogHost, type KernelLogProbeOptions, type LogHost } from "./kernel-log/log-host.ts";
+import { createGpuHost, type GpuHost } from "./nvidia/gpu-host.ts";
+import { createGpuJobs } from "./owners/gpu-jobs.ts";
+
+export interface ProbeOptions extends HostProbeOptions, KernelLogProbeOptions {
+  /** Path or name of the nvidia-smi program. */
+  readonly nvidiaSmi: string;
+  /** How many GPUs this host should have; null when it is not set. */
+  readonly expectedGpus: number | null;
+  /** Names the job of a pod. Without it, each pod is a job of its own. */
+  readonly jobOfPod?: JobOfPod | undefined;
+  /** Wall clock, seconds since 1970. */
+  readonly nowSeconds: () => number;
+}
+
+/** A host with the shared state of all checks. */
+export type AgentHost = SystemHost & GpuHost & LogHost;
+
+export function createAgentHost(options: ProbeOptions): AgentHost {
+  const { nvidiaSmi, jobOfPod } = options;
+  const host = createHost(options);
+  const readJobs = createGpuJobs({ ...host, procRoot: host.smiProcRoot, jobOfPod });
+  const gpuHost = createGpuHost(host, { nvidiaSmi, readJobs });
+  return { ...createSystemHost(host, options), ...gpuHost, ...createLogHost(gpuHost, options) };
+}

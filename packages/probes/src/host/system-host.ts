@@ -1,0 +1,26 @@
+import { HealthThresholds, type ServerClock } from "@ringrift/protocol";
+import type { Host, HostOptions } from "../host.ts";
+import { createSlotReader, type ReadSlots } from "../parts/pci-cards.ts";
+
+export interface HostProbeOptions extends HostOptions {
+  /** The offset at which the clock is reported as wrong. Default: `HealthThresholds.CLOCK_OFFSET_SECONDS`. */
+  readonly clockOffsetSeconds?: number;
+  /** This host's clock offset from each server, if it is connected to a mesh. */
+  readonly serverClocks?: () => readonly ServerClock[];
+}
+
+/** A host with the state that the operating system and hardware checks share. */
+export interface SystemHost extends Host {
+  readonly clockOffsetSeconds: number;
+  readonly serverClocks: (() => readonly ServerClock[]) | undefined;
+  readonly readSlots: ReadSlots;
+}
+
+export function createSystemHost(host: Host, options: HostProbeOptions): SystemHost {
+  return {
+    ...host,
+    clockOffsetSeconds: options.clockOffsetSeconds ?? HealthThresholds.CLOCK_OFFSET_SECONDS,
+    serverClocks: options.serverClocks,
+    readSlots: createSlotReader(host),
+  };
+}

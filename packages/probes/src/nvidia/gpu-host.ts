@@ -1,0 +1,23 @@
+import type { Host, HostOptions } from "../host.ts";
+import type { GpuJobs } from "../job-discovery.ts";
+import { createGpuRoster, type GpuRoster } from "./gpu-roster.ts";
+import { createLatestGpuReport, type LatestGpuReport } from "./latest-gpu-report.ts";
+
+export interface GpuOptions extends HostOptions {
+  /** Path or name of the executable. Default: `nvidia-smi`. */
+  readonly nvidiaSmi?: string;
+  /** Groups GPU processes into jobs. Without it, the jobs are unknown. */
+  readonly readJobs?: GpuJobs;
+}
+
+/** A host with the state that the GPU checks share. */
+export interface GpuHost extends Host {
+  readonly nvidiaSmi: string;
+  readonly roster: GpuRoster;
+  readonly latest: LatestGpuReport;
+  readonly readJobs: GpuJobs | undefined;
+}
+
+export function createGpuHost(host: Host, { nvidiaSmi = "nvidia-smi", readJobs }: GpuOptions): GpuHost {
+  return { ...host, nvidiaSmi, readJobs, roster: createGpuRoster(), latest: createLatestGpuReport() };
+}
