@@ -12,7 +12,8 @@ import { type AgreedView, noAgreedValue } from "./agreed.ts";
 import { limits } from "./limits.ts";
 import type { ServerAddress } from "./link/client/servers.ts";
 import { BoundedLog } from "./link/limits/bounded-log.ts";
-import type { MassFailureView, MemberView, MeshEvent, MeshLog, MeshQuorum } from "./mesh.ts";
+import type { MeshLog } from "./link/mesh-log.ts";
+import type { MassFailureView, MemberView, MeshEvent, MeshQuorum } from "./mesh.ts";
 
 /** Sends events to the listeners, and only when something has changed since the last event. */
 export class EventHub {

@@ -31,19 +31,18 @@ export type { MeshTls, MeshTlsFiles } from "./link/credentials/mesh-tls.ts";
 export { type RefusalReason, verifyCredentials } from "./link/handshake/auth.ts";
 export { joinToken } from "./link/joining/join-token.ts";
 export { answerJoin, askToJoin } from "./link/joining/joining.ts";
+export type { LinkView, RefusedPeer } from "./link/link-status.ts";
+export type { MeshLog } from "./link/mesh-log.ts";
 export { steadyTime } from "./link/steady-time.ts";
 export type {
   LeadershipView,
-  LinkView,
   MemberView,
   Mesh,
   MeshEvent,
-  MeshLog,
   MeshOptions,
   MeshProof,
   MeshQuorum,
   MeshStatus,
-  RefusedPeer,
 } from "./mesh.ts";
 export { MeshError } from "./mesh-error.ts";
 export { deflateView, inflateView } from "./view/deflated-view.ts";

@@ -13,11 +13,9 @@ import type {
   NodeRole,
   ServerClock,
   StatusLeadership,
-  StatusLink,
   StatusMassFailure,
   StatusMember,
   StatusProof,
-  StatusRefusal,
   StatusRetirement,
 } from "@ringrift/protocol";
 import type { AgreedView } from "./agreed.ts";
@@ -28,12 +26,8 @@ import type { ServerAddress } from "./link/client/servers.ts";
 import type { Credentials } from "./link/credentials/credentials.ts";
 import type { Keyring } from "./link/credentials/keyring.ts";
 import type { MeshTls } from "./link/credentials/mesh-tls.ts";
-
-export type MeshLog = (
-  level: "debug" | "info" | "warn" | "error",
-  message: string,
-  fields?: Readonly<Record<string, unknown>>,
-) => void;
+import type { LinkView, RefusedPeer } from "./link/link-status.ts";
+import type { MeshLog } from "./link/mesh-log.ts";
 
 /** What one node needs to know to take part. */
 export interface MeshOptions {
@@ -106,10 +100,6 @@ export type MemberView = Omit<StatusMember, "accusers"> & {
   /** Servers: where an agent's connection came from last. */
   readonly address?: string | undefined;
 };
-/** One open link. */
-export type LinkView = StatusLink;
-/** A refused connection with another node. What the peer claimed about itself is not proven. */
-export type RefusedPeer = StatusRefusal;
 /** What a node signs with now. */
 export type MeshProof = StatusProof;
 /** Many agents turned suspect together, so this server does not call them down yet. */

@@ -21,7 +21,7 @@ import {
 import { holdsAll } from "../core/list-change.ts";
 import { isOneCluster, names, resetList, startList, votersOf } from "../core/server-list.ts";
 import { refusalLastsMs } from "../link/client/back-off.ts";
-import type { MeshLog } from "../mesh.ts";
+import type { MeshLog } from "../link/mesh-log.ts";
 import { MeshError } from "../mesh-error.ts";
 import { kindOfList, VoterFiles } from "./voter-files.ts";
 

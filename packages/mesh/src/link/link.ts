@@ -11,9 +11,9 @@ import {
 } from "@ringrift/protocol";
 import type { RawData, WebSocket } from "ws";
 import { limits } from "../limits.ts";
-import type { LinkView } from "../mesh.ts";
 import { maySend } from "./frame-roles.ts";
 import { type Admission, FrameBudget, type FrameKind, kindOf } from "./limits/frame-budget.ts";
+import type { LinkView } from "./link-status.ts";
 import { OutQueue } from "./out-queue.ts";
 import { inflateFrame, maxInflatedBytes, readsPacked } from "./packed-frame.ts";
 import { faultOf, isOfNetwork, type PeerFault } from "./peer-fault.ts";

@@ -3,7 +3,8 @@ import type { MeshElector } from "../elector/mesh-elector.ts";
 import type { EventHub } from "../event-hub.ts";
 import { refusalLastsMs } from "../link/client/back-off.ts";
 import { type LocalPeer, type RefusalReason, votersDigest } from "../link/handshake/auth.ts";
-import type { MeshLog, MeshStatus } from "../mesh.ts";
+import type { MeshLog } from "../link/mesh-log.ts";
+import type { MeshStatus } from "../mesh.ts";
 import { refusalFault } from "./refusal-fault.ts";
 
 /** The two servers are set otherwise. Other refusals pass by themselves. */

@@ -1,5 +1,5 @@
 import type { Rate } from "../../limits.ts";
-import type { MeshLog } from "../../mesh.ts";
+import type { MeshLog } from "../mesh-log.ts";
 import { TokenBucket } from "./token-bucket.ts";
 
 /** Limits the rate of log lines. The next line after a gap says how many were left out. */
