@@ -9,7 +9,6 @@ import { describe, expect, it } from "vitest";
 import { jobFaults } from "./job-faults.ts";
 import { composeJobs } from "./jobs.ts";
 import { node } from "./node-health.test.kit.ts";
-import { inOwnTime } from "./report-times.ts";
 import { runningJobs } from "./running-jobs.ts";
 
 const now = 1_800_000_000;
@@ -245,15 +244,13 @@ it("A hang in a job of two runs is not blamed on the one that goes on", () => {
   ]);
 });
 
-it("Ranks that have ended elsewhere count for a user's run only where they met it, and by the server's clock", () => {
+it("Ranks that have ended elsewhere count for a user's run only where they met it", () => {
   const ofUser = (meeting: string) => ({ kind: "user", id: "alice", world: 2, meeting }) as const;
   const ranksWith = (meeting: string): readonly number[] => {
-    const ended = run([rank(1, 100, { process: "ended", processAt: now + 400 })], ofUser(meeting));
-    const report = { full: true, seq: 1, sentAt: now + 500, version: "", startedAt: 0, checks: [] };
-    const { endedRuns } = inOwnTime({ ...report, endedRuns: [ended] }, now);
+    const ended = run([rank(1, 100, { process: "ended", processAt: now - 100 })], ofUser(meeting));
     const nodes = [
       node({ id: "gpu-1", runs: [run([rank(0, 100)], ofUser("a:1"))] }),
-      node({ id: "gpu-2", endedRuns }),
+      node({ id: "gpu-2", endedRuns: [ended] }),
     ];
     return [...runningJobs(nodes, now).values()].flatMap((job) =>
       job.run.ranks.map(({ processAt }) => now - processAt),

@@ -133,3 +133,23 @@ it("the last step and the last loss each have their own age, also after a restar
     { step: { value: 1300, ageSeconds: 40 }, loss: { value: "NaN", ageSeconds: 100 } },
   ]);
 });
+
+describe("a trainer's report", () => {
+  const now = 1_700_000_000;
+
+  it("is refused when its data lies in the future, as milliseconds do", () => {
+    const stages = createStages();
+    expect(() => stages.record("training", { newestDataAt: now * 1000 }, now)).toThrow("newestDataAt");
+    expect(() => stages.record("training", { newestDataAt: now + 301 }, now)).toThrow("newestDataAt");
+    stages.record("training", { newestDataAt: now + 300 }, now);
+    expect(stages.reports(now)[0]?.dataAgeSeconds).toBe(0);
+  });
+
+  it("ages from the moment at which a clock was set back", () => {
+    const stages = createStages();
+    stages.record("selfplay", { step: 1 }, now);
+    stages.reports(now - 100_000);
+    expect(stages.reports(now - 100_000 + 6 * 3600)[0]?.state).toBe("healthy");
+    expect(stages.reports(now - 100_000 + 6 * 3600 + 1)[0]?.state).toBe("degraded");
+  });
+});

@@ -1,9 +1,8 @@
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import type { PeerIdentity } from "@ringrift/protocol";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { WebSocket, WebSocketServer } from "ws";
-import { eventually } from "../../test/local-cluster.ts";
 import { limits } from "../limits.ts";
 import { Link, socketOptions } from "./link.ts";
 import { tickMs } from "./ticker.ts";
@@ -79,9 +78,9 @@ describe("a link to a peer that stops reading", () => {
     expect(link.takeGap("status")).toBe(false);
 
     reader.resume();
-    await eventually("everything that waited has come", () => {
+    await vi.waitFor(() => {
       link.tick();
-      return link.view().waitingBytes === 0 && names.at(-1) === "report-49";
+      expect([link.view().waitingBytes, names.at(-1)]).toEqual([0, "report-49"]);
     });
     const after = names.slice(names.indexOf("vote") + 1).filter((name) => !name.startsWith("fill-"));
     expect(after[0]).toBe("status-49");
