@@ -1,7 +1,7 @@
 import { gpuListSchema, type NodeHealth } from "@ringrift/protocol";
+import { node } from "@ringrift/protocol/test-kit";
 import { describe, expect, it } from "vitest";
 import { composeGpus } from "./gpus.ts";
-import { node } from "./node-health.test.kit.ts";
 
 const gpu = {
   index: 0,

@@ -1,7 +1,7 @@
 import { createFault, type EndedJob, jobListSchema, type NodeJob } from "@ringrift/protocol";
+import { node } from "@ringrift/protocol/test-kit";
 import { describe, expect, it } from "vitest";
 import { composeJobs, hitJobs } from "./jobs.ts";
-import { node } from "./node-health.test.kit.ts";
 
 const now = 1_800_000_000;
 const owner = { kind: "slurm", id: "88121", name: "llama", user: "alice" } as const;

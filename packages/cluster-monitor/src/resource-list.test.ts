@@ -1,6 +1,6 @@
 import { type GpuStatus, type NodeHealth, type NodeJob, resourceListSchema } from "@ringrift/protocol";
+import { node } from "@ringrift/protocol/test-kit";
 import { describe, expect, it } from "vitest";
-import { node } from "./node-health.test.kit.ts";
 import { composeResources } from "./resource-list.ts";
 import { runningJobs } from "./running-jobs.ts";
 

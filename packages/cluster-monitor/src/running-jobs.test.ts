@@ -5,10 +5,10 @@ import {
   type NodeRun,
   type OpenFault,
 } from "@ringrift/protocol";
+import { node } from "@ringrift/protocol/test-kit";
 import { describe, expect, it } from "vitest";
 import { jobFaults } from "./job-faults.ts";
 import { composeJobs } from "./jobs.ts";
-import { node } from "./node-health.test.kit.ts";
 import { runningJobs } from "./running-jobs.ts";
 
 const now = 1_800_000_000;

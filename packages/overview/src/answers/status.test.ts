@@ -1,7 +1,7 @@
 import { type GpuError, HealthThresholds, type StageReport } from "@ringrift/protocol";
+import { node } from "@ringrift/protocol/test-kit";
 import { expect, it } from "vitest";
 import { member, meshStatus } from "../mesh-status.test.kit.ts";
-import { node } from "../node-health.test.kit.ts";
 import { nodesInUse, statusCluster, statusNodes, statusPipeline } from "./status.ts";
 
 const identity = {

@@ -5,10 +5,10 @@ import {
   type NodeHealth,
   noRecovery,
 } from "@ringrift/protocol";
+import { node } from "@ringrift/protocol/test-kit";
 import { describe, expect, it } from "vitest";
 import type { ClusterFacts } from "../memory/known-cluster.ts";
 import { meshStatus } from "../mesh-status.test.kit.ts";
-import { node } from "../node-health.test.kit.ts";
 import { lostGpu } from "../overview.test.kit.ts";
 import { composeView, systemInputs } from "./decide.ts";
 

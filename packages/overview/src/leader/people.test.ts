@@ -1,6 +1,6 @@
 import type { Alert, Notification } from "@ringrift/protocol";
+import { node } from "@ringrift/protocol/test-kit";
 import { expect, it } from "vitest";
-import { node } from "../node-health.test.kit.ts";
 import { lostGpu } from "../overview.test.kit.ts";
 import { adviseOn } from "./people.ts";
 

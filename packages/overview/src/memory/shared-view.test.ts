@@ -1,6 +1,6 @@
 import type { LeaderView, OpenFault, ViewNode } from "@ringrift/protocol";
+import { node } from "@ringrift/protocol/test-kit";
 import { describe, expect, it } from "vitest";
-import { node } from "../node-health.test.kit.ts";
 import { lostGpu, start } from "../overview.test.kit.ts";
 import { fillFromView, offlineNodes, viewAt } from "./shared-view.ts";
 

@@ -1,7 +1,7 @@
 import { type CheckReport, firstRunSchema, type NodeHealth } from "@ringrift/protocol";
+import { node } from "@ringrift/protocol/test-kit";
 import { expect, it } from "vitest";
 import { member } from "../../mesh-status.test.kit.ts";
-import { node } from "../../node-health.test.kit.ts";
 import { createHost, lostGpu } from "../../overview.test.kit.ts";
 import { composeFirstRun, type FirstRunFacts } from "./first-run.ts";
 

@@ -1,6 +1,6 @@
 import type { LiveNodes, LiveSummary, NodeHealth } from "@ringrift/protocol";
+import { node as nodeHealth } from "@ringrift/protocol/test-kit";
 import { expect, it } from "vitest";
-import { node as nodeHealth } from "../../node-health.test.kit.ts";
 import { LiveFeed } from "./live-feed.ts";
 
 const summary = (title: string): LiveSummary => ({ headline: { severity: "ok", title } }) as LiveSummary;

@@ -1,6 +1,6 @@
 import { byNodeSeverity, createFault } from "@ringrift/protocol";
+import { node } from "@ringrift/protocol/test-kit";
 import { expect, it } from "vitest";
-import { node } from "../../node-health.test.kit.ts";
 import { liveNode } from "./live-node.ts";
 
 const hang = createFault("check_gave_no_result", "check:gpu", "nvidia-smi hangs", { severity: "info" });

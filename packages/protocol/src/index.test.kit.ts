@@ -1,4 +1,4 @@
-import { type NodeHealth, unknownFacts } from "@ringrift/protocol";
+import { type NodeHealth, unknownFacts } from "./index.ts";
 
 /** A healthy agent of which little is known; `fields` say what matters to a test. */
 export function node(fields: Partial<NodeHealth>): NodeHealth {
