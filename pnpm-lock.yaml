@@ -548,9 +548,9 @@ importers:
       '@ringrift/pipeline':
         specifier: workspace:*
         version: link:../pipeline
-      '@ringrift/probes':
+      '@ringrift/probe-kit':
         specifier: workspace:*
-        version: link:../probes
+        version: link:../probe-kit
       '@ringrift/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -609,8 +609,20 @@ importers:
         specifier: 'catalog:'
         version: 4.6.7
 
+  packages/probe-kit:
+    dependencies:
+      '@ringrift/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
+
   packages/probes:
     dependencies:
+      '@ringrift/probe-kit':
+        specifier: workspace:*
+        version: link:../probe-kit
       '@ringrift/protocol':
         specifier: workspace:*
         version: link:../protocol

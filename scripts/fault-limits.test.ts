@@ -12,6 +12,7 @@ import {
 import { leaderStaleSeconds } from "../packages/overview/src/memory/last-decision.ts";
 import { gpusAloneSeconds } from "../packages/pipeline/src/runs/motion-by-gpus.ts";
 import { stopsOfPatience, workingSeconds } from "../packages/pipeline/src/runs/run-work.ts";
+import { minAlike } from "../packages/probe-kit/src/parts/known-parts.ts";
 import { keptSeconds } from "../packages/probes/src/host/clock-probe.ts";
 import { answerMs } from "../packages/probes/src/host/container-runtime.ts";
 import { slow } from "../packages/probes/src/host/disk-io.ts";
@@ -47,7 +48,6 @@ import { ownMemoryBytes } from "../packages/probes/src/nvidia/gpu-memory.ts";
 import { leastOnBoard } from "../packages/probes/src/nvidia/nvlink.ts";
 import { driverHungSeconds } from "../packages/probes/src/nvidia/smi-silence.ts";
 import { leastFabricCards } from "../packages/probes/src/parts/card-lacks.ts";
-import { minAlike } from "../packages/probes/src/parts/known-parts.ts";
 import { linksEverySeconds } from "../packages/probes/src/parts/parts-probe.ts";
 import { bootSeconds } from "../packages/probes/src/parts/pci-cards.ts";
 import { silentSeconds } from "../packages/probes/src/storage/network-mounts.ts";

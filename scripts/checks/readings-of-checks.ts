@@ -1,5 +1,5 @@
 import type { CatalogedReading } from "@ringrift/protocol";
-import type { Check } from "../../packages/probes/src/check.ts";
+import type { Check } from "../../packages/probe-kit/src/check.ts";
 import { customReadings } from "../../packages/probes/src/custom/plugin-output.ts";
 import { textfileReadings } from "../../packages/probes/src/custom/textfiles.ts";
 import type { GeneratedPage } from "../generated-page.ts";

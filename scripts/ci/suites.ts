@@ -23,7 +23,7 @@ const testsIn =
 const system = testsIn("system");
 const platform = testsIn("platform");
 const soak = testsIn("soak");
-const orphans = "packages/probes/src/earlier-runs.test.ts";
+const orphans = "packages/probe-kit/src/earlier-runs.test.ts";
 
 export const suites: readonly Suite[] = [
   {

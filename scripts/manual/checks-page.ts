@@ -1,5 +1,5 @@
 import type { CatalogedReading } from "@ringrift/protocol";
-import type { Check } from "../../packages/probes/src/check.ts";
+import type { Check } from "../../packages/probe-kit/src/check.ts";
 import { capitalized, type GeneratedPage, markdownTable, pageWithReference } from "../generated-page.ts";
 
 /** All checks of a host: what each reads, which faults it finds and which metrics it gives. */

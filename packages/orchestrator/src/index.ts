@@ -7,7 +7,7 @@ export {
   type ScheduledCheck,
   type ScheduleOptions,
   type Timers,
-} from "@ringrift/probes/schedule";
+} from "@ringrift/probe-kit";
 export { compareAlerts } from "./alerts/alert-limit.ts";
 export { alertRows } from "./alerts/alert-rows.ts";
 export { countNewAlerts, type NewAlerts } from "./alerts/new-alerts.ts";

@@ -12,7 +12,7 @@ import {
   summarize,
   unseenNode,
 } from "@ringrift/cluster-monitor";
-import { createSchedule, type Schedule, type ScheduleOptions } from "@ringrift/probes/schedule";
+import { createSchedule, type Schedule, type ScheduleOptions } from "@ringrift/probe-kit";
 import {
   type ClusterHealthSummary,
   type EventOccurrence,

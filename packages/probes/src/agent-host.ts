@@ -1,6 +1,5 @@
+import { createHost, type JobOfPod } from "@ringrift/probe-kit/internal";
 import { createSystemHost, type HostProbeOptions, type SystemHost } from "./host/system-host.ts";
-import { createHost } from "./host.ts";
-import type { JobOfPod } from "./job-discovery.ts";
 import { createLogHost, type KernelLogProbeOptions, type LogHost } from "./kernel-log/log-host.ts";
 import { createGpuHost, type GpuHost } from "./nvidia/gpu-host.ts";
 import { createGpuJobs } from "./owners/gpu-jobs.ts";

@@ -1,5 +1,5 @@
 // biome-ignore-all assist/source/organizeImports: `pnpm run docs` adds each new check to this file.
-import type { Check } from "./check.ts";
+import type { Check } from "@ringrift/probe-kit/internal";
 import type { AgentHost } from "./agent-host.ts";
 import { clockCheck } from "./host/clock-probe.ts";
 import { containerRuntimeCheck } from "./host/container-runtime.ts";

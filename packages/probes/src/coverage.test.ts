@@ -1,19 +1,17 @@
 import { join } from "node:path";
+import { createHostParts, type ProbeOutcome, runProbe } from "@ringrift/probe-kit";
+import type { Judgement } from "@ringrift/probe-kit/internal";
+import { createCoverage, toFinding } from "@ringrift/probe-kit/test-kit";
 import { unmonitoredSources } from "@ringrift/protocol";
 import { describe, expect, it, onTestFinished } from "vitest";
 import type { ProbeOptions } from "./agent-host.ts";
-import { createCoverage } from "./coverage.ts";
 import { judgeRuntimes } from "./host/container-runtime.ts";
 import { type WatchedHost, watchedHost } from "./host/host-files.test.kit.ts";
 import { judgeProcesses } from "./host/processes.ts";
 import { judgeServices } from "./host/services.ts";
-import { type Judgement, toFinding } from "./judgement.ts";
 import { judgeGpuMemory } from "./nvidia/gpu-memory.ts";
 import { parseSmi } from "./nvidia/smi-parse.ts";
-import { createHostParts } from "./parts/host-parts.ts";
-import type { ProbeOutcome } from "./probe.ts";
 import { createProbes } from "./registry.ts";
-import { runProbe } from "./run-probe.ts";
 
 const summarize = (outcomes: readonly ProbeOutcome[]) => ({
   states: [...new Set(outcomes.map(({ report }) => report.state))],

@@ -2,11 +2,11 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { runProbe } from "@ringrift/probe-kit";
+import { followLinks, hostTrees } from "@ringrift/probe-kit/internal";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { mountsBelow } from "./host/mount-table.ts";
-import { followLinks, hostTrees } from "./host-root.ts";
 import { createProbes } from "./registry.ts";
-import { runProbe } from "./run-probe.ts";
 
 const nowSeconds = () => Date.now() / 1000;
 

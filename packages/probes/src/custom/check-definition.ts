@@ -1,7 +1,7 @@
+import { ProbeError } from "@ringrift/probe-kit";
 import { errorText, type Shape } from "@ringrift/protocol";
 import { parseYaml, readYamlText, withSchemaTypes } from "@ringrift/protocol/yaml";
 import { z } from "zod";
-import { ProbeError } from "../probe-error.ts";
 import { checkSeverities } from "./plugin-output.ts";
 
 /** What a definition has where it says nothing else. */

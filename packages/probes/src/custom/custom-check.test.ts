@@ -10,9 +10,8 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { runProbe, watchedProbe } from "@ringrift/probe-kit";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { runProbe } from "../run-probe.ts";
-import { watchedProbe } from "../watched-probe.ts";
 import { type CheckDefinition, parseChecksFile } from "./check-definition.ts";
 import { checkCustomChecks, createCustomCheck, createCustomChecks } from "./custom-check.ts";
 import { createTextfiles } from "./textfiles.ts";

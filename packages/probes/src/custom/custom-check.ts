@@ -1,7 +1,5 @@
-import { hostProbe } from "../host/host-probe.ts";
-import type { Probe } from "../probe.ts";
-import { ProbeError } from "../probe-error.ts";
-import { createProgramRunner, type ProgramRun } from "../program-run.ts";
+import { hostProbe, type Probe, ProbeError } from "@ringrift/probe-kit";
+import { createProgramRunner, type ProgramRun } from "@ringrift/probe-kit/internal";
 import { type CheckDefinition, loadChecksFile, standardCheck } from "./check-definition.ts";
 import { type ChecksFolder, loadChecksFolder, type RefusedCheck } from "./checks-folder.ts";
 import { judgePlugin, type PluginRun } from "./plugin-output.ts";

@@ -1,6 +1,6 @@
+import { concluded } from "@ringrift/probe-kit/test-kit";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { concluded } from "../judgement.test.kit.ts";
 import { judgePlugin, parsePerfdata, splitOutput } from "./plugin-output.ts";
 
 const concludePlugin = concluded(judgePlugin);

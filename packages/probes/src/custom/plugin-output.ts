@@ -1,7 +1,7 @@
 // core: pure
+
+import { clip, type Judgement, type Measure, withWholeText } from "@ringrift/probe-kit/internal";
 import { type CatalogedReading, createCustomFault, type FaultSeverity } from "@ringrift/protocol";
-import { withWholeText } from "../check-faults.ts";
-import { clip, type Judgement, type Measure } from "../judgement.ts";
 
 /** How a run of a check's program ended: its exit code, or why there is none. */
 export type PluginRun =

@@ -1,11 +1,8 @@
 import { readdirSync, readFileSync, type Stats, statSync } from "node:fs";
 import { join } from "node:path";
+import { hostProbe, type Probe } from "@ringrift/probe-kit";
+import { type Judgement, reading, withWholeText } from "@ringrift/probe-kit/internal";
 import { type CatalogedReading, createFault, errorText } from "@ringrift/protocol";
-import { reading } from "../check.ts";
-import { withWholeText } from "../check-faults.ts";
-import { hostProbe } from "../host/host-probe.ts";
-import type { Judgement } from "../judgement.ts";
-import type { Probe } from "../probe.ts";
 import { isLeftoverFile } from "./leftover-file.ts";
 import { joinFamilies, parseTextfile, type TextFamily } from "./textfile-parse.ts";
 

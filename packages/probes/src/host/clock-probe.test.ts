@@ -1,9 +1,9 @@
 import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { runProbe } from "@ringrift/probe-kit";
+import { startCheck } from "@ringrift/probe-kit/test-kit";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { startCheck } from "../check.test.kit.ts";
-import { runProbe } from "../run-probe.ts";
 import { type ClockOptions, clockCheck } from "./clock-probe.ts";
 import { createKernelClock } from "./kernel-clock.ts";
 

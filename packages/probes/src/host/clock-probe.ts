@@ -1,10 +1,15 @@
 import { existsSync, statSync } from "node:fs";
 import { join } from "node:path";
+import {
+  type Check,
+  type HostTrees,
+  parseCount,
+  readIfPossible,
+  reading,
+  readKernelFile,
+  type Started,
+} from "@ringrift/probe-kit/internal";
 import type { ServerClock } from "@ringrift/protocol";
-import { type Check, reading, type Started } from "../check.ts";
-import type { HostTrees } from "../host-root.ts";
-import { readIfPossible, readKernelFile } from "../kernel-file.ts";
-import { parseCount } from "../number-text.ts";
 import { type ClockFacts, judgeClock, type TimeService } from "./clock.ts";
 import { createKernelClock } from "./kernel-clock.ts";
 import { askTimeService } from "./time-service.ts";

@@ -1,6 +1,6 @@
+import { concluded } from "@ringrift/probe-kit/test-kit";
 import type { ServerClock } from "@ringrift/protocol";
 import { describe, expect, it } from "vitest";
-import { concluded } from "../judgement.test.kit.ts";
 import { type ClockFacts, judgeClock } from "./clock.ts";
 
 const concludeClock = concluded(judgeClock);

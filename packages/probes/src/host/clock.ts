@@ -1,6 +1,7 @@
 // core: pure
+
+import type { Judgement, Measure } from "@ringrift/probe-kit/internal";
 import { createFault, durationText, type Fault, type ServerClock } from "@ringrift/protocol";
-import type { Judgement, Measure } from "../judgement.ts";
 
 export type TimeService = "chronyd" | "ntpd" | "systemd-timesyncd";
 

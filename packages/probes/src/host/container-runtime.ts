@@ -1,11 +1,16 @@
 import { statSync } from "node:fs";
 import { connect } from "node:net";
 import { join } from "node:path";
+import {
+  type Check,
+  type Clock,
+  followLinks,
+  type Judgement,
+  noResult,
+  reading,
+  type Started,
+} from "@ringrift/probe-kit/internal";
 import { createFault, type Fault, shellWord } from "@ringrift/protocol";
-import { type Check, type Clock, reading, type Started } from "../check.ts";
-import { noResult } from "../check-faults.ts";
-import { followLinks } from "../host-root.ts";
-import type { Judgement } from "../judgement.ts";
 import { createHeldSockets, type HeldSocket, type SocketRoots } from "./held-socket.ts";
 
 /** What the socket of one runtime answered. */

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
+import { concluded } from "@ringrift/probe-kit/test-kit";
 import { describe, expect, it } from "vitest";
-import { concluded } from "../judgement.test.kit.ts";
 import { cpuUtilization, judgeCpu, parseCpuTimes } from "./cpu.ts";
 import { judgeLoad, parseLoad } from "./load.ts";
 import { judgePressure, parseStall } from "./pressure.ts";

@@ -1,10 +1,16 @@
 import { join } from "node:path";
-import { type Check, reading, type Started } from "../check.ts";
-import type { Host } from "../host.ts";
-import { type Judgement, percent } from "../judgement.ts";
-import { requireKernelFile } from "../kernel-file.ts";
-import { fieldsOf, parseCount } from "../number-text.ts";
-import { badInput } from "../probe-error.ts";
+import {
+  badInput,
+  type Check,
+  fieldsOf,
+  type Host,
+  type Judgement,
+  parseCount,
+  percent,
+  reading,
+  requireKernelFile,
+  type Started,
+} from "@ringrift/probe-kit/internal";
 import { sampler } from "./sample.ts";
 
 /** Time since boot in ticks, summed over all cores. */

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { listKernelFolder, readIfPossible } from "../kernel-file.ts";
+import { listKernelFolder, readIfPossible } from "@ringrift/probe-kit/internal";
 
 /** What the kernel counts as memory of the host, though it is that of GPUs. */
 export interface DeviceMemory {

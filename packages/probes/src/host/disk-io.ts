@@ -1,11 +1,17 @@
 import { join } from "node:path";
+import {
+  badInput,
+  type Check,
+  fieldsOf,
+  type Host,
+  type Judgement,
+  type Measure,
+  parseCount,
+  reading,
+  requireKernelFile,
+  type Started,
+} from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
-import { type Check, reading, type Started } from "../check.ts";
-import type { Host } from "../host.ts";
-import type { Judgement, Measure } from "../judgement.ts";
-import { requireKernelFile } from "../kernel-file.ts";
-import { fieldsOf, parseCount } from "../number-text.ts";
-import { badInput } from "../probe-error.ts";
 import { sampler } from "./sample.ts";
 
 /** Counters of one block device since boot. */

@@ -1,5 +1,5 @@
+import { concluded } from "@ringrift/probe-kit/test-kit";
 import { describe, expect, it } from "vitest";
-import { concluded } from "../judgement.test.kit.ts";
 import type { CheckedMount, Space } from "./checked-mount.ts";
 import { judgeDisks } from "./disk-space.ts";
 import type { Mount } from "./mounts.ts";

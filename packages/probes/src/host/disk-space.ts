@@ -1,8 +1,7 @@
 // core: pure
 
+import { byteText, type Judgement, type Measure, noResult, percent } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault, shellWord } from "@ringrift/protocol";
-import { noResult } from "../check-faults.ts";
-import { byteText, type Judgement, type Measure, percent } from "../judgement.ts";
 import { joinSharedSpace } from "../storage/shared-space.ts";
 import type { CheckedMount, MountAnswer, Space } from "./checked-mount.ts";
 import { isInMemory, isTenants } from "./mounts.ts";

@@ -2,9 +2,9 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, statfsSync, writeFileSync
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { runProbe } from "@ringrift/probe-kit";
+import { startCheck } from "@ringrift/probe-kit/test-kit";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { startCheck } from "../check.test.kit.ts";
-import { runProbe } from "../run-probe.ts";
 import type { Space } from "./checked-mount.ts";
 import { disksCheck, mountAsker } from "./disks.ts";
 import { type Mount, parseMounts } from "./mounts.ts";

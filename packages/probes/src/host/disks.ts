@@ -1,9 +1,15 @@
 import { stat, statfs } from "node:fs/promises";
 import { join } from "node:path";
+import type { Probe } from "@ringrift/probe-kit";
+import {
+  type Check,
+  type Clock,
+  probeOf,
+  readIfPossible,
+  reading,
+  type Started,
+} from "@ringrift/probe-kit/internal";
 import { type CatalogedReading, errorText } from "@ringrift/protocol";
-import { type Check, type Clock, probeOf, reading, type Started } from "../check.ts";
-import { readIfPossible } from "../kernel-file.ts";
-import type { Probe } from "../probe.ts";
 import { withoutNetworkFolders } from "../storage/network-file-systems.ts";
 import type { CheckedMount, MountAnswer, Space } from "./checked-mount.ts";
 import { judgeDisks, nextLookSeconds } from "./disk-space.ts";

@@ -1,7 +1,6 @@
 import { existsSync, readlinkSync } from "node:fs";
 import { join } from "node:path";
-import { followLinks, type HostTrees } from "../host-root.ts";
-import { listKernelFolder } from "../kernel-file.ts";
+import { followLinks, type HostTrees, listKernelFolder } from "@ringrift/probe-kit/internal";
 
 export type UnitRoots = Pick<HostTrees, "etcRoot" | "runRoot" | "hostRoot">;
 

@@ -1,8 +1,7 @@
 // core: pure
 
+import { joinPartFaults, type ShortPart } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
-import type { ShortPart } from "../parts/known-parts.ts";
-import { joinPartFaults } from "../parts/part-faults.ts";
 import type { InfinibandPort } from "./infiniband.ts";
 import { shortName } from "./infiniband-counters.ts";
 import { fabricOf } from "./rdma-fabric.ts";

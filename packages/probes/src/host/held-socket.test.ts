@@ -2,9 +2,9 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSyn
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { runProbe } from "@ringrift/probe-kit";
+import { startCheck } from "@ringrift/probe-kit/test-kit";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { startCheck } from "../check.test.kit.ts";
-import { runProbe } from "../run-probe.ts";
 import { containerRuntimeCheck } from "./container-runtime.ts";
 
 const listening = "Id=docker.socket\nActiveState=active\nSubState=listening\n\n";

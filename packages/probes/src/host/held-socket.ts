@@ -1,9 +1,14 @@
 import { existsSync, lstatSync, realpathSync, statSync } from "node:fs";
 import { join, relative } from "node:path";
-import { followLinks, type HostTrees } from "../host-root.ts";
-import { listKernelFolder, orProblem, readIfPossible } from "../kernel-file.ts";
-import { ProbeError } from "../probe-error.ts";
-import { createProgramRunner } from "../program-run.ts";
+import { ProbeError } from "@ringrift/probe-kit";
+import {
+  createProgramRunner,
+  followLinks,
+  type HostTrees,
+  listKernelFolder,
+  orProblem,
+  readIfPossible,
+} from "@ringrift/probe-kit/internal";
 import { isRunning } from "./services.ts";
 import { parseSocketState, parseSocketUnit, type SocketState, type SocketUnit } from "./socket-unit.ts";
 

@@ -1,10 +1,8 @@
 import { dirname } from "node:path";
+import { createHostParts, type HostParts, type ProbeOutcome, runProbe } from "@ringrift/probe-kit";
+import { type HostFolder, hostFolder } from "@ringrift/probe-kit/test-kit";
 import type { Fault } from "@ringrift/protocol";
-import { type HostFolder, hostFolder } from "../parts/host-parts.test.kit.ts";
-import { createHostParts, type HostParts } from "../parts/host-parts.ts";
-import type { ProbeOutcome } from "../probe.ts";
 import { createProbes } from "../registry.ts";
-import { runProbe } from "../run-probe.ts";
 
 interface Agent {
   readonly parts: HostParts;

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
+import { parseProcessState } from "@ringrift/probe-kit/internal";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { parseProcessState } from "../process-state.ts";
 import { parseCpuTimes } from "./cpu.ts";
 import { parseDisks } from "./disk-io.ts";
 import { parsePortRate, parsePortState } from "./infiniband.ts";

@@ -2,9 +2,9 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { runProbe } from "@ringrift/probe-kit";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { createProbes } from "../registry.ts";
-import { runProbe } from "../run-probe.ts";
 
 const fixture = (path: string) => fileURLToPath(new URL(`../../fixtures/${path}`, import.meta.url));
 

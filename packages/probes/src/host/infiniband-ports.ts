@@ -1,9 +1,13 @@
 import { existsSync, realpathSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { listKernelFolder, orProblem, readIfPossible, readWaitingRecord } from "../kernel-file.ts";
-import { parseCount } from "../number-text.ts";
-import type { HostParts } from "../parts/host-parts.ts";
-import { ProbeError } from "../probe-error.ts";
+import { type HostParts, ProbeError } from "@ringrift/probe-kit";
+import {
+  listKernelFolder,
+  orProblem,
+  parseCount,
+  readIfPossible,
+  readWaitingRecord,
+} from "@ringrift/probe-kit/internal";
 import { type InfinibandPort, isFallback, parsePortRate, parsePortState } from "./infiniband.ts";
 import { type FaultCounter, faultNames } from "./infiniband-counters.ts";
 import { readTraffic } from "./infiniband-traffic.ts";

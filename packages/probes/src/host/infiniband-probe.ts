@@ -1,13 +1,19 @@
 import { readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
+import type { HostParts } from "@ringrift/probe-kit";
+import {
+  type Check,
+  type Clock,
+  type Host,
+  type Part,
+  reading,
+  type ShortPart,
+  type Started,
+} from "@ringrift/probe-kit/internal";
 import type { Fault } from "@ringrift/protocol";
-import { type Check, type Clock, reading, type Started } from "../check.ts";
-import type { Host } from "../host.ts";
 import { cardFaults, judgeRdmaCards, lackingCards, partOfCard } from "../parts/card-lacks.ts";
 import { cardAt, isLent, type Slots } from "../parts/cards.ts";
 import { hasBondedRdma } from "../parts/ethernet.ts";
-import type { HostParts } from "../parts/host-parts.ts";
-import type { Part, ShortPart } from "../parts/known-parts.ts";
 import type { ReadSlots } from "../parts/pci-cards.ts";
 import { replacedPorts } from "../parts/replaced-ports.ts";
 import { bridgesOf } from "./fabric-manager.ts";

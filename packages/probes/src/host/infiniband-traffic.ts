@@ -1,7 +1,5 @@
-import type { Measure } from "../judgement.ts";
-import { orProblem, readWaitingRecord } from "../kernel-file.ts";
-import { parseCount } from "../number-text.ts";
-import { ProbeError } from "../probe-error.ts";
+import { ProbeError } from "@ringrift/probe-kit";
+import { type Measure, orProblem, parseCount, readWaitingRecord } from "@ringrift/probe-kit/internal";
 
 /** Where a port counts its traffic, and how many bytes one count is. EFA has only the second kind. */
 const counterKinds = [

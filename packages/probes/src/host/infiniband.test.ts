@@ -1,12 +1,10 @@
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { createHostParts, runProbe } from "@ringrift/probe-kit";
+import { conclusionOf, startCheck } from "@ringrift/probe-kit/test-kit";
 import type { CheckReport } from "@ringrift/protocol";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { startCheck } from "../check.test.kit.ts";
-import { conclusionOf } from "../judgement.test.kit.ts";
-import { createHostParts } from "../parts/host-parts.ts";
-import { runProbe } from "../run-probe.ts";
 import { type InfinibandPort, judgeInfiniband, parsePortState, partOfPort } from "./infiniband.ts";
 import { infinibandCheck } from "./infiniband-probe.ts";
 

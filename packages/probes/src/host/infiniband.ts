@@ -1,10 +1,15 @@
+import {
+  type Judgement,
+  joinPartFaults,
+  type Measure,
+  noResult,
+  type Part,
+  parseDecimal,
+  type ShortPart,
+  withEvidence,
+} from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
-import { noResult, withEvidence } from "../check-faults.ts";
-import type { Judgement, Measure } from "../judgement.ts";
-import { parseDecimal } from "../number-text.ts";
 import { withCause } from "../parts/card-lacks.ts";
-import type { Part, ShortPart } from "../parts/known-parts.ts";
-import { joinPartFaults } from "../parts/part-faults.ts";
 import {
   counterFaults,
   type FaultCounter,

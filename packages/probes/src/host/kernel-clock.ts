@@ -1,4 +1,4 @@
-import { createProgramRunner } from "../program-run.ts";
+import { createProgramRunner } from "@ringrift/probe-kit/internal";
 
 const askEverySeconds = 900;
 const timeoutMs = 3000;

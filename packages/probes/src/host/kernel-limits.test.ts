@@ -1,5 +1,5 @@
+import { concluded } from "@ringrift/probe-kit/test-kit";
 import { describe, expect, it } from "vitest";
-import { concluded } from "../judgement.test.kit.ts";
 import { judgeLimit, parseConntrack, parseOpenFiles } from "./kernel-limits.ts";
 
 const concludeLimit = concluded(judgeLimit);

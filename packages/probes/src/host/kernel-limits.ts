@@ -1,11 +1,17 @@
 import { join } from "node:path";
+import {
+  badInput,
+  type Check,
+  fieldsOf,
+  type Host,
+  type Judgement,
+  parseCount,
+  percent,
+  reading,
+  readKernelFile,
+  requireKernelFile,
+} from "@ringrift/probe-kit/internal";
 import { createFault, type FaultKind } from "@ringrift/protocol";
-import { type Check, reading } from "../check.ts";
-import type { Host } from "../host.ts";
-import { type Judgement, percent } from "../judgement.ts";
-import { readKernelFile, requireKernelFile } from "../kernel-file.ts";
-import { fieldsOf, parseCount } from "../number-text.ts";
-import { badInput } from "../probe-error.ts";
 
 /** How much is in use of what the kernel gives to all processes together. */
 export interface LimitUse {

@@ -1,12 +1,18 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import {
+  badInput,
+  type Check,
+  type Clock,
+  followLinks,
+  type HostTrees,
+  type Judgement,
+  parseCount,
+  reading,
+  requireKernelFile,
+  type Started,
+} from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
-import { type Check, type Clock, reading, type Started } from "../check.ts";
-import { followLinks, type HostTrees } from "../host-root.ts";
-import type { Judgement } from "../judgement.ts";
-import { requireKernelFile } from "../kernel-file.ts";
-import { parseCount } from "../number-text.ts";
-import { badInput } from "../probe-error.ts";
 import { findKernelCrashes, type KernelCrash } from "../storage/kernel-crashes.ts";
 
 /** Bits of the kernel's taint mask that mean a fault. Foreign modules (bits 0, 12, 13), as GPU drivers are, do not. */

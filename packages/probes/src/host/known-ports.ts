@@ -1,6 +1,6 @@
 // core: pure
-import type { HostParts } from "../parts/host-parts.ts";
-import type { KnownPart, Part, ShortPart } from "../parts/known-parts.ts";
+import type { HostParts } from "@ringrift/probe-kit";
+import type { KnownPart, Part, ShortPart } from "@ringrift/probe-kit/internal";
 
 export function knownPorts(parts: HostParts): readonly KnownPart[] {
   return [...parts.known("infiniband"), ...parts.known("further-port")];

@@ -1,9 +1,14 @@
 import { join } from "node:path";
+import {
+  type Check,
+  fieldsOf,
+  type HostTrees,
+  listKernelFolder,
+  parseCount,
+  readIfPossible,
+  type Started,
+} from "@ringrift/probe-kit/internal";
 import { createFault, type Fault, shellWord } from "@ringrift/protocol";
-import type { Check, Started } from "../check.ts";
-import type { HostTrees } from "../host-root.ts";
-import { listKernelFolder, readIfPossible } from "../kernel-file.ts";
-import { fieldsOf, parseCount } from "../number-text.ts";
 
 type LimitRoots = Pick<HostTrees, "procRoot" | "sysRoot">;
 type Read = (path: string) => Promise<string>;

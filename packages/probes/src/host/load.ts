@@ -1,11 +1,17 @@
 import { join } from "node:path";
+import {
+  badInput,
+  type Check,
+  fieldsOf,
+  type Host,
+  type Judgement,
+  parseCount,
+  parseDecimal,
+  reading,
+  requireKernelFile,
+  type Started,
+} from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
-import { type Check, reading, type Started } from "../check.ts";
-import type { Host } from "../host.ts";
-import type { Judgement } from "../judgement.ts";
-import { requireKernelFile } from "../kernel-file.ts";
-import { fieldsOf, parseCount, parseDecimal } from "../number-text.ts";
-import { badInput } from "../probe-error.ts";
 import { parseCpuTimes } from "./cpu.ts";
 
 export interface Load {

@@ -1,11 +1,16 @@
 import { arch, cpus, release } from "node:os";
 import { join } from "node:path";
-import type { Check, Clock, Started } from "../check.ts";
-import { followLinks, type HostTrees } from "../host-root.ts";
-import type { Judgement } from "../judgement.ts";
-import { readIfPossible } from "../kernel-file.ts";
+import type { HostParts } from "@ringrift/probe-kit";
+import {
+  type Check,
+  type Clock,
+  followLinks,
+  type HostTrees,
+  type Judgement,
+  readIfPossible,
+  type Started,
+} from "@ringrift/probe-kit/internal";
 import type { LatestGpuReport } from "../nvidia/latest-gpu-report.ts";
-import type { HostParts } from "../parts/host-parts.ts";
 import { type HostIdentity, hostProfile, profileParts } from "../parts/host-profile.ts";
 
 /** What the host is. Empty texts are left out: they are unknown, not blank. */

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
+import { concluded } from "@ringrift/probe-kit/test-kit";
 import { describe, expect, it } from "vitest";
-import { concluded } from "../judgement.test.kit.ts";
 import { judgeMemory, memoryUsedRatio } from "./memory.ts";
 import { judgeSwap, parseSwapPages, type SwapSample } from "./swap.ts";
 import { parseMemoryInfo } from "./usable-memory.ts";

@@ -1,7 +1,13 @@
+import {
+  badInput,
+  byteText,
+  type Check,
+  type Judgement,
+  percent,
+  reading,
+  type Started,
+} from "@ringrift/probe-kit/internal";
 import { createFault } from "@ringrift/protocol";
-import { type Check, reading, type Started } from "../check.ts";
-import { byteText, type Judgement, percent } from "../judgement.ts";
-import { badInput } from "../probe-error.ts";
 import { createMemoryReader, type MemoryInfo, type MemoryRoots } from "./usable-memory.ts";
 
 export const lowAvailableRatio = 0.05;

@@ -1,6 +1,5 @@
 import { join } from "node:path";
-import { type HostTrees, readFirstProcess } from "../host-root.ts";
-import { requireKernelFile } from "../kernel-file.ts";
+import { type HostTrees, readFirstProcess, requireKernelFile } from "@ringrift/probe-kit/internal";
 
 export type MountPlaces = Pick<HostTrees, "procRoot" | "hostRoot">;
 

@@ -1,5 +1,5 @@
+import { runProbe } from "@ringrift/probe-kit";
 import { describe, expect, it } from "vitest";
-import { runProbe } from "../run-probe.ts";
 import { createDisksProbe } from "./disks.ts";
 import { told, watchedHost } from "./host-files.test.kit.ts";
 

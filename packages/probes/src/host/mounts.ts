@@ -1,4 +1,4 @@
-import { fieldsOf } from "../number-text.ts";
+import { fieldsOf } from "@ringrift/probe-kit/internal";
 
 /** One mounted filesystem of the host. */
 export interface Mount {

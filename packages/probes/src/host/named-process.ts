@@ -1,4 +1,4 @@
-import { listKernelFolder, readIfPossible } from "../kernel-file.ts";
+import { listKernelFolder, readIfPossible } from "@ringrift/probe-kit/internal";
 
 /** The kernel keeps so many letters of the name of a program. */
 const nameLength = 15;

@@ -1,13 +1,20 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import {
+  badInput,
+  type Check,
+  fieldsOf,
+  type Host,
+  type Judgement,
+  listKernelFolder,
+  type Measure,
+  parseCount,
+  readFirstProcess,
+  reading,
+  requireKernelFile,
+  type Started,
+} from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
-import { type Check, reading, type Started } from "../check.ts";
-import type { Host } from "../host.ts";
-import { readFirstProcess } from "../host-root.ts";
-import type { Judgement, Measure } from "../judgement.ts";
-import { listKernelFolder, requireKernelFile } from "../kernel-file.ts";
-import { fieldsOf, parseCount } from "../number-text.ts";
-import { badInput } from "../probe-error.ts";
 import { sampler } from "./sample.ts";
 
 const directions = ["receive", "transmit"] as const;

@@ -1,6 +1,6 @@
 // core: pure
 // Reading variables by NTP's control messages (mode 6, RFC 9327), as ntpd and its kin answer them on their own host.
-import { parseDecimal } from "../number-text.ts";
+import { parseDecimal } from "@ringrift/probe-kit/internal";
 import type { TimeServiceAnswer } from "./clock.ts";
 
 export const ntpPort = 123;

@@ -1,11 +1,18 @@
 import { join } from "node:path";
+import {
+  badInput,
+  type Check,
+  fieldsOf,
+  type Host,
+  type Judgement,
+  type Measure,
+  parseDecimal,
+  percent,
+  reading,
+  readKernelFile,
+  type Started,
+} from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
-import { type Check, reading, type Started } from "../check.ts";
-import type { Host } from "../host.ts";
-import { type Judgement, type Measure, percent } from "../judgement.ts";
-import { readKernelFile } from "../kernel-file.ts";
-import { fieldsOf, parseDecimal } from "../number-text.ts";
-import { badInput } from "../probe-error.ts";
 
 const resources = ["cpu", "memory", "io"] as const;
 type Resource = (typeof resources)[number];

@@ -1,5 +1,5 @@
 // core: pure
-import type { ProcessState } from "../process-state.ts";
+import type { ProcessState } from "@ringrift/probe-kit/internal";
 
 /** One process as it was last read. */
 export interface KnownProcess extends ProcessState {

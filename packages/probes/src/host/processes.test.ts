@@ -2,11 +2,10 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { runProbe } from "@ringrift/probe-kit";
+import { parseProcessState } from "@ringrift/probe-kit/internal";
+import { concluded, startCheck } from "@ringrift/probe-kit/test-kit";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { startCheck } from "../check.test.kit.ts";
-import { concluded } from "../judgement.test.kit.ts";
-import { parseProcessState } from "../process-state.ts";
-import { runProbe } from "../run-probe.ts";
 import { watchedHost } from "./host-files.test.kit.ts";
 import { chooseProcesses, type KnownProcess, nextKnown } from "./process-table.ts";
 import { judgeProcesses, processesCheck } from "./processes.ts";

@@ -1,13 +1,22 @@
 import { join } from "node:path";
+import { ProbeError } from "@ringrift/probe-kit";
+import {
+  type Check,
+  clip,
+  type Host,
+  type Judgement,
+  listKernelFolder,
+  type Measure,
+  noResult,
+  type ProcessState,
+  parseCount,
+  parseProcessState,
+  reading,
+  readKernelRecord,
+  readWaitingFile,
+  type Started,
+} from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
-import { type Check, reading, type Started } from "../check.ts";
-import { noResult } from "../check-faults.ts";
-import type { Host } from "../host.ts";
-import { clip, type Judgement, type Measure } from "../judgement.ts";
-import { listKernelFolder, readKernelRecord, readWaitingFile } from "../kernel-file.ts";
-import { parseCount } from "../number-text.ts";
-import { ProbeError } from "../probe-error.ts";
-import { type ProcessState, parseProcessState } from "../process-state.ts";
 import { chooseProcesses, type KnownProcess, nextKnown, type ProcessTable } from "./process-table.ts";
 
 export const manyZombies = 50;

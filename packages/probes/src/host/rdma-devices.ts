@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readlinkSync, realpathSync } from "node:fs";
 import { basename, join } from "node:path";
-import { readKernelRecord } from "../kernel-file.ts";
+import { readKernelRecord } from "@ringrift/probe-kit/internal";
 
 /** RDMA that software makes on any network port, and the functions that Azure takes away while it serves a host. */
 const passing = /^(?:rxe|siw|mlx5_an\d|mana_\d)/;

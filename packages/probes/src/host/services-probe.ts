@@ -1,9 +1,8 @@
 import { existsSync, lstatSync } from "node:fs";
 import { join } from "node:path";
-import { type Check, type Clock, reading, type Started } from "../check.ts";
-import type { HostTrees } from "../host-root.ts";
+import type { HostParts } from "@ringrift/probe-kit";
+import { type Check, type Clock, type HostTrees, reading, type Started } from "@ringrift/probe-kit/internal";
 import type { Slots } from "../parts/cards.ts";
-import type { HostParts } from "../parts/host-parts.ts";
 import type { ReadSlots } from "../parts/pci-cards.ts";
 import { createEnabledUnits, isMasked, type UnitRoots } from "./enabled-units.ts";
 import { fabricManager, needsFabricManager } from "./fabric-manager.ts";

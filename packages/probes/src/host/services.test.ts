@@ -2,8 +2,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { concluded } from "@ringrift/probe-kit/test-kit";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { concluded } from "../judgement.test.kit.ts";
 import { askRuntime, judgeRuntimes } from "./container-runtime.ts";
 import { isRunning, judgeServices, parsePopulated } from "./services.ts";
 

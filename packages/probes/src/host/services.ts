@@ -1,10 +1,14 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { ProbeError } from "@ringrift/probe-kit";
+import {
+  type Judgement,
+  listKernelFolder,
+  noResult,
+  orProblem,
+  readKernelFile,
+} from "@ringrift/probe-kit/internal";
 import { createFault, type Fault, shellWord } from "@ringrift/protocol";
-import { noResult } from "../check-faults.ts";
-import type { Judgement } from "../judgement.ts";
-import { listKernelFolder, orProblem, readKernelFile } from "../kernel-file.ts";
-import { ProbeError } from "../probe-error.ts";
 
 export interface Unit {
   readonly name: string;

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { readIfPossible } from "../kernel-file.ts";
-import type { HostParts } from "../parts/host-parts.ts";
+import type { HostParts } from "@ringrift/probe-kit";
+import { readIfPossible } from "@ringrift/probe-kit/internal";
 import { parsePopulated, type Unit } from "./services.ts";
 
 /** Cluster managers start it themselves once the shared folders are there, so it need not be enabled. */

@@ -1,9 +1,16 @@
 import { join } from "node:path";
+import {
+  byteText,
+  type Check,
+  type Clock,
+  type Judgement,
+  parseCount,
+  percent,
+  readIfPossible,
+  reading,
+  type Started,
+} from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
-import { type Check, type Clock, reading, type Started } from "../check.ts";
-import { byteText, type Judgement, percent } from "../judgement.ts";
-import { readIfPossible } from "../kernel-file.ts";
-import { parseCount } from "../number-text.ts";
 import { memoryUsedRatio } from "./memory.ts";
 import { sampler } from "./sample.ts";
 import { createMemoryReader, type MemoryInfo, type MemoryRoots } from "./usable-memory.ts";

@@ -1,5 +1,6 @@
+import type { HostOptions } from "@ringrift/probe-kit";
+import type { Host } from "@ringrift/probe-kit/internal";
 import { HealthThresholds, type ServerClock } from "@ringrift/protocol";
-import type { Host, HostOptions } from "../host.ts";
 import { createSlotReader, type ReadSlots } from "../parts/pci-cards.ts";
 
 export interface HostProbeOptions extends HostOptions {

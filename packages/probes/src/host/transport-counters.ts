@@ -1,7 +1,11 @@
 import { join } from "node:path";
-import type { Measure } from "../judgement.ts";
-import { listKernelFolder, orProblem, readWaitingRecord } from "../kernel-file.ts";
-import { parseCount } from "../number-text.ts";
+import {
+  listKernelFolder,
+  type Measure,
+  orProblem,
+  parseCount,
+  readWaitingRecord,
+} from "@ringrift/probe-kit/internal";
 import { type TransportCounts, transportLimits } from "./transport-errors.ts";
 
 /**

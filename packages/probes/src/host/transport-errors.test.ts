@@ -1,8 +1,7 @@
+import { createHostParts, watchedProbe } from "@ringrift/probe-kit";
+import { startCheck } from "@ringrift/probe-kit/test-kit";
 import { asksForDrain, checkReportSchema, type Fault } from "@ringrift/protocol";
 import { describe, expect, it } from "vitest";
-import { startCheck } from "../check.test.kit.ts";
-import { createHostParts } from "../parts/host-parts.ts";
-import { watchedProbe } from "../watched-probe.ts";
 import { told, watchedHost } from "./host-files.test.kit.ts";
 import { infinibandCheck } from "./infiniband-probe.ts";
 import { nextTrends, type TransportTrends, transportFaults, transportLimits } from "./transport-errors.ts";

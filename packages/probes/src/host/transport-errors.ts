@@ -1,6 +1,7 @@
 // core: pure
+
+import { type Held, hold, nothingHeld } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
-import { type Held, hold, nothingHeld } from "../hysteresis.ts";
 import type { InfinibandPort } from "./infiniband.ts";
 import { shortName } from "./infiniband-counters.ts";
 import { fabricOf } from "./rdma-fabric.ts";

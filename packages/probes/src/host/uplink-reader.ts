@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { listKernelFolder, orProblem, readIfPossible, readWaitingRecord } from "../kernel-file.ts";
+import { listKernelFolder, orProblem, readIfPossible, readWaitingRecord } from "@ringrift/probe-kit/internal";
 import { type Card, type Slots, slotOf } from "../parts/cards.ts";
 import { isBondMember } from "../parts/ethernet.ts";
 import { portsOfCard, upFlag } from "./rdma-devices.ts";

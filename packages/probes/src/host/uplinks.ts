@@ -1,9 +1,9 @@
 // core: pure
+
+import type { HostParts } from "@ringrift/probe-kit";
+import { joinPartFaults, type Part } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
 import type { Card } from "../parts/cards.ts";
-import type { HostParts } from "../parts/host-parts.ts";
-import type { Part } from "../parts/known-parts.ts";
-import { joinPartFaults } from "../parts/part-faults.ts";
 
 /** The physical port of one PCI function of a multi-plane or switchdev card. */
 export interface Uplink {

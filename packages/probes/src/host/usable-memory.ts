@@ -1,7 +1,5 @@
 import { join } from "node:path";
-import type { HostTrees } from "../host-root.ts";
-import { readIfPossible, requireKernelFile } from "../kernel-file.ts";
-import { parseCount } from "../number-text.ts";
+import { type HostTrees, parseCount, readIfPossible, requireKernelFile } from "@ringrift/probe-kit/internal";
 import { createDeviceMemoryReader, type DeviceMemory } from "./device-memory.ts";
 
 /** The fields of /proc/meminfo that are judged, in bytes; a line without a plain number is left out. */

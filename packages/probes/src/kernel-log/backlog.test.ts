@@ -1,10 +1,10 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { watchedProbe } from "@ringrift/probe-kit";
 import { createFault, type Fault } from "@ringrift/protocol";
 import { describe, expect, it, onTestFinished } from "vitest";
 import type { ProbeOptions } from "../agent-host.ts";
 import { createProbes } from "../registry.ts";
-import { watchedProbe } from "../watched-probe.ts";
 import { emptyHost, nowSeconds, write, xid } from "./kernel-log.test.kit.ts";
 
 const stamped = (message: string): string =>

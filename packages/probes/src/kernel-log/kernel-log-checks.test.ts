@@ -1,9 +1,9 @@
 import { join } from "node:path";
+import { runProbe } from "@ringrift/probe-kit";
+import { startCheck } from "@ringrift/probe-kit/test-kit";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { startCheck } from "../check.test.kit.ts";
 import { createGpuRoster } from "../nvidia/gpu-roster.ts";
 import { createProbes } from "../registry.ts";
-import { runProbe } from "../run-probe.ts";
 import { bootId, emptyHost, nowSeconds, write, xid } from "./kernel-log.test.kit.ts";
 import { createKernelLog, type KernelLogOptions } from "./kernel-log.ts";
 import { kernelLogCheck, type LogNeeds, xidCheck } from "./kernel-log-checks.ts";

@@ -1,6 +1,11 @@
-import { type Check, gpuReading, reading, type Started } from "../check.ts";
-import type { SourceAccess } from "../coverage.ts";
-import type { Checked } from "../host/host-probe.ts";
+import {
+  type Check,
+  type Checked,
+  gpuReading,
+  reading,
+  type SourceAccess,
+  type Started,
+} from "@ringrift/probe-kit/internal";
 import { readGpuHardware } from "../nvidia/pci-devices.ts";
 import { hostFaultKinds } from "./core/host-fault.ts";
 import { judgeKernelLog, judgeXids, type KernelLogEvidence } from "./core/judge-kernel-log.ts";

@@ -1,4 +1,5 @@
-import type { Host, HostOptions } from "../host.ts";
+import type { HostOptions } from "@ringrift/probe-kit";
+import type { Host } from "@ringrift/probe-kit/internal";
 import type { GpuHost } from "../nvidia/gpu-host.ts";
 import { createGpuRoster } from "../nvidia/gpu-roster.ts";
 import { createKernelLog, type KernelLog } from "./kernel-log.ts";

@@ -1,7 +1,8 @@
 // core: pure
+
+import { nameGpu } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
 import type { GpuFacts } from "./gpu-facts.ts";
-import { nameGpu } from "./gpu-name.ts";
 import type { Absence } from "./smi-value.ts";
 
 interface Setting {

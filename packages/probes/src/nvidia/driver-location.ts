@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import { followLinks } from "../host-root.ts";
+import { followLinks } from "@ringrift/probe-kit/internal";
 import { fileIn, isForeignElf, linkerDirectories, textIn } from "./linker-paths.ts";
 
 const programName = "nvidia-smi";

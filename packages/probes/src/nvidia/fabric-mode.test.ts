@@ -1,6 +1,6 @@
 import { dirname } from "node:path";
+import { hostFolder } from "@ringrift/probe-kit/test-kit";
 import { expect, it } from "vitest";
-import { hostFolder } from "../parts/host-parts.test.kit.ts";
 import { withoutUnusedFabric } from "./fabric-mode.ts";
 import type { SmiReport } from "./smi-parse.ts";
 

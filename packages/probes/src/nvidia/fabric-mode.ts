@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { readIfPossible } from "../kernel-file.ts";
+import { readIfPossible } from "@ringrift/probe-kit/internal";
 import type { GpuFacts } from "./gpu-facts.ts";
 import type { SmiReport } from "./smi-parse.ts";
 

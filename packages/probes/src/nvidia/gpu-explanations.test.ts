@@ -1,15 +1,13 @@
 import { appendFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { createHostParts, type Probe, runProbe } from "@ringrift/probe-kit";
+import { startCheck } from "@ringrift/probe-kit/test-kit";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { startCheck } from "../check.test.kit.ts";
 import { besideRoster } from "../kernel-log/core/gpu-rules/roster-view.ts";
 import type { KeptFault } from "../kernel-log/core/kernel-memory.ts";
 import { emptyHost, nowSeconds } from "../kernel-log/kernel-log.test.kit.ts";
 import { createKernelLog } from "../kernel-log/kernel-log.ts";
 import { kernelLogCheck } from "../kernel-log/kernel-log-checks.ts";
-import { createHostParts } from "../parts/host-parts.ts";
-import type { Probe } from "../probe.ts";
-import { runProbe } from "../run-probe.ts";
 import { unsupportedFault } from "./driver-support.ts";
 import { gpuPresenceCheck } from "./gpu-presence.ts";
 import { gpuCheck } from "./gpu-probe.ts";

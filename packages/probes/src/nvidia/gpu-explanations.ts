@@ -1,7 +1,6 @@
 import { join } from "node:path";
+import { type ProgramRun, readIfPossible } from "@ringrift/probe-kit/internal";
 import type { Fault } from "@ringrift/protocol";
-import { readIfPossible } from "../kernel-file.ts";
-import type { ProgramRun } from "../program-run.ts";
 import { unsupportedFault } from "./driver-support.ts";
 import type { GpuRoster } from "./gpu-roster.ts";
 import type { GpuHardware } from "./pci-devices.ts";

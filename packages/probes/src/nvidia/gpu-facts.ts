@@ -1,5 +1,5 @@
 // core: pure
-import type { GpuProcessList } from "../job-discovery.ts";
+import type { GpuProcessList } from "@ringrift/probe-kit";
 import type { Fabric } from "./fabric.ts";
 import type { GpuProcess } from "./gpu-processes.ts";
 import type { SafetyValues } from "./safety-values.ts";

@@ -1,8 +1,9 @@
 // core: pure
+
+import type { NamedGpu } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
 import type { GpuFacts, Temperatures } from "./gpu-facts.ts";
 import { isMobile } from "./gpu-model.ts";
-import type { NamedGpu } from "./gpu-name.ts";
 import type { Cell } from "./smi-value.ts";
 
 /** Degrees below its slowdown limit at which a GPU is too warm. */

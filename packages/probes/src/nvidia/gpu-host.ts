@@ -1,5 +1,5 @@
-import type { Host, HostOptions } from "../host.ts";
-import type { GpuJobs } from "../job-discovery.ts";
+import type { GpuJobs, HostOptions } from "@ringrift/probe-kit";
+import type { Host } from "@ringrift/probe-kit/internal";
 import { createGpuRoster, type GpuRoster } from "./gpu-roster.ts";
 import { createLatestGpuReport, type LatestGpuReport } from "./latest-gpu-report.ts";
 

@@ -1,8 +1,8 @@
 // core: pure
+
+import { type NamedGpu, withEvidence } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
-import { withEvidence } from "../check-faults.ts";
 import type { GpuFacts } from "./gpu-facts.ts";
-import type { NamedGpu } from "./gpu-name.ts";
 import type { Cell } from "./smi-value.ts";
 
 /** A GPU can retire 64 pages. Its maker takes it back from 60 on. */

@@ -1,7 +1,11 @@
 import { join } from "node:path";
-import { type Check, gpuReading, type Started } from "../check.ts";
-import { readIfPossible } from "../kernel-file.ts";
-import { parseProcessState } from "../process-state.ts";
+import {
+  type Check,
+  gpuReading,
+  parseProcessState,
+  readIfPossible,
+  type Started,
+} from "@ringrift/probe-kit/internal";
 import type { GpuFacts } from "./gpu-facts.ts";
 import { judgeGpuMemory, type ProcessView } from "./gpu-memory.ts";
 import type { LatestGpuReport } from "./latest-gpu-report.ts";

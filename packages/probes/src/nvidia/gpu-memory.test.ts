@@ -1,10 +1,9 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { runProbe } from "@ringrift/probe-kit";
+import { concluded, startCheck } from "@ringrift/probe-kit/test-kit";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { startCheck } from "../check.test.kit.ts";
-import { concluded } from "../judgement.test.kit.ts";
-import { runProbe } from "../run-probe.ts";
 import type { GpuFacts } from "./gpu-facts.ts";
 import { judgeGpuMemory, type ProcessView } from "./gpu-memory.ts";
 import { gpuMemoryCheck } from "./gpu-memory-probe.ts";

@@ -1,9 +1,9 @@
 // core: pure
+
+import { byteText, type Judgement, type Measure, nameGpu } from "@ringrift/probe-kit/internal";
 import { createFault } from "@ringrift/protocol";
-import { byteText, type Judgement, type Measure } from "../judgement.ts";
 import type { GpuFacts } from "./gpu-facts.ts";
 import { isGuest } from "./gpu-model.ts";
-import { nameGpu } from "./gpu-name.ts";
 
 /** What a GPU and its driver use for themselves stays below this. */
 export const ownMemoryBytes = 2 * 1024 ** 3;

@@ -1,5 +1,5 @@
 // core: pure
-import type { KnownPart, Part } from "../parts/known-parts.ts";
+import type { KnownPart, Part } from "@ringrift/probe-kit/internal";
 import type { GpuIdentity } from "./gpu-status.ts";
 import type { GpuHardware } from "./pci-devices.ts";
 import type { SmiReport } from "./smi-parse.ts";

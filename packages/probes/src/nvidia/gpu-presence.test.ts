@@ -1,10 +1,8 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { createHostParts, runProbe } from "@ringrift/probe-kit";
+import { hostFolder, startCheck } from "@ringrift/probe-kit/test-kit";
 import { expect, it } from "vitest";
-import { startCheck } from "../check.test.kit.ts";
-import { hostFolder } from "../parts/host-parts.test.kit.ts";
-import { createHostParts } from "../parts/host-parts.ts";
-import { runProbe } from "../run-probe.ts";
 import { gpuPresenceCheck } from "./gpu-presence.ts";
 import { createGpuRoster } from "./gpu-roster.ts";
 

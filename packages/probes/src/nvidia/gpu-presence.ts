@@ -1,9 +1,8 @@
 import { existsSync } from "node:fs";
 import { open, readlink } from "node:fs/promises";
 import { basename, join } from "node:path";
-import type { Check, Started } from "../check.ts";
-import { listKernelFolder, readIfPossible } from "../kernel-file.ts";
-import type { HostParts } from "../parts/host-parts.ts";
+import type { HostParts } from "@ringrift/probe-kit";
+import { type Check, listKernelFolder, readIfPossible, type Started } from "@ringrift/probe-kit/internal";
 import { busKey } from "./bus-id.ts";
 import { hasOtherDriver } from "./gpu-absence.ts";
 import { expectedGpusOf } from "./gpu-parts.ts";

@@ -2,12 +2,10 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { createHostParts, runProbe, watchedProbe } from "@ringrift/probe-kit";
+import { createProgramRunner } from "@ringrift/probe-kit/internal";
+import { startCheck } from "@ringrift/probe-kit/test-kit";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { startCheck } from "../check.test.kit.ts";
-import { createHostParts } from "../parts/host-parts.ts";
-import { createProgramRunner } from "../program-run.ts";
-import { runProbe } from "../run-probe.ts";
-import { watchedProbe } from "../watched-probe.ts";
 import { gpuCheck } from "./gpu-probe.ts";
 import { createGpuRoster } from "./gpu-roster.ts";
 import { createLatestGpuReport } from "./latest-gpu-report.ts";

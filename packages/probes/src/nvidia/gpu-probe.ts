@@ -1,8 +1,14 @@
+import type { GpuJobs } from "@ringrift/probe-kit";
+import {
+  type Check,
+  type Checked,
+  type Clock,
+  gpuReading,
+  type ProgramRun,
+  reading,
+  type Started,
+} from "@ringrift/probe-kit/internal";
 import { errorText } from "@ringrift/protocol";
-import { type Check, type Clock, gpuReading, reading, type Started } from "../check.ts";
-import type { Checked } from "../host/host-probe.ts";
-import type { GpuJobs } from "../job-discovery.ts";
-import type { ProgramRun } from "../program-run.ts";
 import { withoutUnusedFabric } from "./fabric-mode.ts";
 import { explainGpus } from "./gpu-explanations.ts";
 import { type GpuFacts, toProcessList } from "./gpu-facts.ts";

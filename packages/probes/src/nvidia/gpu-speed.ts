@@ -1,8 +1,9 @@
 // core: pure
+
+import type { NamedGpu } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
 import type { GpuFacts } from "./gpu-facts.ts";
 import { hasOwnLink, isFixed, isMobile, isSuperchip } from "./gpu-model.ts";
-import type { NamedGpu } from "./gpu-name.ts";
 import { quantity } from "./smi-value.ts";
 
 /** Utilisation from which a narrow link costs something. */

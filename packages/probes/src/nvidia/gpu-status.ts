@@ -1,12 +1,9 @@
 // core: pure
 
+import { clip, nameGpu, noValues, reasonOfFaults, stateOfFaults } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault, type GpuStatus } from "@ringrift/protocol";
-import { reasonOfFaults, stateOfFaults } from "../check-faults.ts";
-import { noValues } from "../confirmed-gpu.ts";
-import { clip } from "../judgement.ts";
 import type { GpuVerdict } from "./gpu.ts";
 import type { GpuFacts } from "./gpu-facts.ts";
-import { nameGpu } from "./gpu-name.ts";
 
 /** What names a GPU. It is remembered while the GPU does not answer. */
 export interface GpuIdentity extends Pick<GpuStatus, "index" | "uuid" | "busId" | "name"> {

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
+import { reasonOfFaults, stateOfFaults } from "@ringrift/probe-kit/internal";
 import { describe, expect, it } from "vitest";
-import { reasonOfFaults, stateOfFaults } from "../check-faults.ts";
 import { judgeGpu } from "./gpu.ts";
 import { parseSmi } from "./smi-parse.ts";
 

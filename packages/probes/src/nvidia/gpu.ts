@@ -1,13 +1,19 @@
 // core: pure
+
+import {
+  distinctFaults,
+  type NamedGpu,
+  nameGpu,
+  noResult,
+  withWholeText,
+} from "@ringrift/probe-kit/internal";
 import { createFault, type Fault, type FaultKind } from "@ringrift/protocol";
-import { distinctFaults, noResult, withWholeText } from "../check-faults.ts";
 import { alikeGpus, differences, type LackingParts, lackingParts } from "./alike-gpus.ts";
 import { fabricFault } from "./fabric.ts";
 import type { GpuFacts } from "./gpu-facts.ts";
 import { heatFaults } from "./gpu-heat.ts";
 import { memoryFaults, withRepairsJoined } from "./gpu-memory-faults.ts";
 import { isSuperchip, isWithoutValues } from "./gpu-model.ts";
-import { type NamedGpu, nameGpu } from "./gpu-name.ts";
 import { clockFaults, linkSpeedFaults, loweredPowerLimit, missingLanes, powerFaults } from "./gpu-speed.ts";
 import { noActiveLink } from "./nvlink.ts";
 import { deviceRights } from "./smi-failure.ts";

@@ -1,9 +1,8 @@
 import { readFileSync } from "node:fs";
+import type { ProgramRun } from "@ringrift/probe-kit/internal";
+import { conclusionOf, toFinding } from "@ringrift/probe-kit/test-kit";
 import { checkReportSchema } from "@ringrift/protocol";
 import { describe, expect, it } from "vitest";
-import { conclusionOf } from "../judgement.test.kit.ts";
-import { toFinding } from "../judgement.ts";
-import type { ProgramRun } from "../program-run.ts";
 import { busKey } from "./bus-id.ts";
 import { type GpuObservation, judgeHostGpus } from "./host-gpus.ts";
 import { isNvidiaGpu } from "./pci-devices.ts";

@@ -1,9 +1,13 @@
 // core: pure
 
+import {
+  type Judgement,
+  noResult,
+  type ProgramRun,
+  withEvidence,
+  withWholeText,
+} from "@ringrift/probe-kit/internal";
 import { createFault, type Fault, type GpuStatus, type OpenFault } from "@ringrift/protocol";
-import { noResult, withEvidence, withWholeText } from "../check-faults.ts";
-import type { Judgement } from "../judgement.ts";
-import type { ProgramRun } from "../program-run.ts";
 import { judgeGpu } from "./gpu.ts";
 import { hasFreeDriver, hasOtherDriver } from "./gpu-absence.ts";
 import type { GpuFacts } from "./gpu-facts.ts";

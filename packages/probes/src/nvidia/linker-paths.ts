@@ -1,6 +1,6 @@
 import { closeSync, openSync, readdirSync, readFileSync, readSync, statSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
-import { followLinks } from "../host-root.ts";
+import { followLinks } from "@ringrift/probe-kit/internal";
 
 const maxConfigFiles = 256;
 const maxFileBytes = 8 * 1024 * 1024;

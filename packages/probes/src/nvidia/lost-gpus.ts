@@ -1,6 +1,7 @@
 // core: pure
+
+import { stateOfFaults } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
-import { stateOfFaults } from "../check-faults.ts";
 import { hasOtherDriver } from "./gpu-absence.ts";
 import { type GpuIdentity, type LostGpu, lostGpu } from "./gpu-status.ts";
 import type { GpuHardware } from "./pci-devices.ts";

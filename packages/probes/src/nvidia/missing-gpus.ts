@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { listKernelFolder, readWaitingFile } from "../kernel-file.ts";
+import { listKernelFolder, readWaitingFile } from "@ringrift/probe-kit/internal";
 import { busKey } from "./bus-id.ts";
 import { type Absence, absenceOf, missingGpus, unlistedGpus } from "./gpu-absence.ts";
 import type { GpuHardware } from "./pci-devices.ts";

@@ -1,6 +1,6 @@
+import { createHostParts } from "@ringrift/probe-kit";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { createHostParts } from "../parts/host-parts.ts";
 import { createNvlinkWatch } from "./nvlink.ts";
 import { grownErrors, nvlinkErrorMeasures, parseNvlinkErrors } from "./nvlink-errors.ts";
 

@@ -1,5 +1,5 @@
 // core: pure
-import type { Measure } from "../judgement.ts";
+import type { Measure } from "@ringrift/probe-kit/internal";
 
 /**
  * Counters as `nvidia-smi nvlink -e` names them: three on GPUs up to Hopper, the others from NVLink

@@ -1,6 +1,6 @@
+import { createHostParts } from "@ringrift/probe-kit";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { createHostParts } from "../parts/host-parts.ts";
 import { createNvlinkWatch, parseNvlinks } from "./nvlink.ts";
 
 const uuid = "GPU-00000000-0000-0000-0000-000000000000";

@@ -1,7 +1,7 @@
 // core: pure
-import type { Measure } from "../judgement.ts";
-import type { HostParts } from "../parts/host-parts.ts";
-import type { Part, ShortPart } from "../parts/known-parts.ts";
+
+import type { HostParts } from "@ringrift/probe-kit";
+import type { Measure, Part, ShortPart } from "@ringrift/probe-kit/internal";
 import { isModule } from "./gpu-model.ts";
 import {
   grownErrors,

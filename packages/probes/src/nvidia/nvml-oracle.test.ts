@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
+import type { Measure } from "@ringrift/probe-kit/internal";
 import { describe, expect, it } from "vitest";
-import type { Measure } from "../judgement.ts";
 import { gpuMeasures } from "./gpu-measures.ts";
 import { parseSmi } from "./smi-parse.ts";
 

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
+import { confirmFaults, heldBefore } from "@ringrift/probe-kit/test-kit";
 import type { NodeJob } from "@ringrift/protocol";
 import { describe, expect, it } from "vitest";
-import { confirmFaults, heldBefore } from "../confirmed-faults.ts";
 import { judgeGpu } from "./gpu.ts";
 import type { GpuFacts } from "./gpu-facts.ts";
 import { createOddGpus, type GpuLook } from "./odd-gpus.ts";

@@ -1,9 +1,10 @@
 // core: pure
+
+import { nameGpu } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault, type NodeJob } from "@ringrift/protocol";
 import { alikeGpus } from "./alike-gpus.ts";
 import type { GpuFacts } from "./gpu-facts.ts";
 import { hasOwnLink } from "./gpu-model.ts";
-import { nameGpu } from "./gpu-name.ts";
 
 /** Utilisation from which GPUs of one job should do the same. */
 const loadedRatio = 0.9;

@@ -1,7 +1,6 @@
 import { readlink } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
-import { listKernelFolder, readIfPossible, readKernelFile } from "../kernel-file.ts";
-import { parseCount } from "../number-text.ts";
+import { listKernelFolder, parseCount, readIfPossible, readKernelFile } from "@ringrift/probe-kit/internal";
 
 /** An NVIDIA display or 3D device on the PCI bus. */
 export interface PciGpu {

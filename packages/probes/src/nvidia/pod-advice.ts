@@ -1,5 +1,5 @@
 // core: pure
-import type { ProgramRun } from "../program-run.ts";
+import type { ProgramRun } from "@ringrift/probe-kit/internal";
 import { saysWrongLibraries } from "./smi-failure.ts";
 
 /** `node`: the pod has the node's root mounted, as under the Helm chart. `workload`: it has only what Kubernetes gave it. */

@@ -1,5 +1,5 @@
+import { ProbeError } from "@ringrift/probe-kit";
 import { errorText } from "@ringrift/protocol";
-import { ProbeError } from "../probe-error.ts";
 import { readElements, type SmiElement } from "./smi-elements.ts";
 
 export interface SmiXml {

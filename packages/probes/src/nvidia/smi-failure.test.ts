@@ -1,5 +1,5 @@
+import type { ProgramRun } from "@ringrift/probe-kit/internal";
 import { expect, it } from "vitest";
-import type { ProgramRun } from "../program-run.ts";
 import { explainRun } from "./smi-failure.ts";
 
 const ended = (code: number, stdout: string): ProgramRun => ({ kind: "exited", code, stdout, stderr: "" });

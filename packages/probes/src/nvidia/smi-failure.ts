@@ -1,6 +1,5 @@
+import { clip, type ProgramRun } from "@ringrift/probe-kit/internal";
 import type { Fault } from "@ringrift/protocol";
-import { clip } from "../judgement.ts";
-import type { ProgramRun } from "../program-run.ts";
 import { busIdsIn } from "./bus-id.ts";
 import { startCauses } from "./start-causes.ts";
 

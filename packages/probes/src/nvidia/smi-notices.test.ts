@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
+import { conclusionOf } from "@ringrift/probe-kit/test-kit";
 import { describe, expect, it } from "vitest";
-import { conclusionOf } from "../judgement.test.kit.ts";
 import { judgeHostGpus } from "./host-gpus.ts";
 import { parseSmi } from "./smi-parse.ts";
 

@@ -1,10 +1,8 @@
 // core: pure
+
+import { clip, nameGpu, noResult, type ProgramRun } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
-import { noResult } from "../check-faults.ts";
-import { clip } from "../judgement.ts";
-import type { ProgramRun } from "../program-run.ts";
 import { busIdsIn } from "./bus-id.ts";
-import { nameGpu } from "./gpu-name.ts";
 import { lostBusIds, type SmiFailure } from "./smi-failure.ts";
 import type { SmiReport } from "./smi-parse.ts";
 

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
+import type { Measure } from "@ringrift/probe-kit/internal";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { Measure } from "../judgement.ts";
 import { gpuMeasures } from "./gpu-measures.ts";
 import { parseSmi } from "./smi-parse.ts";
 

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
+import { stateOfFaults } from "@ringrift/probe-kit/internal";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { stateOfFaults } from "../check-faults.ts";
 import { judgeGpu } from "./gpu.ts";
 import type { GpuFacts } from "./gpu-facts.ts";
 import { gpuMeasures } from "./gpu-measures.ts";

@@ -1,5 +1,9 @@
 import { dirname } from "node:path";
-import { createProgramRunner, type ProgramRun, type ProgramRunnerOptions } from "../program-run.ts";
+import {
+  createProgramRunner,
+  type ProgramRun,
+  type ProgramRunnerOptions,
+} from "@ringrift/probe-kit/internal";
 import { type DriverLocation, findDriver } from "./driver-location.ts";
 
 const name = "nvidia-smi";

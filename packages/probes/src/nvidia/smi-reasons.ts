@@ -1,6 +1,7 @@
 // core: pure
+
+import { noResult } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
-import { noResult } from "../check-faults.ts";
 import { busIdsIn } from "./bus-id.ts";
 import { deviceRights } from "./smi-failure.ts";
 import { startCauses, startFault } from "./start-causes.ts";

@@ -1,4 +1,4 @@
-import { parseDecimal } from "../number-text.ts";
+import { parseDecimal } from "@ringrift/probe-kit/internal";
 
 /**
  * A cell of nvidia-smi: a value, or why there is none. `text` is what nvidia-smi wrote; null for

@@ -1,9 +1,9 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import type { GpuProcessList } from "@ringrift/probe-kit";
 import { maxListedProcesses, type NodeJob, nodeJobSchema } from "@ringrift/protocol";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { GpuProcessList } from "../job-discovery.ts";
 import { createGpuJobs } from "./gpu-jobs.ts";
 
 const { signal } = new AbortController();

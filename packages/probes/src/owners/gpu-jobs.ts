@@ -1,5 +1,5 @@
+import type { GpuJobs } from "@ringrift/probe-kit";
 import { maxListedProcesses } from "@ringrift/protocol";
-import type { GpuJobs } from "../job-discovery.ts";
 import { type KnownProcess, listGpuProcesses, withOwners } from "./gpu-process-list.ts";
 import { groupByOwner } from "./group-by-owner.ts";
 import { createProcessOwners, type ProcessOwnersOptions, readRecord } from "./process-owners.ts";

@@ -1,5 +1,5 @@
 // core: pure
-import type { GpuProcessList } from "../job-discovery.ts";
+import type { GpuProcessList } from "@ringrift/probe-kit";
 import { commandName } from "./command-name.ts";
 import type { OwnedGpuProcess } from "./group-by-owner.ts";
 import { type OwnedProcess, unknownOwner } from "./process-owner.ts";

@@ -1,9 +1,13 @@
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
-import { followLinks } from "../host-root.ts";
-import type { JobOfPod } from "../job-discovery.ts";
-import { readKernelFile, readKernelRecord } from "../kernel-file.ts";
-import { type ProcessState, parseProcessState } from "../process-state.ts";
+import {
+  followLinks,
+  type JobOfPod,
+  type ProcessState,
+  parseProcessState,
+  readKernelFile,
+  readKernelRecord,
+} from "@ringrift/probe-kit/internal";
 import { seesHostFromContainer } from "./cgroup-owner.ts";
 import { commandName, isNotebook } from "./command-name.ts";
 import { isInNamedPod, joinPods } from "./joined-pods.ts";

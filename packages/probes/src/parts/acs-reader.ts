@@ -1,7 +1,11 @@
 import { readFile, realpath } from "node:fs/promises";
 import { join } from "node:path";
-import type { HostTrees } from "../host-root.ts";
-import { listKernelFolder, readIfPossible, readWaitingFile } from "../kernel-file.ts";
+import {
+  type HostTrees,
+  listKernelFolder,
+  readIfPossible,
+  readWaitingFile,
+} from "@ringrift/probe-kit/internal";
 import { isBypassed, redirects, switchPortsBetween } from "./acs.ts";
 import { type Card, isLent, type Slots } from "./cards.ts";
 

@@ -1,3 +1,5 @@
+import type { HostParts } from "@ringrift/probe-kit";
+import { joinPartFaults, type ShortPart } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
 import {
   cardFaults,
@@ -8,9 +10,6 @@ import {
   withCause,
 } from "./card-lacks.ts";
 import type { Slots } from "./cards.ts";
-import type { HostParts } from "./host-parts.ts";
-import type { ShortPart } from "./known-parts.ts";
-import { joinPartFaults } from "./part-faults.ts";
 
 interface CheckedCards {
   readonly faults: readonly Fault[];

@@ -1,8 +1,8 @@
 // core: pure
+
+import { type KnownPart, type Part, withEvidence } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
-import { withEvidence } from "../check-faults.ts";
 import { type Card, type CardKind, isLent, type Slots, slotOf } from "./cards.ts";
-import type { KnownPart, Part } from "./known-parts.ts";
 
 /** What a card lacks, and what to do. */
 interface Lack {

@@ -1,8 +1,13 @@
 import { join } from "node:path";
-import { listKernelFolder, orProblem, readIfPossible, readKernelFile } from "../kernel-file.ts";
-import { parseCount } from "../number-text.ts";
-import { ProbeError } from "../probe-error.ts";
-import type { Part } from "./known-parts.ts";
+import { ProbeError } from "@ringrift/probe-kit";
+import {
+  listKernelFolder,
+  orProblem,
+  type Part,
+  parseCount,
+  readIfPossible,
+  readKernelFile,
+} from "@ringrift/probe-kit/internal";
 
 const sectorBytes = 512;
 const maxDrives = 128;

@@ -1,15 +1,15 @@
 import { existsSync, readdirSync, readlinkSync, realpathSync } from "node:fs";
 import { basename, join } from "node:path";
+import { ProbeError } from "@ringrift/probe-kit";
 import {
   listKernelFolder,
   orProblem,
+  type Part,
+  parseCount,
   readIfPossible,
   readKernelFile,
   readWaitingFile,
-} from "../kernel-file.ts";
-import { parseCount } from "../number-text.ts";
-import { ProbeError } from "../probe-error.ts";
-import type { Part } from "./known-parts.ts";
+} from "@ringrift/probe-kit/internal";
 
 const ethernetType = "1";
 const maxPorts = 64;

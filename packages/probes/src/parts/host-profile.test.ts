@@ -1,9 +1,9 @@
+import { createHostParts, type HostParts } from "@ringrift/probe-kit";
+import type { Part, PartsMemory } from "@ringrift/probe-kit/internal";
 import { hostProfileSchema } from "@ringrift/protocol";
 import { describe, expect, it } from "vitest";
 import type { SmiReport } from "../nvidia/smi-parse.ts";
-import { createHostParts, type HostParts, type PartsMemory } from "./host-parts.ts";
 import { type HostIdentity, hostProfile, profileParts } from "./host-profile.ts";
-import type { Part } from "./known-parts.ts";
 
 const identity: HostIdentity = {
   hardware: "Dell Inc. PowerEdge XE9680",

@@ -1,9 +1,9 @@
 // core: pure
+
+import type { HostParts } from "@ringrift/probe-kit";
+import { counted, type Part } from "@ringrift/probe-kit/internal";
 import { byVersion, type HostProfile } from "@ringrift/protocol";
-import { counted } from "../judgement.ts";
 import type { SmiReport } from "../nvidia/smi-parse.ts";
-import type { HostParts } from "./host-parts.ts";
-import type { Part } from "./known-parts.ts";
 
 /** What the firmware and the kernel say of a host. An empty text is unknown. */
 export interface HostIdentity {

@@ -1,8 +1,8 @@
 // core: pure
+
+import { fieldsOf, type Part } from "@ringrift/probe-kit/internal";
 import { blockFileSystems, unescapePath } from "../host/mounts.ts";
-import { fieldsOf } from "../number-text.ts";
 import { isNetworkFileSystem } from "../storage/network-file-systems.ts";
-import type { Part } from "./known-parts.ts";
 
 /** Where containers, packages, sessions and people mount what does not last. */
 const passingPlace =

@@ -1,10 +1,9 @@
 import { join } from "node:path";
+import type { HostParts } from "@ringrift/probe-kit";
+import { byteText, requireKernelFile } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
 import { createDeviceMemoryReader } from "../host/device-memory.ts";
 import { type MemoryRoots, parseMemoryInfo } from "../host/usable-memory.ts";
-import { byteText } from "../judgement.ts";
-import { requireKernelFile } from "../kernel-file.ts";
-import type { HostParts } from "./host-parts.ts";
 
 /** No memory module is smaller. Less is what the kernel keeps for itself, which changes with its version. */
 const leastMemoryLost = 2 * 1024 ** 3;

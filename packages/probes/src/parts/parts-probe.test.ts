@@ -1,9 +1,6 @@
+import { createHostParts, runProbe, watchedProbe } from "@ringrift/probe-kit";
+import { hostFolder, startCheck } from "@ringrift/probe-kit/test-kit";
 import { describe, expect, it } from "vitest";
-import { startCheck } from "../check.test.kit.ts";
-import { runProbe } from "../run-probe.ts";
-import { watchedProbe } from "../watched-probe.ts";
-import { hostFolder } from "./host-parts.test.kit.ts";
-import { createHostParts } from "./host-parts.ts";
 import { partsCheck } from "./parts-probe.ts";
 
 const nowSeconds = () => 1000;

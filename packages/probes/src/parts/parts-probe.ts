@@ -1,21 +1,26 @@
 import { existsSync, readFileSync, readlinkSync } from "node:fs";
 import { basename, join } from "node:path";
+import type { HostParts } from "@ringrift/probe-kit";
+import {
+  byteText,
+  type Check,
+  counted,
+  joinPartFaults,
+  noResult,
+  type Part,
+  type ShortPart,
+  type Started,
+} from "@ringrift/probe-kit/internal";
 import { createFault, type Fault, shellWord } from "@ringrift/protocol";
-import type { Check, Started } from "../check.ts";
-import { noResult } from "../check-faults.ts";
 import { type MountPlaces, readMountTable } from "../host/mount-table.ts";
-import { byteText, counted } from "../judgement.ts";
 import { acsFaults } from "./acs.ts";
 import { readRedirectingPorts } from "./acs-reader.ts";
 import { checkCards } from "./card-check.ts";
 import { cardAt, isLent, type Slots } from "./cards.ts";
 import { createDriveReader } from "./drives.ts";
 import { createEthernetReader, isBondMember } from "./ethernet.ts";
-import type { HostParts } from "./host-parts.ts";
-import type { Part, ShortPart } from "./known-parts.ts";
 import { type LastingMounts, lastingMounts } from "./lasting-mounts.ts";
 import { createMemoryCheck } from "./memory-size.ts";
-import { joinPartFaults } from "./part-faults.ts";
 import { createSlotReader, type ReadSlots } from "./pci-cards.ts";
 import { readPciLinks } from "./pci-links.ts";
 import { checkProcessors } from "./processors.ts";

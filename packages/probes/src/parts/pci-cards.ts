@@ -1,7 +1,6 @@
 import { existsSync, readlinkSync } from "node:fs";
 import { basename, join } from "node:path";
-import type { HostTrees } from "../host-root.ts";
-import { listKernelFolder, readIfPossible } from "../kernel-file.ts";
+import { type HostTrees, listKernelFolder, readIfPossible } from "@ringrift/probe-kit/internal";
 import { type Card, type CardKind, kindOfCard, type Slots } from "./cards.ts";
 
 /** Reads what is in the slots of the host. */

@@ -1,7 +1,7 @@
 import { realpathSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import { readIfPossible } from "@ringrift/probe-kit/internal";
 import { bridgesOf } from "../host/fabric-manager.ts";
-import { readIfPossible } from "../kernel-file.ts";
 import { judgeRdmaCards } from "./card-lacks.ts";
 import { type Card, isLent, type Slots } from "./cards.ts";
 import type { PciLink, Throughput } from "./slow-links.ts";

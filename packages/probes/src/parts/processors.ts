@@ -1,7 +1,7 @@
 import { join } from "node:path";
+import type { HostParts } from "@ringrift/probe-kit";
+import { readIfPossible } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
-import { readIfPossible } from "../kernel-file.ts";
-import type { HostParts } from "./host-parts.ts";
 
 /** How many CPUs a list such as `0-3,8` names; null when the text is none. */
 function countCpus(text: string): number | null {

@@ -1,12 +1,10 @@
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
+import { createHostParts, runProbe } from "@ringrift/probe-kit";
+import { hostFolder, startCheck } from "@ringrift/probe-kit/test-kit";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { startCheck } from "../check.test.kit.ts";
 import { infinibandCheck } from "../host/infiniband-probe.ts";
 import { createProbes } from "../registry.ts";
-import { runProbe } from "../run-probe.ts";
-import { hostFolder } from "./host-parts.test.kit.ts";
-import { createHostParts } from "./host-parts.ts";
 
 const replayer = fileURLToPath(new URL("../../fixtures/nvidia-smi-replayer.mjs", import.meta.url));
 const capture = fileURLToPath(new URL("../../fixtures/xml/h100-sxm5-v13.xml", import.meta.url));

@@ -1,5 +1,5 @@
 // core: pure
-import type { Part } from "./known-parts.ts";
+import type { Part } from "@ringrift/probe-kit/internal";
 
 /** The driver calls the one RDMA device of two bonded ports `mlx5_bond_0`. */
 function linksOf({ id }: Part): number {

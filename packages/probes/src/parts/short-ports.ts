@@ -1,6 +1,6 @@
+import type { HostParts } from "@ringrift/probe-kit";
+import type { Part, ShortPart } from "@ringrift/probe-kit/internal";
 import { type EthernetPorts, isBondMember, isLentPort, unknownRate } from "./ethernet.ts";
-import type { HostParts } from "./host-parts.ts";
-import type { Part, ShortPart } from "./known-parts.ts";
 
 /** Ethernet ports that do less than before, and members of a bond that were never seen up: somebody meant these to work. */
 export function findShortPorts(

@@ -1,8 +1,8 @@
 // core: pure
+
+import type { HostParts } from "@ringrift/probe-kit";
+import { joinPartFaults, type Part } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
-import type { HostParts } from "./host-parts.ts";
-import type { Part } from "./known-parts.ts";
-import { joinPartFaults } from "./part-faults.ts";
 
 export interface Throughput {
   /** Of one lane, in GT/s. */

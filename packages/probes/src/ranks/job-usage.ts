@@ -1,7 +1,7 @@
 import { statSync } from "node:fs";
+import { parseProcessState } from "@ringrift/probe-kit/internal";
 import type { JobOwner } from "@ringrift/protocol";
 import { createProcessOwners, type ProcessOwnersOptions, readRecord } from "../owners/process-owners.ts";
-import { parseProcessState } from "../process-state.ts";
 import type { Usage, Used } from "./rank-work.ts";
 import { listProcesses } from "./status-files.ts";
 

@@ -1,5 +1,5 @@
 import { readdirSync, readlinkSync } from "node:fs";
-import { readKernelFile } from "../kernel-file.ts";
+import { readKernelFile } from "@ringrift/probe-kit/internal";
 
 const mostFiles = 1024;
 

@@ -1,7 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { hostTrees, type JobOfPod } from "@ringrift/probe-kit/internal";
 import type { NodeJob } from "@ringrift/protocol";
-import { hostTrees } from "../host-root.ts";
-import type { JobOfPod } from "../job-discovery.ts";
 import type { OwnedProcess } from "../owners/process-owner.ts";
 import { createProcessOwners, readRecord } from "../owners/process-owners.ts";
 import { createUsageReader } from "./job-usage.ts";

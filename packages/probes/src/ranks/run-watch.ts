@@ -1,5 +1,6 @@
 import { chmodSync, mkdirSync, readdirSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { createProgramRunner, followLinks, hostTrees, type JobOfPod } from "@ringrift/probe-kit/internal";
 import {
   type CheckReport,
   type GpuStatus,
@@ -9,10 +10,7 @@ import {
   type RememberedRank,
   slurmPath,
 } from "@ringrift/protocol";
-import { followLinks, hostTrees } from "../host-root.ts";
-import type { JobOfPod } from "../job-discovery.ts";
 import { readRecord } from "../owners/process-owners.ts";
-import { createProgramRunner } from "../program-run.ts";
 import { endedParts } from "./ended-parts.ts";
 import type { GpuSample } from "./gpu-load.ts";
 import { isSameProcess, type KnownRank, recalledRank, rememberedRank } from "./known-rank.ts";

@@ -1,7 +1,7 @@
 import { closeSync, constants, fstatSync, opendirSync, openSync, readSync, unlinkSync } from "node:fs";
 import { join } from "node:path";
+import { parseProcessState } from "@ringrift/probe-kit/internal";
 import { readRecord } from "../owners/process-owners.ts";
-import { parseProcessState } from "../process-state.ts";
 import { hasOwnNumber, writerOf } from "./file-process.ts";
 import { parseStatusFile, type RankStatus, statusFileBytes } from "./status-file.ts";
 

@@ -3,5 +3,5 @@ export {
   type Schedule,
   type ScheduledCheck,
   type ScheduleOptions,
-} from "./schedule.ts";
-export type { Timers } from "./timers.ts";
+  type Timers,
+} from "@ringrift/probe-kit";

@@ -1,8 +1,13 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import type { Check, Started } from "../check.ts";
-import type { Host } from "../host.ts";
-import { listKernelFolder, readIfPossible, readWaitingFile } from "../kernel-file.ts";
+import {
+  type Check,
+  type Host,
+  listKernelFolder,
+  readIfPossible,
+  readWaitingFile,
+  type Started,
+} from "@ringrift/probe-kit/internal";
 import { judgeArrays, parseArrays, type RaidArray, type ZfsPool } from "./arrays.ts";
 
 export const arraysCheck: Check<Pick<Host, "procRoot" | "parts">> = {

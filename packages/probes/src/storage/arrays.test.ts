@@ -1,11 +1,9 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { createHostParts, runProbe } from "@ringrift/probe-kit";
+import { concluded, startCheck } from "@ringrift/probe-kit/test-kit";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { startCheck } from "../check.test.kit.ts";
-import { concluded } from "../judgement.test.kit.ts";
-import { createHostParts } from "../parts/host-parts.ts";
-import { runProbe } from "../run-probe.ts";
 import { judgeArrays, parseArrays } from "./arrays.ts";
 import { arraysCheck } from "./arrays-probe.ts";
 

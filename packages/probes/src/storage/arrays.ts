@@ -1,7 +1,7 @@
 // core: pure
+
+import { fieldsOf, type Judgement } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault, shellWord } from "@ringrift/protocol";
-import type { Judgement } from "../judgement.ts";
-import { fieldsOf } from "../number-text.ts";
 
 /** A RAID array of Linux as /proc/mdstat shows it. */
 export interface RaidArray {

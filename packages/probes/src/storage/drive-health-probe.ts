@@ -1,5 +1,4 @@
-import type { Check, Started } from "../check.ts";
-import type { Judgement } from "../judgement.ts";
+import type { Check, Judgement, Started } from "@ringrift/probe-kit/internal";
 import { createDriveQuery, listDrives } from "./drive-query.ts";
 import {
   type DriveSnapshot,

@@ -1,10 +1,10 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { runProbe } from "@ringrift/probe-kit";
+import { startCheck } from "@ringrift/probe-kit/test-kit";
 import fc from "fast-check";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { startCheck } from "../check.test.kit.ts";
-import { runProbe } from "../run-probe.ts";
 import { driveFault, parseDriveHealth } from "./drive-health.ts";
 import { driveHealthCheck } from "./drive-health-probe.ts";
 import { saveDriveSnapshot, snapshotPath } from "./drive-snapshot.ts";

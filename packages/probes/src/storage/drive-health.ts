@@ -1,6 +1,7 @@
 // core: pure
+
+import { counted, percent } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
-import { counted, percent } from "../judgement.ts";
 
 /** What a drive says of itself; null for what it does not tell. */
 export interface DriveHealth {

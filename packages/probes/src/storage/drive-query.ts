@@ -1,7 +1,6 @@
 import { readlinkSync } from "node:fs";
 import { join } from "node:path";
-import { listKernelFolder, readIfPossible } from "../kernel-file.ts";
-import { createProgramRunner } from "../program-run.ts";
+import { createProgramRunner, listKernelFolder, readIfPossible } from "@ringrift/probe-kit/internal";
 
 export interface DriveQueryOptions {
   readonly hostRoot: string;

@@ -1,5 +1,5 @@
 // core: pure
-import type { Judgement } from "../judgement.ts";
+import type { Judgement } from "@ringrift/probe-kit/internal";
 import { type DriveHealth, driveFault, parseDriveHealth } from "./drive-health.ts";
 
 const daySeconds = 86_400;

@@ -1,6 +1,7 @@
 // core: pure
+
+import { fieldsOf } from "@ringrift/probe-kit/internal";
 import type { Space } from "../host/checked-mount.ts";
-import { fieldsOf } from "../number-text.ts";
 
 /** What the file system of other hosts answered. */
 export type NetworkAnswer =

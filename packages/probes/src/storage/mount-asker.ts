@@ -1,8 +1,6 @@
 import { join } from "node:path";
-import { earlierRunsLeft } from "../earlier-runs.ts";
+import { createProgramRunner, earlierRunsLeft, readWaitingFile } from "@ringrift/probe-kit/internal";
 import { within } from "../host/disks.ts";
-import { readWaitingFile } from "../kernel-file.ts";
-import { createProgramRunner } from "../program-run.ts";
 import { answerOfError, type NetworkAnswer, parseSpace, spaceFormat } from "./mount-answer.ts";
 import type { NetworkMount } from "./network-file-systems.ts";
 

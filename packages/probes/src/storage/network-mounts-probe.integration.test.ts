@@ -4,10 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
+import { runProbe } from "@ringrift/probe-kit";
+import { listPids, processEntry, startCheck } from "@ringrift/probe-kit/test-kit";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { startCheck } from "../check.test.kit.ts";
-import { listPids, processEntry } from "../marked-process.ts";
-import { runProbe } from "../run-probe.ts";
 import { networkMountsCheck } from "./network-mounts-probe.ts";
 
 const folder = (): string => {

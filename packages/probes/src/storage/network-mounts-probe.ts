@@ -1,9 +1,13 @@
 import { join } from "node:path";
-import type { Check, Started } from "../check.ts";
+import {
+  type Check,
+  readFirstProcess,
+  readIfPossible,
+  requireKernelFile,
+  type Started,
+} from "@ringrift/probe-kit/internal";
 import { ofMount, spaceReadings, within } from "../host/disks.ts";
 import { type MountPlaces, mountsBelow } from "../host/mount-table.ts";
-import { readFirstProcess } from "../host-root.ts";
-import { readIfPossible, requireKernelFile } from "../kernel-file.ts";
 import { isPassingPlace } from "../parts/lasting-mounts.ts";
 import { createMountAsker } from "./mount-asker.ts";
 import { type NetworkMount, networkMounts } from "./network-file-systems.ts";

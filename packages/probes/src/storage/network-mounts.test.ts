@@ -1,6 +1,6 @@
+import { concluded } from "@ringrift/probe-kit/test-kit";
 import { joinIncidents, listConcerns, type OpenFault } from "@ringrift/protocol";
 import { describe, expect, it } from "vitest";
-import { concluded } from "../judgement.test.kit.ts";
 import { answerOfError, type NetworkAnswer, parseSpace } from "./mount-answer.ts";
 import type { NetworkMount } from "./network-file-systems.ts";
 import { isProven, judgeNetworkMounts } from "./network-mounts.ts";

@@ -1,9 +1,9 @@
 // core: pure
+
+import { type Judgement, type Measure, noResult, withEvidence } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault, shellWord } from "@ringrift/protocol";
-import { noResult, withEvidence } from "../check-faults.ts";
 import { inodeFaults, shortPath, spaceFaults } from "../host/disk-space.ts";
 import { isTenants } from "../host/mounts.ts";
-import type { Judgement, Measure } from "../judgement.ts";
 import type { NetworkAnswer } from "./mount-answer.ts";
 import type { NetworkMount } from "./network-file-systems.ts";
 

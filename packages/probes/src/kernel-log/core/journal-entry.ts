@@ -1,4 +1,4 @@
-import { parseCount } from "../../number-text.ts";
+import { parseCount } from "@ringrift/probe-kit/internal";
 import type { KernelLine } from "./kernel-line.ts";
 
 /** Reads one line of `journalctl -o json`; null when it is no entry of the kernel with a message and a cursor. */

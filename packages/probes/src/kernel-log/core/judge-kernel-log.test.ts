@@ -1,5 +1,5 @@
+import { concluded } from "@ringrift/probe-kit/test-kit";
 import { describe, expect, it } from "vitest";
-import { concluded } from "../../judgement.test.kit.ts";
 import { createGpuRoster } from "../../nvidia/gpu-roster.ts";
 import { judgeKernelLog, judgeXids, type KernelLogEvidence } from "./judge-kernel-log.ts";
 import { createKernelFaults } from "./kernel-faults.ts";

@@ -1,4 +1,4 @@
-import { clip, type Judgement, type Measure } from "../../judgement.ts";
+import { clip, type Judgement, type Measure } from "@ringrift/probe-kit/internal";
 import type { GpuRoster } from "../../nvidia/gpu-roster.ts";
 import type { SourceProblem } from "../source.ts";
 import type { KernelFaults } from "./kernel-faults.ts";

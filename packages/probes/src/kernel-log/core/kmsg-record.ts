@@ -1,4 +1,4 @@
-import { parseCount } from "../../number-text.ts";
+import { parseCount } from "@ringrift/probe-kit/internal";
 
 /** A record as `/dev/kmsg` gives it, one a read. */
 export interface KmsgRecord {

@@ -1,5 +1,5 @@
+import { clip } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault, type FaultKind, faultCatalog } from "@ringrift/protocol";
-import { clip } from "../../judgement.ts";
 import type { GpuRoster } from "../../nvidia/gpu-roster.ts";
 import { unnamed } from "./fault-rule.ts";
 import { ruleOf } from "./host-fault.ts";

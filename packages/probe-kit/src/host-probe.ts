@@ -1,5 +1,5 @@
-import { type Judgement, toFinding } from "../judgement.ts";
-import type { Probe, ProbeOutcome } from "../probe.ts";
+import { type Judgement, toFinding } from "./judgement.ts";
+import type { Probe, ProbeOutcome } from "./probe.ts";
 
 /** A probe of this host: its description, and one function that reads and judges. */
 export interface HostProbe extends Omit<Probe, "run" | "poll" | "close" | "rules"> {

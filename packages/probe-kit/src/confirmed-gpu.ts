@@ -1,8 +1,8 @@
 // core: pure
 import type { Fault, GpuStatus } from "@ringrift/protocol";
 import { reasonOfFaults, stateOfFaults } from "./check-faults.ts";
+import { nameGpu } from "./gpu-name.ts";
 import { clip } from "./judgement.ts";
-import { nameGpu } from "./nvidia/gpu-name.ts";
 
 export const noValues = {
   utilizationRatio: null,

@@ -1,6 +1,6 @@
 import { type CatalogedReading, type FaultKind, faultCatalog, statusOfFaults } from "@ringrift/protocol";
 import type { Coverage } from "./coverage.ts";
-import { type Checked, hostProbe, outcomeOf } from "./host/host-probe.ts";
+import { type Checked, hostProbe, outcomeOf } from "./host-probe.ts";
 import type { CheckRule, Probe } from "./probe.ts";
 
 type Described = Omit<Probe, "rules" | "confirmRuns" | "isOutdated" | "ready" | "run" | "poll" | "close">;

@@ -1,0 +1,15 @@
+export type { HostOptions } from "./host.ts";
+export { type HostProbe, hostProbe } from "./host-probe.ts";
+export type { GpuJobs, GpuProcessList } from "./job-discovery.ts";
+export { createHostParts, type HostParts } from "./parts/host-parts.ts";
+export type { CheckRule, Probe, ProbeOutcome } from "./probe.ts";
+export { ProbeError, type ProbeErrorCode } from "./probe-error.ts";
+export { runProbe } from "./run-probe.ts";
+export {
+  createSchedule,
+  type Schedule,
+  type ScheduledCheck,
+  type ScheduleOptions,
+} from "./schedule/schedule.ts";
+export type { Timers } from "./schedule/timers.ts";
+export { type WatchedProbe, watchedProbe } from "./watched-probe.ts";

@@ -1,0 +1,38 @@
+// For RingRift packages only. These names can change in any version.
+
+export { type Check, type Clock, gpuReading, probeOf, reading, type Started } from "./check.ts";
+export {
+  distinctFaults,
+  noResult,
+  reasonOfFaults,
+  stateOfFaults,
+  withEvidence,
+  withWholeText,
+} from "./check-faults.ts";
+export { noValues } from "./confirmed-gpu.ts";
+export type { SourceAccess } from "./coverage.ts";
+export { earlierRunsLeft } from "./earlier-runs.ts";
+export { type NamedGpu, nameGpu } from "./gpu-name.ts";
+export { createHost, type Host, startChecks } from "./host.ts";
+export type { Checked } from "./host-probe.ts";
+export { followLinks, gpuProcessRoot, type HostTrees, hostTrees, readFirstProcess } from "./host-root.ts";
+export { type Held, hold, nothingHeld } from "./hysteresis.ts";
+export type { JobOfPod } from "./job-discovery.ts";
+export { byteText, clip, counted, type Judgement, type Measure, percent } from "./judgement.ts";
+export {
+  listKernelFolder,
+  orProblem,
+  readIfPossible,
+  readKernelFile,
+  readKernelRecord,
+  readWaitingFile,
+  readWaitingRecord,
+  requireKernelFile,
+} from "./kernel-file.ts";
+export { fieldsOf, parseCount, parseDecimal } from "./number-text.ts";
+export { type PartsMemory, partsMemorySchema } from "./parts/host-parts.ts";
+export type { KnownPart, Part, ShortPart } from "./parts/known-parts.ts";
+export { joinPartFaults } from "./parts/part-faults.ts";
+export { badInput } from "./probe-error.ts";
+export { type ProcessState, parseProcessState } from "./process-state.ts";
+export { createProgramRunner, type ProgramRun, type ProgramRunnerOptions } from "./program-run.ts";
