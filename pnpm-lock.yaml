@@ -623,6 +623,9 @@ importers:
       '@ringrift/probe-kit':
         specifier: workspace:*
         version: link:../probe-kit
+      '@ringrift/probes-host':
+        specifier: workspace:*
+        version: link:../probes-host
       '@ringrift/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -633,6 +636,18 @@ importers:
       '@rgrove/parse-xml':
         specifier: 'catalog:'
         version: 4.2.3
+
+  packages/probes-host:
+    dependencies:
+      '@ringrift/probe-kit':
+        specifier: workspace:*
+        version: link:../probe-kit
+      '@ringrift/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
 
   packages/program:
     dependencies:

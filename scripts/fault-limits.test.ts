@@ -13,32 +13,6 @@ import { leaderStaleSeconds } from "../packages/overview/src/memory/last-decisio
 import { gpusAloneSeconds } from "../packages/pipeline/src/runs/motion-by-gpus.ts";
 import { stopsOfPatience, workingSeconds } from "../packages/pipeline/src/runs/run-work.ts";
 import { minAlike } from "../packages/probe-kit/src/parts/known-parts.ts";
-import { keptSeconds } from "../packages/probes/src/host/clock-probe.ts";
-import { answerMs } from "../packages/probes/src/host/container-runtime.ts";
-import { slow } from "../packages/probes/src/host/disk-io.ts";
-import {
-  hungSeconds,
-  low,
-  lowInodeRatio,
-  nearlyFull,
-  soonSeconds,
-} from "../packages/probes/src/host/disk-space.ts";
-import { flapping } from "../packages/probes/src/host/flapping-ports.ts";
-import { manyErrors } from "../packages/probes/src/host/infiniband-counters.ts";
-import { nearlyNone, scarce } from "../packages/probes/src/host/kernel-limits.ts";
-import { crashDays } from "../packages/probes/src/host/kernel-state.ts";
-import { nearRatio } from "../packages/probes/src/host/limits-probe.ts";
-import { overwhelmedPerCore } from "../packages/probes/src/host/load.ts";
-import { exhaustedAvailableRatio, lowAvailableRatio } from "../packages/probes/src/host/memory.ts";
-import { bad, leastReceived } from "../packages/probes/src/host/network.ts";
-import { fullIoLimit, fullMemoryLimit } from "../packages/probes/src/host/pressure.ts";
-import { manyZombies } from "../packages/probes/src/host/processes.ts";
-import {
-  nearlyFullRatio,
-  thrashingPagesPerSecond,
-  tightMemoryRatio,
-  zramFactor,
-} from "../packages/probes/src/host/swap.ts";
 import { machineCheckRules } from "../packages/probes/src/kernel-log/core/host-rules/machine-checks.ts";
 import { networkCardRules } from "../packages/probes/src/kernel-log/core/host-rules/network-cards.ts";
 import { pcieRules } from "../packages/probes/src/kernel-log/core/host-rules/pcie.ts";
@@ -47,10 +21,36 @@ import { warmMarginCelsius } from "../packages/probes/src/nvidia/gpu-heat.ts";
 import { ownMemoryBytes } from "../packages/probes/src/nvidia/gpu-memory.ts";
 import { leastOnBoard } from "../packages/probes/src/nvidia/nvlink.ts";
 import { driverHungSeconds } from "../packages/probes/src/nvidia/smi-silence.ts";
-import { leastFabricCards } from "../packages/probes/src/parts/card-lacks.ts";
-import { linksEverySeconds } from "../packages/probes/src/parts/parts-probe.ts";
-import { bootSeconds } from "../packages/probes/src/parts/pci-cards.ts";
-import { silentSeconds } from "../packages/probes/src/storage/network-mounts.ts";
+import { keptSeconds } from "../packages/probes-host/src/host/clock-probe.ts";
+import { answerMs } from "../packages/probes-host/src/host/container-runtime.ts";
+import { slow } from "../packages/probes-host/src/host/disk-io.ts";
+import {
+  hungSeconds,
+  low,
+  lowInodeRatio,
+  nearlyFull,
+  soonSeconds,
+} from "../packages/probes-host/src/host/disk-space.ts";
+import { flapping } from "../packages/probes-host/src/host/flapping-ports.ts";
+import { manyErrors } from "../packages/probes-host/src/host/infiniband-counters.ts";
+import { nearlyNone, scarce } from "../packages/probes-host/src/host/kernel-limits.ts";
+import { crashDays } from "../packages/probes-host/src/host/kernel-state.ts";
+import { nearRatio } from "../packages/probes-host/src/host/limits-probe.ts";
+import { overwhelmedPerCore } from "../packages/probes-host/src/host/load.ts";
+import { exhaustedAvailableRatio, lowAvailableRatio } from "../packages/probes-host/src/host/memory.ts";
+import { bad, leastReceived } from "../packages/probes-host/src/host/network.ts";
+import { fullIoLimit, fullMemoryLimit } from "../packages/probes-host/src/host/pressure.ts";
+import { manyZombies } from "../packages/probes-host/src/host/processes.ts";
+import {
+  nearlyFullRatio,
+  thrashingPagesPerSecond,
+  tightMemoryRatio,
+  zramFactor,
+} from "../packages/probes-host/src/host/swap.ts";
+import { leastFabricCards } from "../packages/probes-host/src/parts/card-lacks.ts";
+import { linksEverySeconds } from "../packages/probes-host/src/parts/parts-probe.ts";
+import { bootSeconds } from "../packages/probes-host/src/parts/pci-cards.ts";
+import { silentSeconds } from "../packages/probes-host/src/storage/network-mounts.ts";
 import { leastSeconds } from "../packages/protocol/src/health/rank-patience.ts";
 
 const [minute, hour, day] = [60, 3600, 86_400];

@@ -7,7 +7,7 @@ import { expect, it, onTestFinished } from "vitest";
 import { mainOf, startCommand } from "../harness/cluster/program.ts";
 
 const server = fileURLToPath(
-  new URL("../../packages/probes/src/storage/fuse-server.test.program.ts", import.meta.url),
+  new URL("../../packages/probes-host/src/storage/fuse-server.test.program.ts", import.meta.url),
 );
 
 /**

@@ -1,5 +1,6 @@
 import { createHost, type JobOfPod } from "@ringrift/probe-kit/internal";
-import { createSystemHost, type HostProbeOptions, type SystemHost } from "./host/system-host.ts";
+import type { HostProbeOptions } from "@ringrift/probes-host";
+import { createSystemHost, type SystemHost } from "@ringrift/probes-host/internal";
 import { createLogHost, type KernelLogProbeOptions, type LogHost } from "./kernel-log/log-host.ts";
 import { createGpuHost, type GpuHost } from "./nvidia/gpu-host.ts";
 import { createGpuJobs } from "./owners/gpu-jobs.ts";

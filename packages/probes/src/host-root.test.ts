@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { runProbe } from "@ringrift/probe-kit";
 import { followLinks, hostTrees } from "@ringrift/probe-kit/internal";
+import { mountsBelow } from "@ringrift/probes-host/test-kit";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { mountsBelow } from "./host/mount-table.ts";
 import { createProbes } from "./registry.ts";
 
 const nowSeconds = () => Date.now() / 1000;

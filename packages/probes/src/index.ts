@@ -19,6 +19,7 @@ export {
   type ProgramRun,
   partsMemorySchema,
 } from "@ringrift/probe-kit/internal";
+export { saveDriveSnapshot } from "@ringrift/probes-host/internal";
 export type { ProbeOptions } from "./agent-host.ts";
 export {
   type CustomCheckPlaces,
@@ -40,4 +41,3 @@ export {
   type ScheduleOptions,
   type Timers,
 } from "./schedule/index.ts";
-export { saveDriveSnapshot } from "./storage/drive-snapshot.ts";

@@ -1,6 +1,6 @@
 import { concluded } from "@ringrift/probe-kit/test-kit";
+import { judgeKernel } from "@ringrift/probes-host/test-kit";
 import { describe, expect, it } from "vitest";
-import { judgeKernel } from "./kernel-state.ts";
 import { judgeMachine, parseDistribution } from "./machine.ts";
 
 const concludeKernel = concluded(judgeKernel);

@@ -5,10 +5,15 @@ import { fileURLToPath } from "node:url";
 import { runProbe } from "@ringrift/probe-kit";
 import { parseProcessState } from "@ringrift/probe-kit/internal";
 import { concluded, startCheck } from "@ringrift/probe-kit/test-kit";
+import { processesCheck } from "@ringrift/probes-host/internal";
+import {
+  chooseProcesses,
+  judgeProcesses,
+  type KnownProcess,
+  nextKnown,
+} from "@ringrift/probes-host/test-kit";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { watchedHost } from "./host-files.test.kit.ts";
-import { chooseProcesses, type KnownProcess, nextKnown } from "./process-table.ts";
-import { judgeProcesses, processesCheck } from "./processes.ts";
 
 const concludeProcesses = concluded(judgeProcesses);
 

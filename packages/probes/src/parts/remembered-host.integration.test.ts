@@ -2,8 +2,8 @@ import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { createHostParts, runProbe } from "@ringrift/probe-kit";
 import { hostFolder, startCheck } from "@ringrift/probe-kit/test-kit";
+import { infinibandCheck } from "@ringrift/probes-host/internal";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { infinibandCheck } from "../host/infiniband-probe.ts";
 import { createProbes } from "../registry.ts";
 
 const replayer = fileURLToPath(new URL("../../fixtures/nvidia-smi-replayer.mjs", import.meta.url));

@@ -10,7 +10,7 @@ import { disksCheck, mountAsker } from "./disks.ts";
 import { type Mount, parseMounts } from "./mounts.ts";
 
 const mountinfo = readFileSync(
-  fileURLToPath(new URL("../../fixtures/proc/self/mountinfo", import.meta.url)),
+  fileURLToPath(new URL("../../../probes/fixtures/proc/self/mountinfo", import.meta.url)),
   "utf8",
 );
 const gib = 1024 ** 3;

@@ -15,7 +15,7 @@ import { parsePopulated } from "./services.ts";
 import { parseSwapPages } from "./swap.ts";
 import { parseMemoryInfo } from "./usable-memory.ts";
 
-const fixture = (path: string) => fileURLToPath(new URL(`../../fixtures/${path}`, import.meta.url));
+const fixture = (path: string) => fileURLToPath(new URL(`../../../probes/fixtures/${path}`, import.meta.url));
 const text = (path: string) => readFileSync(fixture(path), "utf8");
 
 describe("parsers given any text", () => {

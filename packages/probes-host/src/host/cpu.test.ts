@@ -11,7 +11,7 @@ const concludeLoad = concluded(judgeLoad);
 const concludePressure = concluded(judgePressure);
 
 const text = (path: string) =>
-  readFileSync(fileURLToPath(new URL(`../../fixtures/proc/${path}`, import.meta.url)), "utf8");
+  readFileSync(fileURLToPath(new URL(`../../../probes/fixtures/proc/${path}`, import.meta.url)), "utf8");
 
 describe("cpu", () => {
   const before = parseCpuTimes(text("stat"));

@@ -10,7 +10,7 @@ const concludeMemory = concluded(judgeMemory);
 const concludeSwap = concluded(judgeSwap);
 
 const text = (path: string) =>
-  readFileSync(fileURLToPath(new URL(`../../fixtures/proc/${path}`, import.meta.url)), "utf8");
+  readFileSync(fileURLToPath(new URL(`../../../probes/fixtures/proc/${path}`, import.meta.url)), "utf8");
 
 describe("memory", () => {
   it("judges what is available, not what is free", () => {

@@ -7,7 +7,7 @@ import { judgeNetwork, type NetworkSample, parseInterfaces } from "./network.ts"
 const concludeNetwork = concluded(judgeNetwork);
 
 const text = (path: string) =>
-  readFileSync(fileURLToPath(new URL(`../../fixtures/proc/${path}`, import.meta.url)), "utf8");
+  readFileSync(fileURLToPath(new URL(`../../../probes/fixtures/proc/${path}`, import.meta.url)), "utf8");
 
 describe("network", () => {
   const sample = (content: string, physical: string[] | null = ["eth0", "ib0"]): NetworkSample => ({

@@ -1,0 +1,1 @@
+export type { HostProbeOptions } from "./host/system-host.ts";
