@@ -623,6 +623,9 @@ importers:
       '@ringrift/probe-kit':
         specifier: workspace:*
         version: link:../probe-kit
+      '@ringrift/probes-gpu':
+        specifier: workspace:*
+        version: link:../probes-gpu
       '@ringrift/probes-host':
         specifier: workspace:*
         version: link:../probes-host
@@ -632,6 +635,15 @@ importers:
       zod:
         specifier: 'catalog:'
         version: 4.6.7
+
+  packages/probes-gpu:
+    dependencies:
+      '@ringrift/probe-kit':
+        specifier: workspace:*
+        version: link:../probe-kit
+      '@ringrift/protocol':
+        specifier: workspace:*
+        version: link:../protocol
     devDependencies:
       '@rgrove/parse-xml':
         specifier: 'catalog:'

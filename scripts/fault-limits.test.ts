@@ -17,10 +17,10 @@ import { machineCheckRules } from "../packages/probes/src/kernel-log/core/host-r
 import { networkCardRules } from "../packages/probes/src/kernel-log/core/host-rules/network-cards.ts";
 import { pcieRules } from "../packages/probes/src/kernel-log/core/host-rules/pcie.ts";
 import { neededPrograms, weekSeconds } from "../packages/probes/src/kernel-log/core/program-failures.ts";
-import { warmMarginCelsius } from "../packages/probes/src/nvidia/gpu-heat.ts";
-import { ownMemoryBytes } from "../packages/probes/src/nvidia/gpu-memory.ts";
-import { leastOnBoard } from "../packages/probes/src/nvidia/nvlink.ts";
-import { driverHungSeconds } from "../packages/probes/src/nvidia/smi-silence.ts";
+import { warmMarginCelsius } from "../packages/probes-gpu/src/nvidia/gpu-heat.ts";
+import { ownMemoryBytes } from "../packages/probes-gpu/src/nvidia/gpu-memory.ts";
+import { leastOnBoard } from "../packages/probes-gpu/src/nvidia/nvlink.ts";
+import { driverHungSeconds } from "../packages/probes-gpu/src/nvidia/smi-silence.ts";
 import { keptSeconds } from "../packages/probes-host/src/host/clock-probe.ts";
 import { answerMs } from "../packages/probes-host/src/host/container-runtime.ts";
 import { slow } from "../packages/probes-host/src/host/disk-io.ts";

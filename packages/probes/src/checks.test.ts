@@ -2,14 +2,12 @@ import { readdirSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { createHostParts, runProbe } from "@ringrift/probe-kit";
 import { startCheck, undeclared } from "@ringrift/probe-kit/test-kit";
+import { gpuCheck } from "@ringrift/probes-gpu/internal";
+import { createNvlinkWatch, gpuMeasures, parseSmi } from "@ringrift/probes-gpu/test-kit";
 import { faultCatalog, faultsByPart, readingCatalog } from "@ringrift/protocol";
 import { describe, expect, it } from "vitest";
 import { createAgentHost } from "./agent-host.ts";
 import { checks } from "./checks.ts";
-import { gpuMeasures } from "./nvidia/gpu-measures.ts";
-import { gpuCheck } from "./nvidia/gpu-probe.ts";
-import { createNvlinkWatch } from "./nvidia/nvlink.ts";
-import { parseSmi } from "./nvidia/smi-parse.ts";
 import { createProbes } from "./registry.ts";
 
 const fixture = (path: string) => fileURLToPath(new URL(`../fixtures/${path}`, import.meta.url));

@@ -26,9 +26,7 @@ import {
 } from "@ringrift/probes-host/internal";
 import { machineCheck } from "./host/machine.ts";
 import { xidCheck, kernelLogCheck } from "./kernel-log/kernel-log-checks.ts";
-import { gpuMemoryCheck } from "./nvidia/gpu-memory-probe.ts";
-import { gpuPresenceCheck } from "./nvidia/gpu-presence.ts";
-import { gpuCheck } from "./nvidia/gpu-probe.ts";
+import { gpuMemoryCheck, gpuPresenceCheck, gpuCheck } from "@ringrift/probes-gpu/internal";
 
 /** All checks, in the order in which people see them. You may move a line. */
 export const checks: readonly Check<AgentHost>[] = [

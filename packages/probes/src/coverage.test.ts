@@ -2,13 +2,12 @@ import { join } from "node:path";
 import { createHostParts, type ProbeOutcome, runProbe } from "@ringrift/probe-kit";
 import type { Judgement } from "@ringrift/probe-kit/internal";
 import { createCoverage, toFinding } from "@ringrift/probe-kit/test-kit";
+import { judgeGpuMemory, parseSmi } from "@ringrift/probes-gpu/test-kit";
 import { judgeProcesses, judgeRuntimes, judgeServices } from "@ringrift/probes-host/test-kit";
 import { unmonitoredSources } from "@ringrift/protocol";
 import { describe, expect, it, onTestFinished } from "vitest";
 import type { ProbeOptions } from "./agent-host.ts";
 import { type WatchedHost, watchedHost } from "./host/host-files.test.kit.ts";
-import { judgeGpuMemory } from "./nvidia/gpu-memory.ts";
-import { parseSmi } from "./nvidia/smi-parse.ts";
 import { createProbes } from "./registry.ts";
 
 const summarize = (outcomes: readonly ProbeOutcome[]) => ({

@@ -10,7 +10,7 @@ import {
   readIfPossible,
   type Started,
 } from "@ringrift/probe-kit/internal";
-import type { LatestGpuReport } from "../nvidia/latest-gpu-report.ts";
+import type { LatestGpuReport } from "@ringrift/probes-gpu/internal";
 import { type HostIdentity, hostProfile, profileParts } from "../parts/host-profile.ts";
 
 /** What the host is. Empty texts are left out: they are unknown, not blank. */

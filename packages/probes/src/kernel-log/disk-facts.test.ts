@@ -1,7 +1,7 @@
 import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
+import { createGpuRoster } from "@ringrift/probes-gpu/internal";
 import { describe, expect, it } from "vitest";
-import { createGpuRoster } from "../nvidia/gpu-roster.ts";
 import { judgeKernelLog } from "./core/judge-kernel-log.ts";
 import { emptyHost, nowSeconds, write } from "./kernel-log.test.kit.ts";
 import { createKernelLog } from "./kernel-log.ts";

@@ -1,7 +1,7 @@
 // core: pure
+
+import { createGpuRoster, type GpuRoster } from "@ringrift/probes-gpu/internal";
 import { createFault, type DrillName, type Fault } from "@ringrift/protocol";
-import type { GpuRoster } from "../nvidia/gpu-roster.ts";
-import { createGpuRoster } from "../nvidia/gpu-roster.ts";
 import { createKernelFaults } from "./core/kernel-faults.ts";
 import { reportedGpuFault } from "./core/reported-fault.ts";
 

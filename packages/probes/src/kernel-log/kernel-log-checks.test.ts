@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import { runProbe } from "@ringrift/probe-kit";
 import { startCheck } from "@ringrift/probe-kit/test-kit";
+import { createGpuRoster } from "@ringrift/probes-gpu/internal";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { createGpuRoster } from "../nvidia/gpu-roster.ts";
 import { createProbes } from "../registry.ts";
 import { bootId, emptyHost, nowSeconds, write, xid } from "./kernel-log.test.kit.ts";
 import { createKernelLog, type KernelLogOptions } from "./kernel-log.ts";

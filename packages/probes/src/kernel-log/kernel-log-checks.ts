@@ -6,7 +6,7 @@ import {
   type SourceAccess,
   type Started,
 } from "@ringrift/probe-kit/internal";
-import { readGpuHardware } from "../nvidia/pci-devices.ts";
+import { readGpuHardware } from "@ringrift/probes-gpu/internal";
 import { hostFaultKinds } from "./core/host-fault.ts";
 import { judgeKernelLog, judgeXids, type KernelLogEvidence } from "./core/judge-kernel-log.ts";
 import type { LogHost } from "./log-host.ts";

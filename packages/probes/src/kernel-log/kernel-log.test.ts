@@ -1,8 +1,8 @@
 import { appendFileSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { createGpuRoster } from "@ringrift/probes-gpu/internal";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { createGpuRoster } from "../nvidia/gpu-roster.ts";
 import { boot, bootId, emptyHost, nowSeconds, write, xid } from "./kernel-log.test.kit.ts";
 import { createKernelLog, type KernelLog } from "./kernel-log.ts";
 

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
+import { createGpuRoster } from "@ringrift/probes-gpu/internal";
 import type { Fault } from "@ringrift/protocol";
 import { describe, expect, it } from "vitest";
-import { createGpuRoster } from "../nvidia/gpu-roster.ts";
 import { judgeKernelLog, judgeXids } from "./core/judge-kernel-log.ts";
 import { createKernelFaults } from "./core/kernel-faults.ts";
 

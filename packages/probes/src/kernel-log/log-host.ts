@@ -1,7 +1,6 @@
 import type { HostOptions } from "@ringrift/probe-kit";
 import type { Host } from "@ringrift/probe-kit/internal";
-import type { GpuHost } from "../nvidia/gpu-host.ts";
-import { createGpuRoster } from "../nvidia/gpu-roster.ts";
+import { createGpuRoster, type GpuHost } from "@ringrift/probes-gpu/internal";
 import { createKernelLog, type KernelLog } from "./kernel-log.ts";
 
 export interface KernelLogProbeOptions extends HostOptions {

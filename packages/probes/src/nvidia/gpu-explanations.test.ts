@@ -2,18 +2,14 @@ import { appendFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "
 import { dirname, join } from "node:path";
 import { createHostParts, type Probe, runProbe } from "@ringrift/probe-kit";
 import { startCheck } from "@ringrift/probe-kit/test-kit";
+import { createGpuRoster, gpuCheck, gpuPresenceCheck, startCauses } from "@ringrift/probes-gpu/internal";
+import { createLatestGpuReport, startFault, unsupportedFault } from "@ringrift/probes-gpu/test-kit";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { besideRoster } from "../kernel-log/core/gpu-rules/roster-view.ts";
 import type { KeptFault } from "../kernel-log/core/kernel-memory.ts";
 import { emptyHost, nowSeconds } from "../kernel-log/kernel-log.test.kit.ts";
 import { createKernelLog } from "../kernel-log/kernel-log.ts";
 import { kernelLogCheck } from "../kernel-log/kernel-log-checks.ts";
-import { unsupportedFault } from "./driver-support.ts";
-import { gpuPresenceCheck } from "./gpu-presence.ts";
-import { gpuCheck } from "./gpu-probe.ts";
-import { createGpuRoster } from "./gpu-roster.ts";
-import { createLatestGpuReport } from "./latest-gpu-report.ts";
-import { startCauses, startFault } from "./start-causes.ts";
 
 const first = "0000:00:1e.0";
 const second = "0000:3b:00.0";

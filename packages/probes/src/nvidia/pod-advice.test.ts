@@ -1,9 +1,9 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { podAdvice } from "@ringrift/probes-gpu/test-kit";
 import { expect, it, onTestFinished } from "vitest";
 import { createProbes, runProbe } from "../index.ts";
-import { podAdvice } from "./pod-advice.ts";
 
 it.each([
   [null, false, "driver pod"],

@@ -1,8 +1,8 @@
 import { createHostParts, type HostParts } from "@ringrift/probe-kit";
 import type { Part, PartsMemory } from "@ringrift/probe-kit/internal";
+import type { SmiReport } from "@ringrift/probes-gpu/internal";
 import { hostProfileSchema } from "@ringrift/protocol";
 import { describe, expect, it } from "vitest";
-import type { SmiReport } from "../nvidia/smi-parse.ts";
 import { type HostIdentity, hostProfile, profileParts } from "./host-profile.ts";
 
 const identity: HostIdentity = {

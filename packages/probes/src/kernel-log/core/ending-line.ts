@@ -1,4 +1,4 @@
-import { busKey } from "../../nvidia/bus-id.ts";
+import { busKey } from "@ringrift/probes-gpu/internal";
 import { hostEndings } from "./host-rules/endings.ts";
 
 const operatorShape = /^ringrift: cleared (\S+)/;

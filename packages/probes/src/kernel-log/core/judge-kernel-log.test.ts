@@ -1,6 +1,6 @@
 import { concluded } from "@ringrift/probe-kit/test-kit";
+import { createGpuRoster } from "@ringrift/probes-gpu/internal";
 import { describe, expect, it } from "vitest";
-import { createGpuRoster } from "../../nvidia/gpu-roster.ts";
 import { judgeKernelLog, judgeXids, type KernelLogEvidence } from "./judge-kernel-log.ts";
 import { createKernelFaults } from "./kernel-faults.ts";
 

@@ -1,5 +1,5 @@
 import { clip, type Judgement, type Measure } from "@ringrift/probe-kit/internal";
-import type { GpuRoster } from "../../nvidia/gpu-roster.ts";
+import type { GpuRoster } from "@ringrift/probes-gpu/internal";
 import type { SourceProblem } from "../source.ts";
 import type { KernelFaults } from "./kernel-faults.ts";
 import type { KeptFault } from "./kernel-memory.ts";

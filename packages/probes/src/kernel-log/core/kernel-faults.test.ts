@@ -1,6 +1,6 @@
+import { createGpuRoster } from "@ringrift/probes-gpu/internal";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { createGpuRoster } from "../../nvidia/gpu-roster.ts";
 import { judgeKernelLog, judgeXids } from "./judge-kernel-log.ts";
 import { createKernelFaults, type KernelFaults } from "./kernel-faults.ts";
 import type { KernelMemory } from "./kernel-memory.ts";

@@ -1,5 +1,5 @@
+import type { GpuRoster } from "@ringrift/probes-gpu/internal";
 import type { GpuError } from "@ringrift/protocol";
-import type { GpuRoster } from "../../nvidia/gpu-roster.ts";
 import { beginsDriverLoad, clearedSubject, isDriverLoad } from "./ending-line.ts";
 import { gpuFault, judgedAnew, tellsRecovered, worseOf } from "./gpu-fault.ts";
 import { isResolvedByOpenModule } from "./gpu-rules/nvidia-modules.ts";

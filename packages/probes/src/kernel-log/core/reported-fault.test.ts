@@ -1,5 +1,5 @@
+import { createGpuRoster } from "@ringrift/probes-gpu/internal";
 import { describe, expect, it } from "vitest";
-import { createGpuRoster } from "../../nvidia/gpu-roster.ts";
 import { gpuFault } from "./gpu-fault.ts";
 import { hostFault } from "./host-fault.ts";
 import type { KeptFault, LoggedFault } from "./kernel-memory.ts";

@@ -1,6 +1,6 @@
 import { clip } from "@ringrift/probe-kit/internal";
+import type { GpuRoster } from "@ringrift/probes-gpu/internal";
 import { createFault, type Fault, type FaultKind, faultCatalog } from "@ringrift/protocol";
-import type { GpuRoster } from "../../nvidia/gpu-roster.ts";
 import { unnamed } from "./fault-rule.ts";
 import { ruleOf } from "./host-fault.ts";
 import { storageName } from "./host-rules/file-systems.ts";

@@ -1,4 +1,4 @@
-import { busKey } from "../../nvidia/bus-id.ts";
+import { busKey } from "@ringrift/probes-gpu/internal";
 
 /** What the kernel log says of one error of a GPU (Xid) or of an NVSwitch (SXid). */
 export interface XidLine {

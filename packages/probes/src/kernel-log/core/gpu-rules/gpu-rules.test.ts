@@ -1,5 +1,5 @@
+import { createGpuRoster } from "@ringrift/probes-gpu/internal";
 import { describe, expect, it } from "vitest";
-import { createGpuRoster } from "../../../nvidia/gpu-roster.ts";
 import { judgeKernelLog, judgeXids } from "../judge-kernel-log.ts";
 import { createKernelFaults } from "../kernel-faults.ts";
 import { xidCatalog } from "../xid-catalog.ts";

@@ -1,4 +1,4 @@
-import { busKey } from "../../../nvidia/bus-id.ts";
+import { busKey } from "@ringrift/probes-gpu/internal";
 import { day, type FaultRule, minute } from "../fault-rule.ts";
 import { amd, bus, nvrm } from "./line-starts.ts";
 

@@ -1,4 +1,4 @@
-import { startCauses } from "../../../nvidia/start-causes.ts";
+import { startCauses } from "@ringrift/probes-gpu/internal";
 import { day, type FaultRule, hour, minute } from "../fault-rule.ts";
 import type { KeptFault } from "../kernel-memory.ts";
 

@@ -1,4 +1,4 @@
-import { type StartCause, startCauses } from "../../../nvidia/start-causes.ts";
+import { type StartCause, startCauses } from "@ringrift/probes-gpu/internal";
 import { day, type FaultRule } from "../fault-rule.ts";
 import { bus, nvrm } from "./line-starts.ts";
 

@@ -1,6 +1,5 @@
+import { type GpuRoster, startCauses } from "@ringrift/probes-gpu/internal";
 import type { Fault } from "@ringrift/protocol";
-import type { GpuRoster } from "../../../nvidia/gpu-roster.ts";
-import { startCauses } from "../../../nvidia/start-causes.ts";
 import { minute, unnamed } from "../fault-rule.ts";
 import type { KeptFault } from "../kernel-memory.ts";
 import { reportedHostFault } from "../reported-fault.ts";

@@ -6,7 +6,7 @@ import { isFixed, isMobile } from "./gpu-model.ts";
 import { judgeHostGpus } from "./host-gpus.ts";
 import { parseSmi } from "./smi-parse.ts";
 
-const fixture = (path: string) => new URL(`../../fixtures/${path}`, import.meta.url);
+const fixture = (path: string) => new URL(`../../../probes/fixtures/${path}`, import.meta.url);
 const { withChanges } = (await import(fixture("capture.mjs").href)) as {
   withChanges(xml: string, changes: readonly (readonly [number | null, string, string | null])[]): string;
 };

@@ -8,7 +8,10 @@ import { type GpuObservation, judgeHostGpus } from "./host-gpus.ts";
 import { isNvidiaGpu } from "./pci-devices.ts";
 import { parseSmi } from "./smi-parse.ts";
 
-const single = readFileSync(new URL("../../fixtures/xml/rtx-3080-v13.xml", import.meta.url), "utf8");
+const single = readFileSync(
+  new URL("../../../probes/fixtures/xml/rtx-3080-v13.xml", import.meta.url),
+  "utf8",
+);
 
 /** Output of a host with `count` GPUs at bus 00:00.0, 01:00.0, … */
 function hostXml(count: number): string {

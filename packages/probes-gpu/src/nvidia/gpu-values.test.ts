@@ -5,7 +5,7 @@ import { judgeGpu } from "./gpu.ts";
 import type { GpuFacts } from "./gpu-facts.ts";
 import { parseSmi } from "./smi-parse.ts";
 
-const fixture = (path: string): URL => new URL(`../../fixtures/${path}`, import.meta.url);
+const fixture = (path: string): URL => new URL(`../../../probes/fixtures/${path}`, import.meta.url);
 const { withChanges } = (await import(fixture("capture.mjs").href)) as {
   withChanges(xml: string, changes: readonly (readonly [number, string, string])[]): string;
 };

@@ -10,8 +10,9 @@ import { gpuCheck } from "./gpu-probe.ts";
 import { createGpuRoster } from "./gpu-roster.ts";
 import { createLatestGpuReport } from "./latest-gpu-report.ts";
 
-const replayer = fileURLToPath(new URL("../../fixtures/nvidia-smi-replayer.mjs", import.meta.url));
-const capture = (name: string) => fileURLToPath(new URL(`../../fixtures/xml/${name}`, import.meta.url));
+const replayer = fileURLToPath(new URL("../../../probes/fixtures/nvidia-smi-replayer.mjs", import.meta.url));
+const capture = (name: string) =>
+  fileURLToPath(new URL(`../../../probes/fixtures/xml/${name}`, import.meta.url));
 let clock = 1000;
 const nowSeconds = () => clock;
 const never = () => new AbortController().signal;

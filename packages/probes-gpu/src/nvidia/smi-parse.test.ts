@@ -8,7 +8,7 @@ import { gpuMeasures } from "./gpu-measures.ts";
 import { parseSmi } from "./smi-parse.ts";
 import { absent, flag, quantity, quantityWithin } from "./smi-value.ts";
 
-const folder = new URL("../../fixtures/xml/", import.meta.url);
+const folder = new URL("../../../probes/fixtures/xml/", import.meta.url);
 const xml = (name: string) => readFileSync(new URL(name, folder), "utf8");
 
 function onlyGpu(output: string): GpuFacts {

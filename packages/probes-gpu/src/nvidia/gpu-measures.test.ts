@@ -5,7 +5,7 @@ import { gpuMeasures } from "./gpu-measures.ts";
 import { parseSmi } from "./smi-parse.ts";
 
 const [gpu] = parseSmi(
-  readFileSync(new URL("../../fixtures/xml/rtx-3080-v13.xml", import.meta.url), "utf8"),
+  readFileSync(new URL("../../../probes/fixtures/xml/rtx-3080-v13.xml", import.meta.url), "utf8"),
 ).gpus;
 if (gpu === undefined) throw new Error("no GPUs");
 const seriesOf = (name: string, fields: Partial<GpuFacts>) =>

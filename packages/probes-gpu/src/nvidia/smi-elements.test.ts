@@ -22,7 +22,7 @@ function expectAsLibrary(xml: string): void {
 }
 
 it("reads every capture as a parser for all XML does", () => {
-  const documents = globSync(join(import.meta.dirname, "../../fixtures/xml/*.xml")).flatMap(
+  const documents = globSync(join(import.meta.dirname, "../../../probes/fixtures/xml/*.xml")).flatMap(
     (file) => /<nvidia_smi_log.*<\/nvidia_smi_log>/s.exec(readFileSync(file, "utf8")) ?? [],
   );
   expect(documents.length).toBeGreaterThan(5);

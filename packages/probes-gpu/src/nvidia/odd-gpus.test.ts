@@ -9,7 +9,7 @@ import { parseSmi } from "./smi-parse.ts";
 
 type Change = readonly [gpu: number | null, place: string, text: string];
 
-const fixture = (path: string) => new URL(`../../fixtures/${path}`, import.meta.url);
+const fixture = (path: string) => new URL(`../../../probes/fixtures/${path}`, import.meta.url);
 const { withChanges, withGpus } = (await import(fixture("capture.mjs").href)) as {
   withGpus(xml: string, count: number): string;
   withChanges(xml: string, changes: readonly Change[]): string;

@@ -4,10 +4,13 @@ import { describe, expect, it } from "vitest";
 import { judgeGpu } from "./gpu.ts";
 import { parseSmi } from "./smi-parse.ts";
 
-const { withChanges } = (await import(new URL("../../fixtures/capture.mjs", import.meta.url).href)) as {
+const { withChanges } = (await import(
+  new URL("../../../probes/fixtures/capture.mjs", import.meta.url).href
+)) as {
   withChanges(xml: string, changes: readonly (readonly [number, string, string])[]): string;
 };
-const xml = (name: string) => readFileSync(new URL(`../../fixtures/xml/${name}`, import.meta.url), "utf8");
+const xml = (name: string) =>
+  readFileSync(new URL(`../../../probes/fixtures/xml/${name}`, import.meta.url), "utf8");
 
 /** The verdict on a GPU, with the state and the reason that follow from it. */
 function concludeGpu(...args: Parameters<typeof judgeGpu>) {

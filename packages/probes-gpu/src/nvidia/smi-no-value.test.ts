@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { gpuMeasures } from "./gpu-measures.ts";
 import { parseSmi } from "./smi-parse.ts";
 
-const folder = new URL("../../fixtures/xml/", import.meta.url);
+const folder = new URL("../../../probes/fixtures/xml/", import.meta.url);
 const captures = readdirSync(folder).map((name) =>
   readFileSync(new URL(name, folder), "utf8").replace(/<supported_clocks>[\s\S]*?<\/supported_clocks>/g, ""),
 );

@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { judgeHostGpus } from "./host-gpus.ts";
 import { parseSmi } from "./smi-parse.ts";
 
-const fixture = (name: string) => new URL(`../../fixtures/${name}`, import.meta.url);
+const fixture = (name: string) => new URL(`../../../probes/fixtures/${name}`, import.meta.url);
 const { withGpus } = (await import(fixture("capture.mjs").href)) as {
   withGpus(xml: string, count: number): string;
 };

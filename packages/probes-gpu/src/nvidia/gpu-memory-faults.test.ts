@@ -3,7 +3,10 @@ import { expect, it } from "vitest";
 import { judgeGpu } from "./gpu.ts";
 import { parseSmi } from "./smi-parse.ts";
 
-const capture = readFileSync(new URL("../../fixtures/xml/h100-sxm5-v13.xml", import.meta.url), "utf8");
+const capture = readFileSync(
+  new URL("../../../probes/fixtures/xml/h100-sxm5-v13.xml", import.meta.url),
+  "utf8",
+);
 
 it.each([
   [7, /^Drain the node, then reset/],

@@ -13,7 +13,7 @@ import { parseSmi } from "./smi-parse.ts";
 const concludeGpuMemory = concluded(judgeGpuMemory);
 
 const report = parseSmi(
-  readFileSync(new URL("../../fixtures/xml/rtx-3080-v13.xml", import.meta.url), "utf8"),
+  readFileSync(new URL("../../../probes/fixtures/xml/rtx-3080-v13.xml", import.meta.url), "utf8"),
 );
 const [gpu] = report.gpus;
 if (gpu === undefined) throw new Error("no GPUs");

@@ -25,7 +25,7 @@ interface NvmlAnswer {
 }
 
 const fixture = (path: string): string =>
-  readFileSync(new URL(`../../fixtures/${path}`, import.meta.url), "utf8");
+  readFileSync(new URL(`../../../probes/fixtures/${path}`, import.meta.url), "utf8");
 const nvml: NvmlAnswer = JSON.parse(fixture("nvml/h100-sxm5-v13.json"));
 const report = parseSmi(fixture("xml/h100-sxm5-v13.xml"));
 const gpu = report.gpus[0];

@@ -133,7 +133,7 @@ const derived = new Set([
   "gpu_reset_pending repair",
 ]);
 
-const folder = new URL("../../fixtures/xml/", import.meta.url);
+const folder = new URL("../../../probes/fixtures/xml/", import.meta.url);
 const captures = readdirSync(folder).map((name) => ({
   name,
   xml: readFileSync(new URL(name, folder), "utf8"),

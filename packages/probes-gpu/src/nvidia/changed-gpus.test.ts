@@ -7,7 +7,7 @@ import { parseSmi } from "./smi-parse.ts";
 /** The number of the GPU or null for all, the element, and its text; null where it is missing. */
 type Change = readonly [gpu: number | null, place: string, text: string | null];
 
-const fixture = (path: string) => new URL(`../../fixtures/${path}`, import.meta.url);
+const fixture = (path: string) => new URL(`../../../probes/fixtures/${path}`, import.meta.url);
 const { withChanges, withGpus } = (await import(fixture("capture.mjs").href)) as {
   withGpus(xml: string, count: number): string;
   withChanges(xml: string, changes: readonly Change[]): string;

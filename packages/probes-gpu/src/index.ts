@@ -1,0 +1,1 @@
+export type { GpuOptions } from "./nvidia/gpu-host.ts";
