@@ -499,6 +499,21 @@ importers:
         specifier: workspace:*
         version: link:../protocol
 
+  packages/kernel-log:
+    dependencies:
+      '@ringrift/probe-kit':
+        specifier: workspace:*
+        version: link:../probe-kit
+      '@ringrift/probes-gpu':
+        specifier: workspace:*
+        version: link:../probes-gpu
+      '@ringrift/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
+
   packages/mesh:
     dependencies:
       '@ringrift/protocol':
@@ -620,6 +635,9 @@ importers:
 
   packages/probes:
     dependencies:
+      '@ringrift/kernel-log':
+        specifier: workspace:*
+        version: link:../kernel-log
       '@ringrift/probe-kit':
         specifier: workspace:*
         version: link:../probe-kit

@@ -1,6 +1,10 @@
 import { alertAfterSeconds, type FaultKind, faultCatalog, HealthThresholds } from "@ringrift/protocol";
 import { expect, it } from "vitest";
 import { reportedSeconds } from "../apps/node-agent/src/own-delay.ts";
+import { machineCheckRules } from "../packages/kernel-log/src/core/host-rules/machine-checks.ts";
+import { networkCardRules } from "../packages/kernel-log/src/core/host-rules/network-cards.ts";
+import { pcieRules } from "../packages/kernel-log/src/core/host-rules/pcie.ts";
+import { neededPrograms, weekSeconds } from "../packages/kernel-log/src/core/program-failures.ts";
 import { leastAgents, togetherSeconds } from "../packages/orchestrator/src/alerts/stopped-together.ts";
 import { leastEqual, newerRatio } from "../packages/orchestrator/src/like-hosts/compare-hosts.ts";
 import { patienceSeconds } from "../packages/orchestrator/src/like-hosts/like-hosts.ts";
@@ -13,10 +17,6 @@ import { leaderStaleSeconds } from "../packages/overview/src/memory/last-decisio
 import { gpusAloneSeconds } from "../packages/pipeline/src/runs/motion-by-gpus.ts";
 import { stopsOfPatience, workingSeconds } from "../packages/pipeline/src/runs/run-work.ts";
 import { minAlike } from "../packages/probe-kit/src/parts/known-parts.ts";
-import { machineCheckRules } from "../packages/probes/src/kernel-log/core/host-rules/machine-checks.ts";
-import { networkCardRules } from "../packages/probes/src/kernel-log/core/host-rules/network-cards.ts";
-import { pcieRules } from "../packages/probes/src/kernel-log/core/host-rules/pcie.ts";
-import { neededPrograms, weekSeconds } from "../packages/probes/src/kernel-log/core/program-failures.ts";
 import { warmMarginCelsius } from "../packages/probes-gpu/src/nvidia/gpu-heat.ts";
 import { ownMemoryBytes } from "../packages/probes-gpu/src/nvidia/gpu-memory.ts";
 import { leastOnBoard } from "../packages/probes-gpu/src/nvidia/nvlink.ts";

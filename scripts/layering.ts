@@ -29,6 +29,7 @@ export const ranks: Readonly<Record<string, number>> = {
   "@ringrift/probes-host": 2,
   "@ringrift/program": 2,
   "@ringrift/history": 3,
+  "@ringrift/kernel-log": 3,
   "@ringrift/notify": 3,
   "@ringrift/orchestrator": 3,
   "@ringrift/recovery": 3,

@@ -3,7 +3,7 @@ import {
   type ErrorAction,
   programAdvice,
   xidCatalog,
-} from "../../packages/probes/src/kernel-log/core/xid-catalog.ts";
+} from "../../packages/kernel-log/src/core/xid-catalog.ts";
 import { capitalized, type GeneratedPage, markdownTable, pageWithReference } from "../generated-page.ts";
 
 const actionNames: Readonly<Record<ErrorAction, string>> = {

@@ -25,7 +25,7 @@ import {
   networkMountsCheck,
 } from "@ringrift/probes-host/internal";
 import { machineCheck } from "./host/machine.ts";
-import { xidCheck, kernelLogCheck } from "./kernel-log/kernel-log-checks.ts";
+import { xidCheck, kernelLogCheck } from "@ringrift/kernel-log/internal";
 import { gpuMemoryCheck, gpuPresenceCheck, gpuCheck } from "@ringrift/probes-gpu/internal";
 
 /** All checks, in the order in which people see them. You may move a line. */

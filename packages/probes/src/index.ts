@@ -1,3 +1,4 @@
+export { createDrill, type DrillGpu } from "@ringrift/kernel-log/internal";
 export {
   type CheckRule,
   createHostParts,
@@ -29,7 +30,6 @@ export {
 } from "./custom/custom-check.ts";
 export type { TextFamily } from "./custom/textfile-parse.ts";
 export { createTextfiles, type Textfiles } from "./custom/textfiles.ts";
-export { createDrill, type DrillGpu } from "./kernel-log/drill.ts";
 export { createProcessOwners, type ProcessOwners } from "./owners/process-owners.ts";
 export { createRunWatch, type RunWatch, type RunWatchOptions } from "./ranks/run-watch.ts";
 export { readTrainerModule } from "./ranks/trainer-module.ts";

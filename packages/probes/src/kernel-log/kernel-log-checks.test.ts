@@ -1,12 +1,20 @@
 import { join } from "node:path";
+import { kernelLogCheck, xidCheck } from "@ringrift/kernel-log/internal";
+import {
+  bootId,
+  createKernelLog,
+  emptyHost,
+  type KernelLogOptions,
+  type LogNeeds,
+  nowSeconds,
+  write,
+  xid,
+} from "@ringrift/kernel-log/test-kit";
 import { runProbe } from "@ringrift/probe-kit";
 import { startCheck } from "@ringrift/probe-kit/test-kit";
 import { createGpuRoster } from "@ringrift/probes-gpu/internal";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { createProbes } from "../registry.ts";
-import { bootId, emptyHost, nowSeconds, write, xid } from "./kernel-log.test.kit.ts";
-import { createKernelLog, type KernelLogOptions } from "./kernel-log.ts";
-import { kernelLogCheck, type LogNeeds, xidCheck } from "./kernel-log-checks.ts";
 
 describe("the checks of the kernel log", () => {
   function openProbes(options: KernelLogOptions & Omit<LogNeeds, "kernelLog">) {

@@ -5,7 +5,7 @@ import { describe, expect, it } from "vitest";
 import { judgeKernelLog, judgeXids } from "./core/judge-kernel-log.ts";
 import { createKernelFaults } from "./core/kernel-faults.ts";
 
-const folder = new URL("../../fixtures/kernel-messages/", import.meta.url);
+const folder = new URL("../../probes/fixtures/kernel-messages/", import.meta.url);
 const head = "fault\tpart or reason\twritten by\tseen in\tmessage";
 const leastPublicLogs = 200;
 const now = 1_800_000_000;

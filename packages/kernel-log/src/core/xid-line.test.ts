@@ -101,7 +101,7 @@ describe("the shapes of Xid lines", () => {
     ],
     ["dmesg-h100-xid-31.log", [[31, 1074]]],
   ])("in the real log %s are exactly those that contain the word Xid", (name, errors) => {
-    const log = readFileSync(new URL(`../../../fixtures/kernel-log/${name}`, import.meta.url), "utf8");
+    const log = readFileSync(new URL(`../../../probes/fixtures/kernel-log/${name}`, import.meta.url), "utf8");
     const lines = log.split("\n");
     const found = lines.map((line) =>
       parseXidLine(parseTextLine(line, { wall: 2e9, monotonic: 1e6 }).message),

@@ -6,7 +6,7 @@ import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { boot, bootId, emptyHost, nowSeconds, write, xid } from "./kernel-log.test.kit.ts";
 import { createKernelLog, type KernelLog } from "./kernel-log.ts";
 
-const fakeJournalctl = fileURLToPath(new URL("../../fixtures/journalctl-fake.mjs", import.meta.url));
+const fakeJournalctl = fileURLToPath(new URL("../../probes/fixtures/journalctl-fake.mjs", import.meta.url));
 
 interface Host {
   readonly folder: string;

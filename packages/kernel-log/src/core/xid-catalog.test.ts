@@ -4,7 +4,7 @@ import { gpuFault, recoveryAction } from "./gpu-fault.ts";
 import { type ErrorAction, xidCatalog, xidEntry } from "./xid-catalog.ts";
 import { parseXidLine } from "./xid-line.ts";
 
-const published = readFileSync(new URL("../../../fixtures/xid-catalog.csv", import.meta.url), "utf8")
+const published = readFileSync(new URL("../../../probes/fixtures/xid-catalog.csv", import.meta.url), "utf8")
   .trim()
   .split("\n")
   .slice(1)

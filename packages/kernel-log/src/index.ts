@@ -1,0 +1,1 @@
+export type { KernelLogProbeOptions } from "./log-host.ts";
