@@ -267,6 +267,9 @@ importers:
       '@ringrift/history':
         specifier: workspace:*
         version: link:../../packages/history
+      '@ringrift/job-watch':
+        specifier: workspace:*
+        version: link:../../packages/job-watch
       '@ringrift/mesh':
         specifier: workspace:*
         version: link:../../packages/mesh
@@ -369,6 +372,9 @@ importers:
       '@ringrift/http-client':
         specifier: workspace:*
         version: link:../packages/http-client
+      '@ringrift/job-watch':
+        specifier: workspace:*
+        version: link:../packages/job-watch
       '@ringrift/local':
         specifier: workspace:*
         version: link:../apps/local
@@ -495,6 +501,15 @@ importers:
 
   packages/http-client:
     dependencies:
+      '@ringrift/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+
+  packages/job-watch:
+    dependencies:
+      '@ringrift/probe-kit':
+        specifier: workspace:*
+        version: link:../probe-kit
       '@ringrift/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -635,6 +650,9 @@ importers:
 
   packages/probes:
     dependencies:
+      '@ringrift/job-watch':
+        specifier: workspace:*
+        version: link:../job-watch
       '@ringrift/kernel-log':
         specifier: workspace:*
         version: link:../kernel-log

@@ -25,6 +25,7 @@ export const ranks: Readonly<Record<string, number>> = {
   "@ringrift/cluster-monitor": 2,
   "@ringrift/elector-etcd": 2,
   "@ringrift/endpoints": 2,
+  "@ringrift/job-watch": 2,
   "@ringrift/probes-gpu": 2,
   "@ringrift/probes-host": 2,
   "@ringrift/program": 2,

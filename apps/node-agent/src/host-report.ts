@@ -1,4 +1,6 @@
 // core: pure
+
+import { EndedJobs } from "@ringrift/job-watch/internal";
 import { NodeCondition, type SavedCondition, withoutLostGpus } from "@ringrift/orchestrator";
 import type { ProbeOutcome } from "@ringrift/probes";
 import {
@@ -19,7 +21,6 @@ import {
   type ThresholdValues,
   unknownFacts,
 } from "@ringrift/protocol";
-import { EndedJobs } from "./ended-jobs.ts";
 import { eventOfFault, eventsOfGpuErrors } from "./host-events.ts";
 import { namedAction } from "./named-action.ts";
 

@@ -1,5 +1,5 @@
+import { createRunWatch, type RunWatch, type RunWatchOptions } from "@ringrift/job-watch";
 import { joinRuns } from "@ringrift/pipeline";
-import { createRunWatch, type RunWatch, type RunWatchOptions } from "@ringrift/probes";
 import {
   type EventDataByName,
   type EventOccurrence,

@@ -8,6 +8,7 @@ import {
   daemonFaults,
   loadDaemonsFile,
 } from "@ringrift/daemon-supervisor";
+import { createPodJobs } from "@ringrift/job-watch/internal";
 import { Circuits, circuitFaults, type StageDefinition, stageFaults } from "@ringrift/pipeline";
 import type { ProgramContext } from "@ringrift/program";
 import {
@@ -23,7 +24,6 @@ import { createDrills, type Drills } from "./drills.ts";
 import { createHostReport, type HostReport } from "./host-report.ts";
 import { createHostRuns, type HostRuns } from "./host-runs.ts";
 import { OwnDelay } from "./own-delay.ts";
-import { createPodJobs } from "./pod-jobs.ts";
 import { createStageSources, type StageSources } from "./stage-sources.ts";
 
 interface HostSignals {

@@ -1,7 +1,8 @@
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import type { ReportCaller } from "@ringrift/endpoints";
-import { createProcessOwners, gpuProcessRoot, type ProbeOptions } from "@ringrift/probes";
+import { createProcessOwners } from "@ringrift/job-watch";
+import { gpuProcessRoot, type ProbeOptions } from "@ringrift/probes";
 import { isJobCalled, type JobOwner, type NodeJob } from "@ringrift/protocol";
 
 /** Trainers report with every step, and their jobs last. */

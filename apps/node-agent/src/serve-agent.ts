@@ -8,9 +8,9 @@ import {
   listenOnceThere,
   type ReadinessCheck,
 } from "@ringrift/endpoints";
+import { readTrainerModule } from "@ringrift/job-watch";
 import { MetricsPage, ProcessMetrics, ReadingsExporter } from "@ringrift/metrics";
 import { addReadingRoutes, type Overview } from "@ringrift/overview";
-import { readTrainerModule } from "@ringrift/probes";
 import type { ProgramContext } from "@ringrift/program";
 import { createFault, HealthCheckResult } from "@ringrift/protocol";
 import type { AgentMemory } from "./agent-memory.ts";

@@ -6,7 +6,7 @@ import {
   readingOf,
   statusAt,
   toNodeRuns,
-} from "@ringrift/probes/test-kit";
+} from "@ringrift/job-watch/test-kit";
 import type { NodeRun, RankPhase } from "@ringrift/protocol";
 import { type JobHabits, type Signs, type Stop, signs } from "./job-habits.ts";
 

@@ -1,10 +1,10 @@
+import { createGpuJobs } from "@ringrift/job-watch";
 import type { KernelLogProbeOptions } from "@ringrift/kernel-log";
 import { createLogHost, type LogHost } from "@ringrift/kernel-log/internal";
 import { createHost, type JobOfPod } from "@ringrift/probe-kit/internal";
 import { createGpuHost, type GpuHost } from "@ringrift/probes-gpu/internal";
 import type { HostProbeOptions } from "@ringrift/probes-host";
 import { createSystemHost, type SystemHost } from "@ringrift/probes-host/internal";
-import { createGpuJobs } from "./owners/gpu-jobs.ts";
 
 export interface ProbeOptions extends HostProbeOptions, KernelLogProbeOptions {
   /** Path or name of the nvidia-smi program. */

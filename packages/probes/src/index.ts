@@ -1,3 +1,11 @@
+export {
+  createProcessOwners,
+  createRunWatch,
+  type ProcessOwners,
+  type RunWatch,
+  type RunWatchOptions,
+  readTrainerModule,
+} from "@ringrift/job-watch";
 export { createDrill, type DrillGpu } from "@ringrift/kernel-log/internal";
 export {
   type CheckRule,
@@ -30,9 +38,6 @@ export {
 } from "./custom/custom-check.ts";
 export type { TextFamily } from "./custom/textfile-parse.ts";
 export { createTextfiles, type Textfiles } from "./custom/textfiles.ts";
-export { createProcessOwners, type ProcessOwners } from "./owners/process-owners.ts";
-export { createRunWatch, type RunWatch, type RunWatchOptions } from "./ranks/run-watch.ts";
-export { readTrainerModule } from "./ranks/trainer-module.ts";
 export { createProbes } from "./registry.ts";
 export {
   createSchedule,

@@ -16,7 +16,7 @@ interface OwnedProcess {
 }
 
 const fixture = JSON.parse(
-  readFileSync(new URL("../../fixtures/owned-processes.json", import.meta.url), "utf8"),
+  readFileSync(new URL("../../../probes/fixtures/owned-processes.json", import.meta.url), "utf8"),
 );
 const processes: readonly OwnedProcess[] = fixture.processes;
 const names = { users: parseUserNames(fixture.users), pods: parsePodNames(fixture.podLogs) };

@@ -2,11 +2,6 @@ import type { JobOwner, RankProgress } from "@ringrift/protocol";
 import type { RankReading } from "./known-rank.ts";
 import type { RankStatus } from "./status-file.ts";
 
-// For tests that play whole runs back. No released package has this file.
-export type { GpuSample } from "./gpu-load.ts";
-export type { KnownRank, RankReading } from "./known-rank.ts";
-export { nextRanks, toNodeRuns } from "./next-ranks.ts";
-
 export const now = 1_800_000_000;
 export const owner: JobOwner = { kind: "slurm", id: "4711", name: "llama", user: "alice" };
 

@@ -1,0 +1,6 @@
+// For the tests of other packages. Not included in the tarball.
+
+export type { GpuSample } from "./ranks/gpu-load.ts";
+export type { KnownRank, RankReading } from "./ranks/known-rank.ts";
+export { nextRanks, toNodeRuns } from "./ranks/next-ranks.ts";
+export { readingOf, statusAt } from "./ranks/rank.test.kit.ts";
