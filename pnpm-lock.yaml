@@ -270,6 +270,9 @@ importers:
       '@ringrift/job-watch':
         specifier: workspace:*
         version: link:../../packages/job-watch
+      '@ringrift/jobs':
+        specifier: workspace:*
+        version: link:../../packages/jobs
       '@ringrift/mesh':
         specifier: workspace:*
         version: link:../../packages/mesh
@@ -429,9 +432,9 @@ importers:
 
   packages/cluster-monitor:
     dependencies:
-      '@ringrift/pipeline':
+      '@ringrift/jobs':
         specifier: workspace:*
-        version: link:../pipeline
+        version: link:../jobs
       '@ringrift/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -477,6 +480,9 @@ importers:
       '@ringrift/daemon-supervisor':
         specifier: workspace:*
         version: link:../daemon-supervisor
+      '@ringrift/jobs':
+        specifier: workspace:*
+        version: link:../jobs
       '@ringrift/pipeline':
         specifier: workspace:*
         version: link:../pipeline
@@ -513,6 +519,15 @@ importers:
       '@ringrift/protocol':
         specifier: workspace:*
         version: link:../protocol
+
+  packages/jobs:
+    dependencies:
+      '@ringrift/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
 
   packages/kernel-log:
     dependencies:
@@ -602,6 +617,9 @@ importers:
       '@ringrift/history':
         specifier: workspace:*
         version: link:../history
+      '@ringrift/jobs':
+        specifier: workspace:*
+        version: link:../jobs
       '@ringrift/mesh':
         specifier: workspace:*
         version: link:../mesh
@@ -632,6 +650,9 @@ importers:
 
   packages/pipeline:
     dependencies:
+      '@ringrift/jobs':
+        specifier: workspace:*
+        version: link:../jobs
       '@ringrift/protocol':
         specifier: workspace:*
         version: link:../protocol

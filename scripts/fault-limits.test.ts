@@ -1,6 +1,8 @@
 import { alertAfterSeconds, type FaultKind, faultCatalog, HealthThresholds } from "@ringrift/protocol";
 import { expect, it } from "vitest";
 import { reportedSeconds } from "../apps/node-agent/src/own-delay.ts";
+import { gpusAloneSeconds } from "../packages/jobs/src/runs/motion-by-gpus.ts";
+import { stopsOfPatience, workingSeconds } from "../packages/jobs/src/runs/run-work.ts";
 import { machineCheckRules } from "../packages/kernel-log/src/core/host-rules/machine-checks.ts";
 import { networkCardRules } from "../packages/kernel-log/src/core/host-rules/network-cards.ts";
 import { pcieRules } from "../packages/kernel-log/src/core/host-rules/pcie.ts";
@@ -14,8 +16,6 @@ import {
   notBackSeconds,
 } from "../packages/orchestrator/src/node-health.ts";
 import { leaderStaleSeconds } from "../packages/overview/src/memory/last-decision.ts";
-import { gpusAloneSeconds } from "../packages/pipeline/src/runs/motion-by-gpus.ts";
-import { stopsOfPatience, workingSeconds } from "../packages/pipeline/src/runs/run-work.ts";
 import { minAlike } from "../packages/probe-kit/src/parts/known-parts.ts";
 import { warmMarginCelsius } from "../packages/probes-gpu/src/nvidia/gpu-heat.ts";
 import { ownMemoryBytes } from "../packages/probes-gpu/src/nvidia/gpu-memory.ts";

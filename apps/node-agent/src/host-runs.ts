@@ -1,5 +1,5 @@
 import { createRunWatch, type RunWatch, type RunWatchOptions } from "@ringrift/job-watch";
-import { joinRuns } from "@ringrift/pipeline";
+import { joinRuns } from "@ringrift/jobs/internal";
 import {
   type EventDataByName,
   type EventOccurrence,

@@ -1,3 +1,5 @@
+export { composeJobs, jobFaults, jobKey, type RunningJob, runningJobs } from "@ringrift/jobs";
+export { concernsJob, hitJobs, mostHitJobs, progressOf } from "@ringrift/jobs/internal";
 export {
   briefStaySeconds,
   type ClusterMonitor,
@@ -9,8 +11,6 @@ export {
   unseenNode,
 } from "./cluster-monitor.ts";
 export { composeGpus } from "./gpus.ts";
-export { jobFaults } from "./job-faults.ts";
-export { composeJobs, concernsJob, hitJobs, mostHitJobs, progressOf } from "./jobs.ts";
 export { byRoleAndId } from "./order.ts";
 export { composeResources, isGpuBusy } from "./resource-list.ts";
 export {
@@ -22,5 +22,4 @@ export {
   summarize,
   takesWork,
 } from "./resources.ts";
-export { jobKey, type RunningJob, runningJobs } from "./running-jobs.ts";
 export { schedulerOf } from "./scheduler.ts";

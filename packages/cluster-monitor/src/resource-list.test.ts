@@ -1,8 +1,8 @@
+import { runningJobs } from "@ringrift/jobs";
 import { type GpuStatus, type NodeHealth, type NodeJob, resourceListSchema } from "@ringrift/protocol";
 import { node } from "@ringrift/protocol/test-kit";
 import { describe, expect, it } from "vitest";
 import { composeResources } from "./resource-list.ts";
-import { runningJobs } from "./running-jobs.ts";
 
 const now = 10_000;
 

@@ -1,4 +1,6 @@
 // core: pure
+
+import { jobKey, type RunningJob } from "@ringrift/jobs";
 import {
   durationText,
   type GpuStatus,
@@ -11,7 +13,6 @@ import {
   resourceListSchemaName,
 } from "@ringrift/protocol";
 import { countedAgents, gpuCounts, overloaded, takesWork, underutilized } from "./resources.ts";
-import { jobKey, type RunningJob } from "./running-jobs.ts";
 
 /** A label may have another value on each node. */
 const maxGroups = 500;

@@ -1,7 +1,7 @@
+import type { TrainerReport } from "@ringrift/jobs/internal";
 import { describe, expect, it } from "vitest";
 import { circuitFaults, stageFaults } from "./stage-faults.ts";
 import { createStages } from "./stages.ts";
-import type { TrainerReport } from "./trainer-report.ts";
 
 const start = 1_800_000_000;
 const hour = 3600;

@@ -1,3 +1,4 @@
+import { failureIn, invalidReport, lossIn, ReportedRuns, type TrainerReport } from "@ringrift/jobs/internal";
 import {
   definedNames,
   type JobOwner,
@@ -9,11 +10,9 @@ import {
   type StageReport,
 } from "@ringrift/protocol";
 import { arrivalTime, type DirectoryScan, rememberScan } from "./directory-freshness.ts";
-import { ReportedRuns } from "./runs/reported-runs.ts";
 import { defaultStages, type StageDefinition, sourceText } from "./stage-definition.ts";
 import type { PipelineMemory, StageMemory } from "./stage-memory.ts";
 import { reportStage } from "./stage-report.ts";
-import { failureIn, invalidReport, lossIn, type TrainerReport } from "./trainer-report.ts";
 
 /** How far a trainer's clock may be ahead of ours. */
 const clockToleranceSeconds = 300;

@@ -1,10 +1,5 @@
-import {
-  placeIn,
-  readReportText,
-  type Stages,
-  type TrainerReport,
-  trainerReportSchema,
-} from "@ringrift/pipeline";
+import { placeIn, readReportText, type TrainerReport, trainerReportSchema } from "@ringrift/jobs/internal";
+import type { Stages } from "@ringrift/pipeline";
 import { type JobOwner, RingRiftError, stageRecordedSchema } from "@ringrift/protocol";
 import { z } from "zod";
 import { isFromHere } from "../authorize.ts";

@@ -1,12 +1,6 @@
-import {
-  byRoleAndId,
-  composeGpus,
-  composeJobs,
-  composeResources,
-  jobKey,
-  runningJobs,
-  summarize,
-} from "@ringrift/cluster-monitor";
+import { byRoleAndId, composeGpus, composeResources, summarize } from "@ringrift/cluster-monitor";
+import { composeJobs, jobKey, runningJobs } from "@ringrift/jobs";
+import { composePastJobs, findJob, maxPastJobs, pastJobSeconds } from "@ringrift/jobs/internal";
 import { judgeCredentials, type MeshStatus } from "@ringrift/mesh";
 import type { MetricFamily } from "@ringrift/metrics";
 import {
@@ -36,7 +30,6 @@ import type { KnownCluster } from "../memory/known-cluster.ts";
 import { differingVoters, ownDifference } from "../memory/listed-servers.ts";
 import type { OverviewOptions } from "../options.ts";
 import { statusFamilies } from "./families.ts";
-import { findJob } from "./find-job.ts";
 import { composeFirstRun } from "./first-run/first-run.ts";
 import { composeHeadline, waitingHeadline } from "./headline.ts";
 import { composeJobDetail } from "./job-detail.ts";
@@ -44,7 +37,6 @@ import { createLiveAnswers, type LiveAnswers, receiversOf } from "./live/live-an
 import { composeLiveSummary } from "./live/live-summary.ts";
 import { statusMember } from "./mesh-view.ts";
 import { ownFaults, unsavedVotes, withoutOwn } from "./own-faults.ts";
-import { composePastJobs, maxPastJobs, pastJobSeconds } from "./past-jobs.ts";
 import {
   composeStatus,
   nodesInUse,

@@ -1,5 +1,5 @@
 // core: pure
-import type { RunningJob } from "@ringrift/cluster-monitor";
+import type { RunningJob } from "@ringrift/jobs";
 import type { MeshStatus } from "@ringrift/mesh";
 import { type MetricFamily, type MetricSample, stateSet } from "@ringrift/metrics";
 import {

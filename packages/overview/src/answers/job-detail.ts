@@ -1,6 +1,7 @@
 // core: pure
-import { concernsJob, progressOf, type RunningJob } from "@ringrift/cluster-monitor";
-import { jobAdvice, type PlacedRank } from "@ringrift/pipeline";
+
+import type { PlacedRank, RunningJob } from "@ringrift/jobs";
+import { concernsJob, jobAdvice, progressOf } from "@ringrift/jobs/internal";
 import {
   type AlertRow,
   durationText,

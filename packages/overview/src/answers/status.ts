@@ -1,6 +1,7 @@
 // core: pure
 
-import { gpuCounts, hitJobs } from "@ringrift/cluster-monitor";
+import { gpuCounts } from "@ringrift/cluster-monitor";
+import { hitJobs } from "@ringrift/jobs/internal";
 import type { MeshStatus } from "@ringrift/mesh";
 import { gateText } from "@ringrift/pipeline";
 import {

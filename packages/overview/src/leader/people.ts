@@ -1,5 +1,6 @@
 // core: pure
-import { byRoleAndId, hitJobs, isAvailable, mostHitJobs, schedulerOf } from "@ringrift/cluster-monitor";
+import { byRoleAndId, isAvailable, schedulerOf } from "@ringrift/cluster-monitor";
+import { hitJobs, mostHitJobs } from "@ringrift/jobs/internal";
 import { inertText } from "@ringrift/notify";
 import {
   type Alert,

@@ -1,4 +1,5 @@
-import { jobFaults, type RunningJob, runningJobs } from "@ringrift/cluster-monitor";
+import { jobFaults, type RunningJob, runningJobs } from "@ringrift/jobs";
+import { JobCurves } from "@ringrift/jobs/internal";
 import type { MeshStatus } from "@ringrift/mesh";
 import { alertRows, HealthCheckOrchestrator, type StoppedNodes } from "@ringrift/orchestrator";
 import type {
@@ -14,7 +15,6 @@ import type {
 import type { OverviewOptions } from "../options.ts";
 import { AgreedDecisions } from "./agreed-decisions.ts";
 import { ClusterMemory } from "./cluster-memory.ts";
-import { JobCurves } from "./job-curves.ts";
 import { type CurrentGate, gateNow, LastDecision } from "./last-decision.ts";
 import type { Leadership } from "./leadership.ts";
 import { standsAside } from "./listed-servers.ts";

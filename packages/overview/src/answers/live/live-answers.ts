@@ -1,4 +1,4 @@
-import { composeJobs } from "@ringrift/cluster-monitor";
+import { composeJobs } from "@ringrift/jobs";
 import type { JobRow, LiveAlerts, LiveHome, LiveNodePage, NodeHealth, Scheduler } from "@ringrift/protocol";
 import type { KnownCluster } from "../../memory/known-cluster.ts";
 import type { OverviewOptions } from "../../options.ts";

@@ -1,6 +1,8 @@
 // core: pure
 
-import { isGpuBusy, jobKey } from "@ringrift/cluster-monitor";
+import { isGpuBusy } from "@ringrift/cluster-monitor";
+import { jobKey } from "@ringrift/jobs";
+import type { JobCurves } from "@ringrift/jobs/internal";
 import {
   type AlertRow,
   type GpuStatus,
@@ -14,7 +16,6 @@ import {
   setupNote,
   unmonitoredSources,
 } from "@ringrift/protocol";
-import type { JobCurves } from "../../memory/job-curves.ts";
 import { homeSteps, type OwnHost } from "../first-run/next-steps.ts";
 import { liveHost } from "./live-host.ts";
 import { isSilent } from "./live-node.ts";

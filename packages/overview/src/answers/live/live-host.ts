@@ -1,5 +1,6 @@
 // core: pure
-import { isAvailable, isGpuBusy, jobKey } from "@ringrift/cluster-monitor";
+import { isAvailable, isGpuBusy } from "@ringrift/cluster-monitor";
+import { jobKey } from "@ringrift/jobs";
 import {
   type GpuStatus,
   gpuNumbers,

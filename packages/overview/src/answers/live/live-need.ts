@@ -1,5 +1,5 @@
 // core: pure
-import { hitJobs } from "@ringrift/cluster-monitor";
+import { hitJobs } from "@ringrift/jobs/internal";
 import {
   type AlertRow,
   asksForDrain,

@@ -1,5 +1,5 @@
 // core: pure
-import { jobKey } from "@ringrift/cluster-monitor";
+import { jobKey } from "@ringrift/jobs";
 import type { JobNode, JobRow, NodeHealth } from "@ringrift/protocol";
 import { type HostGpu, hostGpus } from "../live/live-host.ts";
 import { isSilent } from "../live/live-node.ts";

@@ -1,6 +1,6 @@
 // core: pure
-import type { RunningJob } from "@ringrift/cluster-monitor";
-import { gpusShowHang } from "@ringrift/pipeline";
+import type { RunningJob } from "@ringrift/jobs";
+import { gpusShowHang } from "@ringrift/jobs/internal";
 import {
   type JobDetail,
   type JobRow,

@@ -1,9 +1,9 @@
 // core: pure
 
-import { type JobRun, type JudgedRun, judgeRun, type PlacedRank } from "@ringrift/pipeline";
-import type { JobOwner, NodeHealth, NodeRun } from "@ringrift/protocol";
-import { gpuNumbers } from "@ringrift/protocol";
+import { gpuNumbers, type JobOwner, type NodeHealth, type NodeRun } from "@ringrift/protocol";
 import { presentRanks } from "./present-ranks.ts";
+import { type JudgedRun, judgeRun } from "./runs/judge-run.ts";
+import type { JobRun, PlacedRank } from "./runs/placed-rank.ts";
 
 /** An agent looks every few seconds, and reports a run at least four times a minute. */
 const heardSeconds = 45;

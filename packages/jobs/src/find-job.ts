@@ -1,6 +1,7 @@
 // core: pure
-import { jobKey, type RunningJob } from "@ringrift/cluster-monitor";
+
 import { isJobCalled, type JobRow } from "@ringrift/protocol";
+import { jobKey, type RunningJob } from "./running-jobs.ts";
 
 /** The job that people mean by a name: its own, that of one of its pods, or that of the Job of its only pod. */
 export function findJob(

@@ -1,6 +1,6 @@
-import type { RunningJob } from "@ringrift/cluster-monitor";
 import { expect, it } from "vitest";
 import { JobCurves } from "./job-curves.ts";
+import type { RunningJob } from "./running-jobs.ts";
 
 const start = 1_800_000_000;
 const jobs = (

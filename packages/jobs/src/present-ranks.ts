@@ -1,5 +1,5 @@
 // core: pure
-import type { PlacedRank } from "@ringrift/pipeline";
+import type { PlacedRank } from "./runs/placed-rank.ts";
 
 /** A pod may fail at its start while the others still fetch their image. */
 const startSeconds = 600;

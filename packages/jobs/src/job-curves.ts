@@ -1,6 +1,7 @@
 // core: pure
-import type { RunningJob } from "@ringrift/cluster-monitor";
+
 import type { JobPoint } from "@ringrift/protocol";
+import type { RunningJob } from "./running-jobs.ts";
 
 const everySeconds = 15;
 const keptSeconds = 1800;

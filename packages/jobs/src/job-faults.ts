@@ -1,5 +1,5 @@
 // core: pure
-import { jobAdvice } from "@ringrift/pipeline";
+
 import {
   createFault,
   type Fault,
@@ -10,6 +10,7 @@ import {
   stopsWork,
 } from "@ringrift/protocol";
 import type { RunningJob } from "./running-jobs.ts";
+import { jobAdvice } from "./runs/job-advice.ts";
 
 /** More jobs that stand still have one cause, which is another fault. */
 const mostFaults = 50;

@@ -1,0 +1,20 @@
+// For RingRift packages only. These names can change in any version.
+
+export { findJob } from "./find-job.ts";
+export { JobCurves } from "./job-curves.ts";
+export { concernsJob, hitJobs, mostHitJobs, progressOf } from "./jobs.ts";
+export { composePastJobs, maxPastJobs, pastJobSeconds } from "./past-jobs.ts";
+export { jobAdvice } from "./runs/job-advice.ts";
+export { joinRuns } from "./runs/join-runs.ts";
+export { gpusShowHang } from "./runs/motion-by-gpus.ts";
+export { ReportedRuns } from "./runs/reported-runs.ts";
+export {
+  failureIn,
+  invalidReport,
+  lossIn,
+  parseTrainerReport,
+  placeIn,
+  readReportText,
+  type TrainerReport,
+  trainerReportSchema,
+} from "./trainer-report.ts";
