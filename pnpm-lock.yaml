@@ -445,6 +445,12 @@ importers:
         specifier: workspace:*
         version: link:../protocol
 
+  packages/consensus:
+    dependencies:
+      '@ringrift/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+
   packages/daemon-supervisor:
     dependencies:
       '@ringrift/protocol':
@@ -546,6 +552,9 @@ importers:
 
   packages/mesh:
     dependencies:
+      '@ringrift/consensus':
+        specifier: workspace:*
+        version: link:../consensus
       '@ringrift/protocol':
         specifier: workspace:*
         version: link:../protocol

@@ -1,13 +1,13 @@
 import { fork } from "node:child_process";
 import { parseArgs } from "node:util";
-import { runDay } from "../packages/mesh/sim/day.ts";
-import { type Departure, failoverMs } from "../packages/mesh/sim/failover.ts";
-import { huntMutants } from "../packages/mesh/sim/hunt-mutants.ts";
-import { mutants } from "../packages/mesh/sim/mutants.ts";
-import { operations } from "../packages/mesh/sim/operations.ts";
-import { termsWithRoom } from "../packages/mesh/sim/search/mail.ts";
-import { search } from "../packages/mesh/sim/search/search.ts";
-import { explainFailure, simulate } from "../packages/mesh/sim/simulation.ts";
+import { runDay } from "../packages/consensus/sim/day.ts";
+import { type Departure, failoverMs } from "../packages/consensus/sim/failover.ts";
+import { huntMutants } from "../packages/consensus/sim/hunt-mutants.ts";
+import { mutants } from "../packages/consensus/sim/mutants.ts";
+import { operations } from "../packages/consensus/sim/operations.ts";
+import { termsWithRoom } from "../packages/consensus/sim/search/mail.ts";
+import { search } from "../packages/consensus/sim/search/search.ts";
+import { explainFailure, simulate } from "../packages/consensus/sim/simulation.ts";
 
 const usage = `Usage: pnpm sim [--seeds N] [--nodes M] [--from S] [--jobs J] [--changes]
        pnpm sim --mutants [--seeds N]

@@ -1,8 +1,8 @@
 import { randomUUID } from "node:crypto";
+import { defaultElectionTiming, type ElectionTiming } from "@ringrift/consensus";
+import { StartNumber, validateTiming } from "@ringrift/consensus/internal";
 import { frameVersion, oldestFrameVersion } from "@ringrift/protocol";
 import { AgentPeer } from "./agent/agent-peer.ts";
-import { defaultElectionTiming, type ElectionTiming, validateTiming } from "./core/election-timing.ts";
-import { StartNumber } from "./core/start-number.ts";
 import { type LocalPeer, takeCredentials } from "./link/handshake/auth.ts";
 import type { HandshakeClock } from "./link/handshake/handshake.ts";
 import type { Mesh, MeshOptions } from "./mesh.ts";

@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import type { Epoch } from "@ringrift/consensus/internal";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { badView } from "../test/bad-view.ts";
 import { eventually, LocalCluster, type LocalNode } from "../test/local-cluster.ts";
 import { noAgreedValue } from "./agreed.ts";
-import type { Epoch } from "./core/epoch.ts";
 import type { Elector } from "./elector.ts";
 
 let cluster: LocalCluster;

@@ -1,6 +1,5 @@
+import type { ElectorKind, Epoch, Quorum } from "@ringrift/consensus/internal";
 import type { AgreedView } from "./agreed.ts";
-import type { ElectorKind, Epoch } from "./core/epoch.ts";
-import type { Quorum } from "./core/quorum.ts";
 
 /** What an elector knows at one instant. */
 export interface ElectorView {

@@ -1,5 +1,4 @@
-export { type AgreedView, noAgreedValue } from "./agreed.ts";
-export type { ElectionTiming } from "./core/election-timing.ts";
+export type { ElectionTiming } from "@ringrift/consensus";
 export {
   compareEpochs,
   type ElectorKind,
@@ -7,8 +6,9 @@ export {
   formatEpoch,
   generationAtLeast,
   parseEpoch,
-} from "./core/epoch.ts";
-export type { Quorum } from "./core/quorum.ts";
+  type Quorum,
+} from "@ringrift/consensus/internal";
+export { type AgreedView, noAgreedValue } from "./agreed.ts";
 export { createMesh } from "./create-mesh.ts";
 export { type Generation, openGeneration } from "./elector/generation.ts";
 export type { Elector, ElectorView } from "./elector.ts";

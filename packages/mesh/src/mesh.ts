@@ -1,5 +1,7 @@
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
+import type { ElectionTiming } from "@ringrift/consensus";
+import type { ElectorKind } from "@ringrift/consensus/internal";
 import type {
   AgentAnswer,
   AgentQuestion,
@@ -19,8 +21,6 @@ import type {
   StatusRetirement,
 } from "@ringrift/protocol";
 import type { AgreedView } from "./agreed.ts";
-import type { ElectionTiming } from "./core/election-timing.ts";
-import type { ElectorKind } from "./core/epoch.ts";
 import type { Elector, ElectorView } from "./elector.ts";
 import type { ServerAddress } from "./link/client/servers.ts";
 import type { Credentials } from "./link/credentials/credentials.ts";

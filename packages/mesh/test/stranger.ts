@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { connect, type Socket } from "node:net";
+import { StartNumber } from "@ringrift/consensus/internal";
 import { WebSocket } from "ws";
-import { StartNumber } from "../src/core/start-number.ts";
 import { type Keyring, parseKeyring } from "../src/link/credentials/keyring.ts";
 import type { LocalPeer } from "../src/link/handshake/auth.ts";
 import { connectHandshake } from "../src/link/handshake/handshake.ts";

@@ -1,6 +1,14 @@
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
 import {
+  clockAskMs,
+  countQuorum,
+  kindOf,
+  parseEpoch,
+  pingsPerHeartbeat,
+  ServerClocks,
+} from "@ringrift/consensus/internal";
+import {
   type Frame,
   HealthCheckBase,
   type HistoryMessage,
@@ -9,10 +17,6 @@ import {
   type ServerList,
   type StatusFrame,
 } from "@ringrift/protocol";
-import { kindOf, parseEpoch } from "../core/epoch.ts";
-import { countQuorum } from "../core/quorum.ts";
-import { clockAskMs, ServerClocks } from "../core/server-clocks.ts";
-import { pingsPerHeartbeat } from "../core/suspicion.ts";
 import { Counts } from "../counts.ts";
 import { LeadershipRecord } from "../elector/leadership-record.ts";
 import { EventHub } from "../event-hub.ts";

@@ -1,6 +1,7 @@
 // core: pure
+
+import { compareEpochs, type Epoch, parseEpoch } from "@ringrift/consensus/internal";
 import type { GateFrame, MemberFrame, StatusFrame } from "@ringrift/protocol";
-import { compareEpochs, type Epoch, parseEpoch } from "../core/epoch.ts";
 
 /** An older status is no longer used, milliseconds. */
 const staleMs = 5_000;

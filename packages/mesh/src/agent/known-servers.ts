@@ -1,7 +1,7 @@
 // core: pure
+
+import { isLed, isNewer, isOneCluster, majority, names, votersOf } from "@ringrift/consensus/internal";
 import type { ServerList } from "@ringrift/protocol";
-import { majority } from "../core/quorum.ts";
-import { isLed, isNewer, isOneCluster, names, votersOf } from "../core/server-list.ts";
 import { withOwnAddresses } from "../link/client/own-addresses.ts";
 import type { ServerAddress } from "../link/client/servers.ts";
 import { hostOfVoter } from "../link/credentials/certificate.ts";

@@ -1,25 +1,29 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type AgreedCopy, type ElectionMessage, errorText, type ServerList } from "@ringrift/protocol";
-import { compareStamps } from "../core/agreed-copy.ts";
 import {
   createElection,
   type ElectionEffect,
   type ElectionInput,
   type ElectionState,
+  type ElectionTiming,
   type PersistedVote,
   step,
-} from "../core/election.ts";
-import type { ElectionTiming } from "../core/election-timing.ts";
-import type { ElectorKind } from "../core/epoch.ts";
+} from "@ringrift/consensus";
 import {
+  compareStamps,
   createJoiningVoter,
+  type ElectorKind,
   firstTermAt,
+  holdsAll,
+  isOneCluster,
   type JoiningVoter,
   lastQuestion,
+  names,
+  resetList,
+  startList,
   stepJoiningVoter,
-} from "../core/joining-voter.ts";
-import { holdsAll } from "../core/list-change.ts";
-import { isOneCluster, names, resetList, startList, votersOf } from "../core/server-list.ts";
+  votersOf,
+} from "@ringrift/consensus/internal";
+import { type AgreedCopy, type ElectionMessage, errorText, type ServerList } from "@ringrift/protocol";
 import { refusalLastsMs } from "../link/client/back-off.ts";
 import type { MeshLog } from "../link/mesh-log.ts";
 import { MeshError } from "../mesh-error.ts";

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { type ElectorKind, generationAtLeast, kindOf } from "../core/epoch.ts";
+import { type ElectorKind, generationAtLeast, kindOf } from "@ringrift/consensus/internal";
 import { type OnDamage, openChecksumFile, peekChecksumFile } from "./checksum-file.ts";
 
 /**

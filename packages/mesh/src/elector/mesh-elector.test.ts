@@ -1,10 +1,10 @@
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { defaultElectionTiming } from "@ringrift/consensus";
+import { createSeededRandom, type SeededRandom } from "@ringrift/consensus/test-kit";
 import type { ElectionMessage } from "@ringrift/protocol";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { createSeededRandom, type SeededRandom } from "../../sim/seeded-random.ts";
-import { defaultElectionTiming } from "../core/election.ts";
 import { MeshElector } from "./mesh-elector.ts";
 
 let directory: string;

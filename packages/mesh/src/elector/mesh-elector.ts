@@ -1,10 +1,16 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { type ElectionState, leaseHeld } from "@ringrift/consensus";
+import {
+  countQuorum,
+  type Epoch,
+  kindOf,
+  majority,
+  mayWrite,
+  missing,
+  type Quorum,
+  votersOf,
+} from "@ringrift/consensus/internal";
 import { type AgreedView, noAgreedValue } from "../agreed.ts";
-import { type ElectionState, leaseHeld, mayWrite } from "../core/election.ts";
-import { type Epoch, kindOf } from "../core/epoch.ts";
-import { missing } from "../core/joining-voter.ts";
-import { countQuorum, majority, type Quorum } from "../core/quorum.ts";
-import { votersOf } from "../core/server-list.ts";
 import type { Elector, ElectorView } from "../elector.ts";
 import { MeshError } from "../mesh-error.ts";
 import { DurableVoter } from "./durable-voter.ts";

@@ -1,6 +1,6 @@
+import type { ElectionState } from "@ringrift/consensus";
 import type { AgreedStamp } from "@ringrift/protocol";
 import type { AgreedView } from "../agreed.ts";
-import type { ElectionState } from "../core/election.ts";
 import { MeshError } from "../mesh-error.ts";
 
 /** A value that the leader has written, and whose outcome somebody awaits. */

@@ -1,6 +1,6 @@
 import { join } from "node:path";
+import type { PersistedVote } from "@ringrift/consensus";
 import { type AgreedCopy, maxAgreedLength, serverListSchema } from "@ringrift/protocol";
-import type { PersistedVote } from "../core/election.ts";
 import { type OnDamage, openChecksumFile } from "./checksum-file.ts";
 
 /** The file with one voter's term, vote, list of servers and copy of the agreed value. One file, so that none is older than the others. */

@@ -1,10 +1,16 @@
 import { renameSync } from "node:fs";
 import { join } from "node:path";
+import type { PersistedVote } from "@ringrift/consensus";
+import {
+  changeVoters,
+  difference,
+  type ElectorKind,
+  isLed,
+  startList,
+  type UsedVoters,
+  votersOf,
+} from "@ringrift/consensus/internal";
 import type { ServerList } from "@ringrift/protocol";
-import type { PersistedVote } from "../core/election.ts";
-import type { ElectorKind } from "../core/epoch.ts";
-import { difference, isLed, startList, votersOf } from "../core/server-list.ts";
-import { changeVoters, type UsedVoters } from "../core/voters-change.ts";
 import { type BroughtValue, openBroughtValue } from "./brought-value.ts";
 import { type ChecksumFile, type OnDamage, openChecksumFile } from "./checksum-file.ts";
 import { type Generation, keptKind, openGeneration } from "./generation.ts";

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import type { ElectorKind, Epoch } from "@ringrift/consensus/internal";
 import { errorText } from "@ringrift/protocol";
 import { type AgreedView, noAgreedValue } from "../agreed.ts";
-import type { ElectorKind, Epoch } from "../core/epoch.ts";
 import type { Elector, ElectorView } from "../elector.ts";
 import type { MeshOptions } from "../mesh.ts";
 import { MeshError } from "../mesh-error.ts";

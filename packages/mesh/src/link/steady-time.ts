@@ -1,5 +1,5 @@
 import { uptime } from "node:os";
-import { createSteadyClock, steadyNow } from "../core/steady-clock.ts";
+import { createSteadyClock, steadyNow } from "@ringrift/consensus/internal";
 
 /**
  * A clock for leases, milliseconds: monotonic, and on Linux it counts the time that the machine slept. Elsewhere the

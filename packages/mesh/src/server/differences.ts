@@ -1,6 +1,7 @@
 // core: pure
+
+import { isLed, votersOf } from "@ringrift/consensus/internal";
 import { type PeerIdentity, type ServerList, shellWord } from "@ringrift/protocol";
-import { isLed, votersOf } from "../core/server-list.ts";
 import { hostOfVoter } from "../link/credentials/certificate.ts";
 import type { RefusalReason } from "../link/handshake/auth.ts";
 

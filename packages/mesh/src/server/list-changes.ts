@@ -1,8 +1,14 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import {
+  difference,
+  type ListGoal,
+  majority,
+  maxServers,
+  names,
+  nextList,
+  votersOf,
+} from "@ringrift/consensus/internal";
 import { type PeerIdentity, shellWord } from "@ringrift/protocol";
-import { type ListGoal, nextList } from "../core/next-list.ts";
-import { majority } from "../core/quorum.ts";
-import { difference, maxServers, names, votersOf } from "../core/server-list.ts";
 import type { MeshElector } from "../elector/mesh-elector.ts";
 import { limits } from "../limits.ts";
 import { isLoopbackUrl, type ServerAddress } from "../link/client/servers.ts";

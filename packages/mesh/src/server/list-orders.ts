@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { names } from "@ringrift/consensus/internal";
 import { type Frame, RingRiftError, shellWord } from "@ringrift/protocol";
-import { names } from "../core/server-list.ts";
 import type { MeshElector } from "../elector/mesh-elector.ts";
 import { limits } from "../limits.ts";
 import { parseServers } from "../link/client/servers.ts";

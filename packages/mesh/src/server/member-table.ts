@@ -1,10 +1,13 @@
-import type { NodeRole, ObservationFrame, PeerIdentity, VerdictMemberFrame } from "@ringrift/protocol";
-import { compareEpochs, type Epoch } from "../core/epoch.ts";
-import { firstFence } from "../core/fence.ts";
-import { countAgents } from "../core/mass-failure.ts";
 import {
+  type ClusterMember,
+  compareEpochs,
+  countAgents,
   createMembership,
+  createVerdict,
   defaultMembershipTiming,
+  type Epoch,
+  firstFence,
+  forgetMember,
   type Incarnation,
   type Membership,
   type MembershipInput,
@@ -13,16 +16,12 @@ import {
   observationOf,
   observations,
   observe,
-  setServers,
-} from "../core/membership.ts";
-import {
-  type ClusterMember,
-  createVerdict,
-  forgetMember,
   type Standing,
+  setServers,
   stepVerdict,
   type Verdict,
-} from "../core/verdict.ts";
+} from "@ringrift/consensus/internal";
+import type { NodeRole, ObservationFrame, PeerIdentity, VerdictMemberFrame } from "@ringrift/protocol";
 import { wantedLinks } from "../link/client/server-choice.ts";
 import { peerKey } from "../link/link-table.ts";
 import type { MassFailureView, MemberView } from "../mesh.ts";

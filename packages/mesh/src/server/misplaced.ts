@@ -1,5 +1,5 @@
+import { isLed, names } from "@ringrift/consensus/internal";
 import { type PeerIdentity, shellWord } from "@ringrift/protocol";
-import { isLed, names } from "../core/server-list.ts";
 import { peerKey } from "../link/link-table.ts";
 import type { Problem } from "./differences.ts";
 import type { Roster } from "./roster.ts";

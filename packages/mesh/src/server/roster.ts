@@ -1,5 +1,5 @@
+import { isLed, isOneCluster, names, startList, votersOf } from "@ringrift/consensus/internal";
 import type { Frame, PeerIdentity, ServerList } from "@ringrift/protocol";
-import { isLed, isOneCluster, names, startList, votersOf } from "../core/server-list.ts";
 import type { MeshElector } from "../elector/mesh-elector.ts";
 import { withOwnAddresses } from "../link/client/own-addresses.ts";
 import type { ServerAddress } from "../link/client/servers.ts";

@@ -1,7 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { majority, names, votersOf } from "@ringrift/consensus/internal";
 import type { ServerList } from "@ringrift/protocol";
-import { majority } from "../core/quorum.ts";
-import { names, votersOf } from "../core/server-list.ts";
 import type { MeshElector } from "../elector/mesh-elector.ts";
 import type { EventHub } from "../event-hub.ts";
 import { listenFirstMs } from "../link/client/back-off.ts";

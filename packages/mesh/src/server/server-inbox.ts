@@ -1,7 +1,5 @@
+import { parseEpoch, type Refusal, type StartNumber } from "@ringrift/consensus/internal";
 import { type Frame, type FrameType, type NodeReport, unpackReport } from "@ringrift/protocol";
-import { parseEpoch } from "../core/epoch.ts";
-import type { Refusal } from "../core/membership.ts";
-import type { StartNumber } from "../core/start-number.ts";
 import type { Counts } from "../counts.ts";
 import type { MeshElector } from "../elector/mesh-elector.ts";
 import type { Elector } from "../elector.ts";

@@ -1,7 +1,7 @@
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
+import { maxServers } from "@ringrift/consensus/internal";
 import type { Frame, PeerIdentity } from "@ringrift/protocol";
-import { maxServers } from "../core/server-list.ts";
 import type { Counts } from "../counts.ts";
 import { limits } from "../limits.ts";
 import { Acceptor, type AcceptorOptions } from "../link/acceptor.ts";

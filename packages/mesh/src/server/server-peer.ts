@@ -1,6 +1,8 @@
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
+import { defaultElectionTiming } from "@ringrift/consensus";
+import { Standstill } from "@ringrift/consensus/internal";
 import {
   type AgentAnswer,
   type AgentQuestion,
@@ -11,8 +13,6 @@ import {
   type StatusRetirement,
 } from "@ringrift/protocol";
 import type { AgreedView } from "../agreed.ts";
-import { defaultElectionTiming } from "../core/election-timing.ts";
-import { Standstill } from "../core/standstill.ts";
 import { Counts } from "../counts.ts";
 import { LeadershipRecord } from "../elector/leadership-record.ts";
 import { MeshElector } from "../elector/mesh-elector.ts";

@@ -1,5 +1,4 @@
-import { majority } from "../core/quorum.ts";
-import { names } from "../core/server-list.ts";
+import { majority, names } from "@ringrift/consensus/internal";
 import type { MeshElector } from "../elector/mesh-elector.ts";
 import type { LocalPeer } from "../link/handshake/auth.ts";
 import { peerKey } from "../link/link-table.ts";

@@ -1,7 +1,5 @@
+import { type ClusterMember, formatEpoch, parseEpoch, type StartNumber } from "@ringrift/consensus/internal";
 import type { LeaderView, StatusRetirement } from "@ringrift/protocol";
-import { formatEpoch, parseEpoch } from "../core/epoch.ts";
-import type { StartNumber } from "../core/start-number.ts";
-import type { ClusterMember } from "../core/verdict.ts";
 import type { Elector } from "../elector.ts";
 import type { EventHub } from "../event-hub.ts";
 import type { Link } from "../link/link.ts";

@@ -1,10 +1,10 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
+import { StartNumber } from "@ringrift/consensus/internal";
 import { frameVersion, oldestFrameVersion } from "@ringrift/protocol";
 import { expect, it, onTestFinished } from "vitest";
 import { eventually, LocalCluster } from "../../../test/local-cluster.ts";
-import { StartNumber } from "../../core/start-number.ts";
 import type { Link } from "../link.ts";
 import { Connector } from "./connector.ts";
 

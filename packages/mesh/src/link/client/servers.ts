@@ -1,6 +1,6 @@
 import { isIP } from "node:net";
+import { maxServers } from "@ringrift/consensus/internal";
 import { hostAndPort, isLoopbackAddress } from "@ringrift/protocol";
-import { maxServers } from "../../core/server-list.ts";
 import { MeshError } from "../../mesh-error.ts";
 
 /** One server: its name in votes and its address. */

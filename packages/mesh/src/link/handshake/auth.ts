@@ -1,6 +1,6 @@
 import { createHash, createHmac, randomBytes, timingSafeEqual } from "node:crypto";
+import type { StartNumber } from "@ringrift/consensus/internal";
 import type { NodeRole, PeerIdentity, PeerTiming } from "@ringrift/protocol";
-import type { StartNumber } from "../../core/start-number.ts";
 import { MeshError } from "../../mesh-error.ts";
 import type { Credentials } from "../credentials/credentials.ts";
 import { acceptedKey, type Keyring, type MeshKey, nodeOfKid, signingKey } from "../credentials/keyring.ts";

@@ -1,6 +1,6 @@
+import { defaultElectionTiming } from "@ringrift/consensus";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { eventually, LocalCluster } from "../../../test/local-cluster.ts";
-import { defaultElectionTiming } from "../../core/election-timing.ts";
 import { electionsFit } from "./peer-timing.ts";
 
 const standard = defaultElectionTiming;

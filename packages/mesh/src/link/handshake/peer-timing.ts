@@ -1,6 +1,7 @@
 // core: pure
+
+import { ElectionTimingError, validateTiming } from "@ringrift/consensus/internal";
 import type { PeerIdentity, PeerTiming } from "@ringrift/protocol";
-import { ElectionTimingError, validateTiming } from "../../core/election-timing.ts";
 
 type Election = NonNullable<PeerTiming["election"]>;
 

@@ -1,0 +1,9 @@
+export { type ElectionInput, step } from "./core/election.ts";
+export {
+  createElection,
+  type ElectionEffect,
+  type ElectionState,
+  type PersistedVote,
+} from "./core/election-state.ts";
+export { defaultElectionTiming, type ElectionTiming } from "./core/election-timing.ts";
+export { leaseHeld } from "./core/leadership.ts";
