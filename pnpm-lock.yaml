@@ -555,6 +555,25 @@ importers:
       '@ringrift/consensus':
         specifier: workspace:*
         version: link:../consensus
+      '@ringrift/mesh-link':
+        specifier: workspace:*
+        version: link:../mesh-link
+      '@ringrift/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+    devDependencies:
+      '@types/ws':
+        specifier: 'catalog:'
+        version: 8.18.2
+      ws:
+        specifier: 'catalog:'
+        version: 8.23.0
+
+  packages/mesh-link:
+    dependencies:
+      '@ringrift/consensus':
+        specifier: workspace:*
+        version: link:../consensus
       '@ringrift/protocol':
         specifier: workspace:*
         version: link:../protocol

@@ -1,12 +1,11 @@
 import { randomUUID } from "node:crypto";
 import { defaultElectionTiming, type ElectionTiming } from "@ringrift/consensus";
 import { StartNumber, validateTiming } from "@ringrift/consensus/internal";
+import { MeshError } from "@ringrift/mesh-link";
+import { type HandshakeClock, type LocalPeer, takeCredentials } from "@ringrift/mesh-link/internal";
 import { frameVersion, oldestFrameVersion } from "@ringrift/protocol";
 import { AgentPeer } from "./agent/agent-peer.ts";
-import { type LocalPeer, takeCredentials } from "./link/handshake/auth.ts";
-import type { HandshakeClock } from "./link/handshake/handshake.ts";
 import type { Mesh, MeshOptions } from "./mesh.ts";
-import { MeshError } from "./mesh-error.ts";
 import { ServerPeer } from "./server/server-peer.ts";
 
 /**

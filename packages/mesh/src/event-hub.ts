@@ -1,3 +1,5 @@
+import type { ServerAddress } from "@ringrift/mesh-link";
+import { BoundedLog, limits, type MeshLog } from "@ringrift/mesh-link/internal";
 import {
   errorText,
   type GateFrame,
@@ -9,10 +11,6 @@ import {
   type StatusRetirement,
 } from "@ringrift/protocol";
 import { type AgreedView, noAgreedValue } from "./agreed.ts";
-import { limits } from "./limits.ts";
-import type { ServerAddress } from "./link/client/servers.ts";
-import { BoundedLog } from "./link/limits/bounded-log.ts";
-import type { MeshLog } from "./link/mesh-log.ts";
 import type { MassFailureView, MemberView, MeshEvent, MeshQuorum } from "./mesh.ts";
 
 /** Sends events to the listeners, and only when something has changed since the last event. */

@@ -8,32 +8,44 @@ export {
   parseEpoch,
   type Quorum,
 } from "@ringrift/consensus/internal";
+export {
+  agentKey,
+  type Credentials,
+  type Keyring,
+  loadCredentials,
+  MeshError,
+  type MeshKey,
+  parseKeyring,
+  parseServers,
+  probeServer,
+  type ServerAddress,
+  type ServerProbeOptions,
+  type ServerProbeResult,
+} from "@ringrift/mesh-link";
+export {
+  answerJoin,
+  askToJoin,
+  credentialFaults,
+  credentialsReport,
+  describeCredentials,
+  findSelf,
+  joinToken,
+  judgeCredentials,
+  type LinkView,
+  loadKeyring,
+  type MeshLog,
+  type MeshTls,
+  type MeshTlsFiles,
+  type RefusalReason,
+  type RefusedPeer,
+  type SelfFacts,
+  steadyTime,
+  verifyCredentials,
+} from "@ringrift/mesh-link/internal";
 export { type AgreedView, noAgreedValue } from "./agreed.ts";
 export { createMesh } from "./create-mesh.ts";
 export { type Generation, openGeneration } from "./elector/generation.ts";
 export type { Elector, ElectorView } from "./elector.ts";
-export { probeServer, type ServerProbeOptions, type ServerProbeResult } from "./link/client/server-probe.ts";
-export { findSelf, parseServers, type SelfFacts, type ServerAddress } from "./link/client/servers.ts";
-export {
-  credentialFaults,
-  credentialsReport,
-  judgeCredentials,
-} from "./link/credentials/credential-expiry.ts";
-export { type Credentials, describeCredentials, loadCredentials } from "./link/credentials/credentials.ts";
-export {
-  agentKey,
-  type Keyring,
-  loadKeyring,
-  type MeshKey,
-  parseKeyring,
-} from "./link/credentials/keyring.ts";
-export type { MeshTls, MeshTlsFiles } from "./link/credentials/mesh-tls.ts";
-export { type RefusalReason, verifyCredentials } from "./link/handshake/auth.ts";
-export { joinToken } from "./link/joining/join-token.ts";
-export { answerJoin, askToJoin } from "./link/joining/joining.ts";
-export type { LinkView, RefusedPeer } from "./link/link-status.ts";
-export type { MeshLog } from "./link/mesh-log.ts";
-export { steadyTime } from "./link/steady-time.ts";
 export type {
   LeadershipView,
   MemberView,
@@ -44,5 +56,4 @@ export type {
   MeshQuorum,
   MeshStatus,
 } from "./mesh.ts";
-export { MeshError } from "./mesh-error.ts";
 export { deflateView, inflateView } from "./view/deflated-view.ts";

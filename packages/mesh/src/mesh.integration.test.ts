@@ -1,7 +1,7 @@
+import { rankServers } from "@ringrift/mesh-link/internal";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { agree, allAgree, allList, form, states } from "../test/formed-cluster.ts";
 import { emptyReport, eventually, LocalCluster, type LocalNode } from "../test/local-cluster.ts";
-import { rankServers } from "./link/client/server-choice.ts";
 
 let cluster: LocalCluster;
 beforeEach(() => {

@@ -2,6 +2,8 @@ import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
 import type { ElectionTiming } from "@ringrift/consensus";
 import type { ElectorKind } from "@ringrift/consensus/internal";
+import type { Credentials, Keyring, ServerAddress } from "@ringrift/mesh-link";
+import type { LinkView, MeshLog, MeshTls, RefusedPeer } from "@ringrift/mesh-link/internal";
 import type {
   AgentAnswer,
   AgentQuestion,
@@ -22,12 +24,6 @@ import type {
 } from "@ringrift/protocol";
 import type { AgreedView } from "./agreed.ts";
 import type { Elector, ElectorView } from "./elector.ts";
-import type { ServerAddress } from "./link/client/servers.ts";
-import type { Credentials } from "./link/credentials/credentials.ts";
-import type { Keyring } from "./link/credentials/keyring.ts";
-import type { MeshTls } from "./link/credentials/mesh-tls.ts";
-import type { LinkView, RefusedPeer } from "./link/link-status.ts";
-import type { MeshLog } from "./link/mesh-log.ts";
 
 /** What one node needs to know to take part. */
 export interface MeshOptions {

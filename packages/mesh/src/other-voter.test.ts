@@ -1,8 +1,8 @@
+import type { LocalPeer } from "@ringrift/mesh-link/internal";
 import { type CheckReport, frameVersion } from "@ringrift/protocol";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { emptyReport, eventually, LocalCluster, type LocalNode } from "../test/local-cluster.ts";
 import { Stranger } from "../test/stranger.ts";
-import type { LocalPeer } from "./link/handshake/auth.ts";
 
 let cluster: LocalCluster;
 let server: LocalNode;

@@ -4,9 +4,9 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { agentKey } from "@ringrift/mesh-link";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { eventually } from "../test/local-cluster.ts";
-import { agentKey } from "./link/credentials/keyring.ts";
 
 const readme = readFileSync(new URL("../README.md", import.meta.url), "utf8");
 

@@ -1,16 +1,13 @@
 import type { IncomingMessage } from "node:http";
 import { deflateRawSync } from "node:zlib";
+import { parseKeyring } from "@ringrift/mesh-link";
+import { type Link, type LocalPeer, limits, maxInflatedBytes } from "@ringrift/mesh-link/internal";
+import { readRetryAfterMs } from "@ringrift/mesh-link/test-kit";
 import { encodeFrame, type Frame, frameVersion, maxFrameBytes, type PeerIdentity } from "@ringrift/protocol";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { WebSocket } from "ws";
 import { eventually, LocalCluster, type LocalNode } from "../test/local-cluster.ts";
 import { Stranger, wrongKeyring } from "../test/stranger.ts";
-import { limits } from "./limits.ts";
-import { readRetryAfterMs } from "./link/acceptor.ts";
-import { parseKeyring } from "./link/credentials/keyring.ts";
-import type { LocalPeer } from "./link/handshake/auth.ts";
-import type { Link } from "./link/link.ts";
-import { maxInflatedBytes } from "./link/packed-frame.ts";
 
 let cluster: LocalCluster;
 let server: LocalNode;

@@ -1,9 +1,9 @@
 import { cpSync, rmSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
+import { parseKeyring } from "@ringrift/mesh-link";
 import { describe, it } from "vitest";
 import { ChangingCluster, knows } from "../test/changing-cluster.ts";
 import { eventually, type LocalNode } from "../test/local-cluster.ts";
-import { parseKeyring } from "./link/credentials/keyring.ts";
 
 const three = [1, 2, 3];
 

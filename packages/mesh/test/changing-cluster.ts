@@ -1,5 +1,5 @@
 import { rmSync } from "node:fs";
-import type { ServerAddress } from "../src/link/client/servers.ts";
+import type { ServerAddress } from "@ringrift/mesh-link";
 import type { MeshOptions } from "../src/mesh.ts";
 import { states } from "./formed-cluster.ts";
 import { eventually, LocalCluster, type LocalNode } from "./local-cluster.ts";

@@ -6,9 +6,9 @@ import type { AddressInfo, Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { type Keyring, parseKeyring } from "@ringrift/mesh-link";
 import type { NodeReport } from "@ringrift/protocol";
 import { createMesh } from "../src/create-mesh.ts";
-import { type Keyring, parseKeyring } from "../src/link/credentials/keyring.ts";
 import type { Mesh, MeshEvent, MeshOptions, MeshStatus } from "../src/mesh.ts";
 
 /** One node of a cluster on this machine, with its events and its log. */

@@ -1,6 +1,6 @@
 import { createServer } from "node:http";
+import { parseKeyring } from "@ringrift/mesh-link";
 import { createMesh } from "../src/create-mesh.ts";
-import { parseKeyring } from "../src/link/credentials/keyring.ts";
 import type { MeshOptions } from "../src/mesh.ts";
 
 // A server or an agent in a process of its own, so that a test can kill or stop it like any process. Options come as JSON.

@@ -1,6 +1,6 @@
+import { MeshError } from "@ringrift/mesh-link";
 import type { AgreedView } from "../src/agreed.ts";
 import type { Elector } from "../src/elector.ts";
-import { MeshError } from "../src/mesh-error.ts";
 
 /** A back end that several servers share: it names one leader and keeps one value. */
 export class SharedBackEnd {

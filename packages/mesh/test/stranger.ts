@@ -1,11 +1,10 @@
 import { randomBytes } from "node:crypto";
 import { connect, type Socket } from "node:net";
 import { StartNumber } from "@ringrift/consensus/internal";
+import { type Keyring, parseKeyring } from "@ringrift/mesh-link";
+import type { Link, LocalPeer } from "@ringrift/mesh-link/internal";
+import { connectHandshake } from "@ringrift/mesh-link/test-kit";
 import { WebSocket } from "ws";
-import { type Keyring, parseKeyring } from "../src/link/credentials/keyring.ts";
-import type { LocalPeer } from "../src/link/handshake/auth.ts";
-import { connectHandshake } from "../src/link/handshake/handshake.ts";
-import type { Link } from "../src/link/link.ts";
 
 /** A peer that a server should refuse: it can send any identity, any key and any bytes. */
 export class Stranger {

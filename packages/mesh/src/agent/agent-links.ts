@@ -1,15 +1,19 @@
+import type { ServerAddress } from "@ringrift/mesh-link";
+import {
+  agentBackOff,
+  Connector,
+  type Counts,
+  type HandshakeClock,
+  isFault,
+  type Link,
+  type LinkEnd,
+  type LocalPeer,
+  peerKey,
+  type Refusals,
+  rankServers,
+  serversToConnect,
+} from "@ringrift/mesh-link/internal";
 import type { Frame } from "@ringrift/protocol";
-import type { Counts } from "../counts.ts";
-import { agentBackOff } from "../link/client/back-off.ts";
-import { Connector } from "../link/client/connector.ts";
-import { rankServers, serversToConnect } from "../link/client/server-choice.ts";
-import type { ServerAddress } from "../link/client/servers.ts";
-import type { LocalPeer } from "../link/handshake/auth.ts";
-import type { HandshakeClock } from "../link/handshake/handshake.ts";
-import type { Refusals } from "../link/handshake/refusals.ts";
-import type { Link, LinkEnd } from "../link/link.ts";
-import { peerKey } from "../link/link-table.ts";
-import { isFault } from "../link/peer-fault.ts";
 import type { MeshOptions } from "../mesh.ts";
 import type { KnownServers } from "./known-servers.ts";
 

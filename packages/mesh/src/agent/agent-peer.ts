@@ -8,6 +8,22 @@ import {
   pingsPerHeartbeat,
   ServerClocks,
 } from "@ringrift/consensus/internal";
+import { type Credentials, MeshError, type ServerAddress } from "@ringrift/mesh-link";
+import {
+  Counts,
+  describeCredentials,
+  everyTicks,
+  type HandshakeClock,
+  type Link,
+  type LocalPeer,
+  peerKey,
+  Refusals,
+  refuseUpgrade,
+  startTicker,
+  type Ticker,
+  takeCredentials,
+  warningsOf,
+} from "@ringrift/mesh-link/internal";
 import {
   type Frame,
   HealthCheckBase,
@@ -17,21 +33,9 @@ import {
   type ServerList,
   type StatusFrame,
 } from "@ringrift/protocol";
-import { Counts } from "../counts.ts";
 import { LeadershipRecord } from "../elector/leadership-record.ts";
 import { EventHub } from "../event-hub.ts";
-import { refuseUpgrade } from "../link/acceptor.ts";
-import type { ServerAddress } from "../link/client/servers.ts";
-import { type Credentials, describeCredentials } from "../link/credentials/credentials.ts";
-import { type LocalPeer, takeCredentials } from "../link/handshake/auth.ts";
-import type { HandshakeClock } from "../link/handshake/handshake.ts";
-import { warningsOf } from "../link/handshake/peer-timing.ts";
-import { Refusals } from "../link/handshake/refusals.ts";
-import type { Link } from "../link/link.ts";
-import { peerKey } from "../link/link-table.ts";
-import { everyTicks, startTicker, type Ticker } from "../link/ticker.ts";
 import type { MemberView, Mesh, MeshEvent, MeshOptions, MeshQuorum, MeshStatus } from "../mesh.ts";
-import { MeshError } from "../mesh-error.ts";
 import { AgentLinks } from "./agent-links.ts";
 import { Answers } from "./answers.ts";
 import { ClusterView, type KnownMember, type ServerMessage } from "./cluster-view.ts";

@@ -1,3 +1,5 @@
+import { MeshError } from "@ringrift/mesh-link";
+import { agentTooOld, type Link, limits, TokenBucket, toSentError } from "@ringrift/mesh-link/internal";
 import {
   type AgentAnswer,
   type AgentQuestion,
@@ -7,12 +9,7 @@ import {
   RingRiftError,
   type UnknownQuestion,
 } from "@ringrift/protocol";
-import { limits } from "../limits.ts";
-import { TokenBucket } from "../link/limits/token-bucket.ts";
-import type { Link } from "../link/link.ts";
-import { toSentError } from "../link/sent-error.ts";
 import type { MeshOptions } from "../mesh.ts";
-import { agentTooOld, MeshError } from "../mesh-error.ts";
 
 export interface AnswersOptions {
   readonly mesh: Pick<MeshOptions, "nodeId" | "version" | "answerQuestion" | "log">;

@@ -1,10 +1,9 @@
 // core: pure
 
 import { isLed, isNewer, isOneCluster, majority, names, votersOf } from "@ringrift/consensus/internal";
+import type { ServerAddress } from "@ringrift/mesh-link";
+import { hostOfVoter, withOwnAddresses } from "@ringrift/mesh-link/internal";
 import type { ServerList } from "@ringrift/protocol";
-import { withOwnAddresses } from "../link/client/own-addresses.ts";
-import type { ServerAddress } from "../link/client/servers.ts";
-import { hostOfVoter } from "../link/credentials/certificate.ts";
 
 /** What an agent keeps over a restart. */
 export interface Remembered {

@@ -1,5 +1,5 @@
+import type { Link } from "@ringrift/mesh-link/internal";
 import type { NodeReport } from "@ringrift/protocol";
-import type { Link } from "../link/link.ts";
 import { numbersPerReport, sendReport } from "../report/send-report.ts";
 
 export interface OwnReportsOptions {

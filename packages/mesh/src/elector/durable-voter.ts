@@ -23,10 +23,9 @@ import {
   stepJoiningVoter,
   votersOf,
 } from "@ringrift/consensus/internal";
+import { MeshError } from "@ringrift/mesh-link";
+import { type MeshLog, refusalLastsMs } from "@ringrift/mesh-link/internal";
 import { type AgreedCopy, type ElectionMessage, errorText, type ServerList } from "@ringrift/protocol";
-import { refusalLastsMs } from "../link/client/back-off.ts";
-import type { MeshLog } from "../link/mesh-log.ts";
-import { MeshError } from "../mesh-error.ts";
 import { kindOfList, VoterFiles } from "./voter-files.ts";
 
 /** How often a server that cannot save its vote tries again. */

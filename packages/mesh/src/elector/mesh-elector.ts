@@ -10,9 +10,9 @@ import {
   type Quorum,
   votersOf,
 } from "@ringrift/consensus/internal";
+import { MeshError } from "@ringrift/mesh-link";
 import { type AgreedView, noAgreedValue } from "../agreed.ts";
 import type { Elector, ElectorView } from "../elector.ts";
-import { MeshError } from "../mesh-error.ts";
 import { DurableVoter } from "./durable-voter.ts";
 import { type PendingWrite, settleWrite, stampText } from "./pending-write.ts";
 import { waitsForOthers } from "./waiting-elector.ts";

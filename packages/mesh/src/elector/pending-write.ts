@@ -1,7 +1,7 @@
 import type { ElectionState } from "@ringrift/consensus";
+import { MeshError } from "@ringrift/mesh-link";
 import type { AgreedStamp } from "@ringrift/protocol";
 import type { AgreedView } from "../agreed.ts";
-import { MeshError } from "../mesh-error.ts";
 
 /** A value that the leader has written, and whose outcome somebody awaits. */
 export interface PendingWrite extends AgreedStamp {

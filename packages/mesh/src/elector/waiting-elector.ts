@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ElectorKind, Epoch } from "@ringrift/consensus/internal";
+import { MeshError } from "@ringrift/mesh-link";
 import { errorText } from "@ringrift/protocol";
 import { type AgreedView, noAgreedValue } from "../agreed.ts";
 import type { Elector, ElectorView } from "../elector.ts";
 import type { MeshOptions } from "../mesh.ts";
-import { MeshError } from "../mesh-error.ts";
 import { keptKind } from "./generation.ts";
 
 /** What a server says whose elector has not begun. */

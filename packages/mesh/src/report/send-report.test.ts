@@ -1,3 +1,5 @@
+import { maxInflatedBytes } from "@ringrift/mesh-link/internal";
+import { inflateFrame } from "@ringrift/mesh-link/test-kit";
 import {
   type CheckReport,
   decodeFrame,
@@ -8,7 +10,6 @@ import {
   unpackReport,
 } from "@ringrift/protocol";
 import { describe, expect, it } from "vitest";
-import { inflateFrame, maxInflatedBytes } from "../link/packed-frame.ts";
 import { type ReportPeer, sendReport } from "./send-report.ts";
 
 /** As the check of a host with so many GPUs and 18 links each: 122 readings for each GPU. */

@@ -1,4 +1,5 @@
 import { deflateRawSync } from "node:zlib";
+import { type Link, maxInflatedBytes, readsPacked } from "@ringrift/mesh-link/internal";
 import {
   encodeFrame,
   maxFrameBytes,
@@ -6,8 +7,6 @@ import {
   type NodeReport,
   packReport,
 } from "@ringrift/protocol";
-import type { Link } from "../link/link.ts";
-import { maxInflatedBytes, readsPacked } from "../link/packed-frame.ts";
 import { type FrameRoom, reportParts } from "./report-parts.ts";
 
 /** Room for what each frame says besides: the node, its program and the time. */

@@ -1,3 +1,4 @@
+import { kindOf, type Link } from "@ringrift/mesh-link/internal";
 import {
   encodeFrame,
   type Frame,
@@ -8,8 +9,6 @@ import {
   type StatusFrame,
   type VerdictMemberFrame,
 } from "@ringrift/protocol";
-import { kindOf } from "../link/limits/frame-budget.ts";
-import type { Link } from "../link/link.ts";
 import type { MemberView } from "../mesh.ts";
 
 /** A status without its members. */

@@ -1,9 +1,8 @@
 // core: pure
 
 import { isLed, votersOf } from "@ringrift/consensus/internal";
+import { hostOfVoter, type RefusalReason } from "@ringrift/mesh-link/internal";
 import { type PeerIdentity, type ServerList, shellWord } from "@ringrift/protocol";
-import { hostOfVoter } from "../link/credentials/certificate.ts";
-import type { RefusalReason } from "../link/handshake/auth.ts";
 
 /** One server's part of a difference. */
 interface Side {

@@ -8,13 +8,10 @@ import {
   nextList,
   votersOf,
 } from "@ringrift/consensus/internal";
+import { MeshError, type ServerAddress } from "@ringrift/mesh-link";
+import { isLoopbackUrl, limits, peerKey, readsList } from "@ringrift/mesh-link/internal";
 import { type PeerIdentity, shellWord } from "@ringrift/protocol";
 import type { MeshElector } from "../elector/mesh-elector.ts";
-import { limits } from "../limits.ts";
-import { isLoopbackUrl, type ServerAddress } from "../link/client/servers.ts";
-import { readsList } from "../link/handshake/auth.ts";
-import { peerKey } from "../link/link-table.ts";
-import { MeshError } from "../mesh-error.ts";
 import { problemOfOther } from "./differences.ts";
 import { successors } from "./misplaced.ts";
 import type { Roster } from "./roster.ts";

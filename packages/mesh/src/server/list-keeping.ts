@@ -1,6 +1,6 @@
+import { MeshError } from "@ringrift/mesh-link";
 import type { Elector } from "../elector.ts";
 import type { MeshOptions, ServersChange } from "../mesh.ts";
-import { MeshError } from "../mesh-error.ts";
 import { Bringing } from "./bringing.ts";
 import { ListChanges } from "./list-changes.ts";
 import { ListOrders } from "./list-orders.ts";

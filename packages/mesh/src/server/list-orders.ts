@@ -1,13 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { names } from "@ringrift/consensus/internal";
+import { MeshError, parseServers } from "@ringrift/mesh-link";
+import { type Link, limits, readSentError, toSentError } from "@ringrift/mesh-link/internal";
 import { type Frame, RingRiftError, shellWord } from "@ringrift/protocol";
 import type { MeshElector } from "../elector/mesh-elector.ts";
-import { limits } from "../limits.ts";
-import { parseServers } from "../link/client/servers.ts";
-import type { Link } from "../link/link.ts";
-import { readSentError, toSentError } from "../link/sent-error.ts";
 import type { ServersChange } from "../mesh.ts";
-import { MeshError } from "../mesh-error.ts";
 import { type ListChanges, type ListOrder, leaderMoved, unconfirmed } from "./list-changes.ts";
 import type { Roster } from "./roster.ts";
 import type { ServerLinks } from "./server-links.ts";

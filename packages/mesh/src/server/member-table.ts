@@ -21,9 +21,8 @@ import {
   stepVerdict,
   type Verdict,
 } from "@ringrift/consensus/internal";
+import { peerKey, wantedLinks } from "@ringrift/mesh-link/internal";
 import type { NodeRole, ObservationFrame, PeerIdentity, VerdictMemberFrame } from "@ringrift/protocol";
-import { wantedLinks } from "../link/client/server-choice.ts";
-import { peerKey } from "../link/link-table.ts";
 import type { MassFailureView, MemberView } from "../mesh.ts";
 
 /** So many names of former members are kept before they are dropped. */

@@ -1,6 +1,6 @@
+import type { Link } from "@ringrift/mesh-link/internal";
 import type { Frame, NodeReport, PeerIdentity } from "@ringrift/protocol";
 import { describe, expect, it } from "vitest";
-import type { Link } from "../link/link.ts";
 import { PassedReports } from "./passed-reports.ts";
 
 /** What a test needs of a link, with what was sent on it. */

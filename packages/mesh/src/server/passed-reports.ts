@@ -1,9 +1,5 @@
+import { type Link, limits, peerKey, readsPacked, TokenBucket } from "@ringrift/mesh-link/internal";
 import type { NodeReport } from "@ringrift/protocol";
-import { limits } from "../limits.ts";
-import { TokenBucket } from "../link/limits/token-bucket.ts";
-import type { Link } from "../link/link.ts";
-import { peerKey } from "../link/link-table.ts";
-import { readsPacked } from "../link/packed-frame.ts";
 import { sendReport } from "../report/send-report.ts";
 import type { ServerLinks } from "./server-links.ts";
 

@@ -1,10 +1,8 @@
+import { Counts, type Link, limits } from "@ringrift/mesh-link/internal";
 import { RingRiftError } from "@ringrift/protocol";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { eventually, LocalCluster, type LocalNode } from "../../test/local-cluster.ts";
 import { SharedBackEnd } from "../../test/shared-elector.ts";
-import { Counts } from "../counts.ts";
-import { limits } from "../limits.ts";
-import type { Link } from "../link/link.ts";
 import type { MeshOptions } from "../mesh.ts";
 import { Proposals } from "./proposals.ts";
 

@@ -1,13 +1,16 @@
+import { MeshError } from "@ringrift/mesh-link";
+import {
+  type Counts,
+  type Link,
+  limits,
+  readSentError,
+  TokenBucket,
+  toSentError,
+} from "@ringrift/mesh-link/internal";
 import { errorText, type ProposedFrame, type ProposeFrame, RingRiftError } from "@ringrift/protocol";
 import { type AgreedView, checkAgreed, checkProposal } from "../agreed.ts";
-import type { Counts } from "../counts.ts";
 import type { Elector } from "../elector.ts";
-import { limits } from "../limits.ts";
-import { TokenBucket } from "../link/limits/token-bucket.ts";
-import type { Link } from "../link/link.ts";
-import { readSentError, toSentError } from "../link/sent-error.ts";
 import type { MeshOptions } from "../mesh.ts";
-import { MeshError } from "../mesh-error.ts";
 import type { ServerLinks } from "./server-links.ts";
 
 /** How often a proposal is tried, since another change may come first. */

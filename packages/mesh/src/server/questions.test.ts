@@ -1,11 +1,14 @@
-import type { AgentAnswer, AgentQuestion, DaemonLogsAnswer } from "@ringrift/protocol";
-import { maxAnswerBytes, RingRiftError } from "@ringrift/protocol";
+import { Counts, type Link, limits } from "@ringrift/mesh-link/internal";
+import {
+  type AgentAnswer,
+  type AgentQuestion,
+  type DaemonLogsAnswer,
+  maxAnswerBytes,
+  RingRiftError,
+} from "@ringrift/protocol";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { eventually, LocalCluster, type LocalNode } from "../../test/local-cluster.ts";
 import { Stranger } from "../../test/stranger.ts";
-import { Counts } from "../counts.ts";
-import { limits } from "../limits.ts";
-import type { Link } from "../link/link.ts";
 import type { MeshOptions } from "../mesh.ts";
 import { Questions } from "./questions.ts";
 

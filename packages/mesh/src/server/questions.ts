@@ -1,3 +1,12 @@
+import { MeshError } from "@ringrift/mesh-link";
+import {
+  agentTooOld,
+  type Counts,
+  type Link,
+  limits,
+  readSentError,
+  TokenBucket,
+} from "@ringrift/mesh-link/internal";
 import {
   type AgentAnswer,
   type AgentQuestion,
@@ -5,12 +14,6 @@ import {
   firstVersionWithQuestions,
   type RingRiftError,
 } from "@ringrift/protocol";
-import type { Counts } from "../counts.ts";
-import { limits } from "../limits.ts";
-import { TokenBucket } from "../link/limits/token-bucket.ts";
-import type { Link } from "../link/link.ts";
-import { readSentError } from "../link/sent-error.ts";
-import { agentTooOld, MeshError } from "../mesh-error.ts";
 import type { ServerLinks } from "./server-links.ts";
 
 export interface QuestionsOptions {

@@ -1,6 +1,6 @@
+import type { RefusalReason } from "@ringrift/mesh-link/internal";
 import type { PeerIdentity } from "@ringrift/protocol";
 import { expect, it } from "vitest";
-import type { RefusalReason } from "../link/handshake/auth.ts";
 import { refusalFault } from "./refusal-fault.ts";
 
 const summaryOf = (reason: RefusalReason, kid: string | null): string | undefined =>

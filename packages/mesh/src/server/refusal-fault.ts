@@ -1,6 +1,7 @@
 // core: pure
+
+import type { RefusalReason } from "@ringrift/mesh-link/internal";
 import { createFault, type Fault, type PeerIdentity } from "@ringrift/protocol";
-import type { RefusalReason } from "../link/handshake/auth.ts";
 import { plain } from "./differences.ts";
 
 /** What the refusing server has. */

@@ -1,9 +1,13 @@
+import {
+  type LocalPeer,
+  type MeshLog,
+  type RefusalReason,
+  refusalLastsMs,
+  votersDigest,
+} from "@ringrift/mesh-link/internal";
 import type { Fault, PeerIdentity } from "@ringrift/protocol";
 import type { MeshElector } from "../elector/mesh-elector.ts";
 import type { EventHub } from "../event-hub.ts";
-import { refusalLastsMs } from "../link/client/back-off.ts";
-import { type LocalPeer, type RefusalReason, votersDigest } from "../link/handshake/auth.ts";
-import type { MeshLog } from "../link/mesh-log.ts";
 import type { MeshStatus } from "../mesh.ts";
 import { refusalFault } from "./refusal-fault.ts";
 

@@ -1,10 +1,8 @@
 import { isLed, isOneCluster, names, startList, votersOf } from "@ringrift/consensus/internal";
+import type { ServerAddress } from "@ringrift/mesh-link";
+import { peerKey, votersDigest, withOwnAddresses } from "@ringrift/mesh-link/internal";
 import type { Frame, PeerIdentity, ServerList } from "@ringrift/protocol";
 import type { MeshElector } from "../elector/mesh-elector.ts";
-import { withOwnAddresses } from "../link/client/own-addresses.ts";
-import type { ServerAddress } from "../link/client/servers.ts";
-import { votersDigest } from "../link/handshake/auth.ts";
-import { peerKey } from "../link/link-table.ts";
 import type { DialTarget } from "./server-dialer.ts";
 
 export type ServersFrame = Extract<Frame, { type: "servers" }>;

@@ -1,12 +1,16 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { majority, names, votersOf } from "@ringrift/consensus/internal";
+import {
+  type Link,
+  type LocalPeer,
+  listenFirstMs,
+  listProblem,
+  peerKey,
+  readsList,
+} from "@ringrift/mesh-link/internal";
 import type { ServerList } from "@ringrift/protocol";
 import type { MeshElector } from "../elector/mesh-elector.ts";
 import type { EventHub } from "../event-hub.ts";
-import { listenFirstMs } from "../link/client/back-off.ts";
-import { type LocalPeer, listProblem, readsList } from "../link/handshake/auth.ts";
-import type { Link } from "../link/link.ts";
-import { peerKey } from "../link/link-table.ts";
 import { sendAll } from "./broadcast.ts";
 import type { MemberTable } from "./member-table.ts";
 import type { Roster, ServersFrame, Standing } from "./roster.ts";

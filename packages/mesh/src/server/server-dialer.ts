@@ -1,11 +1,15 @@
+import type { ServerAddress } from "@ringrift/mesh-link";
+import {
+  Connector,
+  type HandshakeClock,
+  type Link,
+  type LinkTable,
+  type LocalPeer,
+  peerKey,
+  type RefusalReason,
+  serverBackOff,
+} from "@ringrift/mesh-link/internal";
 import type { PeerIdentity } from "@ringrift/protocol";
-import { serverBackOff } from "../link/client/back-off.ts";
-import { Connector } from "../link/client/connector.ts";
-import type { ServerAddress } from "../link/client/servers.ts";
-import type { LocalPeer, RefusalReason } from "../link/handshake/auth.ts";
-import type { HandshakeClock } from "../link/handshake/handshake.ts";
-import type { Link } from "../link/link.ts";
-import { type LinkTable, peerKey } from "../link/link-table.ts";
 
 /** An address to connect to. */
 export interface DialTarget extends ServerAddress {

@@ -1,12 +1,9 @@
 import { parseEpoch, type Refusal, type StartNumber } from "@ringrift/consensus/internal";
+import { type Counts, type Link, type LinkEnd, peerKey, type Refusals } from "@ringrift/mesh-link/internal";
 import { type Frame, type FrameType, type NodeReport, unpackReport } from "@ringrift/protocol";
-import type { Counts } from "../counts.ts";
 import type { MeshElector } from "../elector/mesh-elector.ts";
 import type { Elector } from "../elector.ts";
 import type { EventHub } from "../event-hub.ts";
-import type { Refusals } from "../link/handshake/refusals.ts";
-import type { Link, LinkEnd } from "../link/link.ts";
-import { peerKey } from "../link/link-table.ts";
 import type { ViewExchange } from "../view/view-exchange.ts";
 import type { ListOrders } from "./list-orders.ts";
 import type { MemberTable } from "./member-table.ts";

@@ -1,19 +1,25 @@
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
 import { maxServers } from "@ringrift/consensus/internal";
+import {
+  Acceptor,
+  type AcceptorOptions,
+  BoundedLog,
+  type Counts,
+  type HandshakeClock,
+  isFault,
+  type Link,
+  type LinkEnd,
+  LinkTable,
+  type LocalPeer,
+  limits,
+  peerKey,
+  type RefusalReason,
+  type Refusals,
+  tickMs,
+  timingWarning,
+} from "@ringrift/mesh-link/internal";
 import type { Frame, PeerIdentity } from "@ringrift/protocol";
-import type { Counts } from "../counts.ts";
-import { limits } from "../limits.ts";
-import { Acceptor, type AcceptorOptions } from "../link/acceptor.ts";
-import type { LocalPeer, RefusalReason } from "../link/handshake/auth.ts";
-import type { HandshakeClock } from "../link/handshake/handshake.ts";
-import { timingWarning } from "../link/handshake/peer-timing.ts";
-import type { Refusals } from "../link/handshake/refusals.ts";
-import { BoundedLog } from "../link/limits/bounded-log.ts";
-import type { Link, LinkEnd } from "../link/link.ts";
-import { LinkTable, peerKey } from "../link/link-table.ts";
-import { isFault } from "../link/peer-fault.ts";
-import { tickMs } from "../link/ticker.ts";
 import type { MeshOptions } from "../mesh.ts";
 import { type DialOutcome, type DialTarget, ServerDialer } from "./server-dialer.ts";
 

@@ -3,6 +3,23 @@ import type { Duplex } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import { defaultElectionTiming } from "@ringrift/consensus";
 import { Standstill } from "@ringrift/consensus/internal";
+import { type Credentials, MeshError, type ServerAddress } from "@ringrift/mesh-link";
+import {
+  Counts,
+  describeCredentials,
+  everyTicks,
+  type HandshakeClock,
+  type Link,
+  type LocalPeer,
+  peerKey,
+  Refusals,
+  refuseUpgrade,
+  startTicker,
+  steadyTime,
+  type Ticker,
+  takeCredentials,
+  warningsOf,
+} from "@ringrift/mesh-link/internal";
 import {
   type AgentAnswer,
   type AgentQuestion,
@@ -13,25 +30,12 @@ import {
   type StatusRetirement,
 } from "@ringrift/protocol";
 import type { AgreedView } from "../agreed.ts";
-import { Counts } from "../counts.ts";
 import { LeadershipRecord } from "../elector/leadership-record.ts";
 import { MeshElector } from "../elector/mesh-elector.ts";
 import { WaitingElector } from "../elector/waiting-elector.ts";
 import type { Elector } from "../elector.ts";
 import { EventHub } from "../event-hub.ts";
-import { refuseUpgrade } from "../link/acceptor.ts";
-import type { ServerAddress } from "../link/client/servers.ts";
-import { type Credentials, describeCredentials } from "../link/credentials/credentials.ts";
-import { type LocalPeer, takeCredentials } from "../link/handshake/auth.ts";
-import type { HandshakeClock } from "../link/handshake/handshake.ts";
-import { warningsOf } from "../link/handshake/peer-timing.ts";
-import { Refusals } from "../link/handshake/refusals.ts";
-import type { Link } from "../link/link.ts";
-import { peerKey } from "../link/link-table.ts";
-import { steadyTime } from "../link/steady-time.ts";
-import { everyTicks, startTicker, type Ticker } from "../link/ticker.ts";
 import type { MemberView, Mesh, MeshEvent, MeshOptions, MeshStatus, ServersChange } from "../mesh.ts";
-import { MeshError } from "../mesh-error.ts";
 import { ViewExchange } from "../view/view-exchange.ts";
 import { sendAll } from "./broadcast.ts";
 import { ListKeeping } from "./list-keeping.ts";

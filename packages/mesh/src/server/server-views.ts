@@ -1,7 +1,6 @@
 import { majority, names } from "@ringrift/consensus/internal";
+import { type LocalPeer, peerKey } from "@ringrift/mesh-link/internal";
 import type { MeshElector } from "../elector/mesh-elector.ts";
-import type { LocalPeer } from "../link/handshake/auth.ts";
-import { peerKey } from "../link/link-table.ts";
 import type { MeshStatus } from "../mesh.ts";
 import {
   type Difference,

@@ -1,8 +1,8 @@
 import { type ClusterMember, formatEpoch, parseEpoch, type StartNumber } from "@ringrift/consensus/internal";
+import type { Link } from "@ringrift/mesh-link/internal";
 import type { LeaderView, StatusRetirement } from "@ringrift/protocol";
 import type { Elector } from "../elector.ts";
 import type { EventHub } from "../event-hub.ts";
-import type { Link } from "../link/link.ts";
 import type { MemberView, MeshOptions } from "../mesh.ts";
 import { type StatusHead, sendAll, sendObservations, sendStatus, sendVerdict } from "./broadcast.ts";
 import type { MemberTable } from "./member-table.ts";

@@ -1,11 +1,11 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
+import { Counts } from "@ringrift/mesh-link/internal";
+import { inflateFrame } from "@ringrift/mesh-link/test-kit";
 import { decodeFrame, encodeFrame, type LeaderView, type PeerIdentity } from "@ringrift/protocol";
 import { beforeEach, describe, expect, it } from "vitest";
 import { badView } from "../../test/bad-view.ts";
 import { eventually, LocalCluster } from "../../test/local-cluster.ts";
-import { Counts } from "../counts.ts";
 import type { ElectorView } from "../elector.ts";
-import { inflateFrame } from "../link/packed-frame.ts";
 import { deflateView } from "./deflated-view.ts";
 import { ViewExchange, type ViewPeer } from "./view-exchange.ts";
 

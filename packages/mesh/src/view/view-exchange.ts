@@ -1,3 +1,4 @@
+import { attachmentMark, type Counts, type Link, peerKey } from "@ringrift/mesh-link/internal";
 import {
   encodeFrame,
   type Frame,
@@ -6,11 +7,7 @@ import {
   packView,
   unpackView,
 } from "@ringrift/protocol";
-import type { Counts } from "../counts.ts";
 import type { Elector } from "../elector.ts";
-import type { Link } from "../link/link.ts";
-import { peerKey } from "../link/link-table.ts";
-import { attachmentMark } from "../link/packed-frame.ts";
 import { deflateView, inflating, maxViewBytes } from "./deflated-view.ts";
 import { inSlices, newestOnly } from "./slices.ts";
 

@@ -2,11 +2,10 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { StartNumber } from "@ringrift/consensus/internal";
+import { Connector, type Link } from "@ringrift/mesh-link/internal";
 import { frameVersion, oldestFrameVersion } from "@ringrift/protocol";
 import { expect, it, onTestFinished } from "vitest";
 import { eventually, LocalCluster } from "../../../test/local-cluster.ts";
-import type { Link } from "../link.ts";
-import { Connector } from "./connector.ts";
 
 it("calls to a process that had ended do not put off the call that finds the end of the next one", async () => {
   const cluster = new LocalCluster();

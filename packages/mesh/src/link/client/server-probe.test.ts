@@ -1,12 +1,16 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
+import {
+  agentKey,
+  parseKeyring,
+  probeServer,
+  type ServerAddress,
+  type ServerProbeOptions,
+} from "@ringrift/mesh-link";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { eventually, LocalCluster, type LocalNode } from "../../../test/local-cluster.ts";
 import { wrongKeyring } from "../../../test/stranger.ts";
-import { agentKey, parseKeyring } from "../credentials/keyring.ts";
-import { probeServer, type ServerProbeOptions } from "./server-probe.ts";
-import type { ServerAddress } from "./servers.ts";
 
 let cluster: LocalCluster;
 let server: LocalNode;

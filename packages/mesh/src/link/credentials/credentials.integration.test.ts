@@ -5,12 +5,13 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { agentKey, parseKeyring } from "@ringrift/mesh-link";
+import type { MeshTls } from "@ringrift/mesh-link/internal";
+import { loadMeshTls } from "@ringrift/mesh-link/test-kit";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { eventually, LocalCluster } from "../../../test/local-cluster.ts";
 import { createMesh } from "../../create-mesh.ts";
 import type { Mesh, MeshOptions } from "../../mesh.ts";
-import { agentKey, parseKeyring } from "./keyring.ts";
-import { loadMeshTls, type MeshTls } from "./mesh-tls.ts";
 
 const fixtures = fileURLToPath(new URL("../../../fixtures/tls/", import.meta.url));
 const files = (name: string): { certFile: string; keyFile: string; caFile: string } => ({

@@ -1,5 +1,4 @@
 import { createHmac, timingSafeEqual } from "node:crypto";
-import { MeshError } from "../../mesh-error.ts";
 import {
   acceptedKey,
   agentKey,
@@ -8,6 +7,7 @@ import {
   nodeOfKid,
   signingKey,
 } from "../credentials/keyring.ts";
+import { MeshError } from "../mesh-error.ts";
 import { clusterKeys, endOf, secretOf, tokenParts } from "./join-token.ts";
 import { Sealing } from "./sealing.ts";
 

@@ -1,6 +1,6 @@
 // core: pure
 import type { Frame, NodeRole } from "@ringrift/protocol";
-import { limits, type Rate } from "../../limits.ts";
+import { limits, type Rate } from "../limits.ts";
 import { TokenBucket } from "./token-bucket.ts";
 
 /** What is counted apart: a peer that floods with one kind keeps its allowance of the others. */

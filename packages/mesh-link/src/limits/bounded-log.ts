@@ -1,4 +1,4 @@
-import type { Rate } from "../../limits.ts";
+import type { Rate } from "../limits.ts";
 import type { MeshLog } from "../mesh-log.ts";
 import { TokenBucket } from "./token-bucket.ts";
 

@@ -1,6 +1,6 @@
 import { createHmac, randomBytes } from "node:crypto";
-import { MeshError } from "../../mesh-error.ts";
 import { type Keyring, type MeshKey, nodeOfKid } from "../credentials/keyring.ts";
+import { MeshError } from "../mesh-error.ts";
 
 const lifeMs = 3_600_000;
 const randomLength = 16;

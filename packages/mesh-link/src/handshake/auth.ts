@@ -1,10 +1,10 @@
 import { createHash, createHmac, randomBytes, timingSafeEqual } from "node:crypto";
 import type { StartNumber } from "@ringrift/consensus/internal";
 import type { NodeRole, PeerIdentity, PeerTiming } from "@ringrift/protocol";
-import { MeshError } from "../../mesh-error.ts";
 import type { Credentials } from "../credentials/credentials.ts";
 import { acceptedKey, type Keyring, type MeshKey, nodeOfKid, signingKey } from "../credentials/keyring.ts";
 import type { CertifiedPeer } from "../credentials/mesh-tls.ts";
+import { MeshError } from "../mesh-error.ts";
 import type { PeerFault } from "../peer-fault.ts";
 import { electionsFit } from "./peer-timing.ts";
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { limits } from "../../limits.ts";
+import { limits } from "../limits.ts";
 import { AddressLimiter } from "./address-limiter.ts";
 
 describe("the memory of addresses that fail", () => {

@@ -1,5 +1,5 @@
 import type { RingRiftError, SentError } from "@ringrift/protocol";
-import { MeshError } from "../mesh-error.ts";
+import { MeshError } from "./mesh-error.ts";
 
 const maxTextLength = 500;
 

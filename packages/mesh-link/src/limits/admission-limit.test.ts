@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { limits } from "../../limits.ts";
+import { limits } from "../limits.ts";
 import { AdmissionLimit } from "./admission-limit.ts";
 
 /** So many peers connect at one instant, and each again after its wait: their attempts, and when the last was admitted. */

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { isIP } from "node:net";
 import { createSecureContext, TLSSocket } from "node:tls";
 import { errorText } from "@ringrift/protocol";
-import { MeshError } from "../../mesh-error.ts";
+import { MeshError } from "../mesh-error.ts";
 import { type CertifiedName, certifiedName, hostOfVoter } from "./certificate.ts";
 
 /** A node's certificate with its key, and the authority that signs those of its peers; all PEM. */

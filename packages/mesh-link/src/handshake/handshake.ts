@@ -7,8 +7,8 @@ import {
   type PeerIdentity,
 } from "@ringrift/protocol";
 import type { RawData, WebSocket } from "ws";
-import { limits } from "../../limits.ts";
 import type { CertifiedPeer } from "../credentials/mesh-tls.ts";
+import { limits } from "../limits.ts";
 import { Link, textOf } from "../link.ts";
 import { faultOf } from "../peer-fault.ts";
 import {

@@ -1,5 +1,5 @@
 // core: pure
-import { limits } from "../../limits.ts";
+import { limits } from "../limits.ts";
 import { TokenBucket } from "./token-bucket.ts";
 
 /** Weight of the newest handshake in the running mean. */

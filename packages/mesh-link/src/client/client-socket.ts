@@ -1,10 +1,10 @@
 import type { IncomingMessage } from "node:http";
 import { isLoopbackAddress } from "@ringrift/protocol";
 import { type ClientOptions, WebSocket } from "ws";
-import { limits } from "../../limits.ts";
 import { readRetryAfterMs } from "../acceptor.ts";
 import { type Credentials, isOpenToOthers } from "../credentials/credentials.ts";
 import { type CertifiedPeer, certifiedPeer, type MeshTls } from "../credentials/mesh-tls.ts";
+import { limits } from "../limits.ts";
 import { socketOptions } from "../link.ts";
 
 /**

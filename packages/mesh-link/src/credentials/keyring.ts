@@ -1,7 +1,7 @@
 import { createHmac } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { errorText } from "@ringrift/protocol";
-import { MeshError } from "../../mesh-error.ts";
+import { MeshError } from "../mesh-error.ts";
 
 export interface MeshKey {
   /** Its name; `KID/NODE` for the key that one agent alone holds, derived from the key KID. */

@@ -1,5 +1,5 @@
 // core: pure
-import { limits } from "../../limits.ts";
+import { limits } from "../limits.ts";
 import { TokenBucket } from "./token-bucket.ts";
 
 /** How a handshake failed: a check refused the peer, or the peer closed or stopped answering before that. */

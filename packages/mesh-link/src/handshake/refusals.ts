@@ -1,7 +1,7 @@
 import type { PeerIdentity } from "@ringrift/protocol";
-import { Counts } from "../../counts.ts";
-import { limits } from "../../limits.ts";
+import { Counts } from "../counts.ts";
 import { BoundedLog } from "../limits/bounded-log.ts";
+import { limits } from "../limits.ts";
 import type { RefusedPeer } from "../link-status.ts";
 import type { MeshLog } from "../mesh-log.ts";
 import type { RefusalReason } from "./auth.ts";

@@ -3,7 +3,7 @@ import type { AddressInfo } from "node:net";
 import type { PeerIdentity } from "@ringrift/protocol";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { WebSocket, WebSocketServer } from "ws";
-import { limits } from "../limits.ts";
+import { limits } from "./limits.ts";
 import { Link, socketOptions } from "./link.ts";
 import { tickMs } from "./ticker.ts";
 

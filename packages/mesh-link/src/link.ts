@@ -10,9 +10,9 @@ import {
   type RefusedFrame,
 } from "@ringrift/protocol";
 import type { RawData, WebSocket } from "ws";
-import { limits } from "../limits.ts";
 import { maySend } from "./frame-roles.ts";
 import { type Admission, FrameBudget, type FrameKind, kindOf } from "./limits/frame-budget.ts";
+import { limits } from "./limits.ts";
 import type { LinkView } from "./link-status.ts";
 import { OutQueue } from "./out-queue.ts";
 import { inflateFrame, maxInflatedBytes, readsPacked } from "./packed-frame.ts";

@@ -1,6 +1,6 @@
 import type { Frame } from "@ringrift/protocol";
 import { describe, expect, it } from "vitest";
-import { limits } from "../../limits.ts";
+import { limits } from "../limits.ts";
 import { type Admission, FrameBudget } from "./frame-budget.ts";
 import { TokenBucket } from "./token-bucket.ts";
 

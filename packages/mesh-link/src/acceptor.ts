@@ -2,13 +2,13 @@ import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
 import { isLoopbackAddress, type PeerIdentity } from "@ringrift/protocol";
 import { WebSocketServer } from "ws";
-import { limits } from "../limits.ts";
 import { isOpenToOthers } from "./credentials/credentials.ts";
 import { type CertifiedPeer, certifiedPeer } from "./credentials/mesh-tls.ts";
 import type { LocalPeer, RefusalReason } from "./handshake/auth.ts";
 import { acceptHandshake, type HandshakeClock } from "./handshake/handshake.ts";
 import { AddressLimiter, type HandshakeFailure } from "./limits/address-limiter.ts";
 import { AdmissionLimit } from "./limits/admission-limit.ts";
+import { limits } from "./limits.ts";
 import { type Link, socketOptions } from "./link.ts";
 
 export interface AcceptorOptions {

@@ -1,5 +1,5 @@
 // core: pure
-import type { Rate } from "../../limits.ts";
+import type { Rate } from "../limits.ts";
 
 /** Allows `burst` at once and `perSecond` on average. Instants are monotonic milliseconds. */
 export class TokenBucket {
