@@ -128,37 +128,11 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
     minutes: 4,
     load: () => import("./history/history-events.ts"),
   },
-  "writer-kills": {
-    measures: "data loss after killing the history writer 200 times",
-    minutes: 3,
-    load: () => import("./history/writers-killed.ts"),
-  },
-  "server-kills": {
-    measures: "lost or duplicated events after 100 server kills",
-    minutes: 5,
-    load: () => import("./history/servers-killed.ts"),
-  },
-  alerts: {
-    measures: "retention of 500 open alerts across 20 failovers",
-    minutes: 2,
-    load: () => import("./alerts/alerts-kept.ts"),
-  },
   notify: {
     measures: "notification latency for a lost GPU, vs. Prometheus, and losses after 200 leader kills",
     minutes: 5,
     needs: ["Prometheus", "Alertmanager"],
     load: () => import("./alerts/notify.ts"),
-  },
-  quiet: {
-    measures: "false alerts, notifications and pauses, and notification latency for real faults",
-    minutes: 5,
-    goesOn: true,
-    load: () => import("./alerts/quiet.ts"),
-  },
-  month: {
-    measures: "false alerts and incorrect drains in a simulated month with 1,000 nodes",
-    minutes: 5,
-    load: () => import("./alerts/month.ts"),
   },
   runs: {
     measures: "time to identify a hung rank in real jobs, and false alerts in a simulated day",
@@ -166,26 +140,20 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
     needs: ["PyTorch"],
     load: () => import("./jobs/runs.ts"),
   },
-  "run-cases": {
-    measures: "diagnosis accuracy for real hung, busy and idle jobs",
-    minutes: 5,
-    needs: ["PyTorch"],
-    load: () => import("./jobs/run-cases.ts"),
-  },
   "run-lightning": {
-    measures: "run-cases with Lightning",
+    measures: "diagnosis accuracy for real jobs with Lightning",
     minutes: 5,
     needs: ["training libraries"],
     load: async () => ({ run: async () => (await import("./jobs/run-cases.ts")).runWith("lightning") }),
   },
   "run-trainer": {
-    measures: "run-cases with the Transformers Trainer",
+    measures: "diagnosis accuracy for real jobs with the Transformers Trainer",
     minutes: 5,
     needs: ["training libraries"],
     load: async () => ({ run: async () => (await import("./jobs/run-cases.ts")).runWith("trainer") }),
   },
   "run-others": {
-    measures: "run-cases with Accelerate, torchrun and Jupyter",
+    measures: "diagnosis accuracy for real jobs with Accelerate, torchrun and Jupyter",
     minutes: 5,
     needs: ["training libraries"],
     load: async () => ({ run: async () => (await import("./jobs/run-cases.ts")).runWith("others") }),
@@ -253,7 +221,7 @@ ${Object.entries(benchmarks)
   .map(([name, { minutes, measures }]) => `  ${name.padEnd(19)}${minutes} min  ${measures}`)
   .join("\n")}
 
-  --minutes N       Duration of step-time, busy and quiet. With 30, quiet injects every fault scenario.
+  --minutes N       Duration of step-time and busy
   --install-peers   Install comparison tools and other prerequisites without starting any service
 
 Use an idle machine, because background load affects every result.`;

@@ -1,9 +1,11 @@
 import { expect, it } from "vitest";
-import { runCases } from "../harness/training/cases.ts";
+import { furtherCases, runCases } from "../harness/training/cases.ts";
 import { watchCases } from "../harness/training/watch-cases.ts";
+
+const cases = process.env.SYSTEM_TEST_LONG === "1" ? [...runCases, ...furtherCases] : runCases;
 
 it("real runs that hang, work, rest or end unevenly are each told as what they are", async () => {
   // Debian brings PyTorch for its own Python alone.
-  const outcomes = await watchCases(runCases, "/usr/bin/python3");
+  const outcomes = await watchCases(cases, "/usr/bin/python3");
   expect(outcomes.filter(({ isRight }) => !isRight)).toEqual([]);
 }, 900_000);

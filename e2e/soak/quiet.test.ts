@@ -1,12 +1,12 @@
 import { expect, it } from "vitest";
 import { runHalfHour } from "../harness/quiet/half-hour.ts";
 
-/** `pnpm bench quiet --minutes 30` goes on for half an hour. */
+/** A 30-minute run injects every fault scenario. */
 const minutes = Number(process.env.QUIET_MINUTES ?? 4);
 /** The programs start, and the last fault is repaired. */
 const aroundMinutes = 6;
-/** How soon people hear is measured by the benchmark: here a machine may be busy. */
-const spareSeconds = 20;
+/** Tolerance for late notifications on a busy machine. */
+const spareSeconds = process.env.SYSTEM_TEST_LONG === "1" ? 0 : 20;
 
 it("people hear of real faults in time and of nothing else while three servers and four agents have ordinary trouble", {
   timeout: (minutes + aroundMinutes) * 60_000,

@@ -1,15 +1,10 @@
 import { join } from "node:path";
-import { furtherCases, libraryCases, type RunCase, runCases } from "@ringrift/e2e/training/cases";
+import { libraryCases, type RunCase } from "@ringrift/e2e/training/cases";
 import { type Outcome, watchCases } from "@ringrift/e2e/training/watch-cases";
 import type { Figure } from "../figure.ts";
 import { trainersFolder } from "../peers/programs.ts";
 
-/** Real trainings that hang, work or rest. */
-export async function run(): Promise<Figure[]> {
-  return await caseFigures([...runCases, ...furtherCases], "/usr/bin/python3");
-}
-
-/** The same with libraries. All at once would take two cores minutes to load, before a hang of 3.5 minutes could begin. */
+/** Real jobs that use a training library. All at once would take two cores minutes to load, before a hang of 3.5 minutes could begin. */
 export async function runWith(library: "lightning" | "trainer" | "others"): Promise<Figure[]> {
   const cases = libraryCases.filter(
     ({ command }) => (/lightning|trainer/.exec(command)?.[0] ?? "others") === library,
