@@ -862,6 +862,9 @@ importers:
       node:
         specifier: 'catalog:'
         version: 26.10.0
+      rolldown:
+        specifier: 'catalog:'
+        version: 1.2.19
       turbo:
         specifier: 'catalog:'
         version: 2.11.11

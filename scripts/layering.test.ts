@@ -1,6 +1,6 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { checkLayering } from "./layering.ts";
 import { scanSource } from "./source-scan.ts";
@@ -105,12 +105,52 @@ describe("the floor plan", () => {
   });
 });
 
+describe("source files", () => {
+  it.each([
+    ["apps/dashboard", "src/page/view.tsx", "<p>it's {await import(`@ringrift/protocol`)}</p>;"],
+    ["packages/mesh", "sim/world.ts", 'type A = import("@ringrift/protocol").A;'],
+    ["packages/mesh", "test/cluster.ts", 'export * from "@ringrift/protocol";'],
+    ["e2e", "platform/a.test.ts", 'import "@ringrift/protocol";'],
+    ["bench", "src/a.ts", 'require("@ringrift/protocol");'],
+  ])("include %s/%s", (folder, file, source) => {
+    addPackage(folder, `@ringrift/${basename(folder)}`, [], {});
+    for (const prefix of ["", "dist/", "node_modules/a/"])
+      write(`${folder}/${prefix}${file}`, `// ${"→".repeat(50)}\n${source}\n`);
+    expect(found()).toEqual([`${folder}/${file}:2 "@ringrift/protocol" is not declared in package.json`]);
+  });
+
+  it("fail the check if they cannot be parsed", () => {
+    addPackage("packages/mesh", "@ringrift/mesh", [], { "a.ts": "\nconst = ;" });
+    expect(found()).toEqual([expect.stringContaining("a.ts:2 syntax error")]);
+  });
+
+  it.each(["@ringrift/protocol/test-kit", "../src/host.test.kit.ts"])(
+    "may import %s only outside production code",
+    (specifier) => {
+      const exports = { "./test-kit": "./src/test-kit.ts" };
+      write("packages/protocol/package.json", JSON.stringify({ name: "@ringrift/protocol", exports }));
+      addPackage("packages/mesh", "@ringrift/mesh", ["@ringrift/protocol"], {});
+      for (const file of ["src/a.ts", "src/a.test.ts", "src/test-kit.ts", "sim/a.ts"])
+        write(`packages/mesh/${file}`, `import "${specifier}";`);
+      expect(found()).toEqual([expect.stringContaining(`src/a.ts:1 "${specifier}" is test code`)]);
+    },
+  );
+});
+
 describe("cores", () => {
   it.each([
     ["node:fs", 'import { readFileSync } from "node:fs";'],
     ["Date.now", "export const now = Date.now();"],
     ["new Date", "export const now = new Date();"],
     ["Math.random", "export const dice = Math.random();"],
+    ["Date.now", 'export const now = globalThis.Date["now"]();'],
+    ["Math.random", "const { random } = Math;"],
+    ["process", "const { env } = process;"],
+    ["performance", "performance?.now();"],
+    ["crypto.randomUUID", "crypto.randomUUID();"],
+    ["fetch", "await fetch(url);"],
+    ["console", "console.log(1);"],
+    ["setInterval", "export const timers = { setInterval };"],
     ["setTimeout", "setTimeout(run, 1);"],
     ["process", "export const home = process.env.HOME;"],
     ["Date.now", "export const text = `now: $" + "{Date.now()}`;"],
@@ -145,6 +185,14 @@ describe("cores", () => {
     expect(found()).toEqual([]);
   });
 
+  it("may use properties and types that are named like impure globals", () => {
+    addPackage("packages/mesh", "@ringrift/mesh", [], {
+      "core/election.ts": `interface Clock { setTimeout: typeof setTimeout }
+        clock.setTimeout({ setInterval: job.process.pid });`,
+    });
+    expect(found()).toEqual([]);
+  });
+
   it("may name impure things in comments and strings", () => {
     addPackage("packages/mesh", "@ringrift/mesh", [], {
       "core/election.ts":
@@ -161,6 +209,6 @@ describe("scanSource", () => {
       "const half = a / b; const text = `$" + '{c ? `"$' + '{d}"` : {}} import "x"`;',
       'import { e } from "node:os";',
     ].join("\n");
-    expect(scanSource(source).imports).toEqual([{ specifier: "node:os", line: 3, typeOnly: false }]);
+    expect(scanSource("a.ts", source).imports).toEqual([{ specifier: "node:os", line: 3, typeOnly: false }]);
   });
 });

@@ -1,5 +1,6 @@
-import { readdirSync, readFileSync } from "node:fs";
+import { globSync, readFileSync } from "node:fs";
 import { dirname, join, relative, resolve, sep } from "node:path";
+import { impurities } from "./impurities.ts";
 import { lineAt, type ScannedSource, scanSource } from "./source-scan.ts";
 import { publicNames, repositoryRoot, type WorkspacePackage, workspacePackages } from "./workspace.ts";
 
@@ -59,32 +60,18 @@ export const narrowed: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
-/** Apps export no modules, and this test program starts a server with other timings. */
-const appImporter = "/e2e/harness/cluster/hasty-server.ts";
+/** End-to-end files that may import unexported modules: the server's wiring and the mesh's test cluster. */
+const internalImporters = ["/e2e/harness/cluster/hasty-server.ts", "/e2e/system/mesh-lost-node.test.ts"];
 
 const scope = "@ringrift/";
+const testCode = /\.test[.-]|(?:^|\/)test-kit(?:$|[./])/;
 const pureMark = "// core: pure";
-
-const impureNames: readonly { readonly pattern: RegExp; readonly instead: string }[] = [
-  { pattern: /(?<![\w$.])Date\.now\b/g, instead: "take `now` as an argument" },
-  { pattern: /(?<![\w$.])new\s+Date\s*(?:\(\s*\)|(?![\w$\s(]))/g, instead: "take `now` as an argument" },
-  { pattern: /(?<![\w$.])performance\s*\./g, instead: "take `now` as an argument" },
-  { pattern: /(?<![\w$.])Math\.random\b/g, instead: "take a random source as an argument" },
-  {
-    pattern: /(?<![\w$.])crypto\s*\.\s*(?:randomUUID|getRandomValues)\b/g,
-    instead: "take a random source as an argument",
-  },
-  {
-    pattern: /(?<![\w$.])(?:setTimeout|setInterval|setImmediate|queueMicrotask)\b/g,
-    instead: "return an effect and let the shell keep the timer",
-  },
-  { pattern: /(?<![\w$.])process\s*\./g, instead: "take the value as an argument" },
-  { pattern: /(?<![\w$.])(?:fetch\s*\(|console\s*\.)/g, instead: "return an effect and let the shell do it" },
-];
 
 interface SourceFile {
   readonly path: string;
   readonly test: boolean;
+  /** False for tests, simulators, benchmarks and their support code. */
+  readonly production: boolean;
   readonly pure: boolean;
   readonly scanned: ScannedSource;
 }
@@ -106,9 +93,16 @@ function checkPackage(item: WorkspacePackage, names: ReadonlySet<string>): Viola
       { file: manifestPath, line: 1, why: `${name} has no rank: add it to the table in scripts/layering.ts` },
     ];
   }
-  const files = readSources(join(item.directory, item.folder === "e2e" ? "harness" : "src"));
+  const files = readSources(item);
   return [
     ...checkManifest(item, manifestPath),
+    ...files.flatMap(({ path, scanned }) =>
+      scanned.syntaxErrors.map(({ line, message }) => ({
+        file: path,
+        line,
+        why: `syntax error: ${message}`,
+      })),
+    ),
     ...files.flatMap((file) => checkImports(item, file, names)),
     ...checkPurity(files),
   ];
@@ -139,7 +133,7 @@ export function refusal(from: string, to: string): string | null {
 }
 
 function checkImports(item: WorkspacePackage, file: SourceFile, names: ReadonlySet<string>): Violation[] {
-  const declared = file.test ? allDependencies(item) : runtimeDependencies(item);
+  const declared = file.production ? runtimeDependencies(item) : allDependencies(item);
   return file.scanned.imports.flatMap(({ specifier, line }) => {
     const why = refuseImport(item, file, specifier, declared, names);
     return why === null ? [] : [{ file: file.path, line, why }];
@@ -153,9 +147,12 @@ function refuseImport(
   declared: Readonly<Record<string, string>>,
   names: ReadonlySet<string>,
 ): string | null {
+  if (file.production && testCode.test(specifier))
+    return `"${specifier}" is test code: production code may not import it`;
   if (specifier.startsWith(".")) {
     const target = resolve(dirname(file.path), specifier);
-    return target.startsWith(item.directory + sep) || file.path.endsWith(appImporter)
+    return target.startsWith(item.directory + sep) ||
+      internalImporters.some((path) => file.path.endsWith(path))
       ? null
       : `"${specifier}" leaves its package: import the package by name`;
   }
@@ -189,7 +186,7 @@ function checkPurity(files: readonly SourceFile[]): Violation[] {
     const file = byPath.get(path);
     if (file === undefined) return [];
     const because = core === path ? "a core" : `imported by the core ${relative(dirname(path), core)}`;
-    return impurities(file).map(({ line, what }) => ({
+    return impurities(file.scanned).map(({ line, what }) => ({
       file: path,
       line,
       why: `${what} (this file is ${because})`,
@@ -197,32 +194,20 @@ function checkPurity(files: readonly SourceFile[]): Violation[] {
   });
 }
 
-function impurities(file: SourceFile): { line: number; what: string }[] {
-  const { code, imports } = file.scanned;
-  const nodeImports = imports
-    .filter(({ specifier, typeOnly }) => !typeOnly && specifier.startsWith("node:"))
-    .map(({ specifier, line }) => ({ line, what: `"${specifier}" is I/O: it belongs in a shell` }));
-  const names = impureNames.flatMap(({ pattern, instead }) =>
-    [...code.matchAll(pattern)].map((match) => ({
-      line: lineAt(code, match.index),
-      what: `${match[0].replace(/[\s.(]+$/, "")} is not pure: ${instead}`,
-    })),
-  );
-  return [...nodeImports, ...names];
-}
-
-function readSources(directory: string): SourceFile[] {
-  return readdirSync(directory, { recursive: true, encoding: "utf8" })
-    .filter((name) => name.endsWith(".ts"))
+function readSources({ directory, folder }: WorkspacePackage): SourceFile[] {
+  return globSync("**/*.{ts,tsx}", { cwd: directory, exclude: ["node_modules", "dist"] })
     .sort()
     .map((name) => {
-      const source = readFileSync(join(directory, name), "utf8");
+      const path = join(directory, name);
+      const source = readFileSync(path, "utf8");
       const inCore = name.split(sep).slice(0, -1).includes("core");
+      const test = testCode.test(name);
       return {
-        path: join(directory, name),
-        test: /\.test[.-]/.test(name),
+        path,
+        test,
+        production: !test && folder !== "bench" && name.startsWith(`src${sep}`),
         pure: inCore || source.split("\n", 1)[0]?.trim() === pureMark,
-        scanned: scanSource(source),
+        scanned: scanSource(path, source),
       };
     });
 }

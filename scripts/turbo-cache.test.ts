@@ -8,13 +8,7 @@ import { repositoryRoot, workspacePackages } from "./workspace.ts";
 // The manifests of this repository, without their sources.
 const copy = mkdtempSync(join(tmpdir(), "ringrift-turbo-"));
 afterAll(() => rmSync(copy, { recursive: true }));
-const folders = [
-  ".",
-  "bench",
-  "release",
-  "scripts",
-  ...workspacePackages(repositoryRoot).map((item) => item.folder),
-];
+const folders = [".", "release", "scripts", ...workspacePackages(repositoryRoot).map((item) => item.folder)];
 const manifests = folders.map((folder) => `${folder}/package.json`);
 for (const file of ["turbo.json", "pnpm-lock.yaml", "pnpm-workspace.yaml", ...manifests])
   cpSync(join(repositoryRoot, file), join(copy, file));

@@ -28,7 +28,7 @@ export const repositoryRoot: string = join(import.meta.dirname, "..");
 
 /** Every package of the workspace at `root`, in the order of their folders. */
 export function workspacePackages(root: string): readonly WorkspacePackage[] {
-  const folders = [...children(root, "packages"), ...children(root, "apps"), "e2e"];
+  const folders = [...children(root, "packages"), ...children(root, "apps"), "e2e", "bench"];
   return folders
     .filter((folder) => existsSync(join(root, folder, "package.json")))
     .map((folder) => ({

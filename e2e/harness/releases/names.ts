@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { parseSync } from "rolldown/utils";
 import { startProgram } from "../cluster/program.ts";
 
 /** The names that belong to one package, program, path or schema, separated by spaces. */
@@ -16,13 +17,11 @@ export function exportsOf(entry: string): { readonly types: string; readonly val
   };
   const source = manifest.exports[[".", ...path].join("/")];
   const text = source === undefined ? "" : readFileSync(join(packages, name, source), "utf8");
-  const values = [...text.matchAll(/^export (?:function|const|class) (\w+)/gm)].map(([, name]) => name);
-  const types: string[] = [];
-  for (const [, onlyTypes, list = ""] of text.matchAll(/^export (type )?\{([^}]*)\}/gm))
-    for (const [, type, name = ""] of list.matchAll(/(type )?(?:\w+ as )?(\w+)(?=,|\s*$)/g))
-      ((onlyTypes ?? type) ? types : values).push(name);
+  const entries = parseSync("index.ts", text).module.staticExports.flatMap((statement) => statement.entries);
+  const namesOf = (list: typeof entries): string =>
+    list.flatMap(({ exportName }) => exportName.name ?? []).join(" ");
   // A class is a type, too.
-  return { types: [...types, ...values].join(" "), values: values.join(" ") };
+  return { types: namesOf(entries), values: namesOf(entries.filter(({ isType }) => !isType)) };
 }
 
 /** The verbs and options of `ringrift`, by what may stand before them, and the options of the other programs. */
