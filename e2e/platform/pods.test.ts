@@ -209,14 +209,14 @@ describe("the Helm chart without values", { timeout: long }, () => {
   });
 
   it("finds the driver that the GPU Operator brings later", async () => {
-    const capture = join(repository, "packages/probes/fixtures/xml/tesla-t4.xml");
+    const capture = join(repository, "packages/probes/fixtures/xml/h100-sxm5-v13.xml");
     const driver = `
       mkdir -p /run/nvidia/driver && mount -t tmpfs none /run/nvidia/driver && cd /run/nvidia/driver
       install -D /usr/lib/*-linux-gnu/libz.so.1 usr/lib/x86_64-linux-gnu/libnvidia-ml.so.1
       mkdir usr/bin && cp ${capture} usr/bin/nvidia-smi.xml
       printf '#!/bin/sh\\ngrep -q libnvidia-ml /proc/self/maps && cat "$0.xml"\\n' >smi && install smi usr/bin/nvidia-smi`;
     await run(driver, "gpu-2");
-    await soon("ringrift gpus").toMatch(/gpu-2 .*T4/);
+    await soon("ringrift gpus").toMatch(/gpu-2 .*H100/);
     await run("umount --lazy /run/nvidia/driver", "gpu-2");
   });
 

@@ -55,7 +55,7 @@ afterEach(async () => {
 /** From now on every GPU is one degree warmer. Each waits for a reset to repair its memory. */
 function warmUp(): void {
   celsius += 1;
-  const text = readFileSync(join(fixtures, "xml/rtx-3080-v13.xml"), "utf8")
+  const text = readFileSync(join(fixtures, "xml/v13-consumer.xml"), "utf8")
     .replace(/<gpu_temp>.*?</, `<gpu_temp>${celsius} C<`)
     .replace(/<pending_retirement>.*?</, "<pending_retirement>Yes<");
   writeFileSync(capture(), text);
@@ -76,7 +76,7 @@ async function reportsArrive(): Promise<void> {
       },
       `${agent.id} on ${server.id}`,
     ).toMatchObject({
-      gpus: [{ name: "NVIDIA GeForce RTX 3080", temperatureCelsius: celsius }],
+      gpus: [{ name: "NVIDIA GeForce RTX 3090", temperatureCelsius: celsius }],
       // Of the memory that is in use, versions think differently where no driver is.
       faults: expect.arrayContaining([expect.objectContaining({ kind: "gpu_repair_pending" })]),
       readings: [{ value: celsius }],

@@ -76,7 +76,10 @@ async function main(args: readonly string[]): Promise<number> {
   for (const { summary, output } of failed) console.log(`=== FAILED: ${summary}\n${output}`);
   console.log(`=== finished in ${Math.round(process.uptime())} s`);
   for (const { isPassed, summary } of results) console.log(`${isPassed ? "passed" : "FAILED"}  ${summary}`);
-  console.log(`${results.length - failed.length} passed, ${failed.length} failed`);
+  for (const reason of plan.skipped) console.log(`skipped ${reason}`);
+  console.log(
+    `${results.length - failed.length} passed, ${failed.length} failed, ${plan.skipped.length} skipped`,
+  );
   return failed.length === 0 ? 0 : 1;
 }
 

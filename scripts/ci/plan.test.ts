@@ -28,6 +28,16 @@ it("a named suite runs after its artifacts are built", () => {
   expect(planRun(["package"])?.steps.map(({ name }) => name)).toEqual(["pack:release", "package"]);
 });
 
+it("the conformance suite is reported as skipped, not passed, without its data", () => {
+  const skipped = ["conformance: CONFORMANCE_DATA is not set"];
+  expect(planRun([], {})).toMatchObject({ skipped });
+  expect(planRun(["conformance"], { CONFORMANCE_DATA: "" })).toMatchObject({ steps: [], skipped });
+  expect(planRun(["conformance"], { CONFORMANCE_DATA: "/data" })).toMatchObject({
+    steps: [{ name: "conformance" }],
+    skipped: [],
+  });
+});
+
 it.each(["--fast", "etcd ectd", "--full etcd"])("the arguments %s are invalid", (args) => {
   expect(planRun(args.split(" "))).toBeNull();
 });

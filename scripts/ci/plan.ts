@@ -11,6 +11,8 @@ export interface Step {
 export interface Plan {
   readonly suites: readonly Suite[];
   readonly steps: readonly Step[];
+  /** The selected suites that cannot run, each with the reason. */
+  readonly skipped: readonly string[];
 }
 
 const pnpm = "npx --yes pnpm@12";
@@ -25,12 +27,14 @@ Without arguments: lint, types, layering, docs and these suites:
   ${namesOf(ofTier("full"))}`;
 
 /** What `.ci/run` does with these arguments. Null when they are invalid. */
-export function planRun(args: readonly string[]): Plan | null {
+export function planRun(args: readonly string[], env: NodeJS.ProcessEnv = process.env): Plan | null {
   const isFull = args.join() === "--full";
   if (args.length > 0 && !isFull) {
     const named = suites.filter(({ name }) => args.includes(name));
     if (named.length < new Set(args).size) return null;
-    return { suites: named, steps: [...packSteps(named), { name: namesOf(named), command: vitest(named) }] };
+    const active = named.filter((suite) => !isSkipped(suite, env));
+    const tests = active.length > 0 ? [{ name: namesOf(active), command: vitest(active) }] : [];
+    return { suites: active, steps: [...packSteps(active), ...tests], skipped: skipReasons(named, env) };
   }
   const selected = suites.filter(({ tier }) => isFull || tier !== "full");
   const steps = [
@@ -43,7 +47,17 @@ export function planRun(args: readonly string[]): Plan | null {
     { name: "integration and core system tests", command: vitest(ofTier("ci")), budgetSeconds: 660 },
     ...(isFull ? [{ name: "platform and soak tests", command: vitest(ofTier("full")) }] : []),
   ];
-  return { suites: selected, steps };
+  return { suites: selected, steps, skipped: skipReasons(selected, env) };
+}
+
+function isSkipped({ skippedWithout }: Suite, env: NodeJS.ProcessEnv): boolean {
+  return skippedWithout !== undefined && !env[skippedWithout];
+}
+
+function skipReasons(selected: readonly Suite[], env: NodeJS.ProcessEnv): string[] {
+  return selected
+    .filter((suite) => isSkipped(suite, env))
+    .map(({ name, skippedWithout }) => `${name}: ${skippedWithout} is not set`);
 }
 
 function packSteps(selected: readonly Suite[]): Step[] {

@@ -11,6 +11,8 @@ export interface Suite {
   readonly needs: readonly PrerequisiteName[];
   /** The script that builds the artifacts under test. */
   readonly pack?: "pack:release" | "pack:all";
+  /** The suite skips its tests when this environment variable is unset or empty. */
+  readonly skippedWithout?: string;
   /** No other test runs at the same time. */
   readonly isExclusive?: boolean;
 }
@@ -24,13 +26,14 @@ const system = testsIn("system");
 const platform = testsIn("platform");
 const soak = testsIn("soak");
 const orphans = "packages/probe-kit/src/earlier-runs.test.ts";
+const conformance = "packages/probes/src/conformance.test.ts";
 
 export const suites: readonly Suite[] = [
   {
     name: "unit",
     tier: "test",
     include: [`${sources}/*.test.{ts,tsx}`],
-    exclude: ["**/*.integration.test.ts", orphans],
+    exclude: ["**/*.integration.test.ts", orphans, conformance],
     needs: [],
   },
   { name: "smoke", tier: "test", include: system("smoke"), needs: [] },
@@ -42,6 +45,7 @@ export const suites: readonly Suite[] = [
   },
   // Any agent that starts kills the check processes of dead agents, and this test needs one to survive.
   { name: "orphans", tier: "ci", include: [orphans], needs: [], isExclusive: true },
+  { name: "conformance", tier: "ci", include: [conformance], needs: [], skippedWithout: "CONFORMANCE_DATA" },
   {
     name: "cluster",
     tier: "ci",

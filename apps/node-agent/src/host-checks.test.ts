@@ -14,7 +14,7 @@ const nowSeconds = (): number => Date.now() / 1000;
 
 /** A host whose nvidia-smi lists this many GPUs. */
 function listGpus(count: number): void {
-  vi.stubEnv("NVIDIA_SMI_REPLAY_FILE", fileURLToPath(new URL("xml/a100-sxm4-v12.xml", fixtures)));
+  vi.stubEnv("NVIDIA_SMI_REPLAY_FILE", fileURLToPath(new URL("xml/v12-mig.xml", fixtures)));
   vi.stubEnv("NVIDIA_SMI_REPLAY_GPUS", String(count));
 }
 

@@ -1,7 +1,7 @@
-import { appendFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { appendFileSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { createHostParts, type Probe, runProbe } from "@ringrift/probe-kit";
-import { startCheck } from "@ringrift/probe-kit/test-kit";
+import { readCapture, startCheck } from "@ringrift/probe-kit/test-kit";
 import { createGpuRoster, gpuCheck, gpuPresenceCheck, startCauses } from "@ringrift/probes-gpu/internal";
 import { createLatestGpuReport, startFault, unsupportedFault } from "@ringrift/probes-gpu/test-kit";
 import { describe, expect, it, onTestFinished } from "vitest";
@@ -13,7 +13,7 @@ import { kernelLogCheck } from "./kernel-log-checks.ts";
 
 const first = "0000:00:1e.0";
 const second = "0000:3b:00.0";
-const ofFirst = readFileSync(new URL("../../probes/fixtures/xml/tesla-t4.xml", import.meta.url), "utf8");
+const ofFirst = readCapture("xml/v11-retired-pages.xml");
 const ofSecond = ofFirst.replaceAll("00:1E.0", "3B:00.0").replace(/GPU-[0-9a-f]{8}/, "GPU-22222222");
 const open = "NVRM version: NVIDIA UNIX Open Kernel Module for x86_64  580.95.05  Release Build";
 const closed = (version: string) => `NVRM version: NVIDIA UNIX x86_64 Kernel Module  ${version}  Thu Oct 20`;
@@ -71,7 +71,7 @@ it("a card that says that it gets too little power is no fault on a board that h
   const line =
     "mlx5_core 0000:01:00.0: mlx5_pcie_event:326:(pid 12): Detected insufficient power on the PCIe slot (27W).\n";
   expect(await one.log(line)).toMatchObject([{ severity: "warning" }]);
-  await one.smi(ofFirst.replace("Tesla T4", "NVIDIA GB10"));
+  await one.smi(ofFirst.replace(/(?<=<product_name>)[^<]*/, "NVIDIA GB10"));
   expect(await one.log("")).toMatchObject([{ severity: "info" }]);
 });
 

@@ -1,4 +1,5 @@
 import { readdirSync, readFileSync } from "node:fs";
+import { bySource, readCapture } from "@ringrift/probe-kit/test-kit";
 import { createGpuRoster } from "@ringrift/probes-gpu/internal";
 import type { Fault } from "@ringrift/protocol";
 import { describe, expect, it } from "vitest";
@@ -68,6 +69,12 @@ describe.each(tables)("the table $name", ({ first, rows }) => {
   it("gives each message its fault and no other", () => {
     for (const row of rows) checkRow(row);
   });
+});
+
+it("the rate limiting message after a GSP timeout is enough to request a reset", () => {
+  const [message = ""] = /NVRM: Rate limiting.*/.exec(readCapture("kernel-log/gsp-timeout.log")) ?? [];
+  const gpu = bySource({ synthetic: "gpu:0000:4c:00.0", thirdParty: "gpu:0000:9b:00.0" });
+  checkRow(["gpu_needs_reset critical", gpu, "", "", message]);
 });
 
 it(`The tables hold lines of at least ${leastPublicLogs} public kernel logs`, () => {

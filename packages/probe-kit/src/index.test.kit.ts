@@ -1,5 +1,12 @@
 // For the tests of other packages. Not included in the tarball.
 
+export {
+  bySource,
+  capturePath,
+  readCapture,
+  smiCaptureNames,
+  useThirdPartyCaptures,
+} from "./captures.test.kit.ts";
 export { startCheck, undeclared } from "./check.test.kit.ts";
 export { confirmFaults, heldBefore } from "./confirmed-faults.ts";
 export { createCoverage } from "./coverage.ts";

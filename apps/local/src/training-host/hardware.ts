@@ -30,7 +30,7 @@ export function writeHardware(tree: FileTree): void {
     tree.write({
       [`${device}/hca_type`]: "MT4129",
       [`${device}/fw_ver`]: "28.43.2026",
-      [`${device}/board_id`]: "MT_0000000838",
+      [`${device}/board_id`]: "MT_0000000001",
       [`${device}/ports/1/rate`]: "400 Gb/sec (4X NDR)",
       [`${device}/ports/1/link_layer`]: "InfiniBand",
     });

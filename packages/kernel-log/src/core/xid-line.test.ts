@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { bySource, readCapture } from "@ringrift/probe-kit/test-kit";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { parseTextLine } from "./text-line.ts";
@@ -90,18 +90,14 @@ describe("the shapes of Xid lines", () => {
 
   it.each([
     [
-      "dmesg-xid-119.log",
-      [
-        [119, 2024380],
-        [119, 2024380],
-        [119, 2024380],
-        [119, 1263500],
-        [119, 1240590],
-      ],
+      "gsp-timeout.log",
+      bySource({ synthetic: [3100200, 812], thirdParty: [2024380, 2024380, 2024380, 1263500, 1240590] }).map(
+        (pid) => [119, pid],
+      ),
     ],
     ["dmesg-h100-xid-31.log", [[31, 1074]]],
-  ])("in the real log %s are exactly those that contain the word Xid", (name, errors) => {
-    const log = readFileSync(new URL(`../../../probes/fixtures/kernel-log/${name}`, import.meta.url), "utf8");
+  ])("in the log %s are exactly those that contain the word Xid", (name, errors) => {
+    const log = readCapture(`kernel-log/${name}`);
     const lines = log.split("\n");
     const found = lines.map((line) =>
       parseXidLine(parseTextLine(line, { wall: 2e9, monotonic: 1e6 }).message),

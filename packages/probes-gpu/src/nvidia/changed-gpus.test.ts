@@ -1,5 +1,5 @@
-import { readdirSync, readFileSync } from "node:fs";
-import { conclusionOf } from "@ringrift/probe-kit/test-kit";
+import { readFileSync } from "node:fs";
+import { conclusionOf, readCapture, smiCaptureNames } from "@ringrift/probe-kit/test-kit";
 import { describe, expect, it } from "vitest";
 import { judgeHostGpus } from "./host-gpus.ts";
 import { parseSmi } from "./smi-parse.ts";
@@ -81,8 +81,8 @@ describe("a host with eight GPUs", () => {
 });
 
 describe("a recorded GPU", () => {
-  it.each(readdirSync(fixture("xml")))("%s is healthy, alone and eight times", (file) => {
-    const xml = readFileSync(fixture(`xml/${file}`), "utf8");
+  it.each(smiCaptureNames())("%s is healthy, alone and eight times", (file) => {
+    const xml = readCapture(file);
     for (const count of [1, 8]) {
       const { gpus, reason } = judge(withGpus(xml, count));
       expect(

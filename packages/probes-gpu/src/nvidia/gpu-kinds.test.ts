@@ -1,5 +1,4 @@
-import { readFileSync } from "node:fs";
-import { conclusionOf } from "@ringrift/probe-kit/test-kit";
+import { conclusionOf, readCapture } from "@ringrift/probe-kit/test-kit";
 import { describe, expect, it } from "vitest";
 import { judgeGpuMemory, type ProcessView } from "./gpu-memory.ts";
 import { isFixed, isMobile } from "./gpu-model.ts";
@@ -10,7 +9,7 @@ const fixture = (path: string) => new URL(`../../../probes/fixtures/${path}`, im
 const { withChanges } = (await import(fixture("capture.mjs").href)) as {
   withChanges(xml: string, changes: readonly (readonly [number | null, string, string | null])[]): string;
 };
-const xml = (name: string) => readFileSync(fixture(`xml/${name}`), "utf8");
+const xml = (name: string) => readCapture(`xml/${name}`);
 const host: ProcessView = { seesAll: true, gone: new Set() };
 
 /** What the checks `gpu` and `gpu-memory` say of the GPUs of a document. */
@@ -36,7 +35,7 @@ function checks(stdout: string, view: Partial<ProcessView> = {}) {
 }
 
 /** A Jetson: nvidia-smi lists its GPU, without any value and on no bus. */
-const jetson = xml("rtx-3080-v13.xml")
+const jetson = xml("v13-consumer.xml")
   .replace(/(<gpu id="[\s\S]*<\/gpu>)/, (gpu) => gpu.replace(/>[^<>\n]+<\//g, ">N/A</"))
   .replace(/<gpu id="[^"]*">/, '<gpu id="N/A">')
   .replace(/(<product_name>)[^<]*/, "$1Orin (nvgpu)");
@@ -58,7 +57,7 @@ describe("what a GPU does not have", () => {
   });
 
   it("is memory of its own, where it uses that of the host", () => {
-    const spark = withChanges(xml("rtx-3080-v13.xml"), [
+    const spark = withChanges(xml("v13-consumer.xml"), [
       [0, "fb_memory_usage/total", "N/A"],
       [0, "fb_memory_usage/used", "N/A"],
     ]);
@@ -66,7 +65,7 @@ describe("what a GPU does not have", () => {
   });
 
   it("is a list of all that uses its memory, under WSL, and where the kernel keeps files in it", () => {
-    const busy = withChanges(xml("rtx-3080-v13.xml"), [
+    const busy = withChanges(xml("v13-consumer.xml"), [
       [0, "fb_memory_usage/used", "9000 MiB"],
       [0, "processes", ""],
     ]);
@@ -97,7 +96,7 @@ it("A GPU that the fabric manager answered with an error has not joined its fabr
 describe("a virtual GPU", () => {
   const license = (status: string, mode = "VGPU") =>
     checks(
-      xml("tesla-t4.xml")
+      xml("v11-retired-pages.xml")
         .replace(/(<virtualization_mode>)[^<]*/, `$1${mode}`)
         .replace(/(<gpu_temp>)[^<]*/, mode === "VGPU" ? "$10 C" : "$140 C")
         .replace(
@@ -122,7 +121,7 @@ describe("a virtual GPU", () => {
   it("may have memory in use by its host, and more than that is a fault", () => {
     const state = (used: string) => {
       const [first] = parseSmi(
-        withChanges(xml("rtx-3080-v13.xml"), [
+        withChanges(xml("v13-consumer.xml"), [
           [0, "gpu_virtualization_mode/virtualization_mode", "VGPU"],
           [0, "fb_memory_usage/total", "24576 MiB"],
           [0, "fb_memory_usage/used", used],

@@ -1,12 +1,10 @@
-import { readFileSync } from "node:fs";
+import { readCapture } from "@ringrift/probe-kit/test-kit";
 import { describe, expect, it } from "vitest";
 import type { GpuFacts } from "./gpu-facts.ts";
 import { gpuMeasures } from "./gpu-measures.ts";
 import { parseSmi } from "./smi-parse.ts";
 
-const [gpu] = parseSmi(
-  readFileSync(new URL("../../../probes/fixtures/xml/rtx-3080-v13.xml", import.meta.url), "utf8"),
-).gpus;
+const [gpu] = parseSmi(readCapture("xml/v13-consumer.xml")).gpus;
 if (gpu === undefined) throw new Error("no GPUs");
 const seriesOf = (name: string, fields: Partial<GpuFacts>) =>
   gpuMeasures({ ...gpu, ...fields }).filter((measure) => measure.name === name);

@@ -1,8 +1,8 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { runProbe } from "@ringrift/probe-kit";
-import { concluded, startCheck } from "@ringrift/probe-kit/test-kit";
+import { concluded, readCapture, startCheck } from "@ringrift/probe-kit/test-kit";
 import { describe, expect, it, onTestFinished } from "vitest";
 import type { GpuFacts } from "./gpu-facts.ts";
 import { judgeGpuMemory, type ProcessView } from "./gpu-memory.ts";
@@ -12,9 +12,7 @@ import { parseSmi } from "./smi-parse.ts";
 
 const concludeGpuMemory = concluded(judgeGpuMemory);
 
-const report = parseSmi(
-  readFileSync(new URL("../../../probes/fixtures/xml/rtx-3080-v13.xml", import.meta.url), "utf8"),
-);
+const report = parseSmi(readCapture("xml/v13-consumer.xml"));
 const [gpu] = report.gpus;
 if (gpu === undefined) throw new Error("no GPUs");
 

@@ -4,20 +4,19 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { createHostParts, runProbe, watchedProbe } from "@ringrift/probe-kit";
 import { createProgramRunner } from "@ringrift/probe-kit/internal";
-import { startCheck } from "@ringrift/probe-kit/test-kit";
+import { capturePath, startCheck } from "@ringrift/probe-kit/test-kit";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { gpuCheck } from "./gpu-probe.ts";
 import { createGpuRoster } from "./gpu-roster.ts";
 import { createLatestGpuReport } from "./latest-gpu-report.ts";
 
 const replayer = fileURLToPath(new URL("../../../probes/fixtures/nvidia-smi-replayer.mjs", import.meta.url));
-const capture = (name: string) =>
-  fileURLToPath(new URL(`../../../probes/fixtures/xml/${name}`, import.meta.url));
+const capture = (name: string) => capturePath(`xml/${name}`);
 let clock = 1000;
 const nowSeconds = () => clock;
 const never = () => new AbortController().signal;
 
-function replay(mode: string, file = "tesla-t4.xml"): void {
+function replay(mode: string, file = "v11-retired-pages.xml"): void {
   vi.stubEnv("NVIDIA_SMI_REPLAY_MODE", mode);
   vi.stubEnv("NVIDIA_SMI_REPLAY_FILE", capture(file));
   onTestFinished(() => void vi.unstubAllEnvs());
@@ -125,7 +124,7 @@ describe("the GPU probe with a real program", () => {
   });
 
   it("reports every GPU of a host, never only the first", async () => {
-    replay("ok", "h100-mig.xml");
+    replay("ok", "v13-mig.xml");
     vi.stubEnv("NVIDIA_SMI_REPLAY_GPUS", "8");
     const { report, gpus } = await runProbe(probe(replayer, 8), nowSeconds);
     expect(report.state).toBe("healthy");
@@ -249,7 +248,7 @@ exit 14
   it("asks each hour for damaged infoROMs, which old drivers leave out of their document", async () => {
     const { procRoot, sysRoot } = gpuHost();
     const smi = join(procRoot, "nvidia-smi");
-    const answers = `[ "$*" = "-q -x" ] && exec cat "${capture("tesla-t4.xml")}"
+    const answers = `[ "$*" = "-q -x" ] && exec cat "${capture("v11-retired-pages.xml")}"
 [ $# = 0 ] && echo "| 0  Tesla T4 |" && echo "WARNING: infoROM is corrupted at gpu 0000:00:1E.0" && exit 14`;
     writeFileSync(smi, `#!/bin/sh\n${answers}\nexit 2\n`, { mode: 0o755 });
     const old = probe(smi, null, patientMs, { procRoot, sysRoot });
@@ -265,7 +264,7 @@ exit 14
   it("waits longer for a slow nvidia-smi once it did not answer in time", async () => {
     const { procRoot, sysRoot } = gpuHost();
     const smi = join(procRoot, "nvidia-smi");
-    writeFileSync(smi, `#!/bin/sh\nsleep 1\ncat "${capture("tesla-t4.xml")}"\n`, { mode: 0o755 });
+    writeFileSync(smi, `#!/bin/sh\nsleep 1\ncat "${capture("v11-retired-pages.xml")}"\n`, { mode: 0o755 });
     const slow = probe(smi, null, 700, { procRoot, sysRoot });
     const states: unknown[] = [];
     const started = clock - Date.now() / 1000;
@@ -300,7 +299,7 @@ exit 14
   });
 
   it("is unknown when the program may not be run", async () => {
-    const { report } = await runProbe(probe(capture("tesla-t4.xml")), nowSeconds);
+    const { report } = await runProbe(probe(capture("v11-retired-pages.xml")), nowSeconds);
     expect(report).toMatchObject({ state: "unknown" });
     expect(report.reason).toContain("failed to run");
   });

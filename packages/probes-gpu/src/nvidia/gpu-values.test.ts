@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { readCapture } from "@ringrift/probe-kit/test-kit";
 import { describe, expect, it } from "vitest";
 import { fabricFault } from "./fabric.ts";
 import { judgeGpu } from "./gpu.ts";
@@ -15,7 +15,7 @@ type Cells = Readonly<Record<string, string>>;
 /** A captured GPU with some of its cells changed. */
 function gpuWith(cells: Cells, file = "h100-sxm5-v13.xml"): GpuFacts {
   const changes = Object.entries(cells).map(([place, text]) => [0, place, text] as const);
-  const [gpu] = parseSmi(withChanges(readFileSync(fixture(`xml/${file}`), "utf8"), changes)).gpus;
+  const [gpu] = parseSmi(withChanges(readCapture(`xml/${file}`), changes)).gpus;
   if (gpu === undefined) throw new Error("no GPUs");
   return gpu;
 }
@@ -99,7 +99,7 @@ describe("the fabric of a GPU", () => {
 
   it("has no links with MIG", () => {
     const links = { fault: "18 NVLinks went down", errors: null, unread: null };
-    expect(found(gpuWith({}, "h100-mig.xml"), 16, links)).toEqual([]);
+    expect(found(gpuWith({}, "v13-mig.xml"), 16, links)).toEqual([]);
   });
 });
 
@@ -112,13 +112,17 @@ describe("the wear of a GPU", () => {
   const rows = (count: number): Cells => ({ "remapped_rows/remapped_row_unc": String(count) });
 
   it.each<[string, Cells, string[]]>([
-    ["tesla-t4.xml", pages(50, 9), []],
-    ["tesla-t4.xml", pages(50, 10), ["warning: GPU 0 has retired 60 memory pages (limit 64)"]],
-    ["tesla-t4.xml", pages(0, 63), ["warning: GPU 0 has retired 63 memory pages (limit 64)"]],
-    ["a10g.xml", sram(4), []],
-    ["a10g.xml", sram(5), ["warning: GPU 0 has 5 lifetime uncorrectable SRAM errors"]],
-    ["a10g.xml", rows(511), []],
-    ["a10g.xml", rows(512), ["warning: GPU 0 has remapped 512 memory rows and reached the limit"]],
+    ["v11-retired-pages.xml", pages(50, 9), []],
+    ["v11-retired-pages.xml", pages(50, 10), ["warning: GPU 0 has retired 60 memory pages (limit 64)"]],
+    ["v11-retired-pages.xml", pages(0, 63), ["warning: GPU 0 has retired 63 memory pages (limit 64)"]],
+    ["v11-remapped-rows.xml", sram(4), []],
+    ["v11-remapped-rows.xml", sram(5), ["warning: GPU 0 has 5 lifetime uncorrectable SRAM errors"]],
+    ["v11-remapped-rows.xml", rows(511), []],
+    [
+      "v11-remapped-rows.xml",
+      rows(512),
+      ["warning: GPU 0 has remapped 512 memory rows and reached the limit"],
+    ],
   ])("counts near its limit: %s %o", (file, cells, faults) => {
     expect(found(gpuWith(cells, file), null)).toEqual(faults);
   });

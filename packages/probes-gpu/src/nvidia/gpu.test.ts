@@ -1,5 +1,5 @@
-import { readFileSync } from "node:fs";
 import { reasonOfFaults, stateOfFaults } from "@ringrift/probe-kit/internal";
+import { bySource, readCapture } from "@ringrift/probe-kit/test-kit";
 import { describe, expect, it } from "vitest";
 import { judgeGpu } from "./gpu.ts";
 import { parseSmi } from "./smi-parse.ts";
@@ -9,8 +9,7 @@ const { withChanges } = (await import(
 )) as {
   withChanges(xml: string, changes: readonly (readonly [number, string, string])[]): string;
 };
-const xml = (name: string) =>
-  readFileSync(new URL(`../../../probes/fixtures/xml/${name}`, import.meta.url), "utf8");
+const xml = (name: string) => readCapture(`xml/${name}`);
 
 /** The verdict on a GPU, with the state and the reason that follow from it. */
 function concludeGpu(...args: Parameters<typeof judgeGpu>) {
@@ -18,7 +17,7 @@ function concludeGpu(...args: Parameters<typeof judgeGpu>) {
   return { ...verdict, state: stateOfFaults(verdict.faults), reason: reasonOfFaults(verdict.faults) };
 }
 
-/** The verdict on a real GPU after some of its cells were changed. */
+/** The verdict on a GPU after some of its cells were changed. */
 function verdictOn(file: string, changes: Readonly<Record<string, string>>, slotWidth: number | null = null) {
   let text = xml(file);
   for (const [name, value] of Object.entries(changes)) {
@@ -38,21 +37,21 @@ const stateOn = (...args: Parameters<typeof verdictOn>) => verdictOn(...args).st
 
 describe("judgeGpu", () => {
   it.each([
-    "a100-sxm4-v12.xml",
-    "a10g.xml",
-    "gtx-1070-ti.xml",
-    "h100-mig.xml",
-    "rtx-3080-v13.xml",
-    "rtx-4000-sff-ada-v13.xml",
-    "tesla-t4.xml",
-  ])("%s as captured is healthy", (file) => expect(stateOn(file, {})).toBe("healthy"));
+    "v12-mig.xml",
+    "v11-remapped-rows.xml",
+    "v10-sparse.xml",
+    "v13-mig.xml",
+    "v13-consumer.xml",
+    "v13-ecc-disabled.xml",
+    "v11-retired-pages.xml",
+  ])("%s is healthy when unchanged", (file) => expect(stateOn(file, {})).toBe("healthy"));
 
   it("calls a fully loaded GPU healthy", () => {
     expect(stateOn("h100-sxm5-v13.xml", { gpu_util: "100 %" })).toBe("healthy");
   });
 
   it("judges heat by the GPU's own limits", () => {
-    const at = (degrees: number) => stateOn("tesla-t4.xml", { gpu_temp: `${degrees} C` });
+    const at = (degrees: number) => stateOn("v11-retired-pages.xml", { gpu_temp: `${degrees} C` });
     expect([at(88), at(89), at(92), at(93), at(96)]).toEqual([
       "healthy",
       "degraded",
@@ -60,13 +59,13 @@ describe("judgeGpu", () => {
       "unhealthy",
       "unhealthy",
     ]);
-    expect(verdictOn("tesla-t4.xml", { gpu_temp: "96 C" }).reason).toBe(
+    expect(verdictOn("v11-retired-pages.xml", { gpu_temp: "96 C" }).reason).toBe(
       "GPU 0 is at 96 °C (shutdown threshold 96 °C)",
     );
   });
 
   it("judges heat by margins where the GPU tells only those", () => {
-    const at = (left: number) => stateOn("h100-mig.xml", { gpu_temp_tlimit: `${left} C` });
+    const at = (left: number) => stateOn("v13-mig.xml", { gpu_temp_tlimit: `${left} C` });
     expect([at(3), at(2), at(-1), at(-2), at(-8)]).toEqual([
       "healthy",
       "degraded",
@@ -78,10 +77,10 @@ describe("judgeGpu", () => {
 
   it("asks for a reset when pages, rows or repairs wait for one", () => {
     for (const verdict of [
-      verdictOn("tesla-t4.xml", { pending_retirement: "Yes" }),
-      verdictOn("tesla-t4.xml", { pending_blacklist: "Yes" }),
-      verdictOn("a10g.xml", { remapped_row_pending: "Yes" }),
-      verdictOn("rtx-3080-v13.xml", { tpc_repair_pending: "Yes" }),
+      verdictOn("v11-retired-pages.xml", { pending_retirement: "Yes" }),
+      verdictOn("v11-retired-pages.xml", { pending_blacklist: "Yes" }),
+      verdictOn("v11-remapped-rows.xml", { remapped_row_pending: "Yes" }),
+      verdictOn("v13-consumer.xml", { tpc_repair_pending: "Yes" }),
     ]) {
       expect(verdict.state).toBe("degraded");
       expect(verdict.faults[0]?.action).toContain("reset");
@@ -89,22 +88,25 @@ describe("judgeGpu", () => {
   });
 
   it("asks for a replacement when remapping failed, whatever else is pending", () => {
-    const verdict = verdictOn("a10g.xml", { remapped_row_failure: "Yes", remapped_row_pending: "Yes" });
+    const verdict = verdictOn("v11-remapped-rows.xml", {
+      remapped_row_failure: "Yes",
+      remapped_row_pending: "Yes",
+    });
     expect(verdict.state).toBe("unhealthy");
     expect(verdict.faults.map(({ action }) => action)).toEqual([expect.stringContaining("replace the GPU")]);
-    expect(stateOn("h100-mig.xml", { unrepairable_memory: "Yes" })).toBe("unhealthy");
+    expect(stateOn("v13-mig.xml", { unrepairable_memory: "Yes" })).toBe("unhealthy");
   });
 
   it("is unhealthy after an uncorrected error, not after corrected ones", () => {
-    expect(stateOn("tesla-t4.xml", { dram_uncorrectable: "1" })).toBe("unhealthy");
-    expect(stateOn("h100-mig.xml", { sram_uncorrectable_parity: "1" })).toBe("unhealthy");
-    expect(stateOn("tesla-t4.xml", { dram_correctable: "9000" })).toBe("healthy");
+    expect(stateOn("v11-retired-pages.xml", { dram_uncorrectable: "1" })).toBe("unhealthy");
+    expect(stateOn("v13-mig.xml", { sram_uncorrectable_parity: "1" })).toBe("unhealthy");
+    expect(stateOn("v11-retired-pages.xml", { dram_correctable: "9000" })).toBe("healthy");
   });
 
   it("is unhealthy for heat that slows the hardware, degraded for a power brake, and fine at its power cap", () => {
     const slowed = (...reasons: string[]) =>
       stateOn(
-        "a100-sxm4-v12.xml",
+        "v12-mig.xml",
         Object.fromEntries(reasons.map((name) => [`clocks_event_reason_${name}`, "Active"])),
       );
     expect(slowed("hw_slowdown", "hw_thermal_slowdown")).toBe("unhealthy");
@@ -112,20 +114,20 @@ describe("judgeGpu", () => {
     expect(slowed("hw_slowdown", "hw_power_brake_slowdown")).toBe("degraded");
     expect(slowed("hw_slowdown")).toBe("degraded");
     expect(slowed("sw_power_cap")).toBe("healthy");
-    expect(stateOn("tesla-t4.xml", { clocks_throttle_reason_hw_power_brake_slowdown: "Active" })).toBe(
-      "degraded",
-    );
+    expect(
+      stateOn("v11-retired-pages.xml", { clocks_throttle_reason_hw_power_brake_slowdown: "Active" }),
+    ).toBe("degraded");
   });
 
   it("takes missing lanes as a fault only under load and when the slot has them", () => {
-    expect(verdictOn("tesla-t4.xml", {}, 16)).toMatchObject({
+    expect(verdictOn("v11-retired-pages.xml", {}, 16)).toMatchObject({
       state: "healthy",
       notes: ["using 8 of 16 PCIe lanes", "persistence mode is off"],
     });
-    expect(stateOn("tesla-t4.xml", { gpu_util: "10 %" }, 16)).toBe("degraded");
-    expect(stateOn("tesla-t4.xml", { gpu_util: "9 %" }, 16)).toBe("healthy");
-    expect(stateOn("tesla-t4.xml", { gpu_util: "90 %" }, 8)).toBe("healthy");
-    expect(stateOn("tesla-t4.xml", { gpu_util: "90 %" }, null)).toBe("healthy");
+    expect(stateOn("v11-retired-pages.xml", { gpu_util: "10 %" }, 16)).toBe("degraded");
+    expect(stateOn("v11-retired-pages.xml", { gpu_util: "9 %" }, 16)).toBe("healthy");
+    expect(stateOn("v11-retired-pages.xml", { gpu_util: "90 %" }, 8)).toBe("healthy");
+    expect(stateOn("v11-retired-pages.xml", { gpu_util: "90 %" }, null)).toBe("healthy");
   });
 
   it("notes what is worth knowing and no fault", () => {
@@ -135,11 +137,11 @@ describe("judgeGpu", () => {
       return notes;
     };
     const capped = { clocks_event_reason_sw_power_cap: "Active" };
-    expect(notesOn("a100-sxm4-v12.xml", capped)).toEqual(notesOn("a100-sxm4-v12.xml", {}));
-    expect(notesOn("a100-sxm4-v12.xml", { ...capped, current_power_limit: "250.00 W" })).toContain(
-      "throttled by a 250 W power limit (default: 500 W)",
+    expect(notesOn("v12-mig.xml", capped)).toEqual(notesOn("v12-mig.xml", {}));
+    expect(notesOn("v12-mig.xml", { ...capped, current_power_limit: "250.00 W" })).toContain(
+      `throttled by a 250 W power limit (default: ${bySource({ synthetic: 400, thirdParty: 500 })} W)`,
     );
-    expect(notesOn("h100-mig.xml", {}).join()).toMatch(/MIG with \d+ devices/);
+    expect(notesOn("v13-mig.xml", {}).join()).toMatch(/MIG with \d+ devices/);
   });
 
   it("takes a slow link, low clocks and a power-saving state as a fault only under load", () => {
@@ -188,7 +190,7 @@ describe("judgeGpu", () => {
   });
 
   it("follows the driver's own advice", () => {
-    const advised = (text: string) => stateOn("h100-mig.xml", { gpu_recovery_action: text });
+    const advised = (text: string) => stateOn("v13-mig.xml", { gpu_recovery_action: text });
     expect([
       advised("None"),
       advised("N/A"),
@@ -202,7 +204,7 @@ describe("judgeGpu", () => {
 
   it("asks for what the driver asks for", () => {
     const actionOn = (text: string) =>
-      verdictOn("h100-mig.xml", { gpu_recovery_action: text }).faults[0]?.action;
+      verdictOn("v13-mig.xml", { gpu_recovery_action: text }).faults[0]?.action;
     expect(actionOn("Reboot")).toBe("Drain the node, then reboot it.");
     expect(actionOn("System Reboot")).toBe("Drain the node, then reboot it.");
     expect(actionOn("Reset")).toContain("nvidia-smi --gpu-reset");
@@ -226,38 +228,40 @@ describe("judgeGpu", () => {
   });
 
   it("follows the reset flags of older drivers", () => {
-    expect(stateOn("a100-sxm4-v12.xml", { reset_required: "Yes" })).toBe("unhealthy");
-    expect(stateOn("a100-sxm4-v12.xml", { drain_and_reset_recommended: "Yes" })).toBe("degraded");
-    expect(
-      stateOn("a100-sxm4-v12.xml", { reset_required: "Requested functionality has been deprecated" }),
-    ).toBe("healthy");
+    expect(stateOn("v12-mig.xml", { reset_required: "Yes" })).toBe("unhealthy");
+    expect(stateOn("v12-mig.xml", { drain_and_reset_recommended: "Yes" })).toBe("degraded");
+    expect(stateOn("v12-mig.xml", { reset_required: "Requested functionality has been deprecated" })).toBe(
+      "healthy",
+    );
   });
 
   it("is unhealthy when any cell says that the GPU is lost or requires a reset", () => {
-    expect(stateOn("tesla-t4.xml", { fan_speed: "GPU is lost" })).toBe("unhealthy");
-    expect(stateOn("tesla-t4.xml", { gpu_util: "[GPU requires reset]" })).toBe("unhealthy");
+    expect(stateOn("v11-retired-pages.xml", { fan_speed: "GPU is lost" })).toBe("unhealthy");
+    expect(stateOn("v11-retired-pages.xml", { gpu_util: "[GPU requires reset]" })).toBe("unhealthy");
   });
 
   it("is unknown when the sensors fail, and a virtual GPU without sensors is not", () => {
-    const broken = verdictOn("tesla-t4.xml", { gpu_temp: "ERR!" });
+    const broken = verdictOn("v11-retired-pages.xml", { gpu_temp: "ERR!" });
     expect(broken).toMatchObject({ state: "unknown", reason: "GPU 0 did not report temperature (ERR!)" });
-    expect(stateOn("tesla-t4.xml", { gpu_temp: "0 C" })).toBe("unknown");
-    expect(stateOn("tesla-t4.xml", { gpu_temp: "N/A", virtualization_mode: "VGPU" })).toBe("healthy");
+    expect(stateOn("v11-retired-pages.xml", { gpu_temp: "0 C" })).toBe("unknown");
+    expect(stateOn("v11-retired-pages.xml", { gpu_temp: "N/A", virtualization_mode: "VGPU" })).toBe(
+      "healthy",
+    );
   });
 
   it.each([
-    ["a10g.xml", "remapped_row_failure", "remapped rows"],
-    ["a10g.xml", "remapped_row_pending", "remapped rows"],
-    ["tesla-t4.xml", "pending_retirement", "retired pages"],
-    ["tesla-t4.xml", "pending_blacklist", "retired pages"],
-    ["rtx-3080-v13.xml", "tpc_repair_pending", "ECC errors"],
-    ["h100-mig.xml", "unrepairable_memory", "ECC errors"],
-    ["h100-mig.xml", "sram_threshold_exceeded", "ECC errors"],
-    ["tesla-t4.xml", "dram_correctable", "ECC errors"],
-    ["tesla-t4.xml", "dram_uncorrectable", "ECC errors"],
-    ["h100-mig.xml", "sram_uncorrectable_parity", "ECC errors"],
-    ["tesla-t4.xml", "current_link_width", "PCIe link"],
-    ["a10g.xml", "clocks_throttle_reason_hw_slowdown", "throttle reasons"],
+    ["v11-remapped-rows.xml", "remapped_row_failure", "remapped rows"],
+    ["v11-remapped-rows.xml", "remapped_row_pending", "remapped rows"],
+    ["v11-retired-pages.xml", "pending_retirement", "retired pages"],
+    ["v11-retired-pages.xml", "pending_blacklist", "retired pages"],
+    ["v13-consumer.xml", "tpc_repair_pending", "ECC errors"],
+    ["v13-mig.xml", "unrepairable_memory", "ECC errors"],
+    ["v13-mig.xml", "sram_threshold_exceeded", "ECC errors"],
+    ["v11-retired-pages.xml", "dram_correctable", "ECC errors"],
+    ["v11-retired-pages.xml", "dram_uncorrectable", "ECC errors"],
+    ["v13-mig.xml", "sram_uncorrectable_parity", "ECC errors"],
+    ["v11-retired-pages.xml", "current_link_width", "PCIe link"],
+    ["v11-remapped-rows.xml", "clocks_throttle_reason_hw_slowdown", "throttle reasons"],
   ])("%s is unknown when %s cannot be read, and names the value", (file, cell, name) => {
     for (const text of ["ERR!", "Unknown Error", "[Insufficient Permissions]", ""]) {
       const verdict = verdictOn(file, { [cell]: text });
@@ -271,13 +275,13 @@ describe("judgeGpu", () => {
   });
 
   it("asks for rights where those are missing", () => {
-    const actionOn = (text: string) => verdictOn("h100-mig.xml", { gpu_temp: text }).faults[0]?.action;
+    const actionOn = (text: string) => verdictOn("v13-mig.xml", { gpu_temp: text }).faults[0]?.action;
     expect(actionOn("[Insufficient Permissions]")).toContain("/dev/nvidia-caps");
     expect(actionOn("ERR!")).toContain("NVRM");
   });
 
   it("is unknown when all that it tells of remapped rows is an error", () => {
-    const text = xml("a10g.xml").replace(/<remapped_rows>[\s\S]*?<\/remapped_rows>/, (rows) =>
+    const text = xml("v11-remapped-rows.xml").replace(/<remapped_rows>[\s\S]*?<\/remapped_rows>/, (rows) =>
       rows.replace(/>[\s\S]*</, ">ERR!<"),
     );
     const [gpu] = parseSmi(text).gpus;
@@ -289,100 +293,108 @@ describe("judgeGpu", () => {
 
   it.each([
     [
-      "tesla-t4.xml",
+      "v11-retired-pages.xml",
       { gpu_temp: "89 C" },
       "warning gpu_overheating: GPU 0 is at 89 °C (slowdown threshold 93 °C)",
     ],
     [
-      "tesla-t4.xml",
+      "v11-retired-pages.xml",
       { gpu_temp: "93 C" },
       "critical gpu_overheating: GPU 0 is at 93 °C (slowdown threshold 93 °C)",
     ],
     [
-      "h100-mig.xml",
-      { gpu_temp_tlimit: "2 C" },
+      "v13-mig.xml",
+      { gpu_temp_tlimit: "2 C", gpu_temp: "42 C" },
       "warning gpu_overheating: GPU 0 is at 42 °C (slowdown threshold 46 °C)",
     ],
     [
-      "h100-mig.xml",
+      "v13-mig.xml",
       { gpu_temp_tlimit: "-2 C", gpu_temp: "N/A" },
       "critical gpu_overheating: GPU 0 has reached its slowdown threshold",
     ],
     [
-      "h100-mig.xml",
+      "v13-mig.xml",
       { gpu_temp_tlimit: "-1 C", gpu_temp: "N/A" },
       "warning gpu_overheating: GPU 0 is 1 °C below its slowdown threshold",
     ],
     [
-      "a100-sxm4-v12.xml",
+      "v12-mig.xml",
       { memory_temp: "95 C" },
       "warning gpu_overheating: GPU 0 has a memory temperature of 95 °C (limit 95 °C)",
     ],
     [
-      "a100-sxm4-v12.xml",
+      "v12-mig.xml",
       { clocks_event_reason_hw_thermal_slowdown: "Active" },
       "warning gpu_overheating: GPU 0 is thermally throttled",
     ],
     [
-      "a100-sxm4-v12.xml",
+      "v12-mig.xml",
       { clocks_event_reason_hw_power_brake_slowdown: "Active" },
       "warning gpu_slowed: GPU 0 is throttled by the chassis power brake",
     ],
     [
-      "a100-sxm4-v12.xml",
+      "v12-mig.xml",
       { clocks_event_reason_hw_slowdown: "Active" },
       "warning gpu_slowed: GPU 0 is throttled by a hardware slowdown",
     ],
     [
-      "tesla-t4.xml",
+      "v11-retired-pages.xml",
       { fan_speed: "GPU is lost" },
       "critical gpu_lost: GPU 0 is lost: the driver cannot reach it",
     ],
-    ["tesla-t4.xml", { gpu_util: "[GPU requires reset]" }, "critical gpu_needs_reset: GPU 0 needs a reset"],
     [
-      "h100-mig.xml",
+      "v11-retired-pages.xml",
+      { gpu_util: "[GPU requires reset]" },
+      "critical gpu_needs_reset: GPU 0 needs a reset",
+    ],
+    [
+      "v13-mig.xml",
       { gpu_recovery_action: "Reboot" },
       'critical gpu_needs_reset: GPU 0 needs recovery: the driver asks for "Reboot"',
     ],
     [
-      "h100-mig.xml",
+      "v13-mig.xml",
       { gpu_recovery_action: "Drain and Reset" },
       'warning gpu_repair_pending: GPU 0 needs recovery: the driver asks for "Drain and Reset"',
     ],
-    ["a10g.xml", { remapped_row_failure: "Yes" }, "critical gpu_broken: GPU 0 has a row remapping failure"],
     [
-      "a10g.xml",
+      "v11-remapped-rows.xml",
+      { remapped_row_failure: "Yes" },
+      "critical gpu_broken: GPU 0 has a row remapping failure",
+    ],
+    [
+      "v11-remapped-rows.xml",
       { remapped_row_pending: "Yes" },
       "warning gpu_repair_pending: GPU 0 has a row remap pending until the next reset",
     ],
-    ["h100-mig.xml", { unrepairable_memory: "Yes" }, "critical gpu_broken: GPU 0 has unrepairable memory"],
+    ["v13-mig.xml", { unrepairable_memory: "Yes" }, "critical gpu_broken: GPU 0 has unrepairable memory"],
     [
-      "h100-mig.xml",
+      "v13-mig.xml",
       { sram_threshold_exceeded: "Yes" },
       "critical gpu_broken: GPU 0 exceeded its lifetime SRAM error threshold",
     ],
     [
-      "tesla-t4.xml",
+      "v11-retired-pages.xml",
       { pending_retirement: "Yes" },
       "warning gpu_repair_pending: GPU 0 has a page retirement pending until the next reset",
     ],
     [
-      "rtx-3080-v13.xml",
+      "v13-consumer.xml",
       { tpc_repair_pending: "Yes" },
       "warning gpu_repair_pending: GPU 0 has an on-chip repair pending until the next reset",
     ],
     [
-      "tesla-t4.xml",
+      "v11-retired-pages.xml",
       { dram_uncorrectable: "1" },
       "critical gpu_memory_errors: GPU 0 had 1 uncorrectable ECC error",
     ],
     [
-      "tesla-t4.xml",
+      "v11-retired-pages.xml",
       { dram_uncorrectable: "3" },
       "critical gpu_memory_errors: GPU 0 had 3 uncorrectable ECC errors",
     ],
     [
-      "tesla-t4.xml",
+      "v11-retired-pages.xml",
       { gpu_util: "90 %" },
       "warning gpu_pcie_lanes_missing: GPU 0 is using 8 of 16 PCIe lanes under load",
     ],
@@ -392,7 +404,10 @@ describe("judgeGpu", () => {
   });
 
   it("is as bad as what is known beside a value that cannot be read", () => {
-    const verdict = verdictOn("a10g.xml", { remapped_row_failure: "ERR!", dram_uncorrectable: "3" });
+    const verdict = verdictOn("v11-remapped-rows.xml", {
+      remapped_row_failure: "ERR!",
+      dram_uncorrectable: "3",
+    });
     expect(verdict.state).toBe("unhealthy");
     expect(verdict.reason).toContain("GPU 0 did not report remapped rows (ERR!)");
   });

@@ -1,6 +1,5 @@
-import { readFileSync } from "node:fs";
 import type { ProgramRun } from "@ringrift/probe-kit/internal";
-import { conclusionOf, toFinding } from "@ringrift/probe-kit/test-kit";
+import { bySource, conclusionOf, readCapture, toFinding } from "@ringrift/probe-kit/test-kit";
 import { checkReportSchema } from "@ringrift/protocol";
 import { describe, expect, it } from "vitest";
 import { busKey } from "./bus-id.ts";
@@ -8,10 +7,7 @@ import { type GpuObservation, judgeHostGpus } from "./host-gpus.ts";
 import { isNvidiaGpu } from "./pci-devices.ts";
 import { parseSmi } from "./smi-parse.ts";
 
-const single = readFileSync(
-  new URL("../../../probes/fixtures/xml/rtx-3080-v13.xml", import.meta.url),
-  "utf8",
-);
+const single = readCapture("xml/v13-consumer.xml");
 
 /** Output of a host with `count` GPUs at bus 00:00.0, 01:00.0, … */
 function hostXml(count: number): string {
@@ -60,12 +56,12 @@ describe("a host with GPUs", () => {
     expect(gpus?.map(({ index, state }) => [index, state])).toEqual(
       Array.from({ length: 8 }, (_, index) => [index, "healthy"]),
     );
-    expect(utilizationRatio).toBeCloseTo(0.65);
+    expect(utilizationRatio).toBeCloseTo(bySource({ synthetic: 0.82, thirdParty: 0.65 }));
     expect(gpus?.[0]).toMatchObject({
-      memoryUsedBytes: 9184 * 1024 ** 2,
-      memoryTotalBytes: 10_240 * 1024 ** 2,
-      temperatureCelsius: 27,
-      powerWatts: 139.62,
+      memoryUsedBytes: bySource({ synthetic: 18_000, thirdParty: 9184 }) * 1024 ** 2,
+      memoryTotalBytes: bySource({ synthetic: 24_576, thirdParty: 10_240 }) * 1024 ** 2,
+      temperatureCelsius: bySource({ synthetic: 64, thirdParty: 27 }),
+      powerWatts: bySource({ synthetic: 290.5, thirdParty: 139.62 }),
     });
     const { report } = toFinding("gpu", "nvidia-smi -q -x", judgement, 1000, 999);
     expect(checkReportSchema.safeParse(report).success).toBe(true);
@@ -74,7 +70,7 @@ describe("a host with GPUs", () => {
   });
 
   it("is as bad as its worst GPU, and names it", () => {
-    const stdout = hostXml(3).replace(/(02:00\.0[\s\S]*<gpu_temp>)27/, "$1" + "97");
+    const stdout = hostXml(3).replace(/(02:00\.0[\s\S]*<gpu_temp>)\d+/, "$1" + "97");
     const { judgement, gpus } = observe({ stdout });
     expect(gpus?.map(({ state }) => state)).toEqual(["healthy", "healthy", "unhealthy"]);
     expect(judgement.reason).toContain("GPU 2 ");

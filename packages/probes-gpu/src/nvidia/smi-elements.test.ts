@@ -1,6 +1,5 @@
-import { globSync, readFileSync } from "node:fs";
-import { join } from "node:path";
 import { parseXml, XmlElement, XmlText } from "@rgrove/parse-xml";
+import { readCapture, smiCaptureNames } from "@ringrift/probe-kit/test-kit";
 import { expect, it } from "vitest";
 import { readElements, type SmiElement } from "./smi-elements.ts";
 
@@ -22,8 +21,8 @@ function expectAsLibrary(xml: string): void {
 }
 
 it("reads every capture as a parser for all XML does", () => {
-  const documents = globSync(join(import.meta.dirname, "../../../probes/fixtures/xml/*.xml")).flatMap(
-    (file) => /<nvidia_smi_log.*<\/nvidia_smi_log>/s.exec(readFileSync(file, "utf8")) ?? [],
+  const documents = smiCaptureNames().flatMap(
+    (file) => /<nvidia_smi_log.*<\/nvidia_smi_log>/s.exec(readCapture(file)) ?? [],
   );
   expect(documents.length).toBeGreaterThan(5);
   for (const xml of documents) expectAsLibrary(xml);

@@ -1,12 +1,11 @@
-import { readdirSync, readFileSync } from "node:fs";
+import { readCapture, smiCaptureNames } from "@ringrift/probe-kit/test-kit";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { gpuMeasures } from "./gpu-measures.ts";
 import { parseSmi } from "./smi-parse.ts";
 
-const folder = new URL("../../../probes/fixtures/xml/", import.meta.url);
-const captures = readdirSync(folder).map((name) =>
-  readFileSync(new URL(name, folder), "utf8").replace(/<supported_clocks>[\s\S]*?<\/supported_clocks>/g, ""),
+const captures = smiCaptureNames().map((name) =>
+  readCapture(name).replace(/<supported_clocks>[\s\S]*?<\/supported_clocks>/g, ""),
 );
 
 const words = [

@@ -1,5 +1,5 @@
-import { readdirSync, readFileSync } from "node:fs";
 import type { Measure } from "@ringrift/probe-kit/internal";
+import { readCapture, smiCaptureNames } from "@ringrift/probe-kit/test-kit";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { gpuMeasures } from "./gpu-measures.ts";
@@ -133,10 +133,9 @@ const derived = new Set([
   "gpu_reset_pending repair",
 ]);
 
-const folder = new URL("../../../probes/fixtures/xml/", import.meta.url);
-const captures = readdirSync(folder).map((name) => ({
+const captures = smiCaptureNames().map((name) => ({
   name,
-  xml: readFileSync(new URL(name, folder), "utf8"),
+  xml: readCapture(name),
 }));
 
 function gpusOf(xml: string): string[] {

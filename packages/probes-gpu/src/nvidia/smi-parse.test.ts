@@ -1,5 +1,5 @@
-import { readdirSync, readFileSync } from "node:fs";
 import { stateOfFaults } from "@ringrift/probe-kit/internal";
+import { bySource, readCapture, smiCaptureNames } from "@ringrift/probe-kit/test-kit";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { judgeGpu } from "./gpu.ts";
@@ -8,8 +8,7 @@ import { gpuMeasures } from "./gpu-measures.ts";
 import { parseSmi } from "./smi-parse.ts";
 import { absent, flag, quantity, quantityWithin } from "./smi-value.ts";
 
-const folder = new URL("../../../probes/fixtures/xml/", import.meta.url);
-const xml = (name: string) => readFileSync(new URL(name, folder), "utf8");
+const xml = (name: string) => readCapture(`xml/${name}`);
 
 function onlyGpu(output: string): GpuFacts {
   const [gpu, ...others] = parseSmi(output).gpus;
@@ -69,14 +68,17 @@ describe("cells of nvidia-smi", () => {
 });
 
 describe("parseSmi", () => {
-  it("reads driver 515 (T4), with the older names", () => {
-    const gpu = onlyGpu(xml("tesla-t4.xml"));
+  it("reads schema v11, with the older names", () => {
+    const gpu = onlyGpu(xml("v11-retired-pages.xml"));
     expect(gpu).toMatchObject({
       index: 0,
       busId: "0000:00:1e.0",
-      uuid: "GPU-00000000-0000-4000-8000-000000000007",
-      powerWatts: { value: 26.78 },
-      powerLimitWatts: { value: 70 },
+      uuid: bySource({
+        synthetic: "GPU-5eed0000-0000-4000-8000-0000000000a2",
+        thirdParty: "GPU-00000000-0000-4000-8000-000000000007",
+      }),
+      powerWatts: { value: bySource({ synthetic: 61.5, thirdParty: 26.78 }) },
+      powerLimitWatts: { value: bySource({ synthetic: 250, thirdParty: 70 }) },
       linkWidth: { value: 8 },
       linkWidthMax: { value: 16 },
       retirementPending: { value: false },
@@ -84,50 +86,56 @@ describe("parseSmi", () => {
       virtualization: "Pass-Through",
     });
     expect(gpu.temperatures).toMatchObject({
-      gpu: { value: 40 },
+      gpu: { value: bySource({ synthetic: 55, thirdParty: 40 }) },
       slowdown: { value: 93 },
       shutdown: { value: 96 },
     });
     expect(gpu.slowdowns.hw_slowdown.value).toBe(false);
   });
 
-  it("reads driver 535 (A100 with MIG) and keeps utilisation absent", () => {
-    const gpu = onlyGpu(xml("a100-sxm4-v12.xml"));
+  it("reads schema v12 with MIG and keeps utilisation absent", () => {
+    const gpu = onlyGpu(xml("v12-mig.xml"));
     expect(gpu.migEnabled).toBe(true);
-    expect(gpu.migDevices).toHaveLength(4);
-    expect(gpu.migDevices[0]?.memoryTotalBytes.value).toBe(19_968 * 1024 ** 2);
+    expect(gpu.migDevices).toHaveLength(bySource({ synthetic: 2, thirdParty: 4 }));
+    expect(gpu.migDevices[0]?.memoryTotalBytes.value).toBe(
+      bySource({ synthetic: 40_000, thirdParty: 19_968 }) * 1024 ** 2,
+    );
     expect(gpu.utilization).toMatchObject({ value: null, absence: "not_applicable" });
-    expect(parseSmi(xml("a100-sxm4-v12.xml")).attachedGpus).toBe(4);
+    expect(parseSmi(xml("v12-mig.xml")).attachedGpus).toBe(bySource({ synthetic: 2, thirdParty: 4 }));
   });
 
-  it("reads drivers 590 and 595, where limits are margins", () => {
-    const h100 = onlyGpu(xml("h100-mig.xml"));
-    expect(h100.temperatures).toMatchObject({
-      gpu: { value: 42 },
-      limitMargin: { value: 45 },
+  it("reads schema v13, where limits are margins", () => {
+    const mig = onlyGpu(xml("v13-mig.xml"));
+    expect(mig.temperatures).toMatchObject({
+      gpu: { value: bySource({ synthetic: 35, thirdParty: 42 }) },
+      limitMargin: { value: bySource({ synthetic: 52, thirdParty: 45 }) },
       slowdownMargin: { value: -2 },
       shutdownMargin: { value: -8 },
-      memory: { value: 48 },
+      memory: { value: bySource({ synthetic: 39, thirdParty: 48 }) },
     });
-    expect(h100.powerWatts.value).toBe(71.27);
-    expect(h100.migDevices.map((device) => device.gpuInstance)).toEqual(["2", "3", "9", "10"]);
-    const ada = onlyGpu(xml("rtx-4000-sff-ada-v13.xml"));
-    expect(ada.powerWatts.value).toBe(8.81);
+    expect(mig.powerWatts.value).toBe(bySource({ synthetic: 110.5, thirdParty: 71.27 }));
+    expect(mig.migDevices.map((device) => device.gpuInstance)).toEqual(
+      bySource({ synthetic: ["1", "5", "13"], thirdParty: ["2", "3", "9", "10"] }),
+    );
+    const ada = onlyGpu(xml("v13-ecc-disabled.xml"));
+    expect(ada.powerWatts.value).toBe(bySource({ synthetic: 24.5, thirdParty: 8.81 }));
     expect(ada.ecc.every((counter) => counter.count.absence === "not_applicable")).toBe(true);
     expect(ada.ecc.map(({ location }) => location)).toContain("sram_parity");
-    expect(onlyGpu(xml("rtx-3080-v13.xml")).utilization.value).toBeCloseTo(0.65);
+    expect(onlyGpu(xml("v13-consumer.xml")).utilization.value).toBeCloseTo(
+      bySource({ synthetic: 0.82, thirdParty: 0.65 }),
+    );
   });
 
   it("reads the few elements of an old GPU and invents none", () => {
-    const gpu = onlyGpu(xml("gtx-1070-ti.xml"));
-    expect(gpu.temperatures.gpu.value).toBe(39);
+    const gpu = onlyGpu(xml("v10-sparse.xml"));
+    expect(gpu.temperatures.gpu.value).toBe(bySource({ synthetic: 51, thirdParty: 39 }));
     expect(gpu.powerWatts).toMatchObject({ value: null, absence: "not_applicable" });
     expect(gpu.temperatures.slowdown).toMatchObject({ value: null, absence: "unknown" });
     expect(gpu.ecc).toEqual([]);
   });
 
   it("reads ECC counters of drivers before 440", () => {
-    const old = xml("gtx-1070-ti.xml").replace(
+    const old = xml("v10-sparse.xml").replace(
       "<compute_mode>",
       "<ecc_errors><volatile><single_bit><total>2</total></single_bit><double_bit><total>1</total></double_bit>" +
         "</volatile></ecc_errors><compute_mode>",
@@ -141,7 +149,7 @@ describe("parseSmi", () => {
   });
 
   it("reads every GPU, Windows line ends and process names without escapes", () => {
-    const one = xml("rtx-3080-v13.xml");
+    const one = xml("v13-consumer.xml");
     const start = one.indexOf("<gpu id");
     const end = one.indexOf("</gpu>") + "</gpu>".length;
     const block = one
@@ -160,7 +168,7 @@ describe("parseSmi", () => {
 
   it("takes the definition of the document for no complaint, and reads that of the driver in it", () => {
     const definition = "<!DOCTYPE nvidia_smi_log [\n<!-- v7 -->\n<!ELEMENT nvidia_smi_log (gpu*)>\n]>";
-    const text = xml("a10g.xml").replace(/<!DOCTYPE[^>]*>/, definition);
+    const text = xml("v11-remapped-rows.xml").replace(/<!DOCTYPE[^>]*>/, definition);
     expect(text).toContain("ELEMENT");
     expect(parseSmi(text).notices).toBe("");
     const complaint = text.replace("<gpu ", "<error_string>Unknown Error</error_string><gpu ");
@@ -168,14 +176,14 @@ describe("parseSmi", () => {
   });
 
   it("keeps complaints around the document as notices", () => {
-    const { gpus, notices } = parseSmi(`GPU is lost\n${xml("a10g.xml")}\ntrailing words`);
+    const { gpus, notices } = parseSmi(`GPU is lost\n${xml("v11-remapped-rows.xml")}\ntrailing words`);
     expect(gpus).toHaveLength(1);
     expect(notices).toContain("GPU is lost");
     expect(notices).toContain("trailing words");
   });
 
   it("says whether the document is missing, cut off or malformed", () => {
-    const real = xml("a10g.xml");
+    const real = xml("v11-remapped-rows.xml");
     expect(() => parseSmi("")).toThrowError(/no XML/);
     expect(() => parseSmi(real.slice(0, real.length / 2))).toThrowError(/truncated/);
     expect(() => parseSmi("<nvidia_smi_log><gpu></nvidia_smi_log>")).toThrowError(/malformed/);
@@ -191,20 +199,20 @@ describe("parseSmi", () => {
   });
 
   it("finds the limits of power where driver 610 has moved them", () => {
-    const moved = xml("rtx-3080-v13.xml").replace(
+    const moved = xml("v13-consumer.xml").replace(
       /(<current_power_limit>[\s\S]*?<\/default_power_limit>)/,
       "<gpu_ceiling_power_limit>$1</gpu_ceiling_power_limit>",
     );
     expect(moved).toContain("gpu_ceiling_power_limit");
     const limits = (text: string) =>
       gpuMeasures(onlyGpu(text)).filter(({ name }) => name.startsWith("gpu_power_limit"));
-    expect(limits(moved)).toEqual(limits(xml("rtx-3080-v13.xml")));
+    expect(limits(moved)).toEqual(limits(xml("v13-consumer.xml")));
     expect(limits(moved).some(({ value }) => value === null)).toBe(false);
   });
 
   it("any damage gives a typed error or finite values, never both a value and a reason for none", () => {
-    const files = readdirSync(folder).map((name) =>
-      xml(name).replace(/<supported_clocks>[\s\S]*<\/supported_clocks>/, ""),
+    const files = smiCaptureNames().map((name) =>
+      readCapture(name).replace(/<supported_clocks>[\s\S]*<\/supported_clocks>/, ""),
     );
     const damaged = fc
       .tuple(fc.constantFrom(...files), fc.double({ min: 0, max: 1, noNaN: true }), fc.nat(60), fc.string())
@@ -237,7 +245,7 @@ describe("parseSmi", () => {
 
   it("a GPU whose every cell says no value has no reading with a value", () => {
     for (const text of noValues) {
-      const blank = xml("tesla-t4.xml").replace(
+      const blank = xml("v11-retired-pages.xml").replace(
         /<(\w+)>[^<>\n]+<\/\1>/g,
         (_, name: string) => `<${name}>${text}</${name}>`,
       );

@@ -1,14 +1,11 @@
-import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { createHostParts, runProbe } from "@ringrift/probe-kit";
-import { hostFolder, startCheck } from "@ringrift/probe-kit/test-kit";
-import { infinibandCheck } from "@ringrift/probes-host/internal";
+import { hostFolder } from "@ringrift/probe-kit/test-kit";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { createProbes } from "../registry.ts";
 
 const replayer = fileURLToPath(new URL("../../fixtures/nvidia-smi-replayer.mjs", import.meta.url));
 const capture = fileURLToPath(new URL("../../fixtures/xml/h100-sxm5-v13.xml", import.meta.url));
-const infiniband = new URL("../../fixtures/infiniband-h100.json", import.meta.url);
 const nowSeconds = () => 1000;
 /** Starting a program may take seconds on a busy machine. */
 /** A host with eight GPUs and eight InfiniBand ports of 400 Gb/s. */
@@ -120,25 +117,6 @@ describe("InfiniBand ports of a host", () => {
     const { port, start } = host();
     for (let index = 0; index < 8; index += 1) port(index, "1: DOWN", "10 Gb/sec (4X SDR)");
     expect(await start().faultsOf("infiniband")).toBe("healthy");
-  });
-
-  it("of a recorded host are compared by their adapters, whatever else is in it", async () => {
-    const recorded = JSON.parse(readFileSync(infiniband, "utf8")) as Record<string, string>;
-    const faultsAfter = async (changes: Readonly<Record<string, string>>) => {
-      const { write, sysRoot } = hostFolder();
-      const files = Object.entries({ ...recorded, ...changes });
-      write(Object.fromEntries(files.map(([path, text]) => [`sys/class/infiniband/${path}`, text])));
-      const probe = startCheck(infinibandCheck, { sysRoot, parts: createHostParts(), nowSeconds });
-      return (await runProbe(probe, nowSeconds)).faults.map(({ summary }) => summary);
-    };
-    expect(await faultsAfter({})).toEqual([]);
-    expect(await faultsAfter({ "mlx5_bond_0/ports/1/state": "1: DOWN" })).toEqual([]);
-    expect(await faultsAfter({ "mlx5_6/ports/1/state": "1: DOWN" })).toEqual([
-      "InfiniBand port mlx5_6 is down (DOWN, LinkUp); its peers are up",
-    ]);
-    expect(await faultsAfter({ "mlx5_6/ports/1/rate": "100 Gb/sec (4X EDR)" })).toEqual([
-      "InfiniBand port mlx5_6 is running at 100 Gb/s, peers at 400 Gb/s",
-    ]);
   });
 
   it("are missed after a restart", async () => {
