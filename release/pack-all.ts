@@ -25,10 +25,11 @@ import {
 import { packDebian } from "./debian/debian-package.ts";
 import { unpackNodeArchives } from "./node-archive.ts";
 import { fetchNode, type NodeRuntime } from "./node-runtime.ts";
+import { packWheel } from "./python-wheel.ts";
 
 /**
  * `node release/pack-all.ts` builds all that people install into `ringrift-VERSION` at the root of this repository: an
- * archive and a Debian package for each processor, `install.sh`, the npm package, licences and checksums.
+ * archive and a Debian package for each processor, `install.sh`, the npm package, the Python wheel, licences and checksums.
  * With `--node-archive FILE`, once per architecture, it bundles those Node builds and packs only their architectures.
  */
 const root = join(import.meta.dirname, "..");
@@ -53,6 +54,7 @@ try {
   for (const file of ["LICENSE", "dist/THIRD-PARTY-LICENSES.txt"])
     copyFileSync(join(work, "package", file), join(folder, file.replace("dist/", "")));
   writeFileSync(join(folder, nodeLicence), nodeNotice(runtimes));
+  const wheelProblem = packWheel(folder);
   const names = readdirSync(folder).sort();
   writeFileSync(
     join(folder, "SHA256SUMS"),
@@ -62,6 +64,7 @@ try {
     console.log(`${(statSync(join(folder, name)).size / 1e6).toFixed(1).padStart(5)} MB  ${name}`);
   console.log(`\n${runtimes.map(originLine).join("\n")}`);
   if (!hasDpkg) console.log("Skipping Debian packages: dpkg-deb is not installed.");
+  if (wheelProblem !== null) console.error(`Skipping the Python wheel: ${wheelProblem}`);
   console.log(
     `\nCopy the ${relative(process.cwd(), folder)} directory to the first server, then run in it: sudo sh install.sh`,
   );

@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { asReleased } from "./changelog.ts";
 
-/** `node release/version.ts` gives the package `ringrift`, the Helm chart and the changelog the version that all others share. */
+/** `node release/version.ts` gives the package `ringrift`, the Helm chart, the Python client and the changelog the version that all others share. */
 const root = join(import.meta.dirname, "..");
 const path = join(root, "package.json");
 const { version } = JSON.parse(readFileSync(join(root, "apps/cli/package.json"), "utf8"));
@@ -10,5 +10,7 @@ writeFileSync(path, readFileSync(path, "utf8").replace(/"version": "[^"]*"/, `"v
 // The chart finds its image by it.
 const chart = join(root, "deploy/kubernetes/Chart.yaml");
 writeFileSync(chart, readFileSync(chart, "utf8").replace(/^(version|appVersion): .*/gm, `$1: ${version}`));
+const python = join(root, "clients/python/pyproject.toml");
+writeFileSync(python, readFileSync(python, "utf8").replace(/^version = .*/m, `version = "${version}"`));
 const changelog = join(root, "CHANGELOG.md");
 writeFileSync(changelog, asReleased(readFileSync(changelog, "utf8"), version));

@@ -38,6 +38,16 @@ it("has a checksum for each file, the licences, and no download above 45 MB", as
   expect(readFileSync(join(release, "THIRD-PARTY-LICENSES.txt"), "utf8")).toContain("hono");
 });
 
+it("has a wheel that installs the Python client without a package index", async () => {
+  const wheel = join(release, `ringrift-${version}-py3-none-any.whl`);
+  const target = join(folder, "python");
+  await run("python3", ["-m", "pip", "install", "--no-index", "--no-compile", "--target", target, wheel]);
+  expect(readdirSync(target).sort()).toEqual([`ringrift-${version}.dist-info`, "ringrift.py"]);
+  expect(readFileSync(join(target, "ringrift.py"), "utf8")).toBe(
+    readFileSync(join(repository, "clients/python/ringrift.py"), "utf8"),
+  );
+});
+
 it("has a Debian package in which lintian finds nothing, and scripts in which ShellCheck finds nothing", async () => {
   const ofDebian = ["postinst", "prerm", "postrm"].map((name) => join(repository, "release/debian", name));
   await run("shellcheck", [

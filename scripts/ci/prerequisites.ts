@@ -67,6 +67,10 @@ const table = {
   mariadbd: { debian: "mariadb-server" },
   munged: { debian: "munge" },
   openssl: { debian: "openssl" },
+  pip: {
+    isPresent: (): boolean => spawnSync("python3", ["-m", "pip", "--version"]).status === 0,
+    debian: "python3-pip",
+  },
   podman: { debian: "podman" },
   prometheus: { debian: "prometheus" },
   "prometheus-alertmanager": { debian: "prometheus-alertmanager" },

@@ -114,6 +114,7 @@ export const suites: readonly Suite[] = [
       "ansible-playbook",
       "ssh",
       "lintian",
+      "pip",
       "shellcheck",
       "qemu-aarch64-static",
       "libstdc++ for arm64",
