@@ -312,6 +312,10 @@ importers:
       zod:
         specifier: 'catalog:'
         version: 4.6.7
+    devDependencies:
+      '@ringrift/probe-kit':
+        specifier: workspace:*
+        version: link:../../packages/probe-kit
 
   bench:
     devDependencies:

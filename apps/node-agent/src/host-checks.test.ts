@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { loadConfig } from "@ringrift/config";
 import type { Mesh } from "@ringrift/mesh";
+import { capturePath } from "@ringrift/probe-kit/test-kit";
 import { createClock, type ProgramContext } from "@ringrift/program";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { createHostChecks } from "./host-checks.ts";
@@ -14,7 +15,7 @@ const nowSeconds = (): number => Date.now() / 1000;
 
 /** A host whose nvidia-smi lists this many GPUs. */
 function listGpus(count: number): void {
-  vi.stubEnv("NVIDIA_SMI_REPLAY_FILE", fileURLToPath(new URL("xml/v12-mig.xml", fixtures)));
+  vi.stubEnv("NVIDIA_SMI_REPLAY_FILE", capturePath("xml/v12-mig.xml"));
   vi.stubEnv("NVIDIA_SMI_REPLAY_GPUS", String(count));
 }
 

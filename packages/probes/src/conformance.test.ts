@@ -11,7 +11,7 @@ if (directory === "") {
   it("third-party captures", ({ skip }) => skip("CONFORMANCE_DATA is not set"));
 } else {
   useThirdPartyCaptures(resolve(root, directory));
-  const files = globSync("packages/*/src/**/*.test.ts", { cwd: root })
+  const files = globSync("{apps,packages}/*/src/**/*.test.ts", { cwd: root })
     .filter((file) => join(root, file) !== import.meta.filename)
     .filter((file) => /\b(?:capturePath|readCapture)\b/.test(readFileSync(join(root, file), "utf8")));
 
