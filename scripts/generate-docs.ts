@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { settings } from "@ringrift/config";
 import { thresholds } from "@ringrift/protocol";
-import { checkList } from "./checks/check-list.ts";
+import { checkList, checkPackages } from "./checks/check-list.ts";
 import { readingsOfChecks } from "./checks/readings-of-checks.ts";
 import { clusterDashboard } from "./deploy/grafana/cluster.ts";
 import { dashboardPage } from "./deploy/grafana/dashboard.ts";
@@ -34,7 +34,7 @@ export function staleness(page: GeneratedPage, current: string | null): string |
 
 /** All that is made of the sources. The list of checks comes first, and is written before the others read it. */
 async function* generatedPages(): AsyncGenerator<GeneratedPage> {
-  yield checkList(repositoryRoot);
+  for (const checkPackage of checkPackages) yield checkList(repositoryRoot, checkPackage);
   const { checks } = await import("../packages/probes/src/checks.ts");
   yield readingsOfChecks(checks);
   yield checksPage(checks);

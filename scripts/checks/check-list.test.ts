@@ -19,7 +19,7 @@ it("keeps the order of the list, adds a new check at its end and drops one that 
     mkdirSync(dirname(path), { recursive: true });
     writeFileSync(path, text);
   }
-  const { text } = checkList(root);
+  const { text } = checkList(root, { name: "probes", list: "checks", host: "Host", hostFile: "host.ts" });
   expect(text).toContain("= [\n  swapCheck,\n  cpuCheck,\n  newCheck,\n];");
   expect(text).toContain('import { cpuCheck, swapCheck } from "./host/two.ts";');
   expect(text).toContain('import { newCheck } from "./host/a-new.ts";');

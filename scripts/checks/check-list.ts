@@ -2,10 +2,25 @@ import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { GeneratedPage } from "../generated-page.ts";
 
-const folder = "packages/probes/src";
+/** A package that defines checks. */
+export interface CheckPackage {
+  readonly name: string;
+  /** The name that its `checks.ts` exports. */
+  readonly list: string;
+  /** The type that its checks receive, and the file that declares it. */
+  readonly host: string;
+  readonly hostFile: string;
+}
 
-/** The list of all checks that the sources export. Its lines keep their order, and a new check comes last. */
-export function checkList(root: string): GeneratedPage {
+export const checkPackages: readonly CheckPackage[] = [
+  { name: "probes-host", list: "hostChecks", host: "SystemHost", hostFile: "system-host.ts" },
+  { name: "probes-gpu", list: "gpuChecks", host: "GpuHost", hostFile: "gpu-host.ts" },
+  { name: "kernel-log", list: "kernelLogChecks", host: "LogHost", hostFile: "log-host.ts" },
+];
+
+/** The list of the checks that a package defines. Its lines keep their order, and a new check comes last. */
+export function checkList(root: string, { name, list, host, hostFile }: CheckPackage): GeneratedPage {
+  const folder = `packages/${name}/src`;
   const read = (file: string): string => readFileSync(join(root, folder, file), "utf8");
   const files = globSync("**/*.ts", { cwd: join(root, folder) }).filter((file) => !file.includes(".test."));
   const found = files
@@ -22,12 +37,12 @@ export function checkList(root: string): GeneratedPage {
   return {
     path: `${folder}/checks.ts`,
     text: `// biome-ignore-all assist/source/organizeImports: \`pnpm run docs\` adds each new check to this file.
-import type { Check } from "./check.ts";
-import type { AgentHost } from "./agent-host.ts";
+import type { Check } from "@ringrift/probe-kit/internal";
+import type { ${host} } from "./${hostFile}";
 ${imports.join("\n")}
 
-/** All checks, in the order in which people see them. You may move a line. */
-export const checks: readonly Check<AgentHost>[] = [
+/** In display order. You can reorder the lines. */
+export const ${list}: readonly Check<${host}>[] = [
 ${lines.join("\n")}
 ];
 `,

@@ -24,7 +24,7 @@ export function readingsOfChecks(checks: readonly WithReadings[]): GeneratedPage
     .map(({ name, readings }) => `  "${name}": [\n${readings.map(line).join("")}  ],\n`);
   return {
     path: "packages/protocol/src/faults/readings-of-checks.ts",
-    text: `// Change the check in packages/probes/src, then: npx --yes pnpm@12 run docs
+    text: `// Change the check definition, then: npx --yes pnpm@12 run docs
 // biome-ignore format: one reading a line
 export const readingsOfChecks = {
 ${groups.join("")}};

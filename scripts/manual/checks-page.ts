@@ -4,11 +4,7 @@ import { capitalized, type GeneratedPage, markdownTable, pageWithReference } fro
 
 /** All checks of a host: what each reads, which faults it finds and which metrics it gives. */
 export function checksPage(checks: readonly Check<never>[]): GeneratedPage {
-  return pageWithReference(
-    "docs/checks/README.md",
-    "the checks in packages/probes/src",
-    checks.map(checkEntry),
-  );
+  return pageWithReference("docs/checks/README.md", "the check definitions", checks.map(checkEntry));
 }
 
 function checkEntry(check: Check<never>): string {

@@ -2,8 +2,14 @@ import { appendFileSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { createHostParts, type Probe, runProbe } from "@ringrift/probe-kit";
 import { readCapture, startCheck } from "@ringrift/probe-kit/test-kit";
-import { createGpuRoster, gpuCheck, gpuPresenceCheck, startCauses } from "@ringrift/probes-gpu/internal";
-import { createLatestGpuReport, startFault, unsupportedFault } from "@ringrift/probes-gpu/test-kit";
+import { createGpuRoster, startCauses } from "@ringrift/probes-gpu/internal";
+import {
+  createLatestGpuReport,
+  gpuCheck,
+  gpuPresenceCheck,
+  startFault,
+  unsupportedFault,
+} from "@ringrift/probes-gpu/test-kit";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { besideRoster } from "./core/gpu-rules/roster-view.ts";
 import type { KeptFault } from "./core/kernel-memory.ts";

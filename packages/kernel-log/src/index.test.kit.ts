@@ -2,4 +2,4 @@
 
 export { bootId, emptyHost, nowSeconds, write, xid } from "./kernel-log.test.kit.ts";
 export { createKernelLog, type KernelLogOptions } from "./kernel-log.ts";
-export type { LogNeeds } from "./kernel-log-checks.ts";
+export { kernelLogCheck, type LogNeeds, xidCheck } from "./kernel-log-checks.ts";

@@ -1,5 +1,6 @@
 import { type Judgement, toFinding } from "./judgement.ts";
 import type { Probe, ProbeOutcome } from "./probe.ts";
+import { systemSeconds } from "./system-clock.ts";
 
 /** A probe of this host: its description, and one function that reads and judges. */
 export interface HostProbe extends Omit<Probe, "run" | "poll" | "close" | "rules"> {
@@ -13,7 +14,7 @@ export interface Checked extends Omit<ProbeOutcome, "report" | "faults"> {
 }
 
 /** The probe that reports what `check` found. */
-export function hostProbe(parts: HostProbe, nowSeconds: () => number): Probe {
+export function hostProbe(parts: HostProbe, nowSeconds: () => number = systemSeconds): Probe {
   const { check, rules = [], ...described } = parts;
   return {
     ...described,

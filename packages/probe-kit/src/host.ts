@@ -4,6 +4,7 @@ import { type HostTrees, hostTrees } from "./host-root.ts";
 import { createHostParts, type HostParts } from "./parts/host-parts.ts";
 import { recheckedProbe } from "./parts/rechecked-probe.ts";
 import type { Probe } from "./probe.ts";
+import { systemSeconds } from "./system-clock.ts";
 
 /** The time-out that the checks' own numbers are made for. */
 const standardTimeoutSeconds = 5;
@@ -62,7 +63,7 @@ export function createHost(options: HostOptions): Host {
     etcRoot: options.etcRoot ?? usual.etcRoot,
     runRoot: options.runRoot ?? usual.runRoot,
     stateRoot: options.stateRoot ?? usual.stateRoot,
-    nowSeconds: options.nowSeconds ?? (() => Date.now() / 1000),
+    nowSeconds: options.nowSeconds ?? systemSeconds,
     isInPod: options.isInPod ?? false,
     expectedGpus: options.expectedGpus ?? null,
     processPatterns: options.processPatterns ?? [],

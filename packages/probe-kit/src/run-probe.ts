@@ -1,6 +1,7 @@
 import { errorText, RingRiftError } from "@ringrift/protocol";
 import { toFinding } from "./judgement.ts";
 import type { Probe, ProbeOutcome } from "./probe.ts";
+import { systemSeconds } from "./system-clock.ts";
 
 /** Probes whose last run has not come back yet, with its start; a second run never joins a hung one. */
 const running = new WeakMap<Probe, number>();
@@ -11,9 +12,12 @@ const running = new WeakMap<Probe, number>();
  *
  * @param nowSeconds Wall clock, seconds since 1970.
  * @example
- * for (const probe of createProbes(options)) console.log((await runProbe(probe, options.nowSeconds)).report.state);
+ * for (const probe of createProbes()) console.log((await runProbe(probe)).report.state);
  */
-export async function runProbe(probe: Probe, nowSeconds: () => number): Promise<ProbeOutcome> {
+export async function runProbe(
+  probe: Probe,
+  nowSeconds: () => number = systemSeconds,
+): Promise<ProbeOutcome> {
   if (probe.ready !== undefined) await probe.ready();
   const startedAt = nowSeconds();
   const since = running.get(probe);

@@ -3,6 +3,8 @@
 export { unsupportedFault } from "./nvidia/driver-support.ts";
 export { gpuMeasures } from "./nvidia/gpu-measures.ts";
 export { judgeGpuMemory } from "./nvidia/gpu-memory.ts";
+export { gpuPresenceCheck } from "./nvidia/gpu-presence.ts";
+export { gpuCheck } from "./nvidia/gpu-probe.ts";
 export { createLatestGpuReport } from "./nvidia/latest-gpu-report.ts";
 export { createNvlinkWatch } from "./nvidia/nvlink.ts";
 export { podAdvice } from "./nvidia/pod-advice.ts";

@@ -1,1 +1,3 @@
-export type { GpuOptions } from "./nvidia/gpu-host.ts";
+export { type Probe, type ProbeOutcome, runProbe } from "@ringrift/probe-kit";
+export type { GpuOptions } from "./gpu-host.ts";
+export { createGpuProbes } from "./gpu-probes.ts";

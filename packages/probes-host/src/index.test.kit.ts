@@ -2,11 +2,12 @@
 
 export { judgeRuntimes } from "./host/container-runtime.ts";
 export { createDisksProbe } from "./host/disks.ts";
+export { infinibandCheck } from "./host/infiniband-probe.ts";
 export { judgeKernel } from "./host/kernel-state.ts";
 export { judgeLoad } from "./host/load.ts";
 export { mountsBelow } from "./host/mount-table.ts";
 export { chooseProcesses, type KnownProcess, nextKnown } from "./host/process-table.ts";
-export { judgeProcesses } from "./host/processes.ts";
+export { judgeProcesses, processesCheck } from "./host/processes.ts";
 export { judgeServices } from "./host/services.ts";
 export {
   nextTrends,

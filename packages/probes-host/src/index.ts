@@ -1,1 +1,3 @@
-export type { HostProbeOptions } from "./host/system-host.ts";
+export { type Probe, type ProbeOutcome, runProbe } from "@ringrift/probe-kit";
+export { createHostProbes } from "./host-probes.ts";
+export type { HostProbeOptions } from "./system-host.ts";

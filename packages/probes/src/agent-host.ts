@@ -20,10 +20,10 @@ export interface ProbeOptions extends HostProbeOptions, KernelLogProbeOptions {
 /** A host with the shared state of all checks. */
 export type AgentHost = SystemHost & GpuHost & LogHost;
 
-export function createAgentHost(options: ProbeOptions): AgentHost {
-  const { nvidiaSmi, jobOfPod } = options;
+export function createAgentHost(options: Partial<ProbeOptions>): AgentHost {
+  const { jobOfPod } = options;
   const host = createHost(options);
   const readJobs = createGpuJobs({ ...host, procRoot: host.smiProcRoot, jobOfPod });
-  const gpuHost = createGpuHost(host, { nvidiaSmi, readJobs });
+  const gpuHost = createGpuHost(host, { ...options, readJobs });
   return { ...createSystemHost(host, options), ...gpuHost, ...createLogHost(gpuHost, options) };
 }

@@ -1,8 +1,8 @@
 import { dirname } from "node:path";
 import { createHostParts, type HostParts, type ProbeOutcome, runProbe } from "@ringrift/probe-kit";
 import { type HostFolder, hostFolder } from "@ringrift/probe-kit/test-kit";
+import { createHostProbes } from "@ringrift/probes-host";
 import type { Fault } from "@ringrift/protocol";
-import { createProbes } from "../registry.ts";
 
 interface Agent {
   readonly parts: HostParts;
@@ -52,8 +52,7 @@ export function watchedHost(): WatchedHost {
     },
     start() {
       const parts = createHostParts(folder.partsFile());
-      const probes = createProbes({
-        nvidiaSmi: "/nowhere",
+      const probes = createHostProbes({
         expectedGpus: null,
         hostRoot: root,
         parts,

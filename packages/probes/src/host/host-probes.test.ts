@@ -3,8 +3,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { runProbe } from "@ringrift/probe-kit";
+import { createHostProbes } from "@ringrift/probes-host";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { createProbes } from "../registry.ts";
+import type { createProbes } from "../registry.ts";
 
 const fixture = (path: string) => fileURLToPath(new URL(`../../fixtures/${path}`, import.meta.url));
 
@@ -17,8 +18,8 @@ function folder(): string {
 describe("all host probes on a tree of procfs files", () => {
   const run = async (procRoot: string, name: string, processPatterns: string[] = []) => {
     const nowSeconds = () => 1000;
-    const options = { nvidiaSmi: "nvidia-smi", expectedGpus: null, procRoot, sysRoot: procRoot, nowSeconds };
-    const probe = createProbes({ ...options, processPatterns }).find((found) => found.name === name);
+    const options = { expectedGpus: null, procRoot, sysRoot: procRoot, nowSeconds };
+    const probe = createHostProbes({ ...options, processPatterns }).find((found) => found.name === name);
     if (probe === undefined) throw new Error(`no probe ${name}`);
     return runProbe(probe, nowSeconds);
   };
@@ -57,8 +58,8 @@ describe("all host probes on a tree of procfs files", () => {
 describe("the probes on trees of files", () => {
   const nowSeconds = () => 1000;
   const run = async (name: string, roots: Partial<Parameters<typeof createProbes>[0]>) => {
-    const options = { nvidiaSmi: "nvidia-smi", expectedGpus: null, nowSeconds, ...roots };
-    const probe = createProbes(options).find((found) => found.name === name);
+    const options = { expectedGpus: null, nowSeconds, ...roots };
+    const probe = createHostProbes(options).find((found) => found.name === name);
     if (probe === undefined) throw new Error(`no probe ${name}`);
     return (await runProbe(probe, nowSeconds)).report;
   };

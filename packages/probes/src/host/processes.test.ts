@@ -5,12 +5,12 @@ import { fileURLToPath } from "node:url";
 import { runProbe } from "@ringrift/probe-kit";
 import { parseProcessState } from "@ringrift/probe-kit/internal";
 import { concluded, startCheck } from "@ringrift/probe-kit/test-kit";
-import { processesCheck } from "@ringrift/probes-host/internal";
 import {
   chooseProcesses,
   judgeProcesses,
   type KnownProcess,
   nextKnown,
+  processesCheck,
 } from "@ringrift/probes-host/test-kit";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { watchedHost } from "./host-files.test.kit.ts";

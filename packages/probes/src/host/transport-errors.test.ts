@@ -1,7 +1,7 @@
 import { createHostParts, watchedProbe } from "@ringrift/probe-kit";
 import { startCheck } from "@ringrift/probe-kit/test-kit";
-import { infinibandCheck } from "@ringrift/probes-host/internal";
 import {
+  infinibandCheck,
   nextTrends,
   type TransportTrends,
   transportFaults,

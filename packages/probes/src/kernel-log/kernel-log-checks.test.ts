@@ -1,20 +1,21 @@
 import { join } from "node:path";
-import { kernelLogCheck, xidCheck } from "@ringrift/kernel-log/internal";
+import { createKernelLogProbes } from "@ringrift/kernel-log";
 import {
   bootId,
   createKernelLog,
   emptyHost,
   type KernelLogOptions,
+  kernelLogCheck,
   type LogNeeds,
   nowSeconds,
   write,
   xid,
+  xidCheck,
 } from "@ringrift/kernel-log/test-kit";
 import { runProbe } from "@ringrift/probe-kit";
 import { startCheck } from "@ringrift/probe-kit/test-kit";
 import { createGpuRoster } from "@ringrift/probes-gpu/internal";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { createProbes } from "../registry.ts";
 
 describe("the checks of the kernel log", () => {
   function openProbes(options: KernelLogOptions & Omit<LogNeeds, "kernelLog">) {
@@ -145,8 +146,8 @@ describe("the checks of the kernel log", () => {
 
   it.each([true, false])("ask for a privileged container only in a pod (%s)", async (isInPod) => {
     const { folder } = emptyHost();
-    const options = { hostRoot: folder, nvidiaSmi: "nvidia-smi", expectedGpus: 8, isInPod, nowSeconds };
-    const probes = createProbes(options);
+    const options = { hostRoot: folder, expectedGpus: 8, isInPod, nowSeconds };
+    const probes = createKernelLogProbes(options);
     onTestFinished(() => {
       for (const probe of probes) probe.close?.();
     });

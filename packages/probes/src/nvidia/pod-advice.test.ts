@@ -1,9 +1,10 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { runProbe } from "@ringrift/probe-kit";
+import { createGpuProbes } from "@ringrift/probes-gpu";
 import { podAdvice } from "@ringrift/probes-gpu/test-kit";
 import { expect, it, onTestFinished } from "vitest";
-import { createProbes, runProbe } from "../index.ts";
 
 it.each([
   [null, false, "driver pod"],
@@ -24,7 +25,7 @@ it.each([
   const nvidiaSmi = join(hostRoot, "smi");
   if (code !== null) writeFileSync(nvidiaSmi, `#!/bin/sh\nexit ${code}\n`, { mode: 0o755 });
   const nowSeconds = (): number => 1000;
-  const probes = createProbes({ hostRoot, nvidiaSmi, expectedGpus: null, isInPod: true, nowSeconds });
+  const probes = createGpuProbes({ hostRoot, nvidiaSmi, expectedGpus: null, isInPod: true, nowSeconds });
   const gpu = probes.find(({ name }) => name === "gpu") ?? expect.unreachable();
   expect((await runProbe(gpu, nowSeconds)).faults[0]?.action).toContain(advice);
 });

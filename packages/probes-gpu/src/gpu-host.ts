@@ -1,7 +1,7 @@
 import type { GpuJobs, HostOptions } from "@ringrift/probe-kit";
 import type { Host } from "@ringrift/probe-kit/internal";
-import { createGpuRoster, type GpuRoster } from "./gpu-roster.ts";
-import { createLatestGpuReport, type LatestGpuReport } from "./latest-gpu-report.ts";
+import { createGpuRoster, type GpuRoster } from "./nvidia/gpu-roster.ts";
+import { createLatestGpuReport, type LatestGpuReport } from "./nvidia/latest-gpu-report.ts";
 
 export interface GpuOptions extends HostOptions {
   /** Path or name of the executable. Default: `nvidia-smi`. */

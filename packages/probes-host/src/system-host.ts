@@ -1,7 +1,7 @@
 import type { HostOptions } from "@ringrift/probe-kit";
 import type { Host } from "@ringrift/probe-kit/internal";
 import { HealthThresholds, type ServerClock } from "@ringrift/protocol";
-import { createSlotReader, type ReadSlots } from "../parts/pci-cards.ts";
+import { createSlotReader, type ReadSlots } from "./parts/pci-cards.ts";
 
 export interface HostProbeOptions extends HostOptions {
   /** The offset at which the clock is reported as wrong. Default: `HealthThresholds.CLOCK_OFFSET_SECONDS`. */
