@@ -7,6 +7,5 @@ export { gpuPresenceCheck } from "./nvidia/gpu-presence.ts";
 export { gpuCheck } from "./nvidia/gpu-probe.ts";
 export { createLatestGpuReport } from "./nvidia/latest-gpu-report.ts";
 export { createNvlinkWatch } from "./nvidia/nvlink.ts";
-export { podAdvice } from "./nvidia/pod-advice.ts";
 export { parseSmi } from "./nvidia/smi-parse.ts";
 export { startFault } from "./nvidia/start-causes.ts";

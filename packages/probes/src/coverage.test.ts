@@ -3,11 +3,16 @@ import { createHostParts, type ProbeOutcome, runProbe } from "@ringrift/probe-ki
 import type { Judgement } from "@ringrift/probe-kit/internal";
 import { createCoverage, toFinding } from "@ringrift/probe-kit/test-kit";
 import { judgeGpuMemory, parseSmi } from "@ringrift/probes-gpu/test-kit";
-import { judgeProcesses, judgeRuntimes, judgeServices } from "@ringrift/probes-host/test-kit";
+import {
+  judgeProcesses,
+  judgeRuntimes,
+  judgeServices,
+  type WatchedHost,
+  watchedHost,
+} from "@ringrift/probes-host/test-kit";
 import { unmonitoredSources } from "@ringrift/protocol";
 import { describe, expect, it, onTestFinished } from "vitest";
 import type { ProbeOptions } from "./agent-host.ts";
-import { type WatchedHost, watchedHost } from "./host/host-files.test.kit.ts";
 import { createProbes } from "./registry.ts";
 
 const summarize = (outcomes: readonly ProbeOutcome[]) => ({

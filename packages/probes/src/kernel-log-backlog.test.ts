@@ -4,8 +4,8 @@ import { emptyHost, nowSeconds, write, xid } from "@ringrift/kernel-log/test-kit
 import { watchedProbe } from "@ringrift/probe-kit";
 import { createFault, type Fault } from "@ringrift/protocol";
 import { describe, expect, it, onTestFinished } from "vitest";
-import type { ProbeOptions } from "../agent-host.ts";
-import { createProbes } from "../registry.ts";
+import type { ProbeOptions } from "./agent-host.ts";
+import { createProbes } from "./registry.ts";
 
 const stamped = (message: string): string =>
   `${new Date(Date.now() - 100_000).toISOString()} node kernel: ${message}`;

@@ -5,7 +5,7 @@ import { StartNumber } from "@ringrift/consensus/internal";
 import { Connector, type Link } from "@ringrift/mesh-link/internal";
 import { frameVersion, oldestFrameVersion } from "@ringrift/protocol";
 import { expect, it, onTestFinished } from "vitest";
-import { eventually, LocalCluster } from "../../../test/local-cluster.ts";
+import { eventually, LocalCluster } from "../local-cluster.ts";
 
 it("calls to a process that had ended do not put off the call that finds the end of the next one", async () => {
   const cluster = new LocalCluster();

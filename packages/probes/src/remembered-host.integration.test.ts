@@ -2,10 +2,10 @@ import { fileURLToPath } from "node:url";
 import { createHostParts, runProbe } from "@ringrift/probe-kit";
 import { hostFolder } from "@ringrift/probe-kit/test-kit";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { createProbes } from "../registry.ts";
+import { createProbes } from "./registry.ts";
 
-const replayer = fileURLToPath(new URL("../../fixtures/nvidia-smi-replayer.mjs", import.meta.url));
-const capture = fileURLToPath(new URL("../../fixtures/xml/h100-sxm5-v13.xml", import.meta.url));
+const replayer = fileURLToPath(new URL("../fixtures/nvidia-smi-replayer.mjs", import.meta.url));
+const capture = fileURLToPath(new URL("../fixtures/xml/h100-sxm5-v13.xml", import.meta.url));
 const nowSeconds = () => 1000;
 /** Starting a program may take seconds on a busy machine. */
 /** A host with eight GPUs and eight InfiniBand ports of 400 Gb/s. */

@@ -1,6 +1,6 @@
-import { judgeLoad } from "@ringrift/probes-host/test-kit";
 import { describe, expect, it } from "vitest";
 import { watchedHost } from "./host-files.test.kit.ts";
+import { judgeLoad } from "./load.ts";
 
 type Files = Readonly<Record<string, string>>;
 

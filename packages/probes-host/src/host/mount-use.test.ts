@@ -1,6 +1,6 @@
 import { runProbe } from "@ringrift/probe-kit";
-import { createDisksProbe } from "@ringrift/probes-host/test-kit";
 import { describe, expect, it } from "vitest";
+import { createDisksProbe } from "./disks.ts";
 import { told, watchedHost } from "./host-files.test.kit.ts";
 
 /** The faults of a host whose file systems are all full. Each mount is `PATH TYPE`, and all are of one device. */

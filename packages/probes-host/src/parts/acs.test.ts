@@ -1,9 +1,9 @@
 import { createHash } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { redirects, switchPortsBetween } from "@ringrift/probes-host/test-kit";
 import { describe, expect, it } from "vitest";
 import { watchedHost } from "../host/host-files.test.kit.ts";
+import { redirects, switchPortsBetween } from "./acs.ts";
 
 /** A configuration space in which the capability follows AER. */
 function config(control: number, capability = 0x0d): Buffer {

@@ -1,21 +1,12 @@
 import { join } from "node:path";
-import { createKernelLogProbes } from "@ringrift/kernel-log";
-import {
-  bootId,
-  createKernelLog,
-  emptyHost,
-  type KernelLogOptions,
-  kernelLogCheck,
-  type LogNeeds,
-  nowSeconds,
-  write,
-  xid,
-  xidCheck,
-} from "@ringrift/kernel-log/test-kit";
 import { runProbe } from "@ringrift/probe-kit";
 import { startCheck } from "@ringrift/probe-kit/test-kit";
 import { createGpuRoster } from "@ringrift/probes-gpu/internal";
 import { describe, expect, it, onTestFinished } from "vitest";
+import { bootId, emptyHost, nowSeconds, write, xid } from "./kernel-log.test.kit.ts";
+import { createKernelLog, type KernelLogOptions } from "./kernel-log.ts";
+import { kernelLogCheck, type LogNeeds, xidCheck } from "./kernel-log-checks.ts";
+import { createKernelLogProbes } from "./log-probes.ts";
 
 describe("the checks of the kernel log", () => {
   function openProbes(options: KernelLogOptions & Omit<LogNeeds, "kernelLog">) {

@@ -1,8 +1,8 @@
 import { dirname } from "node:path";
 import { createHostParts, type HostParts, type ProbeOutcome, runProbe } from "@ringrift/probe-kit";
 import { type HostFolder, hostFolder } from "@ringrift/probe-kit/test-kit";
-import { createHostProbes } from "@ringrift/probes-host";
 import type { Fault } from "@ringrift/protocol";
+import { createHostProbes } from "../host-probes.ts";
 
 interface Agent {
   readonly parts: HostParts;

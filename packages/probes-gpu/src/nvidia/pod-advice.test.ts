@@ -2,9 +2,9 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { runProbe } from "@ringrift/probe-kit";
-import { createGpuProbes } from "@ringrift/probes-gpu";
-import { podAdvice } from "@ringrift/probes-gpu/test-kit";
 import { expect, it, onTestFinished } from "vitest";
+import { createGpuProbes } from "../gpu-probes.ts";
+import { podAdvice } from "./pod-advice.ts";
 
 it.each([
   [null, false, "driver pod"],

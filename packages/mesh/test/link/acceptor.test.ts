@@ -1,7 +1,7 @@
 import { limits } from "@ringrift/mesh-link/internal";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { eventually, LocalCluster } from "../../test/local-cluster.ts";
-import { Stranger, wrongKeyring } from "../../test/stranger.ts";
+import { eventually, LocalCluster } from "../local-cluster.ts";
+import { Stranger, wrongKeyring } from "../stranger.ts";
 
 let cluster: LocalCluster;
 let stranger: Stranger;

@@ -5,20 +5,15 @@ import { fileURLToPath } from "node:url";
 import { runProbe } from "@ringrift/probe-kit";
 import { parseProcessState } from "@ringrift/probe-kit/internal";
 import { concluded, startCheck } from "@ringrift/probe-kit/test-kit";
-import {
-  chooseProcesses,
-  judgeProcesses,
-  type KnownProcess,
-  nextKnown,
-  processesCheck,
-} from "@ringrift/probes-host/test-kit";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { watchedHost } from "./host-files.test.kit.ts";
+import { chooseProcesses, type KnownProcess, nextKnown } from "./process-table.ts";
+import { judgeProcesses, processesCheck } from "./processes.ts";
 
 const concludeProcesses = concluded(judgeProcesses);
 
 const text = (path: string) =>
-  readFileSync(fileURLToPath(new URL(`../../fixtures/proc/${path}`, import.meta.url)), "utf8");
+  readFileSync(fileURLToPath(new URL(`../../../probes/fixtures/proc/${path}`, import.meta.url)), "utf8");
 
 describe("processes", () => {
   const known = (pid: number, fields: Partial<KnownProcess> = {}): KnownProcess => ({

@@ -1,8 +1,8 @@
 import { mkdirSync } from "node:fs";
 import { createServer } from "node:net";
 import { dirname, join } from "node:path";
-import { judgeRuntimes } from "@ringrift/probes-host/test-kit";
 import { describe, expect, it, onTestFinished } from "vitest";
+import { judgeRuntimes } from "./container-runtime.ts";
 import { type WatchedHost, watchedHost } from "./host-files.test.kit.ts";
 
 function systemdHost(): WatchedHost {

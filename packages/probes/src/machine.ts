@@ -11,7 +11,7 @@ import {
   type Started,
 } from "@ringrift/probe-kit/internal";
 import type { LatestGpuReport } from "@ringrift/probes-gpu/internal";
-import { type HostIdentity, hostProfile, profileParts } from "../parts/host-profile.ts";
+import { type HostIdentity, hostProfile, profileParts } from "./host-profile.ts";
 
 /** What the host is. Empty texts are left out: they are unknown, not blank. */
 export interface MachineFacts {

@@ -9,8 +9,8 @@ import {
   type ServerProbeOptions,
 } from "@ringrift/mesh-link";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { eventually, LocalCluster, type LocalNode } from "../../../test/local-cluster.ts";
-import { wrongKeyring } from "../../../test/stranger.ts";
+import { eventually, LocalCluster, type LocalNode } from "../local-cluster.ts";
+import { wrongKeyring } from "../stranger.ts";
 
 let cluster: LocalCluster;
 let server: LocalNode;

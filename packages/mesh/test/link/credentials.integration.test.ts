@@ -9,11 +9,11 @@ import { agentKey, parseKeyring } from "@ringrift/mesh-link";
 import type { MeshTls } from "@ringrift/mesh-link/internal";
 import { loadMeshTls } from "@ringrift/mesh-link/test-kit";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
-import { eventually, LocalCluster } from "../../../test/local-cluster.ts";
-import { createMesh } from "../../create-mesh.ts";
-import type { Mesh, MeshOptions } from "../../mesh.ts";
+import { createMesh } from "../../src/create-mesh.ts";
+import type { Mesh, MeshOptions } from "../../src/mesh.ts";
+import { eventually, LocalCluster } from "../local-cluster.ts";
 
-const fixtures = fileURLToPath(new URL("../../../fixtures/tls/", import.meta.url));
+const fixtures = fileURLToPath(new URL("../../fixtures/tls/", import.meta.url));
 const files = (name: string): { certFile: string; keyFile: string; caFile: string } => ({
   certFile: join(fixtures, `${name}.pem`),
   keyFile: join(fixtures, `${name}-key.pem`),

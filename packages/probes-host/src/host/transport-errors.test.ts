@@ -1,15 +1,10 @@
 import { createHostParts, watchedProbe } from "@ringrift/probe-kit";
 import { startCheck } from "@ringrift/probe-kit/test-kit";
-import {
-  infinibandCheck,
-  nextTrends,
-  type TransportTrends,
-  transportFaults,
-  transportLimits,
-} from "@ringrift/probes-host/test-kit";
 import { asksForDrain, checkReportSchema, type Fault } from "@ringrift/protocol";
 import { describe, expect, it } from "vitest";
 import { told, watchedHost } from "./host-files.test.kit.ts";
+import { infinibandCheck } from "./infiniband-probe.ts";
+import { nextTrends, type TransportTrends, transportFaults, transportLimits } from "./transport-errors.ts";
 
 function rdmaHost(layer: string, counter: string, devices = 1) {
   const host = watchedHost();

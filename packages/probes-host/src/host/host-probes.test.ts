@@ -3,11 +3,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { runProbe } from "@ringrift/probe-kit";
-import { createHostProbes } from "@ringrift/probes-host";
 import { describe, expect, it, onTestFinished } from "vitest";
-import type { createProbes } from "../registry.ts";
+import type { createProbes } from "../../../probes/src/registry.ts";
+import { createHostProbes } from "../host-probes.ts";
 
-const fixture = (path: string) => fileURLToPath(new URL(`../../fixtures/${path}`, import.meta.url));
+const fixture = (path: string) => fileURLToPath(new URL(`../../../probes/fixtures/${path}`, import.meta.url));
 
 function folder(): string {
   const path = mkdtempSync(join(tmpdir(), "probes-"));

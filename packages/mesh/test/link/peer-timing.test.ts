@@ -1,7 +1,7 @@
 import { defaultElectionTiming } from "@ringrift/consensus";
 import { electionsFit } from "@ringrift/mesh-link/test-kit";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { eventually, LocalCluster } from "../../../test/local-cluster.ts";
+import { eventually, LocalCluster } from "../local-cluster.ts";
 
 const standard = defaultElectionTiming;
 const slow = {
