@@ -1,10 +1,5 @@
-import {
-  alertDelaySeconds,
-  createFault,
-  directReportText,
-  faultCatalog,
-  saidOutright,
-} from "@ringrift/protocol";
+import { alertDelaySeconds, createFault, faultCatalog, saidOutright } from "@ringrift/protocol";
+import { directReportText } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { checks } from "../../packages/probes/src/checks.ts";
 

@@ -2,10 +2,10 @@ import {
   alertAfterSeconds,
   alertDelaySeconds,
   type CatalogedFault,
-  directReportText,
   durationText,
   faultsByPart,
 } from "@ringrift/protocol";
+import { directReportText } from "@ringrift/protocol/internal";
 import { type GeneratedPage, manualPage } from "../generated-page.ts";
 
 const introduction = [

@@ -1,5 +1,6 @@
 import { type CliConfig, loadConfig } from "@ringrift/config";
-import { commandName, readSeconds, readServerAddress, withCommandName } from "@ringrift/protocol";
+import { commandName, withCommandName } from "@ringrift/protocol";
+import { readSeconds, readServerAddress } from "@ringrift/protocol/internal";
 import { type Command, Option } from "commander";
 import type { ClientOptions } from "./ask/client.ts";
 import { type FirstAnswer, firstAnswer } from "./ask/first-answer.ts";

@@ -1,5 +1,6 @@
 import { ConfigError } from "@ringrift/config";
-import { exitCodes, guardOutput, warnOnRepeatedOptions } from "@ringrift/program";
+import { exitCodes, guardOutput } from "@ringrift/program";
+import { warnOnRepeatedOptions } from "@ringrift/program/internal";
 import { errorText, RingRiftError } from "@ringrift/protocol";
 import { Command, CommanderError, Help } from "commander";
 import { CommandLine, examples, notice, typed } from "./command-line.ts";

@@ -13,7 +13,7 @@ import {
 } from "@ringrift/mesh";
 import { applyProposal, missingProposals } from "@ringrift/orchestrator";
 import type { ProgramContext } from "@ringrift/program";
-import { hostAndPort } from "@ringrift/protocol";
+import { hostAndPort } from "@ringrift/protocol/internal";
 import { isOwnEntry, ownVoter } from "./own-voter.ts";
 import type { ServerReport } from "./server-report.ts";
 

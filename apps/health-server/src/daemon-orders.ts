@@ -10,8 +10,8 @@ import {
   drillAnswerSchema,
   drillOrderSchema,
   RingRiftError,
-  shellWord,
 } from "@ringrift/protocol";
+import { shellWord } from "@ringrift/protocol/internal";
 import { assertAgent, nodeRefusals } from "./node-decision.ts";
 
 export interface DaemonOrderParts {

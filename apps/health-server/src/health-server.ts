@@ -1,7 +1,8 @@
 import { type HealthServerConfig, learntServersWriter, serverEntries } from "@ringrift/config";
 import { createOverview, type Overview } from "@ringrift/overview";
 import { type ProgramContext, RegularWork, type Running, WatchedFiles } from "@ringrift/program";
-import { hostAndPort, type NodeHealth } from "@ringrift/protocol";
+import type { NodeHealth } from "@ringrift/protocol";
+import { hostAndPort } from "@ringrift/protocol/internal";
 import type { RecoveryLimits } from "@ringrift/recovery";
 import { AcceptOrders } from "./accept-orders.ts";
 import { connectServer, type ServerConnection } from "./connect-server.ts";

@@ -2,7 +2,8 @@ import type { Refusals } from "@ringrift/endpoints";
 import type { AgreedView, Mesh } from "@ringrift/mesh";
 import { type Proposal, proposalText } from "@ringrift/orchestrator";
 import type { Overview } from "@ringrift/overview";
-import { RingRiftError, shellWord } from "@ringrift/protocol";
+import { RingRiftError } from "@ringrift/protocol";
+import { shellWord } from "@ringrift/protocol/internal";
 import { z } from "zod";
 
 /** @throws RingRiftError where operators cannot decide about this node: it is no known agent */

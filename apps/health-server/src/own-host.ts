@@ -1,7 +1,8 @@
 import { networkInterfaces } from "node:os";
 import type { HealthServerConfig } from "@ringrift/config";
 import type { OverviewOptions } from "@ringrift/overview";
-import { isLoopbackAddress, shellWord } from "@ringrift/protocol";
+import { isLoopbackAddress } from "@ringrift/protocol";
+import { shellWord } from "@ringrift/protocol/internal";
 
 type OwnHost = ReturnType<NonNullable<OverviewOptions["ownHost"]>>;
 

@@ -1,4 +1,5 @@
-import { hostAndPort, isLoopbackAddress, type NodeHealth } from "@ringrift/protocol";
+import { isLoopbackAddress, type NodeHealth } from "@ringrift/protocol";
+import { hostAndPort } from "@ringrift/protocol/internal";
 
 /**
  * Where Prometheus reads the metrics of an agent itself; null where it cannot, or should not.

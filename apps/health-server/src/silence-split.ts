@@ -1,11 +1,6 @@
 import { createHash } from "node:crypto";
-import {
-  expandNodeList,
-  maxSilencedLength,
-  nodePatterns,
-  RingRiftError,
-  type Silence,
-} from "@ringrift/protocol";
+import { maxSilencedLength, RingRiftError, type Silence } from "@ringrift/protocol";
+import { expandNodeList, nodePatterns } from "@ringrift/protocol/internal";
 
 /** About half of the replicated state, which also holds acknowledgements and receivers. */
 const maxParts = 24;

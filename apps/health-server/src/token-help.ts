@@ -1,5 +1,6 @@
 // core: pure
-import { type NextStep, shellWord } from "@ringrift/protocol";
+import type { NextStep } from "@ringrift/protocol";
+import { shellWord } from "@ringrift/protocol/internal";
 
 interface TokenFacts {
   readonly server: string;

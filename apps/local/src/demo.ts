@@ -7,13 +7,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import {
-  commandName,
-  type StatusDocument,
-  shellWord,
-  statusDocumentSchema,
-  withCommandName,
-} from "@ringrift/protocol";
+import { commandName, type StatusDocument, statusDocumentSchema, withCommandName } from "@ringrift/protocol";
+import { shellWord } from "@ringrift/protocol/internal";
 import { askOwn } from "./ask-own.ts";
 import { type Actor, type Scene, type Stage, scenes } from "./demo/scenes.ts";
 import { writeSlurm } from "./demo/slurm.ts";

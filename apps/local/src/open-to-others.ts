@@ -6,7 +6,8 @@ import { networkInterfaces } from "node:os";
 import { join } from "node:path";
 import { isLoopback, loadConfig } from "@ringrift/config";
 import { makeDataFolder } from "@ringrift/program";
-import { hostAndPort, RingRiftError, shellWord } from "@ringrift/protocol";
+import { RingRiftError } from "@ringrift/protocol";
+import { hostAndPort, shellWord } from "@ringrift/protocol/internal";
 
 /** What lets agents of other hosts reach the server: variables of the two programs, and what to do on another node. */
 export interface Opened {

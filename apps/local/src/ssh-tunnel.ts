@@ -1,5 +1,6 @@
 import { hostname } from "node:os";
-import { isLoopbackAddress, shellWord } from "@ringrift/protocol";
+import { isLoopbackAddress } from "@ringrift/protocol";
+import { shellWord } from "@ringrift/protocol/internal";
 
 /** Lines that tell somebody who is logged in here over ssh how to open our page on their own machine; none for anybody else. */
 export function sshTunnel(port: number | string, variables: NodeJS.ProcessEnv): string[] {

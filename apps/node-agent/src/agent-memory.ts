@@ -4,7 +4,7 @@ import { EventLog, FileStore } from "@ringrift/history";
 import { conditionTimes, type SavedCondition, savedConditionSchema } from "@ringrift/orchestrator";
 import { createStages, loadStages, type Stages, stageMemorySchema, stageTimes } from "@ringrift/pipeline";
 import { createStateFile, type ProgramContext } from "@ringrift/program";
-import { maskReport } from "@ringrift/protocol";
+import { maskReport } from "@ringrift/protocol/internal";
 
 /** Few, since an agent should be small; the others are in a file. */
 const eventsInMemory = 100;

@@ -1,13 +1,7 @@
 import { createRunWatch, type RunWatch, type RunWatchOptions } from "@ringrift/job-watch";
 import { joinRuns } from "@ringrift/jobs/internal";
-import {
-  type EventDataByName,
-  type EventOccurrence,
-  type JobErrorDetail,
-  maskEvent,
-  maskReport,
-  type NodeRun,
-} from "@ringrift/protocol";
+import type { EventDataByName, EventOccurrence, NodeRun } from "@ringrift/protocol";
+import { type JobErrorDetail, maskEvent, maskReport } from "@ringrift/protocol/internal";
 import type { HostReport } from "./host-report.ts";
 
 export interface HostRunsOptions extends Omit<RunWatchOptions, "folder"> {

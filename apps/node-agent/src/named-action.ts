@@ -1,5 +1,5 @@
 // core: pure
-import { shellWord } from "@ringrift/protocol";
+import { shellWord } from "@ringrift/protocol/internal";
 
 /** The commands of an advice with the names of this node and GPU, so that they can be copied and work on any host. */
 export function namedAction(action: string, nodeId: string, subject: string): string {

@@ -1,5 +1,5 @@
 // core: pure
-import type { DirectoryScan } from "@ringrift/pipeline";
+import type { DirectoryScan } from "@ringrift/pipeline/internal";
 import type { ProgramRun } from "@ringrift/probes";
 
 /** What one look at the source of a stage gave. */

@@ -1,4 +1,4 @@
-import { isYamlMapping, parseYaml } from "@ringrift/protocol/yaml";
+import { isYamlMapping, parseYaml } from "@ringrift/protocol/internal/yaml";
 import type { ConfigProblem } from "./config-error.ts";
 
 /** One `key: value` of a YAML file with its place, as `file:line:column`. */

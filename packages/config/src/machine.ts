@@ -10,7 +10,7 @@ import {
 } from "node:fs";
 import { homedir, hostname, tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { readYamlText } from "@ringrift/protocol/yaml";
+import { readYamlText } from "@ringrift/protocol/internal/yaml";
 
 /** What the configuration needs to know of the machine; tests pass their own. */
 export interface Machine {

@@ -1,13 +1,6 @@
 import { resolve } from "node:path/posix";
-import {
-  isLoopbackAddress,
-  maxLabelLength,
-  maxLabels,
-  readBoolean,
-  readNumber,
-  readSeconds,
-  readServerAddress,
-} from "@ringrift/protocol";
+import { isLoopbackAddress, maxLabelLength, maxLabels } from "@ringrift/protocol";
+import { readBoolean, readNumber, readSeconds, readServerAddress } from "@ringrift/protocol/internal";
 import { acceptedText, type Setting, type SettingValue } from "./setting.ts";
 
 export type Parsed =

@@ -4,7 +4,8 @@ import { createServer as createTlsServer, type ServerOptions, Server as TlsServe
 import { type AddressInfo, isIPv6 } from "node:net";
 import type { Duplex } from "node:stream";
 import { createAdaptorServer } from "@hono/node-server";
-import { hostAndPort, RingRiftError } from "@ringrift/protocol";
+import { RingRiftError } from "@ringrift/protocol";
+import { hostAndPort } from "@ringrift/protocol/internal";
 import type { EndpointsApp } from "./endpoints-app.ts";
 
 /** A certificate with its key, and the authority that proves the clients' certificates; all PEM. */

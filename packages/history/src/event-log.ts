@@ -3,12 +3,11 @@ import {
   checkEventData,
   type EventOccurrence,
   HealthCheckBase,
-  type JobErrorDetail,
   type KnownStart,
   type ListedEvent,
-  maskEvent,
   type RecordedEvent,
 } from "@ringrift/protocol";
+import { type JobErrorDetail, maskEvent } from "@ringrift/protocol/internal";
 import { findEvents } from "./core/event-filter.ts";
 import { KnownStarts } from "./core/known-starts.ts";
 import type { EventQuery, EventStore, StoredBefore } from "./event-store.ts";

@@ -1,6 +1,7 @@
 // core: pure
 
-import { gpuNumbers, type JobOwner, type NodeHealth, type NodeRun } from "@ringrift/protocol";
+import type { JobOwner, NodeHealth, NodeRun } from "@ringrift/protocol";
+import { gpuNumbers } from "@ringrift/protocol/internal";
 import { presentRanks } from "./present-ranks.ts";
 import { type JudgedRun, judgeRun } from "./runs/judge-run.ts";
 import type { JobRun, PlacedRank } from "./runs/placed-rank.ts";

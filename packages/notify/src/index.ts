@@ -6,7 +6,6 @@ export {
   type ServerFacts as ServerSight,
   savedOutageSchema,
 } from "./alert-messages.ts";
-export { inertText } from "./inert-text.ts";
 export type { Message } from "./message.ts";
 export {
   type NotificationFacts,

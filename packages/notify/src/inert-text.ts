@@ -1,5 +1,6 @@
 // core: pure
-import { type Fault, singleLine } from "@ringrift/protocol";
+import type { Fault } from "@ringrift/protocol";
+import { singleLine } from "@ringrift/protocol/internal";
 
 /** Mesh addresses are exempt: no client links them, and operators compare them with their settings. */
 const urlStart = /(?<!\bwss?):\/\/[^\s/]*|\bwww\.[^\s/]*|\bmailto:\S*/gi;

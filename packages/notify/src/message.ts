@@ -1,5 +1,6 @@
 // core: pure
-import { durationText, type FaultSeverity, type Notification, singleLine } from "@ringrift/protocol";
+import { durationText, type FaultSeverity, type Notification } from "@ringrift/protocol";
+import { singleLine } from "@ringrift/protocol/internal";
 import { inertText, withInertTexts } from "./inert-text.ts";
 import { deliveryTo, type MessageReason, messageNumber } from "./plan/due-message.ts";
 import { incidentName } from "./plan/incident-names.ts";

@@ -10,9 +10,9 @@ import {
   type NodeState,
   type OpenFault,
   type SignalState,
-  shellWord,
   unknownFacts,
 } from "@ringrift/protocol";
+import { shellWord } from "@ringrift/protocol/internal";
 import type { Retirement } from "./decisions/retirements.ts";
 import { withoutLostGpus, withoutOldValues } from "./present-values.ts";
 

@@ -1,5 +1,6 @@
 // core: pure
-import { type OpenFault, shellWord } from "@ringrift/protocol";
+import type { OpenFault } from "@ringrift/protocol";
+import { shellWord } from "@ringrift/protocol/internal";
 
 /** The fault of a node with advice for Kubernetes, where its own is for systemd or a package. */
 export function withPodAdvice(fault: OpenFault, node: string): OpenFault {

@@ -1,7 +1,8 @@
 import type { EventLog } from "@ringrift/history";
 import type { MeshStatus } from "@ringrift/mesh";
 import type { Retirement } from "@ringrift/orchestrator";
-import type { JobErrorDetail, LeaderView, OpenFault, ThresholdValues } from "@ringrift/protocol";
+import type { LeaderView, OpenFault, ThresholdValues } from "@ringrift/protocol";
+import type { JobErrorDetail } from "@ringrift/protocol/internal";
 import type { OwnHost } from "./answers/first-run/next-steps.ts";
 import type { SavedOverview } from "./memory/saved-overview-schema.ts";
 

@@ -11,7 +11,6 @@ export {
 } from "@ringrift/jobs/internal";
 export { type Breaker, createBreaker } from "./breaker.ts";
 export { Circuits } from "./circuits.ts";
-export type { DirectoryScan } from "./directory-freshness.ts";
 export { createGate, type Gate, type GateInput, gateText } from "./gate.ts";
 export { loadStages } from "./load-stages.ts";
 export {

@@ -1,5 +1,5 @@
 import { errorText, RingRiftError } from "@ringrift/protocol";
-import { parseYaml, readYamlText } from "@ringrift/protocol/yaml";
+import { parseYaml, readYamlText } from "@ringrift/protocol/internal/yaml";
 import { defaultStages, type StageDefinition } from "./stage-definition.ts";
 import { readStages } from "./stage-file.ts";
 

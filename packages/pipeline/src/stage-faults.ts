@@ -6,8 +6,8 @@ import {
   type Fault,
   jobText,
   type StageReport,
-  shellWord,
 } from "@ringrift/protocol";
+import { shellWord } from "@ringrift/protocol/internal";
 
 /** A fault for each stage that is overdue. */
 export function stageFaults(stages: readonly StageReport[]): readonly Fault[] {

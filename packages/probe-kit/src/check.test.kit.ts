@@ -1,4 +1,5 @@
-import { drainAdviceOf, type Fault, type Reading } from "@ringrift/protocol";
+import type { Fault, Reading } from "@ringrift/protocol";
+import { drainAdviceOf } from "@ringrift/protocol/internal";
 import { expect } from "vitest";
 import { type Check, type Clock, probeOf } from "./check.ts";
 import type { Probe, ProbeOutcome } from "./probe.ts";

@@ -1,5 +1,5 @@
 // core: pure
-import type { MonitoredSource } from "@ringrift/protocol";
+import type { MonitoredSource } from "@ringrift/protocol/internal";
 import type { Judgement } from "./judgement.ts";
 import type { HostParts } from "./parts/host-parts.ts";
 import type { Part } from "./parts/known-parts.ts";

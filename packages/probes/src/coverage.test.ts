@@ -10,7 +10,7 @@ import {
   type WatchedHost,
   watchedHost,
 } from "@ringrift/probes-host/test-kit";
-import { unmonitoredSources } from "@ringrift/protocol";
+import { unmonitoredSources } from "@ringrift/protocol/internal";
 import { describe, expect, it, onTestFinished } from "vitest";
 import type { ProbeOptions } from "./agent-host.ts";
 import { createProbes } from "./registry.ts";

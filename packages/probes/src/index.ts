@@ -28,7 +28,6 @@ export {
   type ProgramRun,
   partsMemorySchema,
 } from "@ringrift/probe-kit/internal";
-export { saveDriveSnapshot } from "@ringrift/probes-host/internal";
 export type { ProbeOptions } from "./agent-host.ts";
 export {
   type CustomCheckPlaces,

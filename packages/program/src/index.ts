@@ -5,7 +5,6 @@ export { exitCodes } from "./exit-codes.ts";
 export { nodeVersionProblem, requireNode } from "./node-version.ts";
 export { guardOutput } from "./output.ts";
 export { RegularWork } from "./regular-work.ts";
-export { listOption, warnOnRepeatedOptions } from "./repeated-options.ts";
 export {
   type ProgramContext,
   type ProgramDefinition,

@@ -187,7 +187,7 @@ export {
   statusSchemaName,
 } from "./api/status.ts";
 export type { CatalogedFault } from "./faults/cataloged-fault.ts";
-export { asksForDrain, drainAdviceOf } from "./faults/drain-advice.ts";
+export { asksForDrain } from "./faults/drain-advice.ts";
 export { type DrillName, drillNames, drillSeconds, drills, isDrill } from "./faults/drill.ts";
 export {
   alertAfterSeconds,
@@ -205,7 +205,7 @@ export {
 export { type FaultKind, faultCatalog, faultsByPart } from "./faults/fault-catalog.ts";
 export { byUrgency, type FaultSeverity, faultSeverities, worstSeverity } from "./faults/fault-severity.ts";
 export { type CatalogedReading, meaningOf, readingCatalog } from "./faults/reading-catalog.ts";
-export { alertName, directReportText, type Runbook, runbookOf } from "./faults/runbook.ts";
+export { alertName, type Runbook, runbookOf } from "./faults/runbook.ts";
 export { type Activity, type ActivityVerdict, judgeActivity } from "./health/activity.ts";
 export { type ErrorFacts, errorText, RingRiftError } from "./health/errors.ts";
 export { type EventSubscriber, EventSubscribers } from "./health/event-subscribers.ts";
@@ -247,13 +247,7 @@ export {
   type ThresholdValues,
   thresholds,
 } from "./health/thresholds.ts";
-export { hostAndPort } from "./host-and-port.ts";
-export { readSeconds, readSpan, spanText } from "./input/duration.ts";
-export { matchesGlob } from "./input/glob.ts";
-export { expandNodeList } from "./input/node-list.ts";
-export { matchNodes, nodePatterns, selectNodes } from "./input/node-selection.ts";
-export { readBoolean, readNumber } from "./input/scalar.ts";
-export { readServerAddress } from "./input/server-address.ts";
+export { readSpan, spanText } from "./input/duration.ts";
 export { isLoopbackAddress } from "./loopback.ts";
 export {
   type AgentAnswer,
@@ -406,7 +400,6 @@ export {
   noRecovery,
   type PastRecovery,
   type RecoveryMemory,
-  type SchedulableNode,
   type Scheduler,
   slurmPath,
   type Undrained,
@@ -414,15 +407,6 @@ export {
 export type { ServerClock } from "./messages/server-clock.ts";
 export { leaderViewSchema } from "./messages/whole-view.ts";
 export type { Shape } from "./shape.ts";
-export {
-  type JobErrorDetail,
-  maskEvent,
-  maskJobError,
-  maskReport,
-  maskView,
-} from "./untrusted/job-errors.ts";
-export { shellWord } from "./untrusted/shell-word.ts";
-export { singleLine } from "./untrusted/single-line.ts";
 export { alertCountText, needsPerson, withoutExplained } from "./words/alert-count.ts";
 export { commandName, withCommandName } from "./words/command-text.ts";
 export {
@@ -431,22 +415,19 @@ export {
   causeOf,
   joinIncidents,
   listConcerns,
-  pendingFaultText,
   worstFaultText,
 } from "./words/concerns.ts";
 export { drainAnswerText, drainsText, drainText, schedulerNames } from "./words/drain-text.ts";
 export { durationText } from "./words/duration.ts";
-export { endOrder, rankEnds } from "./words/end-text.ts";
+export { endOrder } from "./words/end-text.ts";
 export { eventTitle, occurrenceText } from "./words/event-text.ts";
 export { figureText } from "./words/figure-text.ts";
-export { gpuNumbers } from "./words/gpu-numbers.ts";
 export { isJobCalled, jobFaultText, jobOfSubject, jobState, jobText } from "./words/job-text.ts";
 export { joinEvents } from "./words/join-events.ts";
 export { isSameFault, joinGpuFaults } from "./words/joined-faults.ts";
 export { naturalOrder } from "./words/natural-order.ts";
 export { definedNames, nearestName } from "./words/nearest-name.ts";
 export { nextCommand, schedulerOfJobs } from "./words/next-command.ts";
-export { byNodeSeverity } from "./words/node-order.ts";
 export { pauseReasonText } from "./words/pause-reason.ts";
 export {
   heldUpText,
@@ -460,11 +441,8 @@ export {
 export { doingText, groupRanks, type RankGroup, rankRow } from "./words/rank-groups.ts";
 export { getsText } from "./words/receiver-text.ts";
 export { refusedServerAdvice } from "./words/refusal-text.ts";
-export { schedulingText } from "./words/scheduling-text.ts";
-export { type MonitoredSource, type SetupNote, setupNote, unmonitoredSources } from "./words/setup-note.ts";
 export { shownFault } from "./words/shown-fault.ts";
 export { maxSilencedLength, silencedNodes, silenceText } from "./words/silence-text.ts";
 export { type StateTone, signs, stateText, stateTone } from "./words/state-text.ts";
-export { createTextSearch, type SearchSection } from "./words/text-search.ts";
 export { toldText } from "./words/told-text.ts";
 export { byVersion } from "./words/version-order.ts";

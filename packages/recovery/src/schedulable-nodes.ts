@@ -1,4 +1,5 @@
-import type { SchedulableNode, Scheduler } from "@ringrift/protocol";
+import type { Scheduler } from "@ringrift/protocol";
+import type { SchedulableNode } from "@ringrift/protocol/internal";
 import { namesOf } from "./schedulers.ts";
 import type { WorkScheduler } from "./work-scheduler.ts";
 

@@ -1,7 +1,7 @@
 import { accessSync, constants } from "node:fs";
 import { type CliConfig, ConfigError, learntServers, loadConfig } from "@ringrift/config";
 import { HttpClient, loadClientTls } from "@ringrift/http-client";
-import { readServerAddress } from "@ringrift/protocol";
+import { readServerAddress } from "@ringrift/protocol/internal";
 
 type Values = Readonly<Record<string, string | undefined>>;
 

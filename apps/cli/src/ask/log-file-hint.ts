@@ -1,5 +1,6 @@
 // core: pure
-import { RingRiftError, shellWord } from "@ringrift/protocol";
+import { RingRiftError } from "@ringrift/protocol";
+import { shellWord } from "@ringrift/protocol/internal";
 
 /** The error of an agent that does not answer, with where its daemons' output is meanwhile; any other error as it is. */
 export function withLogFile(error: unknown, daemon: string): unknown {

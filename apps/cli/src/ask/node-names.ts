@@ -1,4 +1,4 @@
-import { expandNodeList, matchNodes, selectNodes } from "@ringrift/protocol";
+import { expandNodeList, matchNodes, selectNodes } from "@ringrift/protocol/internal";
 import { z } from "zod";
 import type { CommandLine } from "../command-line.ts";
 import { badValue } from "../option-value.ts";

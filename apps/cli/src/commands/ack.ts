@@ -1,11 +1,5 @@
-import {
-  type AlertRow,
-  alertListSchema,
-  causeOf,
-  RingRiftError,
-  selectNodes,
-  shellWord,
-} from "@ringrift/protocol";
+import { type AlertRow, alertListSchema, causeOf, RingRiftError } from "@ringrift/protocol";
+import { selectNodes, shellWord } from "@ringrift/protocol/internal";
 import type { Command } from "commander";
 import { alertTargets } from "../ask/alert-targets.ts";
 import { postJson } from "../ask/client.ts";

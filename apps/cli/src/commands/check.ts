@@ -1,5 +1,6 @@
 import { exitCodes } from "@ringrift/program";
-import { errorText, expandNodeList, matchNodes } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol";
+import { expandNodeList, matchNodes } from "@ringrift/protocol/internal";
 import { type Command, CommanderError } from "commander";
 import { getStatus } from "../ask/client.ts";
 import { type CommandLine, examples } from "../command-line.ts";

@@ -1,4 +1,4 @@
-import { listOption } from "@ringrift/program";
+import { listOption } from "@ringrift/program/internal";
 import { daemonAnswerSchema } from "@ringrift/protocol";
 import type { Command } from "commander";
 import { postJson } from "../ask/client.ts";

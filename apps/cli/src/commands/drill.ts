@@ -14,8 +14,8 @@ import {
   type ReceiverRow,
   RingRiftError,
   receiverListSchema,
-  shellWord,
 } from "@ringrift/protocol";
+import { shellWord } from "@ringrift/protocol/internal";
 import { type Command, CommanderError, Option } from "commander";
 import { type ClientOptions, getAnswer, postJson } from "../ask/client.ts";
 import { targetNode } from "../ask/node-names.ts";

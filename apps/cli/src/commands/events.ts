@@ -1,16 +1,15 @@
-import { exitCodes, listOption } from "@ringrift/program";
+import { exitCodes } from "@ringrift/program";
+import { listOption } from "@ringrift/program/internal";
 import {
   type CloudEvent,
   type EventList,
   eventSchemas,
   eventTitle,
-  expandNodeList,
   joinEvents,
-  matchNodes,
   nearestName,
-  selectNodes,
   toCloudEvent,
 } from "@ringrift/protocol";
+import { expandNodeList, matchNodes, selectNodes } from "@ringrift/protocol/internal";
 import { type Command, CommanderError, Option } from "commander";
 import { type EventFilter, EventReader, mostPerPage } from "../ask/event-reader.ts";
 import { isPlainName, knownNodes } from "../ask/node-names.ts";

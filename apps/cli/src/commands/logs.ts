@@ -6,8 +6,8 @@ import {
   daemonLogsSchema,
   RingRiftError,
   readLogLines,
-  shellWord,
 } from "@ringrift/protocol";
+import { shellWord } from "@ringrift/protocol/internal";
 import { type Command, Option } from "commander";
 import { z } from "zod";
 import { type ClientOptions, getAnswer } from "../ask/client.ts";

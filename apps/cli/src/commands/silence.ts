@@ -1,12 +1,7 @@
-import { exitCodes, listOption } from "@ringrift/program";
-import {
-  expandNodeList,
-  nodePatterns,
-  type SilenceList,
-  silenceListSchema,
-  silenceText,
-  spanText,
-} from "@ringrift/protocol";
+import { exitCodes } from "@ringrift/program";
+import { listOption } from "@ringrift/program/internal";
+import { type SilenceList, silenceListSchema, silenceText, spanText } from "@ringrift/protocol";
+import { expandNodeList, nodePatterns } from "@ringrift/protocol/internal";
 import { type Command, CommanderError, Option } from "commander";
 import { alertTargets } from "../ask/alert-targets.ts";
 import { deleteJson, getAnswer, postJson } from "../ask/client.ts";

@@ -1,4 +1,5 @@
-import { exitCodes, listOption } from "@ringrift/program";
+import { exitCodes } from "@ringrift/program";
+import { listOption } from "@ringrift/program/internal";
 import { type Command, CommanderError, Option } from "commander";
 import { importBeside } from "../beside.ts";
 import { examples } from "../command-line.ts";

@@ -2,7 +2,8 @@ import { existsSync, mkdtempSync, readFileSync, rmdirSync, rmSync, writeFileSync
 import { dirname, join, resolve } from "node:path";
 import type { NodeAgentConfig } from "@ringrift/config";
 import { checkCustomChecks } from "@ringrift/probes";
-import { errorText, shellWord } from "@ringrift/protocol";
+import { errorText } from "@ringrift/protocol";
+import { shellWord } from "@ringrift/protocol/internal";
 import { type Finding, failure, finding } from "./finding.ts";
 
 const check = "data directory";

@@ -4,10 +4,10 @@ import {
   drainListSchema,
   leaderAnswerSchema,
   nodeDetailSchema,
-  readServerAddress,
   type SchedulerAccess,
   type ServerClock,
 } from "@ringrift/protocol";
+import { readServerAddress } from "@ringrift/protocol/internal";
 
 const maxAnswerBytes = 4 * 1024 * 1024;
 /** An answer has its time in whole seconds. So many questions within one second give it to a sixth of a second. */

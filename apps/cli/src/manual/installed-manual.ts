@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
-import { createTextSearch, nearestName, RingRiftError } from "@ringrift/protocol";
+import { nearestName, RingRiftError } from "@ringrift/protocol";
+import { createTextSearch } from "@ringrift/protocol/internal";
 import { table, wrap } from "../screens/table.ts";
 import { anchorsOf, type Block, blocksOf, sectionOf } from "./markdown.ts";
 import { pageScreen } from "./page-screen.ts";

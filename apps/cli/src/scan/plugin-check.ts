@@ -5,9 +5,9 @@ import {
   type SignalState,
   type StatusDocument,
   type StatusNode,
-  schedulingText,
   stateText,
 } from "@ringrift/protocol";
+import { schedulingText } from "@ringrift/protocol/internal";
 
 /** The answer of a monitoring plugin: one line with performance data, and an exit code. */
 export interface PluginAnswer {

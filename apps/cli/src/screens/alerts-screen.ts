@@ -1,11 +1,5 @@
-import {
-  type AlertList,
-  type AlertRow,
-  alertCountText,
-  durationText,
-  needsPerson,
-  shellWord,
-} from "@ringrift/protocol";
+import { type AlertList, type AlertRow, alertCountText, durationText, needsPerson } from "@ringrift/protocol";
+import { shellWord } from "@ringrift/protocol/internal";
 import { remarksOf } from "./alert-remarks.ts";
 import { dateTime, glyphs, severityTones, table, tint } from "./table.ts";
 

@@ -1,5 +1,6 @@
 // core: pure
-import { type AlertMessage, type AlertRow, type ReceiverRow, shellWord } from "@ringrift/protocol";
+import type { AlertMessage, AlertRow, ReceiverRow } from "@ringrift/protocol";
+import { shellWord } from "@ringrift/protocol/internal";
 
 /**
  * What happened to the alert of a drill since it was looked at before, in sentences.

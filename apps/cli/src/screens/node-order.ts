@@ -1,5 +1,6 @@
 // core: pure
-import { byNodeSeverity, isDrill, type StatusNode } from "@ringrift/protocol";
+import { isDrill, type StatusNode } from "@ringrift/protocol";
+import { byNodeSeverity } from "@ringrift/protocol/internal";
 
 /** The same order as the dashboard's node table. */
 export function worstNodesFirst(nodes: readonly StatusNode[]): readonly StatusNode[] {

@@ -1,18 +1,15 @@
 import {
   type Drain,
   durationText,
-  gpuNumbers,
   jobText,
   joinGpuFaults,
   type NodeDetail,
   type NodeHealth,
   type OpenFault,
   runText,
-  schedulingText,
-  shellWord,
   shownFault,
-  unmonitoredSources,
 } from "@ringrift/protocol";
+import { gpuNumbers, schedulingText, shellWord, unmonitoredSources } from "@ringrift/protocol/internal";
 import { worstFirst } from "../scan/checks.ts";
 import { faultTone } from "./fault-tone.ts";
 import { gpuCells, gpuHeading, gpuName, powerText, renumberingNote, withStableIndices } from "./gpu-cells.ts";

@@ -1,4 +1,4 @@
-import { listOption } from "@ringrift/program";
+import { listOption } from "@ringrift/program/internal";
 import { type Command, Option } from "commander";
 import { readLimit } from "../option-value.ts";
 

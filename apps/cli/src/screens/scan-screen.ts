@@ -1,4 +1,5 @@
-import { type CheckReport, type Fault, unmonitoredSources } from "@ringrift/protocol";
+import type { CheckReport, Fault } from "@ringrift/protocol";
+import { unmonitoredSources } from "@ringrift/protocol/internal";
 import { signalOrder } from "../scan/checks.ts";
 import type { MachineFacts } from "../scan/machine-facts.ts";
 import { scanExitCode } from "../scan/plugin-check.ts";

@@ -2,13 +2,12 @@ import {
   durationText,
   joinGpuFaults,
   type NodeList,
-  pendingFaultText,
   type StatusDaemon,
   type StatusNode,
   type StatusRetirement,
-  schedulingText,
   worstFaultText,
 } from "@ringrift/protocol";
+import { pendingFaultText, schedulingText } from "@ringrift/protocol/internal";
 import { gpusText } from "./gpu-cells.ts";
 import { worstNodesFirst } from "./node-order.ts";
 import { age, dateTime, hasRoom, megabytes, stateWord, table } from "./table.ts";

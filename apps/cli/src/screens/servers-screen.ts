@@ -1,4 +1,5 @@
-import { type ServerRow, type ServersAnswer, type StateTone, shellWord } from "@ringrift/protocol";
+import type { ServerRow, ServersAnswer, StateTone } from "@ringrift/protocol";
+import { shellWord } from "@ringrift/protocol/internal";
 import { signed, table, wrap } from "./table.ts";
 
 const states: Readonly<Record<ServerRow["state"], readonly [StateTone, string]>> = {

@@ -1,4 +1,5 @@
-import { durationText, type SilenceList, shellWord, silenceText } from "@ringrift/protocol";
+import { durationText, type SilenceList, silenceText } from "@ringrift/protocol";
+import { shellWord } from "@ringrift/protocol/internal";
 import { dateTime, table, tint } from "./table.ts";
 
 /** The screen of `ringrift silences`. */

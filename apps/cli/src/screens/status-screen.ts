@@ -9,9 +9,8 @@ import {
   type Scheduler,
   type StatusDocument,
   type StatusNode,
-  schedulingText,
-  shellWord,
 } from "@ringrift/protocol";
+import { schedulingText, shellWord } from "@ringrift/protocol/internal";
 import { causeName, clusterName, concernText, isOfConcern } from "./concern-text.ts";
 import { faultTone } from "./fault-tone.ts";
 import { firstRunBlocks } from "./first-run-screen.ts";

@@ -1,4 +1,5 @@
-import { jobText, joinGpuFaults, schedulingText } from "@ringrift/protocol";
+import { jobText, joinGpuFaults } from "@ringrift/protocol";
+import { schedulingText } from "@ringrift/protocol/internal";
 import { gpuName, withStableIndices } from "../screens/gpu-cells.ts";
 import { faultText } from "../screens/node-screen.ts";
 import { dateTime, stateWord, table, wrap } from "../screens/table.ts";

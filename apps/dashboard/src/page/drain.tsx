@@ -1,12 +1,6 @@
 import { type Signal, signal } from "@preact/signals";
-import {
-  type Drain,
-  type DrainAnswer,
-  drainAnswerText,
-  drainsText,
-  type LiveNeed,
-  schedulingText,
-} from "@ringrift/protocol";
+import { type Drain, type DrainAnswer, drainAnswerText, drainsText, type LiveNeed } from "@ringrift/protocol";
+import { schedulingText } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { change, Refusal } from "./ask.ts";
 import { close, Dialog } from "./dialog.tsx";

@@ -1,4 +1,4 @@
-import type { SetupNote } from "@ringrift/protocol";
+import type { SetupNote } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 
 /** What agents lack the access to monitor. Neutral in color, since it is not a fault. */

@@ -1,5 +1,5 @@
 // core: pure
-import { shellWord } from "@ringrift/protocol";
+import { shellWord } from "@ringrift/protocol/internal";
 import type { ApiDocument, ApiOperation, ApiResponse, JsonSchema } from "./openapi-document.ts";
 import { escapeHtml, inline, type PlainPage, prose } from "./plain-page.ts";
 import { type SchemaField, schemaFields, typeText } from "./schema-fields.ts";

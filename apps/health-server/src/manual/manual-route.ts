@@ -1,5 +1,5 @@
 import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
-import { createTextSearch } from "@ringrift/protocol";
+import { createTextSearch } from "@ringrift/protocol/internal";
 import type { Context } from "hono";
 import { etag } from "hono/etag";
 import { notice } from "../api/plain-page.ts";

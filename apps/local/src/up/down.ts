@@ -1,7 +1,8 @@
 import { existsSync, lstatSync, readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { learntServers, loadConfig, type NodeAgentConfig } from "@ringrift/config";
-import { RingRiftError, shellWord } from "@ringrift/protocol";
+import { RingRiftError } from "@ringrift/protocol";
+import { shellWord } from "@ringrift/protocol/internal";
 import { Changes, isThere } from "./changes.ts";
 import { configOf } from "./configs.ts";
 import { lockHost } from "./lock.ts";

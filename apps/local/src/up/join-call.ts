@@ -1,6 +1,7 @@
 import { connectionFault } from "@ringrift/http-client";
 import { askToJoin, type Keyring } from "@ringrift/mesh";
-import { RingRiftError, readServerAddress } from "@ringrift/protocol";
+import { RingRiftError } from "@ringrift/protocol";
+import { readServerAddress } from "@ringrift/protocol/internal";
 import { z } from "zod";
 import { askOwn } from "../ask-own.ts";
 

@@ -1,4 +1,5 @@
-import { isLoopbackAddress, RingRiftError, shellWord } from "@ringrift/protocol";
+import { isLoopbackAddress, RingRiftError } from "@ringrift/protocol";
+import { shellWord } from "@ringrift/protocol/internal";
 import { configOf, type Draft, keyringIn } from "./configs.ts";
 import { callServer, serverUrl, type Welcome } from "./join-call.ts";
 import type { Places } from "./places.ts";

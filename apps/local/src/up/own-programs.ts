@@ -1,7 +1,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { NodeAgentConfig } from "@ringrift/config";
 import { HttpClient, loadClientTls, readBody } from "@ringrift/http-client";
-import { hostAndPort } from "@ringrift/protocol";
+import { hostAndPort } from "@ringrift/protocol/internal";
 import { z } from "zod";
 import { textOf } from "./changes.ts";
 import { ownEntry, type ServiceConfig } from "./configs.ts";

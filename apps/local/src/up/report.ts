@@ -1,6 +1,6 @@
 import { homedir } from "node:os";
 import { joinToken, loadKeyring } from "@ringrift/mesh";
-import { shellWord } from "@ringrift/protocol";
+import { shellWord } from "@ringrift/protocol/internal";
 import { sshTunnel } from "../ssh-tunnel.ts";
 import type { Changes } from "./changes.ts";
 import { ownEntry } from "./configs.ts";

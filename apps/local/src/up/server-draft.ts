@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { existsSync } from "node:fs";
-import { hostAndPort, readBoolean } from "@ringrift/protocol";
+import { hostAndPort, readBoolean } from "@ringrift/protocol/internal";
 import { configOf, type Draft } from "./configs.ts";
 import { hostNetwork, serverAddress } from "./host-network.ts";
 import { serverUrl } from "./join-call.ts";

@@ -1,6 +1,6 @@
 import { learntServers } from "@ringrift/config";
 import { findSelf, parseServers, type SelfFacts } from "@ringrift/mesh";
-import { readServerAddress } from "@ringrift/protocol";
+import { readServerAddress } from "@ringrift/protocol/internal";
 import { hostNetwork } from "./host-network.ts";
 import { serverUrl } from "./join-call.ts";
 import type { Places } from "./places.ts";

@@ -1,7 +1,7 @@
 import { createRequire } from "node:module";
 import { ConfigError, settings } from "@ringrift/config";
 import { RingRiftError } from "@ringrift/protocol";
-import { parseYaml, readYamlText } from "@ringrift/protocol/yaml";
+import { parseYaml, readYamlText } from "@ringrift/protocol/internal/yaml";
 
 export type SettingValues = Readonly<Record<string, string | readonly string[]>>;
 

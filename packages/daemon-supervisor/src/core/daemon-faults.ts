@@ -1,5 +1,6 @@
 // core: pure
-import { createFault, type DaemonHealth, type Fault, shellWord, shortages } from "@ringrift/protocol";
+import { createFault, type DaemonHealth, type Fault, shortages } from "@ringrift/protocol";
+import { shellWord } from "@ringrift/protocol/internal";
 
 /**
  * What is wrong with the daemons now, for a manager's `daemons()`. A crash that is followed by a restart is no fault, and

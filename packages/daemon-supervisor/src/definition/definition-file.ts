@@ -1,6 +1,6 @@
 import { dirname } from "node:path";
 import { errorText, RingRiftError } from "@ringrift/protocol";
-import { parseYaml, readYamlText, withSchemaTypes } from "@ringrift/protocol/yaml";
+import { parseYaml, readYamlText, withSchemaTypes } from "@ringrift/protocol/internal/yaml";
 import type { DaemonDefinition, DefinitionProblem } from "./definition.ts";
 import { type DefinitionHost, thisHost } from "./definition-host.ts";
 import { problemsError, problemText } from "./definition-problems.ts";

@@ -1,5 +1,6 @@
 import { constants } from "node:os";
-import { readNumber, type Shape } from "@ringrift/protocol";
+import type { Shape } from "@ringrift/protocol";
+import { readNumber } from "@ringrift/protocol/internal";
 import { z } from "zod";
 import { restartModes } from "../core/exit-rules.ts";
 import { dependencyConditions, groupStrategies, lossReactions, stopSignals } from "./definition.ts";

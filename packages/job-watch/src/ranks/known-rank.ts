@@ -1,7 +1,7 @@
 // core: pure
 
 import type { JobOwner, NodeRank, RememberedRank } from "@ringrift/protocol";
-import { rankEnds } from "@ringrift/protocol";
+import { rankEnds } from "@ringrift/protocol/internal";
 import type { RankNumber } from "../owners/rank-environment.ts";
 import { type GpuLoad, type GpuSample, gpuDoing, nextLoad, usualWatts } from "./gpu-load.ts";
 import { noStops, type SeenStops } from "./rank-stops.ts";

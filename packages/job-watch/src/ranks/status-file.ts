@@ -1,5 +1,6 @@
 // core: pure
-import { type Loss, maskJobError, type RankPhase, type RankProgress } from "@ringrift/protocol";
+import type { Loss, RankPhase, RankProgress } from "@ringrift/protocol";
+import { maskJobError } from "@ringrift/protocol/internal";
 import { plainText } from "../owners/plain-text.ts";
 
 /** Bytes of a file that `ringrift.py` keeps. Newer versions may make it longer. */

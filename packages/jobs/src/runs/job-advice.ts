@@ -1,5 +1,6 @@
 // core: pure
-import { faultCatalog, type JobAdvice, type JobOwner, shellWord } from "@ringrift/protocol";
+import { faultCatalog, type JobAdvice, type JobOwner } from "@ringrift/protocol";
+import { shellWord } from "@ringrift/protocol/internal";
 import type { JudgedRun } from "./judge-run.ts";
 import { isLost, type PlacedRank, phaseOf } from "./placed-rank.ts";
 

@@ -2,7 +2,8 @@
 
 import { isLed, votersOf } from "@ringrift/consensus/internal";
 import { hostOfVoter, type RefusalReason } from "@ringrift/mesh-link/internal";
-import { type PeerIdentity, type ServerList, shellWord } from "@ringrift/protocol";
+import type { PeerIdentity, ServerList } from "@ringrift/protocol";
+import { shellWord } from "@ringrift/protocol/internal";
 
 /** One server's part of a difference. */
 interface Side {

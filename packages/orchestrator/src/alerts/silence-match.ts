@@ -3,11 +3,11 @@ import {
   type Alert,
   type FaultKind,
   faultCatalog,
-  matchesGlob,
   nearestName,
   type Silence,
   silencedNodes,
 } from "@ringrift/protocol";
+import { matchesGlob } from "@ringrift/protocol/internal";
 import { fitsLabel } from "../pattern.ts";
 import { type LabelledNode, labelsOf } from "./node-labels.ts";
 

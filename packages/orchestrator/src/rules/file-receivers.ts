@@ -1,10 +1,5 @@
-import {
-  type NewReceiver,
-  type ReceiverSettings,
-  RingRiftError,
-  readBoolean,
-  readSpan,
-} from "@ringrift/protocol";
+import { type NewReceiver, type ReceiverSettings, RingRiftError, readSpan } from "@ringrift/protocol";
+import { readBoolean } from "@ringrift/protocol/internal";
 import type { YamlEntry, YamlPlaces } from "./yaml-places.ts";
 
 /** Checks a receiver and adds what was left out. @throws RingRiftError that says what is wrong */

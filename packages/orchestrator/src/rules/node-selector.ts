@@ -1,5 +1,5 @@
 // core: pure
-import { expandNodeList, matchesGlob } from "@ringrift/protocol";
+import { expandNodeList, matchesGlob } from "@ringrift/protocol/internal";
 
 type Selector = (id: string) => boolean;
 

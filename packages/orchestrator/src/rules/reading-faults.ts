@@ -1,5 +1,6 @@
 // core: pure
-import { type CheckReport, matchesGlob, type OpenFault, type Reading } from "@ringrift/protocol";
+import type { CheckReport, OpenFault, Reading } from "@ringrift/protocol";
+import { matchesGlob } from "@ringrift/protocol/internal";
 import type { LabelledNode } from "../alerts/node-labels.ts";
 import {
   type AlertRule,

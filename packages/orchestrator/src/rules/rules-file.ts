@@ -1,16 +1,15 @@
 import {
   errorText,
-  expandNodeList,
   type FaultSeverity,
   faultCatalog,
   faultSeverities,
   faultsByPart,
   nearestName,
-  readSeconds,
   readSpan,
   spanText,
 } from "@ringrift/protocol";
-import { readYamlText } from "@ringrift/protocol/yaml";
+import { expandNodeList, readSeconds } from "@ringrift/protocol/internal";
+import { readYamlText } from "@ringrift/protocol/internal/yaml";
 import {
   type AlertRule,
   type AlertRules,

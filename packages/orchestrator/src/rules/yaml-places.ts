@@ -1,5 +1,5 @@
 import { nearestName } from "@ringrift/protocol";
-import { isYamlMapping, parseYaml, type YamlDocument } from "@ringrift/protocol/yaml";
+import { isYamlMapping, parseYaml, type YamlDocument } from "@ringrift/protocol/internal/yaml";
 
 /** One `key: value` of a YAML file. */
 export interface YamlEntry {

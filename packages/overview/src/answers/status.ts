@@ -20,8 +20,8 @@ import {
   type StatusStage,
   statusSchemaName,
   type ThresholdValues,
-  unmonitoredSources,
 } from "@ringrift/protocol";
+import { unmonitoredSources } from "@ringrift/protocol/internal";
 import type { CurrentGate } from "../memory/last-decision.ts";
 import type { Identity } from "../options.ts";
 import { meshView } from "./mesh-view.ts";

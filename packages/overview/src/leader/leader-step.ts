@@ -1,13 +1,7 @@
 import type { AgreedView, MeshEvent, MeshStatus } from "@ringrift/mesh";
 import { decisionEvents } from "@ringrift/orchestrator";
-import {
-  type EventOccurrence,
-  type LeaderView,
-  maskReport,
-  maskView,
-  type NodeReport,
-  type RecoveryMemory,
-} from "@ringrift/protocol";
+import type { EventOccurrence, LeaderView, NodeReport, RecoveryMemory } from "@ringrift/protocol";
+import { maskReport, maskView } from "@ringrift/protocol/internal";
 import type { ClusterMemory } from "../memory/cluster-memory.ts";
 import type { ClusterFacts, KnownCluster } from "../memory/known-cluster.ts";
 import { listedNames, serverStanding, standsAside } from "../memory/listed-servers.ts";

@@ -1,7 +1,7 @@
 // core: pure
 import { byRoleAndId, isAvailable, schedulerOf } from "@ringrift/cluster-monitor";
 import { hitJobs, mostHitJobs } from "@ringrift/jobs/internal";
-import { inertText } from "@ringrift/notify";
+import { inertText } from "@ringrift/notify/internal";
 import {
   type Alert,
   type AlertRow,
@@ -12,9 +12,9 @@ import {
   noRecovery,
   pauseReasonText,
   type RecoveryMemory,
-  schedulingText,
   stateText,
 } from "@ringrift/protocol";
+import { schedulingText } from "@ringrift/protocol/internal";
 import { holdsTraining } from "../memory/gate-questions.ts";
 import type { KnownCluster } from "../memory/known-cluster.ts";
 

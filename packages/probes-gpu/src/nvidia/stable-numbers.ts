@@ -1,5 +1,5 @@
 // core: pure
-import { gpuNumbers } from "@ringrift/protocol";
+import { gpuNumbers } from "@ringrift/protocol/internal";
 import type { GpuIdentity } from "./gpu-status.ts";
 import type { SmiReport } from "./smi-parse.ts";
 

@@ -10,7 +10,8 @@ import {
   reading,
   type Started,
 } from "@ringrift/probe-kit/internal";
-import { createFault, type Fault, shellWord } from "@ringrift/protocol";
+import { createFault, type Fault } from "@ringrift/protocol";
+import { shellWord } from "@ringrift/protocol/internal";
 import { createHeldSockets, type HeldSocket, type SocketRoots } from "./held-socket.ts";
 
 /** What the socket of one runtime answered. */

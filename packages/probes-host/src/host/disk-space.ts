@@ -1,7 +1,8 @@
 // core: pure
 
 import { byteText, type Judgement, type Measure, noResult, percent } from "@ringrift/probe-kit/internal";
-import { createFault, type Fault, shellWord } from "@ringrift/protocol";
+import { createFault, type Fault } from "@ringrift/protocol";
+import { shellWord } from "@ringrift/protocol/internal";
 import { joinSharedSpace } from "../storage/shared-space.ts";
 import type { CheckedMount, MountAnswer, Space } from "./checked-mount.ts";
 import { isInMemory, isTenants } from "./mounts.ts";

@@ -8,7 +8,8 @@ import {
   readIfPossible,
   type Started,
 } from "@ringrift/probe-kit/internal";
-import { createFault, type Fault, shellWord } from "@ringrift/protocol";
+import { createFault, type Fault } from "@ringrift/protocol";
+import { shellWord } from "@ringrift/protocol/internal";
 
 type LimitRoots = Pick<HostTrees, "procRoot" | "sysRoot">;
 type Read = (path: string) => Promise<string>;

@@ -8,7 +8,8 @@ import {
   orProblem,
   readKernelFile,
 } from "@ringrift/probe-kit/internal";
-import { createFault, type Fault, shellWord } from "@ringrift/protocol";
+import { createFault, type Fault } from "@ringrift/protocol";
+import { shellWord } from "@ringrift/protocol/internal";
 
 export interface Unit {
   readonly name: string;

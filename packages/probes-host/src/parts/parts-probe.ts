@@ -11,7 +11,8 @@ import {
   type ShortPart,
   type Started,
 } from "@ringrift/probe-kit/internal";
-import { createFault, type Fault, shellWord } from "@ringrift/protocol";
+import { createFault, type Fault } from "@ringrift/protocol";
+import { shellWord } from "@ringrift/protocol/internal";
 import { type MountPlaces, readMountTable } from "../host/mount-table.ts";
 import { acsFaults } from "./acs.ts";
 import { readRedirectingPorts } from "./acs-reader.ts";

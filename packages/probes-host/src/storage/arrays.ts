@@ -1,7 +1,8 @@
 // core: pure
 
 import { fieldsOf, type Judgement } from "@ringrift/probe-kit/internal";
-import { createFault, type Fault, shellWord } from "@ringrift/protocol";
+import { createFault, type Fault } from "@ringrift/protocol";
+import { shellWord } from "@ringrift/protocol/internal";
 
 /** A RAID array of Linux as /proc/mdstat shows it. */
 export interface RaidArray {

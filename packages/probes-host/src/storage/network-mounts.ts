@@ -1,7 +1,8 @@
 // core: pure
 
 import { type Judgement, type Measure, noResult, withEvidence } from "@ringrift/probe-kit/internal";
-import { createFault, type Fault, shellWord } from "@ringrift/protocol";
+import { createFault, type Fault } from "@ringrift/protocol";
+import { shellWord } from "@ringrift/protocol/internal";
 import { inodeFaults, shortPath, spaceFaults } from "../host/disk-space.ts";
 import { isTenants } from "../host/mounts.ts";
 import type { NetworkAnswer } from "./mount-answer.ts";

@@ -1,6 +1,6 @@
 import { ProbeError } from "@ringrift/probe-kit";
 import { errorText, type Shape } from "@ringrift/protocol";
-import { parseYaml, readYamlText, withSchemaTypes } from "@ringrift/protocol/yaml";
+import { parseYaml, readYamlText, withSchemaTypes } from "@ringrift/protocol/internal/yaml";
 import { z } from "zod";
 import { checkSeverities } from "./plugin-output.ts";
 

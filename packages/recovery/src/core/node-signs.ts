@@ -1,6 +1,7 @@
 // core: pure
 import { isAvailable } from "@ringrift/cluster-monitor";
-import { asksForDrain, drainAdviceOf, isDrill, type NodeHealth, type OpenFault } from "@ringrift/protocol";
+import { asksForDrain, isDrill, type NodeHealth, type OpenFault } from "@ringrift/protocol";
+import { drainAdviceOf } from "@ringrift/protocol/internal";
 import type { RecoveryLimits } from "./recovery-limits.ts";
 
 /** What the decisions need to know of a node. */

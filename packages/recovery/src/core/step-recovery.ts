@@ -9,9 +9,9 @@ import {
   type OpenFault,
   type RecoveryMemory,
   type Scheduler,
-  shellWord,
   type Undrained,
 } from "@ringrift/protocol";
+import { shellWord } from "@ringrift/protocol/internal";
 import { type Brake, brakeOf } from "./brakes.ts";
 import type { HeldOrder } from "./failed-orders.ts";
 import { isProven, isWell, type RecoveryNode } from "./node-signs.ts";

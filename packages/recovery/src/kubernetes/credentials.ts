@@ -1,8 +1,9 @@
 import { existsSync, readFileSync } from "node:fs";
 import { delimiter, dirname, join, resolve } from "node:path";
 import type { ClientTls } from "@ringrift/http-client";
-import { errorText, hostAndPort } from "@ringrift/protocol";
-import { parseYaml, readYamlText } from "@ringrift/protocol/yaml";
+import { errorText } from "@ringrift/protocol";
+import { hostAndPort } from "@ringrift/protocol/internal";
+import { parseYaml, readYamlText } from "@ringrift/protocol/internal/yaml";
 import { SchedulerError } from "../work-scheduler.ts";
 import { badKubeconfig, readKubeconfig } from "./kubeconfig.ts";
 

@@ -1,5 +1,5 @@
 // core: pure
-import { readBoolean } from "@ringrift/protocol";
+import { readBoolean } from "@ringrift/protocol/internal";
 import { SchedulerError } from "../work-scheduler.ts";
 
 const usable: ReadonlySet<string> = new Set([

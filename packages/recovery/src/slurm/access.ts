@@ -1,5 +1,6 @@
 import { userInfo } from "node:os";
-import { errorText, type SchedulerAccess, shellWord } from "@ringrift/protocol";
+import { errorText, type SchedulerAccess } from "@ringrift/protocol";
+import { shellWord } from "@ringrift/protocol/internal";
 import type { RunSlurm } from "./commands.ts";
 
 /** What its commands say where there is no slurm.conf, and no address of a server that has one. */

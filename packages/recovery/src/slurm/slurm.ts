@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Drain, expandNodeList } from "@ringrift/protocol";
+import type { Drain } from "@ringrift/protocol";
+import { expandNodeList } from "@ringrift/protocol/internal";
 import { markedReason, readReason } from "../drain-mark.ts";
 import { type ScheduledNode, SchedulerError, type WorkScheduler } from "../work-scheduler.ts";
 import { slurmAccess } from "./access.ts";

@@ -1,4 +1,4 @@
-import { shellWord } from "@ringrift/protocol";
+import { shellWord } from "@ringrift/protocol/internal";
 import { day, type FaultRule, minute, type Wording } from "../fault-rule.ts";
 
 /** A table or a reserve of the kernel that is full. @param subject What it holds. */

@@ -1,5 +1,6 @@
 // core: pure
-import { type NamedCheck, type NodeHealth, type SignalState, unmonitoredSources } from "@ringrift/protocol";
+import type { NamedCheck, NodeHealth, SignalState } from "@ringrift/protocol";
+import { unmonitoredSources } from "@ringrift/protocol/internal";
 
 /** Where the name of the check, read as words, would say too little. */
 const names: Readonly<Record<string, string>> = {

@@ -1,5 +1,6 @@
 // core: pure
-import { type LiveHome, type NextStep, type NodeHealth, shellWord } from "@ringrift/protocol";
+import type { LiveHome, NextStep, NodeHealth } from "@ringrift/protocol";
+import { shellWord } from "@ringrift/protocol/internal";
 
 /** The host of this server. */
 export interface OwnHost {

@@ -13,9 +13,8 @@ import {
   type NodeHealth,
   naturalOrder,
   needsPerson,
-  setupNote,
-  unmonitoredSources,
 } from "@ringrift/protocol";
+import { setupNote, unmonitoredSources } from "@ringrift/protocol/internal";
 import { homeSteps, type OwnHost } from "../first-run/next-steps.ts";
 import { liveHost } from "./live-host.ts";
 import { isSilent } from "./live-node.ts";

@@ -3,7 +3,6 @@ import { isAvailable, isGpuBusy } from "@ringrift/cluster-monitor";
 import { jobKey } from "@ringrift/jobs";
 import {
   type GpuStatus,
-  gpuNumbers,
   joinGpuFaults,
   type LiveHost,
   type NodeHealth,
@@ -11,6 +10,7 @@ import {
   stateTone,
   worstFaultText,
 } from "@ringrift/protocol";
+import { gpuNumbers } from "@ringrift/protocol/internal";
 import { namedChecks } from "../first-run/named-checks.ts";
 import { isSilent } from "./live-node.ts";
 

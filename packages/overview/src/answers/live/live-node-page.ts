@@ -8,9 +8,8 @@ import {
   listConcerns,
   liveNodePageSchemaName,
   type NodeHealth,
-  setupNote,
-  unmonitoredSources,
 } from "@ringrift/protocol";
+import { setupNote, unmonitoredSources } from "@ringrift/protocol/internal";
 import { namedChecks } from "../first-run/named-checks.ts";
 import { type JobFacts, liveJob } from "./live-home.ts";
 import { liveHost, readingsOf } from "./live-host.ts";

@@ -1,4 +1,5 @@
-import { byNodeSeverity, createFault } from "@ringrift/protocol";
+import { createFault } from "@ringrift/protocol";
+import { byNodeSeverity } from "@ringrift/protocol/internal";
 import { node } from "@ringrift/protocol/test-kit";
 import { expect, it } from "vitest";
 import { liveNode } from "./live-node.ts";

@@ -8,10 +8,10 @@ import {
   type LiveNode,
   type NodeHealth,
   type NodeState,
-  pendingFaultText,
   type SignalState,
   worstFaultText,
 } from "@ringrift/protocol";
+import { pendingFaultText } from "@ringrift/protocol/internal";
 
 const mostJobs = 3;
 const states: Readonly<Record<SignalState, LiveGpu[4]>> = {

@@ -1,5 +1,6 @@
 // core: pure
-import { type Fault, type JobAdvice, jobText, type NodeHealth, shellWord } from "@ringrift/protocol";
+import { type Fault, type JobAdvice, jobText, type NodeHealth } from "@ringrift/protocol";
+import { shellWord } from "@ringrift/protocol/internal";
 
 export interface StepFacts {
   /** What to type for the first step that has a command. */

@@ -1,0 +1,28 @@
+// For RingRift packages only. These names can change in any version.
+
+export { drainAdviceOf } from "./faults/drain-advice.ts";
+export { directReportText } from "./faults/runbook.ts";
+export { hostAndPort } from "./host-and-port.ts";
+export { readSeconds } from "./input/duration.ts";
+export { matchesGlob } from "./input/glob.ts";
+export { expandNodeList } from "./input/node-list.ts";
+export { matchNodes, nodePatterns, selectNodes } from "./input/node-selection.ts";
+export { readBoolean, readNumber } from "./input/scalar.ts";
+export { readServerAddress } from "./input/server-address.ts";
+export type { SchedulableNode } from "./messages/recovery.ts";
+export {
+  type JobErrorDetail,
+  maskEvent,
+  maskJobError,
+  maskReport,
+  maskView,
+} from "./untrusted/job-errors.ts";
+export { shellWord } from "./untrusted/shell-word.ts";
+export { singleLine } from "./untrusted/single-line.ts";
+export { pendingFaultText } from "./words/concerns.ts";
+export { rankEnds } from "./words/end-text.ts";
+export { gpuNumbers } from "./words/gpu-numbers.ts";
+export { byNodeSeverity } from "./words/node-order.ts";
+export { schedulingText } from "./words/scheduling-text.ts";
+export { type MonitoredSource, type SetupNote, setupNote, unmonitoredSources } from "./words/setup-note.ts";
+export { createTextSearch, type SearchSection } from "./words/text-search.ts";
