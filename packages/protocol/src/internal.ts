@@ -2,6 +2,7 @@
 
 export { drainAdviceOf } from "./faults/drain-advice.ts";
 export { directReportText } from "./faults/runbook.ts";
+export { SchedulerError } from "./health/scheduler-error.ts";
 export { hostAndPort } from "./host-and-port.ts";
 export { readSeconds } from "./input/duration.ts";
 export { matchesGlob } from "./input/glob.ts";

@@ -11,6 +11,7 @@ import {
   schedulerNames,
   type ViewNode,
 } from "@ringrift/protocol";
+import { SchedulerError } from "@ringrift/protocol/internal";
 import { type FailedOrder, holdOrders, isForgotten, nextFailure } from "./core/failed-orders.ts";
 import { endangersJobs, type RecoveryNode } from "./core/node-signs.ts";
 import { keepOwn } from "./core/own-drain.ts";
@@ -24,7 +25,7 @@ import {
 } from "./core/step-recovery.ts";
 import { SchedulableNodes } from "./schedulable-nodes.ts";
 import { findNode, listDrains } from "./schedulers.ts";
-import { SchedulerError, type WorkScheduler } from "./work-scheduler.ts";
+import type { WorkScheduler } from "./work-scheduler.ts";
 
 /** So often the leader asks the job schedulers for the drained nodes. */
 const listEverySeconds = 10;

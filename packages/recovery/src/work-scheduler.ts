@@ -1,10 +1,4 @@
-import {
-  type Drain,
-  type ErrorFacts,
-  RingRiftError,
-  type Scheduler,
-  type SchedulerAccess,
-} from "@ringrift/protocol";
+import type { Drain, Scheduler, SchedulerAccess } from "@ringrift/protocol";
 
 /** A node as its job scheduler has it. */
 export interface ScheduledNode {
@@ -42,24 +36,4 @@ export interface WorkScheduler {
   drain(node: ScheduledNode, order: DrainOrder): Promise<void>;
   /** Also brings back a node that Slurm has down. @throws SchedulerError */
   undrain(node: ScheduledNode): Promise<void>;
-}
-
-/** As Slurm and the operating system word it. */
-const permissionError = /invalid user id|(?:access|permission) denied/i;
-
-/** A job scheduler that does not answer, or refuses. */
-export class SchedulerError extends RingRiftError {
-  /** How long the job scheduler wants to be left alone, where it says that. */
-  readonly retryAfterSeconds: number | undefined;
-  /** The server lacks permission, so retrying soon is pointless. */
-  readonly isForbidden: boolean;
-
-  constructor(
-    message: string,
-    facts: ErrorFacts & { readonly retryAfterSeconds?: number; readonly isForbidden?: boolean },
-  ) {
-    super(message, facts);
-    this.retryAfterSeconds = facts.retryAfterSeconds;
-    this.isForbidden = facts.isForbidden ?? permissionError.test(message);
-  }
 }

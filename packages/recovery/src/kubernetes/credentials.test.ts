@@ -1,8 +1,8 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { SchedulerError } from "@ringrift/protocol/internal";
 import { afterAll, expect, it } from "vitest";
-import { SchedulerError } from "../work-scheduler.ts";
 import { hasKubernetes, readCredentials } from "./credentials.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "ringrift-kubernetes-"));

@@ -2,9 +2,8 @@ import { existsSync, readFileSync } from "node:fs";
 import { delimiter, dirname, join, resolve } from "node:path";
 import type { ClientTls } from "@ringrift/http-client";
 import { errorText } from "@ringrift/protocol";
-import { hostAndPort } from "@ringrift/protocol/internal";
+import { hostAndPort, SchedulerError } from "@ringrift/protocol/internal";
 import { parseYaml, readYamlText } from "@ringrift/protocol/internal/yaml";
-import { SchedulerError } from "../work-scheduler.ts";
 import { badKubeconfig, readKubeconfig } from "./kubeconfig.ts";
 
 /** Where the API of a cluster is, and who asks it. */

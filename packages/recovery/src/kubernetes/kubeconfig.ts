@@ -1,6 +1,5 @@
 // core: pure
-import { readBoolean } from "@ringrift/protocol/internal";
-import { SchedulerError } from "../work-scheduler.ts";
+import { readBoolean, SchedulerError } from "@ringrift/protocol/internal";
 
 const usable: ReadonlySet<string> = new Set([
   "server",

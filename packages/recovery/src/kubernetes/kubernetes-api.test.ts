@@ -3,9 +3,9 @@ import type { RequestListener } from "node:http";
 import { createServer, type Server } from "node:https";
 import type { AddressInfo } from "node:net";
 import { fileURLToPath } from "node:url";
+import { SchedulerError } from "@ringrift/protocol/internal";
 import { afterEach, expect, it, vi } from "vitest";
 import { z } from "zod";
-import { SchedulerError } from "../work-scheduler.ts";
 import { askKubernetes } from "./kubernetes-api.ts";
 
 const pem = (name: string): string =>

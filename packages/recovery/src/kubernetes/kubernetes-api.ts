@@ -5,8 +5,8 @@ import {
   HttpClient,
   readBody,
 } from "@ringrift/http-client";
+import { SchedulerError } from "@ringrift/protocol/internal";
 import { z } from "zod";
-import { SchedulerError } from "../work-scheduler.ts";
 import type { Credentials } from "./credentials.ts";
 
 const json = "application/json";

@@ -1,6 +1,7 @@
 import { type Drain, errorText, RingRiftError, type SchedulerAccess } from "@ringrift/protocol";
+import { SchedulerError } from "@ringrift/protocol/internal";
 import { z } from "zod";
-import { type ScheduledNode, SchedulerError, type WorkScheduler } from "../work-scheduler.ts";
+import type { ScheduledNode, WorkScheduler } from "../work-scheduler.ts";
 import {
   addJobs,
   cordon,

@@ -1,6 +1,6 @@
 import { execFile } from "node:child_process";
 import { errorText, slurmPath } from "@ringrift/protocol";
-import { SchedulerError } from "../work-scheduler.ts";
+import { SchedulerError } from "@ringrift/protocol/internal";
 
 const timeoutMs = 10_000;
 const maxOutputBytes = 16 * 1024 * 1024;

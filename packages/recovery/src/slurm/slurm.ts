@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Drain } from "@ringrift/protocol";
-import { expandNodeList } from "@ringrift/protocol/internal";
+import { expandNodeList, SchedulerError } from "@ringrift/protocol/internal";
 import { markedReason, readReason } from "../drain-mark.ts";
-import { type ScheduledNode, SchedulerError, type WorkScheduler } from "../work-scheduler.ts";
+import type { ScheduledNode, WorkScheduler } from "../work-scheduler.ts";
 import { slurmAccess } from "./access.ts";
 import { slurmCommands } from "./commands.ts";
 
