@@ -273,6 +273,9 @@ importers:
       '@ringrift/jobs':
         specifier: workspace:*
         version: link:../../packages/jobs
+      '@ringrift/kubernetes-client':
+        specifier: workspace:*
+        version: link:../../packages/kubernetes-client
       '@ringrift/mesh':
         specifier: workspace:*
         version: link:../../packages/mesh
@@ -297,9 +300,6 @@ importers:
       '@ringrift/protocol':
         specifier: workspace:*
         version: link:../../packages/protocol
-      '@ringrift/recovery':
-        specifier: workspace:*
-        version: link:../../packages/recovery
       hono:
         specifier: 'catalog:'
         version: 4.13.19
@@ -554,6 +554,18 @@ importers:
         specifier: 'catalog:'
         version: 4.6.7
 
+  packages/kubernetes-client:
+    dependencies:
+      '@ringrift/http-client':
+        specifier: workspace:*
+        version: link:../http-client
+      '@ringrift/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
+
   packages/mesh:
     dependencies:
       '@ringrift/consensus':
@@ -785,9 +797,9 @@ importers:
       '@ringrift/cluster-monitor':
         specifier: workspace:*
         version: link:../cluster-monitor
-      '@ringrift/http-client':
+      '@ringrift/kubernetes-client':
         specifier: workspace:*
-        version: link:../http-client
+        version: link:../kubernetes-client
       '@ringrift/protocol':
         specifier: workspace:*
         version: link:../protocol

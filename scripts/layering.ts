@@ -25,6 +25,7 @@ export const ranks: Readonly<Record<string, number>> = {
   "@ringrift/scorer": 1,
   "@ringrift/cluster-monitor": 2,
   "@ringrift/job-watch": 2,
+  "@ringrift/kubernetes-client": 2,
   "@ringrift/mesh-link": 2,
   "@ringrift/pipeline": 2,
   "@ringrift/probes-gpu": 2,

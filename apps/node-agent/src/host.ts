@@ -9,6 +9,7 @@ import {
   loadDaemonsFile,
 } from "@ringrift/daemon-supervisor";
 import { createPodJobs } from "@ringrift/job-watch/internal";
+import { readPodLabels } from "@ringrift/kubernetes-client";
 import { Circuits, circuitFaults, type StageDefinition, stageFaults } from "@ringrift/pipeline";
 import type { ProgramContext } from "@ringrift/program";
 import {
@@ -18,7 +19,6 @@ import {
   type JobOwner,
   type SomeFacts,
 } from "@ringrift/protocol";
-import { readPodLabels } from "@ringrift/recovery";
 import type { AgentMemory } from "./agent-memory.ts";
 import { createDrills, type Drills } from "./drills.ts";
 import { createHostReport, type HostReport } from "./host-report.ts";

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { hasKubernetes } from "@ringrift/kubernetes-client";
 import { type Drain, slurmPath } from "@ringrift/protocol";
-import { hasKubernetes } from "./kubernetes/credentials.ts";
 import { createKubernetes } from "./kubernetes/kubernetes.ts";
 import { createSlurm } from "./slurm/slurm.ts";
 import type { WorkScheduler } from "./work-scheduler.ts";

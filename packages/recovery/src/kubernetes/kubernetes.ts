@@ -1,3 +1,10 @@
+import {
+  type AskKubernetes,
+  askKubernetes,
+  type KubernetesEnv,
+  readCredentials,
+} from "@ringrift/kubernetes-client";
+import { roleStep } from "@ringrift/kubernetes-client/internal";
 import { type Drain, errorText, RingRiftError, type SchedulerAccess } from "@ringrift/protocol";
 import { SchedulerError } from "@ringrift/protocol/internal";
 import { z } from "zod";
@@ -11,8 +18,6 @@ import {
   readCordon,
   uncordon,
 } from "./cordon.ts";
-import { type KubernetesEnv, readCredentials } from "./credentials.ts";
-import { type AskKubernetes, askKubernetes, roleStep } from "./kubernetes-api.ts";
 
 /** All that the cluster role allows. */
 const neededRights = ["get nodes", "list nodes", "patch nodes", "list pods"] as const;

@@ -9,7 +9,7 @@ import { z } from "zod";
 import { askKubernetes } from "./kubernetes-api.ts";
 
 const pem = (name: string): string =>
-  readFileSync(fileURLToPath(new URL(`../../../mesh/fixtures/tls/${name}.pem`, import.meta.url)), "utf8");
+  readFileSync(fileURLToPath(new URL(`../../mesh/fixtures/tls/${name}.pem`, import.meta.url)), "utf8");
 const servers: Server[] = [];
 afterEach(() => {
   vi.restoreAllMocks();
