@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { runProbe } from "@ringrift/probe-kit";
 import { describe, expect, it, onTestFinished } from "vitest";
-import type { createProbes } from "../../../probes/src/registry.ts";
 import { createHostProbes } from "../host-probes.ts";
+import type { HostProbeOptions } from "../system-host.ts";
 
 const fixture = (path: string) => fileURLToPath(new URL(`../../../probes/fixtures/${path}`, import.meta.url));
 
@@ -57,7 +57,7 @@ describe("all host probes on a tree of procfs files", () => {
 
 describe("the probes on trees of files", () => {
   const nowSeconds = () => 1000;
-  const run = async (name: string, roots: Partial<Parameters<typeof createProbes>[0]>) => {
+  const run = async (name: string, roots: HostProbeOptions) => {
     const options = { expectedGpus: null, nowSeconds, ...roots };
     const probe = createHostProbes(options).find((found) => found.name === name);
     if (probe === undefined) throw new Error(`no probe ${name}`);
