@@ -1,7 +1,8 @@
 import type { JobRow } from "@ringrift/protocol";
 import { expect, it } from "vitest";
 import { findJob } from "./find-job.ts";
-import { jobKey, type RunningJob } from "./running-jobs.ts";
+import { jobKey } from "./job-key.ts";
+import type { RunningJob } from "./running-jobs.ts";
 
 const row = (kind: JobRow["kind"], id: string, name = id): JobRow => ({
   ...{ kind, id, name, user: null, command: "", startedAt: null, endedAt: null },

@@ -1,7 +1,8 @@
 // core: pure
 
 import { isJobCalled, type JobRow } from "@ringrift/protocol";
-import { jobKey, type RunningJob } from "./running-jobs.ts";
+import { jobKey } from "./job-key.ts";
+import type { RunningJob } from "./running-jobs.ts";
 
 /** The job that people mean by a name: its own, that of one of its pods, or that of the Job of its only pod. */
 export function findJob(

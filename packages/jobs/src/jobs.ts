@@ -16,7 +16,8 @@ import {
   type NodeRun,
   type OpenFault,
 } from "@ringrift/protocol";
-import { jobKey, type RunningJob, runningJobs } from "./running-jobs.ts";
+import { jobKey } from "./job-key.ts";
+import { type RunningJob, runningJobs } from "./running-jobs.ts";
 
 /** What a silent node said last counts for so long: people ask which jobs ran on it. */
 const silentNodeSeconds = 3600;

@@ -104,3 +104,8 @@ it("names a rank that was killed before those that lost it, although its node sa
   expect(why(3)).toMatch(/^rank 1 on gpu-2 exited first/);
   expect(why(20)).toMatch(/^rank 0 on gpu-1 exited first/);
 });
+
+it("lists processes of unknown owners separately for each node, as when they were running", () => {
+  const job = { kind: "unknown", id: "", name: "", user: null } as const;
+  expect(composePastJobs([ended("gpu-1", 0, { job }), ended("gpu-2", 1, { job })])).toHaveLength(2);
+});

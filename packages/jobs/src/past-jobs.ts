@@ -1,4 +1,5 @@
 // core: pure
+
 import {
   type EventDataByName,
   endOrder,
@@ -7,6 +8,7 @@ import {
   type PastJob,
   readOccurrence,
 } from "@ringrift/protocol";
+import { jobKey } from "./job-key.ts";
 
 export const pastJobSeconds = 7 * 86_400;
 export const maxPastJobs = 1000;
@@ -29,7 +31,7 @@ export function composePastJobs(events: readonly ListedEvent[]): readonly PastJo
     const occurrence = readOccurrence(event.name, event.data);
     if (occurrence?.name !== "JOB_ENDED") continue;
     const end = { ...occurrence.data, at: event.time };
-    const key = `${end.job.kind} ${end.job.id}`;
+    const key = jobKey(end.job, end.nodeId);
     const group = open.get(key);
     // Slurm may know its end long after the ranks have ended. Then the node tells it once more.
     const told = group?.findIndex((other) => isToldAgain(other, end)) ?? -1;

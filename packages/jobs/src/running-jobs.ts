@@ -2,6 +2,7 @@
 
 import type { JobOwner, NodeHealth, NodeRun } from "@ringrift/protocol";
 import { gpuNumbers } from "@ringrift/protocol/internal";
+import { jobKey } from "./job-key.ts";
 import { presentRanks } from "./present-ranks.ts";
 import { type JudgedRun, judgeRun } from "./runs/judge-run.ts";
 import type { JobRun, PlacedRank } from "./runs/placed-rank.ts";
@@ -39,11 +40,6 @@ export function runningJobs(nodes: Iterable<RunNode>, now: number): ReadonlyMap<
   return new Map(
     [...byJob(({ runs }) => runs)].map(([key, parts]) => [key, joined(parts, ended.get(key) ?? [], now)]),
   );
-}
-
-/** Nobody knows whether the work of unknown owners on several nodes belongs together. */
-export function jobKey({ kind, id, user }: JobOwner, node: string): string {
-  return JSON.stringify(kind === "unknown" ? [kind, user, node] : [kind, id]);
 }
 
 /** @param ended Its parts that have ended on their nodes. */

@@ -1,5 +1,7 @@
 // core: pure
+
 import { maxRanksPerRun, maxRunsPerNode, type NodeRank, type NodeRun } from "@ringrift/protocol";
+import { jobKey } from "../job-key.ts";
 
 /**
  * The runs that the agent sees, with what their trainers report over HTTP. What a rank's own status file says comes first.
@@ -7,7 +9,7 @@ import { maxRanksPerRun, maxRunsPerNode, type NodeRank, type NodeRun } from "@ri
  * @param reported Runs without processes: nobody knows which one sent a report.
  */
 export function joinRuns(seen: readonly NodeRun[], reported: readonly NodeRun[]): readonly NodeRun[] {
-  const ownerOf = ({ kind, id }: NodeRun): string => `${kind} ${id}`;
+  const ownerOf = (run: NodeRun): string => jobKey(run, "");
   const further = new Map(reported.map((run) => [ownerOf(run), run]));
   const joined = seen.map((run) => {
     const other = further.get(ownerOf(run));

@@ -1,4 +1,5 @@
 // core: pure
+
 import {
   type JobOwner,
   maxRanksPerRun,
@@ -9,6 +10,7 @@ import {
   type RankProgress,
   rankPhases,
 } from "@ringrift/protocol";
+import { jobKey } from "../job-key.ts";
 import { lossIn, placeIn, type TrainerReport } from "../trainer-report.ts";
 import { firstMark, nextMark, type StepMark } from "./step-mark.ts";
 
@@ -82,8 +84,9 @@ export class ReportedRuns {
     this.#forget(now);
     const owners = new Set<string>();
     return [...this.#runs.values()].flatMap(({ owner, world, ranks }): readonly NodeRun[] => {
-      const key = JSON.stringify([owner?.kind, owner?.id]);
-      if (owner === null || owners.has(key)) return [];
+      if (owner === null) return [];
+      const key = jobKey(owner, "");
+      if (owners.has(key)) return [];
       owners.add(key);
       const all = [...ranks.values()];
       const startedAt = Math.min(...all.map(({ firstAt }) => firstAt));
