@@ -24,6 +24,11 @@ it("--full runs the default steps, and every other suite once", () => {
   expect(projects?.sort()).toEqual(suites.flatMap(({ name, tier }) => (tier === "test" ? [] : name)).sort());
 });
 
+it("turbo runs the build and the static checks, but no tests", () => {
+  const tasks = commandsOf("--full").flatMap((command) => /turbo (.*?)(?: --|$)/.exec(command)?.[1] ?? []);
+  expect(tasks).toEqual(["layering", "docs:check", "lint", "typecheck", "bundle build"]);
+});
+
 it("a named suite runs after its artifacts are built", () => {
   expect(planRun(["package"])?.steps.map(({ name }) => name)).toEqual(["pack:release", "package"]);
 });

@@ -21,7 +21,7 @@ const namesOf = (list: readonly Suite[]): string => list.map(({ name }) => name)
 
 export const usage: string = `Usage: bash .ci/run [--full | SUITE...]
 
-Without arguments: lint, types, layering, docs and these suites:
+Without arguments: lint, types, layering, docs, build and these suites:
   ${namesOf([...ofTier("test"), ...ofTier("ci")])}
 --full adds:
   ${namesOf(ofTier("full"))}`;
@@ -38,10 +38,11 @@ export function planRun(args: readonly string[], env: NodeJS.ProcessEnv = proces
   }
   const selected = suites.filter(({ tier }) => isFull || tier !== "full");
   const steps = [
-    { name: "layering", command: `${pnpm} run layering` },
-    { name: "docs", command: `${pnpm} run docs --check` },
-    { name: "lint", command: `${pnpm} run lint` },
-    { name: "types", command: `${pnpm} run typecheck` },
+    { name: "layering", command: turbo("layering") },
+    { name: "docs", command: turbo("docs:check") },
+    { name: "lint", command: turbo("lint") },
+    { name: "types", command: turbo("typecheck") },
+    { name: "build", command: turbo("bundle build") },
     { name: "unit and smoke tests", command: `${pnpm} test`, budgetSeconds: 120 },
     ...packSteps(selected),
     { name: "integration and core system tests", command: vitest(ofTier("ci")), budgetSeconds: 660 },
@@ -65,6 +66,11 @@ function packSteps(selected: readonly Suite[]): Step[] {
   // Suites that test the archives also use the npm package in the repository root.
   if (wanted.has("pack:all")) wanted.add("pack:release");
   return [...wanted].map((name) => ({ name, command: `${pnpm} run ${name}` }));
+}
+
+/** Turbo skips a task that has already passed with the same inputs. Tests depend on the machine, so they never use it. */
+function turbo(tasks: string): string {
+  return `${pnpm} run turbo ${tasks} --continue --output-logs=errors-only`;
 }
 
 function vitest(selected: readonly Suite[]): string {
