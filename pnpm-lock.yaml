@@ -424,6 +424,12 @@ importers:
       axe-core:
         specifier: 'catalog:'
         version: 4.14.1
+      github-slugger:
+        specifier: 'catalog:'
+        version: 2.0.0
+      marked:
+        specifier: 'catalog:'
+        version: 18.4.4
       playwright-core:
         specifier: 'catalog:'
         version: 1.66.1

@@ -2,6 +2,7 @@ import { execFileSync } from "node:child_process";
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { rewritePackedLinks } from "./packed-links.ts";
 
 /** `node release/pack.ts [FOLDER]` builds the package `ringrift` and writes its tarball there, or to the root of this repository. */
 const root = join(import.meta.dirname, "..");
@@ -21,6 +22,7 @@ try {
   writeFileSync(join(folder, "package.json"), `${JSON.stringify(manifest, null, 2)}\n`);
   for (const name of [...manifest.files, "README.md", "LICENSE"])
     cpSync(join(root, name), join(folder, name), { recursive: true });
+  rewritePackedLinks(folder, ".");
   run("npm", "pack", "--loglevel=error", "--pack-destination", destination);
 } finally {
   rmSync(folder, { recursive: true, force: true });

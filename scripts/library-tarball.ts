@@ -1,6 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
-import { basename, join } from "node:path";
+import { basename, join, relative } from "node:path";
+import { rewritePackedLinks } from "../release/packed-links.ts";
 import {
   type Manifest,
   readManifest,
@@ -36,32 +37,36 @@ export function buildLibraries(names: readonly string[]): void {
   if (filters.length > 0) run(repositoryRoot, "pnpm", "run", "turbo", "build", ...filters);
 }
 
-/** A tarball as a registry would get it: it names `dist/`, and asks for its siblings. @returns its path */
-export function packPlain(name: string, destination: string): string {
-  run(directoryOf(name), "pnpm", "pack", "--pack-destination", destination);
-  return join(destination, fileOf(name));
-}
-
 /**
- * A tarball with its siblings inside. Other people's packages stay outside, so that a user and we share one zod or hono. Only the outer
+ * A tarball with the `bundled` siblings inside. Other people's packages stay outside, so that a user and we share one zod or hono. Only the outer
  * manifest names them: npm would take what an inner one names for a part of the tarball, and not install it.
  *
  * @param work Keeps the tarballs of siblings from one call to the next.
  * @returns its path
  */
-export function packAlone(name: string, destination: string, work: string): string {
+export function packPackage(
+  name: string,
+  bundled: readonly string[],
+  destination: string,
+  work: string,
+): string {
   const folder = join(work, basename(name));
-  const [, ...siblings] = withSiblings(name);
   const own = unpack(name, folder, work);
-  const inner = siblings.map((other) => unpack(other, join(folder, "node_modules", other), work));
-  if (isProgram(name)) addManual(folder);
-  else
+  const inner = bundled.map((other) => unpack(other, join(folder, "node_modules", other), work));
+  if (!isProgram(name))
     writeManifest(folder, {
       ...readManifest(join(folder, "package.json")),
       dependencies: Object.assign({}, ...[own, ...inner].map(({ dependencies }) => dependencies)),
-      bundleDependencies: siblings,
+      bundleDependencies: bundled.length > 0 ? bundled : undefined,
     });
-  run(folder, "npm", "pack", "--pack-destination", destination);
+  // pnpm starts much faster, but its default linker cannot bundle dependencies. npm also keeps the file modes of a program.
+  run(
+    folder,
+    bundled.length > 0 || isProgram(name) ? "npm" : "pnpm",
+    "pack",
+    "--pack-destination",
+    destination,
+  );
   return join(destination, fileOf(name));
 }
 
@@ -75,12 +80,14 @@ function addManual(folder: string): void {
 /** @returns the manifest as pnpm wrote it. The unpacked one has no dependencies and no scripts. */
 function unpack(name: string, folder: string, work: string): Manifest {
   const tarball = join(work, fileOf(name));
-  if (!existsSync(tarball)) packPlain(name, work);
+  if (!existsSync(tarball)) run(directoryOf(name), "pnpm", "pack", "--pack-destination", work);
   mkdirSync(folder, { recursive: true });
   run(folder, "tar", "--extract", "--file", tarball, "--strip-components=1", "--no-same-owner");
   const manifest = readManifest(join(folder, "package.json"));
   const { dependencies: _, devDependencies: __, scripts: ___, ...rest } = manifest;
   writeManifest(folder, rest);
+  if (isProgram(name)) addManual(folder);
+  rewritePackedLinks(folder, relative(repositoryRoot, directoryOf(name)));
   return manifest;
 }
 

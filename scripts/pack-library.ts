@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join, resolve } from "node:path";
 import { parseArgs } from "node:util";
-import { buildLibraries, packAlone, packable, packPlain, withSiblings } from "./library-tarball.ts";
+import { buildLibraries, packable, packPackage, withSiblings } from "./library-tarball.ts";
 
 const usage = `Usage: pnpm pack:library NAME... [--to DIRECTORY] [--together]
 
@@ -52,8 +52,8 @@ buildLibraries(names);
 const work = mkdtempSync(join(tmpdir(), "ringrift-library-"));
 try {
   for (const name of values.together ? new Set(names.flatMap(withSiblings)) : names) {
-    const isPlain = values.together && withSiblings(name).length > 1;
-    console.log(isPlain ? packPlain(name, destination) : packAlone(name, destination, work));
+    const bundled = values.together ? [] : withSiblings(name).slice(1);
+    console.log(packPackage(name, bundled, destination, work));
   }
 } finally {
   rmSync(work, { recursive: true, force: true });

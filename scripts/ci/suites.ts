@@ -180,6 +180,8 @@ export const suites: readonly Suite[] = [
     needs: ["PyTorch", "Python 3.8", "Python 3.14"],
   },
   { name: "libraries", tier: "full", include: platform("libraries"), needs: [] },
+  // Packing replaces the `dist` directories that other suites read.
+  { name: "packed-links", tier: "full", include: platform("packed-links"), needs: [], isExclusive: true },
   { name: "first-start", tier: "full", include: platform("first-start"), needs: ["curl", "ps"] },
   { name: "simulator", tier: "full", include: soak("simulator"), needs: [] },
   { name: "quiet", tier: "full", include: soak("quiet quiet-month quiet-upgrade"), needs: [] },
