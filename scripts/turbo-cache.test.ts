@@ -64,7 +64,7 @@ it.each([
     ["orchestrator#test", "health-server#test", "scorer#build", ...checks],
     [],
   ],
-  ["packages/probes/fixtures/new.xml", ["node-agent#test", "local#test"], ["scorer#test"]],
+  ["packages/probes/fixtures/new.xml", ["node-agent#test", "local#test", "probes-gpu#test"], []],
   ["packages/mesh/README.md", ["mesh#test", "health-server#test"], ["overview#test"]],
   ["docs/new.md", ["health-server#test"], ["node-agent#test"]],
   ["apps/health-server/src/new.ts", ["cli#test"], ["node-agent#test"]],
