@@ -1,16 +1,7 @@
 // core: pure
-import type { MonitoredSource } from "@ringrift/protocol/internal";
-import type { Judgement } from "./judgement.ts";
+import type { Judgement, SourceAccess } from "./judgement.ts";
 import type { HostParts } from "./parts/host-parts.ts";
 import type { Part } from "./parts/known-parts.ts";
-
-/** Whether a check had access to a source that needs privileges or the host's namespaces. */
-export interface SourceAccess {
-  readonly source: MonitoredSource;
-  /** Subject of the "no result" fault that lack of access causes; `check:NAME` for the whole check. */
-  readonly subject: string;
-  readonly isReadable: boolean;
-}
 
 /** Decides whether an unreadable source is a setup note or a warning. */
 export interface Coverage {

@@ -10,7 +10,6 @@ export {
   withWholeText,
 } from "./check-faults.ts";
 export { noValues } from "./confirmed-gpu.ts";
-export type { SourceAccess } from "./coverage.ts";
 export { earlierRunsLeft } from "./earlier-runs.ts";
 export { type NamedGpu, nameGpu } from "./gpu-name.ts";
 export { createHost, type Host, startChecks } from "./host.ts";
@@ -18,6 +17,7 @@ export type { Checked } from "./host-probe.ts";
 export { followLinks, gpuProcessRoot, type HostTrees, hostTrees, readFirstProcess } from "./host-root.ts";
 export { type Held, hold, nothingHeld } from "./hysteresis.ts";
 export type { JobOfPod } from "./job-discovery.ts";
+export type { SourceAccess } from "./judgement.ts";
 export { byteText, clip, counted, type Judgement, type Measure, percent } from "./judgement.ts";
 export {
   listKernelFolder,

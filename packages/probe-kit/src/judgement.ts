@@ -8,8 +8,16 @@ import {
   type Reading,
   type SignalState,
 } from "@ringrift/protocol";
+import type { MonitoredSource } from "@ringrift/protocol/internal";
 import { distinctFaults, noResult, reasonOfFaults, stateOfFaults } from "./check-faults.ts";
-import type { SourceAccess } from "./coverage.ts";
+
+/** Whether a check had access to a source that needs privileges or the host's namespaces. */
+export interface SourceAccess {
+  readonly source: MonitoredSource;
+  /** Subject of the "no result" fault that lack of access causes; `check:NAME` for the whole check. */
+  readonly subject: string;
+  readonly isReadable: boolean;
+}
 
 /** What a pure judge says of what was read. State and reason of the check follow from it. */
 export interface Judgement {

@@ -22,13 +22,8 @@ import { type InfinibandPort, isMeantToWork, judgeInfiniband, partOfPort } from 
 import { createSpareFinder, readPorts, withFreshAdapters } from "./infiniband-ports.ts";
 import { knownPorts, updatePorts } from "./known-ports.ts";
 import { isPassing } from "./rdma-devices.ts";
-import {
-  awaitsSamples,
-  nextTrends,
-  type TransportTrends,
-  transportFaults,
-  transportLimits,
-} from "./transport-errors.ts";
+import { awaitsSamples, nextTrends, type TransportTrends, transportFaults } from "./transport-errors.ts";
+import { transportLimits } from "./transport-limits.ts";
 import { readUplinks } from "./uplink-reader.ts";
 import { uplinkFaults } from "./uplinks.ts";
 

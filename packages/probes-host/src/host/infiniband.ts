@@ -21,7 +21,7 @@ import {
 import { type PortTraffic, trafficMeasures } from "./infiniband-traffic.ts";
 import { fabricOf } from "./rdma-fabric.ts";
 import { transportMeasures } from "./transport-counters.ts";
-import type { TransportCounts } from "./transport-errors.ts";
+import type { TransportCounts } from "./transport-limits.ts";
 
 /** One port as sysfs shows it; null is what sysfs does not show. */
 export interface InfinibandPort {

@@ -6,7 +6,7 @@ import {
   parseCount,
   readWaitingRecord,
 } from "@ringrift/probe-kit/internal";
-import { type TransportCounts, transportLimits } from "./transport-errors.ts";
+import { type TransportCounts, transportLimits } from "./transport-limits.ts";
 
 /**
  * Which counters exist depends on the driver, kernel and firmware. Unlike a read, listing them does not query the device.

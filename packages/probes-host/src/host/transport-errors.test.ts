@@ -4,7 +4,8 @@ import { asksForDrain, checkReportSchema, type Fault } from "@ringrift/protocol"
 import { describe, expect, it } from "vitest";
 import { told, watchedHost } from "./host-files.test.kit.ts";
 import { infinibandCheck } from "./infiniband-probe.ts";
-import { nextTrends, type TransportTrends, transportFaults, transportLimits } from "./transport-errors.ts";
+import { nextTrends, type TransportTrends, transportFaults } from "./transport-errors.ts";
+import { transportLimits } from "./transport-limits.ts";
 
 function rdmaHost(layer: string, counter: string, devices = 1) {
   const host = watchedHost();
