@@ -137,6 +137,35 @@ describe("source files", () => {
   );
 });
 
+describe("import cycles", () => {
+  it.each([
+    'import "../b.ts";',
+    'import type { B } from "../b.ts";',
+    'export { b } from "../b.ts";',
+    'const load = () => import("../b.ts");',
+    'type B = import("../b.ts").B;',
+  ])("are reported once, with every file, when closed by %s", (source) => {
+    addPackage("packages/mesh", "@ringrift/mesh", [], {
+      "a.ts": 'import "./b.ts";',
+      "b.ts": '\nimport "./c.tsx";',
+      "c.tsx": 'import "./link/d.ts";',
+      "link/d.ts": source,
+    });
+    expect(found()).toEqual([
+      "packages/mesh/src/b.ts:2 import cycle: src/b.ts -> src/c.tsx -> src/link/d.ts -> src/b.ts",
+    ]);
+  });
+
+  it("do not include two paths to the same file", () => {
+    addPackage("packages/mesh", "@ringrift/mesh", [], {
+      "a.ts": 'import "./b.ts";\nimport "./c.ts";',
+      "b.ts": 'import "./c.ts";',
+      "c.ts": "",
+    });
+    expect(found()).toEqual([]);
+  });
+});
+
 describe("cores", () => {
   it.each([
     ["node:fs", 'import { readFileSync } from "node:fs";'],

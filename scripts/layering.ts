@@ -1,5 +1,6 @@
 import { globSync, readFileSync } from "node:fs";
 import { dirname, join, relative, resolve, sep } from "node:path";
+import { importCycles } from "./import-cycles.ts";
 import { impurities } from "./impurities.ts";
 import { lineAt, type ScannedSource, scanSource } from "./source-scan.ts";
 import { publicNames, repositoryRoot, type WorkspacePackage, workspacePackages } from "./workspace.ts";
@@ -105,6 +106,7 @@ function checkPackage(item: WorkspacePackage, names: ReadonlySet<string>): Viola
       })),
     ),
     ...files.flatMap((file) => checkImports(item, file, names)),
+    ...checkCycles(item, files),
     ...checkPurity(files),
   ];
 }
@@ -166,6 +168,24 @@ function refuseImport(
   if (refused !== null) return refused;
   if (declared[name] === undefined) return `"${specifier}" is not declared in package.json`;
   return null;
+}
+
+// The ranks already exclude cycles between packages.
+function checkCycles({ directory }: WorkspacePackage, files: readonly SourceFile[]): Violation[] {
+  const linesByTarget = ({ path, scanned }: SourceFile): Map<string, number> =>
+    new Map(
+      scanned.imports
+        .filter(({ specifier }) => specifier.startsWith("."))
+        .map(({ specifier, line }) => [resolve(dirname(path), specifier), line]),
+    );
+  const imports = new Map(files.map((file) => [file.path, linesByTarget(file)]));
+  return importCycles(new Map([...imports].map(([path, lines]) => [path, [...lines.keys()]]))).map(
+    (cycle) => {
+      const [file = "", target = ""] = cycle;
+      const why = `import cycle: ${cycle.map((path) => relative(directory, path)).join(" -> ")}`;
+      return { file, line: imports.get(file)?.get(target) ?? 1, why };
+    },
+  );
 }
 
 // Purity spreads along runtime imports: a core that imports an impure file is not pure.
