@@ -43,12 +43,12 @@ describe("the floor plan", () => {
   });
 
   it("refuses a dependency on a sibling of the same rank, in the manifest and in the source", () => {
-    addPackage("packages/mesh", "@ringrift/mesh", ["@ringrift/scorer"], {
+    addPackage("packages/config", "@ringrift/config", ["@ringrift/scorer"], {
       "index.ts": 'import { a } from "@ringrift/scorer";\n',
     });
     expect(found()).toEqual([
-      expect.stringContaining("packages/mesh/package.json:4 @ringrift/mesh (rank 1) may not depend on"),
-      expect.stringContaining("packages/mesh/src/index.ts:1 @ringrift/mesh (rank 1) may not depend on"),
+      expect.stringContaining("packages/config/package.json:4 @ringrift/config (rank 1) may not depend on"),
+      expect.stringContaining("packages/config/src/index.ts:1 @ringrift/config (rank 1) may not depend on"),
     ]);
   });
 
