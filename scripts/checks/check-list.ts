@@ -36,7 +36,8 @@ export function checkList(root: string, { name, list, host, hostFile }: CheckPac
   const lines = names.filter((name) => found.some((one) => one.name === name)).map((name) => `  ${name},`);
   return {
     path: `${folder}/checks.ts`,
-    text: `// biome-ignore-all assist/source/organizeImports: \`pnpm run docs\` adds each new check to this file.
+    text: `// biome-ignore-all format: the generator reads one check per line.
+// biome-ignore-all assist/source/organizeImports: \`pnpm run docs\` adds each new check to this file.
 import type { Check } from "@ringrift/probe-kit/internal";
 import type { ${host} } from "./${hostFile}";
 ${imports.join("\n")}

@@ -1,3 +1,4 @@
+// biome-ignore-all format: the generator reads one check per line.
 // biome-ignore-all assist/source/organizeImports: `pnpm run docs` adds each new check to this file.
 import type { Check } from "@ringrift/probe-kit/internal";
 import type { GpuHost } from "./gpu-host.ts";
@@ -6,4 +7,8 @@ import { gpuPresenceCheck } from "./nvidia/gpu-presence.ts";
 import { gpuCheck } from "./nvidia/gpu-probe.ts";
 
 /** In display order. You can reorder the lines. */
-export const gpuChecks: readonly Check<GpuHost>[] = [gpuMemoryCheck, gpuPresenceCheck, gpuCheck];
+export const gpuChecks: readonly Check<GpuHost>[] = [
+  gpuCheck,
+  gpuPresenceCheck,
+  gpuMemoryCheck,
+];

@@ -1,3 +1,4 @@
+// biome-ignore-all format: the generator reads one check per line.
 // biome-ignore-all assist/source/organizeImports: `pnpm run docs` adds each new check to this file.
 import type { Check } from "@ringrift/probe-kit/internal";
 import type { SystemHost } from "./system-host.ts";
@@ -24,25 +25,25 @@ import { networkMountsCheck } from "./storage/network-mounts-probe.ts";
 
 /** In display order. You can reorder the lines. */
 export const hostChecks: readonly Check<SystemHost>[] = [
-  clockCheck,
-  containerRuntimeCheck,
   cpuCheck,
-  diskIoCheck,
-  disksCheck,
-  infinibandCheck,
-  filesCheck,
-  conntrackCheck,
-  kernelCheck,
-  limitsCheck,
   loadCheck,
   memoryCheck,
-  networkCheck,
-  pressureCheck,
-  processesCheck,
-  servicesCheck,
   swapCheck,
-  partsCheck,
+  disksCheck,
+  networkMountsCheck,
+  diskIoCheck,
   arraysCheck,
   driveHealthCheck,
-  networkMountsCheck,
+  networkCheck,
+  infinibandCheck,
+  partsCheck,
+  conntrackCheck,
+  pressureCheck,
+  processesCheck,
+  filesCheck,
+  limitsCheck,
+  servicesCheck,
+  containerRuntimeCheck,
+  clockCheck,
+  kernelCheck,
 ];

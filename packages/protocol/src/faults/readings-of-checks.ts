@@ -1,21 +1,33 @@
 // Change the check definition, then: npx --yes pnpm@12 run docs
 // biome-ignore format: one reading a line
 export const readingsOfChecks = {
-  "clock": [
-    {"name":"clock_synchronized","labels":[],"meaning":"1 if the clock is synchronized to a time source"},
-    {"name":"clock_offset_seconds","labels":[],"meaning":"clock offset from the time source (positive if ahead)"},
-    {"name":"clock_error_bound_seconds","labels":[],"meaning":"maximum clock error reported by the time service"},
-    {"name":"clock_step_seconds","labels":[],"meaning":"size of the clock step since the previous run"},
-    {"name":"clock_server_offset_seconds","labels":["server"],"meaning":"clock offset from a server (positive if ahead)"},
-    {"name":"clock_server_offset_uncertainty_seconds","labels":["server"],"meaning":"uncertainty of the clock offset from a server"},
-  ],
-  "container-runtime": [
-    {"name":"container_runtime_up","labels":["runtime"],"meaning":"1 if the container runtime is responding"},
-  ],
   "cpu": [
     {"name":"cpu_utilization_ratio","labels":[],"meaning":"fraction of CPU time excluding idle and I/O wait"},
     {"name":"cpu_steal_ratio","labels":[],"meaning":"fraction of CPU time stolen by the hypervisor"},
     {"name":"cpu_cores","labels":[],"meaning":"number of online CPU cores"},
+  ],
+  "load": [
+    {"name":"load_average","labels":["minutes"],"meaning":"load average over 1, 5 or 15 minutes"},
+  ],
+  "memory": [
+    {"name":"memory_total_bytes","labels":[],"meaning":"total host memory, excluding huge pages and GPU memory"},
+    {"name":"memory_available_bytes","labels":[],"meaning":"memory available to processes without swapping"},
+  ],
+  "swap": [
+    {"name":"swap_total_bytes","labels":[],"meaning":"total swap space"},
+    {"name":"swap_free_bytes","labels":[],"meaning":"free swap space"},
+    {"name":"swap_pages_per_second","labels":[],"meaning":"pages swapped in and out per second since the previous run"},
+  ],
+  "disks": [
+    {"name":"filesystem_size_bytes","labels":["device","mount"],"meaning":"file system size"},
+    {"name":"filesystem_available_bytes","labels":["device","mount"],"meaning":"file system space available to non-root users"},
+    {"name":"filesystem_inodes","labels":["device","mount"],"meaning":"total inodes in the file system"},
+    {"name":"filesystem_inodes_free","labels":["device","mount"],"meaning":"free inodes in the file system"},
+    {"name":"filesystem_read_only","labels":["device","mount"],"meaning":"1 if the file system is read-only"},
+    {"name":"filesystem_full_in_seconds","labels":["device","mount"],"meaning":"projected time until the file system is full at the current growth rate"},
+  ],
+  "network-mounts": [
+    {"name":"filesystem_error","labels":["device","mount"],"meaning":"1 if the network file system is not responding"},
   ],
   "disk-io": [
     {"name":"disk_reads_completed_total","labels":["disk"],"meaning":"disk reads completed since boot"},
@@ -26,13 +38,11 @@ export const readingsOfChecks = {
     {"name":"disk_request_mean_seconds","labels":["disk"],"meaning":"mean disk request latency since the previous run"},
     {"name":"disk_busy_ratio","labels":["disk"],"meaning":"fraction of time the disk was busy since the previous run"},
   ],
-  "disks": [
-    {"name":"filesystem_size_bytes","labels":["device","mount"],"meaning":"file system size"},
-    {"name":"filesystem_available_bytes","labels":["device","mount"],"meaning":"file system space available to non-root users"},
-    {"name":"filesystem_inodes","labels":["device","mount"],"meaning":"total inodes in the file system"},
-    {"name":"filesystem_inodes_free","labels":["device","mount"],"meaning":"free inodes in the file system"},
-    {"name":"filesystem_read_only","labels":["device","mount"],"meaning":"1 if the file system is read-only"},
-    {"name":"filesystem_full_in_seconds","labels":["device","mount"],"meaning":"projected time until the file system is full at the current growth rate"},
+  "network": [
+    {"name":"network_bytes_total","labels":["interface","direction"],"meaning":"bytes transferred since the interface came up"},
+    {"name":"network_packets_total","labels":["interface","direction"],"meaning":"packets transferred since the interface came up"},
+    {"name":"network_errors_total","labels":["interface","direction"],"meaning":"packet errors since the interface came up"},
+    {"name":"network_drops_total","labels":["interface","direction"],"meaning":"packets dropped since the interface came up"},
   ],
   "infiniband": [
     {"name":"infiniband_port_up","labels":["port"],"meaning":"1 if the InfiniBand port is active"},
@@ -47,30 +57,9 @@ export const readingsOfChecks = {
     {"name":"infiniband_transport_errors_total","labels":["port","counter"],"meaning":"RDMA timeouts, retransmissions and drops on an mlx5 or EFA port, by driver counter name"},
     {"name":"infiniband_retransmitted_bytes_total","labels":["port"],"meaning":"bytes retransmitted by an EFA port"},
   ],
-  "files": [
-    {"name":"open_files","labels":[],"meaning":"open file handles, system-wide"},
-    {"name":"open_files_limit","labels":[],"meaning":"maximum number of open file handles"},
-  ],
   "conntrack": [
     {"name":"conntrack_entries","labels":[],"meaning":"current number of conntrack entries"},
     {"name":"conntrack_entries_limit","labels":[],"meaning":"maximum number of conntrack entries"},
-  ],
-  "kernel": [
-    {"name":"kernel_taint_mask","labels":[],"meaning":"kernel taint mask (0 if untainted)"},
-    {"name":"reboot_required","labels":[],"meaning":"1 if updates require a reboot"},
-  ],
-  "load": [
-    {"name":"load_average","labels":["minutes"],"meaning":"load average over 1, 5 or 15 minutes"},
-  ],
-  "memory": [
-    {"name":"memory_total_bytes","labels":[],"meaning":"total host memory, excluding huge pages and GPU memory"},
-    {"name":"memory_available_bytes","labels":[],"meaning":"memory available to processes without swapping"},
-  ],
-  "network": [
-    {"name":"network_bytes_total","labels":["interface","direction"],"meaning":"bytes transferred since the interface came up"},
-    {"name":"network_packets_total","labels":["interface","direction"],"meaning":"packets transferred since the interface came up"},
-    {"name":"network_errors_total","labels":["interface","direction"],"meaning":"packet errors since the interface came up"},
-    {"name":"network_drops_total","labels":["interface","direction"],"meaning":"packets dropped since the interface came up"},
   ],
   "pressure": [
     {"name":"pressure_stalled_ratio","labels":["resource","kind"],"meaning":"fraction of the last minute that tasks were stalled on a resource"},
@@ -82,19 +71,27 @@ export const readingsOfChecks = {
     {"name":"processes_stuck","labels":[],"meaning":"processes in uninterruptible sleep for 2 consecutive runs"},
     {"name":"processes_matching","labels":["pattern"],"meaning":"processes whose command line matches a configured pattern"},
   ],
+  "files": [
+    {"name":"open_files","labels":[],"meaning":"open file handles, system-wide"},
+    {"name":"open_files_limit","labels":[],"meaning":"maximum number of open file handles"},
+  ],
   "services": [
     {"name":"systemd_unit_running","labels":["unit"],"meaning":"1 if an enabled systemd unit has a running process"},
   ],
-  "swap": [
-    {"name":"swap_total_bytes","labels":[],"meaning":"total swap space"},
-    {"name":"swap_free_bytes","labels":[],"meaning":"free swap space"},
-    {"name":"swap_pages_per_second","labels":[],"meaning":"pages swapped in and out per second since the previous run"},
+  "container-runtime": [
+    {"name":"container_runtime_up","labels":["runtime"],"meaning":"1 if the container runtime is responding"},
   ],
-  "network-mounts": [
-    {"name":"filesystem_error","labels":["device","mount"],"meaning":"1 if the network file system is not responding"},
+  "clock": [
+    {"name":"clock_synchronized","labels":[],"meaning":"1 if the clock is synchronized to a time source"},
+    {"name":"clock_offset_seconds","labels":[],"meaning":"clock offset from the time source (positive if ahead)"},
+    {"name":"clock_error_bound_seconds","labels":[],"meaning":"maximum clock error reported by the time service"},
+    {"name":"clock_step_seconds","labels":[],"meaning":"size of the clock step since the previous run"},
+    {"name":"clock_server_offset_seconds","labels":["server"],"meaning":"clock offset from a server (positive if ahead)"},
+    {"name":"clock_server_offset_uncertainty_seconds","labels":["server"],"meaning":"uncertainty of the clock offset from a server"},
   ],
-  "gpu-memory": [
-    {"name":"gpu_memory_unowned_bytes","labels":["gpu","uuid"],"meaning":"allocated GPU memory not owned by a running process"},
+  "kernel": [
+    {"name":"kernel_taint_mask","labels":[],"meaning":"kernel taint mask (0 if untainted)"},
+    {"name":"reboot_required","labels":[],"meaning":"1 if updates require a reboot"},
   ],
   "gpu": [
     {"name":"gpus","labels":[],"meaning":"number of GPUs listed by nvidia-smi"},
@@ -158,6 +155,9 @@ export const readingsOfChecks = {
     {"name":"gpu_processes_left_out","labels":["gpu","uuid"],"meaning":"number of GPU processes beyond the 8 largest"},
     {"name":"gpu_mig_memory_used_bytes","labels":["gpu","uuid","mig","gpu_instance"],"meaning":"MIG device memory in use"},
     {"name":"gpu_mig_memory_total_bytes","labels":["gpu","uuid","mig","gpu_instance"],"meaning":"total MIG device memory"},
+  ],
+  "gpu-memory": [
+    {"name":"gpu_memory_unowned_bytes","labels":["gpu","uuid"],"meaning":"allocated GPU memory not owned by a running process"},
   ],
   "xid": [
     {"name":"gpu_xid_errors_total","labels":["gpu","uuid","xid"],"meaning":"GPU errors in the kernel log, by Xid code"},
