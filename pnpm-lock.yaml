@@ -599,13 +599,12 @@ importers:
       '@ringrift/protocol':
         specifier: workspace:*
         version: link:../protocol
-      ws:
-        specifier: 'catalog:'
-        version: 8.23.0
-    devDependencies:
       '@types/ws':
         specifier: 'catalog:'
         version: 8.18.2
+      ws:
+        specifier: 'catalog:'
+        version: 8.23.0
 
   packages/metrics:
     dependencies:
