@@ -289,11 +289,5 @@ function refuse(refusal: Refusal): MembershipResult {
 
 const unchanged: MembershipResult = { transitions: [], refusal: null };
 
-export type { Incarnation, Member } from "./member.ts";
-export type {
-  MembershipInput,
-  MembershipResult,
-  MemberTransition,
-  Observation,
-  Refusal,
-} from "./membership-input.ts";
+export type { Member } from "./member.ts";
+export type { MembershipInput, MembershipResult, MemberTransition, Observation } from "./membership-input.ts";
