@@ -1,3 +1,4 @@
+export { createFault } from "@ringrift/protocol";
 export type { HostOptions } from "./host.ts";
 export { type HostProbe, hostProbe } from "./host-probe.ts";
 export type { GpuJobs, GpuProcessList } from "./job-discovery.ts";
