@@ -23,7 +23,7 @@ import { routeAdder } from "./route.ts";
 import { sendBlocks } from "./send-blocks.ts";
 
 /** Where the answers come from. All of them are in memory: a handler never waits for a check. */
-export interface EndpointSources {
+export interface EndpointSources<Status extends object = StatusDocument> {
   health(): HealthCheckResult;
   gates(): readonly ReadinessCheck[];
   /** Shown beside the gates. */
@@ -41,7 +41,7 @@ export interface EndpointSources {
     readonly contentType: string;
     readonly blocks: readonly Uint8Array<ArrayBuffer>[];
   }>;
-  status(): StatusDocument;
+  status(): Status;
   readonly beat: LoopWatchdog;
   /** The address or name that this program listens on. */
   readonly host?: string;
@@ -80,7 +80,7 @@ const isOpen = (path: string, method: string): boolean =>
  * `/health` is 200 while the process answers. `/livez` fails while the main loop stands still. `/ready`
  * and `/readyz` are 503 while one readiness check fails, and while there is none.
  */
-export function createEndpoints(sources: EndpointSources): EndpointsApp {
+export function createEndpoints(sources: EndpointSources<object>): EndpointsApp {
   const app: EndpointsApp = new Hono<{ Bindings: HttpBindings }>();
 
   app.use(async (context, next) => {
@@ -155,7 +155,8 @@ export function createEndpoints(sources: EndpointSources): EndpointsApp {
   addRoute("GET /status", {
     does: "Returns the cluster status: health score, nodes that need attention, leader, daemons, pipeline and alerts.",
     answers: { 200: statusDocumentSchema },
-    handle: () => sources.status(),
+    // The schema documents servers and agents. Other applications return their own status.
+    handle: () => sources.status() as StatusDocument,
   });
 
   app.notFound((context) =>
