@@ -5,12 +5,12 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { freePort } from "../harness/cluster/cluster.ts";
 import { type Program, startCommand, waitFor } from "../harness/cluster/program.ts";
 
-function firstBlock(path: string): string {
+function firstBlock(path: string, language: string): string {
   const page = readFileSync(new URL(`../../${path}`, import.meta.url), "utf8");
-  return /^```\w+\n([\s\S]*?)^```$/m.exec(page)?.[1] ?? "";
+  return new RegExp(`^\`{3}${language}\n(.*?)^\`{3}$`, "ms").exec(page)?.[1] ?? "";
 }
-const example = firstBlock("packages/daemon-supervisor/README.md");
-const yaml = firstBlock("docs/daemons.md");
+const example = firstBlock("packages/daemon-supervisor/README.md", "js");
+const yaml = firstBlock("docs/daemons.md", "yaml");
 
 // Within this package, so that the example finds the supervisor as an installed one would.
 const folder = mkdtempSync(fileURLToPath(new URL("../readme-", import.meta.url)));
@@ -46,7 +46,7 @@ function run(name: string, code: string): Program {
 }
 
 describe("the README of the daemon supervisor", () => {
-  it("begins with an example of at most ten lines that supervises two programs, in order", async () => {
+  it("has an example of at most ten lines that supervises two programs, in order", async () => {
     expect(example.trim().split("\n").length).toBeLessThanOrEqual(10);
     const program = run("first.mjs", example);
     const seen = (text: RegExp): Promise<true> =>
