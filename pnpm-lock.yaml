@@ -440,6 +440,30 @@ importers:
         specifier: 'catalog:'
         version: 8.23.0
 
+  examples:
+    devDependencies:
+      '@ringrift/daemon-supervisor':
+        specifier: workspace:*
+        version: link:../packages/daemon-supervisor
+      '@ringrift/endpoints':
+        specifier: workspace:*
+        version: link:../packages/endpoints
+      '@ringrift/metrics':
+        specifier: workspace:*
+        version: link:../packages/metrics
+      '@ringrift/orchestrator':
+        specifier: workspace:*
+        version: link:../packages/orchestrator
+      '@ringrift/probes':
+        specifier: workspace:*
+        version: link:../packages/probes
+      '@ringrift/protocol':
+        specifier: workspace:*
+        version: link:../packages/protocol
+      '@ringrift/scorer':
+        specifier: workspace:*
+        version: link:../packages/scorer
+
   packages/cluster-monitor:
     dependencies:
       '@ringrift/jobs':

@@ -3,7 +3,7 @@ import { basename, join } from "node:path";
 import { expect, it } from "vitest";
 import { repositoryRoot } from "./workspace.ts";
 
-const files = globSync("{*,{.changeset,apps,bench,deploy,docs,e2e,packages,release,scripts}/**/*}", {
+const files = globSync("{*,{.changeset,apps,bench,deploy,docs,e2e,examples,packages,release,scripts}/**/*}", {
   cwd: repositoryRoot,
   exclude: (path) => ["node_modules", "dist"].includes(basename(path)),
 });
