@@ -1,4 +1,5 @@
-import { execFile } from "node:child_process";
+import { execFile, spawn } from "node:child_process";
+import { once } from "node:events";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
@@ -6,21 +7,29 @@ import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { startCluster } from "../harness/cluster/cluster.ts";
+import { freePort } from "../harness/cluster/ports.ts";
 import { waitFor } from "../harness/cluster/program.ts";
 import { installNode, oldestNodeVersion } from "../harness/releases/installed-node.ts";
+import type { Names } from "../harness/releases/names.ts";
+import { startEtcd } from "../harness/services/etcd.ts";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), "ringrift libraries "));
 let oldestNode = "";
 /** The tarballs that install alone. */
 let alone: readonly string[] = [];
-const tarballOf = (name: string): string => alone.find((path) => path.includes(`/ringrift-${name}-`)) ?? "";
+const tarballOf = (name: string): string =>
+  alone.find((path) => new RegExp(`/ringrift-${name}-\\d`).test(path)) ?? "";
+const libraries = readdirSync(join(root, "packages"));
+/** A project with all libraries. */
+let together = "";
 const programNames = ["health-server", "node-agent", "cli"];
 
 // Beside all other system tests, this takes minutes.
 beforeAll(async () => {
   oldestNode = await installNode(join(folder, "node"), oldestNodeVersion());
-  alone = await pack("scorer", "history", "probes", ...programNames);
+  alone = await pack(...libraries, ...programNames);
+  together = await install(...(await pack(...libraries, "dashboard", "--together")));
 }, 900_000);
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
@@ -48,8 +57,8 @@ async function install(...tarballs: readonly string[]): Promise<string> {
   return project;
 }
 
-/** Checks the types of a program, ours among them, and runs it with the oldest Node. @returns what it printed */
-async function checkAndRun(project: string, program: string): Promise<string> {
+/** Type-checks a program and our declarations, and writes `main.mjs`. */
+async function compile(project: string, program: string): Promise<void> {
   writeFileSync(join(project, "main.mts"), program);
   const types = ["--types", "node", "--typeRoots", join(root, "node_modules/@types")];
   const check = ["--strict", "--module", "nodenext", "--target", "es2024", "--pretty", "false", ...types];
@@ -57,24 +66,101 @@ async function checkAndRun(project: string, program: string): Promise<string> {
   const problems = await run(project, process.execPath, ...tsc).catch(String);
   // The types of other people's packages are their own matter.
   expect(problems.match(/^(?:node_modules\/@ringrift\/|main\.mts|error ).*/gm)).toBeNull();
+}
+
+/** Compiles a program and runs it with the oldest Node. @returns what it printed */
+async function checkAndRun(project: string, program: string): Promise<string> {
+  await compile(project, program);
   return await run(project, "node", "--no-warnings", "main.mjs");
 }
 
+/** The output of each README's example. */
+const exampleOutput: Readonly<Record<string, RegExp>> = {
+  "cluster-monitor": /^30$/m,
+  config: /^0 /m,
+  consensus: /^leader: [abc]$/m,
+  "daemon-supervisor": /^healthy true$/m,
+  "elector-etcd": /^a \d+\.\d+$/m,
+  endpoints: /double: 42/,
+  history: /name: 'NODE_DOWN'/,
+  "http-client": /"status":/,
+  "job-watch": /runs on 0000:3b:00.0/,
+  jobs: /^stuck 1 gpu-1$/m,
+  "kernel-log": /^xid unhealthy .*fell off the bus/m,
+  "kubernetes-client": /^Set KUBECONFIG/,
+  "mesh-link": /^welcome$/m,
+  metrics: /queue_length 3/,
+  notify: /ok: true/,
+  orchestrator: /disk: \/data is full.*\n50$/m,
+  overview: /^No nodes have reported/,
+  pipeline: /^healthy\nrunning\n.*paused/s,
+  "probe-kit": /^\w+ \/tmp has [\d.]+ GiB free/,
+  probes: /^memory \w+ .*^xid /ms,
+  "probes-gpu": /^gpu \w+ .*^gpu-memory /ms,
+  "probes-host": /^memory \w+ /m,
+  program: /Monitoring \S+/,
+  protocol: /^degraded error rate 60%/,
+  recovery: /^Schedulers: \[/,
+  scorer: /^86 HEALTHY$/m,
+};
+/** These examples run until they are stopped. */
+const services = ["elector-etcd", "overview", "program"];
+
+describe("the README example, type-checked and run from tarballs with the oldest Node", () => {
+  /** Replacements for the ports that the examples use. */
+  const ports = new Map<string, string>();
+  beforeAll(async () => {
+    const [cluster, etcd] = await Promise.all([startCluster({ servers: 1, agents: 0 }), startEtcd(1)]);
+    ports.set("8790", new URL(cluster.servers[0]?.url ?? "").port);
+    ports.set("2379", new URL(etcd.members[0]?.url ?? "").port);
+    ports.set("9000", String(await freePort()));
+    return () => Promise.all([cluster.stop(), etcd.stop()]);
+  });
+
+  // The mesh example needs three processes, and has its own test.
+  it.each(libraries.filter((name) => name !== "mesh"))("%s", async (name) => {
+    const expected = exampleOutput[name] ?? expect.unreachable(`Add ${name} to exampleOutput.`);
+    const readme = readFileSync(join(together, "node_modules/@ringrift", name, "README.md"), "utf8");
+    const [, example = ""] = /```ts\n(.*?)```/s.exec(readme) ?? [];
+    const isAlone = new Set(example.match(/"@ringrift\/[\w-]+/g)).size === 1;
+    const project = isAlone ? await install(tarballOf(name)) : mkdtempSync(join(together, name));
+    if (isAlone) expect(readdirSync(join(project, "node_modules/@ringrift"))).toEqual([name]);
+    await compile(
+      project,
+      example.replace(/\b\d{4}\b/g, (port) => ports.get(port) ?? port),
+    );
+
+    const options = { cwd: project, env: { PATH: process.env.PATH, HOME: project }, timeout: 120_000 };
+    const child = spawn(join(oldestNode, "node"), ["--no-warnings", "main.mjs"], options);
+    let output = "";
+    for (const stream of [child.stdout, child.stderr])
+      stream.on("data", (text) => {
+        output += text;
+        if (services.includes(name) && expected.test(output)) child.kill("SIGKILL");
+      });
+    const [code, signal] = await once(child, "close");
+    expect(output).toMatch(expected);
+    expect(code ?? signal, output).toBe(services.includes(name) ? "SIGKILL" : 0);
+  });
+});
+
 describe("a library in an empty folder, with the oldest Node", () => {
-  it.each([
-    ["scorer", /^86 HEALTHY$/m],
-    ["history", /name: 'NODE_DOWN'/],
-    ["probes", /^memory \w+ /m],
-  ])("%s installs alone, and runs the example of its README with types", async (name, printed) => {
-    const project = await install(tarballOf(name));
-    const readme = readFileSync(join(project, "node_modules/@ringrift", name, "README.md"), "utf8");
-    expect(await checkAndRun(project, /```ts\n(.*?)```/s.exec(readme)?.[1] ?? "")).toMatch(printed);
-    expect(readdirSync(join(project, "node_modules/@ringrift"))).toEqual([name]);
+  it("provides every released export, with types", async () => {
+    const released: Record<"types" | "values", Names> = JSON.parse(
+      readFileSync(join(root, "e2e/released/names.json"), "utf8"),
+    );
+    const statements = (["types", "values"] as const).flatMap((kind) =>
+      Object.entries(released[kind]).map(([entry, names], index) => {
+        const aliases = names.match(/\w+/g)?.map((name) => `${name} as ${kind}${index}${name}`) ?? [];
+        return `export ${kind === "types" ? "type " : ""}{ ${aliases} } from "${entry}";`;
+      }),
+    );
+    expect(await checkAndRun(together, `${statements.join("\n")}\nconsole.log("linked");`)).toBe("linked\n");
   });
 
   it("all libraries load with their types, share one protocol, and bring no tests and no sources", async () => {
-    const names = [...readdirSync(join(root, "packages")), "dashboard"];
-    const project = await install(...(await pack(...names, "--together")));
+    const names = [...libraries, "dashboard"];
+    const project = together;
     const entries = [...names, "probes/schedule", "program/node-version"];
     const printed = await checkAndRun(
       project,

@@ -180,7 +180,7 @@ export const suites: readonly Suite[] = [
     include: platform("training stuck-or-at-work watched-loaders python-versions"),
     needs: ["PyTorch", "Python 3.8", "Python 3.14"],
   },
-  { name: "libraries", tier: "full", include: platform("libraries"), needs: [] },
+  { name: "libraries", tier: "full", include: platform("libraries"), needs: ["etcd"] },
   // Packing replaces the `dist` directories that other suites read.
   { name: "packed-links", tier: "full", include: platform("packed-links"), needs: [], isExclusive: true },
   { name: "first-start", tier: "full", include: platform("first-start"), needs: ["curl", "ps"] },
