@@ -15,20 +15,26 @@ export interface Lab {
   readonly folder: string;
   /** The variables of an agent on the ordinary host. */
   readonly onHost: Env;
-  startAgent(port: number, env: Env): Promise<Program>;
+  /** @param programs The directory of a release to run instead of this checkout. */
+  startAgent(port: number, env: Env, programs?: string): Promise<Program>;
 }
 
 /** A server, and an ordinary host for agents to watch. */
 export async function withLab<Result>(use: (lab: Lab) => Promise<Result>): Promise<Result> {
   const folder = mkdtempSync(join(tmpdir(), "ringrift-bench-"));
   const common = { RINGRIFT_LOG_LEVEL: "warn", RINGRIFT_DATA_DIR: folder };
-  async function startAgent(port: number, env: Env): Promise<Program> {
-    const agent = startProgram("node-agent", ["--port", String(port)], {
-      ...common,
-      RINGRIFT_NODE_ID: `agent-${port}`,
-      RINGRIFT_SERVERS: `ws://127.0.0.1:${serverPort}/mesh`,
-      ...env,
-    });
+  async function startAgent(port: number, env: Env, programs?: string): Promise<Program> {
+    const agent = startProgram(
+      "node-agent",
+      ["--port", String(port)],
+      {
+        ...common,
+        RINGRIFT_NODE_ID: `agent-${port}`,
+        RINGRIFT_SERVERS: `ws://127.0.0.1:${serverPort}/mesh`,
+        ...env,
+      },
+      programs,
+    );
     await waitFor("the agent", async () => (await fetch(`http://127.0.0.1:${port}/health`)).ok || null);
     return agent;
   }
