@@ -1,4 +1,5 @@
-import { definedNames, type EventSubscriber, EventSubscribers, HealthCheckResult } from "@ringrift/protocol";
+import { definedNames, type EventSubscriber, HealthCheckResult } from "@ringrift/protocol";
+import { EventSubscribers } from "@ringrift/protocol/internal";
 import { Manager } from "./manager.ts";
 import type { DaemonManager } from "./manager-options.ts";
 

@@ -208,7 +208,7 @@ export { type CatalogedReading, meaningOf, readingCatalog } from "./faults/readi
 export { alertName, type Runbook, runbookOf } from "./faults/runbook.ts";
 export { type Activity, type ActivityVerdict, judgeActivity } from "./health/activity.ts";
 export { type ErrorFacts, errorText, RingRiftError } from "./health/errors.ts";
-export { type EventSubscriber, EventSubscribers } from "./health/event-subscribers.ts";
+export type { EventSubscriber } from "./health/event-subscribers.ts";
 export {
   type CircuitState,
   circuitStates,
@@ -357,7 +357,6 @@ export {
   type GpuStatus,
   gpuErrorSchema,
   labelsSchema,
-  maxChecksPerReport,
   maxJobsPerStage,
   maxLabelLength,
   maxLabels,

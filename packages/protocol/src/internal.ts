@@ -2,6 +2,7 @@
 
 export { drainAdviceOf } from "./faults/drain-advice.ts";
 export { directReportText } from "./faults/runbook.ts";
+export { EventSubscribers } from "./health/event-subscribers.ts";
 export { SchedulerError } from "./health/scheduler-error.ts";
 export { hostAndPort } from "./host-and-port.ts";
 export { readSeconds } from "./input/duration.ts";
@@ -10,6 +11,7 @@ export { expandNodeList } from "./input/node-list.ts";
 export { matchNodes, nodePatterns, selectNodes } from "./input/node-selection.ts";
 export { readBoolean, readNumber } from "./input/scalar.ts";
 export { readServerAddress } from "./input/server-address.ts";
+export { maxChecksPerReport } from "./messages/node-report.ts";
 export type { SchedulableNode } from "./messages/recovery.ts";
 export {
   type JobErrorDetail,

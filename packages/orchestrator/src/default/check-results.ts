@@ -4,12 +4,12 @@ import {
   createCustomFault,
   type HealthCheckResultData,
   healthCheckResultSchema,
-  maxChecksPerReport,
   type NodeReport,
   type NodeState,
   type OpenFault,
   RingRiftError,
 } from "@ringrift/protocol";
+import { maxChecksPerReport } from "@ringrift/protocol/internal";
 import { z } from "zod";
 import { eventReason } from "../reason.ts";
 

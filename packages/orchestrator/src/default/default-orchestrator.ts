@@ -3,10 +3,10 @@ import {
   type ClusterHealthSummary,
   type EventOccurrence,
   type EventSubscriber,
-  EventSubscribers,
   type NodeHealth,
   processThresholds,
 } from "@ringrift/protocol";
+import { EventSubscribers } from "@ringrift/protocol/internal";
 import type { SystemInputs } from "@ringrift/scorer";
 import { HealthCheckOrchestrator } from "../orchestrator.ts";
 import { type CheckResults, reportFields, validateResults } from "./check-results.ts";
