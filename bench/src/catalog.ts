@@ -43,7 +43,7 @@ export const catalog: Readonly<Record<string, Readonly<Record<string, Benchmark>
       load: () => import("./agent/checks.ts"),
     },
     probes: {
-      measures: "agent memory and CPU usage on idle and 8-GPU hosts, vs. node_exporter",
+      measures: "agent memory and CPU usage on idle and 8-GPU hosts, vs. node_exporter and the last release",
       minutes: 5,
       needs: ["node_exporter"],
       load: () => import("./agent/probes.ts"),
