@@ -163,6 +163,28 @@ describe.skipIf(!hasPython)("the watch over real ranks", () => {
     await expect.poll(firstLook, { timeout: 30_000 }).toBe("processor");
   });
 
+  it("does not raise the hang timeout when the agent is preempted while reading its clock", async () => {
+    train(0, "if i == 5: time.sleep(3600)");
+    let preemptionMs = 0;
+    const nowSeconds = (): number => {
+      const now = Date.now() / 1000;
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, preemptionMs);
+      return now;
+    };
+    const isHung = (run: NodeRun | undefined): boolean =>
+      run?.ranks[0]?.progress?.step === 5 && run.ranks[0].progress.phase === "step";
+    await until(watch(), isHung);
+    const runs = createRunWatch({ folder, hostRoot: "/", nowSeconds, before: [] });
+    const before = (await look(runs)).runs[0]?.ranks[0];
+    await sleep(600);
+    preemptionMs = 20;
+    await look(runs);
+    preemptionMs = 0;
+    const after = (await look(runs)).runs[0]?.ranks[0];
+    expect(after?.stops).toEqual({ working: 0, inLoop: 0, outside: 0 });
+    expect(after?.progress).toEqual(before?.progress);
+  });
+
   it("makes a folder in which every user may write", () => {
     folder = join(top, "new/runs");
     watch();

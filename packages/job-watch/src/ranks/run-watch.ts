@@ -11,6 +11,7 @@ import {
   slurmPath,
 } from "@ringrift/protocol";
 import { readRecord } from "../owners/process-owners.ts";
+import { nextClockOffset } from "./clock-offset.ts";
 import { endedParts } from "./ended-parts.ts";
 import type { GpuSample } from "./gpu-load.ts";
 import { isSameProcess, type KnownRank, recalledRank, rememberedRank } from "./known-rank.ts";
@@ -76,6 +77,7 @@ export function createRunWatch(options: RunWatchOptions): RunWatch {
   });
   let known: readonly KnownRank[] = options.before.map((rank) => recalledRank(rank, nowSeconds()));
 
+  let clockOffset: number | null = null;
   let parts = options.endedBefore ?? [];
   /** The processes with a file whose job was read. Another one may have ended just before that. */
   let owned: ReadonlySet<number> = new Set();
@@ -88,8 +90,9 @@ export function createRunWatch(options: RunWatchOptions): RunWatch {
 
   return {
     async look({ gpus, jobs, faults, checks = [] }, signal) {
-      const now = nowSeconds();
-      const files = readStatusFiles(now - Number(process.hrtime.bigint()) / 1e9, now);
+      const [monotonicBefore, now, monotonicAfter] = [monotonicSeconds(), nowSeconds(), monotonicSeconds()];
+      clockOffset = nextClockOffset(clockOffset, { monotonicBefore, now, monotonicAfter });
+      const files = readStatusFiles(clockOffset, now);
       const bootedAt = now - Number.parseFloat(readRecord(`${procRoot}/uptime`));
       // A process that has begun another program has an older file too.
       const live = files
@@ -128,6 +131,10 @@ export function createRunWatch(options: RunWatchOptions): RunWatch {
     remembered: () =>
       [...known.filter(({ process }) => process !== "ended"), ...ends.held].map(rememberedRank),
   };
+}
+
+function monotonicSeconds(): number {
+  return Number(process.hrtime.bigint()) / 1e9;
 }
 
 /** One in which every user may make files, and change only their own. */
