@@ -361,7 +361,8 @@ describe("the page of a host without GPUs that has just started", () => {
       RINGRIFT_DATA_DIR: join(folder, "data"),
       RINGRIFT_SERVERS: `${server(0).url.replace("http", "ws")}/mesh`,
     });
-    await text(page, "All 8 GPUs are in use");
+    // This includes the agent's startup and first checks, so it needs more than the rendering timeout.
+    await expect.poll(() => page.getByText("All 8 GPUs are in use").first().isVisible()).toBe(true);
     expect(await page.getByText("Try the demo").count()).toBe(0);
     expect(complaints).toEqual([]);
   });
