@@ -79,10 +79,12 @@ export const suites: readonly Suite[] = [
   {
     name: "failures",
     tier: "full",
-    include: platform(`bad-nodes clock-jumps data-directory events-apart full-log history-disk mishaps
+    include: platform(`clock-jumps data-directory events-apart full-log history-disk mishaps
       pulled-cable retiring rolling-restart`),
     needs: ["root", "libfaketime", "ip", "curl"],
   },
+  // Three servers and 3,000 agents need both cores.
+  { name: "mass-failure", tier: "full", include: platform("bad-nodes"), needs: [], isExclusive: true },
   {
     name: "hosts",
     tier: "full",
