@@ -18,6 +18,7 @@ const topics: Readonly<Record<string, RegExp>> = {
   "Custom checks and rules": /^(?:checks|metrics|rules)/,
   "Jobs, stages and daemons": /^(?:job|runs|stages)|daemons/i,
   "Leader election": /^(?:elector|etcd)/,
+  Kubernetes: /^kubernetes/,
 };
 const programNames = { "health-server": "server", "node-agent": "agent", cli: "CLI" } as const;
 

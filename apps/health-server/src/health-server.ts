@@ -72,7 +72,7 @@ export async function startHealthServer(
     receivers: people.receivers,
     hasAlertmanager: people.hasAlertmanager,
     ownHost: () => ownHost({ ...config, servers: serverEntries(mesh.servers()) }, process.env),
-    moreFaults: people.faults,
+    moreFaults: () => [...people.faults(), ...recovery.faults()],
   });
   const accepts = new AcceptOrders({ mesh, overview });
   const showServers = learntServersWriter(config, (err) =>
@@ -89,13 +89,14 @@ export async function startHealthServer(
     events,
     clock,
   });
-  const recovery = new ServerRecovery({
+  const recovery: ServerRecovery = new ServerRecovery({
     nodeId,
     mesh,
     overview,
     rules: () => rules.current,
     context,
     limits,
+    kubernetesConditions: config.kubernetesConditions,
   });
   const messages = people.start(overview, () => rules.current);
   const lastHour = keepHistory({ memory, mesh, overview, work });

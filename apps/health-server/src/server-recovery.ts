@@ -3,6 +3,7 @@ import type { Mesh } from "@ringrift/mesh";
 import type { AlertRules } from "@ringrift/orchestrator";
 import type { Overview } from "@ringrift/overview";
 import type { ProgramContext } from "@ringrift/program";
+import type { OpenFault } from "@ringrift/protocol";
 import { findSchedulers, LeaderRecovery, type RecoveryLimits, recoveryLimits } from "@ringrift/recovery";
 import { addDrainRoutes } from "./drain-routes.ts";
 
@@ -13,6 +14,7 @@ export interface RecoveryParts {
   readonly rules: () => AlertRules;
   readonly context: Pick<ProgramContext, "log" | "clock">;
   readonly limits: RecoveryLimits | undefined;
+  readonly kubernetesConditions: boolean;
 }
 
 /** Drained nodes: by hand through any server, and without a person by the leader. */
@@ -48,6 +50,11 @@ export class ServerRecovery {
       wallSeconds: context.clock.wallSeconds,
       onChange: () => this.#recovery.lookSoon(),
     });
+  }
+
+  /** Failures to publish to Kubernetes. */
+  faults(): readonly OpenFault[] {
+    return [];
   }
 
   /** Not awaited: a job scheduler that hangs must hold up nothing else. */

@@ -335,6 +335,13 @@ const fixedSettings = [
     meaning:
       "YAML file defining alert rules; must match on all servers; reloaded within 1 minute of a change and on SIGHUP",
   }),
+  setting("KUBERNETES_CONDITIONS", {
+    kind: "flag",
+    default: "false",
+    programs: ["health-server"],
+    meaning:
+      "publish a node condition and an Event per alert to Kubernetes; must match on all servers; with the Helm chart, set servers.nodeConditions instead",
+  }),
   setting("LOG_LEVEL", {
     kind: "choice",
     default: "info",
