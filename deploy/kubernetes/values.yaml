@@ -19,6 +19,7 @@ servers:
   listed: null # Size of the server list after changing it with `ringrift servers`. If null, the list follows count
   storage: 1Gi # Volume size per server. If empty, no volume is created and history is lost with the pod
   storageClass: null # If null, uses the default StorageClass
+  readNodes: true # Allow the servers to get and list nodes, so that they recognize nodes that are scaled down or deleted
   drain: false # Allow the servers to cordon nodes
   publicUrl: "" # External dashboard URL, such as an Ingress address
   rules: "" # Contents of an alert rules file. See `ringrift manual rules`

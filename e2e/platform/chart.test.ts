@@ -58,3 +58,26 @@ it("binds servers to both address families, and runs agents as managed", () => {
   // Agents recognize the chart by this path: an older image would reject a new variable.
   expect(manifest).toContain('{ name: RINGRIFT_MESH_KEY_FILE, value: "/run/secrets/ringrift/mesh.keys" }');
 });
+
+it.each([
+  ["keepData=false", ["nodes get,list"]],
+  ["servers.readNodes=null", ["nodes get,list"]],
+  ["servers.readNodes=false", []],
+  ["servers.readNodes=false,servers.drain=true", ["nodes get,list,patch", "pods list"]],
+])("grants servers only the permissions for %s", (values, rules) => {
+  const manifest = render(`--set=${values}`);
+  const granted = [...manifest.replaceAll('"', "").matchAll(/resources: \[(.*)\], verbs: \[(.*)\]/g)];
+  const ofAgents = "pods get";
+  expect(granted.map(([, resource, verbs]) => `${resource} ${verbs}`)).toEqual([ofAgents, ...rules]);
+  expect(manifest).toContain(`automountServiceAccountToken: ${rules.length > 0}`);
+  expect(manifest).toContain(`SERVICE_ACCOUNT_CAN_CORDON, value: "${values.includes("drain")}"`);
+});
+
+it.each(["servers", "agent"])("passes any setting to the %s", (component) => {
+  const manifest = render(
+    `--show-only=templates/${component}.yaml`,
+    "--set=settings.RINGRIFT_A=false,settings.RINGRIFT_B=0",
+    `--set=${component}.extraEnv[0].name=RINGRIFT_C,${component}.extraEnv[0].value=2h`,
+  );
+  expect(manifest).toMatch(/RINGRIFT_A, value: "false".*RINGRIFT_B, value: "0".*RINGRIFT_C\s+value: 2h/s);
+});

@@ -4,8 +4,9 @@ import type { AlertRules } from "@ringrift/orchestrator";
 import type { Overview } from "@ringrift/overview";
 import type { ProgramContext } from "@ringrift/program";
 import type { OpenFault } from "@ringrift/protocol";
-import { findSchedulers, LeaderRecovery, type RecoveryLimits, recoveryLimits } from "@ringrift/recovery";
+import { LeaderRecovery, type RecoveryLimits, recoveryLimits } from "@ringrift/recovery";
 import { addDrainRoutes } from "./drain-routes.ts";
+import { drainSchedulers } from "./drain-schedulers.ts";
 
 export interface RecoveryParts {
   readonly nodeId: string;
@@ -20,7 +21,7 @@ export interface RecoveryParts {
 /** Drained nodes: by hand through any server, and without a person by the leader. */
 export class ServerRecovery {
   readonly #parts: RecoveryParts;
-  readonly #schedulers = findSchedulers();
+  readonly #schedulers = drainSchedulers();
   readonly #recovery: LeaderRecovery;
 
   constructor(parts: RecoveryParts) {

@@ -76,3 +76,18 @@ affinity:
 {{- end }}
 {{- end }}
 {{- end }}
+
+{{- /* The servers' cluster-wide verbs by resource, as JSON. */}}
+{{- define "ringrift.serverRules" -}}
+{{- $servers := .Values.servers }}
+{{- $rules := dict }}
+{{- /* With `helm upgrade --reuse-values` from an older chart, readNodes is missing. */}}
+{{- if dig "readNodes" true $servers }}
+{{- $_ := set $rules "nodes" (list "get" "list") }}
+{{- end }}
+{{- if $servers.drain }}
+{{- $_ := set $rules "nodes" (list "get" "list" "patch") }}
+{{- $_ := set $rules "pods" (list "list") }}
+{{- end }}
+{{- toJson $rules }}
+{{- end }}

@@ -1,8 +1,7 @@
 {{- $name := include "ringrift.name" . }}
 {{- /* An agent reads the labels of pods. It cannot list them, and changes nothing. */}}
 {{- $accounts := list (dict "suffix" "-agent" "component" "agent" "rules" (dict "pods" (list "get"))) }}
-{{- $drain := dict "nodes" (list "get" "list" "patch") "pods" (list "list") }}
-{{- $accounts = append $accounts (dict "suffix" "" "component" "server" "rules" (ternary $drain dict .Values.servers.drain)) }}
+{{- $accounts = append $accounts (dict "suffix" "" "component" "server" "rules" (include "ringrift.serverRules" . | fromJson)) }}
 {{- range $accounts }}
 {{- $role := print (include "ringrift.clusterName" $) .suffix }}
 ---

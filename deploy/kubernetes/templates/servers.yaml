@@ -18,7 +18,7 @@ spec:
     spec:
       {{- include "ringrift.place" (list . $servers) | nindent 6 }}
       serviceAccountName: {{ $name }}
-      automountServiceAccountToken: {{ $servers.drain }}
+      automountServiceAccountToken: {{ include "ringrift.serverRules" . | fromJson | empty | not }}
       priorityClassName: {{ $servers.priorityClassName | default (include "ringrift.clusterName" .) }}
       affinity:
         podAntiAffinity:
@@ -34,6 +34,7 @@ spec:
             {{- $own := dict "RINGRIFT_HEALTH_SERVER_HOST" "::" "RINGRIFT_API_TOKEN_FILE" "/run/secrets/ringrift/api-token" }}
             {{- $_ := set $own "RINGRIFT_PUBLIC_URL" ($servers.publicUrl | default (printf "http://%s.%s.svc:8790" $name .Release.Namespace)) }}
             {{- $_ := set $own "RINGRIFT_RULES_FILE" (ternary "" "/etc/ringrift-rules/rules.yaml" (empty $servers.rules)) }}
+            {{- $_ := set $own "SERVICE_ACCOUNT_CAN_CORDON" $servers.drain }}
             {{- include "ringrift.env" (list . $own) | trim | nindent 12 }}
             {{- with $servers.extraEnv }}{{ toYaml . | nindent 12 }}{{ end }}
           ports: [{ name: http, containerPort: 8790 }]
