@@ -21,6 +21,7 @@ servers:
   storageClass: null # If null, uses the default StorageClass
   readNodes: true # Allow the servers to get and list nodes, so that they recognize nodes that are scaled down or deleted
   drain: false # Allow the servers to cordon nodes
+  nodeConditions: false # Publish the node condition RingRiftDrainRecommended and an Event per alert
   publicUrl: "" # External dashboard URL, such as an Ingress address
   rules: "" # Contents of an alert rules file. See `ringrift manual rules`
   resources: { requests: { cpu: 50m, memory: 192Mi }, limits: { memory: 2Gi } }

@@ -12,12 +12,14 @@ function helm(command: string, ...args: readonly string[]): string {
 /** The manifest that `kubectl apply` or Argo CD gets. */
 const render = (...args: readonly string[]): string => helm("template", ...args);
 
-it.each(["--set=existingSecret=keys", "--is-upgrade", "--api-versions=apps/v1/DaemonSet"])(
-  "helm template %s renders no uninstall hook",
-  (option) => {
-    expect(render(option)).not.toMatch(/helm\.sh\/hook|rm -rf/);
-  },
-);
+it.each([
+  "--set=existingSecret=keys",
+  "--set=servers.nodeConditions=true",
+  "--is-upgrade",
+  "--api-versions=apps/v1/DaemonSet",
+])("helm template %s renders no uninstall hook", (option) => {
+  expect(render(option)).not.toMatch(/helm\.sh\/hook|rm -rf/);
+});
 
 it.each(["image.tag", "settings.RINGRIFT_CLUSTER_ID", "agent.nodeSelector.rack"])(
   "warns about an unquoted number for %s",
@@ -64,6 +66,10 @@ it.each([
   ["servers.readNodes=null", ["nodes get,list"]],
   ["servers.readNodes=false", []],
   ["servers.readNodes=false,servers.drain=true", ["nodes get,list,patch", "pods list"]],
+  [
+    "servers.readNodes=false,servers.nodeConditions=true",
+    ["nodes get,list", "nodes/status patch", "events create"],
+  ],
 ])("grants servers only the permissions for %s", (values, rules) => {
   const manifest = render(`--set=${values}`);
   const granted = [...manifest.replaceAll('"', "").matchAll(/resources: \[(.*)\], verbs: \[(.*)\]/g)];
@@ -80,4 +86,11 @@ it.each(["servers", "agent"])("passes any setting to the %s", (component) => {
     `--set=${component}.extraEnv[0].name=RINGRIFT_C,${component}.extraEnv[0].value=2h`,
   );
   expect(manifest).toMatch(/RINGRIFT_A, value: "false".*RINGRIFT_B, value: "0".*RINGRIFT_C\s+value: 2h/s);
+});
+
+it.each([
+  ["settings.RINGRIFT_KUBERNETES_CONDITIONS=false", "Use servers.nodeConditions"],
+  ["servers.nodeConditions=no", "expected true or false"],
+])("rejects %s, which would skip the removal of node conditions", (value, error) => {
+  expect(() => render(`--set=${value}`)).toThrow(error);
 });

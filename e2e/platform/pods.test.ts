@@ -44,7 +44,7 @@ afterAll(async () => {
 /** Whatever an installation could leave, in Kubernetes and on its nodes. */
 async function leftovers(): Promise<string> {
   const kinds =
-    "all,pvc,secrets,configmaps,serviceaccounts,pdb,clusterroles,clusterrolebindings,priorityclasses";
+    "all,pvc,secrets,configmaps,serviceaccounts,pdb,roles,rolebindings,clusterroles,clusterrolebindings,priorityclasses";
   const files = "ls -d /run/ringrift /var/lib/ringrift 2>/dev/null || true";
   const objects = `kubectl get ${kinds} --all-namespaces --output name | grep ringrift || true`;
   return [await run(objects), await run(files), await run(files, "gpu-2")].join("");
@@ -154,6 +154,10 @@ describe("the Helm chart without values", { timeout: long }, () => {
 
   it("cordons no node, and says how to allow that", async () => {
     await expect(run("ringrift drain gpu-1 --reason fans")).rejects.toThrow("servers.drain=true");
+    await run(`
+      kubectl get nodes --as system:serviceaccount:ringrift:ringrift
+      kubectl --namespace ringrift exec service/ringrift -- test -r /var/run/secrets/kubernetes.io/serviceaccount/token`);
+    expect(await run("kubectl describe nodes")).not.toContain("RingRiftDrainRecommended");
     for (const account of ["ringrift", "ringrift-agent"]) {
       const may = `kubectl auth can-i patch nodes --as system:serviceaccount:ringrift:${account} 2>/dev/null || true`;
       expect(await run(may)).toBe("no");
@@ -274,4 +278,87 @@ describe("one server of the last release", { timeout: long }, () => {
   });
 
   it("leaves nothing when it is removed", remove);
+});
+
+describe("node conditions", { timeout: long }, () => {
+  const statuses = (type: string): string =>
+    `kubectl get nodes --output 'jsonpath={.items[*].status.conditions[?(@.type=="${type}")].status}'`;
+  const conditions = statuses("RingRiftDrainRecommended");
+  const enable = manual("Node conditions");
+  // Both nodes share this machine's kernel, so each gets a file as its kernel log.
+  const values = "--set servers.count=1,settings.RINGRIFT_KMSG=/host/run/kernel.log";
+
+  async function expectPublished(): Promise<void> {
+    await expect
+      .poll(() => run(conditions), { interval: 1000, timeout: 240_000 })
+      .toMatch(/^True (?:False|Unknown)$/);
+  }
+
+  async function expectRemoved(): Promise<void> {
+    expect(await run(conditions)).toBe("");
+    expect(await run(statuses("Ready"))).toBe("True True");
+  }
+
+  it("show a fault and its alert in kubectl describe node", async () => {
+    for (const node of ["gpu-1", "gpu-2"]) await run("touch /run/kernel.log", node);
+    await run(`${install} ${values}`);
+    await run(
+      `echo "$(date -u +%FT%TZ) gpu-1 kernel: NVRM: Xid (PCI:0000:3b:00): 79, GPU has fallen off the bus." >>/run/kernel.log`,
+    );
+    await run(enable);
+    await expectPublished();
+    await soon("kubectl describe node gpu-1").toMatch(
+      /RingRiftDrainRecommended +True .* GpuLost .*Warning +GpuLost +\w+ +ringrift /s,
+    );
+  });
+
+  it("are removed by a rollback", async () => {
+    await run("helm rollback ringrift 1 --namespace ringrift --wait");
+    await expectRemoved();
+  });
+
+  it("are removed when the value is disabled", async () => {
+    await run(enable);
+    await expectPublished();
+    await run(`${upgrade.replace(" --wait", "")} --set servers.nodeConditions=false`);
+    await expectRemoved();
+  });
+
+  it("are removed by the next upgrade if the hook did not run", async () => {
+    await run(enable);
+    await expectPublished();
+    await run(`${upgrade} --set servers.nodeConditions=false --no-hooks`);
+    await expectPublished();
+    await run(upgrade);
+    await expectRemoved();
+  });
+
+  it("are removed by helm uninstall while the leader is still running", async () => {
+    await run(enable);
+    await expectPublished();
+    expect(await run("kubectl get events --field-selector reason=GpuLost --output name | wc -l")).toBe("1");
+    await run(`
+      kubectl --namespace ringrift delete statefulset ringrift-server --cascade=orphan
+      helm uninstall ringrift --namespace ringrift --wait`);
+    await expect
+      .poll(() => run("kubectl --namespace ringrift logs ringrift-server-0"), {
+        interval: 2000,
+        timeout: 180_000,
+      })
+      .toMatch(/Failed to .* in Kubernetes: .* returned 40[13]/);
+    await expectRemoved();
+    await run(
+      "kubectl --namespace ringrift delete pod/ringrift-server-0 pvc/data-ringrift-server-0 --ignore-not-found",
+    );
+    await expect.poll(leftovers, { interval: 1000 }).toBe(nothing);
+  });
+
+  it("are removed by the documented command after helm template", async () => {
+    const template = `helm template ringrift deploy/kubernetes --namespace ringrift ${values},servers.nodeConditions=true`;
+    await run(`${template} | kubectl apply --filename -`);
+    await soon(conditions).toMatch(/^\w+ \w+$/);
+    await run(`${template} | kubectl delete --cascade=foreground --filename -`);
+    await run(manual("Node conditions", 1));
+    await expectRemoved();
+  });
 });

@@ -149,7 +149,7 @@ export const suites: readonly Suite[] = [
   {
     name: "kubernetes",
     tier: "full",
-    include: platform("kubernetes chart"),
+    include: platform("kubernetes chart node-conditions"),
     needs: ["Kubernetes", "etcd", "openssl"],
   },
   {

@@ -82,12 +82,15 @@ affinity:
 {{- $servers := .Values.servers }}
 {{- $rules := dict }}
 {{- /* With `helm upgrade --reuse-values` from an older chart, readNodes is missing. */}}
-{{- if dig "readNodes" true $servers }}
+{{- if or (dig "readNodes" true $servers) $servers.nodeConditions }}
 {{- $_ := set $rules "nodes" (list "get" "list") }}
 {{- end }}
 {{- if $servers.drain }}
 {{- $_ := set $rules "nodes" (list "get" "list" "patch") }}
 {{- $_ := set $rules "pods" (list "list") }}
+{{- end }}
+{{- if $servers.nodeConditions }}
+{{- $_ := set $rules "nodes/status" (list "patch") }}
 {{- end }}
 {{- toJson $rules }}
 {{- end }}

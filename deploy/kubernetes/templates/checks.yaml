@@ -21,7 +21,7 @@
 {{- $known := dict "" (list "image" "existingSecret" "settings" "keepData" "servers" "agent" "serviceMonitor" "global" "enabled") }}
 {{- $shared := list "resources" "priorityClassName" "nodeSelector" "tolerations" "extraEnv" "extraVolumes" "extraVolumeMounts" }}
 {{- $_ := set $known "image" (list "repository" "tag" "pullPolicy" "pullSecrets") }}
-{{- $_ := set $known "servers" (concat $shared (list "count" "listed" "storage" "storageClass" "readNodes" "drain" "publicUrl" "rules")) }}
+{{- $_ := set $known "servers" (concat $shared (list "count" "listed" "storage" "storageClass" "readNodes" "drain" "nodeConditions" "publicUrl" "rules")) }}
 {{- $_ := set $known "agent" (concat $shared (list "runtimeClassName" "expectedGpus" "jobLabel" "maxUnavailable")) }}
 {{- $_ := set $known "serviceMonitor" (list "enabled" "labels") }}
 {{- range $group, $names := $known }}
@@ -29,6 +29,14 @@
 {{- if not (has $key $names) }}
 {{- fail (printf "Unknown chart value %s. Valid values: %s." (trimPrefix "." (print $group "." $key)) (join ", " (without $names "global" (ternary "enabled" "" (empty $group))))) }}
 {{- end }}
+{{- end }}
+{{- end }}
+{{- if hasKey (.Values.settings | default dict) "RINGRIFT_KUBERNETES_CONDITIONS" }}
+{{- fail "Use servers.nodeConditions instead of settings.RINGRIFT_KUBERNETES_CONDITIONS. It also manages the permissions and the cleanup." }}
+{{- end }}
+{{- range $key, $value := pick .Values.servers "readNodes" "nodeConditions" }}
+{{- if not (has (kindOf $value) (list "bool" "invalid")) }}
+{{- fail (printf "Invalid servers.%s: expected true or false, without quotes." $key) }}
 {{- end }}
 {{- end }}
 {{- /* `helm template` sees no cluster. */}}

@@ -29,3 +29,19 @@ roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: {{ $rol
 subjects: [{ kind: ServiceAccount, name: {{ $name }}{{ .suffix }}, namespace: {{ quote $.Release.Namespace }} }]
 {{- end }}
 {{- end }}
+{{- if .Values.servers.nodeConditions }}
+{{- $role := print (include "ringrift.clusterName" .) "-events" }}
+---
+# Kubernetes keeps the Events of Nodes in the default namespace.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata: { name: {{ $role }}, namespace: default, labels: {{ include "ringrift.labels" (list . "server") }} }
+rules:
+  - { apiGroups: [""], resources: [events], verbs: [create] }
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata: { name: {{ $role }}, namespace: default, labels: {{ include "ringrift.labels" (list . "server") }} }
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $role }} }
+subjects: [{ kind: ServiceAccount, name: {{ $name }}, namespace: {{ quote .Release.Namespace }} }]
+{{- end }}

@@ -35,6 +35,7 @@ spec:
             {{- $_ := set $own "RINGRIFT_PUBLIC_URL" ($servers.publicUrl | default (printf "http://%s.%s.svc:8790" $name .Release.Namespace)) }}
             {{- $_ := set $own "RINGRIFT_RULES_FILE" (ternary "" "/etc/ringrift-rules/rules.yaml" (empty $servers.rules)) }}
             {{- $_ := set $own "SERVICE_ACCOUNT_CAN_CORDON" $servers.drain }}
+            {{- $_ := set $own "RINGRIFT_KUBERNETES_CONDITIONS" ($servers.nodeConditions | default "") }}
             {{- include "ringrift.env" (list . $own) | trim | nindent 12 }}
             {{- with $servers.extraEnv }}{{ toYaml . | nindent 12 }}{{ end }}
           ports: [{ name: http, containerPort: 8790 }]

@@ -15,7 +15,10 @@ export interface KubernetesObject {
     readonly annotations?: Readonly<Record<string, string>>;
   };
   readonly spec: { readonly unschedulable?: boolean };
-  readonly status: { readonly token?: string };
+  readonly status: {
+    readonly token?: string;
+    readonly conditions?: readonly Readonly<Record<string, string>>[];
+  };
 }
 
 /** The API server of Kubernetes on an etcd of its own, without kubelets: its nodes and pods are objects alone. */

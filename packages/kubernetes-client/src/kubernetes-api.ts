@@ -33,7 +33,11 @@ interface KubernetesQuestion {
   readonly body?: object;
 }
 
-/** Null where there is no such node or pod, or where it was changed since it was read. @throws SchedulerError */
+/**
+ * Null if the node or pod does not exist or has changed since it was read, or if the Event already exists.
+ *
+ * @throws SchedulerError
+ */
 export type AskKubernetes = <T>(
   schema: z.ZodType<T>,
   path: string,
@@ -78,6 +82,7 @@ export async function askKubernetes<T>(
         .parse(parsed(text));
       const isOfOne = details.kind === "nodes" || (details.kind === "pods" && "name" in details);
       if ((status === 404 || status === 409) && isOfOne) return null;
+      if (status === 409 && details.kind === "events") return null;
       const seconds = Number(headers["retry-after"]);
       const why = `returned ${status} ${message.slice(0, 300)}`.trim();
       throw failed(server, why, stepOf(status), {
