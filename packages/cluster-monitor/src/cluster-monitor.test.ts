@@ -290,3 +290,23 @@ describe("a node over time", () => {
     expect(after.node("a", 1200)?.labels).toEqual({ rack: "r13" });
   });
 });
+
+it("drops the readings of a node that has been offline for 30 s, and keeps its faults", () => {
+  const monitor = createClusterMonitor();
+  const readings = [{ name: "gpu_power_watts", labels: {}, source: "test", observedAt: 1, value: 700 }];
+  const faults = [
+    { kind: "gpu_lost", subject: "gpu:0", severity: "critical", summary: "lost", action: "", ageSeconds: 0 },
+  ] as const;
+  monitor.applyReport("a", report(1, { checks: [{ ...check("gpu", 1), readings }], faults }), 1000);
+  const readingsAfter = (seconds: number, link: MemberSighting["link"]): number | undefined => {
+    monitor.applyMembers(
+      [{ id: "a", role: "agent", link, lastSeenSeconds: seconds, reason: "", version: "1" }],
+      1000 + seconds,
+    );
+    return monitor.node("a", 1000 + seconds)?.checks[0]?.readings.length;
+  };
+  expect([readingsAfter(29, "down"), readingsAfter(30, "suspect"), readingsAfter(30, "down")]).toEqual([
+    1, 1, 0,
+  ]);
+  expect(monitor.node("a", 1030)?.faults).toMatchObject([{ kind: "gpu_lost" }]);
+});

@@ -108,6 +108,8 @@ const maxChecksPerNode = 200;
 /** A node that came only for a shorter time and left cleanly is forgotten after a minute. */
 export const briefStaySeconds = 600;
 const forgetBriefSeconds = 60;
+/** By then the connection of a silent node is closed, so it sends a full report if it returns. */
+const keepReadingsSeconds = 30;
 /** Servers pass on reports of an earlier start for a moment. */
 const rememberedStarts = 3;
 
@@ -123,6 +125,7 @@ interface Entry {
   formerStarts: readonly number[];
   facts: NodeFacts;
   checks: Map<string, CheckReport>;
+  hasReadings: boolean;
   reportedAt: number;
   /** When the report came that held the faults: their ages count from then. */
   faultsAt: number;
@@ -231,6 +234,7 @@ export function createClusterMonitor({
     entry.hasFullReport = report.full || (entry.hasFullReport && !isNewStart);
     entry.report = { seq: report.seq, startedAt: report.startedAt, version: report.version };
     entry.reportedAt = nowSeconds;
+    entry.hasReadings = true;
     entry.lastSeenAt = nowSeconds;
     return true;
   }
@@ -289,6 +293,7 @@ export function createClusterMonitor({
         }
       for (const member of members) applyMember(member, nowSeconds);
       forgetBriefStays(nowSeconds);
+      for (const entry of entries.values()) dropOldReadings(entry, nowSeconds);
       refused.tidy(nowSeconds);
     },
     forgetServers: (isRemoved) => {
@@ -330,6 +335,18 @@ function knownNode(
   };
 }
 
+/** Readings take most of a node's memory, and those of an offline node are never shown. */
+function dropOldReadings(entry: Entry, nowSeconds: number): void {
+  const { hasReadings, answersSince, lastSeenAt, checks } = entry;
+  if (!hasReadings || answersSince !== null || nowSeconds - (lastSeenAt ?? 0) < keepReadingsSeconds) return;
+  entry.hasReadings = false;
+  for (const [id, check] of checks) {
+    // The cluster's total memory includes offline nodes.
+    const readings = check.readings.filter(({ name }) => name === "memory_total_bytes");
+    checks.set(id, { ...check, details: {}, readings });
+  }
+}
+
 /** Prepares for the first report of another start of the node. */
 function beginStart(entry: Entry, nowSeconds: number): void {
   if (entry.report !== null)
@@ -356,6 +373,7 @@ function emptyEntry(nowSeconds: number): Entry {
     formerStarts: [],
     facts: unknownFacts,
     checks: new Map(),
+    hasReadings: false,
     reportedAt: 0,
     faultsAt: 0,
     stagesAt: 0,
