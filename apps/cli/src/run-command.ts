@@ -16,6 +16,7 @@ import { addDoctor } from "./commands/doctor.ts";
 import { addDrain, addUndrain } from "./commands/drain.ts";
 import { addDrill } from "./commands/drill.ts";
 import { addEvents } from "./commands/events.ts";
+import { addForget } from "./commands/forget.ts";
 import { addGpus } from "./commands/gpus.ts";
 import { addJob, addJobs } from "./commands/jobs.ts";
 import { addLeader } from "./commands/leader.ts";
@@ -54,7 +55,7 @@ const commandGroups = {
     addEvents,
   ],
   "Alerting:": [addAlerts, addAck, addSilence, addSilences, addUnsilence, addNotify, addDrill],
-  "Node maintenance:": [addDrain, addUndrain, addRetire, addUnretire, addAccept],
+  "Node maintenance:": [addDrain, addUndrain, addRetire, addUnretire, addForget, addAccept],
   "Process supervision:": [addDaemons, addDaemon, addLogs],
   "Cluster management:": [addLeader, addServers, addMembers],
   "Diagnostics:": [addCheck, addScan, addSaveDriveHealth, addDoctor],

@@ -38,7 +38,7 @@ async function served(isAgentThere: boolean) {
   };
   const orders: AcceptOrders = new AcceptOrders({
     mesh,
-    overview: { orchestrator, onMeshEvent: () => orders.take(openAccepts(value)) },
+    overview: { orchestrator, isSettled: () => true, onMeshEvent: () => orders.take(openAccepts(value)) },
   });
   const app = createApp();
   orders.addRoute(app, null);
@@ -48,7 +48,7 @@ async function served(isAgentThere: boolean) {
     const answer = await fetch(`${base}/${node}/accept`, { method: "POST" });
     return { status: answer.status, json: (await answer.json()) as Record<string, unknown> };
   };
-  return { accept, orders, carriedOut, value: () => value };
+  return { accept, orders, orchestrator, carriedOut, value: () => value };
 }
 
 it("an order to accept parts is answered once the agent has confirmed it, and then closed", async () => {
@@ -62,10 +62,13 @@ it("an order to accept parts is answered once the agent has confirmed it, and th
 });
 
 it("an order for an agent that is away stays open, and the answer says that it was not confirmed", async () => {
-  const { accept, orders, value } = await served(false);
+  const { accept, orders, orchestrator, value } = await served(false);
   expect(await accept("gpu-1")).toMatchObject({ status: 202, json: { confirmed: false } });
   orders.tick();
   expect(JSON.parse(value())).toMatchObject({ accepts: { "gpu-1": expect.any(String) } });
+  orchestrator.forget(["gpu-1"]);
+  orders.tick();
+  expect(value()).not.toContain("gpu-1");
 });
 
 it("an order for a node that is not known is refused", async () => {

@@ -13,7 +13,7 @@ const pollMs = 100;
 
 export interface AcceptParts {
   readonly mesh: Pick<Mesh, "propose" | "publishAccepts" | "assertLeader">;
-  readonly overview: Pick<Overview, "orchestrator" | "onMeshEvent">;
+  readonly overview: Pick<Overview, "orchestrator" | "onMeshEvent" | "isSettled">;
 }
 
 /**
@@ -35,10 +35,12 @@ export class AcceptOrders {
     this.#parts.mesh.publishAccepts(open);
   }
 
-  /** As the leader: closes one order that its node has confirmed. */
+  /** As the leader: closes one order that its node has confirmed, or whose node was forgotten. */
   tick(): void {
     if (this.#open.size === 0 || this.#isClosing) return;
-    const done = [...this.#open].find(([node, order]) => this.#isConfirmed(node, order));
+    const { overview } = this.#parts;
+    const isGone = (node: string): boolean => overview.isSettled() && !overview.orchestrator.agents.has(node);
+    const done = [...this.#open].find(([node, order]) => this.#isConfirmed(node, order) || isGone(node));
     if (done === undefined || !this.#leads()) return;
     const [node, order] = done;
     this.#isClosing = true;

@@ -74,6 +74,7 @@ export async function startHealthServer(
     ownHost: () => ownHost({ ...config, servers: serverEntries(mesh.servers()) }, process.env),
     moreFaults: () => [...people.faults(), ...recovery.faults()],
   });
+  mesh.syncNodes(overview.nodeTable);
   const accepts = new AcceptOrders({ mesh, overview });
   const showServers = learntServersWriter(config, (err) =>
     log.warn({ err }, "failed to save the server list for the CLI on this host"),

@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { type HealthServerConfig, serverEntries } from "@ringrift/config";
 import {
   addSignIn,
@@ -22,6 +23,7 @@ import type { AcceptOrders } from "./accept-orders.ts";
 import { addApiRoutes } from "./api/api-routes.ts";
 import type { ServerConnection } from "./connect-server.ts";
 import { addDaemonOrders } from "./daemon-orders.ts";
+import { addForgetRoute } from "./departures/forget-route.ts";
 import { addHistoryRoute } from "./history-route.ts";
 import { addHttpSdRoute } from "./http-sd-route.ts";
 import { addJoinRoutes } from "./join-routes.ts";
@@ -124,6 +126,14 @@ export async function serveServer(
     wallSeconds,
   });
   addRetireRoutes(app, decisionParts);
+  addForgetRoute(app, {
+    ...decisionParts,
+    save: async () => {
+      memory.cluster.save(overview.toSave());
+      // A hung disk has its own alert.
+      await Promise.race([memory.cluster.flushed(), sleep(1000)]);
+    },
+  });
   addServerRoutes(app, {
     mesh,
     token,

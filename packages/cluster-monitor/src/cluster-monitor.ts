@@ -66,6 +66,7 @@ export interface KnownNode {
   readonly provider?: string | undefined;
   /** Where its connection came from last; absent in older files. */
   readonly address?: string | undefined;
+  readonly ephemeral?: boolean | undefined;
 }
 
 export interface ClusterMonitor {
@@ -88,6 +89,14 @@ export interface ClusterMonitor {
   /** Takes over that a node was refused, unless it is unknown or a stranger used its name. */
   applyRefusal(refusal: Refusal, nowSeconds: number): void;
   readonly refused: Pick<RefusedNodes, "block" | "forget">;
+  readonly agents: {
+    ids(): readonly string[];
+    has(id: string): boolean;
+    /** Those that are not responding. */
+    disconnected(nowSeconds: number): readonly NodeRecord[];
+  };
+  /** Drops everything about a node. A later sighting or report adds it again. */
+  forget(id: string): void;
   has(id: string): boolean;
   node(id: string, nowSeconds: number): NodeRecord | null;
   nodes(nowSeconds: number): Iterable<NodeRecord>;
@@ -156,6 +165,8 @@ export function createClusterMonitor({
   const pool = new SharedReports();
   const refused = new RefusedNodes();
   const dropped = { staleReports: 0, nodesPastBound: 0, nodesReplaced: 0, checksPastBound: 0 };
+
+  const isAgent = (id: string): boolean => entries.get(id)?.role === "agent";
 
   function entryOf(id: string, nowSeconds: number): Entry | null {
     const known = entries.get(id);
@@ -272,14 +283,23 @@ export function createClusterMonitor({
 
   return {
     restore: (nodes) => {
-      for (const { id, knownSince, lastSeenAt, left, labels = {}, provider = null, address } of nodes) {
+      for (const {
+        id,
+        knownSince,
+        lastSeenAt,
+        left,
+        labels = {},
+        provider = null,
+        address,
+        ephemeral,
+      } of nodes) {
         const entry = entryOf(id, knownSince);
         if (entry === null || entry.sighting !== null) continue;
         entry.knownSince = Math.min(entry.knownSince, knownSince);
         entry.lastSeenAt = lastSeenAt;
         entry.left = left;
         entry.address = address ?? entry.address;
-        if (entry.report === null) entry.facts = { ...entry.facts, labels, provider };
+        if (entry.report === null) entry.facts = { ...entry.facts, labels, provider, ephemeral };
       }
     },
     known: () => [...entries].flatMap(([id, entry]) => knownNode(id, entry) ?? []),
@@ -305,6 +325,18 @@ export function createClusterMonitor({
       if (entry !== undefined) refused.add(refusal, entry.address, nowSeconds);
     },
     refused,
+    agents: {
+      ids: () => [...entries.keys()].filter(isAgent),
+      has: isAgent,
+      disconnected: (nowSeconds) =>
+        [...entries]
+          .filter(([, { role, sighting }]) => role === "agent" && sighting?.link !== "alive")
+          .map(([id, entry]) => withRefusal(record(id, entry, nowSeconds), nowSeconds)),
+    },
+    forget: (id) => {
+      entries.delete(id);
+      refused.forget(id);
+    },
     has: (id) => entries.has(id),
     node: (id, nowSeconds) => {
       const entry = entries.get(id);
@@ -323,7 +355,7 @@ function knownNode(
   { role, knownSince, lastSeenAt, left, facts, address }: Entry,
 ): KnownNode | null {
   if (role === "server" || lastSeenAt === null) return null;
-  const { labels, provider } = facts;
+  const { labels, provider, ephemeral } = facts;
   return {
     id,
     knownSince,
@@ -332,6 +364,7 @@ function knownNode(
     ...(Object.keys(labels).length === 0 ? {} : { labels }),
     ...(provider === null ? {} : { provider }),
     ...(address === undefined ? {} : { address }),
+    ...(ephemeral === true ? { ephemeral } : {}),
   };
 }
 

@@ -96,7 +96,7 @@ export class EventHub {
     this.#emit({ type: "servers", servers });
   }
 
-  /** A server was removed. If it is added again, it is a new member. */
+  /** A node was removed. If it returns, it is a new member. */
   forget(id: string): void {
     this.#links.delete(id);
   }

@@ -22,6 +22,7 @@ import type {
   StatusProof,
   StatusRetirement,
 } from "@ringrift/protocol";
+import type { Departures, NodeTable } from "@ringrift/protocol/internal";
 import type { AgreedView } from "./agreed.ts";
 import type { Elector, ElectorView } from "./elector.ts";
 
@@ -332,6 +333,16 @@ export interface Mesh {
    *   `NOT_AGREED`, after 5 s at the latest.
    */
   propose(proposal: string): Promise<AgreedView>;
+  /** Keeps a server's node table consistent with those of the other servers. Call it before `start`. */
+  syncNodes(table: NodeTable): void;
+  /**
+   * Removes agents from the tables given to `syncNodes` on all servers, except for agents that are responding. Resolves
+   * once a quorum has removed them.
+   *
+   * @throws RingRiftError, as a rejection. Nothing was changed: `NO_LEADER`, `SERVER_TOO_OLD`, `NOT_A_SERVER`.
+   *   Outcome unknown: `NOT_AGREED`, after 4 s.
+   */
+  forgetNodes(departures: Departures): Promise<void>;
   /**
    * Asks an agent that has a connection to this server.
    *

@@ -199,7 +199,7 @@ function incompleteFaults(record: NodeRecord): OpenFault[] {
 
 function offlineFaults({ id, role, link, knownSeconds }: NodeRecord, ageSeconds: number): OpenFault[] {
   if (role === "server") return [{ ...createFault("server_down", "node", "not responding"), ageSeconds }];
-  const gone = `If it was permanently removed: ringrift retire ${shellWord(id)}`;
+  const gone = `If it was permanently removed: ringrift forget ${shellWord(id)}`;
   if (link !== "left")
     return [
       {

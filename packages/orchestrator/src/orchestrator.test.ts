@@ -96,7 +96,7 @@ describe("the orchestrator", () => {
     members(100, member("down", "gpu-1", { lastSeenSeconds: 40 }));
     const faults = orchestrator.getNodeHealth("gpu-1")?.faults;
     expect(faults).toMatchObject([{ kind: "node_down", severity: "critical", ageSeconds: 40 }]);
-    expect(faults?.[0]?.action).toContain("ringrift retire gpu-1");
+    expect(faults?.[0]?.action).toContain("ringrift forget gpu-1");
   });
 
   it("lets the last word of a stopped agent count for 5 minutes where its host answers, and calls only the agent stopped", () => {

@@ -148,6 +148,19 @@ export class HealthCheckOrchestrator {
     this.#forgetTheForgotten(members);
   }
 
+  /** The known agents. A retirement alone does not make a node known. */
+  get agents(): ClusterMonitor["agents"] {
+    return this.#monitor.agents;
+  }
+
+  /** Drops everything about these nodes except their retirements. A node that returns is treated as new. */
+  forget(ids: readonly string[]): void {
+    this.#changed();
+    for (const id of ids) this.#monitor.forget(id);
+    const removed = new Set(ids);
+    this.#keepOnly((id) => !removed.has(id));
+  }
+
   /** Forgets the servers that were removed. One that is apart is unknown, and not offline. */
   applyServers({ isRemoved, whyApart }: ServerStanding): void {
     this.#changed();
@@ -445,9 +458,12 @@ export class HealthCheckOrchestrator {
    */
   #forgetTheForgotten(members: readonly MemberSighting[]): void {
     const listed = new Set(members.map((member) => member.id));
+    this.#keepOnly((id) => listed.has(id) || this.#monitor.has(id));
+  }
+
+  #keepOnly(isKnown: (id: string) => boolean): void {
     for (const kept of [this.#lastState, this.#lastLink])
-      for (const id of kept.keys()) if (!listed.has(id) && !this.#monitor.has(id)) kept.delete(id);
-    const isKnown = (id: string): boolean => listed.has(id) || this.#monitor.has(id);
+      for (const id of kept.keys()) if (!isKnown(id)) kept.delete(id);
     this.#retired.keepOnly(isKnown);
     this.rules.keepOnly(isKnown);
     this.#likeHosts.keepOnly(isKnown);

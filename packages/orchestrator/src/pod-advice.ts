@@ -10,7 +10,7 @@ export function withPodAdvice(fault: OpenFault, node: string): OpenFault {
     case "node_not_back":
       return {
         ...fault,
-        action: `${find} Check its events and logs. If the node was permanently removed: ringrift retire ${shellWord(node)}`,
+        action: `${find} Check its events and logs. If the node was permanently removed: ringrift forget ${shellWord(node)}`,
       };
     case "agent_refused":
       return {

@@ -22,10 +22,10 @@ function withStopped(stopped: readonly string[], isInPod = true): Host {
 }
 
 describe("a server in a pod", () => {
-  it("offers kubectl for an agent that stopped, and to retire its node", () => {
+  it("offers kubectl for an agent that stopped, and to forget its node", () => {
     const { overview } = withStopped(["a"]);
     expect(overview.status().headline.text).toMatch(
-      /spec.nodeName=a`.* permanently removed: ringrift retire a\b/,
+      /spec.nodeName=a`.* permanently removed: ringrift forget a\b/,
     );
     expect(overview.live(null).needs[0]?.steps?.[0]).toEqual({
       text: "Find the agent's pod:",

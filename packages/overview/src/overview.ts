@@ -1,6 +1,7 @@
 import type { EventLog } from "@ringrift/history";
 import type { HealthCheckOrchestrator, OperatorDecisions } from "@ringrift/orchestrator";
 import type { LeaderView } from "@ringrift/protocol";
+import type { NodeTable } from "@ringrift/protocol/internal";
 import { type Answers, createAnswers } from "./answers/answers.ts";
 import { ClusterEvents } from "./leader/cluster-events.ts";
 import { createLeaderStep, type LeaderStep } from "./leader/leader-step.ts";
@@ -22,6 +23,8 @@ export interface Overview extends LeaderStep, People, Answers {
   readonly identity: Identity;
   readonly orchestrator: HealthCheckOrchestrator;
   readonly events: EventLog;
+  /** For the mesh's `syncNodes`. */
+  readonly nodeTable: NodeTable;
   /** The host's clock as it is now, in seconds since 1970. */
   wallSeconds(): number;
   /** Whether all agents have had the time to connect since this server started. */
@@ -58,12 +61,13 @@ export function createOverview(options: OverviewOptions): Overview {
   const leadership = new Leadership(options.mesh());
   const events = new ClusterEvents({ log: eventLog, identity, wallSeconds, leadership, isWaking });
   const known = new KnownCluster(options, leadership, (event) => events.add(event));
-  const { orchestrator, decision, operators } = known;
+  const { orchestrator, decision, operators, agents } = known;
   const questions = new GateQuestions();
   return {
     identity,
     orchestrator,
     events: eventLog,
+    nodeTable: agents,
     wallSeconds,
     ...createLeaderStep(options, known, events),
     ...createPeople(known),
@@ -78,7 +82,10 @@ export function createOverview(options: OverviewOptions): Overview {
     operatorDecisions: () => operators.decisions,
     agreedValue: () => operators.text,
     decided: () => decision.fresh(nowSeconds()),
-    toSave: () => savedOverview(orchestrator.knownNodes(), decision.last),
-    urgentPart: () => urgentPart(decision.last),
+    toSave: () => ({
+      ...savedOverview(orchestrator.knownNodes(), decision.last),
+      nodeListRevision: agents.revision(),
+    }),
+    urgentPart: () => `${agents.revision().number} ${urgentPart(decision.last)}`,
   };
 }

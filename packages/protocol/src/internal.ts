@@ -1,5 +1,6 @@
 // For RingRift packages only. These names can change in any version.
 
+export { type ForgetAnswer, forgetAnswerSchema, forgetSchemaName } from "./api/forget.ts";
 export { drainAdviceOf } from "./faults/drain-advice.ts";
 export { directReportText } from "./faults/runbook.ts";
 export { EventSubscribers } from "./health/event-subscribers.ts";
@@ -12,7 +13,13 @@ export { matchNodes, nodePatterns, selectNodes } from "./input/node-selection.ts
 export { readBoolean, readNumber } from "./input/scalar.ts";
 export { readServerAddress } from "./input/server-address.ts";
 export { maxChecksPerReport } from "./messages/node-report.ts";
-export type { SchedulableNode } from "./messages/recovery.ts";
+export {
+  type Departures,
+  type NodeListRevision,
+  type NodeTable,
+  nodeListRevisionSchema,
+} from "./messages/node-table.ts";
+export { type SchedulableNode, schedulers } from "./messages/recovery.ts";
 export {
   type JobErrorDetail,
   maskEvent,

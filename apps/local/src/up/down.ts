@@ -77,7 +77,7 @@ function clusterNotes(
   if (name !== null && servers.length === 1) return [];
   const steps = [
     ...(name === null ? [] : [`servers remove ${shellWord(name)}`]),
-    `retire ${shellWord(agent.nodeId)}`,
+    `forget ${shellWord(agent.nodeId)}`,
   ];
   return steps.map((step) => `To remove this host from the cluster, run on a server: sudo ringrift ${step}`);
 }

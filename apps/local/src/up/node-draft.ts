@@ -62,7 +62,7 @@ export async function nodeDraft(
       : []),
     ...(hasMoved
       ? [
-          `This host previously used server ${oldServers[0]}. If that server belongs to another cluster, run \`sudo ringrift retire ${shellWord(nodeId)}\` on it.${oldToken}`,
+          `This host previously used server ${oldServers[0]}. If that server belongs to another cluster, run \`sudo ringrift forget ${shellWord(nodeId)}\` on it.${oldToken}`,
         ]
       : []),
   ];

@@ -119,6 +119,9 @@ export function kindOf(frame: Frame): FrameKind | null {
     case "observations":
     case "verdict":
     case "leader_view":
+    case "node_revision":
+    case "node_list":
+    case "forget_nodes":
       return "membership";
     case "view_part":
     case "view_taken":

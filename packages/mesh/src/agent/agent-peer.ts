@@ -227,6 +227,12 @@ export class AgentPeer extends HealthCheckBase implements Mesh {
     throw this.#notServer("cannot make this change");
   }
 
+  syncNodes(): void {}
+
+  async forgetNodes(): Promise<never> {
+    throw this.#notServer("cannot forget nodes");
+  }
+
   async ask(): Promise<never> {
     throw this.#notServer("cannot query other agents");
   }

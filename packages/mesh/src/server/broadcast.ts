@@ -66,7 +66,7 @@ function memberFrame({ lastSeenSeconds, unreachableFrom, ...member }: MemberView
 }
 
 /** Sends a list in as many frames as it takes; an empty one in one, since a status has more than members. */
-function sendParts<T>(
+export function sendParts<T>(
   links: readonly Link[],
   list: readonly T[],
   frameOf: (part: readonly T[], first: boolean) => Frame,

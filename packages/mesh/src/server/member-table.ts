@@ -85,6 +85,26 @@ export class MemberTable {
     return gone.map((id) => this.nodeIdOf(id));
   }
 
+  agentIds(): string[] {
+    const ids = new Set([...this.#membership.members.keys(), ...this.#verdict.members.keys()]);
+    return [...ids].filter((id) => this.hasAgent(id));
+  }
+
+  hasAgent(id: string): boolean {
+    return (this.#membership.members.get(id) ?? this.#verdict.members.get(id))?.role === "agent";
+  }
+
+  /** Includes a flapping member that is responding at the moment. */
+  isAlive(id: string): boolean {
+    return [this.#verdict, this.#membership].some(({ members }) => members.get(id)?.state === "alive");
+  }
+
+  forgetAgent(id: string): void {
+    this.#membership.members.delete(id);
+    forgetMember(this.#verdict, id);
+    this.#names.delete(id);
+  }
+
   /** Another server may still speak of one that is no longer in the list, or already of one that is not yet. */
   #known<Frame extends Pick<ClusterMember, "member" | "role">>(frames: readonly Frame[]): Frame[] {
     return frames.filter(({ member, role }) => role === "agent" || this.#verdict.servers.includes(member));

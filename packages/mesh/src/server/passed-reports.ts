@@ -54,6 +54,10 @@ export class PassedReports {
     this.#other(server).knownAgents.add(nodeId);
   }
 
+  forget(nodeId: string): void {
+    for (const { knownAgents } of this.#servers.values()) knownAgents.delete(nodeId);
+  }
+
   #other(server: Link): OtherServer {
     const { instance } = server.peer;
     const known = this.#servers.get(peerKey(server.peer));

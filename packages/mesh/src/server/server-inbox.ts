@@ -1,12 +1,19 @@
 import { parseEpoch, type Refusal, type StartNumber } from "@ringrift/consensus/internal";
 import { type Counts, type Link, type LinkEnd, peerKey, type Refusals } from "@ringrift/mesh-link/internal";
-import { type Frame, type FrameType, type NodeReport, unpackReport } from "@ringrift/protocol";
+import {
+  type Frame,
+  type FrameType,
+  type NodeReport,
+  unpackReport,
+  type VerdictMemberFrame,
+} from "@ringrift/protocol";
 import type { MeshElector } from "../elector/mesh-elector.ts";
 import type { Elector } from "../elector.ts";
 import type { EventHub } from "../event-hub.ts";
 import type { ViewExchange } from "../view/view-exchange.ts";
 import type { ListOrders } from "./list-orders.ts";
 import type { MemberTable } from "./member-table.ts";
+import type { NodeListSync } from "./node-list-sync.ts";
 import type { PassedReports } from "./passed-reports.ts";
 import type { Proposals } from "./proposals.ts";
 import type { Questions } from "./questions.ts";
@@ -39,6 +46,7 @@ export interface ServerInboxOptions {
   readonly hearView: ViewExchange["receive"];
   readonly proposals: Proposals;
   readonly passed: PassedReports;
+  readonly nodeList: NodeListSync;
   readonly questions: Questions;
   readonly refusals: Refusals;
   readonly dropped: Counts;
@@ -135,10 +143,15 @@ export class ServerInbox {
       case "view_taken":
         this.#options.hearView(link, frame, message);
         break;
+      case "node_revision":
+      case "node_list":
+      case "forget_nodes":
+        this.#options.nodeList.receive(link, frame);
+        break;
       case "election":
       case "observations":
       case "verdict":
-        this.#fromServer(peerKey(link.peer), frame);
+        this.#fromServer(link, frame);
     }
   }
 
@@ -180,8 +193,9 @@ export class ServerInbox {
     { nodeId, report }: { readonly nodeId: string; readonly report: NodeReport },
     message: string | Buffer,
   ): void {
-    const { links, hub, passed } = this.#options;
+    const { links, hub, passed, nodeList } = this.#options;
     if (link.peer.role === "server") {
+      if (nodeId !== link.peer.nodeId && !nodeList.acceptsReport(link, nodeId, report.full)) return;
       // A report on the node's own link is newer than one that another server passes on.
       if (nodeId === link.peer.nodeId || !links.has(nodeId)) hub.report(nodeId, report);
       passed.passedBy(link, nodeId);
@@ -192,18 +206,21 @@ export class ServerInbox {
     }
   }
 
-  #fromServer(voter: string, frame: FromServer): void {
-    const { memberTable, elector, ballots, publisher, dropped, now } = this.#options;
+  #fromServer(link: Link, frame: FromServer): void {
+    const { memberTable, elector, ballots, publisher, dropped, nodeList, now } = this.#options;
+    const voter = peerKey(link.peer);
+    const counts = ({ member, role, state }: Omit<VerdictMemberFrame, "accusers">): boolean =>
+      role === "server" || nodeList.accepts(link, member, state === "alive");
     if (frame.type === "election") {
       if (ballots === null) dropped.add("unwanted_election");
       else ballots.receive(voter, frame.message);
     } else if (frame.type === "observations") {
-      memberTable.hearObservations(voter, frame.observations, now());
+      memberTable.hearObservations(voter, frame.observations.filter(counts), now());
     } else {
       const { leader, epoch } = elector.view();
       if (voter !== leader || frame.term !== epoch.term) dropped.add("stale_verdict");
       else {
-        memberTable.adopt(epoch, frame.members, now());
+        memberTable.adopt(epoch, frame.members.filter(counts), now());
         publisher.flush();
       }
     }

@@ -29,6 +29,7 @@ import {
   type NodeReport,
   type StatusRetirement,
 } from "@ringrift/protocol";
+import type { Departures, NodeTable } from "@ringrift/protocol/internal";
 import type { AgreedView } from "../agreed.ts";
 import { LeadershipRecord } from "../elector/leadership-record.ts";
 import { MeshElector } from "../elector/mesh-elector.ts";
@@ -40,6 +41,7 @@ import { ViewExchange } from "../view/view-exchange.ts";
 import { sendAll } from "./broadcast.ts";
 import { ListKeeping } from "./list-keeping.ts";
 import { MemberTable } from "./member-table.ts";
+import { NodeListSync } from "./node-list-sync.ts";
 import { PassedReports } from "./passed-reports.ts";
 import { Proposals } from "./proposals.ts";
 import { Questions } from "./questions.ts";
@@ -50,6 +52,7 @@ import { ServerLinks } from "./server-links.ts";
 import { StatusPublisher } from "./status-publisher.ts";
 
 const wholeVerdictMs = 10_000;
+const nodeRevisionMs = 1_000;
 const verdictTickMs = 500;
 const membershipTickMs = 100;
 /**
@@ -82,6 +85,8 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
   readonly #proposals: Proposals;
   readonly #questions: Questions;
   readonly #inbox: ServerInbox;
+  readonly #passed: PassedReports;
+  readonly #nodeList: NodeListSync;
   /** Null where the servers vote over the mesh. */
   readonly #waiting: WaitingElector | null;
   readonly #list: ListKeeping;
@@ -201,6 +206,8 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
       assertLeader: () => this.assertLeader(),
     });
     this.#questions = new Questions({ nodeId: options.nodeId, links: this.#links, dropped, now });
+    this.#passed = new PassedReports({ heartbeatMs: options.heartbeatIntervalMs, links: this.#links, now });
+    this.#nodeList = this.#createNodeList();
     this.#inbox = new ServerInbox({
       ...shared,
       start: local.start,
@@ -208,11 +215,8 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
       orders: this.#list.orders,
       proposals: this.#proposals,
       questions: this.#questions,
-      passed: new PassedReports({
-        heartbeatMs: options.heartbeatIntervalMs,
-        links: this.#links,
-        now,
-      }),
+      passed: this.#passed,
+      nodeList: this.#nodeList,
       ballots: this.#ballots,
       publisher: this.#publisher,
       hearView: (...what) => this.#views.receive(...what),
@@ -239,6 +243,7 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
     const heartbeatDue = everyTicks(this.#options.heartbeatIntervalMs);
     const agentsDue = everyTicks(Math.max(agentStatusMs, this.#options.heartbeatIntervalMs));
     const membershipDue = everyTicks(membershipTickMs);
+    const revisionDue = everyTicks(nodeRevisionMs);
     const verdictDue = everyTicks(verdictTickMs);
     const wholeVerdictDue = everyTicks(wholeVerdictMs);
     const tick = (lagMs: number): void => {
@@ -256,6 +261,8 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
       this.#flush();
       this.#proposals.tick();
       this.#questions.tick();
+      this.#nodeList.tick();
+      if (revisionDue()) this.#nodeList.announce();
       if (heartbeatDue()) {
         this.#publisher.heartbeat(this.#ticker?.takeLagMs() ?? 0);
         this.#noteHealth();
@@ -352,6 +359,14 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
     return await this.#proposals.propose(proposal);
   }
 
+  syncNodes(table: NodeTable): void {
+    this.#nodeList.table = table;
+  }
+
+  async forgetNodes(departures: Departures): Promise<void> {
+    await this.#nodeList.forget(departures);
+  }
+
   async ask(agent: string, question: AgentQuestion): Promise<AgentAnswer> {
     return await this.#questions.ask(agent, question);
   }
@@ -383,6 +398,7 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
     this.#running = false;
     this.#proposals.stop();
     this.#questions.stop();
+    this.#nodeList.stop();
     await this.#elector.stop();
   }
 
@@ -405,6 +421,25 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
     });
   }
 
+  #createNodeList(): NodeListSync {
+    return new NodeListSync({
+      ...this.#clock,
+      voter: this.#voter,
+      voters: () => this.#local.voters,
+      origin: () => this.#list.roster.list.origin,
+      servers: () => this.#links.servers().filter((link) => this.#list.circle.standingOf(link) === "member"),
+      elector: this.#elector,
+      members: this.#memberTable,
+      removeAgent: (id) => {
+        // Buffered heartbeats must not revive the agent. If it is running, it reconnects.
+        for (const link of this.#links.of(id)) link.end("closed_here", "the node was forgotten");
+        this.#memberTable.forgetAgent(id);
+        this.#hub.forget(id);
+        this.#passed.forget(id);
+      },
+    });
+  }
+
   #opened(link: Link, address: string | undefined): void {
     this.#refused.forget(peerKey(link.peer));
     this.#list.circle.greet(link);
@@ -413,6 +448,7 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
 
   #admit(link: Link, standing: Standing, address?: string): void {
     if (standing === "member" && !this.#inbox.hello(link, address)) return;
+    if (link.peer.role === "server") this.#nodeList.announce([link]);
     // The others get it at the next tick, since thousands may connect at once.
     this.#publisher.welcome(link);
     const report = link.peer.role === "server" ? this.#options.fullReport?.() : undefined;

@@ -20,6 +20,7 @@ import {
   visibilityOfCluster,
   visibilityOfMissing,
   visibilityOfNode,
+  visibilityOfRemoved,
 } from "./visibility.ts";
 
 /** What the leader knows at one step. */
@@ -30,6 +31,8 @@ export interface AlertFacts {
   readonly clusterFaults: readonly OpenFault[];
   /** False while agents may still be connecting: a node that is not listed may come yet. */
   readonly isSettled: boolean;
+  /** Why a node that is not listed was forgotten; null if that is not known. */
+  readonly removalReason?: (node: string) => string | null;
   /** The names of all servers of the list; null or absent while one is not known. */
   readonly servers?: ReadonlySet<string> | null;
   /**
@@ -62,11 +65,14 @@ export interface AlertStep {
  */
 export function stepAlerts(before: readonly Alert[], facts: AlertFacts, elapsedSeconds: number): AlertStep {
   const step = new Step(before, facts, elapsedSeconds);
-  const { rules } = facts;
-  const outages = findGroupOutages(before, facts.nodes, facts.isSettled).map((outage) => ({
-    ...outage,
-    fault: rules?.changed(outage.fault) ?? outage.fault,
-  }));
+  const { rules, removalReason = () => null } = facts;
+  const remaining = before.filter(({ node }) => node === null || removalReason(node) === null);
+  const outages = findGroupOutages(facts.isSettled ? before : remaining, facts.nodes, facts.isSettled).map(
+    (outage) => ({
+      ...outage,
+      fault: rules?.changed(outage.fault) ?? outage.fault,
+    }),
+  );
   const ofCluster = [...facts.clusterFaults, ...outages.map(({ fault }) => fault)];
   step.take(null, ofCluster, visibilityOfCluster(facts.isSettled), null);
   const groupAlertOf = new Map<string, string>();
@@ -86,16 +92,15 @@ export function stepAlerts(before: readonly Alert[], facts: AlertFacts, elapsedS
     const groupAlertId = groupAlertOf.get(id) ?? (step.hasFiredForOutage(id) ? null : undecided?.id);
     step.take(id, faults, visibilityOfNode(node, rules), groupAlertId ?? null);
   }
-  for (const node of step.notTaken()) {
-    const isRemovedServer = facts.servers?.has(node) === false && step.isOfServer(node);
-    step.take(
-      node,
-      [],
-      visibilityOfMissing(facts.isSettled, isRemovedServer),
-      groupAlertOf.get(node) ?? null,
-    );
-  }
+  for (const node of step.notTaken())
+    step.take(node, [], visibilityOfUnlisted(node, facts, step), groupAlertOf.get(node) ?? null);
   return limitAlerts(step.alerts, step.events);
+}
+
+function visibilityOfUnlisted(node: string, facts: AlertFacts, step: Step): Visibility {
+  const reason = facts.removalReason?.(node) ?? null;
+  if (reason !== null) return visibilityOfRemoved(reason);
+  return visibilityOfMissing(facts.isSettled, facts.servers?.has(node) === false && step.isOfServer(node));
 }
 
 /** One step, node by node. */

@@ -95,7 +95,7 @@ export function visibilityOfMissing(isSettled: boolean, isRemovedServer = false)
     : { wouldList: () => false, removed: null };
 }
 
-function visibilityOfRemoved(removed: string): Visibility {
+export function visibilityOfRemoved(removed: string): Visibility {
   return { wouldList: () => true, removed };
 }
 

@@ -13,6 +13,7 @@ import { applyTidy, type TidyProposal } from "./tidying.ts";
 /** What an operator may propose. */
 export type Proposal =
   | RetireProposal
+  | { readonly type: "unretire_nodes"; readonly nodes: readonly string[] }
   | AcceptProposal
   | AcknowledgeProposal
   | SilenceProposal
@@ -43,6 +44,7 @@ const pattern = patternOf(130);
 const proposalSchema = z.discriminatedUnion("type", [
   z.strictObject({ type: z.literal("retire"), node, reason: reasonSchema, at }),
   z.strictObject({ type: z.literal("unretire"), node }),
+  z.strictObject({ type: z.literal("unretire_nodes"), nodes: z.array(node) }),
   z.strictObject({ type: z.enum(["accept", "accepted"]), node, order: z.string().min(1).max(40) }),
   z.strictObject({ type: z.literal("acknowledge"), alerts, by: operatorSchema, reason: reasonSchema, at }),
   z.strictObject({ type: z.literal("unacknowledge"), alerts }),
@@ -86,6 +88,11 @@ function decide(decisions: StoredDecisions, proposal: Proposal): StoredDecisions
     case "retire":
     case "unretire":
       return applyRetirement(decisions, proposal);
+    case "unretire_nodes":
+      return proposal.nodes.reduce(
+        (rest, node) => applyRetirement(rest, { type: "unretire", node }),
+        decisions,
+      );
     case "accept":
     case "accepted":
       return applyAccept(decisions, proposal);

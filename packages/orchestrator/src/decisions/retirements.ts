@@ -38,7 +38,7 @@ export function applyRetirement(decisions: StoredDecisions, proposal: RetireProp
       {
         code: "TOO_MANY_RETIRED",
         nextStep:
-          "Unretire the nodes that were retired first. Those that no longer exist may be listed as offline again.",
+          "Forget nodes that no longer exist instead of retiring them: ringrift forget --offline --unretire --dry-run",
       },
     );
   return { ...decisions, retired: { ...others, [node]: { reason, at } } };

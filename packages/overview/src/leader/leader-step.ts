@@ -76,6 +76,7 @@ export function createLeaderStep(
     callListeners();
   }
   const stepSoon = isServer ? paced(() => step()) : () => undefined;
+  known.agents.onRemove = stepSoon;
 
   // Hear.
 
@@ -83,7 +84,10 @@ export function createLeaderStep(
     const view = { ...heard, view: maskView(heard.view, options.jobErrors) };
     decision.adopt(view);
     memory.adopt(view);
-    orchestrator.restoreNodes(offlineNodes(view), statesOf(view.view));
+    // An outdated view may list nodes that have been forgotten since.
+    const { nodeListRevision = Number.POSITIVE_INFINITY } = view.view;
+    if (nodeListRevision >= known.agents.revision().number)
+      orchestrator.restoreNodes(offlineNodes(view), statesOf(view.view));
     if (isServer) orchestrator.restoreDifferences(view.view.nodes, view.at);
     callListeners();
   }
@@ -165,6 +169,7 @@ export function createLeaderStep(
       nodes: orchestrator.getNodes(),
       clusterFaults: clusterFaults(cluster),
       isSettled: cluster.isSettled,
+      removalReason: (node: string) => known.agents.removalReason(node),
       servers: listedNames(cluster.mesh),
       wallMs: Math.floor(wallSeconds() * 1000),
       receivers: options.receivers?.() ?? [],
@@ -180,7 +185,8 @@ export function createLeaderStep(
   function decide(before: ClusterFacts): LeaderView {
     const { alerts, notifications, stopped, returned } = memory;
     const facts = { ...before, alerts, notifications, stopped, returned };
-    return decideAll(facts, (score) => decision.judgeGate(score, nowSeconds()));
+    const view = decideAll(facts, (score) => decision.judgeGate(score, nowSeconds()));
+    return { ...view, nodeListRevision: known.agents.revision().number };
   }
 
   function share(view: LeaderView, at = nowSeconds()): void {
@@ -216,6 +222,7 @@ export function createLeaderStep(
       const mesh = options.mesh();
       settling.note(mesh.refused.too_many ?? 0, nowSeconds());
       hearMembers(mesh);
+      known.agents.tick();
       if (known.jobCurves.isDue(nowSeconds())) known.jobCurves.record(known.runningJobs(), nowSeconds());
       step(mesh);
     },

@@ -15,6 +15,7 @@ import type {
 import type { OverviewOptions } from "../options.ts";
 import { AgreedDecisions } from "./agreed-decisions.ts";
 import { ClusterMemory } from "./cluster-memory.ts";
+import { KnownAgents } from "./known-agents.ts";
 import { type CurrentGate, gateNow, LastDecision } from "./last-decision.ts";
 import type { Leadership } from "./leadership.ts";
 import { standsAside } from "./listed-servers.ts";
@@ -56,6 +57,7 @@ const startingSeconds = 15;
 export class KnownCluster {
   readonly isServer: boolean;
   readonly orchestrator: HealthCheckOrchestrator;
+  readonly agents: KnownAgents;
   readonly decision: LastDecision;
   readonly memory: ClusterMemory = new ClusterMemory();
   readonly operators: AgreedDecisions = new AgreedDecisions();
@@ -74,6 +76,8 @@ export class KnownCluster {
     this.isServer = identity.role === "server";
     const isInPod = options.ownHost?.().isInPod ?? false;
     this.orchestrator = new HealthCheckOrchestrator({ thresholds, emit, isInPod });
+    const revision = options.saved?.nodeListRevision;
+    this.agents = new KnownAgents({ orchestrator: this.orchestrator, emit, nowSeconds, revision });
     this.decision = new LastDecision(thresholds);
     this.settling = new Settling(identity.startedAtSeconds);
     this.leadership = leadership;

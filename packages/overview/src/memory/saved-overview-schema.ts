@@ -1,4 +1,5 @@
 import { labelsSchema, leaderViewSchema, packedViewSchema, type Shape } from "@ringrift/protocol";
+import { nodeListRevisionSchema } from "@ringrift/protocol/internal";
 import { z } from "zod";
 
 /** The fields of a saved overview that hold a time. */
@@ -15,8 +16,10 @@ export const savedOverviewSchema = z.object({
       labels: labelsSchema.optional(),
       provider: z.string().optional(),
       address: z.string().optional(),
+      ephemeral: z.boolean().optional(),
     }),
   ),
+  nodeListRevision: nodeListRevisionSchema.optional(),
   // What another version decided is no reason to forget the nodes.
   decided: z
     .object({

@@ -53,7 +53,7 @@ export const clusterFaults = faultsOfPart({
     meaning:
       "The agent shut down cleanly more than 15 minutes ago and has not reconnected. A reboot may have failed.",
     howToTell: "`ringrift members` shows the node as `left`. `ssh NODE uptime` shows whether it has booted.",
-    action: "Restart the agent, or retire the node if it has been decommissioned.",
+    action: "Restart the agent, or forget the node if it has been decommissioned.",
     explains: "node",
   },
   nodes_never_reported: {

@@ -78,6 +78,8 @@ export const eventSchemas = {
   NODE_RETIRED: nodeEvent,
   /** The node counts again; `reason` says what for it had been retired. */
   NODE_UNRETIRED: nodeEvent,
+  /** The node left permanently and is no longer listed. It rejoins if its agent connects again. */
+  NODE_FORGOTTEN: nodeEvent,
   /** An operator accepted the parts that the node has now. What is missing or differs is no fault any more. */
   NODE_PARTS_ACCEPTED: nodeEvent,
   /** The node takes work again; `durationSeconds` is how long it took none. */

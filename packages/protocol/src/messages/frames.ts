@@ -5,11 +5,12 @@ import { agentAnswerSchema, agentQuestionSchema } from "./agent-question.ts";
 import { historyMessageSchema } from "./history-message.ts";
 import { gateDecisionSchema } from "./leader-view.ts";
 import { nodeReportSchema } from "./node-report.ts";
+import { nodeListRevisionSchema } from "./node-table.ts";
 import { packedReportSchema } from "./packed-readings.ts";
 import { packedViewSchema } from "./packed-view.ts";
 
 /** Newest version of the mesh's frames that this code speaks; the hello names it. */
-export const frameVersion = 5;
+export const frameVersion = 6;
 /** Oldest version that it still speaks. Two peers use the newest one that both speak. */
 export const oldestFrameVersion = 1;
 /** Agents that speak an older version do not answer `ask`. */
@@ -284,6 +285,21 @@ export const frameSchemas = {
   view_part: z.object({ type: z.literal("view_part"), term: count, id: count, from: count, bytes: count }),
   /** The answer to each part: the view with this `id` has arrived up to byte `to`. */
   view_taken: z.object({ type: z.literal("view_taken"), id: count, to: count }),
+  /** From version 6 on: the revision of the sender's node list. */
+  node_revision: z.object({ type: z.literal("node_revision"), revision: nodeListRevisionSchema }),
+  /** Part of the `total` agents that the sender knows, for a server with a lower revision. */
+  node_list: z.object({
+    type: z.literal("node_list"),
+    revision: nodeListRevisionSchema,
+    total: count.max(100_000),
+    first: z.boolean(),
+    ids: z.array(short).max(maxMembersPerFrame),
+  }),
+  /** Asks the leader to forget these nodes, each with a reason. */
+  forget_nodes: z.object({
+    type: z.literal("forget_nodes"),
+    nodes: z.array(z.tuple([short, z.string().max(1000)])).max(maxMembersPerFrame),
+  }),
   /** Sent to an agent: whether an operator retired its node; null where it counts. */
   retired: z.object({
     type: z.literal("retired"),

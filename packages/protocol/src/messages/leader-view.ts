@@ -90,4 +90,6 @@ export interface LeaderView {
   readonly omitted: number;
   /** False while agents may still be connecting for the first time since the leader started. */
   readonly isSettled: boolean;
+  /** The revision of the leader's node list. Undefined from an older leader. */
+  readonly nodeListRevision?: number | undefined;
 }

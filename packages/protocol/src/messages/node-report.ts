@@ -207,6 +207,8 @@ export const nodeFactsSchema = z.object({
   acceptedOrder: short.nullable(),
   /** Whether a trainer asked its gate in the last 10 minutes. Older versions do not say it. */
   gateAsked: z.boolean().optional(),
+  /** True if a clean shutdown means that the node has left permanently. */
+  ephemeral: z.boolean().optional(),
 });
 /** All that a node reports of itself besides its checks. */
 export interface NodeFacts extends Shape<typeof nodeFactsSchema> {}
@@ -236,6 +238,7 @@ export const unknownFacts: NodeFacts = {
   endpoint: null,
   acceptedOrder: null,
   gateAsked: undefined,
+  ephemeral: undefined,
 };
 
 export const maxChecksPerReport = 200;

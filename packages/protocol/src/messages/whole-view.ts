@@ -30,4 +30,5 @@ export const leaderViewSchema = z.object({
   returned: z.array(z.tuple([id, seconds])).optional(),
   omitted: z.int().min(0),
   isSettled: z.boolean(),
+  nodeListRevision: z.int().min(0).optional(),
 });

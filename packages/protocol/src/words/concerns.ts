@@ -183,7 +183,7 @@ function groupOf({ id, role, fault, handled, incident }: Concern): string {
 /** The action as it is written for any node: `ringrift accept NODE`. */
 function actionPattern({ action, subject }: Fault): string {
   const named = action.replace(
-    /(ringrift accept |ringrift retire |--node |nodeName=)[\w-]+(\.[\w-]+)*/g,
+    /(ringrift accept |ringrift retire |ringrift forget |--node |nodeName=)[\w-]+(\.[\w-]+)*/g,
     "$1NODE",
   );
   return subject.startsWith("gpu:") ? named.replaceAll(subject.slice("gpu:".length), "BUS_ID") : named;

@@ -32,6 +32,7 @@ export function occurrenceText(
     case "NODE_LEFT":
     case "NODE_RETIRED":
     case "NODE_UNRETIRED":
+    case "NODE_FORGOTTEN":
     case "NODE_PARTS_ACCEPTED":
       return data.reason;
     case "NODE_RECOVERED":

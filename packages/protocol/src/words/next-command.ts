@@ -12,7 +12,7 @@ export function schedulerOfJobs(jobs: Iterable<{ readonly kind: JobKind }>): Sch
 }
 
 /** For a part, node or server that is gone for good: nobody should type it before that is certain. */
-const endsTheFault = /^ringrift (?:accept|retire|servers (?:replace|remove|reset))\b/;
+const endsTheFault = /^ringrift (?:accept|retire|forget|servers (?:replace|remove|reset))\b/;
 
 /** What to type for the first step of the fault's action; null where that is not one command, or where all nodes are drained already. None ends work that runs. */
 export function nextCommand(
@@ -29,7 +29,7 @@ export function nextCommand(
     if (scheduler === "slurm")
       return `scontrol update nodename=${shellWord(working.join())} state=drain reason=${shellWord(summary)}`;
     // Not "kubectl drain", which ends the pods that run.
-    return `kubectl cordon ${working.map(shellWord).join(" ")}`;
+    return `kubectl cordon ${working.map((node) => shellWord(node.toLowerCase())).join(" ")}`;
   }
   const [command = null] = [...action.matchAll(/`([^`]+)`/g)].flatMap(([, text = ""]) =>
     endsTheFault.test(text) ? [] : text,
