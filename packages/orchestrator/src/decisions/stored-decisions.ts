@@ -4,7 +4,11 @@ import { z } from "zod";
 
 // Reads more than it writes: a newer server may store further fields. Unknown fields stay.
 const decisionsSchema = z.looseObject({
-  retired: z.record(z.string(), z.looseObject({ reason: z.string(), at: z.number() })).default({}),
+  retired: z
+    .record(z.string(), z.looseObject({ reason: z.string(), at: z.number(), r: z.int().optional() }))
+    .default({}),
+  /** Shared retirement reasons, indexed by `r`. */
+  reasons: z.array(z.string()).optional(),
   accepts: z.record(z.string(), z.string()).optional(),
   acks: z.array(z.unknown()).optional(),
   silences: z.array(z.unknown()).optional(),
@@ -16,12 +20,15 @@ export interface StoredDecisions extends Shape<typeof decisionsSchema> {}
 /** @throws RingRiftError `DECISIONS_UNREADABLE` */
 export function readStored(value: string): StoredDecisions {
   const parsed = decisionsSchema.safeParse(value === "" ? {} : parseJson(value));
-  if (parsed.success) return parsed.data;
+  if (parsed.success) return withOwnReasons(parsed.data);
   throw new RingRiftError(`This server cannot read the replicated state: ${firstIssue(parsed.error)}.`, {
     code: "DECISIONS_UNREADABLE",
     nextStep: "Run the same version on every server.",
   });
 }
+
+/** Characters of the replicated state that only this kind of record may use. */
+const reserves = { acks: 4000, silences: 3000, receivers: 3000 } as const;
 
 /**
  * The decisions as text. A value that is full can still get shorter.
@@ -29,15 +36,54 @@ export function readStored(value: string): StoredDecisions {
  * @throws RingRiftError `DECISIONS_FULL`
  */
 export function writeStored(decisions: StoredDecisions, before: string): string {
-  const value = JSON.stringify(decisions);
-  if (value.length <= maxAgreedLength || value.length < before.length) return value;
+  // An older version may already have filled the reserves.
+  const allowed = Math.max(maxAgreedLength, before.length + unusedReserves(readStored(before)));
+  const room = Math.min(maxAgreedLength, allowed - unusedReserves(decisions));
+  const plain = JSON.stringify(decisions);
+  if (plain.length <= room) return plain;
+  const compact = JSON.stringify(withSharedReasons(decisions));
+  if (compact.length <= room) return compact;
+  if (plain.length < before.length) return plain;
   throw new RingRiftError(
-    `The replicated state is full: this change would increase it to ${value.length} characters, and the limit is ${maxAgreedLength}.`,
+    `The replicated state is full: this change needs ${compact.length - room} more characters, and the limit is ${maxAgreedLength}, including the space reserved for acknowledgements, silences and receivers.`,
     {
       code: "DECISIONS_FULL",
-      nextStep: "Remove unneeded silences, acknowledgements or retirements, or use shorter reasons.",
+      nextStep:
+        "Remove unneeded silences or acknowledgements, or forget retired nodes that no longer exist: ringrift forget --offline --unretire --dry-run",
     },
   );
+}
+
+function unusedReserves(decisions: StoredDecisions): number {
+  const used = (kind: string): number =>
+    decisions[kind] === undefined ? 0 : `,"${kind}":${JSON.stringify(decisions[kind])}`.length;
+  return Object.entries(reserves).reduce(
+    (sum, [kind, reserve]) => sum + Math.max(0, reserve - used(kind)),
+    0,
+  );
+}
+
+/** Stores repeated retirement reasons once. Older versions keep these fields, but show the nodes without a reason. */
+function withSharedReasons(decisions: StoredDecisions): StoredDecisions {
+  const entries = Object.entries(decisions.retired);
+  const reasons = [...Map.groupBy(entries, ([, { reason }]) => reason)].flatMap(([reason, { length }]) =>
+    length > 1 && reason.length > 16 ? reason : [],
+  );
+  if (reasons.length === 0) return decisions;
+  const retired = entries.map(([node, retirement]) => {
+    const r = reasons.indexOf(retirement.reason);
+    return [node, r < 0 ? retirement : { ...retirement, reason: "", r }];
+  });
+  return { ...decisions, retired: Object.fromEntries(retired), reasons };
+}
+
+function withOwnReasons({ reasons, ...decisions }: StoredDecisions): StoredDecisions {
+  if (reasons === undefined) return decisions;
+  const retired = Object.entries(decisions.retired).map(([node, { r = -1, ...retirement }]) => [
+    node,
+    { ...retirement, reason: reasons[r] ?? retirement.reason },
+  ]);
+  return { ...decisions, retired: Object.fromEntries(retired) };
 }
 
 /** Undefined for a text that is no JSON: the schema then says what is missing. */
