@@ -10,7 +10,8 @@ import {
 
 /** A setting is listed under the first topic that matches its key. */
 const topics: Readonly<Record<string, RegExp>> = {
-  Cluster: /^(?:clusterId|nodeId|labels|servers|expectedNodes|heartbeatInterval)$/,
+  Cluster:
+    /^(?:clusterId|nodeId|labels|servers|expectedNodes|ephemeral|forgetOfflineAfter|heartbeatInterval)$/,
   Network: /(?:Host|Port|Url)$/,
   "Authentication and TLS": /^mesh|token/i,
   "Storage and logging": /^(?:dataDir|log)/,

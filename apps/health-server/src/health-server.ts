@@ -3,9 +3,10 @@ import { createOverview, type Overview } from "@ringrift/overview";
 import { type ProgramContext, RegularWork, type Running, WatchedFiles } from "@ringrift/program";
 import type { NodeHealth } from "@ringrift/protocol";
 import { hostAndPort } from "@ringrift/protocol/internal";
-import type { RecoveryLimits } from "@ringrift/recovery";
+import { findSchedulers, type RecoveryLimits } from "@ringrift/recovery";
 import { AcceptOrders } from "./accept-orders.ts";
 import { connectServer, type ServerConnection } from "./connect-server.ts";
+import { NodeDepartures } from "./departures/node-departures.ts";
 import { LivingHosts } from "./living-hosts.ts";
 import { ServerMessages } from "./messages.ts";
 import { ownHost } from "./own-host.ts";
@@ -99,6 +100,15 @@ export async function startHealthServer(
     limits,
     kubernetesConditions: config.kubernetesConditions,
   });
+  const departures = new NodeDepartures({
+    ...config,
+    mesh,
+    overview,
+    schedulers: findSchedulers(),
+    file: memory.scheduledNodes,
+    nowSeconds: clock.nowSeconds,
+    warn: (text) => log.warn(text),
+  });
   const messages = people.start(overview, () => rules.current);
   const lastHour = keepHistory({ memory, mesh, overview, work });
   const parts = { connection, memory, overview, rules, messages, accepts, recovery, lastHour, work };
@@ -129,6 +139,7 @@ export async function startHealthServer(
   }
   work.every(ownReportMs, look);
   work.every(tickMs, () => accepts.tick());
+  work.every(tickMs, () => departures.tick());
   work.every(recoveryMs, () => recovery.tick());
   work.every(livingHostsMs, () => void livingHosts.probe(agentsDown(connection, overview)));
   const ticker = setInterval(tick, tickMs);

@@ -4,6 +4,7 @@ import { createSqliteStore, EventLog, type SqliteStore } from "@ringrift/history
 import { type SavedOutage, savedOutageSchema } from "@ringrift/notify";
 import type { Overview, SavedOverview } from "@ringrift/overview";
 import { type Clock, createStateFile, type ProgramContext, type StateFile } from "@ringrift/program";
+import { type SavedScheduledNodes, savedScheduledNodesSchema } from "@ringrift/recovery/internal";
 import { createClusterFile } from "./cluster-file.ts";
 
 /** The vote lies on the same disk, and a server that cannot save it does not vote. */
@@ -19,6 +20,8 @@ export interface ServerMemory {
   readonly cluster: StateFile<SavedOverview>;
   /** Whether people know that there is no leader. */
   readonly outage: StateFile<SavedOutage>;
+  /** The nodes that Slurm or Kubernetes has listed. */
+  readonly scheduledNodes: StateFile<SavedScheduledNodes>;
   /** Every event of the cluster, and one-minute averages. */
   readonly store: SqliteStore;
   readonly events: EventLog;
@@ -41,6 +44,12 @@ export function openServerMemory(
     cluster: createClusterFile(join(dataDir, "cluster.json"), { clock, onProblem }),
     outage: createStateFile(join(dataDir, "no-leader.json"), {
       schema: savedOutageSchema,
+      times: [],
+      clock,
+      onProblem,
+    }),
+    scheduledNodes: createStateFile(join(dataDir, "scheduled-nodes.json"), {
+      schema: savedScheduledNodesSchema,
       times: [],
       clock,
       onProblem,

@@ -69,6 +69,7 @@ export class Host extends EventEmitter<HostSignals> {
     });
     const { expectedGpus, labels } = config;
     this.report.set({ expectedGpus, labels, provider: labels.provider ?? null });
+    if (config.ephemeral) this.report.set({ ephemeral: true });
     this.daemons = createDaemonManager({
       definitions: daemonsFile === null ? [] : loadDaemonsFile(daemonsFile),
       nodeId,

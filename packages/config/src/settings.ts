@@ -320,6 +320,24 @@ const fixedSettings = [
     meaning:
       "node labels, such as rack or switch; alerts for simultaneous node failures report the shared labels; `provider` identifies the owner or cloud provider",
   }),
+  setting("EPHEMERAL", {
+    kind: "flag",
+    default: "false",
+    programs: ["node-agent"],
+    meaning:
+      "treat a clean shutdown of the agent as a permanent departure: the node is forgotten without an alert",
+  }),
+  setting("FORGET_OFFLINE_AFTER", {
+    property: "forgetOfflineSeconds",
+    kind: "number",
+    unitSeconds: 1,
+    default: null,
+    min: 60,
+    max: 31_536_000,
+    programs: ["health-server"],
+    meaning:
+      "forget nodes that have been offline for this long, in seconds, which resolves their alerts; must match on all servers",
+  }),
   setting("EXPECTED_NODES", {
     kind: "integer",
     default: "0",

@@ -29,6 +29,25 @@ export function namesOf(node: string): readonly string[] {
   return short === node ? [node] : [node, short];
 }
 
+/** Maps node IDs to their names in a scheduler. Letter case is ignored unless there is an exact match. */
+export function matchNames(ids: readonly string[], names: readonly string[]): ReadonlyMap<string, string> {
+  const find = lookup(names.map((name) => [name, name]));
+  return new Map(
+    ids.flatMap((id) =>
+      namesOf(id)
+        .flatMap((name) => find(name) ?? [])
+        .slice(0, 1)
+        .map((name) => [id, name] as const),
+    ),
+  );
+}
+
+function lookup(entries: readonly (readonly [string, string])[]): (key: string) => string | undefined {
+  const exact = new Map(entries);
+  const folded = new Map(entries.map(([key, value]) => [key.toLowerCase(), value]));
+  return (key) => exact.get(key) ?? folded.get(key.toLowerCase());
+}
+
 /**
  * The node in the first of the job schedulers that has it; null where none does. One that fails hides no node of another.
  *
@@ -65,10 +84,10 @@ export async function listDrains(
   schedulers: readonly WorkScheduler[],
   nodes: Iterable<string>,
 ): Promise<readonly Drain[]> {
-  const ids = new Map([...nodes].flatMap((id) => namesOf(id).map((name) => [name, id] as const)));
+  const idOf = lookup([...nodes].flatMap((id) => namesOf(id).map((name) => [name, id] as const)));
   const drains = (await Promise.all(schedulers.map((scheduler) => scheduler.drains()))).flat();
   return drains.flatMap((drain) => {
-    const node = ids.get(drain.node);
+    const node = idOf(drain.node);
     return node === undefined ? [] : [{ ...drain, node }];
   });
 }

@@ -21,6 +21,9 @@ export interface DrainOrder {
   readonly alert: string | null;
 }
 
+/** `leaving`: the scheduler is removing the node or powering it down. */
+export type Presence = "present" | "leaving" | "deleted";
+
 /** A program that gives jobs to nodes, and can be told to give them none. Running jobs go on. */
 export interface WorkScheduler {
   readonly scheduler: Scheduler;
@@ -30,6 +33,10 @@ export interface WorkScheduler {
   drains(): Promise<readonly Drain[]>;
   /** Those of the named nodes on which it can start jobs. @throws SchedulerError */
   inService?(names: readonly string[]): Promise<readonly string[]>;
+  /** The names of all its nodes. @throws SchedulerError */
+  nodeNames?(): Promise<readonly string[]>;
+  /** Takes names from `nodeNames`. For a long list, the result may cover only the first ones. @throws SchedulerError */
+  presence?(names: readonly string[]): Promise<ReadonlyMap<string, Presence>>;
   /** Null where it has no such node. @throws SchedulerError */
   look(name: string): Promise<ScheduledNode | null>;
   /** @throws SchedulerError */

@@ -9,7 +9,8 @@ case "\${0##*/} $*" in
   *--states=down*|*--states=drain*--nodes=*) ;;
   *--nodes=*) name="$*"; name=\${name#*--nodes=}; (IFS=,; cat \${name%% *} 2>/dev/null) ;;
   "scontrol show config") echo "SlurmUser = demo($(id -u))" ;;
-  sinfo*) grep -h '|drain' * ;;
+  *--states=drain*) grep -h '|drain' * ;;
+  sinfo*) cat * ;;
   squeue*) cat ../jobs ;;
   *=resume) echo "$name|allocated|||none" >"$name" ;;
   *=drain*) printf '%s\\n' "$name|draining|demo|$(date +%FT%T)|\${4#reason=}" >"$name" ;;

@@ -18,6 +18,7 @@ import {
   readCordon,
   uncordon,
 } from "./cordon.ts";
+import { readPresence } from "./presence.ts";
 
 /** All that the cluster role allows. */
 const neededRights = ["get nodes", "list nodes", "patch nodes", "list pods"] as const;
@@ -99,7 +100,12 @@ export function createKubernetes(env: KubernetesEnv = process.env): WorkSchedule
       }
     },
     drains: async () => await asked(drains),
-    inService: async (names) => await asked((ask) => inService(ask, names)),
+    inService: async (names) => {
+      const statuses = await asked(nodeStatuses);
+      return names.filter((name) => statuses.get(name.toLowerCase()) === "Ready");
+    },
+    nodeNames: async () => [...(await asked(nodeStatuses)).keys()],
+    presence: async (names) => await asked((ask) => readPresence(ask, names)),
     look: async (name) =>
       await asked(async (ask) => {
         const node = await read(ask, name);
@@ -131,12 +137,11 @@ async function read(ask: AskKubernetes, name: string): Promise<ReadNode | null> 
 }
 
 /** Reads the name and status columns of `kubectl get nodes`: whole node objects are a hundred times larger. */
-async function inService(ask: AskKubernetes, names: readonly string[]): Promise<readonly string[]> {
+async function nodeStatuses(ask: AskKubernetes): Promise<ReadonlyMap<string, unknown>> {
   const table = await ask(tableSchema, "/api/v1/nodes?resourceVersion=0&includeObject=None", {
     accept: "application/json;as=Table;v=v1;g=meta.k8s.io",
   });
-  const statuses = new Map(table?.rows?.map(({ cells: [name, status] }) => [name, status]));
-  return names.filter((name) => statuses.get(name.toLowerCase()) === "Ready");
+  return new Map(table?.rows?.map(({ cells: [name, status] }) => [String(name), status]));
 }
 
 function markOf(drain: Drain | null): string | null {

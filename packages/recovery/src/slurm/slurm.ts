@@ -2,9 +2,10 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Drain } from "@ringrift/protocol";
 import { expandNodeList, SchedulerError } from "@ringrift/protocol/internal";
 import { markedReason, readReason } from "../drain-mark.ts";
-import type { ScheduledNode, WorkScheduler } from "../work-scheduler.ts";
+import type { Presence, ScheduledNode, WorkScheduler } from "../work-scheduler.ts";
 import { slurmAccess } from "./access.ts";
 import { slurmCommands } from "./commands.ts";
+import { parsePresence } from "./presence.ts";
 
 const mostJobIds = 8;
 /** Drained nodes whose jobs are asked for: their names are one argument. */
@@ -69,9 +70,15 @@ export function createSlurm(env: Readonly<Record<string, string | undefined>> = 
     });
   }
 
-  async function look(name: string): Promise<ScheduledNode | null> {
-    const line = await lineOf(name);
+  const allNodes = async (): Promise<ReadonlyMap<string, Presence>> =>
+    parsePresence(await run("scontrol", ...wholeCluster, "--oneliner", "show", "nodes"));
+
+  async function look(given: string): Promise<ScheduledNode | null> {
+    const line =
+      (await lineOf(given)) ??
+      (await lines()).find((each) => each.name.toLowerCase() === given.toLowerCase());
     if (line === undefined) return null;
+    const { name } = line;
     const drained = /^drain/.test(line.state) ? line : await lineOf(name, "--states=drain");
     const [drain = null] = await withJobs(drained === undefined ? [] : [drainOf(drained)]);
     const [down] = await withJobs(drain === null && isDown(line) ? [downOf(line)] : []);
@@ -109,9 +116,13 @@ export function createSlurm(env: Readonly<Record<string, string | undefined>> = 
       return await withJobs([...drained.map(drainOf), ...down.map(downOf)]);
     },
     inService: async (names) => {
-      const wanted = new Set(names);
-      const found = await lines(...(names.length > mostAsked ? [] : [`--nodes=${names.join()}`]));
-      return found.filter((line) => wanted.has(line.name) && acceptsJobs(line)).map(({ name }) => name);
+      const accepting = new Set((await lines()).filter(acceptsJobs).map(({ name }) => name.toLowerCase()));
+      return names.filter((name) => accepting.has(name.toLowerCase()));
+    },
+    nodeNames: async () => [...(await allNodes()).keys()],
+    presence: async (names) => {
+      const nodes = await allNodes();
+      return new Map(names.map((name) => [name, nodes.get(name) ?? "deleted"]));
     },
     look,
     drain: async ({ name }, order) => {

@@ -1,0 +1,35 @@
+// core: pure
+import { durationText, type LinkState, type OpenFault } from "@ringrift/protocol";
+import type { Departures } from "@ringrift/protocol/internal";
+
+/** Restarting an agent must not resolve its alerts and then fire them again. */
+const restartGraceSeconds = 30;
+
+export interface DisconnectedAgent {
+  readonly id: string;
+  readonly link: LinkState;
+  readonly lastSeenSeconds: number | null;
+  readonly ephemeral?: boolean | undefined;
+  /** Set if the agent is running but its connections are rejected. */
+  readonly refusal?: OpenFault | undefined;
+}
+
+/**
+ * The nodes to forget without asking a scheduler.
+ *
+ * @param forgetOfflineSeconds Null keeps offline nodes.
+ */
+export function expiredNodes(
+  nodes: readonly DisconnectedAgent[],
+  forgetOfflineSeconds: number | null,
+): Departures {
+  const departures = new Map<string, string>();
+  for (const { id, link, lastSeenSeconds, ephemeral, refusal } of nodes) {
+    if (lastSeenSeconds === null || refusal !== undefined || link === "suspect") continue;
+    if (ephemeral === true && link === "left" && lastSeenSeconds >= restartGraceSeconds)
+      departures.set(id, "The ephemeral node shut down cleanly.");
+    else if (forgetOfflineSeconds !== null && lastSeenSeconds >= forgetOfflineSeconds)
+      departures.set(id, `The node was forgotten after ${durationText(forgetOfflineSeconds)} offline.`);
+  }
+  return departures;
+}
