@@ -9,11 +9,13 @@ export type SignalState = (typeof signalStates)[number];
 /** A host with 16 GPUs of 18 links each has 2,000 in its largest check. */
 export const maxReadingsPerCheck = 5000;
 export const maxReasonLength = 1000;
+/** Maximum lengths in the labels of a reading. */
+export const maxReadingLabel = { name: 40, value: 200 };
 
 export const readingSchema = z.object({
   /** Ends in the unit, as `gpu_temperature_celsius`. The metric is `ringrift_<name>`. */
   name: z.string().regex(/^[a-z][a-z0-9_]{0,79}$/),
-  labels: z.record(z.string().max(40), z.string().max(200)),
+  labels: z.record(z.string().max(maxReadingLabel.name), z.string().max(maxReadingLabel.value)),
   source: z.string().max(100),
   /** Seconds since 1970. */
   observedAt: z.number(),

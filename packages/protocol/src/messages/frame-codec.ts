@@ -1,7 +1,10 @@
 import { z } from "zod";
 import { electionMessageSchema, type Frame, frameSchemas, maxFrameBytes, maxFrameDepth } from "./frames.ts";
+import { labelSetsSchema } from "./packed-readings.ts";
 
-const schemas: ReadonlyMap<string, z.ZodType<Frame>> = new Map(Object.entries(frameSchemas));
+const schemas = new Map<string, z.ZodType<Frame>>(Object.entries(frameSchemas));
+/** Frames whose volume grows with the cluster. They are compiled on first use, so agents do not pay for it. */
+const toCompile = new Set(["heartbeat", "packed_report", "observations", "verdict"]);
 
 const electionKinds: ReadonlySet<string> = new Set(
   electionMessageSchema.options.map(({ shape }) => shape.type.value),
@@ -31,7 +34,7 @@ export function decodeFrame(text: string, maxBytes: number = maxFrameBytes): Fra
   const shape = checkShape(value, 0);
   if (shape !== null) return { refused: shape, detail: shape };
   const type = typeof value === "object" && value !== null && "type" in value ? value.type : undefined;
-  const schema = typeof type === "string" ? schemas.get(type) : undefined;
+  const schema = typeof type === "string" ? schemaOf(type) : undefined;
   if (schema === undefined) return { refused: "unknown_type", detail: typeText(type) };
   const parsed = schema.safeParse(value);
   if (parsed.success) return parsed.data;
@@ -40,6 +43,24 @@ export function decodeFrame(text: string, maxBytes: number = maxFrameBytes): Fra
     return { refused: "unknown_type", detail: `election ${unknownKind}`.slice(0, 40) };
   const issue = parsed.error.issues[0];
   return { refused: "bad_fields", detail: `${issue?.path.join(".")}: ${issue?.message}`.slice(0, 200) };
+}
+
+/** Reads the `labels` of one check in a packed report; null if `decodeFrame` would reject them. */
+export function decodeLabelSets(text: string): Record<string, string>[] | null {
+  try {
+    const value: unknown = JSON.parse(text);
+    return checkShape(value, 0) === null ? (labelSetsSchema.safeParse(value).data ?? null) : null;
+  } catch {
+    return null;
+  }
+}
+
+function schemaOf(type: string): z.ZodType<Frame> | undefined {
+  const schema = schemas.get(type);
+  if (schema === undefined || !toCompile.delete(type)) return schema;
+  const compiled = z.compile(schema);
+  schemas.set(type, compiled);
+  return compiled;
 }
 
 /** Only a text is shown: the sender could break the conversion with `{"toString":1}`. */
@@ -74,8 +95,9 @@ function checkShape(value: unknown, depth: number): ShapeProblem | null {
 }
 
 function firstProblem(children: readonly unknown[], depth: number): ShapeProblem | null {
-  for (const child of children) {
-    const problem = checkShape(child, depth + 1);
+  for (let index = 0; index < children.length; index += 1) {
+    const child = children[index];
+    const problem = typeof child === "object" ? checkShape(child, depth + 1) : null;
     if (problem !== null) return problem;
   }
   return null;

@@ -1,6 +1,12 @@
 import { z } from "zod";
 import type { Shape } from "../shape.ts";
-import { type CheckReport, maxReadingsPerCheck, type Reading, readingSchema } from "./check-report.ts";
+import {
+  type CheckReport,
+  maxReadingLabel,
+  maxReadingsPerCheck,
+  type Reading,
+  readingSchema,
+} from "./check-report.ts";
 import { maxChecksPerReport, type NodeReport, nodeReportSchema } from "./node-report.ts";
 
 const { name, labels, source, observedAt, absence } = readingSchema.shape;
@@ -14,9 +20,28 @@ const column = <Item>(isItem: (item: unknown) => boolean) =>
 const places = column<number>(Number.isInteger);
 const absences: ReadonlySet<unknown> = new Set(absence.unwrap().options);
 
+/** Accepts ordinary labels without the copy that their schema makes. A GPU check has hundreds of label sets. */
+function hasShortLabels(item: unknown): boolean {
+  if (typeof item !== "object" || item === null || Array.isArray(item)) return false;
+  for (const key in item) {
+    const value = (item as Record<string, unknown>)[key];
+    if (
+      typeof value !== "string" ||
+      value.length > maxReadingLabel.value ||
+      key.length > maxReadingLabel.name
+    )
+      return false;
+  }
+  return true;
+}
+
+export const labelSetsSchema = column<Reading["labels"]>(
+  (item) => hasShortLabels(item) || labels.safeParse(item).success,
+);
+
 const packedReadingsSchema = z.object({
   names: list(name),
-  labels: list(labels),
+  labels: labelSetsSchema,
   sources: list(source),
   times: list(observedAt),
   name: places,
@@ -90,16 +115,18 @@ function packReadings({ readings }: CheckReport): PackedReadings {
 
 /** A reading whose places lead nowhere is left out: no program of ours sends one. */
 function unpackReadings(packed: PackedReadings): Reading[] {
-  return packed.value.flatMap((value, index): Reading[] => {
+  const readings: Reading[] = [];
+  packed.value.forEach((value, index) => {
     const name = packed.names[packed.name[index] ?? -1];
     const labels = packed.labels[packed.label[index] ?? -1];
     const source = packed.sources[packed.source[index] ?? -1];
     const observedAt = packed.times[packed.time[index] ?? -1];
     if (name === undefined || labels === undefined || source === undefined || observedAt === undefined)
-      return [];
-    const series = { name, labels, source, observedAt };
-    return [typeof value === "number" ? { ...series, value } : { ...series, value: null, absence: value }];
+      return;
+    if (typeof value === "number") readings.push({ name, labels, source, observedAt, value });
+    else readings.push({ name, labels, source, observedAt, value: null, absence: value });
   });
+  return readings;
 }
 
 /** Values, each once, in the order in which they came. */
