@@ -19,6 +19,8 @@ export class LinkTable {
   /** The same links by role: thousands of agents must not be walked to find three servers. */
   readonly #byRole = { server: new Map<string, Set<Link>>(), agent: new Map<string, Set<Link>>() };
   readonly #keyOfNode = new Map<string, string>();
+  /** Cached until a link opens or ends, because every tick needs the list. */
+  #all: readonly Link[] | null = null;
 
   /** @param missedTicks ticks of silence after which a peer counts as not reached */
   constructor(missedTicks: number) {
@@ -45,6 +47,7 @@ export class LinkTable {
     }
     const links = this.#links.get(key) ?? new Set();
     links.add(link);
+    this.#all = null;
     this.#links.set(key, links);
     this.#byRole[link.peer.role].set(key, links);
     this.#keyOfNode.set(link.peer.nodeId, key);
@@ -55,6 +58,7 @@ export class LinkTable {
     const key = peerKey(link.peer);
     const links = this.#links.get(key);
     if (links === undefined || !links.delete(link)) return false;
+    this.#all = null;
     if (links.size > 0) return false;
     this.#links.delete(key);
     this.#byRole[link.peer.role].delete(key);
@@ -84,7 +88,8 @@ export class LinkTable {
   }
 
   all(): Link[] {
-    return [...this.#links.values()].flatMap((links) => [...links]);
+    this.#all ??= [...this.#links.values()].flatMap((links) => [...links]);
+    return [...this.#all];
   }
 
   /** The links of each peer of a role, those to be used first in front. */

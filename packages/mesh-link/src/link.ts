@@ -11,11 +11,12 @@ import {
 } from "@ringrift/protocol";
 import type { RawData, WebSocket } from "ws";
 import { maySend } from "./frame-roles.ts";
+import { decodeWithCachedLabels } from "./label-cache.ts";
 import { type Admission, FrameBudget, type FrameKind, kindOf } from "./limits/frame-budget.ts";
 import { limits } from "./limits.ts";
 import type { LinkView } from "./link-status.ts";
 import { OutQueue } from "./out-queue.ts";
-import { inflateFrame, maxInflatedBytes, readsPacked } from "./packed-frame.ts";
+import { inflateFrame, maxInflatedBytes, readsPacked, reportedNode } from "./packed-frame.ts";
 import { faultOf, isOfNetwork, type PeerFault } from "./peer-fault.ts";
 import { tickMs } from "./ticker.ts";
 
@@ -45,6 +46,8 @@ export interface LinkHandlers {
   readonly onFrame: (frame: Frame, message: string | Buffer) => void;
   /** A frame was dropped, received or sent: its type is unknown, or a limit was reached. */
   readonly onDrop: (what: string) => void;
+  /** Whether packed reports of this node are discarded, so that they need not be decoded. */
+  readonly ignoresReportsOf?: (nodeId: string) => boolean;
   /** A ping came: the peer's process runs. */
   readonly onPing: () => void;
   /** Called once. `detail` is for the log. */
@@ -142,6 +145,8 @@ export class Link {
   /** Sends what waits in the queue, and cuts a peer that takes no data for too long. */
   tick(): void {
     this.quietTicks += 1;
+    // Most of a server's links have sent nothing since the last tick.
+    if (this.#takenBytes === this.#sentBytes && this.#queue.isEmpty) return;
     while (this.#socket.bufferedAmount < limits.socketBytes / 2) {
       const next = this.#queue.shift();
       if (next === null) break;
@@ -210,13 +215,16 @@ export class Link {
       this.#handlers?.onFrame(frame, message);
   }
 
-  /** Null for a message beyond the limits of the peer. */
+  /** Null for a message beyond the limits of the peer, and for an ignored report. */
   #unpack(message: Buffer): Frame | RefusedFrame | null {
     const text = readsPacked(this.peer) ? inflateFrame(message) : null;
     if (text === null) return { refused: "not_json", detail: "binary message contains no frame" };
     // What it takes to read counts as well as what came over the wire.
     const admission = this.#budget?.admitBytes(text.length, this.#now()) ?? "dropped";
-    return this.#isAdmitted(admission) ? decodeFrame(text, maxInflatedBytes) : null;
+    if (!this.#isAdmitted(admission)) return null;
+    const nodeId = reportedNode(text);
+    if (nodeId !== undefined && this.#handlers?.ignoresReportsOf?.(nodeId)) return null;
+    return decodeWithCachedLabels(text, maxInflatedBytes);
   }
 
   #receivePing(data: Buffer): void {
