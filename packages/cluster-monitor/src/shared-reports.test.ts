@@ -21,6 +21,15 @@ const check = (fields: Partial<CheckReport> = {}): CheckReport => ({
   ...fields,
 });
 
+/** A check that is large enough to be stored in columns. */
+const large = (last: Partial<Reading> = {}): CheckReport =>
+  check({
+    readings: [
+      ...Array.from({ length: 40 }, (_, value) => reading({ labels: { gpu: `${value}` }, value })),
+      reading(last),
+    ],
+  });
+
 describe("reports that share what they have in common", () => {
   it("say exactly what was told", () => {
     const pool = new SharedReports();
@@ -32,6 +41,13 @@ describe("reports that share what they have in common", () => {
       check({ readings: [reading({ labels: { mount: "/", device: "sda1", pool: "a" } })] }),
       check({ readings: [], details: {} }),
       check({ details: { mounts: [{ mount: "/", ratio: 0.6 }] } }),
+      large(),
+      large({ name: "other" }),
+      large({ source: "other" }),
+      large({ labels: { mount: "/" } }),
+      large({ observedAt: 20, value: -1 }),
+      large({ value: null }),
+      large({ value: null, absence: "not_applicable" }),
     ];
     for (const before of [undefined, ...runs])
       for (const next of runs)
@@ -54,6 +70,14 @@ describe("reports that share what they have in common", () => {
     const after = pool.check(before, check({ observedAt: 20, reason: "50% of / used, still" }));
     expect(after.readings).toBe(before.readings);
     expect(after.details).toBe(before.details);
+  });
+
+  it("share the labels of large checks, and include their readings in copies and JSON", () => {
+    const pool = new SharedReports();
+    const [one, other] = [pool.check(undefined, large({ value: 1 })), pool.check(undefined, large())];
+    expect(other.readings[0]?.labels).toBe(one.readings[0]?.labels);
+    for (const copy of [{ ...other }, structuredClone(other), JSON.parse(JSON.stringify(other))])
+      expect(copy).toEqual(large());
   });
 
   it("begin the pool anew past its bound, and leave a long text out of it", () => {

@@ -1,5 +1,7 @@
 // core: pure
 import type { CheckReport, Reading } from "@ringrift/protocol";
+import { maxChecksPerReport } from "@ringrift/protocol/internal";
+import { type SeriesColumns, seriesOf, withColumns } from "./reading-columns.ts";
 
 type Labels = Reading["labels"];
 
@@ -7,6 +9,8 @@ type Labels = Reading["labels"];
 const maxShared = 20_000;
 /** Longer ones are rare, and would let a peer that means ill fill the memory. */
 const maxSharedLength = 500;
+/** Checks with at least this many readings are stored in columns. */
+const manyReadings = 32;
 
 /**
  * Keeps once what the reports of a cluster repeat: names, labels, sources, and all that is equal to a node's report
@@ -15,19 +19,54 @@ const maxSharedLength = 500;
 export class SharedReports {
   readonly #texts = new Map<string, string>();
   readonly #labels = new Map<string, Labels>();
+  /** The most recent new series of each check. Similar nodes differ only in their labels. */
+  readonly #latestSeries = new Map<string, SeriesColumns>();
 
-  /** The check in parts that others hold as well; equal to `next`. `before`: the check's last run on the same node. */
+  /**
+   * Returns a check equal to `next` that shares memory with others. Do not store a spread copy of it,
+   * which would expand its readings.
+   *
+   * @param before The check's last run on the same node.
+   */
   check(before: CheckReport | undefined, next: CheckReport): CheckReport {
-    const readings = next.readings.map((reading, index) => this.#reading(before?.readings[index], reading));
-    return {
-      check: this.#text(next.check),
-      state: next.state,
-      reason: before?.reason === next.reason ? before.reason : next.reason,
-      details: shared(before?.details, next.details),
-      readings: sameItems(before?.readings, readings) ? before.readings : readings,
-      observedAt: next.observedAt,
-      durationSeconds: next.durationSeconds,
+    const check = this.#text(next.check);
+    const reason = before?.reason === next.reason ? before.reason : next.reason;
+    const details = shared(before?.details, next.details);
+    const { state, observedAt, durationSeconds } = next;
+    if (next.readings.length >= manyReadings) {
+      const series = this.#columns(before && seriesOf(before), next);
+      return withColumns(
+        { check, state, reason, details, observedAt, durationSeconds },
+        series,
+        next.readings,
+      );
+    }
+    const previous = before?.readings;
+    const current = next.readings.map((reading, index) => this.#reading(previous?.[index], reading));
+    const readings = sameItems(previous, current) ? previous : current;
+    return { check, state, reason, details, readings, observedAt, durationSeconds };
+  }
+
+  #columns(before: SeriesColumns | undefined, { check, readings }: CheckReport): SeriesColumns {
+    const similar = before ?? this.#latestSeries.get(check);
+    const hasSameNames =
+      similar?.names.length === readings.length &&
+      readings.every(
+        ({ name, source }, index) => name === similar.names[index] && source === similar.sources[index],
+      );
+    if (
+      hasSameNames &&
+      readings.every(({ labels }, index) => isSameLabels(similar.labels[index] ?? {}, labels))
+    )
+      return similar;
+    const series = {
+      names: hasSameNames ? similar.names : readings.map(({ name }) => name),
+      sources: hasSameNames ? similar.sources : readings.map(({ source }) => source),
+      labels: readings.map(({ labels }) => labels),
     };
+    if (this.#latestSeries.size >= maxChecksPerReport) this.#latestSeries.clear();
+    this.#latestSeries.set(check, series);
+    return series;
   }
 
   #reading(before: Reading | undefined, next: Reading): Reading {
@@ -71,8 +110,14 @@ function kept<Value>(pool: Map<string, Value>, key: string, value: Value): Value
 }
 
 function isSameLabels(before: Labels, next: Labels): boolean {
-  const keys = Object.keys(next);
-  return keys.length === Object.keys(before).length && keys.every((key) => before[key] === next[key]);
+  if (before === next) return true;
+  let extraKeys = 0;
+  for (const key in next) {
+    if (before[key] !== next[key]) return false;
+    extraKeys += 1;
+  }
+  for (const _key in before) extraKeys -= 1;
+  return extraKeys === 0;
 }
 
 function sameItems(
@@ -90,6 +135,8 @@ export function shared<Value>(before: Value | undefined, next: Value): Value {
 function isEqual(one: unknown, other: unknown): boolean {
   if (Object.is(one, other)) return true;
   if (!isObject(one) || !isObject(other) || Array.isArray(one) !== Array.isArray(other)) return false;
+  if (Array.isArray(one) && Array.isArray(other))
+    return one.length === other.length && one.every((item, index) => isEqual(item, other[index]));
   const keys = Object.keys(other);
   return (
     keys.length === Object.keys(one).length &&
