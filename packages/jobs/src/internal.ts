@@ -4,6 +4,7 @@ export { findJob } from "./find-job.ts";
 export { JobCurves } from "./job-curves.ts";
 export { concernsJob, hitJobs, mostHitJobs, progressOf } from "./jobs.ts";
 export { composePastJobs, maxPastJobs, pastJobSeconds } from "./past-jobs.ts";
+export { jobsAtRisk } from "./running-jobs.ts";
 export { jobAdvice } from "./runs/job-advice.ts";
 export { joinRuns } from "./runs/join-runs.ts";
 export { gpusShowHang } from "./runs/motion-by-gpus.ts";

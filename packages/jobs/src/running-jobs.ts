@@ -5,6 +5,7 @@ import { gpuNumbers } from "@ringrift/protocol/internal";
 import { jobKey } from "./job-key.ts";
 import { presentRanks } from "./present-ranks.ts";
 import { type JudgedRun, judgeRun } from "./runs/judge-run.ts";
+import { isProgressing } from "./runs/motion-by-steps.ts";
 import type { JobRun, PlacedRank } from "./runs/placed-rank.ts";
 
 /** An agent looks every few seconds, and reports a run at least four times a minute. */
@@ -30,6 +31,20 @@ interface Part {
 
 /** Every job with ranks, by its key. */
 export function runningJobs(nodes: Iterable<RunNode>, now: number): ReadonlyMap<string, RunningJob> {
+  return judgedJobs(nodes, now, () => false);
+}
+
+/** The running jobs that can have a fault. The leader asks every second, and most jobs are making progress. */
+export function jobsAtRisk(nodes: Iterable<RunNode>, now: number): ReadonlyMap<string, RunningJob> {
+  return judgedJobs(nodes, now, ({ run }) => run.ranks.every((rank) => isProgressing(rank, now)));
+}
+
+/** Omits a job if `isOmitted` holds for all of its parts. */
+function judgedJobs(
+  nodes: Iterable<RunNode>,
+  now: number,
+  isOmitted: (part: Part) => boolean,
+): ReadonlyMap<string, RunningJob> {
   const counting = [...nodes].filter(({ retired }) => retired === null);
   const byJob = (runsOf: (node: RunNode) => readonly NodeRun[]): ReadonlyMap<string, readonly Part[]> =>
     Map.groupBy(
@@ -38,7 +53,9 @@ export function runningJobs(nodes: Iterable<RunNode>, now: number): ReadonlyMap<
     );
   const ended = byJob(({ endedRuns = [] }) => endedRuns);
   return new Map(
-    [...byJob(({ runs }) => runs)].map(([key, parts]) => [key, joined(parts, ended.get(key) ?? [], now)]),
+    [...byJob(({ runs }) => runs)]
+      .filter(([key, parts]) => ended.has(key) || !parts.every(isOmitted))
+      .map(([key, parts]) => [key, joined(parts, ended.get(key) ?? [], now)]),
   );
 }
 

@@ -1,5 +1,5 @@
 // core: pure
-import { type RankProgress, type RankStops, rankPatience } from "@ringrift/protocol";
+import { type NodeRank, type RankProgress, type RankStops, rankPatience } from "@ringrift/protocol";
 import {
   isJob,
   isLost,
@@ -21,6 +21,13 @@ const stepsOfPatience = 5;
 const pausesOfPatience = 3;
 /** For so long a job may start, or do its first checkpoint or evaluation, where nobody sees whether it works. */
 const blindSeconds = 1800;
+
+/** A job has no fault while this holds for all of its ranks: no stall limit is shorter. */
+export function isProgressing(rank: NodeRank, now: number): boolean {
+  const { progress, isInteractive } = rank;
+  if (progress === null || progress.phase === "done" || isInteractive === true) return false;
+  return typeof progress.loss !== "string" && now - stillSince(rank) < shortestStillSeconds;
+}
 
 /**
  * For a job whose ranks say how far they are.
