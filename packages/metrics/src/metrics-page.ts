@@ -21,6 +21,9 @@ export interface WrittenPage {
 const blockLength = 128 * 1024;
 /** So long it writes before everything else in the program has its turn. */
 const turnMs = 3;
+/** On a busy event loop, a turn takes up to this share of the time that it waited, or scrapes would time out. */
+const shareOfWait = 0.25;
+const longestTurnMs = 100;
 
 /**
  * The page of `/metrics`, written once and given to every scraper until something changed. Call `clear` on the program's
@@ -65,7 +68,7 @@ export class MetricsPage {
     const blocks: Uint8Array<ArrayBuffer>[] = [];
     let texts: string[] = [];
     let length = 0;
-    let turnFrom = performance.now();
+    let turnUntil = performance.now() + turnMs;
     for (const part of this.#parts(format, withReadings)) {
       texts.push(part);
       length += part.length;
@@ -74,9 +77,11 @@ export class MetricsPage {
         texts = [];
         length = 0;
       }
-      if (performance.now() - turnFrom < turnMs) continue;
+      const pausedAt = performance.now();
+      if (pausedAt < turnUntil) continue;
       await nextTurn();
-      turnFrom = performance.now();
+      const now = performance.now();
+      turnUntil = now + Math.min(longestTurnMs, Math.max(turnMs, (now - pausedAt) * shareOfWait));
     }
     if (length > 0) blocks.push(Buffer.from(texts.join("")));
     return { contentType: contentTypeOf(format), blocks };
