@@ -138,7 +138,7 @@ export class AlertMessages extends HealthCheckBase {
       return;
     }
     this.#stepOutage(servers);
-    this.#notifier.run(this.#outgoing());
+    this.#notifier.run(this.#outgoing(servers));
   }
 
   /** Receivers for which a message has waited for a minute. A shorter break is no fault. */
@@ -229,9 +229,8 @@ export class AlertMessages extends HealthCheckBase {
     return result;
   }
 
-  #outgoing(): Outgoing {
-    const { servers, wallSeconds } = this.#options;
-    const status = servers();
+  #outgoing(status = this.#options.servers()): Outgoing {
+    const { wallSeconds } = this.#options;
     const own = this.#outage === null ? [] : [this.#outageOutbox(status)];
     const outboxes = status.isLeader ? [this.#clusterOutbox(), ...own] : own;
     return { outboxes, alertList: this.#alertList(status.isLeader), wallSeconds: wallSeconds() };
