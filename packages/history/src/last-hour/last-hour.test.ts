@@ -167,6 +167,17 @@ describe("the runs of a check", () => {
     hour.keepOnly(new Set(), start + 10);
     expect(values("cpuUse", 10)).toEqual([]);
   });
+
+  it("are recorded for a new node after 20,000 others came and went", () => {
+    const { hour, cpu, values } = createNode();
+    const report = { full: true, seq: 1, sentAt: start, version: "", startedAt: 1, checks: [], gpus: null };
+    for (let node = 1; node <= 20_000; node += 1) {
+      hour.take(`gone-${node}`, report, start);
+      if (node % 1000 === 0) hour.keepOnly(new Set(), start);
+    }
+    cpu(0, 0.1);
+    expect(values("cpuUse", 10)).toEqual([0.1]);
+  });
 });
 
 describe("GPUs", () => {
