@@ -96,6 +96,27 @@ export const catalog: Readonly<Record<string, Readonly<Record<string, Benchmark>
       minutes: 3,
       load: () => import("./server/scale.ts"),
     },
+    "gpu-fleet-leader": {
+      measures: "leader resource usage with 2,048 eight-GPU nodes",
+      minutes: 5,
+      goesOn: true,
+      load: async () => ({
+        run: async (options) => (await import("./server/gpu-fleet.ts")).run("leader", options),
+      }),
+    },
+    "gpu-fleet-follower": {
+      measures: "follower resource usage with 2,048 eight-GPU nodes",
+      minutes: 5,
+      goesOn: true,
+      load: async () => ({
+        run: async (options) => (await import("./server/gpu-fleet.ts")).run("follower", options),
+      }),
+    },
+    "gpu-fleet-release": {
+      measures: "leader and follower CPU usage per eight-GPU node, vs. release 0a990735",
+      minutes: 5,
+      load: async () => ({ run: (await import("./server/gpu-fleet.ts")).compareWithRelease }),
+    },
     server: {
       measures: "scrape time and event loop delay with 60,000 series, vs. prom-client",
       minutes: 4,

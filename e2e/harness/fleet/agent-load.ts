@@ -1,18 +1,14 @@
-import { randomBytes, randomInt, randomUUID } from "node:crypto";
+import { randomInt, randomUUID } from "node:crypto";
 import { createProbes, runProbe } from "@ringrift/probes";
 import {
   createFault,
-  decodeFrame,
   encodeFrame,
-  type Frame,
-  frameVersion,
   type GpuStatus,
-  isRefused,
   type NodeReport,
   type OpenFault,
-  oldestFrameVersion,
 } from "@ringrift/protocol";
 import { WebSocket } from "ws";
+import { connectInTime, type LoadConnection, sendHeartbeat } from "./load-connection.ts";
 
 // Many agents in one process as a server sees them: one link each, heartbeats, and the reports of a real host. They keep
 // no timers and no memory of their own, so that the load costs far less than what it measures.
@@ -28,13 +24,6 @@ const reportEveryHeartbeats = 10;
 const slices = 100;
 const dialsAtOnce = 50;
 
-interface LoadAgent {
-  readonly nodeId: string;
-  readonly boot: number;
-  readonly socket: WebSocket;
-  seq: number;
-}
-
 async function hostReport(): Promise<NodeReport> {
   const nowSeconds = (): number => Date.now() / 1000;
   const probes =
@@ -45,76 +34,12 @@ async function hostReport(): Promise<NodeReport> {
   return { ...header, checks, state: "healthy", faults: [] };
 }
 
-/** Resolves once the server has welcomed the agent; rejects when the socket closes before that. */
-function connect(nodeId: string, boot: number): Promise<LoadAgent> {
-  return new Promise((resolve, reject) => {
-    const socket = new WebSocket(url, { perMessageDeflate: false });
-    const say = (frame: Frame): void => socket.send(encodeFrame(frame));
-    socket.on("open", () =>
-      say({
-        type: "hello",
-        version: frameVersion,
-        oldestVersion: oldestFrameVersion,
-        clusterId: "ringrift",
-        role: "agent",
-        nodeId,
-        instance: randomUUID(),
-        voter: null,
-        votersDigest: "",
-        boot,
-        programVersion: "bench",
-        timing: { heartbeatMs, election: null },
-        nonce: randomBytes(32).toString("hex"),
-        kid: null,
-      }),
-    );
-    const onMessage = (data: unknown): void => {
-      const frame = decodeFrame(String(data));
-      if (isRefused(frame)) socket.close();
-      else if (frame.type === "challenge") say({ type: "proof", mac: null });
-      else if (frame.type === "welcome") {
-        // What comes after the welcome is read off the socket and left alone.
-        socket.off("message", onMessage);
-        socket.resume();
-        resolve({ nodeId, boot, socket, seq: 0 });
-      }
-    };
-    socket.on("message", onMessage);
-    socket.on("error", () => undefined);
-    socket.on("close", () => reject(new Error(`${nodeId} was not welcomed`)));
-  });
-}
-
-/** Asks again where the server takes no more for the moment, as a real agent does. */
-async function connectInTime(nodeId: string, boot: number): Promise<LoadAgent> {
-  for (let attempt = 1; ; attempt += 1) {
-    try {
-      return await connect(nodeId, boot);
-    } catch (error) {
-      if (attempt === 10) throw error;
-      await new Promise((resolve) => {
-        setTimeout(resolve, Math.random() * 1_000);
-      });
-    }
-  }
-}
-
-function beat(agent: LoadAgent): void {
-  agent.seq += 1;
-  const incarnation = { boot: agent.boot, counter: 0 };
-  const frame = {
-    type: "heartbeat",
-    seq: agent.seq,
-    incarnation,
-    loopLagMs: 0,
-    epoch: "0.0",
-    leaderId: null,
-  };
-  agent.socket.send(encodeFrame(frame as Frame));
+function beat(agent: LoadConnection): void {
+  sendHeartbeat(agent);
   if (agent.seq % reportEveryHeartbeats === 0) sendReport(agent, false);
 }
 
-function sendReport({ nodeId, socket, seq }: LoadAgent, full: boolean): void {
+function sendReport({ nodeId, socket, seq }: LoadConnection, full: boolean): void {
   const now = Date.now() / 1000;
   const checks = hostChecks.map((check) => ({
     ...check,
@@ -180,7 +105,7 @@ function measuredAnew(value: number | null): { readonly value: number | null } {
 
 const host = await hostReport();
 const hostChecks = host.checks;
-const agents: LoadAgent[] = [];
+const agents: LoadConnection[] = [];
 let slice = 0;
 // Each agent has a moment of its own within the interval, as real ones do.
 setInterval(() => {
@@ -195,7 +120,7 @@ const boot = Date.now();
 while (agents.length < Number(countText)) {
   const first = agents.length;
   const names = Array.from({ length: dialsAtOnce }, (_, index) => `load-${first + index + 1}`);
-  for (const agent of await Promise.all(names.map((name) => connectInTime(name, boot)))) {
+  for (const agent of await Promise.all(names.map((name) => connectInTime(url, name, boot, heartbeatMs)))) {
     agents.push(agent);
     sendReport(agent, true);
     agent.seq = agents.length % reportEveryHeartbeats;

@@ -1,0 +1,115 @@
+import { readFileSync } from "node:fs";
+import { fileURLToPath } from "node:url";
+import { type Member, startCluster } from "@ringrift/e2e/cluster";
+import { startCommand, waitFor } from "@ringrift/e2e/program";
+import type { StatusDocument } from "@ringrift/protocol";
+import { processCost } from "../process-cost.ts";
+import { sleep } from "../timed.ts";
+
+const scrapeSeconds = 15;
+
+export type Role = "leader" | "follower";
+
+export interface FleetPlan {
+  /** File with the reports to replay. */
+  readonly recording: string;
+  /** Directory of the server program. */
+  readonly programs: string;
+  readonly servers: number;
+  /** Of two servers, only this one gets the reports, so that a large fleet fits on two cores. */
+  readonly only?: Role;
+  readonly nodes: number;
+  readonly warmUpSeconds: number;
+  readonly seconds: number;
+}
+
+interface ServerCost {
+  readonly cores: number;
+  /** Since the server started. */
+  readonly peakRssBytes: number;
+}
+
+export interface FleetCost {
+  readonly leader: ServerCost;
+  readonly follower: ServerCost;
+  /** Since the servers started. */
+  readonly suspicions: number;
+  /** The cluster's state at the end, which shows whether the run is valid. */
+  readonly note: string;
+}
+
+/** Measures real servers to which every simulated node connects, while their cluster metrics are scraped. */
+export async function measureFleet(plan: FleetPlan): Promise<FleetCost> {
+  const cluster = await startCluster({ servers: plan.servers, agents: 0, programs: () => plan.programs });
+  try {
+    const { servers } = cluster;
+    const elected = await waitFor("a leader", async () => {
+      const status = await servers[0]?.status();
+      return status?.cluster.leaderId ? status.cluster : null;
+    });
+    const main = fileURLToPath(import.meta.resolve("@ringrift/e2e/gpu-load"));
+    const loaded = servers.filter(
+      ({ id }) => plan.only !== (id === elected.leaderId ? "follower" : "leader"),
+    );
+    const meshUrl = ({ url }: Member): string => `${url.replace("http", "ws")}/mesh`;
+    const urls = [
+      loaded.map(meshUrl).join(),
+      ...servers.filter((server) => !loaded.includes(server)).map(meshUrl),
+    ];
+    // With a small heap, the load generator spends a quarter of its time in garbage collection.
+    const load = startCommand(
+      process.execPath,
+      ["--initial-old-space-size=1024", main, plan.recording, `${plan.nodes}`, ...urls],
+      {},
+    );
+    await waitFor(
+      "all nodes to connect",
+      async () => load.output().includes("connected") || null,
+      load.output,
+      120_000,
+    );
+    await scrapeFor(loaded, plan.warmUpSeconds);
+    const meters = servers.map(({ program }) => startMeter(program.pid));
+    const loadMeter = startMeter(load.pid);
+    await scrapeFor(loaded, plan.seconds);
+    const costs = meters.map((read) => read());
+    const loadCores = loadMeter().cores;
+    const status = JSON.parse(await get(`${loaded[0]?.url}/status`)) as StatusDocument;
+    const { epoch } = status.cluster;
+    const gpus = status.nodes.reduce((sum, node) => sum + (node.gpus?.healthy ?? 0), 0);
+    const leader = costs[servers.findIndex(({ id }) => id === elected.leaderId)];
+    if (leader === undefined) throw new Error("The leader is not one of the servers.");
+    const { events } = JSON.parse(await get(`${loaded[0]?.url}/v1/events?name=NODE_SUSPECT`)) as {
+      events: unknown[];
+    };
+    const lost = load.output().split("lost its connection").length - 1;
+    return {
+      leader,
+      follower: costs.find((cost) => cost !== leader) ?? leader,
+      suspicions: events.length,
+      note: `${gpus} healthy GPUs, ${status.alerts.length} alerts, ${epoch === elected.epoch ? "same leader" : "leader changed"}, ${lost} lost connections, ${loadCores.toFixed(2)} cores for the load`,
+    };
+  } finally {
+    await cluster.stop();
+  }
+}
+
+function startMeter(pid: number): () => ServerCost {
+  const [from, startMs] = [processCost(pid).cpuSeconds, performance.now()];
+  return () => ({
+    cores: (processCost(pid).cpuSeconds - from) / ((performance.now() - startMs) / 1000),
+    peakRssBytes: Number(/^VmHWM:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1]) * 1024,
+  });
+}
+
+async function scrapeFor(servers: readonly Member[], seconds: number): Promise<void> {
+  for (let elapsed = 0; elapsed < seconds; elapsed += scrapeSeconds)
+    await Promise.all([
+      sleep(scrapeSeconds * 1000),
+      ...servers.map(({ url }) => get(`${url}/metrics?nodes=no`)),
+    ]);
+}
+
+async function get(url: string): Promise<string> {
+  return (await fetch(url, { signal: AbortSignal.timeout(30_000) })).text();
+}

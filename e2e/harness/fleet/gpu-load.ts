@@ -1,0 +1,141 @@
+import { readFileSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
+import { deflateRawSync } from "node:zlib";
+import { encodeFrame, type NodeReport } from "@ringrift/protocol";
+import { connectInTime, type LoadConnection, sendHeartbeat } from "./load-connection.ts";
+import { nodeIdOf, reportTemplate } from "./report-template.ts";
+
+// Simulates many GPU nodes by replaying the reports of a real agent in a loop. Like an agent, each node
+// connects to every server and sends it one heartbeat and three pings per second.
+// Arguments: a JSON file with a `Recording`, the number of nodes, the comma-separated mesh URLs of the
+// servers, and optionally the URL of another server, which only gets heartbeats and empty reports.
+
+export interface Recording {
+  readonly full: NodeReport;
+  /** The partial reports of one period. */
+  readonly reports: readonly NodeReport[];
+  readonly periodSeconds: number;
+  readonly nodesPerJob: number;
+}
+
+interface SimulatedNode {
+  readonly index: number;
+  readonly connections: LoadConnection[];
+  idleConnection?: LoadConnection;
+  ticks: number;
+  seq: number;
+  /** Index of the next report, which is due `laterSeconds` after it was recorded. */
+  next: number;
+  laterSeconds: number;
+}
+
+const heartbeatMs = 1_000;
+const ticksPerHeartbeat = 4;
+const ticksPerEmptyReport = 80;
+/** Nodes take turns, so that their messages are spread over the interval. */
+const slices = 25;
+const sliceMs = heartbeatMs / ticksPerHeartbeat / slices;
+/** The rate at which a server schedules agents that all connect at once. */
+const connectionsPerSecond = 160;
+/** A server accepts this many handshakes from one address. */
+const connectingAtOnce = 64;
+const wantReport = Buffer.from(encodeFrame({ type: "want_report" }));
+
+const [file = "", countText = "0", urls = "", idleUrl] = process.argv.slice(2);
+const { full, reports, periodSeconds, nodesPerJob } = JSON.parse(readFileSync(file, "utf8")) as Recording;
+const fullTemplate = reportTemplate(full, nodesPerJob);
+const schedule = reports.map((report) => ({
+  at: report.sentAt,
+  template: reportTemplate(report, nodesPerJob),
+}));
+const nodes: SimulatedNode[] = [];
+
+function encode(node: SimulatedNode, template: typeof fullTemplate, laterSeconds: number): Buffer {
+  node.seq += 1;
+  return deflateRawSync(template({ node: node.index, seq: node.seq, laterSeconds }), {
+    level: 1,
+    memLevel: 5,
+    chunkSize: 2048,
+  });
+}
+
+function sendEmptyReport(node: SimulatedNode, fields: Partial<NodeReport>): void {
+  const { version, startedAt } = full;
+  const report = {
+    full: false,
+    seq: node.seq,
+    sentAt: Date.now() / 1000,
+    version,
+    startedAt,
+    checks: [],
+    ...fields,
+  };
+  node.idleConnection?.socket.send(encodeFrame({ type: "report", nodeId: nodeIdOf(node.index), report }));
+}
+
+function tick(node: SimulatedNode): void {
+  node.ticks += 1;
+  for (const connection of node.connections) {
+    if (node.ticks % ticksPerHeartbeat === 0) sendHeartbeat(connection);
+    else connection.socket.ping();
+  }
+  if (node.idleConnection && node.ticks % ticksPerHeartbeat === 0) sendHeartbeat(node.idleConnection);
+  if (node.ticks % ticksPerEmptyReport === 0) sendEmptyReport(node, {});
+  const report = schedule[node.next];
+  if (report === undefined || report.at + node.laterSeconds > Date.now() / 1000) return;
+  const message = encode(node, report.template, node.laterSeconds);
+  for (const { socket } of node.connections) socket.send(message);
+  node.next = (node.next + 1) % schedule.length;
+  if (node.next === 0) node.laterSeconds += periodSeconds;
+}
+
+async function connect(node: SimulatedNode, url: string): Promise<void> {
+  const connection = await connectInTime(url, nodeIdOf(node.index), 1, heartbeatMs);
+  const { socket } = connection;
+  const sendFull = (): void => socket.send(encode(node, fullTemplate, Date.now() / 1000 - full.sentAt));
+  socket.on("message", (data: Buffer) => {
+    if (wantReport.equals(data)) sendFull();
+  });
+  socket.on("close", () => console.log(`${connection.nodeId} lost its connection`));
+  sendHeartbeat(connection);
+  sendFull();
+  node.connections.push(connection);
+}
+
+async function connectAll(node: SimulatedNode): Promise<void> {
+  if (idleUrl !== undefined) {
+    node.idleConnection = await connectInTime(idleUrl, nodeIdOf(node.index), 1, heartbeatMs);
+    sendEmptyReport(node, { full: true, state: "healthy" });
+  }
+  await Promise.all(urls.split(",").map((url) => connect(node, url)));
+}
+
+// Late timers catch up, so a busy machine does not reduce the load.
+let slice = Math.floor(performance.now() / sliceMs);
+setInterval(() => {
+  for (const due = performance.now() / sliceMs; slice < due; slice += 1)
+    for (let index = slice % slices; index < nodes.length; index += slices)
+      tick(nodes[index] as SimulatedNode);
+}, sliceMs);
+
+const connecting: Promise<unknown>[] = [];
+const startMs = performance.now();
+for (let index = 0; index < Number(countText); index += 1) {
+  const waitMs = startMs + (index * 1000) / connectionsPerSecond - performance.now();
+  if (waitMs > 0) await sleep(waitMs);
+  await connecting[index - connectingAtOnce];
+  const position = full.sentAt - Math.random() * periodSeconds;
+  const next = schedule.findIndex(({ at }) => at >= position);
+  const node = {
+    index,
+    connections: [],
+    ticks: index,
+    seq: 0,
+    next,
+    laterSeconds: Date.now() / 1000 - position,
+  };
+  nodes.push(node);
+  connecting.push(connectAll(node));
+}
+await Promise.all(connecting);
+console.log("connected");
