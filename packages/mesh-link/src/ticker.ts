@@ -4,23 +4,33 @@ export const tickMs = 50;
 export interface Ticker {
   /** How late the loop ran at most since the last call, milliseconds. */
   readonly takeLagMs: () => number;
+  /**
+   * Ticks now if the timer is overdue. While 1,024 sockets or more are readable, libuv polls up to 48 times
+   * before it runs a timer, and a busy server would send no heartbeats for seconds.
+   */
+  readonly catchUp: () => void;
   readonly stop: () => void;
 }
 
-/** Calls `onTick` every `periodMs` with the lag of the event loop since the tick before. */
+/** Calls `onTick` every `periodMs` with the lag of the event loop since the timer last fired. */
 export function startTicker(
   now: () => number,
   onTick: (lagMs: number) => void,
   periodMs: number = tickMs,
 ): Ticker {
-  let last = now();
+  let firedAt = now();
+  let tickedAt = firedAt;
   let worst = 0;
-  const timer = setInterval(() => {
-    const at = now();
-    const lagMs = Math.max(0, at - last - periodMs);
-    last = at;
+  function tick(at: number, since = firedAt): void {
+    const lagMs = Math.max(0, at - since - periodMs);
+    tickedAt = at;
     worst = Math.max(worst, lagMs);
     onTick(lagMs);
+  }
+  const timer = setInterval(() => {
+    const since = firedAt;
+    firedAt = now();
+    tick(firedAt, since);
   }, periodMs);
   return {
     takeLagMs: () => {
@@ -28,7 +38,14 @@ export function startTicker(
       worst = 0;
       return lagMs;
     },
-    stop: () => clearInterval(timer),
+    catchUp: () => {
+      const at = now();
+      if (at - firedAt >= 3 * periodMs && at - tickedAt >= periodMs) tick(at);
+    },
+    stop: () => {
+      clearInterval(timer);
+      firedAt = Number.POSITIVE_INFINITY;
+    },
   };
 }
 

@@ -157,7 +157,10 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
       isOfCluster: (link) => this.#list.circle.standingOf(link) !== "stranger",
       onOpen: (link, address) => this.#opened(link, address),
       onFrame: (link, frame, message) => this.#inbox.receive(link, frame, message),
-      onPing: (link) => this.#inbox.hearPing(link),
+      onPing: (link) => {
+        this.#inbox.hearPing(link);
+        this.#ticker?.catchUp();
+      },
       onLost: (link, end) => {
         this.#list.circle.lost(link);
         this.#inbox.lost(link, end);
