@@ -76,3 +76,44 @@ describe("a server that passes on reports asks an agent for its full one", () =>
     expect([agent, old].map(asked)).toEqual([1, 0]);
   });
 });
+
+describe("a server that is connected to the agent itself", () => {
+  const connected = { member: "gpu-1", state: "alive", heardMsAgo: 100, closedMsAgo: null } as const;
+  function start(version = 3) {
+    const [agent, server] = [link({ nodeId: "gpu-1", version }), link({ nodeId: "server-2", voter: "v2" })];
+    let now = 0;
+    const passed = new PassedReports({
+      heartbeatMs: 1_000,
+      links: { servers: () => [server] },
+      now: () => now,
+    });
+    passed.observedBy(server, [connected]);
+    now = 60_000;
+    return { agent, server, passed };
+  }
+
+  it("is relayed faults and full reports, but not routine reports", () => {
+    const { agent, server, passed } = start();
+    passed.pass(agent, { ...report(false), gpus: [] }, "");
+    expect(server.sent).toEqual([]);
+    passed.pass(agent, { ...report(false), faults: [] }, "");
+    passed.pass(agent, report(true), "");
+    expect([agent.sent, server.sent]).toEqual([[], ["report", "report"]]);
+  });
+
+  it.each([{ closedMsAgo: 0 }, { heardMsAgo: null }])(
+    "needs all reports and a full one after %o",
+    (change) => {
+      const { agent, server, passed } = start();
+      passed.observedBy(server, [{ ...connected, ...change }]);
+      passed.pass(agent, report(false), "");
+      expect([agent.sent, server.sent]).toEqual([[{ type: "want_report" }], ["report"]]);
+    },
+  );
+
+  it("is relayed every report of an agent that cannot be asked for a full one", () => {
+    const { agent, server, passed } = start(2);
+    passed.pass(agent, report(false), "");
+    expect(server.sent).toEqual(["report"]);
+  });
+});

@@ -1,10 +1,22 @@
 import { type Link, limits, peerKey, readsPacked, TokenBucket } from "@ringrift/mesh-link/internal";
-import type { NodeReport } from "@ringrift/protocol";
+import type { NodeReport, ObservationFrame } from "@ringrift/protocol";
 import { sendReport } from "../report/send-report.ts";
 import type { ServerLinks } from "./server-links.ts";
 
 /** A server that has started gets the links of its agents within so many heartbeats. */
 const graceHeartbeats = 10;
+/** A partial report with only these fields has measurements, which the next run of each check replaces. */
+const routineFields: ReadonlySet<string> = new Set<keyof NodeReport>([
+  "full",
+  "seq",
+  "sentAt",
+  "version",
+  "startedAt",
+  "checks",
+  "gpus",
+  "resources",
+  "runs",
+]);
 
 export interface PassedReportsOptions {
   readonly heartbeatMs: number;
@@ -19,12 +31,17 @@ interface OtherServer {
   readonly since: number;
   /** Those that report to it themselves, and those whose full report was passed on to it. */
   readonly knownAgents: Set<string>;
+  /** Agents that are connected to it, according to its latest observations. */
+  readonly ownAgents: Set<string>;
 }
 
 /**
  * Passes the reports of this server's agents on to the other servers. A server that started after
  * an agent, and to which the agent does not connect, needs its full report: later changes say
  * little without it.
+ *
+ * Routine reports are not relayed to a server that receives them from the agent. All others are, so
+ * that a fault is not delayed while the loss of that connection is still unknown here.
  */
 export class PassedReports {
   readonly #options: PassedReportsOptions;
@@ -41,8 +58,13 @@ export class PassedReports {
     const { links, heartbeatMs, now } = this.#options;
     const { nodeId } = agent.peer;
     const servers = links.servers();
-    sendReport(servers, { nodeId, report, message });
     const others = servers.map((server) => this.#other(server));
+    const mayOmit =
+      readsPacked(agent.peer) &&
+      !report.full &&
+      Object.keys(report).every((field) => routineFields.has(field));
+    const receivers = servers.filter((_, index) => !(mayOmit && others[index]?.ownAgents.has(nodeId)));
+    if (receivers.length > 0) sendReport(receivers, { nodeId, report, message });
     if (report.full) for (const { knownAgents } of others) knownAgents.add(nodeId);
     const dueBefore = now() - graceHeartbeats * heartbeatMs;
     const isMissing = others.some(({ since, knownAgents }) => since < dueBefore && !knownAgents.has(nodeId));
@@ -55,7 +77,27 @@ export class PassedReports {
   }
 
   forget(nodeId: string): void {
-    for (const { knownAgents } of this.#servers.values()) knownAgents.delete(nodeId);
+    for (const { knownAgents, ownAgents } of this.#servers.values()) {
+      knownAgents.delete(nodeId);
+      ownAgents.delete(nodeId);
+    }
+  }
+
+  /** Notes which agents are connected to another server. */
+  observedBy(
+    server: Link,
+    observations: readonly Pick<ObservationFrame, "member" | "state" | "heardMsAgo" | "closedMsAgo">[],
+  ): void {
+    const { knownAgents, ownAgents } = this.#other(server);
+    for (const { member, state, heardMsAgo, closedMsAgo } of observations) {
+      if (heardMsAgo !== null && state !== "left" && closedMsAgo === null) {
+        ownAgents.add(member);
+        knownAgents.add(member);
+      } else if (ownAgents.delete(member)) {
+        // It may have missed reports since the connection failed.
+        knownAgents.delete(member);
+      }
+    }
   }
 
   #other(server: Link): OtherServer {
@@ -63,7 +105,12 @@ export class PassedReports {
     const known = this.#servers.get(peerKey(server.peer));
     // After a dropped report the server needs all of them again.
     if (known?.instance === instance && !server.takeGap("report")) return known;
-    const other = { instance, since: this.#options.now(), knownAgents: new Set<string>() };
+    const other = {
+      instance,
+      since: this.#options.now(),
+      knownAgents: new Set<string>(),
+      ownAgents: new Set<string>(),
+    };
     this.#servers.set(peerKey(server.peer), other);
     return other;
   }

@@ -148,8 +148,11 @@ export class ServerInbox {
       case "forget_nodes":
         this.#options.nodeList.receive(link, frame);
         break;
-      case "election":
       case "observations":
+        this.#options.passed.observedBy(link, frame.observations);
+        this.#fromServer(link, frame);
+        break;
+      case "election":
       case "verdict":
         this.#fromServer(link, frame);
     }

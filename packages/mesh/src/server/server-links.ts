@@ -210,6 +210,8 @@ export class ServerLinks {
     link.listen(
       {
         onFrame: (frame, message) => this.#options.onFrame(link, frame, message),
+        // The node's own connection delivers the same reports.
+        ignoresReportsOf: (nodeId) => peer.role === "server" && nodeId !== peer.nodeId && this.has(nodeId),
         onPing: () => this.#options.onPing(link),
         onDrop: (what) => this.#options.dropped.add(what),
         onEnd: (end, detail) => this.#closed(link, end, detail),
@@ -248,5 +250,7 @@ export class ServerLinks {
 }
 
 function oneOfEach(peers: Iterable<readonly Link[]>): Link[] {
-  return [...peers].flatMap((links) => links[0] ?? []);
+  const first: Link[] = [];
+  for (const [link] of peers) if (link !== undefined) first.push(link);
+  return first;
 }
