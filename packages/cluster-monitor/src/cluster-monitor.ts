@@ -211,11 +211,10 @@ export function createClusterMonitor({
     for (const check of report.checks) {
       if (!entry.checks.has(check.check) && entry.checks.size >= maxChecksPerNode)
         dropped.checksPastBound += 1;
-      else
-        entry.checks.set(check.check, {
-          ...pool.check(before.get(check.check), check),
-          observedAt: check.observedAt + aheadSeconds,
-        });
+      else {
+        const next = { ...check, observedAt: check.observedAt + aheadSeconds };
+        entry.checks.set(check.check, pool.check(before.get(check.check), next));
+      }
     }
   }
 
@@ -445,10 +444,8 @@ const factNames = Object.keys(unknownFacts) as readonly (keyof NodeFacts)[];
 
 /** The facts of a report; where it is silent, those before. */
 function mergeFacts(before: NodeFacts, report: NodeReport, startsAnew: boolean): NodeFacts {
-  const base = startsAnew ? unknownFacts : before;
-  const merged = factNames.map((name) => [
-    name,
-    report[name] === undefined ? base[name] : shared(before[name], report[name]),
-  ]);
-  return Object.fromEntries(merged) as NodeFacts;
+  const merged: Partial<Record<keyof NodeFacts, unknown>> = { ...(startsAnew ? unknownFacts : before) };
+  for (const name of factNames)
+    if (report[name] !== undefined) merged[name] = shared(before[name], report[name]);
+  return merged as NodeFacts;
 }

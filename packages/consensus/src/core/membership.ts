@@ -161,9 +161,9 @@ function onObservation(
 /** Adds when the other server heard the member and whether it saw its link close. */
 function withObservation(member: Member, from: string, observation: Observation, now: number): Member {
   const { heardMsAgo, closedMsAgo, reason } = observation;
-  const closes = new Map(member.closes);
-  if (closedMsAgo === null) closes.delete(from);
-  else closes.set(from, now - closedMsAgo);
+  let { closes } = member;
+  if (closedMsAgo !== null) closes = new Map(closes).set(from, now - closedMsAgo);
+  else if (closes.has(from)) closes = new Map([...closes].filter(([server]) => server !== from));
   // Old heartbeats count too: all servers measure one silence, from the last heartbeat that any of them heard.
   const relayedAt = heardMsAgo === null ? member.relayedAt : Math.max(member.relayedAt, now - heardMsAgo);
   const closedByHost = member.closedByHost || (closedMsAgo !== null && reason === "close");
@@ -252,7 +252,7 @@ function heardNow(now: number): Partial<Member> {
   return {
     linked: true,
     lastHeardAt: now,
-    closes: new Map(),
+    closes: noCloses,
     closedByHost: false,
     refused: false,
     state: "alive",
@@ -273,7 +273,7 @@ function newMember(
     linked: false,
     lastHeardAt: Number.NEGATIVE_INFINITY,
     relayedAt: Number.NEGATIVE_INFINITY,
-    closes: new Map(),
+    closes: noCloses,
     closedByHost: false,
     refused: false,
   };
@@ -287,6 +287,7 @@ function refuse(refusal: Refusal): MembershipResult {
   return { transitions: [], refusal };
 }
 
+const noCloses: Member["closes"] = new Map();
 const unchanged: MembershipResult = { transitions: [], refusal: null };
 
 export type { Member } from "./member.ts";
