@@ -111,8 +111,25 @@ export function createLeaderStep(
     options.publishRetired?.(decisions.retired);
   }
 
+  /** Servers send a full report every second, which must not cause extra steps. */
+  function isHealthyServerAgain(
+    nodeId: string,
+    { full, state, faults = [], gateAsked }: NodeReport,
+  ): boolean {
+    if (!full || state !== "healthy" || faults.length > 0) return false;
+    const before = orchestrator.getNodeHealth(nodeId);
+    return (
+      before?.role === "server" &&
+      before.state === state &&
+      before.faults.length === 0 &&
+      before.gateAsked === gateAsked
+    );
+  }
+
   function hearReport(nodeId: string, report: NodeReport): void {
+    const isRepeated = isHealthyServerAgain(nodeId, report);
     orchestrator.applyReport(nodeId, maskReport(report, options.jobErrors), nowSeconds());
+    if (isRepeated) return;
     // A delta holds only what changed, and most of that matters to no decision.
     const { full, state, faults, circuits } = report;
     if (full || [state, faults, circuits].some((part) => part !== undefined)) stepSoon();

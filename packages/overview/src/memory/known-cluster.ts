@@ -1,5 +1,5 @@
 import { jobFaults, type RunningJob, runningJobs } from "@ringrift/jobs";
-import { JobCurves } from "@ringrift/jobs/internal";
+import { JobCurves, jobsAtRisk } from "@ringrift/jobs/internal";
 import type { MeshStatus } from "@ringrift/mesh";
 import { alertRows, HealthCheckOrchestrator, type StoppedNodes } from "@ringrift/orchestrator";
 import type {
@@ -139,7 +139,8 @@ export class KnownCluster {
   /** Alerts with the decisions of operators, and the messages about them. */
   alertRows(alerts: readonly Alert[] = this.memory.alerts): readonly AlertRow[] {
     const { decisions } = this.operators;
-    const nodes = this.orchestrator.getNodes();
+    // Only silences need the nodes, which are expensive to list in a large cluster.
+    const nodes = alerts.length > 0 && decisions.silences.length > 0 ? this.orchestrator.getNodes() : [];
     return alertRows(alerts, decisions, nodes, this.wallSeconds(), this.memory.notifications);
   }
 
@@ -171,7 +172,7 @@ export class KnownCluster {
   #jobFaults(nodes: readonly NodeHealth[]): readonly OpenFault[] {
     if (!this.isServer) return [];
     const now = this.nowSeconds();
-    const jobs = runningJobs(nodes, now);
+    const jobs = jobsAtRisk(nodes, now);
     if (jobs.size === 0) return [];
     const faults = new Map(nodes.map((node) => [node.id, node.faults]));
     return jobFaults(jobs.values(), (node) => faults.get(node) ?? [], now);
