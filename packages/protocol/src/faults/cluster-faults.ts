@@ -170,6 +170,16 @@ export const clusterFaults = faultsOfPart({
     howToTell: "`ringrift members` shows the version of each server.",
     action: "Run the same version on every server.",
   },
+  kubernetes_updates_failing: {
+    title: "Kubernetes updates failing",
+    severity: "warning",
+    meaning:
+      "The leader cannot publish node conditions or Events, so the conditions in Kubernetes may be stale.",
+    howToTell: "The alert's evidence and the leader's log show the API server's response.",
+    action:
+      "Check the API server's health and the servers' RBAC permissions. See `ringrift manual kubernetes`.",
+    alertAfterSeconds: 300,
+  },
   messages_not_taken: {
     title: "Notification delivery failing",
     severity: "warning",

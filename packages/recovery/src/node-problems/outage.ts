@@ -30,14 +30,10 @@ export function outageFaults(outages: Iterable<Outage>, now: number): readonly O
   const lasting = [...outages].find(({ since }) => now - since >= faultAfterSeconds);
   if (lasting === undefined) return [];
   const fault = createFault(
-    "messages_not_taken",
+    "kubernetes_updates_failing",
     "kubernetes",
     "updates of Kubernetes node conditions or Events are failing",
-    {
-      action:
-        "Node conditions may be stale. Check the API server's health and this server's RBAC permissions. See `ringrift manual kubernetes`.",
-      evidence: lasting.cause,
-    },
+    { evidence: lasting.cause },
   );
   return [{ ...fault, ageSeconds: Math.round(now - lasting.since) }];
 }
