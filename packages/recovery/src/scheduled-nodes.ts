@@ -1,7 +1,7 @@
 import { errorText, type Scheduler, type Shape, schedulerNames } from "@ringrift/protocol";
 import { type Departures, schedulers } from "@ringrift/protocol/internal";
 import { z } from "zod";
-import { matchNames } from "./schedulers.ts";
+import { matchNodes } from "./node-matches.ts";
 import type { Presence, WorkScheduler } from "./work-scheduler.ts";
 
 const listIntervalSeconds = 60;
@@ -89,7 +89,9 @@ export class ScheduledNodes {
     this.#listedAt = now;
     this.#classified = known;
     const names = await this.#attempt("list", () => scheduler.nodeNames?.());
-    if (names !== undefined && this.#applyListing(matchNames(agents, names), disconnected, now)) onChange();
+    if (names === undefined) return;
+    const nameById = new Map([...matchNodes(names, agents)].map(([name, id]) => [id, name]));
+    if (this.#applyListing(nameById, disconnected, now)) onChange();
   }
 
   /** Queries the scheduler about those of the nodes that are due. Empty if the query fails. */

@@ -1,6 +1,6 @@
 import { SchedulerError } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
-import { findNode, findSchedulers, matchNames } from "./schedulers.ts";
+import { findNode, findSchedulers } from "./schedulers.ts";
 import type { WorkScheduler } from "./work-scheduler.ts";
 
 /** A job scheduler with these nodes; null for one that does not answer. */
@@ -29,16 +29,4 @@ it("a node is found by its short name too, and in one job scheduler while anothe
   expect(await findNode([failing, other], "gpu-1.example")).toMatchObject({ name: "gpu-1", in: other });
   expect(await findNode([other], "gpu-2")).toBeNull();
   await expect(findNode([other, failing], "gpu-2")).rejects.toThrow(SchedulerError);
-});
-
-it("matches names in any letter case, and prefers an exact match", () => {
-  const matches = matchNames(
-    ["GPU-1.example", "gpu-2", "Gpu-3", "other"],
-    ["gpu-1", "GPU-2", "Gpu-3", "gpu-3"],
-  );
-  expect(Object.fromEntries(matches)).toEqual({
-    "GPU-1.example": "gpu-1",
-    "gpu-2": "GPU-2",
-    "Gpu-3": "Gpu-3",
-  });
 });

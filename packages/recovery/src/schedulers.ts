@@ -29,19 +29,7 @@ export function namesOf(node: string): readonly string[] {
   return short === node ? [node] : [node, short];
 }
 
-/** Maps node IDs to their names in a scheduler. Letter case is ignored unless there is an exact match. */
-export function matchNames(ids: readonly string[], names: readonly string[]): ReadonlyMap<string, string> {
-  const find = lookup(names.map((name) => [name, name]));
-  return new Map(
-    ids.flatMap((id) =>
-      namesOf(id)
-        .flatMap((name) => find(name) ?? [])
-        .slice(0, 1)
-        .map((name) => [id, name] as const),
-    ),
-  );
-}
-
+/** Ignores letter case unless there is an exact match. */
 function lookup(entries: readonly (readonly [string, string])[]): (key: string) => string | undefined {
   const exact = new Map(entries);
   const folded = new Map(entries.map(([key, value]) => [key.toLowerCase(), value]));

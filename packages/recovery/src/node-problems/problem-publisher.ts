@@ -1,10 +1,10 @@
 import { errorText, type OpenFault } from "@ringrift/protocol";
 import type { LeaderRecoveryOptions } from "../leader-recovery.ts";
+import { matchNodes } from "../node-matches.ts";
 import { namesOf } from "../schedulers.ts";
 import { alertEvents, type EventAlert, expiredAlerts } from "./alert-events.ts";
 import { conditionWrites, type NodeCondition } from "./condition-writes.ts";
 import type { NodeApi, NodeRequests } from "./node-api.ts";
-import { matchNodes } from "./node-matches.ts";
 import { extendOutage, type Outage, outageFaults } from "./outage.ts";
 import type { MonitoredNode } from "./verdict.ts";
 

@@ -1,8 +1,8 @@
 // core: pure
 
 /**
- * Maps Kubernetes Node names to node IDs, ignoring letter case and a domain that only one side has. An
- * ambiguous name matches nothing, because a wrong match could get a healthy node drained.
+ * Maps a scheduler's node names to node IDs, ignoring letter case and a domain that only one side has. An
+ * ambiguous name matches nothing, because a wrong match could get a healthy node drained, or a dead one forgotten.
  */
 export function matchNodes(names: Iterable<string>, ids: Iterable<string>): ReadonlyMap<string, string> {
   const matches = new Map<string, string>();
@@ -15,7 +15,7 @@ export function matchNodes(names: Iterable<string>, ids: Iterable<string>): Read
       if (name === undefined || id === undefined || otherName !== undefined || otherId !== undefined)
         continue;
       // The same host name in two domains.
-      if (name !== key && id.toLowerCase() !== key) continue;
+      if (name.toLowerCase() !== key.toLowerCase() && id.toLowerCase() !== key) continue;
       matches.set(name, id);
       freeNames.delete(name);
       freeIds.delete(id);
