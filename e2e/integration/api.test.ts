@@ -127,6 +127,7 @@ it("calls that change a node or a daemon answer as they are described", async ()
     found.push(await differences("POST", `/v1/daemons/{name}/${act}`));
   for (const act of ["accept", "retire", "unretire"])
     found.push(await differences("POST", `/v1/nodes/{id}/${act}`));
+  found.push(await differences("POST", "/v1/nodes/forget", { nodes: ["agent-1"] }));
   expect(found.flat()).toEqual([]);
 });
 

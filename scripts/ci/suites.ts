@@ -83,6 +83,8 @@ export const suites: readonly Suite[] = [
       pulled-cable retiring rolling-restart`),
     needs: ["root", "libfaketime", "ip", "curl"],
   },
+  { name: "forgetting", tier: "full", include: platform("forgetting"), needs: ["etcd"] },
+  { name: "churn", tier: "full", include: soak("node-churn"), needs: [], isExclusive: true },
   // Three servers and 3,000 agents need both cores.
   { name: "mass-failure", tier: "full", include: platform("bad-nodes"), needs: [], isExclusive: true },
   {
@@ -131,7 +133,7 @@ export const suites: readonly Suite[] = [
   {
     name: "slurm",
     tier: "full",
-    include: platform("recovery slurm-site drain-page whose-work"),
+    include: platform("recovery slurm-site slurm-departures drain-page whose-work"),
     needs: [
       "root",
       "munged",
@@ -149,7 +151,7 @@ export const suites: readonly Suite[] = [
   {
     name: "kubernetes",
     tier: "full",
-    include: platform("kubernetes chart node-conditions"),
+    include: platform("kubernetes kubernetes-departures chart node-conditions"),
     needs: ["Kubernetes", "etcd", "openssl"],
   },
   {

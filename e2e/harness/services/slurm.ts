@@ -29,6 +29,8 @@ export interface SlurmOptions {
   readonly gpus?: number;
   /** As at a site: slurmctld runs as the user `slurm`, and slurmdbd with MariaDB knows the roles. */
   readonly hasAccounting?: boolean;
+  /** Defines cloud nodes with power saving. The suspend and resume programs do nothing. */
+  readonly isCloud?: boolean;
 }
 
 /**
@@ -40,7 +42,7 @@ export async function startSlurm(
   nodes: readonly string[] = [],
   options: SlurmOptions = {},
 ): Promise<Slurm> {
-  const { gpus = 0, hasAccounting = false } = options;
+  const { gpus = 0, hasAccounting = false, isCloud = false } = options;
   const at = (name: string): string => join(folder, name);
   for (const name of ["state", "spool"]) mkdirSync(at(name));
   writeFileSync(at("key"), "k".repeat(1024), { mode: 0o400 });
@@ -64,13 +66,16 @@ export async function startSlurm(
     RebootProgram: "/bin/true",
     ...(gpus === 0 ? {} : { GresTypes: "gpu" }),
     ...(hasAccounting ? accountingSettings(at("munge.sock"), await freePort()) : {}),
+    ...(isCloud
+      ? { SuspendProgram: "/bin/true", ResumeProgram: "/bin/true", SuspendTime: 3600, SuspendTimeout: 120 }
+      : {}),
     PartitionName: "main Nodes=ALL Default=YES State=UP",
   };
   const lines = [
     ...Object.entries(settings).map(([name, value]) => `${name}=${value}\n`),
     ...names.map(
       (name, index) =>
-        `NodeName=${name} NodeHostname=${host} NodeAddr=127.0.0.1 Port=${ports[index]} CPUs=1${gpus === 0 ? "" : ` Gres=gpu:${gpus}`}\n`,
+        `NodeName=${name} NodeHostname=${host} NodeAddr=127.0.0.1 Port=${ports[index]} CPUs=1${isCloud ? " State=CLOUD" : ""}${gpus === 0 ? "" : ` Gres=gpu:${gpus}`}\n`,
     ),
   ];
   writeFileSync(at("slurm.conf"), lines.join(""));
