@@ -17,6 +17,7 @@ export function addRetire(program: Command, line: CommandLine): void {
       `
 Retired nodes are excluded from counts, scores, alerts, events and daemon lists.
 RINGRIFT_EXPECTED_NODES is not adjusted. Servers cannot be retired.
+For nodes that no longer exist, use \`ringrift forget\` instead.
 ${examples('ringrift retire gpu-7 --reason "RMA" --token-file token')}`,
     )
     .action(async (nodes: readonly string[], options: TokenOption & { readonly reason?: string }) => {
