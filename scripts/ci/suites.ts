@@ -49,8 +49,7 @@ export const suites: readonly Suite[] = [
   {
     name: "cluster",
     tier: "ci",
-    include: system(`cluster faults agreed agreed-mesh mesh-lost-node returning-server alert-changes
-      first-minute`),
+    include: system("cluster faults agreed agreed-mesh mesh-lost-node returning-server alert-changes"),
     needs: [],
   },
   {
@@ -62,7 +61,7 @@ export const suites: readonly Suite[] = [
   {
     name: "upgrade",
     tier: "ci",
-    include: system("upgrade released-data released-history released-servers job-secrets"),
+    include: system("upgrade released-data job-secrets"),
     needs: ["python3"],
   },
   { name: "notifications", tier: "ci", include: system("messages"), needs: ["prometheus-alertmanager"] },
@@ -83,6 +82,8 @@ export const suites: readonly Suite[] = [
       pulled-cable retiring rolling-restart`),
     needs: ["root", "libfaketime", "ip", "curl"],
   },
+  { name: "first-minute", tier: "full", include: platform("first-minute"), needs: [] },
+  { name: "rollback", tier: "full", include: platform("released-history released-servers"), needs: [] },
   { name: "forgetting", tier: "full", include: platform("forgetting"), needs: ["etcd"] },
   { name: "churn", tier: "full", include: soak("node-churn"), needs: [], isExclusive: true },
   // Three servers and 3,000 agents need both cores.

@@ -13,6 +13,7 @@ const longest = [
   "recovery",
   "slurm-site",
   "libraries",
+  "forgetting",
   "home-page",
   "first-minute",
   "released-history",
