@@ -108,7 +108,9 @@ export function useAnswer<T>(
       } catch (error) {
         if (end.signal.aborted) return;
         const problem = error instanceof Refusal ? error.message : "The server is unreachable.";
-        setFound((last) => ({ path, value: last.path === path ? last.value : null, problem }));
+        // A forgotten node must not keep its last state.
+        const isGone = error instanceof Refusal && error.code === "NODE_UNKNOWN";
+        setFound((last) => ({ path, value: last.path === path && !isGone ? last.value : null, problem }));
       } finally {
         clearTimeout(limit);
         end.signal.removeEventListener("abort", stop);

@@ -28,7 +28,7 @@ export function unknownNode(id: string, identity: Overview["identity"]): RingRif
     code: "NODE_UNKNOWN",
     nextStep:
       identity.role === "server"
-        ? "List all nodes with: ringrift nodes"
+        ? "A node that has left remains in the event history. List all nodes with: ringrift nodes"
         : `This agent serves data for ${identity.id} only. Query a health-server for other nodes.`,
   });
 }

@@ -32,9 +32,17 @@ export function NodePage({ id }: { id: string }): JSX.Element {
   const answer = useAnswer<LiveNodePage>(`v1/live/nodes/${encodeURIComponent(id)}`, 2);
   if (answer.value !== null) return <Node page={answer.value} problem={answer.problem} />;
   return (
-    <Page title={id} answer={answer}>
-      {null}
-    </Page>
+    <>
+      <Page title={id} answer={answer}>
+        {null}
+      </Page>
+      {answer.problem !== "" && (
+        <section class="card" aria-labelledby="events">
+          <h2 id="events">Events</h2>
+          <LastEvents path={encodeURIComponent(id)} />
+        </section>
+      )}
+    </>
   );
 }
 
