@@ -148,11 +148,8 @@ export class ServerInbox {
       case "forget_nodes":
         this.#options.nodeList.receive(link, frame);
         break;
-      case "observations":
-        this.#options.passed.observedBy(link, frame.observations);
-        this.#fromServer(link, frame);
-        break;
       case "election":
+      case "observations":
       case "verdict":
         this.#fromServer(link, frame);
     }
@@ -218,7 +215,9 @@ export class ServerInbox {
       if (ballots === null) dropped.add("unwanted_election");
       else ballots.receive(voter, frame.message);
     } else if (frame.type === "observations") {
-      memberTable.hearObservations(voter, frame.observations.filter(counts), now());
+      const observations = frame.observations.filter(counts);
+      this.#options.passed.observedBy(link, observations);
+      memberTable.hearObservations(voter, observations, now());
     } else {
       const { leader, epoch } = elector.view();
       if (voter !== leader || frame.term !== epoch.term) dropped.add("stale_verdict");
