@@ -11,7 +11,7 @@ function withDeadNodes(dead: readonly string[], plan: HostPlan = {}): Host {
   const host = createHost({ ...plan, members });
   host.report("live");
   host.at(0);
-  host.at(20);
+  host.at(50);
   return host;
 }
 
@@ -26,9 +26,10 @@ it.each([[["a"]], [["a", "b", "c"]]])(
     const host = withDeadNodes(dead, { startedAtSeconds: start });
     const firing = (): number | undefined =>
       host.overview.alerts()?.filter(({ state }) => state === "firing").length;
-    expect(firing()).toBeGreaterThan(0);
+    expect(host.names()).toContain("ALERT_FIRING");
     forget(host, dead);
-    host.at(21);
+    host.at(51);
+    host.at(52);
     expect(firing()).toBe(0);
     expect(host.overview.decided()?.counts.total).toBe(1);
     expect(host.names().filter((name) => name === "NODE_FORGOTTEN")).toHaveLength(dead.length);

@@ -65,14 +65,11 @@ export interface AlertStep {
  */
 export function stepAlerts(before: readonly Alert[], facts: AlertFacts, elapsedSeconds: number): AlertStep {
   const step = new Step(before, facts, elapsedSeconds);
-  const { rules, removalReason = () => null } = facts;
-  const remaining = before.filter(({ node }) => node === null || removalReason(node) === null);
-  const outages = findGroupOutages(facts.isSettled ? before : remaining, facts.nodes, facts.isSettled).map(
-    (outage) => ({
-      ...outage,
-      fault: rules?.changed(outage.fault) ?? outage.fault,
-    }),
-  );
+  const { rules } = facts;
+  const outages = findGroupOutages(before, facts.nodes, facts.isSettled).map((outage) => ({
+    ...outage,
+    fault: rules?.changed(outage.fault) ?? outage.fault,
+  }));
   const ofCluster = [...facts.clusterFaults, ...outages.map(({ fault }) => fault)];
   step.take(null, ofCluster, visibilityOfCluster(facts.isSettled), null);
   const groupAlertOf = new Map<string, string>();
