@@ -46,6 +46,9 @@ it("nodes that are scaled down or deleted leave without an alert or a lower scor
     metadata: { finalizers: ["karpenter.sh/termination"] },
   });
   for (const id of ["terminating", "deleted"]) await kubernetes.ask("DELETE", path(id));
+  // The API server responds only after the mesh has declared the nodes down.
+  kubernetes.program.process.kill("SIGSTOP");
+  setTimeout(() => kubernetes.program.process.kill("SIGCONT"), 6000);
   signal("Scaled", "SIGSTOP");
   signal("disrupted", "SIGTERM");
   signal("terminating", "SIGKILL");

@@ -48,6 +48,15 @@ export async function startHealthServer(
   const { mesh, ownUrl, tls } = connection;
   const people = new ServerMessages({ config, clock, page: ownUrl, mesh, file: outage });
   const livingHosts = new LivingHosts();
+  const departures: NodeDepartures = new NodeDepartures({
+    ...config,
+    mesh,
+    overview: () => overview,
+    schedulers: findSchedulers(),
+    file: memory.scheduledNodes,
+    nowSeconds: clock.nowSeconds,
+    warn: (text) => log.warn(text),
+  });
   const overview = createOverview({
     jobErrors: config.jobErrors,
     ...clock,
@@ -62,7 +71,7 @@ export async function startHealthServer(
         return mesh.servers().length > 1 ? "mesh" : "standalone";
       },
     },
-    mesh: () => livingHosts.addTo(mesh.status()),
+    mesh: () => departures.holdAll(livingHosts.addTo(mesh.status())),
     isWaking: () => mesh.isWaking(),
     expectedNodes: config.expectedNodes,
     thresholds,
@@ -81,7 +90,9 @@ export async function startHealthServer(
     log.warn({ err }, "failed to save the server list for the CLI on this host"),
   );
   mesh.onEvent((event) => {
-    overview.onMeshEvent(event);
+    overview.onMeshEvent(
+      event.type === "member" ? { ...event, member: departures.hold(event.member) } : event,
+    );
     if (event.type === "servers") void showServers(event.servers);
     if (event.type === "agreed") accepts.take(overview.operatorDecisions().accepts);
   });
@@ -99,15 +110,6 @@ export async function startHealthServer(
     context,
     limits,
     kubernetesConditions: config.kubernetesConditions,
-  });
-  const departures = new NodeDepartures({
-    ...config,
-    mesh,
-    overview,
-    schedulers: findSchedulers(),
-    file: memory.scheduledNodes,
-    nowSeconds: clock.nowSeconds,
-    warn: (text) => log.warn(text),
   });
   const messages = people.start(overview, () => rules.current);
   const lastHour = keepHistory({ memory, mesh, overview, work });

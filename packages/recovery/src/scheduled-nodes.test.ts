@@ -79,3 +79,16 @@ it("does not hide the failure of a host that kept running after its deletion", a
   await run(1000, false);
   expect(await run(10, true)).toEqual([]);
 });
+
+it.each([false, true])(
+  "a departure is possible only until the scheduler has responded (failure: %s)",
+  async (fails) => {
+    const { state, scheduled, run } = setUp();
+    await run(1, false);
+    const { now } = state;
+    expect(["GPU-1.example", "unmanaged"].map((id) => scheduled.mayHaveLeft(id, now))).toEqual([true, false]);
+    state.fails = fails;
+    await run(1, true);
+    expect(scheduled.mayHaveLeft("GPU-1.example", now)).toBe(false);
+  },
+);

@@ -21,6 +21,8 @@ interface ListedNode {
   readonly name: string;
   missingSince: number | null;
   queriedAt: number | null;
+  /** The start of the last query that found it present. */
+  presentAt?: number;
 }
 
 interface DisconnectedNode {
@@ -72,6 +74,12 @@ export class ScheduledNodes {
     return [...this.#listed].map(([id, { name }]) => ({ id, scheduler, name }));
   }
 
+  /** Whether the scheduler may still report that a node which disconnected at this time has left as planned. */
+  mayHaveLeft(id: string, disconnectedAt: number): boolean {
+    const node = this.#listed.get(id);
+    return node !== undefined && this.#failing.size === 0 && (node.presentAt ?? 0) < disconnectedAt;
+  }
+
   /** Lists the scheduler's nodes when that is due. Never rejects. */
   async refresh(agents: readonly string[], disconnected: readonly DisconnectedNode[]): Promise<void> {
     const { scheduler, nowSeconds, onChange } = this.#options;
@@ -106,6 +114,7 @@ export class ScheduledNodes {
     for (const [id, node] of due) {
       const presence: Presence | undefined = found?.get(node.name);
       if (presence !== undefined) node.queriedAt = now;
+      if (presence === "present") node.presentAt = now;
       if (presence === "leaving") departures.set(id, leavingReasons[scheduler.scheduler]);
       if (presence === "deleted") departures.set(id, deletedReasons[scheduler.scheduler]);
     }

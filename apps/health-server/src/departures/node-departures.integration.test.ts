@@ -84,7 +84,7 @@ it("20,000 planned departures beside 100 live nodes raise no alert, cost no poin
         overview.nodeTable.remove([...nodes.keys()], { origin: "", number: now }, nodes);
       },
     },
-    overview,
+    overview: () => overview,
     schedulers: [scheduler as WorkScheduler],
     file: { load: () => null, save: () => undefined },
     forgetOfflineSeconds: null,

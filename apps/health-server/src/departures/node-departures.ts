@@ -1,4 +1,4 @@
-import type { Mesh } from "@ringrift/mesh";
+import type { MemberView, Mesh, MeshStatus } from "@ringrift/mesh";
 import type { Overview } from "@ringrift/overview";
 import type { StateFile } from "@ringrift/program";
 import { errorText, RingRiftError } from "@ringrift/protocol";
@@ -7,14 +7,15 @@ import type { WorkScheduler } from "@ringrift/recovery";
 import { type SavedScheduledNodes, ScheduledNodes } from "@ringrift/recovery/internal";
 import { expiredNodes } from "./departure-policy.ts";
 
-/** A silent node is declared down 1.35 s after it becomes suspect. The scheduler should respond before that. */
+/** Nodes that disconnect together share a query. */
 const batchDelayMs = 200;
+const maxHoldSeconds = 8;
 const sweepIntervalSeconds = 10;
 
 export interface NodeDeparturesOptions {
   readonly nodeId: string;
   readonly mesh: Pick<Mesh, "forgetNodes" | "isWaking" | "onEvent" | "status">;
-  readonly overview: Pick<Overview, "orchestrator" | "isSettled">;
+  readonly overview: () => Pick<Overview, "orchestrator" | "isSettled">;
   readonly schedulers: readonly WorkScheduler[];
   readonly file: Pick<StateFile<SavedScheduledNodes>, "load" | "save">;
   readonly forgetOfflineSeconds: number | null;
@@ -28,6 +29,8 @@ export class NodeDepartures {
   readonly #schedulers: readonly ScheduledNodes[];
   /** A slow scheduler delays only its own queries. */
   readonly #querying = new Set<ScheduledNodes>();
+  /** The nodes that disconnected within `maxHoldSeconds`. */
+  readonly #disconnectedAt = new Map<string, number>();
   #isLeader = false;
   #isQueryPlanned = false;
   #sweptAt = 0;
@@ -44,14 +47,30 @@ export class NodeDepartures {
     );
     mesh.onEvent((event) => {
       if (event.type === "leader") this.#isLeader = event.leaderId === nodeId;
-      if (event.type === "member" && event.previous === "alive") this.#querySoon();
+      if (event.type !== "member" || event.previous !== "alive" || !this.#isLeader) return;
+      this.#disconnectedAt.set(event.member.id, nowSeconds());
+      this.#querySoon();
     });
+  }
+
+  /** Keeps a node suspect while the scheduler is being queried, so that a slow response does not pause training. */
+  hold(member: MemberView): MemberView {
+    const since = member.link === "down" ? this.#disconnectedAt.get(member.id) : undefined;
+    const isHeld = since !== undefined && this.#schedulers.some((each) => each.mayHaveLeft(member.id, since));
+    return isHeld ? { ...member, link: "suspect" } : member;
+  }
+
+  holdAll(status: MeshStatus): MeshStatus {
+    if (this.#disconnectedAt.size === 0) return status;
+    return { ...status, members: status.members.map((member) => this.hold(member)) };
   }
 
   /** Call it once a second. */
   tick(): void {
     const { overview, forgetOfflineSeconds, nowSeconds } = this.#options;
-    const { agents } = overview.orchestrator;
+    for (const [id, at] of this.#disconnectedAt)
+      if (nowSeconds() - at > maxHoldSeconds) this.#disconnectedAt.delete(id);
+    const { agents } = overview().orchestrator;
     const disconnected = agents.disconnected(nowSeconds());
     for (const scheduler of this.#schedulers) {
       void scheduler.refresh(agents.ids(), disconnected);
@@ -59,7 +78,7 @@ export class NodeDepartures {
     }
     if (!this.#mayDecide()) return;
     // After a server outage, every node looks as if it had been offline until it reconnects.
-    void this.#forget(expiredNodes(disconnected, overview.isSettled() ? forgetOfflineSeconds : null));
+    void this.#forget(expiredNodes(disconnected, overview().isSettled() ? forgetOfflineSeconds : null));
     this.#sweep();
   }
 
@@ -71,7 +90,8 @@ export class NodeDepartures {
     const stale = mesh
       .status()
       .members.filter(
-        ({ id, role, link }) => role === "agent" && link === "left" && !overview.orchestrator.agents.has(id),
+        ({ id, role, link }) =>
+          role === "agent" && link === "left" && !overview().orchestrator.agents.has(id),
       );
     // They are already invisible, so a failure is not worth a warning.
     if (stale.length > 0) mesh.forgetNodes(new Map(stale.map(({ id }) => [id, ""]))).catch(() => undefined);
@@ -90,7 +110,7 @@ export class NodeDepartures {
     const { overview, nowSeconds } = this.#options;
     if (!this.#mayDecide() || this.#querying.has(scheduler)) return;
     this.#querying.add(scheduler);
-    const departures = await scheduler.departures(overview.orchestrator.agents.disconnected(nowSeconds()));
+    const departures = await scheduler.departures(overview().orchestrator.agents.disconnected(nowSeconds()));
     this.#querying.delete(scheduler);
     if (departures.size === 0) return;
     void this.#forget(departures);
