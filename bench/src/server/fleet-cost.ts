@@ -2,11 +2,13 @@ import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { type Member, startCluster } from "@ringrift/e2e/cluster";
 import { startCommand, waitFor } from "@ringrift/e2e/program";
-import type { StatusDocument } from "@ringrift/protocol";
+import type { LeaderAnswer, StatusDocument } from "@ringrift/protocol";
 import { processCost } from "../process-cost.ts";
 import { sleep } from "../timed.ts";
 
 const scrapeSeconds = 15;
+/** The default of Prometheus. */
+const scrapeTimeoutMs = 10_000;
 
 export type Role = "leader" | "follower";
 
@@ -69,13 +71,16 @@ export async function measureFleet(plan: FleetPlan): Promise<FleetCost> {
       120_000,
     );
     await scrapeFor(loaded, plan.warmUpSeconds);
+    const settled = JSON.parse(await get(`${loaded[0]?.url}/v1/leader`)) as LeaderAnswer;
     const meters = servers.map(({ program }) => startMeter(program.pid));
     const loadMeter = startMeter(load.pid);
-    await scrapeFor(loaded, plan.seconds);
+    const failedScrapes = await scrapeFor(loaded, plan.seconds);
     const costs = meters.map((read) => read());
     const loadCores = loadMeter().cores;
     const status = JSON.parse(await get(`${loaded[0]?.url}/status`)) as StatusDocument;
-    const { epoch } = status.cluster;
+    const leaders = [elected, settled, status.cluster].map(({ leaderId, epoch }) => `${leaderId} (${epoch})`);
+    console.error(`  leader at the start, after warm-up and at the end: ${leaders.join(", ")}`);
+    const keptRoles = [settled, status.cluster].every(({ leaderId }) => leaderId === elected.leaderId);
     const gpus = status.nodes.reduce((sum, node) => sum + (node.gpus?.healthy ?? 0), 0);
     const leader = costs[servers.findIndex(({ id }) => id === elected.leaderId)];
     if (leader === undefined) throw new Error("The leader is not one of the servers.");
@@ -87,7 +92,7 @@ export async function measureFleet(plan: FleetPlan): Promise<FleetCost> {
       leader,
       follower: costs.find((cost) => cost !== leader) ?? leader,
       suspicions: events.length,
-      note: `${gpus} healthy GPUs, ${status.alerts.length} alerts, ${epoch === elected.epoch ? "same leader" : "leader changed"}, ${lost} lost connections, ${loadCores.toFixed(2)} cores for the load`,
+      note: `${gpus} healthy GPUs, ${status.alerts.length} alerts, ${keptRoles ? "same leader" : "INVALID: the roles changed"}, ${lost} lost connections, ${failedScrapes} failed scrapes, ${loadCores.toFixed(2)} cores for the load`,
     };
   } finally {
     await cluster.stop();
@@ -102,14 +107,17 @@ function startMeter(pid: number): () => ServerCost {
   });
 }
 
-async function scrapeFor(servers: readonly Member[], seconds: number): Promise<void> {
-  for (let elapsed = 0; elapsed < seconds; elapsed += scrapeSeconds)
-    await Promise.all([
-      sleep(scrapeSeconds * 1000),
-      ...servers.map(({ url }) => get(`${url}/metrics?nodes=no`)),
-    ]);
+/** Returns the number of scrapes that failed or timed out. */
+async function scrapeFor(servers: readonly Member[], seconds: number): Promise<number> {
+  let failed = 0;
+  for (let elapsed = 0; elapsed < seconds; elapsed += scrapeSeconds) {
+    const scrapes = servers.map(({ url }) => get(`${url}/metrics?nodes=no`, scrapeTimeoutMs));
+    const results = await Promise.allSettled([sleep(scrapeSeconds * 1000), ...scrapes]);
+    failed += results.filter(({ status }) => status === "rejected").length;
+  }
+  return failed;
 }
 
-async function get(url: string): Promise<string> {
-  return (await fetch(url, { signal: AbortSignal.timeout(30_000) })).text();
+async function get(url: string, timeoutMs = 60_000): Promise<string> {
+  return (await fetch(url, { signal: AbortSignal.timeout(timeoutMs) })).text();
 }

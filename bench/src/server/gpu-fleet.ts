@@ -20,7 +20,7 @@ const servers = 2;
 const roles = ["leader", "follower"] as const;
 
 /** Measures one server with 2,048 nodes. */
-export async function run(role: Role, { minutes = 2 }: { readonly minutes?: number }): Promise<Figure[]> {
+export async function run(role: Role, { minutes = 1.5 }: { readonly minutes?: number }): Promise<Figure[]> {
   const plan = { servers, only: role, nodes: 2_048, warmUpSeconds: 30, seconds: minutes * 60 };
   const cost = await withRecording((recording) =>
     measureFleet({ ...plan, recording, programs: todaysPrograms }),
@@ -32,9 +32,9 @@ export async function run(role: Role, { minutes = 2 }: { readonly minutes?: numb
   ];
 }
 
-/** Uses 512 nodes, because the release cannot keep up with 2,048. */
+/** Uses 256 nodes, because the release cannot keep up with 2,048. */
 export async function compareWithRelease(): Promise<Figure[]> {
-  const plan = { servers, nodes: 512, warmUpSeconds: 30, seconds: periodSeconds };
+  const plan = { servers, nodes: 256, warmUpSeconds: 30, seconds: periodSeconds };
   const release = unpackRelease("0a990735");
   try {
     const { current, released } = await withRecording(async (recording) => ({
@@ -50,7 +50,7 @@ export async function compareWithRelease(): Promise<Figure[]> {
     });
     return roles.flatMap((role) => [
       figure(`${role}_cpu_per_gpu_node`, "millicores", (cost) => (cost[role].cores * 1000) / plan.nodes),
-      figure(`${role}_512_gpu_nodes_peak_rss_mb`, "MB", (cost) => cost[role].peakRssBytes / 1e6),
+      figure(`${role}_256_gpu_nodes_peak_rss_mb`, "MB", (cost) => cost[role].peakRssBytes / 1e6),
     ]);
   } finally {
     release.remove();
