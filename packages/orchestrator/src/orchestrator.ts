@@ -229,8 +229,8 @@ export class HealthCheckOrchestrator {
    */
   justLeft(): { readonly online: number; readonly total: number } {
     const states: NodeState[] = [];
-    for (const record of this.#monitor.nodes(this.#nowSeconds))
-      if (record.role === "agent" && record.link === "left" && countsOn(record))
+    for (const record of this.#monitor.agents.disconnected(this.#nowSeconds))
+      if (record.link === "left" && countsOn(record))
         if (record.state !== "unknown" && this.#retired.of(record.id) === null) states.push(record.state);
     return { online: states.filter((state) => isAvailable({ state })).length, total: states.length };
   }

@@ -19,14 +19,14 @@ export interface Member {
   /** Servers that should see it. */
   readonly homes: readonly string[];
   readonly state: LinkState;
-  readonly reason: MemberReason;
+  reason: MemberReason;
   /** The server whose observation decided; of a member that left, the member itself. */
   readonly decidedBy: string;
   readonly since: number;
   /** Whether this observer has an open link to it. */
   readonly linked: boolean;
   /** When its last heartbeat reached this observer; -Infinity when none did. */
-  readonly lastHeardAt: number;
+  lastHeardAt: number;
   /**
    * When its last heartbeat reached another server, as far as this observer knows; -Infinity when
    * none did.

@@ -66,7 +66,7 @@ export function observe(view: Membership, input: MembershipInput, now: number): 
     case "tick":
       return onTick(view, input.loopLagMs ?? 0, now);
     case "heartbeat":
-      return update(view, input, now, () => heardNow(now));
+      return onHeartbeat(view, input, now);
     case "leave":
       return update(view, input, now, () => ({ linked: false, state: "left", reason: "leave" }));
     case "refused":
@@ -125,6 +125,30 @@ function onHello(
   const { member: id, role, incarnation } = hello;
   const before = known ?? newMember(view, { id, role, incarnation, homes }, now);
   return settle(view, known, { ...before, role, incarnation, homes, ...heardNow(now) }, now);
+}
+
+/** Thousands arrive each second, so the usual case changes the member in place. */
+function onHeartbeat(
+  view: Membership,
+  input: Extract<MembershipInput, { type: "heartbeat" }>,
+  now: number,
+): MembershipResult {
+  const known = view.members.get(input.member);
+  if (!isSteady(known, input.incarnation)) return update(view, input, now, () => heardNow(now));
+  known.lastHeardAt = now;
+  known.reason = "heard";
+  return unchanged;
+}
+
+function isSteady(member: Member | undefined, incarnation: Member["incarnation"]): member is Member {
+  return (
+    member?.state === "alive" &&
+    member.linked &&
+    member.closes.size === 0 &&
+    !member.closedByHost &&
+    !member.refused &&
+    compareIncarnations(incarnation, member.incarnation) === 0
+  );
 }
 
 function onObservation(

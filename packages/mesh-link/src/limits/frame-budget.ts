@@ -62,7 +62,9 @@ export type Admission = "admitted" | "dropped" | "excess";
 /** The token buckets of one link. */
 export class FrameBudget {
   readonly #rates: (typeof rates)[NodeRole];
-  readonly #buckets = new Map<FrameKind | "frames" | "bytes", TokenBucket>();
+  readonly #buckets = new Map<FrameKind, TokenBucket>();
+  readonly #frames: TokenBucket;
+  readonly #bytes: TokenBucket;
   readonly #excess: TokenBucket;
   readonly #openedAt: number;
 
@@ -70,33 +72,35 @@ export class FrameBudget {
   constructor(from: NodeRole, heartbeatMs: number, now: number) {
     const often = { perSecond: Math.max(1, 5_000 / heartbeatMs), burst: 20 };
     this.#rates = { ...rates[from], heartbeat: often };
+    this.#frames = new TokenBucket(rates[from].frames, now);
+    this.#bytes = new TokenBucket(rates[from].bytes, now);
     this.#excess = new TokenBucket(limits.excess, now);
     this.#openedAt = now;
   }
 
   /** Before a frame is read: is there room for one more, of so many bytes? */
   admitUnread(bytes: number, now: number): Admission {
-    const admitted = this.#take("frames", 1, now) && this.#take("bytes", bytes, now);
+    const admitted = this.#frames.take(now) && this.#bytes.take(now, bytes);
     return admitted ? "admitted" : this.#drop(now);
   }
 
   /** Once a packed frame is text again, which may be far longer than the message was. */
   admitBytes(bytes: number, now: number): Admission {
-    return this.#take("bytes", bytes, now) ? "admitted" : this.#drop(now);
+    return this.#bytes.take(now, bytes) ? "admitted" : this.#drop(now);
   }
 
   admit(frame: Frame, now: number): Admission {
     const kind = kindOf(frame);
-    return kind === null || this.#take(kind, 1, now) ? "admitted" : this.#drop(now);
+    return kind === null || this.#take(kind, now) ? "admitted" : this.#drop(now);
   }
 
-  #take(kind: FrameKind | "frames" | "bytes", cost: number, now: number): boolean {
+  #take(kind: FrameKind, now: number): boolean {
     let bucket = this.#buckets.get(kind);
     if (bucket === undefined) {
       bucket = new TokenBucket(this.#rates[kind], this.#openedAt);
       this.#buckets.set(kind, bucket);
     }
-    return bucket.take(now, cost);
+    return bucket.take(now);
   }
 
   #drop(now: number): Admission {

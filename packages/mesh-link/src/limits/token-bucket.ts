@@ -4,8 +4,9 @@ import type { Rate } from "../limits.ts";
 /** Allows `burst` at once and `perSecond` on average. Instants are monotonic milliseconds. */
 export class TokenBucket {
   readonly #rate: Rate;
-  #tokens: number;
-  #filledAt: number;
+  // Fields that start as undefined would allocate a number on each update.
+  #tokens = 0;
+  #filledAt = 0;
 
   constructor(rate: Rate, now: number) {
     this.#rate = rate;
