@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { deflateRawSync } from "node:zlib";
 import { encodeFrame, type NodeReport } from "@ringrift/protocol";
+import { firstVersionWithUpdates, nextReportChain, toReportUpdate } from "@ringrift/protocol/internal";
 import { connectInTime, type LoadConnection, sendHeartbeat } from "./load-connection.ts";
 import { nodeIdOf, reportTemplate } from "./report-template.ts";
 
@@ -20,7 +21,7 @@ export interface Recording {
 
 interface SimulatedNode {
   readonly index: number;
-  readonly connections: LoadConnection[];
+  readonly connections: (LoadConnection & { chain: number })[];
   idleConnection?: LoadConnection;
   ticks: number;
   seq: number;
@@ -44,10 +45,16 @@ const wantReport = Buffer.from(encodeFrame({ type: "want_report" }));
 const [file = "", countText = "0", urls = "", idleUrl] = process.argv.slice(2);
 const { full, reports, periodSeconds, nodesPerJob } = JSON.parse(readFileSync(file, "utf8")) as Recording;
 const fullTemplate = reportTemplate(full, nodesPerJob);
-const schedule = reports.map((report) => ({
-  at: report.sentAt,
-  template: reportTemplate(report, nodesPerJob),
-}));
+const lastRuns = new Map(full.checks.map((check) => [check.check, check]));
+const schedule = reports.map((report) => {
+  const update = toReportUpdate(report, lastRuns);
+  for (const check of report.checks) lastRuns.set(check.check, check);
+  return {
+    at: report.sentAt,
+    template: reportTemplate(report, nodesPerJob),
+    updateTemplate: update && reportTemplate(report, nodesPerJob, update),
+  };
+});
 const nodes: SimulatedNode[] = [];
 
 function encode(node: SimulatedNode, template: typeof fullTemplate, laterSeconds: number): Buffer {
@@ -73,6 +80,22 @@ function sendEmptyReport(node: SimulatedNode, fields: Partial<NodeReport>): void
   node.idleConnection?.socket.send(encodeFrame({ type: "report", nodeId: nodeIdOf(node.index), report }));
 }
 
+/** Like an agent, it omits unchanged series if all servers support that. */
+function sendPartial(node: SimulatedNode, { template, updateTemplate }: (typeof schedule)[number]): void {
+  const { connections, index, laterSeconds } = node;
+  const readUpdates = connections.filter(({ serverVersion }) => serverVersion >= firstVersionWithUpdates);
+  if (updateTemplate !== null && readUpdates.length === urls.split(",").length) {
+    node.seq += 1;
+    const update = updateTemplate({ node: index, seq: node.seq, laterSeconds });
+    for (const { socket, chain } of connections)
+      socket.send(`{"type":"report_update","chain":${chain},"update":${update}}`);
+  } else {
+    const message = encode(node, template, laterSeconds);
+    for (const { socket } of connections) socket.send(message);
+  }
+  for (const each of connections) each.chain = nextReportChain(each.chain, { full: false, seq: node.seq });
+}
+
 function tick(node: SimulatedNode): void {
   node.ticks += 1;
   for (const connection of node.connections) {
@@ -83,16 +106,18 @@ function tick(node: SimulatedNode): void {
   if (node.ticks % ticksPerEmptyReport === 0) sendEmptyReport(node, {});
   const report = schedule[node.next];
   if (report === undefined || report.at + node.laterSeconds > Date.now() / 1000) return;
-  const message = encode(node, report.template, node.laterSeconds);
-  for (const { socket } of node.connections) socket.send(message);
+  sendPartial(node, report);
   node.next = (node.next + 1) % schedule.length;
   if (node.next === 0) node.laterSeconds += periodSeconds;
 }
 
 async function connect(node: SimulatedNode, url: string): Promise<void> {
-  const connection = await connectInTime(url, nodeIdOf(node.index), 1, heartbeatMs);
+  const connection = { ...(await connectInTime(url, nodeIdOf(node.index), 1, heartbeatMs)), chain: 0 };
   const { socket } = connection;
-  const sendFull = (): void => socket.send(encode(node, fullTemplate, Date.now() / 1000 - full.sentAt));
+  const sendFull = (): void => {
+    socket.send(encode(node, fullTemplate, Date.now() / 1000 - full.sentAt));
+    connection.chain = nextReportChain(0, { full: true, seq: node.seq });
+  };
   socket.on("message", (data: Buffer) => {
     if (wantReport.equals(data)) sendFull();
   });

@@ -1,4 +1,5 @@
 import { type NodeReport, packReport } from "@ringrift/protocol";
+import type { ReportUpdate } from "@ringrift/protocol/internal";
 
 /** What distinguishes one replay of a recorded report from another. */
 interface Replay {
@@ -20,8 +21,14 @@ export function nodeIdOf(node: number): string {
 /**
  * Prepares a recorded report for replay by any node at any time. Each node gets its own GPU UUIDs, job and
  * ranks, and timestamps, steps and counters advance. Filling in text costs much less than encoding a report.
+ *
+ * @param update The same report without its series, to replay instead of a packed frame.
  */
-export function reportTemplate(report: NodeReport, nodesPerJob: number): (replay: Replay) => string {
+export function reportTemplate(
+  report: NodeReport,
+  nodesPerJob: number,
+  update?: ReportUpdate,
+): (replay: Replay) => string {
   const fields: Field[] = [];
   const placeholder = (field: Field): string => `@@${fields.push(field) - 1}@@`;
   const frame = packReport("", report);
@@ -33,7 +40,9 @@ export function reportTemplate(report: NodeReport, nodesPerJob: number): (replay
         : value,
     ),
   }));
-  const parts = JSON.stringify({ ...frame, readings }, (key, value: unknown) => {
+  const checks = update?.checks.map((check, index) => ({ ...check, values: readings[index]?.value }));
+  const content = update === undefined ? { ...frame, readings } : { ...update, checks };
+  const parts = JSON.stringify(content, (key, value: unknown) => {
     const field =
       typeof value === "number"
         ? numberField(key, value, report, nodesPerJob)

@@ -5,6 +5,7 @@ const fromAgents: ReadonlySet<FrameType> = new Set([
   "heartbeat",
   "report",
   "packed_report",
+  "report_update",
   "clock_query",
   "answer",
   "history",

@@ -22,6 +22,12 @@ export {
 } from "./messages/node-table.ts";
 export { type SchedulableNode, schedulers } from "./messages/recovery.ts";
 export {
+  firstVersionWithUpdates,
+  nextReportChain,
+  type ReportUpdate,
+  toReportUpdate,
+} from "./messages/report-update.ts";
+export {
   type JobErrorDetail,
   maskEvent,
   maskJobError,

@@ -119,6 +119,7 @@ export function kindOf(frame: Frame): FrameKind | null {
     case "history":
       return frame.type;
     case "packed_report":
+    case "report_update":
       return "report";
     case "observations":
     case "verdict":

@@ -201,7 +201,8 @@ export class AgentPeer extends HealthCheckBase implements Mesh {
   }
 
   sendReport(report: NodeReport): void {
-    this.#reports.send(this.#links.all(), report);
+    const links = this.#links.all();
+    this.#reports.send(links, report, links.length >= this.servers().length);
   }
 
   sendHistory(message: HistoryMessage, to: string | null): void {
@@ -343,6 +344,7 @@ export class AgentPeer extends HealthCheckBase implements Mesh {
   }
 
   #sendFullReport(link: Link): void {
+    this.#reports.reset(link);
     const report = this.#options.fullReport?.();
     if (report !== undefined) this.#reports.send([link], report);
   }

@@ -1,6 +1,8 @@
 import type { Link } from "@ringrift/mesh-link/internal";
 import type { NodeReport } from "@ringrift/protocol";
-import { numbersPerReport, sendReport } from "../report/send-report.ts";
+import { firstVersionWithUpdates } from "@ringrift/protocol/internal";
+import { numbersPerReport, packedWhole, sendReport } from "../report/send-report.ts";
+import { SentSeries } from "../report/sent-series.ts";
 
 export interface OwnReportsOptions {
   readonly nodeId: string;
@@ -11,6 +13,7 @@ export interface OwnReportsOptions {
 /** Numbers and sends the reports of an agent's own node. */
 export class OwnReports {
   readonly #options: OwnReportsOptions;
+  readonly #sent = new WeakMap<Link, SentSeries>();
   #seq = 0;
   #cut: readonly string[] = [];
 
@@ -18,11 +21,43 @@ export class OwnReports {
     this.#options = options;
   }
 
-  send(links: readonly Link[], report: NodeReport): void {
+  /** @param reachesAll These are links to all servers. Otherwise they relay the report, which needs its series for that. */
+  send(links: readonly Link[], unnumbered: NodeReport, reachesAll = false): void {
     if (links.length === 0) return;
-    this.#seq = Math.max(this.#seq + numbersPerReport, report.seq);
+    this.#seq = Math.max(this.#seq + numbersPerReport, unnumbered.seq);
+    const report = { ...unnumbered, seq: this.#seq };
+    const isWhole = (reachesAll && this.#sendUpdates(links, report)) || this.#sendWithSeries(links, report);
+    for (const link of links.filter(readsUpdates)) {
+      const sent = this.#sent.get(link) ?? new SentSeries();
+      sent.record(report);
+      if (isWhole) this.#sent.set(link, sent);
+      else this.reset(link);
+    }
+  }
+
+  /** The server may have missed a report, so it gets all series until the next full one. */
+  reset(link: Link): void {
+    this.#sent.delete(link);
+  }
+
+  /** Sends nothing unless every server knows the series. */
+  #sendUpdates(links: readonly Link[], report: NodeReport): boolean {
+    const updates = links.flatMap((link) => {
+      const text = this.#sent.get(link)?.encodeUpdate(report);
+      return text == null ? [] : { link, text };
+    });
+    if (updates.length < links.length) return false;
+    for (const { link, text } of updates) link.sendMessage("report", text);
+    this.#noteCut(report, []);
+    return true;
+  }
+
+  /** @returns whether the servers that read updates got it in one frame */
+  #sendWithSeries(links: readonly Link[], report: NodeReport): boolean {
     const { nodeId } = this.#options;
-    this.#noteCut(report, sendReport(links, { nodeId, report: { ...report, seq: this.#seq } }));
+    const message = links.some(readsUpdates) ? packedWhole(nodeId, report) : null;
+    this.#noteCut(report, sendReport(links, { nodeId, report, message: message ?? undefined }));
+    return message !== null;
   }
 
   #noteCut(report: NodeReport, cut: readonly string[]): void {
@@ -34,4 +69,8 @@ export class OwnReports {
     this.#cut = all;
     this.#options.onCut(all);
   }
+}
+
+function readsUpdates({ peer }: Link): boolean {
+  return peer.version >= firstVersionWithUpdates;
 }

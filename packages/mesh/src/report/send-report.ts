@@ -62,7 +62,7 @@ export function sendReport(
 }
 
 /** Null for a report that may need parts. To measure its pieces costs more than to pack it. */
-function packedWhole(nodeId: string, report: NodeReport): Buffer | null {
+export function packedWhole(nodeId: string, report: NodeReport): Buffer | null {
   if (report.checks.some(({ readings }) => readings.length > maxReadingsPerCheck)) return null;
   const text = encodeFrame(packReport(nodeId, report));
   return text.length <= maxFrameBytes ? deflateRawSync(text) : null;

@@ -53,8 +53,8 @@ export class PassedReports {
     this.#asks = new TokenBucket(limits.fullReportsAsked, options.now());
   }
 
-  /** @param message the frame as it came on the agent's link */
-  pass(agent: Link, report: NodeReport, message: string | Buffer): void {
+  /** @param message the frame as it came on the agent's link; undefined for an update, which went to all servers */
+  pass(agent: Link, report: NodeReport, message: string | Buffer | undefined): void {
     const { links, heartbeatMs, now } = this.#options;
     const { nodeId } = agent.peer;
     const servers = links.servers();
@@ -62,7 +62,7 @@ export class PassedReports {
     const mayOmit =
       readsPacked(agent.peer) &&
       !report.full &&
-      Object.keys(report).every((field) => routineFields.has(field));
+      (message === undefined || Object.keys(report).every((field) => routineFields.has(field)));
     const receivers = servers.filter((_, index) => !(mayOmit && others[index]?.ownAgents.has(nodeId)));
     if (receivers.length > 0) sendReport(receivers, { nodeId, report, message });
     if (report.full) for (const { knownAgents } of others) knownAgents.add(nodeId);

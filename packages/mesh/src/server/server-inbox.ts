@@ -7,9 +7,11 @@ import {
   unpackReport,
   type VerdictMemberFrame,
 } from "@ringrift/protocol";
+import { firstVersionWithUpdates } from "@ringrift/protocol/internal";
 import type { MeshElector } from "../elector/mesh-elector.ts";
 import type { Elector } from "../elector.ts";
 import type { EventHub } from "../event-hub.ts";
+import { ReceivedSeries } from "../report/received-series.ts";
 import type { ViewExchange } from "../view/view-exchange.ts";
 import type { ListOrders } from "./list-orders.ts";
 import type { MemberTable } from "./member-table.ts";
@@ -59,6 +61,7 @@ export interface ServerInboxOptions {
 /** Handles the frames of peers. The link has checked already that the peer may send them. */
 export class ServerInbox {
   readonly #options: ServerInboxOptions;
+  readonly #series = new ReceivedSeries();
 
   constructor(options: ServerInboxOptions) {
     this.#options = options;
@@ -121,6 +124,9 @@ export class ServerInbox {
         break;
       case "packed_report":
         this.#report(link, { nodeId: frame.nodeId, report: unpackReport(frame) }, message);
+        break;
+      case "report_update":
+        this.#update(link, frame);
         break;
       case "newer_start":
         this.#options.start.exceed(frame.shown, frame.newest);
@@ -201,9 +207,22 @@ export class ServerInbox {
       passed.passedBy(link, nodeId);
     } else if (nodeId !== link.peer.nodeId) link.end("role", "received a report for a different node");
     else {
+      if (link.peer.version >= firstVersionWithUpdates) this.#series.record(link, report);
       hub.report(nodeId, report);
       passed.pass(link, report, message);
     }
+  }
+
+  #update(link: Link, { chain, update }: Extract<Frame, { type: "report_update" }>): void {
+    const { hub, passed, dropped, now } = this.#options;
+    const report = this.#series.restore(link, chain, update);
+    if (report !== null) {
+      hub.report(link.peer.nodeId, report);
+      passed.pass(link, report, undefined);
+      return;
+    }
+    dropped.add("report_after_gap");
+    if (this.#series.mayRequestFull(link, now())) link.send({ type: "want_report" });
   }
 
   #fromServer(link: Link, frame: FromServer): void {

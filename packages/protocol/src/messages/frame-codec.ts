@@ -4,7 +4,7 @@ import { labelSetsSchema } from "./packed-readings.ts";
 
 const schemas = new Map<string, z.ZodType<Frame>>(Object.entries(frameSchemas));
 /** Frames whose volume grows with the cluster. They are compiled on first use, so agents do not pay for it. */
-const toCompile = new Set(["heartbeat", "packed_report", "observations", "verdict"]);
+const toCompile = new Set(["heartbeat", "packed_report", "report_update", "observations", "verdict"]);
 
 const electionKinds: ReadonlySet<string> = new Set(
   electionMessageSchema.options.map(({ shape }) => shape.type.value),

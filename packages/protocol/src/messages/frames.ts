@@ -8,6 +8,7 @@ import { nodeReportSchema } from "./node-report.ts";
 import { nodeListRevisionSchema } from "./node-table.ts";
 import { packedReportSchema } from "./packed-readings.ts";
 import { packedViewSchema } from "./packed-view.ts";
+import { reportUpdateSchema } from "./report-update.ts";
 
 /** Newest version of the mesh's frames that this code speaks; the hello names it. */
 export const frameVersion = 6;
@@ -266,7 +267,9 @@ export const frameSchemas = {
   report: z.object({ type: z.literal("report"), nodeId, report: nodeReportSchema }),
   /** For version 3 and newer: the readings of each check stand beside the report, in its order. */
   packed_report: packedReportSchema.extend({ type: z.literal("packed_report"), nodeId }),
-  /** Sent to an agent that speaks version 3 or newer: another server needs its full report. */
+  /** From version 6 on, from an agent. `chain` identifies the reports that preceded it on this link. */
+  report_update: z.object({ type: z.literal("report_update"), chain: count, update: reportUpdateSchema }),
+  /** Sent to an agent that speaks version 3 or newer: a server needs its full report. */
   want_report: z.object({ type: z.literal("want_report") }),
   observations: z.object({
     type: z.literal("observations"),

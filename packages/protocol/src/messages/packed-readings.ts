@@ -39,6 +39,11 @@ export const labelSetsSchema = column<Reading["labels"]>(
   (item) => hasShortLabels(item) || labels.safeParse(item).success,
 );
 
+/** The value of each reading, or why it has none. */
+export const valuesSchema = column<number | NonNullable<Reading["absence"]>>(
+  (value) => typeof value === "number" || absences.has(value),
+);
+
 const packedReadingsSchema = z.object({
   names: list(name),
   labels: labelSetsSchema,
@@ -48,10 +53,7 @@ const packedReadingsSchema = z.object({
   label: places,
   source: places,
   time: places,
-  /** Why there is none, where there is none. */
-  value: column<number | NonNullable<Reading["absence"]>>(
-    (value) => typeof value === "number" || absences.has(value),
-  ),
+  value: valuesSchema,
 });
 /** Each name, label and source once, and for each reading its places in these lists. */
 interface PackedReadings extends Shape<typeof packedReadingsSchema> {}
