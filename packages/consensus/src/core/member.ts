@@ -31,7 +31,7 @@ export interface Member {
    * When its last heartbeat reached another server, as far as this observer knows; -Infinity when
    * none did.
    */
-  readonly relayedAt: number;
+  relayedAt: number;
   /** Abnormal closes since the member's last connection, by the server that saw them. */
   readonly closes: ReadonlyMap<string, number>;
   /** One of these closes came from its host: the program has ended, and the host lives. */

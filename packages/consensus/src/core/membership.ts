@@ -160,6 +160,7 @@ function onObservation(
   if (from === view.self || observation.member === view.self) return refuse("unknown");
   if (!view.servers.includes(from)) return refuse("unknown");
   const known = view.members.get(observation.member);
+  if (confirmsSteady(view, known, observation, now)) return unchanged;
   const age = known === undefined ? 1 : compareIncarnations(observation.incarnation, known.incarnation);
   if (age < 0) return refuse("stale");
   if (age === 0 && known?.state === "left") return unchanged;
@@ -180,6 +181,21 @@ function onObservation(
     return record(view, known, left);
   }
   return settle(view, known, withObservation(before, from, observation, now), now);
+}
+
+/** Handles the usual case in place: both servers see the member as alive, and this one has just heard it. */
+function confirmsSteady(
+  view: Membership,
+  known: Member | undefined,
+  observation: Observation,
+  now: number,
+): boolean {
+  const { incarnation, state, heardMsAgo, closedMsAgo } = observation;
+  if (!isSteady(known, incarnation) || state !== "alive" || closedMsAgo !== null) return false;
+  if (now - known.lastHeardAt >= view.timing.heartbeatMs) return false;
+  if (heardMsAgo !== null) known.relayedAt = Math.max(known.relayedAt, now - heardMsAgo);
+  known.reason = known.relayedAt > known.lastHeardAt ? "relayed" : "heard";
+  return true;
 }
 
 /** Adds when the other server heard the member and whether it saw its link close. */

@@ -121,8 +121,8 @@ export class MemberTable {
 
   hearObservations(from: string, all: readonly ObservationFrame[], now: number): void {
     const frames = this.#known(all);
-    for (const { programVersion, nodeId, address, ...observation } of frames) {
-      const { member, role } = observation;
+    for (const observation of frames) {
+      const { member, role, programVersion, nodeId, address } = observation;
       const name = role === "agent" ? member : nodeId;
       // Before the observation counts, so that no event names a server by its voter id.
       const known = this.#names.get(member);
@@ -235,7 +235,21 @@ export class MemberTable {
   #named(observation: Observation): ObservationFrame {
     const name = this.#names.get(observation.member);
     const address = this.#membership.servers.length > wantedLinks ? name?.address : undefined;
-    return { ...observation, programVersion: name?.version ?? "", nodeId: name?.nodeId, address };
+    // Several times faster than a spread, and it runs for every member each second.
+    const { member, role, incarnation, homes, state, reason, heardMsAgo, closedMsAgo } = observation;
+    return {
+      member,
+      role,
+      incarnation,
+      homes,
+      state,
+      reason,
+      heardMsAgo,
+      closedMsAgo,
+      programVersion: name?.version ?? "",
+      nodeId: name?.nodeId,
+      address,
+    };
   }
 
   #note(changes: readonly ClusterMember[]): void {
