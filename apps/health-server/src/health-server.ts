@@ -18,6 +18,8 @@ import { ServerRecovery } from "./server-recovery.ts";
 import { ServerReport } from "./server-report.ts";
 
 const tickMs = 1000;
+/** A larger cluster is reevaluated every other tick. New faults and disconnections still trigger an evaluation. */
+const largeClusterNodes = 1000;
 const livingHostsMs = 4000;
 const recoveryMs = 2000;
 /** The mesh's whole status is long in a large cluster. */
@@ -130,12 +132,15 @@ export async function startHealthServer(
   void showServers(mesh.servers());
   // Each tick ends in a decision, and so does a new alert between two ticks.
   overview.onDecision(savesWhenDue(cluster, overview, clock));
+  let ticks = 0;
   function tick(): void {
     report.gateAsked = overview.wasGateAsked();
     const full = report.full();
     overview.applyReport(nodeId, full);
     mesh.sendReport(full);
-    overview.tick();
+    const isLarge = overview.nodeTable.ids().length > largeClusterNodes;
+    if (!isLarge || ticks % 2 === 0) overview.tick();
+    ticks += 1;
     work.run(performance.now());
     serving.beat.renew();
   }
