@@ -36,8 +36,8 @@ const ticksPerEmptyReport = 80;
 /** Nodes take turns, so that their messages are spread over the interval. */
 const slices = 25;
 const sliceMs = heartbeatMs / ticksPerHeartbeat / slices;
-/** The rate at which a server schedules agents that all connect at once. */
-const connectionsPerSecond = 160;
+/** Full reports at a higher rate saturate a 2 GHz core, and an election would then swap the measured roles. */
+const connectionsPerSecond = 50;
 /** A server accepts this many handshakes from one address. */
 const connectingAtOnce = 64;
 const wantReport = Buffer.from(encodeFrame({ type: "want_report" }));
