@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { deflateRawSync } from "node:zlib";
 import { encodeFrame, type NodeReport, packReport } from "@ringrift/protocol";
+import { toReportUpdate } from "@ringrift/protocol/internal";
 import { type Figure, median } from "../figure.ts";
 import { costOfManyHosts } from "./many-hosts.ts";
 import { watchHost } from "./watched-host.ts";
@@ -18,7 +19,12 @@ export async function run(): Promise<Figure[]> {
     for (let index = 0; index < runs; index += 1)
       seconds.push((await watchHost(join(folder, `large-${index}`), { gpus: 16 }, 0)).knownSeconds);
     const { full, later } = await watchHost(join(folder, "ordinary"), { gpus: 8 }, watchMs);
-    const usual = later.map((report) => bytesOf(report) / 1000);
+    const lastRuns = new Map(full.checks.map((check) => [check.check, check]));
+    const usual = later.map((report) => {
+      const update = toReportUpdate(report, lastRuns);
+      for (const check of report.checks) lastRuns.set(check.check, check);
+      return (update === null ? bytesOf(report) : JSON.stringify(update).length) / 1000;
+    });
     return [
       { name: "host_of_16_gpus_known_seconds", unit: "s", value: median(seconds), runs: seconds },
       { name: "full_report_kb", unit: "KB", value: bytesOf(full) / 1000 },
