@@ -1,4 +1,3 @@
-// core: pure
 import { z } from "zod";
 import type { Shape } from "../shape.ts";
 import { type CheckReport, checkReportSchema, maxReadingsPerCheck, type Reading } from "./check-report.ts";
