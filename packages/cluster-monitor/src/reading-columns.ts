@@ -1,5 +1,6 @@
 // core: pure
 import type { CheckReport, Reading } from "@ringrift/protocol";
+import { encodeTimes, type ReadingTimes, timeDecoder } from "@ringrift/protocol/internal";
 
 /** The parts of a check's readings that rarely change between runs, with one entry per reading. */
 export interface SeriesColumns {
@@ -10,8 +11,7 @@ export interface SeriesColumns {
 
 interface Columns {
   readonly series: SeriesColumns;
-  /** One number if all readings have the same time. */
-  readonly times: number | readonly number[];
+  readonly times: ReadingTimes;
   /** Only numbers, which V8 stores without boxing. */
   readonly values: readonly number[];
   /** Readings without a value, by index. */
@@ -25,11 +25,12 @@ const readingsProperty = {
   enumerable: true,
   get(this: { readonly [columnsKey]: Columns }): Reading[] {
     const { series, times, values, absent } = this[columnsKey];
+    const timeAt = timeDecoder(times, 0);
     const readings = values.map((value, index) => ({
       name: series.names[index],
       labels: series.labels[index],
       source: series.sources[index],
-      observedAt: typeof times === "number" ? times : times[index],
+      observedAt: timeAt(index),
       value,
     })) as Reading[];
     for (const [index, fields] of absent ?? []) Object.assign(readings[index] as Reading, fields);
@@ -54,10 +55,7 @@ export function withColumns(
     absent.set(index, absence === undefined ? { value } : { value, absence });
     return 0;
   });
-  const time = readings[0]?.observedAt ?? 0;
-  const times = readings.every(({ observedAt }) => observedAt === time)
-    ? time
-    : readings.map(({ observedAt }) => observedAt);
+  const times = encodeTimes(readings);
   Object.defineProperty(check, columnsKey, { value: { series, times, values, absent } satisfies Columns });
   return Object.defineProperty(check, "readings", readingsProperty) as CheckReport;
 }

@@ -1,6 +1,11 @@
 // core: pure
 import type { CheckReport, NodeReport, Reading } from "@ringrift/protocol";
-import { maxChecksPerReport, nextReportChain, type ReportUpdate } from "@ringrift/protocol/internal";
+import {
+  maxChecksPerReport,
+  nextReportChain,
+  type ReportUpdate,
+  timeDecoder,
+} from "@ringrift/protocol/internal";
 
 /** For each reading of a check: its name, its source and the index of its label set. Similar nodes share one layout. */
 type Layout = readonly { readonly name: string; readonly source: string; readonly labelIndex: number }[];
@@ -100,10 +105,11 @@ function isSameLayout(one: Layout, other: Layout): boolean {
 }
 
 function readingsOf({ layout, labelSets }: KnownCheck, update: ReportUpdate["checks"][number]): Reading[] {
-  const { times, values } = update;
+  const { values } = update;
+  const timeAt = timeDecoder(update.times, update.observedAt);
   return layout.map(({ name, source, labelIndex }, index) => {
     const labels = labelSets[labelIndex] ?? {};
-    const observedAt = typeof times === "number" ? times : (times[index] ?? update.observedAt);
+    const observedAt = timeAt(index);
     const value = values[index] ?? "unknown";
     return typeof value === "number"
       ? { name, labels, source, observedAt, value }

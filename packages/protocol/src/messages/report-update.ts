@@ -3,6 +3,7 @@ import type { Shape } from "../shape.ts";
 import { type CheckReport, checkReportSchema, maxReadingsPerCheck, type Reading } from "./check-report.ts";
 import { maxChecksPerReport, type NodeReport, nodeReportSchema } from "./node-report.ts";
 import { valuesSchema } from "./packed-readings.ts";
+import { encodeTimes } from "./reading-times.ts";
 
 export const firstVersionWithUpdates = 6;
 /** A prime that keeps the products exact. */
@@ -12,8 +13,8 @@ const checkUpdateSchema = checkReportSchema
   .omit({ readings: true })
   .partial({ details: true })
   .extend({
-    /** One number if all readings have the same time. */
-    times: z.union([z.number(), z.array(z.number()).max(maxReadingsPerCheck)]),
+    /** See `ReadingTimes`. */
+    times: z.array(z.tuple([z.number(), z.number()])).max(maxReadingsPerCheck),
     values: valuesSchema,
   });
 
@@ -42,13 +43,10 @@ export function toReportUpdate(
   for (const { readings, details, ...rest } of report.checks) {
     const before = previous.get(rest.check);
     if (before === undefined || !hasSameSeries(before.readings, readings)) return null;
-    const time = readings[0]?.observedAt ?? 0;
     checks.push({
       ...rest,
       ...(JSON.stringify(details) === JSON.stringify(before.details) ? {} : { details }),
-      times: readings.every(({ observedAt }) => observedAt === time)
-        ? time
-        : readings.map(({ observedAt }) => observedAt),
+      times: encodeTimes(readings),
       values: readings.map(({ value, absence }) => value ?? absence ?? "unknown"),
     });
   }

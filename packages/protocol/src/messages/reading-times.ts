@@ -1,0 +1,32 @@
+// core: pure
+import type { Reading } from "./check-report.ts";
+
+/**
+ * The timestamps of a check's readings, run-length encoded: the index at which each new timestamp starts, and that
+ * timestamp. One query returns hundreds of readings.
+ */
+export type ReadingTimes = readonly (readonly [start: number, time: number])[];
+
+export function encodeTimes(readings: readonly Reading[]): ReadingTimes {
+  const times: [number, number][] = [];
+  let previous: number | undefined;
+  readings.forEach(({ observedAt }, index) => {
+    if (observedAt !== previous) times.push([index, observedAt]);
+    previous = observedAt;
+  });
+  return times;
+}
+
+/** The returned function must be called once for each reading, in order. `fallback` applies before the first start. */
+export function timeDecoder(times: ReadingTimes, fallback: number): (index: number) => number {
+  let next = 0;
+  let time = fallback;
+  return (index) => {
+    const run = times[next];
+    if (run?.[0] === index) {
+      time = run[1];
+      next += 1;
+    }
+    return time;
+  };
+}
