@@ -130,7 +130,9 @@ export const mutants: readonly Mutant[] = [
   {
     name: "no check-quorum",
     file: "leadership.ts",
-    edits: [["if (unansweredMs >= state.timing.electionTimeoutMinMs) {", "if (unansweredMs < 0) {"]],
+    edits: [
+      ["if (unansweredMs >= state.timing.electionTimeoutMinMs + graceMs) {", "if (unansweredMs < 0) {"],
+    ],
   },
   {
     name: "no stickiness: the poll is granted although the leader is heard",

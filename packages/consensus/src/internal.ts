@@ -1,6 +1,7 @@
 // For RingRift packages only. These names can change in any version.
 
 export { compareStamps } from "./core/agreed-copy.ts";
+export { electionGraceMs } from "./core/election-grace.ts";
 export { ElectionTimingError, validateTiming } from "./core/election-timing.ts";
 export {
   compareEpochs,

@@ -21,7 +21,8 @@ import { isNewer, isOneCluster, yields } from "./server-list.ts";
 // disk before anything after it starts. A caller that cannot persist must stop stepping.
 
 export type ElectionInput =
-  | { readonly type: "tick" }
+  /** `graceMs` is added to the timeouts after which a leader and its followers give up on each other. */
+  | { readonly type: "tick"; readonly graceMs?: number }
   | { readonly type: "message"; readonly from: string; readonly message: ElectionMessage }
   /**
    * `refused`: the peer's host answered a reconnection with "connection refused", so its process
@@ -64,7 +65,7 @@ export function nextTickAt(state: ElectionState): number {
 function apply(state: ElectionState, input: ElectionInput, now: number): ElectionEffect[] {
   switch (input.type) {
     case "tick":
-      return tick(state, now);
+      return tick(state, now, input.graceMs ?? 0);
     case "link":
       return onLink(state, input.peer, input.up, input.refused ?? false, now);
     case "transfer":
@@ -134,10 +135,11 @@ function answerOlder(
   }
 }
 
-function tick(state: ElectionState, now: number): ElectionEffect[] {
-  if (state.role === "leader") return lead(state, now);
-  if (now >= state.electionDueAt) return poll(state, now);
-  return now >= earlyPollAt(state) ? pollEarly(state) : [];
+function tick(state: ElectionState, now: number, graceMs: number): ElectionEffect[] {
+  if (state.role === "leader") return lead(state, now, graceMs);
+  const extraMs = state.leaderId === null || state.leaderRefused ? 0 : graceMs;
+  if (now >= state.electionDueAt + extraMs) return poll(state, now);
+  return now >= earlyPollAt(state) + extraMs ? pollEarly(state) : [];
 }
 
 function onLink(

@@ -23,10 +23,10 @@ export function becomeLeader(state: ElectionState, now: number): ElectionEffect[
 }
 
 /** Sends the next round, or steps down when a majority has left whole rounds unanswered. */
-export function lead(state: ElectionState, now: number): ElectionEffect[] {
+export function lead(state: ElectionState, now: number, graceMs: number): ElectionEffect[] {
   if (now < state.heartbeatDueAt) return [];
   const unansweredMs = state.lastSentAt - contactAt(state, now);
-  if (unansweredMs >= state.timing.electionTimeoutMinMs) {
+  if (unansweredMs >= state.timing.electionTimeoutMinMs + graceMs) {
     stepDown(state, now);
     return [];
   }

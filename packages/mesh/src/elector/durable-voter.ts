@@ -143,9 +143,9 @@ export abstract class DurableVoter {
     for (const peer of this.linked) this.step({ type: "link", peer, up: true });
   }
 
-  tick(): void {
+  tick(graceMs = 0): void {
     if (this.refusal !== null && this.options.now() - this.refusal.at >= retryMs) this.#retry();
-    this.step({ type: "tick" });
+    this.step({ type: "tick", graceMs });
   }
 
   #retry(): void {

@@ -2,7 +2,7 @@ import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import { defaultElectionTiming } from "@ringrift/consensus";
-import { Standstill } from "@ringrift/consensus/internal";
+import { electionGraceMs, Standstill } from "@ringrift/consensus/internal";
 import { type Credentials, MeshError, type ServerAddress } from "@ringrift/mesh-link";
 import {
   Counts,
@@ -254,7 +254,7 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
       this.#standstill.tick(this.#steadyNow());
       this.#links.tick();
       this.#list.circle.noteReach();
-      this.#ballots?.tick();
+      this.#ballots?.tick(electionGraceMs(this.#memberTable.size));
       this.#waiting?.tick();
       if (membershipDue()) {
         this.#memberTable.tickMembership(lagMs, now);
