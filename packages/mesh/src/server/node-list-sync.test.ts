@@ -16,6 +16,7 @@ function createCluster(nodes: readonly string[] = ["live", "dead", "gone"]) {
     isolated: null as Name | null,
     older: null as Name | null,
     now: 0,
+    hasLease: true,
     loses: (_frame: SyncFrame): boolean => false,
   };
   const inFlight: (() => void)[] = [];
@@ -39,7 +40,7 @@ function createCluster(nodes: readonly string[] = ["live", "dead", "gone"]) {
           .map((to) => link(voter, to)),
       elector: {
         view: () => ({ leader: state.leader, quorum: { need: 2 } }) as ElectorView,
-        leaseHeld: () => state.leader === voter,
+        leaseHeld: () => state.hasLease && state.leader === voter,
       },
       members: { agentIds: () => [], hasAgent: () => false, isAlive: (id) => id === "live" },
       removeAgent: () => undefined,
@@ -90,6 +91,18 @@ it.each(["a", "c"] as const)("a lagging server catches up when %s leads", async 
   await forget("a", "gone");
   Object.assign(state, { isolated: null, leader });
   run();
+  expect(lists()).toEqual(["live,dead"]);
+});
+
+it("a request waits while the leader's lease has lapsed", async () => {
+  const { state, servers, run, lists } = createCluster();
+  const outcome = servers.a.sync.forget(new Map([["gone", "test"]]));
+  state.hasLease = false;
+  servers.a.sync.tick();
+  expect(lists()).toEqual(["live,dead,gone"]);
+  state.hasLease = true;
+  run();
+  await outcome;
   expect(lists()).toEqual(["live,dead"]);
 });
 

@@ -131,12 +131,12 @@ export class NodeListSync {
   }
 
   tick(): void {
-    const { elector, members, now } = this.#options;
+    const { elector, members, voter, now } = this.#options;
     if (!elector.leaseHeld()) {
-      this.#queued.clear();
+      // A busy leader's lease can lapse for a moment.
+      if (elector.view().leader !== voter) this.#queued.clear();
       this.#confirmedBy.clear();
-    }
-    if (this.#queued.size > 0 && now() >= this.#nextChangeAt && this.#mayChange()) {
+    } else if (this.#queued.size > 0 && now() >= this.#nextChangeAt && this.#mayChange()) {
       const departures = new Map([...this.#queued].filter(([id]) => this.#knows(id) && !members.isAlive(id)));
       this.#queued.clear();
       if (departures.size > 0) this.#publish(departures, this.#revision().number);

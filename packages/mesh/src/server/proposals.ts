@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { MeshError } from "@ringrift/mesh-link";
 import {
   type Counts,
@@ -5,6 +6,7 @@ import {
   limits,
   readSentError,
   TokenBucket,
+  tickMs,
   toSentError,
 } from "@ringrift/mesh-link/internal";
 import { errorText, type ProposedFrame, type ProposeFrame, RingRiftError } from "@ringrift/protocol";
@@ -15,6 +17,8 @@ import type { ServerLinks } from "./server-links.ts";
 
 /** How often a proposal is tried, since another change may come first. */
 const attempts = 3;
+/** The end of a proposal's time is reserved for replication and the reply. */
+const replyMarginMs = 2_000;
 
 export interface ProposalsOptions {
   readonly mesh: Pick<MeshOptions, "nodeId" | "applyProposal" | "log">;
@@ -132,6 +136,7 @@ export class Proposals {
     const { elector, now } = this.#options;
     const { nodeId } = this.#options.mesh;
     for (let attempt = 1; ; attempt += 1) {
+      await this.#awaitLease(deadline - replyMarginMs);
       // The sender has given up by now, and may have proposed the opposite since.
       if (now() >= deadline) throw full("The proposal timed out in the queue");
       this.#assertLeader();
@@ -147,6 +152,12 @@ export class Proposals {
         if (!moved || attempt === attempts) throw error;
       }
     }
+  }
+
+  /** A busy leader's lease can lapse for a moment, which is no reason to reject a change. */
+  async #awaitLease(until: number): Promise<void> {
+    const { elector, voter, now } = this.#options;
+    while (!elector.leaseHeld() && elector.view().leader === voter && now() < until) await sleep(tickMs);
   }
 
   #assertLeader(): void {
