@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { type Member, startCluster } from "@ringrift/e2e/cluster";
 import { startCommand, waitFor } from "@ringrift/e2e/program";
-import type { LeaderAnswer, StatusDocument } from "@ringrift/protocol";
+import type { StatusDocument } from "@ringrift/protocol";
 import { processCost } from "../process-cost.ts";
 import { sleep } from "../timed.ts";
 
@@ -71,16 +71,13 @@ export async function measureFleet(plan: FleetPlan): Promise<FleetCost> {
       120_000,
     );
     await scrapeFor(loaded, plan.warmUpSeconds);
-    const settled = JSON.parse(await get(`${loaded[0]?.url}/v1/leader`)) as LeaderAnswer;
     const meters = servers.map(({ program }) => startMeter(program.pid));
     const loadMeter = startMeter(load.pid);
     const failedScrapes = await scrapeFor(loaded, plan.seconds);
     const costs = meters.map((read) => read());
     const loadCores = loadMeter().cores;
     const status = JSON.parse(await get(`${loaded[0]?.url}/status`)) as StatusDocument;
-    const leaders = [elected, settled, status.cluster].map(({ leaderId, epoch }) => `${leaderId} (${epoch})`);
-    console.error(`  leader at the start, after warm-up and at the end: ${leaders.join(", ")}`);
-    const keptRoles = [settled, status.cluster].every(({ leaderId }) => leaderId === elected.leaderId);
+    const keptRoles = status.cluster.epoch === elected.epoch;
     const gpus = status.nodes.reduce((sum, node) => sum + (node.gpus?.healthy ?? 0), 0);
     const leader = costs[servers.findIndex(({ id }) => id === elected.leaderId)];
     if (leader === undefined) throw new Error("The leader is not one of the servers.");
@@ -92,7 +89,7 @@ export async function measureFleet(plan: FleetPlan): Promise<FleetCost> {
       leader,
       follower: costs.find((cost) => cost !== leader) ?? leader,
       suspicions: events.length,
-      note: `${gpus} healthy GPUs, ${status.alerts.length} alerts, ${keptRoles ? "same leader" : "INVALID: the roles changed"}, ${lost} lost connections, ${failedScrapes} failed scrapes, ${loadCores.toFixed(2)} cores for the load`,
+      note: `${gpus} healthy GPUs, ${status.alerts.length} alerts, ${keptRoles ? "no election" : "INVALID: there was an election"}, ${lost} lost connections, ${failedScrapes} failed scrapes, ${loadCores.toFixed(2)} cores for the load`,
     };
   } finally {
     await cluster.stop();

@@ -36,8 +36,8 @@ const ticksPerEmptyReport = 80;
 /** Nodes take turns, so that their messages are spread over the interval. */
 const slices = 25;
 const sliceMs = heartbeatMs / ticksPerHeartbeat / slices;
-/** Full reports at a higher rate saturate a 2 GHz core, and an election would then swap the measured roles. */
-const connectionsPerSecond = 50;
+/** The rate at which a restarted server lets its agents reconnect. */
+const connectionsPerSecond = 160;
 /** A server accepts this many handshakes from one address. */
 const connectingAtOnce = 64;
 const wantReport = Buffer.from(encodeFrame({ type: "want_report" }));
