@@ -68,7 +68,7 @@ export const suites: readonly Suite[] = [
   { name: "prometheus", tier: "ci", include: system("prometheus"), needs: ["prometheus", "promtool"] },
   { name: "dashboard", tier: "ci", include: system("home-page"), needs: ["chromium"] },
   { name: "examples", tier: "ci", include: system("examples"), needs: [] },
-  { name: "package", tier: "ci", include: system("installed-package"), needs: [], pack: "pack:release" },
+  { name: "package", tier: "full", include: platform("installed-package"), needs: [], pack: "pack:release" },
   {
     name: "dashboard-pages",
     tier: "full",
