@@ -47,6 +47,23 @@ async function loses(server: Member, agent: Member): Promise<void> {
     .toBe("down");
 }
 
+it("a node that died while a server was frozen keeps its alert", async () => {
+  const {
+    servers: [leader, , frozen],
+    agents: [dead],
+  } = await start({});
+  frozen.program.process.kill("SIGSTOP");
+  await sleep(2000);
+  await loses(leader, dead);
+  await expect.poll(() => nodeEvents(leader, dead.id, "ALERT_FIRING")).toHaveLength(1);
+  frozen.program.process.kill("SIGCONT");
+  for (let sample = 0; sample < 40; sample += 1) {
+    await sleep(250);
+    expect((await leader.status()).nodes.find(({ id }) => id === dead.id)?.link).toBe("down");
+  }
+  expect(await nodeEvents(leader, dead.id, "ALERT_RESOLVED")).toEqual([]);
+});
+
 it.each(["mesh", "etcd"])(
   "a frozen server does not bring a node back, but its agent does (%s)",
   async (elector) => {

@@ -40,6 +40,8 @@ export interface Membership {
   /** Silence before this instant does not count: the observer did not run. */
   listeningSince: number;
   lastTickAt: number;
+  /** Heartbeats that are read before this instant may have been buffered while the observer was stopped. */
+  bufferedUntil: number;
 }
 
 export function createMembership(options: MembershipOptions, now: number): Membership {
@@ -53,6 +55,7 @@ export function createMembership(options: MembershipOptions, now: number): Membe
     heldSince: null,
     listeningSince: now,
     lastTickAt: now,
+    bufferedUntil: now,
   };
 }
 
@@ -135,9 +138,16 @@ function onHeartbeat(
 ): MembershipResult {
   const known = view.members.get(input.member);
   if (!isSteady(known, input.incarnation)) return update(view, input, now, () => heardNow(now));
+  // The member may have died since, and the other servers would take this heartbeat for its return.
+  if (wasStopped(view, now) || now < view.bufferedUntil) return unchanged;
   known.lastHeardAt = now;
   known.reason = "heard";
   return unchanged;
+}
+
+/** Whether the last tick is so long ago that a member could have become suspect since. */
+function wasStopped({ lastTickAt, timing }: Membership, now: number): boolean {
+  return now - lastTickAt > timing.heartbeatMs * timing.missedHeartbeats;
 }
 
 function isSteady(member: Member | undefined, incarnation: Member["incarnation"]): member is Member {
@@ -180,7 +190,8 @@ function onObservation(
     };
     return record(view, known, left);
   }
-  return settle(view, known, withObservation(before, from, observation, now), now);
+  const state = age > 0 && observation.state !== "alive" ? "suspect" : before.state;
+  return settle(view, known, withObservation({ ...before, state }, from, observation, now), now);
 }
 
 /** Handles the usual case in place: both servers see the member as alive, and this one has just heard it. */
@@ -212,6 +223,7 @@ function withObservation(member: Member, from: string, observation: Observation,
 
 function onTick(view: Membership, loopLagMs: number, now: number): MembershipResult {
   const gapMs = now - view.lastTickAt;
+  if (wasStopped(view, now)) view.bufferedUntil = now + view.timing.heartbeatMs;
   view.lastTickAt = now;
   // An observer that did not run heard no heartbeats, so this silence does not count.
   if (gapMs > view.timing.heartbeatMs) view.listeningSince = now;

@@ -13,7 +13,7 @@ import {
   tickMs,
 } from "../../test/lone-observer.ts";
 import type { Member, MembershipResult } from "./membership.ts";
-import { createMembership, defaultMembershipTiming } from "./membership.ts";
+import { createMembership, defaultMembershipTiming, observations } from "./membership.ts";
 import { defaultSuspicionTiming, judge } from "./suspicion.ts";
 
 beforeEach(reset);
@@ -178,6 +178,36 @@ describe("an observer that is slow or stopped", () => {
     hello("n1");
     observer.now += 30_000;
     give({ type: "tick" });
+    expect(state("n1")).toBe("alive");
+  });
+
+  test("heartbeats that were buffered while it was stopped are not passed on as new", () => {
+    const heardMsAgo = (): unknown => observations(observer.view, observer.now)[0]?.heardMsAgo;
+    const heartbeat = { type: "heartbeat", member: "n1", incarnation: life } as const;
+    hello("n1");
+    observer.now += 30_000;
+    give(heartbeat);
+    pass(100);
+    give(heartbeat);
+    expect(heardMsAgo()).toBe(30_100);
+    pass(1_900, ["n1"]);
+    expect(heardMsAgo()).toBe(0);
+    expect(observer.seen.map(({ to }) => to)).toEqual(["alive"]);
+  });
+
+  test("a member that is down stays down when the observer resumes", () => {
+    hello("n1");
+    pass(5_000);
+    observer.now += 2_000;
+    give({ type: "tick" });
+    reported("n1", { state: "down", reason: "silence", heardMsAgo: 7_000 });
+    expect(state("n1")).toBe("down");
+  });
+
+  test("an observer that has just started does not call a dead member alive", () => {
+    reported("n1", { state: "down", reason: "silence", heardMsAgo: 60_000 });
+    expect(state("n1")).toBe("suspect");
+    reportedBy("s3", "n1", { heardMsAgo: 100 });
     expect(state("n1")).toBe("alive");
   });
 

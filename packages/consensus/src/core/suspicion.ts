@@ -61,10 +61,9 @@ export function judge(member: Member, timing: SuspicionTiming, listening: Listen
   const heardAt = Math.max(member.lastHeardAt, member.relayedAt);
   const silentMs = now - Math.max(heardAt, listening.since);
   const limitMs = timing.heartbeatMs * timing.missedHeartbeats * listening.stretch;
-  // Only a new heartbeat makes a suspect member alive again, not an old one that arrives late or a
-  // longer limit.
-  const clearedMs = member.state === "alive" ? limitMs : timing.heartbeatMs;
-  if (silentMs < clearedMs)
+  // Only a new heartbeat makes a suspect member alive again, not an old one that arrives late, a
+  // longer limit or a pause of the observer.
+  if (member.state === "alive" ? silentMs < limitMs : now - heardAt < timing.heartbeatMs)
     return { state: "alive", reason: member.relayedAt > member.lastHeardAt ? "relayed" : "heard" };
   const down = silentMs >= limitMs + timing.suspicionMs * listening.stretch;
   return { state: down ? "down" : "suspect", reason: "silence" };
