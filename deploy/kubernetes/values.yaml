@@ -48,3 +48,4 @@ agent:
 serviceMonitor:
   enabled: null # If null, enabled when the Prometheus Operator is installed
   labels: {} # Labels that match your Prometheus serviceMonitorSelector, such as release: prometheus
+  scrapeAgents: false # Scrape each agent directly, as needed above about 140 GPU nodes. Opens port 8791 on the nodes

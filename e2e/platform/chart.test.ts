@@ -44,6 +44,20 @@ it("mounts the API token for every spelling of true", () => {
   for (const value of ["True", "yes", "ON"]) expect(mentions(value)).toBe(mentions("true"));
 });
 
+it("scrapes the agents instead of one server, and opens their port only for that", () => {
+  const jobs = (manifest: string): unknown => manifest.match(/(?<=replacement: )[\w-]+/g);
+  const proxied = render("--set=serviceMonitor.enabled=true");
+  expect(jobs(proxied)).toEqual(["ringrift-servers", "ringrift-nodes"]);
+  expect(proxied).not.toContain("RINGRIFT_AGENT_HOST");
+  const direct = render(
+    "--set=serviceMonitor.enabled=true,serviceMonitor.scrapeAgents=true,settings.RINGRIFT_AGENT_PORT=9000",
+  );
+  expect(jobs(direct)).toEqual(["ringrift-servers", "ringrift-agents"]);
+  expect(direct).toContain('{ name: RINGRIFT_AGENT_HOST, value: "::" }');
+  expect(direct).toContain("ports: [{ name: agent, port: 9000 }]");
+  expect(direct).toMatch(/- port: agent\n(?:.*\n){3}.*instance.*pod_node_name/);
+});
+
 it("gives every pod a priority class that never preempts", () => {
   const manifest = render();
   expect(manifest).toMatch(

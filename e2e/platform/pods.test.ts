@@ -224,6 +224,15 @@ describe("the Helm chart without values", { timeout: long }, () => {
     await run("umount --lazy /run/nvidia/driver", "gpu-2");
   });
 
+  it("lets a pod scrape every endpoint of the agents' Service", async () => {
+    await run(`${upgrade} --set serviceMonitor.scrapeAgents=true`);
+    const script = `import sys, urllib.request; print(urllib.request.urlopen(sys.argv[1]).read().decode())`;
+    await soon(`
+      for address in $(kubectl --namespace ringrift get endpointslices --selector kubernetes.io/service-name=ringrift-agents --output 'jsonpath={..addresses[0]}'); do
+        kubectl --namespace ml exec of-user-0 -- python3 -c '${script}' http://$address:8791/metrics
+      done | grep -o 'node="gpu-."' | sort -u | xargs`).toContain("node=gpu-1 node=gpu-2");
+  });
+
   it("leaves nothing when it is removed", remove);
 });
 

@@ -33,11 +33,12 @@ spec:
             {{- $own := dict "RINGRIFT_HOST_ROOT" "/host" "RINGRIFT_JOB_LABELS" $agent.jobLabel }}
             {{- $_ := set $own "RINGRIFT_EXPECTED_GPUS" (ternary "" $agent.expectedGpus (kindIs "invalid" $agent.expectedGpus)) }}
             {{- $_ := set $own "RINGRIFT_API_TOKEN_FILE" (ternary "/run/secrets/ringrift/api-token" "" $needsToken) }}
+            {{- if .Values.serviceMonitor.scrapeAgents }}{{ $_ := set $own "RINGRIFT_AGENT_HOST" "::" }}{{ end }}
             {{- /* Without a runtime class, a node whose default runtime is NVIDIA's would start no agent while its driver is broken. */}}
             {{- $_ := set $own "NVIDIA_VISIBLE_DEVICES" (ternary "" "all" (empty $agent.runtimeClassName)) }}
             {{- include "ringrift.env" (list . $own) | trim | nindent 12 }}
             {{- with $agent.extraEnv }}{{ toYaml . | nindent 12 }}{{ end }}
-          # The agent listens on loopback, so only the kubelet and local processes can reach it.
+          # By default, the agent listens on loopback, so only the kubelet and local processes can reach it.
           {{- $port := .Values.settings.RINGRIFT_AGENT_PORT | default 8791 | int }}
           readinessProbe: { httpGet: { host: 127.0.0.1, path: /readyz, port: {{ $port }} }, periodSeconds: 3, timeoutSeconds: 3, failureThreshold: 5 }
           livenessProbe: { httpGet: { host: 127.0.0.1, path: /livez, port: {{ $port }} }, periodSeconds: 30, timeoutSeconds: 15, failureThreshold: 10 }

@@ -23,7 +23,7 @@
 {{- $_ := set $known "image" (list "repository" "tag" "pullPolicy" "pullSecrets") }}
 {{- $_ := set $known "servers" (concat $shared (list "count" "listed" "storage" "storageClass" "readNodes" "drain" "nodeConditions" "publicUrl" "rules")) }}
 {{- $_ := set $known "agent" (concat $shared (list "runtimeClassName" "expectedGpus" "jobLabel" "maxUnavailable")) }}
-{{- $_ := set $known "serviceMonitor" (list "enabled" "labels") }}
+{{- $_ := set $known "serviceMonitor" (list "enabled" "labels" "scrapeAgents") }}
 {{- range $group, $names := $known }}
 {{- range $key := keys (ternary (omit $.Values) (get $.Values $group) (empty $group)) }}
 {{- if not (has $key $names) }}
@@ -34,9 +34,9 @@
 {{- if hasKey (.Values.settings | default dict) "RINGRIFT_KUBERNETES_CONDITIONS" }}
 {{- fail "Use servers.nodeConditions instead of settings.RINGRIFT_KUBERNETES_CONDITIONS. It also manages the permissions and the cleanup." }}
 {{- end }}
-{{- range $key, $value := pick .Values.servers "readNodes" "nodeConditions" }}
+{{- range $key, $value := dict "servers.readNodes" .Values.servers.readNodes "servers.nodeConditions" .Values.servers.nodeConditions "serviceMonitor.scrapeAgents" .Values.serviceMonitor.scrapeAgents }}
 {{- if not (has (kindOf $value) (list "bool" "invalid")) }}
-{{- fail (printf "Invalid servers.%s: expected true or false, without quotes." $key) }}
+{{- fail (printf "Invalid %s: expected true or false, without quotes." $key) }}
 {{- end }}
 {{- end }}
 {{- /* `helm template` sees no cluster. */}}

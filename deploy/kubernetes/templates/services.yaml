@@ -16,6 +16,19 @@ metadata: {{- include "ringrift.metadata" (list . $name "server") | nindent 2 }}
 spec:
   selector: {{ include "ringrift.labels" (list . "server") }}
   ports: [{ name: http, port: 8790 }]
+{{- $scrapeAgents := .Values.serviceMonitor.scrapeAgents }}
+{{- if $scrapeAgents }}
+---
+# Lists the agents as scrape targets, including those that are not ready.
+apiVersion: v1
+kind: Service
+metadata: {{- include "ringrift.metadata" (list . (print $name "-agents") "agent") | nindent 2 }}
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector: {{ include "ringrift.labels" (list . "agent") }}
+  ports: [{ name: agent, port: {{ .Values.settings.RINGRIFT_AGENT_PORT | default 8791 | int }} }]
+{{- end }}
 {{- $wanted := .Values.serviceMonitor.enabled }}
 {{- if ternary (.Capabilities.APIVersions.Has "monitoring.coreos.com/v1/ServiceMonitor") $wanted (kindIs "invalid" $wanted) }}
 ---
@@ -26,11 +39,18 @@ metadata:
   namespace: {{ quote .Release.Namespace }}
   labels: {{ include "ringrift.labels" (list . "server") | fromJson | merge (deepCopy .Values.serviceMonitor.labels) | toJson }}
 spec:
+  {{- if $scrapeAgents }}
+  selector:
+    matchLabels: { app.kubernetes.io/instance: {{ quote .Release.Name }} }
+    matchExpressions: [{ key: app.kubernetes.io/component, operator: In, values: [server, agent] }]
+  {{- else }}
   selector: { matchLabels: {{ include "ringrift.selector" (list . "server") }} }
-  # The bundled rules and dashboards depend on these two job names. Every server exposes the metrics of all nodes.
+  {{- end }}
+  # The bundled rules and dashboards depend on these job names. Every server exposes the metrics of all nodes.
   endpoints:
-    {{- range $job := list "ringrift-servers" "ringrift-nodes" }}
-    - port: http
+    {{- range $job := list "ringrift-servers" (ternary "ringrift-nodes" "ringrift-agents" (not $scrapeAgents)) }}
+    {{- $isAgent := eq $job "ringrift-agents" }}
+    - port: {{ ternary "agent" "http" $isAgent }}
       honorLabels: true
       {{- if include "ringrift.tokenToRead" $ }}
       authorization: { credentials: { name: {{ include "ringrift.secret" $ }}, key: api-token } }
@@ -43,7 +63,7 @@ spec:
         - { action: keep, sourceLabels: [__meta_kubernetes_pod_name], regex: {{ $name }}-server-0 }
         {{- end }}
         - { action: replace, targetLabel: job, replacement: {{ $job }} }
-        - { action: replace, targetLabel: instance, sourceLabels: [__meta_kubernetes_pod_name] }
+        - { action: replace, targetLabel: instance, sourceLabels: [__meta_kubernetes_pod_{{ ternary "node_name" "name" $isAgent }}] }
         # The rules require server series to differ only in `instance`.
         - { action: labeldrop, regex: pod }
     {{- end }}
