@@ -115,6 +115,20 @@ describe("the commands of docs/install.md, on hosts without Node", () => {
     expect(await hosts.run(["server-1", "gpu-1"], pids)).toEqual(before);
   });
 
+  it.each([
+    ["gpu-2", "agent", "Ephemeral nodes", /ephemeral\W+true/],
+    ["server-1", "server", "Offline limit", /forgetOfflineAfter\W+(?:1d|86400)/],
+  ])("apply the autoscaling setting for %s", async (name, program, heading, setting) => {
+    await host(name).run("cp -p /etc/ringrift/ringrift.yaml before.yaml");
+    await host(name).run(commandsOf("autoscaling", heading)[0] ?? "false");
+    const printed = await host(name).run(
+      `ringrift ${program} config print --config /etc/ringrift/ringrift.yaml`,
+    );
+    await host(name).run("mv before.yaml /etc/ringrift/ringrift.yaml && systemctl restart 'ringrift-*'");
+    await wholeCluster(1);
+    expect(printed).toMatch(setting);
+  });
+
   it("repair a program that lacks a file, also when two run at once and have no home", async () => {
     const install = "env -u HOME sh ringrift-0.1.0/install.sh --quiet";
     const both = await host("server-1").run(
