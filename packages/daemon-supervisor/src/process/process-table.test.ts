@@ -4,7 +4,9 @@ import { expect, it } from "vitest";
 import { markerVariable, ProcessTable } from "./process-table.ts";
 
 it("knows the run of a process also in the middle of an exec, when its environment reads as empty", async () => {
-  const storm = "while :; do /bin/true & /bin/true & wait; done";
+  // On a busy machine, only a child that sleeps is sure to outlive a read.
+  const storm =
+    "while :; do env env env sleep 0.05 & for n in 1 2 3 4 5 6 7 8; do env env true; done; wait; done";
   const env = { PATH: process.env.PATH, [markerVariable]: "test:storm" };
   const child = spawn("/bin/sh", ["-c", storm], { detached: true, env, stdio: "ignore" });
   await once(child, "spawn");
