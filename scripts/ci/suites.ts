@@ -61,7 +61,7 @@ export const suites: readonly Suite[] = [
   {
     name: "upgrade",
     tier: "ci",
-    include: system("upgrade released-data job-secrets"),
+    include: system("upgrade job-secrets"),
     needs: ["python3"],
   },
   { name: "notifications", tier: "ci", include: system("messages"), needs: ["prometheus-alertmanager"] },
@@ -83,7 +83,12 @@ export const suites: readonly Suite[] = [
     needs: ["root", "libfaketime", "ip", "curl"],
   },
   { name: "first-minute", tier: "full", include: platform("first-minute"), needs: [] },
-  { name: "rollback", tier: "full", include: platform("released-history released-servers"), needs: [] },
+  {
+    name: "rollback",
+    tier: "full",
+    include: platform("released-data released-history released-servers"),
+    needs: [],
+  },
   { name: "forgetting", tier: "full", include: platform("forgetting"), needs: ["etcd"] },
   { name: "churn", tier: "full", include: soak("node-churn"), needs: [], isExclusive: true },
   // Three servers and 3,000 agents need both cores.
