@@ -12,6 +12,7 @@ import {
 } from "@ringrift/mesh";
 import { errorText } from "@ringrift/protocol";
 import { agreementError } from "./agreement-error.ts";
+import { Connection } from "./connection.ts";
 import { agreedAt, guardOf, outcomeOf } from "./core/etcd-agreed.ts";
 import { type EtcdInput, step } from "./core/etcd-election.ts";
 import { createEtcdElection, type EtcdElection, fresh, leaderAt, leaseHeld } from "./core/etcd-state.ts";
@@ -89,8 +90,7 @@ class KeyedElector implements EtcdElector {
   #damagedFiles: readonly string[] = [];
   /** The view at the last call of `onChange`. */
   #published = "";
-  /** The failure that was logged last; null while etcd answers. */
-  #failed: EtcdError | null = null;
+  readonly #connection: Connection;
   #onChange: () => void = () => undefined;
 
   constructor(options: EtcdElectorOptions) {
@@ -98,6 +98,7 @@ class KeyedElector implements EtcdElector {
     this.#keys = keysOf(options.clusterId);
     const { endpoints, access = openAccess } = options;
     this.#client = new EtcdClient({ endpoints, access, timeoutMs, now: this.#now });
+    this.#connection = new Connection(endpoints, this.#now());
   }
 
   renew(access: EtcdAccess): void {
@@ -161,6 +162,7 @@ class KeyedElector implements EtcdElector {
       detail: this.#detail(at),
       cannotSave: this.#refusedAt !== null,
       damagedFiles: this.#damagedFiles,
+      etcd: this.#connection.view(at),
     };
   }
 
@@ -240,6 +242,7 @@ class KeyedElector implements EtcdElector {
   #step(input: EtcdInput): void {
     const state = this.#state;
     if (state === null || this.#refusedAt !== null) return;
+    if (input.type === "snapshot") this.#connection.answered(input.sentAt, this.#now());
     for (const effect of step(state, input, this.#now())) {
       if (effect.type === "revoke") this.#revoke(effect.lease);
       else if (effect.type !== "persist") this.#ask(effect);
@@ -299,8 +302,9 @@ class KeyedElector implements EtcdElector {
   #noteFailure(error: unknown): void {
     if (this.#ended.signal.aborted) return;
     const failed = error instanceof EtcdError ? error : null;
-    if (failed?.code === this.#failed?.code) return;
-    this.#failed = failed;
+    const previous = this.#connection.failure;
+    this.#connection.failure = failed;
+    if (failed?.code === previous?.code) return;
     const { log } = this.#options;
     if (failed === null) log("info", "etcd connection restored", { endpoint: this.#client.endpoint });
     else
@@ -347,8 +351,9 @@ class KeyedElector implements EtcdElector {
     const overtakenBy = this.#generation?.overtakenBy ?? null;
     if (overtakenBy !== null) return `other servers have switched to the ${overtakenBy} elector`;
     if (state === null) return "not started";
-    if (!fresh(state, at) && this.#failed instanceof EtcdRefusal)
-      return `etcd rejected this server: ${this.#failed.message}`;
+    const { failure } = this.#connection;
+    if (!fresh(state, at) && failure instanceof EtcdRefusal)
+      return `etcd rejected this server: ${failure.message}`;
     if (!fresh(state, at)) {
       const age = Number.isFinite(state.answeredAt)
         ? `for ${((at - state.answeredAt) / 1000).toFixed(1)} s`

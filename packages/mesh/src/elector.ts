@@ -16,6 +16,27 @@ export interface ElectorView {
   readonly cannotSave?: boolean;
   /** Files that were damaged at the start, in sentences for people. */
   readonly damagedFiles?: readonly string[];
+  /** This server's connection to etcd. Absent with other backends. */
+  readonly etcd?: EtcdConnection | undefined;
+  /** Why this server does not take part in elections yet, for example during a migration. */
+  readonly waiting?: ElectorProblem | undefined;
+}
+
+export interface ElectorProblem {
+  /** A clause without a final period. */
+  readonly summary: string;
+  /** Complete sentences. */
+  readonly action: string;
+}
+
+interface EtcdConnection {
+  readonly endpoints: readonly string[];
+  /** Whether a quorum of etcd members has answered recently. */
+  readonly reachable: boolean;
+  /** How long `reachable` has had this value, at most since this server started. */
+  readonly forSeconds: number;
+  /** Why etcd is unusable. Null while it is reachable, and until the first request has failed. */
+  readonly problem: (ElectorProblem & { readonly code: string }) | null;
 }
 
 /**

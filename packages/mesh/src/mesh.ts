@@ -164,7 +164,10 @@ export interface MeshStatus {
    * status of a server.
    */
   readonly elector:
-    | ({ readonly kind: ElectorKind } & Pick<ElectorView, "detail" | "cannotSave" | "damagedFiles">)
+    | ({ readonly kind: ElectorKind } & Pick<
+        ElectorView,
+        "detail" | "cannotSave" | "damagedFiles" | "etcd" | "waiting"
+      >)
     | null;
   /**
    * Agents: age of the newest status of a server, null before the first. Servers: 0.

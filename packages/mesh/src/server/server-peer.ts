@@ -287,10 +287,18 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
 
   status(): MeshStatus {
     const { leaderVoter, gate: _toAgents, ...head } = this.#publisher.head();
-    const { leader, leaseAgeMs, detail, cannotSave = false, damagedFiles = [] } = this.#elector.view();
+    const {
+      leader,
+      leaseAgeMs,
+      detail,
+      cannotSave = false,
+      damagedFiles = [],
+      etcd,
+      waiting,
+    } = this.#elector.view();
     return {
       ...head,
-      elector: { kind: this.#elector.kind, detail, cannotSave, damagedFiles },
+      elector: { kind: this.#elector.kind, detail, cannotSave, damagedFiles, etcd, waiting },
       isLeader: leaderVoter === this.#voter,
       statusAgeSeconds: 0,
       leaseAgeMs,
