@@ -4,18 +4,21 @@ import { createEtcdElector, loadEtcdAccess } from "@ringrift/elector-etcd";
 import {
   type Credentials,
   createMesh,
-  findSelf,
   loadCredentials,
   type Mesh,
   type MeshLog,
   parseServers,
+  type SelfFacts,
   type ServerAddress,
 } from "@ringrift/mesh";
 import { applyProposal, missingProposals } from "@ringrift/orchestrator";
 import type { ProgramContext } from "@ringrift/program";
 import { hostAndPort } from "@ringrift/protocol/internal";
+import { isWildcard, likelyHost } from "./own-address.ts";
 import { isOwnEntry, ownVoter } from "./own-voter.ts";
 import type { ServerReport } from "./server-report.ts";
+
+const maxOtherServers = 6;
 
 export interface ServerConnection {
   readonly mesh: Mesh;
@@ -41,13 +44,15 @@ export function connectServer(
   report: ServerReport,
 ): ServerConnection {
   const { host, port, nodeId, clusterId } = config;
-  const servers = parseServers(config.servers.join(","));
+  const configured = parseServers(config.servers.join(","));
   const localAddresses = Object.values(networkInterfaces()).flatMap((list) =>
     (list ?? []).map(({ address }) => address),
   );
   const facts = { host, port, nodeId, localAddresses };
-  // With etcd the settings are the list, so no server can be added to it later.
-  const self = config.elector === "etcd" ? findSelf(servers, facts) : ownVoter(servers, facts, dataDir);
+  const { self, servers } =
+    config.elector === "etcd"
+      ? withOwnEntry(config, configured, facts, dataDir)
+      : { self: ownVoter(configured, facts, dataDir), servers: configured };
   const own = servers.find(({ voter }) => voter === self) ?? servers.find((each) => isOwnEntry(each, facts));
   const meshLog: MeshLog = (level, message, fields) => log[level](fields ?? {}, message);
   const credentialFiles = { keyFile: config.meshKeyFile, tls: config.meshTls };
@@ -83,7 +88,7 @@ export function connectServer(
   return {
     mesh,
     given: servers,
-    ownUrl: own?.url ?? listeningUrl(config),
+    ownUrl: own?.url ?? (isWildcard(host) ? undefined : meshUrl(config, host)),
     tls: credentials.tls,
     credentials: () => credentials,
     reload: () => {
@@ -96,7 +101,23 @@ export function connectServer(
   };
 }
 
-function listeningUrl({ host, port, meshTls }: HealthServerConfig): string | undefined {
-  if (host === "0.0.0.0" || host === "::") return undefined;
+/** With etcd, a server registers its own entry, so it needs one with an address that the others can reach. */
+function withOwnEntry(
+  config: HealthServerConfig,
+  configured: readonly ServerAddress[],
+  facts: SelfFacts,
+  dataDir: string,
+): { readonly self: string; readonly servers: readonly ServerAddress[] } {
+  const usable = configured.filter(({ url }) => !isWildcard(new URL(url).hostname));
+  const self = ownVoter(usable, facts, dataDir);
+  if (usable.some(({ voter }) => voter === self)) return { self, servers: usable };
+  const own = usable.find((each) => isOwnEntry(each, facts));
+  const others = usable.filter((each) => each !== own).slice(0, maxOtherServers);
+  const peerUrls = [...others.map(({ url }) => url), ...(config.etcdEndpoints ?? [])];
+  const url = own?.url ?? meshUrl(config, likelyHost(facts, peerUrls));
+  return { self, servers: [...others, { voter: self, url }] };
+}
+
+function meshUrl({ port, meshTls }: HealthServerConfig, host: string): string {
   return `${meshTls === null ? "ws" : "wss"}://${hostAndPort(host, port)}/mesh`;
 }

@@ -1,6 +1,6 @@
 // For RingRift packages only. These names can change in any version.
 
-export { compareStamps } from "./core/agreed-copy.ts";
+export { compareStamps, noCopy } from "./core/agreed-copy.ts";
 export { electionGraceMs } from "./core/election-grace.ts";
 export { ElectionTimingError, validateTiming } from "./core/election-timing.ts";
 export {
@@ -40,6 +40,7 @@ export { countQuorum, majority, type Quorum } from "./core/quorum.ts";
 export { clockAskMs, ServerClocks } from "./core/server-clocks.ts";
 export {
   difference,
+  firstOrigin,
   isLed,
   isNewer,
   isOneCluster,

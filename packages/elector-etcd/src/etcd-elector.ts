@@ -5,6 +5,7 @@ import {
   type ElectorView,
   type Epoch,
   type Generation,
+  generationAtLeast,
   type MeshLog,
   noAgreedValue,
   openGeneration,
@@ -23,6 +24,7 @@ import { type EtcdAccess, openAccess } from "./etcd-access.ts";
 import { EtcdClient } from "./etcd-client.ts";
 import { agreeQuestion, type EtcdKeys, keysOf, snapshotOf, watchOf, watchQuestion } from "./etcd-messages.ts";
 import { EtcdRefusal } from "./etcd-refusal.ts";
+import { EtcdStore } from "./etcd-store.ts";
 import { type AskingEffect, questionOf } from "./question.ts";
 
 const tickMs = 50;
@@ -36,6 +38,7 @@ const watchMs = 30_000;
 export interface EtcdElectorOptions {
   /** This server's voter id, one of `voters`. */
   readonly self: string;
+  /** The servers that may lead. `createMesh` replaces them with those registered in etcd. */
   readonly voters: readonly string[];
   /** Part of the keys, so that several clusters can share an etcd. */
   readonly clusterId: string;
@@ -56,8 +59,7 @@ export interface EtcdElectorOptions {
  * end.
  *
  * When etcd does not answer a write in time, the outcome is unknown (`NOT_AGREED`). The write may still
- * happen, but never over a newer value. A server that starts while etcd does not answer has no agreed
- * value.
+ * happen, but never over a newer value.
  *
  * @throws EtcdError `ETCD_ENDPOINTS` when an endpoint is no http(s) URL
  */
@@ -76,6 +78,8 @@ const diskRetryMs = 2_000;
 
 class KeyedElector implements EtcdElector {
   readonly kind = "etcd";
+  readonly store: EtcdStore;
+  #voters: readonly string[];
   readonly #options: EtcdElectorOptions;
   readonly #keys: EtcdKeys;
   readonly #client: EtcdClient;
@@ -99,6 +103,16 @@ class KeyedElector implements EtcdElector {
     const { endpoints, access = openAccess } = options;
     this.#client = new EtcdClient({ endpoints, access, timeoutMs, now: this.#now });
     this.#connection = new Connection(endpoints, this.#now());
+    this.#voters = options.voters;
+    this.store = new EtcdStore({
+      keys: this.#keys,
+      latest: () => (this.#state !== null && fresh(this.#state, this.#now()) ? this.#state.latest : null),
+      transact: (request) => this.#client.post("/v3/kv/txn", request, this.#ended.signal),
+      onSnapshot: (snapshot, sentAt) => this.#step({ type: "snapshot", call: "agree", snapshot, sentAt }),
+      setVoters: (voters) => {
+        this.#voters = voters;
+      },
+    });
   }
 
   renew(access: EtcdAccess): void {
@@ -107,39 +121,44 @@ class KeyedElector implements EtcdElector {
 
   async start(onChange: () => void): Promise<void> {
     this.#onChange = onChange;
-    try {
-      this.#open();
-    } catch (error) {
-      this.#refuse(error);
-    }
+    this.#state = this.#createElection(generationAtLeast(0, this.kind), 0);
     this.#timer = setInterval(() => this.#tick(), tickMs);
-    this.#step({ type: "tick" });
+    this.#tick();
     void this.#watch();
   }
 
   /** Takes up the epoch from the disk, as after each restart. @throws when the disk refuses */
   #open(): void {
-    const { self, voters, dataDir } = this.#options;
+    const { dataDir } = this.#options;
     const generation = openGeneration(dataDir, this.kind, (problem) => this.#noteDamage(problem));
     generation.save();
     this.#generation = generation;
-    this.#state = createEtcdElection(
-      { self, voters, timing: defaultEtcdTiming, generation: generation.value, term: generation.term },
-      this.#now(),
-    );
+    this.#state = this.#createElection(generation.value, generation.term);
+  }
+
+  #createElection(generation: number, term: number): EtcdElection {
+    const { self } = this.#options;
+    return createEtcdElection({ self, voters: [], timing: defaultEtcdTiming, generation, term }, this.#now());
   }
 
   #tick(): void {
-    if (this.#refusedAt !== null && this.#now() - this.#refusedAt >= diskRetryMs) {
+    const refusedAt = this.#refusedAt;
+    // The generation file marks the data directory as using etcd, so it is not written while the elector only reads.
+    const isDue =
+      refusedAt === null
+        ? this.#generation === null && this.#voters.length > 0
+        : this.#now() - refusedAt >= diskRetryMs;
+    if (isDue) {
       try {
         this.#open();
         this.#refusedAt = null;
-        this.#options.log("info", "epoch saved to disk after earlier failures");
+        if (refusedAt !== null) this.#options.log("info", "epoch saved to disk after earlier failures");
       } catch (error) {
-        this.#noteRefusal(error);
+        if (refusedAt === null) this.#refuse(error);
+        else this.#noteRefusal(error);
       }
     }
-    this.#step({ type: "tick" });
+    this.#step({ type: "voters", voters: this.#able() ? this.#voters : [] });
   }
 
   #noteDamage(problem: string): void {
@@ -215,7 +234,7 @@ class KeyedElector implements EtcdElector {
           nextStep: "Set the same RINGRIFT_ELECTOR on every server and restart this one.",
         },
       );
-      this.#step({ type: "resign" });
+      this.#tick();
     }
   }
 
@@ -241,22 +260,27 @@ class KeyedElector implements EtcdElector {
 
   #step(input: EtcdInput): void {
     const state = this.#state;
-    if (state === null || this.#refusedAt !== null) return;
+    if (state === null) return;
     if (input.type === "snapshot") this.#connection.answered(input.sentAt, this.#now());
     for (const effect of step(state, input, this.#now())) {
       if (effect.type === "revoke") this.#revoke(effect.lease);
       else if (effect.type !== "persist") this.#ask(effect);
-      else if (!this.#persist(effect.generation, effect.term)) return;
+      else if (!this.#persist(effect.generation, effect.term)) {
+        state.pending.clear();
+        return;
+      }
     }
+    if (input.type === "snapshot") this.store.see(input.snapshot, state.latest);
     const { leader, epoch } = this.view();
     const { stamp, confirmed } = this.agreed();
-    const view = `${leader} ${epoch.generation}.${epoch.term} ${stamp} ${confirmed}`;
+    const view = `${leader} ${epoch.generation}.${epoch.term} ${stamp} ${confirmed} ${state.latest?.servers?.modRevision}`;
     if (view === this.#published) return;
     this.#published = view;
     this.#onChange();
   }
 
   #persist(generation: number, term: number): boolean {
+    if (this.#refusedAt !== null) return true;
     try {
       this.#generation?.raise(generation);
       this.#generation?.noteTerm(term);
@@ -275,6 +299,7 @@ class KeyedElector implements EtcdElector {
 
   #refuse(error: unknown): void {
     this.#noteRefusal(error);
+    this.#step({ type: "voters", voters: [] });
     this.#options.log("error", this.#refusalText, {
       dataDir: this.#options.dataDir,
       error: errorText(error),
@@ -362,8 +387,8 @@ class KeyedElector implements EtcdElector {
     }
     const named = state.latest?.leader?.voter ?? null;
     if (state.latest?.agreed?.stored === "unreadable")
-      return `The etcd key /ringrift/${this.#options.clusterId}/agreed contains a value that was not written by a server. Delete the key, then reapply your recent changes.`;
-    if (named !== null && !state.voters.includes(named))
+      return `The etcd key /ringrift/${this.#options.clusterId}/agreed contains a value that was not written by a server. Delete the key. The servers then restore their copy of it.`;
+    if (named !== null && state.voters.length > 0 && !state.voters.includes(named))
       return `The leader recorded in etcd, "${named}", is not in the server list.`;
     return `etcd is reachable at ${this.#client.endpoint}`;
   }

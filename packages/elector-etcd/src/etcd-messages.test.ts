@@ -47,12 +47,14 @@ describe("an answer of etcd", () => {
       leader,
       generation: { value: 5, modRevision: 3 },
       agreed: null,
+      etcdId: "14841639068965178418",
     });
     expect(snapshotOf(answer([], [], []), false)).toEqual({
       revision: 7,
       leader: null,
       generation: null,
       agreed: null,
+      etcdId: "14841639068965178418",
     });
   });
 
@@ -127,8 +129,8 @@ describe("a request to etcd", () => {
         { target: "CREATE", key: keys.leader, create_revision: "5" },
         { target: "MOD", key: keys.agreed, mod_revision: "6" },
       ],
-      success: [{ request_put: { key: keys.agreed } }, {}, {}, { request_range: { keys_only: false } }],
-      failure: [{}, {}, { request_range: { keys_only: false } }],
+      success: [{ request_put: { key: keys.agreed } }, {}, {}, { request_range: { keys_only: false } }, {}],
+      failure: [{}, {}, { request_range: { keys_only: false } }, {}],
     });
   });
 
@@ -139,6 +141,7 @@ describe("a request to etcd", () => {
         { request_range: { key: keys.leader } },
         { request_range: { key: keys.generation } },
         { request_range: { key: keys.agreed, keys_only: true } },
+        { request_range: { key: keys.servers } },
       ],
     });
     const effect = { type: "campaign", lease: "9", generationRevision: 3 } as const;
@@ -147,7 +150,7 @@ describe("a request to etcd", () => {
         { target: "CREATE", create_revision: "0" },
         { target: "MOD", mod_revision: "3" },
       ],
-      success: [{ request_put: { value: btoa('{"voter":"a"}'), lease: "9" } }, {}, {}, {}],
+      success: [{ request_put: { value: btoa('{"voter":"a"}'), lease: "9" } }, {}, {}, {}, {}],
     });
   });
 });

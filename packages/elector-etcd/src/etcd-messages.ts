@@ -1,5 +1,7 @@
 // core: pure
-import { maxAgreedLength } from "@ringrift/protocol";
+
+import type { StoreChange, StoreContent } from "@ringrift/mesh/internal";
+import { maxAgreedLength, serverListSchema } from "@ringrift/protocol";
 import { z } from "zod";
 import type { WriteGuard } from "./core/etcd-agreed.ts";
 import type { EtcdEffect } from "./core/etcd-election.ts";
@@ -9,7 +11,7 @@ import type { AgreedKey, LeaderKey, Snapshot, Writing } from "./core/etcd-state.
 
 const int64 = z.string().regex(/^\d{1,19}$/);
 const revision = int64.transform(Number).pipe(z.int().min(0));
-const header = z.object({ revision });
+const header = z.object({ revision, cluster_id: z.string().max(20).optional() });
 const leaderValue = z.object({ voter: z.string().max(128) });
 const writing = z.object({ id: z.string(), value: z.string().max(maxAgreedLength) });
 
@@ -50,6 +52,10 @@ export interface EtcdKeys {
   readonly leader: string;
   readonly generation: string;
   readonly agreed: string;
+  readonly servers: string;
+  readonly replaced: string;
+  /** Their common prefix, as plain text. */
+  readonly prefix: string;
 }
 
 export function keysOf(clusterId: string): EtcdKeys {
@@ -58,6 +64,9 @@ export function keysOf(clusterId: string): EtcdKeys {
     leader: base64(`${prefix}/leader`),
     generation: base64(`${prefix}/generation`),
     agreed: base64(`${prefix}/agreed`),
+    servers: base64(`${prefix}/servers`),
+    replaced: base64(`${prefix}/replaced`),
+    prefix: `${prefix}/`,
   };
 }
 
@@ -113,6 +122,38 @@ export function agreeQuestion(keys: EtcdKeys, { leader, over }: WriteGuard, writ
   };
 }
 
+/** Writes the server list, and with a value also the replicated state, unless they have changed since `seen`. */
+export function storeQuestion(
+  keys: EtcdKeys,
+  { list, value }: StoreChange,
+  seen: StoreContent,
+  id: string,
+): unknown {
+  const unchanged = (key: string, at: number): unknown => ({ target: "MOD", key, mod_revision: String(at) });
+  const put = (key: string, json: unknown): unknown => ({
+    request_put: { key, value: base64(JSON.stringify(json)) },
+  });
+  const isNewValue = value !== undefined && value !== seen.value;
+  return {
+    compare: [
+      unchanged(keys.servers, seen.listRevision),
+      ...(value === undefined ? [] : [unchanged(keys.agreed, seen.revision)]),
+    ],
+    success: [
+      put(keys.servers, list),
+      ...(isNewValue ? [put(keys.agreed, { id, value })] : []),
+      ...(isNewValue && seen.value !== "" ? [put(keys.replaced, { id, value: seen.value })] : []),
+      ...ranges(keys, true),
+    ],
+    failure: ranges(keys, true),
+  };
+}
+
+/** Whether a transaction's conditions held. @throws ZodError */
+export function hasSucceeded(body: unknown): boolean {
+  return txnAnswer.parse(body).succeeded;
+}
+
 export function watchQuestion(keys: EtcdKeys): unknown {
   // A watch has one range, and the keys' names are in this order: agreed, generation, leader.
   return { create_request: { key: keys.agreed, range_end: base64(`${text(keys.leader)}\0`) } };
@@ -120,12 +161,12 @@ export function watchQuestion(keys: EtcdKeys): unknown {
 
 /**
  * @param whole whether the request asked for the agreed value
- * @throws ZodError when it is no answer to one of the four questions above
+ * @throws ZodError when it is no answer to one of the transactions above
  */
 export function snapshotOf(body: unknown, whole: boolean): Snapshot {
   const answer = txnAnswer.parse(body);
   const shown = answer.responses.flatMap(({ response_range }) => response_range ?? []);
-  const [leader, generation, agreed] = shown.map(({ kvs }) => kvs[0] ?? null);
+  const [leader, generation, agreed, servers] = shown.map(({ kvs }) => kvs[0] ?? null);
   return {
     revision: answer.header.revision,
     leader: leader == null ? null : leaderOf(leader),
@@ -134,6 +175,14 @@ export function snapshotOf(body: unknown, whole: boolean): Snapshot {
         ? null
         : { value: Number(text(generation.value)), modRevision: generation.mod_revision },
     agreed: agreed == null ? null : agreedOf(agreed, whole),
+    servers:
+      servers == null
+        ? undefined
+        : {
+            list: serverListSchema.safeParse(fields(servers.value)).data ?? null,
+            modRevision: servers.mod_revision,
+          },
+    etcdId: answer.header.cluster_id,
   };
 }
 
@@ -210,6 +259,7 @@ function ranges(keys: EtcdKeys, whole: boolean): unknown[] {
     { request_range: { key: keys.leader } },
     { request_range: { key: keys.generation } },
     { request_range: { key: keys.agreed, keys_only: !whole } },
+    { request_range: { key: keys.servers } },
   ];
 }
 

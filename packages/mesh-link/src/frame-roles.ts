@@ -23,6 +23,7 @@ const betweenServers: ReadonlySet<FrameType> = new Set([
   "view_part",
   "view_taken",
   "node_revision",
+  "backend",
   "node_list",
   "forget_nodes",
   "propose",

@@ -13,6 +13,7 @@ export { describeCredentials } from "./credentials/credentials.ts";
 export { loadKeyring } from "./credentials/keyring.ts";
 export type { MeshTls, MeshTlsFiles } from "./credentials/mesh-tls.ts";
 export {
+  canMigrate,
   type LocalPeer,
   listProblem,
   type RefusalReason,

@@ -1,5 +1,6 @@
 import type { ElectorKind, Epoch, Quorum } from "@ringrift/consensus/internal";
 import type { AgreedView } from "./agreed.ts";
+import type { ElectorStore } from "./backend/store.ts";
 
 /** What an elector knows at one instant. */
 export interface ElectorView {
@@ -45,6 +46,8 @@ interface EtcdConnection {
  */
 export interface Elector {
   readonly kind: ElectorKind;
+  /** Internal to RingRift's electors. Without it, the server list is fixed and no state is migrated. */
+  readonly store?: ElectorStore;
   /** `onChange` is called after each change of `view`. @throws RingRiftError when the list of servers must not be used */
   start(onChange: () => void): Promise<void>;
   view(): ElectorView;

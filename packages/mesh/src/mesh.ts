@@ -37,7 +37,7 @@ export interface MeshOptions {
   readonly version: string;
   /**
    * Where to ask for the list of servers. Servers that have none yet begin a cluster with this one,
-   * and with another elector it is the list.
+   * and with a custom elector it is the list. With etcd, a server registers its own entry.
    */
   readonly servers: readonly ServerAddress[];
   /** A server's own voter id, null for an agent. One that no list names waits to be added. */
@@ -288,7 +288,7 @@ export interface Mesh {
    *
    * @throws RingRiftError, as a rejection. Nothing was changed: `NO_LEADER`, `BAD_SERVERS`,
    *   `SERVER_UNKNOWN`, `SERVER_NOT_READY` (the new one does not answer, or differs),
-   *   `SERVERS_FIXED` (an older server, or another elector), `SERVERS_UNSAFE` (no majority would be
+   *   `SERVERS_FIXED` (an older server, or a custom elector), `SERVERS_UNSAFE` (no majority would be
    *   left; a reset beside a leader), `SERVERS_BUSY`, `NOT_A_SERVER`. Outcome unknown, look again:
    *   `NOT_AGREED`, after 25 s at the latest.
    */

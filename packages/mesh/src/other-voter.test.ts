@@ -67,8 +67,10 @@ it("an older voter gets the reports of agents in the frames that it reads, howev
   expect(heard.some(({ binary }) => binary)).toBe(false);
 });
 
-it("a voter whose list of voters is another is refused: an old list and a new one never vote together", async () => {
-  expect(await other.link({ ...newerVoter, voters: ["v1", "v2", "v3"] })).toBeNull();
+it("an older voter whose list of voters is another is refused: an old list and a new one never vote together", async () => {
+  expect(
+    await other.link({ ...newerVoter, versions: { oldest: 1, newest: 5 }, voters: ["v1", "v2", "v3"] }),
+  ).toBeNull();
   await eventually("it is counted", () => server.mesh.status().refused.voters_differ === 1);
   expect(server.mesh.status().links).toEqual([]);
 });

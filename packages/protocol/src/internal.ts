@@ -12,6 +12,7 @@ export { expandNodeList } from "./input/node-list.ts";
 export { matchNodes, nodePatterns, selectNodes } from "./input/node-selection.ts";
 export { readBoolean, readNumber } from "./input/scalar.ts";
 export { readServerAddress } from "./input/server-address.ts";
+export { type BackendRecord, backendRecordSchema } from "./messages/backend-record.ts";
 export { decodeLabelSets } from "./messages/frame-codec.ts";
 export { maxChecksPerReport } from "./messages/node-report.ts";
 export {

@@ -31,6 +31,7 @@ export type EtcdInput =
   | { readonly type: "watching" }
   /** Another server has a higher generation of this elector. */
   | { readonly type: "generation_seen"; readonly generation: number }
+  | { readonly type: "voters"; readonly voters: readonly string[] }
   /** Lead no more, and do not campaign again. */
   | { readonly type: "resign" };
 
@@ -91,14 +92,20 @@ function apply(state: EtcdElection, input: EtcdInput, now: number): EtcdEffect[]
       state.historyLost = false;
       state.readDueAt = now;
       return [persist(state)];
-    case "resign": {
+    case "voters":
+      state.voters = input.voters;
+      return input.voters.includes(state.self) ? [] : release(state);
+    case "resign":
       state.resigned = true;
-      const { lease } = state;
-      // From this instant on, not from etcd's answer.
-      state.lease = null;
-      return lease === null ? [] : [{ type: "revoke", lease: lease.id }];
-    }
+      return release(state);
   }
+}
+
+function release(state: EtcdElection): EtcdEffect[] {
+  const { lease } = state;
+  // From this instant on, not from etcd's answer.
+  state.lease = null;
+  return lease === null ? [] : [{ type: "revoke", lease: lease.id }];
 }
 
 /** The requests to send now: at most one of each kind is under way. */
@@ -111,7 +118,7 @@ function next(state: EtcdElection, now: number): EtcdEffect[] {
   };
   ask("read", state.readDueAt, { type: "read", whole: wantsValue(state) });
   const { latest, lease } = state;
-  if (latest === null || state.resigned) return effects;
+  if (latest === null || state.resigned || !state.voters.includes(state.self)) return effects;
   if (!settled(state)) {
     const { generation } = latest;
     const modRevision = generation?.modRevision ?? 0;

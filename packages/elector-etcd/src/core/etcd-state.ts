@@ -1,3 +1,4 @@
+import type { ServerList } from "@ringrift/protocol";
 import { type EtcdTiming, leaseMs } from "./etcd-timing.ts";
 
 // What one server knows about etcd, and who leads by that at an instant.
@@ -42,6 +43,9 @@ export interface Snapshot {
   /** `modRevision` guards the next write; null while the key does not exist. */
   readonly generation: { readonly value: number; readonly modRevision: number } | null;
   readonly agreed: AgreedKey | null;
+  /** `list` is null if no server wrote the key. */
+  readonly servers?: { readonly list: ServerList | null; readonly modRevision: number } | undefined;
+  readonly etcdId?: string | undefined;
 }
 
 export type EtcdCall = "read" | "grant" | "keep" | "campaign" | "generation" | "agree";
@@ -56,7 +60,8 @@ interface Lease {
 /** The state of one server; only `step` changes it. */
 export interface EtcdElection {
   readonly self: string;
-  readonly voters: readonly string[];
+  /** The servers that may lead. One that is not among them only reads. */
+  voters: readonly string[];
   readonly timing: EtcdTiming;
   generation: number;
   /** The highest create_revision that was seen in this generation. */

@@ -230,6 +230,7 @@ export function isNewToList(local: LocalPeer, peer: PeerIdentity): boolean {
 }
 
 function agreeOnLists(local: LocalPeer, peer: PeerIdentity): boolean {
+  if (canMigrate(peer)) return true;
   return readsList(peer) && local.timing.election !== null && peer.timing.election !== null;
 }
 
@@ -238,6 +239,11 @@ export function listProblem(local: LocalPeer, peer: PeerIdentity): RefusalReason
   if (agreeOnLists(local, peer)) return null;
   if (!local.voters.includes(peer.voter ?? "")) return "voter_unknown";
   return peer.votersDigest === votersDigest(local.voters) ? null : "voters_differ";
+}
+
+/** Whether the peer can register in etcd and migrate between election backends. */
+export function canMigrate({ version }: Pick<PeerIdentity, "version">): boolean {
+  return version >= 6;
 }
 
 /** Whether the peer knows the frames about the list of servers. */

@@ -125,6 +125,7 @@ export function kindOf(frame: Frame): FrameKind | null {
     case "verdict":
     case "leader_view":
     case "node_revision":
+    case "backend":
     case "node_list":
     case "forget_nodes":
       return "membership";

@@ -91,18 +91,14 @@ export abstract class DurableVoter {
     return this.voting?.joiningVoter != null;
   }
 
-  /** Whether its last start had another back end. It neither votes nor leads before `begin`. */
-  get isWaiting(): boolean {
-    return this.voting?.files.isAfterOtherElector === true;
+  /** Its copy of the replicated state. Null while it has no vote. */
+  get copy(): AgreedCopy | null {
+    return this.voting?.state?.copy ?? null;
   }
 
   async start(onChange: () => void): Promise<void> {
     this.onChange = onChange;
     this.onDisk(() => this.#open());
-  }
-
-  begin(): void {
-    this.onDisk(() => this.voting?.files.generation.moveTo(this.kind));
     this.#greetAll();
   }
 
@@ -251,7 +247,7 @@ export abstract class DurableVoter {
   /** The state of the election; null before the start and when this server may not vote. */
   protected able(): Voting | null {
     if (this.voting === null || this.refusal !== null) return null;
-    return !this.isWaiting && this.voting.files.generation.overtakenBy === null ? this.voting : null;
+    return this.voting.files.generation.overtakenBy === null ? this.voting : null;
   }
 
   protected step(input: ElectionInput): void {

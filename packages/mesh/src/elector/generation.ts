@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { type ElectorKind, generationAtLeast, kindOf } from "@ringrift/consensus/internal";
+import { type ElectorKind, type Epoch, generationAtLeast, kindOf } from "@ringrift/consensus/internal";
 import { type OnDamage, openChecksumFile, peekChecksumFile } from "./checksum-file.ts";
 
 /**
@@ -100,6 +100,11 @@ export function keptKind(dataDir: string): ElectorKind | null {
   // The first generation is not written.
   if (kept === null) return existsSync(join(dataDir, "voters.json")) ? "standalone" : null;
   return kindOf(kept.generation);
+}
+
+/** The epoch on disk; 0.0 if there is none. */
+export function keptEpoch(dataDir: string): Epoch {
+  return peekChecksumFile(join(dataDir, "generation.json"), asKept) ?? { generation: 0, term: 0 };
 }
 
 function asKept({ format, generation, term }: Readonly<Record<string, unknown>>): Kept | null {

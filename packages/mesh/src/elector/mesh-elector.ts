@@ -15,7 +15,6 @@ import { type AgreedView, noAgreedValue } from "../agreed.ts";
 import type { Elector, ElectorView } from "../elector.ts";
 import { DurableVoter } from "./durable-voter.ts";
 import { type PendingWrite, settleWrite, stampText } from "./pending-write.ts";
-import { waitsForOthers } from "./waiting-elector.ts";
 
 /** Longest wait at a stop for another server to take the lead. */
 const handOverMs = 300;
@@ -87,7 +86,7 @@ export class MeshElector extends DurableVoter implements Elector {
 
   hearEpoch({ generation }: Epoch): void {
     const own = this.voting?.files.generation;
-    if (own === undefined || this.refusal !== null || this.isWaiting) return;
+    if (own === undefined || this.refusal !== null) return;
     // One server or several: the list decides that, and a change of it reaches them one after the other.
     if (kindOf(generation) !== "etcd" && kindOf(generation) !== own.kind) return;
     let isNew = false;
@@ -127,7 +126,6 @@ export class MeshElector extends DurableVoter implements Elector {
 
   #detail({ have, need }: Quorum): string {
     if (this.refusal !== null) return this.refusal.why;
-    if (this.isWaiting) return waitsForOthers;
     const overtakenBy = this.voting?.files.generation.overtakenBy ?? null;
     if (overtakenBy !== null) return `other servers have switched to the ${overtakenBy} elector`;
     const unheard = this.voting?.joiningVoter ? missing(this.voting.joiningVoter) : 0;

@@ -12,8 +12,8 @@ import {
 } from "@ringrift/consensus/internal";
 import type { ServerList } from "@ringrift/protocol";
 import { type BroughtValue, openBroughtValue } from "./brought-value.ts";
-import { type ChecksumFile, type OnDamage, openChecksumFile } from "./checksum-file.ts";
-import { type Generation, keptKind, openGeneration } from "./generation.ts";
+import { type ChecksumFile, type OnDamage, openChecksumFile, peekChecksumFile } from "./checksum-file.ts";
+import { type Generation, openGeneration } from "./generation.ts";
 import { openVoteFile, type VoteFile } from "./vote-file.ts";
 
 export interface VoterFilesOptions {
@@ -48,12 +48,7 @@ export class VoterFiles {
     this.firstList = vote === null ? this.#takeOverFolder() : started;
     this.#vote = vote && (vote.list !== undefined && isLed(vote.list) ? vote : this.#withStartList(vote));
     const list = this.#vote?.list ?? this.firstList;
-    // After another elector it goes on counting in that one's generation, until most servers have changed too.
-    this.generation = openGeneration(
-      dataDir,
-      keptKind(dataDir) === "etcd" ? "etcd" : kindOfList(list),
-      onDamage,
-    );
+    this.generation = openGeneration(dataDir, kindOfList(list), onDamage);
     // Shows before the next election whether the disk takes a file.
     if (this.#vote !== null) this.save(this.#vote);
     else if (list === started) this.#use({ voters: votersOf(started), inForce: false, before: null });
@@ -71,14 +66,10 @@ export class VoterFiles {
     this.#voteFile.write(vote);
     this.#vote = vote;
     if (list === undefined) return;
-    if (!this.isAfterOtherElector) this.generation.moveTo(kindOfList(list));
+    this.generation.moveTo(kindOfList(list));
     const voters = votersOf(list);
     if (this.#used === null || difference(this.#used.voters, voters) > 0)
       this.#use({ voters, inForce: isLed(list), before: null });
-  }
-
-  get isAfterOtherElector(): boolean {
-    return this.generation.kind === "etcd";
   }
 
   /** A leader is known with the list. */
@@ -112,13 +103,7 @@ export class VoterFiles {
 
   /** The voters that it used last, with the best addresses that it has. */
   #usedList(kept: ServerList | undefined): ServerList {
-    const { started } = this.#options;
-    const known = [...started.servers, ...(kept?.servers ?? [])];
-    return startList(
-      (this.#used?.voters ?? []).map(
-        (id) => known.find(({ voter }) => voter === id) ?? { voter: id, url: likelyUrl(id, started) },
-      ),
-    );
+    return listOfVoters(this.#used?.voters ?? [], this.#options.started, kept);
   }
 
   /**
@@ -144,6 +129,30 @@ export class VoterFiles {
     const wasAlone = isLed(list) && votersOf(list).join() === this.#options.self;
     if (wasAlone || copy.term < born) this.#brought.keep(copy, "always");
   }
+}
+
+/** The vote in this data directory, also if it was cast under another ID or by a version that stored no list. */
+export function readLastVote(
+  dataDir: string,
+  self: string,
+  configured: ServerList["servers"],
+  onDamage: OnDamage,
+): (PersistedVote & { readonly voter: string; readonly list: ServerList }) | null {
+  const voters =
+    peekChecksumFile(join(dataDir, "voters.json"), asUsed)?.voters ?? votersOf({ servers: configured });
+  for (const voter of [self, ...voters]) {
+    const vote = openVoteFile(dataDir, voter, onDamage).read();
+    if (vote !== null)
+      return { ...vote, voter, list: vote.list ?? listOfVoters(voters, startList(configured)) };
+  }
+  return null;
+}
+
+function listOfVoters(voters: readonly string[], started: ServerList, kept?: ServerList): ServerList {
+  const known = [...started.servers, ...(kept?.servers ?? [])];
+  return startList(
+    voters.map((id) => known.find(({ voter }) => voter === id) ?? { voter: id, url: likelyUrl(id, started) }),
+  );
 }
 
 export function kindOfList({ servers }: ServerList): ElectorKind {

@@ -8,7 +8,7 @@ import type { MeshOptions } from "../mesh.ts";
 import { keptKind } from "./generation.ts";
 
 /** What a server says whose elector has not begun. */
-export const waitsForOthers = "Waiting for a majority of servers to use the same elector.";
+const waitsForOthers = "Waiting for a majority of servers to use the same elector.";
 
 /** Servers that run have connected by then. */
 const hearOthersMs = 1_000;
@@ -21,7 +21,7 @@ interface WaitingOptions extends Pick<MeshOptions, "dataDir" | "log"> {
 }
 
 /**
- * Holds an elector of another back end back. Its start begins a higher generation, which ends the leadership of all servers with
+ * Holds a custom elector back. Its start begins a higher generation, which ends the leadership of all servers with
  * the old back end. One server that is set wrongly must not do that.
  */
 export class WaitingElector implements Elector {

@@ -301,7 +301,7 @@ export class ListChanges {
   }
 }
 
-function refusal(code: string, why: string, nextStep: string): MeshError {
+export function refusal(code: string, why: string, nextStep: string): MeshError {
   return new MeshError(`${why}; nothing was changed.`, { code, nextStep });
 }
 

@@ -1,4 +1,5 @@
 import { MeshError } from "@ringrift/mesh-link";
+import type { GatedElector } from "../backend/gated-elector.ts";
 import type { Elector } from "../elector.ts";
 import type { MeshOptions, ServersChange } from "../mesh.ts";
 import { Bringing } from "./bringing.ts";
@@ -13,6 +14,7 @@ export interface ListKeepingOptions extends Omit<ServerCircleOptions, "roster"> 
   readonly mesh: MeshOptions;
   readonly voter: string;
   readonly elector: Elector;
+  readonly gate: GatedElector | null;
   readonly refused: RefusedNodes;
   readonly propose: (proposal: string) => Promise<unknown>;
 }
@@ -31,7 +33,7 @@ export class ListKeeping {
   constructor(options: ListKeepingOptions) {
     const { mesh, voter, ballots, propose } = options;
     this.#options = options;
-    this.roster = new Roster(voter, mesh.servers, ballots);
+    this.roster = new Roster(voter, mesh.servers, options.gate);
     const parts = { ...options, roster: this.roster };
     this.circle = new ServerCircle(parts);
     this.views = new ServerViews(parts);
@@ -44,15 +46,16 @@ export class ListKeeping {
 
   /** Call it about ten times a second. */
   tick(): void {
-    const { links, elector, ballots } = this.#options;
+    const { links, elector, ballots, gate } = this.#options;
     links.connect(this.roster.targets(elector.view().leader !== null), this.#changes?.calling ?? null);
     ballots?.give({ type: "aside", isAside: this.views.ofMajority() !== null });
     this.#changes?.followStartCommands();
     void this.#bringing.tick(() => elector.agreed(), this.roster.list);
-    if (ballots?.isWaiting === true && this.circle.electors().isShared) ballots.begin();
+    gate?.tick();
   }
 
   async change(change: ServersChange): Promise<void> {
+    if (await this.#options.gate?.changeServers(change)) return;
     if (this.orders !== null) return await this.orders.give(change);
     const { kind } = this.#options.elector;
     throw new MeshError(`With the ${kind} elector, the server list is fixed at startup.`, {

@@ -45,7 +45,7 @@ export class ListOrders {
     if (change === "reset") return await this.#reset();
     const order = {
       add: change.add === undefined ? undefined : urlOf(change.add),
-      remove: change.remove === undefined ? undefined : this.#voterCalled(change.remove),
+      remove: change.remove === undefined ? undefined : voterCalled(change.remove, this.#options),
     };
     const there = roster.addresses().find(({ url, voter }) => url === order.add && voter !== order.remove);
     if (there !== undefined && order.remove !== undefined)
@@ -120,25 +120,6 @@ export class ListOrders {
     if (waiting.answer.error !== undefined) throw readSentError(waiting.answer.error);
   }
 
-  #voterCalled(name: string): string {
-    const listed = this.#options.views.all(null).filter(({ isListed }) => isListed);
-    const isAt = (url: string): boolean => {
-      const { host, hostname } = new URL(url);
-      return [url, host, hostname].includes(name) || (URL.canParse(name) && new URL(name).host === host);
-    };
-    const named = listed.filter((server) => server.voter === name || server.name === name);
-    const [only, second] = named.length > 0 ? named : listed.filter(({ url }) => url !== null && isAt(url));
-    if (only !== undefined && second === undefined) return only.voter;
-    const all = listed.map((server) => server.name ?? server.voter).join(", ");
-    throw new MeshError(
-      `${only === undefined ? "No server" : "More than one server"} in the list is named ${name}.`,
-      {
-        code: "SERVER_UNKNOWN",
-        nextStep: `Specify one of: ${all}.`,
-      },
-    );
-  }
-
   async #reset(): Promise<void> {
     const { ballots, roster, links, self } = this.#options;
     const { leader, quorum } = ballots.view();
@@ -166,11 +147,31 @@ export class ListOrders {
 }
 
 /** @throws MeshError `BAD_SERVERS` */
-function urlOf(text: string): string {
+export function urlOf(text: string): string {
   const [only, second] = parseServers(text);
   if (only !== undefined && second === undefined && only.url.length <= 400) return only.url;
   throw new MeshError(`"${text.slice(0, 100)}" is not a single server address.`, {
     code: "BAD_SERVERS",
     nextStep: "Add one server at a time.",
   });
+}
+
+/** Resolves a node ID, voter ID or address. @throws MeshError `SERVER_UNKNOWN` */
+export function voterCalled(name: string, { views }: Pick<ListOrdersOptions, "views">): string {
+  const listed = views.all(null).filter(({ isListed }) => isListed);
+  const isAt = (url: string): boolean => {
+    const { host, hostname } = new URL(url);
+    return [url, host, hostname].includes(name) || (URL.canParse(name) && new URL(name).host === host);
+  };
+  const named = listed.filter((server) => server.voter === name || server.name === name);
+  const [only, second] = named.length > 0 ? named : listed.filter(({ url }) => url !== null && isAt(url));
+  if (only !== undefined && second === undefined) return only.voter;
+  const all = listed.map((server) => server.name ?? server.voter).join(", ");
+  throw new MeshError(
+    `${only === undefined ? "No server" : "More than one server"} in the list is named ${name}.`,
+    {
+      code: "SERVER_UNKNOWN",
+      nextStep: `Specify one of: ${all}.`,
+    },
+  );
 }

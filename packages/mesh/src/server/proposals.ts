@@ -58,8 +58,9 @@ export class Proposals {
   propose(proposal: string): Promise<AgreedView> {
     checkProposal(proposal);
     const { elector, voter, links, now } = this.#options;
-    const { leader } = elector.view();
-    if (leader === null) throw noLeader("The cluster has no leader");
+    const { leader, waiting, etcd } = elector.view();
+    const problem = waiting ?? etcd?.problem;
+    if (leader === null) throw noLeader(problem?.summary ?? "The cluster has no leader", problem?.action);
     if (this.#pending.size >= limits.proposalsPending)
       throw full(`${this.#pending.size} proposals are already pending`);
     // Checked here, since a frame that the leader drops would leave the outcome unknown.
@@ -194,10 +195,10 @@ function typed(error: unknown): RingRiftError {
   return error instanceof RingRiftError ? error : unknownOutcome(errorText(error));
 }
 
-function noLeader(why: string): MeshError {
+function noLeader(why: string, nextStep?: string): MeshError {
   return new MeshError(`${why}; nothing was changed.`, {
     code: "NO_LEADER",
-    nextStep: "Try again in a moment; `ringrift leader` shows whether the servers have a quorum.",
+    nextStep: nextStep ?? "Try again in a moment; `ringrift leader` shows whether the servers have a quorum.",
   });
 }
 

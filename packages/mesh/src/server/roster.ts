@@ -2,7 +2,6 @@ import { isLed, isOneCluster, names, startList, votersOf } from "@ringrift/conse
 import type { ServerAddress } from "@ringrift/mesh-link";
 import { peerKey, votersDigest, withOwnAddresses } from "@ringrift/mesh-link/internal";
 import type { Frame, PeerIdentity, ServerList } from "@ringrift/protocol";
-import type { MeshElector } from "../elector/mesh-elector.ts";
 import type { DialTarget } from "./server-dialer.ts";
 
 export type ServersFrame = Extract<Frame, { type: "servers" }>;
@@ -13,22 +12,26 @@ export type ServersFrame = Extract<Frame, { type: "servers" }>;
  */
 export type Standing = "member" | "guest" | "stranger";
 
+interface ListSource {
+  readonly list: ServerList;
+}
+
 /** This server's list, and what the linked servers say of theirs. */
 export class Roster {
   readonly #self: string;
   readonly #started: ServerList;
-  readonly #ballots: MeshElector | null;
+  readonly #source: ListSource | null;
   readonly #said = new Map<string, ServersFrame & { readonly instance: string }>();
 
-  /** @param ballots null with another elector: then the list is that of the start command */
-  constructor(self: string, started: readonly ServerAddress[], ballots: MeshElector | null) {
+  /** @param source null with a custom elector: then the list is that of the start command */
+  constructor(self: string, started: readonly ServerAddress[], source: ListSource | null) {
     this.#self = self;
     this.#started = startList(started);
-    this.#ballots = ballots;
+    this.#source = source;
   }
 
   get list(): ServerList {
-    return this.#ballots?.list ?? this.#started;
+    return this.#source?.list ?? this.#started;
   }
 
   get started(): readonly ServerAddress[] {
@@ -87,7 +90,7 @@ export class Roster {
   /** Where to connect. The start command counts while it may still be followed, and while nobody is known to lead. */
   targets(hasLeader: boolean): DialTarget[] {
     const { list } = this;
-    const isSure = isLed(list) || this.#ballots === null;
+    const isSure = isLed(list) || this.#source === null;
     const asksStarted = list.isOrdered !== true || !hasLeader;
     return [
       ...this.started.flatMap((each) =>

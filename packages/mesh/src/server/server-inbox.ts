@@ -8,6 +8,7 @@ import {
   type VerdictMemberFrame,
 } from "@ringrift/protocol";
 import { firstVersionWithUpdates } from "@ringrift/protocol/internal";
+import type { GatedElector } from "../backend/gated-elector.ts";
 import type { MeshElector } from "../elector/mesh-elector.ts";
 import type { Elector } from "../elector.ts";
 import type { EventHub } from "../event-hub.ts";
@@ -25,7 +26,13 @@ import type { StatusPublisher } from "./status-publisher.ts";
 
 type FromServer = Extract<Frame, { type: "election" | "observations" | "verdict" }>;
 
-const ofStrangers: ReadonlySet<FrameType> = new Set(["servers", "election", "leave", "newer_start"]);
+const ofStrangers: ReadonlySet<FrameType> = new Set([
+  "servers",
+  "backend",
+  "election",
+  "leave",
+  "newer_start",
+]);
 const ofGuests: ReadonlySet<FrameType> = new Set([
   "propose",
   "change_servers",
@@ -44,6 +51,7 @@ export interface ServerInboxOptions {
   readonly elector: Elector;
   /** Null with another elector: then no frame can make a leader. */
   readonly ballots: MeshElector | null;
+  readonly gate: GatedElector | null;
   readonly publisher: StatusPublisher;
   readonly hearView: ViewExchange["receive"];
   readonly proposals: Proposals;
@@ -108,6 +116,9 @@ export class ServerInbox {
     switch (frame.type) {
       case "servers":
         this.#options.circle.hear(link, frame);
+        break;
+      case "backend":
+        this.#options.gate?.hear(link, frame);
         break;
       case "change_servers":
       case "changed_servers":

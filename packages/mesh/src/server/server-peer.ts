@@ -1,7 +1,6 @@
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
-import { defaultElectionTiming } from "@ringrift/consensus";
 import { electionGraceMs, Standstill } from "@ringrift/consensus/internal";
 import { type Credentials, MeshError, type ServerAddress } from "@ringrift/mesh-link";
 import {
@@ -31,9 +30,10 @@ import {
 } from "@ringrift/protocol";
 import type { Departures, NodeTable } from "@ringrift/protocol/internal";
 import type { AgreedView } from "../agreed.ts";
+import { createBackend, viewSource } from "../backend/create-backend.ts";
 import { LeadershipRecord } from "../elector/leadership-record.ts";
-import { MeshElector } from "../elector/mesh-elector.ts";
-import { WaitingElector } from "../elector/waiting-elector.ts";
+import type { MeshElector } from "../elector/mesh-elector.ts";
+import type { WaitingElector } from "../elector/waiting-elector.ts";
 import type { Elector } from "../elector.ts";
 import { EventHub } from "../event-hub.ts";
 import type { MemberView, Mesh, MeshEvent, MeshOptions, MeshStatus, ServersChange } from "../mesh.ts";
@@ -87,7 +87,7 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
   readonly #inbox: ServerInbox;
   readonly #passed: PassedReports;
   readonly #nodeList: NodeListSync;
-  /** Null where the servers vote over the mesh. */
+  /** Only with a custom elector. */
   readonly #waiting: WaitingElector | null;
   readonly #list: ListKeeping;
   readonly #refused: RefusedNodes;
@@ -126,20 +126,18 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
     this.#hub = new EventHub(options.log, "info", clock.now);
     this.#memberTable = new MemberTable(voter, local.voters, options.heartbeatIntervalMs, clock.now());
     this.#memberTable.introduce(local);
-    if (options.elector === undefined) {
-      this.#ballots = this.#createBallots(local);
-      this.#waiting = null;
-      this.#elector = this.#ballots;
-    } else {
-      this.#ballots = null;
-      this.#waiting = new WaitingElector(options.elector, {
-        ...options,
-        electors: () => this.#list.circle.electors(),
-        now: clock.now,
-      });
-      this.#elector = this.#waiting;
-    }
-    const ballots = this.#ballots;
+    const backend = createBackend({
+      mesh: options,
+      self: voter,
+      parts: () => ({ ...this.#list, links: this.#links, refused: this.#refused }),
+      dropped: this.#dropped,
+      now: this.#steadyNow,
+      wallMs: clock.wallMs,
+    });
+    const { elector, ballots, gate } = backend;
+    this.#elector = elector;
+    this.#ballots = ballots;
+    this.#waiting = backend.custom;
     const { now } = clock;
     const [memberTable, hub, refusals, dropped] = [
       this.#memberTable,
@@ -174,7 +172,7 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
       onVoterRefused: (other, reason, name) =>
         this.#refused.outgoing(other, reason, name ?? memberTable.nodeIdOf(other)),
     });
-    const shared = { memberTable, hub, links: this.#links, elector: this.#elector, now };
+    const shared = { memberTable, hub, links: this.#links, elector, gate, now };
     this.#list = new ListKeeping({
       ...shared,
       mesh: options,
@@ -186,7 +184,8 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
       onRisen: (link, standing) => this.#admit(link, standing),
       onServers: () => this.#publisher.tellServers(),
     });
-    this.#views = new ViewExchange(this.#elector, dropped, now, (view) => {
+    const source = { view: () => viewSource(backend, this.#links.servers()) };
+    this.#views = new ViewExchange(source, dropped, now, (view) => {
       if (!this.#running) return;
       this.#viewAt = this.#steadyNow();
       this.#publisher.takeView(view);
@@ -411,25 +410,6 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
     this.#questions.stop();
     this.#nodeList.stop();
     await this.#elector.stop();
-  }
-
-  #createBallots({ timing }: LocalPeer): MeshElector {
-    return new MeshElector({
-      self: this.#voter,
-      servers: this.#options.servers,
-      timing: timing.election ?? defaultElectionTiming,
-      dataDir: this.#options.dataDir,
-      now: this.#steadyNow,
-      wallMs: this.#clock.wallMs,
-      random: Math.random,
-      send: (to, message) => {
-        const sent = this.#links.of(to).some((link) => link.send({ type: "election", message }));
-        if (!sent) this.#dropped.add("unreachable_voter");
-      },
-      mayVote: (peer) => this.#list.circle.mayVote(peer),
-      unwanted: () => [...this.#list.views.differences().keys()],
-      log: this.#options.log,
-    });
   }
 
   #createNodeList(): NodeListSync {

@@ -28,6 +28,7 @@ export interface ServerViewsOptions {
   readonly refused: RefusedNodes;
   readonly memberTable: MemberTable;
   readonly ballots: MeshElector | null;
+  readonly gate: { readonly isActive: boolean; readonly waiting: Problem | undefined } | null;
 }
 
 /** Says how each server stands, and who is set otherwise than the majority. */
@@ -126,14 +127,16 @@ export class ServerViews {
   }
 
   #ownProblem(differences: Map<string, Difference>): Problem | null {
-    const { roster, voter, local } = this.#options;
+    const { roster, voter, local, gate } = this.#options;
+    if (gate?.waiting !== undefined) return gate.waiting;
     const common = this.ofMajority(differences);
     if (common !== null) return problemOfSelf(local.nodeId, common, null);
     const [[other, difference] = []] = differences;
     if (other !== undefined && difference !== undefined)
       return problemOfSelf(local.nodeId, difference, this.called(other));
     // The row of the server whose address it has says what to do.
-    if (names(roster.list, voter) || this.#successors().includes(voter)) return null;
+    if (gate?.isActive === false || names(roster.list, voter) || this.#successors().includes(voter))
+      return null;
     return notListed(
       local.nodeId,
       roster.list,

@@ -177,6 +177,10 @@ export const serverListSchema = z.object({
 /** The list of servers, as they agree on it. */
 export interface ServerList extends Shape<typeof serverListSchema> {}
 
+const backend = z.enum(["builtin", "etcd"]);
+/** From etcd, the copy's version is the key's revision and its term is 0. */
+export const clusterStateSchema = z.object({ from: backend, list: serverListSchema, copy: agreedCopy });
+
 /** The sender's list; absent before version 4. */
 const listed = { list: serverListSchema.optional() };
 const stamp = agreedStamp.optional();
@@ -328,6 +332,17 @@ export const frameSchemas = {
     started: nodeIds,
     /** The sender's address, where its start command has it. */
     url: serverEntry.shape.url.optional(),
+  }),
+  /** From version 6 on: repeated between two servers while either is waiting to take part in elections. */
+  backend: z.object({
+    type: z.literal("backend"),
+    uses: backend,
+    isActive: z.boolean(),
+    /** The era in which the sender has durably committed to that backend. */
+    committedEra: count.nullable(),
+    /** The ID of the etcd cluster that the sender reaches. */
+    store: short.nullable(),
+    state: clusterStateSchema.nullable(),
   }),
   /** A server asks the leader to add the server at a URL, to remove a voter, or both. */
   change_servers: z.object({
