@@ -75,6 +75,7 @@ export class MigrationModel {
       hasUsedEtcd: false,
       hasSeenCluster: false,
       rejecting: [],
+      waitedMs: 0,
       aliases: [],
     };
   }

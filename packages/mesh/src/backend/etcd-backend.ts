@@ -28,6 +28,7 @@ export class EtcdBackend extends GatedElector {
   readonly #serverList: EtcdServerList;
   #hasSeenCluster = false;
   #nextWriteAt = 0;
+  #blockedAt = 0;
 
   constructor(inner: Elector, store: ElectorStore, address: ServerAddress, options: GateOptions) {
     super(inner, options);
@@ -68,6 +69,7 @@ export class EtcdBackend extends GatedElector {
 
   protected advance(): void {
     const content = this.#store.content();
+    if (this.isActive || content === null || this.problem !== undefined) this.#blockedAt = this.options.now();
     if (!this.isActive) this.#prepare(content);
     else if (content !== null) this.#follow(content);
   }
@@ -121,6 +123,7 @@ export class EtcdBackend extends GatedElector {
       address: this.#address,
       hasUsedEtcd: this.local.hasUsedEtcd,
       hasSeenCluster: this.#hasSeenCluster,
+      waitedMs: this.options.now() - this.#blockedAt,
       rejecting: refused.refusingServers().map(({ name }) => name),
       aliases: votersOf({ servers: roster.addresses().filter(isAlias) }),
     };

@@ -66,6 +66,12 @@ describe("a server with a copy of etcd", () => {
       });
   });
 
+  it("gives a missing server 15 s to bring a newer copy", () => {
+    const facts = { ...factsOf(migrated()), content: emptyEtcd, peers: [] };
+    expect(planEtcd({ ...facts, waitedMs: 14_000 }).type).toBe("wait");
+    expect(planEtcd({ ...facts, waitedMs: 15_000 }).type).toBe("restore");
+  });
+
   it("does not restore it into a second etcd while servers use the first", () => {
     expect(reason({ ...factsOf(migrated()), content: { ...emptyEtcd, id: "2" } })).toContain(
       "different etcd clusters",

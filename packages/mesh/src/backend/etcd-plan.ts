@@ -17,6 +17,8 @@ import {
 import { type Facts, type Hold, namesOf, peersOfCluster, wait, waitForUpgrade } from "./facts.ts";
 import type { StoreChange, StoreContent } from "./store.ts";
 
+const restoreWaitMs = 15_000;
+
 export interface EtcdFacts extends Facts {
   readonly content: StoreContent;
   readonly address: ServerAddress;
@@ -24,6 +26,8 @@ export interface EtcdFacts extends Facts {
   readonly hasUsedEtcd: boolean;
   /** Whether a server with state has been heard since startup. It may be restarting now. */
   readonly hasSeenCluster: boolean;
+  /** Time since the server last had another reason to wait. */
+  readonly waitedMs: number;
   /** Names of the listed servers that reject this one. */
   readonly rejecting: readonly string[];
   /** Other list entries whose address leads to this server. */
@@ -78,6 +82,9 @@ export function planEtcd(facts: EtcdFacts): EtcdPlan {
   if (hasMissed && !peers.some(({ isActive, store }) => isActive && store === content.id))
     return planImport(facts, newest, floor + 1);
   if (isOurs && !isBehind(stored, newest)) return planJoin(facts, stored);
+  // A server that is restarting may have a newer copy.
+  const isMissing = (id: string): boolean => id !== self && !peers.some(({ voter }) => voter === id);
+  if (votersOf(newest.list).some(isMissing) && facts.waitedMs < restoreWaitMs) return { type: "wait" };
   return { type: "restore", change: changeTo(facts, newest, floor + 1) };
 }
 
