@@ -85,7 +85,7 @@ describe("a server whose leader another back end chooses", () => {
     for (const node of [old, other, moved])
       expect(problemAt(node)).toEqual({
         summary: "server-3 has the etcd elector, but the other servers have the mesh elector",
-        action: expect.stringContaining("Set RINGRIFT_ELECTOR=mesh on server-3, and restart it."),
+        action: "Set RINGRIFT_ELECTOR=mesh on server-3, and restart it.",
       });
     await sleep(2000);
     expect(moved.mesh.status()).toMatchObject({ leaderId: null, epoch: "0.0" });

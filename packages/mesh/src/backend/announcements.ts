@@ -8,6 +8,7 @@ const expiryMs = 2_000;
 export class Announcements {
   readonly #received = new Map<string, { readonly link: Link; readonly peer: Peer; readonly at: number }>();
   #sentAt = Number.NEGATIVE_INFINITY;
+  #wasWaiting = false;
 
   receive(link: Link, announcement: Announcement, now: number): void {
     const voter = peerKey(link.peer);
@@ -24,8 +25,11 @@ export class Announcements {
   send(links: readonly Link[], own: Announcement, now: number): void {
     if (now - this.#sentAt < repeatMs) return;
     const waiting = this.peers(now).flatMap(({ voter, isActive }) => (isActive ? [] : voter));
+    // The end of the wait is announced once to every server.
+    const isForAll = !own.isActive || this.#wasWaiting;
+    this.#wasWaiting = !own.isActive;
     for (const [voter, link] of new Map(links.map((each) => [peerKey(each.peer), each]))) {
-      if (!canMigrate(link.peer) || (own.isActive && !waiting.includes(voter))) continue;
+      if (!canMigrate(link.peer) || !(isForAll || waiting.includes(voter))) continue;
       link.send({ type: "backend", ...own });
       this.#sentAt = now;
     }

@@ -4,13 +4,14 @@ import {
   type Epoch,
   firstTermAt,
   kindOf,
+  parseEpoch,
   startList,
   votersOf,
 } from "@ringrift/consensus/internal";
 import { MeshError } from "@ringrift/mesh-link";
 import { canMigrate, type Link, peerKey } from "@ringrift/mesh-link/internal";
 import { errorText, type ServerList } from "@ringrift/protocol";
-import type { AgreedView } from "../agreed.ts";
+import { type AgreedView, noAgreedValue } from "../agreed.ts";
 import type { Elector, ElectorProblem, ElectorView } from "../elector.ts";
 import type { MeshOptions, ServersChange } from "../mesh.ts";
 import type { RefusedNodes } from "../server/refused-nodes.ts";
@@ -18,7 +19,7 @@ import type { Roster } from "../server/roster.ts";
 import type { ServerLinks } from "../server/server-links.ts";
 import type { ServerViews } from "../server/server-views.ts";
 import { Announcements } from "./announcements.ts";
-import type { Announcement, Backend } from "./cluster-state.ts";
+import { type Announcement, type Backend, type ClusterState, newestState } from "./cluster-state.ts";
 import type { Facts, Hold } from "./facts.ts";
 import { LocalState } from "./local-state.ts";
 
@@ -59,8 +60,10 @@ export abstract class GatedElector<Inner extends Elector = Elector> implements E
   #list: ServerList;
   #listeningSince: number | null = null;
   #diskError: { readonly text: string; readonly at: number } | null = null;
-  /** Stamps must not fall while the server runs, so a copy from disk has the lowest one. */
-  #stamp = "0.1";
+  /** The newest state that this server has seen while waiting. It is only used to answer reads. */
+  #seen: ClusterState | null = null;
+  #agreed: AgreedView = noAgreedValue;
+  #hasConfirmed = false;
   #isStopping = false;
 
   constructor(inner: Inner, options: GateOptions) {
@@ -103,12 +106,27 @@ export abstract class GatedElector<Inner extends Elector = Elector> implements E
     this.step();
     const { commitment } = this.local;
     const committedEra = commitment?.to === this.backend ? commitment.era : null;
-    const own = { ...this.announcement(), uses: this.backend, isActive: this.isActive, committedEra };
+    const own = {
+      ...this.announcement(),
+      uses: this.backend,
+      isActive: this.isActive,
+      committedEra,
+      problem: this.waiting,
+    };
     this.#announcements.send(parts().links.allOfServers(), own, now());
   }
 
   hear(link: Link, announcement: Announcement): void {
     this.#announcements.receive(link, announcement, this.options.now());
+    const known = this.#seen ?? this.local.state;
+    if (!this.isActive && known !== null) this.#seen = newestState(known, [announcement.state]);
+  }
+
+  /** The announcement of another server that is not taking part in elections. */
+  waitingPeer(voter: string): Announcement | undefined {
+    return this.#announcements
+      .peers(this.options.now())
+      .find((peer) => peer.voter === voter && !peer.isActive);
   }
 
   view(): ElectorView {
@@ -139,11 +157,15 @@ export abstract class GatedElector<Inner extends Elector = Elector> implements E
   agreed(): AgreedView {
     const view = this.inner.agreed();
     if (this.isActive && (view.confirmed || this.backend === "builtin")) {
-      this.#stamp = view.stamp;
+      this.#agreed = view;
+      this.#hasConfirmed = true;
       return view;
     }
-    const value = this.local.state?.copy.value ?? "";
-    return { value, stamp: value === "" && this.#stamp === "0.1" ? "0.0" : this.#stamp, confirmed: false };
+    const value = (this.#seen ?? this.local.state)?.copy.value ?? "";
+    // Stamps must not fall while the server runs, so these stay below any from the backend.
+    if (!this.#hasConfirmed && value !== this.#agreed.value)
+      this.#agreed = { value, stamp: `0.${parseEpoch(this.#agreed.stamp).term + 1}`, confirmed: false };
+    return { ...this.#agreed, confirmed: false };
   }
 
   async agree(value: string, over: string): Promise<AgreedView> {

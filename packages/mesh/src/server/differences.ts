@@ -37,10 +37,7 @@ export function settingsDifference(own: Settings, other: Settings): Difference |
         has: `cluster ID ${plain(clusterId)}`,
         toGet: `Set RINGRIFT_CLUSTER_ID=${plain(clusterId)} ${restart}`,
       },
-      {
-        has: `the ${elector} elector`,
-        toGet: `Set RINGRIFT_ELECTOR=${elector} ${restart} If you are migrating away from that elector, restart the remaining servers with the new settings instead.`,
-      },
+      { has: `the ${elector} elector`, toGet: `Set RINGRIFT_ELECTOR=${elector} ${restart}` },
       {
         has: `a ${heartbeatMs / 1000} s heartbeat interval`,
         toGet: `Set RINGRIFT_HEARTBEAT_INTERVAL=${heartbeatMs / 1000} ${restart}`,

@@ -28,7 +28,11 @@ export interface ServerViewsOptions {
   readonly refused: RefusedNodes;
   readonly memberTable: MemberTable;
   readonly ballots: MeshElector | null;
-  readonly gate: { readonly isActive: boolean; readonly waiting: Problem | undefined } | null;
+  readonly gate: {
+    readonly isActive: boolean;
+    readonly waiting: Problem | undefined;
+    waitingPeer(voter: string): { readonly problem?: Problem | undefined } | undefined;
+  } | null;
 }
 
 /** Says how each server stands, and who is set otherwise than the majority. */
@@ -59,7 +63,7 @@ export class ServerViews {
   }
 
   all(leader: string | null): ServerView[] {
-    const { roster, links, voter: self } = this.#options;
+    const { roster, links, gate, voter: self } = this.#options;
     const { list } = roster;
     const differences = this.differences();
     const agreeing = list.servers.filter(
@@ -68,6 +72,9 @@ export class ServerViews {
     const isWithMajority = agreeing.length >= majority(list.servers.length);
     const problemOf = (voter: string): Problem | null => {
       if (voter === self) return this.#ownProblem(isWithMajority ? new Map() : differences);
+      // A server that is waiting itself reports the common cause once, in its own row.
+      const announced = gate?.isActive === true ? gate.waitingPeer(voter)?.problem : undefined;
+      if (announced !== undefined) return announced;
       const difference = differences.get(voter);
       return difference !== undefined && isWithMajority
         ? problemOfOther(this.called(voter), difference)
@@ -119,7 +126,8 @@ export class ServerViews {
   }
 
   #isLearning(voter: string): boolean {
-    const { ballots, links, voter: self } = this.#options;
+    const { ballots, links, gate, voter: self } = this.#options;
+    if (voter === self ? gate?.isActive === false : gate?.waitingPeer(voter) !== undefined) return true;
     // A server without a vote has no term.
     return voter === self
       ? ballots?.isJoining === true

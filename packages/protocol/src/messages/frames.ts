@@ -343,6 +343,7 @@ export const frameSchemas = {
     /** The ID of the etcd cluster that the sender reaches. */
     store: short.nullable(),
     state: clusterStateSchema.nullable(),
+    problem: z.object({ summary: z.string().max(2_000), action: z.string().max(2_000) }).optional(),
   }),
   /** A server asks the leader to add the server at a URL, to remove a voter, or both. */
   change_servers: z.object({
