@@ -70,7 +70,7 @@ const fixedSettings = [
     defaultText: "ws://127.0.0.1:8790/mesh; for a server, its own address",
     programs: everywhere,
     meaning:
-      "comma-separated seed servers, used to discover the current membership (managed with `ringrift servers`); to bootstrap a cluster, list all servers on every server; use NODE_ID=URL if an address can change or differs between servers",
+      "comma-separated seed servers, used to discover the current membership (managed with `ringrift servers`); to bootstrap a cluster without etcd, list all servers on every server; use NODE_ID=URL if an address can change or differs between servers",
   }),
   setting("ELECTOR", {
     kind: "choice",
