@@ -45,6 +45,18 @@ describe("down", () => {
     expect(says("s2", "down")).toMatchObject([{ member: "n1", state: "down", accusers: ["s1", "s2"] }]);
   });
 
+  test("can be decided by the last running server if its backend lets it lead", () => {
+    verdict = createVerdict({ self: "s1", servers, excludesFailedServers: true });
+    stand("leader");
+    says("s1", "left", { member: "s2", role: "server", homes: ["s1", "s3"] });
+    const third = { member: "s3", role: "server", homes: ["s1", "s2"] } as const;
+    says("s1", "suspect", third);
+    says("s1", "down");
+    expect(state()).toBe("suspect");
+    expect(says("s1", "down", third)).toMatchObject([{ member: "s3", state: "down" }]);
+    expect(stepVerdict(verdict, { type: "tick" }, now)).toMatchObject([{ member: "n1", state: "down" }]);
+  });
+
   test("is decided only by a leader", () => {
     for (const server of servers) says(server, "down");
     expect(state()).toBe("suspect");

@@ -28,6 +28,8 @@ export interface VerdictOptions {
   readonly viewFreshMs?: number;
   /** Beyond this number, the oldest members that are gone are forgotten; 20,000 when unset. */
   readonly maxMembers?: number;
+  /** For backends whose leader needs no majority of the servers: only a majority of the running ones must agree. */
+  readonly excludesFailedServers?: boolean;
 }
 
 interface View {
@@ -41,6 +43,7 @@ export interface Verdict {
   servers: readonly string[];
   readonly viewFreshMs: number;
   readonly maxMembers: number;
+  readonly excludesFailedServers: boolean;
   readonly members: Map<string, ClusterMember>;
   standing: Standing;
   fence: Fence;
@@ -56,6 +59,7 @@ export function createVerdict(options: VerdictOptions): Verdict {
     servers: options.servers,
     viewFreshMs: options.viewFreshMs ?? 3_000,
     maxMembers: options.maxMembers ?? 20_000,
+    excludesFailedServers: options.excludesFailedServers ?? false,
     members: new Map(),
     standing: "leaderless",
     fence: firstFence,
@@ -157,7 +161,7 @@ function weigh(
   }
   const known = verdict.members.get(member);
   const sameLife = known !== undefined && compareIncarnations(known.incarnation, incarnation) === 0;
-  const judged = outcome(verdict.standing, votes, homes, sameLife ? known.state : null);
+  const judged = outcome(verdict, votes, homes, sameLife ? known.state : null);
   if (judged === null) return [];
   const state = damped(verdict, member, judged, now);
   const flaps = state === "suspect" && judged === "alive";
@@ -180,16 +184,26 @@ function moreTelling(known: MemberReason | undefined, next: MemberReason): Membe
 
 /** The state that follows from the votes; null when this server may not decide it. */
 function outcome(
-  standing: Standing,
+  verdict: Verdict,
   votes: Readonly<Record<LinkState, number>>,
   homes: readonly string[],
   before: LinkState | null,
 ): LinkState | null {
+  const { standing } = verdict;
   if (votes.left > 0) return "left";
   if (standing === "follower") return null;
-  if (standing === "leader" && votes.down >= majority(homes.length)) return "down";
+  if (standing === "leader" && votes.down > 0 && votes.down >= votesNeeded(verdict, homes)) return "down";
   if (votes.alive > 0) return "alive";
   return before === "down" ? null : "suspect";
+}
+
+function votesNeeded({ self, views, excludesFailedServers }: Verdict, homes: readonly string[]): number {
+  if (!excludesFailedServers) return majority(homes.length);
+  const isRunning = (server: string): boolean => {
+    const state = views.get(server)?.get(self)?.observation.state;
+    return server === self || state === "alive" || state === "suspect";
+  };
+  return majority(homes.filter(isRunning).length);
 }
 
 function damped(verdict: Verdict, member: string, judged: LinkState, now: number): LinkState {

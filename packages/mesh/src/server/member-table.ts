@@ -46,14 +46,25 @@ export class MemberTable {
   /** Members whose state for the cluster changed since it was last sent. */
   readonly #changed = new Set<string>();
 
-  constructor(self: string, servers: readonly string[], heartbeatMs: number, now: number) {
+  constructor(
+    self: string,
+    servers: readonly string[],
+    heartbeatMs: number,
+    now: number,
+    excludesFailedServers = false,
+  ) {
     this.#self = self;
     // A suspect member gets time to reconnect. Slow heartbeats lengthen that time, fast ones do not
     // shorten it.
     const suspicionMs = Math.max(defaultMembershipTiming.suspicionMs, heartbeatMs);
     const timing = { ...defaultMembershipTiming, heartbeatMs, suspicionMs };
     this.#membership = createMembership({ self, servers, timing }, now);
-    this.#verdict = createVerdict({ self, servers, viewFreshMs: Math.max(3_000, 3 * heartbeatMs) });
+    this.#verdict = createVerdict({
+      self,
+      servers,
+      viewFreshMs: Math.max(3_000, 3 * heartbeatMs),
+      excludesFailedServers,
+    });
   }
 
   /** Gives an input to the membership core, and its results to the verdict at once. */

@@ -124,7 +124,9 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
     this.#refusals = new Refusals(clock.now, options.log);
     this.#leadership = new LeadershipRecord(clock.now());
     this.#hub = new EventHub(options.log, "info", clock.now);
-    this.#memberTable = new MemberTable(voter, local.voters, options.heartbeatIntervalMs, clock.now());
+    const { heartbeatIntervalMs } = options;
+    const leadsAlone = options.elector !== undefined;
+    this.#memberTable = new MemberTable(voter, local.voters, heartbeatIntervalMs, clock.now(), leadsAlone);
     this.#memberTable.introduce(local);
     const backend = createBackend({
       mesh: options,
