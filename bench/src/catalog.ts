@@ -112,6 +112,13 @@ export const catalog: Readonly<Record<string, Readonly<Record<string, Benchmark>
         run: async (options) => (await import("./server/gpu-fleet.ts")).run("follower", options),
       }),
     },
+    "gpu-fleet-etcd": {
+      measures: "the same as gpu-fleet-leader, with the etcd backend",
+      minutes: 5,
+      goesOn: true,
+      needs: ["etcd"],
+      load: async () => ({ run: (await import("./server/gpu-fleet.ts")).runWithEtcd }),
+    },
     "gpu-fleet-release": {
       measures: "leader and follower CPU usage per eight-GPU node, vs. release 0a990735",
       minutes: 5,

@@ -18,6 +18,7 @@ export interface FleetPlan {
   /** Directory of the server program. */
   readonly programs: string;
   readonly servers: number;
+  readonly serverEnv?: Readonly<Record<string, string>>;
   /** Of two servers, only this one gets the reports, so that a large fleet fits on two cores. */
   readonly only?: Role;
   readonly nodes: number;
@@ -42,7 +43,12 @@ export interface FleetCost {
 
 /** Measures real servers to which every simulated node connects, while their cluster metrics are scraped. */
 export async function measureFleet(plan: FleetPlan): Promise<FleetCost> {
-  const cluster = await startCluster({ servers: plan.servers, agents: 0, programs: () => plan.programs });
+  const cluster = await startCluster({
+    servers: plan.servers,
+    agents: 0,
+    serverEnv: plan.serverEnv ?? {},
+    programs: () => plan.programs,
+  });
   try {
     const { servers } = cluster;
     const elected = await waitFor("a leader", async () => {

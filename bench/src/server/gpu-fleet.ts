@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { startEtcd } from "@ringrift/e2e/etcd";
 import type { Recording } from "@ringrift/e2e/gpu-load";
 import { todaysPrograms } from "@ringrift/e2e/program";
 import { unpackRelease } from "@ringrift/e2e/released";
@@ -20,8 +21,12 @@ const servers = 2;
 const roles = ["leader", "follower"] as const;
 
 /** Measures one server with 2,048 nodes. */
-export async function run(role: Role, { minutes = 1.5 }: { readonly minutes?: number }): Promise<Figure[]> {
-  const plan = { servers, only: role, nodes: 2_048, warmUpSeconds: 30, seconds: minutes * 60 };
+export async function run(
+  role: Role,
+  { minutes = 1.5 }: { readonly minutes?: number },
+  serverEnv: Readonly<Record<string, string>> = {},
+): Promise<Figure[]> {
+  const plan = { servers, serverEnv, only: role, nodes: 2_048, warmUpSeconds: 30, seconds: minutes * 60 };
   const cost = await withRecording((recording) =>
     measureFleet({ ...plan, recording, programs: todaysPrograms }),
   );
@@ -30,6 +35,16 @@ export async function run(role: Role, { minutes = 1.5 }: { readonly minutes?: nu
     { name: `${role}_2048_gpu_nodes_peak_rss_mb`, unit: "MB", value: cost[role].peakRssBytes / 1e6 },
     { name: "false_suspicions", unit: "events", value: cost.suspicions, note: cost.note },
   ];
+}
+
+export async function runWithEtcd(options: { readonly minutes?: number }): Promise<Figure[]> {
+  const etcd = await startEtcd(1);
+  try {
+    const endpoints = etcd.members.map(({ url }) => url).join();
+    return await run("leader", options, { RINGRIFT_ELECTOR: "etcd", RINGRIFT_ETCD_ENDPOINTS: endpoints });
+  } finally {
+    await etcd.stop();
+  }
 }
 
 /** Uses 256 nodes, because the release cannot keep up with 2,048. */
