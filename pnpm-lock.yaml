@@ -224,6 +224,9 @@ importers:
       '@ringrift/config':
         specifier: workspace:*
         version: link:../../packages/config
+      '@ringrift/elector-etcd':
+        specifier: workspace:*
+        version: link:../../packages/elector-etcd
       '@ringrift/history':
         specifier: workspace:*
         version: link:../../packages/history

@@ -112,7 +112,7 @@ export const suites: readonly Suite[] = [
     name: "install",
     tier: "full",
     include: platform(
-      "install safe-install takeover server-list archives systemd-units deploy completion package-join",
+      "install install-etcd safe-install takeover server-list archives systemd-units deploy completion package-join",
     ),
     needs: [
       "root",
@@ -122,6 +122,9 @@ export const suites: readonly Suite[] = [
       "debootstrap",
       "containerd",
       "runc",
+      "etcd",
+      "etcdctl",
+      "openssl",
       "ansible-playbook",
       "ssh",
       "lintian",
@@ -169,6 +172,7 @@ export const suites: readonly Suite[] = [
       "cgroup v1",
       "Kubernetes",
       "etcd",
+      "etcdctl",
       "openssl",
       "ip",
       "iptables",

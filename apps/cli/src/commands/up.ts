@@ -33,18 +33,38 @@ export function addUp(program: Command): void {
         "Additional release archive to serve to joining hosts (repeatable)",
       ).argParser(add),
     )
+    .addOption(
+      listOption(
+        "--etcd <urls>",
+        "Use etcd for leader election and replicated state (comma-separated endpoints)",
+      ).conflicts("join"),
+    )
+    .option("--etcd-ca-file <file>", "CA certificate for verifying etcd (PEM)")
+    .option("--etcd-cert-file <file>", "etcd client certificate (PEM)")
+    .option("--etcd-key-file <file>", "etcd client private key (PEM)")
+    .option("--etcd-username <name>", "etcd username")
+    .option("--etcd-password-file <file>", "File containing the etcd password")
+    .addOption(noEtcdOption())
     .option("--foreground", "Run in the foreground; requires neither systemd nor root")
     .option("--quiet", "Print only changes, without status or join token")
     // For install.sh, whose copy of the program must not run for long.
     .addOption(new Option("--no-run").hideHelp())
     .addHelpText(
       "after",
-      `\nRerun to issue a new join token or to apply an upgrade or configuration change.\nOnly affected services are restarted. --json prints the changes and the token.\n${examples(
+      `\nRerun to issue a new join token or to apply an upgrade or configuration change.\nOnly affected services are restarted. --json prints the changes and the token.\nThe etcd options are saved, and their files are copied to /etc/ringrift.\n${examples(
         "sudo ringrift up",
         "sudo ringrift up --join 10.0.0.1 --token TOKEN",
         "sudo ringrift up --join 10.0.0.1 --token TOKEN --set expectedGpus=8 --set labels=rack=r12",
+        "sudo ringrift up --etcd http://10.0.1.1:2379,http://10.0.1.2:2379,http://10.0.1.3:2379",
       )}`,
     );
+}
+
+function noEtcdOption(): Option {
+  const option = new Option("--no-etcd", "Migrate from etcd back to the built-in election");
+  // As a negation, it would silently override --etcd.
+  option.negate = false;
+  return option.conflicts("etcd");
 }
 
 export function addDown(program: Command): void {

@@ -5,6 +5,7 @@ import { RingRiftError } from "@ringrift/protocol";
 import { shellWord } from "@ringrift/protocol/internal";
 import { Changes, isThere } from "./changes.ts";
 import { configOf } from "./configs.ts";
+import { etcdCopies } from "./etcd-options.ts";
 import { lockHost } from "./lock.ts";
 import { runningDaemons, whatIsMissing } from "./own-programs.ts";
 import { isRoot, legacyProgram, type Places, systemPlaces, userPlaces } from "./places.ts";
@@ -152,6 +153,7 @@ function removeData(places: Places, all: readonly Unit[], changes: Changes): voi
     settings,
     keys,
     apiToken,
+    ...Object.values(etcdCopies).map((name) => join(places.settingsFolder, name)),
     serverName,
     downloads,
     join(data, "health-server"),

@@ -1,6 +1,8 @@
+import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import type { NodeAgentConfig } from "@ringrift/config";
 import { HttpClient, loadClientTls, readBody } from "@ringrift/http-client";
+import { registeredAddress } from "@ringrift/mesh/internal";
 import { hostAndPort } from "@ringrift/protocol/internal";
 import { z } from "zod";
 import { textOf } from "./changes.ts";
@@ -24,7 +26,10 @@ const status = z.object({
     }),
   ),
 });
-const serverList = z.object({ servers: z.array(z.object({ isSelf: z.boolean(), state: z.string() })) });
+const problem = z.object({ summary: z.string(), action: z.string() });
+const serverList = z.object({
+  servers: z.array(z.object({ isSelf: z.boolean(), state: z.string(), problem: problem.nullish() })),
+});
 type OwnStatus = z.output<typeof status>;
 
 /** Where a program of this host answers. A certificate is for the address in the list. */
@@ -53,10 +58,29 @@ export async function whatIsMissing(config: ServiceConfig): Promise<readonly str
   );
 }
 
-/** True for a server that runs, and that the list of its cluster does not name. */
+/** True for a server that runs, and that the list of its cluster does not name. With etcd, it adds itself. */
 export async function isWaitingToBeAdded(config: ServiceConfig): Promise<boolean> {
-  const list = config.program === "health-server" ? await ask(config, "/v1/servers", serverList) : null;
+  const list =
+    config.program === "health-server" && !usesEtcd(config)
+      ? await ask(config, "/v1/servers", serverList)
+      : null;
   return list?.servers.some(({ isSelf, state }) => isSelf && state === "waiting") === true;
+}
+
+export function usesEtcd(config: ServiceConfig): boolean {
+  return config.program === "health-server" && config.elector === "etcd";
+}
+
+/** What keeps a server from joining or leaving etcd, and the next step. Null if nothing does. */
+export async function migrationProblem(config: ServiceConfig): Promise<z.output<typeof problem> | null> {
+  if (
+    !usesEtcd(config) &&
+    registeredAddress(join(config.dataDir, config.program, config.nodeId)) === undefined
+  )
+    return null;
+  return (
+    (await ask(config, "/v1/servers", serverList))?.servers.find(({ isSelf }) => isSelf)?.problem ?? null
+  );
 }
 
 /** Asks until it is so, or the time is over. */

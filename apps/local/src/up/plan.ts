@@ -14,13 +14,14 @@ import {
   type ServiceConfig,
   type Variables,
 } from "./configs.ts";
+import { type EtcdOptions, etcdDraft, rejectEtcdOnNode } from "./etcd-options.ts";
 import { hostNetwork } from "./host-network.ts";
 import { nodeDraft } from "./node-draft.ts";
 import type { Places } from "./places.ts";
 import { serverDraft } from "./server-draft.ts";
 import { givenSettings, readSettingsText, valuesIn, withSettings } from "./settings-text.ts";
 
-export interface Wishes {
+export interface Wishes extends EtcdOptions {
   readonly join?: string | undefined;
   readonly token?: string | undefined;
   readonly address?: string | undefined;
@@ -54,7 +55,9 @@ export async function makePlan(
       code: "SERVER_DENIED",
       nextStep: "Use sudo.",
     });
-  const given = givenSettings(wishes.set ?? []);
+  const set = givenSettings(wishes.set ?? []);
+  const etcd = etcdDraft(wishes, valuesIn(old), set, places);
+  const given = { ...set, ...etcd.values };
   const settings = old === null && Object.keys(given).length === 0 ? null : withSettings(old, given);
   const hasServers = valuesIn(old).servers !== undefined;
   const byList = hasServers ? appsByList(settings ?? "", places, wishes.address) : null;
@@ -65,12 +68,14 @@ export async function makePlan(
       : hasServers && existsSync(join(places.data, app)) && !(app === "health-server" && hasOwnKey(old)),
   );
   const apps = appsOf(wishes, ran, byList);
+  if (!apps.includes("health-server")) rejectEtcdOnNode(wishes);
 
   const needsDraft = ran.length === 0 || wishes.address !== undefined || given.healthServerPort !== undefined;
   let draft: Draft = { settings: settings ?? "", secrets: new Map(), notes: [] };
   if (wishes.join !== undefined) draft = await nodeDraft(settings, wishes.join, wishes.token, places);
   else if (needsDraft && apps.includes("health-server"))
     draft = await serverDraft(settings, wishes.address, given, places, ran.includes("health-server"));
+  draft = { ...draft, secrets: new Map([...draft.secrets, ...etcd.files]) };
 
   const config = <Program extends App>(app: Program) =>
     apps.includes(app) ? configOf(app, draft, places, { variables: enabled.get(app) }) : null;

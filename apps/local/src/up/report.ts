@@ -6,7 +6,7 @@ import type { Changes } from "./changes.ts";
 import { ownEntry } from "./configs.ts";
 import { showStatus } from "./first-look.ts";
 import { type Invitation, invitationLines, invite } from "./invitation.ts";
-import { isWaitingToBeAdded } from "./own-programs.ts";
+import { isWaitingToBeAdded, migrationProblem, whatIsMissing } from "./own-programs.ts";
 import { type Places, systemPlaces } from "./places.ts";
 import { invitingServer, isAlone, type Plan } from "./plan.ts";
 
@@ -60,7 +60,14 @@ export async function report(
 }
 
 async function waitingNotes({ server }: Plan, places: Places): Promise<readonly string[]> {
-  if (server === null || !(await isWaitingToBeAdded(server))) return [];
+  if (server === null) return [];
+  const migration = await migrationProblem(server);
+  if (migration !== null && (await whatIsMissing(server))?.length !== 0)
+    return [
+      `${migration.summary}. ${migration.action}`,
+      "On each server, `ringrift up --etcd URLS` applies the etcd settings, and `ringrift up --no-etcd` removes them. To check progress, run: ringrift servers",
+    ];
+  if (!(await isWaitingToBeAdded(server))) return [];
   const servers = `${places === systemPlaces ? "sudo " : ""}ringrift servers`;
   const { protocol, hostname, port, origin } = ownEntry(server);
   const address = protocol === "http:" && port === "8790" ? hostname.replace(/^\[|\]$/g, "") : origin;

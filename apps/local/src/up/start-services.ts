@@ -4,7 +4,15 @@ import { learntServers } from "@ringrift/config";
 import { RingRiftError } from "@ringrift/protocol";
 import type { Changes } from "./changes.ts";
 import type { ServiceConfig } from "./configs.ts";
-import { isWaitingToBeAdded, ownUrl, runningDaemons, waitUntil, whatIsMissing } from "./own-programs.ts";
+import {
+  isWaitingToBeAdded,
+  migrationProblem,
+  ownUrl,
+  runningDaemons,
+  usesEtcd,
+  waitUntil,
+  whatIsMissing,
+} from "./own-programs.ts";
 import { systemPlaces } from "./places.ts";
 import { configsOf, type Plan } from "./plan.ts";
 import { keepCommand, ofNpm, removeOtherCopies } from "./program-copy.ts";
@@ -142,14 +150,16 @@ async function startService(
     if (name !== unitWithDaemons) takeData(config.program, changes);
     changes.make(`${runs ? "restart" : "start"} ${name}`, () => run("systemctl", "restart", name));
   }
-  return changes.isDry ? [] : await waitForService(config, mayWait && !wasReady);
+  if (changes.isDry) return [];
+  // An etcd outage must not block an upgrade, even of a single server.
+  return await waitForService(config, !wasReady && (mayWait || (runs && usesEtcd(config))), mayWait);
 }
 
 /** @throws RingRiftError for a file that the sandbox of the server hides */
 export function needReadableSecrets({ server }: Plan, units: readonly Service[]): void {
   // People may have opened the sandbox.
   if (server === null || additionsOf(serviceOf(server.program, units)).length > 0) return;
-  const files = [...secretsOf(server), ...Object.values(server.meshTls ?? {})];
+  const files = [...secretsOf(server), ...etcdFilesOf(server), ...Object.values(server.meshTls ?? {})];
   const hidden = files.find((path) => /^\/(?:root|home|tmp)\//.test(path));
   if (hidden !== undefined)
     throw new RingRiftError(`${hidden} is not accessible from the server's systemd sandbox.`, {
@@ -158,11 +168,24 @@ export function needReadableSecrets({ server }: Plan, units: readonly Service[])
     });
 }
 
-function secretsOf({ meshKeyFile, apiTokenFile, meshTls }: ServiceConfig): readonly string[] {
-  return [meshKeyFile, apiTokenFile, meshTls?.keyFile].filter((path) => path != null);
+function secretsOf(config: ServiceConfig): readonly string[] {
+  const { meshKeyFile, apiTokenFile, meshTls } = config;
+  // Files elsewhere may belong to etcd or its other clients, so their owner must not change.
+  const etcd = etcdFilesOf(config).filter((path) => path.startsWith(`${systemPlaces.settingsFolder}/`));
+  return [meshKeyFile, apiTokenFile, meshTls?.keyFile, ...etcd].filter((path) => path != null);
 }
 
-async function waitForService(config: ServiceConfig, mayWait: boolean): Promise<readonly string[]> {
+function etcdFilesOf(config: ServiceConfig): readonly string[] {
+  if (config.program !== "health-server") return [];
+  const { passwordFile, tls } = config.etcdAccess;
+  return [passwordFile, ...Object.values(tls)].filter((path) => path !== null);
+}
+
+async function waitForService(
+  config: ServiceConfig,
+  mayWait: boolean,
+  hasPeers: boolean,
+): Promise<readonly string[]> {
   const now = (): Service => serviceOf(config.program, services());
   const { restarts } = now();
   let answeredAt: number | undefined;
@@ -171,7 +194,7 @@ async function waitForService(config: ServiceConfig, mayWait: boolean): Promise<
     if (missing === null) return now().hasFailed || now().restarts > restarts;
     answeredAt ??= performance.now();
     if (missing.length === 0 || (await isWaitingToBeAdded(config))) return true;
-    return mayWait && performance.now() - answeredAt > 8000;
+    return performance.now() - answeredAt > 8000 && (mayWait || (await migrationProblem(config)) !== null);
   });
   const [missing, service] = [await whatIsMissing(config), now()];
   if (missing === null)
@@ -183,8 +206,23 @@ async function waitForService(config: ServiceConfig, mayWait: boolean): Promise<
       },
     );
   if (missing.length === 0 || (await isWaitingToBeAdded(config))) return [];
+  const migration = await migrationProblem(config);
+  if (migration === null) return [notReadyNote(config, service, missing, mayWait)];
+  // The other servers come next, which the final report explains.
+  if (hasPeers) return [];
+  throw new RingRiftError(`${migration.summary}.`, { code: "SERVICE_NOT_READY", nextStep: migration.action });
+}
+
+/** @throws RingRiftError unless the service may wait */
+function notReadyNote(
+  config: ServiceConfig,
+  service: Service,
+  missing: readonly string[],
+  mayWait: boolean,
+): string {
   const problem = `${service.name} is running but not ready: ${missing.join("; ")}.`;
-  if (mayWait) return [`${problem} It recovers automatically once a majority of servers are running.`];
+  const condition = usesEtcd(config) ? "it can use etcd" : "a majority of servers are running";
+  if (mayWait) return `${problem} It recovers automatically once ${condition}.`;
   const nextStep =
     config.program === "node-agent"
       ? "For details, run: sudo ringrift doctor"

@@ -4,6 +4,8 @@ import { onEnd } from "../on-end.ts";
 import { Changes } from "./changes.ts";
 import { ownEntry } from "./configs.ts";
 import { fillDownloads, givenArchives } from "./downloads.ts";
+import { withEtcdSource } from "./etcd-options.ts";
+import { preflightEtcd } from "./etcd-preflight.ts";
 import { showArrivals } from "./first-look.ts";
 import { followServer } from "./follow-server.ts";
 import { runInForeground } from "./foreground.ts";
@@ -41,6 +43,7 @@ export async function up(options: UpOptions): Promise<void> {
   if (followed === true) return changes.isDry ? reportChanges(changes, [], options) : undefined;
   if (!runsAlready) await needPorts(plan, units, options);
   if (units !== null) needReadableSecrets(plan, units);
+  const etcdNotes = await preflightEtcd(plan, options, places);
 
   const { script, isChanged, notes } = await setUp(plan, { places, units, changes }, options.archive ?? []);
   release();
@@ -52,7 +55,7 @@ export async function up(options: UpOptions): Promise<void> {
     changes,
     script,
     isService: units !== null,
-    notes: [...plan.notes, ...followed, ...notes, ...stale],
+    notes: [...plan.notes, ...etcdNotes, ...followed, ...notes, ...stale],
   };
   await finish(outcome, options, units === null && !runsAlready);
 }
@@ -71,7 +74,7 @@ async function planFor(wishes: Wishes, places: Places, units: readonly Service[]
   const token = wishes.token === "-" ? readFileSync(0, "utf8") : wishes.token;
   const enabled = new Map(units.filter(isInUse).map((each) => [each.app, addedVariables(each)]));
   return await makePlan({ ...wishes, token }, places, enabled).catch((error: unknown) => {
-    throw withSource(error, wishes.set ?? []);
+    throw withEtcdSource(withSource(error, wishes.set ?? []), wishes);
   });
 }
 
