@@ -14,8 +14,15 @@ settings: {}
 # If true, `helm uninstall` retains the server volumes and agent data.
 keepData: false
 
+# An existing etcd for leader election and replicated state. Setting or clearing the endpoints migrates the state.
+etcd:
+  endpoints: [] # Example: [https://etcd-0.etcd:2379]. If empty, the servers use the built-in election and ignore the Secrets
+  caSecret: "" # Existing Secret with the key ca.crt. Defaults to the system CAs
+  clientCertSecret: "" # Existing Secret with the keys tls.crt and tls.key
+  authSecret: "" # Existing Secret with the keys username and password
+
 servers:
-  count: 3 # 1, 3, 5 or 7
+  count: 3 # 1, 3, 5 or 7. With etcd, 2 servers tolerate one failure
   listed: null # Size of the server list after changing it with `ringrift servers`. If null, the list follows count
   storage: 1Gi # Volume size per server. If empty, no volume is created and history is lost with the pod
   storageClass: null # If null, uses the default StorageClass

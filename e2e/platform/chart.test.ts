@@ -108,3 +108,48 @@ it.each([
 ])("rejects %s, which would skip the removal of node conditions", (value, error) => {
   expect(() => render(`--set=${value}`)).toThrow(error);
 });
+
+const etcdSecrets = "--set=etcd.caSecret=ca,etcd.clientCertSecret=client,etcd.authSecret=auth";
+
+it.each(["{https://a:2379,https://[fd00::1]:2379}", "https://a:2379\\, https://[fd00::1]:2379"])(
+  "gives etcd.endpoints=%s and the Secrets only to servers",
+  (endpoints) => {
+    const manifestOf = (name: string): string =>
+      render(`--show-only=templates/${name}.yaml`, `--set=etcd.endpoints=${endpoints}`, etcdSecrets);
+    expect(manifestOf("servers")).toContain('ETCD_ENDPOINTS, value: "https://a:2379,https://[fd00::1]:2379"');
+    expect(manifestOf("servers").match(/(?<=- secret: \{ name: ")\w+/g)).toEqual(["ca", "client", "auth"]);
+    expect(manifestOf("agent")).not.toMatch(/etcd/i);
+  },
+);
+
+it("mounts no Secret for an etcd without TLS", () => {
+  expect(render("--set=etcd.endpoints=http://a:2379")).not.toContain("ringrift-etcd");
+});
+
+it.each(["etcd.endpoints=", "etcd.endpoints={}", "etcd.endpoints=null", "etcd=null"])(
+  "uses the built-in election with %s",
+  (value) => {
+    expect(render(etcdSecrets, `--set=${value}`)).not.toMatch(/etcd/i);
+  },
+);
+
+it.each([
+  ["etcd=https://a", "expected a map"],
+  ["etcd.endpoint=https://a", "Unknown chart value etcd.endpoint."],
+  ["etcd.endpoints=a:2379", "expected a URL"],
+  ["etcd.endpoints=https://a:99999", "expected a URL"],
+  ["etcd.endpoints=https://a/v3", "expected a URL"],
+  ["etcd.endpoints={https://a,https://a}", "without duplicates"],
+  ["etcd.endpoints=https://user:secret@a", "Use etcd.authSecret"],
+  ["etcd.endpoints=http://a,etcd.authSecret=auth", "require https://"],
+  ["etcd.endpoints=https://a,etcd.caSecret.name=ca", "expected the name of a Secret"],
+  ["etcd.endpoints=https://a,settings.RINGRIFT_ELECTOR=mesh", "conflicts with etcd.endpoints"],
+])("rejects %s", (value, error) => {
+  expect(() => render(`--set=${value}`)).toThrow(error);
+});
+
+it("warns about 2 servers only with the built-in election", () => {
+  const notes = (values: string): string => helm("install", "--dry-run=client", `--set=${values}`);
+  expect(notes("servers.count=2")).toContain("2 servers tolerate no failure");
+  expect(notes("servers.count=2,servers.listed=1,etcd.endpoints=http://a")).not.toContain("WARNING");
+});

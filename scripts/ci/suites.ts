@@ -166,7 +166,7 @@ export const suites: readonly Suite[] = [
   {
     name: "pods",
     tier: "full",
-    include: platform("pods"),
+    include: platform("pods pods-etcd"),
     needs: [
       "root",
       "cgroup v1",

@@ -94,3 +94,30 @@ affinity:
 {{- end }}
 {{- toJson $rules }}
 {{- end }}
+
+{{- /* The etcd values as JSON, with comma-separated endpoints. Empty without endpoints, as with `--reuse-values` from an older chart. */}}
+{{- define "ringrift.etcd" -}}
+{{- $etcd := .Values.etcd | default dict }}
+{{- if not (kindIs "map" $etcd) }}
+{{- fail "Invalid etcd: expected a map. Use --set 'etcd.endpoints={URL,URL}'." }}
+{{- end }}
+{{- $endpoints := $etcd.endpoints | default list | join "," | replace " " "," | splitList "," | compact | join "," }}
+{{- ternary (dict) (merge (dict "endpoints" $endpoints) $etcd) (empty $endpoints) | toJson }}
+{{- end }}
+
+{{- /* Non-empty if the servers use etcd, which plain settings can also select. */}}
+{{- define "ringrift.usesEtcd" -}}
+{{- if or (include "ringrift.etcd" . | fromJson) (get (.Values.settings | default dict) "RINGRIFT_ETCD_ENDPOINTS") }}true{{ end }}
+{{- range .Values.servers.extraEnv }}{{ if eq .name "RINGRIFT_ETCD_ENDPOINTS" }}true{{ end }}{{ end }}
+{{- end }}
+
+{{- /* Non-empty if this upgrade changes the election backend. */}}
+{{- define "ringrift.isMigration" -}}
+{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace (print (include "ringrift.name" .) "-server") }}
+{{- $used := false }}
+{{- range .spec.template.spec.containers }}
+{{- range .env }}{{ $used = or $used (eq .name "RINGRIFT_ETCD_ENDPOINTS") }}{{ end }}
+{{- end }}
+{{- if ne $used (include "ringrift.usesEtcd" $ | empty | not) }}true{{ end }}
+{{- end }}
+{{- end }}

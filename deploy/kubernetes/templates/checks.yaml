@@ -6,8 +6,17 @@
 {{- $name := include "ringrift.name" . }}
 {{- $before := lookup "apps/v1" "StatefulSet" .Release.Namespace (print $name "-server") | dig "spec" "replicas" 0 | int }}
 {{- $listed := int .Values.servers.listed }}
+{{- if include "ringrift.isMigration" . }}
+{{- if not .Values.servers.storage }}
+{{- fail "Migrating to or from etcd requires persistent volumes: with an empty servers.storage, restarted servers have no state to migrate. Reinstall the release instead." }}
+{{- else if and $before (ne $count $before) }}
+{{- fail (printf "Cannot change servers.count while migrating to or from etcd. Migrate with --set servers.count=%d, then scale in a second upgrade." $before) }}
+{{- end }}
+{{- end }}
+{{- if include "ringrift.usesEtcd" . }}
+{{- /* Servers register themselves and any one of them can lead, so every count is safe. */}}
 {{- /* Once `ringrift servers` has changed the list, it no longer follows the pods, and the chart cannot read it. */}}
-{{- if and $listed (gt $count $listed) }}
+{{- else if and $listed (gt $count $listed) }}
 {{- fail (printf "servers.listed is %d, so new servers do not join automatically. Add --set servers.listed=%d. After the upgrade, run for each new pod: ringrift servers add ws://POD.%s-servers.%s.svc:8790/mesh" $listed $count $name .Release.Namespace) }}
 {{- /* Kubernetes ends the pods at once, and only a majority of the present list can remove them from it. */}}
 {{- else if or (lt $count $listed) (and (not $listed) (le (mul 2 $count) $before)) }}
@@ -18,12 +27,15 @@
 {{- $why := ternary (printf "servers.listed is %d, so the server list does not follow servers.count" $listed) (printf "%d of %d servers cannot elect a leader" $count $before) (gt $listed 0) }}
 {{- fail (printf "%s. First run: %s. Then upgrade with --set servers.count=%d --set servers.listed=%d" $why (join "; " $steps) $count $count) }}
 {{- end }}
-{{- $known := dict "" (list "image" "existingSecret" "settings" "keepData" "servers" "agent" "serviceMonitor" "global" "enabled") }}
+{{- $known := dict "" (list "image" "existingSecret" "settings" "keepData" "etcd" "servers" "agent" "serviceMonitor" "global" "enabled") }}
 {{- $shared := list "resources" "priorityClassName" "nodeSelector" "tolerations" "extraEnv" "extraVolumes" "extraVolumeMounts" }}
 {{- $_ := set $known "image" (list "repository" "tag" "pullPolicy" "pullSecrets") }}
 {{- $_ := set $known "servers" (concat $shared (list "count" "listed" "storage" "storageClass" "readNodes" "drain" "nodeConditions" "publicUrl" "rules")) }}
 {{- $_ := set $known "agent" (concat $shared (list "runtimeClassName" "expectedGpus" "jobLabel" "maxUnavailable")) }}
 {{- $_ := set $known "serviceMonitor" (list "enabled" "labels" "scrapeAgents") }}
+{{- if .Values.etcd }}
+{{- $_ := set $known "etcd" (list "endpoints" "caSecret" "clientCertSecret" "authSecret") }}
+{{- end }}
 {{- range $group, $names := $known }}
 {{- range $key := keys (ternary (omit $.Values) (get $.Values $group) (empty $group)) }}
 {{- if not (has $key $names) }}
@@ -39,8 +51,50 @@
 {{- fail (printf "Invalid %s: expected true or false, without quotes." $key) }}
 {{- end }}
 {{- end }}
+{{- $etcd := include "ringrift.etcd" . | fromJson }}
+{{- $etcdSecrets := dict "caSecret" (list "ca.crt") "clientCertSecret" (list "tls.crt" "tls.key") "authSecret" (list "username" "password") }}
+{{- if $etcd }}
+{{- $endpoints := splitList "," $etcd.endpoints }}
+{{- if or (gt (len $endpoints) 9) (ne (len $endpoints) (len (uniq $endpoints))) }}
+{{- fail "Invalid etcd.endpoints: expected at most 9 URLs, without duplicates." }}
+{{- end }}
+{{- range $endpoints }}
+{{- if contains "@" $etcd.endpoints }}
+{{- fail "Invalid etcd.endpoints: a URL contains credentials. Use etcd.authSecret instead." }}
+{{- else if or (not (regexMatch `^https?://([\w.-]+|\[[\da-fA-F:.]+\])(:[1-9]\d{0,4})?/?$` .)) (gt (regexFind `:\d+/?$` . | trimAll ":/" | int) 65535) }}
+{{- fail (printf "Invalid etcd.endpoints entry %q: expected a URL such as https://etcd-0.etcd:2379." .) }}
+{{- else if and (hasPrefix "http:" .) (or $etcd.caSecret $etcd.clientCertSecret $etcd.authSecret) }}
+{{- fail (printf "Invalid etcd.endpoints entry %q: certificates and passwords require https://." .) }}
+{{- end }}
+{{- end }}
+{{- range $key, $_ := $etcdSecrets }}
+{{- if not (regexMatch `^[a-z\d.-]*$` (get $etcd $key | default "" | toString)) }}
+{{- fail (printf "Invalid etcd.%s: expected the name of a Secret." $key) }}
+{{- end }}
+{{- end }}
+{{- $variables := list }}
+{{- range $key, $value := .Values.settings }}{{ if $value }}{{ $variables = append $variables $key }}{{ end }}{{ end }}
+{{- range .Values.servers.extraEnv }}{{ $variables = append $variables .name }}{{ end }}
+{{- range $variables }}
+{{- if regexMatch "^RINGRIFT_(ELECTOR$|ETCD_)" . }}
+{{- fail (printf "%s conflicts with etcd.endpoints. Remove it from settings and servers.extraEnv." .) }}
+{{- end }}
+{{- end }}
+{{- end }}
 {{- /* `helm template` sees no cluster. */}}
 {{- if lookup "v1" "Namespace" "" "kube-system" }}
+{{- range $value, $keys := $etcdSecrets }}
+{{- /* A parent chart may create the Secret in the same release. */}}
+{{- if and (get $etcd $value) $.Chart.IsRoot }}
+{{- $secret := get $etcd $value | toString }}
+{{- $data := (lookup "v1" "Secret" $.Release.Namespace $secret).data | default dict }}
+{{- range $keys }}
+{{- if not (get $data .) }}
+{{- fail (printf "Invalid etcd.%s: namespace %s has no Secret %s with the key %s. Create it first." $value $.Release.Namespace $secret .) }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}
 {{- if and .Release.IsInstall .Values.servers.storage (kindIs "invalid" .Values.servers.storageClass) }}
 {{- $hasDefault := false }}
 {{- range (lookup "storage.k8s.io/v1" "StorageClass" "" "").items }}

@@ -1,6 +1,8 @@
 {{- $name := include "ringrift.name" . }}
 {{- $servers := .Values.servers }}
 {{- $selector := include "ringrift.selector" (list . "server") }}
+{{- $etcd := include "ringrift.etcd" . | fromJson }}
+{{- $hasEtcdFiles := or $etcd.caSecret $etcd.clientCertSecret $etcd.authSecret }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata: {{- include "ringrift.metadata" (list . (print $name "-server") "server") | nindent 2 }}
@@ -37,6 +39,21 @@ spec:
             {{- $_ := set $own "SERVICE_ACCOUNT_CAN_CORDON" $servers.drain }}
             {{- $_ := set $own "RINGRIFT_KUBERNETES_CONDITIONS" ($servers.nodeConditions | default "") }}
             {{- include "ringrift.env" (list . $own) | trim | nindent 12 }}
+            {{- with $etcd.endpoints }}
+            - { name: RINGRIFT_ELECTOR, value: etcd }
+            - { name: RINGRIFT_ETCD_ENDPOINTS, value: {{ quote . }} }
+            {{- end }}
+            {{- if $etcd.caSecret }}
+            - { name: RINGRIFT_ETCD_CA_FILE, value: /run/secrets/ringrift-etcd/ca.crt }
+            {{- end }}
+            {{- if $etcd.clientCertSecret }}
+            - { name: RINGRIFT_ETCD_CERT_FILE, value: /run/secrets/ringrift-etcd/tls.crt }
+            - { name: RINGRIFT_ETCD_KEY_FILE, value: /run/secrets/ringrift-etcd/tls.key }
+            {{- end }}
+            {{- with $etcd.authSecret }}
+            - { name: RINGRIFT_ETCD_USERNAME, valueFrom: { secretKeyRef: { name: {{ quote . }}, key: username } } }
+            - { name: RINGRIFT_ETCD_PASSWORD_FILE, value: /run/secrets/ringrift-etcd/password }
+            {{- end }}
             {{- with $servers.extraEnv }}{{ toYaml . | nindent 12 }}{{ end }}
           ports: [{ name: http, containerPort: 8790 }]
           # Not /readyz: the dashboard must stay reachable without a quorum, and an upgrade that restores quorum must not block on it.
@@ -47,12 +64,30 @@ spec:
           volumeMounts:
             - { name: data, mountPath: /var/lib/ringrift }
             - { name: secret, mountPath: /run/secrets/ringrift, readOnly: true }
+            {{- if $hasEtcdFiles }}
+            - { name: ringrift-etcd, mountPath: /run/secrets/ringrift-etcd, readOnly: true }
+            {{- end }}
             {{- if $servers.rules }}
             - { name: rules, mountPath: /etc/ringrift-rules, readOnly: true }
             {{- end }}
             {{- with $servers.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
       volumes:
         - { name: secret, secret: { secretName: {{ include "ringrift.secret" . }}, defaultMode: 256 } }
+        {{- if $hasEtcdFiles }}
+        - name: ringrift-etcd
+          projected:
+            defaultMode: 256
+            sources:
+              {{- with $etcd.caSecret }}
+              - secret: { name: {{ quote . }}, items: [{ key: ca.crt, path: ca.crt }] }
+              {{- end }}
+              {{- with $etcd.clientCertSecret }}
+              - secret: { name: {{ quote . }}, items: [{ key: tls.crt, path: tls.crt }, { key: tls.key, path: tls.key }] }
+              {{- end }}
+              {{- with $etcd.authSecret }}
+              - secret: { name: {{ quote . }}, items: [{ key: password, path: password }] }
+              {{- end }}
+        {{- end }}
         {{- if $servers.rules }}
         - { name: rules, configMap: { name: {{ $name }}-rules } }
         {{- end }}
