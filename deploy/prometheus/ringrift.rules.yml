@@ -25,7 +25,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "RingRift server {{ $labels.instance }} is unreachable"
-          description: Monitoring continues as long as a majority of servers is available. Check the server's host and network, then restart it. If it is permanently lost, start a new server and run `ringrift servers replace OLD NEW`.
+          description: Monitoring continues as long as a majority of servers is available, or any one server with etcd. Check the server's host and network, then restart it. If it is permanently lost, start a new server and run `ringrift servers replace OLD NEW`.
           runbook_url: http://ringrift:8790/runbooks/server_down
       - alert: RingriftNoLeader
         expr: max without (instance) (ringrift_quorum_held{job="ringrift-servers"}) == 0
@@ -33,7 +33,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: The RingRift servers have no leader
-          description: Cluster state is not being updated, and no server sends alerts. Start any servers that are down. A majority must be running and able to reach each other. If half or more are permanently lost, run `ringrift servers reset` on a surviving server.
+          description: Cluster state is not being updated, and no server sends alerts. Run `ringrift leader`, which shows the cause and the fix. With etcd, restore etcd or the servers' access to it. With the built-in election, a majority of servers must be running and able to reach each other; if half or more are permanently lost, see `ringrift manual backup`.
           runbook_url: http://ringrift:8790/runbooks/no_leader
       - alert: RingriftAgentDown
         expr: label_replace(up{job="ringrift-agents"} == 0, "node", "$1", "instance", "(.*)")

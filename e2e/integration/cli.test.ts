@@ -99,7 +99,9 @@ describe("the command line", () => {
 
   it("checks with one line and a plugin's exit code", async () => {
     const cluster = await ringrift("check", "--server", server);
-    expect(cluster.output).toMatch(/^CLUSTER OK - The node is usable\. Score 100 \| score=100;/);
+    expect(cluster.output).toMatch(
+      /^CLUSTER OK - The node is usable\. Score 100; built-in election, [^|]+ \| score=100;/,
+    );
     expect(cluster.code).toBe(0);
     // Its files lie on a real disk, which may be nearly full.
     const node = await ringrift("check", "node", "agent-1", "--server", server);

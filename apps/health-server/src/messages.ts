@@ -2,7 +2,8 @@ import type { HealthServerConfig } from "@ringrift/config";
 import type { Mesh } from "@ringrift/mesh";
 import { AlertMessages, type SavedOutage } from "@ringrift/notify";
 import type { AlertRules } from "@ringrift/orchestrator";
-import { type Overview, standsAside } from "@ringrift/overview";
+import type { Overview } from "@ringrift/overview";
+import { notifierFacts } from "@ringrift/overview/internal";
 import type { Clock, StateFile } from "@ringrift/program";
 import { isLoopbackAddress, type OpenFault, type ReceiverSettings } from "@ringrift/protocol";
 
@@ -47,10 +48,7 @@ export class ServerMessages {
     const messages = new AlertMessages({
       cluster: config.clusterId,
       nodeId: config.nodeId,
-      servers: () => {
-        const status = mesh.status();
-        return { ...status, isWaking: mesh.isWaking(), standsAside: standsAside(status) };
-      },
+      servers: () => ({ ...notifierFacts(mesh.status()), isWaking: mesh.isWaking() }),
       alerts: () => overview,
       receivers: this.#settings,
       pageUrl: config.publicUrl ?? pageOf(page),

@@ -19,6 +19,7 @@ import { addLiveRoute, addReadingRoutes, type Overview } from "@ringrift/overvie
 import type { ProgramContext, RegularWork } from "@ringrift/program";
 import type { NextStep } from "@ringrift/protocol";
 import { faultCatalog, HealthCheckResult } from "@ringrift/protocol";
+import { describeElection } from "@ringrift/protocol/internal";
 import type { AcceptOrders } from "./accept-orders.ts";
 import { addApiRoutes } from "./api/api-routes.ts";
 import type { ServerConnection } from "./connect-server.ts";
@@ -136,6 +137,7 @@ export async function serveServer(
   });
   addServerRoutes(app, {
     mesh,
+    election: () => overview.cluster().election,
     token,
     onChange: (change) => log.info({ change }, "server list changed by an operator"),
   });
@@ -171,12 +173,23 @@ function readToken({ apiTokenFile }: HealthServerConfig): string | null {
 }
 
 function gates(overview: Overview, elector: MeshStatus["elector"]): ReadinessCheck[] {
-  const { quorum, leaderId, epoch } = overview.cluster();
+  const cluster = overview.cluster();
+  const { quorum, leaderId, epoch } = cluster;
+  const { detail, tolerance, problem } = cluster.election ?? describeElection(cluster);
+  // `ringrift up` prints these reasons while the other servers are not installed yet, so they give no advice on quorum loss.
+  const explanation =
+    problem?.cause == null ? "" : `: ${problem.cause}. ${detail} ${problem.impact} ${problem.action}`;
   const why =
-    elector?.cannotSave === true ? `. ${elector.detail} ${faultCatalog.server_cannot_save.action}` : "";
+    elector?.cannotSave === true
+      ? `. ${elector.detail} ${faultCatalog.server_cannot_save.action}`
+      : explanation;
   const leader = leaderId === null ? `no leader${why}` : `${leaderId} is the leader in epoch ${epoch}`;
   return [
-    { name: "quorum", ok: quorum.held, reason: elector?.detail ?? "" },
+    {
+      name: "quorum",
+      ok: quorum.held,
+      reason: elector?.etcd?.reachable === false ? elector.detail : `${detail} ${tolerance}`.trim(),
+    },
     { name: "leader", ok: leaderId !== null, reason: leader },
   ];
 }

@@ -31,17 +31,21 @@ export interface ServerRouteParts {
   readonly mesh: Pick<Mesh, "changeServers"> & {
     status(): Pick<MeshStatus, "leaderId" | "servers"> & { readonly quorum: { readonly have: number } };
   };
+  readonly election?: () => ServersAnswer["election"];
   readonly token: string | null;
   /** Hears of each change that an operator has made through this server. */
   onChange(change: Change): void;
 }
 
 /** Adds the routes that show and change the list of servers. */
-export function addServerRoutes(app: EndpointsApp, { mesh, token, onChange }: ServerRouteParts): void {
+export function addServerRoutes(
+  app: EndpointsApp,
+  { mesh, election, token, onChange }: ServerRouteParts,
+): void {
   const addRoute = routeAdder(app, "cluster", refusals);
   const answer = (): ServersAnswer => {
     const { leaderId, quorum, servers = [] } = mesh.status();
-    return { schema: serversSchemaName, leaderId, voting: quorum.have, servers };
+    return { schema: serversSchemaName, leaderId, voting: quorum.have, election: election?.(), servers };
   };
   const change = async (wanted: Change): Promise<ServersAnswer> => {
     await mesh.changeServers(wanted);

@@ -49,6 +49,13 @@ export interface ServerFacts {
   readonly isWaking?: boolean;
   /** It is not in the list of servers, or differs from the others. They may have a leader that it does not see. */
   readonly standsAside?: boolean;
+  /** Texts for the `no_leader` notification. */
+  readonly outage?: { readonly summary?: string; readonly action: string; readonly evidence: string };
+  /**
+   * The other servers that would send that notification. If given, only the first by name sends it.
+   * Otherwise the network is suspect, and a second server repeats it.
+   */
+  readonly outageSenders?: readonly string[];
   /** Of the newest leader, as `generation.term`. */
   readonly epoch?: string;
   /** Servers and agents, with this server. */
@@ -93,6 +100,8 @@ export class AlertMessages extends HealthCheckBase {
   #leaderSeenAt: number;
   #epoch: string | undefined;
   #steppedAt: number;
+  /** Whether the current outage has had a cause that one server reports alone. */
+  #hasOneSender = false;
 
   constructor(options: AlertMessagesOptions) {
     super();
@@ -236,21 +245,24 @@ export class AlertMessages extends HealthCheckBase {
     return { outboxes, alertList: this.#alertList(status.isLeader), wallSeconds: wallSeconds() };
   }
 
-  #stepOutage({ leaderId, epoch, members }: ServerFacts): void {
+  #stepOutage({ leaderId, epoch, members, outage, outageSenders }: ServerFacts): void {
     const { nowSeconds, wallSeconds, file } = this.#options;
     const now = nowSeconds();
     if (leaderId !== null) this.#leaderSeenAt = now;
+    this.#hasOneSender = leaderId === null && (this.#hasOneSender || outageSenders !== undefined);
     // Without a leader, elections that fail may raise it.
     if (leaderId !== null || this.#epoch === undefined) this.#epoch = epoch;
     const notAnswering = members
       .filter(({ role, link }) => role === "server" && link !== "alive")
       .map(({ id }) => id);
+    const unreachable = notAnswering.length === 0 ? "" : `Unreachable servers: ${notAnswering.join(", ")}`;
     const before = this.#outage;
     this.#outage = stepOutage(
       before,
       {
         missingSeconds: leaderId === null ? now - this.#leaderSeenAt : null,
-        evidence: notAnswering.length === 0 ? "" : `Unreachable servers: ${notAnswering.join(", ")}`,
+        ...outage,
+        evidence: `${outage?.evidence ?? ""} ${unreachable}`.trim(),
         epoch: this.#epoch ?? "0.0",
         wallSeconds: wallSeconds(),
       },
@@ -282,11 +294,10 @@ export class AlertMessages extends HealthCheckBase {
    * The message that there is no leader. Each server sends it, since they cannot agree on one
    * sender.
    */
-  #outageOutbox({ members }: ServerFacts): Outbox {
+  #outageOutbox({ members, outageSenders }: ServerFacts): Outbox {
     const { nodeId, file } = this.#options;
-    const earlier = members.filter(
-      ({ id, role, link }) => role === "server" && link === "alive" && id < nodeId,
-    );
+    const alive = members.flatMap(({ id, role, link }) => (role === "server" && link === "alive" ? id : []));
+    const earlier = (outageSenders ?? alive).filter((id) => id < nodeId);
     return {
       notifications: () => (this.#outage === null ? [] : [this.#outage]),
       isHandled: () => false,
@@ -296,6 +307,7 @@ export class AlertMessages extends HealthCheckBase {
       },
       isShared: () => Promise.resolve(true),
       earlierSenders: earlier.length,
+      hasOneSender: this.#hasOneSender,
       compose: (notification, reason, how) => this.#compose(notification, reason, how),
     };
   }

@@ -343,6 +343,45 @@ describe("without a leader for a minute", () => {
     expect(told).toEqual([[expect.stringMatching(/\(repeat\)$/)], []]);
   });
 
+  const etcdOutage = { summary: "no leader: etcd is unreachable", action: "Check etcd.", evidence: "" };
+
+  it("each etcd outage is its own event and names etcd until it resolves, even in the same epoch", async () => {
+    const server = new Server();
+    const { url, ids, titles } = await service();
+    server.add("ops", url);
+    for (const sent of [0, 2]) {
+      Object.assign(server.facts, { isLeader: false, leaderId: null, outage: etcdOutage, outageSenders: [] });
+      await server.until(() => ids.length === sent + 1);
+      Object.assign(server.facts, { outage: undefined, outageSenders: undefined });
+      server.messages.run();
+      Object.assign(server.facts, { leaderId: "b" });
+      await server.until(() => ids.length === sent + 2 && server.messages.rows()[0]?.waiting === 0);
+    }
+    expect(new Set(ids)).toHaveLength(4);
+    expect(titles).toEqual(Array(4).fill(expect.stringContaining("etcd is unreachable")));
+  });
+
+  it("the second server reports an etcd outage only if the first one is gone", async () => {
+    const server = new Server();
+    const { url, titles } = await service();
+    server.add("ops", url);
+    const first = { id: "0", role: "server", link: "alive" };
+    server.facts.members.push(first);
+    Object.assign(server.facts, {
+      isLeader: false,
+      leaderId: null,
+      outage: etcdOutage,
+      outageSenders: ["0"],
+    });
+    await server.until(() => server.now > 1200, 5);
+    // etcd is back, and the election has not finished.
+    Object.assign(server.facts, { outage: undefined, outageSenders: undefined });
+    await server.until(() => server.now > 1300, 5);
+    expect(titles).toEqual([]);
+    first.link = "suspect";
+    await server.until(() => titles.length === 1);
+  });
+
   it("the servers send the same event, and another one the next time", async () => {
     const idsOf = async (other: string): Promise<readonly string[]> => {
       const server = new Server();

@@ -27,6 +27,8 @@ export interface Outbox {
    * further ones only tell receivers that remove doubles.
    */
   readonly earlierSenders: number;
+  /** Treats the second server like the further ones. */
+  readonly hasOneSender?: boolean;
   compose(
     notification: Notification,
     reason: MessageReason,
@@ -82,7 +84,7 @@ export class MessageSender {
 
   #due(outboxes: readonly Outbox[], rules: ReceiverRules): readonly Due[] {
     return outboxes.flatMap((outbox) => {
-      const isSilent = outbox.earlierSenders > 1 && !this.#type.removesDoubles;
+      const isSilent = outbox.earlierSenders > (outbox.hasOneSender ? 0 : 1) && !this.#type.removesDoubles;
       return outbox.notifications().flatMap((notification): Due[] => {
         const reason = dueMessage(notification, rules, () => outbox.isHandled(notification));
         // Who told people tells them the end too.

@@ -1,5 +1,6 @@
 // For RingRift packages only. These names can change in any version.
 
+export type { ElectionStatus } from "./api/election.ts";
 export { type ForgetAnswer, forgetAnswerSchema, forgetSchemaName } from "./api/forget.ts";
 export { drainAdviceOf } from "./faults/drain-advice.ts";
 export { directReportText } from "./faults/runbook.ts";
@@ -39,6 +40,7 @@ export {
 export { shellWord } from "./untrusted/shell-word.ts";
 export { singleLine } from "./untrusted/single-line.ts";
 export { pendingFaultText } from "./words/concerns.ts";
+export { describeElection } from "./words/election-text.ts";
 export { rankEnds } from "./words/end-text.ts";
 export { gpuNumbers } from "./words/gpu-numbers.ts";
 export { byNodeSeverity } from "./words/node-order.ts";

@@ -33,6 +33,8 @@ export interface SystemInputs {
   readonly recoveries: { readonly succeeded: number; readonly finished: number } | null;
   /** Null where no quorum is needed (standalone) or nothing is known of it. */
   readonly quorumHeld: boolean | null;
+  /** The reason shown while `quorumHeld` is false. Default: "Quorum is lost". */
+  readonly quorumLossReason?: string;
   /** False when the data behind the inputs is too old; absent means fresh. */
   readonly fresh?: boolean;
 }
@@ -224,7 +226,7 @@ function capsOf(inputs: SystemInputs, pauseTriggers: readonly string[]): Cap[] {
   if (inputs.quorumHeld === false)
     caps.push({
       cap: capWithoutQuorum,
-      reason: "Quorum is lost",
+      reason: inputs.quorumLossReason ?? "Quorum is lost",
     });
   if (inputs.nodes !== null && offlineRatio(inputs.nodes) === 1)
     caps.push({ cap: capAllOffline, reason: "No nodes are usable" });

@@ -140,7 +140,12 @@ async function post(
 
 async function reset(line: CommandLine, options: TokenOption & { readonly yes?: boolean }): Promise<void> {
   const server = await serverToReset(line.servers());
-  const { servers, leaderId } = await getList(server);
+  const { servers, leaderId, election } = await getList(server);
+  if (election?.backend === "etcd")
+    throw new RingRiftError("A reset does not apply to etcd: any one server that reaches etcd can lead.", {
+      code: "SERVERS_UNSAFE",
+      nextStep: election.problem?.action ?? "To remove a server, run: ringrift servers remove NAME",
+    });
   const self = servers.find(({ isSelf }) => isSelf);
   const name = self === undefined ? server.server : serverName(self);
   const others = servers.filter(({ isSelf, isListed }) => isListed && !isSelf).map(serverName);

@@ -9,6 +9,7 @@ import { readSettings } from "./agent-settings.ts";
 import { checkCredentials } from "./credentials.ts";
 import { type DrainingServer, drainFindings } from "./drain-findings.ts";
 import { agentDriveReport, driveFinding } from "./drives.ts";
+import { electionFindings, type ServerElection } from "./election-findings.ts";
 import { checkDataDir, checkFiles } from "./files.ts";
 import { type Finding, finding } from "./finding.ts";
 import { createHostProbes } from "./host-probes.ts";
@@ -76,6 +77,7 @@ export async function examineHost(question: DoctorQuestion): Promise<Diagnosis> 
         kernelLog,
         driveFinding(drives),
         ...connections.map(({ connection }) => connection),
+        ...electionFindings(connections.flatMap(({ election }) => election ?? [])),
         ...drainFindings(connections.map(({ draining }) => draining)),
         ...nodeName(config.nodeId, namesakes, port.agent),
         clocks.length > 0
@@ -108,6 +110,7 @@ interface ServerChecks {
   /** Who has this agent's name. */
   readonly namesake: KnownMember | null;
   readonly draining: DrainingServer | null;
+  readonly election: ServerElection | null;
 }
 
 async function checkServer(
@@ -118,13 +121,15 @@ async function checkServer(
 ): Promise<ServerChecks> {
   const pages = new ServerPages(server, http, asker.timeoutMs);
   const { finding: connection, serverId } = await testConnection(server, asker, pages);
-  if (serverId === null) return { connection, clock: null, namesake: null, draining: null };
+  if (serverId === null) return { connection, clock: null, namesake: null, draining: null, election: null };
   const schedulers = await pages.schedulers();
+  const election = await pages.election();
   return {
     connection,
     clock: await pages.clock(serverId),
     namesake: await pages.memberOf(nodeId),
     draining: schedulers && { id: serverId, schedulers },
+    election: election && { id: serverId, election },
   };
 }
 

@@ -7,7 +7,7 @@ import {
   type SchedulerAccess,
   type ServerClock,
 } from "@ringrift/protocol";
-import { readServerAddress } from "@ringrift/protocol/internal";
+import { describeElection, type ElectionStatus, readServerAddress } from "@ringrift/protocol/internal";
 
 const maxAnswerBytes = 4 * 1024 * 1024;
 /** An answer has its time in whole seconds. So many questions within one second give it to a sixth of a second. */
@@ -39,6 +39,12 @@ export class ServerPages {
       (peer) => peer.nodeId === nodeId && peer.ageSeconds < this.#timeoutMs / 1000 + 5,
     );
     return (newest?.reason as RefusalReason | undefined) ?? null;
+  }
+
+  /** Null if the server cannot be queried. */
+  async election(): Promise<ElectionStatus | null> {
+    const { data } = leaderAnswerSchema.safeParse(await this.#json("/v1/leader"));
+    return data === undefined ? null : (data.election ?? describeElection(data));
   }
 
   /** The member of that name; null where the server knows none, or cannot be asked. */

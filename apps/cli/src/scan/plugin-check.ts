@@ -48,9 +48,15 @@ export function checkCluster(status: StatusDocument): PluginAnswer {
   return {
     exitCode: exitCodes[headline.severity],
     subject: "CLUSTER",
-    text: `${headline.text.replace(/\.$/, "")}. Score ${score ?? "unknown"}`,
+    text: `${headline.text.replace(/\.$/, "")}. Score ${score ?? "unknown"}${electionText(cluster)}`,
     perfdata: `score=${score ?? "U"};80:;60:;0;100 nodes=${counts.total} working=${counts.takeWork} gpus=${counts.gpus} usable_gpus=${counts.usableGpus} alive=${alive} suspect=${suspect} down=${down} retired=${retired} voters=${cluster.quorum.have};;${cluster.quorum.need}:`,
   };
+}
+
+function electionText({ election }: StatusDocument["cluster"]): string {
+  if (election === undefined) return "";
+  const { summary, detail, problem } = election;
+  return problem === null ? `; ${summary}` : `. ${detail} ${problem.impact}`;
 }
 
 /** One node; null when the cluster does not know it. */

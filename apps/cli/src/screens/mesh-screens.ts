@@ -1,24 +1,40 @@
 import { durationText, type LeaderAnswer, type MemberList, type StatusMesh } from "@ringrift/protocol";
-import { age, stateWord, table, tint } from "./table.ts";
+import { describeElection } from "@ringrift/protocol/internal";
+import { leaderText } from "./election-text.ts";
+import { age, stateWord, table, tint, wrap } from "./table.ts";
 
 /** The screen of `ringrift leader`. */
 export function leaderScreen(cluster: LeaderAnswer, server: string): string {
   const { quorum, mesh } = cluster;
+  const { etcd, detail, tolerance, problem } = cluster.election ?? describeElection(cluster);
   const lines = [
-    `leader      ${cluster.leaderId ?? tint("none", "bad")}`,
+    `leader      ${cluster.leaderId ?? tint(leaderText(null, problem), "bad")}`,
     `epoch       ${cluster.epoch}  (elector ${cluster.elector}, reported by ${server}, updated ${age(cluster.ageSeconds)})`,
-    `quorum      ${quorum.held ? tint("● held", "ok") : tint("■ lost", "bad")}  ${quorum.have} of ${quorum.voters.length} voters reachable, ${quorum.need} required`,
+    ...field("backend", detail),
+    ...(etcd === null && quorum.have > 0
+      ? [
+          `quorum      ${quorum.held ? tint("● held", "ok") : tint("■ lost", "bad")}  ${quorum.have} of ${quorum.voters.length} voters reachable, ${quorum.need} required`,
+        ]
+      : []),
+    ...field("tolerance", tolerance),
+    ...field("problem", problem?.summary),
+    ...field("impact", problem?.impact),
+    ...field("action", problem?.action),
   ];
   lines.push(...leadershipLines(mesh));
   lines.push(
     "",
     table(
-      ["VOTER", "REACHABLE"],
+      [etcd === null ? "VOTER" : "SERVER", "REACHABLE"],
       quorum.voters.map(({ id, reachable }) => [id, reachable ? tint("● yes", "ok") : tint("■ no", "bad")]),
     ),
   );
   lines.push(...linkLines(mesh), ...accusationLines(mesh), ...refusalLines(mesh));
   return lines.join("\n");
+}
+
+function field(label: string, text = ""): string[] {
+  return text === "" ? [] : [label.padEnd(12) + wrap(text, 12).trimStart()];
 }
 
 /** The screen of `ringrift members`. */
@@ -92,27 +108,23 @@ function linkLines({ links }: StatusMesh): string[] {
     age(heardSeconds),
     says == null ? "" : (says.leaderId ?? tint("none", "bad")),
     says == null ? "" : says.epoch,
-    says?.quorum == null ? "" : `${says.quorum.have}, ${says.quorum.need} required`,
+    says?.quorum == null ? "" : peerQuorumText(says.quorum),
     String(waitingBytes),
     kid ?? "",
   ]);
   return [
     "",
     table(
-      [
-        "SERVER",
-        "",
-        "CONNECTED",
-        "LAST MESSAGE",
-        "LEADER",
-        "EPOCH",
-        "REACHABLE VOTERS",
-        "UNSENT BYTES",
-        "KEY",
-      ],
+      ["SERVER", "", "CONNECTED", "LAST MESSAGE", "LEADER", "EPOCH", "QUORUM", "UNSENT BYTES", "KEY"],
       rows,
     ),
   ];
+}
+
+/** With etcd, the numbers only say whether the peer can use it. */
+function peerQuorumText({ have, need }: { readonly have: number; readonly need: number }): string {
+  if (have === 0) return "unavailable";
+  return need === 1 ? "available" : `${have}, ${need} required`;
 }
 
 function accusationLines({ accusations }: StatusMesh): string[] {

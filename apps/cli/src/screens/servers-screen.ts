@@ -1,5 +1,6 @@
 import type { ServerRow, ServersAnswer, StateTone } from "@ringrift/protocol";
 import { shellWord } from "@ringrift/protocol/internal";
+import { problemText } from "./election-text.ts";
 import { signed, table, wrap } from "./table.ts";
 
 const states: Readonly<Record<ServerRow["state"], readonly [StateTone, string]>> = {
@@ -17,23 +18,47 @@ export function serverName({ name, voter }: ServerRow): string {
 
 /** The screen of `ringrift servers`. */
 export function serversScreen(answer: ServersAnswer): string {
-  const { servers } = answer;
+  const { servers, election } = answer;
   const rows = servers.map((row) => [
     serverName(row),
     row.url ?? "",
     // The remark names the one that is set otherwise.
     row.state === "differs" && row.problem === null
       ? signed("unknown", "mismatch with this server")
-      : signed(...states[row.state]),
+      : signed(...stateOf(row, answer)),
     row.version ?? "unknown",
   ]);
   const remarks = [
-    toleranceText(answer),
-    ...servers.flatMap((row) => remarkOf(row, answer.leaderId !== null)),
+    ...electionRemarks(answer),
+    ...servers
+      .filter((row) => !isWaiting(row, answer))
+      .flatMap((row) => remarkOf(row, answer.leaderId !== null, election?.backend === "etcd")),
   ];
   return [table(["NAME", "ADDRESS", "STATE", "VERSION"], rows), ...remarks.map((text) => wrap(text, 0))].join(
     "\n\n",
   );
+}
+
+function isWaiting({ isSelf, problem }: ServerRow, { election }: ServersAnswer): boolean {
+  return isSelf && problem !== null && election?.problem?.isWaiting === true;
+}
+
+function stateOf(row: ServerRow, answer: ServersAnswer): readonly [StateTone, string] {
+  if (isWaiting(row, answer)) return ["warning", "waiting"];
+  if (row.state !== "voting" && row.state !== "learning") return states[row.state];
+  const { etcd, problem } = answer.election ?? {};
+  if (problem?.peerLeaderId === serverName(row)) return states.leader;
+  if (problem?.isWaiting === true) return ["unknown", "connected"];
+  if (etcd == null) return states[row.state];
+  const isCutOff = row.isSelf ? etcd.state !== "reachable" : etcd.unavailableTo.includes(serverName(row));
+  return isCutOff ? ["critical", "cannot use etcd"] : ["ok", "standby"];
+}
+
+function electionRemarks(answer: ServersAnswer): readonly string[] {
+  if (answer.election === undefined) return [toleranceText(answer)];
+  const { backend, detail, tolerance, problem } = answer.election;
+  if (backend !== "etcd" && problem?.cause == null) return [detail, toleranceText(answer)];
+  return [detail, problem === null ? tolerance : problemText(problem)];
 }
 
 /** What one change was to do. */
@@ -79,7 +104,7 @@ function toleranceText({ servers, leaderId, voting: have }: ServersAnswer): stri
   return `${has} and can tolerate ${spare === 0 ? `no ${further}failures` : `${spare} ${more}${spare === 1 ? "failure" : "failures"}`}.`;
 }
 
-function remarkOf(row: ServerRow, hasLeader: boolean): readonly string[] {
+function remarkOf(row: ServerRow, hasLeader: boolean, usesEtcd: boolean): readonly string[] {
   const { problem, state, url } = row;
   const name = serverName(row);
   if (problem !== null) return [`${problem.summary.replace(/\.?$/, ".")} ${problem.action}`];
@@ -90,6 +115,8 @@ function remarkOf(row: ServerRow, hasLeader: boolean): readonly string[] {
     return [
       `${name} is running but is not a member. Stop it, or add it: ringrift servers add ${shellWord(url ?? "ADDRESS")}`,
     ];
+  if (state === "unreachable" && usesEtcd)
+    return [`${name} is unreachable. Start it, or remove it: ringrift servers remove ${shellWord(name)}`];
   if (state === "unreachable")
     return [
       `${name} is unreachable. Start it, or replace it: ringrift servers replace ${shellWord(name)} ADDRESS`,

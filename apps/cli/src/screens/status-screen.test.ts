@@ -29,7 +29,7 @@ describe("the screen of the status", () => {
       "         Mend a warm GPU.",
       "",
       "3 of 4 nodes usable, 24 of 32 GPUs usable",
-      "quorum 3 of 3, can lose 1, leader coord-1, score 88",
+      "built-in election, quorum 3 of 3, can lose 1, leader coord-1, score 88",
       "",
       "more: ringrift node gpu-4    ringrift status --all",
     ]);
@@ -64,7 +64,7 @@ describe("the screen of the status", () => {
 
   it("counts no nodes where there are none", () => {
     const counts = { total: 0, takeWork: 0, unknown: 0, gpus: 0, usableGpus: 0 };
-    expect(screen({ counts })).toMatch(/via coord-2\n\nquorum 3 of 3/);
+    expect(screen({ counts })).toMatch(/via coord-2\n\nbuilt-in election, quorum 3 of 3/);
   });
 
   it("names the jobs that a fault hit", () => {

@@ -10,8 +10,9 @@ import {
   type StatusDocument,
   type StatusNode,
 } from "@ringrift/protocol";
-import { schedulingText, shellWord } from "@ringrift/protocol/internal";
+import { describeElection, schedulingText, shellWord } from "@ringrift/protocol/internal";
 import { causeName, clusterName, concernText, isOfConcern } from "./concern-text.ts";
+import { leaderText, problemText } from "./election-text.ts";
 import { faultTone } from "./fault-tone.ts";
 import { firstRunBlocks } from "./first-run-screen.ts";
 import { mostShown } from "./row-filter.ts";
@@ -158,9 +159,20 @@ function askedText({ cluster, node, timestamp }: StatusDocument, { failed }: Sta
   return `${cluster.id}, ${time}, via ${node.id}${missing}`;
 }
 
-function clusterLines({ counts, drains, pipeline, cluster, score }: StatusDocument): string[] {
+function clusterLines({
+  counts,
+  drains,
+  pipeline,
+  cluster,
+  score,
+  faults,
+  node: { role },
+}: StatusDocument): string[] {
   const { total, takeWork, gpus, usableGpus } = counts;
-  const { quorum, leaderId } = cluster;
+  const { leaderId } = cluster;
+  const { summary, problem } = cluster.election ?? describeElection(cluster);
+  // A server reports this as a fault, after a grace period.
+  const isExplained = role === "server" || faults.some(({ kind }) => kind === "no_server_reached");
   const down = drains.flatMap(({ node, state }) => (state === undefined ? [] : node));
   const drained = drains.length - down.length;
   const isPaused = pipeline.state === "paused" && pipeline.unasked !== true;
@@ -171,22 +183,24 @@ function clusterLines({ counts, drains, pipeline, cluster, score }: StatusDocume
     ...(gpus === 0 ? [] : [`${usableGpus} of ${gpus} GPUs usable`]),
     ...(isPaused ? ["training is paused"] : []),
   ];
-  const spare = quorum.have - quorum.need;
-  const voters = `quorum ${quorum.have} of ${quorum.voters.length}${quorum.held ? `, can lose ${spare}` : `, ${quorum.need} required`}`;
   return [
     ...(now.length === 0 ? [] : [now.join(", ")]),
-    `${voters}, leader ${leaderId ?? "none"}, score ${score ?? "unknown"}`,
+    `${summary}, leader ${leaderText(leaderId, problem)}, score ${score ?? "unknown"}`,
+    ...(problem === null || cluster.quorum.held || isExplained
+      ? []
+      : [tint(wrap(problemText(problem), 0), "warn")]),
     ...(isPaused ? [tint(pipeline.text, "warn")] : []),
   ];
 }
 
 function details(status: StatusDocument): string[] {
-  const { reasons, components, nodes, daemons } = status;
+  const { reasons, components, nodes, daemons, cluster } = status;
   const parts = Object.values(components).map(
     ({ score, weight, detail }) =>
       `  ${String(score === null ? "?" : Math.round(score)).padStart(3)} x ${Math.round(weight * 100)}%  ${detail}`,
   );
   return [
+    wrap((cluster.election ?? describeElection(cluster)).detail, 0),
     [
       // Without its level: a mean can be HEALTHY while a node needs a person.
       `score ${status.score ?? "unknown"}`,

@@ -1,5 +1,5 @@
 // core: pure
-import { createFault, type Notification } from "@ringrift/protocol";
+import { createFault, type Fault, type Notification } from "@ringrift/protocol";
 
 /** Without a leader for this long, each server tells people itself. */
 const leaderlessSeconds = 60;
@@ -11,6 +11,9 @@ export interface OutageFacts {
   readonly missingSeconds: number | null;
   /** What this server sees of the others. */
   readonly evidence: string;
+  /** Names the cause, where one is known. */
+  readonly summary?: string | undefined;
+  readonly action?: string | undefined;
   /** Epoch of the last leader: another one each time, and the same for all servers. */
   readonly epoch: string;
   readonly wallSeconds: number;
@@ -27,7 +30,9 @@ export function stepOutage(
     const aged = before === null ? newOutage(missingSeconds, facts) : older(before, elapsedSeconds);
     // Since its own start, a server knows only of a part of it.
     const lastedSeconds = Math.max(missingSeconds, wallSeconds - aged.since);
-    return { ...aged, lastedSeconds, isOver: false };
+    // The cause can change. It disappears just before the election, and the resolution must still name it.
+    const texts = facts.summary === undefined ? {} : faultOf(facts);
+    return { ...aged, ...texts, lastedSeconds, isOver: false };
   }
   if (before === null) return null;
   const isAwaited = before.deliveries.some(({ state }) => state !== "ended");
@@ -35,15 +40,22 @@ export function stepOutage(
   return isAwaited ? { ...older(before, elapsedSeconds), isOver: missingSeconds === null } : null;
 }
 
-function newOutage(missingSeconds: number, { evidence, epoch, wallSeconds }: OutageFacts): Notification {
-  const fault = createFault("no_leader", "cluster", "the cluster has no leader, so alerting is suspended", {
-    evidence,
-  });
+function faultOf({ summary, action, evidence }: OutageFacts): Fault {
   return {
-    ...fault,
-    id: `noleader-${epoch.slice(-epochDigits)}`,
+    ...createFault("no_leader", "cluster", "", { evidence, ...(action !== undefined && { action }) }),
+    summary: summary ?? "the cluster has no leader, so alerting is suspended",
+  };
+}
+
+function newOutage(missingSeconds: number, facts: OutageFacts): Notification {
+  const { epoch, summary, wallSeconds } = facts;
+  const since = Math.max(0, Math.round(wallSeconds - missingSeconds));
+  return {
+    ...faultOf(facts),
+    // A leader keeps its epoch across an etcd outage, so the epoch cannot tell two of them apart.
+    id: `noleader-${summary === undefined ? epoch.slice(-epochDigits) : since}`,
     node: null,
-    since: Math.max(0, Math.round(wallSeconds - missingSeconds)),
+    since,
     ageSeconds: 0,
     grownAt: 0,
     nodes: 0,

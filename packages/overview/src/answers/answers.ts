@@ -26,6 +26,7 @@ import {
   type StatusMember,
 } from "@ringrift/protocol";
 import { decideAll } from "../leader/decide.ts";
+import { electionOf } from "../memory/election.ts";
 import type { KnownCluster } from "../memory/known-cluster.ts";
 import { differingVoters, ownDifference } from "../memory/listed-servers.ts";
 import type { OverviewOptions } from "../options.ts";
@@ -95,6 +96,15 @@ const unknownScore: ClusterScore = {
   components: { nodeAvailability: unknown, circuitHealth: unknown, errorRate: unknown, recovery: unknown },
 };
 
+/** A server that is mismatched, or is the only one without etcd, keeps receiving the leader's view. */
+function isWithoutQuorum(mesh: MeshStatus): boolean {
+  return !mesh.quorum.held && ownDifference(mesh) === null && electionOf(mesh).problem?.peerLeaderId === null;
+}
+
+function quorumLossText({ elector }: MeshStatus): string {
+  return elector?.kind === "etcd" ? "cannot use etcd" : "cannot reach a quorum";
+}
+
 export function createAnswers(options: OverviewOptions, known: KnownCluster): Answers {
   const { identity, thresholds, nowSeconds } = options;
   const { isServer, orchestrator, decision, memory, operators, wallSeconds } = known;
@@ -137,8 +147,7 @@ export function createAnswers(options: OverviewOptions, known: KnownCluster): An
     const fresh = decision.fresh(nowSeconds());
     // Without a quorum the last score does not count. Most quorums are back within seconds, as in
     // an upgrade.
-    const isCut =
-      fresh !== null && !mesh.quorum.held && mesh.leaderId === null && ownDifference(mesh) === null;
+    const isCut = fresh !== null && isWithoutQuorum(mesh);
     const alone = fresh === null ? whyAlone(mesh) : null;
     const decisionAgeSeconds = decision.last === null ? null : nowSeconds() - decision.last.at;
     const own =
@@ -156,7 +165,7 @@ export function createAnswers(options: OverviewOptions, known: KnownCluster): An
       ? { ...fresh, score: unknownScore }
       : (fresh ?? decideAll(known.facts(mesh), () => decision.gateDecision));
     const view = withoutOwn(decided, own);
-    const waiting = isCut ? "cannot reach a quorum" : alone;
+    const waiting = isCut ? quorumLossText(mesh) : alone;
     const headline =
       waiting === null
         ? composeHeadline({ view, ownFaults: own, alerts, wallSeconds: wallSeconds() })
@@ -205,13 +214,15 @@ export function createAnswers(options: OverviewOptions, known: KnownCluster): An
     status,
     ...createLiveAnswers(options, known),
     live: (scheduler, jobs = []) => {
-      const { leaderId, quorum } = options.mesh();
+      const mesh = options.mesh();
+      const { leaderId, quorum } = mesh;
       const nodes = new Map(orchestrator.getNodes().map((node) => [node.id, node]));
       return composeLiveSummary({
         ...situation(),
         identity,
         leaderId,
         quorum,
+        election: electionOf(mesh).summary,
         pipeline: statusPipeline(known.gate(), [], thresholds),
         node: (id) => nodes.get(id) ?? null,
         scheduler,

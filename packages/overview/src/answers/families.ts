@@ -60,7 +60,7 @@ export function* statusFamilies(
   );
   yield gauge(
     "ringrift_quorum_held",
-    "1 if a majority of the configured servers follow the same leader.",
+    "1 if a majority of the configured servers follow the same leader. With etcd, 1 if etcd is usable.",
     one(cluster.quorum.held ? 1 : 0),
   );
   yield gauge("ringrift_epoch", "Current leader term as seen by this node.", one(term));

@@ -67,7 +67,11 @@ export function meshFamilies(mesh: MeshStatus, credentials: HealthCheckResult | 
       "Total leader or term changes seen by this node.",
       changes,
     ),
-    gauge("ringrift_quorum_voters", "Number of reachable voters.", one(mesh.quorum.have)),
+    gauge(
+      "ringrift_quorum_voters",
+      "Number of reachable voters. With etcd, 1 if etcd is usable.",
+      one(mesh.quorum.have),
+    ),
     gauge("ringrift_quorum_voters_needed", "Number of voters required for quorum.", one(mesh.quorum.need)),
     gauge(
       "ringrift_mesh_mass_failure_suspects",

@@ -1,4 +1,5 @@
 // core: pure
+
 import type { MeshStatus } from "@ringrift/mesh";
 import {
   createFault,
@@ -10,14 +11,14 @@ import {
   type NodeHealth,
   type OpenFault,
 } from "@ringrift/protocol";
+import { electionOf, etcdFault, leaderlessTexts } from "../memory/election.ts";
 import { leaderStaleSeconds } from "../memory/last-decision.ts";
 import { ownDifference, standsAside } from "../memory/listed-servers.ts";
 import type { Identity } from "../options.ts";
 
 export interface OwnFacts {
   readonly identity: Identity;
-  readonly mesh: Pick<MeshStatus, "leaderId" | "statusAgeSeconds" | "servers"> &
-    Partial<Pick<MeshStatus, "refusedPeers" | "quorum" | "links" | "isLeader">>;
+  readonly mesh: MeshStatus;
   /** Age of the last decision; null before the first. */
   readonly decisionAgeSeconds: number | null;
   /** Why the operators' decisions cannot be read here; null where they can. */
@@ -38,17 +39,19 @@ export function unsavedVotes(servers: readonly Pick<NodeHealth, "id" | "faults">
 
 /** What is wrong with a program's own connection to the cluster. Pure. */
 export function ownFaults(facts: OwnFacts): OpenFault[] {
-  const { identity, mesh, decisionAgeSeconds, agreedFault, unsaved = [] } = facts;
+  const { identity, mesh, decisionAgeSeconds, agreedFault } = facts;
   const { leaderId, statusAgeSeconds } = mesh;
-  const difference = ownDifference(mesh);
-  const faults: OpenFault[] = difference === null ? [] : [difference];
+  const faults: OpenFault[] = [];
   const add = (kind: FaultKind, summary: string, ageSeconds: number | null, evidence?: string): void => {
     const fault = createFault(kind, "cluster", summary, evidence === undefined ? {} : { evidence });
     faults.push({ ...fault, ageSeconds: Math.round(ageSeconds ?? 0) });
   };
   const isStale = decisionAgeSeconds === null || decisionAgeSeconds > leaderStaleSeconds;
   // That it hears no leader follows from its difference.
-  const isSilent = isStale && !standsAside({ isLeader: false, ...mesh });
+  const isSilent = isStale && !standsAside(mesh);
+  const difference = ownDifference(mesh);
+  // If no server leads, `no_leader` gives the reason for waiting.
+  if (difference !== null && !(isSilent && mesh.elector?.waiting)) faults.push(difference);
   if (identity.role === "agent") {
     if (statusAgeSeconds === null || statusAgeSeconds > leaderStaleSeconds)
       add(
@@ -57,9 +60,7 @@ export function ownFaults(facts: OwnFacts): OpenFault[] {
         statusAgeSeconds,
       );
     // A leader that hands over is followed within a moment, in which its last decision stands.
-  } else if (isSilent && leaderId === null && unsaved.length > 0)
-    faults.push({ ...noLeaderForDisks(unsaved, mesh), ageSeconds: Math.round(decisionAgeSeconds ?? 0) });
-  else if (isSilent && leaderId === null) add("no_leader", "the cluster has no leader", decisionAgeSeconds);
+  } else if (leaderId === null && (isStale || standsAside(mesh))) faults.push(...leaderlessFaults(facts));
   else if (isSilent)
     add(
       "leader_silent",
@@ -77,11 +78,26 @@ export function withoutOwn(view: LeaderView, own: readonly OpenFault[]): LeaderV
   return { ...view, faults: view.faults.filter((fault) => !own.some((other) => isSameFault(fault, other))) };
 }
 
-function noLeaderForDisks(
-  [first, ...others]: readonly string[],
-  { quorum, links = [] }: OwnFacts["mesh"],
-): Fault {
-  const isOneDown = quorum?.voters.some(({ reachable }) => !reachable) === true;
+function leaderlessFaults({ identity, mesh, decisionAgeSeconds, unsaved = [] }: OwnFacts): OpenFault[] {
+  const election = electionOf(mesh);
+  const texts = leaderlessTexts(election);
+  if (texts === null) return [];
+  const { summary, ...advice } = texts;
+  const etcd = mesh.elector?.etcd;
+  const etcdSeconds = etcd?.reachable === false ? Math.round(etcd.forSeconds) : null;
+  if (standsAside(mesh))
+    return etcdSeconds === null || etcd?.problem === null
+      ? []
+      : [{ ...etcdFault(identity.id, advice), ageSeconds: etcdSeconds }];
+  const fault =
+    unsaved.length > 0 && election.problem?.cause === null
+      ? noLeaderForDisks(unsaved, mesh)
+      : { ...createFault("no_leader", "cluster", "", advice), summary };
+  return [{ ...fault, ageSeconds: Math.round(decisionAgeSeconds ?? etcdSeconds ?? 0) }];
+}
+
+function noLeaderForDisks([first, ...others]: readonly string[], { quorum, links }: OwnFacts["mesh"]): Fault {
+  const isOneDown = quorum.voters.some(({ reachable }) => !reachable);
   const action = `${faultCatalog.server_cannot_save.action}${isOneDown ? " Also start the servers that are down." : ""}`;
   const more = others.length === 0 ? {} : { evidence: `${others.join(". ")}.` };
   // A server that cannot vote follows no leader, though the others may have one.

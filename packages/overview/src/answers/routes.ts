@@ -105,8 +105,8 @@ export function addReadingRoutes(app: EndpointsApp, overview: Overview): void {
     does: "Returns the current leader and quorum status.",
     answers: { 200: leaderAnswerSchema },
     handle: () => {
-      const { leaderId, epoch, elector, quorum, ageSeconds, mesh } = overview.cluster();
-      return { schema: leaderSchemaName, leaderId, epoch, elector, quorum, ageSeconds, mesh };
+      const { leaderId, epoch, elector, quorum, election, ageSeconds, mesh } = overview.cluster();
+      return { schema: leaderSchemaName, leaderId, epoch, elector, quorum, election, ageSeconds, mesh };
     },
   });
   addRoute("GET /v1/members", {

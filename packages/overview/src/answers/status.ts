@@ -21,7 +21,8 @@ import {
   statusSchemaName,
   type ThresholdValues,
 } from "@ringrift/protocol";
-import { unmonitoredSources } from "@ringrift/protocol/internal";
+import { describeElection, unmonitoredSources } from "@ringrift/protocol/internal";
+import { electionOf } from "../memory/election.ts";
 import type { CurrentGate } from "../memory/last-decision.ts";
 import type { Identity } from "../options.ts";
 import { meshView } from "./mesh-view.ts";
@@ -75,16 +76,12 @@ export function composeStatus(parts: StatusParts): StatusDocument {
 }
 
 /** A quorum that is still held looks as good as a whole one. */
-function ofSpareServers({ quorum }: StatusCluster, differing: readonly string[]): string[] {
-  const { held, have, need, voters } = quorum;
+function ofSpareServers(cluster: StatusCluster, differing: readonly string[]): string[] {
+  const { held, voters } = cluster.quorum;
   const missing = voters.filter(({ reachable }) => !reachable).map(({ id }) => id);
   // Without a quorum the score says so.
   if (!held || missing.length === 0) return [];
-  const spare = have - need;
-  const more =
-    spare <= 0
-      ? "One more server failure would cause a loss of quorum."
-      : `The cluster can lose ${spare} more and keep quorum.`;
+  const more = (cluster.election ?? describeElection(cluster)).tolerance;
   const verb = missing.length === 1 ? "is" : "are";
   const what = missing.some((id) => differing.includes(id)) ? "voting" : "responding";
   return [
@@ -107,6 +104,7 @@ export function statusCluster(
     epoch: mesh.epoch,
     elector: mesh.elector?.kind ?? identity.elector,
     quorum: { held, have, need, voters },
+    election: electionOf(mesh),
     counts,
     ageSeconds: mesh.statusAgeSeconds,
     mesh: meshView(mesh, credentials),

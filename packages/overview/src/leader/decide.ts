@@ -1,4 +1,5 @@
 // core: pure
+
 import { countedAgents, gpuCounts, isAvailable, takesWork } from "@ringrift/cluster-monitor";
 import { countNewAlerts, type StoppedNodes } from "@ringrift/orchestrator";
 import {
@@ -13,6 +14,7 @@ import {
   type ViewNode,
 } from "@ringrift/protocol";
 import { type SystemHealth, type SystemInputs, UnifiedHealthManager } from "@ringrift/scorer";
+import { electionOf, etcdFaults } from "../memory/election.ts";
 import { withQuestions } from "../memory/gate-questions.ts";
 import type { ClusterFacts } from "../memory/known-cluster.ts";
 import { differences, differingVoters, standsAside } from "../memory/listed-servers.ts";
@@ -34,8 +36,9 @@ export function systemInputs(facts: ClusterFacts): SystemInputs {
   const newAlerts = countNewAlerts(facts.alerts, thresholds.ERROR_WINDOW_SECONDS);
   // A majority that reaches one another and yet has no leader is as little use as no majority.
   const quorumHeld = !facts.isQuorumNeeded ? null : mesh.quorum.held && mesh.leaderId !== null;
-  if (expected === 0)
-    return { nodes: null, circuits: null, recentErrors: null, recoveries: null, quorumHeld };
+  const cause = quorumHeld === false ? electionOf(mesh).problem?.cause : null;
+  const quorum = { quorumHeld, ...(cause != null && { quorumLossReason: `There is no leader (${cause})` }) };
+  if (expected === 0) return { nodes: null, circuits: null, recentErrors: null, recoveries: null, ...quorum };
   return {
     nodes: {
       online: known.filter(isAvailable).length,
@@ -47,7 +50,7 @@ export function systemInputs(facts: ClusterFacts): SystemInputs {
     recentErrors: newAlerts.count,
     recentErrorNodes: newAlerts.nodes / Math.max(1, agents.length + facts.justLeft.total),
     recoveries: recoveriesOf(facts, agents),
-    quorumHeld,
+    ...quorum,
     fresh: known.length > 0,
   };
 }
@@ -126,7 +129,9 @@ export function clusterFaults(facts: ClusterFacts): OpenFault[] {
     faults.push(open(createFault("many_nodes_silent", "cluster", summary), ageSeconds));
   }
   // To a server that stands aside, all others look wrong.
-  const ofServers = standsAside(mesh) ? [] : [...differences(mesh), ...unseenServers(facts)];
+  const ofServers = standsAside(mesh)
+    ? []
+    : [...differences(mesh), ...unseenServers(facts), ...etcdFaults(mesh).map((fault) => open(fault, 0))];
   const all = [...faults, ...ofServers, ...facts.moreFaults];
   const { rules } = facts;
   return rules === undefined ? all : all.map((fault) => rules.changed(fault));

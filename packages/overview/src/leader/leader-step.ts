@@ -42,7 +42,7 @@ export function createLeaderStep(
 ): LeaderStep {
   const { identity, nowSeconds } = options;
   const { isServer, leadership, orchestrator, decision, memory, operators, settling, wallSeconds } = known;
-  const meshEvents = new MeshEvents();
+  const meshEvents = new MeshEvents(identity.elector === "etcd");
   const listeners: (() => void)[] = [];
   let isAside = false;
   if (options.saved != null) {

@@ -9,6 +9,11 @@ import type { EventOccurrence } from "@ringrift/protocol";
 export class MeshEvents {
   #quorumHeld = false;
   #isMassFailure = false;
+  readonly #usesEtcd: boolean;
+
+  constructor(usesEtcd: boolean) {
+    this.#usesEtcd = usesEtcd;
+  }
 
   /** @param massFailure The mass failure without retired members. */
   of(event: MeshEvent, massFailure: MeshStatus["massFailure"]): EventOccurrence | null {
@@ -16,7 +21,9 @@ export class MeshEvents {
       case "leader": {
         const { leaderId, previous, term } = event;
         if (leaderId !== null) return { name: "LEADER_ELECTED", data: { leaderId, term } };
-        const reason = "The leader stopped or lost quorum.";
+        const reason = this.#usesEtcd
+          ? "The leader stopped, or etcd became unavailable."
+          : "The leader stopped or lost quorum.";
         return previous === null ? null : { name: "LEADER_LOST", data: { leaderId: previous, reason } };
       }
       case "mass_failure":

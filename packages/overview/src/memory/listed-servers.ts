@@ -1,20 +1,31 @@
 // core: pure
+
 import type { MemberView, MeshStatus } from "@ringrift/mesh";
 import { createFault, type OpenFault } from "@ringrift/protocol";
+import { peerLeaderId, reportingServers } from "./election.ts";
 
 type Servers = Pick<MeshStatus, "servers">;
 type ServerRow = NonNullable<MeshStatus["servers"]>[number];
 
 /**
  * True for a server that is not in the list, or that differs from enough servers to elect a leader.
- * They may have a leader and agents of which it knows nothing.
+ * They may have a leader and agents of which it knows nothing. Also true for a server that is waiting
+ * or cannot use etcd while another one reports a leader.
  */
-export function standsAside({ servers = [], isLeader }: Pick<MeshStatus, "servers" | "isLeader">): boolean {
+export function standsAside(
+  mesh: Pick<MeshStatus, "servers" | "isLeader"> & Partial<Pick<MeshStatus, "elector" | "links">>,
+): boolean {
+  const { servers = [], isLeader, elector } = mesh;
   const own = servers.find(({ isSelf }) => isSelf);
   if (isLeader || own === undefined) return false;
   if (!own.isListed) return true;
   const listed = servers.filter(({ isListed }) => isListed);
   const running = listed.filter(({ isSelf, state }) => !isSelf && state !== "unreachable");
+  if (elector?.waiting !== undefined || elector?.etcd?.reachable === false) {
+    if (peerLeaderId(mesh) !== null) return true;
+    const leaderless = reportingServers(mesh).map(({ peer }) => peer);
+    if (running.every(({ name }) => leaderless.includes(name ?? ""))) return false;
+  }
   return own.problem !== null && running.length > listed.length / 2;
 }
 
@@ -23,9 +34,9 @@ export function ownDifference({ servers = [] }: Servers): OpenFault | null {
   return servers.filter(({ isSelf }) => isSelf).flatMap(faultOf)[0] ?? null;
 }
 
-/** One fault for each server of the list that differs. */
-export function differences({ servers = [] }: Servers): readonly OpenFault[] {
-  return servers.filter(({ isListed }) => isListed).flatMap(faultOf);
+/** One fault for each server of the list that differs. A waiting server reports that in its own faults. */
+export function differences({ servers = [], elector }: MeshStatus): readonly OpenFault[] {
+  return servers.filter(({ isListed, isSelf }) => isListed && !(isSelf && elector?.waiting)).flatMap(faultOf);
 }
 
 /** The voters that run, and do not count because they differ. */

@@ -1,6 +1,7 @@
 import { z } from "zod";
 import type { Shape } from "../shape.ts";
 import { answer } from "./answer.ts";
+import { electionStatusSchema } from "./election.ts";
 import { statusMemberSchema, statusMeshSchema, statusRetirementSchema } from "./mesh.ts";
 
 const count = z.number();
@@ -14,10 +15,11 @@ const leader = {
   elector: z.string().describe("Leader election backend: standalone, mesh or etcd."),
   quorum: z.object({
     held: z.boolean(),
-    have: z.number().describe("Number of connected servers."),
+    have: z.number().describe("Number of connected servers. With etcd: 1 if etcd is usable, otherwise 0."),
     need: z.number(),
     voters: z.array(z.object({ id: z.string(), reachable: z.boolean() })),
   }),
+  election: electionStatusSchema.optional(),
   ...knowledge,
 };
 

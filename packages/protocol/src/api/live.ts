@@ -93,6 +93,9 @@ export const liveSummarySchema = clusterScoreSchema
     leaderId: text.nullable(),
     /** `of`: how many servers vote. */
     quorum: z.object({ held: z.boolean(), have: z.number(), need: z.number(), of: z.number() }),
+    election: text
+      .optional()
+      .describe("The election backend, its state and the fault tolerance in one line."),
     /** The worst first. */
     needs: z.array(liveNeedSchema),
     /** Ids of all drained nodes. Older servers do not tell them. */

@@ -1,6 +1,7 @@
 import { z } from "zod";
 import type { Shape } from "../shape.ts";
 import { answer } from "./answer.ts";
+import { electionStatusSchema } from "./election.ts";
 
 const serverRow = z
   .object({
@@ -26,7 +27,12 @@ export interface ServerRow extends Shape<typeof serverRow> {}
 export const serversSchemaName = "ringrift.servers/1";
 export const serversAnswerSchema = answer("ServersAnswer", serversSchemaName, {
   leaderId: z.string().nullable().describe("Null if there is no leader."),
-  voting: z.int().describe("Number of members that are reachable and able to vote."),
+  voting: z
+    .int()
+    .describe(
+      "Number of members that are reachable and able to vote. With etcd: 1 if etcd is usable, otherwise 0.",
+    ),
+  election: electionStatusSchema.optional(),
   servers: z.array(serverRow).describe("Members in list order, followed by running non-members."),
 });
 /** The answer of `GET /v1/servers`, and of the calls that change the list. */

@@ -92,7 +92,8 @@ export const clusterFaults = faultsOfPart({
   },
   server_down: {
     severity: "warning",
-    meaning: "A server is unreachable. Monitoring continues as long as a majority of servers is available.",
+    meaning:
+      "A server is unreachable. Monitoring continues as long as a majority of servers is available, or any one server with etcd.",
     howToTell: "`ringrift servers` shows which servers are reachable.",
     action:
       "Check the server's host and network, then restart it. If it is permanently lost, start a new server and run `ringrift servers replace OLD NEW`.",
@@ -112,12 +113,23 @@ export const clusterFaults = faultsOfPart({
   },
   no_leader: {
     severity: "critical",
-    meaning: "The servers have no leader, so cluster state cannot be updated.",
+    meaning:
+      "The servers have no leader because the built-in election has lost its quorum, etcd is unreachable or denying access, or a migration between the two is incomplete. Agents, training jobs and status queries still work. Alerting, automatic draining and changes such as silences are suspended.",
     howToTell:
-      "`ringrift leader` reports no leader, and shows which servers are reachable and which cannot write to their data directory.",
+      "`ringrift leader` shows the election backend, which servers are reachable and which cannot write to their data directory. With etcd, it also shows the URLs, how long etcd has been unusable and the last error.",
     action:
-      "Run `ringrift leader` and start any servers that are down: a majority must be running and able to reach each other. If half or more are permanently lost, run `ringrift servers reset` on a surviving server.",
+      "Run `ringrift leader`, which shows the cause and the fix. With etcd, restore etcd or the servers' access to it. With the built-in election, a majority of servers must be running and able to reach each other; if half or more are permanently lost, see `ringrift manual backup`.",
     alertAfterSeconds: 30,
+  },
+  etcd_unavailable: {
+    title: "Server cannot use etcd",
+    severity: "warning",
+    meaning:
+      "A running server cannot use etcd, but the other servers have a leader. Alerting continues. The server still serves status queries, but cannot lead or accept changes, so the cluster tolerates one failure fewer.",
+    howToTell: "`ringrift servers` shows which servers cannot use etcd.",
+    action:
+      "Run `ringrift leader --server URL` with that server's URL to see the error. Check its network path to etcd, its credentials and its certificates.",
+    alertAfterSeconds: 120,
   },
   no_server_reached: {
     title: "Servers unreachable",

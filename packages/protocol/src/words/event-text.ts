@@ -79,6 +79,8 @@ export function occurrenceText(
       return data.reason;
     case "QUORUM_LOST":
     case "QUORUM_RESTORED":
+      // With etcd the numbers are not a count of servers, and the event does not name the backend.
+      if (data.need === 1) return `election backend ${data.have === 0 ? "unavailable" : "available"}`;
       return `servers connected: ${data.have} (${data.need} required)`;
     case "COORDINATOR_HEALTHY":
     case "COORDINATOR_UNHEALTHY":

@@ -12,9 +12,8 @@ export function Foot(): JSX.Element {
     <footer>
       {now !== null && (
         <a href="#/cluster" class={now.quorum.held ? "" : "critical"}>
-          {now.quorum.have} of {now.quorum.of} {now.quorum.of === 1 ? "server" : "servers"} connected
-          {!now.quorum.held && `, ${now.quorum.need} required for quorum`}
-          {now.leaderId === null ? ", no leader" : now.quorum.of > 1 && `, leader ${now.leaderId}`}
+          {now.election ?? (now.quorum.held ? "Quorum held" : "Quorum lost")}
+          {now.leaderId === null ? ", no known leader" : now.quorum.of > 1 && `, leader ${now.leaderId}`}
         </a>
       )}
       <Score />

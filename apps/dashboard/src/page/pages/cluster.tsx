@@ -1,9 +1,11 @@
 import type { LeaderAnswer, MemberList, StatusMember } from "@ringrift/protocol";
+import { describeElection } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
+import { Advice } from "../advice.tsx";
 import { useAnswer } from "../ask.ts";
 import { State } from "../sign.tsx";
 import { type Column, Table } from "../table.tsx";
-import { counted, span } from "../words.ts";
+import { capitalized, span } from "../words.ts";
 import { Page } from "./page.tsx";
 
 const columns: readonly Column<StatusMember>[] = [
@@ -46,29 +48,33 @@ export function ClusterPage(): JSX.Element {
   );
 }
 
-function Leader({
-  answer: { leaderId, epoch, elector, quorum, mesh },
-}: {
-  answer: LeaderAnswer;
-}): JSX.Element {
-  const spare = quorum.have - quorum.need;
+function Leader({ answer }: { answer: LeaderAnswer }): JSX.Element {
+  const { leaderId, epoch, quorum, mesh } = answer;
+  const { etcd, detail, tolerance, problem } = answer.election ?? describeElection(answer);
   return (
     <>
       <p>
-        {leaderId === null ? <b class="critical">■ No leader</b> : <b>{leaderId} is the leader</b>}{" "}
-        <span class="dim">
-          in epoch {epoch}, election backend: {elector}
-        </span>
+        {problem === null ? (
+          <b>{leaderId} is the leader</b>
+        ) : (
+          <b class="critical">■ {capitalized(problem.summary)}</b>
+        )}{" "}
+        <span class="dim">(epoch {epoch})</span>
       </p>
-      <p class={quorum.held ? "" : "critical"}>
-        {quorum.have} of {counted(quorum.voters.length, "server")} connected, {quorum.need} required for
-        quorum.{" "}
-        {quorum.held
-          ? spare === 0
-            ? "One more server failure would cause a loss of quorum."
-            : `The cluster can lose ${spare} more and keep quorum.`
-          : "No leader can be elected without quorum."}
+      <p>
+        {detail} {tolerance}
       </p>
+      {problem !== null && (
+        <p>
+          {problem.impact} <Advice text={problem.action} />
+        </p>
+      )}
+      {problem === null &&
+        etcd?.unavailableTo.map((name) => (
+          <p key={name} class="warning">
+            ▲ {name} cannot use etcd.
+          </p>
+        ))}
       <ul>
         {quorum.voters.map(({ id, reachable }) => (
           <li key={id}>

@@ -26,6 +26,7 @@ export interface LiveParts extends Omit<NeedParts, "drains" | "isAlone"> {
   readonly firstRun: FirstRun | undefined;
   readonly leaderId: string | null;
   readonly quorum: StatusCluster["quorum"];
+  readonly election?: string;
   readonly pipeline: Pick<StatusPipeline, "state" | "known" | "text" | "unasked">;
 }
 
@@ -49,6 +50,7 @@ export function composeLiveSummary(parts: LiveParts): LiveSummary {
     training: { state, known, text: unasked ? "" : text },
     leaderId: parts.leaderId,
     quorum: { held, have, need, of: voters.length },
+    election: parts.election,
     needs: rows.slice(0, mostNeeds).map((row) => needOf(row, ofNeeds)),
     drained: drains.map(({ node }) => node),
     ...(down.length === 0 ? {} : { down }),

@@ -1,0 +1,29 @@
+// core: pure
+import type { MeshStatus } from "@ringrift/mesh";
+import type { AlertMessages } from "@ringrift/notify";
+import { electionOf, leaderlessTexts, reportingServers } from "./election.ts";
+import { standsAside } from "./listed-servers.ts";
+
+type ServerFacts = ReturnType<ConstructorParameters<typeof AlertMessages>[0]["servers"]>;
+
+/** Whether the cluster lacks a leader, why, and which server sends that notification. */
+export function notifierFacts(mesh: MeshStatus): ServerFacts {
+  const election = electionOf(mesh);
+  const [{ problem }, texts] = [election, leaderlessTexts(election)];
+  const facts = { ...mesh, standsAside: standsAside(mesh) };
+  if (problem === null || texts === null) return facts;
+  // This also resolves a notification that this server sent before the others recovered.
+  if (problem.peerLeaderId !== null) return { ...mesh, leaderId: problem.peerLeaderId };
+  const { summary, ...advice } = texts;
+  if (problem.cause === null) return { ...facts, outage: advice };
+  return { ...facts, outage: texts, outageSenders: outageSenders(mesh) };
+}
+
+/** A mismatched server may stay silent, and one that has never had a term may not know the receivers. */
+function outageSenders(mesh: MeshStatus): readonly string[] {
+  const states = ["voting", "learning"];
+  return reportingServers(mesh)
+    .filter(({ says }) => mesh.term === 0 || !says?.epoch.endsWith(".0"))
+    .map(({ peer }) => peer)
+    .filter((peer) => mesh.servers?.some(({ name, state }) => name === peer && states.includes(state)));
+}
