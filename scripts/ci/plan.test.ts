@@ -60,6 +60,15 @@ it("a suite installs only what it uses and the machine lacks", () => {
   });
 });
 
+it("etcd 3.5 is unpacked with apt, without root", () => {
+  expect(installationOf(["backends"], "etcd", "etcdctl", "apt-get", "openssl").commands).toEqual([
+    expect.arrayContaining(["scripts/ci/unpack-debian.sh", "trixie", "etcd-server"]),
+  ]);
+  expect([...installationOf(["backends"], "etcd", "etcdctl", "openssl").obstacles.keys()]).toEqual([
+    "etcd 3.5",
+  ]);
+});
+
 it("prerequisites that cannot be installed are named", () => {
   expect([...installationOf(["pods"], "root", "apt-get").obstacles.keys()]).toEqual([
     "cgroup v1",

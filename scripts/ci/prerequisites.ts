@@ -10,6 +10,8 @@ interface Prerequisite {
   readonly debian?: string;
   /** Arguments of `micromamba create`, for what Debian does not package. */
   readonly conda?: readonly string[];
+  /** Arguments of `unpack-debian.sh`, for programs of another Debian release. */
+  readonly unpack?: readonly string[];
   /** What to do about one that cannot be installed. */
   readonly advice?: string;
 }
@@ -21,6 +23,18 @@ function fromConda(directory: string, program: string, ...packages: readonly str
   return {
     isPresent: () => existsSync(join(cache, directory, "bin", program)),
     conda: ["--root-prefix", join(cache, "conda"), "--prefix", join(cache, directory), ...packages],
+  };
+}
+
+function fromDebian(
+  directory: string,
+  program: string,
+  release: string,
+  ...packages: readonly string[]
+): Prerequisite {
+  return {
+    isPresent: () => existsSync(join(cache, directory, "bin", program)),
+    unpack: [join(cache, directory), release, ...packages],
   };
 }
 
@@ -42,6 +56,8 @@ const table = {
   ),
   "Python 3.8": fromConda("python3.8", "python3", "python=3.8"),
   "Python 3.14": fromConda("python3.14", "python3", "python=3.14"),
+  // Debian 12 and conda-forge only have etcd 3.4.
+  "etcd 3.5": fromDebian("etcd3.5", "etcd", "trixie", "etcd-server", "etcd-client"),
   PyTorch: { isPresent: hasFile("/usr/lib/python3/dist-packages/torch"), debian: "python3-torch" },
   "CNI plugins": { isPresent: hasFile("/usr/lib/cni/bridge"), debian: "containernetworking-plugins" },
   libfaketime: { isPresent: hasFile("/usr/lib/*/faketime/libfaketime.so.1"), debian: "libfaketime" },
@@ -114,7 +130,7 @@ export function planInstallation(
   const commands: string[][] = [];
   for (const name of new Set(needs)) {
     if (has(name)) continue;
-    const { debian, conda, advice }: Prerequisite = table[name];
+    const { debian, conda, unpack, advice }: Prerequisite = table[name];
     if (advice !== undefined) obstacles.set(name, advice);
     if (conda !== undefined) {
       if (has("micromamba"))
@@ -128,6 +144,10 @@ export function planInstallation(
           ...conda,
         ]);
       else obstacles.set(name, "install micromamba, which downloads it from conda-forge");
+    }
+    if (unpack !== undefined) {
+      if (has("apt-get")) commands.push(["bash", "scripts/ci/unpack-debian.sh", ...unpack]);
+      else obstacles.set(name, `put its programs in ${unpack[0]}/bin`);
     }
     if (debian === undefined) continue;
     if (!has("apt-get")) obstacles.set(name, `install your distribution's equivalent of Debian's ${debian}`);

@@ -41,7 +41,7 @@ export const suites: readonly Suite[] = [
     name: "integration",
     tier: "ci",
     include: [`${sources}/*.integration.test.ts`, "e2e/integration/*.test.ts"],
-    needs: ["python3", "ps"],
+    needs: ["python3", "ps", "openssl"],
   },
   // Any agent that starts kills the check processes of dead agents, and this test needs one to survive.
   { name: "orphans", tier: "ci", include: [orphans], needs: [], isExclusive: true },
@@ -49,14 +49,14 @@ export const suites: readonly Suite[] = [
   {
     name: "cluster",
     tier: "ci",
-    include: system("cluster faults agreed agreed-mesh mesh-lost-node returning-server alert-changes"),
+    include: system("cluster faults contract-builtin mesh-lost-node returning-server"),
     needs: [],
   },
   {
     name: "etcd",
     tier: "ci",
-    include: system("etcd etcd-access agreed-etcd"),
-    needs: ["etcd", "etcdctl", "openssl"],
+    include: system("contract-etcd"),
+    needs: ["etcd", "etcdctl"],
   },
   {
     name: "upgrade",
@@ -88,6 +88,21 @@ export const suites: readonly Suite[] = [
     tier: "full",
     include: platform("released-data released-history released-servers"),
     needs: [],
+  },
+  {
+    name: "backends",
+    tier: "full",
+    include: [
+      ...platform("contract-etcd-3.5 agreed agreed-etcd agreed-mesh alert-changes"),
+      "e2e/*/etcd-*.test.ts",
+    ],
+    needs: ["etcd", "etcdctl", "etcd 3.5", "openssl"],
+  },
+  {
+    name: "migration",
+    tier: "full",
+    include: [...platform("migration migration-obstacles migration-released"), ...soak("migration-kills")],
+    needs: ["etcd", "etcdctl"],
   },
   { name: "forgetting", tier: "full", include: platform("forgetting"), needs: ["etcd"] },
   { name: "churn", tier: "full", include: soak("node-churn"), needs: [], isExclusive: true },

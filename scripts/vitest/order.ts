@@ -4,6 +4,8 @@ import { BaseSequencer, type TestSpecification } from "vitest/node";
 const longest = [
   "pods",
   "install",
+  "migration-kills",
+  "migration",
   "stuck-or-at-work",
   "quiet",
   "takeover",
@@ -18,6 +20,8 @@ const longest = [
   "first-minute",
   "released-history",
   "upgrade",
+  "contract-etcd",
+  "contract-builtin",
   "released-servers",
   "released-data",
   "page",

@@ -3,6 +3,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePort } from "../cluster/cluster.ts";
 import { type Program, startCommand, waitFor } from "../cluster/program.ts";
+import { condaPrograms } from "./conda.ts";
+
+/** The etcd on PATH, or the newer one that `.ci/run` downloads. */
+export type EtcdRelease = "installed" | "3.5";
 
 /** One member of a real etcd. */
 export interface EtcdMember {
@@ -22,6 +26,12 @@ export interface EtcdCluster {
   leader(): Promise<EtcdMember>;
   /** The same, once all members are up and name it. */
   settled(): Promise<EtcdMember>;
+  /** Returns the output. Does not support TLS. @throws if the command fails */
+  etcdctl(...args: readonly string[]): Promise<string>;
+  /** Saves a snapshot and returns its path. */
+  snapshot(): Promise<string>;
+  /** Kills all members, replaces their data with the snapshot, and starts them. */
+  restore(snapshot: string): Promise<void>;
   stop(): Promise<void>;
 }
 
@@ -33,7 +43,12 @@ export interface EtcdTls {
 }
 
 /** Waits until etcd leads itself, unless it asks for certificates: then nobody here can ask it. */
-export async function startEtcd(count: number, tls: EtcdTls | null = null): Promise<EtcdCluster> {
+export async function startEtcd(
+  count: number,
+  tls: EtcdTls | null = null,
+  release: EtcdRelease = "installed",
+): Promise<EtcdCluster> {
+  const bin = release === "installed" ? "" : condaPrograms(`etcd${release}`);
   const directory = mkdtempSync(join(tmpdir(), "ringrift-etcd-"));
   const peers: { name: string; peer: string; url: string }[] = [];
   for (let index = 1; index <= count; index += 1) {
@@ -48,7 +63,7 @@ export async function startEtcd(count: number, tls: EtcdTls | null = null): Prom
   const members = peers.map(({ name, peer, url }): EtcdMember => {
     const run = (): Program =>
       startCommand(
-        "etcd",
+        join(bin, "etcd"),
         [
           ...["--name", name, "--data-dir", join(directory, name), "--log-level", "error"],
           ...["--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer],
@@ -100,6 +115,25 @@ export async function startEtcd(count: number, tls: EtcdTls | null = null): Prom
         () => seen,
       );
     },
+    etcdctl: (...args) => outputOf(join(bin, "etcdctl"), [`--endpoints=${members[0]?.url}`, ...args]),
+    snapshot: async () => {
+      const file = join(directory, "snapshot.db");
+      await cluster.etcdctl("snapshot", "save", file);
+      return file;
+    },
+    restore: async (snapshot) => {
+      await Promise.all(members.map((member) => member.program.kill("SIGKILL")));
+      for (const { name, peer } of peers) {
+        rmSync(join(directory, name), { recursive: true });
+        await outputOf(join(bin, "etcdctl"), [
+          ...["snapshot", "restore", snapshot, "--name", name, "--data-dir", join(directory, name)],
+          ...["--initial-cluster", all, "--initial-advertise-peer-urls", peer],
+          ...["--initial-cluster-token", "restored"],
+        ]);
+      }
+      for (const member of members) member.start();
+      await cluster.settled();
+    },
     stop: async () => {
       await Promise.all(members.map((member) => member.program.kill("SIGKILL")));
       rmSync(directory, { recursive: true, force: true });
@@ -107,6 +141,13 @@ export async function startEtcd(count: number, tls: EtcdTls | null = null): Prom
   };
   if (tls === null) await cluster.leader();
   return cluster;
+}
+
+async function outputOf(command: string, args: readonly string[]): Promise<string> {
+  const program = startCommand(command, args, {});
+  if ((await program.exited) !== 0)
+    throw new Error(`${command} ${args.join(" ")} failed: ${program.output()}`);
+  return program.output();
 }
 
 async function maintenanceStatus(url: string): Promise<{ self: string; leader: string }> {

@@ -1,4 +1,3 @@
-import { rmSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Agreeing, type AgreeingServer, startAgreeing } from "../harness/cluster/agreeing.ts";
 import { waitFor } from "../harness/cluster/program.ts";
@@ -75,27 +74,6 @@ describe("what servers agreed on by a real etcd", () => {
     expect((await byFollower("bad")).outcome).toMatchObject({ ok: false, code: "BAD_WORD" });
   });
 
-  it("outlives the leader that is killed at once, and a restart of every server, one of them with an empty disk", async () => {
-    const { leader, outcome } = await byFollower("second");
-    await leader.program.kill("SIGKILL");
-    expect(outcome).toMatchObject({ ok: true });
-    await agreeing.settled((value) => value.endsWith("second "), others(leader));
-    await Promise.all(others(leader).map(({ program }) => program.kill("SIGKILL")));
-    rmSync(leader.dataDir, { recursive: true });
-    for (const server of agreeing.servers) server.start();
-    await agreeing.settled((value) => value.endsWith("second "));
-  });
-
-  it("outlives etcd's own leader that is killed at once", async () => {
-    const word = await proposed(follower(await agreeing.leader()), "third-");
-    const lost = await etcd.leader();
-    await lost.program.kill("SIGKILL");
-    await agreeing.settled((value) => value.endsWith(`${word} `));
-    lost.start();
-    await etcd.settled();
-    await proposed(follower(await agreeing.leader()), "fourth-");
-  });
-
   it("is never what a leader wrote that has been replaced: etcd refuses it, and nobody tells of a success", async () => {
     const before = await agreeing.leader();
     const { epoch, agreed } = await before.status();
@@ -144,19 +122,19 @@ describe("what servers agreed on by a real etcd", () => {
     expect(leader).toBeDefined();
   });
 
-  it("is what the servers say again when a value of somebody else's in the key was removed", async () => {
+  it("is restored from the servers' copy when a foreign value is deleted from the key", async () => {
     const key = btoa("/ringrift/agreeing/agreed");
     await agreeing.leader();
-    const { stamp } = await agreeing.settled(() => true);
+    const { stamp, value: before } = await agreeing.settled(() => true);
     await transaction({ success: [{ request_put: { key, value: btoa("hello") } }] });
     const [server] = agreeing.servers;
     if (server === undefined) throw new Error("no server");
     while ((await server.status()).agreed.confirmed) await new Promise((resolve) => setTimeout(resolve, 50));
     expect(await server.propose("sixth")).toMatchObject({ ok: false, code: "NO_LEADER" });
     await transaction({ success: [{ request_delete_range: { key } }] });
-    await agreeing.settled((value) => value === "");
+    await agreeing.settled((value) => value === before);
     const word = await proposed(server, "seventh-");
-    const after = await agreeing.settled((value) => value === `${word} `);
+    const after = await agreeing.settled((value) => value === `${before}${word} `);
     expect(Number(after.stamp.split(".")[1])).toBeGreaterThan(Number(stamp.split(".")[1]));
   });
 });

@@ -7,7 +7,7 @@ import { agreedLeader } from "../harness/cluster/agreement.ts";
 import { type Cluster, startCluster } from "../harness/cluster/cluster.ts";
 import { startProgram, waitFor } from "../harness/cluster/program.ts";
 import { Authority } from "../harness/services/certificates.ts";
-import { type EtcdCluster, startEtcd } from "../harness/services/etcd.ts";
+import { type EtcdCluster, type EtcdRelease, startEtcd } from "../harness/services/etcd.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "ringrift-etcd-access-"));
 const authority = new Authority(directory);
@@ -43,8 +43,9 @@ const readwrite = (prefix: string): unknown => ({
   perm: { permType: "READWRITE", key: btoa(prefix), range_end: btoa(`${prefix.slice(0, -1)}0`) },
 });
 
-beforeAll(async () => {
-  etcd = await startEtcd(1, { ca: pem("authority"), cert: pem("etcd"), key: pem("etcd-key") });
+async function start(release: EtcdRelease): Promise<void> {
+  token = null;
+  etcd = await startEtcd(1, { ca: pem("authority"), cert: pem("etcd"), key: pem("etcd-key") }, release);
   await waitFor("etcd to answer", () => admin("/v3/maintenance/status", {}).catch(() => null));
   await admin("/v3/auth/user/add", { name: "root", password: "root" });
   await admin("/v3/auth/role/add", { name: "root" });
@@ -68,10 +69,9 @@ beforeAll(async () => {
       RINGRIFT_ETCD_KEY_FILE: pem("client-key"),
     },
   });
-});
-afterAll(async () => {
-  await cluster?.stop();
-  await etcd?.stop();
+}
+
+afterAll(() => {
   http.close();
   rmSync(directory, { recursive: true, force: true });
 });
@@ -95,7 +95,13 @@ async function refused(reason: string, nextStep: string): Promise<void> {
 }
 
 // The steps build on one another.
-describe("two servers and an etcd with users and certificates", () => {
+describe.each(["installed", "3.5"] as const)("two servers and etcd (%s) with users and TLS", (release) => {
+  beforeAll(() => start(release));
+  afterAll(async () => {
+    await cluster?.stop();
+    await etcd?.stop();
+  });
+
   it("have no leader with a wrong password, and say so", async () => {
     await refused("rejected the credentials for user ringrift", "RINGRIFT_ETCD_PASSWORD_FILE");
   });
@@ -129,21 +135,21 @@ describe("two servers and an etcd with users and certificates", () => {
       RINGRIFT_ETCD_ENDPOINTS: etcd.members.map(({ url }) => url).join(","),
       RINGRIFT_ETCD_USERNAME: "ringrift",
       RINGRIFT_ETCD_PASSWORD_FILE: passwordFile,
-      RINGRIFT_DATA_DIR: join(directory, "stranger"),
+      RINGRIFT_DATA_DIR: join(directory, release, "stranger"),
       RINGRIFT_HEALTH_SERVER_PORT: "0",
     };
     const bare = startProgram("health-server", [], env);
     const uncertified = startProgram("health-server", [], {
       ...env,
       RINGRIFT_ETCD_CA_FILE: pem("authority"),
-      RINGRIFT_DATA_DIR: join(directory, "uncertified"),
+      RINGRIFT_DATA_DIR: join(directory, release, "uncertified"),
     });
     const named = startProgram("health-server", [], {
       ...env,
       RINGRIFT_ETCD_CA_FILE: pem("authority"),
       RINGRIFT_ETCD_CERT_FILE: pem("named"),
       RINGRIFT_ETCD_KEY_FILE: pem("named-key"),
-      RINGRIFT_DATA_DIR: join(directory, "named"),
+      RINGRIFT_DATA_DIR: join(directory, release, "named"),
     });
     const says = (program: typeof bare, text: string): Promise<true> =>
       waitFor(text, async () => (program.output().includes(text) ? true : null), program.output);

@@ -1,4 +1,3 @@
-import { rmSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Agreeing, type AgreeingServer, startAgreeing } from "../harness/cluster/agreeing.ts";
 
@@ -36,32 +35,6 @@ describe("what three servers agreed on over the mesh", () => {
     const { stamp } = await agreeing.settled((value) => value.endsWith(`${word} `));
     expect(stamp).toMatch(/^[1-9]\d*\.[1-9]\d*$/);
     expect(await follower(leader).propose("bad")).toMatchObject({ ok: false, code: "BAD_WORD" });
-  });
-
-  it("outlives the leader that is killed at once after a follower was told of the outcome", async () => {
-    for (let round = 0; round < 3; round += 1) {
-      const leader = await agreeing.leader();
-      const word = await proposed(follower(leader), `second-${round}-`);
-      await leader.program.kill("SIGKILL");
-      await agreeing.settled((value) => value.includes(`${word} `), others(leader));
-      leader.start();
-      await agreeing.settled((value) => value.includes(`${word} `));
-    }
-  });
-
-  it("outlives a restart of all three, one of them with an empty disk", async () => {
-    const leader = await agreeing.leader();
-    const word = await proposed(follower(leader), "third-");
-    await Promise.all(agreeing.servers.map(({ program }) => program.kill("SIGKILL")));
-    rmSync(leader.dataDir, { recursive: true });
-    for (const server of agreeing.servers) server.start();
-    await agreeing.settled((value) => value.endsWith(`${word} `));
-    // The wiped one was told before it voted: it and one other are enough from now on.
-    const gone = follower(leader);
-    await gone.program.kill("SIGKILL");
-    await agreeing.settled((value) => value.endsWith(`${word} `), others(gone));
-    gone.start();
-    await agreeing.settled((value) => value.endsWith(`${word} `));
   });
 
   it("is not known when the leader freezes meanwhile, and every later reading tells the truth", async () => {
