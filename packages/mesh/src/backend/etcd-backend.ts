@@ -88,7 +88,8 @@ export class EtcdBackend extends GatedElector {
     }
     if (content.value !== null) this.local.update(stored);
     this.setList(stored.list);
-    this.#store.setVoters(votersOf(stored.list));
+    // A migration relies on the leader having a copy of each change.
+    this.#store.setVoters(votersOf(stored.list).filter((voter) => voter !== self || this.canSave));
   }
 
   #prepare(content: StoreContent | null): void {

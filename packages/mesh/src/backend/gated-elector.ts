@@ -187,6 +187,10 @@ export abstract class GatedElector<Inner extends Elector = Elector> implements E
     await this.inner.stop();
   }
 
+  protected get canSave(): boolean {
+    return this.#diskError === null;
+  }
+
   protected step(): void {
     const { mesh, now } = this.options;
     const isBackingOff = this.#diskError !== null && now() - this.#diskError.at < diskRetryMs;
