@@ -12,7 +12,10 @@ const node = (state: ViewNode["state"], id: string, ageSeconds = 0): ViewNode =>
   stoppedSeconds: null,
 });
 function saved(gate: string, ...nodes: readonly ViewNode[]): DatedView {
-  return { view: { gate: { state: gate }, nodes, alerts: [] } as unknown as LeaderView, at: start };
+  return {
+    view: { gate: { state: gate }, nodes, alerts: [], notifications: [] } as unknown as LeaderView,
+    at: start,
+  };
 }
 
 describe("what a server must save at once", () => {
@@ -26,6 +29,15 @@ describe("what a server must save at once", () => {
       saved("running", node("offline", "gpu-1"), node("offline", "gpu-2")),
     ].map(urgentPart);
     expect(new Set(parts).size).toBe(parts.length);
+  });
+
+  it("changes when a notification is delivered, but not with its age", () => {
+    const part = (ageSeconds: number, deliveries: readonly object[]): string => {
+      const view = { ...saved("running").view, notifications: [{ id: "a", ageSeconds, deliveries }] };
+      return urgentPart({ view: view as unknown as LeaderView, at: start });
+    };
+    expect(part(1, [{ receiver: "pager" }])).not.toBe(part(1, []));
+    expect(part(2, [])).toBe(part(1, []));
   });
 
   it("does not change with the age of a fault, nor with a node that is sick and answers", () => {

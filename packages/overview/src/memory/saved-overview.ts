@@ -28,12 +28,17 @@ export function decidedBefore({ decided }: SavedOverview): DatedView | null {
 
 /**
  * What must outlive a crash at any moment, as one text to compare: a pause, the nodes that do not
- * answer, and the alerts. Otherwise a server that starts again would call a node offline that is
- * back, or give an alert another id.
+ * answer, the alerts and their deliveries. Otherwise a server that starts again would call a node
+ * offline that is back, give an alert another id, or repeat a notification.
  */
 export function urgentPart(decided: DatedView | null): string {
   if (decided === null) return "";
-  const { gate, nodes, alerts } = decided.view;
+  const { gate, nodes, alerts, notifications } = decided.view;
   const offline = nodes.filter(({ state }) => state === "offline");
-  return [gate.state, ...offline.map(({ id }) => id), ...alerts.map(({ id, state }) => id + state)].join(" ");
+  return [
+    gate.state,
+    ...offline.map(({ id }) => id),
+    ...alerts.map(({ id, state }) => id + state),
+    ...notifications.map(({ id, deliveries }) => id + JSON.stringify(deliveries)),
+  ].join(" ");
 }
