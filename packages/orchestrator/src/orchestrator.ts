@@ -27,7 +27,7 @@ import {
 } from "@ringrift/protocol";
 import type { Retirement } from "./decisions/retirements.ts";
 import { LikeHosts } from "./like-hosts/like-hosts.ts";
-import { countsOn, isAgentRefused, isAgentStopped, nodeHealth } from "./node-health.ts";
+import { countsOn, isAgentRefused, isAgentStopped, nodeHealth, noFullReportSeconds } from "./node-health.ts";
 import { withPodAdvice } from "./pod-advice.ts";
 import { eventReason } from "./reason.ts";
 import { RetiredNodes } from "./retired-nodes.ts";
@@ -204,6 +204,12 @@ export class HealthCheckOrchestrator {
   isRefused(id: string): boolean {
     const record = this.#monitor.node(id, this.#nowSeconds);
     return record !== null && isAgentRefused(record);
+  }
+
+  /** True while only partial reports have arrived and the full one is still expected, as after a server restart. */
+  awaitsFullReport(id: string): boolean {
+    const record = this.#monitor.node(id, this.#nowSeconds);
+    return record !== null && !record.hasFullReport && record.reportsForSeconds <= noFullReportSeconds;
   }
 
   /** For what else the mesh says of refused nodes. */

@@ -33,6 +33,8 @@ export interface AlertFacts {
   readonly isSettled: boolean;
   /** Why a node that is not listed was forgotten; null if that is not known. */
   readonly removalReason?: (node: string) => string | null;
+  /** Whether a node may have faults that its partial reports do not repeat. */
+  readonly awaitsFullReport?: (node: string) => boolean;
   /** The names of all servers of the list; null or absent while one is not known. */
   readonly servers?: ReadonlySet<string> | null;
   /**
@@ -87,7 +89,8 @@ export function stepAlerts(before: readonly Alert[], facts: AlertFacts, elapsedS
     if (node.faults.length === 0 && !step.isOpen(id)) continue;
     const faults = state === "retired" ? [] : joinGpuFaults(node.faults, gpusOf(node));
     const groupAlertId = groupAlertOf.get(id) ?? (step.hasFiredForOutage(id) ? null : undecided?.id);
-    step.take(id, faults, visibilityOfNode(node, rules), groupAlertId ?? null);
+    const visibility = visibilityOfNode(node, rules, facts.awaitsFullReport?.(id));
+    step.take(id, faults, visibility, groupAlertId ?? null);
   }
   for (const node of step.notTaken())
     step.take(node, [], visibilityOfUnlisted(node, facts, step), groupAlertOf.get(node) ?? null);

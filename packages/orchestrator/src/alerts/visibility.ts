@@ -65,11 +65,15 @@ export function visibilityOfCluster(isSettled: boolean): Visibility {
 }
 
 /** @param rules Say which of their own faults they cannot know yet. */
-export function visibilityOfNode(node: AlertNode, rules?: Pick<RuleFaults, "isKnown">): Visibility {
+export function visibilityOfNode(
+  node: AlertNode,
+  rules?: Pick<RuleFaults, "isKnown">,
+  awaitsFullReport = false,
+): Visibility {
   if (node.state === "retired") return visibilityOfRemoved("The node was retired.");
   // A server that has just started calls nodes suspect from which it has had no heartbeat yet.
   const isHeard = node.link === "alive" || (node.link === "suspect" && node.reportAgeSeconds !== null);
-  const partsKnown = isHeard && arePartsKnown(node);
+  const partsKnown = isHeard && !awaitsFullReport && arePartsKnown(node);
   // Its host answers, so the node itself is not down.
   const isAgentAway = node.faults.some(({ kind }) => isOfAbsentAgent(kind));
   // It differs, which is a fault of the cluster.

@@ -44,6 +44,37 @@ describe("an alert", () => {
     expect(alertNames(next)).toEqual(["ALERT_RESOLVED"]);
   });
 
+  it("stays open when a new leader receives a state change before the node's full report", () => {
+    const leader = createHost();
+    leader.report("a", sick);
+    leader.at(0);
+    leader.at(11);
+    const next = follower(leader.overview.decided());
+    next.report("a", { full: false, state: "evicted", faults: undefined });
+    next.mesh.isLeader = true;
+    next.at(1);
+    next.report("a", { ...sick, full: true });
+    next.at(2);
+    expect(next.overview.alerts()).toEqual(leader.overview.alerts());
+    expect(alertNames(next)).toEqual([]);
+  });
+
+  it("resolves after 60 s of partial reports, if the full report never arrives", () => {
+    const leader = createHost();
+    leader.report("a", sick);
+    leader.at(0);
+    leader.at(11);
+    const next = follower(leader.overview.decided());
+    next.mesh.isLeader = true;
+    next.report("a", { full: false, state: "healthy" });
+    next.at(59);
+    next.report("a", { full: false, state: "healthy" });
+    next.at(60);
+    expect(alertNames(next)).toEqual([]);
+    next.at(61);
+    expect(alertNames(next)).toContain("ALERT_RESOLVED");
+  });
+
   it("of a user's rule goes on as well when another server leads, and after a restart", () => {
     const condition = readCondition("gpu_temperature_celsius > 85 for 10s");
     if ("mistake" in condition) throw new Error(condition.mistake);

@@ -187,6 +187,7 @@ export function createLeaderStep(
       clusterFaults: clusterFaults(cluster),
       isSettled: cluster.isSettled,
       removalReason: (node: string) => known.agents.removalReason(node),
+      awaitsFullReport: (node: string) => orchestrator.awaitsFullReport(node),
       servers: listedNames(cluster.mesh),
       wallMs: Math.floor(wallSeconds() * 1000),
       receivers: options.receivers?.() ?? [],
