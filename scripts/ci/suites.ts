@@ -93,7 +93,7 @@ export const suites: readonly Suite[] = [
     name: "backends",
     tier: "full",
     include: [
-      ...platform("contract-etcd-3.5 agreed agreed-etcd agreed-mesh alert-changes"),
+      ...platform("contract-etcd-3.5 agreed agreed-etcd agreed-mesh alert-changes outdated-server"),
       "e2e/*/etcd-*.test.ts",
     ],
     needs: ["etcd", "etcdctl", "etcd 3.5", "openssl"],

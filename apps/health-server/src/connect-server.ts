@@ -35,13 +35,15 @@ export interface ServerConnection {
 /**
  * Connects a server to the others.
  *
+ * @param savedViewAt When the previous run received its last leader view, in seconds
  * @throws RingRiftError when the list of servers, a key or the vote file is unusable
  */
 export function connectServer(
   config: HealthServerConfig,
-  { log, version }: ProgramContext,
+  { log, version, clock }: ProgramContext,
   dataDir: string,
   report: ServerReport,
+  savedViewAt: number = Number.NEGATIVE_INFINITY,
 ): ServerConnection {
   const { host, port, nodeId, clusterId } = config;
   const configured = parseServers(config.servers.join(","));
@@ -80,6 +82,7 @@ export function connectServer(
     ...credentials,
     heartbeatIntervalMs: config.heartbeatIntervalSeconds * 1000,
     fullReport: () => report.full(),
+    savedViewAgeMs: Math.max(0, clock.nowSeconds() - savedViewAt) * 1000,
     applyProposal,
     missingProposals,
     log: meshLog,

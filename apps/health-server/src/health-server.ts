@@ -46,7 +46,8 @@ export async function startHealthServer(
   const { cluster, events, store, outage, damaged } = memory;
   // Connect.
   const report = new ServerReport({ version, startedAt: startedAtSeconds, thresholds, clock });
-  const connection = connectServer(config, context, memory.dataDir, report);
+  const saved = cluster.load();
+  const connection = connectServer(config, context, memory.dataDir, report, saved?.decided?.at);
   const { mesh, ownUrl, tls } = connection;
   const people = new ServerMessages({ config, clock, page: ownUrl, mesh, file: outage });
   const livingHosts = new LivingHosts();
@@ -80,7 +81,7 @@ export async function startHealthServer(
     eventLog: events,
     publishView: (view) => mesh.publishView(view),
     publishRetired: (retired) => mesh.publishRetired(retired),
-    saved: cluster.load(),
+    saved,
     receivers: people.receivers,
     hasAlertmanager: people.hasAlertmanager,
     ownHost: () => ownHost({ ...config, servers: serverEntries(mesh.servers()) }, process.env),

@@ -107,10 +107,12 @@ function testFailures(): void {
 
   it("survives a power failure in which the leader loses its disk", async () => {
     const leader = await cluster.leader();
-    const all = [...cluster.servers, ...(etcd?.members ?? [])];
-    await kill(all);
+    await kill([...cluster.servers, ...(etcd?.members ?? [])]);
     rmSync(leader.dataDir, { recursive: true });
-    for (const member of all) member.start();
+    // The server that knows no alerts gets a head start.
+    for (const member of [leader, ...(etcd?.members ?? [])]) member.start();
+    await Promise.all([eventually(leader.status), etcd?.settled()]);
+    for (const server of cluster.without(leader)) server.start();
     await cluster.expectIntact();
     await cluster.expectServerList();
     // The server with the new disk now counts toward the quorum.

@@ -388,7 +388,7 @@ class KeyedElector implements EtcdElector {
     const named = state.latest?.leader?.voter ?? null;
     if (state.latest?.agreed?.stored === "unreadable")
       return `The etcd key /ringrift/${this.#options.clusterId}/agreed contains a value that was not written by a server. Delete the key. The servers then restore their copy of it.`;
-    if (named !== null && state.voters.length > 0 && !state.voters.includes(named))
+    if (named !== null && named !== state.self && state.voters.length > 0 && !state.voters.includes(named))
       return `The leader recorded in etcd, "${named}", is not in the server list.`;
     return `etcd is reachable at ${this.#client.endpoint}`;
   }

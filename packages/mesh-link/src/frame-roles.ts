@@ -24,6 +24,7 @@ const betweenServers: ReadonlySet<FrameType> = new Set([
   "view_taken",
   "node_revision",
   "backend",
+  "view_age",
   "node_list",
   "forget_nodes",
   "propose",

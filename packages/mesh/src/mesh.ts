@@ -77,6 +77,11 @@ export interface MeshOptions {
    * the agreed value what only its own had. Without this function, servers that began without it replace it.
    */
   readonly missingProposals?: (own: string, agreed: string) => readonly string[];
+  /**
+   * Age of the leader view that this server saved in its previous run; Infinity if it saved none. With this option, a server
+   * leaves an election to those that have a newer view.
+   */
+  readonly savedViewAgeMs?: number;
   /** This node's whole report, sent on each connect to a server. */
   readonly fullReport?: () => NodeReport;
   /**

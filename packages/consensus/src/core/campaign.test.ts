@@ -28,3 +28,13 @@ it("a vote that comes after its round counts for nothing: a frozen candidate mus
   step(state, { type: "message", from: "b", message: vote }, state.electionDueAt);
   expect(state.role).toBe("candidate");
 });
+
+it("a voter that stands aside during its poll does not campaign", () => {
+  const options = { self: "a", voters: ["a", "b", "c"], timing, random: () => 0.5 };
+  const state = createElection(options, { term: 0, votedFor: null }, 0);
+  step(state, { type: "tick" }, due);
+  step(state, { type: "aside", isAside: true }, due);
+  const poll = { type: "pre_vote_reply", term: 1, granted: true, voterTerm: 0 } as const;
+  step(state, { type: "message", from: "b", message: poll }, due);
+  expect(state.term).toBe(0);
+});

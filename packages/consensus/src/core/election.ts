@@ -75,6 +75,7 @@ function apply(state: ElectionState, input: ElectionInput, now: number): Electio
       return [];
     case "aside":
       state.isAside = input.isAside;
+      if (input.isAside && state.role === "pre_candidate") endPoll(state);
       return [];
     case "change":
       return changeList(state, input.change, now);

@@ -126,6 +126,7 @@ export function kindOf(frame: Frame): FrameKind | null {
     case "leader_view":
     case "node_revision":
     case "backend":
+    case "view_age":
     case "node_list":
     case "forget_nodes":
       return "membership";

@@ -12,6 +12,7 @@ import { GatedElector } from "./gated-elector.ts";
 /** The built-in election. It starts immediately unless the server is migrating from etcd. */
 export class BuiltinBackend extends GatedElector<MeshElector> {
   protected readonly backend = "builtin";
+  protected readonly winsAlone = false;
 
   override get kind(): ElectorKind {
     return kindOfList(this.list);

@@ -23,6 +23,8 @@ const writeMessages: Readonly<Record<Write["type"], string>> = {
 /** Registers the server in etcd, brings the cluster's state there if it is missing, and keeps a local copy of it. */
 export class EtcdBackend extends GatedElector {
   protected readonly backend = "etcd";
+  /** False after creating the cluster, which has had no leader. */
+  protected winsAlone = true;
   readonly #store: ElectorStore;
   readonly #address: ServerAddress;
   readonly #serverList: EtcdServerList;
@@ -89,7 +91,8 @@ export class EtcdBackend extends GatedElector {
     if (content.value !== null) this.local.update(stored);
     this.setList(stored.list);
     // A migration relies on the leader having a copy of each change.
-    this.#store.setVoters(votersOf(stored.list).filter((voter) => voter !== self || this.canSave));
+    const mayLead = this.canSave && !this.defers();
+    this.#store.setVoters(votersOf(stored.list).filter((voter) => voter !== self || mayLead));
   }
 
   #prepare(content: StoreContent | null): void {
@@ -137,6 +140,7 @@ export class EtcdBackend extends GatedElector {
       const isWritten = await this.#store.write(change, seen);
       this.#nextWriteAt = 0;
       if (!isWritten) return;
+      if (type === "create") this.winsAlone = false;
       const replaces = change.value !== undefined && seen.value !== "" && seen.value !== change.value;
       mesh.log(replaces || type === "restore" ? "warn" : "info", writeMessages[type], {
         servers: change.list.servers.map(({ url }) => url),

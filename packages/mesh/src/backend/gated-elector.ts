@@ -22,6 +22,7 @@ import { Announcements } from "./announcements.ts";
 import { type Announcement, type Backend, type ClusterState, newestState } from "./cluster-state.ts";
 import type { Facts, Hold } from "./facts.ts";
 import { LocalState } from "./local-state.ts";
+import { ViewAges } from "./view-ages.ts";
 
 /** Running servers have connected by then, unless a host does not respond at all. */
 const listenMs = { least: 400, most: 3_000 };
@@ -53,6 +54,7 @@ export abstract class GatedElector<Inner extends Elector = Elector> implements E
   protected readonly local: LocalState;
   /** Whether the server takes part in elections. */
   isActive = false;
+  readonly viewAges: ViewAges;
   protected problem: ElectorProblem | undefined;
   protected onChange: () => void = () => undefined;
   readonly #announcements = new Announcements();
@@ -72,9 +74,12 @@ export abstract class GatedElector<Inner extends Elector = Elector> implements E
     this.local = new LocalState(options.self, options.mesh);
     this.#list = startList(options.mesh.servers);
     this.#startedAt = options.now();
+    this.viewAges = new ViewAges(options);
   }
 
   protected abstract readonly backend: Backend;
+  /** See `CandidacyFacts`. */
+  protected abstract readonly winsAlone: boolean;
   /** Takes the next step. @throws if the data directory is unusable */
   protected abstract advance(): void;
   protected abstract announcement(): Pick<Announcement, "store" | "state">;
@@ -120,6 +125,17 @@ export abstract class GatedElector<Inner extends Elector = Elector> implements E
     this.#announcements.receive(link, announcement, this.options.now());
     const known = this.#seen ?? this.local.state;
     if (!this.isActive && known !== null) this.#seen = newestState(known, [announcement.state]);
+  }
+
+  /** Whether this server leaves the election to one with a newer leader view. */
+  defers(): boolean {
+    const { self, parts } = this.options;
+    const { leader, quorum } = this.view();
+    const isOutside = ({ peer }: Link): boolean =>
+      !canMigrate(peer) || (peer.timing.election === null) !== (this.backend === "etcd");
+    const rivals = votersOf(this.list).filter((id) => id !== self && !parts().links.of(id).some(isOutside));
+    const facts = { canWin: leader === null && quorum.held, rivals, winsAlone: this.winsAlone };
+    return this.viewAges.defers(facts) && leader !== self;
   }
 
   /** The announcement of another server that is not taking part in elections. */

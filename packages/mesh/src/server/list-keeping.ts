@@ -1,4 +1,5 @@
 import { MeshError } from "@ringrift/mesh-link";
+import type { Link } from "@ringrift/mesh-link/internal";
 import type { GatedElector } from "../backend/gated-elector.ts";
 import type { Elector } from "../elector.ts";
 import type { MeshOptions, ServersChange } from "../mesh.ts";
@@ -46,12 +47,34 @@ export class ListKeeping {
 
   /** Call it about ten times a second. */
   tick(): void {
-    const { links, elector, ballots, gate } = this.#options;
+    const { links, elector, gate } = this.#options;
     links.connect(this.roster.targets(elector.view().leader !== null), this.#changes?.calling ?? null);
-    ballots?.give({ type: "aside", isAside: this.views.ofMajority() !== null });
+    this.#updateCandidacy();
     this.#changes?.followStartCommands();
     void this.#bringing.tick(() => elector.agreed(), this.roster.list);
     gate?.tick();
+  }
+
+  /** A link is open. The view's age comes first, so that the peer knows it before this server counts in an election. */
+  greet(link: Link): void {
+    this.#options.gate?.viewAges.greet(link);
+    this.circle.greet(link);
+  }
+
+  /** The last link of a peer is gone. */
+  lost(link: Link): void {
+    this.#options.gate?.viewAges.lost(link);
+    this.circle.lost(link);
+  }
+
+  hearViewAge(link: Link, ageMs: number | null): void {
+    this.#options.gate?.viewAges.hear(link, ageMs);
+    this.#updateCandidacy();
+  }
+
+  #updateCandidacy(): void {
+    const { ballots, gate } = this.#options;
+    ballots?.give({ type: "aside", isAside: this.views.ofMajority() !== null || gate?.defers() === true });
   }
 
   async change(change: ServersChange): Promise<void> {

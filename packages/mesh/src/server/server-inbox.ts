@@ -29,6 +29,7 @@ type FromServer = Extract<Frame, { type: "election" | "observations" | "verdict"
 const ofStrangers: ReadonlySet<FrameType> = new Set([
   "servers",
   "backend",
+  "view_age",
   "election",
   "leave",
   "newer_start",
@@ -54,6 +55,7 @@ export interface ServerInboxOptions {
   readonly gate: GatedElector | null;
   readonly publisher: StatusPublisher;
   readonly hearView: ViewExchange["receive"];
+  readonly hearViewAge: (link: Link, ageMs: number | null) => void;
   readonly proposals: Proposals;
   readonly passed: PassedReports;
   readonly nodeList: NodeListSync;
@@ -119,6 +121,9 @@ export class ServerInbox {
         break;
       case "backend":
         this.#options.gate?.hear(link, frame);
+        break;
+      case "view_age":
+        this.#options.hearViewAge(link, frame.ageMs);
         break;
       case "change_servers":
       case "changed_servers":

@@ -162,7 +162,7 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
         this.#ticker?.catchUp();
       },
       onLost: (link, end) => {
-        this.#list.circle.lost(link);
+        this.#list.lost(link);
         this.#inbox.lost(link, end);
       },
       onHostRefused: (other) => {
@@ -201,6 +201,7 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
       voters: () => local.voters,
       reaches: (id) => this.#list.circle.reaches(id),
       sendView: (...what) => this.#views.send(...what),
+      onView: () => gate?.viewAges.recordView(),
     });
     this.#proposals = new Proposals({
       ...shared,
@@ -224,6 +225,7 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
       ballots: this.#ballots,
       publisher: this.#publisher,
       hearView: (...what) => this.#views.receive(...what),
+      hearViewAge: (...what) => this.#list.hearViewAge(...what),
       refusals,
       dropped,
       wallMs: clock.wallMs,
@@ -435,7 +437,7 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
 
   #opened(link: Link, address: string | undefined): void {
     this.#refused.forget(peerKey(link.peer));
-    this.#list.circle.greet(link);
+    this.#list.greet(link);
     if (link.peer.role === "agent") this.#admit(link, "member", address);
   }
 

@@ -27,6 +27,8 @@ export interface StatusPublisherOptions {
   readonly elector: Elector;
   readonly hub: EventHub;
   readonly sendView: (links: readonly Link[], view: LeaderView, term: number) => void;
+  /** After each view that this server receives or publishes. */
+  readonly onView: () => void;
   /** Monotonic milliseconds. */
   readonly now: () => number;
 }
@@ -50,6 +52,7 @@ export class StatusPublisher {
   takeView(view: LeaderView): void {
     const before = this.#decided?.view.gate.state;
     this.#decided = { view, at: this.#options.now() };
+    this.#options.onView();
     if (view.gate.state !== before) sendStatus(this.#options.links.agents(), this.head(), [], false);
   }
 

@@ -345,6 +345,8 @@ export const frameSchemas = {
     state: clusterStateSchema.nullable(),
     problem: z.object({ summary: z.string().max(2_000), action: z.string().max(2_000) }).optional(),
   }),
+  /** From version 6 on: the first frame between two servers. The age of the sender's last leader view, or null without one. */
+  view_age: z.object({ type: z.literal("view_age"), ageMs: z.number().min(0).nullable() }),
   /** A server asks the leader to add the server at a URL, to remove a voter, or both. */
   change_servers: z.object({
     type: z.literal("change_servers"),
