@@ -31,7 +31,7 @@ tests:
           - exp_labels: { severity: warning, job: ringrift-servers, instance: s2 }
             exp_annotations:
               summary: RingRift server s2 is unreachable
-              description: Monitoring continues as long as a majority of servers is available. Check the server's host and network, then restart it. If it is permanently lost, start a new server and run `ringrift servers replace OLD NEW`.
+              description: Monitoring continues as long as a majority of servers is available, or any one server with etcd. Check the server's host and network, then restart it. If it is permanently lost, start a new server and run `ringrift servers replace OLD NEW`.
               runbook_url: http://ringrift:8790/runbooks/server_down
 
   - name: All servers down is critical, also when Prometheus forgot them
