@@ -175,7 +175,7 @@ function readToken({ apiTokenFile }: HealthServerConfig): string | null {
 function gates(overview: Overview, elector: MeshStatus["elector"]): ReadinessCheck[] {
   const cluster = overview.cluster();
   const { quorum, leaderId, epoch } = cluster;
-  const { detail, tolerance, problem } = cluster.election ?? describeElection(cluster);
+  const { detail, problem } = cluster.election ?? describeElection(cluster);
   // `ringrift up` prints these reasons while the other servers are not installed yet, so they give no advice on quorum loss.
   const explanation =
     problem?.cause == null ? "" : `: ${problem.cause}. ${detail} ${problem.impact} ${problem.action}`;
@@ -185,11 +185,7 @@ function gates(overview: Overview, elector: MeshStatus["elector"]): ReadinessChe
       : explanation;
   const leader = leaderId === null ? `no leader${why}` : `${leaderId} is the leader in epoch ${epoch}`;
   return [
-    {
-      name: "quorum",
-      ok: quorum.held,
-      reason: elector?.etcd?.reachable === false ? elector.detail : `${detail} ${tolerance}`.trim(),
-    },
+    { name: "quorum", ok: quorum.held, reason: elector?.detail ?? "" },
     { name: "leader", ok: leaderId !== null, reason: leader },
   ];
 }
