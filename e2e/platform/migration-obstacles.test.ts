@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { expect, it, onTestFinished } from "vitest";
 import { eventually, kill } from "../harness/backends/backend-cluster.ts";
 import {
@@ -28,6 +29,8 @@ it("a migration to an etcd that is down can be canceled, or completes when etcd 
 
 it("servers leave an etcd that was lost right after a change", async () => {
   const { cluster, etcd } = await prepareMigration({ startsOnEtcd: true });
+  // A notification may be repeated if all servers die before they have saved its delivery.
+  await sleep(2000);
   await cluster.change();
   await kill([...etcd.members, ...cluster.servers]);
   await rollingRestart(cluster.servers, null);

@@ -1,5 +1,6 @@
 import { applyProposal, noRules, proposalText, readCondition } from "@ringrift/orchestrator";
-import { describe, expect, it } from "vitest";
+import type { Notification } from "@ringrift/protocol";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { member } from "../mesh-status.test.kit.ts";
 import { createHost, type Host, lostGpu, start } from "../overview.test.kit.ts";
 
@@ -214,4 +215,23 @@ describe("a node that takes work again", () => {
       durationSeconds: 120,
     });
   });
+});
+
+it("a delivery reaches the listeners that save it before the next tick", () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const leader = createHost({ receivers: () => ["on-call"] });
+  leader.report("a", sick);
+  for (const second of [0, 11, 20]) leader.at(second);
+  vi.runAllTimers();
+  const { overview } = leader;
+  let saved = overview.urgentPart();
+  overview.onDecision(() => {
+    saved = overview.urgentPart();
+  });
+  const id = overview.decided()?.notifications[0]?.id ?? "";
+  const delivery = { receiver: "on-call", state: "told" } as Notification["deliveries"][number];
+  overview.changeNotification(id, (notification) => ({ ...notification, deliveries: [delivery] }));
+  vi.runAllTimers();
+  expect(saved).toContain("on-call");
 });

@@ -249,6 +249,8 @@ export function createLeaderStep(
       const { last } = decision;
       if (leadership.isLeader && last !== null)
         share({ ...last.view, notifications: memory.notifications }, last.at);
+      // The step saves it. Calling the listeners here would reenter the sender.
+      stepSoon();
     },
     setRecovery: (recovery, occurrences) => {
       memory.recovery = recovery;
