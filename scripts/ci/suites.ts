@@ -72,7 +72,7 @@ export const suites: readonly Suite[] = [
   {
     name: "dashboard-pages",
     tier: "full",
-    include: platform("page alerts-page job-page manual-page demo"),
+    include: platform("page alerts-page job-page manual-page manual-addresses demo"),
     needs: ["chromium", "prometheus"],
   },
   {
@@ -112,7 +112,7 @@ export const suites: readonly Suite[] = [
     name: "hosts",
     tier: "full",
     include: platform(`agent-in-a-container agent-on-a-sick-host bad-nvidia-smi daemon-logs host-services
-      kernel-log network-mounts no-account`),
+      kernel-log network-mounts no-account odd-hosts`),
     needs: ["root", "journalctl", "chronyd", "containerd", "python3", "ps"],
   },
   // Any agent that starts meanwhile would report the unkillable nvidia-smi of this test.
@@ -214,7 +214,7 @@ export const suites: readonly Suite[] = [
   { name: "packed-links", tier: "full", include: platform("packed-links"), needs: [], isExclusive: true },
   { name: "first-start", tier: "full", include: platform("first-start"), needs: ["curl", "ps"] },
   { name: "simulator", tier: "full", include: soak("simulator"), needs: [] },
-  { name: "quiet", tier: "full", include: soak("quiet quiet-month quiet-upgrade"), needs: [] },
+  { name: "quiet", tier: "full", include: soak("quiet quiet-jobs quiet-month quiet-upgrade"), needs: [] },
   {
     name: "kills",
     tier: "full",
