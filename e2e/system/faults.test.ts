@@ -50,7 +50,21 @@ async function stepsDown(server: Member): Promise<void> {
   });
 }
 
+/**
+ * Waits until each server has one connection per agent and two per other server. A cluster agrees on its
+ * leader with fewer, and a fault injected on a path that is still reconnecting would hit no connection.
+ */
+async function fullyConnected(): Promise<void> {
+  for (const server of cluster.servers) {
+    const expected = [...others(server), ...others(server), ...cluster.agents].map(({ id }) => id).sort();
+    await expect
+      .poll(async () => (await server.status()).cluster.mesh?.links.map(({ peer }) => peer).sort())
+      .toEqual(expected);
+  }
+}
+
 async function settled(): Promise<{ id: string; epoch: string }> {
+  await fullyConnected();
   const agreed = await agreedLeader(all, cluster.servers);
   await observers.everyoneAlive();
   observers.takeDowns();
@@ -201,18 +215,10 @@ describe("three servers and two agents with every path through a proxy", () => {
     const silentTold = (): number => leader.program.output().split('"silent_peer"').length;
     const [path, told] = [cluster.path(leader, follower), silentTold()];
     path.hold();
-    await waitFor(
-      "the silent link to be cut",
-      async () => (silentTold() > told ? true : null),
-      undefined,
-      20_000,
-    );
+    await waitFor("the silent link to be cut", async () => (silentTold() > told ? true : null));
     expect((await follower.status()).nodes.map(({ link }) => link)).toEqual(all.map(() => "alive"));
     path.heal();
-    await waitFor("two links again", async () => {
-      const { mesh } = (await leader.status()).cluster;
-      return mesh?.links.filter(({ peer }) => peer === follower.id).length === 2 ? true : null;
-    });
+    await fullyConnected();
     expect(await agreedLeader(all, cluster.servers)).toEqual(before);
     expect(observers.takeDowns()).toEqual([]);
   });
