@@ -80,11 +80,14 @@ class Pair {
       [target, client],
     ] as const) {
       from.setNoDelay(true);
-      from.on("data", (chunk) => {
+      // Always forwarding the oldest chunk keeps the byte order when the delay changes.
+      const pending: Buffer[] = [];
+      const forward = (): boolean => to.write(pending.shift() ?? "");
+      from.on("data", (chunk: Buffer) => {
         const ms = delayMs();
-        // Timers of equal length fire in order, so bytes stay in order while the delay stays.
-        if (ms === 0) to.write(chunk);
-        else setTimeout(() => to.write(chunk), ms);
+        pending.push(chunk);
+        if (ms === 0) forward();
+        else setTimeout(forward, ms);
       });
       from.on("end", () => to.end());
       from.on("error", () => reset(to));
