@@ -23,7 +23,7 @@ import { checkEndpoints } from "./endpoints.ts";
 import { type EtcdAccess, openAccess } from "./etcd-access.ts";
 import { EtcdClient } from "./etcd-client.ts";
 import { agreeQuestion, type EtcdKeys, keysOf, snapshotOf, watchOf, watchQuestion } from "./etcd-messages.ts";
-import { EtcdRefusal } from "./etcd-refusal.ts";
+import { EtcdRefusal, isExpiredLease } from "./etcd-refusal.ts";
 import { EtcdStore } from "./etcd-store.ts";
 import { type AskingEffect, questionOf } from "./question.ts";
 
@@ -342,11 +342,12 @@ class KeyedElector implements EtcdElector {
 
   /** A failure only needs a log line: the lease ends by itself. */
   #revoke(lease: string): void {
-    this.#client.post("/v3/lease/revoke", { ID: lease }, this.#ended.signal).catch((error: unknown) =>
+    this.#client.post("/v3/lease/revoke", { ID: lease }, this.#ended.signal).catch((error: unknown) => {
+      if (isExpiredLease(error)) return;
       this.#options.log("warn", "Failed to revoke the lease. It will expire automatically.", {
         error: errorText(error),
-      }),
-    );
+      });
+    });
   }
 
   /** Notices changes at once. What it misses, the regular reads find. */

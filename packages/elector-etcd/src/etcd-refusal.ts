@@ -65,3 +65,8 @@ export function refusalOf(endpoint: string, status: number, body: string, user: 
 export function isStaleToken(status: number, body: string): boolean {
   return status === 401 || /invalid auth token|revision of auth store is old/i.test(body);
 }
+
+/** Whether a request failed because its lease no longer exists. The matched text is etcd's. */
+export function isExpiredLease(error: unknown): boolean {
+  return error instanceof EtcdRefusal && /requested lease not found/.test(error.message);
+}
