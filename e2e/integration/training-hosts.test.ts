@@ -40,7 +40,7 @@ function expectedFaults(
 }
 
 async function nodeOf(server: string, id: string): Promise<NodeHealth> {
-  const answer = await fetch(`${server}/v1/nodes/${id}`, { signal: AbortSignal.timeout(2000) });
+  const answer = await fetch(`${server}/v1/nodes/${id}`, { signal: AbortSignal.timeout(30_000) });
   return nodeDetailSchema.parse(await answer.json()).node;
 }
 

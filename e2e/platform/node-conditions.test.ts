@@ -53,7 +53,7 @@ async function condition(): Promise<Condition | undefined> {
 function leader(): Promise<Member> {
   return waitFor("a leader", async () => {
     for (const server of cluster.servers)
-      if ((await server.status().catch(() => null))?.cluster.leaderId === server.id) return server;
+      if ((await server.status(2_000).catch(() => null))?.cluster.leaderId === server.id) return server;
     return null;
   });
 }

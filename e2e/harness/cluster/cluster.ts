@@ -21,7 +21,8 @@ export interface Member {
   program: Program;
   /** Starts it again, with these variables changed from now on; undefined takes one away. */
   start(changes?: Readonly<Record<string, string | undefined>>): void;
-  status(): Promise<StatusDocument>;
+  /** The default timeout allows for a busy machine. Pass a short one if the process may be frozen. */
+  status(timeoutMs?: number): Promise<StatusDocument>;
   events(): Promise<readonly ListedEvent[]>;
 }
 
@@ -155,9 +156,9 @@ function member(
   node: string | undefined,
 ): Member {
   const url = `http://127.0.0.1:${port}`;
-  const json = async (path: string): Promise<unknown> => {
+  const json = async (path: string, timeoutMs = 30_000): Promise<unknown> => {
     try {
-      return await (await fetch(`${url}${path}`, { signal: AbortSignal.timeout(2000) })).json();
+      return await (await fetch(`${url}${path}`, { signal: AbortSignal.timeout(timeoutMs) })).json();
     } catch (error) {
       throw new Error(`${id} is not responding at ${url}${path}: ${whyNot(error, self.program)}`, {
         cause: error,
@@ -177,7 +178,7 @@ function member(
       }
       self.program = startProgram(app, [], env, self.programs, node);
     },
-    status: async () => (await json("/status")) as StatusDocument,
+    status: async (timeoutMs) => (await json("/status", timeoutMs)) as StatusDocument,
     events: async () => ((await json("/v1/events")) as { events: readonly ListedEvent[] }).events,
   };
   return self;

@@ -47,7 +47,7 @@ export class ReplacementWatch {
   async #watch(member: Member): Promise<void> {
     let ledAt = performance.now();
     while (!this.#isOver) {
-      const status = await member.status().catch(() => null);
+      const status = await member.status(2_000).catch(() => null);
       // A program that does not answer is being replaced.
       if (status === null || (status.cluster.leaderId !== null && status.cluster.quorum.held))
         ledAt = performance.now();

@@ -47,7 +47,7 @@ export class Truth {
     const from = performance.now();
     await Promise.all(
       members.map(async (member) => {
-        const status = await member.status().catch(() => null);
+        const status = await member.status(2_000).catch(() => null);
         if (status !== null) this.#take(member.id, this.#judge(status, from));
         const nodes = member.url === undefined ? null : await nodesInMetrics(member.url).catch(() => null);
         if (nodes !== null)
