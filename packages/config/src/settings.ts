@@ -1,9 +1,9 @@
 import { type Threshold, type ThresholdName, thresholds } from "@ringrift/protocol";
+import { accessSettings } from "./access-settings.ts";
+import { everywhere, services, setting } from "./declare-setting.ts";
 import { isManaged } from "./managed.ts";
 import type { DefaultFacts, ProgramId, Setting, SettingValue } from "./setting.ts";
-
-const services = ["health-server", "node-agent"] as const;
-const everywhere = ["health-server", "node-agent", "cli"] as const;
+import { transportSettings } from "./transport-settings.ts";
 
 /** Add a setting here. Its name, type and default in the configuration follow from it. */
 const fixedSettings = [
@@ -125,50 +125,8 @@ const fixedSettings = [
     programs: ["health-server"],
     meaning: "etcd client private key (PEM)",
   }),
-  setting("MESH_KEY_FILE", {
-    kind: "file",
-    default: null,
-    secret: true,
-    programs: everywhere,
-    meaning:
-      "cluster or node key file, with one kid:base64key[:notAfter] per line; the first key signs and all keys verify; reloaded within 1 minute of a change and on SIGHUP",
-  }),
-  setting("MESH_TLS_CERT_FILE", {
-    kind: "file",
-    default: null,
-    programs: everywhere,
-    meaning:
-      "node certificate (PEM) with the subject alternative name URI:ringrift://CLUSTER/ROLE/NODE; enables mutual TLS for the mesh and HTTPS on servers; also used as the CLI client certificate; reloaded within 1 minute of a change and on SIGHUP",
-  }),
-  setting("MESH_TLS_KEY_FILE", {
-    kind: "file",
-    default: null,
-    secret: true,
-    programs: everywhere,
-    meaning: "private key for the node certificate (PEM)",
-  }),
-  setting("MESH_TLS_CA_FILE", {
-    kind: "file",
-    default: null,
-    programs: everywhere,
-    meaning:
-      "CA certificate for all node certificates (PEM); no other CA is trusted; sufficient for the CLI to connect to https:// servers",
-  }),
-  setting("API_TOKEN_FILE", {
-    kind: "file",
-    default: null,
-    secret: true,
-    programs: everywhere,
-    meaning:
-      "file containing the API token for write requests; if unset, only root and the service user on the local host can make changes or read logs; required behind a proxy",
-  }),
-  setting("TOKEN_TO_READ", {
-    kind: "flag",
-    default: "false",
-    programs: services,
-    meaning:
-      "require the API token for read access: API clients send it as a bearer token, and dashboard users sign in with it",
-  }),
+  ...transportSettings,
+  ...accessSettings,
   setting("DATA_DIR", {
     kind: "directory",
     default: null,
@@ -405,31 +363,6 @@ function dataDirectory({ machine, env }: DefaultFacts): SettingValue {
   if (state?.startsWith("/")) return `${state}/ringrift`;
   const inHome = `${machine.homeDirectory}/.local/state/ringrift`;
   return machine.ownFolder?.(inHome) ?? inHome;
-}
-
-/** `NODE_ID` is `nodeId`. */
-type KeyOf<Variable extends string> = Variable extends `${infer First}_${infer Rest}`
-  ? `${Lowercase<First>}${Capitalize<KeyOf<Rest>>}`
-  : Lowercase<Variable>;
-
-type PropertyOf<Variable extends string, Given> = Given extends {
-  readonly property: infer Name extends string;
-}
-  ? Name
-  : KeyOf<Variable>;
-
-type Declared = Omit<Setting, "key" | "env" | "flag" | "property"> &
-  Partial<Pick<Setting, "flag" | "property">>;
-
-/** @param variable Without `RINGRIFT_`. */
-function setting<const Variable extends string, const Given extends Declared>(
-  variable: Variable,
-  given: Given,
-): Setting & Given & { readonly property: PropertyOf<Variable, Given> } {
-  const words = variable.toLowerCase();
-  const key = words.replace(/_([a-z0-9])/g, (_, letter: string) => letter.toUpperCase());
-  const property = (given.property ?? key) as PropertyOf<Variable, Given>;
-  return { key, env: `RINGRIFT_${variable}`, flag: words.replaceAll("_", "-"), ...given, property };
 }
 
 function thresholdSetting(name: ThresholdName, threshold: Threshold): Setting {
