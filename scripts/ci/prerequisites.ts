@@ -82,6 +82,7 @@ const table = {
   lintian: { debian: "lintian" },
   mariadbd: { debian: "mariadb-server" },
   munged: { debian: "munge" },
+  nginx: { debian: "nginx" },
   openssl: { debian: "openssl" },
   pip: {
     isPresent: (): boolean => spawnSync("python3", ["-m", "pip", "--version"]).status === 0,
@@ -102,6 +103,7 @@ const table = {
   srun: { debian: "slurm-client" },
   ssh: { debian: "openssh-client" },
   "systemd-nspawn": { debian: "systemd-container" },
+  tcpdump: { debian: "tcpdump" },
   zsh: { debian: "zsh" },
 };
 export type PrerequisiteName = keyof typeof table;

@@ -104,6 +104,12 @@ export const suites: readonly Suite[] = [
     include: [...platform("migration migration-obstacles migration-released"), ...soak("migration-kills")],
     needs: ["etcd", "etcdctl"],
   },
+  {
+    name: "security",
+    tier: "full",
+    include: platform("security-*"),
+    needs: ["nginx", "chromium", "etcd", "etcdctl", "openssl"],
+  },
   { name: "forgetting", tier: "full", include: platform("forgetting"), needs: ["etcd"] },
   { name: "churn", tier: "full", include: soak("node-churn"), needs: [], isExclusive: true },
   // Three servers and 3,000 agents need both cores.
@@ -127,7 +133,7 @@ export const suites: readonly Suite[] = [
     name: "install",
     tier: "full",
     include: platform(
-      "install install-etcd safe-install takeover server-list archives systemd-units deploy completion package-join",
+      "install install-* safe-install takeover server-list archives systemd-units deploy completion package-join",
     ),
     needs: [
       "root",
@@ -142,6 +148,7 @@ export const suites: readonly Suite[] = [
       "openssl",
       "ansible-playbook",
       "ssh",
+      "tcpdump",
       "lintian",
       "pip",
       "shellcheck",
@@ -175,13 +182,13 @@ export const suites: readonly Suite[] = [
   {
     name: "kubernetes",
     tier: "full",
-    include: platform("kubernetes kubernetes-departures chart node-conditions"),
+    include: platform("kubernetes kubernetes-departures chart* node-conditions"),
     needs: ["Kubernetes", "etcd", "openssl"],
   },
   {
     name: "pods",
     tier: "full",
-    include: platform("pods pods-etcd"),
+    include: platform("pods pods-*"),
     needs: [
       "root",
       "cgroup v1",
