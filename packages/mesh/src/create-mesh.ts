@@ -39,7 +39,7 @@ export function createMesh(options: MeshOptions): Mesh {
     versions: { oldest: oldestFrameVersion, newest: frameVersion },
     credentials: { keyring: null, tls: null },
   };
-  takeCredentials(local, { keyring: options.keyring, tls: options.tls ?? null });
+  takeCredentials(local, { keyring: options.keyring, tls: options.tls ?? null, ca: options.ca ?? null });
   return options.self === null
     ? new AgentPeer(options, local, clock)
     : new ServerPeer(options, local, options.self, clock);

@@ -53,6 +53,8 @@ export interface MeshOptions {
    * its voter id as node id, or its host as a DNS name or address.
    */
   readonly tls?: MeshTls | null;
+  /** TLS without client certificates: the CA certificates (PEM) that servers are verified against. */
+  readonly ca?: string | null;
   /** Milliseconds between an agent's heartbeats, 50-60,000, the same on all nodes of a cluster. */
   readonly heartbeatIntervalMs: number;
   /**

@@ -6,6 +6,8 @@ import { loadMeshTls, type MeshTls, type MeshTlsFiles } from "./mesh-tls.ts";
 export interface Credentials {
   keyring: Keyring | null;
   tls: MeshTls | null;
+  /** Without mutual TLS: the CA certificates (PEM) that servers are verified against. */
+  ca?: string | null;
 }
 
 /** The key that signs at a wall-clock instant, and when keys and certificate expire. */

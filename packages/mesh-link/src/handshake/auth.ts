@@ -55,6 +55,7 @@ export function takeCredentials(local: LocalPeer, credentials: Credentials): voi
   verifyCredentials(local, credentials);
   local.credentials.keyring = credentials.keyring;
   local.credentials.tls = credentials.tls;
+  local.credentials.ca = credentials.ca ?? null;
 }
 
 /** Why a peer was refused; counted on this side, never sent to the peer. */
