@@ -22,6 +22,8 @@ const tickMs = 1000;
 const largeClusterNodes = 1000;
 const livingHostsMs = 4000;
 const recoveryMs = 2000;
+/** A removed key or token must stop working within 10 s, and a change needs two polls. */
+const credentialPollMs = 2000;
 /** The mesh's whole status is long in a large cluster. */
 const ownReportMs = 3000;
 
@@ -159,7 +161,7 @@ export async function startHealthServer(
     look();
     if (renewed.tls !== null) serving.listening.renewTls(renewed.tls);
   }
-  credentialFiles.start(reloadCredentials, log);
+  credentialFiles.start(reloadCredentials, log, credentialPollMs);
   rulesFile.start(() => rules.load(), log);
   const url = `${tls === null ? "http" : "https"}://${hostAndPort(config.host, serving.listening.port)}/`;
   log.info({ url, nodeId }, "health-server is up");

@@ -36,12 +36,12 @@ export class WatchedFiles {
   /**
    * Calls `reload` once for each change, and logs what it throws.
    *
-   * It looks every 30 s. A change counts once two looks in a row find the same content. A file that became
+   * It looks every 30 s by default. A change counts once two looks in a row find the same content. A file that became
    * empty is refused.
    */
-  start(reload: () => void, log: Pick<Logger, "info" | "error">): void {
+  start(reload: () => void, log: Pick<Logger, "info" | "error">, intervalMs: number = lookEveryMs): void {
     if (this.#paths.length === 0) return;
-    this.#timer = setInterval(() => this.#look(reload, log), lookEveryMs).unref();
+    this.#timer = setInterval(() => this.#look(reload, log), intervalMs).unref();
   }
 
   stop(): void {
