@@ -13,6 +13,7 @@ import {
 } from "@ringrift/endpoints";
 import type { LastHour } from "@ringrift/history";
 import type { MeshStatus } from "@ringrift/mesh";
+import { asServerMesh } from "@ringrift/mesh/internal";
 import { MetricsPage, ProcessMetrics, ReadingsExporter } from "@ringrift/metrics";
 import type { AlertMessages } from "@ringrift/notify";
 import { addLiveRoute, addReadingRoutes, type Overview } from "@ringrift/overview";
@@ -73,7 +74,8 @@ export async function serveServer(
   { connection, memory, overview, rules, messages, accepts, recovery, lastHour, work }: ServingParts,
 ): Promise<Serving> {
   const { host, port, publicUrl } = config;
-  const { mesh, given, tls } = connection;
+  const mesh = asServerMesh(connection.mesh);
+  const { given, tls } = connection;
   const { store, events } = memory;
   const { wallSeconds } = clock;
   const beat = createLoopWatchdog(() => performance.now(), beatStaleMs);

@@ -10,8 +10,9 @@ export { Counts } from "./counts.ts";
 export { hostOfVoter } from "./credentials/certificate.ts";
 export { credentialFaults, credentialsReport, judgeCredentials } from "./credentials/credential-expiry.ts";
 export { describeCredentials } from "./credentials/credentials.ts";
-export { loadKeyring } from "./credentials/keyring.ts";
+export { keyType, loadKeyring, ownKeys } from "./credentials/keyring.ts";
 export type { MeshTls, MeshTlsFiles } from "./credentials/mesh-tls.ts";
+export { nodeToken, verifyNodeToken } from "./credentials/node-token.ts";
 export {
   canMigrate,
   type LocalPeer,

@@ -1,10 +1,10 @@
 import { createHmac } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { errorText } from "@ringrift/protocol";
+import { errorText, type NodeRole } from "@ringrift/protocol";
 import { MeshError } from "../mesh-error.ts";
 
 export interface MeshKey {
-  /** Its name; `KID/NODE` for the key that one agent alone holds, derived from the key KID. */
+  /** `KID` for a cluster key, `KID/NODE` for a node key derived from it, and `*` as NODE for a shared agent key. */
   readonly kid: string;
   readonly secret: Uint8Array;
   /** Milliseconds since 1970 after which it is neither used nor accepted; null: never. */
@@ -19,7 +19,7 @@ export interface Keyring {
 const minSecretBytes = 32;
 const maxKeys = 16;
 const accepted =
-  "Expected one kid:base64key[:notAfter] per line (kid/node for a node key), with at least 32 random bytes and notAfter in ISO 8601 format.";
+  "Expected one kid:base64key[:notAfter] per line (kid/node for a node key, kid/* for a shared agent key), with at least 32 random bytes and notAfter in ISO 8601 format.";
 
 /** Reads a keyring file. @throws MeshError `BAD_KEYRING` naming the file and the line. */
 export function loadKeyring(path: string): Keyring {
@@ -56,7 +56,7 @@ function parseLine(line: string, where: string): MeshKey {
   const match = /^([^:]*):([^:]*)(?::(.*))?$/.exec(line);
   if (match === null) throw bad(`${where} is not in kid:base64key[:notAfter] format.`);
   const [, kid = "", encoded = "", until] = match;
-  if (!/^[A-Za-z0-9][A-Za-z0-9._-]{0,39}(?:\/[A-Za-z0-9][A-Za-z0-9._-]{0,99})?$/.test(kid))
+  if (!/^[A-Za-z0-9][A-Za-z0-9._-]{0,39}(?:\/(?:\*|[A-Za-z0-9][A-Za-z0-9._-]{0,99}))?$/.test(kid))
     throw bad(
       `${where} has an invalid key ID: expected up to 40 letters, digits, dots, hyphens and underscores.`,
     );
@@ -96,9 +96,20 @@ export function acceptedKey(keyring: Keyring, kid: string | null, nowMs: number)
   return source === null ? null : agentKey(source, nodeId);
 }
 
-/** The one node that may use this key; null for a key of the whole cluster. */
+export function keyType(kid: string): "cluster" | "shared" | "node" {
+  if (!kid.includes("/")) return "cluster";
+  return kid.endsWith("/*") ? "shared" : "node";
+}
+
+/** The one node that may use this key; null for a cluster key or a shared agent key. */
 export function nodeOfKid(kid: string | null): string | null {
-  return kid?.split("/")[1] ?? null;
+  // Everything after the first slash, so that a node key is never the source of another key.
+  return kid !== null && keyType(kid) === "node" ? kid.slice(kid.indexOf("/") + 1) : null;
+}
+
+/** The keys that a peer can prove its own identity with. A server only accepts shared agent keys. */
+export function ownKeys(keyring: Keyring, role: NodeRole): Keyring {
+  return role === "agent" ? keyring : { keys: keyring.keys.filter(({ kid }) => keyType(kid) === "cluster") };
 }
 
 /**

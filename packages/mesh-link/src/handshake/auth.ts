@@ -2,7 +2,15 @@ import { createHash, createHmac, randomBytes, timingSafeEqual } from "node:crypt
 import type { StartNumber } from "@ringrift/consensus/internal";
 import type { NodeRole, PeerIdentity, PeerTiming } from "@ringrift/protocol";
 import type { Credentials } from "../credentials/credentials.ts";
-import { acceptedKey, type Keyring, type MeshKey, nodeOfKid, signingKey } from "../credentials/keyring.ts";
+import {
+  acceptedKey,
+  type Keyring,
+  keyType,
+  type MeshKey,
+  nodeOfKid,
+  ownKeys,
+  signingKey,
+} from "../credentials/keyring.ts";
 import type { CertifiedPeer } from "../credentials/mesh-tls.ts";
 import { MeshError } from "../mesh-error.ts";
 import type { PeerFault } from "../peer-fault.ts";
@@ -36,6 +44,14 @@ export function verifyCredentials(
     throw new MeshError(
       `The certificate was issued to ${name.role} ${name.nodeId} in cluster ${name.clusterId}, but this is ${role} ${nodeId} in cluster ${clusterId}.`,
       { code: "BAD_MESH_OPTIONS", nextStep: "Issue a separate certificate for each node." },
+    );
+  if (role === "server" && keyring?.keys.every(({ kid }) => keyType(kid) === "shared"))
+    throw new MeshError(
+      `Server ${nodeId} has no cluster key. A shared agent key authenticates only agents.`,
+      {
+        code: "BAD_MESH_OPTIONS",
+        nextStep: "List the cluster key before the shared agent key in the keyring.",
+      },
     );
   const foreign = keyring?.keys.find(
     ({ kid }) => nodeOfKid(kid) !== null && (role === "server" || nodeOfKid(kid) !== nodeId),
@@ -95,7 +111,7 @@ export function identityFor(local: LocalPeer, nowMs: number, dialer?: PeerIdenti
     programVersion: local.programVersion,
     timing: local.timing,
     nonce: randomBytes(32).toString("hex"),
-    kid: signingKid(local.credentials.keyring, dialer?.kid ?? null, nowMs),
+    kid: signingKid(local, dialer?.kid ?? null, nowMs),
   };
 }
 
@@ -103,9 +119,13 @@ export function identityFor(local: LocalPeer, nowMs: number, dialer?: PeerIdenti
  * The dialer's key where it is accepted: a node that was away during a rotation has only the old
  * one.
  */
-function signingKid(keyring: Keyring | null, dialerKid: string | null, nowMs: number): string | null {
+function signingKid(
+  { credentials: { keyring }, role }: LocalPeer,
+  dialerKid: string | null,
+  nowMs: number,
+): string | null {
   if (keyring === null) return null;
-  const key = acceptedKey(keyring, dialerKid, nowMs) ?? signingKey(keyring, nowMs);
+  const key = acceptedKey(keyring, dialerKid, nowMs) ?? signingKey(ownKeys(keyring, role), nowMs);
   return key?.kid ?? null;
 }
 
@@ -160,8 +180,8 @@ export function proofHolds(
 /** The key of one agent is valid only for connections that this agent opened, for both sides. */
 function keyOf(keyring: Keyring, { dialer, acceptor }: Parties, side: Side, nowMs: number): MeshKey | null {
   const { kid } = side === "dialer" ? dialer : acceptor;
-  const nodeId = nodeOfKid(kid);
-  if (nodeId !== null && !(dialer.role === "agent" && dialer.nodeId === nodeId)) return null;
+  if (kid === null || (keyType(kid) !== "cluster" && dialer.role !== "agent")) return null;
+  if ((nodeOfKid(kid) ?? dialer.nodeId) !== dialer.nodeId) return null;
   return acceptedKey(keyring, kid, nowMs);
 }
 

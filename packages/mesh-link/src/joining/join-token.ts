@@ -1,5 +1,5 @@
 import { createHmac, randomBytes } from "node:crypto";
-import { type Keyring, type MeshKey, nodeOfKid } from "../credentials/keyring.ts";
+import { type Keyring, keyType, type MeshKey } from "../credentials/keyring.ts";
 import { MeshError } from "../mesh-error.ts";
 
 const lifeMs = 3_600_000;
@@ -58,7 +58,7 @@ export function endOf(ticket: string): number {
   return Buffer.from(ticket, "base64url").readUInt32BE() * 1000;
 }
 
-/** The valid keys that are not those of one agent. */
+/** The valid keys that are neither node keys nor shared agent keys. */
 export function clusterKeys({ keys }: Keyring, nowMs: number): readonly MeshKey[] {
-  return keys.filter(({ kid, notAfterMs }) => nodeOfKid(kid) === null && nowMs <= (notAfterMs ?? nowMs));
+  return keys.filter(({ kid, notAfterMs }) => keyType(kid) === "cluster" && nowMs <= (notAfterMs ?? nowMs));
 }

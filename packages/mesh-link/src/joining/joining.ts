@@ -3,6 +3,7 @@ import {
   acceptedKey,
   agentKey,
   type Keyring,
+  keyType,
   type MeshKey,
   nodeOfKid,
   signingKey,
@@ -59,7 +60,7 @@ export function askToJoin(
   const asked = { nodeId, publicKey: sealing.publicKey };
   const token = held.token === undefined ? null : tokenParts(held.token);
   const signing = held.keyring === undefined ? null : signingKey(held.keyring, nowMs);
-  const key = signing !== null && nodeOfKid(signing.kid) === null ? agentKey(signing, nodeId) : signing;
+  const key = signing !== null && keyType(signing.kid) === "cluster" ? agentKey(signing, nodeId) : signing;
   return {
     call: {
       ...asked,

@@ -31,6 +31,8 @@ const namesInPassing = 100;
 interface MemberName {
   readonly nodeId: string;
   readonly version: string;
+  /** The mesh protocol version of its last connection to this server. */
+  readonly protocol?: number | undefined;
   /** Where an agent's connection came from last. */
   readonly address?: string | undefined;
 }
@@ -126,8 +128,16 @@ export class MemberTable {
     return this.#names.get(key) ?? null;
   }
 
-  introduce(peer: Pick<PeerIdentity, "voter" | "nodeId" | "programVersion">, address?: string): void {
-    this.#names.set(peerKey(peer), { nodeId: peer.nodeId, version: peer.programVersion, address });
+  introduce(
+    peer: Pick<PeerIdentity, "voter" | "nodeId" | "programVersion"> & Partial<PeerIdentity>,
+    address?: string,
+  ): void {
+    this.#names.set(peerKey(peer), {
+      nodeId: peer.nodeId,
+      version: peer.programVersion,
+      protocol: peer.version,
+      address,
+    });
   }
 
   hearObservations(from: string, all: readonly ObservationFrame[], now: number): void {

@@ -44,7 +44,7 @@ export function refusalFault(
 
 function causeOf(reason: RefusalReason, peer: PeerIdentity, own: OwnSettings): Cause | null {
   // The key of one agent goes by the key that it comes from.
-  const kid = peer.kid?.split("/")[0] ?? null;
+  const kid = peer.kid?.replace(/\/(?!\*$).*/s, "") ?? null;
   switch (reason) {
     case "key":
       return keyCause(kid, own);

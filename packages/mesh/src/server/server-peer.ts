@@ -10,6 +10,7 @@ import {
   type HandshakeClock,
   type Link,
   type LocalPeer,
+  ownKeys,
   peerKey,
   Refusals,
   refuseUpgrade,
@@ -17,6 +18,7 @@ import {
   steadyTime,
   type Ticker,
   takeCredentials,
+  verifyNodeToken,
   warningsOf,
 } from "@ringrift/mesh-link/internal";
 import {
@@ -36,7 +38,7 @@ import type { MeshElector } from "../elector/mesh-elector.ts";
 import type { WaitingElector } from "../elector/waiting-elector.ts";
 import type { Elector } from "../elector.ts";
 import { EventHub } from "../event-hub.ts";
-import type { MemberView, Mesh, MeshEvent, MeshOptions, MeshStatus, ServersChange } from "../mesh.ts";
+import type { MemberView, MeshEvent, MeshOptions, MeshStatus, ServersChange } from "../mesh.ts";
 import { ViewExchange } from "../view/view-exchange.ts";
 import { sendAll } from "./broadcast.ts";
 import { ListKeeping } from "./list-keeping.ts";
@@ -49,8 +51,10 @@ import { RefusedNodes } from "./refused-nodes.ts";
 import type { Standing } from "./roster.ts";
 import { ServerInbox } from "./server-inbox.ts";
 import { ServerLinks } from "./server-links.ts";
+import type { ServerMesh } from "./server-mesh.ts";
 import { StatusPublisher } from "./status-publisher.ts";
 
+const upgradedProtocol = 6;
 const wholeVerdictMs = 10_000;
 const nodeRevisionMs = 1_000;
 const verdictTickMs = 500;
@@ -65,7 +69,7 @@ const agentStatusMs = 2_000;
  * The server's side: it votes, watches all members and informs agents. It connects its parts and
  * gives them ticks.
  */
-export class ServerPeer extends HealthCheckBase implements Mesh {
+export class ServerPeer extends HealthCheckBase implements ServerMesh {
   readonly #options: MeshOptions;
   readonly #local: LocalPeer;
   readonly #voter: string;
@@ -299,6 +303,8 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
       etcd,
       waiting,
     } = this.#elector.view();
+    const { credentials } = this.#local;
+    const keyring = credentials.keyring && ownKeys(credentials.keyring, "server");
     return {
       ...head,
       elector: { kind: this.#elector.kind, detail, cannotSave, damagedFiles, etcd, waiting },
@@ -310,7 +316,7 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
       leadership: this.#leadership.view(this.#clock.now()),
       massFailure: this.#memberTable.massFailure(this.#clock.now()),
       members: this.#publisher.views(),
-      proof: describeCredentials(this.#local.credentials, this.#clock.wallMs()),
+      proof: describeCredentials({ ...credentials, keyring }, this.#clock.wallMs()),
       refused: this.#refusals.counts(),
       refusedPeers: this.#refusals.newest(),
       refusingServers: this.#refused.refusingServers(),
@@ -391,6 +397,21 @@ export class ServerPeer extends HealthCheckBase implements Mesh {
       code: "NOT_LEADER",
       nextStep: "Send the request to the leader.",
     });
+  }
+
+  assertUpgraded(feature: string): void {
+    const older = this.#local.voters
+      .flatMap((voter) => this.#memberTable.nameOf(voter) ?? [])
+      .flatMap(({ nodeId, protocol = upgradedProtocol }) => (protocol < upgradedProtocol ? nodeId : []));
+    if (older.length > 0)
+      throw new MeshError(`${feature} requires all servers to be upgraded.`, {
+        code: "SERVER_TOO_OLD",
+        nextStep: `Upgrade ${older.join(", ")} first.`,
+      });
+  }
+
+  verifyNodeToken(token: string): string | null {
+    return verifyNodeToken(this.#local.credentials.keyring, token, this.#clock.wallMs());
   }
 
   isWaking(): boolean {

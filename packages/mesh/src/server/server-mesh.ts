@@ -1,0 +1,21 @@
+import { MeshError } from "@ringrift/mesh-link";
+import type { Mesh } from "../mesh.ts";
+
+/** The internal operations that only a server's mesh has. */
+export interface ServerMesh extends Mesh {
+  /**
+   * Checks that no listed server, running or not, was last seen by this process with a mesh protocol below 6.
+   *
+   * @param feature The subject of the error message, such as "Revoking nodes".
+   * @throws MeshError `SERVER_TOO_OLD`, naming the servers
+   */
+  assertUpgraded(feature: string): void;
+  /** The node ID in a valid `nodeToken`. Null for any other text, and once the key is removed or the node is revoked. */
+  verifyNodeToken(token: string): string | null;
+}
+
+/** @throws MeshError `NOT_A_SERVER` */
+export function asServerMesh(mesh: Mesh): ServerMesh {
+  if ("verifyNodeToken" in mesh) return mesh as ServerMesh;
+  throw new MeshError("This operation is available only on servers.", { code: "NOT_A_SERVER" });
+}
