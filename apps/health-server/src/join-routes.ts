@@ -28,7 +28,7 @@ const refusals = {
 
 /** Each holds a file open and a buffer. */
 const mostDownloads = 256;
-const isDownload = /^(?:install\.sh|ringrift-[\w.+-]+\.tar\.gz)$/;
+const isDownload = /^(?:install\.sh|ca\.pem|ringrift-[\w.+-]+\.tar\.gz)$/;
 
 export interface JoinParts {
   readonly clusterId: string;
@@ -78,7 +78,7 @@ export function addJoinRoutes(app: EndpointsApp, parts: JoinParts): void {
   const downloads = { running: 0 };
   addRoute("GET /downloads/:file", {
     does: "Serves `install.sh` and the self-contained archives for offline installation.",
-    parameters: { file: "`install.sh`, or an archive that it references." },
+    parameters: { file: "`install.sh`, an archive that it references, or `ca.pem`." },
     answers: {
       200: { meaning: "The file.", texts: ["application/octet-stream"] },
       404: "File not found on this server.",
