@@ -35,6 +35,7 @@ catalog:
   "@biomejs/biome": ^2.6.8
   "@changesets/cli": ^3.0.3
   "@hono/node-server": ^2.1.9
+  "@peculiar/x509": ^3.1.0
   "@preact/signals": ^2.11.4
   "@rgrove/parse-xml": ^4.2.3
   axe-core: ^4.14.1
@@ -59,6 +60,7 @@ catalog:
   playwright-core: ^1.66.1
   preact: ^11.3.0
   prom-client: ^15.1.3
+  reflect-metadata: ^0.2.2
   rolldown: ^1.2.19
   systeminformation: ^5.33.23
   terser: ^5.51.4

@@ -30,7 +30,8 @@ export async function bundleProgram(
     input,
     platform: "node",
     plugins: [bundledBeside(beside), ...commonPlugins, ...(isSplit ? [packagesAtOnce] : [])],
-    treeshake: { moduleSideEffects: false },
+    // @peculiar/x509 needs this polyfill, which exports nothing.
+    treeshake: { moduleSideEffects: (id) => id.includes("/reflect-metadata/") },
   });
   const { output } = await bundle.generate({
     format: "esm",

@@ -17,6 +17,7 @@ import { hostAndPort } from "@ringrift/protocol/internal";
 import { isWildcard, likelyHost } from "./own-address.ts";
 import { isOwnEntry, ownVoter } from "./own-voter.ts";
 import type { ServerReport } from "./server-report.ts";
+import { type ListenTls, openServerTls, type ServerTls } from "./tls/server-tls.ts";
 
 const maxOtherServers = 6;
 
@@ -26,7 +27,10 @@ export interface ServerConnection {
   readonly given: readonly ServerAddress[];
   /** Where others reach this server, as far as its settings say it. */
   readonly ownUrl: string | undefined;
-  readonly tls: Credentials["tls"];
+  /** The certificate to start listening with; null without TLS. */
+  readonly tls: ListenTls | null;
+  /** Null without TLS, and with mutual TLS. */
+  readonly serverTls: ServerTls | null;
   credentials(): Credentials;
   /** Reads keys, certificates and passwords again. */
   reload(): Credentials;
@@ -38,13 +42,13 @@ export interface ServerConnection {
  * @param savedViewAt When the previous run received its last leader view, in seconds
  * @throws RingRiftError when the list of servers, a key or the vote file is unusable
  */
-export function connectServer(
+export async function connectServer(
   config: HealthServerConfig,
   { log, version, clock }: ProgramContext,
   dataDir: string,
   report: ServerReport,
   savedViewAt: number = Number.NEGATIVE_INFINITY,
-): ServerConnection {
+): Promise<ServerConnection> {
   const { host, port, nodeId, clusterId } = config;
   const configured = parseServers(config.servers.join(","));
   const localAddresses = Object.values(networkInterfaces()).flatMap((list) =>
@@ -57,7 +61,7 @@ export function connectServer(
       : { self: ownVoter(configured, facts, dataDir), servers: configured };
   const own = servers.find(({ voter }) => voter === self) ?? servers.find((each) => isOwnEntry(each, facts));
   const meshLog: MeshLog = (level, message, fields) => log[level](fields ?? {}, message);
-  const credentialFiles = { keyFile: config.meshKeyFile, tls: config.meshTls };
+  const credentialFiles = { keyFile: config.meshKeyFile, tls: config.meshTls, caFile: config.meshTlsCaFile };
   let credentials = loadCredentials(credentialFiles, "taken");
   const elector =
     config.elector === "etcd"
@@ -88,11 +92,17 @@ export function connectServer(
     log: meshLog,
     ...(elector === null ? {} : { elector }),
   });
+  const serverTls = await openServerTls(config, {
+    servers: () => [...servers, ...mesh.servers()],
+    ca: () => credentials.ca ?? null,
+    wallSeconds: clock.wallSeconds,
+  });
   return {
     mesh,
     given: servers,
     ownUrl: own?.url ?? (isWildcard(host) ? undefined : meshUrl(config, host)),
-    tls: credentials.tls,
+    tls: serverTls?.current() ?? credentials.tls,
+    serverTls,
     credentials: () => credentials,
     reload: () => {
       const renewed = loadCredentials(credentialFiles);
@@ -121,6 +131,6 @@ function withOwnEntry(
   return { self, servers: [...others, { voter: self, url }] };
 }
 
-function meshUrl({ port, meshTls }: HealthServerConfig, host: string): string {
-  return `${meshTls === null ? "ws" : "wss"}://${hostAndPort(host, port)}/mesh`;
+function meshUrl({ port, meshTlsCaFile, tlsCertFile }: HealthServerConfig, host: string): string {
+  return `${meshTlsCaFile === null && tlsCertFile === null ? "ws" : "wss"}://${hostAndPort(host, port)}/mesh`;
 }

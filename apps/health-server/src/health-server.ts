@@ -1,4 +1,5 @@
 import { type HealthServerConfig, learntServersWriter, serverEntries } from "@ringrift/config";
+import type { MeshStatus } from "@ringrift/mesh";
 import { createOverview, type Overview } from "@ringrift/overview";
 import { type ProgramContext, RegularWork, type Running, WatchedFiles } from "@ringrift/program";
 import type { NodeHealth } from "@ringrift/protocol";
@@ -21,6 +22,8 @@ const tickMs = 1000;
 /** A larger cluster is reevaluated every other tick. New faults and disconnections still trigger an evaluation. */
 const largeClusterNodes = 1000;
 const livingHostsMs = 4000;
+/** A new address or a clock step also requires a new certificate. */
+const certificateCheckMs = 5000;
 const recoveryMs = 2000;
 /** A removed key or token must stop working within 10 s, and a change needs two polls. */
 const credentialPollMs = 2000;
@@ -49,8 +52,9 @@ export async function startHealthServer(
   // Connect.
   const report = new ServerReport({ version, startedAt: startedAtSeconds, thresholds, clock });
   const saved = cluster.load();
-  const connection = connectServer(config, context, memory.dataDir, report, saved?.decided?.at);
-  const { mesh, ownUrl, tls } = connection;
+  const connection = await connectServer(config, context, memory.dataDir, report, saved?.decided?.at);
+  const { mesh, ownUrl, tls, serverTls } = connection;
+  const meshStatus = (): MeshStatus => serverTls?.withExpiry(mesh.status()) ?? mesh.status();
   const people = new ServerMessages({ config, clock, page: ownUrl, mesh, file: outage });
   const livingHosts = new LivingHosts();
   const departures: NodeDepartures = new NodeDepartures({
@@ -76,7 +80,7 @@ export async function startHealthServer(
         return mesh.servers().length > 1 ? "mesh" : "standalone";
       },
     },
-    mesh: () => departures.holdAll(livingHosts.addTo(mesh.status())),
+    mesh: () => departures.holdAll(livingHosts.addTo(meshStatus())),
     isWaking: () => mesh.isWaking(),
     expectedNodes: config.expectedNodes,
     thresholds,
@@ -124,7 +128,7 @@ export async function startHealthServer(
   // Not awaited: a disk that hangs must not keep the server from starting.
   void events.open();
   const look = (): void =>
-    report.look(mesh.status(), {
+    report.look(meshStatus(), {
       address: serving.addressProblem(),
       files: cluster.problem(),
       history: store.problem(),
@@ -152,11 +156,24 @@ export async function startHealthServer(
   work.every(tickMs, () => departures.tick());
   work.every(recoveryMs, () => recovery.tick());
   work.every(livingHostsMs, () => void livingHosts.probe(agentsDown(connection, overview)));
+  async function renewCertificate(): Promise<void> {
+    try {
+      if (serverTls === null || !(await serverTls.renew())) return;
+      serving.listening.renewTls(serverTls.current());
+      log.info("renewed the TLS certificate");
+    } catch (err) {
+      log.error({ err }, "failed to renew the TLS certificate");
+    }
+  }
+  work.every(certificateCheckMs, () => void renewCertificate());
   const ticker = setInterval(tick, tickMs);
   tick();
   serving.open();
   function reloadCredentials(): void {
     const renewed = connection.reload();
+    // After the keys, so that a mismatched certificate does not delay the removal of a key.
+    serverTls?.reload();
+    void renewCertificate();
     report.renew();
     look();
     if (renewed.tls !== null) serving.listening.renewTls(renewed.tls);
@@ -188,9 +205,10 @@ export async function startHealthServer(
 }
 
 function credentialPaths(config: HealthServerConfig): readonly (string | null)[] {
-  const { meshKeyFile, meshTls, elector, etcdAccess } = config;
+  const { meshKeyFile, elector, etcdAccess } = config;
   const ofEtcd = elector === "etcd" ? [etcdAccess.passwordFile, ...Object.values(etcdAccess.tls)] : [];
-  return [meshKeyFile, ...Object.values(meshTls ?? {}), ...ofEtcd];
+  const ofMesh = [config.meshTlsCaFile, config.meshTlsCertFile, config.meshTlsKeyFile];
+  return [meshKeyFile, ...ofMesh, config.tlsCaKeyFile, config.tlsCertFile, config.tlsKeyFile, ...ofEtcd];
 }
 
 /** Composing only these nodes costs little in a large cluster. */

@@ -43,11 +43,11 @@ function ownAddress(): string | null {
 }
 
 /** Those of an agent with its files beside it. */
-function joinOptions({ publicUrl, servers, meshTls }: HealthServerConfig): string {
+function joinOptions({ publicUrl, servers, meshTls, meshTlsCaFile }: HealthServerConfig): string {
   const addresses = publicUrl === null ? servers : [`${publicUrl.replace(/^http/, "ws")}mesh`];
   const trust =
     meshTls === null
-      ? "--mesh-key-file mesh.keys"
+      ? `--mesh-key-file mesh.keys${meshTlsCaFile === null ? "" : " --mesh-tls-ca-file ca.pem"}`
       : "--mesh-tls-ca-file ca.pem --mesh-tls-cert-file agent.pem --mesh-tls-key-file agent.key";
   return `--servers ${shellWord(addresses.join(","))} ${trust}`;
 }

@@ -3,6 +3,7 @@ import { completeReceiver } from "@ringrift/notify";
 import { loadRulesFile } from "@ringrift/orchestrator";
 import { runProgram } from "@ringrift/program";
 import { startHealthServer } from "./health-server.ts";
+import { loadCertificateSource } from "./tls/certificate-source.ts";
 
 await runProgram({
   program: "health-server",
@@ -14,7 +15,9 @@ await runProgram({
     "ringrift-health-server",
     "ringrift-health-server --host 10.0.0.1 --mesh-key-file /etc/ringrift/mesh.keys \\\n      --servers ws://10.0.0.1:8790/mesh,ws://10.0.0.2:8790/mesh,ws://10.0.0.3:8790/mesh",
   ],
-  checkFiles: ({ rulesFile }) => {
+  checkFiles: (config) => {
+    const { rulesFile } = config;
+    loadCertificateSource(config);
     if (rulesFile !== null) loadRulesFile(rulesFile, completeReceiver);
   },
   start: startHealthServer,

@@ -1,7 +1,7 @@
 import type { NodeAgentConfig } from "@ringrift/config";
 import { answerQuestion } from "@ringrift/endpoints";
 import { EventExchange } from "@ringrift/history";
-import { createMesh, loadCredentials, type Mesh, type MeshTlsFiles, parseServers } from "@ringrift/mesh";
+import { createMesh, loadCredentials, type Mesh, parseServers } from "@ringrift/mesh";
 import { LagRecord } from "@ringrift/metrics";
 import { createOverview, type Overview } from "@ringrift/overview";
 import { type ProgramContext, RegularWork } from "@ringrift/program";
@@ -15,7 +15,7 @@ export interface AgentConnection {
   /** Done whenever the mesh wakes this program up. */
   readonly work: RegularWork;
   readonly lag: LagRecord;
-  readonly trustFiles: { readonly keyFile: string | null; readonly tls: MeshTlsFiles | null };
+  readonly trustFiles: Parameters<typeof loadCredentials>[0];
   /** Sends what changed since the last time, to the servers and to this agent's own pages. */
   publish(): void;
 }
@@ -32,7 +32,7 @@ export function connectAgent(
   const lag = new LagRecord();
   const work = new RegularWork();
   const servers = parseServers(config.servers.join(","));
-  const trustFiles = { keyFile: config.meshKeyFile, tls: config.meshTls };
+  const trustFiles = { keyFile: config.meshKeyFile, tls: config.meshTls, caFile: config.meshTlsCaFile };
   const mesh = createMesh({
     clusterId,
     nodeId,

@@ -37,7 +37,12 @@ export async function startNodeAgent(config: NodeAgentConfig, context: ProgramCo
   const { log } = context;
   // Open.
   // The other files wait for SIGHUP: one that is saved half edited would stop daemons or checks.
-  const credentialFiles = new WatchedFiles([config.meshKeyFile, ...Object.values(config.meshTls ?? {})]);
+  const credentialFiles = new WatchedFiles([
+    config.meshKeyFile,
+    config.meshTlsCaFile,
+    config.meshTlsCertFile,
+    config.meshTlsKeyFile,
+  ]);
   const memory = openAgentMemory(config, context);
   const host = new Host(config, context, memory);
   // Connect.
@@ -103,6 +108,8 @@ export async function startNodeAgent(config: NodeAgentConfig, context: ProgramCo
     if (overview.cluster().ageSeconds !== null) return;
     const { refused } = mesh.status();
     const urls = mesh.servers().map(({ url }) => url);
+    // The mesh has logged the cause.
+    if (refused.certificate !== undefined && config.meshTls === null) return;
     if (refused.refused_by_peer === undefined && refused.key === undefined)
       log.warn(`No server has responded yet: ${urls.join(", ")}. Check the address and port.`);
     else

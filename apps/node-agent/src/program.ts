@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { loadDaemonsFile } from "@ringrift/daemon-supervisor";
+import { loadCredentials } from "@ringrift/mesh";
 import { loadStages } from "@ringrift/pipeline";
 import { checkCustomChecks } from "@ringrift/probes";
 import { runProgram } from "@ringrift/program";
@@ -17,6 +18,8 @@ await runProgram({
   ],
   checkFiles: (config, purpose) => {
     if (config.daemonsFile !== null) loadDaemonsFile(config.daemonsFile);
+    if (purpose === "check")
+      loadCredentials({ keyFile: null, tls: config.meshTls, caFile: config.meshTlsCaFile }, "taken");
     loadStages(config.stagesFile);
     // A bad program in the folder is shown as a check. It must not keep the agent from its daemons.
     checkCustomChecks(purpose === "start" ? { ...config, checksDir: null } : config);

@@ -1,7 +1,9 @@
 import type { ConfigEntry } from "./config.ts";
 import type { ConfigProblem } from "./config-error.ts";
+import { type Entries, givenTogether, problemOf } from "./entry-problem.ts";
 import { isLoopback } from "./parse-value.ts";
 import type { ProgramId } from "./setting.ts";
+import { tlsProblems } from "./tls-problems.ts";
 
 /** Pairs of settings where the first must be below the second, or may equal it. */
 const ordered: readonly { readonly low: string; readonly high: string; readonly strict: boolean }[] = [
@@ -13,8 +15,6 @@ const ordered: readonly { readonly low: string; readonly high: string; readonly 
   { low: "nodeUnhealthyFailures", high: "nodeEvictedFailures", strict: true },
 ];
 
-type Entries = ReadonlyMap<string, ConfigEntry>;
-
 /** What is wrong with values that are each acceptable alone. Entries that have a problem already must be left out. */
 export function checkTogether(program: ProgramId, entries: readonly ConfigEntry[]): ConfigProblem[] {
   const byKey = new Map(entries.map((entry) => [entry.setting.key, entry]));
@@ -22,7 +22,7 @@ export function checkTogether(program: ProgramId, entries: readonly ConfigEntry[
     ...orderProblems(byKey),
     ...openHost(byKey),
     ...tlsProblems(program, byKey),
-    ...readingProblems(byKey),
+    ...(program === "health-server" ? readingProblems(byKey) : []),
     ...electorProblems(byKey),
   ];
 }
@@ -40,7 +40,9 @@ function orderProblems(byKey: Entries): ConfigProblem[] {
 
 function openHost(byKey: Entries): ConfigProblem[] {
   const host = byKey.get("healthServerHost");
-  const isOpen = ["meshKeyFile", ...tlsKeys].every((key) => byKey.get(key)?.value === null);
+  const isOpen = ["meshKeyFile", "meshTlsCertFile", "meshTlsKeyFile"].every(
+    (key) => byKey.get(key)?.value === null,
+  );
   if (typeof host?.value !== "string" || isLoopback(host.value) || !isOpen) return [];
   const problem =
     "is not a loopback address, so other hosts could join the mesh: set RINGRIFT_MESH_KEY_FILE, or listen on 127.0.0.1";
@@ -96,33 +98,4 @@ function etcdProblems(byKey: Entries): ConfigProblem[] {
     problems.push({ ...problemOf(endpoints, problem), value: plain });
   }
   return problems;
-}
-
-const tlsKeys = ["meshTlsCertFile", "meshTlsKeyFile", "meshTlsCaFile"];
-
-function tlsProblems(program: ProgramId, byKey: Entries): ConfigProblem[] {
-  // The cli is only a client: it may need a CA without a certificate of its own.
-  const keys = program === "cli" ? tlsKeys.slice(0, 2) : tlsKeys;
-  const tls = keys.flatMap((key) => byKey.get(key) ?? []);
-  return [...givenTogether(tls), ...(program === "cli" ? [] : plainServers(tls, byKey.get("servers")))];
-}
-
-/** These files are given together or not at all. */
-function givenTogether(files: readonly ConfigEntry[]): ConfigProblem[] {
-  const [first] = files.filter(({ value }) => value !== null);
-  const missing = files.filter(({ value }) => value === null).map(({ setting }) => setting.env);
-  if (first === undefined || missing.length === 0) return [];
-  return [{ ...problemOf(first, `also requires ${missing.join(" and ")}`), value: null }];
-}
-
-/** With mutual TLS, the addresses of the servers must be wss://. */
-function plainServers(tls: readonly ConfigEntry[], servers: ConfigEntry | undefined): ConfigProblem[] {
-  if (servers === undefined || tls.length === 0 || tls.some(({ value }) => value === null)) return [];
-  const plain = Array.isArray(servers.value) ? servers.value.find((url) => /(^|=)ws:/i.test(url)) : undefined;
-  if (plain === undefined) return [];
-  return [{ ...problemOf(servers, "must be a wss:// address when mutual TLS is enabled"), value: plain }];
-}
-
-function problemOf(entry: ConfigEntry, problem: string): ConfigProblem {
-  return { key: entry.setting.key, source: entry.source, value: String(entry.value), problem };
 }

@@ -51,12 +51,12 @@ export function gatherValues(
       ...(line === undefined ? [] : [line]),
     ];
   };
-  const usesTls = ({ kind }: Setting): boolean => {
-    const files = kind === "endpoints" ? ["etcdCaFile", "etcdCertFile"] : ["meshTlsCaFile"];
-    return settings.some(
+  const isAnySet = (...files: readonly string[]): boolean =>
+    settings.some(
       (each) => files.includes(each.key) && (flags[each.flag] !== undefined || shared(each).length > 0),
     );
-  };
+  const usesTls = ({ kind }: Setting): boolean =>
+    kind === "endpoints" ? isAnySet("etcdCaFile", "etcdCertFile") : isAnySet("meshTlsCaFile", "tlsCertFile");
   const entries = known.map((setting): ConfigEntry => {
     const flag = flags[setting.flag];
     const given = [
@@ -67,7 +67,10 @@ export function gatherValues(
     problems.push(...given.flatMap((one) => problemIn(setting, one, usesTls(setting))));
     const { text, source } = given[0] ?? { text: setting.default, source: "default" };
     const result = text === null ? null : parseValue(setting, text, usesTls(setting));
-    return { setting, value: result?.ok === true ? result.value : null, source };
+    const value = result?.ok === true ? result.value : null;
+    // With mutual TLS, a ws:// address is an error instead.
+    const isUpgraded = setting.key === "servers" && usesTls(setting) && !isAnySet("meshTlsCertFile");
+    return { setting, value: isUpgraded && Array.isArray(value) ? value.map(tlsEntry) : value, source };
   });
   const problemsOfOthers = settings
     .filter((setting) => !known.includes(setting))
@@ -165,4 +168,12 @@ function unknownText(name: string, known: readonly string[], prefix: string): st
   const near = nearestName(name, known);
   const hint = near === null ? "see `--help` for valid settings" : `did you mean ${prefix}${near}?`;
   return `unknown setting; ${hint}`;
+}
+
+/** A canonical `servers` entry with `wss://`. It keeps its port, which is part of the voter ID. */
+function tlsEntry(entry: string): string {
+  return entry.replace(
+    /(?<=^|=)ws:\/\/([^/]+)/,
+    (_, host) => `wss://${host}${/:\d+$/.test(host) ? "" : ":80"}`,
+  );
 }

@@ -351,7 +351,7 @@ export function settingsOf(program: ProgramId): readonly Setting[] {
 /** Without a list of servers, a server is the only one, at the address where it listens. */
 function ownServer({ program, get }: DefaultFacts): SettingValue {
   if (program !== "health-server") return get("servers");
-  const scheme = get("meshTlsCertFile") === null ? "ws" : "wss";
+  const scheme = get("meshTlsCaFile") === null && get("tlsCertFile") === null ? "ws" : "wss";
   const host = String(get("healthServerHost"));
   return [`${scheme}://${host.includes(":") ? `[${host}]` : host}:${get("healthServerPort")}/mesh`];
 }

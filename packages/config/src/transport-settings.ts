@@ -29,6 +29,34 @@ export const transportSettings = [
     default: null,
     programs: everywhere,
     meaning:
-      "CA certificate for all node certificates (PEM); no other CA is trusted; sufficient for the CLI to connect to https:// servers",
+      "CA certificates (PEM) that servers, and with mutual TLS all nodes, are verified against; no other CA is trusted; every connection to a server then uses TLS",
+  }),
+  setting("TLS_CA_KEY_FILE", {
+    kind: "file",
+    default: null,
+    secret: true,
+    programs: ["health-server"],
+    meaning:
+      "private key (PEM) of a CA in meshTlsCaFile; enables TLS with a certificate that the server issues and renews automatically",
+  }),
+  setting("TLS_NAMES", {
+    kind: "list",
+    default: null,
+    programs: ["health-server"],
+    meaning: "additional hostnames and IP addresses for the generated server certificate",
+  }),
+  setting("TLS_CERT_FILE", {
+    kind: "file",
+    default: null,
+    programs: ["health-server"],
+    meaning:
+      "server certificate (PEM), followed by any intermediate certificates; enables TLS; reloaded on change",
+  }),
+  setting("TLS_KEY_FILE", {
+    kind: "file",
+    default: null,
+    secret: true,
+    programs: ["health-server"],
+    meaning: "private key for the server certificate (PEM)",
   }),
 ];

@@ -13,6 +13,8 @@ interface ListenTls {
   readonly cert: string;
   readonly key: string;
   readonly ca: string;
+  /** Not mutual TLS: clients are not asked for a certificate, and `ca` may be empty. */
+  readonly isServerOnly?: boolean;
 }
 
 export interface Listening {
@@ -33,6 +35,8 @@ export interface ListenOptions {
    * whether it is valid.
    */
   readonly tls?: ListenTls | null;
+  /** Asks clients for an optional certificate even with `tls.isServerOnly`. */
+  readonly requestsClientCert?: boolean;
   /** Requests wait until it resolves. Upgrades do not. */
   readonly opened?: Promise<void>;
   /** Takes over WebSocket upgrades; any upgrade is refused when absent. */
@@ -41,12 +45,18 @@ export interface ListenOptions {
 
 const maxHeaderBytes = 16_384;
 
-function tlsOptions(tls: ListenTls): ServerOptions {
+function tlsOptions(
+  { cert, key, ca, isServerOnly }: ListenTls,
+  { requestsClientCert }: ListenOptions,
+): ServerOptions {
   return {
-    ...tls,
+    cert,
+    key,
+    // An empty string would make Node trust the system's CAs.
+    ca: ca === "" ? [] : ca,
     maxHeaderSize: maxHeaderBytes,
     minVersion: "TLSv1.3",
-    requestCert: true,
+    requestCert: isServerOnly !== true || requestsClientCert === true,
     rejectUnauthorized: false,
     handshakeTimeout: 5_000,
     // A resumed session would stand on a certificate that was checked before a reload.
@@ -72,7 +82,7 @@ export async function listen(options: ListenOptions): Promise<Listening> {
       hostname: isIPv6(host) ? `[${host}]` : host,
       ...(options.tls == null
         ? { serverOptions: { maxHeaderSize: maxHeaderBytes } }
-        : { createServer: createTlsServer, serverOptions: tlsOptions(options.tls) }),
+        : { createServer: createTlsServer, serverOptions: tlsOptions(options.tls, options) }),
     });
     const onError = (error: NodeJS.ErrnoException): void => reject(listenError(error, host, port));
     http.once("error", onError);
@@ -89,10 +99,16 @@ export async function listen(options: ListenOptions): Promise<Listening> {
   server.headersTimeout = 10_000;
   server.requestTimeout = 30_000;
   server.maxConnections = 16_384;
+  let clientCa = options.tls?.ca ?? "";
   return {
     port: (server.address() as AddressInfo).port,
     renewTls: (tls) => {
-      if (server instanceof TlsServer) server.setSecureContext(tlsOptions(tls));
+      if (!(server instanceof TlsServer)) return;
+      const renewed = tlsOptions(tls, options);
+      server.setSecureContext(renewed);
+      // An open connection would stay authorized by a removed CA. Upgraded connections are not affected.
+      if (renewed.requestCert === true && !tls.ca.includes(clientCa)) server.closeAllConnections();
+      clientCa = tls.ca;
     },
     close: () =>
       new Promise((resolve) => {

@@ -3,7 +3,7 @@
 export { Acceptor, type AcceptorOptions, refuseUpgrade } from "./acceptor.ts";
 export { agentBackOff, listenFirstMs, refusalLastsMs, serverBackOff } from "./client/back-off.ts";
 export { Connector } from "./client/connector.ts";
-export { withOwnAddresses } from "./client/own-addresses.ts";
+export { withOwnAddresses, withTls } from "./client/own-addresses.ts";
 export { rankServers, serversToConnect, wantedLinks } from "./client/server-choice.ts";
 export { findSelf, isLoopbackUrl, type SelfFacts } from "./client/servers.ts";
 export { Counts } from "./counts.ts";
@@ -13,6 +13,14 @@ export { describeCredentials } from "./credentials/credentials.ts";
 export { keyType, loadKeyring, ownKeys } from "./credentials/keyring.ts";
 export type { MeshTls, MeshTlsFiles } from "./credentials/mesh-tls.ts";
 export { nodeToken, verifyNodeToken } from "./credentials/node-token.ts";
+export {
+  badTlsFile,
+  type KeyPair,
+  loadKeyPair,
+  pathToRoot,
+  readCertificates,
+  readPrivateKey,
+} from "./credentials/pem-files.ts";
 export {
   canMigrate,
   type LocalPeer,

@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import { defaultElectionTiming, type ElectionTiming } from "@ringrift/consensus";
 import { StartNumber, validateTiming } from "@ringrift/consensus/internal";
 import { MeshError } from "@ringrift/mesh-link";
-import { type HandshakeClock, type LocalPeer, takeCredentials } from "@ringrift/mesh-link/internal";
+import { type HandshakeClock, type LocalPeer, takeCredentials, withTls } from "@ringrift/mesh-link/internal";
 import { frameVersion, oldestFrameVersion } from "@ringrift/protocol";
 import { AgentPeer } from "./agent/agent-peer.ts";
 import type { Mesh, MeshOptions } from "./mesh.ts";
@@ -20,7 +20,8 @@ import { ServerPeer } from "./server/server-peer.ts";
  * @throws ElectionTimingError on election times that contradict one another; MeshError
  *   `BAD_MESH_OPTIONS` on options that do
  */
-export function createMesh(options: MeshOptions): Mesh {
+export function createMesh(given: MeshOptions): Mesh {
+  const options = given.ca == null ? given : { ...given, servers: withTls(given.servers) };
   checkOptions(options);
   const clock: HandshakeClock = { now: () => performance.now(), wallMs: () => Date.now() };
   const local: LocalPeer = {

@@ -3,9 +3,10 @@ import { isLoopbackAddress } from "@ringrift/protocol";
 import { type ClientOptions, WebSocket } from "ws";
 import { readRetryAfterMs } from "../acceptor.ts";
 import { type Credentials, isOpenToOthers } from "../credentials/credentials.ts";
-import { type CertifiedPeer, certifiedPeer, type MeshTls } from "../credentials/mesh-tls.ts";
+import { type CertifiedPeer, certifiedPeer } from "../credentials/mesh-tls.ts";
 import { limits } from "../limits.ts";
 import { socketOptions } from "../link.ts";
+import { tlsUrl } from "./own-addresses.ts";
 
 /**
  * A WebSocket that connects to a server, and what is known of that server before its first frame.
@@ -23,11 +24,11 @@ export class ClientSocket {
   error: (Error & { code?: string }) | null = null;
 
   constructor(url: string, credentials: Credentials) {
-    this.socket = new WebSocket(url, {
+    this.socket = new WebSocket(credentials.ca == null ? url : tlsUrl(url), {
       ...socketOptions,
       handshakeTimeout: limits.handshakeMs,
       followRedirects: false,
-      ...clientTls(credentials.tls),
+      ...clientTls(credentials),
     });
     this.socket.on("upgrade", (response) => {
       this.certified = certifiedPeer(response.socket);
@@ -76,11 +77,11 @@ function isCertificateError({ code }: Error & { code?: string }): boolean {
 }
 
 /**
- * The handshake checks the node that the certificate names, with its address. So Node need not
- * check the host name.
+ * With mutual TLS, the handshake checks the node that the certificate names, with its address. So Node
+ * need not check the host name.
  */
-function clientTls(tls: MeshTls | null): ClientOptions {
-  if (tls === null) return {};
+function clientTls({ tls, ca: serverCa }: Credentials): ClientOptions {
+  if (tls === null) return serverCa == null ? {} : { ca: serverCa, rejectUnauthorized: true };
   const { cert, key, ca } = tls;
   return {
     cert,

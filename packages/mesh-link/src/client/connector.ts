@@ -3,8 +3,10 @@ import type { WebSocket } from "ws";
 import type { LocalPeer, RefusalReason } from "../handshake/auth.ts";
 import { connectHandshake, type HandshakeClock } from "../handshake/handshake.ts";
 import type { Link } from "../link.ts";
+import type { MeshLog } from "../mesh-log.ts";
 import { type BackOff, backOffMs, busyBackOff, refusedBackOff, stableLinkMs } from "./back-off.ts";
 import { ClientSocket } from "./client-socket.ts";
+import { tlsProblem } from "./tls-problem.ts";
 
 export interface ConnectorOptions {
   readonly url: string;
@@ -21,6 +23,8 @@ export interface ConnectorOptions {
   readonly onConnectionRefused: () => void;
   /** `refusedBy`: the server's node id, where it says it. */
   readonly onPeerRefused: (reason: RefusalReason, peer: PeerIdentity | null, refusedBy?: string) => void;
+  /** Receives the cause of a persistent TLS failure, once. */
+  readonly log?: MeshLog;
 }
 
 /** Keeps one connection to one server: connects, and connects again after `linkEnded`. */
@@ -35,6 +39,7 @@ export class Connector {
   #hadEnded = false;
   #linkedAt = Number.NEGATIVE_INFINITY;
   #stopped = false;
+  #tlsFailure: { readonly problem: string; readonly count: number } | null = null;
 
   constructor(options: ConnectorOptions) {
     this.#options = options;
@@ -87,6 +92,15 @@ export class Connector {
     return backOffMs(refusedByHost ? (backOff.ofEnded ?? backOff) : backOff, this.#failures, random());
   }
 
+  #logTlsFailure({ socket, error, untrusted }: ClientSocket): void {
+    const problem = tlsProblem(socket.url, error?.code ?? "");
+    const count = this.#tlsFailure?.problem === problem ? this.#tlsFailure.count + 1 : 1;
+    this.#tlsFailure = problem === null ? null : { problem, count };
+    // A server that is shutting down also resets a connection.
+    if (problem !== null && count === (untrusted ? 1 : 3))
+      this.#options.log?.("warn", `Failed to connect to ${socket.url}. ${problem}`, { code: error?.code });
+  }
+
   #connect(): void {
     this.#timer = null;
     const { url, voter, local, clock, admit } = this.#options;
@@ -98,6 +112,7 @@ export class Connector {
       onLink: (link) => {
         this.#linkedAt = clock.now();
         this.#turnedAway = 0;
+        this.#tlsFailure = null;
         // Calls to a process that had ended say nothing of the next one, whose end must be noticed as soon.
         if (this.#hadEnded && this.#options.backOff.ofEnded !== undefined) this.#failures = 0;
         this.#hadEnded = false;
@@ -108,6 +123,7 @@ export class Connector {
       },
       onRefused: (reason, peer, refusedBy) => {
         if (this.#stopped) return;
+        this.#logTlsFailure(client);
         const { busy } = client;
         this.#hadEnded ||= client.refusedByHost;
         const cause = client.insecure ? "not_loopback" : client.untrusted ? "certificate" : reason;

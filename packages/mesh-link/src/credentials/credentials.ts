@@ -1,6 +1,7 @@
 import type { StatusProof } from "@ringrift/protocol";
 import { type Keyring, lastKey, loadKeyring, signingKey } from "./keyring.ts";
 import { loadMeshTls, type MeshTls, type MeshTlsFiles } from "./mesh-tls.ts";
+import { parseCertificates, readCertificates } from "./pem-files.ts";
 
 /** The key and the certificate that prove who this node is. */
 export interface Credentials {
@@ -11,7 +12,7 @@ export interface Credentials {
 }
 
 /** The key that signs at a wall-clock instant, and when keys and certificate expire. */
-export function describeCredentials({ keyring, tls }: Credentials, nowMs: number): StatusProof {
+export function describeCredentials({ keyring, tls, ca }: Credentials, nowMs: number): StatusProof {
   const last = keyring === null ? null : lastKey(keyring);
   const key = (keyring === null ? null : signingKey(keyring, nowMs)) ?? last;
   const seconds = (ms: number | null | undefined): number | null => (ms == null ? null : ms / 1000);
@@ -19,8 +20,20 @@ export function describeCredentials({ keyring, tls }: Credentials, nowMs: number
     kid: key?.kid ?? null,
     keyExpiresAt: seconds(key?.notAfterMs),
     keyringExpiresAt: seconds(last?.notAfterMs),
-    certificateExpiresAt: seconds(tls?.notAfterMs),
+    certificateExpiresAt: seconds(tls?.notAfterMs ?? (ca == null ? null : bundleExpiryMs(ca))),
   };
+}
+
+/** Cached because the mesh status is read several times a second. */
+let lastBundle: { readonly pem: string; readonly notAfterMs: number | null } | null = null;
+
+/** The latest expiry, since a bundle may still contain the CA that was rotated out. */
+function bundleExpiryMs(pem: string): number | null {
+  if (lastBundle?.pem !== pem) {
+    const expiries = parseCertificates(pem).map(({ validTo }) => Date.parse(validTo));
+    lastBundle = { pem, notAfterMs: expiries.length === 0 ? null : Math.max(...expiries) };
+  }
+  return lastBundle.notAfterMs;
 }
 
 /** Whether connections with other machines are allowed. Without credentials they are not. */
@@ -35,11 +48,16 @@ export function isOpenToOthers({ keyring, tls }: Credentials): boolean {
  * @throws MeshError naming the file and what is wrong with it
  */
 export function loadCredentials(
-  files: { readonly keyFile: string | null; readonly tls: MeshTlsFiles | null },
+  files: {
+    readonly keyFile: string | null;
+    readonly tls: MeshTlsFiles | null;
+    readonly caFile?: string | null;
+  },
   expired: "refused" | "taken" = "refused",
 ): Credentials {
   return {
     keyring: files.keyFile === null ? null : loadKeyring(files.keyFile),
     tls: files.tls === null ? null : loadMeshTls(files.tls, expired),
+    ...(files.tls === null && files.caFile != null ? { ca: readCertificates(files.caFile).join("") } : {}),
   };
 }

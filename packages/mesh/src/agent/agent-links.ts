@@ -121,6 +121,7 @@ export class AgentLinks {
       clock,
       backOff: agentBackOff,
       random: Math.random,
+      log: this.#options.mesh.log,
       admit: () => null,
       onLink: (link) => this.#open(server.url, link),
       onConnectionRefused: () => undefined,

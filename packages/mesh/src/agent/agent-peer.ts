@@ -92,7 +92,7 @@ export class AgentPeer extends HealthCheckBase implements Mesh {
       onCut: (cut) => this.#hub.reportCut(cut),
     });
     this.#file = new ServersFile(options);
-    this.#known = new KnownServers(options.servers);
+    this.#known = new KnownServers(options.servers, options.ca != null);
     const pingMs = options.heartbeatIntervalMs / pingsPerHeartbeat;
     this.#periodMs = pingMs / Math.ceil(pingMs / longestPeriodMs);
     this.#links = new AgentLinks({

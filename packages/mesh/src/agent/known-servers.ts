@@ -15,18 +15,20 @@ export interface Remembered {
 /** The servers as an agent knows them: at first from its settings, then from the list that they agree on. */
 export class KnownServers {
   readonly #hints: readonly ServerAddress[];
+  readonly #requiresTls: boolean;
   #list: ServerList | null = null;
   /** By the URL of a hint: the voter that answered there. An agent may have other addresses than the servers. */
   readonly #found = new Map<string, string>();
   /** The list of each linked server. */
   readonly #said = new Map<string, ServerList>();
 
-  constructor(hints: readonly ServerAddress[]) {
+  constructor(hints: readonly ServerAddress[], requiresTls: boolean = false) {
     this.#hints = hints;
+    this.#requiresTls = requiresTls;
   }
 
   addresses(): readonly ServerAddress[] {
-    return this.#list === null ? this.#hints : withOwnAddresses(this.#list, this.#named());
+    return this.#list === null ? this.#hints : withOwnAddresses(this.#list, this.#named(), this.#requiresTls);
   }
 
   /**

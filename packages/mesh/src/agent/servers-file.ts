@@ -25,7 +25,7 @@ export class ServersFile {
     try {
       this.#text = readFileSync(this.#path, "utf8");
       const { format, settings, list, found } = JSON.parse(this.#text);
-      if (format !== 1 || settings !== this.#settings) return null;
+      if (format !== 1 || withoutTls(settings) !== withoutTls(this.#settings)) return null;
       const isEmpty = Array.isArray(found) && found.length === 0;
       return {
         list: serverListSchema.parse(list),
@@ -57,4 +57,9 @@ export class ServersFile {
     await writeFile(`${this.#path}.new`, text, { flush: true });
     await rename(`${this.#path}.new`, this.#path);
   }
+}
+
+/** Turning TLS on or off does not make it another cluster. */
+function withoutTls(settings: string): string {
+  return settings.replaceAll(" wss://", " ws://");
 }
