@@ -9,6 +9,7 @@ const fromAgents: ReadonlySet<FrameType> = new Set([
   "clock_query",
   "answer",
   "history",
+  "audit",
   "leave",
 ]);
 const betweenServers: ReadonlySet<FrameType> = new Set([
@@ -34,6 +35,7 @@ const betweenServers: ReadonlySet<FrameType> = new Set([
   "changed_servers",
   "newer_start",
   "history",
+  "audit",
 ]);
 const toAgents: ReadonlySet<FrameType> = new Set([
   "status",

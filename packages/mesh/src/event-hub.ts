@@ -10,6 +10,7 @@ import {
   type NodeRole,
   type StatusRetirement,
 } from "@ringrift/protocol";
+import type { AuditMessage } from "@ringrift/protocol/internal";
 import { type AgreedView, noAgreedValue } from "./agreed.ts";
 import type { MassFailureView, MemberView, MeshEvent, MeshQuorum } from "./mesh.ts";
 
@@ -89,6 +90,10 @@ export class EventHub {
 
   history(nodeId: string, role: NodeRole, message: HistoryMessage): void {
     this.#emit({ type: "history", nodeId, role, message });
+  }
+
+  audit(nodeId: string, role: NodeRole, message: AuditMessage): void {
+    this.#emit({ type: "audit", nodeId, role, message });
   }
 
   servers(servers: readonly ServerAddress[]): void {

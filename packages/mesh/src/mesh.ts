@@ -22,7 +22,7 @@ import type {
   StatusProof,
   StatusRetirement,
 } from "@ringrift/protocol";
-import type { Departures, NodeTable } from "@ringrift/protocol/internal";
+import type { AuditMessage, Departures, NodeTable } from "@ringrift/protocol/internal";
 import type { AgreedView } from "./agreed.ts";
 import type { Elector, ElectorView } from "./elector.ts";
 
@@ -259,6 +259,13 @@ export type MeshEvent =
       readonly role: NodeRole;
       readonly message: HistoryMessage;
     }
+  /** On a server: a message about the audit log. */
+  | {
+      readonly type: "audit";
+      readonly nodeId: string;
+      readonly role: NodeRole;
+      readonly message: AuditMessage;
+    }
   /** On a server: the leader, which is another one, decided this. */
   | { readonly type: "view"; readonly view: LeaderView }
   /** On an agent: the pipeline may run again, or may no more. */
@@ -311,6 +318,11 @@ export interface Mesh {
   sendReport(delta: NodeReport): void;
   /** Sends a message about events to one connected node. Null: to every connected server. */
   sendHistory(message: HistoryMessage, to: string | null): void;
+  /**
+   * Sends an audit message to a server. Without `to`, a server sends it to all others, and an agent to any one.
+   * Returns the recipients, which exclude disconnected servers and older versions.
+   */
+  sendAudit(message: AuditMessage, to?: string): readonly string[];
   /**
    * Sends the leader's decision to the other servers, and the gate to the agents. A server that
    * connects later gets the last one. Does nothing on a server that does not lead.

@@ -1,5 +1,26 @@
 // For RingRift packages only. These names can change in any version.
 
+export {
+  type Actor,
+  createdTokenSchema,
+  fileTokenNames,
+  type Role,
+  roles,
+  type TokenInfo,
+  type TokenList,
+  tokenListSchema,
+  tokenNameSchema,
+} from "./api/access.ts";
+export {
+  type AuditCategory,
+  type AuditEntry,
+  type AuditList,
+  type AuditRecord,
+  auditCategories,
+  auditEntrySchema,
+  auditListSchema,
+  maxAuditSummaryLength,
+} from "./api/audit.ts";
 export type { ElectionStatus } from "./api/election.ts";
 export { type ForgetAnswer, forgetAnswerSchema, forgetSchemaName } from "./api/forget.ts";
 export { drainAdviceOf } from "./faults/drain-advice.ts";
@@ -13,6 +34,8 @@ export { expandNodeList } from "./input/node-list.ts";
 export { matchNodes, nodePatterns, selectNodes } from "./input/node-selection.ts";
 export { readBoolean, readNumber } from "./input/scalar.ts";
 export { readServerAddress } from "./input/server-address.ts";
+export { tokenFlaw } from "./input/token-strength.ts";
+export { type AuditMessage, firstVersionWithAudit, maxAuditSources } from "./messages/audit-message.ts";
 export { type BackendRecord, backendRecordSchema } from "./messages/backend-record.ts";
 export { decodeLabelSets } from "./messages/frame-codec.ts";
 export { maxChecksPerReport } from "./messages/node-report.ts";
@@ -37,6 +60,7 @@ export {
   maskReport,
   maskView,
 } from "./untrusted/job-errors.ts";
+export { maskSecrets } from "./untrusted/mask-secrets.ts";
 export { shellWord } from "./untrusted/shell-word.ts";
 export { singleLine } from "./untrusted/single-line.ts";
 export { pendingFaultText } from "./words/concerns.ts";

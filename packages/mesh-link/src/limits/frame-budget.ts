@@ -118,6 +118,8 @@ export function kindOf(frame: Frame): FrameKind | null {
     case "report":
     case "history":
       return frame.type;
+    case "audit":
+      return "history";
     case "packed_report":
     case "report_update":
       return "report";

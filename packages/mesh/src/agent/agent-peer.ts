@@ -33,6 +33,7 @@ import {
   type ServerList,
   type StatusFrame,
 } from "@ringrift/protocol";
+import { type AuditMessage, firstVersionWithAudit } from "@ringrift/protocol/internal";
 import { LeadershipRecord } from "../elector/leadership-record.ts";
 import { EventHub } from "../event-hub.ts";
 import type { MemberView, Mesh, MeshEvent, MeshOptions, MeshQuorum, MeshStatus } from "../mesh.ts";
@@ -208,6 +209,11 @@ export class AgentPeer extends HealthCheckBase implements Mesh {
   sendHistory(message: HistoryMessage, to: string | null): void {
     for (const link of this.#links.all())
       if (to === null || link.peer.nodeId === to) link.send({ type: "history", message });
+  }
+
+  sendAudit(message: AuditMessage): readonly string[] {
+    const link = this.#links.all().find(({ peer }) => peer.version >= firstVersionWithAudit);
+    return link?.send({ type: "audit", message }) ? [link.peer.nodeId] : [];
   }
 
   publishView(): void {}

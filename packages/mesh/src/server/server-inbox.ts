@@ -153,6 +153,9 @@ export class ServerInbox {
       case "history":
         this.#options.hub.history(link.peer.nodeId, link.peer.role, frame.message);
         break;
+      case "audit":
+        this.#options.hub.audit(link.peer.nodeId, link.peer.role, frame.message);
+        break;
       case "propose":
       case "proposed":
         this.#options.proposals.receive(link, frame);

@@ -30,7 +30,12 @@ import {
   type NodeReport,
   type StatusRetirement,
 } from "@ringrift/protocol";
-import type { Departures, NodeTable } from "@ringrift/protocol/internal";
+import {
+  type AuditMessage,
+  type Departures,
+  firstVersionWithAudit,
+  type NodeTable,
+} from "@ringrift/protocol/internal";
 import type { AgreedView } from "../agreed.ts";
 import { createBackend, viewSource } from "../backend/create-backend.ts";
 import { LeadershipRecord } from "../elector/leadership-record.ts";
@@ -347,6 +352,13 @@ export class ServerPeer extends HealthCheckBase implements ServerMesh {
   sendHistory(message: HistoryMessage, to: string | null): void {
     const links = to === null ? this.#links.servers() : this.#links.ofNode(to).slice(0, 1);
     sendAll(links, { type: "history", message });
+  }
+
+  sendAudit(message: AuditMessage, to?: string): readonly string[] {
+    const members = this.#links.servers().filter((link) => this.#list.circle.standingOf(link) === "member");
+    return members
+      .filter(({ peer }) => peer.version >= firstVersionWithAudit && (to ?? peer.nodeId) === peer.nodeId)
+      .flatMap((link) => (link.send({ type: "audit", message }) ? link.peer.nodeId : []));
   }
 
   publishView(view: LeaderView): void {

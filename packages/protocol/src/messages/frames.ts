@@ -2,6 +2,7 @@ import { z } from "zod";
 import { linkStates, nodeRoles } from "../health/health.ts";
 import type { Shape } from "../shape.ts";
 import { agentAnswerSchema, agentQuestionSchema } from "./agent-question.ts";
+import { auditMessageSchema } from "./audit-message.ts";
 import { historyMessageSchema } from "./history-message.ts";
 import { gateDecisionSchema } from "./leader-view.ts";
 import { nodeReportSchema } from "./node-report.ts";
@@ -374,6 +375,8 @@ export const frameSchemas = {
   newer_start: z.object({ type: z.literal("newer_start"), shown: count, newest: count }),
   /** What programs say to one another about events. */
   history: z.object({ type: z.literal("history"), message: historyMessageSchema }),
+  /** From version 6 on: replication of the audit log. */
+  audit: z.object({ type: z.literal("audit"), message: auditMessageSchema }),
   leave: z.object({ type: z.literal("leave") }),
 };
 
