@@ -16,6 +16,9 @@ export function missingProposals(own: string, agreed: string): readonly string[]
       .filter(({ id }) => !to.silences.some((other) => other.id === id))
       .map((silence) => ({ type: "silence" as const, ...silence })),
     ...missingAcknowledgements(from, to),
+    ...(from.tokens ?? [])
+      .filter(({ name }) => !to.tokens?.some((other) => other.name === name))
+      .map((token) => ({ type: "create_token" as const, ...token })),
     ...[...from.accepts]
       .filter(([node]) => !to.accepts.has(node))
       .map(([node, order]) => ({ type: "accept" as const, node, order })),

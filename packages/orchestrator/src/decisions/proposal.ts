@@ -9,6 +9,7 @@ import { applyRetirement, type RetireProposal } from "./retirements.ts";
 import { applySilence, type SilenceProposal } from "./silences.ts";
 import { firstIssue, parseJson, readStored, type StoredDecisions, writeStored } from "./stored-decisions.ts";
 import { applyTidy, type TidyProposal } from "./tidying.ts";
+import { applyToken, type TokenProposal, tokenProposalSchemas } from "./tokens.ts";
 
 /** What an operator may propose. */
 export type Proposal =
@@ -17,6 +18,7 @@ export type Proposal =
   | AcceptProposal
   | AcknowledgeProposal
   | SilenceProposal
+  | TokenProposal
   | ReceiverProposal
   | TidyProposal;
 
@@ -60,6 +62,7 @@ const proposalSchema = z.discriminatedUnion("type", [
     until: at,
   }),
   z.strictObject({ type: z.literal("end_silence"), id: silence }),
+  ...tokenProposalSchemas,
   z.strictObject({ type: z.literal("set_receiver"), receiver: receiverSettingsSchema }),
   z.strictObject({ type: z.literal("remove_receiver"), name: z.string().max(40) }),
   z.strictObject({ type: z.literal("tidy"), alerts, at }),
@@ -102,6 +105,9 @@ function decide(decisions: StoredDecisions, proposal: Proposal): StoredDecisions
     case "silence":
     case "end_silence":
       return applySilence(decisions, proposal);
+    case "create_token":
+    case "revoke_token":
+      return applyToken(decisions, proposal);
     case "set_receiver":
     case "remove_receiver":
       return applyReceiver(decisions, proposal);

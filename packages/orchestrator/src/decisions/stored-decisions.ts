@@ -10,6 +10,7 @@ const decisionsSchema = z.looseObject({
   /** Shared retirement reasons, indexed by `r`. */
   reasons: z.array(z.string()).optional(),
   accepts: z.record(z.string(), z.string()).optional(),
+  tokens: z.array(z.unknown()).optional(),
   acks: z.array(z.unknown()).optional(),
   silences: z.array(z.unknown()).optional(),
   receivers: z.array(z.unknown()).optional(),

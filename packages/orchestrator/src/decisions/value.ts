@@ -5,6 +5,7 @@ import { readReceivers } from "./receivers.ts";
 import type { Retirement } from "./retirements.ts";
 import { readSilences } from "./silences.ts";
 import { readStored } from "./stored-decisions.ts";
+import { readTokens, type StoredToken } from "./tokens.ts";
 
 /** What operators decided. It is read once, when the servers have agreed on it. */
 export interface OperatorDecisions {
@@ -12,6 +13,8 @@ export interface OperatorDecisions {
   readonly retired: ReadonlyMap<string, Retirement>;
   /** Open orders to accept the parts that a node has, by node. */
   readonly accepts: ReadonlyMap<string, string>;
+  /** Named API tokens, including expired ones. */
+  readonly tokens?: readonly StoredToken[];
   /** By alert. */
   readonly acknowledged: ReadonlyMap<string, Acknowledgement>;
   /** With those that have ended and are not removed yet. */
@@ -30,6 +33,7 @@ export function readDecisions(value: OperatorDecisions | string): OperatorDecisi
   return {
     retired: new Map(Object.entries(stored.retired)),
     accepts: new Map(Object.entries(stored.accepts ?? {})),
+    tokens: readTokens(stored),
     acknowledged: readAcknowledgements(stored),
     silences: readSilences(stored),
     receivers: readReceivers(stored),
