@@ -146,7 +146,13 @@ export class CommandLine {
   /** The settings of file and environment. @param judgesAll Those of servers and agents too, and their credentials. @throws ConfigError */
   config(judgesAll: boolean = false): CliConfig {
     const flags = { config: configFile(this.#options().config) };
-    return loadConfig("cli", { flags, env: process.env, judgesAll, withoutCredentials: !judgesAll });
+    return loadConfig("cli", {
+      flags,
+      env: process.env,
+      judgesAll,
+      judgesTokens: judgesAll,
+      withoutCredentials: !judgesAll,
+    });
   }
 
   print({ json, screen }: Answer): void {

@@ -1,3 +1,4 @@
+import { accessProblems } from "./check-access.ts";
 import type { ConfigEntry } from "./config.ts";
 import type { ConfigProblem } from "./config-error.ts";
 import { type Entries, givenTogether, problemOf } from "./entry-problem.ts";
@@ -22,7 +23,7 @@ export function checkTogether(program: ProgramId, entries: readonly ConfigEntry[
     ...orderProblems(byKey),
     ...openHost(byKey),
     ...tlsProblems(program, byKey),
-    ...(program === "health-server" ? readingProblems(byKey) : []),
+    ...accessProblems(program, byKey),
     ...electorProblems(byKey),
   ];
 }
@@ -47,13 +48,6 @@ function openHost(byKey: Entries): ConfigProblem[] {
   const problem =
     "is not a loopback address, so other hosts could join the mesh: set RINGRIFT_MESH_KEY_FILE, or listen on 127.0.0.1";
   return [problemOf(host, problem)];
-}
-
-function readingProblems(byKey: Entries): ConfigProblem[] {
-  const closed = byKey.get("tokenToRead");
-  if (closed?.value !== "true") return [];
-  if (byKey.get("apiTokenFile")?.value !== null) return [];
-  return [problemOf(closed, "requires an API token: set RINGRIFT_API_TOKEN_FILE")];
 }
 
 function electorProblems(byKey: Entries): ConfigProblem[] {

@@ -1,5 +1,6 @@
 import { join } from "node:path/posix";
 import { errorText, HealthThresholds, type ThresholdName, type ThresholdValues } from "@ringrift/protocol";
+import { judgeToken } from "./check-access.ts";
 import { checkTogether } from "./check-together.ts";
 import type { CliConfig, ConfigByProgram, ConfigEntry } from "./config.ts";
 import { ConfigError, type ConfigProblem } from "./config-error.ts";
@@ -17,6 +18,8 @@ export interface ConfigInput {
    * not need it.
    */
   readonly judgesAll?: boolean;
+  /** Also reads the token files, and reports empty or weak tokens. */
+  readonly judgesTokens?: boolean;
   /** Keys of the settings that are needed. The others keep their default, and no mistake in them counts. */
   readonly only?: readonly string[];
   /** For a command of any user: the credentials that the YAML file names for the services need not be readable. */
@@ -47,7 +50,7 @@ export function loadConfig<P extends ProgramId>(program: P, input: ConfigInput):
     if (entry.setting.kind === "root") problems.push(...rootProblems(entry, machine));
     if (entry.setting.kind !== "file" || typeof entry.value !== "string") continue;
     if (input.withoutCredentials === true && isCredentialOfFile(entry)) continue;
-    const found = judgeFile(entry, entry.value, machine);
+    const found = judgeFile(entry, entry.value, machine, input.judgesTokens);
     problems.push(...found.problems);
     warnings.push(...found.warnings);
   }
@@ -63,17 +66,21 @@ export function loadConfig<P extends ProgramId>(program: P, input: ConfigInput):
 }
 
 function judgeFile(
-  { setting: { key, secret }, source }: ConfigEntry,
+  entry: ConfigEntry,
   path: string,
   machine: Machine,
+  judgesTokens: boolean = false,
 ): { readonly problems: readonly ConfigProblem[]; readonly warnings: readonly string[] } {
+  const { source, setting } = entry;
+  const { key, secret } = setting;
   try {
     const mode = machine.fileMode(path);
     const octal = mode.toString(8).padStart(3, "0");
     const warning = `${key} (from ${source}): ${path} is accessible to other users (mode ${octal}); run chmod 600 on it.`;
     // Kubernetes makes a Secret 440 in a pod with fsGroup, and nobody can change that.
     const isOpen = (mode & 0o077) !== 0 && mode !== 0o440;
-    return { problems: [], warnings: secret && isOpen ? [warning] : [] };
+    const token = judgesTokens ? judgeToken(entry, path, machine) : { problems: [], warnings: [] };
+    return { ...token, warnings: [...(secret && isOpen ? [warning] : []), ...token.warnings] };
   } catch (error) {
     // The system's message repeats the path, which may be a secret given by mistake.
     const why = secret ? "failed to read" : `failed to read (${errorText(error)})`;

@@ -110,7 +110,7 @@ function configOrNull<P extends ServiceId>(
   judgesAll: boolean,
 ): ConfigByProgram[P] | null {
   try {
-    return loadConfig(program, { flags, env: process.env, judgesAll });
+    return loadConfig(program, { flags, env: process.env, judgesAll, judgesTokens: judgesAll });
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error;
     process.stderr.write(`${error.message}\n${error.nextStep ?? ""}\n`);

@@ -1,6 +1,6 @@
 import { printConfig, printConfigJson } from "@ringrift/config";
 import type { Command } from "commander";
-import { type CommandLine, examples } from "../command-line.ts";
+import { type CommandLine, examples, notice } from "../command-line.ts";
 
 export function addConfig(program: Command, line: CommandLine): void {
   const config = program
@@ -26,7 +26,7 @@ export function addConfig(program: Command, line: CommandLine): void {
       ].join("\n"),
     )
     .action(() => {
-      line.config(true);
+      for (const warning of line.config(true).warnings) notice(`warning: ${warning}`);
       process.stdout.write("The configuration is valid.\n");
     });
 }
