@@ -16,7 +16,7 @@ export async function apiPage(): Promise<GeneratedPage> {
       row: [
         `\`${method.toUpperCase()} ${path}\``,
         operation.summary,
-        operation.security === undefined ? "" : "Yes",
+        operation["x-role"],
         inputsOf(operation, document),
       ],
     })),
@@ -28,7 +28,7 @@ export async function apiPage(): Promise<GeneratedPage> {
       `## Endpoints: ${name}`,
       description,
       markdownTable(
-        ["Endpoint", "Description", "Token", "Parameters"],
+        ["Endpoint", "Description", "Role", "Parameters"],
         routes.filter(({ tags }) => tags.includes(name)).map(({ row }) => row),
       ),
     ]),

@@ -41,7 +41,7 @@ async function served(isAgentThere: boolean) {
     overview: { orchestrator, isSettled: () => true, onMeshEvent: () => orders.take(openAccepts(value)) },
   });
   const app = createApp();
-  orders.addRoute(app, null);
+  orders.addRoute(app);
   listening = await listen({ app, host: "127.0.0.1", port: 0 });
   const base = `http://127.0.0.1:${listening.port}/v1/nodes`;
   const accept = async (node: string) => {

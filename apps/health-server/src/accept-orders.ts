@@ -53,12 +53,13 @@ export class AcceptOrders {
       });
   }
 
-  addRoute(app: EndpointsApp, token: string | null): void {
+  addRoute(app: EndpointsApp): void {
     const { overview } = this.#parts;
     const addRoute = routeAdder(app, "alerts and decisions", decisionRefusals);
     addRoute("POST /v1/nodes/:id/accept", {
       does: "Sets the node's current hardware as its baseline.",
-      token,
+      role: "operator",
+      audit: ({ id }) => `Accept the hardware of node ${id}`,
       parameters: { id: "Node ID." },
       body: emptyBody,
       answers: {

@@ -75,7 +75,7 @@ const nodes = ["gpu-1", "gpu-2"].map((id) => ({ id, labels: { rack: "r12" }, pro
 
 /** A server that agrees with itself at once, about alerts that nothing else changes. */
 async function call(method: string, path: string, body?: object, headers: Record<string, string> = {}) {
-  const app = createApp();
+  const app = createApp({ token });
   const parts = {
     alerts: () =>
       open?.map((row) => ({ ...row, acknowledged: acknowledgements(decisions).get(row.id) ?? null })) ?? null,
@@ -87,7 +87,6 @@ async function call(method: string, path: string, body?: object, headers: Record
         throw new RingRiftError("The servers said no.", { code: refused, nextStep: "Wait." });
       decisions = applyProposal(decisions, proposalText(proposal));
     },
-    token,
     wallSeconds: () => now,
   };
   addAlertRoutes(app, parts);

@@ -1,4 +1,5 @@
 import { type EndpointsApp, pastSeconds, routeAdder } from "@ringrift/endpoints";
+import { operatorName } from "@ringrift/endpoints/internal";
 import { operatorSchema, type Proposal, reasonSchema } from "@ringrift/orchestrator";
 import {
   type AlertList,
@@ -23,13 +24,12 @@ export interface AlertParts {
   pastAlerts(since: number, node?: string): Promise<readonly AlertRow[]>;
   /** Has the servers agree on it; `alerts` shows it afterwards. @throws RingRiftError */
   propose(proposal: Proposal): Promise<unknown>;
-  readonly token: string | null;
   readonly wallSeconds: () => number;
 }
 
 /** Adds the routes that list the alerts and acknowledge them. */
 export function addAlertRoutes(app: EndpointsApp, parts: AlertParts): void {
-  const { alerts, pastAlerts, token, wallSeconds } = parts;
+  const { alerts, pastAlerts, wallSeconds } = parts;
   const addRoute = routeAdder(app, "alerts and decisions", {
     ...decisionRefusals,
     ALERT_NOT_OPEN: { status: 404, title: "Alert not found" },
@@ -41,6 +41,7 @@ export function addAlertRoutes(app: EndpointsApp, parts: AlertParts): void {
   });
   addRoute("GET /v1/alerts", {
     does: "Lists open alerts, most severe first.",
+    role: "viewer",
     parameters: {
       since: pastSeconds.describe("Include alerts resolved after this Unix timestamp."),
       node: "Filter by node.",
@@ -70,21 +71,30 @@ export function addAlertRoutes(app: EndpointsApp, parts: AlertParts): void {
     return listOf(alerts()?.filter(({ id }) => named.includes(id)) ?? []);
   };
   const onAlerts = {
-    token,
     parameters: { ids: "Comma-separated IDs of open alerts." },
   };
   const noAlert = "One of the alerts is not open. No changes were made.";
   addRoute("POST /v1/alerts/:ids/ack", {
     ...onAlerts,
     does: "Acknowledges alerts and stops their reminders.",
+    role: "operator",
+    audit: ({ ids }, result) => `Acknowledge ${alertsText(ids, result)}`,
     body: acknowledgeBody,
     answers: { 200: alertListSchema, 404: noAlert, ...refusedOrUndecided },
-    handle: ({ ids, body }) =>
-      decide(ids, (named) => ({ type: "acknowledge", alerts: named, ...body, at: wallSeconds() })),
+    handle: ({ ids, body }, context) =>
+      decide(ids, (named) => ({
+        type: "acknowledge",
+        alerts: named,
+        ...body,
+        by: operatorName(context, body.by),
+        at: wallSeconds(),
+      })),
   });
   addRoute("POST /v1/alerts/:ids/unack", {
     ...onAlerts,
     does: "Removes acknowledgements.",
+    role: "operator",
+    audit: ({ ids }, result) => `Unacknowledge ${alertsText(ids, result)}`,
     body: takeBackBody,
     answers: { 200: alertListSchema, 404: noAlert, ...undecided },
     handle: ({ ids }) => decide(ids, (named) => ({ type: "unacknowledge", alerts: named })),
@@ -99,6 +109,11 @@ export function refuseUnknownAlerts(): never {
     code: "ALERTS_UNKNOWN",
     nextStep: "Retry in a few seconds, or query another server.",
   });
+}
+
+function alertsText(ids: string, result: AlertList | undefined): string {
+  const alerts = result?.alerts.map(({ id, kind, node }) => `${id} (${kind} on ${node ?? "the cluster"})`);
+  return `${ids.includes(",") ? "alerts" : "alert"} ${alerts?.join(", ") || ids}`;
 }
 
 function isOpen({ state }: AlertRow): boolean {

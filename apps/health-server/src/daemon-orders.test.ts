@@ -24,14 +24,14 @@ async function served(
     0,
   );
   const asked: AgentQuestion[] = [];
-  const app = createApp();
+  const app = createApp({ token });
   const mesh = {
     ask: async (_node: string, question: AgentQuestion) => {
       asked.push(question);
       throw error;
     },
   };
-  addDaemonOrders(app, { mesh, overview: { orchestrator }, token });
+  addDaemonOrders(app, { mesh, overview: { orchestrator } });
   listening = await listen({ app, host: "127.0.0.1", port: 0 });
   const base = `http://127.0.0.1:${listening.port}/v1/nodes`;
   const call = async (method: "GET" | "POST", path: string) => {

@@ -17,7 +17,6 @@ import { assertAgent, nodeRefusals } from "./node-decision.ts";
 export interface DaemonOrderParts {
   readonly mesh: Pick<Mesh, "ask">;
   readonly overview: Pick<Overview, "orchestrator">;
-  readonly token: string | null;
 }
 
 /**
@@ -26,12 +25,12 @@ export interface DaemonOrderParts {
  */
 export function addDaemonOrders(app: EndpointsApp, parts: DaemonOrderParts): void {
   const addRoute = routeAdder(app, "cluster", agentRefusals);
-  const { token } = parts;
   const id = "Node ID.";
-  const onDaemon = { token, parameters: { id, name: "Daemon name." } };
+  const onDaemon = { parameters: { id, name: "Daemon name." } };
   addRoute("GET /v1/nodes/:id/daemons/:name/logs", {
     ...onDaemon,
     does: "Returns the most recent log lines of a daemon on any node, up to 256 KiB.",
+    role: "operator",
     parameters: { ...onDaemon.parameters, lines: logLines },
     answers: { 200: daemonLogsSchema, ...fromAgent },
     handle: async ({ id, name, lines }, context) =>
@@ -47,6 +46,8 @@ export function addDaemonOrders(app: EndpointsApp, parts: DaemonOrderParts): voi
     addRoute(`POST /v1/nodes/:id/daemons/:name/${act}`, {
       ...onDaemon,
       does: does[act],
+      role: "admin",
+      audit: ({ id, name }) => `Daemon ${name} on node ${id}: ${act}`,
       answers: {
         200: daemonAnswerSchema,
         ...fromAgent,
@@ -57,7 +58,8 @@ export function addDaemonOrders(app: EndpointsApp, parts: DaemonOrderParts): voi
     });
   addRoute("POST /v1/nodes/:id/drill", {
     does: "Starts a drill on any node: a simulated fault that fires an alert and resolves automatically.",
-    token,
+    role: "operator",
+    audit: ({ id, body }) => `Start drill ${body.drill} on node ${id}`,
     parameters: { id },
     body: drillOrderSchema,
     answers: { 200: drillAnswerSchema, ...fromAgent, 409: "A drill is already running on the node." },

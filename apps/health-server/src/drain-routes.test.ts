@@ -28,7 +28,6 @@ async function served(schedulers: readonly WorkScheduler[], jobs: NodeHealth["jo
   addDrainRoutes(app, {
     overview,
     schedulers,
-    token: null,
     wallSeconds: () => 1000,
     onChange: () => undefined,
   });

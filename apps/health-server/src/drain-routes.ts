@@ -1,4 +1,5 @@
 import { type EndpointsApp, type Refusals, routeAdder } from "@ringrift/endpoints";
+import { operatorName } from "@ringrift/endpoints/internal";
 import { operatorSchema, reasonSchema } from "@ringrift/orchestrator";
 import type { Overview } from "@ringrift/overview";
 import {
@@ -19,7 +20,6 @@ import { assertAgent, emptyBody, nodeRefusals } from "./node-decision.ts";
 export interface DrainRouteParts {
   readonly overview: Pick<Overview, "orchestrator" | "recovery" | "fleet">;
   readonly schedulers: readonly WorkScheduler[];
-  readonly token: string | null;
   readonly wallSeconds: () => number;
   /** Has the leader look at the drained nodes soon. */
   readonly onChange: () => void;
@@ -52,10 +52,9 @@ const drainBody = z
 
 /** Adds the routes by which an operator gives a node no new jobs. Running jobs go on. */
 export function addDrainRoutes(app: EndpointsApp, parts: DrainRouteParts): void {
-  const { overview, schedulers, token, wallSeconds, onChange } = parts;
+  const { overview, schedulers, wallSeconds, onChange } = parts;
   const addRoute = routeAdder(app, "alerts and decisions", drainRefusals);
   const facts = {
-    token,
     parameters: { id: "Node ID." },
     answers: {
       200: drainAnswerSchema,
@@ -82,6 +81,7 @@ export function addDrainRoutes(app: EndpointsApp, parts: DrainRouteParts): void 
   };
   addRoute("GET /v1/drains", {
     does: "Lists drained nodes, and whether this server can drain nodes.",
+    role: "viewer",
     answers: { 200: drainListSchema },
     handle: async () => ({
       schema: drainListSchemaName,
@@ -93,8 +93,10 @@ export function addDrainRoutes(app: EndpointsApp, parts: DrainRouteParts): void 
   addRoute("POST /v1/nodes/:id/drain", {
     ...facts,
     does: "Drains a node in the scheduler: no new jobs are scheduled, and running jobs continue. An existing drain is left unchanged.",
+    role: "operator",
+    audit: ({ id }, result) => `Drain node ${id}${result?.changed === false ? " (already drained)" : ""}`,
     body: drainBody,
-    handle: async ({ id, body: { reason, by, confirmed, others } }) => {
+    handle: async ({ id, body: { reason, by, confirmed, others } }, context) => {
       const found = await nodeToChange(parts, id);
       if (found.drain !== null) return await answerOf(found, id, false);
       if (!confirmed) {
@@ -102,13 +104,15 @@ export function addDrainRoutes(app: EndpointsApp, parts: DrainRouteParts): void 
         const drains = await listDrains([found.in], nodes);
         assertFew(new Set([...drains.map(({ node }) => node), id, ...others]).size, nodes.length);
       }
-      await found.in.drain(found, { reason, by, alert: null });
+      await found.in.drain(found, { reason, by: operatorName(context, by), alert: null });
       return await answerOf(found, id, true);
     },
   });
   addRoute("POST /v1/nodes/:id/undrain", {
     ...facts,
     does: "Returns a drained node, or one that is down in Slurm, to service.",
+    role: "operator",
+    audit: ({ id }, result) => `Undrain node ${id}${result?.changed === false ? " (was not drained)" : ""}`,
     body: emptyBody,
     handle: async ({ id }) => {
       const found = await nodeToChange(parts, id);

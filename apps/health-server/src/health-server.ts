@@ -1,11 +1,13 @@
 import { type HealthServerConfig, learntServersWriter, serverEntries } from "@ringrift/config";
 import type { MeshStatus } from "@ringrift/mesh";
+import { asServerMesh } from "@ringrift/mesh/internal";
 import { createOverview, type Overview } from "@ringrift/overview";
 import { type ProgramContext, RegularWork, type Running, WatchedFiles } from "@ringrift/program";
 import type { NodeHealth } from "@ringrift/protocol";
 import { hostAndPort } from "@ringrift/protocol/internal";
 import { findSchedulers, type RecoveryLimits } from "@ringrift/recovery";
 import { AcceptOrders } from "./accept-orders.ts";
+import { ServerAccess } from "./access/server-access.ts";
 import { connectServer, type ServerConnection } from "./connect-server.ts";
 import { NodeDepartures } from "./departures/node-departures.ts";
 import { LivingHosts } from "./living-hosts.ts";
@@ -122,7 +124,13 @@ export async function startHealthServer(
   });
   const messages = people.start(overview, () => rules.current);
   const lastHour = keepHistory({ memory, mesh, overview, work });
-  const parts = { connection, memory, overview, rules, messages, accepts, recovery, lastHour, work };
+  const access = new ServerAccess(config, context, {
+    mesh: asServerMesh(mesh),
+    overview,
+    work,
+    dataDir: memory.dataDir,
+  });
+  const parts = { access, connection, memory, overview, rules, messages, accepts, recovery, lastHour, work };
   const serving = await serveServer(config, context, parts);
   // Run.
   // Not awaited: a disk that hangs must not keep the server from starting.
@@ -131,7 +139,7 @@ export async function startHealthServer(
     report.look(meshStatus(), {
       address: serving.addressProblem(),
       files: cluster.problem(),
-      history: store.problem(),
+      history: store.problem() ?? access.problem(),
       damaged,
     });
   look();
@@ -179,6 +187,7 @@ export async function startHealthServer(
     if (renewed.tls !== null) serving.listening.renewTls(renewed.tls);
   }
   credentialFiles.start(reloadCredentials, log, credentialPollMs);
+  access.watchFiles(credentialPollMs);
   rulesFile.start(() => rules.load(), log);
   const url = `${tls === null ? "http" : "https"}://${hostAndPort(config.host, serving.listening.port)}/`;
   log.info({ url, nodeId }, "health-server is up");
@@ -193,6 +202,7 @@ export async function startHealthServer(
       await mesh.stop();
       await events.close();
       await serving.stop();
+      await access.stop();
       log.info("health-server stopped");
     },
     reload: async () => {
@@ -200,6 +210,7 @@ export async function startHealthServer(
       reloadCredentials();
       rulesFile.markRead();
       rules.load();
+      access.reload();
     },
   };
 }

@@ -25,6 +25,7 @@ export function addHistoryRoute(app: EndpointsApp, { store, lastHour, wallSecond
   });
   addRoute("GET /v1/nodes/:id/hour", {
     does: "Returns a node's raw GPU, CPU, memory, disk and network samples for the last hour.",
+    role: "viewer",
     parameters: {
       id: "Node ID.",
       since: pastSeconds.describe(
@@ -36,6 +37,7 @@ export function addHistoryRoute(app: EndpointsApp, { store, lastHour, wallSecond
   });
   addRoute("GET /v1/nodes/:id/gpu-hour", {
     does: "Returns per-GPU utilization and temperature of a node for the last hour.",
+    role: "viewer",
     parameters: { id: "Node ID." },
     answers: { 200: gpuHourSchema },
     handle: ({ id: node }) => ({
@@ -46,6 +48,7 @@ export function addHistoryRoute(app: EndpointsApp, { store, lastHour, wallSecond
   });
   addRoute("GET /v1/history", {
     does: "Returns time series for the cluster or a node.",
+    role: "viewer",
     parameters: {
       from: pastSeconds.describe("Start, as a Unix timestamp. Defaults to 1 day before `to`."),
       to: pastSeconds.describe("End, as a Unix timestamp. Defaults to now."),

@@ -25,6 +25,7 @@ export function addHttpSdRoute(app: EndpointsApp, overview: Overview): void {
   const addRoute = routeAdder(app, "cluster", refusals);
   addRoute("GET /v1/http_sd", {
     does: "Lists all agents as targets for Prometheus HTTP service discovery (`http_sd_configs`).",
+    role: "viewer",
     answers: {
       200: targetGroups,
       503: "The target list is incomplete. Prometheus keeps its previous list.",

@@ -49,6 +49,8 @@ export function addJoinRoutes(app: EndpointsApp, parts: JoinParts): void {
   const addRoute = routeAdder(app, "cluster", refusals);
   addRoute("POST /v1/join", {
     does: "Issues a node key to a host that runs `ringrift up --join`. The join token itself is never transmitted.",
+    role: "public",
+    audit: ({ body }) => (body.token === undefined ? null : `Join node ${body.nodeId} with a join token`),
     body: joinCall,
     answers: {
       200: sealedAnswer,
@@ -78,6 +80,7 @@ export function addJoinRoutes(app: EndpointsApp, parts: JoinParts): void {
   const downloads = { running: 0 };
   addRoute("GET /downloads/:file", {
     does: "Serves `install.sh` and the self-contained archives for offline installation.",
+    role: "public",
     parameters: { file: "`install.sh`, an archive that it references, or `ca.pem`." },
     answers: {
       200: { meaning: "The file.", texts: ["application/octet-stream"] },

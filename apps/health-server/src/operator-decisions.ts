@@ -20,7 +20,6 @@ export interface DecisionParts {
   readonly mesh: Mesh;
   readonly overview: Overview;
   readonly events: EventLog;
-  readonly token: string | null;
   readonly wallSeconds: () => number;
   readonly messages: AlertMessages;
   readonly rules: { readonly current: Pick<AlertRules, "receivers"> };
@@ -30,12 +29,11 @@ export interface DecisionParts {
  * Adds the routes of alerts, silences and receivers. The leader removes decisions that are over.
  */
 export function addOperatorDecisions(app: EndpointsApp, work: RegularWork, parts: DecisionParts): void {
-  const { mesh, overview, events, token, wallSeconds, messages, rules } = parts;
+  const { mesh, overview, events, wallSeconds, messages, rules } = parts;
   const { alerts, operatorDecisions: decisions, orchestrator } = overview;
   const shared = {
     alerts,
     propose: (proposal: Proposal) => propose(parts, proposal),
-    token,
     wallSeconds,
   };
   addAlertRoutes(app, { ...shared, pastAlerts: (since, node) => readPastAlerts(events, since, node) });

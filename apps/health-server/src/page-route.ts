@@ -1,5 +1,6 @@
 import { readPage } from "@ringrift/dashboard";
 import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
+import { mayRead } from "@ringrift/endpoints/internal";
 import { commandName, isLoopbackAddress } from "@ringrift/protocol";
 import { cors } from "hono/cors";
 
@@ -8,13 +9,17 @@ export function addPage(app: EndpointsApp, mesh: { servers(): readonly { readonl
   const origins = (): readonly string[] => mesh.servers().map(({ url }) => originOf(url));
   const pageNow = () => ({ origins: origins().join(), page: readPage(origins(), commandName(process.env)) });
   let shown = pageNow();
+  let withoutServers: ReturnType<typeof readPage> | undefined;
+  const anonymousPage = (): ReturnType<typeof readPage> =>
+    (withoutServers ??= readPage([], commandName(process.env)));
   const addRoute = routeAdder(app, "status");
   addRoute("GET /", {
     does: "Serves the dashboard.",
+    role: "public",
     answers: { 200: { meaning: "An HTML page that updates in real time.", texts: ["text/html"] } },
-    handle: (_, context) => {
+    handle: async (_, context) => {
       if (shown.origins !== origins().join()) shown = pageNow();
-      const { page } = shown;
+      const page = (await mayRead(app, context)) ? shown.page : anonymousPage();
       context.header("vary", "Accept-Encoding");
       context.header("etag", page.etag);
       context.header("cache-control", "no-cache");

@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { completeReceiver } from "@ringrift/notify";
 import { loadRulesFile } from "@ringrift/orchestrator";
 import { runProgram } from "@ringrift/program";
+import { loadProxy } from "./access/proxy-files.ts";
 import { startHealthServer } from "./health-server.ts";
 import { loadCertificateSource } from "./tls/certificate-source.ts";
 
@@ -19,6 +20,7 @@ await runProgram({
     const { rulesFile } = config;
     loadCertificateSource(config);
     if (rulesFile !== null) loadRulesFile(rulesFile, completeReceiver);
+    loadProxy(config);
   },
   start: startHealthServer,
 });

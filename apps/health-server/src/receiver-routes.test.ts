@@ -26,11 +26,10 @@ function setUp() {
     wallSeconds: () => 1,
     file: { load: () => null, save: () => undefined },
   });
-  const app = createApp();
+  const app = createApp({ token: "token" });
   addReceiverRoutes(app, {
     messages,
     isInFile: (name) => name === "file",
-    token: "token",
     wallSeconds: () => 1,
     propose: async (proposal) => {
       agreed = applyProposal(agreed, proposalText(proposal));

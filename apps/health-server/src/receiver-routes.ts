@@ -23,7 +23,7 @@ const receiverBody = receiverSettingsSchema
   .meta({ id: "ReceiverBody" });
 const fieldsAnswer = z.object({ fields }).meta({ id: "ReceiverFields" });
 
-export interface ReceiverParts extends Pick<AlertParts, "propose" | "token" | "wallSeconds"> {
+export interface ReceiverParts extends Pick<AlertParts, "propose" | "wallSeconds"> {
   readonly messages: AlertMessages;
   /** Whether the rules file names this receiver. */
   isInFile(name: string): boolean;
@@ -31,7 +31,7 @@ export interface ReceiverParts extends Pick<AlertParts, "propose" | "token" | "w
 
 /** Adds the routes by which an operator says who gets messages about alerts, and tries it. */
 export function addReceiverRoutes(app: EndpointsApp, parts: ReceiverParts): void {
-  const { messages, propose, token, isInFile } = parts;
+  const { messages, propose, isInFile } = parts;
   const addRoute = routeAdder(app, "alerts and decisions", {
     ...decisionRefusals,
     RECEIVER_UNKNOWN: { status: 404, title: "Receiver not found" },
@@ -56,17 +56,20 @@ export function addReceiverRoutes(app: EndpointsApp, parts: ReceiverParts): void
 
   addRoute("GET /v1/receivers", {
     does: "Lists notification receivers and their delivery status.",
+    role: "viewer",
     answers: { 200: receiverListSchema },
     handle: () => list(),
   });
   addRoute("GET /v1/receiver-types", {
     does: "Lists receiver types and their configuration fields.",
+    role: "viewer",
     answers: { 200: receiverKindsSchema },
     handle: () => ({ types: receiverForms.list(), example: receiverForms.example() }),
   });
   addRoute("POST /v1/receivers", {
     does: "Creates a notification receiver, or replaces the one with the same name.",
-    token,
+    role: "admin",
+    audit: ({ body }) => `Save receiver ${body.name ?? body.type} (${body.type})`,
     body: receiverBody,
     answers: { 200: receiverListSchema, ...refusedOrUndecided },
     handle: async ({ body: { fields = {}, ...body } }) => {
@@ -78,11 +81,12 @@ export function addReceiverRoutes(app: EndpointsApp, parts: ReceiverParts): void
       return list(receiver.name);
     },
   });
-  const onReceiver = { token, parameters: { name: "Receiver name." } };
+  const onReceiver = { parameters: { name: "Receiver name." } };
   const noReceiver = "Receiver not found.";
   addRoute("GET /v1/receivers/:name/fields", {
     ...onReceiver,
     does: "Returns a receiver's configuration, without secrets.",
+    role: "admin",
     answers: { 200: fieldsAnswer, 404: noReceiver },
     handle: ({ name }) => ({
       fields: receiverForms.valuesOf(messages.settingsOf(name) ?? refuseUnknown(name)),
@@ -91,6 +95,8 @@ export function addReceiverRoutes(app: EndpointsApp, parts: ReceiverParts): void
   addRoute("DELETE /v1/receivers/:name", {
     ...onReceiver,
     does: "Removes a receiver.",
+    role: "admin",
+    audit: ({ name }) => `Remove receiver ${name}`,
     answers: { 200: receiverListSchema, 404: noReceiver, ...refusedOrUndecided },
     handle: async ({ name }) => {
       if (!isKnown(name)) refuseUnknown(name);
@@ -102,6 +108,8 @@ export function addReceiverRoutes(app: EndpointsApp, parts: ReceiverParts): void
     ...onReceiver,
     // The answer is 200 also when the receiver did not take the message.
     does: "Sends a test notification from this server and returns the receiver's response.",
+    role: "admin",
+    audit: ({ name }) => `Request a test notification for receiver ${name}`,
     answers: { 200: receiverTestSchema, 404: noReceiver },
     handle: async ({ name }) => (await messages.test(name)) ?? refuseUnknown(name),
   });

@@ -38,13 +38,13 @@ async function served({
     ],
     0,
   );
-  const app = createApp();
+  const app = createApp({ token });
   const overview = {
     orchestrator,
     onMeshEvent: (event: { type: string; agreed?: AgreedView }) =>
       orchestrator.setRetired(retiredNodes(event.agreed?.value ?? ""), null),
   };
-  addRetireRoutes(app, { mesh, overview, token, wallSeconds: () => 7 });
+  addRetireRoutes(app, { mesh, overview, wallSeconds: () => 7 });
   listening = await listen({ app, host: "127.0.0.1", port: 0 });
   const base = `http://127.0.0.1:${listening.port}/v1/nodes`;
   const post = async (path: string, body?: string, headers: Record<string, string> = {}) => {

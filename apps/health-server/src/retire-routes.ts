@@ -16,7 +16,6 @@ const retireBody = z.strictObject({ reason: reasonSchema.default("") }).meta({ i
 
 export interface RetireParts extends ProposalParts {
   readonly overview: Pick<Overview, "orchestrator" | "onMeshEvent">;
-  readonly token: string | null;
   readonly wallSeconds: () => number;
 }
 
@@ -24,7 +23,6 @@ export interface RetireParts extends ProposalParts {
 export function addRetireRoutes(app: EndpointsApp, parts: RetireParts): void {
   const addRoute = routeAdder(app, "alerts and decisions", decisionRefusals);
   const facts = {
-    token: parts.token,
     parameters: { id: "Node ID." },
     answers: { 200: retirementAnswerSchema, 404: "Node not found.", ...refusedOrUndecided },
   } as const;
@@ -40,6 +38,8 @@ export function addRetireRoutes(app: EndpointsApp, parts: RetireParts): void {
   addRoute("POST /v1/nodes/:id/retire", {
     ...facts,
     does: "Retires a node, excluding it from alerts and cluster totals.",
+    role: "operator",
+    audit: ({ id }) => `Retire node ${id}`,
     body: retireBody,
     handle: ({ id: node, body: { reason } }) =>
       decide({ type: "retire", node, reason, at: parts.wallSeconds() }),
@@ -47,6 +47,8 @@ export function addRetireRoutes(app: EndpointsApp, parts: RetireParts): void {
   addRoute("POST /v1/nodes/:id/unretire", {
     ...facts,
     does: "Restores a retired node.",
+    role: "operator",
+    audit: ({ id }) => `Unretire node ${id}`,
     body: emptyBody,
     handle: ({ id: node }) => decide({ type: "unretire", node }),
   });

@@ -1,10 +1,17 @@
 import { createEndpoints, createLoopWatchdog, type EndpointsApp } from "@ringrift/endpoints";
+import { singleTokenPolicy } from "@ringrift/endpoints/internal";
 import { HealthCheckResult } from "@ringrift/protocol";
 
 /** An app to which a test adds the routes that it is about. */
-export function createApp({ readToken = null }: { readonly readToken?: string | null } = {}): EndpointsApp {
+export function createApp({
+  readToken = null,
+  token = readToken,
+}: {
+  readonly readToken?: string | null;
+  readonly token?: string | null;
+} = {}): EndpointsApp {
   return createEndpoints({
-    readToken,
+    access: { ...singleTokenPolicy(token), anonymousReaders: readToken === null ? "anyone" : "nobody" },
     health: () => new HealthCheckResult({ status: "healthy" }),
     gates: () => [],
     metrics: async () => ({ contentType: "text/plain", blocks: [] }),

@@ -12,11 +12,13 @@ export function addRunbookRoutes(app: EndpointsApp): void {
   const addRoute = routeAdder(app, "status");
   addRoute("GET /runbooks", {
     does: "Returns the runbooks for all fault kinds.",
+    role: "public",
     answers: { 200: { meaning: "A static HTML page.", texts: ["text/html"] } },
     handle: async (_, context) => sendPage(context, await listPage("")),
   });
   addRoute("GET /runbooks/:kind", {
     does: "Returns the runbook for a fault kind: its meaning, diagnosis and mitigation.",
+    role: "public",
     parameters: { kind: "The `kind` of a fault or an alert, such as `gpu_lost` or `custom:scratch`." },
     answers: {
       200: { meaning: "A static HTML page.", texts: ["text/html"] },

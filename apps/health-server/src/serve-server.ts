@@ -1,9 +1,6 @@
-import { readFileSync } from "node:fs";
-import { resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type HealthServerConfig, serverEntries } from "@ringrift/config";
 import {
-  addSignIn,
   createEndpoints,
   createLoopWatchdog,
   type Listening,
@@ -18,10 +15,10 @@ import { MetricsPage, ProcessMetrics, ReadingsExporter } from "@ringrift/metrics
 import type { AlertMessages } from "@ringrift/notify";
 import { addLiveRoute, addReadingRoutes, type Overview } from "@ringrift/overview";
 import type { ProgramContext, RegularWork } from "@ringrift/program";
-import type { NextStep } from "@ringrift/protocol";
 import { faultCatalog, HealthCheckResult } from "@ringrift/protocol";
-import { describeElection } from "@ringrift/protocol/internal";
+import { describeElection, hostAndPort } from "@ringrift/protocol/internal";
 import type { AcceptOrders } from "./accept-orders.ts";
+import type { ServerAccess } from "./access/server-access.ts";
 import { addApiRoutes } from "./api/api-routes.ts";
 import type { ServerConnection } from "./connect-server.ts";
 import { addDaemonOrders } from "./daemon-orders.ts";
@@ -40,12 +37,12 @@ import type { ServerMemory } from "./server-memory.ts";
 import type { ServerRecovery } from "./server-recovery.ts";
 import { addServerRoutes } from "./server-routes.ts";
 import { shownReadings } from "./shown-readings.ts";
-import { tokenHelp } from "./token-help.ts";
 
 /** Ticks that may be missed before /livez says that the main loop has stalled. */
 const beatStaleMs = 5000;
 
 interface ServingParts {
+  readonly access: ServerAccess;
   readonly connection: ServerConnection;
   readonly memory: ServerMemory;
   readonly overview: Overview;
@@ -71,7 +68,7 @@ export interface Serving {
 export async function serveServer(
   config: HealthServerConfig,
   { log, version, clock }: ProgramContext,
-  { connection, memory, overview, rules, messages, accepts, recovery, lastHour, work }: ServingParts,
+  { access, connection, memory, overview, rules, messages, accepts, recovery, lastHour, work }: ServingParts,
 ): Promise<Serving> {
   const { host, port, publicUrl } = config;
   const mesh = asServerMesh(connection.mesh);
@@ -86,7 +83,6 @@ export async function serveServer(
     readings: () => shownReadings(overview.orchestrator.getNodes()),
   });
   overview.onDecision(() => page.clear());
-  const token = readToken(config);
   const app = createEndpoints({
     health: () => new HealthCheckResult({ status: "healthy", timestamp: wallSeconds() }),
     gates: () => gates(overview, mesh.status().elector),
@@ -95,14 +91,18 @@ export async function serveServer(
     status: () => overview.status(),
     beat,
     host,
-    servers: () => [...mesh.servers(), ...given],
+    servers: () => [
+      ...mesh.servers(),
+      ...given,
+      ...config.tlsNames.map((name) => ({ url: `https://${hostAndPort(name, port)}` })),
+    ],
     publicUrl,
-    readToken: config.tokenToRead ? token : null,
+    access: access.policy,
     onError: (error, path) => log.error({ err: error, path }, "request failed"),
   });
-  const decisionParts = { mesh, overview, events, token, wallSeconds, messages, rules };
+  const decisionParts = { mesh, overview, events, wallSeconds, messages, rules };
   addPage(app, mesh);
-  addSignIn(app, token, helpOf(config));
+  access.addRoutes(app);
   addReadingRoutes(app, overview);
   addLiveRoute(app, overview);
   addApiRoutes(app, { version, publicUrl });
@@ -140,16 +140,24 @@ export async function serveServer(
   addServerRoutes(app, {
     mesh,
     election: () => overview.cluster().election,
-    token,
     onChange: (change) => log.info({ change }, "server list changed by an operator"),
   });
-  accepts.addRoute(app, token);
-  recovery.addRoutes(app, token);
+  accepts.addRoute(app);
+  recovery.addRoutes(app);
 
   let addressProblem: string | null = null;
   const onUpgrade = mesh.handleUpgrade.bind(mesh);
   const { promise: opened, resolve: open } = Promise.withResolvers<void>();
-  const listening = await listenOnceThere({ app, opened, host, port, tls, onUpgrade }, (problem) => {
+  const options = {
+    app,
+    opened,
+    host,
+    port,
+    tls,
+    onUpgrade,
+    requestsClientCert: config.proxyCertFile !== null,
+  };
+  const listening = await listenOnceThere(options, (problem) => {
     addressProblem = problem;
     if (problem !== null) log.error(problem);
   });
@@ -163,15 +171,6 @@ export async function serveServer(
       processMetrics.stop();
     },
   };
-}
-
-function helpOf({ nodeId, apiTokenFile, dataDir }: HealthServerConfig): NextStep {
-  const tokenFile = apiTokenFile === null ? null : resolve(apiTokenFile);
-  return tokenHelp({ server: nodeId, tokenFile, dataDir: resolve(dataDir), userId: process.getuid?.() ?? 0 });
-}
-
-function readToken({ apiTokenFile }: HealthServerConfig): string | null {
-  return apiTokenFile === null ? null : readFileSync(apiTokenFile, "utf8").trim();
 }
 
 function gates(overview: Overview, elector: MeshStatus["elector"]): ReadinessCheck[] {

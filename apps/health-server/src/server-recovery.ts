@@ -68,12 +68,11 @@ export class ServerRecovery {
     return publisher;
   }
 
-  addRoutes(app: EndpointsApp, token: string | null): void {
+  addRoutes(app: EndpointsApp): void {
     const { overview, context } = this.#parts;
     addDrainRoutes(app, {
       overview,
       schedulers: this.#schedulers,
-      token,
       wallSeconds: context.clock.wallSeconds,
       onChange: () => this.#recovery.lookSoon(),
     });

@@ -9,7 +9,7 @@ afterEach(() => listening?.close());
 
 /** @param code With which the mesh refuses each change. */
 async function served(code?: string) {
-  const app = createApp();
+  const app = createApp({ token: "secret" });
   const made: unknown[] = [];
   const mesh = {
     status: () => ({ leaderId: "a", quorum: { have: 1 }, servers: [] }),
@@ -17,7 +17,7 @@ async function served(code?: string) {
       if (code !== undefined) throw new RingRiftError("No.", { code, nextStep: "Do this." });
     },
   };
-  addServerRoutes(app, { mesh, token: "secret", onChange: (change) => made.push(change) });
+  addServerRoutes(app, { mesh, onChange: (change) => made.push(change) });
   listening = await listen({ app, host: "127.0.0.1", port: 0 });
   const url = `http://127.0.0.1:${listening.port}/v1/servers`;
   const post = (path: string, body: object, token = "secret"): Promise<Response> =>

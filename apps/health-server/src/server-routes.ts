@@ -32,16 +32,12 @@ export interface ServerRouteParts {
     status(): Pick<MeshStatus, "leaderId" | "servers"> & { readonly quorum: { readonly have: number } };
   };
   readonly election?: () => ServersAnswer["election"];
-  readonly token: string | null;
   /** Hears of each change that an operator has made through this server. */
   onChange(change: Change): void;
 }
 
 /** Adds the routes that show and change the list of servers. */
-export function addServerRoutes(
-  app: EndpointsApp,
-  { mesh, election, token, onChange }: ServerRouteParts,
-): void {
+export function addServerRoutes(app: EndpointsApp, { mesh, election, onChange }: ServerRouteParts): void {
   const addRoute = routeAdder(app, "cluster", refusals);
   const answer = (): ServersAnswer => {
     const { leaderId, quorum, servers = [] } = mesh.status();
@@ -54,19 +50,25 @@ export function addServerRoutes(
   };
   addRoute("GET /v1/servers", {
     does: "Lists member servers and servers waiting to be added.",
+    role: "viewer",
     answers: { 200: serversAnswerSchema },
     handle: answer,
   });
   addRoute("POST /v1/servers", {
     does: "Adds, removes or replaces a server. This can take up to 25 s.",
-    token,
+    role: "admin",
+    audit: ({ body }) =>
+      `Change servers: ${Object.entries(body)
+        .map((change) => change.join(" "))
+        .join(", ")}`,
     body: changeBody,
     answers: { 200: serversAnswerSchema, 404: "The server is not a member.", ...refusedOrUndecided },
     handle: ({ body }) => change(body),
   });
   addRoute("POST /v1/servers/reset", {
     does: "Resets membership to this server alone. Use only if all other servers are permanently lost.",
-    token,
+    role: "admin",
+    audit: () => "Reset the server list",
     body: emptyBody,
     answers: { 200: serversAnswerSchema, ...refusedOrUndecided },
     handle: () => change("reset"),

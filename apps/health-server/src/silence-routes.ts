@@ -1,5 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { type EndpointsApp, maxBodyBytes, routeAdder } from "@ringrift/endpoints";
+import { operatorName } from "@ringrift/endpoints/internal";
 import {
   type LabelledNode,
   labelsOf,
@@ -16,6 +17,7 @@ import {
   type SilenceList,
   silenceListSchema,
   silenceListSchemaName,
+  silenceText,
 } from "@ringrift/protocol";
 import { z } from "zod";
 import { type AlertParts, alertsUnknownYet, refuseUnknownAlerts } from "./alert-routes.ts";
@@ -58,7 +60,6 @@ export interface SilenceParts extends Omit<AlertParts, "pastAlerts"> {
 
 /** Adds the routes by which an operator silences alerts for a while. */
 export function addSilenceRoutes(app: EndpointsApp, parts: SilenceParts): void {
-  const { token } = parts;
   const addRoute = routeAdder(app, "alerts and decisions", {
     ...decisionRefusals,
     SILENCE_FITS_NONE: { status: 400, title: "Silence matches nothing" },
@@ -75,20 +76,28 @@ export function addSilenceRoutes(app: EndpointsApp, parts: SilenceParts): void {
 
   addRoute("GET /v1/silences", {
     does: "Lists active and scheduled silences.",
+    role: "viewer",
     answers: { 200: silenceListSchema, 503: alertsUnknownYet },
     handle: () => listOf(current()),
   });
   addRoute("POST /v1/silences", {
     does: "Creates a silence that mutes current and future matching alerts.",
-    token,
+    role: "operator",
+    audit: (_, result) => `Create silence ${silencesText(result)}`.trim(),
     body: silenceBody,
     answers: { 200: silenceListSchema, ...refusedOrUndecided },
-    handle: async ({ body }) => {
+    handle: async ({ body }, context) => {
       const { durationSeconds, from = 0, id = randomBytes(4).toString("hex"), ...what } = body;
       const at = Math.max(from, parts.wallSeconds());
       const alerts = parts.alerts() ?? refuseUnknownAlerts();
       const known = [...parts.nodes().map((node) => node.id), ...alerts.flatMap(({ node }) => node ?? [])];
-      const requested: Silence = { ...what, id, at, until: at + durationSeconds };
+      const requested: Silence = {
+        ...what,
+        by: operatorName(context, what.by),
+        id,
+        at,
+        until: at + durationSeconds,
+      };
       const silences = splitSilence(requested, known);
       const silence = { ...requested, node: what.node && silences.map(({ node }) => node).join(",") };
       // Somebody would be woken in spite of a mistyped silence. What fits an alert is no mistake,
@@ -102,7 +111,8 @@ export function addSilenceRoutes(app: EndpointsApp, parts: SilenceParts): void {
   });
   addRoute("DELETE /v1/silences/:id", {
     does: "Expires a silence.",
-    token,
+    role: "operator",
+    audit: ({ id }, result) => `Expire silence ${silencesText(result) || id}`,
     parameters: { id: "Silence ID." },
     answers: { 200: silenceListSchema, 404: "Silence not found.", ...undecided },
     handle: async ({ id }) => {
@@ -117,6 +127,13 @@ export function addSilenceRoutes(app: EndpointsApp, parts: SilenceParts): void {
       return listOf(ended);
     },
   });
+}
+
+function silencesText(list: SilenceList | undefined): string {
+  const end = ({ until }: Silence): string => `${new Date(until * 1000).toJSON()?.slice(0, 16)}Z`;
+  return (
+    list?.silences.map((each) => `${each.id} (${silenceText(each)}, until ${end(each)})`).join(", ") ?? ""
+  );
 }
 
 /** If one silence is rejected, the earlier ones are withdrawn, so that a failed request does not mute part of its nodes. */

@@ -146,6 +146,7 @@ export async function startNodeAgent(config: NodeAgentConfig, context: ProgramCo
       reloadEach([
         () => credentialFiles.markRead(),
         reloadCredentials,
+        serving.reloadTokens,
         () => checks.reload(),
         async () => {
           if (config.daemonsFile !== null) await host.daemons.reload(loadDaemonsFile(config.daemonsFile));

@@ -33,7 +33,7 @@ function pageOf({ status, servers, isClosed }: OwnPageParts): Markup {
 <style>${style}</style></head><body>
 ${now === null ? html`<h1>RingRift Health agent: API token required</h1>` : html`<h1>${now.headline.title}</h1>`}
 <ul>${(node?.faults ?? []).map(faultItem)}</ul>
-<p>Cluster dashboard: ${servers().map(({ url }) => html`<a href="${pageUrl(url)}">${pageUrl(url)}</a> `)}</p>
+${isClosed ? "" : html`<p>Cluster dashboard: ${servers().map(({ url }) => html`<a href="${pageUrl(url)}">${pageUrl(url)}</a> `)}</p>`}
 <p>To check this node, run: <code>${typed("ringrift scan")}</code></p>
 </body></html>`;
 }

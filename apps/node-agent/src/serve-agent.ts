@@ -1,4 +1,3 @@
-import { readFileSync } from "node:fs";
 import type { NodeAgentConfig } from "@ringrift/config";
 import {
   addAgentRoutes,
@@ -13,6 +12,7 @@ import { MetricsPage, ProcessMetrics, ReadingsExporter } from "@ringrift/metrics
 import { addReadingRoutes, type Overview } from "@ringrift/overview";
 import type { ProgramContext } from "@ringrift/program";
 import { createFault, HealthCheckResult } from "@ringrift/protocol";
+import { agentAccess } from "./agent-access.ts";
 import type { AgentMemory } from "./agent-memory.ts";
 import type { AgentConnection } from "./connect-agent.ts";
 import type { Host } from "./host.ts";
@@ -33,6 +33,7 @@ interface ServingParts {
 export interface Serving {
   readonly address: OwnEndpointOptions;
   readonly beat: LoopWatchdog;
+  reloadTokens(): void;
   stop(): Promise<void>;
 }
 
@@ -54,7 +55,7 @@ export async function serveAgent(
   overview.onDecision(() => page.clear());
   host.on("change", () => page.clear());
   const beat = createLoopWatchdog(() => performance.now(), beatStaleMs);
-  const token = config.apiTokenFile === null ? null : readFileSync(config.apiTokenFile, "utf8").trim();
+  const access = agentAccess(config, log, mesh);
   const app = createEndpoints({
     health: () => new HealthCheckResult({ status: "healthy", timestamp: clock.wallSeconds() }),
     gates: () => gates(overview, host, checks),
@@ -68,7 +69,7 @@ export async function serveAgent(
     host: config.host,
     servers,
     publicUrl,
-    readToken: tokenToRead ? token : null,
+    access: access.policy,
     onError: (error, path) => log.error({ err: error, path }, "request failed"),
   });
   addOwnPage(app, { status: () => overview.status(), servers, isClosed: tokenToRead });
@@ -84,7 +85,8 @@ export async function serveAgent(
       nowSeconds: clock.nowSeconds,
     }),
     readTrainerModule,
-    token,
+    // The access policy supplies the tokens.
+    token: null,
     onStageReport: (stage, ok) => host.noteStage(stage, ok),
     clock,
   });
@@ -99,7 +101,9 @@ export async function serveAgent(
   return {
     address: { host: config.host, port: listening.port, servers },
     beat,
+    reloadTokens: access.reload,
     stop: async () => {
+      access.stop();
       await listening.close();
       processMetrics.stop();
     },

@@ -1,6 +1,7 @@
 import { tokenFlaw } from "@ringrift/protocol/internal";
 import type { ConfigEntry } from "./config.ts";
 import type { ConfigProblem } from "./config-error.ts";
+import { type Entries, problemOf } from "./entry-problem.ts";
 import type { Machine } from "./machine.ts";
 import type { ProgramId } from "./setting.ts";
 
@@ -9,7 +10,7 @@ const memberKeys = ["proxyViewers", "proxyOperators", "proxyAdmins"];
 const tlsKeys = ["meshTlsCertFile", "tlsCertFile", "tlsCaKeyFile"];
 
 /** Contradictions between the authentication settings. */
-export function accessProblems(program: ProgramId, byKey: ReadonlyMap<string, ConfigEntry>): ConfigProblem[] {
+export function accessProblems(program: ProgramId, byKey: Entries): ConfigProblem[] {
   if (program !== "health-server") return [];
   const given = (keys: readonly string[]): ConfigEntry[] =>
     keys.flatMap((key) => byKey.get(key) ?? []).filter(({ value }) => value !== null && value !== "false");
@@ -48,11 +49,7 @@ export function judgeToken(
   const { key } = entry.setting;
   const flaw = ["apiTokenFile", "viewerTokenFile"].includes(key) ? tokenFlaw(machine.readFile(path)) : null;
   return {
-    problems: flaw?.isUsable === false ? [{ ...problemOf(entry, flaw.problem), value: path }] : [],
+    problems: flaw?.isUsable === false ? [problemOf(entry, flaw.problem)] : [],
     warnings: flaw?.isUsable === true ? [`${key} (from ${entry.source}): ${path} ${flaw.problem}`] : [],
   };
-}
-
-function problemOf({ setting, source, value }: ConfigEntry, problem: string): ConfigProblem {
-  return { key: setting.key, source, value: setting.secret ? null : String(value), problem };
 }

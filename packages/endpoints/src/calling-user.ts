@@ -7,12 +7,6 @@ const tries = 3;
 
 type Ends = Pick<Socket, "remoteAddress" | "remotePort" | "localAddress" | "localPort">;
 
-/** Whether root or the user of this program made a connection that comes from this host. */
-export async function isOwnUser(socket: Ends): Promise<boolean> {
-  const user = await callingUser(socket);
-  return user !== null && (user === 0 || user === process.geteuid?.());
-}
-
 /** Number of the user who made a connection that comes from this host; null where the kernel does not say it. */
 export async function callingUser(socket: Ends): Promise<number | null> {
   // Only Linux tells it here. Elsewhere people try the programs on their own computer.

@@ -3,7 +3,7 @@ import { hostname, networkInterfaces } from "node:os";
 import { HealthCheckBase, HealthCheckResult, type StatusDocument } from "@ringrift/protocol";
 import { afterEach, describe, expect, it } from "vitest";
 import { z } from "zod";
-import { authorizeChanges } from "./authorize.ts";
+import { authorizeChanges } from "./access/authorize.ts";
 import { createEndpoints } from "./endpoints.ts";
 import type { EndpointsApp } from "./endpoints-app.ts";
 import { jsonBody } from "./json-body.ts";

@@ -7,7 +7,9 @@ import {
   statusDocumentSchema,
 } from "@ringrift/protocol";
 import { Hono } from "hono";
-import { authorizeReading } from "./authorize.ts";
+import { isFromHere } from "./access/authenticate.ts";
+import { guard, mayRead } from "./access/authorize.ts";
+import { type AccessPolicy, policies, singleTokenPolicy } from "./access/policy.ts";
 import type { EndpointsApp } from "./endpoints-app.ts";
 import { checkHost } from "./host-check.ts";
 import type { LoopWatchdog } from "./loop-watchdog.ts";
@@ -53,6 +55,8 @@ export interface EndpointSources<Status extends object = StatusDocument> {
   readonly publicUrl?: string | null;
   /** Who reads needs this token; null where everybody may read. */
   readonly readToken?: string | null;
+  /** Enforces the role of each route, instead of `readToken` and the routes' `token`. For RingRift's own applications. */
+  readonly access?: AccessPolicy;
   /** Told of each handler that threw; the caller gets a problem without a stack trace. */
   onError(error: unknown, path: string): void;
 }
@@ -82,6 +86,8 @@ const isOpen = (path: string, method: string): boolean =>
  */
 export function createEndpoints(sources: EndpointSources<object>): EndpointsApp {
   const app: EndpointsApp = new Hono<{ Bindings: HttpBindings }>();
+  const { access, readToken } = sources;
+  if (access !== undefined) policies.set(app, access);
 
   app.use(async (context, next) => {
     await next();
@@ -92,11 +98,13 @@ export function createEndpoints(sources: EndpointSources<object>): EndpointsApp 
   const addRoute = routeAdder(app, "status");
   addRoute("GET /health", {
     does: "Succeeds while the process is running, regardless of cluster health.",
+    role: "public",
     answers: { 200: healthCheckResultSchema },
     handle: () => sources.health(),
   });
   addRoute("GET /livez", {
     does: "Liveness probe: checks that the main loop is running.",
+    role: "public",
     answers: {
       200: { meaning: "The main loop is running.", texts: ["text/plain"] },
       503: { meaning: "The main loop has stalled. Restart the process.", texts: ["text/plain"] },
@@ -112,6 +120,7 @@ export function createEndpoints(sources: EndpointSources<object>): EndpointsApp 
   ] as const)
     addRoute(`GET ${path}`, {
       does,
+      role: "public",
       parameters: { verbose: "If set, returns plain text in the Kubernetes format." },
       answers: {
         200: { meaning: "Ready.", json: readinessSchema, texts: ["text/plain"] },
@@ -121,8 +130,17 @@ export function createEndpoints(sources: EndpointSources<object>): EndpointsApp 
           texts: ["text/plain"],
         },
       },
-      handle: ({ verbose }, context) => {
-        const answer = readiness(sources.gates(), sources.parts, sources.readToken == null);
+      handle: async ({ verbose }, context) => {
+        const isDenied = !(await mayRead(app, context));
+        // The reasons name servers and daemons.
+        const gates = sources
+          .gates()
+          .map((gate) =>
+            isDenied && !isFromHere(context, "any address")
+              ? { ...gate, reason: "details require a token" }
+              : gate,
+          );
+        const answer = readiness(gates, sources.parts, readToken == null && !isDenied);
         const status = answer.ready ? 200 : 503;
         return verbose === undefined
           ? context.json(answer, status)
@@ -136,10 +154,19 @@ export function createEndpoints(sources: EndpointSources<object>): EndpointsApp 
   ];
   app.use(checkHost(sources.host ?? "localhost", urls));
 
-  if (sources.readToken != null) app.use(authorizeReading(sources.readToken, isOpen));
+  if (readToken != null) {
+    const reading = guard(
+      { ...singleTokenPolicy(readToken), anonymousReaders: "nobody" },
+      { role: "viewer" },
+    );
+    app.use((context, next) =>
+      isOpen(context.req.path, context.req.method) ? next() : reading(context, next),
+    );
+  }
 
   addRoute("GET /metrics", {
     does: "Returns Prometheus metrics.",
+    role: "viewer",
     parameters: { nodes: "`no` omits the metrics collected by agents." },
     answers: {
       200: {
@@ -154,6 +181,7 @@ export function createEndpoints(sources: EndpointSources<object>): EndpointsApp 
   });
   addRoute("GET /status", {
     does: "Returns the cluster status: health score, nodes that need attention, leader, daemons, pipeline and alerts.",
+    role: "viewer",
     answers: { 200: statusDocumentSchema },
     // The schema documents servers and agents. Other applications return their own status.
     handle: () => sources.status() as StatusDocument,

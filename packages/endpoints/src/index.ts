@@ -1,8 +1,9 @@
+export { authorizeChanges } from "./access/authorize.ts";
+export { addSignIn, signInBody } from "./access/sign-in.ts";
 export { type AgentRouteParts, addAgentRoutes } from "./agent/agent-routes.ts";
 export { answerQuestion } from "./agent/daemon-answers.ts";
 export { logLines } from "./agent/daemon-routes.ts";
 export type { ReportCaller } from "./agent/trainer-routes.ts";
-export { authorizeChanges } from "./authorize.ts";
 export { createEndpoints, type EndpointSources } from "./endpoints.ts";
 export type { EndpointsApp } from "./endpoints-app.ts";
 export { jsonBody, maxBodyBytes } from "./json-body.ts";
@@ -13,6 +14,5 @@ export { pastSeconds, seconds, wholeNumber } from "./parameters.ts";
 export { type Problem, problem, problemSchema, QueryError, type Refusals } from "./problem.ts";
 export { type Readiness, type ReadinessCheck, readiness, readinessText } from "./readiness.ts";
 export { type Answer, type DescribedRoute, describedRoutes, routeAdder } from "./route.ts";
-export { addSignIn, signInBody } from "./sign-in.ts";
 export { StreamReaders } from "./stream-readers.ts";
 export { Waker } from "./waker.ts";

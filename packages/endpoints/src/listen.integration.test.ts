@@ -4,7 +4,7 @@ import { networkInterfaces } from "node:os";
 import { text } from "node:stream/consumers";
 import { Hono } from "hono";
 import { expect, it, onTestFinished } from "vitest";
-import { isFromHere } from "./authorize.ts";
+import { isFromHere } from "./access/authenticate.ts";
 import type { EndpointsApp } from "./endpoints-app.ts";
 import { checkHost } from "./host-check.ts";
 import { listen } from "./listen.ts";

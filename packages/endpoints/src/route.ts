@@ -1,10 +1,10 @@
-import type { HttpBindings } from "@hono/node-server";
 import { RESPONSE_ALREADY_SENT } from "@hono/node-server/utils/response";
 import type { Shape } from "@ringrift/protocol";
-import type { Context } from "hono";
 import type { z } from "zod";
-import { authorizeChanges } from "./authorize.ts";
-import type { EndpointsApp } from "./endpoints-app.ts";
+import { changeRecord } from "./access/audit-record.ts";
+import { callers, guard, type Requirement } from "./access/authorize.ts";
+import { policies, singleTokenPolicy } from "./access/policy.ts";
+import type { EndpointsApp, RequestContext } from "./endpoints-app.ts";
 import { jsonBody } from "./json-body.ts";
 import { problem, problemOf, QueryError, type Refusals } from "./problem.ts";
 
@@ -25,7 +25,7 @@ interface SpecialAnswer {
 }
 
 /** What one call does, takes and answers. It is checked and described from here. */
-interface RouteFacts<Taken = Parameters, Body = unknown, Given = Answers> {
+interface RouteFacts<Taken = Parameters, Body = unknown, Given = Answers> extends Partial<Requirement> {
   /** One plain sentence. */
   readonly does: string;
   /** By name: those of the path, headers (with a capital letter), and others in the query. */
@@ -34,15 +34,12 @@ interface RouteFacts<Taken = Parameters, Body = unknown, Given = Answers> {
   readonly body?: z.ZodType<Body>;
   /** For callers whose JSON is not quite right. It throws where nothing can be read. */
   readonly readBody?: (text: string) => unknown;
-  /** Only where the call needs the API token: the token, or null while the program has none. */
+  /** For an application without an access policy: the token that the call needs, or null while there is none. */
   readonly token?: string | null;
-  /** Every user of this host may make the call, without the token. */
-  readonly byAnyUser?: true;
   /** By status. */
   readonly answers: Given;
 }
 
-type Call = Context<{ Bindings: HttpBindings }>;
 type NamesIn<Path> = Path extends `${string}:${infer Name}/${infer Rest}`
   ? Name | NamesIn<Rest>
   : Path extends `${string}:${infer Name}`
@@ -62,10 +59,17 @@ type Json<Given> = Given extends {
   : never;
 
 interface Route<Path, Taken, Body, Given> extends RouteFacts<Taken, Body, Given> {
+  /**
+   * Describes the change for the audit log, in the imperative and without secrets. Null if the request is not a change.
+   * A `reason` in the body is appended.
+   *
+   * @param result What `handle` returned, unless it failed or built its own response.
+   */
+  audit?(checked: Checked<Path, Taken, Body>, result: Json<Given> | undefined): string | null;
   /** Returns what the answer 200 holds, or any other answer. */
   handle(
     checked: Checked<Path, Taken, Body>,
-    context: Call,
+    context: RequestContext,
   ): Response | Json<Given> | Promise<Response | Json<Given>>;
 }
 
@@ -80,7 +84,7 @@ type AddRoute = <
 ) => void;
 
 /** The parts of the description on `/docs`. */
-type Part = "status" | "cluster" | "alerts and decisions" | "agent";
+type Part = "status" | "cluster" | "alerts and decisions" | "access" | "agent";
 
 /** A route as `/docs` shows it. */
 export interface DescribedRoute {
@@ -101,38 +105,67 @@ export function describedRoutes(app: EndpointsApp): readonly DescribedRoute[] {
  * Gives the function that adds routes to an app. The declaration of a route is all that it needs:
  * its guard, the check of its input and its place on `/docs` come from there.
  *
- * The token is checked first, then the parameters, then the body. While no token is configured, only root
+ * The role is checked first, then the parameters, then the body. While no token is configured, only root
  * and the user of the program may call a route that needs one, on its own host.
  *
  * @param refusals How errors of these routes are answered.
  */
 export function routeAdder(app: EndpointsApp, part: Part, refusals: Refusals = {}): AddRoute {
   return (call, route) => {
-    const { parameters = {}, body, readBody, token, byAnyUser } = route;
+    const { parameters = {}, body, readBody, token } = route;
     const need = body?.safeParse({}).success === true ? "optional" : "needed";
-    const handle = async (context: Call): Promise<Response> => {
+    const refuse = (error: unknown, context: RequestContext): Response => {
+      const found = problemOf(error, refusals);
+      if (found === null) throw error;
+      return problem(context, found);
+    };
+    const handle = async (context: RequestContext): Promise<Response> => {
+      let input: { readonly body: unknown } | undefined;
+      let result: unknown;
+      let response: Response | undefined;
       try {
         const checked = checkedParameters(context, parameters);
         const read = body === undefined ? undefined : await jsonBody(context, body, need, readBody);
         if (read?.ok === false) return read.response;
+        input = { ...checked, body: read?.value };
         // The check gives what the types of the schemas say.
-        const answered = await route.handle({ ...checked, body: read?.value } as never, context);
-        return isResponse(answered) ? answered : context.json(answered);
+        result = await route.handle(input as never, context);
+        response = isResponse(result) ? result : context.json(result);
       } catch (error) {
-        const found = problemOf(error, refusals);
-        if (found === null) throw error;
-        return problem(context, found);
+        response = refuse(error, context);
+      } finally {
+        if (input !== undefined) audit(context, input, result, response?.status);
       }
+      return response;
+    };
+    const audit = (
+      context: RequestContext,
+      input: { readonly body: unknown },
+      result: unknown,
+      status: number = 500,
+    ): void => {
+      const change = route.audit?.(input as never, (isResponse(result) ? undefined : result) as never);
+      const caller = callers.get(context);
+      if (change != null) caller?.audit(changeRecord(change, input.body, status, caller.actor));
     };
     descriptions.set(handle, { call, part, facts: route });
     const [method = "", path = ""] = call.split(" ");
-    const handlers = token === undefined ? [handle] : [authorizeChanges(token, byAnyUser), handle];
-    app.on(method, [path], ...handlers);
+    const policy = policies.get(app);
+    const role = route.role ?? (policy === undefined && token === undefined ? "public" : "admin");
+    app.on(
+      method,
+      [path],
+      guard(policy ?? singleTokenPolicy(token ?? null), { ...route, role }, call),
+      handle,
+    );
   };
 }
 
 /** @throws QueryError naming the parameter that cannot be read */
-function checkedParameters({ req }: Call, parameters: Parameters): Readonly<Record<string, unknown>> {
+function checkedParameters(
+  { req }: RequestContext,
+  parameters: Parameters,
+): Readonly<Record<string, unknown>> {
   return Object.fromEntries(
     Object.entries(parameters).map(([name, schema]) => {
       const isHeader = /[A-Z]/.test(name);

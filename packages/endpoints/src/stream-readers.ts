@@ -34,6 +34,8 @@ export class StreamReaders {
       });
     const waker = new Waker();
     this.#wakers.add(waker);
+    // Otherwise nginx holds events back until its buffer is full.
+    context.header("x-accel-buffering", "no");
     return streamSSE(context, async (stream) => {
       stream.onAbort(() => waker.wake());
       try {

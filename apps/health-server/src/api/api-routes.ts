@@ -29,6 +29,7 @@ export function addApiRoutes(
   const addRoute = routeAdder(app, "status");
   addRoute("GET /docs", {
     does: "Returns the API reference as HTML.",
+    role: "public",
     answers: { 200: { meaning: "A static HTML page.", texts: ["text/html"] } },
     handle: (_, context) => {
       const url = (publicUrl ?? new URL(context.req.url).origin).replace(/\/$/, "");
@@ -38,6 +39,7 @@ export function addApiRoutes(
   });
   addRoute("GET /openapi.json", {
     does: "Returns the OpenAPI 3.1 specification.",
+    role: "public",
     answers: { 200: { meaning: "An OpenAPI document.", texts: ["application/json"] } },
     handle: (_, context) => {
       text ??= JSON.stringify(description());

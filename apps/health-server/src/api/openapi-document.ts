@@ -21,6 +21,8 @@ export interface ApiOperation {
   readonly operationId: string;
   readonly tags: readonly string[];
   readonly summary: string;
+  /** The lowest role that can call it, or `public`. */
+  readonly "x-role": string;
   readonly servers?: readonly { readonly url: string; readonly description: string }[];
   readonly security?: readonly Readonly<Record<string, readonly string[]>>[];
   readonly parameters: readonly ApiParameter[];

@@ -11,6 +11,7 @@ const parts: Readonly<Record<Part, string>> = {
     "Nodes, GPUs, jobs, daemons and pipeline stages. Every server serves these endpoints, even without a leader.",
   "alerts and decisions":
     "Alerts and operator actions. Any server accepts a change, which is then replicated to all servers.",
+  access: "Named tokens and the audit log.",
   agent:
     "Endpoints served only by the node agent, on port 8791. The agent also serves most of the GET endpoints above for its own node.",
 };
@@ -25,7 +26,7 @@ New versions may add fields and enum values, so clients should ignore those they
 Errors are returned as JSON: \`detail\` describes the problem and how to fix it, and \`code\` is machine-readable.`;
 
 const aboutToken =
-  "Read requests are unauthenticated unless `RINGRIFT_TOKEN_TO_READ` is enabled. Changes and daemon logs require the API token, which is stored in the file specified by `RINGRIFT_API_TOKEN_FILE`. Send it as `Authorization: Bearer TOKEN`. If no token is configured, these requests are accepted only from the same host.";
+  "Send a token as `Authorization: Bearer TOKEN`. Each endpoint names the lowest role that can call it: viewer, operator or admin. Viewer endpoints, except the audit log, need no token unless `RINGRIFT_TOKEN_TO_READ` is enabled. Create tokens with `ringrift token create`. The token in `RINGRIFT_API_TOKEN_FILE` has the admin role; without it, root and the service user on the same host do.";
 
 /** Describes these routes as OpenAPI 3.1. @throws Error naming the call whose schema has no name */
 export function composeDocument(routes: readonly DescribedRoute[], version: string): ApiDocument {
@@ -47,16 +48,18 @@ export function composeDocument(routes: readonly DescribedRoute[], version: stri
 }
 
 function operation(call: string, part: Part, facts: DescribedRoute["facts"]): ApiOperation {
-  const { does, parameters = {}, body, token, answers } = facts;
+  const { does, parameters = {}, body, role, needsSignIn, answers } = facts;
+  if (role === undefined) throw new Error(`${call} declares no role.`);
+  const needsToken = role === "operator" || role === "admin" || needsSignIn === true;
   const all: Record<string, Answer> = {
     ...(Object.values(parameters).some(refusesText) && { 400: "Invalid parameter." }),
     ...(body !== undefined && {
       400: "Invalid request body. `field` identifies the invalid field.",
       413: "The request body exceeds 64 KiB.",
     }),
-    ...(token !== undefined && {
+    ...(needsToken && {
       401: "Missing token.",
-      403: "Invalid token, or the caller is not allowed to make changes.",
+      403: "Invalid token, or insufficient role.",
     }),
     ...answers,
     default: "Any other error.",
@@ -65,8 +68,9 @@ function operation(call: string, part: Part, facts: DescribedRoute["facts"]): Ap
     operationId: operationId(call),
     tags: [part],
     summary: does,
+    "x-role": role,
     ...(part === "agent" && { servers: [agentAddress] }),
-    ...(token !== undefined && { security: [{ token: [] }] }),
+    ...(needsToken && { security: [{ token: [] }] }),
     parameters: callParameters(call, parameters),
     ...(body !== undefined && {
       requestBody: {

@@ -63,7 +63,9 @@ function operationPart(
 ): string {
   const { operationId: id, summary, parameters, requestBody, responses, security, servers = [] } = operation;
   const marks = [
-    ...(security === undefined ? [] : ['<a class="mark" href="#token">token required</a>']),
+    ...(security === undefined
+      ? []
+      : [`<a class="mark" href="#token">${operation["x-role"]} token required</a>`]),
     ...servers.map(({ url }) => `<span class="mark">port ${escapeHtml(new URL(url).port)}</span>`),
   ];
   const inputs = parameters.map((one) => ({

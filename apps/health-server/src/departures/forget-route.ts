@@ -38,7 +38,6 @@ type Selection = Pick<ForgetAnswer, "forgotten" | "skipped">;
 export interface ForgetParts {
   readonly mesh: Pick<Mesh, "forgetNodes" | "propose">;
   readonly overview: Pick<Overview, "orchestrator" | "onMeshEvent" | "isSettled">;
-  readonly token: string | null;
   /** Writes the node list to disk. */
   readonly save: () => Promise<void>;
 }
@@ -52,7 +51,11 @@ export function addForgetRoute(app: EndpointsApp, parts: ForgetParts): void {
   });
   addRoute("POST /v1/nodes/forget", {
     does: "Forgets disconnected nodes that have left permanently. Their history is kept.",
-    token: parts.token,
+    role: "operator",
+    audit: ({ body }, result) =>
+      body.dryRun || result?.forgotten.length === 0
+        ? null
+        : `Forget nodes ${(result?.forgotten ?? body.nodes).join(", ")}`,
     body: forgetBody,
     answers: { 200: forgetAnswerSchema, ...refusedOrUndecided },
     handle: async ({ body }): Promise<ForgetAnswer> => {

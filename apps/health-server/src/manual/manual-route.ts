@@ -15,6 +15,7 @@ export function addManualRoutes(app: EndpointsApp): void {
   let search: ReturnType<typeof createTextSearch> | undefined;
   addRoute("GET /manual", {
     does: "Returns the manual index or search results.",
+    role: "public",
     parameters: { q: "Full-text search query." },
     answers: { 200: { meaning: "Static HTML page.", texts: ["text/html"] } },
     handle: async ({ q = "" }, context) => {
@@ -25,6 +26,7 @@ export function addManualRoutes(app: EndpointsApp): void {
   });
   addRoute("GET /manual/:page{.*}", {
     does: "Returns a manual page or a linked file.",
+    role: "public",
     parameters: { page: "Page name, such as `install` or `changelog`." },
     answers: {
       200: {

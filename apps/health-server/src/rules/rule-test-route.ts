@@ -27,6 +27,7 @@ export function addRuleTest(app: EndpointsApp, parts: RuleTestParts): void {
     refusals,
   )("GET /v1/alerts/test", {
     does: "Evaluates an alert rule against historical data and returns alert counts per node.",
+    role: "viewer",
     parameters: {
       rule: "A rule name from the server's rules file, a fault kind, or a condition such as `gpu_temperature_celsius > 85 for 10m`.",
       since: pastSeconds.describe("Start time, in Unix seconds. Defaults to 7 days ago."),

@@ -20,6 +20,8 @@ export function addAgentRoutes(app: EndpointsApp, parts: AgentRouteParts): void 
   const addRoute = routeAdder(app, "agent", { default: { status: 409, title: "Currently unavailable" } });
   addRoute("POST /v1/drill", {
     does: "Starts a drill on this node: a simulated fault that fires an alert and resolves automatically.",
+    role: "operator",
+    audit: ({ body }) => `Start drill ${body.drill}`,
     token: parts.token,
     body: drillOrderSchema,
     answers: { 200: drillAnswerSchema, 409: "A drill is already running on the node." },
@@ -27,6 +29,7 @@ export function addAgentRoutes(app: EndpointsApp, parts: AgentRouteParts): void 
   });
   addRoute("GET /ringrift.py", {
     does: "Returns the Python module that training scripts use to report progress.",
+    role: "public",
     answers: {
       200: {
         meaning: "A single file. Save it in any directory on the Python path.",

@@ -44,6 +44,7 @@ export function addDaemonRoutes(app: EndpointsApp, { daemons, token }: DaemonRou
   const noDaemon = "Daemon not found on this agent.";
   addRoute("GET /v1/daemons/:name", {
     does: "Returns the state of a daemon.",
+    role: "viewer",
     parameters,
     answers: { 200: daemonAnswerSchema, 404: noDaemon },
     handle: ({ name }) => describeDaemon(daemons, name),
@@ -51,6 +52,8 @@ export function addDaemonRoutes(app: EndpointsApp, { daemons, token }: DaemonRou
   for (const act of daemonActs)
     addRoute(`POST /v1/daemons/:name/${act}`, {
       does: does[act],
+      role: "admin",
+      audit: ({ name }) => `Daemon ${name}: ${act}`,
       token,
       parameters,
       answers: {
@@ -64,6 +67,7 @@ export function addDaemonRoutes(app: EndpointsApp, { daemons, token }: DaemonRou
   const readers = new StreamReaders(maxLogStreams);
   addRoute("GET /v1/daemons/:name/logs", {
     does: "Returns the most recent log lines of a daemon.",
+    role: "operator",
     token,
     parameters: { ...parameters, lines: logLines },
     answers: {

@@ -2,7 +2,7 @@ import { placeIn, readReportText, type TrainerReport, trainerReportSchema } from
 import type { Stages } from "@ringrift/pipeline";
 import { type JobOwner, RingRiftError, stageRecordedSchema } from "@ringrift/protocol";
 import { z } from "zod";
-import { isFromHere } from "../authorize.ts";
+import { isFromHere } from "../access/authenticate.ts";
 import { callingUser } from "../calling-user.ts";
 import type { EndpointsApp } from "../endpoints-app.ts";
 import { routeAdder } from "../route.ts";
@@ -42,6 +42,7 @@ export function addTrainerRoutes(app: EndpointsApp, parts: TrainerRouteParts): v
   });
   addRoute("POST /v1/pipeline/:stage", {
     does: "Accepts a stage report from a training script. Requests from the same host need no token.",
+    role: "operator",
     token: parts.token,
     byAnyUser: true,
     parameters: { stage: "Stage name, such as `training`." },

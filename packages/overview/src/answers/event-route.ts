@@ -25,6 +25,7 @@ export function addEventRoute(app: EndpointsApp, { events, identity }: Overview)
   const addRoute = routeAdder(app, "cluster");
   addRoute("GET /v1/events", {
     does: "Lists the most recent matching events, or those following `after`, oldest first.",
+    role: "viewer",
     parameters: {
       after: wholeNumber(0).optional().describe("Return only events with a higher `seq`."),
       since: seconds.describe("Start of the time range, as a Unix timestamp."),

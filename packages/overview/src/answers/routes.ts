@@ -41,6 +41,7 @@ export function addReadingRoutes(app: EndpointsApp, overview: Overview): void {
   });
   addRoute("GET /v1/nodes", {
     does: "Lists all nodes, with totals by state.",
+    role: "viewer",
     answers: { 200: nodeListSchema },
     handle: () => ({
       schema: nodeListSchemaName,
@@ -53,6 +54,7 @@ export function addReadingRoutes(app: EndpointsApp, overview: Overview): void {
   });
   addRoute("GET /v1/nodes/:id", {
     does: "Returns the details of a node.",
+    role: "viewer",
     parameters: { id: "Node ID." },
     answers: { 200: nodeDetailSchema, 404: "Node not found." },
     handle: ({ id }) => {
@@ -65,21 +67,25 @@ export function addReadingRoutes(app: EndpointsApp, overview: Overview): void {
   });
   addRoute("GET /v1/gpus", {
     does: "Lists the GPUs of all nodes.",
+    role: "viewer",
     answers: { 200: gpuListSchema },
     handle: () => overview.gpus(),
   });
   addRoute("GET /v1/resources", {
     does: "Returns GPU, CPU and memory capacity and usage, and lists idle nodes.",
+    role: "viewer",
     answers: { 200: resourceListSchema },
     handle: () => overview.resources(),
   });
   addRoute("GET /v1/jobs", {
     does: "Lists running GPU jobs, and jobs that ended when a fault started.",
+    role: "viewer",
     answers: { 200: jobListSchema },
     handle: () => overview.jobs(),
   });
   addRoute("GET /v1/jobs/:id", {
     does: "Returns the details of a job, including its ranks and progress.",
+    role: "viewer",
     parameters: { id: "Job ID or name." },
     answers: { 200: jobDetailSchema, 404: "No such job is running." },
     handle: ({ id }) => {
@@ -93,16 +99,19 @@ export function addReadingRoutes(app: EndpointsApp, overview: Overview): void {
   });
   addRoute("GET /v1/past-jobs", {
     does: "Lists jobs that ended in the last 7 days, based on the latest 1,000 end events (one per job and node).",
+    role: "viewer",
     answers: { 200: pastJobListSchema },
     handle: () => overview.pastJobs(),
   });
   addRoute("GET /v1/daemons", {
     does: "Lists the daemons of all nodes.",
+    role: "viewer",
     answers: { 200: daemonListSchema },
     handle: () => ({ schema: daemonListSchemaName, daemons: overview.daemons() }),
   });
   addRoute("GET /v1/leader", {
     does: "Returns the current leader and quorum status.",
+    role: "viewer",
     answers: { 200: leaderAnswerSchema },
     handle: () => {
       const { leaderId, epoch, elector, quorum, election, ageSeconds, mesh } = overview.cluster();
@@ -111,6 +120,7 @@ export function addReadingRoutes(app: EndpointsApp, overview: Overview): void {
   });
   addRoute("GET /v1/members", {
     does: "Lists all servers and agents with their connection states.",
+    role: "viewer",
     answers: { 200: memberListSchema },
     handle: () => {
       const { ageSeconds, mesh } = overview.cluster();
@@ -119,11 +129,15 @@ export function addReadingRoutes(app: EndpointsApp, overview: Overview): void {
   });
   addRoute("GET /v1/pipeline", {
     does: "Returns the state of the pipeline and its stages.",
+    role: "viewer",
     answers: { 200: pipelineAnswerSchema },
     handle: () => ({ schema: pipelineSchemaName, ...overview.pipeline() }),
   });
   addRoute("GET /v1/pipeline/gate", {
     does: "Training gate: returns whether training should proceed.",
+    role: "viewer",
+    // Training scripts poll their local agent without a token.
+    byAnyUser: overview.identity.role === "agent",
     answers: {
       200: { meaning: "The gate is open.", json: gateAnswerSchema },
       409: { meaning: "The gate is closed. The body contains the reasons.", json: gateAnswerSchema },

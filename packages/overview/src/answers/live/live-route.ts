@@ -71,6 +71,7 @@ export function addLiveRoute(app: EndpointsApp, overview: Overview): void {
   const addRoute = routeAdder(app, "cluster", { NODE_UNKNOWN: { status: 404, title: "Node not found" } });
   addRoute("GET /v1/live/nodes/:id", {
     does: "Returns the dashboard data for a node.",
+    role: "viewer",
     parameters: { id: "Node ID." },
     answers: { 200: liveNodePageSchema, 404: "Node not found." },
     handle: ({ id }) => {
@@ -83,6 +84,7 @@ export function addLiveRoute(app: EndpointsApp, overview: Overview): void {
   });
   addRoute("GET /v1/live/alerts", {
     does: "Returns the dashboard data for open alerts.",
+    role: "viewer",
     parameters: { q: "Search terms." },
     answers: { 200: liveAlertsSchema },
     handle: ({ q = "" }) => {
@@ -95,6 +97,7 @@ export function addLiveRoute(app: EndpointsApp, overview: Overview): void {
   });
   addRoute("GET /v1/live", {
     does: "Streams the dashboard's current state and subsequent updates.",
+    role: "viewer",
     parameters: { after: "Return only changes after this event ID." },
     answers: {
       200: {

@@ -30,7 +30,7 @@ it("gives a page a cookie that no script reads and no other site sends, and take
   expect(answer.status).toBe(204);
   const given = answer.headers.get("set-cookie") ?? "";
   expect(given).toMatch(
-    /^ringrift-session-8790=\d+\.[0-9a-f]{64}; Max-Age=2592000; Path=\/; HttpOnly; SameSite=Strict$/,
+    /^ringrift-session-8790=\d+\.[0-9a-f]{64}\.\w+\.api-token; Max-Age=2592000; Path=\/; HttpOnly; SameSite=Strict$/,
   );
   const [cookie = ""] = given.split(";");
   expect((await ask("/change", "POST", { headers: { cookie } })).status).toBe(200);

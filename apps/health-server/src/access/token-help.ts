@@ -3,7 +3,8 @@ import type { NextStep } from "@ringrift/protocol";
 import { shellWord } from "@ringrift/protocol/internal";
 
 interface TokenFacts {
-  readonly server: string;
+  /** Null if anonymous callers must not learn its name. */
+  readonly server: string | null;
   /** Null where the server has no token. */
   readonly tokenFile: string | null;
   readonly dataDir: string;
@@ -16,13 +17,13 @@ export function tokenHelp({ server, tokenFile, dataDir, userId }: TokenFacts): N
   if (tokenFile !== null)
     return {
       title: "Sign in with the API token",
-      text: `The API token is required. An administrator can read it on server ${server} with:`,
+      text: `Enter your own token, or ask an administrator to create one with \`ringrift token create\`. Administrators can read the API token on ${server === null ? "a server" : `server ${server}`} with:`,
       commands: [{ label: "", command: `sudo cat ${shellWord(tokenFile)}` }],
     };
   const file = shellWord(`${dataDir}/api.token`);
   return {
     title: "Configure an API token",
-    text: `Server ${server} has no API token, so it accepts changes only from root and its service user on the same host. Generate a token there as one of these users. Then restart the server with this environment variable, or with \`apiTokenFile\` in its configuration file. All servers and agents need the same token.`,
+    text: `Server ${server} has no API token, so it accepts changes only from root and its service user on the same host. Generate a token there as one of these users. Then restart the server with this environment variable, or with \`apiTokenFile\` in its configuration file. All servers need the same token.`,
     commands: [
       {
         label: "Generate the token",

@@ -4,10 +4,10 @@ import { promisify } from "node:util";
 import type { HttpBindings } from "@hono/node-server";
 import { Hono } from "hono";
 import { expect, it } from "vitest";
+import type { EndpointsApp } from "../endpoints-app.ts";
+import { listen } from "../listen.ts";
+import { callerIn } from "../socket-owner.ts";
 import { authorizeChanges } from "./authorize.ts";
-import type { EndpointsApp } from "./endpoints-app.ts";
-import { listen } from "./listen.ts";
-import { callerIn } from "./socket-owner.ts";
 
 /** The answer to a change: `done`, or the code of the refusal. */
 async function change(

@@ -1,0 +1,96 @@
+import { join, resolve } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { HealthServerConfig } from "@ringrift/config";
+import { addSignIn, type EndpointsApp } from "@ringrift/endpoints";
+import { type AccessPolicy, TokenFiles, type TrustedProxy } from "@ringrift/endpoints/internal";
+import type { ServerMesh } from "@ringrift/mesh/internal";
+import type { Overview } from "@ringrift/overview";
+import { type ProgramContext, type RegularWork, WatchedFiles } from "@ringrift/program";
+import { AuditLog } from "../audit/audit-log.ts";
+import { addAuditRoute } from "../audit/audit-route.ts";
+import { loadProxy } from "./proxy-files.ts";
+import { tokenHelp } from "./token-help.ts";
+import { addTokenRoutes } from "./token-routes.ts";
+
+interface AccessParts {
+  readonly mesh: ServerMesh;
+  readonly overview: Overview;
+  readonly work: RegularWork;
+  readonly dataDir: string;
+}
+
+/** Connects a server's token files, named tokens, SSO proxy and audit log. */
+export class ServerAccess {
+  readonly policy: AccessPolicy;
+  readonly #config: HealthServerConfig;
+  readonly #context: ProgramContext;
+  readonly #parts: AccessParts;
+  readonly #watched: WatchedFiles;
+  readonly #files: TokenFiles;
+  readonly #audit: AuditLog;
+  #proxy: TrustedProxy | null;
+
+  constructor(config: HealthServerConfig, context: ProgramContext, parts: AccessParts) {
+    const { nodeId, apiTokenFile, viewerTokenFile, proxySecretFile, proxyCertFile } = config;
+    const { log, clock } = context;
+    const { mesh, overview, work, dataDir } = parts;
+    this.#config = config;
+    this.#context = context;
+    this.#parts = parts;
+    this.#watched = new WatchedFiles([apiTokenFile, viewerTokenFile, proxySecretFile, proxyCertFile]);
+    this.#files = new TokenFiles(config, (text) => log.warn(text));
+    this.#proxy = loadProxy(config);
+    const audit = new AuditLog({ ...clock, nodeId, directory: join(dataDir, "audit"), mesh, log });
+    this.#audit = audit;
+    mesh.onEvent((event) => audit.onMeshEvent(event));
+    work.every(1000, () => audit.tick());
+    work.every(60_000, () => audit.summarizeRefusals());
+    this.policy = {
+      anonymousReaders: config.tokenToRead ? "nobody" : "anyone",
+      apiToken: this.#files.apiToken,
+      tokens: () => [
+        ...this.#files.tokens(),
+        ...(overview.operatorDecisions().tokens ?? []).map((token) => ({ ...token, via: "token" })),
+      ],
+      proxy: () => this.#proxy,
+      nodeOf: (token) => mesh.verifyNodeToken(token),
+      isSignedOut: (session) => audit.isSignedOut(session),
+      audit: (record) => audit.record(record),
+    };
+  }
+
+  addRoutes(app: EndpointsApp): void {
+    const { nodeId, apiTokenFile, dataDir, tokenToRead } = this.#config;
+    const help = tokenHelp({
+      server: tokenToRead ? null : nodeId,
+      tokenFile: apiTokenFile === null ? null : resolve(apiTokenFile),
+      dataDir: resolve(dataDir),
+      userId: process.getuid?.() ?? 0,
+    });
+    const parts = { ...this.#parts, ...this.#context.clock, audit: this.#audit };
+    addSignIn(app, null, help);
+    addTokenRoutes(app, parts);
+    addAuditRoute(app, parts);
+  }
+
+  watchFiles(intervalMs: number): void {
+    this.#watched.start(() => this.reload(), this.#context.log, intervalMs);
+  }
+
+  reload(): void {
+    this.#files.reload();
+    this.#proxy = loadProxy(this.#config);
+  }
+
+  /** Why the audit log is not being saved. */
+  problem(): string | null {
+    return this.#audit.problem();
+  }
+
+  async stop(): Promise<void> {
+    this.#watched.stop();
+    this.#audit.summarizeRefusals();
+    // A hung disk must not delay the shutdown.
+    await Promise.race([this.#audit.flush(), sleep(2000, undefined, { ref: false })]);
+  }
+}

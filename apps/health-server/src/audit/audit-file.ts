@@ -1,0 +1,117 @@
+import { readFileSync } from "node:fs";
+import { rename, writeFile } from "node:fs/promises";
+import { dirname } from "node:path";
+import { makeDataFolder } from "@ringrift/program";
+import { errorText } from "@ringrift/protocol";
+import { type AuditEntry, auditEntrySchema } from "@ringrift/protocol/internal";
+import { AuditTable } from "./audit-table.ts";
+
+const entriesPerChunk = 500;
+
+/** An audit table that is persisted as JSON Lines. Writes never block a request. */
+export class AuditFile {
+  readonly table: AuditTable;
+  readonly #path: string;
+  readonly #limit: number;
+  readonly #warn: (text: string) => void;
+  #pending: AuditEntry[] = [];
+  #lines = 0;
+  /** False if the file may end in a partial line. */
+  #endsCleanly = true;
+  #writing: Promise<void> | null = null;
+  #readProblem: string | null = null;
+  #writeProblem: string | null = null;
+
+  constructor(path: string, limit: number, warn: (text: string) => void) {
+    this.table = new AuditTable(limit);
+    this.#path = path;
+    this.#limit = limit;
+    this.#warn = warn;
+    this.#load();
+  }
+
+  problem(): string | null {
+    return this.#writeProblem ?? this.#readProblem;
+  }
+
+  /** Returns how many of the entries were new. */
+  add(entries: readonly AuditEntry[]): number {
+    const added = entries.filter((entry) => this.table.add(entry));
+    this.#pending.push(...added);
+    this.#pending.splice(0, this.#pending.length - this.#limit);
+    void this.flush();
+    return added.length;
+  }
+
+  /** Also retries a failed write. Never rejects. */
+  async flush(): Promise<void> {
+    if (this.#pending.length > 0) this.#writing ??= this.#write();
+    await this.#writing;
+  }
+
+  async #write(): Promise<void> {
+    try {
+      await makeDataFolder(dirname(this.#path));
+      while (this.#pending.length > 0) await this.#append(this.#pending.slice(0, entriesPerChunk));
+      this.#writeProblem = null;
+    } catch (error) {
+      const problem = `Failed to write the audit log to ${this.#path}: ${errorText(error)}.`;
+      if (this.#writeProblem === null) this.#warn(problem);
+      this.#writeProblem = problem;
+      this.#endsCleanly = false;
+    }
+    this.#writing = null;
+  }
+
+  async #append(entries: readonly AuditEntry[]): Promise<void> {
+    const options = { mode: 0o600, flush: true };
+    await writeFile(this.#path, [this.#endsCleanly ? "" : "\n", ...chunks(entries)].join(""), {
+      ...options,
+      flag: "a",
+    });
+    this.#endsCleanly = true;
+    const written = new Set(entries);
+    this.#pending = this.#pending.filter((entry) => !written.has(entry));
+    this.#lines += entries.length;
+    if (this.#lines <= 1.5 * this.#limit) return;
+    const kept = this.table.all();
+    await writeFile(`${this.#path}.next`, chunks(kept), options);
+    await rename(`${this.#path}.next`, this.#path);
+    this.#lines = kept.length;
+  }
+
+  /** Synchronous, because sign-outs must be known before the first request. */
+  #load(): void {
+    let text = "";
+    try {
+      text = readFileSync(this.#path, "utf8");
+    } catch (error) {
+      if (["ENOENT", "ENOTDIR"].includes((error as NodeJS.ErrnoException).code ?? "")) return;
+      this.#readProblem = `Failed to read the audit log from ${this.#path}: ${errorText(error)}.`;
+      this.#warn(this.#readProblem);
+    }
+    const lines = text.split("\n").filter((line) => line !== "");
+    const entries = lines.flatMap((line) => parseLine(line) ?? []);
+    for (const entry of entries) this.table.add(entry);
+    this.#lines = lines.length;
+    this.#endsCleanly = text === "" || text.endsWith("\n");
+    if (entries.length < lines.length)
+      this.#warn(`Skipped unreadable lines in ${this.#path}: ${lines.length - entries.length}.`);
+  }
+}
+
+function* chunks(entries: readonly AuditEntry[]): Generator<string> {
+  for (let start = 0; start < entries.length; start += entriesPerChunk)
+    yield entries
+      .slice(start, start + entriesPerChunk)
+      .map((entry) => `${JSON.stringify(entry)}\n`)
+      .join("");
+}
+
+function parseLine(line: string): AuditEntry | undefined {
+  try {
+    return auditEntrySchema.safeParse(JSON.parse(line)).data;
+  } catch {
+    return undefined;
+  }
+}

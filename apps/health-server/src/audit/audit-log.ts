@@ -1,0 +1,144 @@
+import { randomBytes } from "node:crypto";
+import { join } from "node:path";
+import { RefusalLimit, type SessionClaim } from "@ringrift/endpoints/internal";
+import type { Mesh, MeshEvent } from "@ringrift/mesh";
+import type { ProgramContext } from "@ringrift/program";
+import {
+  type AuditCategory,
+  type AuditMessage,
+  type AuditRecord,
+  auditCategories,
+  maxAuditSummaryLength,
+  singleLine,
+} from "@ringrift/protocol/internal";
+import { AuditFile } from "./audit-file.ts";
+import type { AuditTable } from "./audit-table.ts";
+
+const retention: Readonly<Record<AuditCategory, number>> = {
+  change: 100_000,
+  node: 50_000,
+  session: 20_000,
+  refusal: 5000,
+};
+const announcementsPerTick = 20;
+
+export interface AuditLogOptions {
+  readonly nodeId: string;
+  readonly directory: string;
+  readonly mesh: Pick<Mesh, "sendAudit">;
+  readonly log: Pick<ProgramContext["log"], "info" | "error">;
+  readonly wallSeconds: () => number;
+  readonly limits?: typeof retention;
+}
+
+/** Each server records the requests that it handles and pulls the entries of the others, so no leader is needed. */
+export class AuditLog {
+  readonly #options: AuditLogOptions;
+  readonly #source = randomBytes(6).toString("hex");
+  readonly #files: Readonly<Record<AuditCategory, AuditFile>>;
+  readonly #refusals = new RefusalLimit();
+  /** Since the last tick. */
+  #appended = 0;
+  /** The servers that the last pull was sent to. */
+  peers: readonly string[] = [];
+
+  constructor(options: AuditLogOptions) {
+    const { directory, log, limits = retention } = options;
+    const open = (category: AuditCategory): AuditFile =>
+      new AuditFile(join(directory, `${category}.v1.jsonl`), limits[category], (text) => log.error(text));
+    this.#options = options;
+    this.#files = {
+      change: open("change"),
+      node: open("node"),
+      session: open("session"),
+      refusal: open("refusal"),
+    };
+  }
+
+  record(record: AuditRecord, host: string = this.#options.nodeId): void {
+    if (this.#refusals.admits(record)) this.#append(record, host);
+  }
+
+  table(category: AuditCategory): AuditTable {
+    return this.#files[category].table;
+  }
+
+  /** Also true for a session so old that its sign-out could have been deleted. */
+  isSignedOut({ id, issuedAt }: SessionClaim): boolean {
+    const table = this.table("session");
+    return table.hasEnded(id) || issuedAt <= (table.completeSince ?? 0);
+  }
+
+  onMeshEvent(event: MeshEvent): void {
+    if (event.type === "connected" && event.role === "server") this.tick();
+    if (event.type !== "audit") return;
+    const { message, nodeId, role } = event;
+    if (role === "server") this.#replicate(message, nodeId);
+    else if (message.kind === "record") {
+      // An agent must not be able to displace changes or end sessions.
+      const category = message.record.category === "refusal" ? "refusal" : "node";
+      const summary = `Reported by ${nodeId}: ${singleLine(message.record.summary)}`.slice(
+        0,
+        maxAuditSummaryLength,
+      );
+      this.record({ ...message.record, category, summary, endedSession: undefined }, nodeId);
+    }
+  }
+
+  /** Call it every second. */
+  tick(): void {
+    this.#appended = 0;
+    for (const category of auditCategories) this.peers = this.#pull(category);
+    void this.flush();
+  }
+
+  /** Call it every minute. */
+  summarizeRefusals(): void {
+    for (const record of this.#refusals.flush()) this.#append(record, this.#options.nodeId);
+  }
+
+  problem(): string | null {
+    return (
+      Object.values(this.#files)
+        .map((file) => file.problem())
+        .find((problem) => problem !== null) ?? null
+    );
+  }
+
+  async flush(): Promise<void> {
+    await Promise.all(Object.values(this.#files).map((file) => file.flush()));
+  }
+
+  #append(record: AuditRecord, host: string): void {
+    const { log, mesh, wallSeconds } = this.#options;
+    const { category } = record;
+    const seq = this.table(category).position(this.#source) + 1;
+    const entry = { ...record, at: wallSeconds(), host, source: this.#source, seq };
+    log.info({ audit: entry }, "audit");
+    this.#files[category].add([entry]);
+    // A burst waits for the next pull instead of exhausting the link's frame budget.
+    if (this.#appended < announcementsPerTick)
+      mesh.sendAudit({ kind: "entries", category, entries: [], hasMore: true });
+    this.#appended += 1;
+  }
+
+  #pull(category: AuditCategory, from?: string): readonly string[] {
+    return this.#options.mesh.sendAudit(
+      { kind: "pull", category, positions: this.table(category).positions() },
+      from,
+    );
+  }
+
+  #replicate(message: AuditMessage, peer: string): void {
+    if (message.kind === "record") return;
+    const { category } = message;
+    if (message.kind === "pull") {
+      const page = this.table(category).after(message.positions);
+      if (page.entries.length > 0) this.#options.mesh.sendAudit({ kind: "entries", category, ...page }, peer);
+      return;
+    }
+    // A page of known entries means that another pull is already ahead.
+    const isUseful = message.entries.length === 0 || this.#files[category].add(message.entries) > 0;
+    if (message.hasMore && isUseful) this.#pull(category, peer);
+  }
+}
