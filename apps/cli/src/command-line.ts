@@ -5,6 +5,7 @@ import { type Command, Option } from "commander";
 import type { ClientOptions } from "./ask/client.ts";
 import { type FirstAnswer, firstAnswer } from "./ask/first-answer.ts";
 import { type AskingSettings, askingSettings, configFile } from "./ask/host-settings.ts";
+import { ownNodeToken } from "./ask/node-token.ts";
 import { readToken, type TokenOption, tokenIfReadable } from "./ask/token-file.ts";
 import { badValue } from "./option-value.ts";
 import { screenWidth } from "./screens/table.ts";
@@ -14,6 +15,7 @@ interface Options {
   readonly timeout: number;
   readonly json?: boolean;
   readonly config?: string;
+  readonly tokenFile?: string;
   readonly meshTlsCaFile?: string;
   readonly meshTlsCertFile?: string;
   readonly meshTlsKeyFile?: string;
@@ -49,6 +51,10 @@ export class CommandLine {
           .default(5)
           .argParser(seconds),
       )
+      .option(
+        "--token-file <file>",
+        "File containing an API token (default: RINGRIFT_API_TOKEN_FILE or the configuration file)",
+      )
       .option("--json", "Print JSON output")
       .option("--config <file>", "Configuration file (default: /etc/ringrift/ringrift.yaml, if present)")
       .option(
@@ -66,6 +72,15 @@ export class CommandLine {
   /** Whether a long list is cut: a person reads the worst on a terminal, and a program after a pipe wants all. */
   get isShort(): boolean {
     return Number.isFinite(screenWidth()) && !this.asJson;
+  }
+
+  /** True on a node of a secure cluster, for a user who can read neither a token nor the node key. */
+  get lacksCredentials(): boolean {
+    return (
+      this.#options().server === undefined &&
+      this.#asking().isSecure &&
+      this.servers().every(({ token }) => token === null)
+    );
   }
 
   get timeoutMs(): number {
@@ -104,7 +119,7 @@ export class CommandLine {
     question: (server: ClientOptions) => Promise<Value>,
     only?: Pick<ClientOptions, "server" | "timeoutMs">,
   ): Promise<Value> {
-    const token = readToken(options);
+    const token = readToken({ ...options, ...this.#options() });
     const timeoutMs = Math.max(this.timeoutMs, only?.timeoutMs ?? longestAgreementMs);
     const servers = this.servers().filter(({ server }) => only === undefined || server === only.server);
     const { value } = await firstAnswer(servers, (server) =>
@@ -120,18 +135,14 @@ export class CommandLine {
     if (first === undefined || (given !== undefined && second !== undefined))
       throw badValue("server", given ?? "", "a single agent address, unless --node is specified");
     const server = baseUrl(given?.split(",")[0] ?? "127.0.0.1", { port: agentPort });
-    return { ...first, server, token: readToken(options) ?? first.token ?? null };
+    return { ...first, server, token: readToken({ ...options, ...this.#options() }) ?? this.#token(server) };
   }
 
   /** The server that `--server` names, or the configured ones. @throws as {@link ask} */
   servers(): readonly ClientOptions[] {
     const { server } = this.#options();
 
-    this.#settings ??= askingSettings(this.flags, notice);
-    const { http, servers, tokenFile, isSecure } = this.#settings;
-    // The token of this cluster goes to no other.
-    const isOurs = (address: string): boolean =>
-      servers.includes(address) || /^(?:localhost|127\.0\.0\.1|\[::1\])$/.test(new URL(address).hostname);
+    const { http, servers, isSecure } = this.#asking();
     const given = server
       ?.split(",")
       .map((text) => baseUrl(text, { isSecure: isSecure && !text.endsWith(`:${agentPort}`) }));
@@ -139,7 +150,7 @@ export class CommandLine {
       server: address,
       timeoutMs: this.timeoutMs,
       http,
-      token: tokenIfReadable(isOurs(address) ? tokenFile : null),
+      token: this.#token(address) ?? this.#readOnlyToken(address),
     }));
   }
 
@@ -157,6 +168,29 @@ export class CommandLine {
 
   print({ json, screen }: Answer): void {
     process.stdout.write(this.asJson ? `${JSON.stringify(json, null, 2)}\n` : `${typed(screen)}\n`);
+  }
+
+  #token(address: string): string | null {
+    const configured = this.#isOwnCluster(address) ? this.#asking().tokenFile : null;
+    return readToken(this.#options()) ?? tokenIfReadable(process.env.RINGRIFT_API_TOKEN_FILE ?? configured);
+  }
+
+  #readOnlyToken(address: string): string | null {
+    if (!this.#isOwnCluster(address)) return null;
+    const { readOnly } = this.#asking();
+    const viewer = tokenIfReadable(process.env.RINGRIFT_VIEWER_TOKEN_FILE ?? readOnly.viewerTokenFile);
+    return viewer ?? (address.startsWith("https:") ? ownNodeToken(readOnly) : null);
+  }
+
+  /** This cluster's tokens must not be sent to another one. */
+  #isOwnCluster(address: string): boolean {
+    const isLocal = /^(?:localhost|127\.0\.0\.1|\[::1\])$/.test(new URL(address).hostname);
+    return isLocal || this.#asking().servers.includes(address);
+  }
+
+  #asking(): AskingSettings {
+    this.#settings ??= askingSettings(this.flags, notice);
+    return this.#settings;
   }
 
   #options(): Options {

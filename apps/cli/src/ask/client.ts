@@ -171,7 +171,7 @@ const nextSteps: Partial<Readonly<Record<ConnectionFault, string>>> = {
   no_tls: "Use http:// for this server, or configure TLS on it.",
 };
 const hungUp: Readonly<Record<string, string>> = {
-  "http:": "If the server uses mutual TLS, use https:// in --server.",
+  "http:": "If the server uses TLS, use https:// in --server.",
 };
 
 function refusal(url: URL, status: number, body: string): RingRiftError {
@@ -199,7 +199,7 @@ function refusal(url: URL, status: number, body: string): RingRiftError {
 
 function tokenAdvice(code: string | null): string {
   return code === "TOKEN_WRONG"
-    ? "The API token is invalid for this server. Compare --token-file with the server's RINGRIFT_API_TOKEN_FILE."
+    ? "The API token is invalid for this server. Check --token-file, and that the token or this node has not been revoked."
     : "This request requires the API token. Use sudo on a server, or specify --token-file.";
 }
 

@@ -17,7 +17,17 @@ const variables = [
   "RINGRIFT_MESH_TLS_CERT_FILE",
   "RINGRIFT_MESH_TLS_KEY_FILE",
 ];
-const only = ["servers", "dataDir", "meshTlsCaFile", "meshTlsCertFile", "meshTlsKeyFile", "apiTokenFile"];
+const only = [
+  "servers",
+  "dataDir",
+  "meshTlsCaFile",
+  "meshTlsCertFile",
+  "meshTlsKeyFile",
+  "apiTokenFile",
+  "viewerTokenFile",
+  "meshKeyFile",
+  "nodeId",
+];
 
 /** All that it takes to ask the servers. */
 export interface AskingSettings {
@@ -28,6 +38,8 @@ export interface AskingSettings {
   readonly servers: readonly string[];
   /** The one that the YAML file names. This user may have no right to read it. */
   readonly tokenFile: string | null;
+  /** Sources of a read-only token, for hosts without the API token. */
+  readonly readOnly: Pick<CliConfig, "viewerTokenFile" | "meshKeyFile" | "nodeId">;
 }
 
 /** The YAML file: the one that is named, else that of this host where this user may read it. */
@@ -72,7 +84,13 @@ export function askingSettings(
   // The node's own certificate is for its services. People need only the authority.
   const hasOwn = [tlsFiles.certFile, tlsFiles.keyFile].every((path) => path === null || isReadable(path));
   const tls = loadClientTls(hasOwn ? tlsFiles : { ...tlsFiles, certFile: null, keyFile: null });
-  return { http: new HttpClient(tls), isSecure: tlsFiles.caFile !== null, servers, tokenFile: apiTokenFile };
+  return {
+    http: new HttpClient(tls),
+    isSecure: tlsFiles.caFile !== null,
+    servers,
+    tokenFile: apiTokenFile,
+    readOnly: config,
+  };
 }
 
 function isReadable(path: string): boolean {

@@ -13,9 +13,9 @@ export function tokenOption(): Option {
 }
 
 /** Some servers let only those read who have the token. Others do not ask, so a file that this user may not read is no fault. */
-export function tokenIfReadable(ofSettings: string | null): string | null {
+export function tokenIfReadable(path: string | null): string | null {
   try {
-    return readToken({ tokenFile: process.env.RINGRIFT_API_TOKEN_FILE ?? ofSettings ?? "" });
+    return readToken({ tokenFile: path ?? "" });
   } catch {
     return null;
   }
