@@ -7,6 +7,7 @@ import { CommandLine, examples, notice, typed } from "./command-line.ts";
 import { addAccept } from "./commands/accept.ts";
 import { addAck } from "./commands/ack.ts";
 import { addAlerts } from "./commands/alerts.ts";
+import { addAudit } from "./commands/audit.ts";
 import { addCheck } from "./commands/check.ts";
 import { addCompletion } from "./commands/completion.ts";
 import { addConfig } from "./commands/config.ts";
@@ -35,6 +36,7 @@ import { addScan } from "./commands/scan.ts";
 import { addServers } from "./commands/servers.ts";
 import { addSilence, addSilences, addUnsilence } from "./commands/silence.ts";
 import { addStatus } from "./commands/status.ts";
+import { addToken } from "./commands/token.ts";
 import { addTop } from "./commands/top.ts";
 import { addDown, addUp } from "./commands/up.ts";
 import { addVersion } from "./commands/version.ts";
@@ -58,6 +60,7 @@ const commandGroups = {
   "Node maintenance:": [addDrain, addUndrain, addRetire, addUnretire, addForget, addAccept],
   "Process supervision:": [addDaemons, addDaemon, addLogs],
   "Cluster management:": [addLeader, addServers, addMembers],
+  "Access control:": [addToken, addAudit],
   "Diagnostics:": [addCheck, addScan, addSaveDriveHealth, addDoctor],
   "Setup:": [addDemo, addStart, addUp, addDown, addConfig, addServices],
   "Help:": [addManual, addCompletion, addVersion],
