@@ -1,6 +1,7 @@
 # Installs or upgrades RingRift Health: ansible-playbook -i hosts ringrift.yml
 # Place the release directory built by `pack:all` next to this file.
 # The inventory must have one host in the "server" group and all other hosts in "gpus".
+# For secure mode, add `-e secure=true`. To convert an existing cluster, also add `-e confirm=true`.
 - name: Install the server
   hosts: server
   become: true
@@ -14,7 +15,10 @@
         - "{{ release | default('ringrift-0.1.0') }}/install.sh"
         - "{{ release | default('ringrift-0.1.0') }}/*.tar.gz"
     - name: Run the installer
-      ansible.builtin.command: sh /root/ringrift-release/install.sh --json
+      ansible.builtin.command: >-
+        sh /root/ringrift-release/install.sh --json
+        {{ '--secure' if secure | default(false) | bool else '' }}
+        {{ '--yes' if confirm | default(false) | bool else '' }}
       register: up
       changed_when: up.rc == 0 and (up.stdout | from_json).changes != []
     - name: Show notes, such as a deferred systemd reload

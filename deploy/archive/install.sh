@@ -2,6 +2,7 @@
 # Installs or upgrades RingRift without requiring Node.js. Accepts the same options as `ringrift up`:
 #
 #   sudo sh install.sh                                   install a server
+#   sudo sh install.sh --secure                          install a server with TLS and authenticated reads
 #   sudo sh install.sh --join 10.0.0.1 --token TOKEN     join a cluster
 #
 # The archive is read from this directory, or downloaded from the server that provided this script.
@@ -11,6 +12,7 @@ set -eu
 version=
 build=
 server=
+ca=
 sum_x64=
 sum_arm64=
 # `ringrift up` reads this before it runs a server's script. Versions without it always reload systemd.
@@ -23,10 +25,11 @@ fail() {
 }
 has_sum() { [ -n "$2" ] && [ "$(sha256sum <"$1")" = "$2  -" ]; }
 fetch() {
+  [ -z "$ca" ] || printf %s "$ca" >"$work/ca.pem"
   if command -v curl >/dev/null; then
-    curl --fail --silent --show-error --globoff --noproxy '*' --connect-timeout 10 --speed-time 60 --retry 20 --retry-max-time 300 --output "$2" "$1"
+    curl ${ca:+--cacert "$work/ca.pem"} --fail --silent --show-error --globoff --noproxy '*' --connect-timeout 10 --speed-time 60 --retry 20 --retry-max-time 300 --output "$2" "$1"
   else
-    wget --quiet --no-proxy --timeout 60 --retry-on-http-error 503 --output-document "$2" "$1"
+    wget ${ca:+--ca-certificate "$work/ca.pem"} --quiet --no-proxy --timeout 60 --retry-on-http-error 503 --output-document "$2" "$1"
   fi
 }
 

@@ -1,6 +1,6 @@
 import { HttpClient, readBody } from "@ringrift/http-client";
 
-const client = new HttpClient();
+const defaultClient = new HttpClient();
 const longestAnswer = 16 * 1024 * 1024;
 
 /** Asks one of our own programs: with a body by POST. Not by `fetch`, which may send it to a proxy. */
@@ -8,7 +8,9 @@ export async function askOwn(
   url: string,
   limitMs: number,
   body?: object,
+  ca: string | null = null,
 ): Promise<{ readonly ok: boolean; readonly text: string }> {
+  const client = ca === null ? defaultClient : new HttpClient({ ca, own: null });
   const signal = AbortSignal.timeout(limitMs);
   const answer = await client.ask(
     new URL(url),

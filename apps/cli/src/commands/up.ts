@@ -9,13 +9,14 @@ type Verbs = Readonly<Record<"up" | "down", (options: object) => Promise<void>>>
 const add = (value: string, others: readonly string[] = []): readonly string[] => [...others, value];
 
 export function addUp(program: Command): void {
-  hostVerb(program, "up")
+  const up = hostVerb(program, "up")
     .summary("Install or upgrade the services on this host")
     .description(
       "Install or upgrade this host as a server with a local agent, or as a cluster node with --join",
     )
     .option("--join <server>", "Server to join: host, host:port or URL (default port: 8790)")
     .option("--token <token>", "Join token printed by `ringrift up` on a server (- reads from stdin)")
+    .option("--ca-hash <hash>", "CA pin from the join command of a server in secure mode")
     .addOption(
       new Option(
         "--address <address>",
@@ -51,13 +52,37 @@ export function addUp(program: Command): void {
     .addOption(new Option("--no-run").hideHelp())
     .addHelpText(
       "after",
-      `\nRerun to issue a new join token or to apply an upgrade or configuration change.\nOnly affected services are restarted. --json prints the changes and the token.\nThe etcd options are saved, and their files are copied to /etc/ringrift.\n${examples(
+      `\nRerun to issue a new join token or to apply an upgrade or configuration change.\nOnly affected services are restarted. --json prints the changes and the token.\nThe etcd options are saved, and their files are copied to /etc/ringrift.\nSecure mode stays on until --no-secure. See \`ringrift manual tls\`.\n${examples(
         "sudo ringrift up",
+        "sudo ringrift up --secure",
         "sudo ringrift up --join 10.0.0.1 --token TOKEN",
         "sudo ringrift up --join 10.0.0.1 --token TOKEN --set expectedGpus=8 --set labels=rack=r12",
         "sudo ringrift up --etcd http://10.0.1.1:2379,http://10.0.1.2:2379,http://10.0.1.3:2379",
       )}`,
     );
+  for (const option of secureOptions()) up.addOption(option);
+}
+
+function secureOptions(): readonly Option[] {
+  const certificates = [
+    new Option("--create-ca", "Generate the CA on the first of several servers").conflicts("tlsCaFile"),
+    new Option("--tls-ca-file <file>", "Your own CA certificate (PEM); implies --secure"),
+    new Option(
+      "--tls-ca-key-file <file>",
+      "Private key of that CA, for issuing server certificates",
+    ).conflicts(["tlsCertFile", "tlsKeyFile"]),
+    new Option("--tls-cert-file <file>", "Your own server certificate (PEM); reloaded on change"),
+    new Option("--tls-key-file <file>", "Private key of that certificate"),
+  ];
+  const noSecure = new Option("--no-secure", "Disable secure mode on this host");
+  // As a negation, it would silently override --secure.
+  noSecure.negate = false;
+  return [
+    new Option("--secure", "Enable TLS and require a token for reading"),
+    ...certificates.map((option) => option.conflicts(["join", "noSecure"])),
+    noSecure.conflicts(["secure", "join"]),
+    new Option("--yes", "Skip the confirmation before disconnecting nodes or clients"),
+  ];
 }
 
 function noEtcdOption(): Option {

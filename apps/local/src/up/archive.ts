@@ -66,16 +66,19 @@ export function checksum(file: string): string {
  * `install.sh` for these archives of a program.
  *
  * @param server The address that hands them out; empty where they lie beside the script.
+ * @param ca The certificates that verify that server.
  */
 export function installScript(
   program: string,
   sums: Partial<Record<Processor, string>>,
   server: string,
+  ca: string | null = null,
 ): string {
   const values: Readonly<Record<string, string | undefined>> = {
     version: versionOf(program),
     build: buildOf(program),
     server,
+    ca: ca ?? "",
     sum_x64: sums.x64,
     sum_arm64: sums.arm64,
   };

@@ -12,6 +12,7 @@ import { textOf } from "./changes.ts";
 import { hostNetwork } from "./host-network.ts";
 import { serverUrl } from "./join-call.ts";
 import type { Places } from "./places.ts";
+import { caBundle, readPem } from "./secure/certificates.ts";
 import { valuesIn } from "./settings-text.ts";
 
 export type App = "health-server" | "node-agent";
@@ -23,6 +24,8 @@ export interface Draft {
   readonly settings: string;
   /** New keys and tokens, by path. */
   readonly secrets: ReadonlyMap<string, string>;
+  /** New contents of `Places.ca`. */
+  readonly ca?: string | undefined;
   readonly notes: readonly string[];
 }
 
@@ -33,7 +36,7 @@ export interface Draft {
  */
 export function configOf<Program extends App>(
   app: Program,
-  { settings, secrets }: Pick<Draft, "settings"> & Partial<Draft>,
+  { settings, secrets, ca }: Pick<Draft, "settings"> & Partial<Draft>,
   places: Places,
   { only, variables }: { readonly only?: readonly string[]; readonly variables?: Variables | undefined },
 ): ConfigByProgram[Program] {
@@ -43,7 +46,11 @@ export function configOf<Program extends App>(
     readFile: (path) => (path === places.settings ? settings : real.readFile(path)),
     // A dry run may be that of a user who cannot read them.
     fileMode: (path) =>
-      secrets?.has(path) || (existsSync(path) && textOf(path) === null) ? 0o600 : real.fileMode(path),
+      secrets?.has(path) ||
+      (ca !== undefined && path === places.ca) ||
+      (existsSync(path) && textOf(path) === null)
+        ? 0o600
+        : real.fileMode(path),
   };
   const name = app === "health-server" && valuesIn(settings).nodeId === undefined ? keptName(places) : {};
   const input = {
@@ -66,6 +73,16 @@ export function ownEntry({ servers, host, port, nodeId }: HealthServerConfig): U
   const localAddresses = hostNetwork().addresses.map(({ address }) => address);
   const self = findSelf(list, { host, port, nodeId, localAddresses });
   return serverUrl(list.find(({ voter }) => voter === self)?.url ?? "");
+}
+
+/** A publicly trusted certificate needs no CA file. */
+export function usesTls({ meshTlsCaFile, tlsCertFile }: HealthServerConfig): boolean {
+  return meshTlsCaFile !== null || tlsCertFile !== null;
+}
+
+/** The installed CA bundle; null without TLS. @throws RingRiftError `BAD_TLS` */
+export function caOf({ meshTlsCaFile }: ServiceConfig): string | null {
+  return meshTlsCaFile === null ? null : caBundle(readPem(meshTlsCaFile), meshTlsCaFile);
 }
 
 /** Undefined where there are none that this user may read. */

@@ -153,6 +153,8 @@ function removeData(places: Places, all: readonly Unit[], changes: Changes): voi
     settings,
     keys,
     apiToken,
+    places.ca,
+    places.caKey,
     ...Object.values(etcdCopies).map((name) => join(places.settingsFolder, name)),
     serverName,
     downloads,

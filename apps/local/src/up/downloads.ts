@@ -50,7 +50,14 @@ export function fillDownloads(
     program,
     given,
     server,
-  }: { readonly folder: string; readonly program: string; readonly given: Archives; readonly server: string },
+    ca,
+  }: {
+    readonly folder: string;
+    readonly program: string;
+    readonly given: Archives;
+    readonly server: string;
+    readonly ca: string | null;
+  },
   changes: Changes,
 ): string | null {
   const script = join(folder, "install.sh");
@@ -72,14 +79,18 @@ export function fillDownloads(
     });
   }
   const names = Object.keys(sums).map((processor) => archiveName(program, processor));
-  const stale = (existsSync(folder) ? readdirSync(folder) : []).filter(
-    (name) => names.length === 0 || ![...names, "install.sh"].includes(name),
-  );
-  changes.remove(...stale.map((name) => join(folder, name)));
+  removeOthers(folder, [...names, names.length > 0 && "install.sh", ca !== null && "ca.pem"], changes);
+  if (ca !== null)
+    changes.write(join(folder, "ca.pem"), ca, 0o644, "publish the CA certificate for other hosts");
   if (names.length === 0) return null;
-  const text = installScript(program, sums, server);
+  const text = installScript(program, sums, server, ca);
   changes.write(script, text, 0o644, "publish install.sh for other hosts");
   return text;
+}
+
+function removeOthers(folder: string, kept: readonly (string | false)[], changes: Changes): void {
+  const stale = (existsSync(folder) ? readdirSync(folder) : []).filter((name) => !kept.includes(name));
+  changes.remove(...stale.map((name) => join(folder, name)));
 }
 
 /** The checksum of the archive on offer; empty if it must be replaced. A given archive of the same build may bundle another Node. */

@@ -3,11 +3,12 @@ import { learntServers } from "@ringrift/config";
 import { RingRiftError } from "@ringrift/protocol";
 import { buildOf, valueIn } from "./archive.ts";
 import type { Changes } from "./changes.ts";
-import { keyringIn } from "./configs.ts";
+import { caOf, keyringIn } from "./configs.ts";
 import { reloadRisk } from "./gpu-containers.ts";
 import { callServer, serverUrl } from "./join-call.ts";
 import type { Plan } from "./plan.ts";
 import { thisProgram } from "./program-copy.ts";
+import { withScheme } from "./server-list.ts";
 
 const keeps = "so this host stays on its current version";
 
@@ -27,17 +28,18 @@ export async function followServer(
   const keyring = keyringIn(agent?.meshKeyFile);
   if (agent === null || agent.meshKeyFile === null || agent.meshTls !== null) return [];
   if (keyring === undefined) return ["Checking the servers for a different version requires root."];
+  const ca = caOf(agent);
   const answers = await Promise.allSettled(
     learntServers(agent)
-      .map(serverUrl)
+      .map((entry) => serverUrl(ca === null ? entry : withScheme(entry, "wss")))
       .map(async (server) => {
-        const { installScript } = await callServer(server, agent.nodeId, { keyring });
+        const { installScript } = await callServer(server, agent.nodeId, { keyring }, ca);
         return { server: server.host, script: installScript ?? "" };
       }),
   );
   const errors = answers.flatMap((each) => (each.status === "rejected" ? [each.reason] : []));
   const isRefusal = (error: unknown): boolean =>
-    error instanceof RingRiftError && error.code === "SERVER_DENIED";
+    error instanceof RingRiftError && ["SERVER_DENIED", "BAD_TLS"].includes(error.code);
   if (errors.length === answers.length && errors.every(isRefusal)) throw errors[0];
   const offer = chooseOffer(
     answers.flatMap((each) => (each.status === "fulfilled" ? [each.value] : [])),

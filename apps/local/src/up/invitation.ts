@@ -1,10 +1,13 @@
 import { hash } from "node:crypto";
 import { processors, valueIn } from "./archive.ts";
+import { caHashOf } from "./secure/ca-pin.ts";
 
 /** What other hosts need to join. */
 export interface Invitation {
   readonly address: string;
   readonly token: string;
+  /** The value of `--ca-hash`; null without TLS. */
+  readonly caHash: string | null;
   /** In seconds since 1970. */
   readonly endsAt: number;
   /** For a host that has RingRift. */
@@ -18,17 +21,23 @@ export function invite(
   server: URL,
   { token, endsAtMs }: { readonly token: string; readonly endsAtMs: number },
   script: string | null,
+  ca: string | null = null,
 ): Invitation {
-  const address =
+  const caHash = ca === null ? null : caHashOf(ca);
+  const plainAddress =
     server.port === "8790"
       ? server.hostname.replace(/^\[|\]$/g, "")
       : `${server.hostname}:${server.port || "80"}`;
+  const address = server.protocol === "http:" ? plainAddress : server.origin;
   const quoted = (word: string): string => (word.includes("[") ? `"${word}"` : word);
-  const options = `--join ${quoted(address)} --token ${token}`;
-  const fetch = `curl -fsS --noproxy "*" --retry 9 -o $f ${quoted(`${server.origin}/downloads/install.sh`)}`;
+  // The token is last, so that a truncated command cannot join without the pin.
+  const options = `--join ${quoted(address)}${caHash === null ? "" : ` --ca-hash ${caHash}`} --token ${token}`;
+  // The host has no CA yet. The checksum authenticates the script, which contains the CA.
+  const fetch = `curl -fsS${ca === null ? "" : "k"} --noproxy "*" --retry 9 -o $f ${quoted(`${server.origin}/downloads/install.sh`)}`;
   return {
     address,
     token,
+    caHash,
     endsAt: endsAtMs / 1000,
     command: `sudo ringrift up ${options}`,
     installCommand:

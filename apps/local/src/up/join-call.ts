@@ -1,11 +1,11 @@
-import { connectionFault } from "@ringrift/http-client";
+import { type ConnectionFault, connectionFault } from "@ringrift/http-client";
 import { askToJoin, type Keyring } from "@ringrift/mesh";
 import { RingRiftError } from "@ringrift/protocol";
 import { readServerAddress } from "@ringrift/protocol/internal";
 import { z } from "zod";
 import { askOwn } from "../ask-own.ts";
 
-const limitMs = 10_000;
+export const joinTimeoutMs = 10_000;
 const sealedAnswer = z.object({ publicKey: z.string(), sealed: z.string() });
 const refusal = z.object({ code: z.string().regex(/^(?:JOIN_|HOST_UNKNOWN)/), detail: z.string() });
 const serverFacts = z.object({
@@ -34,22 +34,12 @@ export async function callServer(
   server: URL,
   nodeId: string,
   held: { readonly token?: string | undefined; readonly keyring?: Keyring | undefined },
+  ca: string | null,
 ): Promise<Welcome> {
   const joining = askToJoin(nodeId, held, Date.now());
-  const { text } = await askOwn(new URL("v1/join", server).href, limitMs, joining.call).catch(
+  const { text } = await askOwn(new URL("v1/join", server).href, joinTimeoutMs, joining.call, ca).catch(
     (cause: unknown) => {
-      const { fault, reason } = connectionFault(cause);
-      throw new RingRiftError(
-        `No response from ${server.origin}: ${fault === "timeout" ? `timed out after ${limitMs / 1000} s` : reason}.`,
-        {
-          code: "SERVER_UNREACHABLE",
-          nextStep:
-            fault === "hung_up"
-              ? "Check the address and port. Servers with mutual TLS require a certificate instead of a join token. See `ringrift manual mutual-tls`."
-              : `Check that \`sudo ringrift up\` was run on the server and that no firewall blocks port ${server.port || "80"}.`,
-          cause,
-        },
-      );
+      throw unreachable(server, cause);
     },
   );
   const answer = jsonOf(text);
@@ -69,6 +59,40 @@ export async function callServer(
     );
   const { keys, facts } = joining.open(sealed);
   return { ...serverFacts.parse(facts), keys };
+}
+
+const pinStep =
+  "A server in secure mode requires --ca-hash: copy the full join command that `sudo ringrift up` prints on it.";
+const tlsSteps: Partial<Record<ConnectionFault, string>> = {
+  untrusted: pinStep,
+  wrong_name:
+    "Use the address in the join command, or add this one to the server's certificate. See `ringrift manual tls`.",
+  expired: "Check this host's clock, or renew the server's certificate.",
+  not_yet_valid: "Check the clocks of both hosts.",
+  no_tls: "Enable secure mode on the server. To disable it on this host, run: sudo ringrift up --no-secure",
+};
+
+/** The error for a failed request: `BAD_TLS` if the server could not be verified, else `SERVER_UNREACHABLE`. */
+export function unreachable(server: URL, cause: unknown): RingRiftError {
+  const { fault, reason } = connectionFault(cause);
+  const nextStep = tlsSteps[fault];
+  if (nextStep !== undefined)
+    return new RingRiftError(`Failed to verify ${server.origin}: ${reason}.`, {
+      code: "BAD_TLS",
+      nextStep,
+      cause,
+    });
+  return new RingRiftError(
+    `No response from ${server.origin}: ${fault === "timeout" ? `timed out after ${joinTimeoutMs / 1000} s` : reason}.`,
+    {
+      code: "SERVER_UNREACHABLE",
+      nextStep:
+        fault === "hung_up"
+          ? `Check the address and port. ${pinStep} Servers with mutual TLS require a certificate instead of a join token. See \`ringrift manual mutual-tls\`.`
+          : `Check that \`sudo ringrift up\` was run on the server and that no firewall blocks port ${server.port || "80"}.`,
+      cause,
+    },
+  );
 }
 
 function jsonOf(text: string): unknown {

@@ -3,7 +3,8 @@ import { shellWord } from "@ringrift/protocol/internal";
 import { configOf, type Draft, keyringIn } from "./configs.ts";
 import { callServer, serverUrl, type Welcome } from "./join-call.ts";
 import type { Places } from "./places.ts";
-import { entriesOf, presentServers } from "./server-list.ts";
+import { joinTarget } from "./secure/ca-pin.ts";
+import { entriesOf, presentServers, withScheme } from "./server-list.ts";
 import { valuesIn, withSettings } from "./settings-text.ts";
 
 const keepsKey = "This host has already joined and keeps its existing key.";
@@ -12,11 +13,11 @@ const keepsKey = "This host has already joined and keeps its existing key.";
 export async function nodeDraft(
   settings: string | null,
   address: string,
-  token: string | undefined,
+  { token, caHash }: { readonly token?: string | undefined; readonly caHash?: string | undefined },
   places: Places,
 ): Promise<Draft> {
-  const server = serverUrl(address);
   const present = valuesIn(settings);
+  const { server, ca } = await joinTarget(address, caHash, present.meshTlsCaFile);
   const nodeId = nameOf(settings, places);
   const keyring = keyringIn(present.meshKeyFile);
   const oldServers =
@@ -31,7 +32,7 @@ export async function nodeDraft(
     });
   let welcome: Welcome;
   try {
-    welcome = await callServer(server, nodeId, { token, keyring });
+    welcome = await callServer(server, nodeId, { token, keyring }, ca);
   } catch (error) {
     // A container starts again with the same line, also while its server is away.
     if (!isMember || !(error instanceof RingRiftError) || error.code !== "SERVER_UNREACHABLE") throw error;
@@ -39,7 +40,7 @@ export async function nodeDraft(
   }
 
   const { keys, clusterId, isRetired } = welcome;
-  const servers = serversOf(welcome, server);
+  const servers = serversOf(welcome, server).map((entry) => (ca === null ? entry : withScheme(entry, "wss")));
   const values = {
     servers,
     clusterId: clusterId === "ringrift" && present.clusterId === undefined ? "" : clusterId,
@@ -66,11 +67,17 @@ export async function nodeDraft(
         ]
       : []),
   ];
-  return {
+  const draft = {
     settings: withSettings(settings, values),
     secrets: new Map(keys === null ? [] : [[places.keys, keys]]),
     notes,
   };
+  return caHash === undefined || ca === null ? draft : withPinnedCa(draft, ca, places);
+}
+
+function withPinnedCa(draft: Draft, ca: string, places: Places): Draft {
+  const { tokenToRead = "true" } = valuesIn(draft.settings);
+  return { ...draft, ca, settings: withSettings(draft.settings, { meshTlsCaFile: places.ca, tokenToRead }) };
 }
 
 /** A lone server may know itself by an address that is of no use here. */

@@ -1,12 +1,15 @@
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import type { NodeAgentConfig } from "@ringrift/config";
+import { learntServers, type NodeAgentConfig } from "@ringrift/config";
 import { HttpClient, loadClientTls, readBody } from "@ringrift/http-client";
 import { registeredAddress } from "@ringrift/mesh/internal";
 import { hostAndPort } from "@ringrift/protocol/internal";
 import { z } from "zod";
+import { askOwn } from "../ask-own.ts";
 import { textOf } from "./changes.ts";
-import { ownEntry, type ServiceConfig } from "./configs.ts";
+import { ownEntry, type ServiceConfig, usesTls } from "./configs.ts";
+import { serverUrl } from "./join-call.ts";
+import { withScheme } from "./server-list.ts";
 
 const longestAnswer = 64 * 1024 * 1024;
 const readiness = z.object({
@@ -34,7 +37,7 @@ type OwnStatus = z.output<typeof status>;
 
 /** Where a program of this host answers. A certificate is for the address in the list. */
 export function ownUrl(config: ServiceConfig): string {
-  if (config.program === "health-server" && config.meshTls !== null) return ownEntry(config).origin;
+  if (config.program === "health-server" && usesTls(config)) return ownEntry(config).origin;
   return `http://${hostAndPort(["0.0.0.0", "::"].includes(config.host) ? "127.0.0.1" : config.host, config.port)}`;
 }
 
@@ -83,6 +86,18 @@ export async function migrationProblem(config: ServiceConfig): Promise<z.output<
   );
 }
 
+/** Whether one of this node's servers returns cluster data without a token. */
+export async function isClusterReadable(agent: NodeAgentConfig): Promise<boolean> {
+  const ca = textOf(agent.meshTlsCaFile ?? "");
+  const responses = await Promise.allSettled(
+    learntServers(agent).map((entry) => {
+      const server = serverUrl(ca === null ? entry : withScheme(entry, "wss"));
+      return askOwn(new URL("v1/leader", server).href, 2000, undefined, ca);
+    }),
+  );
+  return responses.some((each) => each.status === "fulfilled" && each.value.ok);
+}
+
 /** Asks until it is so, or the time is over. */
 export async function waitUntil(limitMs: number, isSo: () => Promise<boolean>): Promise<boolean> {
   for (const end = performance.now() + limitMs; performance.now() < end; await delay(200))
@@ -99,7 +114,11 @@ async function ask<Value>(
   const headers = token === undefined ? {} : { authorization: `Bearer ${token}` };
   let client: HttpClient | undefined;
   try {
-    client = new HttpClient(config.meshTls === null ? undefined : loadClientTls(config.meshTls));
+    client = new HttpClient(
+      config.meshTls === null
+        ? { ca: textOf(config.meshTlsCaFile ?? ""), own: null }
+        : loadClientTls(config.meshTls),
+    );
     const answer = await client.ask(new URL(path, ownUrl(config)), {
       method: "GET",
       headers,

@@ -11,6 +11,8 @@ export interface Places {
   readonly settings: string;
   readonly keys: string;
   readonly apiToken: string;
+  readonly ca: string;
+  readonly caKey: string;
   readonly data: string;
   /** Holds the name of the server as a variable. Its data go by that name, so it must outlive the name of the host. */
   readonly serverName: string;
@@ -45,6 +47,8 @@ export function placesIn(prefix: string, settingsFolder: string, data: string): 
     settings: join(settingsFolder, "ringrift.yaml"),
     keys: join(settingsFolder, "mesh.keys"),
     apiToken: join(settingsFolder, "api.token"),
+    ca: join(settingsFolder, "tls-ca.pem"),
+    caKey: join(settingsFolder, "tls-ca-key.pem"),
     data,
     serverName: join(data, "server-name"),
     downloads: join(data, "downloads"),

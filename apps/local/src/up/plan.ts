@@ -18,10 +18,12 @@ import { type EtcdOptions, etcdDraft, rejectEtcdOnNode } from "./etcd-options.ts
 import { hostNetwork } from "./host-network.ts";
 import { nodeDraft } from "./node-draft.ts";
 import type { Places } from "./places.ts";
+import type { SecureOptions } from "./secure/options.ts";
+import { secureDraft } from "./secure/secure-draft.ts";
 import { serverDraft } from "./server-draft.ts";
 import { givenSettings, readSettingsText, valuesIn, withSettings } from "./settings-text.ts";
 
-export interface Wishes extends EtcdOptions {
+export interface Wishes extends EtcdOptions, SecureOptions {
   readonly join?: string | undefined;
   readonly token?: string | undefined;
   readonly address?: string | undefined;
@@ -34,6 +36,9 @@ export interface Plan extends Draft {
   readonly server: HealthServerConfig | null;
   readonly agent: NodeAgentConfig | null;
   readonly wasSetUp: boolean;
+  readonly hasServerRun: boolean;
+  /** How to reach the server before this run; null if it was not configured. */
+  readonly previousServer: HealthServerConfig | null;
 }
 
 const both = ["health-server", "node-agent"] as const;
@@ -72,10 +77,11 @@ export async function makePlan(
 
   const needsDraft = ran.length === 0 || wishes.address !== undefined || given.healthServerPort !== undefined;
   let draft: Draft = { settings: settings ?? "", secrets: new Map(), notes: [] };
-  if (wishes.join !== undefined) draft = await nodeDraft(settings, wishes.join, wishes.token, places);
+  if (wishes.join !== undefined) draft = await nodeDraft(settings, wishes.join, wishes, places);
   else if (needsDraft && apps.includes("health-server"))
     draft = await serverDraft(settings, wishes.address, given, places, ran.includes("health-server"));
   draft = { ...draft, secrets: new Map([...draft.secrets, ...etcd.files]) };
+  draft = await secureDraft(draft, wishes, { places, set, isServer: apps.includes("health-server") });
 
   const config = <Program extends App>(app: Program) =>
     apps.includes(app) ? configOf(app, draft, places, { variables: enabled.get(app) }) : null;
@@ -84,9 +90,29 @@ export async function makePlan(
     server: config("health-server"),
     agent: config("node-agent"),
     wasSetUp: hasServers || enabled.size > 0,
+    hasServerRun: ran.includes("health-server"),
+    previousServer: previousServer(old, places, enabled.get("health-server")),
   };
   needToStart(plan);
   return { ...plan, notes: [...plan.notes, ...warningsOf(plan)] };
+}
+
+function previousServer(
+  settings: string | null,
+  places: Places,
+  variables: Variables | undefined,
+): HealthServerConfig | null {
+  if (settings === null) return null;
+  // This run may replace a file that has been deleted.
+  const { meshTlsCaFile, tlsCaKeyFile, tlsCertFile, tlsKeyFile } = valuesIn(settings);
+  const secrets = new Map(
+    [meshTlsCaFile, tlsCaKeyFile, tlsCertFile, tlsKeyFile].map((path) => [path ?? "", ""]),
+  );
+  try {
+    return configOf("health-server", { settings, secrets }, places, { variables });
+  } catch {
+    return null;
+  }
 }
 
 function warningsOf({ server, settings }: Plan): readonly string[] {
@@ -116,6 +142,12 @@ export function invitingServer({ server }: Plan): HealthServerConfig | null {
   return server === null || server.meshKeyFile === null || server.meshTls !== null || isAlone(server)
     ? null
     : server;
+}
+
+/** Whether this run turns the server's TLS on or off, or replaces its CA. */
+export function switchesTls({ server, previousServer, ca }: Plan): boolean {
+  if (server === null || previousServer === null) return false;
+  return ca !== undefined || server.meshTlsCaFile !== previousServer.meshTlsCaFile;
 }
 
 export function isAlone({ host }: Pick<HealthServerConfig, "host">): boolean {

@@ -3,12 +3,13 @@ import { joinToken, loadKeyring } from "@ringrift/mesh";
 import { shellWord } from "@ringrift/protocol/internal";
 import { sshTunnel } from "../ssh-tunnel.ts";
 import type { Changes } from "./changes.ts";
-import { ownEntry } from "./configs.ts";
+import { caOf, ownEntry } from "./configs.ts";
 import { showStatus } from "./first-look.ts";
 import { type Invitation, invitationLines, invite } from "./invitation.ts";
-import { isWaitingToBeAdded, migrationProblem, whatIsMissing } from "./own-programs.ts";
+import { isClusterReadable, isWaitingToBeAdded, migrationProblem, whatIsMissing } from "./own-programs.ts";
 import { type Places, systemPlaces } from "./places.ts";
 import { invitingServer, isAlone, type Plan } from "./plan.ts";
+import { accessLines, exposureLine, type Security, securityOf } from "./secure/access-lines.ts";
 
 /** A host that is set up, and what there is to say of it. */
 export interface Outcome {
@@ -38,9 +39,14 @@ export async function report(
   const invitation =
     server === null
       ? null
-      : invite(ownEntry(server), joinToken(loadKeyring(server.meshKeyFile ?? ""), Date.now()), script);
+      : invite(
+          ownEntry(server),
+          joinToken(loadKeyring(server.meshKeyFile ?? ""), Date.now()),
+          script,
+          caOf(server),
+        );
   if (manner.json === true || manner.quiet === true) {
-    reportChanges(changes, notes, manner, invitation);
+    reportChanges(changes, notes, manner, invitation, securityOf(plan));
     return invitation;
   }
   if (changes.made.length > 0) console.log("");
@@ -49,14 +55,24 @@ export async function report(
   const up = `${places === systemPlaces ? "sudo " : ""}ringrift up${isService ? "" : " --foreground"}`;
   const parts = [
     addressLines(plan, places, up),
+    await securityLines(plan, places, up),
     ...(plan.server === null && gpus === 0
       ? [["The agent detected no GPUs. If this host has GPUs, run: sudo ringrift doctor"]]
       : []),
     ...notes.map((note) => [note]),
     ...(invitation === null ? [] : [invitationLines(invitation, script, up)]),
   ];
-  console.log(parts.flatMap((lines) => ["", ...lines]).join("\n"));
+  console.log(parts.flatMap((lines) => (lines.length === 0 ? [] : ["", ...lines])).join("\n"));
   return invitation;
+}
+
+async function securityLines(plan: Plan, places: Places, up: string): Promise<readonly string[]> {
+  const { server, agent } = plan;
+  const isReadable =
+    server === null ? agent !== null && (await isClusterReadable(agent)) : !server.tokenToRead;
+  const exposure = exposureLine(plan, isReadable, up);
+  if (exposure !== null) return [exposure];
+  return server === null ? [] : accessLines(server, places === systemPlaces ? "sudo " : "");
 }
 
 async function waitingNotes({ server }: Plan, places: Places): Promise<readonly string[]> {
@@ -83,9 +99,10 @@ export function reportChanges(
   notes: readonly string[],
   { json }: Manner,
   join: Invitation | null = null,
+  security?: Security,
 ): void {
   if (json === true)
-    console.log(JSON.stringify({ schema: "ringrift.up/1", changes: made, notes, join }, null, 2));
+    console.log(JSON.stringify({ schema: "ringrift.up/1", changes: made, notes, join, security }, null, 2));
   else {
     const unchanged = notes.length === 0 ? "This host is up to date." : "No changes would be made.";
     for (const line of [...(isDry && made.length === 0 ? [unchanged] : []), ...notes]) console.log(line);

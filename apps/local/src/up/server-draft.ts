@@ -8,8 +8,7 @@ import type { Places } from "./places.ts";
 import { entriesOf, isOwnEntry, presentServers, withOwnEntry } from "./server-list.ts";
 import { type SettingValues, valuesIn, withSettings } from "./settings-text.ts";
 
-const publicNote =
-  "This server may be reachable from the internet, so read access requires the API token. Traffic is not encrypted. See `ringrift manual mutual-tls`.";
+const publicNote = "This server may be reachable from the internet, so read access requires the API token.";
 
 /**
  * Adds to the settings of a server what they lack: where it is, and its secrets.
@@ -99,8 +98,8 @@ function secretsOf(present: ReturnType<typeof valuesIn>, { keys, apiToken }: Pla
 
 /** This server in a list of servers. By its address alone, it finds itself there only where that is one of this host. */
 function entryOf(called: string, nodeId: string, present: ReturnType<typeof valuesIn>): string {
-  const { meshTlsCertFile, healthServerPort = 8790 } = present;
-  const url = `${meshTlsCertFile === undefined ? "ws" : "wss"}://${hostAndPort(called, healthServerPort)}/mesh`;
+  const { meshTlsCaFile, healthServerPort = 8790 } = present;
+  const url = `${meshTlsCaFile === undefined ? "ws" : "wss"}://${hostAndPort(called, healthServerPort)}/mesh`;
   if (hostNetwork().addresses.some(({ address }) => address === called)) return url;
   return `${nodeId}=${url}`;
 }

@@ -18,7 +18,8 @@ export function entriesOf({ servers = "", meshTlsCaFile }: ReturnType<typeof val
   return servers
     .split(",")
     .map((text) => readServerAddress(text, { isSecure: meshTlsCaFile !== undefined })?.entry ?? text.trim())
-    .filter((entry) => entry !== "");
+    .filter((entry) => entry !== "")
+    .map((entry) => (meshTlsCaFile === undefined ? entry : withScheme(entry, "wss")));
 }
 
 /** Whether a server of this host would take this entry for its own. */
@@ -40,4 +41,12 @@ export function withOwnEntry(entries: readonly string[], own: string, nodeId: st
     entry.startsWith(`${nodeId}=`) || serverUrl(entry).host === serverUrl(own).host;
   const others = entries.filter((entry) => !isOwn(entry));
   return [...others.slice(0, mostServers - 1), own];
+}
+
+/** Changes the scheme of an entry and keeps its port, which is part of the voter ID. */
+export function withScheme(entry: string, scheme: "ws" | "wss"): string {
+  return entry.replace(/(wss?):\/\/([^/]+)/, (_, old: string, host: string) => {
+    const defaultPort = old === "ws" ? 80 : 443;
+    return `${scheme}://${old === scheme || /:\d+$/.test(host) ? host : `${host}:${defaultPort}`}`;
+  });
 }

@@ -2,7 +2,7 @@ import { chmodSync, existsSync, mkdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import type { Changes } from "./changes.ts";
 import type { App } from "./configs.ts";
-import { systemPlaces } from "./places.ts";
+import { isRoot, systemPlaces } from "./places.ts";
 import { run, tryToRun } from "./run.ts";
 
 export const user = "ringrift";
@@ -19,7 +19,7 @@ function hasUser(): boolean {
 /** Makes the user of the services, and lets it read settings and secrets. @returns what people should know */
 export function prepareUser(secrets: readonly string[], changes: Changes): readonly string[] {
   const isOfOthers = hasUser() && !isOurUser();
-  const { data, settings, settingsFolder } = systemPlaces;
+  const { data, settings, settingsFolder, ca } = systemPlaces;
   if (!hasUser())
     changes.make(`create the user ${user}`, () => {
       const group = tryToRun("getent", "group", user) === null ? ["--user-group"] : ["--gid", user];
@@ -36,8 +36,12 @@ export function prepareUser(secrets: readonly string[], changes: Changes): reado
       );
     });
   if (!changes.isDry) mkdirSync(data, { recursive: true });
-  for (const path of [data, settingsFolder, settings].filter((each) => existsSync(each) && !mayRead(each)))
-    changes.make(`make ${path} world-readable`, () => chmodSync(path, path === settings ? 0o644 : 0o755));
+  for (const path of [data, settingsFolder, settings, ca].filter(
+    (each) => existsSync(each) && !mayRead(each),
+  ))
+    changes.make(`make ${path} world-readable`, () =>
+      chmodSync(path, statSync(path).isFile() ? 0o644 : 0o755),
+    );
   for (const path of new Set(secrets))
     if (!existsSync(path) || !mayRead(path))
       changes.make(`change the owner of ${path} to ${user}`, () => run("chown", `${user}:`, path));
@@ -53,6 +57,13 @@ export function takeData(app: App, changes: Changes): void {
   const folder = join(systemPlaces.data, app);
   if (tryToRun("find", folder, "!", "-user", user, "-print", "-quit"))
     changes.make(`change the owner of ${folder} to ${user}`, () => run("chown", "-hR", `${user}:`, folder));
+}
+
+/** Considers parent directories and ACLs. False if it cannot be determined. */
+export function isDeniedToUser(path: string): boolean {
+  const succeeds = (...command: readonly string[]): boolean =>
+    tryToRun("runuser", "-u", hasUser() ? user : "nobody", "--", ...command) !== null;
+  return isRoot() && !succeeds("test", "-r", path) && succeeds("true");
 }
 
 function mayRead(path: string): boolean {

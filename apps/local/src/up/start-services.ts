@@ -17,7 +17,7 @@ import { systemPlaces } from "./places.ts";
 import { configsOf, type Plan } from "./plan.ts";
 import { keepCommand, ofNpm, removeOtherCopies } from "./program-copy.ts";
 import { run } from "./run.ts";
-import { prepareUser, takeData } from "./service-user.ts";
+import { isDeniedToUser, prepareUser, takeData, user } from "./service-user.ts";
 import {
   additionsOf,
   driveUnits,
@@ -135,7 +135,8 @@ async function startService(
     unitFile(service),
     ...additionsOf(service),
     systemPlaces.settings,
-    ...secretsOf(config),
+    systemPlaces.ca,
+    ...secretsOf(config).filter((path) => !certificateFilesOf(config).includes(path)),
   ];
   const runs = service.startedAtMs !== null;
   const wasReady = runs && (await whatIsMissing(config))?.length === 0;
@@ -159,20 +160,42 @@ async function startService(
 export function needReadableSecrets({ server }: Plan, units: readonly Service[]): void {
   // People may have opened the sandbox.
   if (server === null || additionsOf(serviceOf(server.program, units)).length > 0) return;
-  const files = [...secretsOf(server), ...etcdFilesOf(server), ...Object.values(server.meshTls ?? {})];
+  const files = [
+    ...secretsOf(server),
+    ...etcdFilesOf(server),
+    ...certificateFilesOf(server),
+    ...Object.values(server.meshTls ?? {}),
+  ];
   const hidden = files.find((path) => /^\/(?:root|home|tmp)\//.test(path));
   if (hidden !== undefined)
     throw new RingRiftError(`${hidden} is not accessible from the server's systemd sandbox.`, {
       code: "FILE_HIDDEN",
       nextStep: `Move the file to ${systemPlaces.settingsFolder} and update its path in the configuration.`,
     });
+  const denied = certificateFilesOf(server).find((path) => !isManaged(path) && isDeniedToUser(path));
+  if (denied !== undefined)
+    throw new RingRiftError(`The service user ${user} cannot read ${denied}.`, {
+      code: "FILE_HIDDEN",
+      nextStep: `Grant that user read access, or put the file in ${systemPlaces.settingsFolder}.`,
+    });
 }
 
 function secretsOf(config: ServiceConfig): readonly string[] {
   const { meshKeyFile, apiTokenFile, meshTls } = config;
-  // Files elsewhere may belong to etcd or its other clients, so their owner must not change.
-  const etcd = etcdFilesOf(config).filter((path) => path.startsWith(`${systemPlaces.settingsFolder}/`));
-  return [meshKeyFile, apiTokenFile, meshTls?.keyFile, ...etcd].filter((path) => path != null);
+  const caKey = config.program === "health-server" ? config.tlsCaKeyFile : null;
+  const shared = [...etcdFilesOf(config), ...certificateFilesOf(config)].filter(isManaged);
+  return [meshKeyFile, apiTokenFile, meshTls?.keyFile, caKey, ...shared].filter((path) => path != null);
+}
+
+/** Files elsewhere may belong to other software, so their owner must not change. */
+function isManaged(path: string): boolean {
+  return path.startsWith(`${systemPlaces.settingsFolder}/`);
+}
+
+/** The server reloads them without a restart. */
+function certificateFilesOf(config: ServiceConfig): readonly string[] {
+  if (config.program !== "health-server") return [];
+  return [config.tlsCertFile, config.tlsKeyFile].filter((path) => path !== null);
 }
 
 function etcdFilesOf(config: ServiceConfig): readonly string[] {

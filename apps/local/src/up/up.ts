@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { RingRiftError } from "@ringrift/protocol";
 import { onEnd } from "../on-end.ts";
 import { Changes } from "./changes.ts";
-import { ownEntry } from "./configs.ts";
+import { caOf, ownEntry } from "./configs.ts";
 import { fillDownloads, givenArchives } from "./downloads.ts";
 import { withEtcdSource } from "./etcd-options.ts";
 import { preflightEtcd } from "./etcd-preflight.ts";
@@ -12,10 +12,12 @@ import { runInForeground } from "./foreground.ts";
 import { lockHost } from "./lock.ts";
 import { whatIsMissing } from "./own-programs.ts";
 import { isRoot, type Places, systemPlaces, userPlaces } from "./places.ts";
-import { configsOf, invitingServer, makePlan, type Plan, type Wishes } from "./plan.ts";
+import { configsOf, invitingServer, makePlan, type Plan, switchesTls, type Wishes } from "./plan.ts";
 import { needPorts } from "./ports.ts";
 import { installProgram, thisProgram } from "./program-copy.ts";
 import { type Manner, type Outcome, report, reportChanges } from "./report.ts";
+import { confirm } from "./secure/confirmation.ts";
+import { preflightSecureMode } from "./secure/preflight.ts";
 import { addedVariables, hasSystemd, isInUse, type Service, services } from "./services.ts";
 import { withSource } from "./settings-text.ts";
 import { needReadableSecrets, startServices } from "./start-services.ts";
@@ -44,6 +46,7 @@ export async function up(options: UpOptions): Promise<void> {
   if (!runsAlready) await needPorts(plan, units, options);
   if (units !== null) needReadableSecrets(plan, units);
   const etcdNotes = await preflightEtcd(plan, options, places);
+  const secureNotes = await confirmSecureMode(plan, options, places);
 
   const { script, isChanged, notes } = await setUp(plan, { places, units, changes }, options.archive ?? []);
   release();
@@ -55,9 +58,17 @@ export async function up(options: UpOptions): Promise<void> {
     changes,
     script,
     isService: units !== null,
-    notes: [...plan.notes, ...etcdNotes, ...followed, ...notes, ...stale],
+    notes: [...plan.notes, ...etcdNotes, ...secureNotes, ...followed, ...notes, ...stale],
   };
   await finish(outcome, options, units === null && !runsAlready);
+}
+
+/** @returns the next steps */
+async function confirmSecureMode(plan: Plan, options: UpOptions, places: Places): Promise<readonly string[]> {
+  const { warning, notes } = await preflightSecureMode(plan, options, places);
+  if (options.dryRun === true) return warning;
+  if (warning.length > 0) await confirm(warning, options.yes === true);
+  return notes;
 }
 
 /** @param isToRun Nobody else runs the programs. */
@@ -94,6 +105,7 @@ async function setUp(
   // Secrets first: settings that name a missing file would stop the next run.
   const written = [
     ...[...plan.secrets].map(([path, text]) => changes.write(path, text, 0o600)),
+    plan.ca !== undefined && changes.write(places.ca, plan.ca, 0o644),
     changes.write(places.settings, plan.settings, 0o644),
   ];
   if (plan.server !== null)
@@ -107,13 +119,21 @@ async function setUp(
     given,
   };
   const script =
-    server === null ? null : fillDownloads({ ...downloads, server: ownEntry(server).origin }, changes);
+    server === null
+      ? null
+      : fillDownloads(
+          { ...downloads, server: ownEntry(server).origin, ca: plan.ca ?? caOf(server) },
+          changes,
+        );
   return { script, notes, isChanged };
 }
 
-function placesFor({ foreground = false, dryRun = false, join, token }: UpOptions): Places {
-  if (token !== undefined && join === undefined)
-    throw new RingRiftError("--token requires --join with a server address.", { code: "ADDRESS_NEEDED" });
+function placesFor({ foreground = false, dryRun = false, join, token, caHash }: UpOptions): Places {
+  if ((token ?? caHash) !== undefined && join === undefined)
+    throw new RingRiftError(
+      `${token === undefined ? "--ca-hash" : "--token"} requires --join with a server address.`,
+      { code: "ADDRESS_NEEDED" },
+    );
   if (isRoot() || (dryRun && !foreground)) return systemPlaces;
   if (foreground) return userPlaces();
   if (!hasSystemd()) throw noSystemd();
@@ -132,14 +152,15 @@ function noSystemd(): RingRiftError {
 
 /** @throws RingRiftError where it does not, and is not to */
 async function runsInForeground(plan: Plan, { foreground = false }: UpOptions): Promise<boolean> {
-  const runs = plan.wasSetUp && !(await Promise.all(configsOf(plan).map(whatIsMissing))).includes(null);
+  const running = switchesTls(plan) ? { ...plan, server: plan.previousServer } : plan;
+  const runs = plan.wasSetUp && !(await Promise.all(configsOf(running).map(whatIsMissing))).includes(null);
   if (!runs && !foreground) throw noSystemd();
   return runs;
 }
 
 /** A package manager upgrades its own copy, and `install.sh` brings the one that it has. */
-function followsServer({ join }: UpOptions, { server }: Plan): boolean {
-  return thisProgram === systemPlaces.program && server === null && join === undefined;
+function followsServer({ join, noSecure }: UpOptions, { server }: Plan): boolean {
+  return thisProgram === systemPlaces.program && server === null && join === undefined && noSecure !== true;
 }
 
 async function reportAndWatch(outcome: Outcome, manner: Manner): Promise<void> {
