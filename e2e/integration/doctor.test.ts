@@ -85,7 +85,9 @@ async function found(check: string, changes: Changes): Promise<Finding> {
 describe("the doctor", () => {
   it("finds a host well that has all an agent needs, and leaves no trace in the mesh", async () => {
     const { code, findings } = await doctor();
-    expect(findings.filter(({ state }) => state !== "ok")).toEqual([]);
+    expect(findings.filter(({ state }) => state !== "ok")).toMatchObject([
+      { check: "security", state: "warning", text: expect.stringContaining("ringrift up --secure") },
+    ]);
     expect(code).toBe(0);
     expect(findings.find(({ check }) => check === door())?.text).toContain(
       "handshake with server-1 succeeded",

@@ -20,7 +20,11 @@ export function checkCredentials(
 ): { readonly credentials: Credentials | null; readonly finding: Finding } {
   let credentials: Credentials;
   try {
-    credentials = loadCredentials({ keyFile: config.meshKeyFile, tls: config.meshTls });
+    credentials = loadCredentials({
+      keyFile: config.meshKeyFile,
+      tls: config.meshTls,
+      caFile: config.meshTlsCaFile,
+    });
     verifyCredentials({ clusterId: config.clusterId, role: "agent", nodeId: config.nodeId }, credentials);
   } catch (error) {
     return { credentials: null, finding: failure(check, error) };

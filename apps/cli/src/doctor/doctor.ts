@@ -2,6 +2,7 @@ import { hostname, userInfo } from "node:os";
 import { learntServers, type NodeAgentConfig } from "@ringrift/config";
 import { type ClientTls, HttpClient, loadClientTls } from "@ringrift/http-client";
 import { parseServers, type ServerAddress } from "@ringrift/mesh";
+import { nodeToken } from "@ringrift/mesh/internal";
 import type { ServerClock } from "@ringrift/protocol";
 import { shellWord } from "@ringrift/protocol/internal";
 import { agentUrl, checkPort, type RunningAgent } from "./agent-port.ts";
@@ -13,6 +14,7 @@ import { electionFindings, type ServerElection } from "./election-findings.ts";
 import { checkDataDir, checkFiles } from "./files.ts";
 import { type Finding, finding } from "./finding.ts";
 import { createHostProbes } from "./host-probes.ts";
+import { type ServerSecurity, securityFindings } from "./security-findings.ts";
 import { type Asker, testConnection } from "./server-connection.ts";
 import { type KnownMember, ServerPages } from "./server-http.ts";
 
@@ -77,6 +79,7 @@ export async function examineHost(question: DoctorQuestion): Promise<Diagnosis> 
         kernelLog,
         driveFinding(drives),
         ...connections.map(({ connection }) => connection),
+        ...securityFindings(connections.flatMap(({ security }) => security ?? [])),
         ...electionFindings(connections.flatMap(({ election }) => election ?? [])),
         ...drainFindings(connections.map(({ draining }) => draining)),
         ...nodeName(config.nodeId, namesakes, port.agent),
@@ -111,6 +114,7 @@ interface ServerChecks {
   readonly namesake: KnownMember | null;
   readonly draining: DrainingServer | null;
   readonly election: ServerElection | null;
+  readonly security: ServerSecurity | null;
 }
 
 async function checkServer(
@@ -119,13 +123,23 @@ async function checkServer(
   http: HttpClient,
   nodeId: string,
 ): Promise<ServerChecks> {
-  const pages = new ServerPages(server, http, asker.timeoutMs);
+  const keyring = asker.agent?.trust.keyring ?? null;
+  const pages = new ServerPages(
+    server,
+    http,
+    asker.timeoutMs,
+    keyring && nodeToken(keyring, nodeId, Date.now()),
+  );
   const { finding: connection, serverId } = await testConnection(server, asker, pages);
-  if (serverId === null) return { connection, clock: null, namesake: null, draining: null, election: null };
+  const isReadable = connection.state === "failed" ? null : await pages.isReadable();
+  const security = isReadable === null ? null : { isEncrypted: server.url.startsWith("wss:"), isReadable };
+  if (serverId === null)
+    return { connection, security, clock: null, namesake: null, draining: null, election: null };
   const schedulers = await pages.schedulers();
   const election = await pages.election();
   return {
     connection,
+    security,
     clock: await pages.clock(serverId),
     namesake: await pages.memberOf(nodeId),
     draining: schedulers && { id: serverId, schedulers },
@@ -169,10 +183,9 @@ function nodeName(nodeId: string, namesakes: readonly KnownMember[], agent: Runn
 }
 
 /** The check of the credentials has reported what is wrong with their files. */
-function clientTls({ meshTls }: NodeAgentConfig): ClientTls | undefined {
-  if (meshTls === null) return undefined;
+function clientTls({ meshTls, meshTlsCaFile }: NodeAgentConfig): ClientTls | undefined {
   try {
-    return loadClientTls(meshTls);
+    return loadClientTls(meshTls ?? { caFile: meshTlsCaFile, certFile: null, keyFile: null });
   } catch {
     return undefined;
   }

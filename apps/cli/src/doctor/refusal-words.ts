@@ -19,6 +19,12 @@ const serversOnly: Words = {
   nextStep: "Check that the address points to a RingRift server and that the versions match.",
 };
 
+const unverifiedServer: Words = {
+  text: "failed certificate verification",
+  nextStep:
+    "If the CA has changed, run a new join command on this host. Otherwise, check the server's certificate. See `ringrift manual tls`.",
+};
+
 /** Why server or agent refuses the connection. */
 const words: Partial<Readonly<Record<RefusalReason, Words>>> = {
   cluster: {
@@ -66,7 +72,8 @@ const words: Partial<Readonly<Record<RefusalReason, Words>>> = {
 };
 
 /** A sentence about a server, without its subject, and what to do. */
-export function refusalWords(reason: RefusalReason): Words {
+export function refusalWords(reason: RefusalReason, isMutualTls: boolean = true): Words {
+  if (reason === "certificate" && !isMutualTls) return unverifiedServer;
   return (
     words[reason] ?? { text: `rejected this agent (${reason})`, nextStep: "See the server log for details." }
   );

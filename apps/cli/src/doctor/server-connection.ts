@@ -84,13 +84,13 @@ export async function testConnection(
 async function refused(
   check: string,
   answer: Exclude<ServerProbeResult, { kind: "welcome" }>,
-  { nodeId }: ServerProbeOptions,
+  { nodeId, trust }: ServerProbeOptions,
   pages: ServerPages,
 ): Promise<Finding> {
   switch (answer.kind) {
     case "refused": {
       const refusal = answer.reason === "refused_by_peer" ? await pages.refusalOf(nodeId) : null;
-      const { text, nextStep } = refusalWords(refusal ?? answer.reason);
+      const { text, nextStep } = refusalWords(refusal ?? answer.reason, trust.tls !== null);
       const cause = answer.error === null ? "" : `: ${connectionFault(answer.error).reason}`;
       return finding(check, "failed", `the server ${text}${cause}`, nextStep);
     }
@@ -111,8 +111,8 @@ async function refused(
       const reason =
         answer.error === null ? "connection closed without a response" : connectionFault(answer.error).reason;
       const step = check.startsWith("ws:")
-        ? "A server with mutual TLS requires a wss:// address and a certificate. See `ringrift manual mutual-tls`."
-        : "Check that mutual TLS is enabled on the server. Otherwise, use a ws:// address.";
+        ? "If the server is in secure mode, run its join command on this host. A server with mutual TLS requires a wss:// address and a certificate. See `ringrift manual mutual-tls`."
+        : "Check that TLS is enabled on the server. Otherwise, use a ws:// address and no CA file (`sudo ringrift up --no-secure`).";
       return finding(check, "failed", reason, step);
     }
   }

@@ -20,16 +20,31 @@ export interface KnownMember {
   readonly state: string;
 }
 
-/** A server's open pages, which need no place in the mesh. */
+/** A server's HTTP endpoints, which need no place in the mesh. */
 export class ServerPages {
   readonly #http: HttpClient;
   readonly #timeoutMs: number;
   readonly #base: string;
+  readonly #headers: Readonly<Record<string, string>>;
 
-  constructor(server: ServerAddress, http: HttpClient, timeoutMs: number) {
+  /** @param token Sent only over TLS. */
+  constructor(server: ServerAddress, http: HttpClient, timeoutMs: number, token: string | null = null) {
     this.#http = http;
     this.#timeoutMs = timeoutMs;
     this.#base = readServerAddress(server.url)?.base ?? server.url;
+    this.#headers =
+      token !== null && this.#base.startsWith("https:") ? { authorization: `Bearer ${token}` } : {};
+  }
+
+  /** Whether it returns cluster data without a token; null if unknown. */
+  async isReadable(): Promise<boolean | null> {
+    try {
+      const answer = await this.#ask("/v1/leader", {});
+      await readBody(answer, maxAnswerBytes);
+      return [200, 401].includes(answer.status) ? answer.status === 200 : null;
+    } catch {
+      return null;
+    }
   }
 
   /** Why the server refused `nodeId` just now, from its own status; null where that does not say it. */
@@ -96,8 +111,8 @@ export class ServerPages {
     }
   }
 
-  #ask(path: string): ReturnType<HttpClient["ask"]> {
+  #ask(path: string, headers = this.#headers): ReturnType<HttpClient["ask"]> {
     const signal = AbortSignal.timeout(this.#timeoutMs);
-    return this.#http.ask(new URL(this.#base + path), { method: "GET", signal });
+    return this.#http.ask(new URL(this.#base + path), { method: "GET", headers, signal });
   }
 }
