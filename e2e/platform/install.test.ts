@@ -373,16 +373,16 @@ it("a person whose account is called ringrift keeps it", async () => {
   expect(printed).toContain("Anyone who can log in as this user can read their keys");
 });
 
-it("the playbook sets up a server and GPU hosts, and changes nothing the second time", async () => {
+it("the playbook sets up a server and GPU hosts, changes nothing the second time, and enables secure mode", async () => {
   const folder = host("server-3").path("/root");
   writeFileSync(join(folder, "hosts"), "[server]\n10.0.0.1\n[gpus]\n10.0.0.4\n10.0.0.5\n");
   const ssh = `-i ${folder}/.ssh/id_ed25519 -o UserKnownHostsFile=/dev/null -o StrictHostKeyChecking=no`;
-  const play = async (): Promise<string> => {
+  const play = async (variables = ""): Promise<string> => {
     const args = [
       "-i",
       join(folder, "hosts"),
       "-e",
-      `release=${release}`,
+      `release=${release} ${variables}`,
       `--ssh-common-args=${ssh}`,
       join(repository, "deploy/ansible/ringrift.yml"),
     ];
@@ -397,4 +397,6 @@ it("the playbook sets up a server and GPU hosts, and changes nothing the second 
   await play();
   await hosts.wholeCluster(4);
   expect((await play()).match(/changed=\d+/g)).toEqual(["changed=0", "changed=0", "changed=0"]);
+  await play("secure=true confirm=true");
+  expect(await host("gpu-1").run("ringrift doctor || true")).toMatch(/security\W+ok/);
 }, 900_000);

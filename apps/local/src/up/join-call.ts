@@ -38,8 +38,12 @@ export async function callServer(
 ): Promise<Welcome> {
   const joining = askToJoin(nodeId, held, Date.now());
   const { text } = await askOwn(new URL("v1/join", server).href, joinTimeoutMs, joining.call, ca).catch(
-    (cause: unknown) => {
-      throw unreachable(server, cause);
+    async (cause: unknown) => {
+      if (!(await requiresTls(server, cause))) throw unreachable(server, cause);
+      throw new RingRiftError(`${server.host} accepts only TLS connections.`, {
+        code: "BAD_TLS",
+        nextStep: pinStep,
+      });
     },
   );
   const answer = jsonOf(text);
@@ -62,7 +66,7 @@ export async function callServer(
 }
 
 const pinStep =
-  "A server in secure mode requires --ca-hash: copy the full join command that `sudo ringrift up` prints on it.";
+  "A server in secure mode requires --ca-hash: copy the full join command that `sudo ringrift up` prints on it. Servers with mutual TLS require a certificate instead of a join token. See `ringrift manual mutual-tls`.";
 const tlsSteps: Partial<Record<ConnectionFault, string>> = {
   untrusted: pinStep,
   wrong_name:
@@ -88,10 +92,19 @@ export function unreachable(server: URL, cause: unknown): RingRiftError {
       code: "SERVER_UNREACHABLE",
       nextStep:
         fault === "hung_up"
-          ? `Check the address and port. ${pinStep} Servers with mutual TLS require a certificate instead of a join token. See \`ringrift manual mutual-tls\`.`
+          ? "Check the address and port."
           : `Check that \`sudo ringrift up\` was run on the server and that no firewall blocks port ${server.port || "80"}.`,
       cause,
     },
+  );
+}
+
+/** A TLS server closes a plain connection without a response, but so does a server that is stopping. */
+async function requiresTls(server: URL, cause: unknown): Promise<boolean> {
+  if (server.protocol !== "http:" || connectionFault(cause).fault !== "hung_up") return false;
+  return await askOwn(`https://${server.hostname}:${server.port || "80"}/livez`, joinTimeoutMs).then(
+    () => true,
+    (error: unknown) => ["untrusted", "wrong_name", "expired"].includes(connectionFault(error).fault),
   );
 }
 

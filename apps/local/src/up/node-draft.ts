@@ -30,13 +30,15 @@ export async function nodeDraft(
       code: "TOKEN_NEEDED",
       nextStep: "Run `sudo ringrift up` on a server to print the full join command.",
     });
+  const pinned = (draft: Draft): Draft =>
+    caHash === undefined || ca === null ? draft : withPinnedCa(draft, ca, places);
   let welcome: Welcome;
   try {
     welcome = await callServer(server, nodeId, { token, keyring }, ca);
   } catch (error) {
     // A container starts again with the same line, also while its server is away.
     if (!isMember || !(error instanceof RingRiftError) || error.code !== "SERVER_UNREACHABLE") throw error;
-    return { settings: settings ?? "", secrets: new Map(), notes: [`${error.message} ${keepsKey}`] };
+    return pinned({ settings: settings ?? "", secrets: new Map(), notes: [`${error.message} ${keepsKey}`] });
   }
 
   const { keys, clusterId, isRetired } = welcome;
@@ -67,12 +69,11 @@ export async function nodeDraft(
         ]
       : []),
   ];
-  const draft = {
+  return pinned({
     settings: withSettings(settings, values),
     secrets: new Map(keys === null ? [] : [[places.keys, keys]]),
     notes,
-  };
-  return caHash === undefined || ca === null ? draft : withPinnedCa(draft, ca, places);
+  });
 }
 
 function withPinnedCa(draft: Draft, ca: string, places: Places): Draft {
