@@ -34,7 +34,7 @@ export class ListKeeping {
   constructor(options: ListKeepingOptions) {
     const { mesh, voter, ballots, propose } = options;
     this.#options = options;
-    this.roster = new Roster(voter, mesh.servers, options.gate);
+    this.roster = new Roster(voter, mesh.servers, options.gate, mesh.ca != null);
     const parts = { ...options, roster: this.roster };
     this.circle = new ServerCircle(parts);
     this.views = new ServerViews(parts);

@@ -21,10 +21,17 @@ export class Roster {
   readonly #self: string;
   readonly #started: ServerList;
   readonly #source: ListSource | null;
+  readonly #requiresTls: boolean;
   readonly #said = new Map<string, ServersFrame & { readonly instance: string }>();
 
   /** @param source null with a custom elector: then the list is that of the start command */
-  constructor(self: string, started: readonly ServerAddress[], source: ListSource | null) {
+  constructor(
+    self: string,
+    started: readonly ServerAddress[],
+    source: ListSource | null,
+    requiresTls = false,
+  ) {
+    this.#requiresTls = requiresTls;
     this.#self = self;
     this.#started = startList(started);
     this.#source = source;
@@ -54,7 +61,7 @@ export class Roster {
 
   /** The list, with the addresses by which this server reaches them. */
   addresses(): readonly ServerAddress[] {
-    return withOwnAddresses(this.list, this.started);
+    return withOwnAddresses(this.list, this.started, this.#requiresTls);
   }
 
   hear(peer: PeerIdentity, frame: ServersFrame): void {

@@ -5,6 +5,7 @@ import {
   type Link,
   type LinkTable,
   type LocalPeer,
+  type MeshLog,
   peerKey,
   type RefusalReason,
   serverBackOff,
@@ -23,6 +24,7 @@ export type DialOutcome = { readonly peer: PeerIdentity } | { readonly refusal: 
 export interface ServerDialerOptions {
   readonly local: LocalPeer;
   readonly clock: HandshakeClock;
+  readonly log: MeshLog;
   readonly table: Pick<LinkTable, "of">;
   readonly admit: (peer: PeerIdentity) => RefusalReason | null;
   readonly onLink: (link: Link) => void;
@@ -111,6 +113,7 @@ export class ServerDialer {
       voter: () => (dial.target.isSure ? dial.target.voter : null),
       local,
       clock,
+      log: this.#options.log,
       backOff: serverBackOff,
       random: Math.random,
       admit: (peer) => this.#admit(dial, peer),

@@ -85,6 +85,7 @@ export class ServerLinks {
     this.#dialer = new ServerDialer({
       local,
       clock,
+      log: mesh.log,
       table: this.#table,
       admit: (peer) => this.#admit(peer),
       onLink: (link) => this.#open(link),
