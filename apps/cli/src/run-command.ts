@@ -31,6 +31,7 @@ import { addPipeline } from "./commands/pipeline.ts";
 import { addDemo, addServices, addStart } from "./commands/programs.ts";
 import { addResources } from "./commands/resources.ts";
 import { addRetire, addUnretire } from "./commands/retire.ts";
+import { addRevoke } from "./commands/revoke.ts";
 import { addSaveDriveHealth } from "./commands/save-drive-health.ts";
 import { addScan } from "./commands/scan.ts";
 import { addServers } from "./commands/servers.ts";
@@ -60,7 +61,7 @@ const commandGroups = {
   "Node maintenance:": [addDrain, addUndrain, addRetire, addUnretire, addForget, addAccept],
   "Process supervision:": [addDaemons, addDaemon, addLogs],
   "Cluster management:": [addLeader, addServers, addMembers],
-  "Access control:": [addToken, addAudit],
+  "Access control:": [addToken, addRevoke, addAudit],
   "Diagnostics:": [addCheck, addScan, addSaveDriveHealth, addDoctor],
   "Setup:": [addDemo, addStart, addUp, addDown, addConfig, addServices],
   "Help:": [addManual, addCompletion, addVersion],

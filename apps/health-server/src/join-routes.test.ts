@@ -29,6 +29,7 @@ async function served(parts: Partial<JoinParts> = {}): Promise<string> {
     dataDir,
     credentials: () => ({ keyring, tls: null }),
     links: () => [],
+    revocations: { all: () => new Map(), readmit: async () => undefined },
     isRetired: () => false,
     wallSeconds: () => 1000,
     ...parts,

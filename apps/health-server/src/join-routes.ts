@@ -6,6 +6,9 @@ import { answerJoin, type Credentials, type MeshStatus } from "@ringrift/mesh";
 import { RingRiftError } from "@ringrift/protocol";
 import type { Context } from "hono";
 import { z } from "zod";
+import { undecided } from "./node-decision.ts";
+import type { NodeRevocations } from "./revocation/node-revocations.ts";
+import { revocationRefusals } from "./revocation/revocation-routes.ts";
 
 const short = z.string().max(200);
 const base64url = (length: number): z.ZodString => z.string().regex(new RegExp(`^[\\w-]{${length}}$`));
@@ -20,6 +23,7 @@ const joinCall = z
 const sealedAnswer = z.object({ publicKey: z.string(), sealed: z.string() }).meta({ id: "SealedAnswer" });
 
 const refusals = {
+  ...revocationRefusals,
   JOIN_REFUSED: { status: 403, title: "Wrong cluster" },
   JOIN_TOKEN_ENDED: { status: 403, title: "Token expired" },
   JOIN_NAME_TAKEN: { status: 409, title: "Node name in use" },
@@ -38,13 +42,14 @@ export interface JoinParts {
   readonly dataDir: string;
   credentials(): Credentials;
   links(): MeshStatus["links"];
+  readonly revocations: Pick<NodeRevocations, "all" | "readmit">;
   isRetired(nodeId: string): boolean;
   wallSeconds(): number;
 }
 
 /** Adds what `ringrift up` and `install.sh` of other hosts call. */
 export function addJoinRoutes(app: EndpointsApp, parts: JoinParts): void {
-  const { clusterId } = parts;
+  const { clusterId, revocations } = parts;
   const folder = join(parts.dataDir, "downloads");
   const addRoute = routeAdder(app, "cluster", refusals);
   addRoute("POST /v1/join", {
@@ -54,8 +59,9 @@ export function addJoinRoutes(app: EndpointsApp, parts: JoinParts): void {
     body: joinCall,
     answers: {
       200: sealedAnswer,
-      403: "The join token belongs to another cluster or is older than 1 hour.",
+      403: "The join token belongs to another cluster, is older than 1 hour, or predates a revocation.",
       409: "The name is in use by another host, or the cluster uses certificates instead of keys.",
+      ...undecided,
     },
     handle: async ({ body }) => {
       const { keyring, tls } = parts.credentials();
@@ -73,7 +79,18 @@ export function addJoinRoutes(app: EndpointsApp, parts: JoinParts): void {
       const installScript = await readFile(join(folder, "install.sh"), "utf8").catch(() => null);
       const isRetired = parts.isRetired(body.nodeId);
       const facts = { clusterId, servers: parts.servers(), installScript, isRetired };
-      return answerJoin(body, { keyring, facts, links: parts.links }, parts.wallSeconds() * 1000);
+      const respond = (): z.output<typeof sealedAnswer> =>
+        answerJoin(
+          body,
+          { keyring: { ...keyring, revocations: revocations.all() }, facts, links: parts.links },
+          parts.wallSeconds() * 1000,
+        );
+      // For a revoked name, this throws unless the token is newer than the revocation.
+      const answer = respond();
+      if (revocations.all().get(body.nodeId)?.isBlocked !== true) return answer;
+      await revocations.readmit(body.nodeId);
+      // Readmission can extend the revocation to more cluster keys.
+      return respond();
     },
   });
 

@@ -30,6 +30,8 @@ import { addManualRoutes } from "./manual/manual-route.ts";
 import { addOperatorDecisions } from "./operator-decisions.ts";
 import { addPage } from "./page-route.ts";
 import { addRetireRoutes } from "./retire-routes.ts";
+import { NodeRevocations } from "./revocation/node-revocations.ts";
+import { addRevocationRoutes } from "./revocation/revocation-routes.ts";
 import { addRuleTest } from "./rules/rule-test-route.ts";
 import type { ServerRules } from "./rules/server-rules.ts";
 import { addRunbookRoutes } from "./runbook-route.ts";
@@ -109,8 +111,17 @@ export async function serveServer(
   addRunbookRoutes(app);
   addManualRoutes(app);
   addHttpSdRoute(app, overview);
+  const revocations = new NodeRevocations({
+    mesh,
+    overview,
+    credentials: connection.credentials,
+    wallSeconds,
+  });
+  mesh.enforceRevocations(() => revocations.all());
+  addRevocationRoutes(app, revocations);
   addJoinRoutes(app, {
     ...config,
+    revocations,
     servers: () => serverEntries(mesh.servers()),
     credentials: connection.credentials,
     links: () => mesh.status().links,

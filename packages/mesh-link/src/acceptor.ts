@@ -1,5 +1,6 @@
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
+import { TLSSocket } from "node:tls";
 import { isLoopbackAddress, type PeerIdentity } from "@ringrift/protocol";
 import { WebSocketServer } from "ws";
 import { isOpenToOthers } from "./credentials/credentials.ts";
@@ -63,7 +64,7 @@ export class Acceptor {
       const certified = (): CertifiedPeer | null => certifiedPeer(request.socket);
       acceptHandshake(
         webSocket,
-        { local, clock, certified, admit },
+        { local, clock, certified, admit, issuedAtMs: issuedAtMs(request) },
         {
           onLink: (link) => {
             settled(null);
@@ -106,13 +107,19 @@ export class Acceptor {
   }
 }
 
+function issuedAtMs({ socket }: IncomingMessage): number | null {
+  const certificate = socket instanceof TLSSocket ? socket.getPeerX509Certificate() : undefined;
+  return certificate === undefined ? null : Date.parse(certificate.validFrom);
+}
+
 /**
  * A peer that closes, is too slow or refuses this server failed no check: overloaded agents do the
  * same.
  */
 function failureOf(reason: RefusalReason | "closed"): HandshakeFailure {
   const isHangUp = reason === "closed" || reason === "handshake_timeout" || reason === "refused_by_peer";
-  return isHangUp ? "hung_up" : "refused";
+  // A revoked agent that keeps retrying must not lock out others behind the same address.
+  return isHangUp || reason === "revoked" ? "hung_up" : "refused";
 }
 
 const statusLines: Partial<Readonly<Record<RefusalReason, string>>> = {

@@ -10,7 +10,8 @@ export { Counts } from "./counts.ts";
 export { hostOfVoter } from "./credentials/certificate.ts";
 export { credentialFaults, credentialsReport, judgeCredentials } from "./credentials/credential-expiry.ts";
 export { describeCredentials } from "./credentials/credentials.ts";
-export { keyType, loadKeyring, ownKeys } from "./credentials/keyring.ts";
+export { caFingerprints, fingerprint } from "./credentials/fingerprints.ts";
+export { keyType, loadKeyring, ownKeys, signingKey } from "./credentials/keyring.ts";
 export type { MeshTls, MeshTlsFiles } from "./credentials/mesh-tls.ts";
 export { nodeToken, verifyNodeToken } from "./credentials/node-token.ts";
 export {
@@ -32,6 +33,7 @@ export {
   votersDigest,
 } from "./handshake/auth.ts";
 export type { HandshakeClock } from "./handshake/handshake.ts";
+export { isRevoked, keyringOf, peerKeyOf, trustedCa } from "./handshake/link-trust.ts";
 export { timingWarning, warningsOf } from "./handshake/peer-timing.ts";
 export { Refusals } from "./handshake/refusals.ts";
 export { joinToken } from "./joining/join-token.ts";

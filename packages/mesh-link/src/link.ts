@@ -11,6 +11,7 @@ import {
 } from "@ringrift/protocol";
 import type { RawData, WebSocket } from "ws";
 import { maySend } from "./frame-roles.ts";
+import type { LinkTrust } from "./handshake/link-trust.ts";
 import { decodeWithCachedLabels } from "./label-cache.ts";
 import { type Admission, FrameBudget, type FrameKind, kindOf } from "./limits/frame-budget.ts";
 import { limits } from "./limits.ts";
@@ -56,14 +57,18 @@ export interface LinkHandlers {
 
 export interface LinkFacts {
   readonly peer: PeerIdentity;
+  readonly trust?: LinkTrust;
   readonly localRole: NodeRole;
   readonly direction: "in" | "out";
   /** Monotonic milliseconds. */
   readonly now: () => number;
 }
 
+const noTrust: LinkTrust = { key: null, ownKid: null, ca: null, issuedAtMs: null };
+
 /** One authenticated connection, whichever side opened it. */
 export class Link {
+  readonly trust: LinkTrust;
   readonly peer: PeerIdentity;
   readonly direction: "in" | "out";
   /** Monotonic milliseconds. */
@@ -87,11 +92,12 @@ export class Link {
   #takenBytes = 0;
   #stuckTicks = 0;
 
-  constructor(socket: WebSocket, { peer, localRole, direction, now }: LinkFacts) {
+  constructor(socket: WebSocket, { peer, trust = noTrust, localRole, direction, now }: LinkFacts) {
     this.#socket = socket;
     this.#localRole = localRole;
     this.#now = now;
     this.peer = peer;
+    this.trust = trust;
     this.direction = direction;
     this.openedAt = now();
   }

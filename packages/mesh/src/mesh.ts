@@ -388,7 +388,7 @@ export interface Mesh {
    */
   isWaking(): boolean;
   /**
-   * Takes new keys and a new certificate for the handshakes from now on; open links stay.
+   * Takes new keys and a new certificate for later handshakes. A server closes the links whose key or CA was removed.
    *
    * A peer that was refused tries again within 2 s.
    *

@@ -23,6 +23,15 @@ export {
 } from "./api/audit.ts";
 export type { ElectionStatus } from "./api/election.ts";
 export { type ForgetAnswer, forgetAnswerSchema, forgetSchemaName } from "./api/forget.ts";
+export {
+  credentialTypes,
+  type Revocation,
+  type RevocationAnswer,
+  type Revocations,
+  type RevokedNode,
+  revocationAnswerSchema,
+  revocationSchemaName,
+} from "./api/revocation.ts";
 export { drainAdviceOf } from "./faults/drain-advice.ts";
 export { directReportText } from "./faults/runbook.ts";
 export { EventSubscribers } from "./health/event-subscribers.ts";

@@ -7,7 +7,7 @@ import { membersScreen } from "../screens/mesh-screens.ts";
 export function addMembers(program: Command, line: CommandLine): void {
   program
     .command("members")
-    .description("List cluster members and their connections")
+    .description("List cluster members, their keys and revoked nodes")
     .addHelpText("after", examples("ringrift members --server http://10.0.0.1:8790"))
     .action(async () => {
       const { value } = await line.ask((server) => getAnswer("/v1/members", memberListSchema, server));

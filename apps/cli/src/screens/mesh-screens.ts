@@ -1,6 +1,7 @@
 import { durationText, type LeaderAnswer, type MemberList, type StatusMesh } from "@ringrift/protocol";
 import { describeElection } from "@ringrift/protocol/internal";
 import { leaderText } from "./election-text.ts";
+import { revokedLines } from "./revocation-screen.ts";
 import { age, stateWord, table, tint, wrap } from "./table.ts";
 
 /** The screen of `ringrift leader`. */
@@ -38,20 +39,34 @@ function field(label: string, text = ""): string[] {
 }
 
 /** The screen of `ringrift members`. */
-export function membersScreen({ members, ageSeconds, mesh }: MemberList): string {
+export function membersScreen({ members, ageSeconds, mesh, revoked = [] }: MemberList): string {
+  const hasKeys = members.some(({ kid }) => kid !== undefined);
   return [
     table(
-      ["MEMBER", "ROLE", "CONNECTION", "SEEN", "REASON", "UNREACHABLE FROM", "VERSION"],
-      members.map(({ id, role, link, lastSeenSeconds, reason, unreachableFrom, version, retired }) => [
-        id,
-        role,
-        retired == null ? stateWord(link) : tint(`○ ${link}, retired`, "dim"),
-        age(lastSeenSeconds),
-        reason,
-        unreachableFrom.join(", "),
-        version,
-      ]),
+      [
+        "MEMBER",
+        "ROLE",
+        "CONNECTION",
+        ...(hasKeys ? ["KEY"] : []),
+        "SEEN",
+        "REASON",
+        "UNREACHABLE FROM",
+        "VERSION",
+      ],
+      members.map(
+        ({ id, role, link, lastSeenSeconds, reason, unreachableFrom, version, retired, kid = "unknown" }) => [
+          id,
+          role,
+          retired == null ? stateWord(link) : tint(`○ ${link}, retired`, "dim"),
+          ...(hasKeys ? [kid] : []),
+          age(lastSeenSeconds),
+          reason,
+          unreachableFrom.join(", "),
+          version,
+        ],
+      ),
     ),
+    ...revokedLines(revoked),
     "",
     tint(`updated ${age(ageSeconds)}`, "dim"),
     ...linkLines(mesh),

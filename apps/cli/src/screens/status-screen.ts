@@ -39,7 +39,7 @@ const headlineTones = { ok: "ok", warning: "warn", critical: "bad", unknown: "di
  * two lines on the cluster.
  */
 export function statusScreen(status: StatusDocument, options: StatusScreenOptions): string {
-  const { headline, nodes, faults, firstRun } = status;
+  const { headline, nodes, faults, firstRun, refusedNote } = status;
   const tone = headlineTones[headline.tone ?? headline.severity];
   const concerns = listConcerns({ nodes, faults: faults.filter(isOfConcern) }, status.alerts);
   const byId = new Map(nodes.map((node) => [node.id, node]));
@@ -63,6 +63,7 @@ export function statusScreen(status: StatusDocument, options: StatusScreenOption
             .join("\n"),
         ]),
     ...(more > 0 ? [`and ${more} more: ringrift nodes`] : []),
+    ...(refusedNote === undefined ? [] : [wrap(`${refusedNote.title}: ${refusedNote.text}`, 0)]),
     ...setupNoteBlocks(
       nodes
         .filter(({ role, retired }) => role === "agent" && retired === null)

@@ -1,7 +1,9 @@
 import { createHmac } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { errorText, type NodeRole } from "@ringrift/protocol";
+import type { Revocations } from "@ringrift/protocol/internal";
 import { MeshError } from "../mesh-error.ts";
+import { fingerprint } from "./fingerprints.ts";
 
 export interface MeshKey {
   /** `KID` for a cluster key, `KID/NODE` for a node key derived from it, and `*` as NODE for a shared agent key. */
@@ -14,6 +16,11 @@ export interface MeshKey {
 /** Shared secrets of the cluster: the first valid one signs, all valid ones are accepted. Never empty. */
 export interface Keyring {
   readonly keys: readonly MeshKey[];
+}
+
+/** A keyring with the revocations that determine the node keys derived from it. */
+export interface ServerKeyring extends Keyring {
+  readonly revocations?: Revocations | undefined;
 }
 
 const minSecretBytes = 32;
@@ -88,12 +95,22 @@ export function lastKey({ keys }: Keyring): MeshKey | null {
 }
 
 /** The named key while it is valid. The key of one agent is derived from the cluster's key where that is known. */
-export function acceptedKey(keyring: Keyring, kid: string | null, nowMs: number): MeshKey | null {
+export function acceptedKey(keyring: ServerKeyring, kid: string | null, nowMs: number): MeshKey | null {
   const held = keyring.keys.find((key) => key.kid === kid && isValid(key, nowMs));
   const nodeId = nodeOfKid(kid);
   if (held !== undefined || kid === null || nodeId === null) return held ?? null;
   const source = acceptedKey(keyring, kid.slice(0, -nodeId.length - 1), nowMs);
-  return source === null ? null : agentKey(source, nodeId);
+  return source === null ? null : currentNodeKey(keyring, source, nodeId);
+}
+
+/** Each revocation changes the secret but not the key ID, so agents need not know about generations. */
+export function currentNodeKey({ revocations }: ServerKeyring, source: MeshKey, nodeId: string): MeshKey {
+  const key = agentKey(source, nodeId);
+  const revocation = revocations?.get(nodeId);
+  // Later cluster keys are unaffected, so that a revocation can be dropped after a rotation.
+  if (!revocation?.sources.includes(fingerprint(source.secret))) return key;
+  const hmac = createHmac("sha256", source.secret).update(`ringrift-generation:${revocation.at}:${nodeId}`);
+  return { ...key, secret: hmac.digest() };
 }
 
 export function keyType(kid: string): "cluster" | "shared" | "node" {

@@ -1,4 +1,6 @@
+import type { PeerIdentity } from "@ringrift/protocol";
 import { expect, it } from "vitest";
+import { prove } from "../handshake/auth.ts";
 import { joinToken } from "../joining/join-token.ts";
 import { acceptedKey, agentKey, type MeshKey, parseKeyring } from "./keyring.ts";
 import { nodeToken, verifyNodeToken } from "./node-token.ts";
@@ -33,4 +35,13 @@ it("derives neither node keys nor join tokens from a shared agent key", () => {
   expect(() => joinToken(keyring, 0)).toThrow("no valid cluster key");
   for (const kid of ["agents/gpu-1", "agents/*/gpu-1", "k1/*"])
     expect(acceptedKey(server, kid, 0)).toBeNull();
+});
+
+it.each([shared, own])("$kid is valid only on connections that an agent opens", ({ kid }) => {
+  const peer = (role: string): PeerIdentity =>
+    ({ role, kid, nodeId: "gpu-1", timing: { election: null } }) as PeerIdentity;
+  for (const side of ["dialer", "acceptor"] as const) {
+    expect(prove(server, { dialer: peer("agent"), acceptor: peer("server") }, side, 0)).not.toBeNull();
+    expect(prove(server, { dialer: peer("server"), acceptor: peer("server") }, side, 0)).toBeNull();
+  }
 });

@@ -1,14 +1,15 @@
 import { createHash, createHmac, randomBytes, timingSafeEqual } from "node:crypto";
 import type { StartNumber } from "@ringrift/consensus/internal";
 import type { NodeRole, PeerIdentity, PeerTiming } from "@ringrift/protocol";
+import type { Revocations } from "@ringrift/protocol/internal";
 import type { Credentials } from "../credentials/credentials.ts";
 import {
   acceptedKey,
-  type Keyring,
   keyType,
   type MeshKey,
   nodeOfKid,
   ownKeys,
+  type ServerKeyring,
   signingKey,
 } from "../credentials/keyring.ts";
 import type { CertifiedPeer } from "../credentials/mesh-tls.ts";
@@ -32,6 +33,8 @@ export interface LocalPeer {
   readonly versions: { readonly oldest: number; readonly newest: number };
   /** Its credentials. A reload replaces them for later handshakes. */
   readonly credentials: Credentials;
+  /** Only on servers. */
+  revocations?: () => Revocations;
 }
 
 /** @throws MeshError `BAD_MESH_OPTIONS` when key or certificate are another node's */
@@ -87,6 +90,7 @@ export type RefusalReason =
   | "wrong_server"
   | "duplicate_node"
   | "key"
+  | "revoked"
   | "certificate"
   | PeerFault
   | "handshake_timeout"
@@ -145,7 +149,12 @@ export type Side = "dialer" | "acceptor";
  * The proof of one side, HMAC-SHA-256 in hex over both identities and the direction; null without a
  * key.
  */
-export function prove(keyring: Keyring | null, parties: Parties, side: Side, nowMs: number): string | null {
+export function prove(
+  keyring: ServerKeyring | null,
+  parties: Parties,
+  side: Side,
+  nowMs: number,
+): string | null {
   if (keyring === null) return null;
   const key = keyOf(keyring, parties, side, nowMs);
   return key === null ? null : macOf(key.secret, parties, side).toString("hex");
@@ -154,7 +163,7 @@ export function prove(keyring: Keyring | null, parties: Parties, side: Side, now
 /**
  * Whether this node accepts the dialer's key. Without a common key neither side can prove anything.
  */
-export function knowsKey(keyring: Keyring | null, { kid }: PeerIdentity, nowMs: number): boolean {
+export function knowsKey(keyring: ServerKeyring | null, { kid }: PeerIdentity, nowMs: number): boolean {
   return keyring === null ? kid === null : acceptedKey(keyring, kid, nowMs) !== null;
 }
 
@@ -163,7 +172,7 @@ export function knowsKey(keyring: Keyring | null, { kid }: PeerIdentity, nowMs: 
  * key.
  */
 export function proofHolds(
-  keyring: Keyring | null,
+  keyring: ServerKeyring | null,
   parties: Parties,
   side: Side,
   mac: string | null,
@@ -178,7 +187,12 @@ export function proofHolds(
 }
 
 /** The key of one agent is valid only for connections that this agent opened, for both sides. */
-function keyOf(keyring: Keyring, { dialer, acceptor }: Parties, side: Side, nowMs: number): MeshKey | null {
+function keyOf(
+  keyring: ServerKeyring,
+  { dialer, acceptor }: Parties,
+  side: Side,
+  nowMs: number,
+): MeshKey | null {
   const { kid } = side === "dialer" ? dialer : acceptor;
   if (kid === null || (keyType(kid) !== "cluster" && dialer.role !== "agent")) return null;
   if ((nodeOfKid(kid) ?? dialer.nodeId) !== dialer.nodeId) return null;

@@ -23,6 +23,7 @@ import {
   prove,
   type RefusalReason,
 } from "./auth.ts";
+import { isRevoked, keyringOf, type LinkTrust, peerKeyOf, trustedCa } from "./link-trust.ts";
 
 export interface HandshakeClock {
   /** Monotonic milliseconds. */
@@ -48,6 +49,8 @@ export interface HandshakeTerms {
   readonly clock: HandshakeClock;
   /** What the peer's certificate proves; asked once the connection stands. */
   readonly certified: () => CertifiedPeer | null;
+  /** The `notBefore` of an inbound client certificate, in milliseconds since 1970. */
+  readonly issuedAtMs?: number | null;
   /** Decides about a peer that has proved who it is; null admits it. */
   readonly admit: (peer: PeerIdentity) => RefusalReason | null;
 }
@@ -55,23 +58,24 @@ export interface HandshakeTerms {
 /** The accepting side: hello in, challenge out, proof in, welcome out. */
 export function acceptHandshake(
   socket: WebSocket,
-  { local, clock, certified, admit }: HandshakeTerms,
+  { local, clock, certified, admit, issuedAtMs = null }: HandshakeTerms,
   handlers: HandshakeHandlers,
 ): void {
+  const ca = trustedCa(local, "in");
   const onHello: Step = (frame) => {
     if (frame.type !== "hello") return refusal("bad_frame");
     const unproven =
       certificateProblem(local, frame, certified(), frame.voter) ??
-      (knowsKey(local.credentials.keyring, frame, clock.wallMs()) ? null : "key");
+      (knowsKey(keyringOf(local), frame, clock.wallMs()) ? null : "key");
     const claim = claimProblem(local, frame);
     // With these credentials it would get the name in a challenge too.
     const isOfList = claim === "voter_unknown" || claim === "voters_differ";
     if (unproven === null && claim !== null && (isOfList || frame.instance === local.instance))
       return { ...refusal(claim, frame), ownName: local.nodeId };
-    const problem = claim ?? unproven;
+    const problem = isRevoked(local, frame, issuedAtMs) ? "revoked" : (claim ?? unproven);
     if (problem !== null) return refusal(problem, frame);
     const parties = { dialer: frame, acceptor: identityFor(local, clock.wallMs(), frame) };
-    const mac = prove(local.credentials.keyring, parties, "acceptor", clock.wallMs());
+    const mac = prove(keyringOf(local), parties, "acceptor", clock.wallMs());
     talk.say({ type: "challenge", ...parties.acceptor, mac });
     talk.expect((next) => onProof(next, parties));
     return null;
@@ -80,13 +84,21 @@ export function acceptHandshake(
     const peer = parties.dialer;
     if (frame.type === "refused") return refusal("refused_by_peer", peer);
     if (frame.type !== "proof") return refusal("bad_frame", peer);
-    if (!proofHolds(local.credentials.keyring, parties, "dialer", frame.mac, clock.wallMs()))
+    if (!proofHolds(keyringOf(local), parties, "dialer", frame.mac, clock.wallMs()))
       return refusal("key", peer);
-    const problem = admit(peer);
+    const problem = isRevoked(local, peer, issuedAtMs) ? "revoked" : admit(peer);
     if (problem !== null) return refusal(problem, peer);
     talk.say({ type: "welcome" });
     talk.done();
-    handlers.onLink(new Link(socket, { peer, localRole: local.role, direction: "in", now: clock.now }));
+    const trust = {
+      key: peerKeyOf(local, peer, clock.wallMs()),
+      ownKid: parties.acceptor.kid,
+      ca,
+      issuedAtMs,
+    };
+    handlers.onLink(
+      new Link(socket, { peer, trust, localRole: local.role, direction: "in", now: clock.now }),
+    );
     return null;
   };
   const talk = converse(socket, handlers, onHello);
@@ -103,6 +115,7 @@ export function connectHandshake(
   handlers: HandshakeHandlers,
 ): void {
   const dialer = identityFor(local, clock.wallMs());
+  const ca = trustedCa(local, "out");
   const onChallenge: Step = (frame) => {
     if (frame.type === "refused") return { ...refusal("refused_by_peer"), refusedBy: frame.nodeId };
     if (frame.type !== "challenge") return refusal("bad_frame");
@@ -114,20 +127,21 @@ export function connectHandshake(
       : "wrong_server";
     if (problem !== null) return refusal(problem, frame);
     const parties = { dialer, acceptor: frame };
-    if (!proofHolds(local.credentials.keyring, parties, "acceptor", frame.mac, clock.wallMs()))
+    if (!proofHolds(keyringOf(local), parties, "acceptor", frame.mac, clock.wallMs()))
       return refusal("key", frame);
     const unwanted = admit(frame);
     if (unwanted !== null) return refusal(unwanted, frame);
-    talk.say({ type: "proof", mac: prove(local.credentials.keyring, parties, "dialer", clock.wallMs()) });
-    talk.expect((next) => onWelcome(next, frame));
+    talk.say({ type: "proof", mac: prove(keyringOf(local), parties, "dialer", clock.wallMs()) });
+    const trust = { key: peerKeyOf(local, frame, clock.wallMs()), ownKid: dialer.kid, ca, issuedAtMs: null };
+    talk.expect((next) => onWelcome(next, frame, trust));
     return null;
   };
-  const onWelcome = (frame: Frame, acceptor: PeerIdentity): RefusalFacts | null => {
+  const onWelcome = (frame: Frame, acceptor: PeerIdentity, trust: LinkTrust): RefusalFacts | null => {
     if (frame.type === "refused") return refusal("refused_by_peer", acceptor);
     if (frame.type !== "welcome") return refusal("bad_frame", acceptor);
     talk.done();
     handlers.onLink(
-      new Link(socket, { peer: acceptor, localRole: local.role, direction: "out", now: clock.now }),
+      new Link(socket, { peer: acceptor, trust, localRole: local.role, direction: "out", now: clock.now }),
     );
     return null;
   };

@@ -54,6 +54,10 @@ export function secretOf(key: MeshKey, ticket: string): Buffer {
     .subarray(0, secretLength);
 }
 
+export function issuedAtOf(ticket: string): number {
+  return endOf(ticket) - lifeMs;
+}
+
 export function endOf(ticket: string): number {
   return Buffer.from(ticket, "base64url").readUInt32BE() * 1000;
 }

@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { fingerprint } from "../credentials/fingerprints.ts";
 import { agentKey, type Keyring, type MeshKey, parseKeyring } from "../credentials/keyring.ts";
 import { joinToken } from "./join-token.ts";
 import { answerJoin, askToJoin } from "./joining.ts";
@@ -107,4 +108,18 @@ it("tells a node with a key the facts, and gives it no new key without a valid t
   expect(join({ token, keyring: own }, { at: now + 2 * hour })).toEqual({ keys: null, facts: "facts" });
   expect(() => join({ keyring: own }, { keyring: { keys: [k2] } })).toThrow(refused("JOIN_REFUSED"));
   expect(() => join({})).toThrow(refused("JOIN_REFUSED"));
+});
+
+it("replaces a revoked node's key only for the cluster keys of that time, and only for a later token", () => {
+  const revocation = {
+    at: now / 1000,
+    sources: [fingerprint(k1.secret)],
+    credential: "node",
+    isBlocked: false,
+  };
+  const keyring = { ...cluster, revocations: new Map([["gpu-1", revocation]]) };
+  expect(() => join({ token, keyring: own }, { keyring })).toThrow("a node was revoked");
+  const { keys } = parseKeyring(join(joinToken(cluster, now + 1000), { keyring }).keys ?? "", "answer");
+  expect(keys).toMatchObject([{ kid: "k1/gpu-1" }, agentKey(k2, "gpu-1")]);
+  expect(keys[0]).not.toEqual(agentKey(k1, "gpu-1"));
 });

@@ -2,14 +2,16 @@ import { createHmac, timingSafeEqual } from "node:crypto";
 import {
   acceptedKey,
   agentKey,
+  currentNodeKey,
   type Keyring,
   keyType,
   type MeshKey,
   nodeOfKid,
+  type ServerKeyring,
   signingKey,
 } from "../credentials/keyring.ts";
 import { MeshError } from "../mesh-error.ts";
-import { clusterKeys, endOf, secretOf, tokenParts } from "./join-token.ts";
+import { clusterKeys, endOf, issuedAtOf, secretOf, tokenParts } from "./join-token.ts";
 import { Sealing } from "./sealing.ts";
 
 /** What a host sends. It proves that it has a token, a key of this node, or both, and shows neither. */
@@ -33,7 +35,7 @@ interface Welcome {
 }
 
 interface JoinServer {
-  readonly keyring: Keyring;
+  readonly keyring: ServerKeyring;
   readonly facts: unknown;
   /** The open ones. For the name of a connected node, only who has its key gets one. */
   links(): readonly { readonly peer: string; readonly kid: string | null }[];
@@ -91,26 +93,34 @@ export function answerJoin(
   nowMs: number,
 ): SealedAnswer {
   const { nodeId, token } = call;
-  const ofKey = secretOfKey(call, keyring, nowMs);
+  const isBlocked = keyring.revocations?.get(nodeId)?.isBlocked === true;
+  const ofKey = isBlocked ? undefined : secretOfKey(call, keyring, nowMs);
   const sources = clusterKeys(keyring, nowMs);
   const secret =
     token === undefined
       ? ofKey
       : sources.map((key) => secretOf(key, token.ticket)).find((each) => isProof(token.proof, each, call));
   if (secret === undefined) throw refusal(token === undefined ? "key" : "token");
-  const getsKeys = token !== undefined && nowMs <= endOf(token.ticket);
-  if (ofKey === undefined && !getsKeys) throw refusal("ended");
-  // A link outlives its key. Its node must be able to get a new one.
+  const isCurrent = token !== undefined && nowMs <= endOf(token.ticket);
+  const getsKeys = isCurrent && !predatesRevocation(token.ticket, keyring);
+  if (ofKey === undefined && !getsKeys) throw refusal(isCurrent ? "revoked" : "ended");
+  // A link briefly outlives its key. Its node must be able to get a new one.
   const isTaken = (): boolean =>
     links().some(({ peer, kid }) => peer === nodeId && acceptedKey(keyring, kid, nowMs) !== null);
-  if (ofKey === undefined && isTaken()) throw refusal("taken");
-  const keys = getsKeys ? sources.map((key) => keyLine(agentKey(key, nodeId))).join("") : null;
+  if (ofKey === undefined && !isBlocked && isTaken()) throw refusal("taken");
+  const keys = getsKeys ? sources.map((key) => keyLine(currentNodeKey(keyring, key, nodeId))).join("") : null;
   const sealing = new Sealing();
   const sealed = sealing.seal(JSON.stringify({ keys, facts } satisfies Welcome), secret, call.publicKey);
   return { publicKey: sealing.publicKey, sealed };
 }
 
-function secretOfKey(call: JoinCall, keyring: Keyring, nowMs: number): Uint8Array | undefined {
+/** Any node's revocation counts, because that node could use its token under another name. */
+function predatesRevocation(ticket: string, { revocations }: ServerKeyring): boolean {
+  const issuedAtMs = issuedAtOf(ticket);
+  return [...(revocations?.values() ?? [])].some(({ at }) => issuedAtMs <= at * 1000);
+}
+
+function secretOfKey(call: JoinCall, keyring: ServerKeyring, nowMs: number): Uint8Array | undefined {
   const { key, nodeId } = call;
   if (key === undefined || nodeOfKid(key.kid) !== nodeId) return undefined;
   const secret = acceptedKey(keyring, key.kid, nowMs)?.secret;
@@ -138,6 +148,11 @@ const refusals = {
   token: ["JOIN_REFUSED", "The join token is not valid for this cluster.", newToken],
   key: ["JOIN_REFUSED", "This host's key is not valid for this cluster.", newToken],
   ended: ["JOIN_TOKEN_ENDED", "The join token has expired (it is valid for 1 hour).", newToken],
+  revoked: [
+    "JOIN_TOKEN_ENDED",
+    "The join token is no longer valid, because a node was revoked after it was issued.",
+    newToken,
+  ],
   taken: [
     "JOIN_NAME_TAKEN",
     "Another host with this node ID is already connected.",

@@ -57,7 +57,7 @@ function sendText(links: readonly Link[], frame: Frame, text: string): void {
   for (const link of links) link.sendMessage(kind, text);
 }
 
-function memberFrame({ lastSeenSeconds, unreachableFrom, ...member }: MemberView): MemberFrame {
+function memberFrame({ lastSeenSeconds, unreachableFrom, kid: _, ...member }: MemberView): MemberFrame {
   return {
     ...member,
     accusers: unreachableFrom,

@@ -33,6 +33,8 @@ interface MemberName {
   readonly version: string;
   /** The mesh protocol version of its last connection to this server. */
   readonly protocol?: number | undefined;
+  /** The key that it last connected with. */
+  readonly kid?: string | undefined;
   /** Where an agent's connection came from last. */
   readonly address?: string | undefined;
 }
@@ -136,6 +138,7 @@ export class MemberTable {
       nodeId: peer.nodeId,
       version: peer.programVersion,
       protocol: peer.version,
+      kid: peer.kid ?? undefined,
       address,
     });
   }
@@ -143,14 +146,14 @@ export class MemberTable {
   hearObservations(from: string, all: readonly ObservationFrame[], now: number): void {
     const frames = this.#known(all);
     for (const observation of frames) {
-      const { member, role, programVersion, nodeId, address } = observation;
+      const { member, role, programVersion, nodeId, address, kid } = observation;
       const name = role === "agent" ? member : nodeId;
       // Before the observation counts, so that no event names a server by its voter id.
       const known = this.#names.get(member);
       if (name !== undefined && known === undefined)
-        this.#names.set(member, { nodeId: name, version: programVersion, address });
+        this.#names.set(member, { nodeId: name, version: programVersion, address, kid });
       else if (known !== undefined && address !== undefined && this.#isOnlyRelayed(member, observation))
-        this.#names.set(member, { ...known, address });
+        this.#names.set(member, { ...known, address, kid });
       this.observe({ type: "observation", from, observation }, now);
     }
     this.#note(stepVerdict(this.#verdict, { type: "view", from, observations: frames }, now));
@@ -226,7 +229,7 @@ export class MemberTable {
     const seen = this.#membership.members.get(member.member);
     const heardAt =
       seen === undefined ? Number.NEGATIVE_INFINITY : Math.max(seen.lastHeardAt, seen.relayedAt);
-    const { version = "", address } = this.#names.get(member.member) ?? {};
+    const { version = "", address, kid } = this.#names.get(member.member) ?? {};
     return {
       id: this.nodeIdOf(member.member),
       role: member.role satisfies NodeRole,
@@ -236,6 +239,7 @@ export class MemberTable {
       unreachableFrom: member.state === "alive" ? [] : member.accusers.map((id) => this.nodeIdOf(id)),
       version,
       ...(address === undefined ? {} : { address }),
+      ...(kid === undefined ? {} : { kid }),
       ...(livingHost.has(member.reason) && member.state === "down" ? { hostAnswers: true } : {}),
     };
   }
@@ -270,6 +274,7 @@ export class MemberTable {
       programVersion: name?.version ?? "",
       nodeId: name?.nodeId,
       address,
+      kid: address !== undefined || state !== "alive" ? name?.kid : undefined,
     };
   }
 

@@ -2,7 +2,7 @@ import { majority } from "@ringrift/consensus/internal";
 import { MeshError } from "@ringrift/mesh-link";
 import { type Link, peerKey } from "@ringrift/mesh-link/internal";
 import { type Frame, maxMembersPerFrame } from "@ringrift/protocol";
-import type { Departures, NodeListRevision, NodeTable } from "@ringrift/protocol/internal";
+import type { Departures, NodeListRevision, NodeTable, Revocations } from "@ringrift/protocol/internal";
 import type { Elector } from "../elector.ts";
 import { sendAll, sendParts } from "./broadcast.ts";
 import type { MemberTable } from "./member-table.ts";
@@ -24,6 +24,7 @@ export interface NodeListSyncOptions {
   readonly members: Pick<MemberTable, "agentIds" | "hasAgent" | "isAlive">;
   /** Disconnects an agent and removes it from the mesh's own tables. */
   readonly removeAgent: (id: string) => void;
+  readonly revocations?: () => Revocations | undefined;
   /** Monotonic milliseconds. */
   readonly now: () => number;
   readonly wallMs: () => number;
@@ -120,6 +121,7 @@ export class NodeListSync {
    *   able to introduce new agents.
    */
   accepts(link: Link, agent: string, isResponding: boolean): boolean {
+    if (this.#isRevoked(agent)) return false;
     if (this.table === null || this.#knows(agent) || this.#numberOf(link) >= this.#revision().number)
       return true;
     return isResponding && !canSync(link);
@@ -127,7 +129,22 @@ export class NodeListSync {
 
   /** Reports have a lower priority than revisions, so an agent's last update can arrive after it was forgotten. */
   acceptsReport(link: Link, agent: string, isFull: boolean): boolean {
+    if (this.#isRevoked(agent)) return false;
     return isFull ? this.accepts(link, agent, true) : this.#knows(agent) || this.#revision().number === 0;
+  }
+
+  /** A revocation is its own tombstone, so each server removes the node without a new revision. */
+  removeRevoked(): void {
+    const { revocations, removeAgent, elector, voter } = this.#options;
+    const ids = [...(revocations?.()?.keys() ?? [])].filter((id) => this.#isRevoked(id) && this.#knows(id));
+    if (ids.length === 0) return;
+    for (const id of ids) removeAgent(id);
+    const departures = new Map(ids.map((id) => [id, "The node was revoked by an administrator."]));
+    this.table?.remove(ids, this.#revision(), elector.view().leader === voter ? departures : undefined);
+  }
+
+  #isRevoked(id: string): boolean {
+    return this.#options.revocations?.()?.get(id)?.isBlocked === true;
   }
 
   tick(): void {

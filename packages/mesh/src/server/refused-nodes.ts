@@ -9,7 +9,7 @@ import type { Fault, PeerIdentity } from "@ringrift/protocol";
 import type { MeshElector } from "../elector/mesh-elector.ts";
 import type { EventHub } from "../event-hub.ts";
 import type { MeshStatus } from "../mesh.ts";
-import { refusalFault } from "./refusal-fault.ts";
+import { lockoutFault, refusalFault } from "./refusal-fault.ts";
 
 /** The two servers are set otherwise. Other refusals pass by themselves. */
 const ofSettings: ReadonlySet<RefusalReason> = new Set([
@@ -22,6 +22,9 @@ const ofSettings: ReadonlySet<RefusalReason> = new Set([
   "key",
   "certificate",
 ]);
+
+/** Outlasts the 5 minutes for which the last report of a stopped agent counts. */
+const lockoutSeconds = 310;
 
 interface Claim {
   readonly peer: PeerIdentity;
@@ -79,6 +82,12 @@ export class RefusedNodes {
       log("warn", `${name} rejected this server. Run \`ringrift servers\` to see how to fix it.`);
     this.#servers.set(voter, { name, at: now() });
     ballots?.refusedBy(voter);
+  }
+
+  /** Discredits the last report of a disconnected agent, even if it never tries to reconnect. */
+  lockedOut({ nodeId }: PeerIdentity, problem: "key" | "certificate"): void {
+    const refusal = { nodeId, address: null, fault: lockoutFault(problem), lastsSeconds: lockoutSeconds };
+    this.#options.hub.refusal({ type: "refused", refusal });
   }
 
   refuses(voter: string): boolean {

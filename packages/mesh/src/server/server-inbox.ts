@@ -81,7 +81,9 @@ export class ServerInbox {
   hello(link: Link, address?: string): boolean {
     const { memberTable, now } = this.#options;
     const { peer } = link;
-    memberTable.introduce(peer, peer.role === "agent" ? address : undefined);
+    // On an outbound link, the peer only echoes this server's choice of key.
+    const kid = link.direction === "in" ? peer.kid : (memberTable.nameOf(peerKey(peer))?.kid ?? null);
+    memberTable.introduce({ ...peer, kid }, peer.role === "agent" ? address : undefined);
     const incarnation = { boot: peer.boot, counter: 0 };
     const { refusal } = memberTable.observe(
       { type: "hello", member: peerKey(peer), role: peer.role, incarnation },

@@ -8,6 +8,7 @@ import {
   describeCredentials,
   everyTicks,
   type HandshakeClock,
+  keyringOf,
   type Link,
   type LocalPeer,
   ownKeys,
@@ -35,6 +36,7 @@ import {
   type Departures,
   firstVersionWithAudit,
   type NodeTable,
+  type Revocations,
 } from "@ringrift/protocol/internal";
 import type { AgreedView } from "../agreed.ts";
 import { createBackend, viewSource } from "../backend/create-backend.ts";
@@ -46,6 +48,7 @@ import { EventHub } from "../event-hub.ts";
 import type { MemberView, MeshEvent, MeshOptions, MeshStatus, ServersChange } from "../mesh.ts";
 import { ViewExchange } from "../view/view-exchange.ts";
 import { sendAll } from "./broadcast.ts";
+import { LinkGuard } from "./link-guard.ts";
 import { ListKeeping } from "./list-keeping.ts";
 import { MemberTable } from "./member-table.ts";
 import { NodeListSync } from "./node-list-sync.ts";
@@ -95,6 +98,7 @@ export class ServerPeer extends HealthCheckBase implements ServerMesh {
   readonly #questions: Questions;
   readonly #inbox: ServerInbox;
   readonly #passed: PassedReports;
+  readonly #guard: LinkGuard;
   readonly #nodeList: NodeListSync;
   /** Only with a custom elector. */
   readonly #waiting: WaitingElector | null;
@@ -222,6 +226,8 @@ export class ServerPeer extends HealthCheckBase implements ServerMesh {
     this.#questions = new Questions({ nodeId: options.nodeId, links: this.#links, dropped, now });
     this.#passed = new PassedReports({ heartbeatMs: options.heartbeatIntervalMs, links: this.#links, now });
     this.#nodeList = this.#createNodeList();
+    const onLockedOut = this.#refused.lockedOut.bind(this.#refused);
+    this.#guard = new LinkGuard({ local, clock, links: this.#links, onLockedOut });
     this.#inbox = new ServerInbox({
       ...shared,
       start: local.start,
@@ -248,6 +254,8 @@ export class ServerPeer extends HealthCheckBase implements ServerMesh {
   async start(): Promise<void> {
     await this.#elector.start(() => this.#flush());
     this.#running = true;
+    // Stored revocations must apply to the first connection.
+    this.#hub.agreed(this.#elector.agreed());
     this.#list.circle.sync();
     this.#list.tick();
     const { voters } = this.#local;
@@ -272,7 +280,11 @@ export class ServerPeer extends HealthCheckBase implements ServerMesh {
         this.#memberTable.tickMembership(lagMs, now);
         this.#list.tick();
       }
-      if (verdictDue()) this.#memberTable.tickVerdict(now);
+      if (verdictDue()) {
+        this.#guard.check();
+        this.#memberTable.tickVerdict(now);
+      }
+      this.#nodeList.removeRevoked();
       this.#flush();
       this.#proposals.tick();
       this.#questions.tick();
@@ -310,6 +322,9 @@ export class ServerPeer extends HealthCheckBase implements ServerMesh {
     } = this.#elector.view();
     const { credentials } = this.#local;
     const keyring = credentials.keyring && ownKeys(credentials.keyring, "server");
+    const proof = describeCredentials({ ...credentials, keyring }, this.#clock.wallMs());
+    const members = this.#publisher.views();
+    if (proof.kid !== null) members[0] = { ...this.#publisher.ownView(), kid: proof.kid };
     return {
       ...head,
       elector: { kind: this.#elector.kind, detail, cannotSave, damagedFiles, etcd, waiting },
@@ -320,8 +335,8 @@ export class ServerPeer extends HealthCheckBase implements ServerMesh {
       gate: null,
       leadership: this.#leadership.view(this.#clock.now()),
       massFailure: this.#memberTable.massFailure(this.#clock.now()),
-      members: this.#publisher.views(),
-      proof: describeCredentials({ ...credentials, keyring }, this.#clock.wallMs()),
+      members,
+      proof,
       refused: this.#refusals.counts(),
       refusedPeers: this.#refusals.newest(),
       refusingServers: this.#refused.refusingServers(),
@@ -380,7 +395,7 @@ export class ServerPeer extends HealthCheckBase implements ServerMesh {
   reload(credentials: Credentials): void {
     takeCredentials(this.#local, credentials);
     this.#links.retry();
-    this.#options.log("info", "keys reloaded for new connections", { ...this.status().proof });
+    this.#options.log("info", "keys reloaded", { ...this.status().proof });
   }
 
   onEvent(listener: (event: MeshEvent) => void): () => void {
@@ -422,8 +437,12 @@ export class ServerPeer extends HealthCheckBase implements ServerMesh {
       });
   }
 
+  enforceRevocations(read: () => Revocations): void {
+    this.#local.revocations = read;
+  }
+
   verifyNodeToken(token: string): string | null {
-    return verifyNodeToken(this.#local.credentials.keyring, token, this.#clock.wallMs());
+    return verifyNodeToken(keyringOf(this.#local), token, this.#clock.wallMs());
   }
 
   isWaking(): boolean {
@@ -458,6 +477,7 @@ export class ServerPeer extends HealthCheckBase implements ServerMesh {
       servers: () => this.#links.servers().filter((link) => this.#list.circle.standingOf(link) === "member"),
       elector: this.#elector,
       members: this.#memberTable,
+      revocations: () => this.#local.revocations?.(),
       removeAgent: (id) => {
         // Buffered heartbeats must not revive the agent. If it is running, it reconnects.
         for (const link of this.#links.of(id)) link.end("closed_here", "the node was forgotten");

@@ -1,4 +1,4 @@
-import { generateKeyPairSync, randomBytes } from "node:crypto";
+import { generateKeyPairSync, randomBytes, X509Certificate } from "node:crypto";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, type Server } from "node:https";
 import type { AddressInfo } from "node:net";
@@ -11,6 +11,7 @@ import { loadMeshTls } from "@ringrift/mesh-link/test-kit";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { createMesh } from "../../src/create-mesh.ts";
 import type { Mesh, MeshOptions } from "../../src/mesh.ts";
+import { asServerMesh } from "../../src/server/server-mesh.ts";
 import { eventually, LocalCluster } from "../local-cluster.ts";
 
 const fixtures = fileURLToPath(new URL("../../fixtures/tls/", import.meta.url));
@@ -29,7 +30,7 @@ describe("a keyring that is rotated", () => {
   });
   afterEach(() => cluster.close());
 
-  it("drops no link, signs with the new key, and turns away who comes with the old one once it is gone", async () => {
+  it("keeps agents that have the new key, and rejects the old key once it is removed", async () => {
     const [old, next] = [key("old"), key("new")];
     const ring = (...keys: string[]): { keyring: ReturnType<typeof parseKeyring>; tls: null } => ({
       keyring: parseKeyring(keys.join("\n"), "ring"),
@@ -47,16 +48,13 @@ describe("a keyring that is rotated", () => {
     const late = await cluster.agent(2, ring(old));
     await eventually("one with the old key still joins", () => server.mesh.status().links.length === 2);
 
+    for (const { logged } of [server, agent, late]) expect(logged.join()).not.toContain("connection closed");
+
     server.mesh.reload(ring(next));
-    const tooLate = await cluster.agent(3, ring(old));
     await eventually("a node with the old key is refused", () => (server.mesh.status().refused.key ?? 0) > 0);
-    expect(server.mesh.status().refusedPeers[0]).toMatchObject({ nodeId: "agent-3", kid: "old" });
-    expect(tooLate.mesh.status().leaderId).toBeNull();
-    await eventually("the first two hear the leader", () =>
-      [agent, late].every(({ mesh }) => mesh.status().leaderId === "server-1"),
-    );
-    for (const { logged } of [server, agent, late])
-      expect(logged.filter((line) => line.includes("connection closed"))).toEqual([]);
+    expect(server.mesh.status().refusedPeers[0]).toMatchObject({ nodeId: "agent-2", kid: "old" });
+    await eventually("the other reconnects", linked);
+    expect(server.mesh.status().links).toMatchObject([{ peer: "agent-1", kid: "new" }]);
   });
 
   it("does not accept a key after its notAfter", async () => {
@@ -158,6 +156,33 @@ describe("mutual TLS", () => {
     await eventually("it knows the leader", () => made.status().leaderId === "server-1");
     expect(server.status().links).toMatchObject([{ peer: "agent-1", role: "agent", kid: null }]);
     expect(made.status().proof.certificateExpiresAt).toBe(Date.parse("2120-01-01T00:00:00Z") / 1000);
+  });
+
+  it("accepts a readmitted node only with a certificate that is newer than the revocation", async () => {
+    const tls = loadMeshTls(files("agent-1"));
+    const issuedAt = Date.parse(new X509Certificate(tls.cert).validFrom) / 1000;
+    const revokedAt = (at: number): void => {
+      const all = new Map([
+        ["agent-1", { at, sources: [], credential: "certificate", isBlocked: false } as const],
+      ]);
+      asServerMesh(server).enforceRevocations(() => all);
+    };
+    revokedAt(issuedAt - 1);
+    await agent(tls).start();
+    await eventually("it connects", () => server.status().links.length === 1);
+    revokedAt(issuedAt);
+    await eventually("it is rejected", () => server.status().refused.revoked !== undefined);
+    expect(server.status().links).toEqual([]);
+  });
+
+  it("closes a link when its CA is removed", async () => {
+    await agent(loadMeshTls(files("agent-1"))).start();
+    await eventually("it connects", () => server.status().links.length === 1);
+    const tls = { ...loadMeshTls(files("server-1")), ca: readFileSync(files("foreign").certFile, "utf8") };
+    server.reload({ keyring: null, tls });
+    http.setSecureContext(tls);
+    await eventually("it is rejected", () => server.status().refused.certificate !== undefined);
+    expect(server.status().links).toEqual([]);
   });
 
   it("refuses a node with the certificate of another", async () => {

@@ -1,5 +1,7 @@
 // core: pure
+
 import { type Proposal, proposalText } from "./proposal.ts";
+import { missingRevocations } from "./revocations.ts";
 import { type OperatorDecisions, readDecisions } from "./value.ts";
 
 /**
@@ -15,6 +17,7 @@ export function missingProposals(own: string, agreed: string): readonly string[]
     ...from.silences
       .filter(({ id }) => !to.silences.some((other) => other.id === id))
       .map((silence) => ({ type: "silence" as const, ...silence })),
+    ...missingRevocations(from.revocations, to.revocations),
     ...missingAcknowledgements(from, to),
     ...(from.tokens ?? [])
       .filter(({ name }) => !to.tokens?.some((other) => other.name === name))

@@ -1,4 +1,5 @@
 // core: pure
+
 import { maxSilencedLength, RingRiftError, receiverSettingsSchema } from "@ringrift/protocol";
 import { z } from "zod";
 import { type AcceptProposal, applyAccept } from "./accept-orders.ts";
@@ -6,6 +7,7 @@ import { type AcknowledgeProposal, applyAcknowledgement, maxAcknowledged } from 
 import { operatorSchema, reasonSchema } from "./operator-text.ts";
 import { applyReceiver, type ReceiverProposal } from "./receivers.ts";
 import { applyRetirement, type RetireProposal } from "./retirements.ts";
+import { applyRevocation, type RevocationProposal, revocationProposals } from "./revocations.ts";
 import { applySilence, type SilenceProposal } from "./silences.ts";
 import { firstIssue, parseJson, readStored, type StoredDecisions, writeStored } from "./stored-decisions.ts";
 import { applyTidy, type TidyProposal } from "./tidying.ts";
@@ -14,6 +16,7 @@ import { applyToken, type TokenProposal, tokenProposalSchemas } from "./tokens.t
 /** What an operator may propose. */
 export type Proposal =
   | RetireProposal
+  | RevocationProposal
   | { readonly type: "unretire_nodes"; readonly nodes: readonly string[] }
   | AcceptProposal
   | AcknowledgeProposal
@@ -45,6 +48,7 @@ const pattern = patternOf(130);
 
 const proposalSchema = z.discriminatedUnion("type", [
   z.strictObject({ type: z.literal("retire"), node, reason: reasonSchema, at }),
+  ...revocationProposals,
   z.strictObject({ type: z.literal("unretire"), node }),
   z.strictObject({ type: z.literal("unretire_nodes"), nodes: z.array(node) }),
   z.strictObject({ type: z.enum(["accept", "accepted"]), node, order: z.string().min(1).max(40) }),
@@ -83,7 +87,7 @@ export function proposalText(proposal: Proposal): string {
 export function applyProposal(value: string, proposal: string): string {
   const before = readStored(value);
   const after = decide(before, readProposal(proposal));
-  return after === before ? value : writeStored(after, value);
+  return after === before ? value : writeStored(after, value, after.revoked !== before.revoked);
 }
 
 function decide(decisions: StoredDecisions, proposal: Proposal): StoredDecisions {
@@ -96,6 +100,10 @@ function decide(decisions: StoredDecisions, proposal: Proposal): StoredDecisions
         (rest, node) => applyRetirement(rest, { type: "unretire", node }),
         decisions,
       );
+    case "revoke":
+    case "readmit":
+    case "unrevoke":
+      return applyRevocation(decisions, proposal);
     case "accept":
     case "accepted":
       return applyAccept(decisions, proposal);

@@ -9,6 +9,7 @@ const decisionsSchema = z.looseObject({
     .default({}),
   /** Shared retirement reasons, indexed by `r`. */
   reasons: z.array(z.string()).optional(),
+  revoked: z.record(z.string(), z.array(z.string())).optional(),
   accepts: z.record(z.string(), z.string()).optional(),
   tokens: z.array(z.unknown()).optional(),
   acks: z.array(z.unknown()).optional(),
@@ -31,15 +32,19 @@ export function readStored(value: string): StoredDecisions {
 /** Characters of the replicated state that only this kind of record may use. */
 const reserves = { acks: 4000, silences: 3000, receivers: 3000 } as const;
 
+/** Characters that other changes leave free, so that a full state does not block a revocation. */
+const urgentHeadroom = 1000;
+
 /**
  * The decisions as text. A value that is full can still get shorter.
  *
+ * @param isUrgent The change may use `urgentHeadroom` and all unused reserves.
  * @throws RingRiftError `DECISIONS_FULL`
  */
-export function writeStored(decisions: StoredDecisions, before: string): string {
+export function writeStored(decisions: StoredDecisions, before: string, isUrgent = false): string {
   // An older version may already have filled the reserves.
   const allowed = Math.max(maxAgreedLength, before.length + unusedReserves(readStored(before)));
-  const room = Math.min(maxAgreedLength, allowed - unusedReserves(decisions));
+  const room = isUrgent ? maxAgreedLength : Math.min(maxAgreedLength, allowed - unusedReserves(decisions));
   const plain = JSON.stringify(decisions);
   if (plain.length <= room) return plain;
   const compact = JSON.stringify(withSharedReasons(decisions));
@@ -60,7 +65,7 @@ function unusedReserves(decisions: StoredDecisions): number {
     decisions[kind] === undefined ? 0 : `,"${kind}":${JSON.stringify(decisions[kind])}`.length;
   return Object.entries(reserves).reduce(
     (sum, [kind, reserve]) => sum + Math.max(0, reserve - used(kind)),
-    0,
+    urgentHeadroom,
   );
 }
 

@@ -1,8 +1,11 @@
 // core: pure
+
 import type { Acknowledgement, ReceiverSettings, Silence } from "@ringrift/protocol";
+import type { Revocations } from "@ringrift/protocol/internal";
 import { readAcknowledgements } from "./acknowledgements.ts";
 import { readReceivers } from "./receivers.ts";
 import type { Retirement } from "./retirements.ts";
+import { readRevocations } from "./revocations.ts";
 import { readSilences } from "./silences.ts";
 import { readStored } from "./stored-decisions.ts";
 import { readTokens, type StoredToken } from "./tokens.ts";
@@ -11,6 +14,7 @@ import { readTokens, type StoredToken } from "./tokens.ts";
 export interface OperatorDecisions {
   /** By node. */
   readonly retired: ReadonlyMap<string, Retirement>;
+  readonly revocations: Revocations;
   /** Open orders to accept the parts that a node has, by node. */
   readonly accepts: ReadonlyMap<string, string>;
   /** Named API tokens, including expired ones. */
@@ -32,6 +36,7 @@ export function readDecisions(value: OperatorDecisions | string): OperatorDecisi
   const stored = readStored(value);
   return {
     retired: new Map(Object.entries(stored.retired)),
+    revocations: readRevocations(stored),
     accepts: new Map(Object.entries(stored.accepts ?? {})),
     tokens: readTokens(stored),
     acknowledged: readAcknowledgements(stored),

@@ -25,6 +25,7 @@ import {
   type StatusDocument,
   type StatusMember,
 } from "@ringrift/protocol";
+import type { RevokedNode } from "@ringrift/protocol/internal";
 import { decideAll } from "../leader/decide.ts";
 import { electionOf } from "../memory/election.ts";
 import type { KnownCluster } from "../memory/known-cluster.ts";
@@ -38,6 +39,7 @@ import { createLiveAnswers, type LiveAnswers, receiversOf } from "./live/live-an
 import { composeLiveSummary } from "./live/live-summary.ts";
 import { statusMember } from "./mesh-view.ts";
 import { ownFaults, unsavedVotes, withoutOwn } from "./own-faults.ts";
+import { refusedNote } from "./refused-note.ts";
 import {
   composeStatus,
   nodesInUse,
@@ -78,6 +80,8 @@ export interface Answers extends LiveAnswers {
   pastJobs(): Promise<PastJobList>;
   /** Every member that the mesh knows, not cut to what fits in a status; servers first, by name. */
   members(): readonly StatusMember[];
+  /** Oldest first. Undefined on agents. */
+  revoked(): readonly RevokedNode[] | undefined;
   /** Composed one after the other, as they are asked for. */
   families(): Iterable<MetricFamily>;
 }
@@ -141,7 +145,7 @@ export function createAnswers(options: OverviewOptions, known: KnownCluster): An
   /** What there is to say of the cluster at this moment. */
   function situation(): Pick<
     StatusParts,
-    "headline" | "view" | "ownFaults" | "alerts" | "firstRun" | "differing"
+    "headline" | "view" | "ownFaults" | "alerts" | "firstRun" | "differing" | "refusedNote"
   > {
     const mesh = options.mesh();
     const fresh = decision.fresh(nowSeconds());
@@ -180,7 +184,15 @@ export function createAnswers(options: OverviewOptions, known: KnownCluster): An
             hasReceivers: receiversOf(options) !== "none",
           })
         : undefined;
-    return { headline, view, ownFaults: own, alerts, firstRun, differing: differingVoters(mesh) };
+    return {
+      headline,
+      view,
+      ownFaults: own,
+      alerts,
+      firstRun,
+      differing: differingVoters(mesh),
+      refusedNote: refusedNote(mesh, known),
+    };
   }
 
   function status(): StatusDocument {
@@ -274,6 +286,12 @@ export function createAnswers(options: OverviewOptions, known: KnownCluster): An
         .mesh()
         .members.map((member) => ({ ...statusMember(member), retired: orchestrator.retirement(member.id) }))
         .sort(byRoleAndId),
+    revoked: () =>
+      isServer
+        ? [...operators.decisions.revocations].flatMap(([id, { at, credential, isBlocked }]) =>
+            isBlocked ? { id, at, credential } : [],
+          )
+        : undefined,
     families: () => {
       const mesh = known.meshInUse();
       const { staleReports, nodesPastBound, nodesReplaced, checksPastBound } = orchestrator.dropped();

@@ -119,12 +119,18 @@ export function addReadingRoutes(app: EndpointsApp, overview: Overview): void {
     },
   });
   addRoute("GET /v1/members", {
-    does: "Lists all servers and agents with their connection states.",
+    does: "Lists all servers and agents with their connection states and keys, and the revoked nodes.",
     role: "viewer",
     answers: { 200: memberListSchema },
     handle: () => {
       const { ageSeconds, mesh } = overview.cluster();
-      return { schema: memberListSchemaName, members: overview.members(), ageSeconds, mesh };
+      return {
+        schema: memberListSchemaName,
+        members: overview.members(),
+        revoked: overview.revoked(),
+        ageSeconds,
+        mesh,
+      };
     },
   });
   addRoute("GET /v1/pipeline", {

@@ -36,6 +36,7 @@ export interface StatusParts {
   readonly ownFaults: readonly OpenFault[];
   readonly alerts: readonly AlertRow[];
   readonly firstRun: FirstRun | undefined;
+  readonly refusedNote?: StatusDocument["refusedNote"];
   readonly cluster: StatusCluster;
   /** Voters that run, and do not count because they differ. */
   readonly differing?: readonly string[];
@@ -71,6 +72,7 @@ export function composeStatus(parts: StatusParts): StatusDocument {
     drains: [...(parts.view.recovery?.drains ?? [])],
     schedulable: parts.view.recovery?.schedulable,
     ...(parts.firstRun === undefined ? {} : { firstRun: parts.firstRun }),
+    ...(parts.refusedNote === undefined ? {} : { refusedNote: parts.refusedNote }),
     timestamp: parts.wallSeconds,
   };
 }

@@ -3,6 +3,7 @@ import type { Shape } from "../shape.ts";
 import { answer } from "./answer.ts";
 import { electionStatusSchema } from "./election.ts";
 import { statusMemberSchema, statusMeshSchema, statusRetirementSchema } from "./mesh.ts";
+import { revokedNodeSchema } from "./revocation.ts";
 
 const count = z.number();
 const knowledge = {
@@ -41,6 +42,7 @@ export interface LeaderAnswer extends Shape<typeof leaderAnswerSchema> {}
 export const memberListSchemaName = "ringrift.members/1";
 export const memberListSchema = answer("MemberList", memberListSchemaName, {
   members: z.array(statusMemberSchema),
+  revoked: z.array(revokedNodeSchema).optional().describe("Revoked nodes. Absent on agents."),
   ...knowledge,
 });
 /** The answer of `GET /v1/members`. */

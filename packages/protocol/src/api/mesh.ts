@@ -27,6 +27,10 @@ export const statusMemberSchema = z
     unreachableFrom: z.array(z.string()).describe("Servers that cannot reach the member."),
     accusers: z.array(z.string()).describe("Deprecated alias of `unreachableFrom`."),
     version: z.string(),
+    kid: z
+      .string()
+      .optional()
+      .describe("ID of the key that the member last connected with. Absent if unknown, and on agents."),
     /** Its host ended the connection, or refuses new ones. */
     hostAnswers: z.boolean().optional().describe("True if the process is down but its host is reachable."),
     retired: statusRetirementSchema.nullish().describe("Null if the node is not retired."),

@@ -4,6 +4,7 @@ import { nodeRoles } from "../health/health.ts";
 import { clusterScoreSchema, nodeCountsSchema } from "../messages/leader-view.ts";
 import { drainSchema, schedulableSchema } from "../messages/recovery.ts";
 import type { Shape } from "../shape.ts";
+import { setupNoteSchema } from "../words/setup-note.ts";
 import { stateTones } from "../words/state-text.ts";
 import { alertRowSchema } from "./alerts.ts";
 import { statusClusterSchema } from "./cluster.ts";
@@ -52,6 +53,9 @@ export const statusDocumentSchema = clusterScoreSchema
     schedulable: schedulableSchema,
     /** Of a server, only while no node has a GPU. */
     firstRun: firstRunSchema.optional(),
+    refusedNote: setupNoteSchema
+      .optional()
+      .describe("Unknown nodes that this server rejected in the last minute."),
     timestamp: z.number(),
   })
   .meta({

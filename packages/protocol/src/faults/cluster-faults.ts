@@ -23,7 +23,7 @@ export const clusterFaults = faultsOfPart({
     title: "Agent rejected",
     severity: "warning",
     meaning:
-      "The agent is running, but the servers reject its connection because of a key, certificate, cluster ID or version mismatch. The node state is unknown. Running jobs are not affected, and training is not paused. Only rejected connections from the node's last known address raise this fault.",
+      "The agent is running, but the servers reject its connection because of a key, certificate, cluster ID or version mismatch. The node state is unknown. Running jobs are not affected, and training is not paused. The fault is raised when a connected node's key or CA is removed, and by rejected connections from the node's last known address. If the node should stay out, use `ringrift revoke`.",
     howToTell:
       "Run `ringrift doctor` on the node to find the cause. `ringrift members` lists recently rejected connections.",
     action: "Run `ringrift doctor` on the node.",

@@ -128,6 +128,8 @@ const observation = z.object({
   nodeId: nodeId.optional(),
   /** Where an agent's connection came from. Only among so many servers that it does not connect to all. */
   address: short.optional(),
+  /** The key that an agent connected with. Sent like `address`, and also while the agent is not alive. */
+  kid: short.optional(),
 });
 /** What one server sees of a member, for the other servers. */
 export interface ObservationFrame extends Shape<typeof observation> {}

@@ -2,6 +2,7 @@ import { composeJobs } from "@ringrift/jobs";
 import type { JobRow, LiveAlerts, LiveHome, LiveNodePage, NodeHealth, Scheduler } from "@ringrift/protocol";
 import type { KnownCluster } from "../../memory/known-cluster.ts";
 import type { OverviewOptions } from "../../options.ts";
+import { refusedNote } from "../refused-note.ts";
 import { composeLiveAlerts } from "./live-alerts.ts";
 import { composeLiveHome, type JobFacts } from "./live-home.ts";
 import type { NeedParts } from "./live-need.ts";
@@ -53,7 +54,8 @@ export function createLiveAnswers(options: OverviewOptions, known: KnownCluster)
         hasReceivers: receiversOf(options) !== "none",
         wallSeconds: wallSeconds(),
       });
-      return { home, jobs };
+      const setupNote = refusedNote(options.mesh(), known) ?? home.setupNote;
+      return { home: { ...home, setupNote }, jobs };
     },
     nodePage: (id, scheduler, jobs) => {
       const node = known.ownNodes().find((each) => each.id === id);

@@ -1,0 +1,89 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { memberListSchema, RingRiftError } from "@ringrift/protocol";
+import {
+  expandNodeList,
+  type RevocationAnswer,
+  revocationAnswerSchema,
+  selectNodes,
+} from "@ringrift/protocol/internal";
+import { type Command, Option } from "commander";
+import { getAnswer, postJson } from "../ask/client.ts";
+import { isPlainName } from "../ask/node-names.ts";
+import { type CommandLine, examples } from "../command-line.ts";
+import { forEachNode } from "../each-node.ts";
+import { revocationAdvice, revocationLine } from "../screens/revocation-screen.ts";
+
+interface Options {
+  readonly force?: boolean;
+  readonly readmit?: boolean;
+  readonly undo?: boolean;
+}
+
+/** After a burst, a server accepts 10 changes per second. */
+const unpacedNodes = 10;
+const paceMs = 100;
+
+export function addRevoke(program: Command, line: CommandLine): void {
+  program
+    .command("revoke <nodes...>")
+    .description("Revoke the credentials of nodes and disconnect them")
+    .addOption(
+      new Option("--force", "Accept names that are not in the node list").conflicts(["readmit", "undo"]),
+    )
+    .addOption(
+      new Option("--readmit", "Unblock the names, but keep the old credentials invalid").conflicts("undo"),
+    )
+    .option("--undo", "Undo a revocation, making the old credentials valid again")
+    .addHelpText(
+      "after",
+      `
+Revoked nodes are removed from monitoring, but not drained. Requires the admin role.
+See \`ringrift manual node-keys\`.
+${examples("ringrift revoke gpu-7", "ringrift revoke gpu-7 --undo")}`,
+    )
+    .action(async (words: readonly string[], options: Options) => {
+      const action = options.undo ? "unrevoke" : options.readmit ? "readmit" : "revoke";
+      const names = await resolveNames(line, words, options);
+      const collected = isPlainName(words.join(" ")) ? {} : { schema: "ringrift.node-answers/1" };
+      const answers: RevocationAnswer[] = [];
+      try {
+        await forEachNode(line, names, collected, async (id, index) => {
+          if (index >= unpacedNodes) await sleep(paceMs);
+          const path = `/v1/nodes/${encodeURIComponent(id)}/${action}`;
+          const answer = await line.change({}, async (server) =>
+            revocationAnswerSchema.parse(await postJson(path, server, { force: options.force })),
+          );
+          answers.push(answer);
+          return { json: answer, screen: revocationLine(answer, action) };
+        });
+      } finally {
+        if (!line.asJson && action === "revoke" && answers.length > 0)
+          line.print({ json: null, screen: revocationAdvice(answers) });
+      }
+    });
+}
+
+/** Revoked and forgotten nodes are not in the node list, which ranges and wildcards are normally matched against. */
+async function resolveNames(
+  line: CommandLine,
+  words: readonly string[],
+  options: Options,
+): Promise<readonly string[]> {
+  const { value } = await line.ask((server) => getAnswer("/v1/members", memberListSchema, server));
+  if (value.revoked === undefined)
+    throw new RingRiftError(
+      "This address does not support revoking nodes: it is an agent or an older server.",
+      {
+        code: "REFUSED",
+        nextStep: "Upgrade all servers, and specify one with --server.",
+      },
+    );
+  if (words.every(isPlainName)) return words;
+  const names = expandNodeList(words.join(" "));
+  if (options.undo || options.readmit)
+    return selectNodes(
+      names,
+      value.revoked.map(({ id }) => id),
+    );
+  return names;
+}
