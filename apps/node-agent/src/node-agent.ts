@@ -42,6 +42,8 @@ export async function startNodeAgent(config: NodeAgentConfig, context: ProgramCo
     config.meshTlsCaFile,
     config.meshTlsCertFile,
     config.meshTlsKeyFile,
+    config.agentTlsCertFile,
+    config.agentTlsKeyFile,
   ]);
   const memory = openAgentMemory(config, context);
   const host = new Host(config, context, memory);
@@ -98,7 +100,10 @@ export async function startNodeAgent(config: NodeAgentConfig, context: ProgramCo
   work.every(askChecksMs, checks.poll);
   work.every(threadMs, host.askThread);
   work.every(runsMs, host.runs.look);
-  const reloadCredentials = (): void => mesh.reload(loadCredentials(trustFiles));
+  const reloadCredentials = (): void => {
+    mesh.reload(loadCredentials(trustFiles));
+    serving.reloadTls();
+  };
   credentialFiles.start(reloadCredentials, log);
   log.info(
     { url: `http://${hostAndPort(config.host, serving.address.port)}/`, nodeId: config.nodeId },

@@ -4,6 +4,7 @@ import { loadCredentials } from "@ringrift/mesh";
 import { loadStages } from "@ringrift/pipeline";
 import { checkCustomChecks } from "@ringrift/probes";
 import { runProgram } from "@ringrift/program";
+import { loadAgentTls } from "./agent-tls.ts";
 import { startNodeAgent } from "./node-agent.ts";
 
 await runProgram({
@@ -20,6 +21,7 @@ await runProgram({
     if (config.daemonsFile !== null) loadDaemonsFile(config.daemonsFile);
     if (purpose === "check")
       loadCredentials({ keyFile: null, tls: config.meshTls, caFile: config.meshTlsCaFile }, "taken");
+    loadAgentTls(config);
     loadStages(config.stagesFile);
     // A bad program in the folder is shown as a check. It must not keep the agent from its daemons.
     checkCustomChecks(purpose === "start" ? { ...config, checksDir: null } : config);

@@ -14,6 +14,7 @@ import type { ProgramContext } from "@ringrift/program";
 import { createFault, HealthCheckResult } from "@ringrift/protocol";
 import { agentAccess } from "./agent-access.ts";
 import type { AgentMemory } from "./agent-memory.ts";
+import { loadAgentTls } from "./agent-tls.ts";
 import type { AgentConnection } from "./connect-agent.ts";
 import type { Host } from "./host.ts";
 import type { HostChecks } from "./host-checks.ts";
@@ -34,6 +35,8 @@ export interface Serving {
   readonly address: OwnEndpointOptions;
   readonly beat: LoopWatchdog;
   reloadTokens(): void;
+  /** Reads the certificate again. */
+  reloadTls(): void;
   stop(): Promise<void>;
 }
 
@@ -90,7 +93,8 @@ export async function serveAgent(
     onStageReport: (stage, ok) => host.noteStage(stage, ok),
     clock,
   });
-  const listening = await listenOnceThere({ app, host: config.host, port: config.port }, (problem) => {
+  const options = { app, host: config.host, port: config.port, tls: loadAgentTls(config) };
+  const listening = await listenOnceThere({ ...options, isPlainOnLoopback: true }, (problem) => {
     if (problem !== null) log.error(problem);
     const summary = "The agent failed to bind its listen address";
     const fault =
@@ -102,6 +106,10 @@ export async function serveAgent(
     address: { host: config.host, port: listening.port, servers },
     beat,
     reloadTokens: access.reload,
+    reloadTls: () => {
+      const tls = loadAgentTls(config);
+      if (tls !== null) listening.renewTls(tls);
+    },
     stop: async () => {
       access.stop();
       await listening.close();

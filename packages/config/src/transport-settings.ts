@@ -59,4 +59,18 @@ export const transportSettings = [
     programs: ["health-server"],
     meaning: "private key for the server certificate (PEM)",
   }),
+  setting("AGENT_TLS_CERT_FILE", {
+    kind: "file",
+    default: null,
+    programs: ["node-agent"],
+    meaning:
+      "certificate (PEM) for the agent's port; network clients such as Prometheus must then use HTTPS, while loopback clients keep using HTTP; reloaded on change",
+  }),
+  setting("AGENT_TLS_KEY_FILE", {
+    kind: "file",
+    default: null,
+    secret: true,
+    programs: ["node-agent"],
+    meaning: "private key for the agent's certificate (PEM)",
+  }),
 ];

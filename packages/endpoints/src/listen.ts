@@ -7,6 +7,7 @@ import { createAdaptorServer } from "@hono/node-server";
 import { RingRiftError } from "@ringrift/protocol";
 import { hostAndPort } from "@ringrift/protocol/internal";
 import type { EndpointsApp } from "./endpoints-app.ts";
+import { requireRemoteTls } from "./remote-tls.ts";
 
 /** A certificate with its key, and the authority that proves the clients' certificates; all PEM. */
 interface ListenTls {
@@ -37,6 +38,8 @@ export interface ListenOptions {
   readonly tls?: ListenTls | null;
   /** Asks clients for an optional certificate even with `tls.isServerOnly`. */
   readonly requestsClientCert?: boolean;
+  /** Applies `tls` only to clients that do not connect from a loopback address. */
+  readonly isPlainOnLoopback?: boolean;
   /** Requests wait until it resolves. Upgrades do not. */
   readonly opened?: Promise<void>;
   /** Takes over WebSocket upgrades; any upgrade is refused when absent. */
@@ -80,7 +83,7 @@ export async function listen(options: ListenOptions): Promise<Listening> {
         isOpen ? app.fetch(request, env) : opened.then(() => app.fetch(request, env)),
       // Goes into the URL of an HTTP/1.0 request without a Host header, as load balancers send.
       hostname: isIPv6(host) ? `[${host}]` : host,
-      ...(options.tls == null
+      ...(options.tls == null || options.isPlainOnLoopback === true
         ? { serverOptions: { maxHeaderSize: maxHeaderBytes } }
         : { createServer: createTlsServer, serverOptions: tlsOptions(options.tls, options) }),
     });
@@ -99,13 +102,17 @@ export async function listen(options: ListenOptions): Promise<Listening> {
   server.headersTimeout = 10_000;
   server.requestTimeout = 30_000;
   server.maxConnections = 16_384;
+  const tlsServer =
+    server instanceof TlsServer
+      ? server
+      : options.tls && requireRemoteTls(server, tlsOptions(options.tls, options));
   let clientCa = options.tls?.ca ?? "";
   return {
     port: (server.address() as AddressInfo).port,
     renewTls: (tls) => {
-      if (!(server instanceof TlsServer)) return;
+      if (tlsServer == null) return;
       const renewed = tlsOptions(tls, options);
-      server.setSecureContext(renewed);
+      tlsServer.setSecureContext(renewed);
       // An open connection would stay authorized by a removed CA. Upgraded connections are not affected.
       if (renewed.requestCert === true && !tls.ca.includes(clientCa)) server.closeAllConnections();
       clientCa = tls.ca;
