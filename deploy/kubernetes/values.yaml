@@ -5,7 +5,21 @@ image:
   pullPolicy: IfNotPresent
   pullSecrets: [] # Example: [{ name: registry }]
 
-# Name of an existing Secret with the keys mesh.keys and api-token. If empty, the chart generates one and preserves it.
+# Enables TLS, requires a token for reading, and gives agents a key that cannot act as a server.
+# Changing it on an existing release replaces the generated cluster key and API token.
+secure: false
+
+tls: # Requires secure
+  existingSecret: "" # Server certificate with the keys tls.crt, tls.key and ca.crt. If empty, the chart generates a CA and preserves it
+  ca: "" # Additional CA certificates (PEM) to trust. Required if Helm cannot read ca.crt from that Secret
+
+networkPolicy: # Restricts connections to the servers
+  enabled: false
+  nodeCidrs: [] # Source addresses of the nodes, such as [10.0.0.0/16]. Required, because agents use the host network
+  from: [] # Other allowed peers, such as [{ namespaceSelector: { matchLabels: { kubernetes.io/metadata.name: monitoring } } }]
+
+# Name of an existing Secret with the keys mesh.keys, api-token and viewer-token (optional without secure).
+# If empty, the chart generates one and preserves it.
 existingSecret: ""
 
 # Environment variables for servers and agents, such as RINGRIFT_LOG_LEVEL: debug. See `ringrift manual settings`.
@@ -40,6 +54,7 @@ servers:
   extraVolumeMounts: []
 
 agent:
+  existingSecret: "" # With secure and existingSecret: a separate Secret whose mesh.keys contains only the shared agent key
   nodeSelector: {} # Defaults to all Linux nodes
   runtimeClassName: "" # Example: nvidia
   expectedGpus: null # If null, uses each node's hardware baseline

@@ -1,16 +1,5 @@
-import { execFileSync } from "node:child_process";
-import { join } from "node:path";
 import { expect, it } from "vitest";
-import { condaPrograms } from "../harness/services/conda.ts";
-
-function helm(command: string, ...args: readonly string[]): string {
-  const program = join(condaPrograms("kubernetes"), "helm");
-  const chart = join(import.meta.dirname, "../../deploy/kubernetes");
-  return execFileSync(program, [command, "ringrift", chart, ...args], { encoding: "utf8", stdio: "pipe" });
-}
-
-/** The manifest that `kubectl apply` or Argo CD gets. */
-const render = (...args: readonly string[]): string => helm("template", ...args);
+import { helm, render } from "../harness/pods/chart.ts";
 
 it.each([
   "--set=existingSecret=keys",
@@ -34,12 +23,12 @@ it.each(["image.tag", "settings.RINGRIFT_CLUSTER_ID", "agent.nodeSelector.rack"]
   },
 );
 
-it("mounts the API token for every spelling of true", () => {
+it("mounts the viewer token for every spelling of true", () => {
   const mentions = (value: string): number =>
     render(
       `--set-string=settings.RINGRIFT_TOKEN_TO_READ=${value}`,
       "--set=serviceMonitor.enabled=true",
-    ).split("api-token").length;
+    ).split("viewer-token").length;
   expect(mentions("true")).toBeGreaterThan(mentions("no"));
   for (const value of ["True", "yes", "ON"]) expect(mentions(value)).toBe(mentions("true"));
 });

@@ -6,13 +6,6 @@
 {{- /* For what belongs to no namespace. */}}
 {{- define "ringrift.clusterName" -}}{{ .Release.Namespace }}-{{ include "ringrift.name" . }}{{- end }}
 
-{{- define "ringrift.secret" -}}{{ .Values.existingSecret | default (include "ringrift.name" .) }}{{- end }}
-
-{{- /* Non-empty if read access requires the API token. Accepts the same spellings as the servers. */}}
-{{- define "ringrift.tokenToRead" -}}
-{{- if has (.Values.settings.RINGRIFT_TOKEN_TO_READ | toString | lower) (list "true" "yes" "on") }}true{{ end }}
-{{- end }}
-
 {{- /* Takes a list: the root, and the component. */}}
 {{- define "ringrift.selector" -}}
 {{- toJson (dict "app.kubernetes.io/instance" (first .).Release.Name "app.kubernetes.io/component" (last .)) }}
@@ -65,9 +58,12 @@ affinity:
 {{- $servers := list }}
 {{- range $i := until (int $root.Values.servers.count) }}
 {{- $pod := printf "%s-server-%d" $name $i }}
-{{- $servers = append $servers (printf "%s=ws://%s.%s-servers.%s.svc:8790/mesh" $pod $pod $name $root.Release.Namespace) }}
+{{- $servers = append $servers (printf "%s=%s://%s.%s-servers.%s.svc:8790/mesh" $pod (include "ringrift.meshScheme" $root) $pod $name $root.Release.Namespace) }}
 {{- end }}
 {{- $all := dict "RINGRIFT_CLUSTER_ID" $root.Release.Name "RINGRIFT_SERVERS" (join "," $servers) "RINGRIFT_DATA_DIR" "/var/lib/ringrift" "RINGRIFT_MESH_KEY_FILE" "/run/secrets/ringrift/mesh.keys" }}
+{{- if $root.Values.secure }}
+{{- $all = merge $all (dict "RINGRIFT_MESH_TLS_CA_FILE" "/etc/ringrift-ca/ca.crt" "RINGRIFT_TOKEN_TO_READ" "true") }}
+{{- end }}
 {{- range $key, $value := mergeOverwrite $all (last .) ($root.Values.settings | default dict) }}
 {{- /* YAML would write a large number with an exponent. */}}
 {{- $text := ternary (toJson $value) (toString $value) (kindIs "float64" $value) }}

@@ -1,7 +1,8 @@
 {{- $name := include "ringrift.name" . }}
 {{- $agent := .Values.agent }}
-{{- /* Agents get the API token only where nobody may read without it. */}}
-{{- $needsToken := include "ringrift.tokenToRead" . | eq "true" }}
+{{- $token := include "ringrift.readToken" . }}
+{{- /* Over TLS, the CLI derives a token from the agent key, so only scraped agents need one. */}}
+{{- if and .Values.secure (not .Values.serviceMonitor.scrapeAgents) }}{{ $token = "" }}{{ end }}
 apiVersion: apps/v1
 kind: DaemonSet
 metadata: {{- include "ringrift.metadata" (list . (print $name "-agent") "agent") | nindent 2 }}
@@ -32,7 +33,13 @@ spec:
             - { name: RINGRIFT_NODE_ID, valueFrom: { fieldRef: { fieldPath: spec.nodeName } } }
             {{- $own := dict "RINGRIFT_HOST_ROOT" "/host" "RINGRIFT_JOB_LABELS" $agent.jobLabel }}
             {{- $_ := set $own "RINGRIFT_EXPECTED_GPUS" (ternary "" $agent.expectedGpus (kindIs "invalid" $agent.expectedGpus)) }}
-            {{- $_ := set $own "RINGRIFT_API_TOKEN_FILE" (ternary "/run/secrets/ringrift/api-token" "" $needsToken) }}
+            {{- with $token }}
+            {{- $_ := set $own (ternary "RINGRIFT_API_TOKEN_FILE" "RINGRIFT_VIEWER_TOKEN_FILE" (eq . "api-token")) (print "/run/secrets/ringrift/" .) }}
+            {{- end }}
+            {{- if and .Values.secure .Values.serviceMonitor.scrapeAgents }}
+            {{- $_ := set $own "RINGRIFT_AGENT_TLS_CERT_FILE" "/run/secrets/ringrift/tls.crt" }}
+            {{- $_ := set $own "RINGRIFT_AGENT_TLS_KEY_FILE" "/run/secrets/ringrift/tls.key" }}
+            {{- end }}
             {{- if .Values.serviceMonitor.scrapeAgents }}{{ $_ := set $own "RINGRIFT_AGENT_HOST" "::" }}{{ end }}
             {{- /* Without a runtime class, a node whose default runtime is NVIDIA's would start no agent while its driver is broken. */}}
             {{- $_ := set $own "NVIDIA_VISIBLE_DEVICES" (ternary "" "all" (empty $agent.runtimeClassName)) }}
@@ -50,6 +57,9 @@ spec:
             - { name: runs, mountPath: /host/run/ringrift }
             - { name: state, mountPath: /var/lib/ringrift }
             - { name: secret, mountPath: /run/secrets/ringrift, readOnly: true }
+            {{- if .Values.secure }}
+            - { name: ringrift-ca, mountPath: /etc/ringrift-ca, readOnly: true }
+            {{- end }}
             {{- with $agent.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
       volumes:
         - { name: host, hostPath: { path: / } }
@@ -57,9 +67,12 @@ spec:
         - { name: state, hostPath: { path: /var/lib/ringrift, type: DirectoryOrCreate } }
         - name: secret
           secret:
-            secretName: {{ include "ringrift.secret" . }}
+            secretName: {{ include "ringrift.agentSecret" . }}
             defaultMode: 256
-            {{- if not $needsToken }}
-            items: [{ key: mesh.keys, path: mesh.keys }]
+            {{- if not (or .Values.secure (eq $token "api-token")) }}
+            items: [{ key: mesh.keys, path: mesh.keys }{{ with $token }}, { key: {{ . }}, path: {{ . }} }{{ end }}]
             {{- end }}
+        {{- if .Values.secure }}
+        - { name: ringrift-ca, configMap: { name: {{ $name }}-ca } }
+        {{- end }}
         {{- with $agent.extraVolumes }}{{ toYaml . | nindent 8 }}{{ end }}

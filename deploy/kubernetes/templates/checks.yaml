@@ -17,7 +17,7 @@
 {{- /* Servers register themselves and any one of them can lead, so every count is safe. */}}
 {{- /* Once `ringrift servers` has changed the list, it no longer follows the pods, and the chart cannot read it. */}}
 {{- else if and $listed (gt $count $listed) }}
-{{- fail (printf "servers.listed is %d, so new servers do not join automatically. Add --set servers.listed=%d. After the upgrade, run for each new pod: ringrift servers add ws://POD.%s-servers.%s.svc:8790/mesh" $listed $count $name .Release.Namespace) }}
+{{- fail (printf "servers.listed is %d, so new servers do not join automatically. Add --set servers.listed=%d. After the upgrade, run for each new pod: ringrift servers add %s://POD.%s-servers.%s.svc:8790/mesh" $listed $count (include "ringrift.meshScheme" .) $name .Release.Namespace) }}
 {{- /* Kubernetes ends the pods at once, and only a majority of the present list can remove them from it. */}}
 {{- else if or (lt $count $listed) (and (not $listed) (le (mul 2 $count) $before)) }}
 {{- $steps := list }}
@@ -27,12 +27,18 @@
 {{- $why := ternary (printf "servers.listed is %d, so the server list does not follow servers.count" $listed) (printf "%d of %d servers cannot elect a leader" $count $before) (gt $listed 0) }}
 {{- fail (printf "%s. First run: %s. Then upgrade with --set servers.count=%d --set servers.listed=%d" $why (join "; " $steps) $count $count) }}
 {{- end }}
-{{- $known := dict "" (list "image" "existingSecret" "settings" "keepData" "etcd" "servers" "agent" "serviceMonitor" "global" "enabled") }}
+{{- $known := dict "" (list "image" "secure" "tls" "networkPolicy" "existingSecret" "settings" "keepData" "etcd" "servers" "agent" "serviceMonitor" "global" "enabled") }}
 {{- $shared := list "resources" "priorityClassName" "nodeSelector" "tolerations" "extraEnv" "extraVolumes" "extraVolumeMounts" }}
 {{- $_ := set $known "image" (list "repository" "tag" "pullPolicy" "pullSecrets") }}
 {{- $_ := set $known "servers" (concat $shared (list "count" "listed" "storage" "storageClass" "readNodes" "drain" "nodeConditions" "publicUrl" "rules")) }}
-{{- $_ := set $known "agent" (concat $shared (list "runtimeClassName" "expectedGpus" "jobLabel" "maxUnavailable")) }}
+{{- $_ := set $known "agent" (concat $shared (list "existingSecret" "runtimeClassName" "expectedGpus" "jobLabel" "maxUnavailable")) }}
 {{- $_ := set $known "serviceMonitor" (list "enabled" "labels" "scrapeAgents") }}
+{{- if .Values.tls }}
+{{- $_ := set $known "tls" (list "existingSecret" "ca") }}
+{{- end }}
+{{- if .Values.networkPolicy }}
+{{- $_ := set $known "networkPolicy" (list "enabled" "nodeCidrs" "from") }}
+{{- end }}
 {{- if .Values.etcd }}
 {{- $_ := set $known "etcd" (list "endpoints" "caSecret" "clientCertSecret" "authSecret") }}
 {{- end }}
@@ -46,7 +52,7 @@
 {{- if hasKey (.Values.settings | default dict) "RINGRIFT_KUBERNETES_CONDITIONS" }}
 {{- fail "Use servers.nodeConditions instead of settings.RINGRIFT_KUBERNETES_CONDITIONS. It also manages the permissions and the cleanup." }}
 {{- end }}
-{{- range $key, $value := dict "servers.readNodes" .Values.servers.readNodes "servers.nodeConditions" .Values.servers.nodeConditions "serviceMonitor.scrapeAgents" .Values.serviceMonitor.scrapeAgents }}
+{{- range $key, $value := dict "secure" .Values.secure "networkPolicy.enabled" (.Values.networkPolicy).enabled "servers.readNodes" .Values.servers.readNodes "servers.nodeConditions" .Values.servers.nodeConditions "serviceMonitor.scrapeAgents" .Values.serviceMonitor.scrapeAgents }}
 {{- if not (has (kindOf $value) (list "bool" "invalid")) }}
 {{- fail (printf "Invalid %s: expected true or false, without quotes." $key) }}
 {{- end }}

@@ -3,6 +3,7 @@
 {{- $selector := include "ringrift.selector" (list . "server") }}
 {{- $etcd := include "ringrift.etcd" . | fromJson }}
 {{- $hasEtcdFiles := or $etcd.caSecret $etcd.clientCertSecret $etcd.authSecret }}
+{{- $tlsSecret := (.Values.tls).existingSecret }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata: {{- include "ringrift.metadata" (list . (print $name "-server") "server") | nindent 2 }}
@@ -34,10 +35,20 @@ spec:
           env:
             - { name: RINGRIFT_NODE_ID, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
             {{- $own := dict "RINGRIFT_HEALTH_SERVER_HOST" "::" "RINGRIFT_API_TOKEN_FILE" "/run/secrets/ringrift/api-token" }}
-            {{- $_ := set $own "RINGRIFT_PUBLIC_URL" ($servers.publicUrl | default (printf "http://%s.%s.svc:8790" $name .Release.Namespace)) }}
+            {{- $_ := set $own "RINGRIFT_PUBLIC_URL" ($servers.publicUrl | default (printf "%s://%s.%s.svc:8790" (include "ringrift.httpScheme" .) $name .Release.Namespace)) }}
             {{- $_ := set $own "RINGRIFT_RULES_FILE" (ternary "" "/etc/ringrift-rules/rules.yaml" (empty $servers.rules)) }}
             {{- $_ := set $own "SERVICE_ACCOUNT_CAN_CORDON" $servers.drain }}
             {{- $_ := set $own "RINGRIFT_KUBERNETES_CONDITIONS" ($servers.nodeConditions | default "") }}
+            {{- if include "ringrift.readToken" . | eq "viewer-token" }}
+            {{- $_ := set $own "RINGRIFT_VIEWER_TOKEN_FILE" "/run/secrets/ringrift/viewer-token" }}
+            {{- end }}
+            {{- if $tlsSecret }}
+            {{- $_ := set $own "RINGRIFT_TLS_CERT_FILE" "/run/secrets/ringrift-tls/tls.crt" }}
+            {{- $_ := set $own "RINGRIFT_TLS_KEY_FILE" "/run/secrets/ringrift-tls/tls.key" }}
+            {{- else if .Values.secure }}
+            {{- $_ := set $own "RINGRIFT_TLS_CA_KEY_FILE" "/run/secrets/ringrift-tls/ca.key" }}
+            {{- $_ := set $own "RINGRIFT_TLS_NAMES" (printf "%[1]s,%[1]s.%[2]s,%[1]s.%[2]s.svc,%[1]s.%[2]s.svc.cluster.local" $name .Release.Namespace) }}
+            {{- end }}
             {{- include "ringrift.env" (list . $own) | trim | nindent 12 }}
             {{- with $etcd.endpoints }}
             - { name: RINGRIFT_ELECTOR, value: etcd }
@@ -57,13 +68,17 @@ spec:
             {{- with $servers.extraEnv }}{{ toYaml . | nindent 12 }}{{ end }}
           ports: [{ name: http, containerPort: 8790 }]
           # Not /readyz: the dashboard must stay reachable without a quorum, and an upgrade that restores quorum must not block on it.
-          readinessProbe: { httpGet: { path: /livez, port: http }, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 5 }
-          livenessProbe: { httpGet: { path: /livez, port: http }, periodSeconds: 20, timeoutSeconds: 10, failureThreshold: 6 }
+          readinessProbe: { httpGet: { path: /livez, port: http{{ if .Values.secure }}, scheme: HTTPS{{ end }} }, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 5 }
+          livenessProbe: { httpGet: { path: /livez, port: http{{ if .Values.secure }}, scheme: HTTPS{{ end }} }, periodSeconds: 20, timeoutSeconds: 10, failureThreshold: 6 }
           resources: {{ toJson $servers.resources }}
           securityContext: { readOnlyRootFilesystem: true, allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
           volumeMounts:
             - { name: data, mountPath: /var/lib/ringrift }
             - { name: secret, mountPath: /run/secrets/ringrift, readOnly: true }
+            {{- if .Values.secure }}
+            - { name: ringrift-ca, mountPath: /etc/ringrift-ca, readOnly: true }
+            - { name: ringrift-tls, mountPath: /run/secrets/ringrift-tls, readOnly: true }
+            {{- end }}
             {{- if $hasEtcdFiles }}
             - { name: ringrift-etcd, mountPath: /run/secrets/ringrift-etcd, readOnly: true }
             {{- end }}
@@ -73,6 +88,10 @@ spec:
             {{- with $servers.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
       volumes:
         - { name: secret, secret: { secretName: {{ include "ringrift.secret" . }}, defaultMode: 256 } }
+        {{- if .Values.secure }}
+        - { name: ringrift-ca, configMap: { name: {{ $name }}-ca } }
+        - { name: ringrift-tls, secret: { secretName: {{ $tlsSecret | default (print $name "-ca") | quote }}, defaultMode: 256 } }
+        {{- end }}
         {{- if $hasEtcdFiles }}
         - name: ringrift-etcd
           projected:

@@ -7,7 +7,7 @@ spec:
   clusterIP: None
   publishNotReadyAddresses: true
   selector: {{ include "ringrift.labels" (list . "server") }}
-  ports: [{ name: http, port: 8790 }]
+  ports: [{ name: http, port: 8790{{ if .Values.secure }}, appProtocol: https{{ end }} }]
 ---
 # Dashboard and API endpoint. Routes to any available server.
 apiVersion: v1
@@ -15,7 +15,7 @@ kind: Service
 metadata: {{- include "ringrift.metadata" (list . $name "server") | nindent 2 }}
 spec:
   selector: {{ include "ringrift.labels" (list . "server") }}
-  ports: [{ name: http, port: 8790 }]
+  ports: [{ name: http, port: 8790{{ if .Values.secure }}, appProtocol: https{{ end }} }]
 {{- $scrapeAgents := .Values.serviceMonitor.scrapeAgents }}
 {{- if $scrapeAgents }}
 ---
@@ -52,8 +52,16 @@ spec:
     {{- $isAgent := eq $job "ringrift-agents" }}
     - port: {{ ternary "agent" "http" $isAgent }}
       honorLabels: true
-      {{- if include "ringrift.tokenToRead" $ }}
-      authorization: { credentials: { name: {{ include "ringrift.secret" $ }}, key: api-token } }
+      {{- with include "ringrift.readToken" $ }}
+      authorization: { credentials: { name: {{ include "ringrift.secret" $ }}, key: {{ . }} } }
+      {{- end }}
+      {{- if $.Values.secure }}
+      scheme: https
+      {{- if $isAgent }}
+      tlsConfig: { serverName: ringrift-agent, ca: { secret: { name: {{ include "ringrift.agentSecret" $ }}, key: tls.crt } } }
+      {{- else }}
+      tlsConfig: { serverName: {{ $name }}.{{ $.Release.Namespace }}.svc, ca: { configMap: { name: {{ $name }}-ca, key: ca.crt } } }
+      {{- end }}
       {{- end }}
       {{- if eq $job "ringrift-servers" }}
       params: { nodes: ["no"] }
