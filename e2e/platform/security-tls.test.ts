@@ -117,7 +117,8 @@ it("warns of an expiring CA, and changes to a new one without closing connection
   assert(server !== undefined && agent !== undefined);
   await expect.poll(() => agent.program.output(), patience).toContain("connection opened");
   await expect.poll(() => cli(server, true, "node server-1"), patience).toContain("expires in 10.0 days");
-  writeFileSync(path("ca.pem"), expiring + (await writeAuthority("ca")));
+  const expired = await writeAuthority("expired", 21 * 365);
+  writeFileSync(path("ca.pem"), expired + expiring + (await writeAuthority("ca")));
   await expect.poll(() => server.program.output(), patience).toContain("renewed the TLS certificate");
   await expect
     .poll(() => cli(server, true, "node server-1 --json"), patience)

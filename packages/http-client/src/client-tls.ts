@@ -18,7 +18,7 @@ export interface ClientTlsFiles {
 
 /** Reads the files. @throws HttpClientError `BAD_TLS` naming the file and what is wrong with it */
 export function loadClientTls({ caFile, certFile, keyFile }: ClientTlsFiles): ClientTls {
-  const ca = caFile === null ? null : readCertificate(caFile);
+  const ca = caFile === null ? null : readCertificate(caFile, true);
   if (certFile === null || keyFile === null) {
     const alone = certFile ?? keyFile;
     if (alone !== null)
@@ -38,11 +38,16 @@ export function loadClientTls({ caFile, certFile, keyFile }: ClientTlsFiles): Cl
   return { ca, own };
 }
 
-function readCertificate(file: string): string {
+/** @param isBundle A CA bundle is usable while any of its certificates is valid. */
+function readCertificate(file: string, isBundle: boolean = false): string {
   const pem = read(file);
   let certificate: X509Certificate;
   try {
-    certificate = new (cryptoModule().X509Certificate)(pem);
+    const blocks = (isBundle
+      ? pem.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g)
+      : null) ?? [pem];
+    const parse = (block: string): X509Certificate => new (cryptoModule().X509Certificate)(block);
+    certificate = parse(blocks.find((block) => Date.parse(parse(block).validTo) >= Date.now()) ?? pem);
   } catch (cause) {
     throw bad(`No valid certificate in ${file}: ${errorText(cause)}.`, cause);
   }
