@@ -50,7 +50,8 @@ async function expectCluster(): Promise<void> {
   await soon("ringrift nodes | grep -c alive").toBe("5");
   await soon(`${inAgent} ringrift silences`).toContain("new fans");
   for (const cli of ["ringrift", `${inAgent} ringrift`])
-    await soon(`${cli} status || true`).toContain("ringrift-server-");
+    await soon(`${cli} status || true`).toContain("quorum 3 of 3");
+  await soon(`${inAgent} ringrift doctor | grep -c "^wss:.* ok "`).toBe("3");
 }
 
 describe("the chart in secure mode", { timeout }, () => {
@@ -97,7 +98,7 @@ describe("the chart in secure mode", { timeout }, () => {
       const scrape = `--cacert ${folder}/trusted.pem --connect-to ::${address} --header Host:${address} https://${name}/metrics`;
       expect(await Promise.all([viewer, oldToken, ""].map((token) => status(scrape, token)))).toEqual([
         "200",
-        "401",
+        "403",
         "401",
       ]);
       expect(await status(`http://${address}/livez`)).toBe("000");
