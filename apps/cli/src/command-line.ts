@@ -6,7 +6,7 @@ import type { ClientOptions } from "./ask/client.ts";
 import { type FirstAnswer, firstAnswer } from "./ask/first-answer.ts";
 import { type AskingSettings, askingSettings, configFile } from "./ask/host-settings.ts";
 import { ownNodeToken } from "./ask/node-token.ts";
-import { readToken, type TokenOption, tokenIfReadable } from "./ask/token-file.ts";
+import { readToken, tokenIfReadable } from "./ask/token-file.ts";
 import { badValue } from "./option-value.ts";
 import { screenWidth } from "./screens/table.ts";
 
@@ -115,11 +115,10 @@ export class CommandLine {
    * @throws as {@link ask}
    */
   async change<Value>(
-    options: TokenOption,
     question: (server: ClientOptions) => Promise<Value>,
     only?: Pick<ClientOptions, "server" | "timeoutMs">,
   ): Promise<Value> {
-    const token = readToken({ ...options, ...this.#options() });
+    const token = this.#givenToken();
     const timeoutMs = Math.max(this.timeoutMs, only?.timeoutMs ?? longestAgreementMs);
     const servers = this.servers().filter(({ server }) => only === undefined || server === only.server);
     const { value } = await firstAnswer(servers, (server) =>
@@ -129,13 +128,13 @@ export class CommandLine {
   }
 
   /** This host's agent, unless `--server` names another program. @throws as {@link ask} */
-  agent(options: TokenOption): ClientOptions {
+  agent(): ClientOptions {
     const [first, second] = this.servers();
     const { server: given } = this.#options();
     if (first === undefined || (given !== undefined && second !== undefined))
       throw badValue("server", given ?? "", "a single agent address, unless --node is specified");
     const server = baseUrl(given?.split(",")[0] ?? "127.0.0.1", { port: agentPort });
-    return { ...first, server, token: readToken({ ...options, ...this.#options() }) ?? this.#token(server) };
+    return { ...first, server, token: this.#givenToken() ?? this.#token(server) };
   }
 
   /** The server that `--server` names, or the configured ones. @throws as {@link ask} */
@@ -170,9 +169,17 @@ export class CommandLine {
     process.stdout.write(this.asJson ? `${JSON.stringify(json, null, 2)}\n` : `${typed(screen)}\n`);
   }
 
+  /** For changes, an unreadable RINGRIFT_API_TOKEN_FILE is an error. Reading may succeed without it. */
+  #givenToken(): string | null {
+    return readToken(this.#options().tokenFile ?? process.env.RINGRIFT_API_TOKEN_FILE);
+  }
+
   #token(address: string): string | null {
     const configured = this.#isOwnCluster(address) ? this.#asking().tokenFile : null;
-    return readToken(this.#options()) ?? tokenIfReadable(process.env.RINGRIFT_API_TOKEN_FILE ?? configured);
+    return (
+      readToken(this.#options().tokenFile) ??
+      tokenIfReadable(process.env.RINGRIFT_API_TOKEN_FILE ?? configured)
+    );
   }
 
   #readOnlyToken(address: string): string | null {

@@ -1,7 +1,6 @@
 import { exitCodes } from "@ringrift/program";
 import { RingRiftError } from "@ringrift/protocol";
 import { isPlainName, targetNodes } from "./ask/node-names.ts";
-import type { TokenOption } from "./ask/token-file.ts";
 import { type Answer, type CommandLine, notice } from "./command-line.ts";
 
 /**
@@ -12,10 +11,10 @@ import { type Answer, type CommandLine, notice } from "./command-line.ts";
 export async function forEachNode(
   line: CommandLine,
   words: readonly string[],
-  { schema, ...options }: TokenOption & { readonly schema?: string },
+  { schema }: { readonly schema?: string },
   act: (node: string, index: number, nodes: readonly string[]) => Promise<Answer>,
 ): Promise<void> {
-  const nodes = await targetNodes(line, words, options);
+  const nodes = await targetNodes(line, words);
   const isCollected = line.asJson && (schema !== undefined || !isPlainName(words.join(" ")));
   const answers: unknown[] = [];
   for (const [index, node] of nodes.entries())

@@ -37,6 +37,11 @@ export async function commandNames(): Promise<Names> {
     const before = `ringrift ${verb}`.trim();
     names[before] = `${names[before] ?? ""} ${kind === "arguments" ? "" : "--"}${name}`;
   }
+  const globalOptions = names.ringrift?.match(/ --\S+/g)?.join("");
+  for (const [, verb = "", kind, name] of words.matchAll(word)) {
+    const command = ["ringrift", verb, name].filter(Boolean).join(" ");
+    if (kind === "arguments") names[command] = `${names[command] ?? ""}${globalOptions}`;
+  }
   return names;
 }
 

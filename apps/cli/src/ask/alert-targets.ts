@@ -4,7 +4,6 @@ import type { CommandLine } from "../command-line.ts";
 import { getAnswer } from "./client.ts";
 import { findById } from "./id-prefix.ts";
 import { knownNodes } from "./node-names.ts";
-import { readToken, type TokenOption } from "./token-file.ts";
 
 interface AlertTargets {
   readonly open: readonly AlertRow[];
@@ -16,18 +15,11 @@ interface AlertTargets {
 }
 
 /** Sorts arguments into nodes and alert IDs. A node name takes precedence over an ID prefix. @throws as `findById` */
-export async function alertTargets(
-  line: CommandLine,
-  words: readonly string[],
-  options: TokenOption,
-): Promise<AlertTargets> {
+export async function alertTargets(line: CommandLine, words: readonly string[]): Promise<AlertTargets> {
   const names = expandNodeList(words.join(" "));
-  const token = readToken(options);
   const [{ value }, listed] = await Promise.all([
-    line.ask((server) =>
-      getAnswer("/v1/alerts", alertListSchema, { ...server, token: token ?? server.token ?? null }),
-    ),
-    knownNodes(line, options),
+    line.ask((server) => getAnswer("/v1/alerts", alertListSchema, server)),
+    knownNodes(line),
   ]);
   const open = value.alerts;
   const known = [...listed, ...open.flatMap(({ node }) => node ?? [])];

@@ -3,7 +3,6 @@ import { z } from "zod";
 import type { CommandLine } from "../command-line.ts";
 import { badValue } from "../option-value.ts";
 import { getAnswer } from "./client.ts";
-import { readToken, type TokenOption } from "./token-file.ts";
 
 const nodesSchema = z.object({ nodes: z.array(z.object({ id: z.string(), role: z.string() })) });
 
@@ -13,8 +12,8 @@ export function isPlainName(text: string): boolean {
 }
 
 /** IDs of all nodes, including servers and retired nodes. */
-export async function knownNodes(line: CommandLine, options: TokenOption = {}): Promise<readonly string[]> {
-  return (await fetchNodes(line, options)).map(({ id }) => id);
+export async function knownNodes(line: CommandLine): Promise<readonly string[]> {
+  return (await fetchNodes(line)).map(({ id }) => id);
 }
 
 /**
@@ -23,13 +22,9 @@ export async function knownNodes(line: CommandLine, options: TokenOption = {}): 
  *
  * @throws RingRiftError if part of a list or range matches nothing
  */
-export async function targetNodes(
-  line: CommandLine,
-  words: readonly string[],
-  options: TokenOption = {},
-): Promise<readonly string[]> {
+export async function targetNodes(line: CommandLine, words: readonly string[]): Promise<readonly string[]> {
   const names = expandNodeList(words.join(" "));
-  const nodes = await fetchNodes(line, options);
+  const nodes = await fetchNodes(line);
   const literal = new Set(names.map((name) => name.toLowerCase()));
   const known = nodes
     .filter(({ id, role }) => role !== "server" || literal.has(id.toLowerCase()))
@@ -39,8 +34,8 @@ export async function targetNodes(
 }
 
 /** Resolves `--node` for a command that supports only one node. */
-export async function targetNode(line: CommandLine, list: string, options: TokenOption): Promise<string> {
-  const [node, ...others] = await targetNodes(line, [list], options);
+export async function targetNode(line: CommandLine, list: string): Promise<string> {
+  const [node, ...others] = await targetNodes(line, [list]);
   if (node === undefined || others.length > 0) throw badValue("node", list, "a single node for this command");
   return node;
 }
@@ -60,13 +55,7 @@ export async function filteredNodes(
   return new Set(selectNodes(expandNodeList(list), [...seen, ...(await knownNodes(line))]));
 }
 
-async function fetchNodes(
-  line: CommandLine,
-  options: TokenOption,
-): Promise<z.output<typeof nodesSchema>["nodes"]> {
-  const token = readToken(options);
-  const { value } = await line.ask((server) =>
-    getAnswer("/v1/nodes", nodesSchema, { ...server, token: token ?? server.token ?? null }),
-  );
+async function fetchNodes(line: CommandLine): Promise<z.output<typeof nodesSchema>["nodes"]> {
+  const { value } = await line.ask((server) => getAnswer("/v1/nodes", nodesSchema, server));
   return value.nodes;
 }

@@ -3,7 +3,10 @@ import { Option } from "commander";
 
 /** For verbs that say who decided something. */
 export function byOption(): Option {
-  return new Option("--by <name>", "Operator name to record").default(loginName(), "your login name");
+  return new Option(
+    "--by <name>",
+    "Operator name to show; a named token or single sign-on overrides it",
+  ).default(loginName(), "your login name");
 }
 
 /** Who is at the keyboard: behind sudo, not root. Empty for a user without a name, as in some containers. */

@@ -1,28 +1,17 @@
 import { readFileSync } from "node:fs";
 import { errorText, RingRiftError } from "@ringrift/protocol";
-import { Option } from "commander";
-
-/** What `tokenOption` adds to the options of a verb. */
-export interface TokenOption {
-  readonly tokenFile?: string;
-}
-
-/** For verbs that change something, or read what is not everyone's. */
-export function tokenOption(): Option {
-  return new Option("--token-file <file>", "File containing the API token").env("RINGRIFT_API_TOKEN_FILE");
-}
 
 /** Some servers let only those read who have the token. Others do not ask, so a file that this user may not read is no fault. */
 export function tokenIfReadable(path: string | null): string | null {
   try {
-    return readToken({ tokenFile: path ?? "" });
+    return readToken(path ?? "");
   } catch {
     return null;
   }
 }
 
 /** The token to send; null without a file. @throws RingRiftError `TOKEN_FILE_UNREADABLE` */
-export function readToken({ tokenFile }: TokenOption): string | null {
+export function readToken(tokenFile: string | undefined): string | null {
   if (tokenFile === undefined || tokenFile === "") return null;
   try {
     return readFileSync(tokenFile, "utf8").trim();

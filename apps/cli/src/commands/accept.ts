@@ -1,7 +1,6 @@
 import { acceptAnswerSchema } from "@ringrift/protocol";
 import type { Command } from "commander";
 import { postJson } from "../ask/client.ts";
-import { readToken, type TokenOption, tokenOption } from "../ask/token-file.ts";
 import { type CommandLine, examples } from "../command-line.ts";
 import { forEachNode } from "../each-node.ts";
 
@@ -15,17 +14,13 @@ export function addAccept(program: Command, line: CommandLine): void {
     .description(
       "Set a node's current hardware (GPUs, ports, drives) as its baseline, clearing faults for missing components and differences from peers",
     )
-    .addOption(tokenOption())
     .addHelpText("after", examples("ringrift accept gpu-7 --token-file token"))
-    .action((nodes: readonly string[], options: TokenOption) =>
-      forEachNode(line, nodes, options, async (id) => {
-        const token = readToken(options);
+    .action((nodes: readonly string[]) =>
+      forEachNode(line, nodes, {}, async (id) => {
         const timeoutMs = Math.max(line.timeoutMs, longestAnswerMs);
         const path = `/v1/nodes/${encodeURIComponent(id)}/accept`;
         const { value: answer } = await line.ask(async (server) =>
-          acceptAnswerSchema.parse(
-            await postJson(path, { ...server, token: token ?? server.token ?? null, timeoutMs }, {}),
-          ),
+          acceptAnswerSchema.parse(await postJson(path, { ...server, timeoutMs }, {})),
         );
         const screen = answer.confirmed
           ? `Updated the hardware baseline of ${answer.node}. Missing components and differences from peers are no longer reported as faults.`

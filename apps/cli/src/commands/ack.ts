@@ -4,10 +4,9 @@ import type { Command } from "commander";
 import { alertTargets } from "../ask/alert-targets.ts";
 import { postJson } from "../ask/client.ts";
 import { byOption } from "../ask/operator-name.ts";
-import { type TokenOption, tokenOption } from "../ask/token-file.ts";
 import { type CommandLine, examples } from "../command-line.ts";
 
-interface Options extends TokenOption {
+interface Options {
   readonly reason?: string;
   readonly by: string;
   readonly undo?: boolean;
@@ -22,7 +21,6 @@ export function addAck(program: Command, line: CommandLine): void {
     .addOption(byOption())
     .option("--same", "Include current alerts for the same fault on other nodes")
     .option("--undo", "Remove the acknowledgement")
-    .addOption(tokenOption())
     .addHelpText(
       "after",
       examples(
@@ -38,7 +36,6 @@ export function addAck(program: Command, line: CommandLine): void {
     .description("Remove acknowledgements (same as ack --undo)")
     .addOption(byOption())
     .option("--same", "Include alerts for the same fault that were acknowledged together")
-    .addOption(tokenOption())
     .addHelpText("after", examples("ringrift unack k3f9"))
     .action((names: readonly string[], options: Options) =>
       acknowledge(line, names, { ...options, undo: true }),
@@ -48,9 +45,9 @@ export function addAck(program: Command, line: CommandLine): void {
 async function acknowledge(
   line: CommandLine,
   names: readonly string[],
-  { reason, by, undo = false, same, ...options }: Options,
+  { reason, by, undo = false, same }: Options,
 ): Promise<void> {
-  const { open: alerts, byId, nodeNames, known } = await alertTargets(line, names, options);
+  const { open: alerts, byId, nodeNames, known } = await alertTargets(line, names);
   const nodes = new Set<string | null>(selectNodes(nodeNames, known));
   const named = [...byId, ...alerts.filter(({ node }) => nodes.has(node))];
   if (named.length === 0)
@@ -58,7 +55,7 @@ async function acknowledge(
   const others = same === true ? sameElsewhere(alerts, named, undo) : [];
   const ids = new Set([...named, ...others].map(({ id }) => id));
   const path = `/v1/alerts/${[...ids].join(",")}/${undo ? "unack" : "ack"}`;
-  const answer = await line.change(options, async (server) =>
+  const answer = await line.change(async (server) =>
     alertListSchema.parse(await postJson(path, server, undo ? { by } : { by, reason })),
   );
   const again =

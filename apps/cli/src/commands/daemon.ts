@@ -2,7 +2,6 @@ import { listOption } from "@ringrift/program/internal";
 import { daemonAnswerSchema } from "@ringrift/protocol";
 import type { Command } from "commander";
 import { postJson } from "../ask/client.ts";
-import { type TokenOption, tokenOption } from "../ask/token-file.ts";
 import { type Answer, type CommandLine, examples } from "../command-line.ts";
 import { forEachNode } from "../each-node.ts";
 import { stateWord } from "../screens/table.ts";
@@ -16,7 +15,7 @@ const acts = [
   ["restart", "Restart a daemon"],
 ] as const;
 
-interface Options extends TokenOption {
+interface Options {
   readonly node?: string;
 }
 
@@ -39,10 +38,9 @@ ${examples(
       .command(`${act} <name>`)
       .description(description)
       .addOption(listOption("--node <nodes>", "Nodes that run the daemon (default: this host)"))
-      .addOption(tokenOption())
       .action(async (name: string, options: Options) => {
         const run = async (node?: string, prefix = ""): Promise<Answer> => {
-          const answer = await order(line, `/daemons/${encodeURIComponent(name)}/${act}`, options, node);
+          const answer = await order(line, `/daemons/${encodeURIComponent(name)}/${act}`, node);
           const { state, reason } = daemonAnswerSchema.parse(answer).daemon;
 
           // It did what it could; what became of it is not what was asked for.
@@ -50,18 +48,16 @@ ${examples(
           return { json: answer, screen: `${prefix}${name}  ${stateWord(state)}  ${reason}` };
         };
         if (options.node === undefined) return line.print(await run());
-        await forEachNode(line, [options.node], options, (node, _, { length }) =>
+        await forEachNode(line, [options.node], {}, (node, _, { length }) =>
           run(node, length > 1 ? `${node}  ` : ""),
         );
       });
   }
 }
 
-async function order(line: CommandLine, act: string, options: TokenOption, node?: string): Promise<unknown> {
+async function order(line: CommandLine, act: string, node?: string): Promise<unknown> {
   if (node !== undefined)
-    return await line.change(options, (server) =>
-      postJson(`/v1/nodes/${encodeURIComponent(node)}${act}`, server),
-    );
-  const agent = line.agent(options);
+    return await line.change((server) => postJson(`/v1/nodes/${encodeURIComponent(node)}${act}`, server));
+  const agent = line.agent();
   return await postJson(`/v1${act}`, { ...agent, timeoutMs: Math.max(agent.timeoutMs, longestActMs) });
 }

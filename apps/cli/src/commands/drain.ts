@@ -11,12 +11,11 @@ import {
 import type { Command } from "commander";
 import { type ClientOptions, getAnswer, postJson } from "../ask/client.ts";
 import { byOption } from "../ask/operator-name.ts";
-import { readToken, type TokenOption, tokenOption } from "../ask/token-file.ts";
 import { type CommandLine, examples } from "../command-line.ts";
 import { forEachNode } from "../each-node.ts";
 import { dateTime } from "../screens/table.ts";
 
-interface Options extends TokenOption {
+interface Options {
   readonly by: string;
 }
 
@@ -30,7 +29,6 @@ export function addDrain(program: Command, line: CommandLine): void {
     .requiredOption("--reason <text>", "Reason shown with the node (one line, up to 200 characters)")
     .addOption(byOption())
     .option("--yes", "Skip confirmation when more than 10% of nodes would be drained")
-    .addOption(tokenOption())
     .addHelpText(
       "after",
       `
@@ -42,16 +40,11 @@ ${examples('ringrift drain gpu-7 --reason "new fans"', "ringrift drain 'gpu-[07-
     .action(
       async (
         nodes: readonly string[],
-        {
-          reason,
-          by,
-          yes = false,
-          ...options
-        }: Options & { readonly reason: string; readonly yes?: boolean },
+        { reason, by, yes = false }: Options & { readonly reason: string; readonly yes?: boolean },
       ) => {
         let confirmed = yes;
-        const send = orders(line, options, "drain");
-        await changeAll(line, nodes, options, "drain", async (node, others) => {
+        const send = orders(line, "drain");
+        await changeAll(line, nodes, "drain", async (node, others) => {
           try {
             return await send(node, { reason, by, confirmed, others });
           } catch (error) {
@@ -69,11 +62,10 @@ export function addUndrain(program: Command, line: CommandLine): void {
   program
     .command("undrain <nodes...>")
     .description("Return drained nodes to service")
-    .addOption(tokenOption())
     .addHelpText("after", examples("ringrift undrain gpu-7"))
-    .action(async (nodes: readonly string[], options: TokenOption) => {
-      const send = orders(line, options, "undrain");
-      await changeAll(line, nodes, options, "undrain", (node) => send(node, {}));
+    .action(async (nodes: readonly string[]) => {
+      const send = orders(line, "undrain");
+      await changeAll(line, nodes, "undrain", (node) => send(node, {}));
     });
 }
 
@@ -83,20 +75,14 @@ type Order = "drain" | "undrain";
 async function changeAll(
   line: CommandLine,
   named: readonly string[],
-  options: TokenOption,
   order: Order,
   change: (node: string, others: readonly string[]) => Promise<DrainAnswer>,
 ): Promise<void> {
-  await forEachNode(
-    line,
-    named,
-    { ...options, schema: "ringrift.drain-answers/1" },
-    async (node, index, nodes) => {
-      const answer = await change(node, nodes.slice(index + 1));
-      if ((answer.drain === null) === (order === "drain")) process.exitCode = exitCodes.failed;
-      return { json: answer, screen: answerText(answer, order) };
-    },
-  );
+  await forEachNode(line, named, { schema: "ringrift.drain-answers/1" }, async (node, index, nodes) => {
+    const answer = await change(node, nodes.slice(index + 1));
+    if ((answer.drain === null) === (order === "drain")) process.exitCode = exitCodes.failed;
+    return { json: answer, screen: answerText(answer, order) };
+  });
 }
 
 function answerText(answer: DrainAnswer, order: Order): string {
@@ -104,27 +90,22 @@ function answerText(answer: DrainAnswer, order: Order): string {
 }
 
 /** Sends orders to one server. A second one that is asked meanwhile would find the node half changed, and refuse it. */
-function orders(
-  line: CommandLine,
-  options: TokenOption,
-  order: Order,
-): (node: string, body: object) => Promise<DrainAnswer> {
+function orders(line: CommandLine, order: Order): (node: string, body: object) => Promise<DrainAnswer> {
   let found: Promise<string> | null = null;
   return async (node, body) => {
-    found ??= findServer(line, readToken(options));
+    found ??= findServer(line);
     const only = { server: await found, timeoutMs: longestAnswerMs };
     const path = `/v1/nodes/${encodeURIComponent(node)}/${order}`;
-    const answer = await line.change(options, (server) => postJson(path, server, body), only);
+    const answer = await line.change((server) => postJson(path, server, body), only);
     return drainAnswerSchema.parse(answer);
   };
 }
 
 /** The address of a server that can drain nodes. @throws RingRiftError that says why none can */
-async function findServer(line: CommandLine, token: string | null): Promise<string> {
+async function findServer(line: CommandLine): Promise<string> {
   let why: Pick<SchedulerAccess, "problem" | "nextStep"> = noScheduler;
   const ask = async (server: ClientOptions): Promise<void> => {
-    const options = { ...server, token: token ?? server.token ?? null };
-    const { schedulers } = await getAnswer("/v1/drains", drainListSchema, options);
+    const { schedulers } = await getAnswer("/v1/drains", drainListSchema, server);
     if (schedulers.some(({ problem }) => problem === null)) return;
     // A job scheduler with a problem says more than none.
     [why = why] = schedulers;

@@ -19,14 +19,13 @@ import { shellWord } from "@ringrift/protocol/internal";
 import { type Command, CommanderError, Option } from "commander";
 import { type ClientOptions, getAnswer, postJson } from "../ask/client.ts";
 import { targetNode } from "../ask/node-names.ts";
-import { type TokenOption, tokenOption } from "../ask/token-file.ts";
 import { type CommandLine, examples, typed } from "../command-line.ts";
 import { badValue, readDuration, readOnce } from "../option-value.ts";
 import { cleanText } from "../screens/clean-text.ts";
 import { drillOutcome, drillSteps, withEarlierMessages } from "../screens/drill-steps.ts";
 import { table } from "../screens/table.ts";
 
-interface Options extends TokenOption {
+interface Options {
   readonly node?: string;
   readonly for: number;
 }
@@ -45,7 +44,6 @@ export function addDrill(program: Command, line: CommandLine): void {
         .argParser(readDuration("for"))
         .default(drillSeconds.standard, `${drillSeconds.standard}s`),
     )
-    .addOption(tokenOption())
     .addHelpText(
       "after",
       `
@@ -86,13 +84,11 @@ async function begin(line: CommandLine, name: string, options: Options): Promise
   if (seconds < drillSeconds.least || seconds > drillSeconds.most)
     throw badValue("for", `${seconds}s`, "a duration from 20s to 1h");
   const order = { drill, seconds };
-  const node = options.node === undefined ? undefined : await targetNode(line, options.node, options);
+  const node = options.node === undefined ? undefined : await targetNode(line, options.node);
   const answer =
     node === undefined
-      ? await postJson("/v1/drill", line.agent(options), order)
-      : await line.change(options, (server) =>
-          postJson(`/v1/nodes/${encodeURIComponent(node)}/drill`, server, order),
-        );
+      ? await postJson("/v1/drill", line.agent(), order)
+      : await line.change((server) => postJson(`/v1/nodes/${encodeURIComponent(node)}/drill`, server, order));
   return drillAnswerSchema.parse(answer);
 }
 

@@ -3,11 +3,10 @@ import { RingRiftError, spanText } from "@ringrift/protocol";
 import { expandNodeList, type ForgetAnswer, forgetAnswerSchema } from "@ringrift/protocol/internal";
 import { type Command, CommanderError, Option } from "commander";
 import { postJson } from "../ask/client.ts";
-import { type TokenOption, tokenOption } from "../ask/token-file.ts";
 import { type CommandLine, examples } from "../command-line.ts";
 import { readDuration } from "../option-value.ts";
 
-interface Options extends TokenOption {
+interface Options {
   readonly offline?: boolean;
   readonly offlineFor?: number;
   readonly unretire?: boolean;
@@ -40,7 +39,6 @@ export function addForget(program: Command, line: CommandLine): void {
     .option("--unretire", "Include retired nodes, and end their retirement")
     .option("--dry-run", "List the nodes without forgetting them")
     .option("--reason <text>", "Reason recorded in the history (one line, up to 200 characters)")
-    .addOption(tokenOption())
     .addHelpText(
       "after",
       `
@@ -61,7 +59,7 @@ ${examples("ringrift forget 'spot-[001-300]'", "ringrift forget --offline-for 2h
 async function send(line: CommandLine, names: readonly string[], options: Options): Promise<ForgetAnswer> {
   const { offlineFor: offlineSeconds, unretire, dryRun, reason } = options;
   const body = { nodes: names.slice(0, namesPerRequest), offlineSeconds, unretire, dryRun, reason };
-  const first = await line.change(options, async (server) =>
+  const first = await line.change(async (server) =>
     forgetAnswerSchema.parse(await postJson("/v1/nodes/forget", server, body).catch(explainMissingRoute)),
   );
   if (names.length <= namesPerRequest) return first;

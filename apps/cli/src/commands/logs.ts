@@ -15,13 +15,12 @@ import { withLogFile } from "../ask/log-file-hint.ts";
 import { followNodeLog } from "../ask/node-log.ts";
 import { targetNode } from "../ask/node-names.ts";
 import { type FollowedStream, followStream } from "../ask/stream-follow.ts";
-import { readToken, type TokenOption, tokenOption } from "../ask/token-file.ts";
 import { type CommandLine, examples, interrupted, notice } from "../command-line.ts";
 import { readOnce } from "../option-value.ts";
 import { readJson } from "../screens/clean-text.ts";
 import { tint } from "../screens/table.ts";
 
-interface Options extends TokenOption {
+interface Options {
   readonly lines: string;
   readonly follow?: boolean;
   readonly node?: string;
@@ -37,7 +36,6 @@ export function addLogs(program: Command, line: CommandLine): void {
     .option("--node <id>", "Node that runs the daemon (default: this host)", readOnce("node"))
     .addOption(new Option("--lines <count>", "Number of recent lines to show").default("100"))
     .option("--follow", "Stream new output (with --json, one object per line)")
-    .addOption(tokenOption())
     .addHelpText(
       "after",
       `
@@ -47,8 +45,8 @@ ${examples("ringrift logs trainer --lines 20", "ringrift logs trainer --node gpu
     )
     .action(async (name: string, options: Options) => {
       if (options.node !== undefined)
-        return await showNodeLog(line, await targetNode(line, options.node, options), name, options);
-      const agent = line.agent(options);
+        return await showNodeLog(line, await targetNode(line, options.node), name, options);
+      const agent = line.agent();
       const path = (lines: string): string =>
         `/v1/daemons/${encodeURIComponent(name)}/logs?lines=${encodeURIComponent(lines)}`;
       try {
@@ -84,14 +82,12 @@ async function nodeOf(line: CommandLine, name: string, error: unknown): Promise<
 }
 
 async function showNodeLog(line: CommandLine, node: string, name: string, options: Options): Promise<void> {
-  const token = readToken(options);
   const path = `/v1/nodes/${encodeURIComponent(node)}/daemons/${encodeURIComponent(name)}/logs`;
   const ask = async (lines: number): Promise<DaemonLogsAnswer> =>
     (
       await line.ask((server) =>
         getAnswer(`${path}?lines=${lines}`, daemonLogsSchema, {
           ...server,
-          token: token ?? server.token ?? null,
         }),
       )
     ).value;

@@ -2,12 +2,11 @@ import { exitCodes } from "@ringrift/program";
 import { receiverListSchema, receiverTestSchema } from "@ringrift/protocol";
 import { type Command, Option } from "commander";
 import { deleteJson, getAnswer, postJson } from "../ask/client.ts";
-import { type TokenOption, tokenOption } from "../ask/token-file.ts";
 import { type CommandLine, examples } from "../command-line.ts";
 import { badValue, readDuration } from "../option-value.ts";
 import { newReceiverText, receiversScreen, receiverTestText } from "../screens/receivers-screen.ts";
 
-interface Options extends TokenOption {
+interface Options {
   readonly name?: string;
   readonly severity: string;
   readonly remind?: number | "never";
@@ -40,9 +39,8 @@ export function addNotify(program: Command, line: CommandLine): void {
   notify
     .command("remove <name>")
     .description("Remove a receiver")
-    .addOption(tokenOption())
-    .action(async (name: string, options: TokenOption) => {
-      const answer = await line.change(options, async (server) =>
+    .action(async (name: string) => {
+      const answer = await line.change(async (server) =>
         receiverListSchema.parse(await deleteJson(`${receivers}/${encodeURIComponent(name)}`, server)),
       );
       line.print({ json: answer, screen: `Removed receiver ${name}.` });
@@ -50,15 +48,13 @@ export function addNotify(program: Command, line: CommandLine): void {
   notify
     .command("test [name]")
     .description("Send a test notification to one or all receivers")
-    .addOption(tokenOption())
-    .action(async (name: string | undefined, options: TokenOption) => {
+    .action(async (name: string | undefined) => {
       const { value, server } = await line.ask((each) => getAnswer(receivers, receiverListSchema, each));
       const names = name === undefined ? value.receivers.map((row) => row.name) : [name];
       if (names.length === 0) return line.print({ json: [], screen: receiversScreen(value) });
       const tests = await Promise.all(
         names.map((each) =>
           line.change(
-            options,
             async (asked) =>
               receiverTestSchema.parse(
                 await postJson(`${receivers}/${encodeURIComponent(each)}/test`, asked, {}),
@@ -91,7 +87,6 @@ function addAdd(notify: Command, line: CommandLine): void {
     .option("--quiet <hours>", "Quiet hours during which warnings are deferred, such as 22:00-07:00")
     .option("--time-zone <name>", "Time zone for quiet hours and timestamps, such as Europe/Berlin")
     .option("--beside-alertmanager", "Keep this receiver enabled alongside an Alertmanager receiver")
-    .addOption(tokenOption())
     .addHelpText(
       "after",
       examples(
@@ -102,14 +97,14 @@ function addAdd(notify: Command, line: CommandLine): void {
         "ringrift notify add heartbeat https://hc-ping.com/SECRET",
       ),
     )
-    .action(async (type: string, target: string, { remind, tokenFile, ...settings }: Options) => {
+    .action(async (type: string, target: string, { remind, ...settings }: Options) => {
       const body = {
         type,
         target,
         ...settings,
         ...(remind === undefined ? {} : { remindSeconds: remind === "never" ? null : remind }),
       };
-      const answer = await line.change(tokenFile === undefined ? {} : { tokenFile }, async (server) =>
+      const answer = await line.change(async (server) =>
         receiverListSchema.parse(await postJson(receivers, server, body)),
       );
       line.print({ json: answer, screen: newReceiverText(answer) });

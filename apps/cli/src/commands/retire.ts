@@ -1,7 +1,6 @@
 import { retirementAnswerSchema } from "@ringrift/protocol";
 import type { Command } from "commander";
 import { postJson } from "../ask/client.ts";
-import { type TokenOption, tokenOption } from "../ask/token-file.ts";
 import { type Answer, type CommandLine, examples } from "../command-line.ts";
 import { forEachNode } from "../each-node.ts";
 import { dateTime, stateWord } from "../screens/table.ts";
@@ -11,7 +10,6 @@ export function addRetire(program: Command, line: CommandLine): void {
     .command("retire <nodes...>")
     .description("Retire decommissioned nodes from monitoring")
     .option("--reason <text>", "Reason shown with the node (one line, up to 200 characters)")
-    .addOption(tokenOption())
     .addHelpText(
       "after",
       `
@@ -20,10 +18,10 @@ RINGRIFT_EXPECTED_NODES is not adjusted. Servers cannot be retired.
 For nodes that no longer exist, use \`ringrift forget\` instead.
 ${examples('ringrift retire gpu-7 --reason "RMA" --token-file token')}`,
     )
-    .action(async (nodes: readonly string[], options: TokenOption & { readonly reason?: string }) => {
+    .action(async (nodes: readonly string[], options: { readonly reason?: string }) => {
       const { reason } = options;
-      await forEachNode(line, nodes, options, (id) =>
-        sendRetirement(line, `/v1/nodes/${encodeURIComponent(id)}/retire`, options, { reason }),
+      await forEachNode(line, nodes, {}, (id) =>
+        sendRetirement(line, `/v1/nodes/${encodeURIComponent(id)}/retire`, { reason }),
       );
     });
 }
@@ -32,27 +30,21 @@ export function addUnretire(program: Command, line: CommandLine): void {
   program
     .command("unretire <nodes...>")
     .description("Resume monitoring of retired nodes")
-    .addOption(tokenOption())
     .addHelpText(
       "after",
       `
 A node's state is unknown until its next report.
 ${examples("ringrift unretire gpu-7 --token-file token")}`,
     )
-    .action(async (nodes: readonly string[], options: TokenOption) =>
-      forEachNode(line, nodes, options, (id) =>
-        sendRetirement(line, `/v1/nodes/${encodeURIComponent(id)}/unretire`, options, {}),
+    .action(async (nodes: readonly string[]) =>
+      forEachNode(line, nodes, {}, (id) =>
+        sendRetirement(line, `/v1/nodes/${encodeURIComponent(id)}/unretire`, {}),
       ),
     );
 }
 
-async function sendRetirement(
-  line: CommandLine,
-  path: string,
-  options: TokenOption,
-  body: object,
-): Promise<Answer> {
-  const answer = await line.change(options, async (server) =>
+async function sendRetirement(line: CommandLine, path: string, body: object): Promise<Answer> {
+  const answer = await line.change(async (server) =>
     retirementAnswerSchema.parse(await postJson(path, server, body)),
   );
   const { node, retired } = answer;

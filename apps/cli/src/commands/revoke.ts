@@ -50,7 +50,7 @@ ${examples("ringrift revoke gpu-7", "ringrift revoke gpu-7 --undo")}`,
         await forEachNode(line, names, collected, async (id, index) => {
           if (index >= unpacedNodes) await sleep(paceMs);
           const path = `/v1/nodes/${encodeURIComponent(id)}/${action}`;
-          const answer = await line.change({}, async (server) =>
+          const answer = await line.change(async (server) =>
             revocationAnswerSchema.parse(await postJson(path, server, { force: options.force })),
           );
           answers.push(answer);

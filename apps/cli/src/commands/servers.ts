@@ -6,7 +6,6 @@ import { type Command, CommanderError } from "commander";
 import { type ClientOptions, getAnswer, postJson } from "../ask/client.ts";
 import type { FirstAnswer } from "../ask/first-answer.ts";
 import { isOfThisHost } from "../ask/server-address.ts";
-import { type TokenOption, tokenOption } from "../ask/token-file.ts";
 import { type CommandLine, examples, notice } from "../command-line.ts";
 import { changedScreen, serverName, serversScreen } from "../screens/servers-screen.ts";
 
@@ -34,26 +33,22 @@ export function addServers(program: Command, line: CommandLine): void {
   servers
     .command("add <address>")
     .description("Add a server to the cluster (maximum: 7)")
-    .addOption(tokenOption())
     .addHelpText("after", `\n${aboutAddress}\n${examples("ringrift servers add 10.0.0.2")}`)
-    .action((add: string, options: TokenOption) => change(line, options, { add }));
+    .action((add: string) => change(line, { add }));
   servers
     .command("remove <name>")
     .description("Remove a server by name or address, even if it is the leader or is down")
-    .addOption(tokenOption())
     .addHelpText("after", examples("ringrift servers remove coord-3"))
-    .action((remove: string, options: TokenOption) => change(line, options, { remove }));
+    .action((remove: string) => change(line, { remove }));
   servers
     .command("replace <name> <address>")
     .description("Replace a server")
-    .addOption(tokenOption())
     .addHelpText("after", `\n${aboutAddress}\n${examples("ringrift servers replace coord-2 10.0.0.4")}`)
-    .action((remove: string, add: string, options: TokenOption) => change(line, options, { add, remove }));
+    .action((remove: string, add: string) => change(line, { add, remove }));
   servers
     .command("reset")
     .description("Force a single-server cluster after permanent loss of all other servers")
     .option("--yes", "Skip confirmation")
-    .addOption(tokenOption())
     .addHelpText(
       "after",
       `
@@ -62,7 +57,7 @@ retired nodes, and agents follow it. If the other servers are only partitioned,
 the cluster has two leaders until they reconnect.
 ${examples("sudo ringrift servers reset")}`,
     )
-    .action((options: TokenOption & { readonly yes?: boolean }) => reset(line, options));
+    .action((options: { readonly yes?: boolean }) => reset(line, options));
 }
 
 async function getList(server: ClientOptions): Promise<ServersAnswer> {
@@ -99,7 +94,6 @@ async function askForList(line: CommandLine): Promise<Pick<FirstAnswer<ServersAn
 
 async function change(
   line: CommandLine,
-  options: TokenOption,
   wanted: { readonly add?: string; readonly remove?: string },
 ): Promise<void> {
   const { value: before, server } = await askForList(line);
@@ -109,7 +103,7 @@ async function change(
     wanted.add === undefined ? undefined : (readServerAddress(wanted.add, { isSecure })?.mesh ?? null);
   if (add === null) throw usage(`Invalid server address "${wanted.add}": expected host, host:port or a URL.`);
   const removed = wanted.remove === undefined ? undefined : findServer(listed, wanted.remove, isSecure);
-  const answer = await post(line, options, server, path, { add, remove: removed?.voter ?? wanted.remove });
+  const answer = await post(line, server, path, { add, remove: removed?.voter ?? wanted.remove });
   line.print({ json: answer, screen: changedScreen(answer, { before: listed, added: add, removed }) });
 }
 
@@ -124,21 +118,14 @@ function findServer(listed: readonly ServerRow[], text: string, isSecure: boolea
 }
 
 /** Only one server gets the change: a second one would try to make it again. */
-async function post(
-  line: CommandLine,
-  options: TokenOption,
-  server: string,
-  to: string,
-  body: object,
-): Promise<ServersAnswer> {
-  return await line.change(
-    options,
-    async (asked) => serversAnswerSchema.parse(await postJson(to, asked, body)),
-    { server, timeoutMs: longestChangeMs },
-  );
+async function post(line: CommandLine, server: string, to: string, body: object): Promise<ServersAnswer> {
+  return await line.change(async (asked) => serversAnswerSchema.parse(await postJson(to, asked, body)), {
+    server,
+    timeoutMs: longestChangeMs,
+  });
 }
 
-async function reset(line: CommandLine, options: TokenOption & { readonly yes?: boolean }): Promise<void> {
+async function reset(line: CommandLine, options: { readonly yes?: boolean }): Promise<void> {
   const server = await serverToReset(line.servers());
   const { servers, leaderId, election } = await getList(server);
   if (election?.backend === "etcd")
@@ -160,7 +147,7 @@ async function reset(line: CommandLine, options: TokenOption & { readonly yes?: 
       ...(others.length === 0 ? [] : [`Servers to remove: ${others.join(", ")}.`]),
       "Continue only if all other servers are permanently lost. If they are still running, the cluster will have two leaders.",
     );
-  const answer = await post(line, options, server.server, `${path}/reset`, {});
+  const answer = await post(line, server.server, `${path}/reset`, {});
   line.print({
     json: answer,
     screen: `${name} is now the only server in the cluster.\n\n${serversScreen(answer)}`,

@@ -8,12 +8,11 @@ import { deleteJson, getAnswer, postJson } from "../ask/client.ts";
 import { findById } from "../ask/id-prefix.ts";
 import { knownNodes } from "../ask/node-names.ts";
 import { byOption } from "../ask/operator-name.ts";
-import { type TokenOption, tokenOption } from "../ask/token-file.ts";
 import { type CommandLine, examples } from "../command-line.ts";
 import { readDuration, readOnce, readStart, startText } from "../option-value.ts";
 import { newSilenceText, silencesScreen } from "../screens/silences-screen.ts";
 
-interface Options extends TokenOption {
+interface Options {
   readonly node?: string;
   readonly kind?: string;
   readonly label?: string;
@@ -40,7 +39,6 @@ export function addSilence(program: Command, line: CommandLine): void {
     )
     .option("--reason <text>", "Reason (one line, up to 200 characters)")
     .addOption(byOption())
-    .addOption(tokenOption())
     .addHelpText(
       "after",
       examples(
@@ -60,12 +58,12 @@ export function addSilence(program: Command, line: CommandLine): void {
             "Specify either an alert ID or nodes as arguments, or matchers with --node, --kind and --label.",
           );
         const what = isGiven
-          ? { node: await nodeMatcher(line, node, options), kind, label }
-          : await named(line, words, options);
+          ? { node: await nodeMatcher(line, node), kind, label }
+          : await named(line, words);
         // With an id of ours, a second server that is asked makes no second silence.
         const id = crypto.randomUUID().slice(0, 8);
         const body = { id, ...what, by, reason, from, durationSeconds: options.for };
-        const answer = await line.change(options, async (server) =>
+        const answer = await line.change(async (server) =>
           silenceListSchema.parse(await postJson("/v1/silences", server, body)),
         );
         line.print({ json: answer, screen: newSilenceText(answer) });
@@ -88,16 +86,15 @@ export function addUnsilence(program: Command, line: CommandLine): void {
   program
     .command("unsilence <ids...>")
     .description("Expire silences by ID or ID prefix")
-    .addOption(tokenOption())
     .addHelpText("after", examples("ringrift unsilence 4fa1"))
-    .action(async (words: readonly string[], options: TokenOption) => {
+    .action(async (words: readonly string[]) => {
       const list = await allSilences(line);
       const found = words
         .flatMap((word) => word.split(","))
         .map((id) => findById(list.silences, id, "silence", "ringrift silences"));
       const silences = [...new Set(found)];
       for (const silence of silences) {
-        await line.change(options, async (server) =>
+        await line.change(async (server) =>
           silenceListSchema.parse(await deleteJson(`/v1/silences/${silence.id}`, server)),
         );
         if (!line.asJson) line.print({ json: null, screen: `Silence expired: ${silenceText(silence)}.` });
@@ -107,23 +104,15 @@ export function addUnsilence(program: Command, line: CommandLine): void {
 }
 
 /** Resolved here as well as on the server, because older servers ignore ranges and unknown names within a list. */
-async function nodeMatcher(
-  line: CommandLine,
-  list: string | undefined,
-  options: TokenOption,
-): Promise<string | undefined> {
+async function nodeMatcher(line: CommandLine, list: string | undefined): Promise<string | undefined> {
   return list === undefined
     ? undefined
-    : nodePatterns(expandNodeList(list), await knownNodes(line, options)).join(",");
+    : nodePatterns(expandNodeList(list), await knownNodes(line)).join(",");
 }
 
 /** Matchers for the given nodes, or for the node and kind of one alert. */
-async function named(
-  line: CommandLine,
-  words: readonly string[],
-  options: TokenOption,
-): Promise<{ node?: string; kind?: string }> {
-  const { byId, nodeNames, known } = await alertTargets(line, words, options);
+async function named(line: CommandLine, words: readonly string[]): Promise<{ node?: string; kind?: string }> {
+  const { byId, nodeNames, known } = await alertTargets(line, words);
   const [alert] = byId;
   if (alert === undefined) return { node: nodePatterns(nodeNames, known).join(",") };
   if (byId.length + nodeNames.length > 1)

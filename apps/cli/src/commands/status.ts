@@ -29,7 +29,7 @@ export function addStatus(program: Command, line: CommandLine): void {
 async function localStatus(line: CommandLine, error: unknown): Promise<FirstAnswer<StatusDocument>> {
   if (!(error instanceof RingRiftError && error.code === "SERVER_DENIED" && line.lacksCredentials))
     throw error;
-  const agent = line.agent({});
+  const agent = line.agent();
   const value = await getStatus(agent).catch(() => Promise.reject(error));
   notice("Showing this node only. To see the whole cluster, use sudo or --token-file.");
   return { value, server: agent.server, failed: [] };

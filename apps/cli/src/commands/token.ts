@@ -88,7 +88,7 @@ async function changeOnce(
   change: (server: ClientOptions) => Promise<unknown>,
 ): Promise<unknown> {
   const { server } = await listTokens(line);
-  return await line.change({}, change, { server, timeoutMs: 10_000 });
+  return await line.change(change, { server, timeoutMs: 10_000 });
 }
 
 function tokensScreen({ tokens, timestamp }: TokenList): string {
