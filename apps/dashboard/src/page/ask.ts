@@ -1,7 +1,7 @@
 import { signal } from "@preact/signals";
 import { useEffect, useState } from "preact/hooks";
 import { dataTime, isSilent, ownServer, readsFrom } from "./live.ts";
-import { readSession, signIn } from "./sign-in.tsx";
+import { lacksRole, readSession, session, signIn } from "./sign-in.tsx";
 
 /** What a server said instead of what was asked for. */
 export class Refusal extends Error {
@@ -60,8 +60,11 @@ async function asOperator<T>(ask: () => Promise<Response>): Promise<T> {
       `${new URL(ownServer).host} is unreachable. Open another server's dashboard to make changes.`,
     );
   }
-  if (response.status !== 401) return (await answerOf(response)) as T;
+  if (response.status !== 401 && response.status !== 403) return (await answerOf(response)) as T;
   await readSession();
+  // Behind a proxy that adds its own bearer token, a missing session is a 403.
+  if (response.status === 403 && !(session.value?.hasToken && lacksRole("operator")))
+    return (await answerOf(response)) as T;
   await signIn();
   return await asOperator(ask);
 }

@@ -66,6 +66,12 @@ setInterval(() => {
   clock.value = Date.now();
 }, 1000);
 
+const forbiddenPauseMs = 60_000;
+let isForbidden = false;
+let retryNow = (): void => undefined;
+/** Ends the pause after a refusal. */
+export const reconnect = (): void => retryNow();
+
 /** Follows the first server that answers, its own if that does; never ends. */
 export async function follow(): Promise<never> {
   for (let turn = 0; ; ) {
@@ -82,8 +88,14 @@ export async function follow(): Promise<never> {
       continue;
     }
     const goesBack = end.signal.reason === "own";
-    turn = goesBack ? 0 : (turn + 1) % servers.length;
-    if (turn === 0 && !goesBack) await new Promise((resolve) => setTimeout(resolve, 1000));
+    turn = goesBack || isClosed.value ? 0 : (turn + 1) % servers.length;
+    // Each refused request of a proxy user without a role is audited, so do not poll.
+    if (isForbidden)
+      await new Promise<void>((resolve) => {
+        retryNow = resolve;
+        setTimeout(resolve, forbiddenPauseMs);
+      });
+    else if (turn === 0 && !goesBack) await new Promise((resolve) => setTimeout(resolve, 1000));
   }
 }
 
@@ -111,7 +123,8 @@ async function read(server: string, end: AbortController): Promise<void> {
   let timer = setTimeout(() => end.abort(), silentMs);
   try {
     const answer = await fetch(`${server}v1/live?after=${lastId}`, { signal: end.signal });
-    if (server === ownServer) isClosed.value = answer.status === 401;
+    isForbidden = server === ownServer && answer.status === 403;
+    if (server === ownServer) isClosed.value = answer.status === 401 || isForbidden;
     if (!answer.ok || answer.body === null) return;
     readsFrom.value = server;
     let hasHome = false;

@@ -5,7 +5,7 @@ import { change } from "./ask.ts";
 import { close, Dialog } from "./dialog.tsx";
 import { type Entered, Form, focus, Problem } from "./form.tsx";
 import { now } from "./live.ts";
-import { showToOperator } from "./sign-in.tsx";
+import { session, showToOperator } from "./sign-in.tsx";
 import { remember, remembered } from "./storage.ts";
 import { counted } from "./words.ts";
 
@@ -74,6 +74,9 @@ export function SilenceNodeButton({ node }: { node: string }): JSX.Element {
 }
 
 export function NameField(): JSX.Element {
+  // The server records the verified name instead.
+  if (["token", "proxy"].includes(session.value?.actor?.via ?? ""))
+    return <input type="hidden" name="by" value={myName()} />;
   return (
     <label>
       Your name

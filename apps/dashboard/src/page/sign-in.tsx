@@ -1,5 +1,6 @@
 import { signal } from "@preact/signals";
 import type { Session } from "@ringrift/protocol";
+import type { Role } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { close, Dialog, show } from "./dialog.tsx";
@@ -12,6 +13,13 @@ export const session = signal<Session | null>(null);
 
 const limitMs = 3000;
 
+/** Older servers report no actor: whoever can make changes there is an admin. */
+export function lacksRole(needed: Role): boolean {
+  const { actor, mayChange = true } = session.value ?? {};
+  if (actor === undefined) return !mayChange;
+  return { viewer: actor?.role == null, operator: !mayChange, admin: actor?.role !== "admin" }[needed];
+}
+
 export async function readSession(): Promise<void> {
   session.value = await fetch(`${ownServer}v1/session`, { signal: AbortSignal.timeout(limitMs) })
     .then((answer) => (answer.ok ? answer.json() : session.value))
@@ -20,7 +28,7 @@ export async function readSession(): Promise<void> {
 
 export async function signOut(): Promise<void> {
   await fetch(`${ownServer}v1/session`, { method: "DELETE" }).catch(() => null);
-  // Where reading needs the token, an open stream would go on.
+  // Discards the data that this page has loaded.
   location.reload();
 }
 
@@ -37,6 +45,7 @@ export function signIn(): Promise<void> {
     const before = show(() => (
       <Dialog title={signInTitle()} onCancel={() => reject(new Error("You are not signed in."))}>
         <SignInForm
+          needs="operator"
           isFocused
           onDone={() => {
             if (before === null) close();
@@ -54,9 +63,17 @@ export function signInTitle(): string {
 }
 
 /** Where the token is and a field for it, or how to make one where the server has none. */
-export function SignInForm({ onDone, isFocused }: { onDone?: () => void; isFocused?: true }): JSX.Element {
+export function SignInForm({
+  needs,
+  onDone,
+  isFocused,
+}: {
+  needs: Role;
+  onDone?: () => void;
+  isFocused?: true;
+}): JSX.Element {
   const [problem, setProblem] = useState("");
-  const { help, hasToken = true } = session.value ?? {};
+  const { help, actor, hasToken = true } = session.value ?? {};
   const submit = async ({ token }: Readonly<Record<string, string>>): Promise<void> => {
     const answer = await fetch(`${ownServer}v1/session`, {
       method: "POST",
@@ -66,11 +83,17 @@ export function SignInForm({ onDone, isFocused }: { onDone?: () => void; isFocus
     if (!answer?.ok)
       return setProblem((await answer?.json().catch(() => null))?.detail ?? "The server is unreachable.");
     await readSession();
-    if (session.value?.mayChange === false) setProblem("Allow cookies for this site, then sign in again.");
-    else onDone?.();
+    setProblem(session.value?.until === null ? "Allow cookies for this site, then sign in again." : "");
+    if (!lacksRole(needs)) onDone?.();
   };
   return (
     <Form onSend={submit}>
+      {actor != null && lacksRole(needs) && (
+        <p class="say" role="status">
+          This requires the {needs} role. You are signed in as {actor.name}, with{" "}
+          {actor.role === null ? "no" : `the ${actor.role}`} role.
+        </p>
+      )}
       {help !== undefined && <StepText step={help} />}
       {hasToken && (
         <>
@@ -83,7 +106,7 @@ export function SignInForm({ onDone, isFocused }: { onDone?: () => void; isFocus
               required
               autofocus={isFocused}
             />
-            <small>You stay signed in for 30 days.</small>
+            <small>You stay signed in for up to 30 days.</small>
           </label>
           <Problem text={problem} />
           <button type="submit" class="main">

@@ -7,7 +7,8 @@ import { Score } from "./score.tsx";
 
 export function Foot(): JSX.Element {
   const now = summary.value;
-  const until = session.value?.until ?? null;
+  const { until = null, actor } = session.value ?? {};
+  const who = actor == null ? "" : ` as ${actor.name} (${actor.role ?? "no role"})`;
   return (
     <footer>
       {now !== null && (
@@ -17,9 +18,12 @@ export function Foot(): JSX.Element {
         </a>
       )}
       <Score />
+      {actor?.via === "proxy" && <span>Signed in{who}</span>}
       {until !== null && (
         <>
-          <span>Signed in until {timeText(until)}</span>
+          <span>
+            Signed in{who} until {timeText(until)}
+          </span>
           <button type="button" onClick={signOut}>
             Sign out
           </button>

@@ -3,7 +3,16 @@ import type { JSX } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { view } from "../address.ts";
 import { OpenDialog } from "../dialog.tsx";
-import { isClosed, isSilent, otherServers, ownServer, readsFrom, silence, summary } from "../live.ts";
+import {
+  isClosed,
+  isSilent,
+  otherServers,
+  ownServer,
+  readsFrom,
+  reconnect,
+  silence,
+  summary,
+} from "../live.ts";
 import { NodePage } from "../node/node.tsx";
 import { JobPage } from "../pages/job.tsx";
 import { SignInForm } from "../sign-in.tsx";
@@ -45,7 +54,7 @@ function Content(): JSX.Element {
     return (
       <section class="card">
         <h1 class="title">Sign-in required</h1>
-        <SignInForm />
+        <SignInForm needs="viewer" onDone={reconnect} />
       </section>
     );
   if (first === "nodes" && id !== "") return <NodePage key={id} id={id} />;

@@ -2,6 +2,7 @@ import type { JSX } from "preact";
 import { AlertsPage } from "../alerts/alerts.tsx";
 import { Home } from "../home/home.tsx";
 import { MessagesPage } from "../messages/messages.tsx";
+import { AuditPage } from "../pages/audit.tsx";
 import { ClusterPage } from "../pages/cluster.tsx";
 import { DaemonsPage } from "../pages/daemons.tsx";
 import { EventsPage } from "../pages/events.tsx";
@@ -28,4 +29,5 @@ export const pages: readonly NamedPage[] = [
   { path: "daemons", name: "Daemons", show: DaemonsPage, needs: "hasDaemons" },
   { path: "events", name: "Events", show: EventsPage },
   { path: "cluster", name: "Cluster", show: ClusterPage },
+  { path: "audit", name: "Audit", show: AuditPage },
 ];

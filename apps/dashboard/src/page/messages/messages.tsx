@@ -15,7 +15,7 @@ import { useTitle } from "../frame/tab.ts";
 import { Hero } from "../hero.tsx";
 import { onServer } from "../live.ts";
 import { Sign } from "../sign.tsx";
-import { readSession, SignInForm, session, signInTitle } from "../sign-in.tsx";
+import { lacksRole, readSession, SignInForm, signInTitle } from "../sign-in.tsx";
 import { capitalized, counted, timeText } from "../words.ts";
 import { ReceiverForm } from "./receiver-form.tsx";
 import { forgetTests, TestOutcome, test } from "./test.tsx";
@@ -31,7 +31,7 @@ export function MessagesPage(): JSX.Element {
   }, []);
   if (value === null) return <Loading problem={problem} />;
   const { receivers, headline = { tone: "unknown", title: "Notifications", text: "" } } = value;
-  const mayChange = session.value?.mayChange !== false;
+  const mayChange = !lacksRole("admin");
   return (
     <>
       <Hero headline={headline} />
@@ -55,7 +55,10 @@ export function MessagesPage(): JSX.Element {
               <h2 class="head">
                 <span class="number">1</span> {signInTitle()}
               </h2>
-              <SignInForm onDone={() => setTimeout(() => focus(document.querySelector(".kinds input")))} />
+              <SignInForm
+                needs="admin"
+                onDone={() => setTimeout(() => focus(document.querySelector(".kinds input")))}
+              />
             </section>
           )}
           <Add kinds={kinds} all={receivers} mayChange={mayChange} />
