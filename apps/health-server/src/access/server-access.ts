@@ -44,7 +44,7 @@ export class ServerAccess {
     this.#audit = audit;
     mesh.onEvent((event) => audit.onMeshEvent(event));
     work.every(1000, () => audit.tick());
-    work.every(60_000, () => audit.summarizeRefusals());
+    work.every(60_000, () => audit.endRateWindow());
     this.policy = {
       anonymousReaders: config.tokenToRead ? "nobody" : "anyone",
       apiToken: this.#files.apiToken,
@@ -89,7 +89,7 @@ export class ServerAccess {
 
   async stop(): Promise<void> {
     this.#watched.stop();
-    this.#audit.summarizeRefusals();
+    this.#audit.endRateWindow();
     // A hung disk must not delay the shutdown.
     await Promise.race([this.#audit.flush(), sleep(2000, undefined, { ref: false })]);
   }

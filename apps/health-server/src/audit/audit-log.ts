@@ -21,6 +21,7 @@ const retention: Readonly<Record<AuditCategory, number>> = {
   refusal: 5000,
 };
 const announcementsPerTick = 20;
+const recordsPerAgent = 30;
 
 export interface AuditLogOptions {
   readonly nodeId: string;
@@ -37,6 +38,7 @@ export class AuditLog {
   readonly #source = randomBytes(6).toString("hex");
   readonly #files: Readonly<Record<AuditCategory, AuditFile>>;
   readonly #refusals = new RefusalLimit();
+  readonly #agentRecords = new Map<string, number>();
   /** Since the last tick. */
   #appended = 0;
   /** The servers that the last pull was sent to. */
@@ -74,15 +76,7 @@ export class AuditLog {
     if (event.type !== "audit") return;
     const { message, nodeId, role } = event;
     if (role === "server") this.#replicate(message, nodeId);
-    else if (message.kind === "record") {
-      // An agent must not be able to displace changes or end sessions.
-      const category = message.record.category === "refusal" ? "refusal" : "node";
-      const summary = `Reported by ${nodeId}: ${singleLine(message.record.summary)}`.slice(
-        0,
-        maxAuditSummaryLength,
-      );
-      this.record({ ...message.record, category, summary, endedSession: undefined }, nodeId);
-    }
+    else if (message.kind === "record") this.#recordFromAgent(message.record, nodeId);
   }
 
   /** Call it every second. */
@@ -92,8 +86,9 @@ export class AuditLog {
     void this.flush();
   }
 
-  /** Call it every minute. */
-  summarizeRefusals(): void {
+  /** Records the suppressed refusals and resets the rate limits. Call it every minute. */
+  endRateWindow(): void {
+    this.#agentRecords.clear();
     for (const record of this.#refusals.flush()) this.#append(record, this.#options.nodeId);
   }
 
@@ -107,6 +102,21 @@ export class AuditLog {
 
   async flush(): Promise<void> {
     await Promise.all(Object.values(this.#files).map((file) => file.flush()));
+  }
+
+  /** An agent must not be able to displace changes, end sessions or flood the log. */
+  #recordFromAgent(record: AuditRecord, nodeId: string): void {
+    const count = (this.#agentRecords.get(nodeId) ?? 0) + 1;
+    this.#agentRecords.set(nodeId, count);
+    if (count > recordsPerAgent) return;
+    const note =
+      count === recordsPerAgent ? " (its further records in this minute are only in its own log)" : "";
+    const summary = `Reported by ${nodeId}${note}: ${singleLine(record.summary)}`.slice(
+      0,
+      maxAuditSummaryLength,
+    );
+    const category = record.category === "refusal" ? "refusal" : "node";
+    this.record({ ...record, category, summary, endedSession: undefined }, nodeId);
   }
 
   #append(record: AuditRecord, host: string): void {

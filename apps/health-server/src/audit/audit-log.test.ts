@@ -1,0 +1,169 @@
+import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { decodeFrame, encodeFrame, maxFrameBytes } from "@ringrift/protocol";
+import type { AuditCategory, AuditRecord } from "@ringrift/protocol/internal";
+import { afterEach, beforeEach, expect, it } from "vitest";
+import { AuditLog } from "./audit-log.ts";
+
+let root = "";
+let now = 0;
+const logs = new Map<string, AuditLog>();
+const inFlight: (() => void)[] = [];
+beforeEach(() => {
+  root = mkdtempSync(join(tmpdir(), "ringrift-audit-"));
+});
+afterEach(async () => {
+  for (const log of logs.values()) await log.flush();
+  logs.clear();
+  inFlight.length = 0;
+  rmSync(root, { recursive: true });
+});
+
+function open(nodeId: string, limit: number = 1000): AuditLog {
+  const log = new AuditLog({
+    nodeId,
+    directory: join(root, nodeId),
+    log: { info: () => undefined, error: () => undefined },
+    wallSeconds: () => ++now,
+    limits: { change: limit, node: limit, session: limit, refusal: limit },
+    mesh: {
+      sendAudit: (message, to) => {
+        const text = encodeFrame({ type: "audit", message });
+        expect(Buffer.byteLength(text)).toBeLessThan(maxFrameBytes);
+        expect(decodeFrame(text)).toHaveProperty("type", "audit");
+        const peers = [...logs.keys()].filter((peer) => peer !== nodeId && peer === (to ?? peer));
+        inFlight.push(
+          ...peers.map(
+            (peer) => () => logs.get(peer)?.onMeshEvent({ type: "audit", nodeId, role: "server", message }),
+          ),
+        );
+        return peers;
+      },
+    },
+  });
+  logs.set(nodeId, log);
+  return log;
+}
+
+function settle(): void {
+  for (const log of logs.values()) log.tick();
+  while (inFlight.length > 0) inFlight.shift()?.();
+}
+
+function record(category: AuditCategory, summary: string, more: Partial<AuditRecord> = {}): AuditRecord {
+  return { category, summary, actor: null, address: "192.0.2.1", route: "", outcome: "succeeded", ...more };
+}
+const summaries = (log: AuditLog, category: AuditCategory = "change"): string[] =>
+  log
+    .table(category)
+    .all()
+    .sort((a, b) => a.at - b.at)
+    .map(({ summary }) => summary);
+
+it("counts a flood of refusals instead of storing it", () => {
+  const log = open("a");
+  for (let index = 0; index < 5000; index += 1)
+    log.record(record("refusal", "1", { address: `${index % 100}` }));
+  log.endRateWindow();
+  const counts = summaries(log, "refusal").map((summary) => Number(/\d+$/.exec(summary)));
+  expect([counts.length, counts.reduce((a, b) => a + b)]).toEqual([21 * 11, 5000]);
+});
+
+it("lets neither refusals, sign-ins nor an agent displace a change", () => {
+  const log = open("a", 10);
+  log.record(record("change", "kept"));
+  for (let index = 0; index < 50; index += 1) {
+    for (const category of ["refusal", "session"] as const) log.record(record(category, ""));
+    log.onMeshEvent({
+      type: "audit",
+      nodeId: "gpu-1",
+      role: "agent",
+      message: { kind: "record", record: record("change", "x") },
+    });
+    const entries = [{ ...record("change", "forged"), at: now, host: "a", source: "s", seq: index + 1 }];
+    log.onMeshEvent({
+      type: "audit",
+      nodeId: "gpu-1",
+      role: "agent",
+      message: { kind: "entries", category: "change", entries, hasMore: false },
+    });
+    log.endRateWindow();
+  }
+  expect(summaries(log)).toEqual(["kept"]);
+  expect(summaries(log, "node")).toEqual(Array(10).fill("Reported by gpu-1: x"));
+});
+
+it("limits the records of each agent, and says so", () => {
+  const log = open("a");
+  for (const nodeId of [...Array(100).fill("noisy"), "quiet"])
+    log.onMeshEvent({
+      type: "audit",
+      nodeId,
+      role: "agent",
+      message: { kind: "record", record: record("change", "x") },
+    });
+  expect(summaries(log, "node").slice(29)).toEqual([
+    expect.stringContaining("only in its own log"),
+    "Reported by quiet: x",
+  ]);
+});
+
+it("does not revive a session when its sign-out is deleted", () => {
+  const log = open("a", 10);
+  const session = { id: "old", issuedAt: ++now };
+  expect(log.isSignedOut(session)).toBe(false);
+  for (let index = 0; index < 30; index += 1) {
+    log.record(record("session", "", index === 0 ? { endedSession: "old" } : {}));
+    expect(log.isSignedOut(session)).toBe(true);
+  }
+  expect(log.isSignedOut({ id: "new", issuedAt: now })).toBe(false);
+});
+
+it.each([1, 2, 3])("converges despite lost and reordered messages (seed %i)", (seed) => {
+  let state = seed;
+  const random = (below: number): number => {
+    state = (state * 48_271) % 2_147_483_647;
+    return state % below;
+  };
+  const servers = [open("a"), open("b"), open("c")];
+  const written = Array.from({ length: 150 }, (_, index) => `${index}`.padEnd(1000, "語"));
+  for (const summary of written) {
+    servers[random(3)]?.record(record("change", summary));
+    for (const deliver of inFlight.splice(random(inFlight.length + 1), 2)) if (random(3) > 0) deliver();
+  }
+  settle();
+  logs.delete("a");
+  const replacement = open("d");
+  settle();
+  for (const log of [...servers, replacement]) expect(summaries(log)).toEqual(written);
+  return servers[0]?.flush();
+});
+
+it("bounds the file, and survives a torn last line", async () => {
+  const log = open("a", 10);
+  for (let index = 1; index <= 40; index += 1) {
+    log.record(record("change", `${index}`));
+    if (index % 4 === 0) await log.flush();
+  }
+  const file = join(root, "a/change.v1.jsonl");
+  expect(readFileSync(file, "utf8").split("\n").length).toBeLessThan(20);
+  appendFileSync(file, '{"category":"cha');
+  const restarted = open("a", 100);
+  restarted.record(record("change", "41"));
+  await restarted.flush();
+  expect(summaries(open("a", 100)).slice(-11)).toEqual(
+    Array.from({ length: 11 }, (_, index) => `${31 + index}`),
+  );
+});
+
+it("reports a failing disk, and writes the entries once it recovers", async () => {
+  writeFileSync(join(root, "a"), "");
+  const log = open("a");
+  log.record(record("change", "delayed"));
+  await log.flush();
+  expect(log.problem()).toContain("Failed to write");
+  rmSync(join(root, "a"));
+  await log.flush();
+  expect([log.problem(), summaries(open("a"))]).toEqual([null, ["delayed"]]);
+});
