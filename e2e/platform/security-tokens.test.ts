@@ -1,0 +1,126 @@
+import { spawnSync } from "node:child_process";
+import { rmSync } from "node:fs";
+import { afterAll, afterEach, expect, it, onTestFinished } from "vitest";
+import { agreedLeader } from "../harness/cluster/agreement.ts";
+import { ApiClient, SecretFiles } from "../harness/cluster/api-client.ts";
+import { type Cluster, type Member, startCluster } from "../harness/cluster/cluster.ts";
+import { startProgram, todaysPrograms } from "../harness/cluster/program.ts";
+import { runCli } from "../harness/fleet/departures.ts";
+import { releases, unpackRelease } from "../harness/releases/released.ts";
+import { startEtcd } from "../harness/services/etcd.ts";
+
+type Three = [Member, Member, Member];
+
+const secrets = new SecretFiles();
+const apiToken = secrets.write("api.token");
+const serverEnv = { RINGRIFT_API_TOKEN_FILE: apiToken.file };
+let cluster: Cluster;
+afterEach(() => cluster?.stop());
+afterAll(() => secrets.remove());
+
+async function expectEverywhere(client: ApiClient, status: number): Promise<void> {
+  for (const { id, url } of cluster.servers)
+    await expect.poll(() => client.at(url).status("GET /v1/audit"), { message: id }).toBe(status);
+}
+
+async function restart(server: Member, programs: string): Promise<void> {
+  await server.program.kill("SIGTERM");
+  server.programs = programs;
+  server.start();
+  await agreedLeader(cluster.servers, cluster.servers);
+}
+
+it.each(["mesh", "etcd"])(
+  "tokens, sign-outs and the audit log survive crashes and a lost disk (%s)",
+  async (elector) => {
+    const etcd = elector === "etcd" ? await startEtcd(1) : null;
+    onTestFinished(() => etcd?.stop());
+    const backend = etcd && { RINGRIFT_ELECTOR: "etcd", RINGRIFT_ETCD_ENDPOINTS: etcd.members[0]?.url ?? "" };
+    cluster = await startCluster({ servers: 3, agents: 0, serverEnv: { ...serverEnv, ...backend } });
+    await agreedLeader(cluster.servers, cluster.servers);
+    const [first, second, third] = cluster.servers as Three;
+    const admin = new ApiClient(first.url, apiToken.value);
+    const token = await admin.createToken("kept", "viewer");
+    const kept = new ApiClient(first.url, token);
+    const revoked = new ApiClient(first.url, await admin.at(second.url).createToken("revoked", "admin"));
+    const expiring = new ApiClient(first.url, await admin.createToken("expiring", "viewer", 15));
+    const [session, signedOut] = [await kept.signIn(token), await kept.signIn(token)];
+    for (const client of [expiring, kept, revoked, signedOut]) await expectEverywhere(client, 200);
+    await expectEverywhere(new ApiClient(first.url), 401);
+
+    await third.program.kill("SIGKILL");
+    await expect.poll(() => admin.status("DELETE /v1/tokens/revoked")).toBe(200);
+    await signedOut.call("DELETE /v1/session");
+    await expect
+      .poll(async () => (await admin.audit()).warnings)
+      .toEqual([expect.stringContaining("server-3")]);
+    const { entries } = await admin.audit("category=change");
+    third.start();
+    await expectEverywhere(signedOut, 401);
+    await expectEverywhere(revoked, 403);
+    await expectEverywhere(expiring, 403);
+
+    for (const server of cluster.servers) await server.program.kill("SIGKILL");
+    rmSync(first.dataDir, { recursive: true });
+    for (const server of cluster.servers) server.start();
+    for (const client of [kept, session]) await expectEverywhere(client, 200);
+    await expectEverywhere(signedOut, 401);
+    await expectEverywhere(revoked, 403);
+    for (const { url, dataDir } of cluster.servers) {
+      await expect
+        .poll(() => admin.at(url).audit("category=change"))
+        .toMatchObject({ entries, warnings: [] });
+      expect(spawnSync("grep", ["-rlF", token.slice(4), dataDir], { encoding: "utf8" }).stdout).toBe("");
+    }
+
+    // A server that restarts without a quorum still knows the tokens.
+    for (const { program } of [...cluster.servers, ...(etcd?.members ?? [])]) await program.kill("SIGKILL");
+    second.start();
+    await expect.poll(() => kept.at(second.url).status("GET /v1/audit")).toBe(200);
+    expect(await revoked.at(second.url).status("GET /v1/audit")).toBe(403);
+  },
+);
+
+it("tokens wait for the last server's upgrade, and survive a rollback", async () => {
+  const unpacked = releases.map(unpackRelease);
+  onTestFinished(() => {
+    for (const { directory } of unpacked) rmSync(directory, { recursive: true });
+  });
+  const old = unpacked.at(-1)?.programs ?? "";
+  cluster = await startCluster({
+    servers: 3,
+    agents: 0,
+    serverEnv,
+    programs: (id) => (id === "server-3" ? old : todaysPrograms),
+  });
+  await agreedLeader(cluster.servers, cluster.servers);
+  const [first, , last] = cluster.servers as Three;
+  const admin = new ApiClient(first.url, apiToken.value);
+  const oldSession = await admin.at(last.url).signIn(apiToken.value);
+  const silence = (): Promise<number> =>
+    admin.status("POST /v1/silences", { kind: "swap_low", durationSeconds: 600 });
+  await expect.poll(silence).toBe(200);
+  const create = ["token", "create", "early", "--token-file", apiToken.file];
+  expect(await runCli(first, ...create)).toMatchObject({
+    code: 1,
+    output: expect.stringContaining("Upgrade server-3"),
+  });
+  expect((await runCli(last, ...create)).output).toContain("does not support named tokens");
+  expect((await admin.audit()).warnings).toEqual([expect.stringContaining("server-3")]);
+  expect(last.program.output()).not.toContain("bad_frame");
+
+  await restart(last, todaysPrograms);
+  await expectEverywhere(oldSession, 200);
+  await expect.poll(async () => (await admin.audit()).warnings).toEqual([]);
+  const viewer = new ApiClient(first.url, await admin.createToken("viewer", "viewer"));
+  for (const { programs } of unpacked) {
+    const cli = startProgram("cli", ["events", "--server", first.url], {}, programs);
+    expect(await cli.exited, cli.output()).toBe(0);
+  }
+
+  for (const server of cluster.servers) await restart(server, old);
+  await expect.poll(silence).toBe(200);
+  for (const server of cluster.servers) await restart(server, todaysPrograms);
+  await expectEverywhere(viewer, 200);
+  expect((await viewer.audit("search=token+viewer")).total).toBe(1);
+});
