@@ -165,7 +165,7 @@ it("keeps the gate and reports open on a node, which needs no token", async () =
   expect(await withToken.status("POST /v1/pipeline/training", { success: true })).toBe(200);
   expect([await withToken.status("GET /status"), await without.status("GET /status")]).toEqual([401, 200]);
   expect(await new ApiClient(without.url, { via: "proxy" }).status("GET /status")).toBe(403);
-  expect(await without.status("POST /v1/drill", { drill: "xid79aGPUfallsoffthebus," })).toBe(200);
+  expect(await without.status("POST /v1/drill", { drill: "xid79" })).toBe(200);
   await expect
     .poll(async () => (await admin.audit("category=node")).entries)
     .toMatchObject([{ host: "agent-2", actor: { via: "local" } }]);
