@@ -58,7 +58,7 @@ async function preflightNode(agent: ServiceConfig): Promise<SecurePreflight> {
 async function kindOfChange(server: HealthServerConfig, plan: Plan): Promise<ModeChange["kind"] | null> {
   const before = plan.previousServer;
   const hadTls = before !== null && usesTls(before);
-  if (!usesTls(server)) return hadTls ? "disable" : null;
+  if (!usesTls(server)) return hadTls || before === null ? "disable" : null;
   if (!hadTls && server.meshTls === null) return "enable";
   const oldCa = before && textOf(before.meshTlsCaFile ?? "");
   if (oldCa !== null && (await problemWith(oldCa, server, plan)) !== null) return "replace-ca";

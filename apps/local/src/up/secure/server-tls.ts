@@ -30,6 +30,8 @@ export async function serverTlsDraft(
   const { tlsCaFile, tlsCaKeyFile } = options;
   const ca = tlsCaFile === undefined ? undefined : caBundle(readPem(tlsCaFile), tlsCaFile);
   const caKey = tlsCaKeyFile === undefined ? undefined : readPem(tlsCaKeyFile);
+  // Configuration validation would blame a line that is not written yet.
+  for (const path of [options.tlsCertFile, options.tlsKeyFile]) if (path !== undefined) readPem(path);
   const meshTlsCaFile = ca === undefined ? (present.meshTlsCaFile ?? places.ca) : places.ca;
   const hasCa = ca !== undefined || present.meshTlsCaFile !== undefined || existsSync(places.ca);
   const identity = identityValues(options, present, places);
