@@ -48,7 +48,7 @@ function keyFile(name: string, keys: readonly string[]): string {
 }
 
 describe("a key is rotated by SIGHUP on running programs", () => {
-  it("without a link that ends, and the old key is refused once it is gone", async () => {
+  it("with one reconnect, and the old key is refused once it is gone", async () => {
     const [old, next] = ["old", "new"].map((kid) => `${kid}:${randomBytes(32).toString("base64")}`);
     if (old === undefined || next === undefined) throw new Error("no keys");
     const port = await freePort();
@@ -76,7 +76,9 @@ describe("a key is rotated by SIGHUP on running programs", () => {
     };
     await rotate([old, next], 1);
     await rotate([next, old], 2);
+    expect(logged(agent, "connection closed")).toBe(0);
     await rotate([next], 3);
+    await waitFor("the new link", async () => logged(agent, "connection opened") === 2 || null);
     expect(logged(server, '"kid":"new"')).toBeGreaterThan(0);
 
     // A keyring that cannot be read leaves the keys as they were.
@@ -87,7 +89,7 @@ describe("a key is rotated by SIGHUP on running programs", () => {
     const late = await start("node-agent", "agent-2", await freePort());
     await waitFor("the refusal", async () => (logged(server, '"reason":"key"') > 0 ? true : null));
     await late.kill("SIGKILL");
-    for (const program of both) expect(logged(program, "connection closed")).toBe(0);
+    for (const program of both) expect(logged(program, "connection closed")).toBe(1);
     expect(await agent.kill("SIGTERM")).toBe(0);
     expect(await server.kill("SIGTERM")).toBe(0);
   });

@@ -16,9 +16,11 @@ import type { ServerLinks } from "./server-links.ts";
 /** An agent that already has new credentials reconnects within this time. */
 const reconnectMs = 5000;
 
+/** By the reason with which a new handshake would fail. */
 const details = {
   revoked: "the node was revoked",
-  key: "its key was removed or replaced, or has expired",
+  key: "its key was removed or has expired",
+  refused_by_peer: "its key was replaced",
   certificate: "a CA was removed",
 } as const;
 type Problem = keyof typeof details;
@@ -28,7 +30,7 @@ export interface LinkGuardOptions {
   readonly clock: HandshakeClock;
   readonly links: Pick<ServerLinks, "all" | "allOfServers" | "has" | "of">;
   /** An agent was disconnected, and has not returned with valid credentials. */
-  readonly onLockedOut: (peer: PeerIdentity, problem: "key" | "certificate") => void;
+  readonly onLockedOut: (peer: PeerIdentity, problem: Problem) => void;
 }
 
 /** Closes the links whose credentials are no longer valid. */
@@ -77,8 +79,8 @@ export class LinkGuard {
     if (isRevoked(local, peer, trust.issuedAtMs)) return "revoked";
     if (local.credentials.keyring !== null) {
       const key = peerKeyOf(local, peer, clock.wallMs());
-      if (key === null || trust.key === null || Buffer.compare(key.secret, trust.key.secret) !== 0)
-        return "key";
+      if (key === null || trust.key === null) return "key";
+      if (Buffer.compare(key.secret, trust.key.secret) !== 0) return "refused_by_peer";
     }
     const current = trustedCa(local, direction);
     if (trust.ca === null || trust.ca === current) return null;

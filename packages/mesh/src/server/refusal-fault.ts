@@ -42,15 +42,6 @@ export function refusalFault(
   };
 }
 
-/** For an agent that was disconnected because its credentials are no longer valid. */
-export function lockoutFault(problem: "key" | "certificate"): Fault {
-  return problem === "key"
-    ? createFault("agent_refused", "node", "agent rejected: its key is no longer valid", { action: newKey })
-    : createFault("agent_refused", "node", "agent rejected: its CA was removed", {
-        action: `Renew the certificate, ${reload}`,
-      });
-}
-
 function causeOf(reason: RefusalReason, peer: PeerIdentity, own: OwnSettings): Cause | null {
   // The key of one agent goes by the key that it comes from.
   const kid = peer.kid?.replace(/\/(?!\*$).*/s, "") ?? null;

@@ -9,7 +9,7 @@ import type { Fault, PeerIdentity } from "@ringrift/protocol";
 import type { MeshElector } from "../elector/mesh-elector.ts";
 import type { EventHub } from "../event-hub.ts";
 import type { MeshStatus } from "../mesh.ts";
-import { lockoutFault, refusalFault } from "./refusal-fault.ts";
+import { refusalFault } from "./refusal-fault.ts";
 
 /** The two servers are set otherwise. Other refusals pass by themselves. */
 const ofSettings: ReadonlySet<RefusalReason> = new Set([
@@ -63,8 +63,7 @@ export class RefusedNodes {
         this.#claims.set(peer.voter, { peer, reason });
       return;
     }
-    const kids = local.credentials.keyring?.keys.map(({ kid }) => kid) ?? [];
-    const fault = refusalFault(reason, peer, address, { clusterId: local.clusterId, kids });
+    const fault = this.#faultOf(reason, peer, address);
     // The name of this server itself is refused before the proof.
     const isProven = reason === "duplicate_node" && peer.nodeId !== local.nodeId;
     if (fault !== null) this.#tell(peer.nodeId, isProven ? null : address, fault);
@@ -85,9 +84,9 @@ export class RefusedNodes {
   }
 
   /** Discredits the last report of a disconnected agent, even if it never tries to reconnect. */
-  lockedOut({ nodeId }: PeerIdentity, problem: "key" | "certificate"): void {
-    const refusal = { nodeId, address: null, fault: lockoutFault(problem), lastsSeconds: lockoutSeconds };
-    this.#options.hub.refusal({ type: "refused", refusal });
+  lockedOut(peer: PeerIdentity, reason: RefusalReason, address = "an unknown address"): void {
+    const fault = this.#faultOf(reason, peer, address);
+    if (fault !== null) this.#tell(peer.nodeId, null, fault, lockoutSeconds);
   }
 
   refuses(voter: string): boolean {
@@ -110,8 +109,14 @@ export class RefusedNodes {
     return listed.flatMap(([voter, { name, at }]) => (at >= since ? { voter, name } : []));
   }
 
-  #tell(nodeId: string, address: string | null, fault: Fault): void {
-    const refusal = { nodeId, address, fault, lastsSeconds: refusalLastsMs / 1000 };
+  #faultOf(reason: RefusalReason, peer: PeerIdentity, address: string): Fault | null {
+    const { local } = this.#options;
+    const kids = local.credentials.keyring?.keys.map(({ kid }) => kid) ?? [];
+    return refusalFault(reason, peer, address, { clusterId: local.clusterId, kids });
+  }
+
+  #tell(nodeId: string, address: string | null, fault: Fault, lastsSeconds = refusalLastsMs / 1000): void {
+    const refusal = { nodeId, address, fault, lastsSeconds };
     this.#options.hub.refusal({ type: "refused", refusal });
   }
 }

@@ -226,8 +226,13 @@ export class ServerPeer extends HealthCheckBase implements ServerMesh {
     this.#questions = new Questions({ nodeId: options.nodeId, links: this.#links, dropped, now });
     this.#passed = new PassedReports({ heartbeatMs: options.heartbeatIntervalMs, links: this.#links, now });
     this.#nodeList = this.#createNodeList();
-    const onLockedOut = this.#refused.lockedOut.bind(this.#refused);
-    this.#guard = new LinkGuard({ local, clock, links: this.#links, onLockedOut });
+    this.#guard = new LinkGuard({
+      local,
+      clock,
+      links: this.#links,
+      onLockedOut: (peer, why) =>
+        this.#refused.lockedOut(peer, why, memberTable.nameOf(peer.nodeId)?.address),
+    });
     this.#inbox = new ServerInbox({
       ...shared,
       start: local.start,
