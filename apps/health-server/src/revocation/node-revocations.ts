@@ -21,7 +21,7 @@ export class NodeRevocations {
   }
 
   all(): Revocations {
-    return this.#parts.overview.operatorDecisions().revocations;
+    return this.#parts.overview.operatorDecisions().revocations ?? new Map();
   }
 
   /** @param force Accept a name that is not in the node list. */

@@ -17,7 +17,7 @@ export function missingProposals(own: string, agreed: string): readonly string[]
     ...from.silences
       .filter(({ id }) => !to.silences.some((other) => other.id === id))
       .map((silence) => ({ type: "silence" as const, ...silence })),
-    ...missingRevocations(from.revocations, to.revocations),
+    ...missingRevocations(from.revocations ?? new Map(), to.revocations ?? new Map()),
     ...missingAcknowledgements(from, to),
     ...(from.tokens ?? [])
       .filter(({ name }) => !to.tokens?.some((other) => other.name === name))

@@ -21,7 +21,7 @@ const apply = (value: string, ...proposals: Proposal[]): string =>
 it("never repeats a generation, and undoes only the latest revocation", () => {
   const returned = apply("", revoke("a"), revoke("a", now + 5), readmit("a"));
   const again = apply(returned, revoke("a", now - 100));
-  expect(readDecisions(again).revocations.get("a")).toMatchObject({ at: now + 1, isBlocked: true });
+  expect(readDecisions(again).revocations?.get("a")).toMatchObject({ at: now + 1, isBlocked: true });
   expect(() => apply(again, readmit("a"))).toThrow("revoked again");
   expect(apply(again, { type: "unrevoke", node: "a" })).toBe(returned);
   expect(() => apply(returned, { type: "unrevoke", node: "a" })).toThrow("not revoked");
@@ -45,7 +45,7 @@ it("frees a full list only of entries whose keys were rotated out", () => {
     for (let index = 0; ; index += 1) value = apply(value, revoke(name(index)));
   }).toThrow("list is full");
   const { revocations } = readDecisions(apply(value, revoke(name(999), now + 1, [k2])));
-  expect([...revocations.keys()]).toEqual(["recent", name(999)]);
+  expect([...(revocations?.keys() ?? [])]).toEqual(["recent", name(999)]);
 });
 
 it("stores and merges any names, times and sources (seed 1)", () => {

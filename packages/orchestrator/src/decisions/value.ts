@@ -14,7 +14,7 @@ import { readTokens, type StoredToken } from "./tokens.ts";
 export interface OperatorDecisions {
   /** By node. */
   readonly retired: ReadonlyMap<string, Retirement>;
-  readonly revocations: Revocations;
+  readonly revocations?: Revocations;
   /** Open orders to accept the parts that a node has, by node. */
   readonly accepts: ReadonlyMap<string, string>;
   /** Named API tokens, including expired ones. */

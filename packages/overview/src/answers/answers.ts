@@ -288,7 +288,7 @@ export function createAnswers(options: OverviewOptions, known: KnownCluster): An
         .sort(byRoleAndId),
     revoked: () =>
       isServer
-        ? [...operators.decisions.revocations].flatMap(([id, { at, credential, isBlocked }]) =>
+        ? [...(operators.decisions.revocations ?? [])].flatMap(([id, { at, credential, isBlocked }]) =>
             isBlocked ? { id, at, credential } : [],
           )
         : undefined,

@@ -24,7 +24,7 @@ export function refusedNote(
 ): SetupNote | undefined {
   if (servers === undefined) return undefined;
   const isKnown = (id: string): boolean =>
-    orchestrator.getNodeHealth(id) !== null || operators.decisions.revocations.get(id)?.isBlocked === true;
+    orchestrator.getNodeHealth(id) !== null || operators.decisions.revocations?.get(id)?.isBlocked === true;
   const claims = new Map<string, string>();
   for (const { nodeId, address, reason, ageSeconds } of refusedPeers) {
     const cause = causes[reason];
