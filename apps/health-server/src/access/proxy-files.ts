@@ -1,11 +1,11 @@
-import { X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import type { HealthServerConfig } from "@ringrift/config";
 import type { TrustedProxy } from "@ringrift/endpoints/internal";
+import { readCertificates } from "@ringrift/mesh/internal/certificates";
 import { RingRiftError } from "@ringrift/protocol";
 import { tokenFlaw } from "@ringrift/protocol/internal";
 
-/** Null without single sign-on. @throws RingRiftError `PROXY_INVALID` */
+/** Null without single sign-on. @throws RingRiftError `PROXY_INVALID`, `BAD_TLS` */
 export function loadProxy(config: HealthServerConfig): TrustedProxy | null {
   const { proxySecretFile, proxyCertFile } = config;
   if (proxySecretFile === null && proxyCertFile === null) return null;
@@ -23,18 +23,4 @@ function readSecret(path: string): string {
   const flaw = tokenFlaw(secret);
   if (flaw === null) return secret;
   throw new RingRiftError(`Invalid proxySecretFile: ${path} ${flaw.problem}`, { code: "PROXY_INVALID" });
-}
-
-function readCertificates(path: string): readonly X509Certificate[] {
-  const blocks = readFileSync(path, "utf8").match(
-    /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g,
-  );
-  try {
-    return (blocks ?? [""]).map((pem) => new X509Certificate(pem));
-  } catch (cause) {
-    throw new RingRiftError(`Invalid proxyCertFile: expected PEM certificates in ${path}.`, {
-      code: "PROXY_INVALID",
-      cause,
-    });
-  }
 }
