@@ -245,7 +245,7 @@ describe("changing calls", () => {
     expect(JSON.parse(refused.body)).toMatchObject({
       code: "TOKEN_NOT_CONFIGURED",
       detail:
-        "No API token is configured, so only local clients can make changes or read logs. Set RINGRIFT_API_TOKEN_FILE.",
+        "No API token is configured, so only local clients can make this request. Set RINGRIFT_API_TOKEN_FILE.",
     });
   });
 
