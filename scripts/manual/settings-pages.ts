@@ -13,7 +13,7 @@ const topics: Readonly<Record<string, RegExp>> = {
   Cluster:
     /^(?:clusterId|nodeId|labels|servers|expectedNodes|ephemeral|forgetOfflineAfter|heartbeatInterval)$/,
   Network: /(?:Host|Port|Url)$/,
-  "Authentication and TLS": /^(?:mesh|tls)|token/i,
+  "Authentication and TLS": /^mesh|tls|token/i,
   "Single sign-on": /^proxy/,
   "Storage and logging": /^(?:dataDir|log)/,
   "Health checks": /^(?:healthCheck|expectedGpus|hostRoot|managed|nvidiaSmi|kmsg|processPatterns)/,

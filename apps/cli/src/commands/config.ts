@@ -20,7 +20,7 @@ export function addConfig(program: Command, line: CommandLine): void {
     .addHelpText(
       "after",
       [
-        "\nTo also validate the checks, stages, daemons and rules files, run:",
+        "\nTo also validate the checks, stages, daemons, rules, TLS and proxy files, run:",
         "  $ ringrift agent config check --config /etc/ringrift/ringrift.yaml",
         "  $ ringrift server config check --config /etc/ringrift/ringrift.yaml",
       ].join("\n"),
