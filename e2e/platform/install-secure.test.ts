@@ -146,7 +146,9 @@ describe("ringrift up --secure", { timeout: 300_000 }, () => {
   });
 
   it("supports status and doctor on a node, and a token for Prometheus", async () => {
-    expect(await run("gpu-2", "ringrift status --json || true")).toContain("gpu-1");
+    expect(JSON.parse(await run("gpu-2", "ringrift status --json")).node.role).toBe("server");
+    for (const command of ["audit", "retire gpu-1"])
+      expect(await failure("gpu-2", `ringrift ${command}`)).toContain("a node key can only read");
     expect(await run("gpu-2", "useradd -m ada; sudo -u ada ringrift status --json || true")).toContain(
       '"gpu-2"',
     );
@@ -171,6 +173,21 @@ describe("ringrift up --secure", { timeout: 300_000 }, () => {
     const upgrade = "echo old > /usr/local/lib/ringrift/dist/build-id; ringrift up --quiet";
     expect(await run("gpu-2", upgrade)).toMatch(/download RingRift[\s\S]*restart ringrift-agent/);
     await expectConnected(4);
+  });
+
+  it("locks out a revoked node until it joins with a new token", async () => {
+    await run("gpu-2", "cp /etc/ringrift/mesh.keys stolen.keys");
+    await run("server-1", "ringrift revoke gpu-2");
+    await expectConnected(3);
+    expect(await failure("gpu-2", "ringrift status")).toContain("revoked");
+    expect(await failure("gpu-2", line)).toContain("no longer valid");
+    await run("gpu-2", lineIn(await run("server-1", "ringrift up")));
+    await expectConnected(4);
+    await run("gpu-2", "ringrift status");
+    await failure("gpu-2", "RINGRIFT_MESH_KEY_FILE=stolen.keys ringrift status");
+    expect(await run("server-1", "ringrift audit")).toMatch(
+      /Revoke node gpu-2[\s\S]*10.0.0.3 +Join node gpu-2/,
+    );
   });
 
   it("leaves nothing behind", async () => {
