@@ -5,7 +5,6 @@ import { type Command, Option } from "commander";
 import type { ClientOptions } from "./ask/client.ts";
 import { type FirstAnswer, firstAnswer } from "./ask/first-answer.ts";
 import { type AskingSettings, askingSettings, configFile } from "./ask/host-settings.ts";
-import { ownNodeToken } from "./ask/node-token.ts";
 import { readToken, tokenIfReadable } from "./ask/token-file.ts";
 import { badValue } from "./option-value.ts";
 import { screenWidth } from "./screens/table.ts";
@@ -75,12 +74,10 @@ export class CommandLine {
   }
 
   /** True on a node of a secure cluster, for a user who can read neither a token nor the node key. */
-  get lacksCredentials(): boolean {
-    return (
-      this.#options().server === undefined &&
-      this.#asking().isSecure &&
-      this.servers().every(({ token }) => token === null)
-    );
+  async lacksCredentials(): Promise<boolean> {
+    if (this.#options().server !== undefined || !this.#asking().isSecure) return false;
+    const [first] = this.servers();
+    return (first?.token ?? (await first?.fallbackToken?.())) == null;
   }
 
   get timeoutMs(): number {
@@ -134,7 +131,12 @@ export class CommandLine {
     if (first === undefined || (given !== undefined && second !== undefined))
       throw badValue("server", given ?? "", "a single agent address, unless --node is specified");
     const server = baseUrl(given?.split(",")[0] ?? "127.0.0.1", { port: agentPort });
-    return { ...first, server, token: this.#givenToken() ?? this.#token(server) };
+    return {
+      http: first.http,
+      timeoutMs: first.timeoutMs,
+      server,
+      token: this.#givenToken() ?? this.#token(server),
+    };
   }
 
   /** The server that `--server` names, or the configured ones. @throws as {@link ask} */
@@ -149,7 +151,8 @@ export class CommandLine {
       server: address,
       timeoutMs: this.timeoutMs,
       http,
-      token: this.#token(address) ?? this.#readOnlyToken(address),
+      token: this.#token(address),
+      fallbackToken: () => this.#readOnlyToken(address),
     }));
   }
 
@@ -182,11 +185,13 @@ export class CommandLine {
     );
   }
 
-  #readOnlyToken(address: string): string | null {
+  async #readOnlyToken(address: string): Promise<string | null> {
     if (!this.#isOwnCluster(address)) return null;
     const { readOnly } = this.#asking();
     const viewer = tokenIfReadable(process.env.RINGRIFT_VIEWER_TOKEN_FILE ?? readOnly.viewerTokenFile);
-    return viewer ?? (address.startsWith("https:") ? ownNodeToken(readOnly) : null);
+    if (viewer !== null || !address.startsWith("https:")) return viewer;
+    // Loading the mesh would slow down every command.
+    return (await import("./ask/node-token.ts")).ownNodeToken(readOnly);
   }
 
   /** This cluster's tokens must not be sent to another one. */

@@ -18,6 +18,8 @@ export interface ClientOptions {
   readonly timeoutMs: number;
   /** Sent as bearer token, for calls that need one. */
   readonly token?: string | null;
+  /** Finds a read-only token if there is no `token`. */
+  readonly fallbackToken?: () => Promise<string | null>;
 }
 
 type Question = Omit<HttpQuestion, "signal">;
@@ -135,7 +137,8 @@ async function ask(
   question: Question,
   signal: AbortSignal,
 ): Promise<HttpAnswer> {
-  const { http, token = null } = options;
+  const { http } = options;
+  const token = options.token ?? (await options.fallbackToken?.()) ?? null;
   const headers = { ...question.headers, ...(token === null ? {} : { authorization: `Bearer ${token}` }) };
   try {
     return await http.ask(url, { ...question, headers, signal });

@@ -27,7 +27,7 @@ export function addStatus(program: Command, line: CommandLine): void {
 
 /** A user without credentials can still see the node that they are logged in to. @throws the servers' error otherwise */
 async function localStatus(line: CommandLine, error: unknown): Promise<FirstAnswer<StatusDocument>> {
-  if (!(error instanceof RingRiftError && error.code === "SERVER_DENIED" && line.lacksCredentials))
+  if (!(error instanceof RingRiftError && error.code === "SERVER_DENIED" && (await line.lacksCredentials())))
     throw error;
   const agent = line.agent();
   const value = await getStatus(agent).catch(() => Promise.reject(error));
