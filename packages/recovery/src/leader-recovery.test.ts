@@ -16,6 +16,7 @@ class TestScheduler implements WorkScheduler {
   queries = 0;
   isDown = false;
   beforeAct: () => void = () => undefined;
+  afterDrain: () => void = () => undefined;
 
   constructor(scheduler: Scheduler) {
     this.scheduler = scheduler;
@@ -43,6 +44,7 @@ class TestScheduler implements WorkScheduler {
   async drain(_: unknown, order: { readonly alert: string | null; readonly reason: string }) {
     this.acts.push(`drain ${order.alert}`);
     this.drain_ = drainOf(this.scheduler, order.alert);
+    this.afterDrain();
   }
 
   async undrain() {
@@ -63,13 +65,15 @@ function startWith(
   let memory: RecoveryMemory = before;
   let now = 1_800_000_000;
   const faults = [lost];
+  const events: string[] = [];
   const flags = { isSettled: true };
   const state = (): "healthy" | "unhealthy" => (faults.length === 0 ? "healthy" : "unhealthy");
   const node = { id: "a", link: "alive", pendingChecks: [], jobs: [], endedJobs: [] } as const;
   const cluster: RecoveryCluster = {
     recovery: () => memory,
-    setRecovery: (next) => {
+    setRecovery: (next, occurrences) => {
       memory = next;
+      events.push(...occurrences.map(({ name }) => name));
     },
     fleet: () => [{ ...node, state: state(), faults }],
     alerts: () => [{ id: alertId, node: "a", kind: "gpu_lost", subject: "gpu:1", state: "firing" }],
@@ -90,7 +94,7 @@ function startWith(
     now += seconds;
     await recovery.tick();
   };
-  return { recovery, tick, memory: () => memory, faults, flags };
+  return { recovery, tick, memory: () => memory, faults, flags, events };
 }
 
 it("only a leader acts, and only while it still leads", async () => {
@@ -121,6 +125,40 @@ it("a node is drained once, and works again once it has been well for a minute",
   await tick(600);
   expect(slurm.acts).toEqual([`drain ${alertId}`, "undrain"]);
   expect(memory()).toMatchObject({ isKnown: true, drains: [], past: [{ node: "a", byPerson: false }] });
+});
+
+it.each([
+  ["before the next listing", false],
+  ["while listings fail", true],
+])("does not repeat a drain that an operator removed %s", async (_, fails) => {
+  const slurm = new TestScheduler("slurm");
+  slurm.afterDrain = () => {
+    slurm.drain_ = null;
+    slurm.fails = fails;
+  };
+  const { recovery, tick, events } = startWith([slurm]);
+  recovery.lead(true);
+  await tick();
+  expect(events[0]).toBe("RECOVERY_STARTED");
+  slurm.fails = false;
+  await tick(10);
+  await tick(10);
+  expect(slurm.acts).toEqual([`drain ${alertId}`]);
+  expect(events).toEqual(["RECOVERY_STARTED", "RECOVERY_FINISHED", "RECOVERY_ADVISED"]);
+});
+
+it("reports a drain once, and the node as empty only when confirmed, if the next listing fails", async () => {
+  const slurm = new TestScheduler("slurm");
+  slurm.afterDrain = () => {
+    slurm.fails = true;
+  };
+  const { recovery, tick, events } = startWith([slurm]);
+  recovery.lead(true);
+  await tick();
+  expect(events).toEqual(["RECOVERY_STARTED"]);
+  slurm.fails = false;
+  await tick(10);
+  expect(events).toEqual(["RECOVERY_STARTED", "NODE_EMPTY"]);
 });
 
 it("a node that its job scheduler has down is drained only once it is up again", async () => {

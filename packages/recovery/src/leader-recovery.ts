@@ -23,6 +23,7 @@ import {
   type RecoveryStep,
   stepRecovery,
 } from "./core/step-recovery.ts";
+import { markedReason, readReason } from "./drain-mark.ts";
 import { SchedulableNodes } from "./schedulable-nodes.ts";
 import { findNode, listDrains } from "./schedulers.ts";
 import type { WorkScheduler } from "./work-scheduler.ts";
@@ -116,8 +117,10 @@ export class LeaderRecovery {
   }
 
   async #attempt(order: RecoveryOrder): Promise<void> {
+    const listedBefore = this.#drains ?? [];
+    let applied: Drain | null = null;
     try {
-      await this.#carryOut(order);
+      applied = await this.#carryOut(order);
       this.#failed.delete(order.node);
       this.lookSoon();
     } catch (error) {
@@ -128,6 +131,9 @@ export class LeaderRecovery {
       else this.#failed.set(order.node, nextFailure(before, error, this.#options.nowSeconds()));
     }
     await this.#list();
+    // Record the drain even if the listing failed or someone has already removed it; otherwise it would be repeated.
+    if (applied !== null && !this.#drains?.some(({ node }) => node === order.node))
+      this.#step([...(this.#drains ?? listedBefore), applied]);
     this.#step();
   }
 
@@ -197,10 +203,10 @@ export class LeaderRecovery {
     }
   }
 
-  #step(): RecoveryOrder | null {
+  #step(drains: readonly Drain[] | null = this.#drains): RecoveryOrder | null {
     const { cluster, schedulers, nowSeconds, wallSeconds, limits } = this.#options;
     if (this.#leadsSince === null || !cluster.isSettled() || this.#hasNothingToDo()) return null;
-    this.#stepped = this.#drains;
+    this.#stepped = drains;
     const memory = cluster.recovery();
     // Where this leader cannot look, what an earlier one saw would never end.
     const seen = schedulers.length > 0 ? memory : { ...memory, isKnown: false, drains: [] };
@@ -211,7 +217,7 @@ export class LeaderRecovery {
         now: Math.round(wallSeconds()),
         leadsForSeconds: nowSeconds() - this.#leadsSince,
         nodes,
-        drains: this.#drains,
+        drains,
         alerts: () => cluster.alerts() ?? [],
         ...holdOrders(this.#failed, nowSeconds()),
         scheduler: schedulers[0]?.scheduler ?? schedulerOf(nodes),
@@ -246,9 +252,14 @@ export class LeaderRecovery {
     );
   }
 
-  /** Looks at the node again first: somebody else may have drained it, or let it work. @throws SchedulerError */
-  async #carryOut(order: RecoveryOrder): Promise<void> {
-    const { cluster, schedulers, assertLeader, log } = this.#options;
+  /**
+   * Reads the node again first, because someone else may have drained or undrained it.
+   *
+   * @returns the drain that was applied, if any
+   * @throws SchedulerError
+   */
+  async #carryOut(order: RecoveryOrder): Promise<Drain | null> {
+    const { cluster, schedulers, assertLeader, log, wallSeconds } = this.#options;
     const { node, alert } = order;
     const found = await findNode(schedulers, node);
     if (found === null)
@@ -258,7 +269,7 @@ export class LeaderRecovery {
     assertLeader();
     if (order.type === "undrain") {
       const before = cluster.recovery().drains.find((drain) => drain.node === node);
-      if (found.drain === null || keepOwn(found.drain, before).alert !== alert) return;
+      if (found.drain === null || keepOwn(found.drain, before).alert !== alert) return null;
       await found.in.undrain(found);
       log("info", `${node} recovered and returned to service`);
     } else if (found.drain === null) {
@@ -269,8 +280,13 @@ export class LeaderRecovery {
             code: "NODE_DOWN",
           },
         );
-      await found.in.drain(found, { reason: order.reason, by: "", alert });
+      const request = { reason: order.reason, by: "", alert };
+      await found.in.drain(found, request);
       log("info", `${node} drained: ${order.reason}`);
+      const since = Math.round(wallSeconds());
+      const mark = readReason(markedReason(request), "");
+      return { ...mark, node, scheduler: found.in.scheduler, since, jobs: null, jobIds: [] };
     }
+    return null;
   }
 }
