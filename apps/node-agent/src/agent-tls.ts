@@ -1,6 +1,6 @@
 import type { NodeAgentConfig } from "@ringrift/config";
 import type { ListenOptions } from "@ringrift/endpoints";
-import { loadKeyPair } from "@ringrift/mesh/internal/certificates";
+import { loadKeyPair } from "@ringrift/mesh/internal";
 
 /** The certificate for the agent's own port; null if none is configured. @throws MeshError `BAD_TLS` */
 export function loadAgentTls({

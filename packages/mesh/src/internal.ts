@@ -1,6 +1,13 @@
 // For RingRift packages only. These names can change in any version.
 
-export { caFingerprints, fingerprint, keyType, nodeToken } from "@ringrift/mesh-link/internal";
+export {
+  caFingerprints,
+  fingerprint,
+  keyType,
+  loadKeyPair,
+  nodeToken,
+  readCertificates,
+} from "@ringrift/mesh-link/internal";
 export { registeredAddress } from "./backend/backend-file.ts";
 export type { ElectorStore, StoreChange, StoreContent } from "./backend/store.ts";
 export { asServerMesh, type ServerMesh } from "./server/server-mesh.ts";

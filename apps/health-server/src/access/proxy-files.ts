@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import type { HealthServerConfig } from "@ringrift/config";
 import type { TrustedProxy } from "@ringrift/endpoints/internal";
-import { readCertificates } from "@ringrift/mesh/internal/certificates";
+import { readCertificates } from "@ringrift/mesh/internal";
 import { RingRiftError } from "@ringrift/protocol";
 import { tokenFlaw } from "@ringrift/protocol/internal";
 

@@ -1,5 +1,6 @@
 import type { HealthServerConfig } from "@ringrift/config";
-import { type KeyPair, loadAuthority, loadKeyPair } from "@ringrift/mesh/internal/certificates";
+import { loadKeyPair } from "@ringrift/mesh/internal";
+import { type KeyPair, loadAuthority } from "@ringrift/mesh/internal/certificates";
 
 /** The CA that issues a server's certificates, or the certificate that the user supplied. */
 export interface CertificateSource extends KeyPair {

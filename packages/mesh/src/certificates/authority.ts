@@ -6,6 +6,7 @@ import {
   readPrivateKey,
 } from "@ringrift/mesh-link/internal";
 import { signingAlgorithm } from "./signing-algorithm.ts";
+import { generateAuthority, generateServerCertificate } from "./x509.ts";
 
 const dayMs = 86_400_000;
 const authorityLifetimeMs = 20 * 365 * dayMs;
@@ -15,7 +16,6 @@ const clockSkewMs = dayMs;
 
 /** Creates a self-signed CA that is valid for 20 years. */
 export async function createCertificateAuthority(clusterId: string, nowMs: number): Promise<KeyPair> {
-  const { generateAuthority } = await import("./x509.ts");
   return await generateAuthority(clusterId, validity(nowMs, authorityLifetimeMs));
 }
 
@@ -25,7 +25,6 @@ export async function issueServerCertificate(
   names: readonly string[],
   nowMs: number,
 ): Promise<KeyPair> {
-  const { generateServerCertificate } = await import("./x509.ts");
   return await generateServerCertificate(authority, names, validity(nowMs, serverLifetimeMs));
 }
 

@@ -1,4 +1,3 @@
-// Import this module dynamically, so that only processes that issue certificates load the library.
 import "reflect-metadata";
 import { createPrivateKey, KeyObject, randomBytes, type webcrypto } from "node:crypto";
 import { isIP } from "node:net";
