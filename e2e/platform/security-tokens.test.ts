@@ -1,6 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { rmSync } from "node:fs";
 import { afterAll, afterEach, expect, it, onTestFinished } from "vitest";
+import { restart as migrate } from "../harness/backends/migration.ts";
 import { agreedLeader } from "../harness/cluster/agreement.ts";
 import { ApiClient, SecretFiles } from "../harness/cluster/api-client.ts";
 import { type Cluster, type Member, startCluster } from "../harness/cluster/cluster.ts";
@@ -123,4 +124,35 @@ it("tokens wait for the last server's upgrade, and survive a rollback", async ()
   for (const server of cluster.servers) await restart(server, todaysPrograms);
   await expectEverywhere(viewer, 200);
   expect((await viewer.audit("search=token+viewer")).total).toBe(1);
+});
+
+it("tokens, sign-outs and node revocations survive a migration to etcd and back", async () => {
+  const etcd = await startEtcd(1);
+  onTestFinished(etcd.stop);
+  cluster = await startCluster({ servers: 3, agents: 1, serverEnv });
+  await agreedLeader([...cluster.servers, ...cluster.agents], cluster.servers);
+  const [{ url }] = cluster.servers as Three;
+  const admin = new ApiClient(url, apiToken.value);
+  const token = await admin.createToken("kept", "viewer");
+  const kept = new ApiClient(url, token);
+  await expect.poll(() => admin.status("POST /v1/nodes/agent-1/revoke", {})).toBe(200);
+  // Each token is revoked on one backend while the other's outdated copy still has it.
+  let outgoing = new ApiClient(url, await admin.createToken("rotated", "admin"));
+  for (const backend of [etcd, null, etcd]) {
+    const signedOut = await kept.signIn(token);
+    await signedOut.call("DELETE /v1/session");
+    expect(await admin.status("DELETE /v1/tokens/rotated")).toBe(200);
+    const incoming = new ApiClient(url, await admin.createToken("rotated", "admin"));
+    await migrate(cluster.servers, backend);
+    await agreedLeader(cluster.servers, cluster.servers);
+    for (const client of [kept, incoming]) await expectEverywhere(client, 200);
+    await expectEverywhere(outgoing, 403);
+    await expectEverywhere(signedOut, 401);
+    for (const server of cluster.servers) {
+      expect((await server.status()).cluster.elector).toBe(backend ? "etcd" : "mesh");
+      const members = await admin.at(server.url).call("GET /v1/members");
+      expect(await members.json()).toMatchObject({ revoked: [{ id: "agent-1" }] });
+    }
+    outgoing = incoming;
+  }
 });
