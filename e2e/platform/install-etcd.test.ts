@@ -2,6 +2,7 @@ import { execFileSync } from "node:child_process";
 import type { ServersAnswer } from "@ringrift/protocol";
 import { beforeAll, describe, expect, it } from "vitest";
 import { DebianHosts } from "../harness/hosts/debian-hosts.ts";
+import { secureCluster } from "../harness/hosts/secure-cluster.ts";
 import { secureEtcd, withEndpoint } from "../harness/hosts/secure-etcd.ts";
 import { commandsOf, lineIn, release } from "../harness/releases/release.ts";
 
@@ -110,6 +111,19 @@ describe("ringrift up with etcd under systemd", { timeout: 600_000 }, () => {
       expect(await run(name, `${up} --quiet`)).not.toMatch(/waiting|not ready/);
     await expectCluster("etcd", 3);
     expect(await run("gpu-1", "ringrift silences")).toContain("new disks");
+  });
+
+  it("turns secure mode on and off, and updates the registered addresses", async () => {
+    const printed = await run("server-1", commandsOf("tls", "Several servers")[0] ?? "false");
+    await run("gpu-1", lineIn(printed));
+    for (const name of ["server-1", "server-3"]) await secureCluster(hosts).expectConnected(7, name);
+    const { servers } = JSON.parse(await run("gpu-1", "ringrift servers --json")) as ServersAnswer;
+    expect(servers.map((server) => server.url)).toEqual(
+      ["10.0.0.1", "10.0.0.2", "server-3"].map((host) => `wss://${host}:8790/mesh`),
+    );
+    for (const name of ["server-1", "server-2", "server-3", "gpu-1"])
+      await run(name, "ringrift up --no-secure --yes");
+    await expectCluster("etcd", 3);
   });
 
   it("applies other settings and migrates back while etcd is down", async () => {

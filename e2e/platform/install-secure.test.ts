@@ -194,4 +194,17 @@ describe("ringrift up --secure", { timeout: 300_000 }, () => {
     await hosts.run(names, "ringrift down --data");
     expect(await hosts.leftovers(names)).toBe("");
   });
+
+  it("installs from the Debian package with an IPv6 address", async () => {
+    for (const host of [1, 2])
+      await hosts.network.start(host, "ip", ["addr", "add", `fd77::${host}/64`, "dev", "eth0", "nodad"], {})
+        .exited;
+    await run("server-1", "dpkg --install ringrift-0.1.0/ringrift_*_$(dpkg --print-architecture).deb");
+    const join = lineIn(await run("server-1", "ringrift up --secure --address fd77::1"));
+    expect(join).toContain("https://[fd77::1]:8790");
+    await run("gpu-1", join);
+    await eventually("gpu-1", "ringrift members").toMatch(/gpu-1 .*alive/);
+    await failure("gpu-1", `${curl} -f 'https://[fd77::1]:8790/status'`);
+    await eventually("server-1", "ringrift members").toMatch(/gpu-1 .*alive/);
+  });
 });
