@@ -129,7 +129,8 @@ export class BackendCluster {
   async #notifiedAlert(server: Member, node: string): Promise<string> {
     return await eventually(async () => {
       const alert = (await firingAlerts(server)).find((each) => each.node === node);
-      if (!alert?.told?.length) throw new Error(`No alert of ${node} was notified.`);
+      // A notification that is still in flight at a leader change is resent by design.
+      if (alert?.told?.[0]?.state !== "told") throw new Error(`No alert of ${node} was notified.`);
       this.records.add(alertRecord(alert));
       return alert.id;
     });
