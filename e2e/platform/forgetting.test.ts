@@ -188,6 +188,8 @@ it("an ephemeral node leaves without an alert, and one that dies alerts until th
   await expect
     .poll(async () => (await server.status()).nodes.every(({ state }) => state === "healthy"))
     .toBe(true);
+  // The score is unknown until the leader's next evaluation.
+  await expect.poll(async () => (await server.status()).score).toBe(100);
   await clean.program.kill("SIGTERM");
   while ((await agentIds(server)).includes(clean.id)) {
     expect((await server.status()).score).toBe(100);
