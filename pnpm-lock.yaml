@@ -136,6 +136,9 @@ importers:
       '@ringrift/http-client':
         specifier: workspace:*
         version: link:../../packages/http-client
+      '@ringrift/maintenance':
+        specifier: workspace:*
+        version: link:../../packages/maintenance
       '@ringrift/mesh':
         specifier: workspace:*
         version: link:../../packages/mesh
@@ -291,6 +294,9 @@ importers:
       '@ringrift/kubernetes-client':
         specifier: workspace:*
         version: link:../../packages/kubernetes-client
+      '@ringrift/maintenance':
+        specifier: workspace:*
+        version: link:../../packages/maintenance
       '@ringrift/mesh':
         specifier: workspace:*
         version: link:../../packages/mesh
@@ -400,6 +406,9 @@ importers:
       '@ringrift/local':
         specifier: workspace:*
         version: link:../apps/local
+      '@ringrift/maintenance':
+        specifier: workspace:*
+        version: link:../packages/maintenance
       '@ringrift/mesh':
         specifier: workspace:*
         version: link:../packages/mesh
@@ -613,6 +622,21 @@ importers:
       '@ringrift/http-client':
         specifier: workspace:*
         version: link:../http-client
+      '@ringrift/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
+
+  packages/maintenance:
+    dependencies:
+      '@ringrift/probe-kit':
+        specifier: workspace:*
+        version: link:../probe-kit
+      '@ringrift/probes-gpu':
+        specifier: workspace:*
+        version: link:../probes-gpu
       '@ringrift/protocol':
         specifier: workspace:*
         version: link:../protocol

@@ -43,6 +43,7 @@ export {
   type StackProcess,
   stackLimits,
 } from "./api/stacks.ts";
+export { type ValidationAnswer, validationAnswerSchema } from "./api/validations.ts";
 export { drainAdviceOf } from "./faults/drain-advice.ts";
 export { maxTextLength } from "./faults/fault.ts";
 export { directReportText } from "./faults/runbook.ts";
@@ -73,6 +74,12 @@ export {
   type Verdict,
   verdicts,
 } from "./messages/log-finding.ts";
+export {
+  type Maintenance,
+  type MaintenanceAnswer,
+  type MaintenanceOrder,
+  maintenanceSchema,
+} from "./messages/maintenance.ts";
 export { maxChecksPerReport } from "./messages/node-report.ts";
 export type { RankStack } from "./messages/node-run.ts";
 export {
@@ -83,12 +90,26 @@ export {
 } from "./messages/node-table.ts";
 export { encodeTimes, type ReadingTimes, timeDecoder } from "./messages/reading-times.ts";
 export { type SchedulableNode, schedulers } from "./messages/recovery.ts";
+export { type Repair, type RepairStep, type RepairStepName, repairSteps } from "./messages/repair.ts";
 export {
   firstVersionWithUpdates,
   nextReportChain,
   type ReportUpdate,
   toReportUpdate,
 } from "./messages/report-update.ts";
+export {
+  type GpuResult,
+  type PeerBandwidth,
+  type TestResult,
+  type Validation,
+  type ValidationOutcome,
+  type ValidationProgress,
+  type ValidationRequest,
+  type ValidationResult,
+  validationLimits,
+  validationProgressSchema,
+  validationResultSchema,
+} from "./messages/validation.ts";
 export {
   type JobErrorDetail,
   maskEvent,
@@ -104,6 +125,7 @@ export { describeElection } from "./words/election-text.ts";
 export { rankEnds } from "./words/end-text.ts";
 export { gpuNumbers } from "./words/gpu-numbers.ts";
 export { jobAliases, jobOwnerOf, partialExitText } from "./words/job-text.ts";
+export { bandwidthText, outcomeLabels, repairStepLabels, validationText } from "./words/maintenance-text.ts";
 export { byNodeSeverity } from "./words/node-order.ts";
 export { schedulingText } from "./words/scheduling-text.ts";
 export { type MonitoredSource, type SetupNote, setupNote, unmonitoredSources } from "./words/setup-note.ts";

@@ -64,7 +64,8 @@ export function addReadingRoutes(app: EndpointsApp, overview: Overview): void {
       const node = overview.node(id);
       const drain = overview.recovery().drains.find((each) => each.node === id) ?? null;
       const schedulable = overview.recovery().schedulable?.filter((each) => each.node === id);
-      if (node !== null) return { schema: nodeDetailSchemaName, node, drain, schedulable };
+      const repair = overview.recovery().repairs?.find((each) => each.node === id);
+      if (node !== null) return { schema: nodeDetailSchemaName, node, drain, repair, schedulable };
       throw unknownNode(id, overview.identity);
     },
   });

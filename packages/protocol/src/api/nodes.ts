@@ -3,6 +3,7 @@ import { healthStatuses, linkStates, nodeRoles, nodeStates } from "../health/hea
 import { checkReportSchema } from "../messages/check-report.ts";
 import { nodeFactsSchema } from "../messages/node-report.ts";
 import { drainSchema, schedulableSchema } from "../messages/recovery.ts";
+import { repairSchema } from "../messages/repair.ts";
 import type { Shape } from "../shape.ts";
 import { answer } from "./answer.ts";
 import { statusRetirementSchema } from "./mesh.ts";
@@ -94,6 +95,7 @@ export const nodeDetailSchema = answer("NodeDetail", nodeDetailSchemaName, {
     .nullable()
     .default(null)
     .describe("Null if the node is not drained, or no scheduler is connected."),
+  repair: repairSchema.optional(),
   schedulable: schedulableSchema,
 });
 /** The answer of `GET /v1/nodes/{id}`. */

@@ -10,6 +10,7 @@ import { memoryFaults } from "./memory-faults.ts";
 import { networkFaults } from "./network-faults.ts";
 import { partFaults } from "./part-faults.ts";
 import { programFaults } from "./program-faults.ts";
+import { repairFaults } from "./repair-faults.ts";
 
 const parts = {
   GPU: gpuFaults,
@@ -22,6 +23,7 @@ const parts = {
   Cluster: clusterFaults,
   "Daemons and training": daemonFaults,
   Jobs: jobFaults,
+  "Validation and repair": repairFaults,
 };
 type Parts = typeof parts;
 export type FaultKind = { [Part in keyof Parts]: keyof Parts[Part] }[keyof Parts];

@@ -7,6 +7,8 @@ import type { RecordedEvent } from "./history-message.ts";
 import { jobEndedSchema, jobOutcomeSchema } from "./job-outcome.ts";
 import { gpuErrorSeverities } from "./node-report.ts";
 import { schedulers } from "./recovery.ts";
+import { repairStepSchema } from "./repair.ts";
+import { validationSchema } from "./validation.ts";
 
 const id = z.string().min(1).max(200);
 const reason = z.string().max(1000);
@@ -77,6 +79,9 @@ export const eventSchemas = {
   RECOVERY_STARTED: drainEvent.extend({ alertId: id }),
   /** Such a node gets new jobs again. */
   RECOVERY_FINISHED: drainEvent.extend({ alertId: id, durationSeconds: z.number().min(0) }),
+  /** A step of an automatic repair changed its state. */
+  REPAIR_STEP: repairStepSchema.omit({ at: true }).extend({ nodeId: id, alertId: id }),
+  VALIDATION_FINISHED: validationSchema.extend({ nodeId: id }),
   ALERT_FIRING: alertEvent,
   ALERT_RESOLVED: alertEvent,
   /** An operator takes care of it. */

@@ -4,6 +4,7 @@ import { circuitStates, daemonStates, nodeStates } from "../health/health.ts";
 import { shortageCodes } from "../health/shortage.ts";
 import type { Shape } from "../shape.ts";
 import { checkReportSchema, signalStates } from "./check-report.ts";
+import { maintenanceSchema } from "./maintenance.ts";
 import {
   endedJobSchema,
   jobOwnerSchema,
@@ -209,6 +210,8 @@ export const nodeFactsSchema = z.object({
   gateAsked: z.boolean().optional(),
   /** True if a clean shutdown means that the node has left permanently. */
   ephemeral: z.boolean().optional(),
+  bootId: z.string().max(60).optional().describe("The kernel's boot ID. Older versions omit it."),
+  maintenance: maintenanceSchema.optional(),
 });
 /** All that a node reports of itself besides its checks. */
 export interface NodeFacts extends Shape<typeof nodeFactsSchema> {}
@@ -239,6 +242,8 @@ export const unknownFacts: NodeFacts = {
   acceptedOrder: null,
   gateAsked: undefined,
   ephemeral: undefined,
+  bootId: undefined,
+  maintenance: undefined,
 };
 
 export const maxChecksPerReport = 200;

@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { nodeStates } from "../health/health.ts";
 import type { Shape } from "../shape.ts";
+import { repairSchema } from "./repair.ts";
 
 export const schedulers = ["slurm", "kubernetes"] as const;
 /** Who gives work to the nodes. */
@@ -39,6 +40,11 @@ export const drainSchema = z
       .max(20)
       .nullable()
       .describe("ID of the alert that triggered an automatic drain. Null for a manual drain."),
+    repairBoot: z
+      .string()
+      .max(12)
+      .optional()
+      .describe("Present for an automatic repair: identifies the boot in which the node was drained."),
     state: z
       .string()
       .max(40)
@@ -96,6 +102,7 @@ export const recoveryMemorySchema = z.object({
   drains: z.array(drainSchema).max(1000),
   past: z.array(pastRecovery).max(2000),
   undrained: z.array(undrained).max(200),
+  repairs: z.array(repairSchema).max(1200).optional(),
   /** Valid only while the leader refreshes it, so it is never stored. */
   schedulable: schedulableSchema,
 });

@@ -4,6 +4,7 @@ import type { EventOccurrence } from "../messages/events.ts";
 import { schedulerNames } from "./drain-text.ts";
 import { durationText } from "./duration.ts";
 import { jobText } from "./job-text.ts";
+import { repairStepLabels, validationText } from "./maintenance-text.ts";
 import { pauseReasonText } from "./pause-reason.ts";
 import { jobEndText } from "./progress-text.ts";
 import { stateText } from "./state-text.ts";
@@ -55,6 +56,10 @@ export function occurrenceText(
       return `is drained and has no running jobs. ${data.action}`;
     case "RECOVERY_ADVISED":
       return data.command === null ? data.reason : `${data.reason} To drain it: ${data.command}`;
+    case "REPAIR_STEP":
+      return withReason(`repair step "${repairStepLabels[data.step]}" ${data.state}`, data.detail);
+    case "VALIDATION_FINISHED":
+      return `validation finished. ${validationText(data)}`;
     case "ALERT_FIRING":
       return `${data.severity}: ${data.summary} (alert ${data.alertId})`;
     case "ALERT_RESOLVED":

@@ -1,0 +1,33 @@
+import type { Scheduler } from "@ringrift/protocol";
+import type { ValidationProgress, ValidationResult } from "@ringrift/protocol/internal";
+
+export interface HostInspection {
+  /** Why the host is not known to be free of jobs, as a sentence. Null if it is. */
+  readonly occupied: string | null;
+  /** The scheduler whose node daemon runs on the host. */
+  readonly scheduler: Scheduler | null;
+  /** Whether a health-server is installed on the host, even if it is stopped. */
+  readonly hostsServer: boolean;
+  readonly hasRebootCommand: boolean;
+}
+
+/**
+ * The privileged operations that an agent can request on its host. Their commands come from the node's configuration.
+ * Each rejects with a RingRiftError that has a next step.
+ */
+export interface HostActions {
+  /** Settles within 7 s, even if the GPU driver hangs. */
+  inspect(): Promise<HostInspection>;
+  /**
+   * Resolves when all test processes have exited. The tests stop when a job appears, when the caller dies, and on the
+   * signal, whose reason is a sentence. The outcome is then `could_not_test`, unless a test has already failed.
+   */
+  validate(
+    onProgress: (progress: ValidationProgress) => void,
+    signal: AbortSignal,
+  ): Promise<ValidationResult>;
+  /** Writes a support bundle within 15 minutes. @returns its path on the host */
+  saveEvidence(alert: string): Promise<string>;
+  /** Runs the configured reboot command, if the host is still in this boot, unoccupied and hosts no server. */
+  reboot(bootId: string): Promise<void>;
+}

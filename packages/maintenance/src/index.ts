@@ -1,0 +1,1 @@
+export type { ValidationOutcome } from "@ringrift/protocol/internal";

@@ -1,0 +1,3 @@
+// For RingRift packages only. These names can change in any version.
+
+export type { HostActions, HostInspection } from "./host-actions.ts";

@@ -1,0 +1,29 @@
+// core: pure
+import { faultsOfPart } from "./cataloged-fault.ts";
+
+export const repairFaults = faultsOfPart({
+  validation_failed: {
+    severity: "warning",
+    meaning:
+      "The node failed an active test. The fault blocks automatic undraining, and lasts until a validation passes or an operator runs `ringrift accept NODE`.",
+    howToTell: "`ringrift node NODE` shows the result of each test and GPU.",
+    action:
+      "Drain the node and repair it, then run `ringrift validate NODE`. For a vendor ticket, run `sudo ringrift bundle` on the node.",
+    drainAdvice: "drain",
+  },
+  repair_failed: {
+    title: "Automatic repair failed",
+    severity: "warning",
+    meaning: "An automatic repair has stopped. The node remains drained and will not be rebooted again.",
+    howToTell: "`ringrift node NODE` shows the repair's steps and the cause.",
+    action: "Fix the cause, then run `ringrift validate NODE`. A pass returns the node to service.",
+    alertAfterSeconds: 10,
+    explains: "node",
+  },
+  node_rebooting: {
+    severity: "info",
+    meaning: "The node is offline because an automatic repair is rebooting it.",
+    howToTell: "`ringrift node NODE` shows when the reboot was requested.",
+    action: "No action is needed. An alert fires if the node has not returned after 45 minutes.",
+  },
+});

@@ -1,0 +1,44 @@
+import { z } from "zod";
+import type { Shape } from "../shape.ts";
+import { schedulers } from "./recovery.ts";
+import { peerBandwidthSchema, validationRequestSchema, validationSchema } from "./validation.ts";
+
+const alert = z.string().max(20);
+const id = z.string().max(60);
+const text = z.string().max(300);
+
+export const maintenanceSchema = z
+  .object({
+    validation: validationSchema.optional().describe("The latest validation."),
+    isTestingLocally: z.boolean().optional().describe("True during `ringrift validate --local`."),
+    evidence: z
+      .object({ alert, state: z.enum(["saving", "saved", "failed"]), detail: text })
+      .optional()
+      .describe("The support bundle of the latest repair. `detail` is its path or the error."),
+    reboot: z
+      .object({ alert, error: text.optional() })
+      .optional()
+      .describe("The latest repair for which the agent has allowed a reboot."),
+  })
+  .meta({ id: "Maintenance" });
+/** An agent's record of its validations and repairs. */
+export interface Maintenance extends Shape<typeof maintenanceSchema> {}
+
+/** No order contains a command, path or argument: those come from the node's own configuration. */
+export const maintenanceOrderSchema = z.discriminatedUnion("type", [
+  z.object({ type: z.literal("validate"), request: validationRequestSchema }),
+  /** Extends the lease of a running validation. */
+  z.object({ type: z.literal("renew"), id }),
+  z.object({ type: z.literal("compare"), id, peers: peerBandwidthSchema.nullable() }),
+  z.object({ type: z.literal("abort"), id, reason: text }),
+  z.object({ type: z.literal("save_evidence"), alert }),
+  z.object({ type: z.literal("reboot"), alert, bootId: id, scheduler: z.enum(schedulers) }),
+]);
+export type MaintenanceOrder = Shape<typeof maintenanceOrderSchema>;
+
+export const maintenanceAnswerSchema = z.object({
+  maintenance: maintenanceSchema,
+  /** Who performs the reboot. The agent sends this at most once per repair. */
+  rebootBy: z.enum(["node", "scheduler"]).optional(),
+});
+export interface MaintenanceAnswer extends Shape<typeof maintenanceAnswerSchema> {}

@@ -1,0 +1,26 @@
+import { z } from "zod";
+import type { Shape } from "../shape.ts";
+
+export const repairSteps = ["drain", "wait", "evidence", "reboot", "validate", "undrain"] as const;
+export type RepairStepName = (typeof repairSteps)[number];
+
+export const repairStepSchema = z.object({
+  step: z.enum(repairSteps),
+  state: z.enum(["waiting", "running", "done", "skipped", "failed"]),
+  at: z.number().min(0).describe("Unix timestamp at which the step entered this state."),
+  detail: z.string().max(500),
+});
+export interface RepairStep extends Shape<typeof repairStepSchema> {}
+
+export const repairSchema = z
+  .object({
+    node: z.string().max(200),
+    alert: z.string().max(20),
+    kind: z.string().max(100).nullable().describe("The fault kind that started it. Null if unknown."),
+    state: z
+      .enum(["running", "failed", "completed", "canceled"])
+      .describe("`failed`: the node remains drained. `canceled`: an operator undrained it or took over."),
+    steps: z.array(repairStepSchema).max(repairSteps.length).describe("The steps reached so far, in order."),
+  })
+  .meta({ id: "Repair", description: "The latest automatic repair of a node." });
+export interface Repair extends Shape<typeof repairSchema> {}
