@@ -1,0 +1,38 @@
+// core: pure
+import type { Shape } from "@ringrift/protocol";
+import { schedulers, validationProgressSchema, validationResultSchema } from "@ringrift/protocol/internal";
+import { z } from "zod";
+
+export const maxText = 2000;
+const text = z.string().max(maxText);
+
+/** One request per connection, which `abort` may follow. No field becomes a command or an argument. */
+export const requestSchema = z.discriminatedUnion("type", [
+  z.strictObject({ type: z.literal("inspect") }),
+  z.strictObject({ type: z.literal("validate") }),
+  z.strictObject({ type: z.literal("save_evidence"), alert: z.string().regex(/^[\w-]{1,20}$/) }),
+  z.strictObject({ type: z.literal("reboot"), bootId: z.string().min(1).max(60) }),
+  z.strictObject({ type: z.literal("abort"), reason: text }),
+]);
+export type Request = z.infer<typeof requestSchema>;
+
+/** The final response has the type of its request, or `error`. */
+export const responseSchema = z.discriminatedUnion("type", [
+  z.object({ type: z.literal("progress"), progress: validationProgressSchema }),
+  /** From here on, the shutdown may close the connection. */
+  z.object({ type: z.literal("rebooting") }),
+  z.object({
+    type: z.literal("inspect"),
+    inspection: z.object({
+      occupied: text.nullable(),
+      scheduler: z.enum(schedulers).nullable(),
+      hostsServer: z.boolean(),
+      hasRebootCommand: z.boolean(),
+    }),
+  }),
+  z.object({ type: z.literal("validate"), result: validationResultSchema }),
+  z.object({ type: z.literal("save_evidence"), path: text }),
+  z.object({ type: z.literal("reboot") }),
+  z.object({ type: z.literal("error"), code: text, message: text, nextStep: text }),
+]);
+export type Response = Shape<typeof responseSchema>;

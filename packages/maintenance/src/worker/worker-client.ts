@@ -1,0 +1,79 @@
+import { errorText, RingRiftError } from "@ringrift/protocol";
+import type { ValidationProgress } from "@ringrift/protocol/internal";
+import type { HostActions } from "../host-actions.ts";
+import { invalidMessage, receive, send } from "./json-lines.ts";
+import { type Request, type Response, responseSchema } from "./messages.ts";
+import { connectWorker, type MaintenanceOptions, type WorkerConnection } from "./worker-connection.ts";
+
+/** A validation has the timeouts of its tests, which only the worker knows. */
+const timeoutSeconds = { inspect: 7, validate: null, save_evidence: 900, reboot: 90, abort: 90 } as const;
+
+interface Observer {
+  readonly onProgress?: (progress: ValidationProgress) => void;
+  readonly signal?: AbortSignal;
+}
+
+/** Runs each action in a new worker process. Nothing is started or opened before the first action. */
+export function createHostActions(options: MaintenanceOptions): HostActions {
+  return workerClient(() => connectWorker(options));
+}
+
+export function workerClient(connect: () => Promise<WorkerConnection>): HostActions {
+  async function call<Type extends Request["type"]>(
+    request: Request & { readonly type: Type },
+    observer: Observer = {},
+  ): Promise<Extract<Response, { type: Type }>> {
+    const response = await exchange(await connect(), request, observer);
+    if (response.type === "error") throw new RingRiftError(response.message, response);
+    if (response.type !== request.type) throw invalidMessage();
+    return response as Extract<Response, { type: Type }>;
+  }
+  return {
+    inspect: async () => (await call({ type: "inspect" })).inspection,
+    validate: async (onProgress, signal) => (await call({ type: "validate" }, { onProgress, signal })).result,
+    saveEvidence: async (alert) => (await call({ type: "save_evidence", alert })).path,
+    reboot: async (bootId) => void (await call({ type: "reboot", bootId })),
+  };
+}
+
+async function exchange(
+  { input, output, ifFailed }: WorkerConnection,
+  request: Request,
+  { onProgress, signal }: Observer,
+): Promise<Response> {
+  let timer: NodeJS.Timeout | undefined;
+  let problem = "exited without a result";
+  let isRebooting = false;
+  const ask = (message: Request): void => {
+    send(output, message);
+    const seconds = timeoutSeconds[message.type];
+    if (seconds === null) return;
+    timer = setTimeout(() => {
+      problem = `did not respond within ${seconds} s`;
+      isRebooting = false;
+      input.destroy();
+    }, seconds * 1000);
+  };
+  const abort = (): void => ask({ type: "abort", reason: errorText(signal?.reason) });
+  ask(request);
+  if (signal?.aborted) abort();
+  signal?.addEventListener("abort", abort);
+  try {
+    for await (const response of receive(input, responseSchema)) {
+      if (response.type === "progress") onProgress?.(response.progress);
+      else if (response.type === "rebooting") isRebooting = true;
+      else return response;
+    }
+    if (isRebooting) return { type: "reboot" };
+    throw new RingRiftError(`The maintenance worker ${problem}.`, {
+      code: "WORKER_FAILED",
+      nextStep: ifFailed,
+    });
+  } finally {
+    clearTimeout(timer);
+    signal?.removeEventListener("abort", abort);
+    // The worker stops when its connection closes.
+    input.destroy();
+    output.destroy();
+  }
+}
