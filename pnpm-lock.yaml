@@ -69,6 +69,9 @@ catalogs:
     marked:
       specifier: ^18.4.4
       version: 18.4.4
+    modern-tar:
+      specifier: ^0.8.7
+      version: 0.8.7
     node:
       specifier: ^26.10.0
       version: 26.10.0
@@ -640,6 +643,9 @@ importers:
       '@ringrift/protocol':
         specifier: workspace:*
         version: link:../protocol
+      modern-tar:
+        specifier: 'catalog:'
+        version: 0.8.7
       zod:
         specifier: 'catalog:'
         version: 4.6.7
@@ -2126,6 +2132,10 @@ packages:
   minimist@1.2.8:
     resolution: {integrity: sha512-2yyAR8qBkN3YuheJanUpWC5U3bb5osDywNB8RzDVlDwDHbocAJveqqj1u8+SVD7jkWT4yvsHCpWqqWqAxb0zCA==}
 
+  modern-tar@0.8.7:
+    resolution: {integrity: sha512-q17gyzLiCw2wf/Rcl5c3EA5ynB2hOHb5+qMpbaILOQBaTiBx9bumfXC5sMk0wQrVoLtlBhW77dJTnLArlczsGg==}
+    engines: {node: '>=18.0.0'}
+
   nanoid@3.3.20:
     resolution: {integrity: sha512-uKdg2G3GNCKQn9byYOpxbGqrT2fGO5KRt5J/8b3pok8rT6qxGWF6hxMyJiEYtAf+FVyYuD9hRaDqX5uPFYJ4ZQ==}
     engines: {node: ^10 || ^12 || ^13.7 || ^14 || >=15.0.1}
@@ -3378,6 +3388,8 @@ snapshots:
   marked@18.4.4: {}
 
   minimist@1.2.8: {}
+
+  modern-tar@0.8.7: {}
 
   nanoid@3.3.20: {}
 

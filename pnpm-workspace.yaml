@@ -53,6 +53,7 @@ catalog:
   hono: ^4.13.19
   knip: ^6.44.2
   marked: ^18.4.4
+  modern-tar: ^0.8.7
   nodemailer: ^10.6.7
   node: ^26.10.0
   pino: ^10.4.0

@@ -8,6 +8,7 @@ import { addAccept } from "./commands/accept.ts";
 import { addAck } from "./commands/ack.ts";
 import { addAlerts } from "./commands/alerts.ts";
 import { addAudit } from "./commands/audit.ts";
+import { addBundle } from "./commands/bundle.ts";
 import { addCheck } from "./commands/check.ts";
 import { addCompletion } from "./commands/completion.ts";
 import { addConfig } from "./commands/config.ts";
@@ -63,7 +64,7 @@ const commandGroups = {
   "Process supervision:": [addDaemons, addDaemon, addLogs],
   "Cluster management:": [addLeader, addServers, addMembers],
   "Access control:": [addToken, addRevoke, addAudit],
-  "Diagnostics:": [addDiagnose, addCheck, addScan, addSaveDriveHealth, addDoctor],
+  "Diagnostics:": [addDiagnose, addCheck, addScan, addSaveDriveHealth, addDoctor, addBundle],
   "Setup:": [addDemo, addStart, addUp, addDown, addConfig, addServices],
   "Help:": [addManual, addCompletion, addVersion],
 };

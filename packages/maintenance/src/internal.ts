@@ -1,4 +1,9 @@
 // For RingRift packages only. These names can change in any version.
 
+export { writeArchive } from "./bundle/archive-file.ts";
+export type { Collector } from "./bundle/collector.ts";
+export { bundleName, createBundle } from "./bundle/create-bundle.ts";
+export { entryStatusText, type Manifest } from "./bundle/manifest.ts";
+export { saveEvidence } from "./bundle/save-evidence.ts";
 export type { HostActions, HostInspection } from "./host-actions.ts";
 export { createHostActions } from "./worker/worker-client.ts";

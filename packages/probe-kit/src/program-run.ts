@@ -31,6 +31,8 @@ export interface ProgramRunnerOptions {
   readonly maxOutputBytes?: number;
   /** Whether to end also what left the group; for programs of strangers. */
   readonly contained?: boolean;
+  /** Gets the output as it arrives, for callers that keep the partial output of a run that is stopped. */
+  readonly onStdout?: (chunk: Buffer) => void;
 }
 
 /** How long a killed program may take to end before it counts as hung in the kernel. */
@@ -117,7 +119,8 @@ export function createProgramRunner(
       signal.addEventListener("abort", onAbort, { once: true });
 
       child.stdout.on("data", (chunk: Buffer) => {
-        if (!stdout.add(chunk)) stop({ kind: "too_long", limitBytes: maxOutputBytes });
+        if (stdout.add(chunk)) options.onStdout?.(chunk);
+        else stop({ kind: "too_long", limitBytes: maxOutputBytes });
       });
       child.stderr.on("data", (chunk: Buffer) => void stderr.add(chunk));
       child.on("exit", () => {
