@@ -7,6 +7,7 @@ import { LagRecord } from "@ringrift/metrics";
 import { createOverview, type Overview } from "@ringrift/overview";
 import { type ProgramContext, RegularWork } from "@ringrift/program";
 import { createFault, type Fault } from "@ringrift/protocol";
+import { type AgentMaintenance, createAgentMaintenance } from "./agent-maintenance.ts";
 import type { AgentMemory } from "./agent-memory.ts";
 import type { Host } from "./host.ts";
 
@@ -15,6 +16,7 @@ export interface AgentConnection {
   readonly overview: Overview;
   /** Done whenever the mesh wakes this program up. */
   readonly work: RegularWork;
+  readonly maintenance: AgentMaintenance;
   readonly lag: LagRecord;
   readonly trustFiles: Parameters<typeof loadCredentials>[0];
   /** Sends what changed since the last time, to the servers and to this agent's own pages. */
@@ -25,10 +27,11 @@ export interface AgentConnection {
 export function connectAgent(
   config: NodeAgentConfig,
   { log, version, clock, startedAtSeconds }: ProgramContext,
-  { dataDir, events, saveCondition }: AgentMemory,
+  memory: AgentMemory,
   host: Host,
 ): AgentConnection {
   const { clusterId, nodeId } = config;
+  const { dataDir, events, saveCondition } = memory;
   const { nowSeconds, wallSeconds } = clock;
   const lag = new LagRecord();
   const work = new RegularWork();
@@ -54,6 +57,8 @@ export function connectAgent(
         case "sample_stacks":
           void host.stacks.sample(question.job);
           return noStacks;
+        case "maintenance":
+          return await maintenance.answer(question.order);
         default:
           return await answerQuestion(host.daemons, question);
       }
@@ -66,6 +71,7 @@ export function connectAgent(
     log: (level, message, fields) => log[level](fields ?? {}, message),
   });
   host.on("event", (event) => events.record(event, wallSeconds(), mesh.status().epoch));
+  const maintenance = createAgentMaintenance(config, clock, memory, host);
   const overview = createOverview({
     identity: {
       id: nodeId,
@@ -110,7 +116,7 @@ export function connectAgent(
     mesh.sendReport(delta);
   }
   host.on("change", onceSoon(publish));
-  return { mesh, overview, work, lag, trustFiles, publish };
+  return { mesh, overview, work, maintenance, lag, trustFiles, publish };
 }
 
 /** One run for all that happens in the same moment. */

@@ -49,7 +49,7 @@ export async function startNodeAgent(config: NodeAgentConfig, context: ProgramCo
   const host = new Host(config, context, memory);
   // Connect.
   const connection = connectAgent(config, context, memory, host);
-  const { mesh, overview, work, trustFiles, publish } = connection;
+  const { mesh, overview, work, maintenance, trustFiles, publish } = connection;
   const { report, wasLateSince, jobOfPod } = host;
   const checks = createHostChecks({
     ...context,
@@ -65,7 +65,7 @@ export async function startNodeAgent(config: NodeAgentConfig, context: ProgramCo
     ...context,
     ...memory,
     seesParts: () => report.checks().length >= checks.count,
-    acceptParts: checks.acceptParts,
+    acceptParts: () => checks.acceptParts().then(maintenance.acceptFailure),
     confirm: (order) => host.set({ acceptedOrder: order }),
   });
   const showServers = learntServersWriter(config, (err) =>
@@ -88,6 +88,7 @@ export async function startNodeAgent(config: NodeAgentConfig, context: ProgramCo
   function tick(): void {
     host.tick();
     accepts.tick();
+    maintenance.tick();
     report.set({ gateAsked: overview.wasGateAsked() });
     publish();
     overview.tick();
@@ -138,8 +139,10 @@ export async function startNodeAgent(config: NodeAgentConfig, context: ProgramCo
       // Leaves the mesh first, since the rest may take longer than the servers wait for a
       // heartbeat. The servers get the last events of the daemons from the event log when the agent
       // is back.
+      const testsStopped = maintenance.stop();
       await mesh.stop();
       await (outlive(cause) ? host.daemons.leave() : host.daemons.stop(daemonsStopMs));
+      await testsStopped;
       await Promise.all([accepts.flushed(), memory.close()]);
       await serving.stop();
       log.info("node-agent stopped");

@@ -43,9 +43,9 @@ export {
   type StackProcess,
   stackLimits,
 } from "./api/stacks.ts";
-export { type ValidationAnswer, validationAnswerSchema } from "./api/validations.ts";
+export { type ValidationAnswer, validationAnswerSchema, validationListSchema } from "./api/validations.ts";
 export { drainAdviceOf } from "./faults/drain-advice.ts";
-export { maxTextLength } from "./faults/fault.ts";
+export { clip, maxTextLength } from "./faults/fault.ts";
 export { directReportText } from "./faults/runbook.ts";
 export { EventSubscribers } from "./health/event-subscribers.ts";
 export { SchedulerError } from "./health/scheduler-error.ts";
@@ -121,11 +121,18 @@ export { maskSecrets } from "./untrusted/mask-secrets.ts";
 export { shellWord } from "./untrusted/shell-word.ts";
 export { singleLine } from "./untrusted/single-line.ts";
 export { pendingFaultText } from "./words/concerns.ts";
+export { runOnText } from "./words/drain-text.ts";
 export { describeElection } from "./words/election-text.ts";
 export { rankEnds } from "./words/end-text.ts";
 export { gpuNumbers } from "./words/gpu-numbers.ts";
 export { jobAliases, jobOwnerOf, partialExitText } from "./words/job-text.ts";
-export { bandwidthText, outcomeLabels, repairStepLabels, validationText } from "./words/maintenance-text.ts";
+export {
+  bandwidthText,
+  outcomeLabels,
+  problemText,
+  repairStepLabels,
+  validationText,
+} from "./words/maintenance-text.ts";
 export { byNodeSeverity } from "./words/node-order.ts";
 export { schedulingText } from "./words/scheduling-text.ts";
 export { type MonitoredSource, type SetupNote, setupNote, unmonitoredSources } from "./words/setup-note.ts";

@@ -8,3 +8,13 @@ export const validationAnswerSchema = answer("ValidationAnswer", "ringrift.valid
   validation: validationSchema,
 });
 export interface ValidationAnswer extends Shape<typeof validationAnswerSchema> {}
+
+export const validationListSchema = answer("ValidationList", "ringrift.validations/1", {
+  validations: z.array(
+    z.object({
+      node: z.string(),
+      isConnected: z.boolean().describe("If false, a validation without a result may no longer be running."),
+      validation: validationSchema,
+    }),
+  ),
+});

@@ -98,7 +98,7 @@ export function saidOutright(fault: Fault): Fault {
   return { ...fault, alertAfterSeconds: secondsOfSeverity(fault.severity) };
 }
 
-function clip(text: string, limit: number): string {
+export function clip(text: string, limit: number): string {
   return text.length <= limit ? text : `${text.slice(0, limit - 1)}…`;
 }
 

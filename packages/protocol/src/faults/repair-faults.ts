@@ -14,10 +14,13 @@ export const repairFaults = faultsOfPart({
   repair_failed: {
     title: "Automatic repair failed",
     severity: "warning",
-    meaning: "An automatic repair has stopped. The node remains drained and will not be rebooted again.",
+    meaning:
+      "An automatic repair has stopped. The node remains drained and will not be rebooted again. It returns to service after a passed validation, unless it has been drained repeatedly.",
     howToTell: "`ringrift node NODE` shows the repair's steps and the cause.",
-    action: "Fix the cause, then run `ringrift validate NODE`. A pass returns the node to service.",
-    alertAfterSeconds: 10,
+    action:
+      "Fix the cause, then run `ringrift validate NODE`. For a vendor ticket, run `sudo ringrift bundle` on the node.",
+    // An undrain aborts the validation, and the leader may see it only at its next poll.
+    alertAfterSeconds: 30,
     explains: "node",
   },
   node_rebooting: {

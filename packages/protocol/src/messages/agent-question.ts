@@ -4,6 +4,7 @@ import { drillAnswerSchema, drillOrderSchema } from "../api/drill.ts";
 import { nodeStacksSchema } from "../api/stacks.ts";
 import { RingRiftError } from "../health/errors.ts";
 import type { Shape } from "../shape.ts";
+import { maintenanceAnswerSchema, maintenanceOrderSchema } from "./maintenance.ts";
 import { jobOwnerSchema } from "./node-job.ts";
 
 export const daemonActs = ["start", "stop", "restart"] as const;
@@ -32,6 +33,7 @@ const knownQuestion = z.discriminatedUnion("type", [
   z.object({ type: z.literal("dump_stacks"), job: jobOwnerSchema }),
   /** The leader suspects a hang. The response is empty; fingerprints follow in the agent's reports. */
   z.object({ type: z.literal("sample_stacks"), job: jobOwnerSchema }),
+  z.object({ type: z.literal("maintenance"), order: maintenanceOrderSchema }),
 ]);
 /** What a server may ask of an agent, on behalf of an operator. */
 export type AgentQuestion = Shape<typeof knownQuestion>;
@@ -47,11 +49,12 @@ export const agentQuestionSchema = z.union([
   z.object({ type: z.string() }).transform((): UnknownQuestion => ({ type: "unknown" })),
 ]);
 
-/** The log, what became of the daemon, the drill that began, or stacks. */
+/** The log, what became of the daemon, the drill that began, stacks, or the maintenance record. */
 export const agentAnswerSchema = z.union([
   daemonLogsSchema,
   daemonAnswerSchema,
   drillAnswerSchema,
   nodeStacksSchema,
+  maintenanceAnswerSchema,
 ]);
 export type AgentAnswer = Shape<typeof agentAnswerSchema>;

@@ -18,7 +18,7 @@ export const maintenanceSchema = z
     reboot: z
       .object({ alert, error: text.optional() })
       .optional()
-      .describe("The latest repair for which the agent has allowed a reboot."),
+      .describe("The latest repair for which the agent has approved a reboot."),
   })
   .meta({ id: "Maintenance" });
 /** An agent's record of its validations and repairs. */
@@ -32,7 +32,9 @@ export const maintenanceOrderSchema = z.discriminatedUnion("type", [
   z.object({ type: z.literal("compare"), id, peers: peerBandwidthSchema.nullable() }),
   z.object({ type: z.literal("abort"), id, reason: text }),
   z.object({ type: z.literal("save_evidence"), alert }),
-  z.object({ type: z.literal("reboot"), alert, bootId: id, scheduler: z.enum(schedulers) }),
+  z.object({ type: z.literal("approve_reboot"), alert, bootId: id, scheduler: z.enum(schedulers) }),
+  /** Runs the node's reboot command. Valid once, and only just after the approval. */
+  z.object({ type: z.literal("reboot"), alert }),
 ]);
 export type MaintenanceOrder = Shape<typeof maintenanceOrderSchema>;
 

@@ -20,6 +20,12 @@ export const repairSchema = z
     state: z
       .enum(["running", "failed", "completed", "canceled"])
       .describe("`failed`: the node remains drained. `canceled`: an operator undrained it or took over."),
+    earlierValidation: z.string().max(60).optional().describe("ID of a validation that predates the repair."),
+    rebootAt: z
+      .number()
+      .min(0)
+      .optional()
+      .describe("When its only reboot was approved, as a Unix timestamp."),
     steps: z.array(repairStepSchema).max(repairSteps.length).describe("The steps reached so far, in order."),
   })
   .meta({ id: "Repair", description: "The latest automatic repair of a node." });

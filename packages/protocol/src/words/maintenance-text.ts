@@ -1,6 +1,8 @@
 // core: pure
+import { errorText, RingRiftError } from "../health/errors.ts";
 import type { RepairStepName } from "../messages/repair.ts";
 import type { Validation, ValidationOutcome, ValidationResult } from "../messages/validation.ts";
+import { singleLine } from "../untrusted/single-line.ts";
 
 export const outcomeLabels: Readonly<Record<ValidationOutcome, string>> = {
   passed: "Passed",
@@ -38,4 +40,10 @@ export function bandwidthText({
   if (peers === undefined) return `${own}, not compared with peers`;
   const percent = Math.floor((100 * busBytesPerSecond) / peers.medianBytesPerSecond);
   return `${own}, ${percent}% of the median of ${peers.nodes} peers`;
+}
+
+/** An error with its next step, on one line. */
+export function problemText(error: unknown): string {
+  const nextStep = error instanceof RingRiftError ? error.nextStep : undefined;
+  return singleLine(`${errorText(error)} ${nextStep ?? ""}`).trim();
 }

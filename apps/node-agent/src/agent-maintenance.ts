@@ -1,0 +1,106 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { NodeAgentConfig } from "@ringrift/config";
+import {
+  createHostActions,
+  type MaintenanceRecord,
+  maintenanceRecordSchema,
+  NodeMaintenance,
+} from "@ringrift/maintenance/internal";
+import { type Clock, createStateFile } from "@ringrift/program";
+import { createFault } from "@ringrift/protocol";
+import type { Maintenance, MaintenanceAnswer, MaintenanceOrder } from "@ringrift/protocol/internal";
+import type { AgentMemory } from "./agent-memory.ts";
+import type { Host } from "./host.ts";
+
+/** A server waits 10 s for a response. */
+const abortWaitMs = 8000;
+const stopWaitMs = 2000;
+
+export interface AgentMaintenance {
+  answer(order: MaintenanceOrder): Promise<MaintenanceAnswer>;
+  tick(): void;
+  /** Clears the fault of a failed validation. */
+  acceptFailure(): Promise<void>;
+  stop(): Promise<void>;
+}
+
+/** Connects validations and repairs to the agent's report, events and data directory. */
+export function createAgentMaintenance(
+  config: NodeAgentConfig,
+  clock: Clock,
+  { dataDir, onProblem }: AgentMemory,
+  host: Host,
+): AgentMaintenance {
+  const file = createStateFile<MaintenanceRecord>(join(dataDir, "maintenance.json"), {
+    schema: maintenanceRecordSchema,
+    clock,
+    times: [],
+    onProblem,
+  });
+  const bootId = readBootId(config.hostRoot);
+  let record: MaintenanceRecord = file.load() ?? { version: 1 };
+
+  function reported(): Maintenance {
+    const { version: _, failure: __, ...rest } = record;
+    return rest;
+  }
+  function publish(): void {
+    const { failure } = record;
+    host.set({ maintenance: reported() });
+    host.setFaults(
+      "validation",
+      failure === undefined
+        ? []
+        : [
+            createFault("validation_failed", "node", `validation failed: ${failure.replace(/\.$/, "")}`, {
+              evidence: failure,
+            }),
+          ],
+    );
+  }
+  async function update(change: Partial<MaintenanceRecord>): Promise<string | null> {
+    record = { ...record, ...change };
+    file.save(record);
+    publish();
+    await file.flushed();
+    return file.problem();
+  }
+
+  if (bootId !== null) host.set({ bootId });
+  const maintenance = new NodeMaintenance({
+    ...clock,
+    host: createHostActions(config),
+    bootId,
+    record: () => record,
+    update,
+    onFinished: (validation) =>
+      host.emit("event", { name: "VALIDATION_FINISHED", data: { nodeId: config.nodeId, ...validation } }),
+  });
+  publish();
+  return {
+    answer: async (order) => {
+      const executed = maintenance.execute(order);
+      const rebootBy = await (order.type === "abort" ? within(abortWaitMs, executed) : executed);
+      return { maintenance: reported(), rebootBy };
+    },
+    tick: () => maintenance.tick(),
+    acceptFailure: async () => {
+      if (record.failure !== undefined) await update({ failure: undefined });
+    },
+    stop: () => within(stopWaitMs, maintenance.abort("The agent was stopped.").then(file.flushed)),
+  };
+}
+
+function within<Value>(timeoutMs: number, work: Promise<Value>): Promise<Value | undefined> {
+  return Promise.race([work, sleep(timeoutMs, undefined, { ref: false })]);
+}
+
+function readBootId(hostRoot: string): string | null {
+  try {
+    return readFileSync(join(hostRoot, "proc/sys/kernel/random/boot_id"), "utf8").trim().slice(0, 60) || null;
+  } catch {
+    return null;
+  }
+}

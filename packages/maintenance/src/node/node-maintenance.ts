@@ -1,0 +1,150 @@
+import { RingRiftError, schedulerNames } from "@ringrift/protocol";
+import {
+  clip,
+  type MaintenanceAnswer,
+  type MaintenanceOrder,
+  problemText,
+  type ValidationRequest,
+  validationLimits,
+} from "@ringrift/protocol/internal";
+import type { HostInspection } from "../host-actions.ts";
+import { untestedResult } from "./final-result.ts";
+import type { MaintenancePorts } from "./maintenance-record.ts";
+import { finishValidation, ValidationRun } from "./validation-run.ts";
+
+/** An order that was delayed for longer may predate an undrain. */
+const approvalSeconds = 30;
+
+type RebootRequest = Extract<MaintenanceOrder, { type: "approve_reboot" }>;
+
+/** Executes the servers' maintenance orders on an agent. Orders can be repeated, or come from two leaders at once. */
+export class NodeMaintenance {
+  readonly #ports: MaintenancePorts;
+  #run: ValidationRun | null = null;
+  #approval: (RebootRequest & { readonly expiresAt: number }) | null = null;
+
+  /** Closes the operations that the agent's last exit interrupted. */
+  constructor(ports: MaintenancePorts) {
+    this.#ports = ports;
+    const { validation, evidence } = ports.record();
+    if (evidence?.state === "saving")
+      void ports.update({ evidence: { ...evidence, state: "failed", detail: "The agent restarted." } });
+    if (validation?.result !== null) return;
+    const result =
+      validation.bootId === ports.bootId
+        ? untestedResult("The agent restarted during the validation.")
+        : untestedResult(
+            "The node rebooted during the validation.",
+            "If this was a crash, check the node's power supplies and BMC event log before you test again.",
+          );
+    finishValidation(validation, result, ports);
+  }
+
+  /** @throws RingRiftError if the order is refused */
+  async execute(order: MaintenanceOrder): Promise<MaintenanceAnswer["rebootBy"]> {
+    const run = "id" in order && order.id === this.#run?.id ? this.#run : null;
+    if (order.type === "approve_reboot") return await this.#approveReboot(order);
+    if (order.type === "validate") await this.#validate(order.request);
+    else if (order.type === "save_evidence") this.#saveEvidence(order.alert);
+    else if (order.type === "reboot") this.#reboot(order.alert);
+    else if (order.type === "renew") run?.renew();
+    else if (order.type === "compare") run?.compare(order.peers);
+    else if (run !== null) await this.abort(order.reason);
+    return undefined;
+  }
+
+  /** Call it about once a second. */
+  tick(): void {
+    this.#run?.tick();
+  }
+
+  /** Resolves when the running validation, if any, has stopped. */
+  async abort(reason: string): Promise<void> {
+    this.#run?.abort(reason);
+    await this.#run?.finished;
+  }
+
+  #isValidating(): boolean {
+    return this.#ports.record().validation?.result === null;
+  }
+
+  #assertIdle({ occupied }: HostInspection): void {
+    const isSaving = this.#ports.record().evidence?.state === "saving";
+    const own = this.#isValidating()
+      ? "A validation is running."
+      : isSaving
+        ? "A support bundle is being saved."
+        : null;
+    const why = own ?? occupied;
+    if (why !== null)
+      throw new RingRiftError(why, { code: "NODE_BUSY", nextStep: "Try again when the node is idle." });
+  }
+
+  /** A second request joins the running validation. */
+  async #validate(request: ValidationRequest): Promise<void> {
+    if (this.#isValidating()) return;
+    const inspection = await this.#ports.host.inspect();
+    if (this.#isValidating()) return;
+    this.#assertIdle(inspection);
+    if (inspection.scheduler !== null && request.scheduler === null)
+      throw new RingRiftError(
+        `The node is managed by ${schedulerNames[inspection.scheduler]}, and this server cannot confirm that it is drained.`,
+        {
+          code: "NO_SCHEDULER",
+          nextStep:
+            "Give the servers scheduler access (see `ringrift manual recovery`), or run `ringrift validate --local` on the node.",
+        },
+      );
+    this.#run = new ValidationRun(request, this.#ports);
+  }
+
+  #saveEvidence(alert: string): void {
+    const { host, record, update } = this.#ports;
+    const { evidence } = record();
+    if (evidence?.alert === alert || evidence?.state === "saving") return;
+    const report = (state: "saving" | "saved" | "failed", detail: string): void =>
+      void update({ evidence: { alert, state, detail: clip(detail, validationLimits.text) } });
+    report("saving", "");
+    host.saveEvidence(alert).then(
+      (path) => report("saved", path),
+      (error: unknown) => report("failed", problemText(error)),
+    );
+  }
+
+  /** The approval is on disk before anyone learns of it, so no restart or leader change can obtain a second one. */
+  async #approveReboot(request: RebootRequest): Promise<"node" | "scheduler"> {
+    const { host, bootId, record, update, nowSeconds } = this.#ports;
+    const { alert } = request;
+    const inspection = await host.inspect();
+    if (request.bootId !== bootId || record().reboot?.alert === alert)
+      throw new RingRiftError("The node has rebooted, or its reboot was already approved.", {
+        code: "REBOOT_REPEATED",
+      });
+    if (inspection.hostsServer) throw unavailable("A health-server is installed on this host.");
+    if (!inspection.hasRebootCommand && request.scheduler !== "slurm")
+      throw unavailable("The node's maintenance configuration has no rebootCommand.");
+    this.#assertIdle(inspection);
+    const problem = await update({ reboot: { alert } });
+    if (problem !== null) throw unavailable(`The agent cannot record the reboot. ${problem}`);
+    if (!inspection.hasRebootCommand) return "scheduler";
+    this.#approval = { ...request, expiresAt: nowSeconds() + approvalSeconds };
+    return "node";
+  }
+
+  #reboot(alert: string): void {
+    const { host, update, nowSeconds } = this.#ports;
+    const approval = this.#approval;
+    this.#approval = null;
+    if (approval?.alert !== alert || nowSeconds() > approval.expiresAt)
+      throw unavailable("The reboot approval has expired.");
+    host
+      .reboot(approval.bootId)
+      .catch((error: unknown) =>
+        update({ reboot: { alert, error: clip(problemText(error), validationLimits.text) } }),
+      );
+  }
+}
+
+function unavailable(why: string): RingRiftError {
+  return new RingRiftError(why, { code: "REBOOT_UNAVAILABLE", nextStep: "Reboot the node manually." });
+}

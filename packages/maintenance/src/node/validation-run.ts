@@ -1,0 +1,94 @@
+import { errorText, RingRiftError } from "@ringrift/protocol";
+import type {
+  PeerBandwidth,
+  Validation,
+  ValidationRequest,
+  ValidationResult,
+} from "@ringrift/protocol/internal";
+import { comparedResult, untestedResult } from "./final-result.ts";
+import type { MaintenancePorts } from "./maintenance-record.ts";
+
+/** Only the leader sees an undrain, so tests must not continue without it. */
+const leaseSeconds = 120;
+
+/** One validation on an agent, from its first test to the stored result. */
+export class ValidationRun {
+  readonly id: string;
+  /** Resolves when the result has been reported. */
+  readonly finished: Promise<void>;
+  readonly #ports: MaintenancePorts;
+  readonly #abort = new AbortController();
+  readonly #peers = Promise.withResolvers<PeerBandwidth | null>();
+  #renewedAt: number;
+
+  constructor(request: ValidationRequest, ports: MaintenancePorts) {
+    this.id = request.id;
+    this.#ports = ports;
+    this.#renewedAt = ports.nowSeconds();
+    const started = {
+      ...request,
+      bootId: ports.bootId,
+      startedAt: ports.wallSeconds(),
+      finishedAt: null,
+      result: null,
+    };
+    this.finished = this.#test(started)
+      .catch((error: unknown) =>
+        untestedResult(errorText(error), error instanceof RingRiftError ? error.nextStep : undefined),
+      )
+      .then((result) => finishValidation(started, result, ports));
+  }
+
+  renew(): void {
+    this.#renewedAt = this.#ports.nowSeconds();
+  }
+
+  compare(peers: PeerBandwidth | null): void {
+    this.#peers.resolve(peers);
+  }
+
+  abort(reason: string): void {
+    this.#abort.abort(reason);
+    this.#peers.resolve(null);
+  }
+
+  tick(): void {
+    if (this.#ports.nowSeconds() - this.#renewedAt >= leaseSeconds)
+      this.abort(`The leader or the scheduler was unreachable for ${leaseSeconds} s.`);
+  }
+
+  async #test(started: Validation): Promise<ValidationResult> {
+    const { host, update } = this.#ports;
+    const { signal } = this.#abort;
+    void update({ validation: started });
+    const result = await host.validate(
+      (progress) => void update({ validation: { ...started, progress } }),
+      signal,
+    );
+    // A failure is stored at once, so that a restart cannot lose it.
+    if (result.bandwidth === undefined || result.outcome === "failed") return result;
+    void update({ validation: { ...started, comparing: result.bandwidth } });
+    const peers = await this.#peers.promise;
+    if (!signal.aborted || result.outcome !== "passed") return comparedResult(result, peers);
+    const { tests, gpus, bandwidth } = result;
+    return {
+      ...untestedResult(`Aborted before the bandwidth comparison. ${signal.reason}`),
+      tests,
+      gpus,
+      bandwidth,
+    };
+  }
+}
+
+export function finishValidation(
+  { progress: _, comparing: __, ...started }: Validation,
+  result: ValidationResult,
+  { record, update, wallSeconds, onFinished }: MaintenancePorts,
+): void {
+  const validation = { ...started, finishedAt: wallSeconds(), result };
+  const failure = { passed: undefined, failed: result.summary, could_not_test: record().failure }[
+    result.outcome
+  ];
+  void update({ validation, failure });
+  onFinished(validation);
+}
