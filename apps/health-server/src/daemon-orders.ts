@@ -71,7 +71,7 @@ export function addDaemonOrders(app: EndpointsApp, parts: DaemonOrderParts): voi
 }
 
 /** What every call that an agent answers through a server may answer. */
-const fromAgent = {
+export const fromAgent = {
   404: "Node or daemon not found.",
   501: "The agent's version does not support this operation.",
   503: "The node is not connected to this server.",
@@ -81,7 +81,7 @@ const fromAgent = {
 const busy = { status: 503, title: "Currently unavailable", retryAfterSeconds: 1 } as const;
 
 /** The answers where an agent refuses, or does not answer. */
-const agentRefusals: Refusals = {
+export const agentRefusals: Refusals = {
   ...nodeRefusals,
   DAEMON_UNKNOWN: { status: 404, title: "Daemon not found" },
   AGENT_TOO_OLD: { status: 501, title: "Agent too old" },
@@ -98,7 +98,7 @@ const agentRefusals: Refusals = {
  * @param whenLate What to do where an order got no answer.
  * @throws RingRiftError with what to do next
  */
-async function askAgent(
+export async function askAgent(
   { mesh, overview: { orchestrator } }: DaemonOrderParts,
   node: string,
   question: AgentQuestion,

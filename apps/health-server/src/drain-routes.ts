@@ -21,6 +21,8 @@ export interface DrainRouteParts {
   readonly overview: Pick<Overview, "orchestrator" | "recovery" | "fleet">;
   readonly schedulers: readonly WorkScheduler[];
   readonly wallSeconds: () => number;
+  /** Stops a running validation. @throws RingRiftError if the node must not be undrained yet */
+  readonly beforeUndrain?: (node: string) => Promise<void>;
   /** Has the leader look at the drained nodes soon. */
   readonly onChange: () => void;
 }
@@ -110,13 +112,14 @@ export function addDrainRoutes(app: EndpointsApp, parts: DrainRouteParts): void 
   });
   addRoute("POST /v1/nodes/:id/undrain", {
     ...facts,
-    does: "Returns a drained node, or one that is down in Slurm, to service.",
+    does: "Returns a drained node, or one that is down in Slurm, to service. A running validation is aborted first.",
     role: "operator",
     audit: ({ id }, result) => `Undrain node ${id}${result?.changed === false ? " (was not drained)" : ""}`,
     body: emptyBody,
     handle: async ({ id }) => {
       const found = await nodeToChange(parts, id);
       if (found.drain === null && found.down === undefined) return await answerOf(found, id, false);
+      await parts.beforeUndrain?.(id);
       await found.in.undrain(found);
       return await answerOf(found, id, true);
     },
@@ -156,6 +159,7 @@ const drainRefusals: Refusals = {
   NO_SCHEDULER: { status: 503, title: "No scheduler available" },
   NODE_NOT_SCHEDULED: { status: 409, title: "Node not found in the scheduler" },
   MANY_DRAINED: { status: 409, title: "Confirmation required" },
+  NODE_BUSY: { status: 409, title: "Validation still stopping" },
   NODE_CHANGED: { status: 409, title: "Concurrent change" },
   SCHEDULER_FAILED: { status: 409, title: "Rejected by the scheduler" },
 };

@@ -52,7 +52,13 @@ export async function startHealthServer(
   const memory = openServerMemory(config, context);
   const { cluster, events, store, outage, damaged } = memory;
   // Connect.
-  const report = new ServerReport({ version, startedAt: startedAtSeconds, thresholds, clock });
+  const report = new ServerReport({
+    version,
+    startedAt: startedAtSeconds,
+    bootId: clock.read().boot,
+    thresholds,
+    clock,
+  });
   const saved = cluster.load();
   const connection = await connectServer(config, context, memory.dataDir, report, saved?.decided?.at);
   const { mesh, ownUrl, tls, serverTls } = connection;
@@ -116,7 +122,7 @@ export async function startHealthServer(
   });
   const recovery: ServerRecovery = new ServerRecovery({
     nodeId,
-    mesh,
+    mesh: asServerMesh(mesh),
     overview,
     rules: () => rules.current,
     context,

@@ -33,6 +33,7 @@ export interface ServerReportOptions {
   readonly version: string;
   /** Seconds since 1970. */
   readonly startedAt: number;
+  readonly bootId?: string | null;
   readonly thresholds: ThresholdValues;
   readonly clock: Pick<Clock, "nowSeconds" | "wallSeconds">;
 }
@@ -72,7 +73,7 @@ export class ServerReport {
   }
 
   full(): NodeReport {
-    const { version, startedAt, clock } = this.#options;
+    const { version, startedAt, bootId, clock } = this.#options;
     const now = clock.nowSeconds();
     this.#seq += 1;
     return {
@@ -85,6 +86,7 @@ export class ServerReport {
       state: this.#condition.state(now),
       faults: this.#condition.faults(now),
       gateAsked: this.gateAsked,
+      ...(bootId ? { bootId } : {}),
     };
   }
 

@@ -45,6 +45,8 @@ interface DecidedState {
   readonly hasFreshReport: boolean;
   /** The fault with what a user changed about its kind. */
   readonly changed: (fault: OpenFault) => OpenFault;
+  /** The faults as an automatic repair changes them. */
+  readonly withRepair: (faults: readonly OpenFault[]) => readonly OpenFault[];
 }
 
 /**
@@ -58,7 +60,8 @@ export function nodeHealth(record: NodeRecord, decided: DecidedState): NodeHealt
   const isCurrent = hasFreshReport && state !== "unknown" && state !== "offline";
   const ofLink = record.link === "suspect" ? cost.degraded : 0;
   const points = record.checks.reduce((sum, check) => sum + cost[check.state], ofLink);
-  const faults = faultsOf(record, decided).map(decided.changed).sort(byUrgency);
+  const present = retired === null ? decided.withRepair(faultsOf(record, decided)) : [];
+  const faults = present.map(decided.changed).sort(byUrgency);
   const last = withoutLostGpus(record, record.faults);
   // The last report of an agent that has ended still gives the node's state, but no values.
   const { gpus, jobs, resources, checks } =

@@ -25,11 +25,13 @@ import {
   RingRiftError,
   type ThresholdValues,
 } from "@ringrift/protocol";
+import type { Repair } from "@ringrift/protocol/internal";
 import type { Retirement } from "./decisions/retirements.ts";
 import { LikeHosts } from "./like-hosts/like-hosts.ts";
 import { countsOn, isAgentRefused, isAgentStopped, nodeHealth, noFullReportSeconds } from "./node-health.ts";
 import { withPodAdvice } from "./pod-advice.ts";
 import { eventReason } from "./reason.ts";
+import { withRepairFault } from "./repair-fault.ts";
 import { RetiredNodes } from "./retired-nodes.ts";
 import type { AlertRules } from "./rules/alert-rule.ts";
 import { RuleFaults } from "./rules/rule-faults.ts";
@@ -40,6 +42,8 @@ export interface OrchestratorOptions {
   readonly maxNodes?: number;
   /** The agents run in pods of Kubernetes, so advice names `kubectl`. */
   readonly isInPod?: boolean;
+  /** The latest automatic repair of a node. */
+  readonly repairOf?: (node: string) => Repair | undefined;
 }
 
 /** What the list of servers says of a server, by its node id. */
@@ -75,6 +79,7 @@ export class HealthCheckOrchestrator {
   readonly #thresholds: ThresholdValues;
   readonly #sink: OrchestratorOptions["emit"];
   readonly #isInPod: boolean;
+  readonly #repairOf: OrchestratorOptions["repairOf"];
   readonly #monitor: ClusterMonitor;
   readonly #retired = new RetiredNodes();
   readonly #likeHosts = new LikeHosts();
@@ -92,6 +97,7 @@ export class HealthCheckOrchestrator {
     this.#thresholds = options.thresholds ?? HealthThresholds;
     this.#sink = options.emit ?? (() => {});
     this.#isInPod = options.isInPod ?? false;
+    this.#repairOf = options.repairOf;
     this.#monitor = createClusterMonitor({
       reportStaleSeconds: this.#thresholds.REPORT_STALE_SECONDS,
       ...(options.maxNodes === undefined ? {} : { maxNodes: options.maxNodes }),
@@ -382,6 +388,7 @@ export class HealthCheckOrchestrator {
 
   /** As with a daemon that fails: the node is degraded and takes work. */
   #hasFoundFault(record: NodeRecord): boolean {
+    if (this.#repairOf?.(record.id)?.state === "failed") return true;
     return this.#foundFaults(record).some(({ severity }) => severity !== "info");
   }
 
@@ -421,6 +428,8 @@ export class HealthCheckOrchestrator {
       state: this.#stateOf(record),
       why: retired?.reason ?? this.#providersDown.get(record.provider ?? "") ?? "",
       retired,
+      withRepair: (faults) =>
+        withRepairFault(faults, record.link, this.#repairOf?.(record.id), this.#nowSeconds),
       hasFreshReport: isLinked ? this.#isFresh(record) : isAgentStopped(record) && countsOn(record),
       changed: (fault) => this.rules.changed(this.#isInPod ? withPodAdvice(fault, record.id) : fault),
     });

@@ -2,4 +2,7 @@
 
 export { createNodeApi } from "./node-problems/node-api.ts";
 export { ProblemPublisher } from "./node-problems/problem-publisher.ts";
+export { LeaderRepairs, type LeaderRepairsOptions } from "./repair/leader-repairs.ts";
 export { type SavedScheduledNodes, ScheduledNodes, savedScheduledNodesSchema } from "./scheduled-nodes.ts";
+export { LeaderValidations } from "./validation/leader-validations.ts";
+export { findEmptyNode, type MaintenanceLinks, startValidation } from "./validation/start-validation.ts";

@@ -16,6 +16,7 @@ import { type FailedOrder, holdOrders, isForgotten, nextFailure } from "./core/f
 import { endangersJobs, type RecoveryNode } from "./core/node-signs.ts";
 import { keepOwn } from "./core/own-drain.ts";
 import type { RecoveryLimits } from "./core/recovery-limits.ts";
+import { isTesting } from "./core/return-gate.ts";
 import { compareDrains, drainsWhileSettling } from "./core/seen-drains.ts";
 import {
   type RecoveryFacts,
@@ -56,6 +57,8 @@ export interface LeaderRecoveryOptions {
   readonly wallSeconds: () => number;
   /** True for a kind of fault for which nodes may be drained without a person. */
   readonly mayDrain: (kind: string) => boolean;
+  /** True for a fault kind whose drain starts an automatic repair. Only health-server continues one. */
+  readonly mayRepair?: (kind: string) => boolean;
   /** Throws where another server leads by now. */
   readonly assertLeader: () => void;
   readonly log: (level: "info" | "warn", text: string) => void;
@@ -222,6 +225,7 @@ export class LeaderRecovery {
         ...holdOrders(this.#failed, nowSeconds()),
         scheduler: schedulers[0]?.scheduler ?? schedulerOf(nodes),
         mayAct: (fault) => this.#mayAct(fault),
+        mayRepair: (fault) => this.#mayAct(fault) && this.#options.mayRepair?.(fault.kind) === true,
       },
       limits,
     );
@@ -270,6 +274,8 @@ export class LeaderRecovery {
     if (order.type === "undrain") {
       const before = cluster.recovery().drains.find((drain) => drain.node === node);
       if (found.drain === null || keepOwn(found.drain, before).alert !== alert) return null;
+      // A validation may have started during the query.
+      if (cluster.fleet().some((each) => each.id === node && isTesting(each))) return null;
       await found.in.undrain(found);
       log("info", `${node} recovered and returned to service`);
     } else if (found.drain === null) {
@@ -280,12 +286,13 @@ export class LeaderRecovery {
             code: "NODE_DOWN",
           },
         );
-      const request = { reason: order.reason, by: "", alert };
+      const { type: _, node: __, ...mark } = order;
+      const request = { ...mark, by: "" };
       await found.in.drain(found, request);
       log("info", `${node} drained: ${order.reason}`);
       const since = Math.round(wallSeconds());
-      const mark = readReason(markedReason(request), "");
-      return { ...mark, node, scheduler: found.in.scheduler, since, jobs: null, jobIds: [] };
+      const stored = readReason(markedReason(request), "");
+      return { ...stored, node, scheduler: found.in.scheduler, since, jobs: null, jobIds: [] };
     }
     return null;
   }

@@ -19,6 +19,8 @@ export interface DrainOrder {
   readonly by: string;
   /** Id of the alert for which RingRift Health does it by itself. */
   readonly alert: string | null;
+  /** Marks the drain as the start of an automatic repair. */
+  readonly repairBoot?: Drain["repairBoot"];
 }
 
 /** `leaving`: the scheduler is removing the node or powering it down. */
@@ -43,4 +45,6 @@ export interface WorkScheduler {
   drain(node: ScheduledNode, order: DrainOrder): Promise<void>;
   /** Also brings back a node that Slurm has down. @throws SchedulerError */
   undrain(node: ScheduledNode): Promise<void>;
+  /** Reboots a drained node, which remains drained. @throws SchedulerError */
+  reboot?(node: ScheduledNode): Promise<void>;
 }

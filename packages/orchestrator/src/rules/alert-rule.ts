@@ -63,6 +63,8 @@ export interface FaultChange {
   readonly afterSeconds?: number | undefined;
   /** Whether a node with this fault may be drained without a person. */
   readonly mayDrain?: boolean | undefined;
+  /** Whether the drain is followed by a reboot and a validation. */
+  readonly mayRepair?: boolean | undefined;
 }
 
 export interface AlertRules {

@@ -95,15 +95,17 @@ function readChange(places: YamlPlaces, entry: YamlEntry): FaultChange {
     severity: severity === undefined ? undefined : readSeverity(places, severity),
     afterSeconds: after === undefined ? undefined : readAfter(places, after),
     mayDrain: recovery === undefined ? undefined : readRecovery(places, recovery, key),
+    ...(recovery?.text === "repair" ? { mayRepair: true } : {}),
   };
 }
 
 function readRecovery(places: YamlPlaces, entry: YamlEntry, kind: string): boolean {
   const { text } = entry;
-  if (text !== "act" && text !== "advise") places.mistake(entry, `${said(entry)}; expected advise or act`);
-  else if (text === "act" && ofNoNode.includes(kind))
-    places.mistake(entry, `is "act", but draining does not remediate ${kind}`);
-  return text === "act";
+  const drains = text === "act" || text === "repair";
+  if (!drains && text !== "advise") places.mistake(entry, `${said(entry)}; expected advise, act or repair`);
+  else if (drains && [...ofNoNode, "repair_failed", "node_rebooting"].includes(kind))
+    places.mistake(entry, `is "${text}", but draining does not remediate ${kind}`);
+  return drains;
 }
 
 function readAfter(places: YamlPlaces, entry: YamlEntry): number {

@@ -15,6 +15,7 @@ import {
   noRecovery,
   type RecoveryMemory,
 } from "@ringrift/protocol";
+import type { Repair } from "@ringrift/protocol/internal";
 import type { DatedView } from "./shared-view.ts";
 
 interface MemoryFacts extends Omit<AlertFacts, "handled">, Omit<NotificationFacts, "alerts"> {
@@ -35,6 +36,17 @@ export class ClusterMemory {
   #at = 0;
   /** The drained nodes. */
   recovery: RecoveryMemory = noRecovery;
+  #indexedRepairs: RecoveryMemory["repairs"];
+  #repairByNode: ReadonlyMap<string, Repair> = new Map();
+
+  /** Indexed, because each evaluation asks for every node. */
+  repairOf(node: string): Repair | undefined {
+    const { repairs } = this.recovery;
+    if (repairs !== this.#indexedRepairs)
+      this.#repairByNode = new Map(repairs?.map((each) => [each.node, each]));
+    this.#indexedRepairs = repairs;
+    return this.#repairByNode.get(node);
+  }
 
   get alerts(): readonly Alert[] {
     return this.#alerts;

@@ -77,7 +77,12 @@ export class KnownCluster {
     this.wallSeconds = wallSeconds;
     this.isServer = identity.role === "server";
     const isInPod = options.ownHost?.().isInPod ?? false;
-    this.orchestrator = new HealthCheckOrchestrator({ thresholds, emit, isInPod });
+    this.orchestrator = new HealthCheckOrchestrator({
+      thresholds,
+      emit,
+      isInPod,
+      repairOf: (node) => this.memory.repairOf(node),
+    });
     const revision = options.saved?.nodeListRevision;
     this.agents = new KnownAgents({ orchestrator: this.orchestrator, emit, nowSeconds, revision });
     this.decision = new LastDecision(thresholds);

@@ -28,17 +28,18 @@ export function decidedBefore({ decided }: SavedOverview): DatedView | null {
 
 /**
  * What must outlive a crash at any moment, as one text to compare: a pause, the nodes that do not
- * answer, the alerts and their deliveries. Otherwise a server that starts again would call a node
+ * answer, the alerts, their deliveries and repairs. Otherwise a server that starts again would call a node
  * offline that is back, give an alert another id, or repeat a notification.
  */
 export function urgentPart(decided: DatedView | null): string {
   if (decided === null) return "";
-  const { gate, nodes, alerts, notifications } = decided.view;
+  const { gate, nodes, alerts, notifications, recovery } = decided.view;
   const offline = nodes.filter(({ state }) => state === "offline");
   return [
     gate.state,
     ...offline.map(({ id }) => id),
     ...alerts.map(({ id, state }) => id + state),
     ...notifications.map(({ id, deliveries }) => id + JSON.stringify(deliveries)),
+    ...(recovery?.repairs ?? []).map(({ alert, state, rebootAt }) => `${alert}${state}${rebootAt}`),
   ].join(" ");
 }

@@ -1,5 +1,6 @@
 // core: pure
 import { type Drain, durationText, type OpenFault, type PastRecovery } from "@ringrift/protocol";
+import type { Repair } from "@ringrift/protocol/internal";
 import { isIll, type RecoveryNode } from "./node-signs.ts";
 import type { RecoveryLimits } from "./recovery-limits.ts";
 
@@ -61,12 +62,8 @@ function ofCluster(
       "new_leader",
       `Automatic draining is suspended for ${durationText(limits.newLeaderSeconds)} after a leader change`,
     );
-  const ill = nodes.filter(isIll).length;
-  if (ill > Math.max(limits.illNodes, nodes.length * limits.illShare))
-    return brake(
-      "many_ill",
-      `${ill} of ${nodes.length} nodes are unhealthy or offline, which suggests a cluster-wide problem`,
-    );
+  const outage = clusterOutage(nodes, limits);
+  if (outage !== null) return brake("many_ill", outage);
   const alike = nodes.filter(({ faults }) =>
     faults.some(
       ({ kind, severity, ageSeconds }) =>
@@ -87,6 +84,28 @@ function ofCluster(
   if (recent >= limits.drainsPerHour)
     return brake("hour", `Rate limit reached: ${recent} nodes were drained automatically in the last hour`);
   return null;
+}
+
+function clusterOutage(nodes: readonly RecoveryNode[], limits: RecoveryLimits): string | null {
+  const ill = nodes.filter(isIll).length;
+  if (ill <= Math.max(limits.illNodes, nodes.length * limits.illShare)) return null;
+  return `${ill} of ${nodes.length} nodes are unhealthy or offline, which suggests a cluster-wide problem`;
+}
+
+/** Why reboots must wait. Nodes that were drained hours apart can become empty together, so the limits apply again. */
+export function rebootBrake(
+  { now, leadsForSeconds, nodes }: Pick<BrakeFacts, "now" | "leadsForSeconds" | "nodes">,
+  repairs: readonly Repair[],
+  limits: RecoveryLimits,
+): string | null {
+  if (leadsForSeconds < limits.newLeaderSeconds)
+    return `Reboots are suspended for ${durationText(limits.newLeaderSeconds)} after a leader change.`;
+  const outage = clusterOutage(nodes, limits);
+  if (outage !== null) return `${outage}.`;
+  const recent = repairs.filter(
+    ({ rebootAt }) => rebootAt !== undefined && now - rebootAt < hourSeconds,
+  ).length;
+  return recent < limits.drainsPerHour ? null : `Rate limit reached: ${recent} reboots in the last hour.`;
 }
 
 function brake(why: string, reason: string): Brake {

@@ -5,7 +5,11 @@ import { drainAdviceOf } from "@ringrift/protocol/internal";
 import type { RecoveryLimits } from "./recovery-limits.ts";
 
 /** What the decisions need to know of a node. */
-export type RecoveryNode = Pick<NodeHealth, "id" | "link" | "state" | "faults" | "pendingChecks">;
+export type RecoveryNode = Pick<
+  NodeHealth,
+  "id" | "link" | "state" | "faults" | "pendingChecks" | "bootId" | "maintenance"
+> &
+  Partial<Pick<NodeHealth, "lastSeenSeconds">>;
 
 /** True where the node takes no work, or does not answer. */
 export function isIll({ state, link }: RecoveryNode): boolean {
@@ -29,7 +33,7 @@ export function isWell(node: RecoveryNode): boolean {
 }
 
 /** A fault with which a drained node stays drained, such as a missing part. */
-function keepsOut(fault: OpenFault): boolean {
+export function keepsOut(fault: OpenFault): boolean {
   if (fault.severity === "info") return false;
   return fault.severity === "critical" || drainAdviceOf(fault) !== undefined;
 }

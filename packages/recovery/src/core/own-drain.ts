@@ -21,5 +21,7 @@ export function keepOwn(drain: Drain, before: Drain | undefined): Drain {
     drain.alert === null
       ? drain.scheduler === "slurm" && ofSlurm.test(drain.reason)
       : drain.alert === before.alert;
-  return isOwn ? { ...drain, alert: before.alert, since: before.since } : drain;
+  if (!isOwn) return drain;
+  const { alert, since, repairBoot } = before;
+  return { ...(repairBoot === undefined ? {} : { repairBoot }), ...drain, alert, since };
 }

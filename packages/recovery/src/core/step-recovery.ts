@@ -17,6 +17,7 @@ import type { HeldOrder } from "./failed-orders.ts";
 import { isProven, isWell, type RecoveryNode } from "./node-signs.ts";
 import { keepOwn } from "./own-drain.ts";
 import type { RecoveryLimits } from "./recovery-limits.ts";
+import { bootTag, mayReturn } from "./return-gate.ts";
 import { compareDrains } from "./seen-drains.ts";
 
 export interface RecoveryFacts {
@@ -37,11 +38,19 @@ export interface RecoveryFacts {
   readonly scheduler: Scheduler | null;
   /** True for a kind of fault for which the user lets the programs drain nodes. */
   mayAct(fault: OpenFault): boolean;
+  /** True for a fault whose drain starts an automatic repair. Implies `mayAct`. */
+  mayRepair?(fault: OpenFault): boolean;
 }
 
 /** What to do now; at most one thing, so that the next step sees what came of it. */
 export type RecoveryOrder =
-  | { readonly type: "drain"; readonly node: string; readonly alert: string; readonly reason: string }
+  | {
+      readonly type: "drain";
+      readonly node: string;
+      readonly alert: string;
+      readonly reason: string;
+      readonly repairBoot?: string;
+    }
   | { readonly type: "undrain"; readonly node: string; readonly alert: string };
 
 export interface RecoveryStep {
@@ -77,9 +86,10 @@ export function stepRecovery(
     before.memory.drains.map((drain) => (drain.jobs === 0 ? drain : { ...drain, jobs: null, jobIds: [] }));
   const own = current.filter(({ alert }) => alert !== null);
   const wellSince = new Map(
-    own.flatMap(({ node }) => {
+    own.flatMap((drain) => {
+      const { node } = drain;
       const health = byId.get(node);
-      return health !== undefined && isWell(health)
+      return health !== undefined && isWell(health) && mayReturn(drain, health, before.memory.repairs)
         ? [[node, before.wellSince.get(node) ?? leadsForSeconds] as const]
         : [];
     }),
@@ -88,7 +98,7 @@ export function stepRecovery(
     past.find((each) => each.node === node)?.drainedAt.length ?? 0;
   const staysOut = (node: string): boolean => timesDrained(node) >= limits.lastReturn;
   const isReady = ({ node }: Drain): boolean =>
-    leadsForSeconds - (wellSince.get(node) ?? leadsForSeconds) >= limits.wellSeconds;
+    wellSince.has(node) && leadsForSeconds - (wellSince.get(node) ?? leadsForSeconds) >= limits.wellSeconds;
   const ready = own.filter(isReady);
   const back = ready.filter(({ node }) => !staysOut(node));
   const sick = judgeNodes({ ...facts, drains: current, past }, limits);
@@ -154,13 +164,15 @@ function judgeNodes(
   facts: Omit<RecoveryFacts, "drains"> & Pick<RecoveryMemory, "drains" | "past">,
   limits: RecoveryLimits,
 ): readonly Judged[] {
-  const { nodes, drains, alerts, scheduler, refusal, failed, mayAct } = facts;
+  const { nodes, drains, alerts, scheduler, refusal, failed, mayAct, mayRepair = () => false } = facts;
   const drained = new Set(drains.map(({ node }) => node));
   return nodes.flatMap((node): Judged[] => {
     if (drained.has(node.id) || node.link !== "alive") return [];
     const faults = node.faults.filter((fault) => fault.severity !== "info" && isProven(fault, limits));
     const fault =
-      faults.find(mayAct) ?? faults.find((each) => each.severity === "critical" && asksForDrain(each));
+      faults.find(mayRepair) ??
+      faults.find(mayAct) ??
+      faults.find((each) => each.severity === "critical" && asksForDrain(each));
     if (fault === undefined) return [];
     const command = nextCommand({ ...fault, drainAdvice: "drain" }, [node.id], scheduler);
     const advise = ({ why, reason }: Brake): Judged[] => [
@@ -183,8 +195,18 @@ function judgeNodes(
     const why = failed?.get(node.id)?.reason ?? null;
     const advice =
       why === null ? null : { node: node.id, why: "refused", reason: `Not drained. ${why}`, command };
-    return [{ order: { type: "drain", node: node.id, alert: alert.id, reason: fault.summary }, advice }];
+    return [{ order: drainOrder(node, alert.id, fault, mayRepair(fault)), advice }];
   });
+}
+
+function drainOrder(
+  { id, bootId }: RecoveryNode,
+  alert: string,
+  fault: OpenFault,
+  isRepair: boolean,
+): RecoveryOrder {
+  const order = { type: "drain", node: id, alert, reason: fault.summary } as const;
+  return isRepair ? { ...order, repairBoot: bootTag(bootId) } : order;
 }
 
 function stayingOut(node: string, times: number, { memorySeconds }: RecoveryLimits): Undrained {

@@ -12,7 +12,7 @@ import { isProven, type RecoveryNode } from "../core/node-signs.ts";
 import type { RecoveryLimits } from "../core/recovery-limits.ts";
 
 export interface MonitoredNode
-  extends RecoveryNode,
+  extends Omit<RecoveryNode, "lastSeenSeconds">,
     Pick<NodeHealth, "lastSeenSeconds" | "reportAgeSeconds"> {
   readonly checks: readonly Pick<CheckReport, "check" | "state">[];
 }

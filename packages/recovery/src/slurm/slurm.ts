@@ -129,6 +129,10 @@ export function createSlurm(env: Readonly<Record<string, string | undefined>> = 
       await run("scontrol", "update", `nodename=${name}`, "state=drain", `reason=${markedReason(order)}`);
     },
     undrain,
+    // A reason would replace our mark, and ASAP or a next state would return the node before its validation.
+    reboot: async ({ name }) => {
+      await run("scontrol", "reboot", name);
+    },
   };
 }
 
@@ -156,7 +160,7 @@ function downOf(line: Line): Drain {
     : isInService(line)
       ? "not responding"
       : (stateWords[word] ?? word);
-  const drain = drainOf(line);
+  const { repairBoot: _, ...drain } = drainOf(line);
   return { ...drain, alert: null, state, reason: drain.reason === "none" ? "" : drain.reason };
 }
 

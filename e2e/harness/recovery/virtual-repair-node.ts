@@ -1,0 +1,170 @@
+import { type HostActions, type MaintenanceRecord, NodeMaintenance } from "@ringrift/maintenance/internal";
+import { createFault, type NodeHealth, RingRiftError, unknownFacts } from "@ringrift/protocol";
+import type {
+  MaintenanceAnswer,
+  MaintenanceOrder,
+  ValidationOutcome,
+  ValidationResult,
+} from "@ringrift/protocol/internal";
+
+export const lostGpu = createFault("gpu_lost", "gpu:0000:3b:00.0", "GPU 5 fell off the bus (Xid 79)");
+
+export interface VirtualTime {
+  readonly now: () => number;
+  readonly after: (seconds: number, action: () => void) => void;
+}
+
+/** A simulated host whose agent runs the real maintenance code. It records what happened to the hardware. */
+export class VirtualRepairNode {
+  readonly id: string;
+  outcome: ValidationOutcome = "passed";
+  gigabytesPerSecond = 230;
+  testSeconds = 180;
+  bootSeconds = 300;
+  hasRebootCommand = false;
+  /** Its data directory is lost at each boot. */
+  isDiskless = false;
+  isDiskFull = false;
+  isFixedByReboot = true;
+  hostsServer = false;
+  /** A job that the scheduler knows. The agent cannot see it, which is the harder case. */
+  hasJob = false;
+  /** A GPU process outside the scheduler. */
+  hasStrayProcess = false;
+  faultSince: number | null = null;
+  isUp = true;
+  isTesting = false;
+  hasPassedThisBoot = false;
+  reboots = 0;
+  tests = 0;
+  readonly violations: string[] = [];
+  readonly #time: VirtualTime;
+  #boot = 1;
+  #disk: MaintenanceRecord = { version: 1 };
+  #record: MaintenanceRecord = this.#disk;
+  #agent: NodeMaintenance | null = null;
+  #agentStarts = 0;
+  #reportedBoot = "";
+
+  constructor(id: string, time: VirtualTime) {
+    this.id = id;
+    this.#time = time;
+    this.#startAgent();
+  }
+
+  health(): NodeHealth {
+    const { validation, evidence, reboot } = this.#record;
+    const isAlive = this.#agent !== null;
+    const faults =
+      this.faultSince === null || !isAlive
+        ? []
+        : [{ ...lostGpu, signs: 2, ageSeconds: this.#time.now() - this.faultSince }];
+    const state = faults.length > 0 ? "unhealthy" : "healthy";
+    return {
+      ...unknownFacts,
+      id: this.id,
+      link: isAlive ? "alive" : "down",
+      state: isAlive ? state : this.isUp ? "unknown" : "offline",
+      faults,
+      bootId: this.#reportedBoot,
+      maintenance: { validation, evidence, reboot },
+    } as Partial<NodeHealth> as NodeHealth;
+  }
+
+  async receive(order: MaintenanceOrder): Promise<MaintenanceAnswer> {
+    if (this.#agent === null)
+      throw new RingRiftError(`${this.id} is not connected.`, { code: "NOT_CONNECTED" });
+    const rebootBy = await this.#agent.execute(order);
+    return { maintenance: this.#record, rebootBy };
+  }
+
+  tick(): void {
+    this.#agent?.tick();
+  }
+
+  killAgent(): void {
+    this.#stopAgent();
+    this.#time.after(4, () => this.#startAgent());
+  }
+
+  /** The agent keeps responding during the shutdown, so a second request could get through. */
+  requestReboot(): void {
+    this.reboots += 1;
+    if (this.reboots > 1) this.violations.push("second reboot");
+    if (this.hasJob || this.hasStrayProcess) this.violations.push("reboot beside a job");
+    this.#time.after(60, () => this.powerCycle());
+  }
+
+  powerCycle(): void {
+    this.#stopAgent();
+    this.isUp = false;
+    this.hasPassedThisBoot = false;
+    this.#time.after(this.bootSeconds, () => {
+      this.isUp = true;
+      this.#boot += 1;
+      if (this.isFixedByReboot) this.faultSince = null;
+      if (this.isDiskless) this.#disk = { version: 1 };
+      this.#startAgent();
+    });
+  }
+
+  #stopAgent(): void {
+    this.#agent = null;
+    this.#agentStarts += 1;
+    this.isTesting = false;
+  }
+
+  #startAgent(): void {
+    if (!this.isUp || this.#agent !== null) return;
+    const start = this.#agentStarts;
+    const isAlive = (): boolean => start === this.#agentStarts;
+    this.#record = this.#disk;
+    this.#reportedBoot = `boot-${this.#boot}`;
+    this.#agent = new NodeMaintenance({
+      host: this.#hostActions(isAlive),
+      bootId: this.#reportedBoot,
+      nowSeconds: this.#time.now,
+      wallSeconds: this.#time.now,
+      record: () => this.#record,
+      update: async (change) => {
+        if (isAlive()) this.#record = { ...this.#record, ...change };
+        if (this.isDiskFull) return "The disk is full.";
+        this.#disk = this.#record;
+        return null;
+      },
+      onFinished: () => undefined,
+    });
+  }
+
+  #hostActions(isAlive: () => boolean): HostActions {
+    const { after } = this.#time;
+    return {
+      inspect: async () => ({
+        occupied: this.hasStrayProcess ? "A process is using GPU 0." : null,
+        scheduler: "slurm",
+        hostsServer: this.hostsServer,
+        hasRebootCommand: this.hasRebootCommand,
+      }),
+      saveEvidence: () => new Promise((resolve) => after(30, () => resolve("/evidence.tar.gz"))),
+      reboot: async () => this.requestReboot(),
+      validate: async (_, signal) => {
+        this.tests += 1;
+        this.isTesting = true;
+        if (this.hasJob || this.hasStrayProcess) this.violations.push("test beside a job");
+        await new Promise<void>((resolve) => {
+          after(this.testSeconds, () => isAlive() && resolve());
+          signal.addEventListener("abort", () => resolve());
+        });
+        this.isTesting = false;
+        this.hasPassedThisBoot = !signal.aborted && this.outcome === "passed";
+        return this.#result(signal);
+      },
+    };
+  }
+
+  #result({ aborted, reason }: AbortSignal): ValidationResult {
+    if (aborted) return { outcome: "could_not_test", summary: String(reason), tests: [], gpus: [] };
+    const bandwidth = { busBytesPerSecond: this.gigabytesPerSecond * 1e9, setup: "8 H100" };
+    return { outcome: this.outcome, summary: "Simulated tests.", tests: [], gpus: [], bandwidth };
+  }
+}

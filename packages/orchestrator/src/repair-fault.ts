@@ -1,0 +1,30 @@
+// core: pure
+import { createFault, faultCatalog, type LinkState, type OpenFault } from "@ringrift/protocol";
+import { type Repair, repairStepLabels, shellWord } from "@ringrift/protocol/internal";
+
+const absences: ReadonlySet<string> = new Set(["node_down", "node_not_back", "agent_stopped"]);
+
+/** A node is expected to be offline during its reboot, and a failed repair has one alert, even if the node stays offline. */
+export function withRepairFault(
+  faults: readonly OpenFault[],
+  link: LinkState,
+  repair: Repair | undefined,
+  now: number,
+): readonly OpenFault[] {
+  const last = repair?.steps.at(-1);
+  if (repair === undefined || last === undefined) return faults;
+  const others = faults.filter(({ kind }) => !absences.has(kind));
+  const ageSeconds = Math.max(0, Math.round(now - last.at));
+  if (repair.state === "failed") {
+    const summary = `automatic repair failed at step "${repairStepLabels[last.step]}"; the node remains drained`;
+    const action = faultCatalog.repair_failed.action.replaceAll("NODE", () => shellWord(repair.node));
+    const fault = createFault("repair_failed", "node", summary, { action, evidence: last.detail });
+    return [{ ...fault, ageSeconds }, ...others];
+  }
+  const isRebooting = repair.state === "running" && last.step === "reboot" && last.state === "running";
+  if (!isRebooting || link === "alive") return faults;
+  return [
+    { ...createFault("node_rebooting", "node", "rebooting for an automatic repair"), ageSeconds },
+    ...others,
+  ];
+}

@@ -1,0 +1,50 @@
+// core: pure
+import type { Drain } from "@ringrift/protocol";
+import type { Repair, Validation } from "@ringrift/protocol/internal";
+import type { RecoveryNode } from "./node-signs.ts";
+
+export const unknownBoot = "unknown";
+
+/** Short enough for a drain reason. */
+export function bootTag(bootId: string | null | undefined): string {
+  return bootId?.replaceAll(/\W/g, "").slice(-8) || unknownBoot;
+}
+
+/** Whether this boot is known to have begun after the drain. */
+export function isLaterBoot({ repairBoot }: Drain, bootId: string | null | undefined): boolean {
+  const tag = bootTag(bootId);
+  return repairBoot !== unknownBoot && tag !== unknownBoot && tag !== repairBoot;
+}
+
+export function isOpen({ state }: Repair): boolean {
+  return state === "running" || state === "failed";
+}
+
+export function isTesting({ maintenance }: RecoveryNode): boolean {
+  return maintenance?.validation?.result === null || maintenance?.isTestingLocally === true;
+}
+
+/** The node's latest validation, if it started during this repair. */
+export function validationOf(repair: Repair, { maintenance }: RecoveryNode): Validation | undefined {
+  const validation = maintenance?.validation;
+  return validation?.alert === repair.alert && validation.id !== repair.earlierValidation
+    ? validation
+    : undefined;
+}
+
+export function isValidated(repair: Repair, node: RecoveryNode): boolean {
+  const validation = validationOf(repair, node);
+  return validation?.result?.outcome === "passed" && validation.bootId === node.bootId;
+}
+
+/** Whether validations allow an automatic undrain. A repair requires a pass; other drains only forbid a failure. */
+export function mayReturn(drain: Drain, node: RecoveryNode, repairs: readonly Repair[] = []): boolean {
+  if (isTesting(node) || node.maintenance?.validation?.result?.outcome === "failed") return false;
+  if (drain.repairBoot === undefined) return true;
+  const repair = repairs.find(
+    (each) => each.node === drain.node && each.alert === drain.alert && isOpen(each),
+  );
+  if (repair === undefined || !isValidated(repair, node)) return false;
+  // A running repair may be about to reboot the node.
+  return repair.state === "failed" || isLaterBoot(drain, node.bootId);
+}

@@ -1,0 +1,146 @@
+import { errorText, RingRiftError, schedulerNames } from "@ringrift/protocol";
+import { problemText } from "@ringrift/protocol/internal";
+import { isOpen } from "../core/return-gate.ts";
+import type { LeaderRecoveryOptions } from "../leader-recovery.ts";
+import {
+  type EmptyNode,
+  findEmptyNode,
+  type MaintenanceLinks,
+  startValidation,
+} from "../validation/start-validation.ts";
+import { type RepairFacts, type RepairOrder, stepRepairs } from "./step-repairs.ts";
+import type { Attempt } from "./step-rules.ts";
+
+export type LeaderRepairsOptions = LeaderRecoveryOptions &
+  MaintenanceLinks &
+  Pick<RepairFacts, "mayRepair" | "hostsServer">;
+
+const retrySeconds = 10;
+const permanentErrors: ReadonlySet<string> = new Set([
+  "AGENT_TOO_OLD",
+  "REBOOT_UNAVAILABLE",
+  "REBOOT_FAILED",
+]);
+
+/** Runs the steps between a repair's drain and its undrain. Create one for each term as leader. */
+export class LeaderRepairs {
+  readonly #options: LeaderRepairsOptions;
+  readonly #leadsSince: number;
+  readonly #attempts = new Map<string, Attempt & { readonly alert: string; readonly retryAt: number }>();
+  #isBusy = false;
+
+  constructor(options: LeaderRepairsOptions) {
+    this.#options = options;
+    this.#leadsSince = options.nowSeconds();
+  }
+
+  /** Never rejects. */
+  async tick(): Promise<void> {
+    if (this.#isBusy) return;
+    this.#isBusy = true;
+    try {
+      const order = this.#nextOrder(this.#step());
+      if (order === undefined) return;
+      await this.#attempt(order);
+      this.#step();
+    } catch (error) {
+      this.#options.log("warn", errorText(error));
+    } finally {
+      this.#isBusy = false;
+    }
+  }
+
+  #step(): readonly RepairOrder[] {
+    const { cluster, nowSeconds, wallSeconds, assertLeader } = this.#options;
+    const memory = cluster.recovery();
+    const hasWork =
+      memory.repairs?.some(isOpen) || memory.drains.some(({ repairBoot }) => repairBoot !== undefined);
+    if (!hasWork || !cluster.isSettled()) return [];
+    assertLeader();
+    const { repairs, events, orders } = stepRepairs(memory, {
+      ...this.#options,
+      now: Math.round(wallSeconds()),
+      leadsForSeconds: nowSeconds() - this.#leadsSince,
+      nodes: cluster.fleet(),
+      alerts: () => cluster.alerts() ?? [],
+      attempts: this.#attempts,
+    });
+    if (JSON.stringify(repairs) !== JSON.stringify(memory.repairs))
+      cluster.setRecovery({ ...memory, repairs }, events);
+    for (const [id, { step, alert }] of this.#attempts)
+      if (!orders.some((order) => order.step === step && order.alert === alert)) this.#attempts.delete(id);
+    return orders;
+  }
+
+  /** One at a time, so that each reboot counts toward the rate limit. The longest wait goes first. */
+  #nextOrder(orders: readonly RepairOrder[]): RepairOrder | undefined {
+    const retryAt = ({ node }: RepairOrder): number => this.#attempts.get(node.id)?.retryAt ?? 0;
+    const due = orders.filter((order) => retryAt(order) <= this.#options.nowSeconds());
+    return due.sort((a, b) => retryAt(a) - retryAt(b))[0];
+  }
+
+  async #attempt(order: RepairOrder): Promise<void> {
+    const { nowSeconds, wallSeconds } = this.#options;
+    const { step, alert, node } = order;
+    const outcome = await this.#carryOut(order).then(
+      (detail) => ({ result: "accepted", detail }) as const,
+      (error: unknown) => {
+        const isPermanent = error instanceof RingRiftError && permanentErrors.has(error.code);
+        return { result: isPermanent ? "failed" : "refused", detail: problemText(error) } as const;
+      },
+    );
+    const since = this.#attempts.get(node.id)?.since ?? wallSeconds();
+    this.#attempts.set(node.id, { ...outcome, step, alert, since, retryAt: nowSeconds() + retrySeconds });
+  }
+
+  /** @returns the text for the timeline */
+  async #carryOut(order: RepairOrder): Promise<string> {
+    const { step, node, alert } = order;
+    const empty = await this.#confirm(order);
+    if (step === "reboot") return await this.#reboot(order, empty);
+    if (step === "validate") await startValidation(this.#options, node.id, empty, "");
+    else await this.#options.send(node.id, { type: "save_evidence", alert });
+    return "";
+  }
+
+  /** The agent approves once, so a failure after the approval is never retried. */
+  async #reboot(order: RepairOrder, { drain: { scheduler } }: EmptyNode): Promise<string> {
+    const { send, log } = this.#options;
+    const { alert, node } = order;
+    const { rebootBy } = await send(node.id, {
+      type: "approve_reboot",
+      alert,
+      bootId: node.bootId ?? "",
+      scheduler,
+    });
+    try {
+      // The approval can take seconds.
+      const empty = await this.#confirm(order);
+      if (rebootBy === "node") await send(node.id, { type: "reboot", alert });
+      else if (rebootBy === "scheduler" && empty.in.reboot !== undefined) await empty.in.reboot(empty);
+      else throw new Error("No reboot method is available.");
+    } catch (error) {
+      if (error instanceof RingRiftError && error.code === "NO_ANSWER")
+        return "The node did not confirm the reboot request. It is never repeated.";
+      throw new RingRiftError(`The reboot request failed and is never repeated. ${problemText(error)}`, {
+        code: "REBOOT_FAILED",
+      });
+    }
+    log("info", `${node.id} reboot requested for alert ${alert}`);
+    return `Requested through ${rebootBy === "node" ? "the node's reboot command" : schedulerNames[scheduler]}.`;
+  }
+
+  /** @throws RingRiftError unless the node is empty and drained for this repair right now */
+  async #confirm({ step, node, alert }: RepairOrder): Promise<EmptyNode> {
+    const empty = await findEmptyNode(this.#options, node.id);
+    if (empty?.drain.alert !== alert || empty.drain.repairBoot === undefined)
+      throw new RingRiftError("Someone else changed the drain.", { code: "NODE_CHANGED" });
+    // This includes a reboot that is pending in Slurm.
+    if (empty.isDown && step !== "evidence")
+      throw new RingRiftError(`The node is not ready in ${schedulerNames[empty.drain.scheduler]}.`, {
+        code: "NODE_DOWN",
+      });
+    this.#options.assertLeader();
+    return empty;
+  }
+}

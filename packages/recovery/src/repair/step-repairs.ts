@@ -1,0 +1,195 @@
+// core: pure
+import type { Drain, EventOccurrence, RecoveryMemory } from "@ringrift/protocol";
+import {
+  clip,
+  type Repair,
+  type RepairStep,
+  type RepairStepName,
+  repairSteps,
+  shellWord,
+  validationText,
+} from "@ringrift/protocol/internal";
+import { rebootBrake } from "../core/brakes.ts";
+import type { RecoveryNode } from "../core/node-signs.ts";
+import type { RecoveryLimits } from "../core/recovery-limits.ts";
+import { isLaterBoot, isOpen, isValidated, validationOf } from "../core/return-gate.ts";
+import type { RecoveryFacts } from "../core/step-recovery.ts";
+import { type Attempt, type StepVerdict, stepRules } from "./step-rules.ts";
+
+/** Older timelines remain available as events. */
+const maxClosedRepairs = 50;
+
+export interface RepairFacts extends Pick<RecoveryFacts, "now" | "leadsForSeconds" | "nodes" | "alerts"> {
+  readonly limits: RecoveryLimits;
+  /** By node. */
+  readonly attempts: ReadonlyMap<string, Attempt>;
+  readonly mayRepair: (kind: string) => boolean;
+  readonly hostsServer: (node: RecoveryNode) => boolean;
+}
+
+export interface RepairOrder {
+  readonly step: RepairStepName;
+  readonly node: RecoveryNode;
+  readonly alert: string;
+}
+
+export interface RepairsStep {
+  readonly repairs: readonly Repair[];
+  readonly events: readonly EventOccurrence[];
+  readonly orders: readonly RepairOrder[];
+}
+
+/** Advances the repair of each node whose drain is marked for one. `stepRecovery` performs the drain and the undrain. */
+export function stepRepairs(memory: RecoveryMemory, facts: RepairFacts): RepairsStep {
+  const nodes = new Map(facts.nodes.map((node) => [node.id, node]));
+  const drains = new Map(memory.drains.map((drain) => [drain.node, drain]));
+  const repairs = new Map(memory.repairs?.map((repair) => [repair.node, repair]));
+  const events: EventOccurrence[] = [];
+  const orders: RepairOrder[] = [];
+  function update(before: Repair, after: Repair): void {
+    repairs.set(after.node, after);
+    for (const [index, { step, state, detail }] of after.steps.entries())
+      if (state !== before.steps[index]?.state && state !== "waiting")
+        events.push({
+          name: "REPAIR_STEP",
+          data: { nodeId: after.node, alertId: after.alert, step, state, detail },
+        });
+  }
+  for (const repair of [...repairs.values()].filter(isOpen)) {
+    const drain = drains.get(repair.node);
+    if (drain?.alert === repair.alert && drain.repairBoot !== undefined) continue;
+    if (memory.isKnown) update(repair, close(repair, drain, nodes.get(repair.node), facts.now));
+    else if (repair.state === "running")
+      update(
+        repair,
+        withVerdict(repair, { state: "failed", detail: "The leader has no scheduler access." }, facts.now),
+      );
+  }
+  for (const drain of memory.drains) {
+    const node = nodes.get(drain.node);
+    if (drain.alert === null || drain.repairBoot === undefined || node === undefined) continue;
+    const known = repairs.get(node.id);
+    const before =
+      known !== undefined && isOpen(known) ? known : open(drain.alert, drain, node, known, facts);
+    const { repair, due } = advance(before, drain, node, memory, facts);
+    update(before, repair);
+    if (due !== null) orders.push({ step: due, node, alert: repair.alert });
+  }
+  const all = [...repairs.values()];
+  const closed = all
+    .filter((repair) => !isOpen(repair))
+    .sort((a, b) => currentStep(a).at - currentStep(b).at);
+  return { repairs: [...closed.slice(-maxClosedRepairs), ...all.filter(isOpen)], events, orders };
+}
+
+function currentStep({ steps }: Repair): RepairStep {
+  return steps.at(-1) ?? { step: "drain", state: "waiting", at: 0, detail: "" };
+}
+
+function open(
+  alert: string,
+  drain: Drain,
+  node: RecoveryNode,
+  previous: Repair | undefined,
+  facts: RepairFacts,
+): Repair {
+  const { validation } = node.maintenance ?? {};
+  return {
+    node: node.id,
+    alert,
+    kind: facts.alerts().find((each) => each.id === alert && each.node === node.id)?.kind ?? null,
+    state: "running",
+    // A flapping fault keeps its alert, so one alert can cause several drains.
+    earlierValidation:
+      isLaterBoot(drain, validation?.bootId) && isLaterBoot(drain, node.bootId) ? undefined : validation?.id,
+    rebootAt: previous?.alert === alert ? previous.rebootAt : undefined,
+    steps: [],
+  };
+}
+
+function advance(
+  repair: Repair,
+  drain: Drain,
+  node: RecoveryNode,
+  memory: RecoveryMemory,
+  facts: RepairFacts,
+): { readonly repair: Repair; readonly due: RepairStepName | null } {
+  if (repair.state !== "running") return { repair, due: null };
+  const { now } = facts;
+  const current = currentStep(repair);
+  const attempt = facts.attempts.get(node.id);
+  const verdict = stepRules[current.step]({
+    now,
+    repair,
+    current,
+    drain,
+    node,
+    attempt: attempt?.step === current.step ? attempt : undefined,
+    veto: () => rebootVeto(repair, node, memory, facts),
+    brake: () => rebootBrake(facts, memory.repairs ?? [], facts.limits),
+    undrainProblem: memory.undrained.find((each) => each.node === node.id)?.reason,
+  });
+  const next = withVerdict(repair, verdict, now);
+  const step = repairSteps[next.steps.length];
+  if (step === undefined || (verdict.state !== "done" && verdict.state !== "skipped"))
+    return { repair: next, due: verdict.isDue === true ? current.step : null };
+  const steps = [...next.steps, { step, state: "waiting", at: now, detail: "" } as const];
+  return advance({ ...next, steps }, drain, node, memory, facts);
+}
+
+function withVerdict(repair: Repair, { state, detail }: StepVerdict, now: number): Repair {
+  const { step, state: before, at } = currentStep(repair);
+  const usesReboot = step === "reboot" && (state === "running" || state === "done");
+  return {
+    ...repair,
+    state: state === "failed" ? "failed" : repair.state,
+    rebootAt: repair.rebootAt ?? (usesReboot ? now : undefined),
+    steps: [
+      ...repair.steps.slice(0, -1),
+      { step, state, at: state === before ? at : now, detail: clip(detail, 500) },
+    ],
+  };
+}
+
+function rebootVeto(
+  { kind }: Repair,
+  node: RecoveryNode,
+  { past }: RecoveryMemory,
+  facts: RepairFacts,
+): string | null {
+  const { lastReturn, memorySeconds } = facts.limits;
+  const times = past.find((each) => each.node === node.id)?.drainedAt.length ?? 0;
+  if (times >= lastReturn)
+    return `The node was drained ${times} times in ${Math.round(memorySeconds / 86_400)} days. Have its hardware inspected. It returns to service only with: ringrift undrain ${shellWord(node.id)}`;
+  if (facts.hostsServer(node)) return "A health-server runs on this host. Reboot it manually.";
+  if (kind === null) return "The alert that caused the drain is no longer known. Reboot the node manually.";
+  return facts.mayRepair(kind) ? null : `The leader's rules file does not enable repairs for ${kind}.`;
+}
+
+/** Ends a repair whose drain was removed or replaced. */
+function close(
+  repair: Repair,
+  drain: Drain | undefined,
+  node: RecoveryNode | undefined,
+  now: number,
+): Repair {
+  const validation = node && validationOf(repair, node);
+  if (drain === undefined && node !== undefined && validation !== undefined && isValidated(repair, node)) {
+    const steps = repairSteps.map((step, index): RepairStep => {
+      const reached = repair.steps[index];
+      if (reached?.state === "done") return reached;
+      if (step === "validate") return { step, state: "done", at: now, detail: validationText(validation) };
+      if (step === "undrain") return { step, state: "done", at: now, detail: "" };
+      const isOver = reached?.state === "failed" || reached?.state === "skipped";
+      return isOver ? reached : { step, state: "skipped", at: now, detail: "" };
+    });
+    return { ...repair, state: "completed", steps };
+  }
+  if (repair.state === "failed") return { ...repair, state: "canceled" };
+  const change =
+    drain === undefined ? "The node was undrained manually." : "Someone else took over the drain.";
+  const cause = node === undefined ? "The node was retired or has left the cluster." : change;
+  const { step, state } = currentStep(repair);
+  const pending = step === "reboot" && state === "running" ? " The reboot had already been requested." : "";
+  return { ...withVerdict(repair, { state: "skipped", detail: cause + pending }, now), state: "canceled" };
+}

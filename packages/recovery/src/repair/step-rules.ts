@@ -1,0 +1,172 @@
+// core: pure
+
+import { type Drain, durationText } from "@ringrift/protocol";
+import {
+  type Repair,
+  type RepairStep,
+  type RepairStepName,
+  runOnText,
+  validationText,
+} from "@ringrift/protocol/internal";
+import { isWell, keepsOut, type RecoveryNode } from "../core/node-signs.ts";
+import { isLaterBoot, isTesting, isValidated, unknownBoot, validationOf } from "../core/return-gate.ts";
+
+/** GPU servers can take 30 minutes to boot. */
+const rebootTimeoutSeconds = 45 * 60;
+const stepTimeoutSeconds = 20 * 60;
+
+/** The result of the leader's latest order for a node. */
+export interface Attempt {
+  readonly step: RepairStepName;
+  /** `refused`: it can be retried. */
+  readonly result: "accepted" | "refused" | "failed";
+  readonly detail: string;
+  /** When the first order of this step was sent. */
+  readonly since: number;
+}
+
+export interface StepFacts {
+  readonly now: number;
+  readonly repair: Repair;
+  readonly current: RepairStep;
+  readonly drain: Drain;
+  readonly node: RecoveryNode;
+  /** For the current step. */
+  readonly attempt: Attempt | undefined;
+  /** Why this node must never be rebooted automatically. */
+  readonly veto: () => string | null;
+  /** Why reboots must wait. */
+  readonly brake: () => string | null;
+  /** Why the node has not been undrained although it is ready. */
+  readonly undrainProblem: string | undefined;
+}
+
+export interface StepVerdict extends Pick<RepairStep, "state" | "detail"> {
+  /** The leader should send the step's order. */
+  readonly isDue?: boolean;
+}
+
+/** The state of each step, derived from the scheduler and the node's report, so that any leader can continue. */
+export const stepRules: Readonly<Record<RepairStepName, (facts: StepFacts) => StepVerdict>> = {
+  drain: ({ drain }) => ({ state: "done", detail: drain.reason }),
+  wait: ({ drain }) => ({ state: drain.jobs === 0 ? "done" : "running", detail: runOnText(drain) }),
+  evidence: judgeEvidence,
+  reboot: judgeReboot,
+  validate: judgeValidation,
+  undrain: (facts) =>
+    lostContact(facts) ??
+    waitFor(
+      facts,
+      facts.undrainProblem ?? healthProblem(facts.node) ?? "Confirming that the node stays healthy.",
+    ),
+};
+
+/** Missing evidence does not stop the repair. */
+function judgeEvidence(facts: StepFacts): StepVerdict {
+  const { repair, drain, node, current, now } = facts;
+  const skipped = (why: string): StepVerdict => ({ state: "skipped", detail: `No bundle was saved. ${why}` });
+  const evidence = node.maintenance?.evidence?.alert === repair.alert ? node.maintenance.evidence : undefined;
+  if (evidence?.state === "saved") return { state: "done", detail: `Saved on the node: ${evidence.detail}` };
+  if (evidence?.state === "failed") return skipped(evidence.detail);
+  if (isLaterBoot(drain, node.bootId)) return { state: "skipped", detail: "The node has already rebooted." };
+  if (evidence !== undefined)
+    return now - current.at < stepTimeoutSeconds
+      ? { state: "running", detail: "" }
+      : skipped("It timed out.");
+  const verdict = order(facts);
+  return verdict.state === "failed" ? skipped(verdict.detail) : verdict;
+}
+
+function judgeReboot(facts: StepFacts): StepVerdict {
+  const { repair, drain, node, current, attempt, now } = facts;
+  const approval = node.maintenance?.reboot?.alert === repair.alert ? node.maintenance.reboot : undefined;
+  const isStarted = current.state === "running" || attempt?.result === "accepted";
+  if (isLaterBoot(drain, node.bootId))
+    return isStarted || approval !== undefined
+      ? { state: "done", detail: "The node has rebooted." }
+      : { state: "skipped", detail: "The node has already rebooted since it was drained." };
+  if (attempt?.result === "failed") return failed(attempt.detail);
+  if (approval?.error !== undefined) return failed(approval.error);
+  if (current.state === "running") {
+    if (now - current.at < rebootTimeoutSeconds) return current;
+    const missing = node.link === "alive" ? "reboot" : "come back";
+    return failed(
+      `The node did not ${missing} within ${durationText(rebootTimeoutSeconds)}. Check its console.`,
+    );
+  }
+  if (attempt?.result === "accepted") return { state: "running", detail: attempt.detail };
+  if (repair.rebootAt !== undefined)
+    return failed("The fault has returned, and each alert allows only one reboot.");
+  if (approval !== undefined)
+    return {
+      state: "running",
+      detail: "The reboot request was interrupted and may have been lost. It is never repeated.",
+    };
+  return judgeRebootStart(facts);
+}
+
+function judgeRebootStart(facts: StepFacts): StepVerdict {
+  if (facts.drain.repairBoot === unknownBoot)
+    return failed("The agent did not report a boot ID. Upgrade it, and reboot the node manually.");
+  const veto = facts.veto();
+  if (veto !== null) return failed(veto);
+  const brake = isTesting(facts.node) ? "A validation is running." : facts.brake();
+  return brake === null ? order(facts) : { state: "waiting", detail: brake };
+}
+
+function judgeValidation(facts: StepFacts): StepVerdict {
+  const { repair, drain, node, current } = facts;
+  const lost = lostContact(facts);
+  if (lost !== null) return lost;
+  // This server has no report yet.
+  if (node.bootId === undefined) return waitFor(facts, "The node is not reporting.");
+  const validation = validationOf(repair, node);
+  if (validation !== undefined && isLaterBoot(drain, validation.bootId)) {
+    const detail = validationText(validation);
+    if (validation.result === null) return { state: "running", detail };
+    if (isValidated(repair, node)) return { state: "done", detail };
+    if (validation.result.outcome !== "passed")
+      return failed(`${detail.replace(/[^.…]$/, "$&.")} ${validation.result.nextStep ?? ""}`.trim());
+  }
+  if (current.state === "running") return failed("The node restarted during the validation.");
+  // A new validation is what clears the fault of an earlier one.
+  const problem = healthProblem({
+    ...node,
+    faults: node.faults.filter(({ kind }) => kind !== "validation_failed"),
+  });
+  return problem === null ? order(facts) : waitFor(facts, problem);
+}
+
+function healthProblem(node: RecoveryNode): string | null {
+  if (isWell(node)) return null;
+  const fault = node.faults.find(keepsOut);
+  return fault === undefined
+    ? "The node's checks have not passed yet."
+    : `The node has a fault: ${fault.summary}.`;
+}
+
+/** A crash under load fails the repair at once, so that it does not also raise `node_down`. */
+function lostContact({ node: { link, state, lastSeenSeconds } }: StepFacts): StepVerdict | null {
+  if (link === "down" && state === "offline") return failed("The node stopped responding after its reboot.");
+  return (lastSeenSeconds ?? 0) >= 600 ? failed("The agent stopped after the reboot.") : null;
+}
+
+function waitFor({ now, current }: StepFacts, detail: string): StepVerdict {
+  return current.state === "waiting" && now - current.at >= stepTimeoutSeconds
+    ? timedOut(detail)
+    : { state: "waiting", detail };
+}
+
+function order({ attempt, now }: StepFacts): StepVerdict {
+  if (attempt?.result === "failed") return failed(attempt.detail);
+  if (attempt !== undefined && now - attempt.since >= stepTimeoutSeconds) return timedOut(attempt.detail);
+  return { state: "waiting", detail: attempt?.detail ?? "", isDue: true };
+}
+
+function timedOut(detail: string): StepVerdict {
+  return failed(`Timed out after ${durationText(stepTimeoutSeconds)}. ${detail}`.trim());
+}
+
+function failed(detail: string): StepVerdict {
+  return { state: "failed", detail };
+}

@@ -1,0 +1,122 @@
+import { type Drain, errorText } from "@ringrift/protocol";
+import type { MaintenanceOrder, Validation } from "@ringrift/protocol/internal";
+import { findNode, listDrains } from "../schedulers.ts";
+import { hasTestingPeer, peerBandwidth, type TestedNode } from "./peer-bandwidth.ts";
+import type { MaintenanceLinks } from "./start-validation.ts";
+
+export interface LeaderValidationsOptions extends Pick<MaintenanceLinks, "schedulers" | "send"> {
+  /** Includes retired nodes, which operators validate before they return them. */
+  readonly nodes: () => readonly TestedNode[];
+  readonly nowSeconds: () => number;
+  readonly log: (level: "warn", text: string) => void;
+}
+
+/** An agent aborts its validation after 120 s without a renewal. */
+const renewSeconds = 20;
+const peerWaitSeconds = 300;
+/** Per tick. It leaves most of the mesh's request limit to others. */
+const maxOrders = 40;
+
+interface Run {
+  readonly node: string;
+  readonly validation: Validation;
+  sentAt: number;
+  comparingSince?: number;
+}
+
+/** Renews the lease of each running validation while its node is drained and empty, and aborts it otherwise. */
+export class LeaderValidations {
+  readonly #options: LeaderValidationsOptions;
+  #runs: readonly Run[] = [];
+  /** Listing a large fleet is expensive, and validations are rare. */
+  #mayHaveRuns = true;
+  #isBusy = false;
+
+  constructor(options: LeaderValidationsOptions) {
+    this.#options = options;
+  }
+
+  /** Call it when a node reports a running validation. */
+  wake(): void {
+    this.#mayHaveRuns = true;
+  }
+
+  /** Never rejects. */
+  async tick(): Promise<void> {
+    if (this.#isBusy || !this.#mayHaveRuns) return;
+    this.#isBusy = true;
+    try {
+      await this.#supervise();
+    } catch (error) {
+      this.#options.log("warn", errorText(error));
+    } finally {
+      this.#isBusy = false;
+    }
+  }
+
+  async #supervise(): Promise<void> {
+    const { send, nowSeconds } = this.#options;
+    const nodes = this.#options.nodes();
+    const known = new Map(this.#runs.map((run) => [run.validation.id, run]));
+    this.#runs = nodes.flatMap(({ id, link, maintenance: { validation } = {} }) =>
+      validation?.result === null && (link === "alive" || link === "suspect")
+        ? { sentAt: 0, ...known.get(validation.id), node: id, validation }
+        : [],
+    );
+    this.#mayHaveRuns = this.#runs.length > 0;
+    const drains = await this.#listDrains();
+    const urgency = (run: Run): number =>
+      isReserved(run, drains.get(run.node)) ? run.sentAt : run.sentAt - renewSeconds;
+    const due = this.#runs.filter(
+      (run) => run.validation.comparing !== undefined || nowSeconds() - urgency(run) >= renewSeconds,
+    );
+    for (const run of due.sort((a, b) => urgency(a) - urgency(b)).slice(0, maxOrders)) {
+      run.sentAt = nowSeconds();
+      const order = isReserved(run, drains.get(run.node))
+        ? this.#continueOrder(run, nodes)
+        : await this.#abortOrder(run);
+      // The order is repeated, and the lease covers an agent that never receives it.
+      if (order !== null) void send(run.node, order).catch(() => undefined);
+    }
+  }
+
+  /** A scheduler that fails confirms no drain, so the leases of its nodes expire. */
+  async #listDrains(): Promise<ReadonlyMap<string, Drain>> {
+    const used = this.#options.schedulers.filter(({ scheduler }) =>
+      this.#runs.some(({ validation }) => validation.scheduler === scheduler),
+    );
+    const drains = await listDrains(
+      used,
+      this.#runs.map(({ node }) => node),
+    );
+    return new Map(drains.map((drain) => [drain.node, drain]));
+  }
+
+  #continueOrder(run: Run, nodes: readonly TestedNode[]): MaintenanceOrder {
+    const { id, comparing } = run.validation;
+    if (comparing === undefined) return { type: "renew", id };
+    const now = this.#options.nowSeconds();
+    run.comparingSince ??= now;
+    const peers = peerBandwidth(run.node, comparing.setup, nodes);
+    const waits =
+      peers === null && now - run.comparingSince < peerWaitSeconds && hasTestingPeer(run.node, nodes);
+    return waits ? { type: "renew", id } : { type: "compare", id, peers };
+  }
+
+  /** Reads the node itself first, because Kubernetes lists can lag behind a cordon. */
+  async #abortOrder(run: Run): Promise<MaintenanceOrder | null> {
+    const found = await findNode(this.#options.schedulers, run.node);
+    if (found !== null && isReserved(run, found.drain)) return null;
+    const change =
+      found?.drain === null ? "The node was undrained." : "The scheduler placed a job on the node.";
+    const reason = found === null ? "The leader cannot find the node in its scheduler." : change;
+    return { type: "abort", id: run.validation.id, reason };
+  }
+}
+
+/** The node was empty at the start, so an unknown job count is acceptable while it remains drained. */
+function isReserved({ validation }: Run, drain: Drain | null | undefined): boolean {
+  return (
+    validation.scheduler === null || (drain != null && drain.state === undefined && (drain.jobs ?? 0) === 0)
+  );
+}
