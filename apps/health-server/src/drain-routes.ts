@@ -21,6 +21,7 @@ export interface DrainRouteParts {
   readonly overview: Pick<Overview, "orchestrator" | "recovery" | "fleet">;
   readonly schedulers: readonly WorkScheduler[];
   readonly wallSeconds: () => number;
+  readonly isRepairEnabled?: () => boolean;
   /** Stops a running validation. @throws RingRiftError if the node must not be undrained yet */
   readonly beforeUndrain?: (node: string) => Promise<void>;
   /** Has the leader look at the drained nodes soon. */
@@ -74,7 +75,7 @@ export function addDrainRoutes(app: EndpointsApp, parts: DrainRouteParts): void 
   let asking: Promise<readonly (SchedulerAccess | null)[]> | null = null;
   /** Anybody may ask, and each question starts processes. So all who ask meanwhile get one answer. */
   const access = async (): Promise<SchedulerAccess[]> => {
-    asking ??= Promise.all(schedulers.map((scheduler) => scheduler.access())).finally(() => {
+    asking ??= Promise.all(schedulers.map((scheduler) => accessTo(scheduler, parts))).finally(() => {
       asking = null;
     });
     const found = (await asking).filter((each) => each !== null);
@@ -124,6 +125,15 @@ export function addDrainRoutes(app: EndpointsApp, parts: DrainRouteParts): void 
       return await answerOf(found, id, true);
     },
   });
+}
+
+async function accessTo(
+  scheduler: WorkScheduler,
+  { isRepairEnabled }: DrainRouteParts,
+): Promise<SchedulerAccess | null> {
+  const access = await scheduler.access();
+  if (access?.problem !== null || isRepairEnabled?.() !== true) return access;
+  return { ...access, rebootWarnings: await scheduler.rebootWarnings?.() };
 }
 
 /** @throws RingRiftError where no job scheduler of this host has the node */

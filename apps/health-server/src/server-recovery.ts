@@ -110,12 +110,13 @@ export class ServerRecovery {
   }
 
   addRoutes(app: EndpointsApp): void {
-    const { overview, context } = this.#parts;
+    const { overview, rules, context } = this.#parts;
     addDrainRoutes(app, {
       overview,
       schedulers: this.#schedulers,
       wallSeconds: context.clock.wallSeconds,
       onChange: () => this.#recovery.lookSoon(),
+      isRepairEnabled: () => [...rules().faults.values()].some(({ mayRepair }) => mayRepair),
       beforeUndrain: (node) => stopTestsForUndrain(this.#links, node),
     });
     addValidationRoutes(app, this.#links);

@@ -45,6 +45,8 @@ export interface WorkScheduler {
   drain(node: ScheduledNode, order: DrainOrder): Promise<void>;
   /** Also brings back a node that Slurm has down. @throws SchedulerError */
   undrain(node: ScheduledNode): Promise<void>;
+  /** Settings that would break `reboot`. @throws SchedulerError */
+  rebootWarnings?(): Promise<NonNullable<SchedulerAccess["rebootWarnings"]>>;
   /** Reboots a drained node, which remains drained. @throws SchedulerError */
   reboot?(node: ScheduledNode): Promise<void>;
 }

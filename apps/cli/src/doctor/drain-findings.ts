@@ -20,6 +20,16 @@ export function drainFindings(all: readonly (DrainingServer | null)[]): readonly
   if (servers.length === 0) return [];
   if (servers.length === all.length && servers.every(({ schedulers }) => schedulers.length === 0))
     return [finding(check, "ok", "Draining is unavailable: no server has access to Slurm or Kubernetes.")];
+  const warnings = servers.flatMap(({ schedulers }) =>
+    schedulers.flatMap(({ rebootWarnings = [] }) => rebootWarnings),
+  );
+  const distinct = new Map(
+    warnings.map(({ problem, nextStep }) => [problem, finding("repair", "warning", problem, nextStep)]),
+  );
+  return [...accessFindings(servers), ...distinct.values()];
+}
+
+function accessFindings(servers: readonly DrainingServer[]): readonly Finding[] {
   return servers.flatMap(({ id, schedulers }) =>
     schedulers.length === 0
       ? [

@@ -11,6 +11,10 @@ const schedulerAccessSchema = z
       .nullable()
       .describe("Why this server cannot drain nodes in the scheduler. Null if it can."),
     nextStep: z.string().nullable(),
+    rebootWarnings: z
+      .array(z.object({ problem: z.string(), nextStep: z.string() }))
+      .optional()
+      .describe("Scheduler settings that affect automatic repairs. Absent unless repairs are enabled."),
   })
   .meta({ id: "SchedulerAccess" });
 /** Whether a server can drain nodes in a job scheduler. */

@@ -6,6 +6,7 @@ import type { Presence, ScheduledNode, WorkScheduler } from "../work-scheduler.t
 import { slurmAccess } from "./access.ts";
 import { slurmCommands } from "./commands.ts";
 import { parsePresence } from "./presence.ts";
+import { rebootWarnings } from "./reboot-settings.ts";
 
 const mostJobIds = 8;
 /** Drained nodes whose jobs are asked for: their names are one argument. */
@@ -129,6 +130,7 @@ export function createSlurm(env: Readonly<Record<string, string | undefined>> = 
       await run("scontrol", "update", `nodename=${name}`, "state=drain", `reason=${markedReason(order)}`);
     },
     undrain,
+    rebootWarnings: async () => rebootWarnings(await run("scontrol", "show", "config")),
     // A reason would replace our mark, and ASAP or a next state would return the node before its validation.
     reboot: async ({ name }) => {
       await run("scontrol", "reboot", name);
