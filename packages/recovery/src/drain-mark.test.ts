@@ -18,3 +18,12 @@ it("text of others is no mark of ours", () => {
   const ticket = "GPU 3 is bad (ticket 4711)";
   expect(readReason(ticket, "root")).toEqual({ alert: null, by: "root", reason: ticket });
 });
+
+it("a repair's mark survives Slurm's reboot suffix, and differs from the mark that released servers revert", () => {
+  const reason = markedReason({ alert: "k3f9x2m1aa", repairBoot: "0badcafe", by: "", reason: "Xid 79" });
+  expect(readReason(`${reason} : reboot issued`, "root")).toMatchObject({
+    alert: "k3f9x2m1aa",
+    repairBoot: "0badcafe",
+  });
+  expect(reason).not.toMatch(/^ringrift:/);
+});

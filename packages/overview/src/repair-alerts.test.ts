@@ -1,0 +1,53 @@
+import { createFault, noRecovery } from "@ringrift/protocol";
+import type { Repair, RepairStep } from "@ringrift/protocol/internal";
+import { expect, it } from "vitest";
+import { member } from "./mesh-status.test.kit.ts";
+import { createHost, type Host, start } from "./overview.test.kit.ts";
+
+function setRepair({ overview }: Host, state: Repair["state"], step: RepairStep["step"]): void {
+  const last = {
+    step,
+    state: state === "running" ? "running" : "failed",
+    at: start,
+    detail: "The cause.",
+  } as const;
+  overview.setRecovery(
+    { ...noRecovery, repairs: [{ node: "a", alert: "1", kind: "gpu_lost", state, steps: [last] }] },
+    [],
+  );
+}
+
+const notified = ({ overview }: Host): string[] => overview.notifications().map(({ kind }) => kind);
+
+it.each([{ link: "down" }, { link: "left" }, { link: "down", hostAnswers: true }] as const)(
+  "a rebooting node (%j) raises no alert until the repair fails, and then one",
+  (link) => {
+    const host = createHost({ members: [member("a")] });
+    for (const second of [0, 1000]) {
+      host.at(second);
+      host.report("a");
+    }
+    setRepair(host, "running", "reboot");
+    for (let silent = 10; silent <= 3000; silent += 10) {
+      host.mesh.members = [member("a", { ...link, lastSeenSeconds: silent })];
+      host.at(1000 + silent);
+      if (silent !== 2700) continue;
+      expect(host.overview.node("a")?.faults).toMatchObject([{ kind: "node_rebooting" }]);
+      expect(host.names()).not.toContain("ALERT_FIRING");
+      setRepair(host, "failed", "reboot");
+    }
+    expect(notified(host)).toEqual(["repair_failed"]);
+  },
+);
+
+it("a repair that fails its validation notifies once, with the cause", () => {
+  const host = createHost({ members: [member("a")] });
+  const fault = createFault("validation_failed", "node", "validation failed");
+  setRepair(host, "failed", "validate");
+  for (let second = 0; second <= 600; second += 10) {
+    host.report("a", { state: "degraded", faults: [{ ...fault, ageSeconds: second }] });
+    host.at(second);
+  }
+  expect(host.overview.notifications()).toMatchObject([{ kind: "repair_failed", evidence: "The cause." }]);
+  expect(host.names().filter((name) => name === "ALERT_FIRING")).toHaveLength(1);
+});
