@@ -93,13 +93,17 @@ function ofEachLink(gpus: readonly Gpu[], linesOf: (link: number) => readonly st
     .join("\n");
 }
 
+export function serialOf({ uuid, index }: Gpu): string {
+  return `165${serialOfHost(uuid)}${String(index).padStart(4, "0")}`;
+}
+
 function describe(gpu: Gpu): string {
   const { index, busId, uuid, needsReset, isUsed } = gpu;
   const { percent, watts, celsius, usedMebibytes } = valuesOf(gpu);
   const slowed = celsius >= slowdownCelsius ? "Active" : "Not Active";
   return withValues(recorded.replaceAll(recordedBus, `0000${busId}`.toUpperCase()), {
     uuid,
-    serial: `165${serialOfHost(uuid)}${String(index).padStart(4, "0")}`,
+    serial: serialOf(gpu),
     minor_number: index,
     module_id: index + 1,
     pci_bus: busId.slice(5, 7).toUpperCase(),

@@ -59,6 +59,7 @@ export function startJob(tree: FileTree, job: SlurmJob, gpu: number, startTicks:
   }
   const [pid] = pidsOfGpu(gpu);
   tree.write({ [outputOf(job.id)]: "step 10 loss 2.41", [`proc/${pid}/fdinfo/2`]: "flags:\t0102001" });
+  tree.link(`proc/${pid}/fd/3`, `/dev/nvidia${gpu}`);
   tree.link(`proc/${pid}/fd/2`, `${tree.root}/${outputOf(job.id)}`);
 }
 
@@ -71,7 +72,7 @@ export function endJob(tree: FileTree, gpu: number): void {
   for (const pid of pidsOfGpu(gpu)) tree.remove(`proc/${pid}`);
 }
 
-function writeProcess(
+export function writeProcess(
   tree: FileTree,
   pid: number,
   name: string,
