@@ -42,6 +42,7 @@ import { addStatus } from "./commands/status.ts";
 import { addToken } from "./commands/token.ts";
 import { addTop } from "./commands/top.ts";
 import { addDown, addUp } from "./commands/up.ts";
+import { addValidate } from "./commands/validate.ts";
 import { addVersion } from "./commands/version.ts";
 import { version } from "./version.ts";
 
@@ -60,7 +61,7 @@ const commandGroups = {
     addEvents,
   ],
   "Alerting:": [addAlerts, addAck, addSilence, addSilences, addUnsilence, addNotify, addDrill],
-  "Node maintenance:": [addDrain, addUndrain, addRetire, addUnretire, addForget, addAccept],
+  "Node maintenance:": [addDrain, addUndrain, addValidate, addRetire, addUnretire, addForget, addAccept],
   "Process supervision:": [addDaemons, addDaemon, addLogs],
   "Cluster management:": [addLeader, addServers, addMembers],
   "Access control:": [addToken, addRevoke, addAudit],
@@ -151,7 +152,7 @@ function exitCodeOf(error: unknown): number {
   if (error instanceof ConfigError) return exitCodes.configuration;
   if (
     error instanceof RingRiftError &&
-    ["TOKEN_FILE_UNREADABLE", "BAD_TLS", "CHECKS_INVALID"].includes(error.code)
+    ["TOKEN_FILE_UNREADABLE", "BAD_TLS", "CHECKS_INVALID", "MAINTENANCE_CONFIG_INVALID"].includes(error.code)
   )
     return exitCodes.configuration;
   if (!(error instanceof RingRiftError)) return exitCodes.failed;

@@ -235,6 +235,14 @@ const fixedSettings = [
     programs: ["node-agent", "cli"],
     meaning: "YAML file defining supervised daemons",
   }),
+  setting("MAINTENANCE_FILE", {
+    kind: "file",
+    default: null,
+    defaultText: "the host's /etc/ringrift/maintenance.yaml, if present",
+    programs: ["node-agent", "cli"],
+    meaning:
+      "YAML file defining the node's validation tests and reboot command; must be writable only by root",
+  }),
   setting("STAGES_FILE", {
     kind: "file",
     default: null,

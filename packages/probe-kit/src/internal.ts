@@ -29,6 +29,7 @@ export {
   readWaitingRecord,
   requireKernelFile,
 } from "./kernel-file.ts";
+export { type ProcessEntry, processEntry, runOf, runVariable } from "./marked-process.ts";
 export { fieldsOf, parseCount, parseDecimal } from "./number-text.ts";
 export type { OomKill } from "./oom-kill.ts";
 export { type PartsMemory, partsMemorySchema } from "./parts/host-parts.ts";
@@ -37,3 +38,12 @@ export { joinPartFaults } from "./parts/part-faults.ts";
 export { badInput } from "./probe-error.ts";
 export { type ProcessState, parseProcessState } from "./process-state.ts";
 export { createProgramRunner, type ProgramRun, type ProgramRunnerOptions } from "./program-run.ts";
+export {
+  claimantOf,
+  claimDirectory,
+  claimName,
+  isDcgmRunner,
+  isTestProcess,
+  realUid,
+  validationClaimants,
+} from "./validation-claim.ts";

@@ -14,6 +14,7 @@ export interface ProcessEntry {
   /** It has ended, and only its entry is left. */
   readonly isOver: boolean;
   readonly parent: number;
+  readonly group: number;
   readonly session: number;
   /** Clock ticks from the host's start to its own: with the pid it names one process for ever. */
   readonly startTicks: number;
@@ -37,9 +38,9 @@ export function listPids(): number[] {
 }
 
 /** Null when there is none. It answers also for a process that hangs in the kernel, unlike all other files of one. */
-export function processEntry(pid: number | "self"): ProcessEntry | null {
+export function processEntry(pid: number | "self", root: string = procRoot): ProcessEntry | null {
   try {
-    const text = readFileSync(`${procRoot}/${pid}/stat`, "latin1");
+    const text = readFileSync(`${root}/${pid}/stat`, "latin1");
     // A name may hold spaces and brackets.
     const end = text.lastIndexOf(")");
     const fields = text.slice(end + 2).split(" ");
@@ -49,6 +50,7 @@ export function processEntry(pid: number | "self"): ProcessEntry | null {
       state: fields[0] ?? "",
       isOver: fields[0] === "Z" || fields[0] === "X",
       parent: Number(fields[1]),
+      group: Number(fields[2]),
       session: Number(fields[3]),
       startTicks: Number(fields[19]),
     };

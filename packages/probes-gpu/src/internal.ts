@@ -7,6 +7,7 @@ export { findDriver } from "./nvidia/driver-location.ts";
 export { createGpuRoster, type GpuRoster } from "./nvidia/gpu-roster.ts";
 export type { LatestGpuReport } from "./nvidia/latest-gpu-report.ts";
 export { fileIn } from "./nvidia/linker-paths.ts";
+export { readMissingGpus } from "./nvidia/missing-gpus.ts";
 export { readGpuHardware } from "./nvidia/pci-devices.ts";
 export type { SmiReport } from "./nvidia/smi-parse.ts";
 export { parseSmi } from "./nvidia/smi-parse.ts";

@@ -1,0 +1,62 @@
+// core: pure
+import type { SmiReport } from "@ringrift/probes-gpu/internal";
+import { resultText } from "../validation/core/result-text.ts";
+
+export interface GpuSurvey {
+  readonly gpus: SmiReport["gpus"];
+  /** Bus IDs of GPUs that nvidia-smi should list but does not. */
+  readonly missing: readonly string[];
+  readonly expected: number;
+  /** Why nvidia-smi listed nothing on a host that has GPUs. */
+  readonly problem: string | null;
+}
+
+export interface GpuUser {
+  readonly pid: number;
+  readonly name: string;
+}
+
+export interface GpuUsage {
+  readonly survey: GpuSurvey;
+  /** The processes that the driver lists, without system daemons. */
+  readonly listed: readonly GpuUser[];
+  /** The processes with a GPU device open, without system daemons. Monitoring tools are among them. */
+  readonly holders: readonly GpuUser[];
+  readonly seesAllProcesses: boolean;
+  readonly seesAllFiles: boolean;
+}
+
+/** Less than one CUDA context takes. */
+const idleMemoryBytes = 128 * 2 ** 20;
+
+/** Who is using the GPUs, as a sentence. Open devices count only if the driver cannot account for every GPU. */
+export function gpuOccupant({ survey, listed, holders }: GpuUsage): string | null {
+  const users = [...listed, ...(isComplete(survey) ? [] : holders)];
+  const [first] = users;
+  if (first === undefined) return null;
+  const others = new Set(users.map(({ pid }) => pid)).size - 1;
+  const subject = `Process ${first.pid} (${resultText(first.name, 40)})`;
+  return others === 0 ? `${subject} is using a GPU.` : `${subject} and ${others} more are using GPUs.`;
+}
+
+/** Why finding no occupant does not prove that there is none. */
+export function occupancyDoubt({ survey, seesAllProcesses, seesAllFiles }: GpuUsage): string | null {
+  if (seesAllProcesses && seesAllFiles) return null;
+  const hidden =
+    "not all of the host's processes are visible, which requires root and the host's PID namespace";
+  if (!isComplete(survey))
+    return `GPU usage is unknown: ${survey.problem ?? "nvidia-smi did not report on every GPU"}, and ${hidden}.`;
+  // The driver omits processes in other PID namespaces, but still counts their memory.
+  const isIdle = survey.gpus.every(
+    ({ memoryUsedBytes: { value } }) => value !== null && value < idleMemoryBytes,
+  );
+  return seesAllProcesses || isIdle ? null : `GPU usage is unknown: GPU memory may be in use, and ${hidden}.`;
+}
+
+function isComplete({ gpus, expected, problem }: GpuSurvey): boolean {
+  return (
+    problem === null &&
+    gpus.length >= expected &&
+    gpus.every(({ fault, processes }) => fault === null && processes !== null)
+  );
+}

@@ -1,0 +1,168 @@
+import { counted } from "@ringrift/probe-kit/internal";
+import type { DcgmConfig } from "../../config/config-schema.ts";
+import { type DcgmReport, type DcgmResult, dcgmTestName, parseDcgmReport } from "./dcgm-report.ts";
+import { warningKind } from "./dcgm-warning.ts";
+import { textLines } from "./result-text.ts";
+import {
+  type Finding,
+  failed,
+  passed,
+  type TestedGpu,
+  type ToolOutput,
+  untested,
+  type Verdict,
+  worstProblem,
+} from "./verdict.ts";
+
+type Settings = Pick<DcgmConfig, "level" | "allowSkipped">;
+
+/** The level from which each test must appear in the report. */
+const requiredFrom = { memory: 2, pcie: 2, diagnostic: 3, memtest: 4 };
+/** Separately installed, and reported as skipped otherwise. */
+const addOns = ["eud", "cpu_eud", "nccl_tests"];
+const exitCodes = { isolate: 205, diagnosticError: 226 };
+const startProblems: Readonly<Record<number, Finding>> = {
+  198: untested(
+    "DCGM has no test available for these GPUs.",
+    "Install the DCGM plugins for the node's CUDA version.",
+  ),
+  204: untested("DCGM's test program (nvvs) is missing.", "Reinstall DCGM with its diagnostic packages."),
+  217: untested(
+    "Another DCGM diagnostic is running.",
+    "Wait for it to finish, or restart the nvidia-dcgm service.",
+  ),
+};
+const engineStep =
+  "Check that the nvidia-dcgm service is running and that `dcgmi discovery -l` lists every GPU. For a host engine elsewhere, set dcgm.host in maintenance.yaml.";
+const skipStep =
+  "Enable the test with dcgm.args in maintenance.yaml, such as [-p, memory.is_allowed=true]. If this GPU model does not support it, list it in dcgm.allowSkipped.";
+const fixStep = "Fix the problem that DCGM reports, then validate again.";
+
+/** Judges `dcgmi diag -j`. A GPU passes only if each test of the level has passed on it. */
+export function judgeDcgm(output: ToolOutput, gpus: readonly TestedGpu[], settings: Settings): Verdict {
+  const report = parseDcgmReport(output.stdout);
+  const runProblem = judgeRun(output, report);
+  if (report === null || report.results.length === 0)
+    return runProblem ?? untested("DCGM ran no tests.", engineStep);
+  const optional = new Set([...addOns, ...settings.allowSkipped.map(dcgmTestName)]);
+  const results = report.results.filter((result) => !(isSkipped(result) && optional.has(result.test)));
+  const required = new Set(
+    [
+      ...Object.entries(requiredFrom).flatMap(([test, level]) => (level <= settings.level ? [test] : [])),
+      ...results.filter(({ scope }) => scope !== "other").map(({ test }) => test),
+    ].filter((test) => !optional.has(test)),
+  );
+  const owned = gpus.map((gpu) => ({
+    gpu,
+    own: results.filter((result) => concerns(result, gpu, gpus, report)),
+  }));
+  const unowned = results.filter((result) => !owned.some(({ own }) => own.includes(result)));
+  const nodeProblem = worstProblem([...unowned.flatMap(problemsOf), ...(runProblem ? [runProblem] : [])]);
+  const byGpu = owned.map(({ gpu, own }) => ({
+    index: gpu.index,
+    ...judgeGpu(own, required, settings.level),
+  }));
+  const gpuProblem = worstProblem(byGpu);
+  const affected = byGpu.filter(({ outcome }) => outcome === gpuProblem?.outcome).length;
+  const subject = `GPU ${gpuProblem?.index}${affected > 1 ? ` and ${affected - 1} more` : ""}`;
+  const named = gpuProblem && { ...gpuProblem, summary: `${subject}: ${gpuProblem.summary}` };
+  const problem = named?.outcome === "failed" ? named : (nodeProblem ?? named);
+  return {
+    ...(problem ?? passed(`Level ${settings.level} diagnostics passed on ${counted(gpus.length, "GPU")}.`)),
+    notes: [
+      ...(settings.level === 1 ? ["Level 1 checks only the software and puts no load on the GPUs."] : []),
+      ...report.results
+        .filter((result) => !results.includes(result))
+        .map(({ test }) => `The optional ${test} test was skipped.`),
+      ...results.filter((result) => problemsOf(result).length === 0).flatMap(complaintsOf),
+    ],
+    // A problem of the whole node clears no GPU.
+    ...(problem === named && { gpus: new Map(byGpu.map((gpu) => [gpu.index, gpu])) }),
+  };
+}
+
+function judgeRun({ code, stdout, stderr }: ToolOutput, report: DcgmReport | null): Finding | undefined {
+  if (code === exitCodes.isolate)
+    return failed(`DCGM reports that a GPU must be isolated. ${report?.runtimeError ?? ""}`);
+  const known = startProblems[code ?? 0];
+  if (known !== undefined) return known;
+  const [message] = textLines(`${stdout.split("{", 1)[0]}\n${stderr}`);
+  if (report === null)
+    return untested(
+      `dcgmi printed no readable diagnostic report (exit code ${code}). ${message ?? ""}`,
+      `DCGM 3 or 4 is required. ${engineStep}`,
+    );
+  if (report.runtimeError !== null)
+    return untested(
+      `DCGM could not run the diagnostic. ${message === undefined ? "" : `${message}; `}${report.runtimeError}`,
+      engineStep,
+    );
+  const isExplained = code === exitCodes.diagnosticError && report.results.flatMap(complaintsOf).length > 0;
+  return code === 0 || isExplained
+    ? undefined
+    : untested(`dcgmi exited with code ${code}. ${message ?? ""}`, engineStep);
+}
+
+/** DCGM's IDs can differ from nvidia-smi's indexes, so a serial number that identifies one GPU takes precedence. */
+function concerns(
+  result: DcgmResult,
+  gpu: TestedGpu,
+  gpus: readonly TestedGpu[],
+  { serials }: DcgmReport,
+): boolean {
+  const { scope, isSoftware } = result;
+  if (scope === "other") return false;
+  if (scope === "all") return gpus.length === 1 || (isSoftware && problemsOf(result).length === 0);
+  return scope.some((id) => {
+    const serial = serials.get(id) ?? "";
+    const matches = gpus.filter((each) => each.serial === serial);
+    if (matches.length === 1) return matches[0] === gpu;
+    // With dcgm.host, the report could be that of another node.
+    const isForeign = matches.length === 0 && gpu.serial !== null && /^(?!0+$)\w{5,}$/.test(serial);
+    return id === gpu.index && !isForeign;
+  });
+}
+
+function judgeGpu(results: readonly DcgmResult[], required: ReadonlySet<string>, level: number): Finding {
+  const problem = worstProblem(results.flatMap(problemsOf));
+  if (problem !== undefined) return problem;
+  const isLoadTested = results.some(({ isSoftware }) => !isSoftware);
+  const [complaint] = results.filter(({ status }) => status !== "pass").flatMap(complaintsOf);
+  if (!isLoadTested && complaint !== undefined)
+    return untested(`No hardware test ran. ${complaint}`, fixStep);
+  const absent = [...required].filter((name) => !results.some(({ test }) => test === name));
+  if (absent.length > 0) return untested(`DCGM reported no result for ${absent.join(", ")}.`, engineStep);
+  const hasRun = level === 1 ? results.some(({ status }) => status === "pass") : isLoadTested;
+  return hasRun ? passed("") : untested("No hardware test ran.", skipStep);
+}
+
+function problemsOf(result: DcgmResult): readonly Finding[] {
+  const { test, status, isSoftware, warnings } = result;
+  const given = warnings.length === 0 && status === "fail" ? [{ text: "" }] : warnings;
+  const problems = given.flatMap((warning) => {
+    const kind = warningKind(warning, result);
+    if (kind === "hardware") return failed(`The ${test} test failed. ${warning.text}`);
+    const isBlocking =
+      kind === "inconclusive" || (kind === "configuration" && !isSoftware && status === "fail");
+    return isBlocking ? untested(`The ${test} test was inconclusive. ${warning.text}`, fixStep) : [];
+  });
+  if (isSkipped(result) && !isSoftware)
+    problems.push(untested(`The ${test} test was skipped. ${warnings[0]?.text ?? ""}`, skipStep));
+  if (!isSkipped(result) && !["pass", "fail", "warn"].includes(status))
+    problems.push(
+      untested(
+        `The ${test} test has the unknown status "${status}".`,
+        "Run `dcgmi diag` on the node and read its report.",
+      ),
+    );
+  return problems;
+}
+
+function complaintsOf({ test, status, warnings }: DcgmResult): readonly string[] {
+  if (warnings.length > 0) return warnings.map(({ text }) => text);
+  return status === "pass" ? [] : [`The ${test} check reported "${status}".`];
+}
+
+function isSkipped({ status }: DcgmResult): boolean {
+  return status === "skip" || status === "not run";
+}

@@ -1,0 +1,119 @@
+import { counted } from "@ringrift/probe-kit/internal";
+import {
+  type GpuResult,
+  type TestResult,
+  type ValidationResult,
+  validationLimits,
+} from "@ringrift/protocol/internal";
+import type { GpuSurvey } from "../../host/occupancy.ts";
+import { resultText } from "./result-text.ts";
+import {
+  type Finding,
+  failed,
+  passed,
+  type TestedGpu,
+  untested,
+  type Verdict,
+  worstProblem,
+} from "./verdict.ts";
+
+export interface FinishedTest extends Verdict {
+  readonly name: string;
+  readonly seconds: number;
+  /** False for site tests, which say nothing about individual GPUs. */
+  readonly coversGpus: boolean;
+}
+
+/** @param problem Concerns the whole node, such as a refusal, an abort or a lost GPU. */
+export function validationResult(
+  tests: readonly FinishedTest[],
+  gpus: readonly TestedGpu[],
+  problem?: Verdict,
+): ValidationResult {
+  const named = tests.map((test) => ({ ...test, summary: `${test.name}: ${test.summary}` }));
+  const bandwidth = tests.find((test) => test.bandwidth !== undefined)?.bandwidth;
+  return {
+    ...bounded(worstProblem([...(problem ? [problem] : []), ...named]) ?? withoutProblems(tests)),
+    tests: tests.map(
+      (test): TestResult => ({
+        name: test.name,
+        ...bounded(test),
+        notes: notesOf(test),
+        seconds: test.seconds,
+      }),
+    ),
+    gpus: gpus.slice(0, validationLimits.gpus).map((gpu) => gpuResult(gpu, tests, problem)),
+    ...(bandwidth && { bandwidth }),
+  };
+}
+
+/** The result of a validation that did not start. */
+export function refusedValidation(summary: string, nextStep: string): ValidationResult {
+  return validationResult([], [], untested(summary, nextStep));
+}
+
+/** @param before The GPUs that were present when the validation started. */
+export function judgePresence(
+  { gpus, missing, expected, problem }: GpuSurvey,
+  before: readonly TestedGpu[],
+): Verdict | undefined {
+  if (problem !== null)
+    return untested(
+      `The state of the GPUs is unknown: ${problem}.`,
+      "Run `ringrift scan` on the node to check the driver.",
+    );
+  const working = gpus.filter(({ fault }) => fault === null);
+  const total = Math.max(expected, before.length);
+  if (working.length >= total) return undefined;
+  const lost = before.filter(({ uuid }) => !working.some((gpu) => gpu.uuid === uuid));
+  return {
+    ...failed(
+      `Only ${working.length} of ${total} expected GPUs are responding${missing.length > 0 ? ` (missing: ${missing.join(", ")})` : ""}.`,
+    ),
+    gpus: new Map(lost.map(({ index }) => [index, failed("The GPU is not responding.")])),
+  };
+}
+
+function withoutProblems(tests: readonly FinishedTest[]): Finding {
+  if (tests.length === 0)
+    return untested("No tests are enabled.", "Enable dcgm or nccl, or add a site test, in maintenance.yaml.");
+  const notes = tests.flatMap(notesOf).length;
+  const names = tests.map(({ name }) => name).join(", ");
+  return passed(
+    `${counted(tests.length, "test")} (${names})${notes > 0 ? `, with ${counted(notes, "note")}` : ""}.`,
+  );
+}
+
+function gpuResult(
+  { index, uuid, serial }: TestedGpu,
+  tests: readonly FinishedTest[],
+  problem: Verdict | undefined,
+): GpuResult {
+  const findings = tests.filter(({ coversGpus }) => coversGpus).map((test) => gpuFinding(test, index));
+  const otherwise = findings.length === 0 ? untested("No GPU test ran.", "") : passed("");
+  const { outcome, summary } = bounded(problem?.gpus?.get(index) ?? worstProblem(findings) ?? otherwise);
+  const label = (text: string | null): string | null => resultText(text ?? "", validationLimits.name) || null;
+  return { index, uuid: label(uuid), serial: label(serial), outcome, summary };
+}
+
+function gpuFinding({ name, outcome, gpus }: FinishedTest, index: number): Finding {
+  const own = gpus?.get(index);
+  if (own !== undefined) return { ...own, summary: `${name}: ${own.summary}` };
+  if (outcome === "passed") return passed("");
+  return untested(
+    outcome === "failed" ? `${name} failed without identifying a GPU.` : `No result from ${name}.`,
+    "",
+  );
+}
+
+function bounded({ outcome, summary, nextStep }: Finding): Finding {
+  return { outcome, summary: resultText(summary), ...(nextStep && { nextStep: resultText(nextStep) }) };
+}
+
+function notesOf({ notes = [] }: Verdict): readonly string[] {
+  const all = [...new Set(notes.map((note) => resultText(note)))].filter((note) => note !== "");
+  const shown = validationLimits.notes - 1;
+  return all.length <= validationLimits.notes
+    ? all
+    : [...all.slice(0, shown), `${all.length - shown} more notes were omitted.`];
+}

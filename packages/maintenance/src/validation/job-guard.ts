@@ -1,0 +1,53 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { type HostTrees, isTestProcess, processEntry } from "@ringrift/probe-kit/internal";
+import { errorText } from "@ringrift/protocol";
+import { quickSurveyMs, type SurveyGpus } from "../host/gpu-survey.ts";
+import { findJobStep, readGpuHolders, readGpuUsage } from "../host/host-jobs.ts";
+import { type GpuUser, gpuOccupant } from "../host/occupancy.ts";
+
+const pollMs = 1000;
+/** nvidia-smi competes with the tests for the driver, so it runs less often unless another process has a GPU open. */
+const pollsPerSurvey = 5;
+
+/** Watches an empty host until the signal, and calls `onJob` with a sentence if a job appears or cannot be ruled out. */
+export async function guardAgainstJobs(
+  trees: HostTrees,
+  survey: SurveyGpus,
+  onJob: (reason: string) => void,
+  signal: AbortSignal,
+): Promise<void> {
+  const { procRoot, smiProcRoot } = trees;
+  // The driver has just confirmed that these run nothing on a GPU.
+  const monitors = new Set(readGpuHolders(procRoot).holders.map(({ pid }) => pid));
+
+  async function findGpuJob(round: number): Promise<string | null> {
+    if (round % pollsPerSurvey !== 0 && foreign(procRoot, readGpuHolders(procRoot).holders).length === 0)
+      return null;
+    const usage = readGpuUsage(trees, await survey(quickSurveyMs, signal));
+    const holders = foreign(procRoot, usage.holders).filter(({ pid }) => !monitors.has(pid));
+    return gpuOccupant({ ...usage, listed: foreign(smiProcRoot, usage.listed), holders });
+  }
+
+  async function poll(find: (round: number) => Promise<string | null>): Promise<void> {
+    try {
+      for (let round = 0; ; round += 1) {
+        await sleep(pollMs, null, { signal });
+        const job = await find(round);
+        if (job !== null && !signal.aborted) return onJob(job);
+      }
+    } catch (error) {
+      if (!signal.aborted) onJob(`Failed to check for jobs: ${errorText(error)}.`);
+    }
+  }
+
+  // Separately, so that a slow nvidia-smi does not delay the other.
+  await Promise.all([poll(() => findJobStep(procRoot)), poll(findGpuJob)]);
+}
+
+function foreign(procRoot: string, users: readonly GpuUser[]): readonly GpuUser[] {
+  const self = [processEntry("self", procRoot) ?? processEntry("self") ?? []].flat();
+  // In this order: a test process that has just exited has no ancestors left to recognize it by.
+  return users.filter(
+    ({ pid }) => !isTestProcess(procRoot, pid, self) && processEntry(pid, procRoot)?.isOver === false,
+  );
+}

@@ -1,0 +1,153 @@
+import { createHash } from "node:crypto";
+import { lookup } from "node:dns/promises";
+import { byteText, hostTrees, isDcgmRunner, type ProcessEntry } from "@ringrift/probe-kit/internal";
+import { durationText, errorText } from "@ringrift/protocol";
+import type { DcgmConfig, MaintenanceConfig, NcclConfig, SiteTestConfig } from "../config/config-schema.ts";
+import { hostCommand, needsChroot } from "../host/host-command.ts";
+import { judgeDcgm } from "./core/dcgm-verdict.ts";
+import { judgeNccl } from "./core/nccl-verdict.ts";
+import { judgeSiteTest } from "./core/site-verdict.ts";
+import { type TestedGpu, untested, type Verdict } from "./core/verdict.ts";
+import { maxOutputBytes, runTestProcess, type TestRun } from "./test-process.ts";
+
+export interface NodeTest {
+  readonly name: string;
+  readonly coversGpus: boolean;
+  readonly program: string;
+  readonly directories: readonly string[];
+  readonly installStep: string;
+  readonly timeoutSeconds: number;
+  run(command: readonly string[], signal: AbortSignal): Promise<TestRun>;
+  judge(run: TestRun): Verdict;
+}
+
+const dcgmTimeoutsSeconds = [300, 900, 3600, 4 * 3600];
+/** The host engine's own timeout only matters if dcgmi is killed. */
+const engineMarginSeconds = 30;
+const ncclDirectories = [
+  "/opt/nccl-tests/build",
+  "/opt/nccl_tests/build",
+  "/usr/local/nccl-tests/build",
+  "/usr/local/cuda/bin",
+];
+
+/** The enabled tests, in the order in which they run. */
+export function nodeTests(
+  { dcgm, nccl, tests }: MaintenanceConfig,
+  gpus: readonly TestedGpu[],
+  hostRoot: string,
+): readonly NodeTest[] {
+  return [
+    ...(dcgm.enabled ? [dcgmTest(dcgm, gpus, hostRoot)] : []),
+    ...(nccl.enabled ? [ncclTest(nccl, gpus)] : []),
+    ...tests.map(siteTest),
+  ];
+}
+
+export async function runNodeTest(
+  test: NodeTest,
+  hostRoot: string,
+  signal: AbortSignal,
+): Promise<Verdict & Partial<Pick<TestRun, "survivors">>> {
+  const command = hostCommand(hostRoot, test.program, test.directories);
+  if (command === null) return untested(`${test.program} was not found.`, test.installStep);
+  try {
+    const run = await test.run(command, signal);
+    const { notes = [], ...verdict } = verdictOf(test, run);
+    const truncation = run.isTruncated
+      ? [`Only the last ${byteText(maxOutputBytes)} of output were read.`]
+      : [];
+    return { ...verdict, notes: [...truncation, ...notes], survivors: run.survivors };
+  } catch (error) {
+    return untested(
+      `Failed to run ${test.program}: ${errorText(error)}`,
+      "Check that the file is executable, and check the test's settings in maintenance.yaml.",
+    );
+  }
+}
+
+function verdictOf(test: NodeTest, run: TestRun): Verdict {
+  // What an aborted test printed may result from the abort, or from the job that caused it.
+  if (run.end === "aborted") return untested("Aborted.", "");
+  const verdict = test.judge(run);
+  if (run.code !== null || verdict.outcome === "failed") return verdict;
+  return run.end === "timed_out"
+    ? untested(
+        `Timed out after ${durationText(test.timeoutSeconds)}.`,
+        "Check the kernel log for Xid errors. If the test needs longer, raise its timeoutSeconds in maintenance.yaml.",
+      )
+    : untested(
+        `${test.program} was killed by ${run.killedBy}.`,
+        "Check the kernel log for a crash or an out-of-memory kill.",
+      );
+}
+
+function dcgmTest(config: DcgmConfig, gpus: readonly TestedGpu[], hostRoot: string): NodeTest {
+  const { level, host, args, env, timeoutSeconds = dcgmTimeoutsSeconds[level - 1] ?? 0 } = config;
+  // The test of a simulated host must not stop a diagnostic on the real machine.
+  const isRealHost = hostTrees(hostRoot).ownPid !== null;
+  const isDelegate = (entry: ProcessEntry): boolean => isRealHost && isDcgmRunner("/proc", entry);
+  return {
+    name: "dcgm",
+    coversGpus: true,
+    program: config.path,
+    directories: [],
+    installStep:
+      "Install NVIDIA DCGM on the node. Alternatively, set dcgm.path, or set dcgm.enabled to false, in /etc/ringrift/maintenance.yaml.",
+    timeoutSeconds,
+    async run(command, signal) {
+      const engine =
+        host === undefined ? [] : ["--host", needsChroot(hostRoot) ? await resolved(host) : host];
+      const argv = [...command, "diag", "-r", String(level), "-j", ...engine, ...args];
+      const start = (...more: string[]): Promise<TestRun> =>
+        runTestProcess({ argv: [...argv, ...more], env, timeoutSeconds, isDelegate }, signal);
+      const run = await start("--timeout", String(Math.ceil(timeoutSeconds) + engineMarginSeconds));
+      // Early releases of version 3 lack the option.
+      return /PARSE ERROR.*--timeout/.test(run.stderr + run.stdout) && !signal.aborted ? await start() : run;
+    },
+    judge: (run) => judgeDcgm(run, gpus, config),
+  };
+}
+
+/** The name of a Kubernetes Service resolves in this pod, but not under the host's root. */
+async function resolved(address: string): Promise<string> {
+  const [, name, port = ""] = /^([\w.-]+\.svc(?:\.[\w.-]*)?)(:\d+)?$/.exec(address) ?? [];
+  if (name === undefined) return address;
+  const found = await lookup(name);
+  return `${found.family === 6 ? `[${found.address}]` : found.address}${port}`;
+}
+
+function ncclTest(config: NcclConfig, gpus: readonly TestedGpu[]): NodeTest {
+  const { args, env, timeoutSeconds } = config;
+  // Later options override these. Older builds reject -T, so the timeout is enforced from outside.
+  const defaults = ["-b", "1G", "-e", "1G", "-f", "2", "-g", String(gpus.length), "-c", "1"];
+  const custom = [...args, ...Object.entries(env).sort()];
+  // A digest, because the environment can be long or secret.
+  const digest = createHash("sha256").update(JSON.stringify(custom)).digest("hex").slice(0, 8);
+  const parameters = custom.length === 0 ? "default parameters" : `parameters ${digest}`;
+  return {
+    name: "nccl",
+    coversGpus: true,
+    program: config.path,
+    directories: ncclDirectories,
+    installStep:
+      "Install nccl-tests on the node. Alternatively, set nccl.path, or set nccl.enabled to false, in /etc/ringrift/maintenance.yaml.",
+    timeoutSeconds,
+    run: (command, signal) =>
+      runTestProcess({ argv: [...command, ...defaults, ...args], env, timeoutSeconds }, signal),
+    judge: (run) => judgeNccl(run, gpus, { ...config, parameters }),
+  };
+}
+
+function siteTest({ name, command: [program = "", ...args], env, timeoutSeconds }: SiteTestConfig): NodeTest {
+  return {
+    name,
+    coversGpus: false,
+    program,
+    directories: [],
+    installStep: "Install it on the node, or correct or remove the test in maintenance.yaml.",
+    timeoutSeconds,
+    run: (command, signal) => runTestProcess({ argv: [...command, ...args], env, timeoutSeconds }, signal),
+    judge: judgeSiteTest,
+  };
+}
