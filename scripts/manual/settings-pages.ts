@@ -19,6 +19,7 @@ const topics: Readonly<Record<string, RegExp>> = {
   "Health checks": /^(?:healthCheck|expectedGpus|hostRoot|managed|nvidiaSmi|kmsg|processPatterns)/,
   "Custom checks and rules": /^(?:checks|metrics|rules)/,
   "Jobs, stages and daemons": /^(?:job|readJob|pySpy|runs|stages)|daemons/i,
+  "Validation and repair": /^maintenance/,
   "Leader election": /^(?:elector|etcd)/,
   Kubernetes: /^kubernetes/,
 };
