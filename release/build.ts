@@ -29,6 +29,7 @@ const bundles = await Promise.all([
       demo: source("apps/local/src/demo.ts"),
       "demo-trainer": source("apps/local/src/demo/trainer.ts"),
       "health-server": source("apps/health-server/src/program.ts"),
+      "maintenance-worker": source("packages/maintenance/src/worker/maintenance-worker.ts"),
       "node-agent": source("apps/node-agent/src/program.ts"),
     },
     true,

@@ -24,6 +24,7 @@ import { addGpus } from "./commands/gpus.ts";
 import { addJob, addJobs } from "./commands/jobs.ts";
 import { addLeader } from "./commands/leader.ts";
 import { addLogs } from "./commands/logs.ts";
+import { addMaintenanceWorker } from "./commands/maintenance-worker.ts";
 import { addManual } from "./commands/manual.ts";
 import { addMembers } from "./commands/members.ts";
 import { addNode } from "./commands/node.ts";
@@ -66,7 +67,7 @@ const commandGroups = {
   "Cluster management:": [addLeader, addServers, addMembers],
   "Access control:": [addToken, addRevoke, addAudit],
   "Diagnostics:": [addDiagnose, addCheck, addScan, addSaveDriveHealth, addDoctor, addBundle],
-  "Setup:": [addDemo, addStart, addUp, addDown, addConfig, addServices],
+  "Setup:": [addDemo, addStart, addUp, addDown, addConfig, addServices, addMaintenanceWorker],
   "Help:": [addManual, addCompletion, addVersion],
 };
 

@@ -5,7 +5,7 @@ export type { Collector } from "./bundle/collector.ts";
 export { bundleName, createBundle } from "./bundle/create-bundle.ts";
 export { entryStatusText, type Manifest } from "./bundle/manifest.ts";
 export { saveEvidence } from "./bundle/save-evidence.ts";
-export { loadMaintenanceConfig, maintenanceFileOf } from "./config/maintenance-config.ts";
+export { assertRootOnly, loadMaintenanceConfig, maintenanceFileOf } from "./config/maintenance-config.ts";
 export type { MaintenanceOptions } from "./config/maintenance-options.ts";
 export { inspectHost } from "./host/inspect-host.ts";
 export { isValidationRunning } from "./host/validation-lock.ts";
@@ -14,4 +14,5 @@ export { type MaintenanceRecord, maintenanceRecordSchema } from "./node/maintena
 export { NodeMaintenance } from "./node/node-maintenance.ts";
 export { runLocalValidation } from "./validation/local-validation.ts";
 export { runValidation } from "./validation/run-validation.ts";
+export { runWorker, runWorkerListener } from "./worker/run-worker.ts";
 export { createHostActions } from "./worker/worker-client.ts";

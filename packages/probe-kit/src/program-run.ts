@@ -12,7 +12,7 @@ import { guardGroup, releaseGroup } from "./run-guard.ts";
 export type ProgramRun =
   | { readonly kind: "exited"; readonly code: number; readonly stdout: string; readonly stderr: string }
   | { readonly kind: "missing" }
-  | { readonly kind: "failed"; readonly reason: string }
+  | { readonly kind: "failed"; readonly reason: string; readonly signal?: string }
   | { readonly kind: "too_long"; readonly limitBytes: number }
   | { readonly kind: "timed_out"; readonly afterSeconds: number }
   | { readonly kind: "hung"; readonly forSeconds: number };
@@ -138,7 +138,8 @@ export function createProgramRunner(
         // A shell that could not start what its script asks for has found nothing.
         const lacked = code === 0 ? null : shortageSaid(said);
         if (ending !== null) settle(ending);
-        else if (killedBy !== null) settle({ kind: "failed", reason: `killed by ${killedBy}` });
+        else if (killedBy !== null)
+          settle({ kind: "failed", reason: `killed by ${killedBy}`, signal: killedBy });
         else if (lacked !== null)
           settle({ kind: "failed", reason: `failed to start a subprocess: ${shortages[lacked].reason}` });
         else settle({ kind: "exited", code: code ?? 255, stdout: stdout.text(), stderr: said });

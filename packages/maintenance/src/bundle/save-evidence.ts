@@ -21,10 +21,15 @@ const keptBundles = 5;
  * Writes a support bundle to `evidence` in the data directory, and flushes it so that it survives a reboot.
  *
  * @param alert Recorded inside the bundle. It comes from a server, so it is never part of a path.
+ * @param signal Stops the collectors, and keeps what they have collected.
  * @returns the path of the archive
  * @throws RingRiftError `EVIDENCE_NOT_SAVED`
  */
-export async function saveEvidence(options: BundleOptions, alert: string): Promise<string> {
+export async function saveEvidence(
+  options: BundleOptions,
+  alert: string,
+  signal?: AbortSignal,
+): Promise<string> {
   const path = join(options.dataDir, "evidence");
   const at = new Date();
   const name = `${bundleName(options.nodeId, at)}.tar.gz`;
@@ -44,7 +49,9 @@ export async function saveEvidence(options: BundleOptions, alert: string): Promi
       for (const each of opened) fsyncSync(each);
     };
     makeRoom(directory);
-    save((await createBundle(options, at, { alert, beforeBugReport: save })).archive);
+    save(
+      (await createBundle(options, at, { alert, ...(signal && { signal }), beforeBugReport: save })).archive,
+    );
     return join(path, name);
   } catch (cause) {
     throw new RingRiftError(`Failed to save evidence in ${path}: ${errorText(cause)}.`, {

@@ -60,7 +60,7 @@ function parseConfig(text: string, file: string): MaintenanceConfig {
   throw invalid(`Invalid ${file}: ${problems.join("; ")}`);
 }
 
-function assertRootOnly(file: string, hostRoot: string): void {
+export function assertRootOnly(file: string, hostRoot: string): void {
   for (let path = file; path !== "/"; path = dirname(path)) {
     const stats = lstatSync(path);
     const isProtected =

@@ -3,7 +3,7 @@ import type { ValidationProgress } from "@ringrift/protocol/internal";
 import type { HostActions } from "../host-actions.ts";
 import { invalidMessage, receive, send } from "./json-lines.ts";
 import { type Request, type Response, responseSchema } from "./messages.ts";
-import { connectWorker, type MaintenanceOptions, type WorkerConnection } from "./worker-connection.ts";
+import { connectWorker, type WorkerConnection, type WorkerOptions } from "./worker-connection.ts";
 
 /** A validation has the timeouts of its tests, which only the worker knows. */
 const timeoutSeconds = { inspect: 7, validate: null, save_evidence: 900, reboot: 90, abort: 90 } as const;
@@ -14,7 +14,7 @@ interface Observer {
 }
 
 /** Runs each action in a new worker process. Nothing is started or opened before the first action. */
-export function createHostActions(options: MaintenanceOptions): HostActions {
+export function createHostActions(options: WorkerOptions): HostActions {
   return workerClient(() => connectWorker(options));
 }
 

@@ -6,7 +6,11 @@ import type { Readable, Writable } from "node:stream";
 import { fileURLToPath } from "node:url";
 import { hostTrees } from "@ringrift/probe-kit/internal";
 import { errorText, RingRiftError } from "@ringrift/protocol";
+import type { BundleOptions } from "../bundle/bundle-options.ts";
+import type { MaintenanceOptions } from "../config/maintenance-options.ts";
 import { type SocketRoute, workerRoute } from "./worker-route.ts";
+
+export type WorkerOptions = MaintenanceOptions & Pick<BundleOptions, "kernelLog">;
 
 export interface WorkerConnection {
   readonly input: Readable;
@@ -16,7 +20,7 @@ export interface WorkerConnection {
 }
 
 /** @throws RingRiftError `WORKER_UNAVAILABLE` */
-export async function connectWorker(options: MaintenanceOptions): Promise<WorkerConnection> {
+export async function connectWorker(options: WorkerOptions): Promise<WorkerConnection> {
   const { hostRoot } = options;
   const other = hostTrees(hostRoot).ownPid === null ? "simulated" : "mounted";
   const route = workerRoute({
@@ -44,7 +48,7 @@ export async function connectSocket({
   return { input: socket, output: socket, ifFailed };
 }
 
-export async function startWorker(options: MaintenanceOptions): Promise<WorkerConnection> {
+export async function startWorker(options: WorkerOptions): Promise<WorkerConnection> {
   try {
     const child = spawnWorker(options);
     await once(child, "spawn");
@@ -58,10 +62,18 @@ export async function startWorker(options: MaintenanceOptions): Promise<WorkerCo
   }
 }
 
-function spawnWorker(options: MaintenanceOptions): ChildProcessByStdio<Writable, Readable, null> {
+function spawnWorker(options: WorkerOptions): ChildProcessByStdio<Writable, Readable, null> {
   // Callers pass their whole configuration, which does not belong on a command line.
-  const { hostRoot, nvidiaSmi, expectedGpus, maintenanceFile, dataDir, nodeId } = options;
-  const own: MaintenanceOptions = { hostRoot, nvidiaSmi, expectedGpus, maintenanceFile, dataDir, nodeId };
+  const { hostRoot, nvidiaSmi, expectedGpus, maintenanceFile, dataDir, nodeId, kernelLog = null } = options;
+  const own: WorkerOptions = {
+    hostRoot,
+    nvidiaSmi,
+    expectedGpus,
+    maintenanceFile,
+    dataDir,
+    nodeId,
+    kernelLog,
+  };
   const extension = import.meta.url.endsWith(".ts") ? "ts" : "js";
   const program = fileURLToPath(new URL(`./maintenance-worker.${extension}`, import.meta.url));
   // Detached, so that it survives a kill of the agent's process group and can stop the tests cleanly.
@@ -76,13 +88,4 @@ function unavailable(cause: string, nextStep: string): RingRiftError {
     code: "WORKER_UNAVAILABLE",
     nextStep,
   });
-}
-
-export interface MaintenanceOptions {
-  readonly hostRoot: string;
-  readonly nvidiaSmi: string | null;
-  readonly expectedGpus: number | null;
-  readonly maintenanceFile?: string | null | undefined;
-  readonly dataDir: string;
-  readonly nodeId: string;
 }
