@@ -17,6 +17,7 @@ import {
   driveUnits,
   hasSystemd,
   isInUse,
+  maintenanceUnits,
   processesOf,
   type Service,
   services,
@@ -48,10 +49,12 @@ export async function down({ data = false, dryRun = false, json = false }: DownO
       if (isEnabled) setBootStart("disable", name);
       run("systemctl", "stop", name);
     });
-  const drives = all.length > 0 ? driveUnits() : [];
-  for (const { name } of drives.filter(({ isActive }) => isActive))
+  const helpers = all.length > 0 ? [...driveUnits(), ...maintenanceUnits()] : [];
+  for (const { name } of helpers.filter(({ isActive }) => isActive))
     changes.make(`stop ${name}`, () => run("systemctl", "stop", name));
-  const units = [...all, ...drives];
+  // Workers exit by themselves once the agent is gone. This waits for their tests to stop.
+  if (!dryRun && all.length > 0) tryToRun("systemctl", "stop", "ringrift-maintenance@*");
+  const units = [...all, ...helpers];
   changes.remove(...units.filter(({ isMasked }) => !isMasked).map(unitFile));
   if (data) removeData(places, units, changes);
   // No reload: it can revoke GPUs from containers, and a stopped unit that systemd still remembers is harmless.
@@ -160,6 +163,7 @@ function removeData(places: Places, all: readonly Unit[], changes: Changes): voi
     downloads,
     join(data, "health-server"),
     join(data, "node-agent"),
+    join(data, "evidence"),
   ];
   changes.remove(...ours.filter((path) => isThere(path) && lstatSync(dirname(path)).isSymbolicLink()));
   changes.remove(

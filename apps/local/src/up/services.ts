@@ -48,9 +48,15 @@ export function driveUnits(): readonly [timer: Unit, service: Unit] {
   return [readUnit("ringrift-drive-health.timer"), readUnit("ringrift-drive-health")];
 }
 
+/** They run validations, support bundles and reboots as root for the sandboxed agent. */
+export function maintenanceUnits(): readonly [socket: Unit, template: Unit] {
+  return [readUnit("ringrift-maintenance.socket"), readUnit("ringrift-maintenance@")];
+}
+
 function readUnit(name: string): Unit {
   const facts = propertiesOf(
-    name,
+    // systemctl cannot show a template, only an instance.
+    name.replace(/@$/, "@any"),
     "LoadState",
     "ActiveState",
     "MainPID",

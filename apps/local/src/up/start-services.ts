@@ -23,6 +23,7 @@ import {
   driveUnits,
   isOlderThan,
   lastLines,
+  maintenanceUnits,
   propertiesOf,
   runsOtherThan,
   type Service,
@@ -99,23 +100,27 @@ function prepareUnits(
   changes: Changes,
 ): InstalledUnits {
   const drives = driveUnits();
-  const needsTimer =
-    plan.agent !== null &&
-    serviceOf("node-agent", units).name !== unitWithDaemons &&
-    !drives.some(({ isMasked }) => isMasked);
+  const maintenance = maintenanceUnits();
+  const isSandboxed = plan.agent !== null && serviceOf("node-agent", units).name !== unitWithDaemons;
+  const helpers = [drives, maintenance].filter(
+    (pair) => isSandboxed && !pair.some(({ isMasked }) => isMasked),
+  );
   const apps = configsOf(plan).map((config) => config.program);
-  const used = [...units.filter(({ app }) => apps.includes(app)), ...(needsTimer ? drives : [])];
-  const installed = installUnits({ all: [...units, ...drives], used }, program, changes);
+  // systemd reads a template again for each instance, so a change to it needs no reload.
+  const used = [
+    ...units.filter(({ app }) => apps.includes(app)),
+    ...helpers.flat().filter(({ name }) => !name.endsWith("@")),
+  ];
+  const installed = installUnits({ all: [...units, ...drives, ...maintenance], used }, program, changes);
   for (const { name } of used) {
     const [, command] = /\bpath=(\S+)/.exec(propertiesOf(name, "ExecStart").ExecStart ?? "") ?? [];
     if (command !== undefined) keepCommand(command, program, changes);
   }
-  // The agent's unit starts it too, but not while a reload is deferred. A timer that outlived a rollback has saved nothing since.
-  const [timer] = drives;
-  if (needsTimer && (!timer.isActive || changes.made.length > 0))
-    changes.make(`${timer.isActive ? "restart" : "start"} ${timer.name}`, () =>
-      run("systemctl", "restart", timer.name),
-    );
+  // The agent's unit starts them too, but not while a reload is deferred. A timer that outlived a rollback has saved nothing since.
+  const hasChanges = changes.made.length > 0;
+  for (const [{ name, isActive }] of helpers)
+    if (!isActive || hasChanges)
+      changes.make(`${isActive ? "restart" : "start"} ${name}`, () => run("systemctl", "restart", name));
   return installed;
 }
 
