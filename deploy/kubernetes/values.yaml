@@ -67,6 +67,11 @@ agent:
   extraVolumes: []
   extraVolumeMounts: []
 
+maintenance: # Validation and automatic repair. See `ringrift manual kubernetes`
+  enabled: false # Add a sidecar to the agent pods that runs GPU tests, support bundles and reboots. Requires servers.drain
+  config: "" # Contents of maintenance.yaml. If empty, uses each node's /etc/ringrift/maintenance.yaml or the default tests
+  resources: { requests: { cpu: 10m, memory: 64Mi } } # A limit also applies to the tests, and can make a healthy node fail them
+
 serviceMonitor:
   enabled: null # If null, enabled when the Prometheus Operator is installed
   labels: {} # Labels that match your Prometheus serviceMonitorSelector, such as release: prometheus

@@ -142,3 +142,22 @@ it("warns about 2 servers only with the built-in election", () => {
   expect(notes("servers.count=2")).toContain("2 servers tolerate no failure");
   expect(notes("servers.count=2,servers.listed=1,etcd.endpoints=http://a")).not.toContain("WARNING");
 });
+
+it("adds the maintenance sidecar and its setting only on request, because older images reject both", () => {
+  const enabled = "--set=maintenance.enabled=true,servers.drain=true";
+  for (const value of ["maintenance=null", "maintenance.config=tests: []"])
+    expect(render(`--set=${value}`)).not.toMatch(/maintenance/i);
+  expect(render(enabled)).toContain("args: [maintenance-worker,");
+  expect(render(enabled)).not.toContain("MAINTENANCE_FILE");
+  expect(render(enabled, "--set=maintenance.config=tests: []")).toContain('maintenance.yaml: "tests: []"');
+});
+
+it.each([
+  ["maintenance=true", "expected a map"],
+  ["maintenance.enable=true", "Unknown chart value maintenance.enable."],
+  ["maintenance.enabled=no", "expected true or false"],
+  ["maintenance.enabled=true", "requires servers.drain=true"],
+  ["maintenance.config.dcgm.level=3", "expected text"],
+])("rejects %s", (value, problem) => {
+  expect(() => render(`--set=${value}`)).toThrow(problem);
+});

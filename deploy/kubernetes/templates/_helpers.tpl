@@ -101,6 +101,15 @@ affinity:
 {{- ternary (dict) (merge (dict "endpoints" $endpoints) $etcd) (empty $endpoints) | toJson }}
 {{- end }}
 
+{{- /* The maintenance values as JSON. Empty unless enabled, as with `--reuse-values` from an older chart. */}}
+{{- define "ringrift.maintenance" -}}
+{{- $values := .Values.maintenance | default dict }}
+{{- if not (kindIs "map" $values) }}
+{{- fail "Invalid maintenance: expected a map. Use --set maintenance.enabled=true." }}
+{{- end }}
+{{- ternary (dict) $values (empty $values.enabled) | toJson }}
+{{- end }}
+
 {{- /* Non-empty if the servers use etcd, which plain settings can also select. */}}
 {{- define "ringrift.usesEtcd" -}}
 {{- if or (include "ringrift.etcd" . | fromJson) (get (.Values.settings | default dict) "RINGRIFT_ETCD_ENDPOINTS") }}true{{ end }}

@@ -27,12 +27,15 @@
 {{- $why := ternary (printf "servers.listed is %d, so the server list does not follow servers.count" $listed) (printf "%d of %d servers cannot elect a leader" $count $before) (gt $listed 0) }}
 {{- fail (printf "%s. First run: %s. Then upgrade with --set servers.count=%d --set servers.listed=%d" $why (join "; " $steps) $count $count) }}
 {{- end }}
-{{- $known := dict "" (list "image" "secure" "tls" "networkPolicy" "existingSecret" "settings" "keepData" "etcd" "servers" "agent" "serviceMonitor" "global" "enabled") }}
+{{- $known := dict "" (list "image" "secure" "tls" "networkPolicy" "existingSecret" "settings" "keepData" "etcd" "servers" "agent" "maintenance" "serviceMonitor" "global" "enabled") }}
 {{- $shared := list "resources" "priorityClassName" "nodeSelector" "tolerations" "extraEnv" "extraVolumes" "extraVolumeMounts" }}
 {{- $_ := set $known "image" (list "repository" "tag" "pullPolicy" "pullSecrets") }}
 {{- $_ := set $known "servers" (concat $shared (list "count" "listed" "storage" "storageClass" "readNodes" "drain" "nodeConditions" "publicUrl" "rules")) }}
 {{- $_ := set $known "agent" (concat $shared (list "existingSecret" "runtimeClassName" "expectedGpus" "jobLabel" "maxUnavailable")) }}
 {{- $_ := set $known "serviceMonitor" (list "enabled" "labels" "scrapeAgents") }}
+{{- if .Values.maintenance }}
+{{- $_ := set $known "maintenance" (list "enabled" "config" "resources") }}
+{{- end }}
 {{- if .Values.tls }}
 {{- $_ := set $known "tls" (list "existingSecret" "ca") }}
 {{- end }}
@@ -52,10 +55,16 @@
 {{- if hasKey (.Values.settings | default dict) "RINGRIFT_KUBERNETES_CONDITIONS" }}
 {{- fail "Use servers.nodeConditions instead of settings.RINGRIFT_KUBERNETES_CONDITIONS. It also manages the permissions and the cleanup." }}
 {{- end }}
-{{- range $key, $value := dict "secure" .Values.secure "networkPolicy.enabled" (.Values.networkPolicy).enabled "servers.readNodes" .Values.servers.readNodes "servers.nodeConditions" .Values.servers.nodeConditions "serviceMonitor.scrapeAgents" .Values.serviceMonitor.scrapeAgents }}
+{{- range $key, $value := dict "secure" .Values.secure "networkPolicy.enabled" (.Values.networkPolicy).enabled "maintenance.enabled" (.Values.maintenance).enabled "servers.readNodes" .Values.servers.readNodes "servers.nodeConditions" .Values.servers.nodeConditions "serviceMonitor.scrapeAgents" .Values.serviceMonitor.scrapeAgents }}
 {{- if not (has (kindOf $value) (list "bool" "invalid")) }}
 {{- fail (printf "Invalid %s: expected true or false, without quotes." $key) }}
 {{- end }}
+{{- end }}
+{{- if not (kindIs "string" ((.Values.maintenance).config | default "")) }}
+{{- fail "Invalid maintenance.config: expected text. Use --set-file maintenance.config=maintenance.yaml, or `config: |` in a values file." }}
+{{- end }}
+{{- if and (.Values.maintenance).enabled (not .Values.servers.drain) }}
+{{- fail "maintenance.enabled requires servers.drain=true, so that the servers can verify that a node is cordoned and empty." }}
 {{- end }}
 {{- $etcd := include "ringrift.etcd" . | fromJson }}
 {{- $etcdSecrets := dict "caSecret" (list "ca.crt") "clientCertSecret" (list "tls.crt" "tls.key") "authSecret" (list "username" "password") }}

@@ -36,6 +36,7 @@ spec:
               while :; do
                 if [ ! -e /node/release/installed ] && [ ! -e /node/etc/ringrift ]; then
                   rm -rf "/node/lib/ringrift/node-agent/$NODE" /node/lib/ringrift/node-agent/learnt-servers.json* /node/run/ringrift/runs
+                  rm -rf /node/lib/ringrift/evidence /node/run/ringrift/validation
                   rmdir /node/lib/ringrift/node-agent /node/lib/ringrift /node/run/ringrift 2>/dev/null
                 fi
                 sleep 1 & wait
