@@ -4,6 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { NodeAgentConfig } from "@ringrift/config";
 import {
   createHostActions,
+  isValidationRunning,
   type MaintenanceRecord,
   maintenanceRecordSchema,
   NodeMaintenance,
@@ -41,10 +42,11 @@ export function createAgentMaintenance(
   });
   const bootId = readBootId(config.hostRoot);
   let record: MaintenanceRecord = file.load() ?? { version: 1 };
+  let isTestingLocally = false;
 
   function reported(): Maintenance {
     const { version: _, failure: __, ...rest } = record;
-    return rest;
+    return isTestingLocally ? { ...rest, isTestingLocally } : rest;
   }
   function publish(): void {
     const { failure } = record;
@@ -85,7 +87,12 @@ export function createAgentMaintenance(
       const rebootBy = await (order.type === "abort" ? within(abortWaitMs, executed) : executed);
       return { maintenance: reported(), rebootBy };
     },
-    tick: () => maintenance.tick(),
+    tick: () => {
+      maintenance.tick();
+      if (isTestingLocally === (record.validation?.result !== null && isValidationRunning(config))) return;
+      isTestingLocally = !isTestingLocally;
+      publish();
+    },
     acceptFailure: async () => {
       if (record.failure !== undefined) await update({ failure: undefined });
     },
