@@ -30,6 +30,6 @@ export async function forEachNode(
   if (isCollected) line.print({ json: { schema: schema ?? "ringrift.node-answers/1", answers }, screen: "" });
 }
 
-function isNodeError(error: unknown): error is RingRiftError {
+export function isNodeError(error: unknown): error is RingRiftError {
   return error instanceof RingRiftError && ["REFUSED", "NOT_FOUND", "NOT_NOW"].includes(error.code);
 }

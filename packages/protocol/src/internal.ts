@@ -43,7 +43,12 @@ export {
   type StackProcess,
   stackLimits,
 } from "./api/stacks.ts";
-export { type ValidationAnswer, validationAnswerSchema, validationListSchema } from "./api/validations.ts";
+export {
+  type ValidationAnswer,
+  type ValidationList,
+  validationAnswerSchema,
+  validationListSchema,
+} from "./api/validations.ts";
 export { drainAdviceOf } from "./faults/drain-advice.ts";
 export { clip, maxTextLength } from "./faults/fault.ts";
 export { directReportText } from "./faults/runbook.ts";

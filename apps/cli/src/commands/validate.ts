@@ -1,19 +1,46 @@
-import type { Command } from "commander";
+import { type Command, Option } from "commander";
+import { byOption } from "../ask/operator-name.ts";
 import { type CommandLine, examples } from "../command-line.ts";
+import { abortValidations, validateNodes } from "../validate/remote-validation.ts";
+
+interface Options {
+  readonly local?: boolean;
+  readonly assumeDrained?: boolean;
+  readonly abort?: boolean;
+  readonly by: string;
+}
 
 export function addValidate(program: Command, line: CommandLine): void {
   program
-    .command("validate")
+    .command("validate [nodes...]")
     .summary("Test idle nodes under load")
     .description(
-      "Test an idle node under load with DCGM, NCCL and site tests. Exit codes: 0 passed, 2 failed, 3 could not test",
+      "Test drained, idle nodes under load with DCGM, NCCL and site tests. Exit codes: 0 all passed, 2 a node failed, 3 could not test",
     )
-    .requiredOption("--local", "Test this host without a server; requires root")
+    .option("--local", "Test this host without a server; requires root")
     .option("--assume-drained", "With --local, proceed if the drain cannot be verified, as in Kubernetes")
-    .addHelpText("after", examples("sudo ringrift validate --local"))
-    .action(async ({ assumeDrained = false }: { readonly assumeDrained?: boolean }) => {
-      // Only this command needs the tests, and they take a while to load.
-      const { validateLocally } = await import("../validate/local-validation.ts");
-      await validateLocally(line, assumeDrained);
-    });
+    .addOption(new Option("--abort", "Stop the nodes' running validations").conflicts("local"))
+    .addOption(byOption())
+    .addHelpText(
+      "after",
+      examples(
+        "ringrift validate gpu-7",
+        "ringrift validate 'gpu-[07-10]'",
+        "sudo ringrift validate --local",
+      ),
+    )
+    .action(
+      async (
+        nodes: readonly string[],
+        { local = false, assumeDrained = false, abort = false, by }: Options,
+        command: Command,
+      ) => {
+        if (local === nodes.length > 0) command.error("error: specify either nodes or --local");
+        if (assumeDrained && !local) command.error("error: --assume-drained requires --local");
+        if (!local) return await (abort ? abortValidations : validateNodes)(line, nodes, by);
+        // Only this command needs the tests, and they take a while to load.
+        const { validateLocally } = await import("../validate/local-validation.ts");
+        await validateLocally(line, assumeDrained);
+      },
+    );
 }

@@ -18,3 +18,4 @@ export const validationListSchema = answer("ValidationList", "ringrift.validatio
     }),
   ),
 });
+export interface ValidationList extends Shape<typeof validationListSchema> {}
