@@ -42,7 +42,15 @@ export function hostCollectors(options: BundleOptions): readonly Collector[] {
     // Unlike --dmesg, this includes earlier boots.
     tool("kernel/journal.log", "journalctl", ...journal, "--since=-7d", "_TRANSPORT=kernel"),
     tool("bmc-events.txt", "ipmitool", "sel", "list"),
-    tool("services.log", "journalctl", ...journal, "--since=-7d", "--unit=ringrift-*"),
+    // A pattern alone is an error if it matches no unit.
+    tool(
+      "services.log",
+      "journalctl",
+      ...journal,
+      "--since=-7d",
+      "--unit=ringrift-agent",
+      "--unit=ringrift-*",
+    ),
     agentFile(bundleFiles.parts),
     agentFile(bundleFiles.events),
     agentFile("agent/kernel-log.json"),

@@ -93,8 +93,10 @@ function gpuLines(smi: SmiReport | null, baseline: string): readonly string[] {
       ]),
     ...listed.flatMap(({ busId, index, name, serial, uuid, vbios }) => {
       const before = known.find(({ id, place }) => (uuid.startsWith("GPU-") ? id === uuid : place === busId));
+      // The driver renumbers the remaining GPUs after a loss.
+      const former = before?.name && before.name !== String(index) ? ` (previously GPU ${before.name})` : "";
       return [
-        `${busId}  ${name}, GPU ${index}, VBIOS ${vbios || "unknown"}`,
+        `${busId}  ${name}, current index ${index}${former}, VBIOS ${vbios || "unknown"}`,
         numbers(serial ?? before?.serial, before?.id ?? uuid),
       ];
     }),
