@@ -152,7 +152,11 @@ describe("the GPU probe with a real program", () => {
     const places = { procRoot: "/nowhere", sysRoot: "/nowhere" };
     await runProbe(probe(replayer, null, patientMs, places, parts), nowSeconds);
     vi.stubEnv("NVIDIA_SMI_REPLAY_GPUS", "1");
-    const { faults } = await runProbe(probe(replayer, null, patientMs, places, parts), nowSeconds);
+    const { faults, gpus } = await runProbe(probe(replayer, null, patientMs, places, parts), nowSeconds);
+    expect(gpus).toMatchObject([
+      { formerIndex: 1, serial: "1650000000000" },
+      { index: 0, serial: "1650000000000" },
+    ]);
     expect(faults.map(({ evidence }) => evidence)).toEqual([
       "serial number 1650000000000, GPU-01000000-0000-4000-8000-000000000001",
     ]);

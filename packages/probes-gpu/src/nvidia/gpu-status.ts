@@ -6,15 +6,14 @@ import type { GpuVerdict } from "./gpu.ts";
 import type { GpuFacts } from "./gpu-facts.ts";
 
 /** What names a GPU. It is remembered while the GPU does not answer. */
-export interface GpuIdentity extends Pick<GpuStatus, "index" | "uuid" | "busId" | "name"> {
-  readonly serial?: string | undefined;
-}
+export interface GpuIdentity extends Pick<GpuStatus, "index" | "uuid" | "serial" | "busId" | "name"> {}
 
 /** A GPU that nvidia-smi lists. */
 export function listedGpu(facts: GpuFacts, { faults, notes }: GpuVerdict): GpuStatus {
   return {
     index: facts.index,
     uuid: clip(facts.uuid, 200),
+    ...(facts.serial === null ? {} : { serial: facts.serial }),
     busId: clip(facts.busId, 200),
     name: clip(facts.name, 200),
     state: stateOfFaults(faults),
@@ -37,7 +36,7 @@ export interface LostGpu {
  * @param gpu As it was before; without an index where only its bus id is known.
  * @param what What is wrong, after the name of the GPU.
  */
-export function lostGpu({ serial, ...gpu }: GpuIdentity, what: string): LostGpu {
+export function lostGpu(gpu: GpuIdentity, what: string): LostGpu {
   const { subject, name } = nameGpu(gpu);
   const reason = `${gpu.index === null ? name : `${name} (${gpu.busId})`} ${what}`;
   // The indexes of the others move up, so its own may name another GPU now.
@@ -45,7 +44,7 @@ export function lostGpu({ serial, ...gpu }: GpuIdentity, what: string): LostGpu 
   const status = { ...gpu, ...noValues, ...former, index: null, state: "unhealthy", reason } as const;
   // Whoever replaces it looks for these numbers.
   const numbers = [
-    ...(serial === undefined ? [] : [`serial number ${serial}`]),
+    ...(gpu.serial === undefined ? [] : [`serial number ${gpu.serial}`]),
     ...(gpu.uuid === "" ? [] : [gpu.uuid]),
   ];
   const evidence = numbers.length === 0 ? {} : { evidence: numbers.join(", ") };
@@ -53,6 +52,6 @@ export function lostGpu({ serial, ...gpu }: GpuIdentity, what: string): LostGpu 
 }
 
 /** A GPU of which nothing is known now. */
-export function unknownGpu({ serial: _, ...gpu }: GpuIdentity, reason: string): GpuStatus {
+export function unknownGpu(gpu: GpuIdentity, reason: string): GpuStatus {
   return { ...gpu, ...noValues, state: "unknown", reason };
 }

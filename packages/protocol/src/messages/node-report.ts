@@ -27,6 +27,7 @@ export const gpuStatusSchema = z
       .optional()
       .describe("Previous index of a lost GPU. The index may have been reassigned to another GPU."),
     uuid: short,
+    serial: short.optional().describe("Board serial number, also of a lost GPU. Absent if unknown."),
     /** As sysfs spells it, `0000:3b:00.0`: the card's name everywhere. */
     busId: short,
     name: short,
