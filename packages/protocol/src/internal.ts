@@ -139,6 +139,8 @@ export {
   validationText,
 } from "./words/maintenance-text.ts";
 export { byNodeSeverity } from "./words/node-order.ts";
+export { repairAdvice } from "./words/repair-advice.ts";
+export { repairTimeline, repairTitle } from "./words/repair-timeline.ts";
 export { schedulingText } from "./words/scheduling-text.ts";
 export { type MonitoredSource, type SetupNote, setupNote, unmonitoredSources } from "./words/setup-note.ts";
 export { createTextSearch, type SearchSection } from "./words/text-search.ts";

@@ -9,7 +9,7 @@ import { nodeScreen } from "../screens/node-screen.ts";
 export function addNode(program: Command, line: CommandLine): void {
   program
     .command("node <nodes...>")
-    .description("Show a node's faults, GPUs and failing checks")
+    .description("Show a node's faults, GPUs, serial numbers, validation and repair")
     .option("--all", "Include passing checks, GPU processes, bus IDs and GPU models")
     .addHelpText("after", examples("ringrift node gpu-7"))
     .action((nodes: readonly string[], { all = false }: { readonly all?: boolean }) =>

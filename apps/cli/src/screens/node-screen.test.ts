@@ -84,6 +84,36 @@ describe("the screen of a node", () => {
     expect(nodeScreen({ ...node, gpus: [gpu] })).not.toContain("renumbered");
   });
 
+  it("shows serial numbers and UUIDs, also of a lost GPU", () => {
+    const lost = { ...gpu, index: null, formerIndex: 1, busId: "0000:2c:00.0", serial: "1650002" };
+    const screen = nodeScreen({ ...node, gpus: [{ ...gpu, uuid: "" }, lost] }, false);
+    expect(screen).toMatch(/^0 +unknown +unknown$/m);
+    expect(screen).toMatch(/^1 +1650002 +GPU-1$/m);
+  });
+
+  it("shows a running repair instead of the manual advice", () => {
+    const lost = fault("critical", "a lost GPU", 60);
+    const steps = [{ step: "reboot", state: "running", at: 0, detail: "Requested." }] as const;
+    const repair = { node: "gpu-7", alert: "a1", kind: lost.kind, state: "running", steps } as const;
+    const screen = screenOf({ node: { ...node, faults: [lost] }, drain: null, repair }, false);
+    expect(screen).toMatch(/Reboot +running +1970.*\n +Requested.\n. Validate +pending/);
+    expect(screen).not.toContain(lost.action);
+  });
+
+  it("shows the latest validation, and its progress only while the node reports", () => {
+    const request = { id: "v1", by: "anna", alert: null, scheduler: null, bootId: null };
+    const progress = { test: "dcgm", completed: 0, total: 2 };
+    const validation = { ...request, startedAt: 0, finishedAt: null, progress, result: null };
+    const result = { outcome: "failed", summary: "GPU 5 failed.", tests: [], gpus: [] } as const;
+    expect(nodeScreen({ ...node, maintenance: { validation } })).toContain(
+      "by anna\nRunning dcgm (test 1 of 2)",
+    );
+    expect(nodeScreen({ ...node, link: "down", maintenance: { validation } })).not.toContain("Running dcgm");
+    expect(nodeScreen({ ...node, maintenance: { validation: { ...validation, result } } })).toContain(
+      "Failed: GPU 5",
+    );
+  });
+
   it("leaves out all checks of a node that does not answer", () => {
     const screen = nodeScreen({ ...node, link: "down" }, false);
     expect(screen).not.toMatch(/^xid/m);

@@ -9,10 +9,17 @@ import {
   runText,
   shownFault,
 } from "@ringrift/protocol";
-import { gpuNumbers, schedulingText, shellWord, unmonitoredSources } from "@ringrift/protocol/internal";
+import {
+  gpuNumbers,
+  repairAdvice,
+  schedulingText,
+  shellWord,
+  unmonitoredSources,
+} from "@ringrift/protocol/internal";
 import { worstFirst } from "../scan/checks.ts";
 import { faultTone } from "./fault-tone.ts";
 import { gpuCells, gpuHeading, gpuName, powerText, renumberingNote, withStableIndices } from "./gpu-cells.ts";
+import { latestValidationScreen, repairScreen } from "./maintenance-screen.ts";
 import { checkStateWord, isUnmonitored, setupNoteBlocks } from "./setup-note.ts";
 import { age, dateTime, glyphs, megabytes, stateWord, table, tint, wrap } from "./table.ts";
 
@@ -23,7 +30,7 @@ import { age, dateTime, glyphs, megabytes, stateWord, table, tint, wrap } from "
  * @param runbooks Addresses. They are not wrapped, so that a terminal can open them.
  */
 export function nodeScreen(
-  { node, drain, schedulable }: Pick<NodeDetail, "node" | "drain" | "schedulable">,
+  { node, drain, repair, schedulable }: Pick<NodeDetail, "node" | "drain" | "repair" | "schedulable">,
   all: boolean,
   runbooks: readonly string[] = [],
 ): string {
@@ -41,12 +48,15 @@ export function nodeScreen(
     headText(node),
     wrap(scheduling + (drain !== null && node.link === "alive" ? backText(drain) : ""), 0),
     joinGpuFaults(node.faults, node.gpus?.length ?? null)
-      .map((fault) => faultText(fault))
+      .map((fault) => faultText({ ...fault, action: repairAdvice(fault, repair) ?? fault.action }))
       .join("\n"),
     runbooks.map((address) => `Runbook: ${address}`).join("\n"),
+    repair === undefined ? "" : repairScreen(repair),
+    latestValidationScreen(node, all),
     ...setupNoteBlocks([unmonitoredSources(node.checks)]),
     gpusText(node, all),
     wrap(renumberingNote(node.gpus ?? []), 0),
+    serialsText(node),
     workText(node, all),
     checksText(checks),
     all || others.length === 0
@@ -105,6 +115,15 @@ function gpusText({ gpus, jobs }: NodeHealth, all: boolean): string {
     sorted.map((gpu) => [gpuName(gpu), gpu.busId, powerText(gpu), gpu.name, gpu.reason]),
   );
   return `${short}\n\n${parts}`;
+}
+
+function serialsText({ gpus }: NodeHealth): string {
+  const rows = worstFirst(withStableIndices(gpus ?? [])).map((gpu) => [
+    gpuName(gpu),
+    gpu.serial ?? "unknown",
+    gpu.uuid || "unknown",
+  ]);
+  return rows.length === 0 ? "" : table(["GPU", "SERIAL", "UUID"], rows);
 }
 
 /** Whose work is on the GPUs: a line a job, or a line for each process on each GPU. */

@@ -1,7 +1,9 @@
 import { type EventOccurrence, type ListedEvent, occurrenceText, type StateTone } from "@ringrift/protocol";
+import type { ValidationResult } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { nodeLink } from "./address.ts";
 import { fleet } from "./live.ts";
+import { outcomeTones } from "./sign.tsx";
 import { timeText } from "./words.ts";
 
 const bad: ReadonlySet<string> = new Set([
@@ -23,6 +25,8 @@ const good: ReadonlySet<string> = new Set([
 
 export function eventTone({ name, data }: ListedEvent): StateTone {
   if (name === "ALERT_FIRING") return data.severity === "critical" ? "critical" : "warning";
+  if (name === "VALIDATION_FINISHED")
+    return outcomeTones[(data.result as ValidationResult | null)?.outcome ?? "could_not_test"];
   return bad.has(name) ? "critical" : good.has(name) ? "ok" : "unknown";
 }
 

@@ -2,6 +2,8 @@ import { type StateTone, signs, stateText, stateTone } from "@ringrift/protocol"
 import type { JSX } from "preact";
 import type { Figure } from "./words.ts";
 
+export const outcomeTones = { passed: "ok", failed: "critical", could_not_test: "warning" } as const;
+
 /** A shape beside the colour, for people who do not see that, and a word for those who hear the page. */
 export function Sign({ tone }: { tone: StateTone }): JSX.Element {
   return (

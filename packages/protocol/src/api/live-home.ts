@@ -1,6 +1,8 @@
 import { z } from "zod";
-import { daemonHealthSchema } from "../messages/node-report.ts";
+import { maintenanceSchema } from "../messages/maintenance.ts";
+import { daemonHealthSchema, gpuStatusSchema } from "../messages/node-report.ts";
 import { drainSchema, schedulableSchema } from "../messages/recovery.ts";
+import { repairSchema } from "../messages/repair.ts";
 import type { Shape } from "../shape.ts";
 import { setupNoteSchema } from "../words/setup-note.ts";
 import { stateTones } from "../words/state-text.ts";
@@ -66,6 +68,9 @@ export const liveNodePageSchema = answer("LiveNodePage", liveNodePageSchemaName,
   schedulable: schedulableSchema,
   /** False for a server, which has no curves and takes no jobs. */
   isAgent: z.boolean(),
+  inventory: z.array(gpuStatusSchema.pick({ busId: true, uuid: true, serial: true })).optional(),
+  maintenance: maintenanceSchema.optional(),
+  repair: repairSchema.optional(),
 });
 /** The answer of `GET /v1/live/nodes/{id}`. */
 export interface LiveNodePage extends Shape<typeof liveNodePageSchema> {}

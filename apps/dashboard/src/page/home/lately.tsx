@@ -27,6 +27,7 @@ const names = [
   "NODE_EMPTY",
   "RECOVERY_STARTED",
   "RECOVERY_FINISHED",
+  "VALIDATION_FINISHED",
   "JOB_ENDED",
 ].join();
 /** They say nothing of a single server. */

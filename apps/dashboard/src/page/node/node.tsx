@@ -25,6 +25,10 @@ import { Page } from "../pages/page.tsx";
 import { SilenceNodeButton } from "../respond.tsx";
 import { SetupNoteBanner } from "../setup-note.tsx";
 import { Curves } from "./curves.tsx";
+import { GpuInventory } from "./gpu-inventory.tsx";
+import { RepairCard } from "./repair.tsx";
+import { ValidateButton } from "./validate-button.tsx";
+import { ValidationCard } from "./validation.tsx";
 import { WorstFault } from "./worst-fault.tsx";
 
 /** All that is known of one node: what is wrong with it and what to do, its GPUs, and its past. */
@@ -47,7 +51,8 @@ export function NodePage({ id }: { id: string }): JSX.Element {
 }
 
 function Node({ page, problem }: { page: LiveNodePage; problem: string }): JSX.Element {
-  const { host, needs, jobs, facts, daemons, drain, checks } = page;
+  const { host, needs, jobs, facts, daemons, drain, checks, maintenance, repair } = page;
+  const validation = maintenance?.validation;
   const { id } = host;
   const path = encodeURIComponent(id);
   const recent = useRecent(id, hourSeconds);
@@ -73,6 +78,7 @@ function Node({ page, problem }: { page: LiveNodePage; problem: string }): JSX.E
       >
         <div class="acts">
           <DrainButtons nodes={[id]} drains={drains} canDrain={page.isAgent && host.state !== "retired"} />
+          {page.isAgent && <ValidateButton node={id} isRunning={validation?.result === null} />}
           <SilenceNodeButton node={id} />
         </div>
       </Hero>
@@ -81,6 +87,11 @@ function Node({ page, problem }: { page: LiveNodePage; problem: string }): JSX.E
       </div>
       {worst !== undefined && <WorstFault need={worst} alerts={alerts} />}
       <Needs needs={others} here={id} isBrief />
+      {repair && <RepairCard repair={repair} />}
+      {maintenance?.isTestingLocally && host.silentSince === null && (
+        <p class="say neutral">A local validation is running on this node.</p>
+      )}
+      {page.isAgent && <ValidationCard host={host} latest={validation} />}
       <SetupNoteBanner note={page.setupNote} />
       {gpusOf(host, recent).length > 0 && (
         <section class="card gpus" aria-labelledby="gpus">
@@ -91,6 +102,7 @@ function Node({ page, problem }: { page: LiveNodePage; problem: string }): JSX.E
           <GpuRows host={host} jobs={jobs} recent={recent} />
         </section>
       )}
+      <GpuInventory page={page} />
       {page.isAgent && <Curves page={page} recent={recent} alerts={alerts} problem={past.problem} />}
       {daemons.length > 0 && (
         <section class="card" aria-labelledby="daemons">

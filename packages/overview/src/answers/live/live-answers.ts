@@ -34,6 +34,7 @@ export function createLiveAnswers(options: OverviewOptions, known: KnownCluster)
     alerts: known.alertRows(),
     drains: known.memory.recovery.drains,
     schedulable: known.memory.recovery.schedulable,
+    repairs: known.memory.recovery.repairs,
     scheduler,
     isAlone: fleet().length === 1,
     jobs,

@@ -17,6 +17,7 @@ import {
   type Scheduler,
   shownFault,
 } from "@ringrift/protocol";
+import { type Repair, repairAdvice } from "@ringrift/protocol/internal";
 import { costOf, messagesOf, type Receivers } from "./need-effects.ts";
 import { stepsOf } from "./need-steps.ts";
 
@@ -27,6 +28,7 @@ export interface NeedParts {
   readonly alerts: readonly AlertRow[];
   readonly drains: readonly Drain[];
   readonly schedulable?: LiveNeed["schedulable"];
+  readonly repairs?: readonly Repair[] | undefined;
   readonly scheduler: Scheduler | null;
   /** The cluster has one node. */
   readonly isAlone: boolean;
@@ -56,7 +58,8 @@ export function needOf(cause: Cause, parts: NeedParts): LiveNeed {
   const command = nodes.length === 0 ? null : nextCommand(fault, nodes, scheduler, drains);
   const otherCount = id === null ? Math.max(0, faults.length - nodes.length) : others.length;
   const affected = faults.reduce((sum, one) => sum + (one.kind === kind ? (one.parts ?? 1) : 0), 0);
-  return {
+  const repairs = parts.repairs?.filter(({ node }) => ids.has(node)) ?? [];
+  const need: LiveNeed = {
     node: id,
     ...(nodes.length < 2 ? {} : { nodes }),
     fault: {
@@ -78,10 +81,26 @@ export function needOf(cause: Cause, parts: NeedParts): LiveNeed {
     handled: handled === null ? null : handlingOf(handled),
     also: others.slice(0, mostOthers).map((other) => {
       const { severity, summary, action } = shownFault(other);
-      return { severity, summary, action };
+      return { severity, summary, action: repairAdvice(other, repairs[0]) === null ? action : "" };
     }),
     ...effectsOf(cause, hit, command, { ...parts, scheduler }),
   };
+  return withRepairs(need, cause, repairs);
+}
+
+/** A manual drain or reboot would interfere with a running repair. */
+function withRepairs(need: LiveNeed, { fault, nodes }: Cause, repairs: readonly Repair[]): LiveNeed {
+  const running = repairs.filter((repair) => repairAdvice(fault, repair) !== null);
+  const advice = repairAdvice(fault, running[0]);
+  if (advice === null) return need;
+  if (running.length === nodes.length) {
+    const text = nodes.length === 1 ? advice : "Automatic repair is in progress on all of these nodes.";
+    return { ...need, command: null, canDrain: false, steps: [{ text, command: null }] };
+  }
+  const names = running.slice(0, mostOthers).map(({ node }) => node);
+  const more = running.length > names.length ? ` and ${running.length - names.length} more` : "";
+  const text = `Automatic repair is in progress on ${names.join(", ")}${more}. The next steps apply to the other nodes.`;
+  return { ...need, steps: [{ text, command: null }, ...(need.steps ?? [])] };
 }
 
 function effectsOf(

@@ -52,6 +52,9 @@ export function composeLiveNodePage(node: NodeHealth, parts: NeedParts & JobFact
     drain: drains.find((drain) => drain.node === id) ?? null,
     schedulable: parts.schedulable?.filter((each) => each.node === id),
     isAgent: role === "agent",
+    inventory: node.gpus?.map(({ busId, uuid, serial }) => ({ busId, uuid, serial })),
+    maintenance: node.maintenance,
+    repair: parts.repairs?.find((each) => each.node === id),
   };
 }
 

@@ -1,0 +1,34 @@
+import { signs } from "@ringrift/protocol";
+import { type Repair, repairTimeline, repairTitle } from "@ringrift/protocol/internal";
+import type { JSX } from "preact";
+import { Advice } from "../advice.tsx";
+import { timeText } from "../words.ts";
+
+export function RepairCard({ repair }: { repair: Repair }): JSX.Element {
+  return (
+    <section class="card" aria-labelledby="repair">
+      <div class="head">
+        <h2 id="repair" class={repair.state === "failed" ? "critical" : ""}>
+          {repairTitle(repair)}
+        </h2>
+        <span class="dim">
+          {repair.kind && `${repair.kind} · `}alert {repair.alert}
+        </span>
+      </div>
+      <ol class="timeline">
+        {repairTimeline(repair).map(({ label, state, tone, at, detail }) => (
+          <li key={label} class={tone} aria-current={(state === "running" || state === "waiting") && "step"}>
+            <b>{label}</b>
+            <div>
+              <span aria-hidden="true">{signs[tone]}</span> {state}{" "}
+              {at !== null && <time class="dim">{timeText(at)}</time>}
+            </div>
+            <small class="dim">
+              <Advice text={detail} />
+            </small>
+          </li>
+        ))}
+      </ol>
+    </section>
+  );
+}

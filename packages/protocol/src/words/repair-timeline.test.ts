@@ -1,0 +1,26 @@
+import { expect, it } from "vitest";
+import { type Repair, repairSteps } from "../messages/repair.ts";
+import { repairStepLabels } from "./maintenance-text.ts";
+import { repairTimeline } from "./repair-timeline.ts";
+
+const repair: Repair = {
+  node: "gpu-7",
+  alert: "a1",
+  kind: null,
+  state: "running",
+  steps: [
+    { step: "drain", state: "done", at: 1, detail: "" },
+    { step: "evidence", state: "running", at: 2, detail: "Collecting" },
+  ],
+};
+
+it("lists all steps in order, and only later ones as pending", () => {
+  const rows = repairTimeline(repair);
+  expect(rows.map(({ label }) => label)).toEqual(repairSteps.map((step) => repairStepLabels[step]));
+  expect(rows.map(({ state }) => state).join()).toBe("done,not recorded,running,pending,pending,pending");
+});
+
+it.each(["failed", "canceled"] as const)("shows no step of a %s repair as continuing", (state) => {
+  const rows = repairTimeline({ ...repair, state }).slice(2);
+  expect(rows.map((row) => row.state + row.detail).join()).toBe("stopped,not run,not run,not run");
+});
