@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import type { NodeAgentConfig } from "@ringrift/config";
+import { isValidationRunning } from "@ringrift/maintenance/internal";
 import { credentialFaults, credentialsReport, type Mesh } from "@ringrift/mesh";
 import type { MetricFamily } from "@ringrift/metrics";
 import {
@@ -119,6 +120,7 @@ export function createHostChecks(options: HostChecksOptions): HostChecks {
       nowSeconds,
       openBefore: report.openBefore(probe.name),
       wasLateSince: options.wasLateSince,
+      isUnderTest: () => isValidationRunning(config),
     });
     watched.set(probe, next);
     return next;

@@ -46,4 +46,5 @@ export {
   isTestProcess,
   realUid,
   validationClaimants,
+  withoutTestProcesses,
 } from "./validation-claim.ts";

@@ -45,6 +45,16 @@ function isTrusted(stats: Stats | undefined): boolean {
   );
 }
 
+/** @param procRoot The PID namespace of `processes`. */
+export function withoutTestProcesses<T extends { readonly pid: number }>(
+  processes: readonly T[],
+  trees: Trees,
+  procRoot: string = trees.procRoot,
+): readonly T[] {
+  const claimants = processes.length === 0 ? [] : validationClaimants(trees);
+  return processes.filter(({ pid }) => !isTestProcess(procRoot, pid, claimants));
+}
+
 /** Whether a process belongs to a validation. Ancestry decides, because any user can choose a name or an environment. */
 export function isTestProcess(procRoot: string, pid: number, claimants: readonly Claimant[]): boolean {
   if (claimants.length === 0) return false;

@@ -4,6 +4,7 @@ import { confirmFaults, heldBefore } from "./confirmed-faults.ts";
 import { withConfirmedFaults } from "./confirmed-gpu.ts";
 import type { Probe, ProbeOutcome } from "./probe.ts";
 import { runProbe } from "./run-probe.ts";
+import { isLoadEffect } from "./test-load.ts";
 
 export interface WatchOptions {
   readonly nowSeconds: () => number;
@@ -17,6 +18,8 @@ export interface WatchOptions {
    * nothing of the host then.
    */
   readonly wasLateSince?: (seconds: number) => boolean;
+  /** Whether a validation is running. The effects of its load then open no new faults. */
+  readonly isUnderTest?: () => boolean;
 }
 
 /** A check that runs again and again. */
@@ -33,7 +36,7 @@ export interface WatchedProbe {
  * where it differs.
  */
 export function watchedProbe(probe: Probe, options: WatchOptions): WatchedProbe {
-  const { nowSeconds, openBefore = [], wasLateSince = () => false } = options;
+  const { nowSeconds, openBefore = [], wasLateSince = () => false, isUnderTest = () => false } = options;
   let held = heldBefore(openBefore);
 
   function confirm(found: ProbeOutcome, isLate: boolean): ProbeOutcome {
@@ -72,15 +75,26 @@ export function watchedProbe(probe: Probe, options: WatchOptions): WatchedProbe 
     return withFaults(unseenFaults.length === 0 ? next : { ...next, unseenFaults }, confirmed.faults);
   }
 
+  function withoutTestLoad(outcome: ProbeOutcome, wasUnderTest: boolean): ProbeOutcome {
+    const expected = outcome.faults.filter((fault) => isLoadEffect(fault) && !held.open.has(faultKey(fault)));
+    if (expected.length === 0 || !(wasUnderTest || isUnderTest())) return outcome;
+    const faults = outcome.faults.filter((fault) => !expected.includes(fault));
+    const notes = expected.map(
+      (fault): Fault => ({ ...fault, severity: "info", summary: `${fault.summary} during a validation` }),
+    );
+    return { ...withFaults(outcome, [...faults, ...notes]), faults };
+  }
+
   return {
     run: async () => {
       const startedAt = nowSeconds();
+      const wasUnderTest = isUnderTest();
       const outcome = await runProbe(probe, nowSeconds);
-      return confirm(outcome, wasLateSince(startedAt));
+      return confirm(withoutTestLoad(outcome, wasUnderTest), wasLateSince(startedAt));
     },
     poll: async () => {
       const outcome = (await probe.poll?.()) ?? null;
-      return outcome === null ? null : confirm(outcome, false);
+      return outcome === null ? null : confirm(withoutTestLoad(outcome, false), false);
     },
   };
 }

@@ -1,4 +1,10 @@
-import { hostTrees, type JobOfPod, type ProcessState, parseProcessState } from "@ringrift/probe-kit/internal";
+import {
+  hostTrees,
+  type JobOfPod,
+  type ProcessState,
+  parseProcessState,
+  withoutTestProcesses,
+} from "@ringrift/probe-kit/internal";
 import type { OwnedProcess } from "../owners/process-owner.ts";
 import { createProcessOwners, readRecord } from "../owners/process-owners.ts";
 import { endedRank, isSameProcess, type KnownRank, seenRank } from "../ranks/known-rank.ts";
@@ -87,7 +93,10 @@ export function createLaunches(hostRoot: string, jobOfPod: JobOfPod | undefined)
       const states = [...pids.keys()]
         .flatMap((pid) => stateOf(pid) ?? [])
         .filter(({ parent }) => !ranks.some(({ pid }) => pid === parent));
-      const named = states.filter(({ name }) => name === batchScript || trainerName.test(name));
+      const named = withoutTestProcesses(
+        states.filter(({ name }) => name === batchScript || trainerName.test(name)),
+        trees,
+      );
       const owned =
         named.length === 0 ? null : await owners.read(new Set(named.map(({ pid }) => pid)), signal);
       const jobProcessOf = ({ pid, name }: ProcessState): OwnedProcess | undefined => {

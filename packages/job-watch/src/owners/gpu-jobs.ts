@@ -1,4 +1,5 @@
 import type { GpuJobs } from "@ringrift/probe-kit";
+import { hostTrees, withoutTestProcesses } from "@ringrift/probe-kit/internal";
 import { maxListedProcesses } from "@ringrift/protocol";
 import { type KnownProcess, listGpuProcesses, withOwners } from "./gpu-process-list.ts";
 import { groupByOwner } from "./group-by-owner.ts";
@@ -12,6 +13,7 @@ export interface GpuJobsOptions extends ProcessOwnersOptions {
 export function createGpuJobs(options: GpuJobsOptions): GpuJobs {
   const { procRoot, nowSeconds } = options;
   const owners = createProcessOwners(options);
+  const trees = hostTrees(options.hostRoot ?? "/");
   let known: readonly KnownProcess[] = [];
 
   function bootedAt(): number | null {
@@ -20,7 +22,7 @@ export function createGpuJobs(options: GpuJobsOptions): GpuJobs {
   }
 
   return async (gpus, signal) => {
-    const listed = listGpuProcesses(gpus, known);
+    const listed = withoutTestProcesses(listGpuProcesses(gpus, known), trees, procRoot);
     if (listed.length === 0) {
       known = [];
       const isSilent = gpus === null || (gpus.length > 0 && gpus.every((gpu) => gpu.processes === null));

@@ -4,9 +4,11 @@ import {
   type Checked,
   type Clock,
   gpuReading,
+  hostTrees,
   type ProgramRun,
   reading,
   type Started,
+  validationClaimants,
 } from "@ringrift/probe-kit/internal";
 import { errorText } from "@ringrift/protocol";
 import { withoutUnusedFabric } from "./fabric-mode.ts";
@@ -190,6 +192,8 @@ function start(options: GpuProbeOptions): Started {
   const callSmi = (args: readonly string[], signal: AbortSignal, limitMs = smiTimeoutMs) =>
     smi(args, AbortSignal.any([signal, AbortSignal.timeout(limitMs)]));
   const nvlinks = createNvlinkWatch(parts);
+  const trees = hostTrees(hostRoot);
+  const isUnderTest = (): boolean => validationClaimants(trees).length > 0;
   const oddGpus = createOddGpus();
   let nvlinksAskedAt = Number.NEGATIVE_INFINITY;
   let hadLinkFault = false;
@@ -262,6 +266,7 @@ function start(options: GpuProbeOptions): Started {
       latest.set({ ...noAnswer, at: nowSeconds() });
       throw error;
     });
+    const wasUnderTest = isUnderTest();
     const run = await askGpus(signal);
     const { report: bare, fault } = reportOf(run);
     const report = bare === null ? null : await withRemarks(bare, signal);
@@ -297,7 +302,13 @@ function start(options: GpuProbeOptions): Started {
       expectedGpus,
       seen,
       nvlinks,
-      odd: oddGpus({ gpus: listed?.gpus ?? [], jobs, nvlinkSpeed: nvlinks.slowest, now: seenAt }),
+      odd: oddGpus({
+        gpus: listed?.gpus ?? [],
+        jobs,
+        nvlinkSpeed: nvlinks.slowest,
+        now: seenAt,
+        isUnderTest: wasUnderTest || isUnderTest(),
+      }),
       silentSeconds: silence.seconds,
       pod,
       isContainer,

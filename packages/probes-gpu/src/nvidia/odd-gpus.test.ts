@@ -204,3 +204,13 @@ it("a GPU with an NVLink at half the speed is named", () => {
     "GPU 3 has an NVLink at 13.3 GB/s (peers: 26.6 GB/s)",
   ]);
 });
+
+it("compares errors but not speeds during a validation", () => {
+  const uneven = gpus([
+    [3, clock, "600 MHz"],
+    [5, corrected, "5000"],
+  ]);
+  expect(told({ gpus: gpus([]) }, { gpus: uneven, isUnderTest: true })).toEqual([
+    expect.stringContaining("ECC errors"),
+  ]);
+});

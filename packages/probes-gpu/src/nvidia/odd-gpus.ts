@@ -37,6 +37,8 @@ export interface GpuLook {
   /** Of the slowest active NVLink of a GPU, in bytes a second; null where it has none. */
   readonly nvlinkSpeed: (uuid: string) => number | null;
   readonly now: number;
+  /** A validation loads the GPUs unevenly, so their clocks and power are not comparable. */
+  readonly isUnderTest?: boolean;
 }
 
 /** The faults of GPUs that are far from the others of their host, by bus id. */
@@ -63,7 +65,7 @@ export function createOddGpus(): (look: GpuLook) => OddGpus {
     const ofGpu = (gpu: GpuFacts): readonly Fault[] => {
       const alike = alikeGpus(gpu, gpus);
       const mates = alike.filter((other) => isLoaded(other) && haveOneJob(gpu, other, look.jobs));
-      const canCompare = isLoaded(gpu) && mates.length > 0;
+      const canCompare = isLoaded(gpu) && mates.length > 0 && look.isUnderTest !== true;
       const last = canCompare ? { faults: speedFaults(gpu, mates), at: now } : before.get(gpu.uuid);
       if (last !== undefined && now - last.at <= pauseSeconds) underLoad.set(gpu.uuid, last);
       return [
