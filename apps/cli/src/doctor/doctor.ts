@@ -14,6 +14,7 @@ import { electionFindings, type ServerElection } from "./election-findings.ts";
 import { checkDataDir, checkFiles } from "./files.ts";
 import { type Finding, finding } from "./finding.ts";
 import { createHostProbes } from "./host-probes.ts";
+import { checkMaintenanceFile } from "./maintenance-file.ts";
 import { type ServerSecurity, securityFindings } from "./security-findings.ts";
 import { type Asker, testConnection } from "./server-connection.ts";
 import { type KnownMember, ServerPages } from "./server-http.ts";
@@ -73,6 +74,7 @@ export async function examineHost(question: DoctorQuestion): Promise<Diagnosis> 
         ...settings,
         credentialsCheck,
         ...checkFiles(config),
+        ...checkMaintenanceFile(config),
         checkDataDir(config.dataDir),
         port.finding,
         ...gpus,
