@@ -1,1 +1,2 @@
-export type { ValidationOutcome } from "@ringrift/protocol/internal";
+export type { ValidationOutcome, ValidationResult } from "@ringrift/protocol/internal";
+export { type ValidateHostOptions, validateHost } from "./validation/validate-host.ts";
