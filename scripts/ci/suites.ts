@@ -26,7 +26,9 @@ const system = testsIn("system");
 const platform = testsIn("platform");
 const soak = testsIn("soak");
 const orphans = "packages/probe-kit/src/earlier-runs.test.ts";
-const conformance = ["probes", "diagnosis"].map((name) => `packages/${name}/src/conformance.test.ts`);
+const conformance = ["probes", "diagnosis", "maintenance"].map(
+  (name) => `packages/${name}/src/conformance.test.ts`,
+);
 
 export const suites: readonly Suite[] = [
   {
@@ -118,7 +120,7 @@ export const suites: readonly Suite[] = [
     name: "hosts",
     tier: "full",
     include: platform(`agent-in-a-container agent-on-a-sick-host bad-nvidia-smi daemon-logs host-services
-      kernel-log network-mounts no-account odd-hosts`),
+      kernel-log network-mounts no-account odd-hosts validation-load`),
     needs: ["root", "journalctl", "chronyd", "containerd", "python3", "ps"],
   },
   // Any agent that starts meanwhile would report the unkillable nvidia-smi of this test.
@@ -164,7 +166,7 @@ export const suites: readonly Suite[] = [
   {
     name: "slurm",
     tier: "full",
-    include: platform("recovery slurm-site slurm-departures drain-page whose-work"),
+    include: platform("recovery slurm-site slurm-departures drain-page whose-work local-validation-slurm"),
     needs: [
       "root",
       "munged",

@@ -1,8 +1,9 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { claimDirectory, claimName, hostTrees, processEntry } from "@ringrift/probe-kit/internal";
 import { afterAll, expect, it } from "vitest";
 import type { KnownRank } from "../ranks/known-rank.ts";
 import { createLaunches } from "./launches.ts";
@@ -56,5 +57,20 @@ it("finds a worker that a wrapper script executes later", async () => {
   await once(child.stdout, "data");
   expect(await poll()).toMatchObject([{ rank: 1 }]);
   expect(await poll()).toEqual([]);
+  child.kill();
+});
+
+it("ignores the workers of a validation's site test", async () => {
+  symlinkSync("/proc", join(directory, "proc"));
+  const claims = claimDirectory(hostTrees(directory));
+  mkdirSync(claims, { recursive: true, mode: 0o755 });
+  writeFileSync(join(claims, claimName(processEntry("self") ?? expect.unreachable())), "");
+  const launches = createLaunches(directory, undefined);
+  const poll = async () => (await launches.poll([], now, new AbortController().signal)).filter(isOwn);
+  const child = spawn(python, ["-c", "echo; read line"], { env: worker(0) });
+  await once(child.stdout, "data");
+  expect(await poll()).toEqual([]);
+  rmSync(claims, { recursive: true });
+  expect(await poll()).toHaveLength(1);
   child.kill();
 });

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { hostTrees, type ProgramRun } from "@ringrift/probe-kit/internal";
 import {
   createSmi,
@@ -15,6 +16,7 @@ export type SurveyGpus = (timeoutMs: number, signal?: AbortSignal) => Promise<Gp
 /** Without persistence mode, eight GPUs can take 40 s to initialize. */
 export const patientSurveyMs = 80_000;
 export const quickSurveyMs = 3500;
+const retryMs = 200;
 const driverFileTimeoutMs = 1000;
 
 /** Queries the driver and the PCI bus. It never starts a second nvidia-smi beside one that hangs. */
@@ -22,11 +24,21 @@ export function createGpuSurvey({ hostRoot, nvidiaSmi, expectedGpus }: HostOptio
   const { procRoot, sysRoot } = hostTrees(hostRoot);
   const nowSeconds = (): number => performance.now() / 1000;
   const smi = createSmi({ program: nvidiaSmi, hostRoot, timeoutMs: patientSurveyMs, nowSeconds });
+
+  /** An earlier nvidia-smi, such as the agent's, can be uninterruptible for seconds on a healthy host. */
+  async function query(signal: AbortSignal): Promise<ProgramRun> {
+    for (;;) {
+      const run = await smi(["-q", "-x"], signal);
+      if (run.kind !== "hung") return run;
+      await sleep(retryMs, null, { signal });
+    }
+  }
+
   return async (timeoutMs, signal) => {
     const timeout = AbortSignal.timeout(timeoutMs);
     const limit = AbortSignal.any(signal === undefined ? [timeout] : [timeout, signal]);
     const hardware = await readGpuHardware(procRoot, sysRoot, limit);
-    const run = await smi(["-q", "-x"], limit).catch((error: unknown): ProgramRun => {
+    const run = await query(limit).catch((error: unknown): ProgramRun => {
       if (!timeout.aborted) throw error;
       return { kind: "timed_out", afterSeconds: timeoutMs / 1000 };
     });

@@ -8,6 +8,7 @@ import { createGpuSurvey, patientSurveyMs } from "../host/gpu-survey.ts";
 import { readOccupancy } from "../host/host-jobs.ts";
 import { lockValidation } from "../host/validation-lock.ts";
 import {
+  allGpus,
   type FinishedTest,
   judgePresence,
   refusedValidation,
@@ -58,7 +59,7 @@ async function validate(
   outer.throwIfAborted();
   const occupied = await readOccupancy(trees, before);
   if (occupied !== null) return refusedValidation(occupied, retryStep);
-  const { gpus } = before;
+  const gpus = allGpus(before);
   const absence = judgePresence(before, gpus);
   if (absence !== undefined) return validationResult([], gpus, absence);
 

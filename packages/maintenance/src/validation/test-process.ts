@@ -1,4 +1,4 @@
-import { spawn } from "node:child_process";
+import { type ChildProcess, spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import type { Readable } from "node:stream";
@@ -35,33 +35,15 @@ const killWaitMs = 10_000;
 /** Stops the test if this process dies. SIGTERM comes first, because only then does dcgmi cancel its diagnostic. */
 const guardScript = `
 trap '' TERM INT HUP
-read -r group || exit
+group=$1 mark=$2
 read -r _
 kill -s TERM -- "-$group"
-for _ in 1 2 3 4 5; do kill -s 0 -- "-$group" || exit; sleep 1; done
-kill -s KILL -- "-$group"`;
+for _ in 1 2 3 4 5; do kill -s 0 -- "-$group" || break; sleep 1; done
+kill -s KILL -- "-$group"
+kill -s KILL $(grep -lsF "$mark" /proc/[0-9]*/environ | cut -d / -f 3)`;
 
 /** Runs a test without a shell, and resolves when everything that it started has exited. @throws if it cannot start */
 export async function runTestProcess(command: TestCommand, signal: AbortSignal): Promise<TestRun> {
-  const guard = spawn("/bin/sh", ["-c", guardScript], {
-    detached: true,
-    stdio: ["pipe", "ignore", "ignore"],
-    env: { PATH: systemPath },
-  });
-  await once(guard, "spawn");
-  guard.stdin.on("error", () => {});
-  try {
-    return await supervise(command, signal, (group) => guard.stdin.write(`${group}\n`));
-  } finally {
-    guard.kill("SIGKILL");
-  }
-}
-
-async function supervise(
-  command: TestCommand,
-  signal: AbortSignal,
-  onStart: (group: number) => void,
-): Promise<TestRun> {
   const {
     argv: [program = "", ...args],
     timeoutSeconds,
@@ -84,12 +66,15 @@ async function supervise(
   const child = spawn(program, args, { cwd: "/", detached: true, stdio: ["ignore", "pipe", "pipe"], env });
   const { pid } = child;
   if (pid === undefined) throw (await once(child, "error"))[0];
-  onStart(pid);
+  const unguarded = new AbortController();
+  const guard = startGuard(child, mark).on("error", (error) => unguarded.abort(error));
   const since = processEntry(pid)?.startTicks ?? 0;
   const [stdout, stderr] = [keepTail(child.stdout), keepTail(child.stderr)];
   const closed = new Promise((resolve) => child.once("close", resolve));
   const timeout = AbortSignal.timeout(Math.ceil(timeoutSeconds * 1000));
-  const end = await once(child, "exit", { signal: AbortSignal.any([signal, timeout]) }).then(
+  const end = await once(child, "exit", {
+    signal: AbortSignal.any([signal, timeout, unguarded.signal]),
+  }).then(
     (): TestRun["end"] => "exited",
     (): TestRun["end"] => (timeout.aborted ? "timed_out" : "aborted"),
   );
@@ -101,10 +86,12 @@ async function supervise(
       (entry.session === pid || runOf(entry) === mark || (isInterrupted && isDelegate?.(entry) === true)),
     graceMs,
   );
+  if (guard.pid !== undefined) guard.kill("SIGKILL");
   await Promise.race([closed, sleep(drainMs, null, { ref: false })]);
   child.stdout.destroy();
   child.stderr.destroy();
   child.unref();
+  unguarded.signal.throwIfAborted();
   const { text, isTruncated } = stdout();
   return {
     end,
@@ -115,6 +102,20 @@ async function supervise(
     isTruncated,
     survivors,
   };
+}
+
+/** The guard holds the test's output open, so that a last message does not kill it with SIGPIPE during its cleanup. */
+function startGuard(test: ChildProcess, mark: string): ChildProcess {
+  try {
+    return spawn("/bin/sh", ["-c", guardScript, "guard", String(test.pid), `${runVariable}=${mark}`], {
+      detached: true,
+      stdio: ["pipe", "ignore", "ignore", test.stdout, test.stderr],
+      env: { PATH: systemPath },
+    });
+  } catch (error) {
+    test.kill("SIGKILL");
+    throw error;
+  }
 }
 
 async function stopAll(
@@ -150,9 +151,13 @@ function signalAll(targets: readonly number[], signal: NodeJS.Signals): void {
 
 function keepTail(stream: Readable): () => { readonly text: string; readonly isTruncated: boolean } {
   let text = "";
-  stream.setEncoding("latin1").on("data", (chunk: string) => {
-    text = (text.length > 2 * maxOutputBytes ? text.slice(-maxOutputBytes) : text) + chunk;
-  });
+  // Node.js pauses a stream that it shares with another process.
+  stream
+    .setEncoding("latin1")
+    .resume()
+    .on("data", (chunk: string) => {
+      text = (text.length > 2 * maxOutputBytes ? text.slice(-maxOutputBytes) : text) + chunk;
+    });
   return () => ({
     text: Buffer.from(text.slice(-maxOutputBytes), "latin1").toString(),
     isTruncated: text.length > maxOutputBytes,

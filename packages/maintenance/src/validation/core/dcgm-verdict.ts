@@ -41,6 +41,11 @@ const fixStep = "Fix the problem that DCGM reports, then validate again.";
 /** Judges `dcgmi diag -j`. A GPU passes only if each test of the level has passed on it. */
 export function judgeDcgm(output: ToolOutput, gpus: readonly TestedGpu[], settings: Settings): Verdict {
   const report = parseDcgmReport(output.stdout);
+  if (report !== null && isOfAnotherNode(report, gpus))
+    return untested(
+      "DCGM tested GPUs whose serial numbers are not this node's.",
+      "Set dcgm.host in maintenance.yaml to this node's own host engine.",
+    );
   const runProblem = judgeRun(output, report);
   if (report === null || report.results.length === 0)
     return runProblem ?? untested("DCGM ran no tests.", engineStep);
@@ -103,6 +108,11 @@ function judgeRun({ code, stdout, stderr }: ToolOutput, report: DcgmReport | nul
     : untested(`dcgmi exited with code ${code}. ${message ?? ""}`, engineStep);
 }
 
+function isOfAnotherNode({ serials }: DcgmReport, gpus: readonly TestedGpu[]): boolean {
+  const known = [...serials.values()].filter((serial) => /^(?!0+$)\w{5,}$/.test(serial));
+  return known.length > 0 && gpus.every(({ serial }) => serial !== null && !known.includes(serial));
+}
+
 /** DCGM's IDs can differ from nvidia-smi's indexes, so a serial number that identifies one GPU takes precedence. */
 function concerns(
   result: DcgmResult,
@@ -116,10 +126,7 @@ function concerns(
   return scope.some((id) => {
     const serial = serials.get(id) ?? "";
     const matches = gpus.filter((each) => each.serial === serial);
-    if (matches.length === 1) return matches[0] === gpu;
-    // With dcgm.host, the report could be that of another node.
-    const isForeign = matches.length === 0 && gpu.serial !== null && /^(?!0+$)\w{5,}$/.test(serial);
-    return id === gpu.index && !isForeign;
+    return matches.length === 1 ? matches[0] === gpu : id === gpu.index;
   });
 }
 

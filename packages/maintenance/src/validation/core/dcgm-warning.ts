@@ -15,7 +15,7 @@ const throttlingViolation = 43;
 
 /** The deployment checks of version 3 that concern the hardware. */
 const hardwareChecks = /retirement|remap|inforom/;
-const zeroSeconds = /thermal violations?\b.{0,80}?\s0(?:\.0+)? seconds/i;
+const zeroSeconds = /thermal violations?\D{1,80}0(?:\.0+)? seconds/i;
 
 /** DCGM prints `Fail` for every kind of warning, so the status alone does not indicate a defect. */
 export function warningKind({ text, id, category, severity }: DcgmWarning, result: DcgmResult): WarningKind {

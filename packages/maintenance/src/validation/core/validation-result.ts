@@ -1,6 +1,7 @@
 import { counted } from "@ringrift/probe-kit/internal";
 import {
   type GpuResult,
+  gpuNumbers,
   type TestResult,
   type ValidationResult,
   validationLimits,
@@ -50,6 +51,16 @@ export function validationResult(
 /** The result of a validation that did not start. */
 export function refusedValidation(summary: string, nextStep: string): ValidationResult {
   return validationResult([], [], untested(summary, nextStep));
+}
+
+/** The listed and the missing GPUs. The driver closes gaps in its numbering, so the bus order is used if there are any. */
+export function allGpus({ gpus, missing }: GpuSurvey): readonly TestedGpu[] {
+  const all = [
+    ...gpus,
+    ...missing.map((busId) => ({ busId, index: null, uuid: "", serial: null, name: "" })),
+  ];
+  const numbers = gpuNumbers(all);
+  return all.map((gpu) => ({ ...gpu, index: numbers.get(gpu.busId) ?? 0 })).sort((a, b) => a.index - b.index);
 }
 
 /** @param before The GPUs that were present when the validation started. */
