@@ -4,6 +4,7 @@ import { operatorSchema } from "@ringrift/orchestrator";
 import type { Overview } from "@ringrift/overview";
 import { RingRiftError } from "@ringrift/protocol";
 import {
+  isRebooting,
   shellWord,
   type Validation,
   type ValidationAnswer,
@@ -101,9 +102,7 @@ async function abortValidation(
 }
 
 function assertNoRebootDue({ cluster }: ValidationParts, node: string): void {
-  const repair = cluster.recovery().repairs?.find((each) => each.node === node);
-  const last = repair?.steps.at(-1);
-  if (repair?.state === "running" && last?.step === "reboot" && last.state === "running")
+  if (cluster.recovery().repairs?.some((repair) => repair.node === node && isRebooting(repair)))
     throw new RingRiftError(`An automatic repair is rebooting ${node}, and will validate it afterward.`, {
       code: "NODE_BUSY",
       nextStep: `Follow its progress with: ringrift node ${shellWord(node)}`,

@@ -1,6 +1,6 @@
 // core: pure
 import { createFault, faultCatalog, type LinkState, type OpenFault } from "@ringrift/protocol";
-import { type Repair, repairStepLabels, shellWord } from "@ringrift/protocol/internal";
+import { isRebooting, type Repair, shellWord } from "@ringrift/protocol/internal";
 
 const absences: ReadonlySet<string> = new Set(["node_down", "node_not_back", "agent_stopped"]);
 
@@ -16,13 +16,12 @@ export function withRepairFault(
   const others = faults.filter(({ kind }) => !absences.has(kind));
   const ageSeconds = Math.max(0, Math.round(now - last.at));
   if (repair.state === "failed") {
-    const summary = `automatic repair failed at step "${repairStepLabels[last.step]}"; the node remains drained`;
+    const summary = `automatic repair failed at the ${last.step} step`;
     const action = faultCatalog.repair_failed.action.replaceAll("NODE", () => shellWord(repair.node));
     const fault = createFault("repair_failed", "node", summary, { action, evidence: last.detail });
     return [{ ...fault, ageSeconds }, ...others];
   }
-  const isRebooting = repair.state === "running" && last.step === "reboot" && last.state === "running";
-  if (!isRebooting || link === "alive") return faults;
+  if (!isRebooting(repair) || link === "alive") return faults;
   return [
     { ...createFault("node_rebooting", "node", "rebooting for an automatic repair"), ageSeconds },
     ...others,

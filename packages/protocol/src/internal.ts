@@ -95,7 +95,13 @@ export {
 } from "./messages/node-table.ts";
 export { encodeTimes, type ReadingTimes, timeDecoder } from "./messages/reading-times.ts";
 export { type SchedulableNode, schedulers } from "./messages/recovery.ts";
-export { type Repair, type RepairStep, type RepairStepName, repairSteps } from "./messages/repair.ts";
+export {
+  isRebooting,
+  type Repair,
+  type RepairStep,
+  type RepairStepName,
+  repairSteps,
+} from "./messages/repair.ts";
 export {
   firstVersionWithUpdates,
   nextReportChain,

@@ -11,7 +11,7 @@ import {
   schedulerNames,
   type ViewNode,
 } from "@ringrift/protocol";
-import { SchedulerError } from "@ringrift/protocol/internal";
+import { isRebooting, SchedulerError } from "@ringrift/protocol/internal";
 import { type FailedOrder, holdOrders, isForgotten, nextFailure } from "./core/failed-orders.ts";
 import { endangersJobs, type RecoveryNode } from "./core/node-signs.ts";
 import { keepOwn } from "./core/own-drain.ts";
@@ -25,6 +25,7 @@ import {
   stepRecovery,
 } from "./core/step-recovery.ts";
 import { markedReason, readReason } from "./drain-mark.ts";
+import { restoreDrain } from "./repair/restore-drain.ts";
 import { SchedulableNodes } from "./schedulable-nodes.ts";
 import { findNode, listDrains } from "./schedulers.ts";
 import type { WorkScheduler } from "./work-scheduler.ts";
@@ -167,9 +168,11 @@ export class LeaderRecovery {
   }
 
   async #list(): Promise<void> {
-    const { nowSeconds, log } = this.#options;
+    const { cluster, nowSeconds, log } = this.#options;
     const now = nowSeconds();
-    if (now - this.#listedAt < listEverySeconds) return;
+    // Slurm can drop the drain of a rebooting node, which must be restored before the node is back.
+    const isUrgent = this.#inUse.has("slurm") && cluster.recovery().repairs?.some(isRebooting) === true;
+    if (now - this.#listedAt < listEverySeconds && !isUrgent) return;
     this.#listedAt = now;
     this.#schedulable.expire();
     const due = this.#options.schedulers.filter(
@@ -195,7 +198,7 @@ export class LeaderRecovery {
         cluster.fleet().map(({ id }) => id),
       );
       this.#inUse.add(scheduler);
-      return drains;
+      return await Promise.all(drains.map((drain) => restoreDrain(drain, from, this.#options)));
     } catch (error) {
       const isInUse =
         this.#inUse.has(scheduler) ||

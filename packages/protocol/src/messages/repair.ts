@@ -30,3 +30,8 @@ export const repairSchema = z
   })
   .meta({ id: "Repair", description: "The latest automatic repair of a node." });
 export interface Repair extends Shape<typeof repairSchema> {}
+
+export function isRebooting({ state, steps }: Repair): boolean {
+  const last = steps.at(-1);
+  return state === "running" && last?.step === "reboot" && last.state === "running";
+}

@@ -2,6 +2,7 @@
 import type { Drain, EventOccurrence, RecoveryMemory } from "@ringrift/protocol";
 import {
   clip,
+  isRebooting,
   type Repair,
   type RepairStep,
   type RepairStepName,
@@ -186,10 +187,8 @@ function close(
     return { ...repair, state: "completed", steps };
   }
   if (repair.state === "failed") return { ...repair, state: "canceled" };
-  const change =
-    drain === undefined ? "The node was undrained manually." : "Someone else took over the drain.";
+  const change = drain === undefined ? "The node was undrained." : "Someone else took over the drain.";
   const cause = node === undefined ? "The node was retired or has left the cluster." : change;
-  const { step, state } = currentStep(repair);
-  const pending = step === "reboot" && state === "running" ? " The reboot had already been requested." : "";
+  const pending = isRebooting(repair) ? " The reboot had already been requested." : "";
   return { ...withVerdict(repair, { state: "skipped", detail: cause + pending }, now), state: "canceled" };
 }

@@ -17,7 +17,7 @@ export function rebootWarnings(config: string): NonNullable<SchedulerAccess["reb
   if (seconds >= minResumeSeconds) return [];
   return [
     {
-      problem: `Slurm marks a rebooting node down after ${seconds} s, but GPU servers can take 30 minutes to boot.`,
+      problem: `Slurm marks a rebooting node down and removes its drain after ${seconds} s, but GPU servers can take 30 minutes to boot.`,
       nextStep: `Set ResumeTimeout=${minResumeSeconds} in slurm.conf.`,
     },
   ];

@@ -162,7 +162,10 @@ function downOf(line: Line): Drain {
     : isInService(line)
       ? "not responding"
       : (stateWords[word] ?? word);
-  const { repairBoot: _, ...drain } = drainOf(line);
+  const marked = drainOf(line);
+  if (marked.repairBoot !== undefined && state === "down" && line.reason.includes("reboot timed out"))
+    return { ...marked, state };
+  const { repairBoot: _, ...drain } = marked;
   return { ...drain, alert: null, state, reason: drain.reason === "none" ? "" : drain.reason };
 }
 

@@ -1,0 +1,32 @@
+import { type Drain, errorText } from "@ringrift/protocol";
+import { isOpen } from "../core/return-gate.ts";
+import type { LeaderRecoveryOptions } from "../leader-recovery.ts";
+import { findNode } from "../schedulers.ts";
+import type { WorkScheduler } from "../work-scheduler.ts";
+
+/**
+ * When a reboot exceeds ResumeTimeout, Slurm replaces the drain with the state `down`. With ReturnToService=2, the node
+ * would then accept jobs as soon as it has booted. This drains it again, and returns other drains unchanged.
+ */
+export async function restoreDrain(
+  listed: Drain,
+  scheduler: WorkScheduler,
+  { cluster, assertLeader, log }: LeaderRecoveryOptions,
+): Promise<Drain> {
+  if (listed.state === undefined || listed.repairBoot === undefined) return listed;
+  const { state: _, ...drain } = listed;
+  const repair = cluster.recovery().repairs?.find(({ alert }) => alert === drain.alert);
+  // An operator undrained it during the reboot.
+  if (repair !== undefined && !isOpen(repair)) return { ...listed, alert: null, repairBoot: undefined };
+  try {
+    const found = await findNode([scheduler], drain.node);
+    if (found?.down?.alert !== drain.alert) return listed;
+    assertLeader();
+    await scheduler.drain(found, drain);
+    log("info", `${drain.node} drained again: its reboot exceeded Slurm's ResumeTimeout`);
+    return drain;
+  } catch (error) {
+    log("warn", errorText(error));
+    return listed;
+  }
+}
