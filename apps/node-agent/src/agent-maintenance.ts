@@ -55,11 +55,7 @@ export function createAgentMaintenance(
       "validation",
       failure === undefined
         ? []
-        : [
-            createFault("validation_failed", "node", `validation failed: ${failure.replace(/\.$/, "")}`, {
-              evidence: failure,
-            }),
-          ],
+        : [createFault("validation_failed", "node", "validation failed", { evidence: failure })],
     );
   }
   async function update(change: Partial<MaintenanceRecord>): Promise<string | null> {

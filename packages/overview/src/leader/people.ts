@@ -18,7 +18,7 @@ import { schedulingText } from "@ringrift/protocol/internal";
 import { holdsTraining } from "../memory/gate-questions.ts";
 import type { KnownCluster } from "../memory/known-cluster.ts";
 
-type Scheduling = Pick<RecoveryMemory, "drains" | "undrained" | "schedulable">;
+type Scheduling = Pick<RecoveryMemory, "drains" | "undrained" | "schedulable" | "repairs">;
 
 /** What messages about alerts need to know. */
 export interface People {
@@ -76,6 +76,7 @@ export function adviseOn(
     effects: [
       ...healthText(hit, recovery),
       ...drainTexts(hit, recovery, notification.since + notification.ageSeconds),
+      ...repairTexts(hit, recovery),
       ...jobs.map((job) => `${job.charAt(0).toUpperCase()}${job.slice(1)}.`),
       ...pause,
     ],
@@ -112,6 +113,15 @@ function drainTexts(nodes: readonly NodeHealth[], recovery: Scheduling, now: num
   return [schedulingText(ids, recovery, (seconds) => timeText(seconds, now)), skipped?.reason ?? ""].filter(
     (text) => text !== "",
   );
+}
+
+function repairTexts(nodes: readonly NodeHealth[], { repairs = [] }: Scheduling): readonly string[] {
+  const running = repairs.filter(
+    ({ node, state }) => state === "running" && nodes.some(({ id }) => id === node),
+  );
+  if (running.length === 0) return [];
+  const where = nodes.length === 1 ? "" : ` on ${running.length} of them`;
+  return [`An automatic repair is in progress${where}. Another alert follows if it fails.`];
 }
 
 /** A message is read in many places, so its times name their zone. */

@@ -18,7 +18,8 @@ export function drainText(drain: Drain, timeText: (seconds: number) => string): 
   const who = alert !== null ? " by RingRift Health" : by === "" ? "" : ` by ${by}`;
   const when = since === null ? "" : ` at ${timeText(since)}`;
   const why = alert !== null || reason === "" ? "" : `: ${reason.replace(/\.$/, "")}`;
-  return `Drained${who} in ${schedulerNames[scheduler]}${when}${why}. ${runOnText(drain)}`;
+  const purpose = drain.repairBoot === undefined ? "" : " for an automatic repair";
+  return `Drained${who} in ${schedulerNames[scheduler]}${when}${purpose}${why}. ${runOnText(drain)}`;
 }
 
 /** "Slurm has it as down since 02:14: Node unexpectedly rebooted." */
