@@ -125,6 +125,7 @@ describe("a support bundle", () => {
       "data/health-server/a/cluster.json": JSON.stringify({
         value: JSON.stringify({ target: "CANARYstored" }),
       }),
+      [`${agent}/condition.json`]: JSON.stringify({ checks: { gpu: leak }, ranks: ["CANARYjob"] }),
       [`${agent}/other.json`]: "CANARYother",
       [`${agent}/events.jsonl`]: leak,
       "dev/kmsg": leak,
@@ -135,6 +136,7 @@ describe("a support bundle", () => {
     vi.stubEnv("RINGRIFT_PROXY_SECRET_FILE", join(host.hostRoot, "proxy"));
     vi.stubEnv("ANYTHING", "CANARYenvironment");
     const { files } = await collect(host);
+    expect(files["agent/check-faults.json"]).toContain("NVRM");
     expect(files[report]?.match(/^NVRM/gm)).toHaveLength(8001);
     expect(new Set(JSON.stringify(files).match(/CANARY\w*/g))).toEqual(new Set());
   });

@@ -53,7 +53,21 @@ export function hostCollectors(options: BundleOptions): readonly Collector[] {
     ),
     agentFile(bundleFiles.parts),
     agentFile(bundleFiles.events),
+    checkFaults(agentFile("agent/condition.json")),
     agentFile("agent/kernel-log.json"),
     agentFile(bundleFiles.maintenance),
   ];
+}
+
+/** The rest of the agent's condition file describes users' jobs. */
+function checkFaults({ source, collect }: Collector): Collector {
+  return {
+    file: "agent/check-faults.json",
+    source,
+    collect: async (signal) => {
+      const { content, ...read } = await collect(signal);
+      if (read.status !== "collected") return read;
+      return { ...read, content: Buffer.from(JSON.stringify(JSON.parse(String(content)).checks, null, 2)) };
+    },
+  };
 }

@@ -35,6 +35,7 @@ export const bundleFiles = {
   kernel: "kernel/current.log",
   parts: "agent/parts.json",
   events: "agent/events.jsonl",
+  serverEvents: "cluster/node-events.json",
   maintenance: "agent/maintenance.json",
 } as const;
 

@@ -3,6 +3,7 @@ import { partsMemorySchema } from "@ringrift/probe-kit/internal";
 import { parseSmi, type SmiReport } from "@ringrift/probes-gpu/internal";
 import {
   type EventOccurrence,
+  eventListSchema,
   eventTitle,
   listedEventSchema,
   occurrenceText,
@@ -35,13 +36,18 @@ export function summaryText(manifest: Manifest, entries: readonly BundleEntry[])
     return ["", `== ${title}`, ...cut, ...(lines.length === 0 ? [empty] : lines.slice(-limit))];
   };
   const smi = smiReportOf(entries);
-  const events = text(bundleFiles.events).split("\n").flatMap(eventOf);
+  const events = text(bundleFiles.events).split("\n").map(jsonOf).flatMap(eventOf);
+  // Only the servers record alerts, drains and repairs.
+  const fromServer = eventListSchema
+    .safeParse(jsonOf(text(bundleFiles.serverEvents)))
+    .data?.events.flatMap(eventOf);
   const kernel = text(bundleFiles.kernel)
     .split("\n")
     .filter((line) => /NVRM|Xid|nvswitch|AER:|Hardware Error/.test(line));
-  const history = events
-    .filter(({ name }) => !name.startsWith("JOB_"))
-    .map((event) => `${timeText(event.at)}  ${eventTitle(event.name)}  ${occurrenceText(event, timeText)}`);
+  const history = (all: readonly TimedEvent[]): readonly string[] =>
+    all
+      .filter(({ name }) => !name.startsWith("JOB_"))
+      .map((event) => `${timeText(event.at)}  ${eventTitle(event.name)}  ${occurrenceText(event, timeText)}`);
   const lines = [
     "RingRift Health support bundle",
     "",
@@ -55,7 +61,10 @@ export function summaryText(manifest: Manifest, entries: readonly BundleEntry[])
     ...manifest.notes.flatMap((note) => ["", note]),
     ...section("GPUs", bundleFiles.smi, gpuLines(smi, text(bundleFiles.parts)), 1000),
     ...section("GPU and hardware messages in the kernel log", bundleFiles.kernel, kernel, 50),
-    ...section("Fault history", bundleFiles.events, history, 100),
+    ...section("Fault history", bundleFiles.events, history(events), 100),
+    ...(fromServer === undefined
+      ? []
+      : section("Events on the servers", bundleFiles.serverEvents, history(fromServer), 100)),
     ...section(
       "Validations",
       bundleFiles.events,
@@ -129,8 +138,8 @@ function validationLines(validation: Validation): readonly string[] {
   ];
 }
 
-function eventOf(line: string): readonly TimedEvent[] {
-  const event = listedEventSchema.safeParse(jsonOf(line)).data;
+function eventOf(json: unknown): readonly TimedEvent[] {
+  const event = listedEventSchema.safeParse(json).data;
   const occurrence = event && readOccurrence(event.name, event.data);
   return event && occurrence ? [{ ...occurrence, at: event.time }] : [];
 }
