@@ -74,7 +74,7 @@ export const suites: readonly Suite[] = [
   {
     name: "dashboard-pages",
     tier: "full",
-    include: platform("page alerts-page job-page manual-page manual-addresses demo"),
+    include: platform("page alerts-page job-page validation-page manual-page manual-addresses demo"),
     needs: ["chromium", "prometheus"],
   },
   {

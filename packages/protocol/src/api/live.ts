@@ -102,6 +102,7 @@ export const liveSummarySchema = clusterScoreSchema
     drained: z.array(text).optional(),
     /** Those of them that nobody drained: Slurm has them down. */
     down: z.array(text).optional(),
+    repairing: z.array(text).optional().describe("IDs of the nodes with a running automatic repair."),
     schedulable: schedulableSchema,
     /** Further rows that are left out. */
     moreNeeds: z.number(),

@@ -9,6 +9,7 @@ import { Fleet } from "../fleet/fleet.tsx";
 import { Hero } from "../hero.tsx";
 import { HostCard, OnlyHost } from "../host/host-card.tsx";
 import { home, isComplete, summary } from "../live.ts";
+import { RepairBanner } from "../node/repair.tsx";
 import { SetupNoteBanner } from "../setup-note.tsx";
 import { Value } from "../sign.tsx";
 import { count, type Figure, figures } from "../words.ts";
@@ -79,6 +80,7 @@ function Top(): JSX.Element | null {
         )}
       </Hero>
       <Untold needs={summary.value.needs} />
+      <RepairBanner nodes={summary.value.repairing ?? []} />
       <SetupNoteBanner note={home.value?.setupNote} />
     </>
   );

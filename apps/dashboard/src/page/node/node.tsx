@@ -19,6 +19,7 @@ import { nodeHeadline } from "../home/headline.ts";
 import { Needs } from "../home/needs.tsx";
 import { GpuRows } from "../host/gpu-rows.tsx";
 import { gpusOf, useRecent } from "../host/hour.ts";
+import { dataTime } from "../live.ts";
 import { DaemonsTable } from "../pages/daemons.tsx";
 import { EventsTable } from "../pages/events.tsx";
 import { Page } from "../pages/page.tsx";
@@ -60,6 +61,13 @@ function Node({ page, problem }: { page: LiveNodePage; problem: string }): JSX.E
   const alerts = past.value?.alerts ?? [];
   const drains = drain === null ? [] : [drain];
   const [worst, ...others] = needs;
+  const maintenanceCards = (
+    <>
+      {repair && <RepairCard repair={repair} />}
+      {page.isAgent && <ValidationCard host={host} latest={validation} />}
+    </>
+  );
+  const isCurrent = isUnderMaintenance(page);
   useTitle(id);
   return (
     <>
@@ -87,11 +95,10 @@ function Node({ page, problem }: { page: LiveNodePage; problem: string }): JSX.E
       </div>
       {worst !== undefined && <WorstFault need={worst} alerts={alerts} />}
       <Needs needs={others} here={id} isBrief />
-      {repair && <RepairCard repair={repair} />}
       {maintenance?.isTestingLocally && host.silentSince === null && (
         <p class="say neutral">A local validation is running on this node.</p>
       )}
-      {page.isAgent && <ValidationCard host={host} latest={validation} />}
+      {isCurrent && maintenanceCards}
       <SetupNoteBanner note={page.setupNote} />
       {gpusOf(host, recent).length > 0 && (
         <section class="card gpus" aria-labelledby="gpus">
@@ -104,6 +111,7 @@ function Node({ page, problem }: { page: LiveNodePage; problem: string }): JSX.E
       )}
       <GpuInventory page={page} />
       {page.isAgent && <Curves page={page} recent={recent} alerts={alerts} problem={past.problem} />}
+      {!isCurrent && maintenanceCards}
       {daemons.length > 0 && (
         <section class="card" aria-labelledby="daemons">
           <h2 id="daemons">Daemons</h2>
@@ -114,6 +122,14 @@ function Node({ page, problem }: { page: LiveNodePage; problem: string }): JSX.E
       <Events path={path} />
     </>
   );
+}
+
+/** Old results belong below the GPUs and charts. */
+function isUnderMaintenance({ drain, repair, maintenance }: LiveNodePage): boolean {
+  const { result, finishedAt } = maintenance?.validation ?? {};
+  if (drain !== null || repair?.state === "running" || result === null || result?.outcome === "failed")
+    return true;
+  return dataTime.peek() - Math.max(finishedAt ?? 0, repair?.steps.at(-1)?.at ?? 0) < hourSeconds;
 }
 
 const results = {

@@ -1,8 +1,27 @@
 import { signs } from "@ringrift/protocol";
 import { type Repair, repairTimeline, repairTitle } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
+import { nodeLink } from "../address.ts";
 import { Advice } from "../advice.tsx";
 import { timeText } from "../words.ts";
+
+const maxNamedNodes = 8;
+
+/** A node has no fault on the overview while it reboots or is validated. */
+export function RepairBanner({ nodes }: { nodes: readonly string[] }): JSX.Element | null {
+  return nodes.length === 0 ? null : (
+    <p class="say neutral">
+      Automatic repair in progress:{" "}
+      {nodes.slice(0, maxNamedNodes).map((node, index) => (
+        <span key={node}>
+          {index > 0 && ", "}
+          <a href={nodeLink(node)}>{node}</a>
+        </span>
+      ))}
+      {nodes.length > maxNamedNodes && ` and ${nodes.length - maxNamedNodes} more`}
+    </p>
+  );
+}
 
 export function RepairCard({ repair }: { repair: Repair }): JSX.Element {
   return (

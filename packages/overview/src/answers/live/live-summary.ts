@@ -55,6 +55,7 @@ export function composeLiveSummary(parts: LiveParts): LiveSummary {
     drained: drains.map(({ node }) => node),
     ...(down.length === 0 ? {} : { down }),
     schedulable,
+    repairing: repairs?.flatMap(({ node, state }) => (state === "running" ? node : [])),
     moreNeeds: Math.max(0, rows.length - mostNeeds),
     ...(parts.firstRun === undefined ? {} : { firstRun: parts.firstRun }),
   };
