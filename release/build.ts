@@ -28,6 +28,7 @@ const bundles = await Promise.all([
       up: source("apps/local/src/up/verbs.ts"),
       demo: source("apps/local/src/demo.ts"),
       "demo-trainer": source("apps/local/src/demo/trainer.ts"),
+      "ringrift-demo-server": source("apps/health-server/src/demo-server.ts"),
       "health-server": source("apps/health-server/src/program.ts"),
       "maintenance-worker": source("packages/maintenance/src/worker/maintenance-worker.ts"),
       "node-agent": source("apps/node-agent/src/program.ts"),

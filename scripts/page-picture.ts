@@ -38,7 +38,7 @@ try {
   // As where it is installed, and without the folder of this clone.
   await page.evaluate("delete document.documentElement.dataset.command");
   await page.goto("http://127.0.0.1:8890/#/jobs/88121");
-  await page.getByRole("heading", { name: /^Stuck for .+ rank 37/ }).waitFor({ timeout: 240_000 });
+  await page.getByRole("heading", { name: /^Stuck for .+ rank 37/ }).waitFor({ timeout: 480_000 });
   await page.getByRole("button", { name: "Acknowledge" }).waitFor();
   await save(page, "stuck-job.png");
 } finally {

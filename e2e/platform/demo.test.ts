@@ -1,8 +1,18 @@
-import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import type { StatusDocument } from "@ringrift/protocol";
+import type { GpuList, NodeDetail, StatusDocument } from "@ringrift/protocol";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { killLeftovers, type Program, startCommand, waitFor } from "../harness/cluster/program.ts";
 import { dashboardQueries } from "../harness/services/dashboard-queries.ts";
@@ -12,6 +22,8 @@ const ringrift = fileURLToPath(new URL("../../dist/ringrift.js", import.meta.url
 
 const deploy = new URL("../../deploy/", import.meta.url);
 const folder = mkdtempSync(join(tmpdir(), "ringrift-dashboards-"));
+/** Stand-ins for the tools of the machine that runs the demo. */
+const realTools = join(folder, "bin");
 
 /** Each once: the job of the nodes reads one server again. */
 const everyProgram = 'count(up{job!="ringrift-nodes"} == 1)';
@@ -21,7 +33,18 @@ let prometheus: Prometheus;
 let earlier: readonly string[] = [];
 beforeAll(async () => {
   earlier = folders();
-  demo = startCommand(process.execPath, [ringrift, "demo"], {});
+  mkdirSync(realTools);
+  for (const name of [
+    "dcgmi",
+    "all_reduce_perf",
+    "nvidia-bug-report.sh",
+    "ipmitool",
+    "journalctl",
+    "scontrol",
+    "reboot",
+  ])
+    writeFileSync(join(realTools, name), '#!/bin/sh\ntouch "$0.called"', { mode: 0o755 });
+  demo = startCommand(process.execPath, [ringrift, "demo"], { PATH: `${realTools}:${process.env.PATH}` });
   // A server lists no agents in its first minute, in which the first test runs.
   prometheus = await startPrometheus(configForDemo(), folder);
   await waitFor(
@@ -40,6 +63,10 @@ afterAll(async () => {
 async function status(): Promise<StatusDocument> {
   const answer = await fetch("http://127.0.0.1:8890/status", { signal: AbortSignal.timeout(20_000) });
   return (await answer.json()) as StatusDocument;
+}
+
+async function read<Answer>(path: string): Promise<Answer> {
+  return (await (await fetch(`http://127.0.0.1:8890/v1/${path}`)).json()) as Answer;
 }
 
 function folders(): readonly string[] {
@@ -98,6 +125,29 @@ describe("the demo", () => {
     await expect.poll(expected, { timeout: 60_000, interval: 500 }).toEqual(["96"]);
     expect(await program.kill("SIGTERM")).toBe(0);
   });
+
+  it("lets a visitor validate the spare node", async () => {
+    const validate = startCommand(
+      process.execPath,
+      [ringrift, "validate", "gpu-09", "--server", "127.0.0.1:8890"],
+      {},
+    );
+    expect(await validate.exited, validate.output()).toBe(0);
+  });
+
+  it("repairs a node automatically, without any tool of this machine", async () => {
+    await expect.poll(demo.output, { timeout: 320_000, interval: 1000 }).toContain("jobs restarted");
+    const { repair, drain, node: repaired } = await read<NodeDetail>("nodes/gpu-10");
+    expect(repair).toMatchObject({ state: "completed", steps: Array(6).fill({ state: "done" }) });
+    expect(drain).toBeNull();
+    const { serial } =
+      (await read<GpuList>("gpus")).gpus.find(({ node, index }) => node === "gpu-10" && index === 4) ?? {};
+    const bundle = repaired.maintenance?.evidence?.detail ?? "";
+    expect(String(execFileSync("tar", ["-xzOf", bundle, "--wildcards", "*/summary.txt"]))).toContain(
+      `LOST, not listed by nvidia-smi\n  Serial number ${serial}`,
+    );
+    expect(readdirSync(realTools).filter((name) => name.endsWith(".called"))).toEqual([]);
+  }, 360_000);
 
   it("leaves nothing behind", async () => {
     const own = folders().filter((name) => !earlier.includes(name));

@@ -7,16 +7,25 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { commandName, type StatusDocument, statusDocumentSchema, withCommandName } from "@ringrift/protocol";
+import {
+  commandName,
+  nodeDetailSchema,
+  type StatusDocument,
+  statusDocumentSchema,
+  withCommandName,
+} from "@ringrift/protocol";
 import { shellWord } from "@ringrift/protocol/internal";
 import { askOwn } from "./ask-own.ts";
-import { type Actor, type Scene, type Stage, scenes } from "./demo/scenes.ts";
+import { repairedNodeJobs } from "./demo/repair-scene.ts";
+import { scenes } from "./demo/scenes.ts";
 import { writeSlurm } from "./demo/slurm.ts";
+import type { Actor, Scene, Stage } from "./demo/stage.ts";
 import { writeYesterday } from "./demo/yesterday.ts";
 import { needFreePorts } from "./free-ports.ts";
 import { onEnd } from "./on-end.ts";
 import { Program } from "./program.ts";
 import { sshTunnel } from "./ssh-tunnel.ts";
+import type { SlurmJob } from "./training-host/processes.ts";
 import { TrainingHost } from "./training-host/training-host.ts";
 import { TrainingRun } from "./training-host/training-run.ts";
 
@@ -27,6 +36,9 @@ const agentCount = 12;
 const gpusOfHost = 8;
 const trainers = 2;
 const hostsOfRun = 8;
+/** Idle and drained, so that visitors can validate it. */
+const spareNode = "gpu-09";
+const testSeconds = 6;
 const calmSeconds = 15;
 /** Checks compare counters: the first time after half a second, on a busy machine too. */
 const tickSeconds = 0.2;
@@ -60,23 +72,32 @@ const common = {
 };
 
 const names = Array.from({ length: agentCount }, (_, index) => `gpu-${String(index + 1).padStart(2, "0")}`);
-const jobOf = (index: number): { readonly id: number; readonly name: string } =>
-  index < hostsOfRun ? { id: 88_121, name: "llama-70b" } : { id: 88_122, name: "eval" };
+const run = new TrainingRun(hostsOfRun * gpusOfHost);
+
+function jobsOf(name: string, index: number): readonly SlurmJob[] {
+  if (index < hostsOfRun) return [{ id: 88_121, name: "llama-70b", firstRank: index * gpusOfHost, run }];
+  if (name === spareNode) return [];
+  if (name === "gpu-10") return repairedNodeJobs;
+  return [{ id: 88_122, name: "eval", firstRank: (index % 2) * gpusOfHost }];
+}
+
+const rulesFile = join(directory, "rules.json");
+writeFileSync(rulesFile, "{}");
 const slurm = writeSlurm(
   join(directory, "slurm"),
-  new Map(names.map((name, index) => [name, String(jobOf(index).id)])),
+  new Map(names.map((name, index) => [name, jobsOf(name, index)[0]?.id.toString() ?? null])),
 );
 const servers = serverPorts.map((port, index) => {
   const name = `server-${index + 1}`;
-  return new Program("health-server", name, {
+  return new Program("demo-server", name, {
     ...common,
-    PATH: `${slurm}:${process.env.PATH}`,
+    PATH: `${slurm.path}:${process.env.PATH}`,
+    RINGRIFT_RULES_FILE: rulesFile,
     RINGRIFT_NODE_ID: name,
     RINGRIFT_HEALTH_SERVER_PORT: String(port),
     RINGRIFT_DATA_DIR: join(directory, name),
   });
 });
-const run = new TrainingRun(hostsOfRun * gpusOfHost);
 const actors = names.map(createActor);
 
 function createActor(name: string, index: number): Actor {
@@ -84,15 +105,15 @@ function createActor(name: string, index: number): Actor {
   const port = firstAgentPort + index;
   const agentUrl = `http://127.0.0.1:${port}`;
   const firstRank = (index % hostsOfRun) * gpusOfHost;
-  const job = { ...jobOf(index), firstRank, ...(index < hostsOfRun ? { run } : {}) };
   const freeGpus = index === agentCount - 1 ? gpusOfHost / 2 : 0;
   const host = new TrainingHost(join(own, "host"), {
     name,
     gpus: gpusOfHost,
-    jobs: [job],
-    freeGpus,
+    jobs: jobsOf(name, index),
+    freeGpus: name === spareNode ? gpusOfHost : freeGpus,
     varies: true,
   });
+  host.setTests({ seconds: testSeconds });
   const trainerFails = join(own, "trainer-fails");
   const command = [
     process.execPath,
@@ -119,17 +140,19 @@ function createActor(name: string, index: number): Actor {
 }
 
 /** What the first server that answers says; null when none does. */
-async function status(): Promise<StatusDocument | null> {
+async function ask<Value>(path: string, schema: { parse(json: unknown): Value }): Promise<Value | null> {
   for (const port of serverPorts) {
     try {
-      const answer = await askOwn(`http://127.0.0.1:${port}/status`, 2000);
-      return statusDocumentSchema.parse(JSON.parse(answer.text));
+      const answer = await askOwn(`http://127.0.0.1:${port}${path}`, 2000);
+      return schema.parse(JSON.parse(answer.text));
     } catch {
       // The next one may know.
     }
   }
   return null;
 }
+
+const status = (): Promise<StatusDocument | null> => ask("/status", statusDocumentSchema);
 
 const timer = setInterval(() => {
   for (const { host } of actors) host.tick(tickSeconds);
@@ -139,6 +162,13 @@ const stage: Stage = {
   servers,
   actors,
   run,
+  slurm,
+  say,
+  setRules: (rules) => {
+    writeFileSync(rulesFile, JSON.stringify(rules));
+    for (const server of servers) server.signal("SIGHUP");
+  },
+  repairOf: async (node) => (await ask(`/v1/nodes/${node}`, nodeDetailSchema))?.repair,
   leader: async () => {
     const leaderId = (await status())?.cluster.leaderId ?? null;
     return servers.find(({ name }) => name === leaderId) ?? null;
@@ -154,12 +184,18 @@ async function runScenes(): Promise<void> {
   say(`  leader ${cluster.leaderId ?? "none"}; ${quorum}`);
 }
 
-async function play({ title, watch, seconds, over, begin }: Scene): Promise<void> {
+async function play({ title, watch, seconds, over, begin, follow }: Scene): Promise<void> {
   say(title);
   say(`  expect: ${watch}`);
   const end = await begin(stage);
   try {
-    await delay(seconds * 1000, undefined, ended);
+    const timeout = AbortSignal.timeout(seconds * 1000);
+    if (follow === undefined) await delay(seconds * 1000, undefined, ended);
+    else
+      await follow(stage, AbortSignal.any([ended.signal, timeout])).catch((error: unknown) => {
+        if (!timeout.aborted) throw error;
+        say(`  not finished after ${seconds} s`);
+      });
     await runScenes();
   } finally {
     await end();
@@ -197,10 +233,14 @@ try {
   say(`Starting 3 servers and ${agentCount} simulated nodes. Dashboard: http://127.0.0.1:${serverPorts[0]}/`);
   for (const line of sshTunnel(serverPorts[0] ?? 0, process.env)) say(`  ${line}`);
   await warmUp();
+  slurm.drain(spareNode, "spare node, ready for you to validate");
   await runScenes();
   say("Cluster is ready. Injecting faults one at a time (Ctrl-C to stop).");
   say(`  in another terminal: export RINGRIFT_SERVERS=${shellWord(addresses)}`);
   say(`  then run ${commandName(process.env)} status, or any command shown in the dashboard`);
+  say(
+    `  to test GPUs under load, select Validate at http://127.0.0.1:${serverPorts[0]}/#/nodes/${spareNode}`,
+  );
   for (;;) for (const scene of scenes) await play(scene);
 } catch (error) {
   if (!ended.signal.aborted) {

@@ -1,15 +1,17 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { fileURLToPath } from "node:url";
 
+type App = "health-server" | "node-agent" | "demo-server";
+
 /** One of our programs, started as an operator would start it, again and again. */
 export class Program {
   readonly name: string;
-  readonly #app: "health-server" | "node-agent";
+  readonly #app: App;
   readonly #environment: NodeJS.ProcessEnv;
   #child: ChildProcess | null = null;
   #exited: Promise<number> = Promise.resolve(0);
 
-  constructor(app: "health-server" | "node-agent", name: string, environment: NodeJS.ProcessEnv) {
+  constructor(app: App, name: string, environment: NodeJS.ProcessEnv) {
     this.name = name;
     this.#app = app;
     this.#environment = environment;

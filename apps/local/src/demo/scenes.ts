@@ -1,46 +1,8 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { askOwn } from "../ask-own.ts";
-import type { Program } from "../program.ts";
-import type { TrainingHost } from "../training-host/training-host.ts";
-import type { TrainingRun } from "../training-host/training-run.ts";
-
-/** A host that can be played with: its agent, and what the agent sees. */
-export interface Actor {
-  readonly agent: Program;
-  readonly host: TrainingHost;
-  readonly agentUrl: string;
-  /** While this file exists, the host's trainer fails. */
-  readonly trainerFails: string;
-}
-
-export interface Stage {
-  readonly servers: readonly Program[];
-  /** At least twelve, of which the last has free GPUs. */
-  readonly actors: readonly Actor[];
-  /** That of job 88121. */
-  readonly run: TrainingRun;
-  /** The leader; null without one, or when no server answers. */
-  leader(): Promise<Program | null>;
-}
-
-/** One fault and its end. */
-export interface Scene {
-  readonly title: string;
-  /** What to look for, in the words of the page. */
-  readonly watch: string;
-  readonly seconds: number;
-  /** How it ends. */
-  readonly over: string;
-  /** Makes the fault; returns how to end it. */
-  begin(stage: Stage): Promise<() => Promise<void> | void> | (() => Promise<void> | void);
-}
-
-function actor({ actors }: Stage, number: number): Actor {
-  const found = actors[number - 1];
-  if (found === undefined) throw new RangeError(`unknown host ${number}`);
-  return found;
-}
+import { repairScene } from "./repair-scene.ts";
+import { actor, type Scene, type Stage } from "./stage.ts";
 
 let lastJobId = 88_122;
 
@@ -68,6 +30,7 @@ export const scenes: readonly Scene[] = [
       return () => host.repair();
     },
   },
+  repairScene,
   {
     title: "Job 88121: rank 37 on gpu-05 stalls in the data loader, blocking 63 ranks",
     watch: "after 1 minute, the dashboard reports the job as stuck and identifies rank 37",

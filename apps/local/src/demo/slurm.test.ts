@@ -10,7 +10,7 @@ const folder = mkdtempSync(join(tmpdir(), "ringrift-slurm-"));
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 it("the nodes of the demo can be drained, while their jobs run on, and get new jobs again", async () => {
-  const path = writeSlurm(
+  const { path } = writeSlurm(
     folder,
     new Map([
       ["gpu-01", "88121"],
@@ -38,4 +38,15 @@ it("the nodes of the demo can be drained, while their jobs run on, and get new j
   await node.in.undrain(node);
   expect(await node.in.drains()).toEqual([]);
   expect(await findNode(schedulers, "gpu-99")).toBeNull();
+});
+
+it("a drained node becomes empty, and stays drained when it is rebooted", async () => {
+  const slurm = writeSlurm(folder, new Map([["gpu-01", "88121"]]));
+  const schedulers = findSchedulers({ PATH: `${slurm.path}:${process.env.PATH}` });
+  slurm.drain("gpu-01", "spare");
+  slurm.setJob("gpu-01", null);
+  const node = await findNode(schedulers, "gpu-01");
+  await node?.in.reboot?.(node);
+  expect([slurm.takeRebootRequest("gpu-01"), slurm.takeRebootRequest("gpu-01")]).toEqual([true, false]);
+  expect(await node?.in.drains()).toMatchObject([{ reason: "spare", jobs: 0 }]);
 });

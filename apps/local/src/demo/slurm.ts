@@ -1,4 +1,4 @@
-import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 /** Answers as the commands of Slurm do, as far as a server asks them. Each node is a file with its line. */
@@ -8,7 +8,8 @@ name=\${2#nodename=}
 case "\${0##*/} $*" in
   *--states=down*|*--states=drain*--nodes=*) ;;
   *--nodes=*) name="$*"; name=\${name#*--nodes=}; (IFS=,; cat \${name%% *} 2>/dev/null) ;;
-  "scontrol show config") echo "SlurmUser = demo($(id -u))" ;;
+  "scontrol show config") printf '%s\\n' "SlurmUser = demo($(id -u))" "RebootProgram = simulated" ;;
+  "scontrol reboot "*) [ -f "$name" ] || exit 1; : >"../reboot-$name" ;;
   *--states=drain*) grep -h '|drain' * ;;
   sinfo*) cat * ;;
   squeue*) cat ../jobs ;;
@@ -18,17 +19,49 @@ esac
 exit 0
 `;
 
+export interface SimulatedSlurm {
+  /** The directory of its commands. */
+  readonly path: string;
+  setJob(node: string, job: string | null): void;
+  drain(node: string, reason: string): void;
+  resume(node: string): void;
+  /** True once after each `scontrol reboot`. */
+  takeRebootRequest(node: string): boolean;
+}
+
 /**
  * A Slurm of files, so that people can drain the nodes of the demo, and none of a real Slurm.
  *
- * @param jobs The job of each node.
- * @returns the folder of its commands
+ * @param jobs The job of each node, or null.
  */
-export function writeSlurm(folder: string, jobs: ReadonlyMap<string, string>): string {
+export function writeSlurm(folder: string, jobs: ReadonlyMap<string, string | null>): SimulatedSlurm {
+  const running = new Map(jobs);
+  const replace = (file: string, text: string): void => {
+    writeFileSync(join(folder, "next"), text);
+    renameSync(join(folder, "next"), join(folder, file));
+  };
+  const writeJobs = (): void =>
+    replace("jobs", [...running].map(([name, job]) => (job === null ? "" : `${job}|${name}\n`)).join(""));
+  const resume = (node: string): void => replace(`nodes/${node}`, `${node}|allocated|||none\n`);
   mkdirSync(join(folder, "nodes"), { recursive: true });
-  for (const name of jobs.keys()) writeFileSync(join(folder, "nodes", name), `${name}|allocated|||none\n`);
-  writeFileSync(join(folder, "jobs"), [...jobs].map(([name, job]) => `${job}|${name}\n`).join(""));
+  for (const name of jobs.keys()) resume(name);
+  writeJobs();
   writeFileSync(join(folder, "sinfo"), script, { mode: 0o755 });
   for (const name of ["squeue", "scontrol"]) symlinkSync("sinfo", join(folder, name));
-  return folder;
+  return {
+    path: folder,
+    resume,
+    drain: (node, reason) =>
+      replace(`nodes/${node}`, `${node}|draining|demo|${new Date().toISOString().slice(0, 19)}|${reason}\n`),
+    setJob: (node, job) => {
+      running.set(node, job);
+      writeJobs();
+    },
+    takeRebootRequest: (node) => {
+      const request = join(folder, `reboot-${node}`);
+      if (!existsSync(request)) return false;
+      rmSync(request);
+      return true;
+    },
+  };
 }

@@ -1,0 +1,24 @@
+import { readFileSync } from "node:fs";
+import { runProgram } from "@ringrift/program";
+import { type RecoveryLimits, recoveryLimits } from "@ringrift/recovery";
+import { startHealthServer } from "./health-server.ts";
+
+/** The demo repairs the same node in every round, within minutes of its start. */
+const limits: RecoveryLimits = {
+  ...recoveryLimits,
+  newLeaderSeconds: 5,
+  faultSeconds: 10,
+  wellSeconds: 5,
+  personSeconds: 60,
+  memorySeconds: 600,
+};
+
+// A separate entry point, so that no setting can relax the limits of a real server.
+await runProgram({
+  program: "health-server",
+  name: "ringrift-demo-server",
+  version: String(JSON.parse(readFileSync(new URL("../package.json", import.meta.url), "utf8")).version),
+  description: "The server that `ringrift demo` starts.",
+  examples: [],
+  start: (config, context) => startHealthServer(config, context, limits),
+});
