@@ -60,8 +60,10 @@ function say(text: string): void {
 }
 
 const addresses = serverPorts.map((port) => `ws://127.0.0.1:${port}/mesh`).join(",");
+const slurmDirectory = join(directory, "slurm");
 const common = {
-  PATH: process.env.PATH,
+  // Agents also run scontrol, to ask why a job ended.
+  PATH: `${slurmDirectory}:${process.env.PATH}`,
   HOME: process.env.HOME,
   npm_package_name: process.env.npm_package_name,
   npm_package_json: process.env.npm_package_json,
@@ -84,14 +86,13 @@ function jobsOf(name: string, index: number): readonly SlurmJob[] {
 const rulesFile = join(directory, "rules.json");
 writeFileSync(rulesFile, "{}");
 const slurm = writeSlurm(
-  join(directory, "slurm"),
+  slurmDirectory,
   new Map(names.map((name, index) => [name, jobsOf(name, index)[0]?.id.toString() ?? null])),
 );
 const servers = serverPorts.map((port, index) => {
   const name = `server-${index + 1}`;
   return new Program("demo-server", name, {
     ...common,
-    PATH: `${slurm.path}:${process.env.PATH}`,
     RINGRIFT_RULES_FILE: rulesFile,
     RINGRIFT_NODE_ID: name,
     RINGRIFT_HEALTH_SERVER_PORT: String(port),
