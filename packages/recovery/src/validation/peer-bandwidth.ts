@@ -6,12 +6,12 @@ export type TestedNode = Pick<NodeHealth, "id" | "link" | "gpus" | "maintenance"
 
 const minPeers = 2;
 
-/** The latest measurements of other nodes with this setup. Null if there are too few. */
+/** The latest measurements of other nodes with this setup, except failed ones. Null if there are too few. */
 export function peerBandwidth(id: string, setup: string, nodes: readonly TestedNode[]): PeerBandwidth | null {
   const values = nodes
     .flatMap((node) => {
       const { comparing, result } = node.maintenance?.validation ?? {};
-      const measured = comparing ?? result?.bandwidth;
+      const measured = result?.outcome === "failed" ? undefined : (comparing ?? result?.bandwidth);
       return node.id !== id && measured?.setup === setup && measured.busBytesPerSecond > 0
         ? measured.busBytesPerSecond
         : [];
