@@ -2,7 +2,7 @@ import type { MemberView, Mesh, MeshStatus } from "@ringrift/mesh";
 import type { Overview } from "@ringrift/overview";
 import type { StateFile } from "@ringrift/program";
 import { errorText, RingRiftError } from "@ringrift/protocol";
-import type { Departures } from "@ringrift/protocol/internal";
+import { type Departures, isRebooting } from "@ringrift/protocol/internal";
 import type { WorkScheduler } from "@ringrift/recovery";
 import { type SavedScheduledNodes, ScheduledNodes } from "@ringrift/recovery/internal";
 import { expiredNodes } from "./departure-policy.ts";
@@ -15,7 +15,7 @@ const sweepIntervalSeconds = 10;
 export interface NodeDeparturesOptions {
   readonly nodeId: string;
   readonly mesh: Pick<Mesh, "forgetNodes" | "isWaking" | "onEvent" | "status">;
-  readonly overview: () => Pick<Overview, "orchestrator" | "isSettled">;
+  readonly overview: () => Pick<Overview, "orchestrator" | "isSettled" | "recovery">;
   readonly schedulers: readonly WorkScheduler[];
   readonly file: Pick<StateFile<SavedScheduledNodes>, "load" | "save">;
   readonly forgetOfflineSeconds: number | null;
@@ -77,8 +77,16 @@ export class NodeDepartures {
       void this.#query(scheduler);
     }
     if (!this.#mayDecide()) return;
+    // An ephemeral node also shuts down cleanly when a repair reboots it.
+    const rebooting = new Set(
+      overview()
+        .recovery()
+        .repairs?.filter(isRebooting)
+        .map(({ node }) => node),
+    );
+    const absent = disconnected.filter(({ id }) => !rebooting.has(id));
     // After a server outage, every node looks as if it had been offline until it reconnects.
-    void this.#forget(expiredNodes(disconnected, overview().isSettled() ? forgetOfflineSeconds : null));
+    void this.#forget(expiredNodes(absent, overview().isSettled() ? forgetOfflineSeconds : null));
     this.#sweep();
   }
 
