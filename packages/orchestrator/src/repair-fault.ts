@@ -19,7 +19,8 @@ export function withRepairFault(
     const summary = `automatic repair failed at the ${last.step} step`;
     const action = faultCatalog.repair_failed.action.replaceAll("NODE", () => shellWord(repair.node));
     const fault = createFault("repair_failed", "node", summary, { action, evidence: last.detail });
-    return [{ ...fault, ageSeconds }, ...others];
+    // Without a reboot, an outage has its own cause, and its alert may be firing.
+    return [{ ...fault, ageSeconds }, ...(repair.rebootAt === undefined ? faults : others)];
   }
   if (!isRebooting(repair) || link === "alive") return faults;
   return [

@@ -5,6 +5,7 @@ import { member } from "./mesh-status.test.kit.ts";
 import { createHost, type Host, start } from "./overview.test.kit.ts";
 
 function setRepair({ overview }: Host, state: Repair["state"], step: RepairStep["step"]): void {
+  const rebootAt = step === "evidence" ? undefined : start;
   const last = {
     step,
     state: state === "running" ? "running" : "failed",
@@ -12,7 +13,7 @@ function setRepair({ overview }: Host, state: Repair["state"], step: RepairStep[
     detail: "The cause.",
   } as const;
   overview.setRecovery(
-    { ...noRecovery, repairs: [{ node: "a", alert: "1", kind: "gpu_lost", state, steps: [last] }] },
+    { ...noRecovery, repairs: [{ node: "a", alert: "1", kind: "gpu_lost", state, rebootAt, steps: [last] }] },
     [],
   );
 }
@@ -50,4 +51,14 @@ it("a repair that fails its validation notifies once, with the cause", () => {
   }
   expect(host.overview.notifications()).toMatchObject([{ kind: "repair_failed", evidence: "The cause." }]);
   expect(host.names().filter((name) => name === "ALERT_FIRING")).toHaveLength(1);
+});
+
+it("a repair that fails because the node is down neither resolves that alert nor adds a notification", () => {
+  const host = createHost({ members: [member("a", { link: "down", lastSeenSeconds: 5 })] });
+  for (let second = 0; second <= 600; second += 10) {
+    if (second === 300) setRepair(host, "failed", "evidence");
+    host.at(second);
+  }
+  expect(notified(host)).toEqual(["node_down"]);
+  expect(host.names()).not.toContain("ALERT_RESOLVED");
 });
