@@ -58,7 +58,11 @@ export function createKubernetes(env: KubernetesEnv = process.env): WorkSchedule
     changed = "0";
     const nodes = await list(ask, "nodes", "spec.unschedulable=true", oldest);
     if (changed === "0") changed = oldest;
-    const found = nodes.map(readCordon).toSorted((one, other) => (other.since ?? 0) - (one.since ?? 0));
+    // A repair cannot continue until its node is known to be empty.
+    const rank = ({ repairBoot }: Drain): number => Number(repairBoot === undefined);
+    const found = nodes
+      .map(readCordon)
+      .toSorted((one, other) => rank(one) - rank(other) || (other.since ?? 0) - (one.since ?? 0));
     const counted: Drain[] = [];
     for (const drain of found.slice(0, mostCounted)) counted.push(onceSettled(await withJobs(ask, drain)));
     return [...counted, ...found.slice(mostCounted)];
