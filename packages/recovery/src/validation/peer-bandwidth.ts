@@ -26,8 +26,8 @@ export function peerBandwidth(id: string, setup: string, nodes: readonly TestedN
 /** Whether another node with the same GPU model has yet to measure its bandwidth. */
 export function hasTestingPeer(id: string, nodes: readonly TestedNode[]): boolean {
   const model = nodes.find((node) => node.id === id)?.gpus?.[0]?.name;
-  return nodes.some(({ gpus, maintenance }) => {
+  return nodes.some(({ link, gpus, maintenance }) => {
     const { result, comparing } = maintenance?.validation ?? {};
-    return result === null && comparing === undefined && gpus?.[0]?.name === model;
+    return link === "alive" && result === null && comparing === undefined && gpus?.[0]?.name === model;
   });
 }
