@@ -91,7 +91,10 @@ function drained(
 function emptied(drain: Drain, nodes: Nodes): readonly EventOccurrence[] {
   // A person who drained a node may not want it repaired.
   if (drain.alert === null) return [];
-  const action = nextStep(nodes.get(drain.node)?.faults ?? []);
+  const action =
+    drain.repairBoot === undefined
+      ? nextStep(nodes.get(drain.node)?.faults ?? [])
+      : "An automatic repair is in progress.";
   return [{ name: "NODE_EMPTY", data: { ...dataOf(drain), action } }];
 }
 
