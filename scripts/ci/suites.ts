@@ -166,7 +166,9 @@ export const suites: readonly Suite[] = [
   {
     name: "slurm",
     tier: "full",
-    include: platform("recovery slurm-site slurm-departures drain-page whose-work local-validation-slurm"),
+    include: platform(
+      "recovery repair slurm-site slurm-departures drain-page whose-work local-validation-slurm",
+    ),
     needs: [
       "root",
       "munged",

@@ -31,6 +31,8 @@ export interface SlurmOptions {
   readonly hasAccounting?: boolean;
   /** Defines cloud nodes with power saving. The suspend and resume programs do nothing. */
   readonly isCloud?: boolean;
+  /** Overrides for slurm.conf. */
+  readonly settings?: Readonly<Record<string, string | number>>;
 }
 
 /**
@@ -69,6 +71,7 @@ export async function startSlurm(
     ...(isCloud
       ? { SuspendProgram: "/bin/true", ResumeProgram: "/bin/true", SuspendTime: 3600, SuspendTimeout: 120 }
       : {}),
+    ...options.settings,
     PartitionName: "main Nodes=ALL Default=YES State=UP",
   };
   const lines = [
