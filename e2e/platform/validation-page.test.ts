@@ -75,6 +75,7 @@ describe("the node page", () => {
     await card(page).getByText("Running dcgm (test 1 of 2)").waitFor();
     expect(await card(page).textContent()).toContain("by anna");
     expect(await findFaults(page)).toEqual(noFaults);
+    await page.getByRole("region", { name: "GPUs", exact: true }).getByText("Validation").waitFor();
     await press(page, "Abort validation…");
     await press(page, "Abort validation");
     await card(page).getByRole("status").getByText("Could not test").waitFor();

@@ -26,6 +26,7 @@ const gpu = z.object({
   jobs: z.array(text).nullable(),
   /** Null is unknown. */
   isBusy: z.boolean().nullable(),
+  isValidating: z.boolean().optional(),
 });
 
 export const liveHostSchema = z.object({

@@ -99,7 +99,9 @@ function checksText({ checks: { passed, all } }: LiveHost): string {
 function workText(host: LiveHost, name = `**${host.id}**`): string {
   const { state, takesWork, silentSince } = host;
   if (silentSince !== null) return `${name} has sent no data since ${timeText(silentSince)}.`;
-  if (!takesWork) return `${name} is ${stateText(state)}.`;
+  // Passing checks do not explain a fault such as a failed validation.
+  if (!takesWork || (state !== "healthy" && host.checks.passed === host.checks.all))
+    return `${name} is ${stateText(state)}.`;
   return `${name} is ${stateText(state)}: ${checksText(host)}.`;
 }
 

@@ -4,14 +4,18 @@ import type { HostGpu } from "./hour.ts";
 /** GPUs beside one another that do the same work. */
 export interface GpuGroup {
   /** `nameless`: they compute, and nobody is known who uses them. `lost`: no work is known of lost GPUs. */
-  readonly kind: "jobs" | "free" | "nameless" | "unknown" | "lost";
+  readonly kind: "jobs" | "validation" | "free" | "nameless" | "unknown" | "lost";
   readonly jobs: readonly LiveJob[];
   readonly gpus: readonly HostGpu[];
 }
 
-function kindOf({ lostAt, isBusy, jobs }: HostGpu, known: readonly LiveJob[]): GpuGroup["kind"] {
+function kindOf(
+  { lostAt, isBusy, isValidating, jobs }: HostGpu,
+  known: readonly LiveJob[],
+): GpuGroup["kind"] {
   if (known.length > 0) return "jobs";
   if (lostAt !== null) return "lost";
+  if (isValidating) return "validation";
   if (isBusy === false) return "free";
   return isBusy === null || jobs === null ? "unknown" : "nameless";
 }

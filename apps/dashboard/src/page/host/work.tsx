@@ -8,6 +8,7 @@ import { count, jobName, span } from "../words.ts";
 import type { GpuGroup } from "./gpu-groups.ts";
 
 const names = {
+  validation: "Validation",
   free: "Free",
   nameless: "Owner unknown",
   unknown: "Workload unknown",

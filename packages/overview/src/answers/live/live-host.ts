@@ -97,6 +97,7 @@ function hostGpu(node: NodeHealth, gpu: GpuStatus, number: number, wallSeconds: 
   const tone = stateTone(gpu.state);
   const now = { ...named, tone, remark: tone === "ok" ? "" : gpu.reason, jobs: jobsOn(node, busId) };
   if (lost !== undefined) return { ...now, ...noValues };
+  const { validation, isTestingLocally } = node.maintenance ?? {};
   return {
     ...now,
     isHot: faults.some(({ kind }) => kind === "gpu_overheating"),
@@ -105,6 +106,7 @@ function hostGpu(node: NodeHealth, gpu: GpuStatus, number: number, wallSeconds: 
     watts: gpu.powerWatts,
     memoryBytes: gpu.memoryUsedBytes,
     isBusy: isGpuBusy(gpu, node),
+    ...(validation?.result === null || isTestingLocally ? { isValidating: true } : {}),
   };
 }
 
