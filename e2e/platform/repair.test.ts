@@ -62,6 +62,8 @@ beforeAll(async () => {
     (await server().status()).counts.takeWork === nodes.length ? true : null,
   );
   await output(cli("notify", "add", "webhook", sink.url), 0);
+  // The recorded DCGM output covers one GPU, so this node differs from its peers.
+  await output(cli("accept", "agent-4"), 0);
 }, 300_000);
 
 afterAll(async () => {
@@ -223,7 +225,7 @@ it("names a released agent or server that prevents a validation", async () => {
   ] as const) {
     await member.program.kill("SIGTERM");
     member.programs = released.programs;
-    member.start({ RINGRIFT_RULES_FILE: undefined });
+    member.start({ RINGRIFT_RULES_FILE: undefined, RINGRIFT_MAINTENANCE_FILE: undefined });
     await until(async () => JSON.stringify((await member.status()).cluster.leaderId), /server/);
     await sleep(5000);
     expect(await output(cli("validate", node), 3)).toMatch(refusal);
