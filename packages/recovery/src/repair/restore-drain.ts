@@ -1,8 +1,13 @@
-import { type Drain, errorText } from "@ringrift/protocol";
+import { type Drain, errorText, type RecoveryMemory } from "@ringrift/protocol";
 import { isOpen } from "../core/return-gate.ts";
-import type { LeaderRecoveryOptions } from "../leader-recovery.ts";
 import { findNode } from "../schedulers.ts";
 import type { WorkScheduler } from "../work-scheduler.ts";
+
+interface Leader {
+  readonly cluster: { recovery(): RecoveryMemory };
+  readonly assertLeader: () => void;
+  readonly log: (level: "info" | "warn", text: string) => void;
+}
 
 /**
  * When a reboot exceeds ResumeTimeout, Slurm replaces the drain with the state `down`. With ReturnToService=2, the node
@@ -11,7 +16,7 @@ import type { WorkScheduler } from "../work-scheduler.ts";
 export async function restoreDrain(
   listed: Drain,
   scheduler: WorkScheduler,
-  { cluster, assertLeader, log }: LeaderRecoveryOptions,
+  { cluster, assertLeader, log }: Leader,
 ): Promise<Drain> {
   if (listed.state === undefined || listed.repairBoot === undefined) return listed;
   const { state: _, ...drain } = listed;
