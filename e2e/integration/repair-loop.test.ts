@@ -28,6 +28,11 @@ describe("an automatic repair", () => {
       await cluster.run(2 * hour);
       expect(timeline(cluster)).toBe("drain done, wait running");
       node.hasJob = false;
+      await cluster.run(30);
+      expect([node.reboots, lastDetail(cluster)]).toEqual([
+        0,
+        expect.stringContaining("record the last jobs"),
+      ]);
       await cluster.run(hour);
       expect(timeline(cluster)).toBe(
         "drain done, wait done, evidence done, reboot done, validate done, undrain done",

@@ -145,7 +145,7 @@ export class VirtualRepairNode {
         hostsServer: this.hostsServer,
         hasRebootCommand: this.hasRebootCommand,
       }),
-      saveEvidence: () => new Promise((resolve) => after(30, () => resolve("/evidence.tar.gz"))),
+      saveEvidence: () => new Promise((resolve) => after(15, () => resolve("/evidence.tar.gz"))),
       reboot: async () => this.requestReboot(),
       validate: async (_, signal) => {
         this.tests += 1;

@@ -14,6 +14,8 @@ import { isLaterBoot, isTesting, isValidated, unknownBoot, validationOf } from "
 /** GPU servers can take 30 minutes to boot. */
 const rebootTimeoutSeconds = 45 * 60;
 const stepTimeoutSeconds = 20 * 60;
+/** An agent records why a job ended about 15 s after its exit. */
+const jobRecordSeconds = 30;
 
 /** The result of the leader's latest order for a node. */
 export interface Attempt {
@@ -110,6 +112,9 @@ function judgeRebootStart(facts: StepFacts): StepVerdict {
     return failed("The agent did not report a boot ID. Upgrade it, and reboot the node manually.");
   const veto = facts.veto();
   if (veto !== null) return failed(veto);
+  const emptySince = facts.repair.steps.find(({ step }) => step === "wait")?.at ?? 0;
+  if (Math.abs(facts.now - emptySince) < jobRecordSeconds)
+    return { state: "waiting", detail: "Waiting for the agent to record the last jobs." };
   const brake = isTesting(facts.node) ? "A validation is running." : facts.brake();
   return brake === null ? order(facts) : { state: "waiting", detail: brake };
 }
