@@ -115,6 +115,7 @@ it("drains, waits for the job, reboots once across a leader change, validates an
   await until(() => timeline("agent-1"), /wait running/);
   await until(async () => (await firedKinds("agent-1")).join(), /gpu_lost/);
   expect(await output(cli("validate", "agent-1"), 3)).toContain(`Job ${job.id} is still running`);
+  expect(await output(cli("status"), 0)).toContain("No manual drain or reboot is needed");
   expect(reboots()).toBe("");
   await slurm.ask("scancel", job.id);
   await until(reboots, /slurm/);

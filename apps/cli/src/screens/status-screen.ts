@@ -10,7 +10,7 @@ import {
   type StatusDocument,
   type StatusNode,
 } from "@ringrift/protocol";
-import { describeElection, schedulingText, shellWord } from "@ringrift/protocol/internal";
+import { describeElection, repairAdvice, schedulingText, shellWord } from "@ringrift/protocol/internal";
 import { causeName, clusterName, concernText, isOfConcern } from "./concern-text.ts";
 import { leaderText, problemText } from "./election-text.ts";
 import { faultTone } from "./fault-tone.ts";
@@ -105,6 +105,12 @@ function rowOf(
   const name = causeName(cause);
   const [alert] = alerts;
   const drain = nodes.length === 0 ? null : nextCommand(fault, nodes, scheduler, status.drains);
+  const advice = nodes.map((id) =>
+    repairAdvice(
+      fault,
+      status.repairs?.find(({ node }) => node === id),
+    ),
+  );
   return {
     name,
     fault,
@@ -114,7 +120,7 @@ function rowOf(
     ),
     remarks: [
       name === clusterName ? (fault.evidence ?? "") : namesText(nodes),
-      fault.action,
+      advice.includes(null) ? fault.action : (advice[0] ?? fault.action),
       schedulingText(nodes, status, dateTime),
     ],
     commands: [

@@ -70,6 +70,7 @@ export function composeStatus(parts: StatusParts): StatusDocument {
     pipeline: statusPipeline(parts.gate, inUse, parts.thresholds),
     alerts: parts.alerts,
     drains: [...(parts.view.recovery?.drains ?? [])],
+    repairs: parts.view.recovery?.repairs?.filter(({ state }) => state === "running"),
     schedulable: parts.view.recovery?.schedulable,
     ...(parts.firstRun === undefined ? {} : { firstRun: parts.firstRun }),
     ...(parts.refusedNote === undefined ? {} : { refusedNote: parts.refusedNote }),

@@ -3,6 +3,7 @@ import { openFaultSchema } from "../faults/fault.ts";
 import { nodeRoles } from "../health/health.ts";
 import { clusterScoreSchema, nodeCountsSchema } from "../messages/leader-view.ts";
 import { drainSchema, schedulableSchema } from "../messages/recovery.ts";
+import { repairSchema } from "../messages/repair.ts";
 import type { Shape } from "../shape.ts";
 import { setupNoteSchema } from "../words/setup-note.ts";
 import { stateTones } from "../words/state-text.ts";
@@ -50,6 +51,7 @@ export const statusDocumentSchema = clusterScoreSchema
     alerts: z.array(alertRowSchema).describe("Most severe first. Empty on agents."),
     // Older servers do not tell them.
     drains: z.array(drainSchema).default([]).describe("Drained nodes. Empty on agents."),
+    repairs: z.array(repairSchema).optional().describe("Automatic repairs in progress."),
     schedulable: schedulableSchema,
     /** Of a server, only while no node has a GPU. */
     firstRun: firstRunSchema.optional(),
