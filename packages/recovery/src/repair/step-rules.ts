@@ -51,7 +51,8 @@ export interface StepVerdict extends Pick<RepairStep, "state" | "detail"> {
 /** The state of each step, derived from the scheduler and the node's report, so that any leader can continue. */
 export const stepRules: Readonly<Record<RepairStepName, (facts: StepFacts) => StepVerdict>> = {
   drain: ({ drain }) => ({ state: "done", detail: drain.reason }),
-  wait: ({ drain }) => ({ state: drain.jobs === 0 ? "done" : "running", detail: runOnText(drain) }),
+  wait: ({ drain }) =>
+    drain.jobs === 0 ? { state: "done", detail: "" } : { state: "running", detail: runOnText(drain) },
   evidence: judgeEvidence,
   reboot: judgeReboot,
   validate: judgeValidation,
