@@ -119,6 +119,7 @@ describe("an upgrade from 0a990735", () => {
     expect(await run("readlink -e /usr/local/lib/ringrift/deploy")).toBe(
       "/usr/local/libexec/ringrift/deploy",
     );
+    expect(await run("systemctl is-active ringrift-maintenance.socket")).toBe("active");
     await waitFor("the drive's fault", () => run("ringrift node old --json | grep 'Drive sda'"));
     expect(JSON.parse(await withReloads(0, "ringrift up --json"))).toMatchObject({
       changes: [],
@@ -171,8 +172,9 @@ describe("an upgrade from 0a990735", () => {
     expect(await run(agentNode)).toBe("/usr/local/libexec/ringrift/bin/node");
   });
 
-  it("starts the services and the timer at boot", async () => {
+  it("starts the services, the timer and the socket at boot", async () => {
     await hosts.host("old").reboot();
+    await run("test -S /run/ringrift/maintenance.sock");
     await waitFor("the drive data", () => run("cat /run/ringrift/drives/health.json"));
     expect(await withReloads(0, "ringrift up --quiet")).toBe("");
   });

@@ -23,6 +23,8 @@ export class Images {
       [engine]
       cgroup_manager = "cgroupfs"
       events_logger = "file"
+      # By default, all instances share one lock segment in /dev/shm, which the first one creates.
+      lock_type = "file"
       runtime = "runc"
       tmp_dir = "${folder}/libpod"`;
     writeFileSync(join(folder, "containers.conf"), settings);
@@ -59,6 +61,16 @@ export class Images {
       "localhost/ringrift:released",
       "tar -xzf $OLDPWD/e2e/released/package.tar.gz && chmod +x package/dist/ringrift*.js",
       `FROM ${image}\nUSER 0\nRUN rm -r /opt/ringrift\nCOPY package /opt/ringrift\nUSER 1000:1000`,
+    );
+  }
+
+  /** The image `localhost/ringrift:hasty`, whose servers wait 5 s instead of minutes before they drain or undrain. */
+  async buildHasty(): Promise<void> {
+    const shorten = "sed -Ei 's/\\b((newLeader|fault|well|person)Seconds):[0-9e]+/\\1:5/g'";
+    await this.#buildFrom(
+      "localhost/ringrift:hasty",
+      "",
+      `FROM ${image}\nUSER 0\nRUN ${shorten} $(grep -l newLeaderSeconds:600 /opt/ringrift/dist/*.js)\nUSER 1000:1000`,
     );
   }
 
