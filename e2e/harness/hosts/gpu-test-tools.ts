@@ -23,7 +23,7 @@ export function writeGpuTestTools(directory: string, installedAt: string): void 
     all_reduce_perf: replay,
     "site-test": `cd ${records}
       dd if=/dev/zero of=/dev/null bs=1200M count=1
-      unshare --uts true
+      unshare --mount true
       cat /proc/self/cgroup > cgroup
       trap 'echo terminated > state; exit 1' TERM
       echo $PPID > worker

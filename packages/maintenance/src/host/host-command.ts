@@ -23,7 +23,7 @@ export function hostCommand(
   for (const root of new Set([hostRoot, "/"]))
     for (const path of paths) {
       const file = fileIn(root, path);
-      if (file !== null) return needsChroot(root) ? ["/usr/sbin/chroot", writableRoot(root), path] : [file];
+      if (file !== null) return needsChroot(root) ? [...enterHost(root), path] : [file];
     }
   return null;
 }
@@ -33,13 +33,17 @@ export function needsChroot(root: string): boolean {
   return root !== "/" && existsSync(followLinks(root, join(root, "lib")));
 }
 
-/** The chart mounts the host read-only, but tests need /tmp and /dev/shm. Process 1 sees the same tree, writable. */
-function writableRoot(hostRoot: string): string {
-  const initRoot = join(hostRoot, "proc/1/root");
+/**
+ * The chart mounts the host read-only, but tests need /tmp and /dev/shm. Process 1 sees the same tree, writable. A chroot into
+ * its root is not enough: a test that starts a container would then change the propagation of the host's own mounts.
+ */
+function enterHost(hostRoot: string): readonly string[] {
+  const chroot = ["/usr/sbin/chroot", hostRoot];
   try {
-    const [mounted, init] = [statSync(hostRoot), statSync(initRoot)];
-    return mounted.dev === init.dev && mounted.ino === init.ino ? initRoot : hostRoot;
+    const [mounted, init] = [statSync(hostRoot), statSync(join(hostRoot, "proc/1/root"))];
+    const isSame = mounted.dev === init.dev && mounted.ino === init.ino;
+    return isSame ? ["/usr/bin/nsenter", `--mount=${join(hostRoot, "proc/1/ns/mnt")}`, "--"] : chroot;
   } catch {
-    return hostRoot;
+    return chroot;
   }
 }
