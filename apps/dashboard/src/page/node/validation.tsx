@@ -1,7 +1,9 @@
 import type { EventList, LiveHost } from "@ringrift/protocol";
 import {
   bandwidthText,
+  type GpuResult,
   outcomeLabels,
+  type TestResult,
   type Validation,
   type ValidationOutcome,
   validationText,
@@ -97,7 +99,7 @@ function Details({
       </p>
       {bandwidth && <p>All-reduce bandwidth: {bandwidthText(bandwidth)}</p>}
       {tests.length > 0 && (
-        <Table
+        <Table<TestResult>
           isPart
           label={`tests in validation ${id}`}
           rows={tests}
@@ -131,7 +133,7 @@ function Details({
       {gpus.length > 0 && (
         <details open={result?.outcome === "failed"}>
           <summary>Results per GPU</summary>
-          <Table
+          <Table<GpuResult>
             isPart
             label={`GPUs in validation ${id}`}
             rows={gpus}
