@@ -157,7 +157,7 @@ describe("the page of one node with GPUs", () => {
     await title(page, "GPU 2 is lost");
     await expectUsable(page, look[1]);
     await page.getByRole("link", { name: "Details for agent-1" }).click();
-    await page.getByRole("heading", { name: "Checks" }).click();
+    await page.getByRole("heading", { name: "Checks", exact: true }).click();
     await page.getByRole("heading", { name: "Events" }).click();
     await page.getByRole("region", { name: "Table of events" }).waitFor();
     await expectUsable(page, look[1]);
