@@ -9,7 +9,8 @@ const ranks = ["public", "viewer", "operator", "admin"];
 const exceptions: Readonly<Record<string, RegExp>> = {
   public:
     /^\/(?:$|health|livez|ready|docs|openapi|runbooks|manual|downloads|ringrift\.py|v1\/(?:session|join))/,
-  operator: /\/(?:(?:un)?(?:ack|drain|retire)|forget|accept|drill|logs|stacks|silences\/\{id\}|\{stage\})$/,
+  operator:
+    /\/(?:(?:un)?(?:ack|drain|retire)|forget|accept|drill|logs|stacks|validate(?:\/abort)?|silences\/\{id\}|\{stage\})$/,
   admin: /\/(?:tokens|fields)$/,
 };
 function expectedRole(method: string, path: string): string {

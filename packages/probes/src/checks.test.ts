@@ -41,7 +41,9 @@ describe("a check's own file", () => {
 
 describe("all checks together", () => {
   it("find every kind of fault of a host", () => {
-    const parts = Object.entries(faultsByPart).filter(([part]) => !/Agents|Cluster|Daemons|Jobs/.test(part));
+    const parts = Object.entries(faultsByPart).filter(
+      ([part]) => !/Agents|Cluster|Daemons|Jobs|Validation/.test(part),
+    );
     const found: readonly string[] = checks.flatMap(({ faults }) => faults);
     const others = parts.flatMap(([, faults]) => Object.keys(faults)).filter((kind) => !found.includes(kind));
     expect(others).toEqual(["check_gave_no_result", "metric_file_stale"]);
