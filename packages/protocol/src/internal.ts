@@ -44,6 +44,17 @@ export {
   stackLimits,
 } from "./api/stacks.ts";
 export {
+  type LostWork,
+  type RepeatOffender,
+  type Usage,
+  type UsageAmounts,
+  type UsageLoss,
+  type UsageNote,
+  type UsageRow,
+  usageSchema,
+  usageSchemaName,
+} from "./api/usage.ts";
+export {
   type ValidationAnswer,
   type ValidationList,
   validationAnswerSchema,
@@ -62,6 +73,7 @@ export { matchNodes, nodePatterns, selectNodes } from "./input/node-selection.ts
 export { readBoolean, readNumber } from "./input/scalar.ts";
 export { readServerAddress } from "./input/server-address.ts";
 export { tokenFlaw } from "./input/token-strength.ts";
+export type { Allocation, ClusterAllocations, NodeAllocations } from "./messages/allocations.ts";
 export { type AuditMessage, firstVersionWithAudit, maxAuditSources } from "./messages/audit-message.ts";
 export { type BackendRecord, backendRecordSchema } from "./messages/backend-record.ts";
 export { decodeLabelSets } from "./messages/frame-codec.ts";
@@ -150,3 +162,11 @@ export { repairTimeline, repairTitle } from "./words/repair-timeline.ts";
 export { schedulingText } from "./words/scheduling-text.ts";
 export { type MonitoredSource, type SetupNote, setupNote, unmonitoredSources } from "./words/setup-note.ts";
 export { createTextSearch, type SearchSection } from "./words/text-search.ts";
+export {
+  amountText,
+  type UsageClass,
+  type UsageGrouping,
+  usageClasses,
+  usageGroupings,
+  usageLabels,
+} from "./words/usage-text.ts";
