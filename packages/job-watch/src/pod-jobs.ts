@@ -1,15 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { JobOwner } from "@ringrift/protocol";
+import { podJobName } from "@ringrift/protocol/internal";
 
-/** What makes pods, the outer ones first: a JobSet and an MPIJob make Jobs. */
-const usualLabels = [
-  "jobset.sigs.k8s.io/jobset-name",
-  "training.kubeflow.org/job-name",
-  "ray.io/cluster",
-  "volcano.sh/job-name",
-  "batch.kubernetes.io/job-name",
-  "job-name",
-];
 const askAgainSeconds = 30;
 /** A kubelet runs 110 pods unless told otherwise. */
 const mostPods = 1024;
@@ -32,14 +24,6 @@ interface Asked {
   ready: Promise<unknown>;
 }
 
-function jobName(labels: ReadonlyMap<string, string>, ownLabels: readonly string[]): string | null {
-  const first = (names: readonly string[]): string | undefined =>
-    names.map((name) => labels.get(name)).find(Boolean);
-  // Each group of a LeaderWorkerSet is an independent replica. It gets the name of its leader pod.
-  const group = ["name", "group-index"].map((key) => labels.get(`leaderworkerset.sigs.k8s.io/${key}`));
-  return first(ownLabels) ?? (group.every(Boolean) ? group.join("-") : first(usualLabels)) ?? null;
-}
-
 /** Names the job of a pod by its labels. It asks once for each pod, and no look waits long for Kubernetes. */
 export function createPodJobs(options: PodJobsOptions): (pod: JobOwner) => Promise<string | null> {
   const { readLabels, nowSeconds, onError, patienceMs = 1000 } = options;
@@ -49,7 +33,7 @@ export function createPodJobs(options: PodJobsOptions): (pod: JobOwner) => Promi
   async function read(pod: string, asked: Asked): Promise<void> {
     try {
       const labels = new Map(Object.entries((await readLabels(pod)) ?? {}));
-      asked.job = jobName(labels, options.jobLabels);
+      asked.job = podJobName(labels, options.jobLabels);
       isFailing = false;
     } catch (error) {
       asked.failedAt = nowSeconds();

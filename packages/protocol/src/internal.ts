@@ -141,6 +141,7 @@ export {
   maskView,
 } from "./untrusted/job-errors.ts";
 export { maskSecrets } from "./untrusted/mask-secrets.ts";
+export { plainText } from "./untrusted/plain-text.ts";
 export { shellWord } from "./untrusted/shell-word.ts";
 export { singleLine } from "./untrusted/single-line.ts";
 export { pendingFaultText } from "./words/concerns.ts";
@@ -157,6 +158,7 @@ export {
   validationText,
 } from "./words/maintenance-text.ts";
 export { byNodeSeverity } from "./words/node-order.ts";
+export { podJobId, podJobName } from "./words/pod-job.ts";
 export { repairAdvice } from "./words/repair-advice.ts";
 export { repairTimeline, repairTitle } from "./words/repair-timeline.ts";
 export { schedulingText } from "./words/scheduling-text.ts";

@@ -1,5 +1,5 @@
 // core: pure
-import { plainText } from "./plain-text.ts";
+import { plainText } from "@ringrift/protocol/internal";
 
 /** Programs that run a script: its name says more than theirs. */
 const interpreter = /^(?:python|pypy|node|bash|sh|perl|ruby|julia|Rscript)[\d.]*$/;

@@ -1,3 +1,4 @@
+import { podJobId } from "@ringrift/protocol/internal";
 import type { OwnedProcess } from "./process-owner.ts";
 
 /** Each pod has such an address of its own. */
@@ -18,7 +19,7 @@ export function joinPods(
     [...processes].map(([pid, one]) => {
       const name = isInNamedPod(one) ? (names.get(one.owner.id) ?? null) : null;
       if (name === null) return [pid, one];
-      const id = `${one.owner.name.split("/")[0]}/${name}`.slice(0, 150);
+      const id = podJobId(one.owner.name.split("/")[0] ?? "", name);
       return [pid, { ...one, owner: { ...one.owner, id, name: id }, pod: one.owner }];
     }),
   );

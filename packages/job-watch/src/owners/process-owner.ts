@@ -1,7 +1,7 @@
 // core: pure
 import type { JobOwner } from "@ringrift/protocol";
+import { plainText } from "@ringrift/protocol/internal";
 import { type CgroupOwner, ownerOfCgroup, slurmIdOfCgroup } from "./cgroup-owner.ts";
-import { plainText } from "./plain-text.ts";
 import type { RankNumber } from "./rank-environment.ts";
 import { parseSlurmEnvironment } from "./slurm-environment.ts";
 import { jobOfStepTitle } from "./slurm-step.ts";

@@ -8,11 +8,11 @@ import {
   readKernelFile,
   readKernelRecord,
 } from "@ringrift/probe-kit/internal";
+import { plainText } from "@ringrift/protocol/internal";
 import { containerIdOfCgroup, seesHostFromContainer } from "./cgroup-owner.ts";
 import { commandName, isNotebook } from "./command-name.ts";
 import { isInNamedPod, joinPods } from "./joined-pods.ts";
 import { createMemoryTextReader } from "./memory-text.ts";
-import { plainText } from "./plain-text.ts";
 import {
   type HostNames,
   type OwnedProcess,

@@ -1,5 +1,5 @@
 // core: pure
-import { plainText } from "./plain-text.ts";
+import { plainText } from "@ringrift/protocol/internal";
 
 /** Which rank a process is, as its launcher told it; null where unknown. */
 export interface RankNumber {

@@ -1,7 +1,6 @@
 // core: pure
 import type { Loss, RankPhase, RankProgress } from "@ringrift/protocol";
-import { maskJobError } from "@ringrift/protocol/internal";
-import { plainText } from "../owners/plain-text.ts";
+import { maskJobError, plainText } from "@ringrift/protocol/internal";
 
 /** Bytes of a file that `ringrift.py` keeps. Newer versions may make it longer. */
 export const statusFileBytes = 512;
