@@ -14,7 +14,7 @@ rules:
   - apiGroups: [""]
     resources: [nodes]
     verbs: [get, list, patch]
-  # Used to report which pods are still running on a cordoned node.
+  # Used to report which pods hold GPUs, and which are still running on a cordoned node.
   - apiGroups: [""]
     resources: [pods]
     verbs: [list]

@@ -65,8 +65,9 @@ it("binds servers to both address families, and runs agents as managed", () => {
 });
 
 it.each([
-  ["keepData=false", ["nodes get,list"]],
-  ["servers.readNodes=null", ["nodes get,list"]],
+  ["keepData=false", ["nodes get,list", "pods list"]],
+  ["servers.readNodes=null,servers.readPods=null", ["nodes get,list", "pods list"]],
+  ["servers.readPods=false", ["nodes get,list"]],
   ["servers.readNodes=false", []],
   ["servers.readNodes=false,servers.drain=true", ["nodes get,list,patch", "pods list"]],
   [

@@ -77,9 +77,12 @@ affinity:
 {{- define "ringrift.serverRules" -}}
 {{- $servers := .Values.servers }}
 {{- $rules := dict }}
-{{- /* With `helm upgrade --reuse-values` from an older chart, readNodes is missing. */}}
+{{- /* With `helm upgrade --reuse-values` from an older chart, readNodes and readPods are missing. */}}
 {{- if or (dig "readNodes" true $servers) $servers.nodeConditions }}
 {{- $_ := set $rules "nodes" (list "get" "list") }}
+{{- end }}
+{{- if and (dig "readNodes" true $servers) (dig "readPods" true $servers) }}
+{{- $_ := set $rules "pods" (list "list") }}
 {{- end }}
 {{- if $servers.drain }}
 {{- $_ := set $rules "nodes" (list "get" "list" "patch") }}

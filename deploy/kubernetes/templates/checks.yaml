@@ -30,7 +30,7 @@
 {{- $known := dict "" (list "image" "secure" "tls" "networkPolicy" "existingSecret" "settings" "keepData" "etcd" "servers" "agent" "maintenance" "serviceMonitor" "global" "enabled") }}
 {{- $shared := list "resources" "priorityClassName" "nodeSelector" "tolerations" "extraEnv" "extraVolumes" "extraVolumeMounts" }}
 {{- $_ := set $known "image" (list "repository" "tag" "pullPolicy" "pullSecrets") }}
-{{- $_ := set $known "servers" (concat $shared (list "count" "listed" "storage" "storageClass" "readNodes" "drain" "nodeConditions" "publicUrl" "rules")) }}
+{{- $_ := set $known "servers" (concat $shared (list "count" "listed" "storage" "storageClass" "readNodes" "readPods" "drain" "nodeConditions" "publicUrl" "rules")) }}
 {{- $_ := set $known "agent" (concat $shared (list "existingSecret" "runtimeClassName" "expectedGpus" "jobLabel" "maxUnavailable")) }}
 {{- $_ := set $known "serviceMonitor" (list "enabled" "labels" "scrapeAgents") }}
 {{- if .Values.maintenance }}
@@ -55,7 +55,7 @@
 {{- if hasKey (.Values.settings | default dict) "RINGRIFT_KUBERNETES_CONDITIONS" }}
 {{- fail "Use servers.nodeConditions instead of settings.RINGRIFT_KUBERNETES_CONDITIONS. It also manages the permissions and the cleanup." }}
 {{- end }}
-{{- range $key, $value := dict "secure" .Values.secure "networkPolicy.enabled" (.Values.networkPolicy).enabled "maintenance.enabled" (.Values.maintenance).enabled "servers.readNodes" .Values.servers.readNodes "servers.nodeConditions" .Values.servers.nodeConditions "serviceMonitor.scrapeAgents" .Values.serviceMonitor.scrapeAgents }}
+{{- range $key, $value := dict "secure" .Values.secure "networkPolicy.enabled" (.Values.networkPolicy).enabled "maintenance.enabled" (.Values.maintenance).enabled "servers.readNodes" .Values.servers.readNodes "servers.readPods" .Values.servers.readPods "servers.nodeConditions" .Values.servers.nodeConditions "serviceMonitor.scrapeAgents" .Values.serviceMonitor.scrapeAgents }}
 {{- if not (has (kindOf $value) (list "bool" "invalid")) }}
 {{- fail (printf "Invalid %s: expected true or false, without quotes." $key) }}
 {{- end }}

@@ -37,6 +37,7 @@ spec:
             {{- $own := dict "RINGRIFT_HEALTH_SERVER_HOST" "::" "RINGRIFT_API_TOKEN_FILE" "/run/secrets/ringrift/api-token" }}
             {{- $_ := set $own "RINGRIFT_PUBLIC_URL" ($servers.publicUrl | default (printf "%s://%s.%s.svc:8790" (include "ringrift.httpScheme" .) $name .Release.Namespace)) }}
             {{- $_ := set $own "RINGRIFT_RULES_FILE" (ternary "" "/etc/ringrift-rules/rules.yaml" (empty $servers.rules)) }}
+            {{- $_ := set $own "RINGRIFT_JOB_LABELS" (.Values.agent.jobLabel | default "") }}
             {{- $_ := set $own "SERVICE_ACCOUNT_CAN_CORDON" $servers.drain }}
             {{- $_ := set $own "RINGRIFT_KUBERNETES_CONDITIONS" ($servers.nodeConditions | default "") }}
             {{- if include "ringrift.readToken" . | eq "viewer-token" }}
