@@ -167,7 +167,7 @@ export const suites: readonly Suite[] = [
     name: "slurm",
     tier: "full",
     include: platform(
-      "recovery repair slurm-site slurm-departures drain-page whose-work local-validation-slurm",
+      "recovery repair slurm-site slurm-departures drain-page whose-work local-validation-slurm slurm-allocations",
     ),
     needs: [
       "root",

@@ -32,6 +32,8 @@ export interface Kubernetes {
     path: string,
     body?: object | string,
   ): Promise<KubernetesObject>;
+  /** Creates the service accounts, cluster roles and bindings of a manifest. */
+  createRbac(manifest: string): Promise<void>;
   /** Writes a file for KUBECONFIG with a fresh token of that service account. */
   writeKubeconfig(file: string, account: string, server?: string): Promise<void>;
   stop(): Promise<void>;
@@ -92,9 +94,13 @@ export async function startKubernetes(folder: string): Promise<Kubernetes> {
   };
   await waitFor("Kubernetes", () => ask("GET", "/api/v1/namespaces/kube-system"), program.output);
   await ask("POST", "/api/v1/namespaces", { metadata: { name: "ringrift" } });
-  for (const part of readFileSync(role, "utf8").split("\n---\n"))
-    await ask("POST", paths[/^kind: (\w+)$/m.exec(part)?.[1] ?? ""] ?? "", part);
+  const createRbac: Kubernetes["createRbac"] = async (manifest) => {
+    for (const part of manifest.split("\n---\n"))
+      await ask("POST", paths[/^kind: (\w+)$/m.exec(part)?.[1] ?? ""] ?? "", part);
+  };
+  await createRbac(readFileSync(role, "utf8"));
   return {
+    createRbac,
     url,
     program,
     authority,

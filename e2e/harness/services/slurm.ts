@@ -10,6 +10,7 @@ import { accountingSettings, startAccounting } from "./slurm-accounting.ts";
 export interface Slurm {
   /** What its commands need to know. */
   readonly env: Readonly<Record<string, string>>;
+  readonly controller: Program;
   /** Starts a job that sleeps, unless a program is given, and returns its id and process. */
   startJob(
     name: string,
@@ -27,6 +28,8 @@ export interface Slurm {
 export interface SlurmOptions {
   /** Of each node. */
   readonly gpus?: number;
+  /** Lets up to 4 jobs share each node. */
+  readonly isShared?: boolean;
   /** As at a site: slurmctld runs as the user `slurm`, and slurmdbd with MariaDB knows the roles. */
   readonly hasAccounting?: boolean;
   /** Defines cloud nodes with power saving. The suspend and resume programs do nothing. */
@@ -44,7 +47,7 @@ export async function startSlurm(
   nodes: readonly string[] = [],
   options: SlurmOptions = {},
 ): Promise<Slurm> {
-  const { gpus = 0, hasAccounting = false, isCloud = false } = options;
+  const { gpus = 0, hasAccounting = false, isCloud = false, isShared = false } = options;
   const at = (name: string): string => join(folder, name);
   for (const name of ["state", "spool"]) mkdirSync(at(name));
   writeFileSync(at("key"), "k".repeat(1024), { mode: 0o400 });
@@ -71,6 +74,13 @@ export async function startSlurm(
     ...(isCloud
       ? { SuspendProgram: "/bin/true", ResumeProgram: "/bin/true", SuspendTime: 3600, SuspendTimeout: 120 }
       : {}),
+    ...(isShared
+      ? {
+          SelectType: "select/cons_tres",
+          SelectTypeParameters: "CR_CPU",
+          SlurmdParameters: "config_overrides",
+        }
+      : {}),
     ...options.settings,
     PartitionName: "main Nodes=ALL Default=YES State=UP",
   };
@@ -78,7 +88,7 @@ export async function startSlurm(
     ...Object.entries(settings).map(([name, value]) => `${name}=${value}\n`),
     ...names.map(
       (name, index) =>
-        `NodeName=${name} NodeHostname=${host} NodeAddr=127.0.0.1 Port=${ports[index]} CPUs=1${isCloud ? " State=CLOUD" : ""}${gpus === 0 ? "" : ` Gres=gpu:${gpus}`}\n`,
+        `NodeName=${name} NodeHostname=${host} NodeAddr=127.0.0.1 Port=${ports[index]} CPUs=${isShared ? 4 : 1}${isCloud ? " State=CLOUD" : ""}${gpus === 0 ? "" : ` Gres=gpu:${gpus}`}\n`,
     ),
   ];
   writeFileSync(at("slurm.conf"), lines.join(""));
@@ -111,6 +121,7 @@ export async function startSlurm(
   );
   return {
     env,
+    controller,
     startJob: async (name, program = "sleep 1000", node = names[0]) => {
       const script = `echo job $SLURM_JOB_ID $$; exec ${program}`;
       const job = run("srun", `--job-name=${name}`, `--nodelist=${node}`, "sh", "-c", script);

@@ -10,7 +10,7 @@ import { z } from "zod";
 import type { Credentials } from "./credentials.ts";
 
 const json = "application/json";
-const timeoutMs = 10_000;
+const defaultTimeoutMs = 10_000;
 /** The metadata of 5,000 nodes have about 34 MB. */
 const maxAnswerBytes = 64 * 1024 * 1024;
 
@@ -48,6 +48,7 @@ export type AskKubernetes = <T>(
 export async function askKubernetes<T>(
   { server, tls, token }: Credentials,
   work: (ask: AskKubernetes) => Promise<T>,
+  timeoutMs: number = defaultTimeoutMs,
 ): Promise<T> {
   const client = new HttpClient(tls);
   const signal = AbortSignal.timeout(timeoutMs);

@@ -1,6 +1,6 @@
 // For RingRift packages only. These names can change in any version.
 
-export { createAllocationReader } from "./allocation-reader.ts";
+export { createAllocationReader } from "./allocations/allocation-reader.ts";
 export { createNodeApi } from "./node-problems/node-api.ts";
 export { ProblemPublisher } from "./node-problems/problem-publisher.ts";
 export { LeaderRepairs, type LeaderRepairsOptions } from "./repair/leader-repairs.ts";

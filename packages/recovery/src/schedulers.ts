@@ -1,8 +1,7 @@
-import { existsSync } from "node:fs";
-import { join } from "node:path";
 import { hasKubernetes } from "@ringrift/kubernetes-client";
-import { type Drain, slurmPath } from "@ringrift/protocol";
+import type { Drain } from "@ringrift/protocol";
 import { createKubernetes } from "./kubernetes/kubernetes.ts";
+import { hasSlurm } from "./slurm/commands.ts";
 import { createSlurm } from "./slurm/slurm.ts";
 import type { WorkScheduler } from "./work-scheduler.ts";
 
@@ -14,11 +13,8 @@ export function findSchedulers(
     ...process.env,
     PATH: [...new Set([env.PATH, process.env.PATH])].filter(Boolean).join(":"),
   };
-  const hasSlurm = slurmPath(env.PATH)
-    .split(":")
-    .some((folder) => existsSync(join(folder, "scontrol")));
   return [
-    ...(hasSlurm ? [createSlurm(withPath)] : []),
+    ...(hasSlurm(env) ? [createSlurm(withPath)] : []),
     ...(hasKubernetes(env) ? [createKubernetes(env)] : []),
   ];
 }

@@ -18,6 +18,7 @@ import {
   readCordon,
   uncordon,
 } from "./cordon.ts";
+import { missingPermissions } from "./permissions.ts";
 import { readPresence } from "./presence.ts";
 
 /** All that the cluster role allows. */
@@ -43,7 +44,6 @@ const pageSchema = z.object({
   items: z.array(objectSchema).nullable(),
 });
 const tableSchema = z.object({ rows: z.array(z.object({ cells: z.array(z.unknown()) })).nullable() });
-const reviewSchema = z.object({ status: z.object({ allowed: z.boolean() }) });
 
 /** Kubernetes by its API. A drain is a cordon there: running pods go on. */
 export function createKubernetes(env: KubernetesEnv = process.env): WorkScheduler {
@@ -192,15 +192,7 @@ async function list(
 
 /** Asks for each right alone. It changes nothing. */
 async function access(ask: AskKubernetes): Promise<SchedulerAccess> {
-  const missing: string[] = [];
-  for (const right of neededRights) {
-    const [verb, resource] = right.split(" ");
-    const review = await ask(reviewSchema, "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews", {
-      method: "POST",
-      body: { spec: { resourceAttributes: { verb, resource } } },
-    });
-    if (review?.status.allowed !== true) missing.push(right);
-  }
+  const missing = await missingPermissions(ask, neededRights);
   return missing.length === 0
     ? { scheduler: "kubernetes", problem: null, nextStep: null }
     : {

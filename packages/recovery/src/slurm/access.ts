@@ -4,7 +4,7 @@ import { shellWord } from "@ringrift/protocol/internal";
 import type { RunSlurm } from "./commands.ts";
 
 /** What its commands say where there is no slurm.conf, and no address of a server that has one. */
-const notSetUp = /dns_srv|configuration source/i;
+export const notSetUp: RegExp = /dns_srv|configuration source/i;
 
 /** Root, Slurm's own user and its administrators may drain nodes. Its operators may not. */
 export async function slurmAccess(

@@ -1,4 +1,6 @@
 import { execFile } from "node:child_process";
+import { existsSync } from "node:fs";
+import { join } from "node:path";
 import { errorText, slurmPath } from "@ringrift/protocol";
 import { SchedulerError } from "@ringrift/protocol/internal";
 
@@ -10,11 +12,21 @@ const personalChoice = /^(?:SINFO|SQUEUE)_/;
 /** What a command of Slurm prints. @throws SchedulerError */
 export type RunSlurm = (command: string, ...args: string[]) => Promise<string>;
 
-export function slurmCommands(given: Readonly<Record<string, string | undefined>>): RunSlurm {
+export function hasSlurm(env: NodeJS.ProcessEnv): boolean {
+  return slurmPath(env.PATH)
+    .split(":")
+    .some((folder) => existsSync(join(folder, "scontrol")));
+}
+
+export function slurmEnv(given: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   const kept = Object.entries(given).filter(([name]) => !personalChoice.test(name));
   // Times without a zone are those of the caller.
   const own = { PATH: slurmPath(given.PATH), TZ: "UTC", SLURM_TIME_FORMAT: "standard" };
-  const env = { ...Object.fromEntries(kept), ...own };
+  return { ...Object.fromEntries(kept), ...own };
+}
+
+export function slurmCommands(given: Readonly<Record<string, string | undefined>>): RunSlurm {
+  const env = slurmEnv(given);
   const options = { env, timeout: timeoutMs, killSignal: "SIGKILL", maxBuffer: maxOutputBytes } as const;
   return (command, ...args) =>
     new Promise((resolve, reject) => {
