@@ -166,9 +166,20 @@ export { type MonitoredSource, type SetupNote, setupNote, unmonitoredSources } f
 export { createTextSearch, type SearchSection } from "./words/text-search.ts";
 export {
   amountText,
+  costText,
+  jobPeriodText,
+  jobUsageClasses,
+  lostWorkText,
+  periodText,
+  priceFormat,
+  readPrice,
+  shareText,
   type UsageClass,
   type UsageGrouping,
   usageClasses,
   usageGroupings,
+  usageHints,
+  usageLabel,
   usageLabels,
+  usageOrder,
 } from "./words/usage-text.ts";
