@@ -43,6 +43,7 @@ import { addStatus } from "./commands/status.ts";
 import { addToken } from "./commands/token.ts";
 import { addTop } from "./commands/top.ts";
 import { addDown, addUp } from "./commands/up.ts";
+import { addUsage } from "./commands/usage.ts";
 import { addValidate } from "./commands/validate.ts";
 import { addVersion } from "./commands/version.ts";
 import { version } from "./version.ts";
@@ -58,6 +59,7 @@ const commandGroups = {
     addResources,
     addJobs,
     addJob,
+    addUsage,
     addPipeline,
     addEvents,
   ],

@@ -25,6 +25,7 @@ export interface ClientOptions {
 type Question = Omit<HttpQuestion, "signal">;
 
 const maxAnswerBytes = 64 * 1024 * 1024;
+const maxCsvBytes = 400 * 1024 * 1024;
 
 /**
  * GETs JSON from a server or agent.
@@ -55,6 +56,16 @@ export async function deleteJson(path: string, options: ClientOptions): Promise<
   return await askJson(path, options, { method: "DELETE" });
 }
 
+/** Reads the whole export first, so that a lost connection leaves no partial file. @throws as {@link getJson} */
+export async function getCsv(path: string, options: ClientOptions): Promise<string> {
+  const url = new URL(options.server + path);
+  const answer = await ask(url, options, { method: "GET" }, AbortSignal.timeout(options.timeoutMs));
+  const text = await textOf(url, options, answer, maxCsvBytes);
+  if (!isGood(answer.status)) throw refusal(url, answer.status, text);
+  if (answer.headers["content-type"]?.startsWith("text/csv")) return text;
+  throw new RingRiftError(`Invalid response from ${url.href}: expected CSV.`, { code: "SERVER_ANSWER_BAD" });
+}
+
 /** False also where the program does not answer. */
 export async function hasPage(path: string, options: ClientOptions): Promise<boolean> {
   const url = new URL(options.server + path);
@@ -83,9 +94,14 @@ async function askJson(path: string, options: ClientOptions, question: Question)
   }
 }
 
-async function textOf(url: URL, options: ClientOptions, answer: HttpAnswer): Promise<string> {
+async function textOf(
+  url: URL,
+  options: ClientOptions,
+  answer: HttpAnswer,
+  maxBytes: number = maxAnswerBytes,
+): Promise<string> {
   try {
-    return await readBody(answer, maxAnswerBytes);
+    return await readBody(answer, maxBytes);
   } catch (error) {
     if (error instanceof RingRiftError)
       throw new RingRiftError(`${url.href}: ${error.message}`, { code: "SERVER_ANSWER_BAD", cause: error });

@@ -1,5 +1,6 @@
 import {
   isJobCalled,
+  type JobOwner,
   jobDetailSchema,
   jobListSchema,
   jobState,
@@ -11,11 +12,13 @@ import { expandNodeList } from "@ringrift/protocol/internal";
 import type { Command } from "commander";
 import { getAnswer } from "../ask/client.ts";
 import { filteredNodes } from "../ask/node-names.ts";
+import { fetchJobUsage } from "../ask/usage.ts";
 import { type Answer, type CommandLine, examples } from "../command-line.ts";
 import { jobDetailScreen } from "../screens/job-screen.ts";
 import { jobNodesTable, jobScreen, jobsScreen } from "../screens/jobs-screen.ts";
 import { earlierAttemptsScreen, pastJobScreen, pastJobsScreen } from "../screens/past-job-screen.ts";
 import { addRowFilter, filterNodes, filterRows, noneLeft, type RowFilter } from "../screens/row-filter.ts";
+import { jobUsageScreen, ledgerJobScreen } from "../screens/usage-screen.ts";
 import { printJobStacks } from "./job-stacks.ts";
 
 export function addJobs(program: Command, line: CommandLine): void {
@@ -89,7 +92,7 @@ async function printPastJobs(line: CommandLine, filter: RowFilter): Promise<void
 export function addJob(program: Command, line: CommandLine): void {
   program
     .command("job <id>")
-    .description("Show a job's progress and stalled ranks, or why it failed")
+    .description("Show a job's progress, stalled ranks and GPU usage, or why it failed")
     .option("--all", "Show each rank separately")
     .option("--stacks", "Capture the Python stacks of all ranks and group equal ones (operator role)")
     .addHelpText("after", examples("ringrift job 88121", "ringrift job ml/trainer-0"))
@@ -102,10 +105,11 @@ export function addJob(program: Command, line: CommandLine): void {
           detail === null || detail.value.job.endedAt !== null
             ? await otherJob(line, id)
             : // Scripts read `jobs` of every answer.
-              {
-                json: { ...detail.value, jobs: [detail.value.job] },
-                screen: jobDetailScreen(detail.value, all),
-              },
+              await withUsage(
+                line,
+                { ...detail.value, jobs: [detail.value.job] },
+                jobDetailScreen(detail.value, all),
+              ),
         );
       },
     );
@@ -129,18 +133,31 @@ async function otherJob(line: CommandLine, id: string): Promise<Answer> {
         ? []
         : [earlierAttemptsScreen(earlier, value.timestamp, past?.truncated === true)]),
     ];
-    return {
-      json: { ...past, jobs: [last], truncated: matches.length > 1 || past?.truncated },
-      screen: screen.join("\n\n"),
-    };
+    const json = { ...past, jobs: [last], truncated: matches.length > 1 || past?.truncated };
+    return await withUsage(line, json, screen.join("\n\n"));
   }
-  if (jobs.length === 0)
+  if (jobs.length === 0) {
+    const usage = await fetchJobUsage(line, id);
+    if (usage !== null) return { json: { ...value, jobs, usage }, screen: ledgerJobScreen(usage, id) };
     throw new RingRiftError(
       `Job ${id} not found among running or recently ended GPU jobs.${past?.truncated ? " The server could search only part of its history." : ""}`,
       { code: "JOB_UNKNOWN", nextStep: "List all jobs with: ringrift jobs" },
     );
+  }
   const screen = jobs.map((job) => jobScreen(job, value.timestamp)).join("\n\n");
-  return { json: { ...value, jobs }, screen };
+  return await withUsage(line, { ...value, jobs }, screen);
+}
+
+/** Appends the GPU usage if the result is a single job. */
+async function withUsage(
+  line: CommandLine,
+  json: { readonly jobs: readonly JobOwner[] },
+  screen: string,
+): Promise<Answer> {
+  const job = json.jobs.length === 1 ? json.jobs[0] : undefined;
+  const usage = job === undefined ? null : await fetchJobUsage(line, `${job.kind}:${job.id}`);
+  if (usage === null) return { json, screen };
+  return { json: { ...json, usage }, screen: `${screen}\n\n${jobUsageScreen(usage)}` };
 }
 
 /** Null where the server has no such thing. @throws as `answer` does otherwise */

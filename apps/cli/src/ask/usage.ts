@@ -1,0 +1,35 @@
+import { RingRiftError } from "@ringrift/protocol";
+import { type Usage, usageSchema } from "@ringrift/protocol/internal";
+import type { CommandLine } from "../command-line.ts";
+import { getAnswer } from "./client.ts";
+import type { FirstAnswer } from "./first-answer.ts";
+import { askUpgraded } from "./upgraded-server.ts";
+
+export type UsageQuery = Readonly<
+  Partial<Record<"from" | "to" | "by" | "job" | "price" | "limit", string | number | undefined>>
+>;
+
+export function usageParameters(query: UsageQuery): URLSearchParams {
+  return new URLSearchParams(
+    Object.entries(query).flatMap(([name, value]): [string, string][] =>
+      value === undefined ? [] : [[name, String(value)]],
+    ),
+  );
+}
+
+export function fetchUsage(line: CommandLine, query: UsageQuery): Promise<FirstAnswer<Usage>> {
+  return askUpgraded(line, "GPU usage reports", (server) =>
+    getAnswer(`/v1/usage?${usageParameters(query)}`, usageSchema, server),
+  );
+}
+
+/** Null if the job has no records or usage is unavailable, which must not hide the job's other details. */
+export async function fetchJobUsage(line: CommandLine, job: string): Promise<Usage | null> {
+  try {
+    const { value } = await fetchUsage(line, { job });
+    return value.total === null ? null : value;
+  } catch (error) {
+    if (error instanceof RingRiftError) return null;
+    throw error;
+  }
+}

@@ -1,0 +1,61 @@
+import { jobListSchemaName } from "@ringrift/protocol";
+import { clusterUsage, idleJobUsage } from "@ringrift/protocol/test-kit";
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { ringrift, SmallServer } from "../cli.test.kit.ts";
+
+const csv = "user,gpu_hours\r\nanna,40\r\n";
+const period = "from=1793577600&to=1793664000&price=2";
+const job = { kind: "slurm", id: "1", name: "", user: null, command: "", startedAt: null, endedAt: null };
+const responses: Readonly<Record<string, object>> = {
+  [`/v1/usage?${period}`]: clusterUsage,
+  "/v1/usage?job=4711": idleJobUsage,
+  "/v1/usage?job=slurm%3A1": idleJobUsage,
+  "/v1/jobs": {
+    schema: jobListSchemaName,
+    jobs: [{ ...job, gpus: 8, memoryBytes: null, nodes: [], progress: null }],
+    unknownNodes: [],
+    timestamp: 0,
+  },
+};
+const current = new SmallServer(({ url = "" }, response) => {
+  if (url === `/v1/usage.csv?${period}&by=user`) response.setHeader("content-type", "text/csv").end(csv);
+  else response.writeHead(url in responses ? 200 : 404).end(JSON.stringify(responses[url]));
+});
+const older = new SmallServer((_, response) => response.writeHead(404).end());
+
+beforeAll(async () => {
+  await Promise.all([current.start(), older.start()]);
+});
+afterAll(() => {
+  for (const server of [current, older]) server.kill();
+});
+
+it("exports the CSV of the first upgraded server, with notes on stderr", async () => {
+  const args = "usage --since 2026-11-02 --until 2026-11-03 --price 2 --by user --csv".split(" ");
+  expect(await ringrift([older.url, current.url], ...args)).toEqual({
+    code: 0,
+    stdout: csv,
+    stderr: "Note: No scheduler is connected.\n",
+  });
+});
+
+it.each([
+  ["usage", "does not support GPU usage reports"],
+  ["usage --price $2", 'Invalid --price "$2"'],
+  ["usage --since 1d --until 2d", "--since must be earlier"],
+  ["usage --csv --json", "cannot be used together"],
+])("explains why `%s` fails", async (args, message) => {
+  const { code, stderr } = await ringrift([older.url], ...args.split(" "));
+  expect(code).not.toBe(0);
+  expect(stderr).toContain(message);
+});
+
+it.each([
+  ["1", "8 GPUs"],
+  ["4711", "Only GPU usage is available"],
+])("shows the breakdown of job %s with: %s", async (id, text) => {
+  const { code, stdout } = await ringrift([current.url], "job", id);
+  expect(code).toBe(0);
+  expect(stdout).toContain(text);
+  expect(stdout).toMatch(/^Allocated, idle +40 +100%/m);
+});
