@@ -40,6 +40,11 @@ export function jobLink(id: string): string {
   return link(["jobs", id]);
 }
 
+/** Makes a path from the API, such as `/#/jobs/1`, independent of a proxy's path prefix. */
+export function localLink(path: string): string {
+  return `#${path.replace(/^\/#/, "")}`;
+}
+
 export function go(hash: string): void {
   location.hash = hash;
 }

@@ -29,6 +29,15 @@ async function get<T>(path: string, end: AbortSignal): Promise<T> {
   return (await answerOf(await fetch(readsFrom.value + path, { signal: end }))) as T;
 }
 
+/** Fetches an export, which can take longer than other requests. */
+export async function getCsv(path: string): Promise<Blob> {
+  const response = await fetch(readsFrom.value + path, { signal: AbortSignal.timeout(300_000) });
+  if (response.ok && response.headers.get("content-type")?.startsWith("text/csv"))
+    return await response.blob();
+  await answerOf(response);
+  throw new Refusal(response.status, "The response is not CSV. Reload the page to sign in again.");
+}
+
 /** Counts what this page has changed, so that it reads the outcome at once. */
 const changes = signal(0);
 
@@ -74,6 +83,8 @@ export interface Answer<T> {
   readonly value: T | null;
   /** Why there is none now; empty while all is well. */
   readonly problem: string;
+  /** Whether the problem is HTTP 404. */
+  readonly isNotFound?: boolean;
 }
 
 /** An answer that takes long is a lot of work for the server. */
@@ -113,7 +124,13 @@ export function useAnswer<T>(
         const problem = error instanceof Refusal ? error.message : "The server is unreachable.";
         // A forgotten node must not keep its last state.
         const isGone = error instanceof Refusal && error.code === "NODE_UNKNOWN";
-        setFound((last) => ({ path, value: last.path === path && !isGone ? last.value : null, problem }));
+        const isNotFound = error instanceof Refusal && error.status === 404;
+        setFound((last) => ({
+          path,
+          value: last.path === path && !isGone ? last.value : null,
+          problem,
+          isNotFound,
+        }));
       } finally {
         clearTimeout(limit);
         end.signal.removeEventListener("abort", stop);

@@ -10,6 +10,7 @@ const keys: readonly (readonly [string, string])[] = [
   ["a", "Go to Alerts"],
   ["n", "Go to Nodes"],
   ["j", "Go to Jobs"],
+  ["u", "Go to Usage"],
   ["e", "Go to Events"],
   ["Esc", "Close the dialog or search"],
   ["?", "Show keyboard shortcuts"],
@@ -20,6 +21,7 @@ const places: Readonly<Record<string, string>> = {
   a: "#/alerts",
   n: "#/nodes",
   j: "#/jobs",
+  u: "#/usage",
   e: "#/events",
 };
 

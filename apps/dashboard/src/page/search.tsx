@@ -12,6 +12,7 @@ interface Hit {
 const words = signal("");
 const chosen = signal(0);
 const mostHits = 8;
+const usageTerms = "usage gpu-hours hours costs price idle losses accounting repeat offenders csv".split(" ");
 export const searchId = "search";
 
 /** Nodes by name, label, job and fault, then what needs a person. */
@@ -29,6 +30,8 @@ function findAll(text: string): readonly Hit[] {
   for (const { node, fault } of summary.value?.needs ?? [])
     if (node === null && fits(fault.summary))
       hits.push({ text: "cluster", more: fault.summary, target: link(["alerts"], { q: fault.summary }) });
+  if (parts.every((part) => usageTerms.some((term) => term.startsWith(part))))
+    hits.push({ text: "Usage", more: "GPU-hours, losses and cost", target: link(["usage"]) });
   return hits.length > 0
     ? hits
     : [{ text: "Events", more: `matching "${text}"`, target: link(["events"], { q: text }) }];

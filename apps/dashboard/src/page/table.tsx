@@ -30,13 +30,15 @@ export function Table<Row>(props: {
   empty: string;
   /** A short one beside others: without search and choices. */
   isPart?: boolean;
+  /** Rows shown at first. */
+  pageSize?: number;
 }): JSX.Element {
   const { label, rows } = props;
   const columns = props.columns.filter(
     (column) => column.choice || rows.length === 0 || rows.some((row) => column.value(row) !== null),
   );
   const query: View["query"] = props.isPart ? {} : view.value.query;
-  const [shown, setShown] = useState(rowsAtOnce);
+  const [shown, setShown] = useState(props.pageSize ?? rowsAtOnce);
   const found = sorted(filtered(rows, columns, query), columns, query.sort ?? "");
   const choices = columns.filter((column) => column.choice);
   return (

@@ -1,19 +1,20 @@
 import type { ComponentChildren, JSX, TargetedMouseEvent } from "preact";
 import type { Axis } from "./samples.ts";
 
-const steps = 100;
 const moves: Readonly<Record<string, number>> = {
   ArrowLeft: -1,
   ArrowRight: 1,
   PageDown: -10,
   PageUp: 10,
-  Home: -steps,
-  End: steps,
+  Home: Number.NEGATIVE_INFINITY,
+  End: Number.POSITIVE_INFINITY,
 };
 
 /** Lets people point at a time of a curve, with the pointer or the arrow keys. */
 export function TimePointer(props: {
   axis: Axis;
+  /** Arrow key presses from one end to the other. */
+  steps?: number;
   /** Null for none. */
   time: number | null;
   label: string;
@@ -23,7 +24,7 @@ export function TimePointer(props: {
   onOpen?: (time: number) => void;
   children?: ComponentChildren;
 }): JSX.Element {
-  const { axis, time, onPoint, onOpen } = props;
+  const { axis, time, onPoint, onOpen, steps = 100 } = props;
   const length = axis.to - axis.from;
   const part = ((time ?? axis.to) - axis.from) / length;
   const timeAt = (at: number): number => Math.round(axis.from + Math.min(1, Math.max(0, at)) * length);

@@ -9,6 +9,7 @@ import { EventsPage } from "../pages/events.tsx";
 import { JobsPage } from "../pages/jobs.tsx";
 import { NodesPage } from "../pages/nodes.tsx";
 import { PipelinePage } from "../pages/pipeline.tsx";
+import { UsagePage } from "../usage/usage.tsx";
 
 export interface NamedPage {
   readonly path: string;
@@ -24,6 +25,7 @@ export const pages: readonly NamedPage[] = [
   { path: "alerts", name: "Alerts", show: AlertsPage },
   { path: "nodes", name: "Nodes", show: NodesPage },
   { path: "jobs", name: "Jobs", show: JobsPage },
+  { path: "usage", name: "Usage", show: UsagePage },
   { path: "messages", name: "Notifications", show: MessagesPage },
   { path: "pipeline", name: "Pipeline", show: PipelinePage, needs: "hasPipeline" },
   { path: "daemons", name: "Daemons", show: DaemonsPage, needs: "hasDaemons" },

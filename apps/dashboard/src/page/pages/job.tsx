@@ -11,6 +11,7 @@ import {
   rankRow,
   signs,
 } from "@ringrift/protocol";
+import { type Usage, usageHints } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { link, nodeLink } from "../address.ts";
@@ -28,6 +29,7 @@ import { dataTime, summary } from "../live.ts";
 import { Sign } from "../sign.tsx";
 import { StepList } from "../step-list.tsx";
 import { type Column, Table } from "../table.tsx";
+import { JobUsage } from "../usage/job-usage.tsx";
 import { capitalized, counted, jobName, span } from "../words.ts";
 import { Faults, PastJobsTable } from "./jobs.tsx";
 import { Page } from "./page.tsx";
@@ -35,13 +37,20 @@ import { Page } from "./page.tsx";
 /** One job: whether it moves, which rank holds it up, what to do, and what came before it. */
 export function JobPage({ id }: { id: string }): JSX.Element {
   const answer = useAnswer<JobDetail>(`v1/jobs/${encodeURIComponent(id)}`, 2);
-  const { value: past } = useAnswer<PastJobList>(`v1/past-jobs?job=${encodeURIComponent(id)}&limit=50`, 5);
+  const { value: past, problem: pastProblem } = useAnswer<PastJobList>(
+    `v1/past-jobs?job=${encodeURIComponent(id)}&limit=50`,
+    5,
+  );
   const { value: detail, problem } = answer;
   const matches = past?.jobs ?? [];
   const ofId = matches.filter((job) => job.id === id);
   // An older server ignores the filter, and omits `truncated`.
   const ended = ofId.length > 0 || past?.truncated === undefined ? ofId : matches;
   const [last] = ended;
+  const owner = detail?.job ?? last;
+  const name = owner ? `${owner.kind}:${owner.id}` : id;
+  const ledger = useAnswer<Usage>(`v1/usage?job=${encodeURIComponent(name)}`, 60);
+  const usage = ledger.value;
   const attempts = (title: string): JSX.Element => (
     <section class="card" aria-labelledby="attempts">
       <h2 id="attempts">
@@ -54,6 +63,7 @@ export function JobPage({ id }: { id: string }): JSX.Element {
     return (
       <>
         <EndedJob job={last} detail={detail?.job.endedAt ? detail : null} />
+        <JobUsage usage={usage} />
         {attempts("Attempts")}
       </>
     );
@@ -61,13 +71,45 @@ export function JobPage({ id }: { id: string }): JSX.Element {
     return (
       <>
         <Job detail={detail} problem={problem} />
+        <JobUsage usage={usage} />
         {last && attempts("Earlier attempts")}
       </>
     );
+  const isSearching = (past === null && pastProblem === "") || (usage === null && ledger.problem === "");
+  if (answer.isNotFound && !isSearching && usage?.total) return <LedgerJob id={id} usage={usage} />;
   return (
-    <Page title={`Job ${id}`} answer={answer}>
+    <Page
+      title={`Job ${id}`}
+      answer={answer.isNotFound && isSearching ? { value: null, problem: "" } : answer}
+    >
       {null}
     </Page>
+  );
+}
+
+/** A job that only the usage ledger knows, such as an allocation without processes. */
+function LedgerJob({ id, usage }: { id: string; usage: Usage }): JSX.Element {
+  const job = usage.rows.length === 1 ? usage.rows[0]?.job : undefined;
+  const [loss] = usage.losses;
+  return (
+    <>
+      {job ? (
+        <Top
+          job={job}
+          facts={[job.kind === "slurm" ? job.name : "", `user ${job.user ?? "unknown"}`]}
+          headline={{
+            tone: loss ? "warning" : "unknown",
+            title: loss?.text ?? capitalized(jobText(job)),
+            text: usageHints.ledgerOnly,
+          }}
+        />
+      ) : (
+        <Page title={`Jobs matching ${id}`} answer={{ value: usage, problem: "" }}>
+          <p class="dim">The totals include every job in the list below.</p>
+        </Page>
+      )}
+      <JobUsage usage={usage} />
+    </>
   );
 }
 

@@ -1,0 +1,43 @@
+import { jobPeriodText, jobUsageClasses, type Usage } from "@ringrift/protocol/internal";
+import type { JSX } from "preact";
+import { link } from "../address.ts";
+import { typed } from "../advice.tsx";
+import { GroupTable } from "./groups.tsx";
+import { ClassTotals, LostWorkTotals } from "./totals.tsx";
+
+/** A job's GPU-hours over all its attempts. Renders nothing without records. */
+export function JobUsage({ usage }: { usage: Usage | null }): JSX.Element | null {
+  if (!usage?.total) return null;
+  const { total } = usage;
+  const classes = jobUsageClasses(total.hours);
+  return (
+    <section class="card" aria-labelledby="job-usage">
+      <div class="head">
+        <h2 id="job-usage">GPU usage</h2>
+        <span class="dim">{jobPeriodText(usage)}</span>
+        <a class="right" href={link(["usage"])}>
+          Cluster usage
+        </a>
+      </div>
+      <div class="usage-bar">
+        {classes.map((name) => (
+          <div
+            key={name}
+            data-class={name}
+            style={{ width: `${(100 * total.hours[name]) / total.gpuHours}%` }}
+          />
+        ))}
+      </div>
+      <div class="usage-columns">
+        <ClassTotals usage={usage} total={total} classes={classes} />
+        {usage.lostWork.length > 0 && <LostWorkTotals usage={usage} />}
+      </div>
+      {usage.rows.length > 1 && <GroupTable usage={usage} isPart />}
+      {usage.notes.map(({ text }) => (
+        <p key={text} class="dim">
+          {typed(text)}
+        </p>
+      ))}
+    </section>
+  );
+}
