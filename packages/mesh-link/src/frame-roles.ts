@@ -36,6 +36,7 @@ const betweenServers: ReadonlySet<FrameType> = new Set([
   "newer_start",
   "history",
   "audit",
+  "usage",
 ]);
 const toAgents: ReadonlySet<FrameType> = new Set([
   "status",

@@ -22,7 +22,7 @@ import type {
   StatusProof,
   StatusRetirement,
 } from "@ringrift/protocol";
-import type { AuditMessage, Departures, NodeTable } from "@ringrift/protocol/internal";
+import type { AuditMessage, Departures, NodeTable, UsageMessage } from "@ringrift/protocol/internal";
 import type { AgreedView } from "./agreed.ts";
 import type { Elector, ElectorView } from "./elector.ts";
 
@@ -266,6 +266,8 @@ export type MeshEvent =
       readonly role: NodeRole;
       readonly message: AuditMessage;
     }
+  /** On a server: a message about the usage ledger. */
+  | { readonly type: "usage"; readonly nodeId: string; readonly message: UsageMessage }
   /** On a server: the leader, which is another one, decided this. */
   | { readonly type: "view"; readonly view: LeaderView }
   /** On an agent: the pipeline may run again, or may no more. */

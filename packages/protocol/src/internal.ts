@@ -121,6 +121,14 @@ export {
   toReportUpdate,
 } from "./messages/report-update.ts";
 export {
+  type BlockVersion,
+  blockVersionSchema,
+  firstVersionWithUsage,
+  maxListedBlocks,
+  type UsageMessage,
+  usagePartLength,
+} from "./messages/usage-message.ts";
+export {
   type GpuResult,
   type PeerBandwidth,
   type TestResult,

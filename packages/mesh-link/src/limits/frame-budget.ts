@@ -119,6 +119,7 @@ export function kindOf(frame: Frame): FrameKind | null {
     case "history":
       return frame.type;
     case "audit":
+    case "usage":
       return "history";
     case "packed_report":
     case "report_update":

@@ -155,6 +155,9 @@ export class ServerInbox {
       case "history":
         this.#options.hub.history(link.peer.nodeId, link.peer.role, frame.message);
         break;
+      case "usage":
+        this.#options.hub.usage(link.peer.nodeId, frame.message);
+        break;
       case "audit":
         this.#options.hub.audit(link.peer.nodeId, link.peer.role, frame.message);
         break;

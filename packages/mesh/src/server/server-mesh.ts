@@ -1,5 +1,5 @@
 import { MeshError } from "@ringrift/mesh-link";
-import type { Revocations } from "@ringrift/protocol/internal";
+import type { Revocations, UsageMessage } from "@ringrift/protocol/internal";
 import type { Mesh } from "../mesh.ts";
 
 /** The internal operations that only a server's mesh has. */
@@ -11,6 +11,8 @@ export interface ServerMesh extends Mesh {
    * @throws MeshError `SERVER_TOO_OLD`, naming the servers
    */
   assertUpgraded(feature: string): void;
+  /** Without `to`, sends it to all other servers that support it. */
+  sendUsage(message: UsageMessage, to?: string): void;
   /** Disconnects, rejects and forgets revoked agents. Call it before `start`. `read` must return the same map until it changes. */
   enforceRevocations(read: () => Revocations): void;
   /** The node ID in a valid `nodeToken`. Null for any other text, and once the key is removed or the node is revoked. */

@@ -25,6 +25,7 @@ import {
 import {
   type AgentAnswer,
   type AgentQuestion,
+  type Frame,
   HealthCheckBase,
   type HistoryMessage,
   type LeaderView,
@@ -35,8 +36,10 @@ import {
   type AuditMessage,
   type Departures,
   firstVersionWithAudit,
+  firstVersionWithUsage,
   type NodeTable,
   type Revocations,
+  type UsageMessage,
 } from "@ringrift/protocol/internal";
 import type { AgreedView } from "../agreed.ts";
 import { createBackend, viewSource } from "../backend/create-backend.ts";
@@ -375,10 +378,18 @@ export class ServerPeer extends HealthCheckBase implements ServerMesh {
   }
 
   sendAudit(message: AuditMessage, to?: string): readonly string[] {
+    return this.#sendToMembers({ type: "audit", message }, firstVersionWithAudit, to);
+  }
+
+  sendUsage(message: UsageMessage, to?: string): void {
+    this.#sendToMembers({ type: "usage", message }, firstVersionWithUsage, to);
+  }
+
+  #sendToMembers(frame: Frame, minVersion: number, to: string | undefined): readonly string[] {
     const members = this.#links.servers().filter((link) => this.#list.circle.standingOf(link) === "member");
     return members
-      .filter(({ peer }) => peer.version >= firstVersionWithAudit && (to ?? peer.nodeId) === peer.nodeId)
-      .flatMap((link) => (link.send({ type: "audit", message }) ? link.peer.nodeId : []));
+      .filter(({ peer }) => peer.version >= minVersion && (to ?? peer.nodeId) === peer.nodeId)
+      .flatMap((link) => (link.send(frame) ? link.peer.nodeId : []));
   }
 
   publishView(view: LeaderView): void {

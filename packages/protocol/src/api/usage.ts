@@ -78,7 +78,11 @@ export interface UsageNote extends Shape<typeof note> {}
 
 export const usageSchemaName = "ringrift.usage/1";
 export const usageSchema = answer("Usage", usageSchemaName, {
-  from: z.number().describe("Start of the period, rounded down to an hour or, for older data, a UTC day."),
+  from: z
+    .number()
+    .describe(
+      "Start of the recorded time. The period is widened to whole hours or, for older data, UTC days.",
+    ),
   to: z.number().describe("End of the recorded time in the period."),
   price: z.number().nullable().describe("Per GPU-hour, in any currency."),
   total: amounts.nullable().describe("The cluster, or the selected job. Null if nothing was recorded."),

@@ -10,6 +10,7 @@ import { nodeListRevisionSchema } from "./node-table.ts";
 import { packedReportSchema } from "./packed-readings.ts";
 import { packedViewSchema } from "./packed-view.ts";
 import { reportUpdateSchema } from "./report-update.ts";
+import { usageMessageSchema } from "./usage-message.ts";
 
 /** Newest version of the mesh's frames that this code speaks; the hello names it. */
 export const frameVersion = 6;
@@ -379,6 +380,8 @@ export const frameSchemas = {
   history: z.object({ type: z.literal("history"), message: historyMessageSchema }),
   /** From version 6 on: replication of the audit log. */
   audit: z.object({ type: z.literal("audit"), message: auditMessageSchema }),
+  /** From version 6 on: replication of the usage ledger. */
+  usage: z.object({ type: z.literal("usage"), message: usageMessageSchema }),
   leave: z.object({ type: z.literal("leave") }),
 };
 
