@@ -1,4 +1,6 @@
 // For RingRift packages only. These names can change in any version.
 
+export { createHistoryFile, type HistoryFile } from "./store/history-file.ts";
 export type { JobIndex, JobProjection } from "./store/job-index.ts";
 export type { JobFilter, JobRecord, JobSpan } from "./store/job-table.ts";
+export type { SqlStep } from "./store/sqlite-worker.ts";

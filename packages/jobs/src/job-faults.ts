@@ -32,18 +32,31 @@ export function jobFaults(
     if (found.length >= mostFaults) break;
     const fault = faultOf(job);
     if (fault === null || isAlertDeferred(job, now)) continue;
-    const { heldUpBy, since, invalidLossSince } = job.judged;
+    const { since, invalidLossSince } = job.judged;
     const began = (fault.kind === "loss_invalid" ? invalidLossSince : since) ?? now;
-    const isCause = (one: OpenFault): boolean =>
-      (stopsWork(one) || one.kind === "node_down") &&
-      now - one.ageSeconds >= began - causeSeconds.before &&
-      now - one.ageSeconds <= began + causeSeconds.after;
     // The alert of that node names the job, and one cause is one alert.
-    const nodes = heldUpBy === null || heldUpBy.node === "" ? job.nodes : [heldUpBy.node];
-    if (nodes.some((node) => faultsOf(node).some(isCause))) continue;
+    if (causingFault(job, began, faultsOf, now) !== null) continue;
     found.push({ ...fault, ageSeconds: Math.max(0, Math.round(now - began)) });
   }
   return found;
+}
+
+/** The node fault that explains a problem of the job that began at `began`. */
+export function causingFault(
+  { nodes, judged: { heldUpBy } }: RunningJob,
+  began: number,
+  faultsOf: (node: string) => readonly OpenFault[],
+  now: number,
+): { readonly node: string; readonly fault: OpenFault } | null {
+  const isCause = (one: OpenFault): boolean =>
+    (stopsWork(one) || one.kind === "node_down") &&
+    now - one.ageSeconds >= began - causeSeconds.before &&
+    now - one.ageSeconds <= began + causeSeconds.after;
+  for (const node of heldUpBy === null || heldUpBy.node === "" ? nodes : [heldUpBy.node]) {
+    const fault = faultsOf(node).find(isCause);
+    if (fault !== undefined) return { node, fault };
+  }
+  return null;
 }
 
 function nodesText(nodes: readonly string[]): string {

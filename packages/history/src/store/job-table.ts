@@ -18,6 +18,8 @@ export interface JobRecord<Body> {
 
 export interface JobFilter {
   readonly since: number;
+  /** Exclusive. */
+  readonly until?: number | undefined;
   readonly name?: string | undefined;
   /** Node names in any case, with `*` as a wildcard. */
   readonly nodes?: readonly string[] | undefined;
@@ -89,7 +91,11 @@ export function replaceSteps(
 }
 
 /** One page of the matching records, most recent first. */
-export function findStep({ since, name, nodes, failed }: JobFilter, offset: number, limit: number): SqlStep {
+export function findStep(
+  { since, until, name, nodes, failed }: JobFilter,
+  offset: number,
+  limit: number,
+): SqlStep {
   const lower = (nodes ?? []).map((node) => node.toLowerCase());
   const globs = lower.filter((node) => node.includes("*")).map((glob) => glob.replace(/[[?]/g, "[$&]"));
   const [source, time] =
@@ -98,6 +104,7 @@ export function findStep({ since, name, nodes, failed }: JobFilter, offset: numb
       : ["jobName cross join job on id = job", "at"];
   const conditions: readonly (readonly [sql: string, ...values: (string | number)[]])[] = [
     [`${time} >= ?`, since],
+    ...(until === undefined ? [] : [[`${time} < ?`, until] as const]),
     ...(failed === undefined ? [] : [["failed = ?", Number(failed)] as const]),
     ...(name === undefined ? [] : [["name = ?", name] as const]),
     ...(nodes === undefined ? [] : [[hasNode, JSON.stringify(lower), JSON.stringify(globs)] as const]),

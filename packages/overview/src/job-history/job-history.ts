@@ -11,7 +11,7 @@ const maxScannedEvents = 10_000;
 /** Only the first update after an upgrade takes longer. */
 const updateWaitMs = 3000;
 
-export interface PastJobQuery extends Omit<JobFilter, "since"> {
+export interface PastJobQuery extends Partial<JobFilter> {
   readonly limit?: number | undefined;
 }
 
@@ -31,7 +31,7 @@ export async function findPastJobs(
   isOpen: (stored: StoredJob) => boolean,
   now: number,
 ): Promise<Found> {
-  const filter = { ...query, since: now - jobHistorySeconds };
+  const filter = { ...query, since: Math.max(query.since ?? 0, now - jobHistorySeconds) };
   await sources.eventLog.opened;
   const { stored, isComplete } =
     (await fromIndex(sources.index, filter, limit + 1, isOpen)) ??

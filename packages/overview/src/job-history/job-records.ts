@@ -80,6 +80,7 @@ export function matchesJob(
     nodes.some((node) => matchesGlob(pattern.toLowerCase(), node.toLowerCase()));
   return (
     endedAt >= filter.since &&
+    endedAt < (filter.until ?? Number.POSITIVE_INFINITY) &&
     (filter.failed ?? failed) === failed &&
     (filter.name === undefined || names.includes(filter.name)) &&
     (filter.nodes?.some(isOn) ?? true)
