@@ -230,6 +230,9 @@ importers:
       '@ringrift/recovery':
         specifier: workspace:*
         version: link:../../packages/recovery
+      '@ringrift/usage':
+        specifier: workspace:*
+        version: link:../../packages/usage
       hono:
         specifier: 'catalog:'
         version: 4.13.19
@@ -242,6 +245,9 @@ importers:
       '@ringrift/config':
         specifier: workspace:*
         version: link:../../packages/config
+      '@ringrift/diagnosis':
+        specifier: workspace:*
+        version: link:../../packages/diagnosis
       '@ringrift/elector-etcd':
         specifier: workspace:*
         version: link:../../packages/elector-etcd
@@ -251,6 +257,9 @@ importers:
       '@ringrift/http-client':
         specifier: workspace:*
         version: link:../../packages/http-client
+      '@ringrift/jobs':
+        specifier: workspace:*
+        version: link:../../packages/jobs
       '@ringrift/mesh':
         specifier: workspace:*
         version: link:../../packages/mesh
@@ -260,6 +269,9 @@ importers:
       '@ringrift/protocol':
         specifier: workspace:*
         version: link:../../packages/protocol
+      '@ringrift/usage':
+        specifier: workspace:*
+        version: link:../../packages/usage
       yaml:
         specifier: 'catalog:'
         version: 2.9.1
@@ -367,6 +379,9 @@ importers:
       '@ringrift/protocol':
         specifier: workspace:*
         version: link:../packages/protocol
+      '@ringrift/usage':
+        specifier: workspace:*
+        version: link:../packages/usage
       playwright-core:
         specifier: 'catalog:'
         version: 1.66.1
@@ -904,6 +919,21 @@ importers:
       '@ringrift/protocol':
         specifier: workspace:*
         version: link:../protocol
+
+  packages/usage:
+    dependencies:
+      '@ringrift/history':
+        specifier: workspace:*
+        version: link:../history
+      '@ringrift/jobs':
+        specifier: workspace:*
+        version: link:../jobs
+      '@ringrift/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
 
   release:
     devDependencies:

@@ -44,6 +44,7 @@ export const ranks: Readonly<Record<string, number>> = {
   "@ringrift/elector-etcd": 4,
   "@ringrift/overview": 4,
   "@ringrift/probes": 4,
+  "@ringrift/usage": 4,
   "@ringrift/cli": 5,
   "@ringrift/health-server": 5,
   "@ringrift/local": 5,

@@ -89,6 +89,7 @@ const exampleOutput: Readonly<Record<string, RegExp>> = {
   jobs: /^stuck 1 gpu-1$/m,
   "kernel-log": /^xid unhealthy .*fell off the bus/m,
   "kubernetes-client": /^Set KUBECONFIG/,
+  usage: /^gpu-17: 5 of 7 jobs failed here, 1 of 20 elsewhere/,
   maintenance: /^Pass --run as root/,
   "mesh-link": /^welcome$/m,
   metrics: /queue_length 3/,

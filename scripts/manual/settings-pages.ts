@@ -20,6 +20,7 @@ const topics: Readonly<Record<string, RegExp>> = {
   "Custom checks and rules": /^(?:checks|metrics|rules)/,
   "Jobs, stages and daemons": /^(?:job|readJob|pySpy|runs|stages)|daemons/i,
   "Validation and repair": /^maintenance/,
+  "Usage accounting": /^gpuHour/,
   "Leader election": /^(?:elector|etcd)/,
   Kubernetes: /^kubernetes/,
 };

@@ -19,6 +19,7 @@ import { keepHistory } from "./server-history.ts";
 import { openServerMemory, savesWhenDue } from "./server-memory.ts";
 import { ServerRecovery } from "./server-recovery.ts";
 import { ServerReport } from "./server-report.ts";
+import { ServerUsage } from "./usage/server-usage.ts";
 
 const tickMs = 1000;
 /** A larger cluster is reevaluated every other tick. New faults and disconnections still trigger an evaluation. */
@@ -137,8 +138,15 @@ export async function startHealthServer(
     work,
     dataDir: memory.dataDir,
   });
+  const usage = new ServerUsage({
+    store: memory.usage,
+    mesh: asServerMesh(mesh),
+    overview,
+    context,
+    price: config.gpuHourPrice,
+  });
   const parts = { access, connection, memory, overview, rules, messages, accepts, recovery, lastHour, work };
-  const serving = await serveServer(config, context, parts);
+  const serving = await serveServer(config, context, { ...parts, usage });
   // Run.
   // Not awaited: a disk that hangs must not keep the server from starting.
   void events.open();
@@ -146,7 +154,7 @@ export async function startHealthServer(
     report.look(meshStatus(), {
       address: serving.addressProblem(),
       files: cluster.problem(),
-      history: store.problem() ?? access.problem(),
+      history: store.problem() ?? access.problem() ?? usage.problem(),
       damaged,
     });
   look();
@@ -169,6 +177,7 @@ export async function startHealthServer(
   work.every(ownReportMs, look);
   work.every(tickMs, () => accepts.tick());
   work.every(tickMs, () => departures.tick());
+  work.every(tickMs, () => usage.tick());
   work.every(recoveryMs, () => recovery.tick());
   work.every(livingHostsMs, () => void livingHosts.probe(agentsDown(connection, overview)));
   async function renewCertificate(): Promise<void> {
@@ -207,7 +216,7 @@ export async function startHealthServer(
       cluster.save(overview.toSave());
       await cluster.flushed();
       await mesh.stop();
-      await events.close();
+      await Promise.all([events.close(), usage.stop()]);
       await serving.stop();
       await access.stop();
       log.info("health-server stopped");

@@ -41,6 +41,7 @@ import { addServerRoutes } from "./server-routes.ts";
 import { shownReadings } from "./shown-readings.ts";
 import { startStackSampling } from "./stacks/stack-sampling.ts";
 import { addStacksRoute } from "./stacks/stacks-route.ts";
+import type { ServerUsage } from "./usage/server-usage.ts";
 
 /** Ticks that may be missed before /livez says that the main loop has stalled. */
 const beatStaleMs = 5000;
@@ -55,6 +56,7 @@ interface ServingParts {
   readonly accepts: AcceptOrders;
   readonly recovery: ServerRecovery;
   readonly lastHour: LastHour;
+  readonly usage: ServerUsage;
   readonly work: RegularWork;
 }
 
@@ -72,7 +74,19 @@ export interface Serving {
 export async function serveServer(
   config: HealthServerConfig,
   { log, version, clock }: ProgramContext,
-  { access, connection, memory, overview, rules, messages, accepts, recovery, lastHour, work }: ServingParts,
+  {
+    access,
+    connection,
+    memory,
+    overview,
+    rules,
+    messages,
+    accepts,
+    recovery,
+    lastHour,
+    usage,
+    work,
+  }: ServingParts,
 ): Promise<Serving> {
   const { host, port, publicUrl } = config;
   const mesh = asServerMesh(connection.mesh);
@@ -82,7 +96,7 @@ export async function serveServer(
   const beat = createLoopWatchdog(() => performance.now(), beatStaleMs);
   const processMetrics = new ProcessMetrics("health-server", version);
   const page = new MetricsPage({
-    families: [overview.families, () => processMetrics.families()],
+    families: [overview.families, () => usage.families(), () => processMetrics.families()],
     exporter: new ReadingsExporter({ keepLines: true }),
     readings: () => shownReadings(overview.orchestrator.getNodes()),
   });
@@ -159,6 +173,7 @@ export async function serveServer(
   });
   accepts.addRoute(app);
   recovery.addRoutes(app);
+  usage.addRoutes(app);
 
   let addressProblem: string | null = null;
   const onUpgrade = mesh.handleUpgrade.bind(mesh);

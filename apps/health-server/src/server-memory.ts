@@ -7,6 +7,7 @@ import type { Overview, SavedOverview } from "@ringrift/overview";
 import { jobProjection, type StoredJob } from "@ringrift/overview/internal";
 import { type Clock, createStateFile, type ProgramContext, type StateFile } from "@ringrift/program";
 import { type SavedScheduledNodes, savedScheduledNodesSchema } from "@ringrift/recovery/internal";
+import { UsageStore } from "@ringrift/usage/internal";
 import { createClusterFile } from "./cluster-file.ts";
 
 /** The vote lies on the same disk, and a server that cannot save it does not vote. */
@@ -28,6 +29,7 @@ export interface ServerMemory {
   readonly store: SqliteStore;
   readonly events: EventLog;
   readonly jobs: JobIndex<StoredJob>;
+  readonly usage: UsageStore;
 }
 
 export function openServerMemory(
@@ -58,6 +60,11 @@ export function openServerMemory(
       onProblem,
     }),
     store,
+    usage: new UsageStore({
+      path: join(dataDir, "usage.db"),
+      spareBytes,
+      onReplaced: (problem) => onProblem(problem, "load"),
+    }),
     jobs: store.jobIndex(jobProjection(version, config.jobErrors)),
     events: new EventLog({
       jobErrors: config.jobErrors,

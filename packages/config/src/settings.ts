@@ -314,6 +314,15 @@ const fixedSettings = [
     meaning:
       "treat a clean shutdown of the agent as a permanent departure: the node is forgotten without an alert",
   }),
+  setting("GPU_HOUR_PRICE", {
+    kind: "number",
+    default: null,
+    min: 0,
+    max: 1_000_000,
+    programs: ["health-server"],
+    meaning:
+      "price of one GPU-hour, in any currency, which adds costs to usage reports; must match on all servers",
+  }),
   setting("FORGET_OFFLINE_AFTER", {
     property: "forgetOfflineSeconds",
     kind: "number",

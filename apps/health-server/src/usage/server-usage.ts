@@ -1,0 +1,166 @@
+import type { EndpointsApp } from "@ringrift/endpoints";
+import type { ServerMesh } from "@ringrift/mesh/internal";
+import type { MetricFamily } from "@ringrift/metrics";
+import type { Overview } from "@ringrift/overview";
+import type { ProgramContext } from "@ringrift/program";
+import { errorText, RingRiftError } from "@ringrift/protocol";
+import type { UsageNote } from "@ringrift/protocol/internal";
+import { createAllocationReader } from "@ringrift/recovery/internal";
+import {
+  compact,
+  hourSeconds,
+  readCounters,
+  UsageReplication,
+  type UsageStore,
+} from "@ringrift/usage/internal";
+import { LeaderUsage } from "./leader-usage.ts";
+import { usageFamilies } from "./usage-metrics.ts";
+import { addUsageRoutes } from "./usage-routes.ts";
+
+const announceSeconds = 30;
+/** Agents reconnect, and the other servers list their blocks, within this time. */
+const startupSeconds = 5;
+
+interface UsageParts {
+  readonly store: UsageStore;
+  readonly mesh: ServerMesh;
+  readonly overview: Overview;
+  readonly context: ProgramContext;
+  readonly price: number | null;
+}
+
+/** Usage accounting on one server: the leader records it, and every server replicates and serves it. */
+export class ServerUsage {
+  readonly #parts: UsageParts;
+  readonly #replication: UsageReplication;
+  readonly #leader: LeaderUsage;
+  #counters: ReadonlyMap<string, number> = new Map();
+  #problem: string | null = null;
+  #isBusy = false;
+  #isStopped = false;
+  #hasReceived = false;
+  #announceAt = 0;
+
+  constructor(parts: UsageParts) {
+    const { store, mesh, overview } = parts;
+    const { clock } = parts.context;
+    this.#parts = parts;
+    this.#replication = new UsageReplication({
+      ...clock,
+      store,
+      send: (message, to) => mesh.sendUsage(message, to),
+    });
+    this.#leader = new LeaderUsage({
+      store,
+      overview,
+      clock,
+      readAllocations: createAllocationReader(),
+      isLeader: () => this.#mayRecord(),
+    });
+    mesh.onEvent((event) => {
+      if (event.type === "connected" && event.role === "server")
+        this.#replication.announce(event.nodeId).catch((error) => this.#fail(error));
+      if (event.type === "usage")
+        this.#replication.receive(event.nodeId, event.message).then(
+          () => {
+            this.#hasReceived ||= event.message.kind === "part";
+          },
+          (error) => this.#fail(error),
+        );
+    });
+  }
+
+  /** Call it every second. It never waits for the disk or a scheduler. */
+  tick(): void {
+    this.#replication.tick();
+    if (this.#isBusy) return;
+    this.#isBusy = true;
+    void this.#update()
+      .catch((error) => this.#fail(error))
+      .then(() => {
+        this.#isBusy = false;
+      });
+  }
+
+  families(): MetricFamily[] {
+    return usageFamilies(this.#counters);
+  }
+
+  /** Why the ledger cannot be stored. */
+  problem(): string | null {
+    return this.#problem;
+  }
+
+  addRoutes(app: EndpointsApp): void {
+    const { store, price, overview } = this.#parts;
+    addUsageRoutes(app, {
+      store,
+      price,
+      wallSeconds: overview.wallSeconds,
+      hasNode: (id) => overview.orchestrator.getNodeHealth(id)?.retired === null,
+      notes: () => this.#notes(),
+    });
+  }
+
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    await this.#parts.store.close();
+  }
+
+  async #update(): Promise<void> {
+    const {
+      store,
+      context: { clock },
+    } = this.#parts;
+    const isSampleDue = this.#leader.isDue();
+    if (isSampleDue) await this.#leader.record();
+    if (isSampleDue || clock.nowSeconds() >= this.#announceAt) {
+      this.#announceAt = clock.nowSeconds() + announceSeconds;
+      await this.#replication.announce();
+    } else if (!this.#hasReceived && this.#problem === null) return;
+    if (this.#isBackfilling()) return;
+    this.#hasReceived = false;
+    await compact(store, clock.wallSeconds());
+    this.#counters = await readCounters(store);
+    this.#problem = null;
+  }
+
+  #mayRecord(): boolean {
+    const {
+      mesh,
+      context: { clock, startedAtSeconds },
+    } = this.#parts;
+    try {
+      mesh.assertLeader();
+    } catch {
+      return false;
+    }
+    const isBehind = this.#replication.missing().length > 0;
+    return !isBehind && !mesh.isWaking() && clock.nowSeconds() - startedAtSeconds >= startupSeconds;
+  }
+
+  /** In normal operation, only the latest hours and one revised hour are in transit. */
+  #isBackfilling(): boolean {
+    const recent = this.#parts.context.clock.wallSeconds() - 2 * hourSeconds;
+    return this.#replication.missing().filter((id) => id < recent).length > 1;
+  }
+
+  #notes(): UsageNote[] {
+    const texts = this.#problem === null ? [] : [this.#problem];
+    if (this.#isBackfilling())
+      texts.push("This server is still copying records from the others, so the totals are incomplete.");
+    try {
+      this.#parts.mesh.assertUpgraded("Uninterrupted usage accounting");
+    } catch (error) {
+      if (!(error instanceof RingRiftError)) throw error;
+      texts.push(`${error.message} ${error.nextStep}`);
+    }
+    return texts.map((text) => ({ code: "stale", text }));
+  }
+
+  #fail(error: unknown): void {
+    const problem = `GPU usage is not being stored: ${errorText(error)}`;
+    if (problem !== this.#problem && !this.#isStopped) this.#parts.context.log.error(problem);
+    this.#problem = problem;
+  }
+}

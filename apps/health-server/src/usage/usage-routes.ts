@@ -1,0 +1,89 @@
+import { type EndpointsApp, pastSeconds, QueryError, routeAdder, wholeNumber } from "@ringrift/endpoints";
+import { type UsageNote, usageGroupings, usageSchema } from "@ringrift/protocol/internal";
+import { type UsageQuery, type UsageStore, usageCsv, usageReport } from "@ringrift/usage/internal";
+import { z } from "zod";
+
+const defaultSeconds = 7 * 86_400;
+const maxExportRows = 250_000;
+const priceText = "expected a number from 0 to 1000000, such as 2.50";
+
+const parameters = {
+  from: pastSeconds.describe(
+    "Start, as a Unix timestamp. Defaults to 7 days before `to`, or with `job`, to the oldest record.",
+  ),
+  to: pastSeconds.describe("End, as a Unix timestamp. Defaults to now."),
+  by: z
+    .enum(usageGroupings, "expected job, user, node or fault")
+    .optional()
+    .describe("Grouping of the rows."),
+  job: z
+    .string()
+    .min(1, "expected a job ID")
+    .optional()
+    .describe("Cover only this job: its ID, array task ID or `kind:id`."),
+  price: z
+    .string()
+    .regex(/^\d*\.?\d{1,20}$/, priceText)
+    .transform(Number)
+    .pipe(z.number(priceText).max(1_000_000, priceText))
+    .optional()
+    .describe("Price per GPU-hour. Defaults to the server's `gpuHourPrice`."),
+};
+type Given = { readonly [Name in keyof typeof parameters]: z.output<(typeof parameters)[Name]> };
+
+interface UsageRouteParts extends Pick<UsageQuery, "price" | "hasNode"> {
+  readonly store: UsageStore;
+  readonly wallSeconds: () => number;
+  /** Why this server's copy can be incomplete. */
+  readonly notes: () => readonly UsageNote[];
+}
+
+export function addUsageRoutes(app: EndpointsApp, parts: UsageRouteParts): void {
+  const { store, hasNode } = parts;
+  const addRoute = routeAdder(app, "cluster", {
+    USAGE_EXPORT_TOO_LARGE: { status: 400, title: "Invalid query", field: "from" },
+    default: { status: 503, title: "Usage unavailable" },
+  });
+  function queryOf(given: Given, limit: number): UsageQuery {
+    const now = parts.wallSeconds();
+    const {
+      by,
+      job,
+      price = parts.price,
+      to = now,
+      from = job === undefined ? to - defaultSeconds : 0,
+    } = given;
+    if (from >= to) throw new QueryError("from", "The start of the period must be before its end.");
+    if (job !== undefined && (by ?? "job") !== "job")
+      throw new QueryError("by", `One job's usage cannot be grouped by ${by}.`);
+    return { from, to, now, by, job, price, limit, hasNode };
+  }
+  const unavailable = "The usage database is currently unavailable.";
+  addRoute("GET /v1/usage", {
+    does: "Returns GPU-hours by class, the largest losses and repeat offenders.",
+    role: "viewer",
+    parameters: {
+      ...parameters,
+      limit: wholeNumber(1, 1000).optional().describe("Maximum number of rows. Defaults to 100."),
+    },
+    answers: { 200: usageSchema, 503: unavailable },
+    handle: async (given) => {
+      const report = await usageReport(store, queryOf(given, given.limit ?? 100));
+      return { ...report, notes: [...report.notes, ...parts.notes()] };
+    },
+  });
+  addRoute("GET /v1/usage.csv", {
+    does: "Exports GPU-hours as CSV.",
+    role: "viewer",
+    parameters,
+    answers: {
+      200: { meaning: "All rows of the grouping, or without one, the time series.", texts: ["text/csv"] },
+      503: unavailable,
+    },
+    handle: async (given, context) =>
+      context.body(await usageCsv(store, queryOf(given, maxExportRows)), 200, {
+        "content-type": "text/csv; charset=utf-8",
+        "content-disposition": `attachment; filename="gpu-usage${given.by === undefined ? "" : `-by-${given.by}`}.csv"`,
+      }),
+  });
+}

@@ -1,0 +1,1 @@
+export { findRepeatOffenders, type NodeFailures, type Offender } from "./report/repeat-offenders.ts";

@@ -1,0 +1,13 @@
+// For RingRift packages only. These names can change in any version.
+
+export { hourOf, hourSeconds } from "./ledger/periods.ts";
+export { UsageRecorder } from "./recorder.ts";
+export type { UsageQuery } from "./report/selection.ts";
+export { usageCsv } from "./report/usage-csv.ts";
+export { usageReport } from "./report/usage-report.ts";
+export type { NodeSample, Sample, Share } from "./sample/sample.ts";
+export { type SampledNode, sampleNodes } from "./sample/sample-nodes.ts";
+export { readCounters } from "./store/counters.ts";
+export { UsageReplication } from "./store/replication.ts";
+export { compact } from "./store/retention.ts";
+export { UsageStore } from "./store/usage-store.ts";

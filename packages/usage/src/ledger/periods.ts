@@ -1,0 +1,33 @@
+// core: pure
+import type { BlockVersion } from "@ringrift/protocol/internal";
+
+export const hourSeconds = 3600;
+export const daySeconds = 86_400;
+export const hourlyDays = 8;
+/** Any 13 calendar months fit. */
+export const retainedDays = 400;
+
+export const hourOf = (time: number): number => Math.floor(time / hourSeconds) * hourSeconds;
+export const dayOf = (time: number): number => Math.floor(time / daySeconds) * daySeconds;
+
+/** The ID of an hour's block is its start time. That of a UTC day's block is 1 higher. */
+export const dayId = (time: number): number => dayOf(time) + 1;
+export const isDay = (id: number): boolean => id % hourSeconds === 1;
+
+/** From this time on, hours are authoritative and days are derived from them. */
+export const hourlySince = (now: number): number => dayOf(now) - hourlyDays * daySeconds;
+export const retainedSince = (now: number): number => dayOf(now) - retainedDays * daySeconds;
+
+/**
+ * A total order, so all servers choose the same copy of a block. Copies replace each other and are never
+ * added, so no time counts twice, and a leader with outdated data cannot overwrite observed time with a gap.
+ */
+export function supersedes(a: BlockVersion, b: BlockVersion | undefined): boolean {
+  return b === undefined || (a.observed - b.observed || a.revision - b.revision || a.nonce - b.nonce) > 0;
+}
+
+/** The fewest blocks that cover a period of whole hours exactly once. */
+export function coveringBlocks(ids: readonly number[], from: number, to: number): number[] {
+  const days = new Set(ids.filter((id) => isDay(id) && dayOf(id) >= from && dayOf(id) + daySeconds <= to));
+  return ids.filter((id) => (isDay(id) ? days.has(id) : id >= from && id < to && !days.has(dayId(id))));
+}

@@ -1,0 +1,113 @@
+// core: pure
+import type { JobOwner } from "@ringrift/protocol";
+import { jobOwnerOf, usageClasses } from "@ringrift/protocol/internal";
+
+/** Each section is a separate breakdown of the same time. Stored by index. */
+export const sections = ["cluster", "node", "user", "job", "fault", "verdict"] as const;
+export type Section = (typeof sections)[number];
+
+/** Derived from ended jobs, and replaced whenever their records change. */
+export const outcomeColumns = [
+  // GPU-seconds of lost work, failed attempts, and those of them without a checkpoint mark.
+  "lost",
+  "failed",
+  "unmarked",
+  // See NodeFailures.
+  "jobs",
+  "failures",
+  "jobSeconds",
+  "jobShares",
+] as const;
+
+/** Their order is part of the replication format. */
+export const columns = [
+  // GPU-seconds.
+  ...usageClasses,
+  // The part of `free` that no scheduler confirmed.
+  "unverified",
+  // Elapsed seconds during which a job had such GPUs.
+  "idleElapsed",
+  "hungElapsed",
+  "incidents",
+  ...outcomeColumns,
+] as const;
+export type Column = (typeof columns)[number];
+export type Amounts = Record<Column, number>;
+
+export interface Row extends Amounts {
+  readonly key: string;
+  /** A job's owner as JSON, or a fault's name. */
+  label: string;
+}
+
+/** Per section and block. Further keys are added up under `overflowKey`. */
+export const maxRows = 20_000;
+export const overflowKey = "";
+
+const zeros = Object.fromEntries(columns.map((column) => [column, 0])) as Amounts;
+
+/** The totals of one hour or day. Accessors create a missing row. */
+export class Rows {
+  readonly #sections = new Map(sections.map((section) => [section, new Map<string, Row>()]));
+
+  of(section: Section): Map<string, Row> {
+    return this.#sections.get(section) as Map<string, Row>;
+  }
+
+  row(section: Section, key: string, label: string = ""): Row {
+    const rows = this.of(section);
+    const found = rows.get(key);
+    const isFull = rows.size - Number(rows.has(overflowKey)) >= maxRows;
+    if (found === undefined && isFull && key !== overflowKey) return this.row(section, overflowKey);
+    const row = found ?? { ...zeros, key, label };
+    if (found === undefined) rows.set(key, row);
+    // As in SQL's max(), an owner with a name sorts after the same owner without one.
+    else if (label > row.label) row.label = label;
+    return row;
+  }
+
+  cluster(): Row {
+    return this.row("cluster", "cluster");
+  }
+
+  job(job: JobOwner): Row {
+    return this.row("job", jobRowKey(job), JSON.stringify(jobOwnerOf(job)));
+  }
+
+  /** The UID in a container identifies nobody, so pods are grouped by namespace. */
+  user({ kind, name, user }: JobOwner): Row {
+    const namespace = name.includes("/") ? `namespace ${name.split("/")[0]}` : null;
+    return this.row("user", (kind === "kubernetes" ? namespace : user) || "(unknown user)");
+  }
+
+  fault(node: string, name: string): Row {
+    return this.row("fault", JSON.stringify([node, name]), name);
+  }
+
+  /** Those that are not all zero. */
+  *entries(): Generator<readonly [Section, Row]> {
+    for (const [section, rows] of this.#sections)
+      for (const row of rows.values()) if (columns.some((column) => row[column] !== 0)) yield [section, row];
+  }
+}
+
+export function jobRowKey({ kind, id }: JobOwner): string {
+  return `${kind}:${id}`;
+}
+
+export function nodeOfFault({ key }: Pick<Row, "key">): string {
+  return key === overflowKey ? "" : JSON.parse(key)[0];
+}
+
+export function addAmounts(to: Amounts, from: Amounts): Amounts {
+  for (const column of columns) to[column] += from[column];
+  return to;
+}
+
+export function sumOf(rows: readonly Amounts[]): Amounts {
+  return rows.reduce(addAmounts, { ...zeros });
+}
+
+export function gpuSeconds(amounts: Amounts): number {
+  return usageClasses.reduce((sum, name) => sum + amounts[name], 0);
+}

@@ -1,0 +1,67 @@
+import { randomInt } from "node:crypto";
+import type { PastJob } from "@ringrift/protocol";
+import { addInterval, intervalOf } from "./ledger/add-sample.ts";
+import { type Block, emptyBlock } from "./ledger/block.ts";
+import { setOutcomes } from "./ledger/outcomes.ts";
+import { hourOf, hourSeconds, isDay } from "./ledger/periods.ts";
+import type { Sample } from "./sample/sample.ts";
+import type { UsageStore } from "./store/usage-store.ts";
+
+const maxUnsavedBlocks = 3;
+
+/**
+ * Writes the ledger on the leader. After `flush` it holds no state, so any server can continue from its
+ * own copy. Calls must not overlap, and throw `HistoryError` while the database is unusable.
+ */
+export class UsageRecorder {
+  readonly #store: UsageStore;
+  readonly #unsaved = new Map<number, Block>();
+
+  constructor(store: UsageStore) {
+    this.#store = store;
+  }
+
+  async addSample(sample: Sample): Promise<void> {
+    const previous = await this.#latest(sample.at);
+    // The clock was set back, or the previous leader's is ahead.
+    if (previous !== null && previous.until >= sample.at) return;
+    const interval = intervalOf(sample, previous);
+    for (let hour = hourOf(interval.changesFrom); hour <= sample.at; hour += hourSeconds) {
+      if (this.#unsaved.size >= maxUnsavedBlocks) await this.flush();
+      const isNew = previous === null || hour > previous.id;
+      if (isNew && hour < hourOf(interval.from)) continue;
+      const known = isNew || hour === previous.id ? previous : await this.#load(hour);
+      const block = isNew ? emptyBlock(hour, Math.max(hour, interval.from)) : known;
+      if (block === null) continue;
+      addInterval(block, interval);
+      this.#unsaved.set(hour, block);
+    }
+  }
+
+  /** Does nothing for an hour that was not recorded. */
+  async setEndedJobs(hour: number, jobs: readonly PastJob[]): Promise<void> {
+    const block = await this.#load(hour);
+    if (block !== null && setOutcomes(block, jobs)) this.#unsaved.set(hour, block);
+  }
+
+  async flush(): Promise<void> {
+    for (const [hour, block] of this.#unsaved) {
+      await this.#store.put({ ...block, revision: block.revision + 1, nonce: randomInt(2 ** 32) });
+      this.#unsaved.delete(hour);
+    }
+  }
+
+  async #load(hour: number): Promise<Block | null> {
+    return this.#unsaved.get(hour) ?? (await this.#store.get(hour));
+  }
+
+  async #latest(at: number): Promise<Block | null> {
+    const current = this.#unsaved.get(hourOf(at));
+    if (current !== undefined) return current;
+    const hours = [...(await this.#store.headers()), ...this.#unsaved.values()]
+      // A clock that jumped ahead has filled future hours as a gap. Observed time replaces them.
+      .filter(({ id, observed, until }) => !isDay(id) && id <= at && (observed > 0 || until <= at))
+      .map(({ id }) => id);
+    return hours.length === 0 ? null : await this.#load(Math.max(...hours));
+  }
+}

@@ -1,0 +1,18 @@
+// core: pure
+
+export type Cell = string | number | null;
+
+/**
+ * One RFC 4180 record. An apostrophe keeps text from becoming a formula. It is also needed after a
+ * semicolon or a comma, because a spreadsheet that expects another delimiter ignores the quotes.
+ */
+export function csvLine(cells: readonly Cell[]): string {
+  return `${cells.map((cell) => (typeof cell === "string" ? textCell(cell) : (cell ?? ""))).join(",")}\r\n`;
+}
+
+function textCell(text: string): string {
+  const safe = text
+    .replace(/[\p{Cc}\p{Zl}\p{Zp}]/gu, " ")
+    .replace(/(?<=^|[;,])(?=[\s"\p{Cf}]*[=+\-@＝＋－＠])/gu, "'");
+  return /[",;\s]/.test(safe) ? `"${safe.replaceAll('"', '""')}"` : safe;
+}

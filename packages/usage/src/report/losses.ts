@@ -1,0 +1,114 @@
+// core: pure
+import { amountText, type UsageLoss } from "@ringrift/protocol/internal";
+import { type Amounts, nodeOfFault, overflowKey, type Row, sumOf } from "../ledger/rows.ts";
+import { costOf, nodeLink, type ReportContext, rowOf, toHours } from "./amounts.ts";
+
+export const maxLosses = 10;
+const minGpuHours = 0.01;
+const namedFaults = 2;
+const repeats = ["twice", "three times", "four times", "five times"];
+
+type Loss = Omit<UsageLoss, "gpuHours" | "cost"> & { readonly seconds: number };
+
+/** The largest losses of jobs and nodes, as sentences. */
+export function largestLosses(
+  jobs: readonly Row[],
+  faults: readonly Row[],
+  context: ReportContext,
+): UsageLoss[] {
+  const isNamed = ({ key }: Row): boolean => key !== overflowKey;
+  const nodes = Array.from(Map.groupBy(faults.filter(isNamed), nodeOfFault), ([node, rows]) => ({
+    node,
+    rows,
+    seconds: faultSeconds(sumOf(rows)),
+  }));
+  const losses = [
+    ...largest(nodes).map(({ node, rows }) => nodeLoss(node, rows, context)),
+    ...jobs.filter(isNamed).flatMap((row) => jobLosses(row, context)),
+  ];
+  return largest(losses)
+    .map(({ seconds, ...loss }) => ({
+      ...loss,
+      gpuHours: toHours(seconds),
+      cost: costOf(seconds, context.price),
+    }))
+    .filter(({ gpuHours }) => gpuHours >= minGpuHours);
+}
+
+function largest<Item extends Pick<Loss, "seconds">>(items: readonly Item[]): Item[] {
+  return items.toSorted((a, b) => b.seconds - a.seconds).slice(0, maxLosses);
+}
+
+function faultSeconds({ unavailable, hung, lost }: Amounts): number {
+  return unavailable + hung + lost;
+}
+
+function nodeLoss(node: string, faults: readonly Row[], { hasNode }: ReportContext): Loss {
+  const total = sumOf(faults);
+  const seconds = faultSeconds(total);
+  const names = faults
+    .toSorted((a, b) => faultSeconds(b) - faultSeconds(a))
+    .map(({ label, incidents }) =>
+      incidents < 2 ? label : `${label}, ${repeats[incidents - 2] ?? `${incidents} times`}`,
+    );
+  const more = names.length > namedFaults ? [counted(names.length - namedFaults, "other cause")] : [];
+  const parts = [
+    [total.unavailable, "unavailable"],
+    [total.hung, "in hung jobs"],
+    [total.lost, "of lost work"],
+  ] as const;
+  const detail = parts
+    .filter(([amount]) => amount > 0)
+    .map(([amount, what]) => `${amountText(toHours(amount))} ${what}`);
+  if (total.unmarked > 0) detail.push(`unknown lost work in ${counted(total.unmarked, "failed job")}`);
+  return {
+    kind: "fault",
+    text: `${node} cost ${counted(toHours(seconds), "GPU-hour")}: ${[...names.slice(0, namedFaults), ...more].join("; ")}`,
+    detail: detail.join(", "),
+    link: hasNode(node) ? nodeLink(node) : "/#/usage?by=node",
+    seconds,
+  };
+}
+
+function jobLosses(row: Row, context: ReportContext): Loss[] {
+  const { idle, idleElapsed, hung, hungElapsed, lost, failed, unmarked } = row;
+  const { name, job, link } = rowOf("job", row, context);
+  const subject = name.charAt(0).toUpperCase() + name.slice(1);
+  const owner =
+    job?.kind === "slurm" || job?.kind === "container" ? [job.name, job.user && `user ${job.user}`] : [];
+  const common = { detail: owner.filter(Boolean).join(", "), link: link ?? "/#/usage?by=job" };
+  const when = failed > 1 ? `in ${failed} failures` : "since its last checkpoint";
+  const work = `${unmarked > 0 ? "at least " : ""}${counted(toHours(lost), "GPU-hour")}`;
+  return [
+    {
+      ...common,
+      kind: "idle",
+      seconds: idle,
+      text: `${subject} held ${gpusText(idle, idleElapsed, "idle GPU")}`,
+    },
+    {
+      ...common,
+      kind: "hung",
+      seconds: hung,
+      text: `${subject} hung on ${gpusText(hung, hungElapsed, "GPU")}`,
+    },
+    { ...common, kind: "lost_work", seconds: lost, text: `${subject} lost ${work} of work ${when}` },
+  ];
+}
+
+/** `16 idle GPUs for 31 hours`. */
+function gpusText(gpuSeconds: number, elapsed: number, noun: string): string {
+  const gpus = Math.round((10 * gpuSeconds) / elapsed) / 10;
+  const duration =
+    elapsed < 90
+      ? counted(Math.round(elapsed), "second")
+      : elapsed < 3570
+        ? counted(Math.round(elapsed / 60), "minute")
+        : counted(Math.round(elapsed / 360) / 10, "hour");
+  return `${Number.isInteger(gpus) ? "" : "an average of "}${counted(gpus, noun)} for ${duration}`;
+}
+
+function counted(amount: number, noun: string): string {
+  const text = amountText(amount);
+  return `${text} ${noun}${text === "1" ? "" : "s"}`;
+}

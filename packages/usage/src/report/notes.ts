@@ -1,0 +1,51 @@
+// core: pure
+import { durationText } from "@ringrift/protocol";
+import { amountText, type UsageNote } from "@ringrift/protocol/internal";
+import type { Amounts } from "../ledger/rows.ts";
+import { toHours } from "./amounts.ts";
+import type { Selection, UsageQuery } from "./selection.ts";
+
+/** Three of the longest sampling intervals. */
+const staleSeconds = 180;
+
+/** What a reader must know to interpret the totals. */
+export function notesOf(
+  { now, job }: UsageQuery,
+  { from, to, headers }: Selection,
+  total: Amounts | null,
+  latest: { readonly until: number; readonly schedulerProblem: string | null } | null,
+): UsageNote[] {
+  const notes: UsageNote[] = [];
+  const note = (code: string, text: string): void => void notes.push({ code, text });
+  const recorded = headers.reduce((sum, header) => sum + header.recorded, 0);
+  const until = latest?.until ?? now;
+  if (total === null)
+    note(
+      "no_data",
+      job === undefined
+        ? "No GPU usage was recorded in this period. Recording starts within 1 minute after an agent reports a GPU."
+        : "No GPU usage was recorded for this job in this period.",
+    );
+  else if (job === undefined && Math.min(to, until) - from - recorded > staleSeconds)
+    note(
+      "partial_period",
+      `Records cover only ${durationText(recorded)} of the requested period. The rest is in no class.`,
+    );
+  if (now - until > staleSeconds && to > until)
+    note(
+      "stale",
+      `This server's latest record is ${durationText(now - until)} old. Recording requires a leader with a working disk; check \`ringrift status\`.`,
+    );
+  if (total !== null && total.unverified > 0) {
+    const scope =
+      total.unverified < total.free - 1
+        ? ` for ${amountText(toHours(total.unverified))} of the free GPU-hours`
+        : "";
+    note(
+      "no_scheduler",
+      `No scheduler reported allocations${scope}, so free GPUs cannot be told apart from GPUs that a job holds without a process.`,
+    );
+  }
+  if (latest?.schedulerProblem != null && to >= until) note("scheduler_failed", latest.schedulerProblem);
+  return notes;
+}

@@ -1,0 +1,148 @@
+import { promisify } from "node:util";
+import { deflate, inflate } from "node:zlib";
+import {
+  type BlockVersion,
+  maxListedBlocks,
+  type UsageMessage,
+  usagePartLength,
+} from "@ringrift/protocol/internal";
+import { unpackBlock } from "../ledger/block.ts";
+import { hourlySince, isDay, retainedSince, supersedes } from "../ledger/periods.ts";
+import { readPacked, type UsageStore } from "./usage-store.ts";
+
+const maxBlockBytes = 64 * 1024 * 1024;
+const timeoutSeconds = 10;
+/** Keeps a backfill within the link's frame budget. */
+const pullsPerTick = 50;
+
+interface ReplicationOptions {
+  readonly store: UsageStore;
+  /** Without `to`, sends to all other servers. Messages can be lost. */
+  readonly send: (message: UsageMessage, to?: string) => void;
+  readonly nowSeconds: () => number;
+  readonly wallSeconds: () => number;
+}
+
+interface Download {
+  readonly peer: string;
+  readonly id: number;
+  readonly version: BlockVersion;
+  data: string;
+  requestedAt: number;
+}
+
+/** Each server lists its blocks, and the others download those that supersede their own, newest first. */
+export class UsageReplication {
+  readonly #options: ReplicationOptions;
+  readonly #wanted = new Map<number, BlockVersion & { readonly peer: string }>();
+  /** A block can change between two parts, so its encoding is kept until the peer has all of it. */
+  readonly #uploads = new Map<string, { readonly id: number; readonly data: string }>();
+  #download: Download | null = null;
+  #pulls = 0;
+
+  constructor(options: ReplicationOptions) {
+    this.#options = options;
+  }
+
+  /** The IDs of blocks of which another server has a better copy. */
+  missing(): readonly number[] {
+    return [...this.#wanted.keys()];
+  }
+
+  async announce(to?: string): Promise<void> {
+    const { store, send } = this.#options;
+    const blocks = (await store.headers())
+      .slice(-maxListedBlocks)
+      .map(({ id, observed, revision, nonce }) => ({ id, observed, revision, nonce }));
+    send({ kind: "blocks", blocks }, to);
+  }
+
+  /** Call it every second. */
+  tick(): void {
+    const download = this.#download;
+    if (download !== null && this.#options.nowSeconds() - download.requestedAt > timeoutSeconds) {
+      // Its next announcement, or another server's, requests them again.
+      for (const [id, { peer }] of this.#wanted) if (peer === download.peer) this.#wanted.delete(id);
+      this.#download = null;
+    }
+    this.#pulls = 0;
+    this.#downloadNext();
+  }
+
+  /** @throws Error if the database or a received block is unusable */
+  async receive(peer: string, message: UsageMessage): Promise<void> {
+    if (message.kind === "blocks") await this.#compare(peer, message.blocks);
+    else if (message.kind === "pull") await this.#upload(peer, message);
+    else await this.#addPart(peer, message);
+    this.#downloadNext();
+  }
+
+  async #compare(peer: string, blocks: readonly BlockVersion[]): Promise<void> {
+    const own = new Map((await this.#options.store.headers()).map((header) => [header.id, header]));
+    const now = this.#options.wallSeconds();
+    for (const block of blocks) {
+      const { id } = block;
+      const isAuthoritative = id >= retainedSince(now) && isDay(id) === id < hourlySince(now);
+      if (isAuthoritative && supersedes(block, own.get(id)) && supersedes(block, this.#wanted.get(id)))
+        this.#wanted.set(id, { ...block, peer });
+    }
+  }
+
+  #downloadNext(): void {
+    if (this.#download !== null || this.#pulls >= pullsPerTick) return;
+    const next = this.#wanted.get(Math.max(...this.#wanted.keys()));
+    if (next === undefined) return;
+    this.#download = { peer: next.peer, id: next.id, version: next, data: "", requestedAt: 0 };
+    this.#pull(this.#download);
+  }
+
+  #pull(download: Download): void {
+    this.#pulls += 1;
+    download.requestedAt = this.#options.nowSeconds();
+    this.#options.send({ kind: "pull", id: download.id, offset: download.data.length }, download.peer);
+  }
+
+  async #upload(peer: string, { id, offset }: Extract<UsageMessage, { kind: "pull" }>): Promise<void> {
+    const { store, send } = this.#options;
+    if (offset === 0) {
+      const json = await store.exclusive((snapshot) => readPacked(snapshot, id));
+      this.#uploads.set(peer, {
+        id,
+        data: json === null ? "" : (await promisify(deflate)(json)).toString("base64"),
+      });
+    }
+    const upload = this.#uploads.get(peer);
+    if (upload?.id !== id) return;
+    const end = offset + usagePartLength;
+    const isLast = end >= upload.data.length;
+    if (isLast) this.#uploads.delete(peer);
+    send({ kind: "part", id, offset, data: upload.data.slice(offset, end), isLast }, peer);
+  }
+
+  async #addPart(
+    peer: string,
+    { id, offset, data, isLast }: Extract<UsageMessage, { kind: "part" }>,
+  ): Promise<void> {
+    const download = this.#download;
+    if (
+      download?.peer !== peer ||
+      download.id !== id ||
+      download.data.length !== offset ||
+      offset > maxBlockBytes
+    )
+      return;
+    download.data += data;
+    if (!isLast) return this.#pull(download);
+    try {
+      if (download.data === "") return;
+      const json = await promisify(inflate)(Buffer.from(download.data, "base64"), {
+        maxOutputLength: maxBlockBytes,
+      });
+      await this.#options.store.put(unpackBlock(JSON.parse(json.toString())));
+    } finally {
+      // A better copy can have been announced meanwhile.
+      if (this.#wanted.get(id) === download.version) this.#wanted.delete(id);
+      if (this.#download === download) this.#download = null;
+    }
+  }
+}

@@ -1,0 +1,147 @@
+import { createHistoryFile, type HistoryFile, type SqlStep } from "@ringrift/history/internal";
+import { RingRiftError } from "@ringrift/protocol";
+import { type Block, type BlockHeader, packRows, unpackBlock } from "../ledger/block.ts";
+import { dayId, supersedes } from "../ledger/periods.ts";
+import { columns } from "../ledger/rows.ts";
+
+const formatVersion = 1;
+const headerColumns = ["id", "observed", "revision", "nonce", "since", "until", "recorded"] as const;
+const rowColumns = ["section", "key", "label", ...columns];
+const schema = `
+  create table block (id integer primary key, ${headerColumns.slice(1).map((name) => `${name} integer not null`)});
+  create table state (block integer primary key, json text not null);
+  create table amount (block integer, section integer, key text, label text not null,
+    ${columns.map((name) => `${name} numeric not null`)}, primary key (block, section, key)) without rowid;
+  create table counter (name text primary key, expired real not null default 0, published real not null default 0)`;
+const headerFields = headerColumns.map((name) => `'${name}', ${name}`).join();
+
+const maxQueuedQueries = 32;
+
+interface UsageStoreOptions {
+  readonly path: string;
+  readonly spareBytes?: number;
+  /** Called when an unusable file has been moved aside. */
+  readonly onReplaced: (problem: string) => void;
+}
+
+/** The database and its blocks in ascending order. Nothing else changes them meanwhile. */
+export interface Snapshot {
+  readonly run: HistoryFile["run"];
+  readonly headers: readonly BlockHeader[];
+}
+
+/** `usage.db`, accessed on its own thread. Every method can throw `HistoryError`. */
+export class UsageStore {
+  readonly #file: HistoryFile;
+  #lastAccess: Promise<unknown> = Promise.resolve();
+  #lastQuery: Promise<unknown> = Promise.resolve();
+  #queries = 0;
+  #isClosed = false;
+
+  constructor(options: UsageStoreOptions) {
+    this.#file = createHistoryFile({
+      spareBytes: 0,
+      ...options,
+      version: formatVersion,
+      schema,
+      timeLimitMs: 30_000,
+      retryMs: 5000,
+    });
+  }
+
+  exclusive<Result>(use: (snapshot: Snapshot) => Result | Promise<Result>): Promise<Result> {
+    const run: Snapshot["run"] = (steps) =>
+      this.#isClosed
+        ? Promise.reject(new RingRiftError("The server is stopping.", { code: "USAGE_UNAVAILABLE" }))
+        : this.#file.run(steps);
+    const result = this.#lastAccess.then(async () => {
+      const sql = `select json_group_array(json_object(${headerFields}) order by id) as json from block`;
+      const [found] = await run([{ sql }]);
+      return use({ run, headers: JSON.parse(String(found?.json?.[0])) });
+    });
+    this.#lastAccess = result.catch(() => undefined);
+    return result;
+  }
+
+  /** Like `exclusive`, in a queue of its own, so that a write waits for at most one query. */
+  async query<Result>(use: (snapshot: Snapshot) => Promise<Result>): Promise<Result> {
+    if (this.#queries >= maxQueuedQueries)
+      throw new RingRiftError("Too many usage queries are waiting.", {
+        code: "USAGE_UNAVAILABLE",
+        nextStep: "Try again shortly.",
+      });
+    this.#queries += 1;
+    const result = this.#lastQuery.then(() => this.exclusive(use));
+    this.#lastQuery = result
+      .catch(() => undefined)
+      .then(() => {
+        this.#queries -= 1;
+      });
+    return await result;
+  }
+
+  headers(): Promise<readonly BlockHeader[]> {
+    return this.exclusive(({ headers }) => headers);
+  }
+
+  get(id: number): Promise<Block | null> {
+    return this.exclusive((snapshot) => readBlock(snapshot, id));
+  }
+
+  /** Does nothing unless the block supersedes the stored copy. */
+  put(block: Block): Promise<void> {
+    return this.exclusive(async ({ run, headers }) => {
+      if (
+        supersedes(
+          block,
+          headers.find(({ id }) => id === block.id),
+        )
+      )
+        await run(writeSteps(block));
+    });
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    await this.#file.close();
+  }
+}
+
+/** A `PackedBlock` as JSON, built on the database thread. */
+export async function readPacked({ run }: Snapshot, id: number): Promise<string | null> {
+  const sql = `select json_object(${headerFields}, 'state', json(json),
+    'rows', (select json_group_array(json_array(${rowColumns})) from amount where amount.block = id)) as json
+    from block join state on state.block = id where id = ?`;
+  const [found] = await run([{ sql, values: [id] }]);
+  return found?.json?.[0]?.toString() ?? null;
+}
+
+export async function readBlock(snapshot: Snapshot, id: number): Promise<Block | null> {
+  const json = await readPacked(snapshot, id);
+  return json === null ? null : unpackBlock(JSON.parse(json));
+}
+
+export function deleteSteps(ids: readonly number[]): SqlStep[] {
+  return ["block where id", "state where block", "amount where block"].map((rows) => ({
+    sql: `delete from ${rows} = ?`,
+    each: [ids],
+  }));
+}
+
+/** Writing an hour also discards the day that was derived from it. */
+export function writeSteps(block: Block): SqlStep[] {
+  const rows = packRows(block.rows);
+  return [
+    ...deleteSteps([block.id, dayId(block.id)]),
+    {
+      sql: `insert into block values (${headerColumns.map(() => "?")})`,
+      values: headerColumns.map((name) => block[name]),
+    },
+    { sql: "insert into state values (?, ?)", values: [block.id, JSON.stringify(block.state)] },
+    {
+      sql: `insert into amount values (?, ${rowColumns.map(() => "?")})`,
+      values: [block.id],
+      each: rowColumns.map((_, index) => rows.map((row) => row[index] ?? 0)),
+    },
+  ];
+}
