@@ -76,6 +76,8 @@ const common = {
 const names = Array.from({ length: agentCount }, (_, index) => `gpu-${String(index + 1).padStart(2, "0")}`);
 const run = new TrainingRun(hostsOfRun * gpusOfHost);
 
+const freeGpusOf = (index: number): number => (index === agentCount - 1 ? gpusOfHost / 2 : 0);
+
 function jobsOf(name: string, index: number): readonly SlurmJob[] {
   if (index < hostsOfRun) return [{ id: 88_121, name: "llama-70b", firstRank: index * gpusOfHost, run }];
   if (name === spareNode) return [];
@@ -87,7 +89,12 @@ const rulesFile = join(directory, "rules.json");
 writeFileSync(rulesFile, "{}");
 const slurm = writeSlurm(
   slurmDirectory,
-  new Map(names.map((name, index) => [name, jobsOf(name, index)[0]?.id.toString() ?? null])),
+  new Map(
+    names.map((name, index) => [
+      name,
+      jobsOf(name, index).map((job) => ({ gpus: gpusOfHost - freeGpusOf(index), ...job })),
+    ]),
+  ),
 );
 const servers = serverPorts.map((port, index) => {
   const name = `server-${index + 1}`;
@@ -106,12 +113,11 @@ function createActor(name: string, index: number): Actor {
   const port = firstAgentPort + index;
   const agentUrl = `http://127.0.0.1:${port}`;
   const firstRank = (index % hostsOfRun) * gpusOfHost;
-  const freeGpus = index === agentCount - 1 ? gpusOfHost / 2 : 0;
   const host = new TrainingHost(join(own, "host"), {
     name,
     gpus: gpusOfHost,
     jobs: jobsOf(name, index),
-    freeGpus: name === spareNode ? gpusOfHost : freeGpus,
+    freeGpus: name === spareNode ? gpusOfHost : freeGpusOf(index),
     varies: true,
   });
   host.setTests({ seconds: testSeconds });

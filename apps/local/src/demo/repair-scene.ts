@@ -5,10 +5,9 @@ import { actor, type Scene, type Stage } from "./stage.ts";
 const node = "gpu-10";
 /** They share the node's GPUs. The first survives the loss of a GPU, so the repair has to wait for it. */
 export const repairedNodeJobs = [
-  { id: 88_119, name: "sweep-a" },
-  { id: 88_120, name: "sweep-b" },
+  { id: 88_119, name: "sweep-a", gpus: 4 },
+  { id: 88_120, name: "sweep-b", gpus: 4 },
 ] as const;
-const survivor = String(repairedNodeJobs[0].id);
 const jobSeconds = 5;
 const bootSeconds = 8;
 
@@ -25,12 +24,13 @@ export const repairScene: Scene = {
     stage.setRules({ faults: { gpu_lost: { recovery: "repair" } } });
     // The same GPU could reopen the previous round's alert, which has used its only reboot.
     host.begin("lost", [4 + (rounds % 4)]);
+    stage.slurm.setJobs(node, repairedNodeJobs.slice(0, 1));
     rounds += 1;
     return () => {
       stage.setRules({});
       // A visitor may have stopped the repair, which leaves the node drained.
       stage.slurm.resume(node);
-      stage.slurm.setJob(node, survivor);
+      stage.slurm.setJobs(node, repairedNodeJobs);
       host.repair();
     };
   },
@@ -57,7 +57,7 @@ async function simulateHost(stage: Stage, { steps }: Repair, signal: AbortSignal
   const current = steps.at(-1);
   if (current?.step === "wait" && Date.now() / 1000 - current.at >= jobSeconds) {
     host.endJobs();
-    stage.slurm.setJob(node, null);
+    stage.slurm.setJobs(node, []);
   }
   if (!stage.slurm.takeRebootRequest(node)) return;
   await agent.stop();

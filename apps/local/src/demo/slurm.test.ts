@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { findNode, findSchedulers } from "@ringrift/recovery";
+import { createAllocationReader } from "@ringrift/recovery/internal";
 import { afterEach, expect, it, vi } from "vitest";
 import { writeSlurm } from "./slurm.ts";
 
@@ -13,8 +14,8 @@ it("the nodes of the demo can be drained, while their jobs run on, and get new j
   const { path } = writeSlurm(
     folder,
     new Map([
-      ["gpu-01", "88121"],
-      ["gpu-02", "88122"],
+      ["gpu-01", [{ id: 88121, name: "train", gpus: 4 }]],
+      ["gpu-02", [{ id: 88122, name: "train", gpus: 4 }]],
     ]),
   );
   vi.stubEnv("PATH", `${path}:${process.env.PATH}`);
@@ -24,6 +25,8 @@ it("the nodes of the demo can be drained, while their jobs run on, and get new j
     if (node === null) throw new Error("there is no such node");
     return node;
   };
+  const { nodes } = await createAllocationReader()(["gpu-02"]);
+  expect(nodes.get("gpu-02")).toMatchObject({ isComplete: true, jobs: [{ job: { id: "88122" }, gpus: 4 }] });
   const node = await look();
   expect(node.drain).toBeNull();
   expect(await node.in.access()).toMatchObject({ problem: null });
@@ -41,10 +44,10 @@ it("the nodes of the demo can be drained, while their jobs run on, and get new j
 });
 
 it("a drained node becomes empty, and stays drained when it is rebooted", async () => {
-  const slurm = writeSlurm(folder, new Map([["gpu-01", "88121"]]));
+  const slurm = writeSlurm(folder, new Map([["gpu-01", [{ id: 88121, name: "train", gpus: 4 }]]]));
   const schedulers = findSchedulers({ PATH: `${slurm.path}:${process.env.PATH}` });
   slurm.drain("gpu-01", "spare");
-  slurm.setJob("gpu-01", null);
+  slurm.setJobs("gpu-01", []);
   const node = await findNode(schedulers, "gpu-01");
   await node?.in.reboot?.(node);
   expect([slurm.takeRebootRequest("gpu-01"), slurm.takeRebootRequest("gpu-01")]).toEqual([true, false]);

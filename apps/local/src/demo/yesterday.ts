@@ -1,8 +1,9 @@
 import { mkdirSync } from "node:fs";
-import { dirname } from "node:path";
+import { dirname, join } from "node:path";
 import { createSqliteStore, EventLog, type HistoryMinute, type SqliteStore } from "@ringrift/history";
 import { createFault, type Fault } from "@ringrift/protocol";
-import { pastJobs } from "./past-jobs.ts";
+import { outcomesOf, pastJobPlans } from "./past-jobs.ts";
+import { writePastUsage } from "./past-usage.ts";
 import { type Doing, pastValues } from "./past-values.ts";
 
 const minutes = 24 * 60;
@@ -57,6 +58,7 @@ export async function writeYesterday(
     if (count % 25 === 0) await store.ofStart("server-1", 0, 0, 1);
   }
   await store.close();
+  await writePastUsage(join(dirname(path), "usage.db"), nodes, gpusPerNode, now);
 }
 
 /** One minute for each step of a chart is enough, and the demo starts sooner. */
@@ -105,5 +107,6 @@ async function writeEvents(store: SqliteStore, now: number): Promise<void> {
     time += long * 60;
     log.record({ name: "ALERT_RESOLVED", data: { ...alert, durationSeconds: long * 60 } }, time, "0.1");
   }
-  for (const data of pastJobs(now)) log.record({ name: "JOB_OUTCOME", data }, data.endedAt, "0.1");
+  for (const data of pastJobPlans.flatMap((plan) => outcomesOf(plan, now)))
+    log.record({ name: "JOB_OUTCOME", data }, data.endedAt, "0.1");
 }
