@@ -166,7 +166,7 @@ export {
   validationText,
 } from "./words/maintenance-text.ts";
 export { byNodeSeverity } from "./words/node-order.ts";
-export { podJobId, podJobName } from "./words/pod-job.ts";
+export { podJobId, podJobName, rendezvousName } from "./words/pod-job.ts";
 export { repairAdvice } from "./words/repair-advice.ts";
 export { repairTimeline, repairTitle } from "./words/repair-timeline.ts";
 export { schedulingText } from "./words/scheduling-text.ts";

@@ -1,8 +1,5 @@
-import { podJobId } from "@ringrift/protocol/internal";
+import { podJobId, rendezvousName } from "@ringrift/protocol/internal";
 import type { OwnedProcess } from "./process-owner.ts";
-
-/** Each pod has such an address of its own. */
-const ownAddress = /^(?:localhost|127\.[\d.]+|::1?|0\.0\.0\.0):\d+$/;
 
 /**
  * Gives the processes of pods to the job that their pod is a part of. Its id is `namespace/name`, the same on every node.
@@ -33,9 +30,5 @@ export function isInNamedPod({ owner }: OwnedProcess): boolean {
 function nameOfJob(processes: readonly OwnedProcess[], labelled: string | null): string | null {
   // As in a sweep, where each pod of a Job is a whole run with its own rank 0.
   if (processes.some(({ isWhole }) => isWhole)) return null;
-  // People copy the name into their shell.
-  const isShared = (meeting: string): boolean => /^[\w.:-]+$/.test(meeting) && !ownAddress.test(meeting);
-  // MASTER_ADDR may have an IPv6 address with or without brackets.
-  const meetings = processes.flatMap(({ meeting }) => meeting?.replace(/^\[(.*)\]/, "$1") ?? []);
-  return labelled ?? meetings.find(isShared) ?? null;
+  return labelled ?? rendezvousName(processes.flatMap(({ meeting }) => meeting ?? []));
 }

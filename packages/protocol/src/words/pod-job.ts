@@ -22,3 +22,14 @@ export function podJobName(labels: ReadonlyMap<string, string>, ownLabels: reado
 export function podJobId(namespace: string, jobName: string): string {
   return `${namespace}/${jobName}`.slice(0, 150);
 }
+
+/** Each pod has such an address of its own. */
+const ownAddress = /^(?:localhost|127\.[\d.]+|::1?|0\.0\.0\.0):\d+$/;
+
+/** The first `MASTER_ADDR:MASTER_PORT` that can name a job of several pods. */
+export function rendezvousName(addresses: readonly string[]): string | null {
+  // People copy the name into their shell.
+  const isShared = (address: string): boolean => /^[\w.:-]+$/.test(address) && !ownAddress.test(address);
+  // MASTER_ADDR may have an IPv6 address with or without brackets.
+  return addresses.map((address) => address.replace(/^\[(.*)\]/, "$1")).find(isShared) ?? null;
+}

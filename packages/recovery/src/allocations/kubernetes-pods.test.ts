@@ -52,6 +52,18 @@ it.each([
   });
 });
 
+it.each([
+  ["head", "ml/head:29500"],
+  ["localhost", "a"],
+  ["$(HEAD)", "a"],
+])("an unlabeled pod with MASTER_ADDR=%s belongs to job %s", (value, id) => {
+  const env = [
+    { name: "MASTER_ADDR", value },
+    { name: "MASTER_PORT", value: "29500" },
+  ];
+  expect(read([pod({ containers: [{ ...container(1), env }] })]).jobs).toMatchObject([{ job: { id } }]);
+});
+
 it("a resource claim makes the node incomplete", () => {
   expect(read([pod({ containers: [{}], resourceClaims: [{ name: "gpu" }] })]).gap).toContain("Dynamic");
 });

@@ -1,5 +1,11 @@
 // core: pure
-import { type Allocation, plainText, podJobId, podJobName } from "@ringrift/protocol/internal";
+import {
+  type Allocation,
+  plainText,
+  podJobId,
+  podJobName,
+  rendezvousName,
+} from "@ringrift/protocol/internal";
 import { z } from "zod";
 import type { SchedulerNode } from "./allocation-source.ts";
 import { migShare, sharedGpuGap } from "./gpu-share.ts";
@@ -9,6 +15,7 @@ const draGap = "Pods use Dynamic Resource Allocation, which is not supported.";
 
 const strings = z.record(z.string(), z.string()).default({});
 const containerSchema = z.object({
+  env: z.array(z.object({ name: z.string(), value: z.string().optional() })).default([]),
   restartPolicy: z.string().optional(),
   // An extended resource always has a limit, and its request must equal the limit.
   resources: z.object({ limits: strings }).default({ limits: {} }),
@@ -60,11 +67,18 @@ export function allocationsOf(
   return { jobs: [...jobs.values()], outage, gap };
 }
 
-function ownerOf({ metadata }: Pod, jobLabels: readonly string[]): Allocation["job"] {
+function ownerOf({ metadata, spec }: Pod, jobLabels: readonly string[]): Allocation["job"] {
   const { namespace, name, uid, labels } = metadata;
-  const jobName = podJobName(new Map(Object.entries(labels)), jobLabels);
+  const jobName =
+    podJobName(new Map(Object.entries(labels)), jobLabels) ??
+    rendezvousName(spec.containers.flatMap(rendezvousOf));
   const id = jobName === null ? null : podJobId(namespace, jobName);
   return { kind: "kubernetes", id: id ?? uid, name: id ?? plainText(`${namespace}/${name}`), user: null };
+}
+
+function rendezvousOf({ env }: z.infer<typeof containerSchema>): string[] {
+  const parts = ["MASTER_ADDR", "MASTER_PORT"].map((key) => env.findLast(({ name }) => name === key)?.value);
+  return parts.every(Boolean) ? [parts.join(":")] : [];
 }
 
 function gpuResourcesOf({ spec }: Pod): ReadonlySet<string> {
