@@ -1,6 +1,6 @@
 import { randomInt } from "node:crypto";
 import type { PastJob } from "@ringrift/protocol";
-import { addInterval, intervalOf } from "./ledger/add-sample.ts";
+import { addInterval, closeHour, intervalOf } from "./ledger/add-sample.ts";
 import { type Block, emptyBlock } from "./ledger/block.ts";
 import { setOutcomes } from "./ledger/outcomes.ts";
 import { hourOf, hourSeconds, isDay } from "./ledger/periods.ts";
@@ -22,6 +22,7 @@ export class UsageRecorder {
   }
 
   async addSample(sample: Sample): Promise<void> {
+    if (this.#unsaved.size === 0) await this.#closeHours(sample.at);
     const previous = await this.#latest(sample.at);
     // The clock was set back, or the previous leader's is ahead.
     if (previous !== null && previous.until >= sample.at) return;
@@ -48,6 +49,18 @@ export class UsageRecorder {
     for (const [hour, block] of this.#unsaved) {
       await this.#store.put({ ...block, revision: block.revision + 1, nonce: randomInt(2 ** 32) });
       this.#unsaved.delete(hour);
+    }
+  }
+
+  /** After a failover, the better copy of an hour can be the one that ends early. */
+  async #closeHours(at: number): Promise<void> {
+    const hours = (await this.#store.headers()).filter(({ id }) => !isDay(id) && id <= at);
+    for (const [index, { id, until }] of hours.entries()) {
+      const end = id + hourSeconds;
+      const block = until < end && hours[index + 1]?.since === end ? await this.#load(id) : null;
+      if (block === null) continue;
+      closeHour(block);
+      this.#unsaved.set(id, block);
     }
   }
 

@@ -102,10 +102,23 @@ export function addInterval(block: Block, interval: Interval): void {
   };
 }
 
+/** Counts the rest of a past hour as unknown. */
+export function closeHour(block: Block): void {
+  const seconds = block.id + hourSeconds - block.until;
+  for (const [id, gpus] of block.state.nodes) addUnknown(block.rows, id, gpus * seconds);
+  block.until += seconds;
+  block.recorded += seconds;
+  block.state = { ...block.state, observedSince: block.until };
+}
+
+function addUnknown(rows: Rows, node: string, gpuSeconds: number): void {
+  for (const row of [rows.cluster(), rows.row("node", node)]) row.unknown += gpuSeconds;
+}
+
 /** Only nodes that were present both before and after the gap add capacity. */
 function addGap(rows: Rows, nodes: readonly CountedNode[], seconds: number): void {
   for (const { sample, gpus } of nodes.filter(({ wasKnown }) => wasKnown))
-    for (const row of [rows.cluster(), rows.row("node", sample.id)]) row.unknown += gpus * seconds;
+    addUnknown(rows, sample.id, gpus * seconds);
 }
 
 function addObserved(rows: Rows, nodes: readonly CountedNode[], seconds: number): void {
