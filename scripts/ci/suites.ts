@@ -88,7 +88,7 @@ export const suites: readonly Suite[] = [
   {
     name: "rollback",
     tier: "full",
-    include: platform("job-history released-data released-history released-servers"),
+    include: platform("job-history released-data released-history released-servers usage-servers"),
     needs: [],
   },
   {

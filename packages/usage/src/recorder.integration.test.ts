@@ -1,0 +1,121 @@
+import { expect, it } from "vitest";
+import {
+  at,
+  endedJob,
+  node,
+  openStore,
+  record,
+  recordEnded,
+  report,
+  slurmJob,
+  totals,
+} from "./ledger.test.kit.ts";
+import type { Hang, NodeSample } from "./sample/sample.ts";
+import { readCounters } from "./store/counters.ts";
+import { compact } from "./store/retention.ts";
+
+const job = slurmJob(4711);
+const busy = (hang?: Hang): NodeSample => node("gpu-2", { shares: [{ job, gpus: 8, class: "inUse", hang }] });
+const xid = { name: "Xid 79", isDiagnosed: true };
+const faulty = node("gpu-1", { rest: "unavailable", cause: xid });
+
+it("backdates a hang once, across midnight and restarts, without lowering a counter", async () => {
+  const store = openStore();
+  await record(store, [22, 24.5], [busy()]);
+  await compact(store, at(24.5));
+  await readCounters(store);
+  for (const hour of [24.75, 25.5, 26]) await record(store, [hour], [busy({ since: at(23.5), fault: null })]);
+  expect(await totals(store, 26)).toEqual({ inUse: 12, hung: 20 });
+  for (const by of ["job", "user", "node"] as const)
+    expect((await report(store, 26, { by })).rows).toMatchObject([{ hours: { inUse: 12, hung: 20 } }]);
+  expect((await report(store, 26)).losses).toMatchObject([{ text: "Job 4711 hung on 8 GPUs for 2.5 hours" }]);
+  expect((await readCounters(store)).get("inUse")).toBe(20 * 3600);
+  await record(store, [28], [busy()]);
+  expect((await readCounters(store)).get("inUse")).toBe(28 * 3600);
+});
+
+it("does not take working time for the part of a hang that no server observed", async () => {
+  const store = openStore();
+  await record(store, [0, 0.25], [busy()]);
+  await record(store, [0.75], [busy()], 0.1);
+  await record(store, [0.875], [busy({ since: at(0.25), fault: null })]);
+  expect(await totals(store, 1)).toEqual({ inUse: 2, unknown: 4, hung: 1 });
+});
+
+it("counts time without a leader as unknown, except for nodes that departed or joined", async () => {
+  const store = openStore();
+  await record(store, [0, 1], [node("stays"), node("departs")]);
+  await record(store, [6], [node("stays", { gpus: null, rest: "unknown" }), node("joins")], 1);
+  expect(await totals(store, 6)).toEqual({ free: 16, unknown: 40 });
+  expect((await report(store, 6, { by: "node", hasNode: () => false })).rows[1]).toMatchObject({
+    name: "departs",
+    gpuHours: 8,
+    link: null,
+  });
+});
+
+it("charges the drain and the reboot to the fault, and counts each incident once", async () => {
+  const store = openStore();
+  const drained = { ...faulty, cause: { name: "Drained", isDiagnosed: false } };
+  const states = [
+    node("gpu-1"),
+    faulty,
+    node("gpu-1", { gpus: null, rest: "unknown" }),
+    { ...drained, gpus: null },
+    drained,
+  ];
+  for (const [hour, state] of [...states, ...states, ...states].entries())
+    await record(store, [hour], [state]);
+  expect((await report(store, 15, { price: 2.5 })).losses).toMatchObject([
+    { text: "gpu-1 cost 72 GPU-hours: Xid 79, three times", cost: 180, link: "/#/nodes/gpu-1" },
+  ]);
+});
+
+it("adds the hang and the lost work to a fault's cost without counting the hang twice", async () => {
+  const store = openStore();
+  await record(store, [0, 2], [node("gpu-1"), busy()]);
+  await record(store, [2.5], [faulty, busy({ since: at(2), fault: { node: "gpu-1", name: xid.name } })]);
+  await recordEnded(store, 2, [
+    endedJob(4711, 2.5, "node", { checkpoint: { step: 1, at: at(1) }, lostGpuHours: 12 }),
+  ]);
+  expect((await report(store, 3)).losses[0]).toMatchObject({
+    gpuHours: 16,
+    detail: "4 unavailable, 4 in hung jobs, 8 of lost work",
+  });
+});
+
+it("replaces the outcomes of an hour, and leaves lost work unknown without a checkpoint", async () => {
+  const store = openStore();
+  await record(store, [0, 1], [busy()]);
+  await recordEnded(store, 0, [endedJob(1, 0.5, "unknown", { lostGpuHours: 3 })]);
+  const revised = [
+    endedJob(1, 0.5, "node", { lostGpuHours: 3 }),
+    endedJob(2, 0.6, "job"),
+    endedJob(3, 0.7, null),
+  ];
+  await recordEnded(store, 0, revised);
+  const headers = await store.headers();
+  await recordEnded(store, 0, revised);
+  expect(await store.headers()).toEqual(headers);
+  expect(await report(store, 1)).toMatchObject({
+    total: { gpuHours: 8, lostWork: { gpuHours: 3, failedJobs: 2, withoutCheckpoint: 1 } },
+    lostWork: [
+      { verdict: "node", gpuHours: 3 },
+      { verdict: "job", gpuHours: null },
+    ],
+  });
+});
+
+it("counts no time twice when the clock is set back", async () => {
+  const store = openStore();
+  await record(store, [0, 2.5, 1.5, 2.25, 3], [busy()]);
+  expect(await totals(store, 3)).toEqual({ inUse: 24 });
+});
+
+it.each([30, 20_000])("loses nothing when the clock jumps %i hours ahead and back", async (jump) => {
+  const store = openStore();
+  await record(store, [0, 1, jump], [busy()], 1);
+  await compact(store, at(jump));
+  await record(store, [1.5, 2.5], [busy()], 1);
+  expect(await totals(store, 2.5)).toEqual({ inUse: 20 });
+});

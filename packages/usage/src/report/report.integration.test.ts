@@ -1,0 +1,80 @@
+import type { JobOwner } from "@ringrift/protocol";
+import { expect, it } from "vitest";
+import {
+  at,
+  endedJob,
+  node,
+  openStore,
+  queryAt,
+  record,
+  recordEnded,
+  report,
+  slurmJob,
+  totals,
+} from "../ledger.test.kit.ts";
+import type { NodeSample } from "../sample/sample.ts";
+import { usageCsv } from "./usage-csv.ts";
+
+const holds = (id: string, job: JobOwner, gpus: number = 8): NodeSample =>
+  node(id, { shares: [{ job, gpus, class: "idle" }] });
+
+it("ranks a long, small loss above many short ones", async () => {
+  const store = openStore();
+  for (let hour = 0; hour <= 31; hour += 1)
+    await record(
+      store,
+      [hour],
+      [holds("a", slurmJob(4711), 1), holds("b", slurmJob(4711), 1), holds("c", slurmJob(hour))],
+    );
+  const { losses, rows, omittedRows } = await report(store, 31, { by: "job", limit: 2 });
+  expect(losses[0]).toMatchObject({ text: "Job 4711 held 2 idle GPUs for 31 hours", link: "/#/jobs/4711" });
+  expect([losses.length, rows[0]?.name, omittedRows]).toEqual([10, "job 4711", 30]);
+});
+
+it("selects a job by each of its IDs, and exports its name as text", async () => {
+  const store = openStore();
+  await record(
+    store,
+    [0, 1],
+    [holds("a", { ...slurmJob(5, "=1+1"), arrayId: "4_1" }), holds("b", slurmJob(4, '"arrayId":"4_1"'), 1)],
+  );
+  for (const job of ["5", "slurm:5", "4_1"]) expect(await totals(store, 1, { job })).toEqual({ idle: 8 });
+  expect((await report(store, 1, { job: "6" })).total).toBeNull();
+  const lines = (await usageCsv(store, queryAt(1, { by: "job", price: 2 }))).split("\r\n");
+  expect(lines[1]).toBe("5,slurm,4_1,'=1+1,ada,0,0,0,0,8,0,8,0,0,0,16");
+  await expect(usageCsv(store, queryAt(1, { by: "job", limit: 1 }))).rejects.toMatchObject({
+    code: "USAGE_EXPORT_TOO_LARGE",
+  });
+});
+
+it("states what the totals do not cover", async () => {
+  const store = openStore();
+  const codes = async (from: number, now: number): Promise<string[]> =>
+    (await report(store, now, { from: at(from) })).notes.map(({ code }) => code);
+  expect(await codes(0, 1)).toEqual(["no_data"]);
+  await record(store, [1, 2], [node("a")]);
+  expect(await codes(1, 2)).toEqual([]);
+  await record(store, [3], [node("a", { hasScheduler: false })]);
+  expect(await codes(0, 4)).toEqual(["partial_period", "stale", "no_scheduler"]);
+});
+
+it("names a repeat offender only for separate failures that are not the job's or the scheduler's", async () => {
+  const store = openStore();
+  await record(store, [0, 1], [node("gpu-1")]);
+  const elsewhere = Array.from({ length: 20 }, (_, id) =>
+    endedJob(100 + id, 0.5, null, { nodes: ["gpu-2"] }),
+  );
+  const evidence = async (job: (id: number) => ReturnType<typeof endedJob>): Promise<string[]> => {
+    await recordEnded(store, 0, [...elsewhere, ...[1, 2, 3, 4, 5].map(job)]);
+    return (await report(store, 1)).repeatOffenders.flatMap(({ evidence, command }) => [evidence, command]);
+  };
+  expect(await evidence((id) => endedJob(id, id / 10, "job"))).toEqual([]);
+  expect(await evidence((id) => endedJob(id, id / 10, "scheduler"))).toEqual([]);
+  expect(await evidence((id) => endedJob(id, 0.5, "node"))).toEqual([]);
+  expect(await evidence((id) => endedJob(id, id / 10, "unknown", { arrayId: `9_${id}` }))).toEqual([]);
+  expect(await evidence((id) => endedJob(id, id / 10, "unknown"))).toEqual([
+    "5 of 5 jobs failed here, 0 of 20 elsewhere",
+    "ringrift validate gpu-1",
+  ]);
+  expect((await report(store, 1, { hasNode: () => false })).repeatOffenders).toEqual([]);
+});
