@@ -202,6 +202,11 @@ export const catalog: Readonly<Record<string, Readonly<Record<string, Benchmark>
       minutes: 2,
       load: () => import("./jobs/job-history.ts"),
     },
+    usage: {
+      measures: "accuracy, disk usage and query time of usage accounting over 1 month of 1,000 nodes",
+      minutes: 5,
+      load: () => import("./usage/usage.ts"),
+    },
     diagnose: {
       measures: "time and memory to diagnose 1 GB logs, vs. grep -c",
       minutes: 2,
