@@ -175,6 +175,7 @@ export { createTextSearch, type SearchSection } from "./words/text-search.ts";
 export {
   amountText,
   costText,
+  jobLostWorkText,
   jobPeriodText,
   jobUsageClasses,
   lostWorkText,

@@ -57,5 +57,6 @@ it.each([
   const { code, stdout } = await ringrift([current.url], "job", id);
   expect(code).toBe(0);
   expect(stdout).toContain(text);
+  expect(stdout).toContain("Lost work in 1 failure: unknown");
   expect(stdout).toMatch(/^Allocated, idle +40 +100%/m);
 });

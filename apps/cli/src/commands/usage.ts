@@ -37,7 +37,7 @@ export function addUsage(program: Command, line: CommandLine): void {
     .description("Report GPU-hours, the largest losses and their cost")
     .option(
       "--since <time>",
-      `Start time: ${momentText} (default: 7d, or all records with --job)`,
+      `Start time: ${momentText} (default: 7 days before the end, or all records with --job)`,
       readTime("since"),
     )
     .option("--until <time>", "End time, in the same format as --since", readTime("until"))
@@ -82,10 +82,11 @@ export function addUsage(program: Command, line: CommandLine): void {
     });
 }
 
-function conflictOf({ since, until, job, csv, limit }: Options, asJson: boolean): string | null {
+function conflictOf({ since, until, by = "job", job, csv, limit }: Options, asJson: boolean): string | null {
   if (csv && asJson) return "--csv and --json cannot be used together.";
   if (csv && limit !== undefined) return "--csv exports all rows and cannot be used with --limit.";
   if (job?.trim() === "") return "--job must not be empty.";
+  if (job !== undefined && by !== "job") return `--job and --by ${by} cannot be used together.`;
   if (since === undefined) return null;
   if (since > Date.now() / 1000) return "--since must be in the past.";
   return until !== undefined && since >= until ? "--since must be earlier than --until." : null;

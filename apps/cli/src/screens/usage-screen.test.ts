@@ -11,7 +11,7 @@ function screen(fields: Partial<Usage> = {}, columns: number = 200): string {
 
 it("lists the period, losses, classes, lost work, offenders, rows and notes in that order", () => {
   const parts = [
-    "2026-11-02 00:00 to 2026-11-02 03:30 UTC",
+    "2026-11-02 00:00 to 03:30 UTC",
     "Job 4711 held 16 idle GPUs",
     "https://a/rr/#/jobs/4711",
     "In use +150 +60.0% +300",

@@ -1,6 +1,7 @@
 import {
   amountText,
   costText,
+  jobLostWorkText,
   jobPeriodText,
   jobUsageClasses,
   lostWorkText,
@@ -16,6 +17,8 @@ import {
 import { counted, nameText } from "./job-screen.ts";
 import { numberTable } from "./number-table.ts";
 import { tint, wrap } from "./table.ts";
+
+const maxLosses = 5;
 
 /** Lines without a blank one between them. */
 type Section = readonly string[];
@@ -37,9 +40,9 @@ export function usageScreen(usage: Usage, server: string, job?: string): string 
     [wrap(title + priceText(usage), 0)],
     losses(usage, server),
     [classTable(usage, total, job !== undefined)],
-    lostWork(usage),
+    job === undefined ? lostWork(usage) : jobLostWork(usage),
     offenders(usage),
-    groups(usage),
+    job === undefined || usage.rows.length > 1 ? groups(usage) : [],
     notes(usage),
   ]);
 }
@@ -49,7 +52,7 @@ export function jobUsageScreen(usage: Usage): string {
   if (usage.total === null) return "";
   return joined([
     [wrap(`GPU usage, ${jobPeriodText(usage)}${priceText(usage)}:`, 0), classTable(usage, usage.total, true)],
-    lostWork(usage),
+    jobLostWork(usage),
     usage.rows.length > 1 ? groups(usage) : [],
     notes(usage),
   ]);
@@ -82,8 +85,10 @@ function hint(text: string): string {
 function losses(usage: Usage, server: string): Section {
   if (usage.losses.length === 0) return [];
   return [
-    "Largest losses:",
-    ...usage.losses.flatMap(({ kind, text, detail, gpuHours, cost, link }) => {
+    usage.losses.length > maxLosses
+      ? wrap(`${maxLosses} largest losses (more with --json or in the dashboard):`, 0)
+      : "Largest losses:",
+    ...usage.losses.slice(0, maxLosses).flatMap(({ kind, text, detail, gpuHours, cost, link }) => {
       const facts = [
         // The other sentences already state the amount.
         kind === "idle" || kind === "hung" ? `${amountText(gpuHours)} GPU-hours` : "",
@@ -133,6 +138,11 @@ function lostWork({ lostWork: verdicts, price }: Usage): Section {
   ];
 }
 
+function jobLostWork({ total, price }: Usage): Section {
+  const text = total && jobLostWorkText(total.lostWork, price);
+  return text === null ? [] : [wrap(text, 0)];
+}
+
 function offenders({ repeatOffenders }: Usage): Section {
   if (repeatOffenders.length === 0) return [];
   return [
@@ -145,9 +155,8 @@ function offenders({ repeatOffenders }: Usage): Section {
   ];
 }
 
-function groups({ by, rows, omittedRows, notes }: Usage): Section {
-  if (by === null && rows.length <= 1) return [];
-  const group = by ?? "job";
+function groups({ by: group, rows, omittedRows, notes }: Usage): Section {
+  if (group === null) return [];
   if (rows.length === 0) return [wrap(`No GPU-hours are attributed to a ${group} in this period.`, 0)];
   type Column = readonly [heading: string, cell: (row: UsageRow) => string];
   const all: readonly Column[] = [
@@ -170,7 +179,7 @@ function groups({ by, rows, omittedRows, notes }: Usage): Section {
     wrap(`GPU-hours by ${group}, largest loss first:`, 0),
     numberTable(
       [group.toUpperCase(), ...columns.map(([heading]) => heading)],
-      rows.map((row) => [row.name, ...columns.map(([, cell]) => cell(row))]),
+      rows.map((row) => [row.job ? nameText(row.job) : row.name, ...columns.map(([, cell]) => cell(row))]),
     ),
     ...(omittedRows === 0
       ? []

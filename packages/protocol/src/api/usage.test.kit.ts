@@ -65,7 +65,7 @@ export const clusterUsage: Usage = {
   rows: [
     {
       ...allocation,
-      name: "job 4711 (<b>shell</b>)",
+      name: "job 4711",
       job: { kind: "slurm", id: "4711", name: "<b>shell</b>", user: "anna" },
       link: "/#/jobs/4711",
     },
@@ -78,10 +78,9 @@ export const clusterUsage: Usage = {
 /** The idle allocation in {@link clusterUsage}. */
 export const idleJobUsage: Usage = {
   ...clusterUsage,
-  total: allocation,
+  total: { ...allocation, lostWork: { gpuHours: null, failedJobs: 1, withoutCheckpoint: 1 } },
   lostWork: [],
   repeatOffenders: [],
-  by: null,
   omittedRows: 0,
   notes: [],
 };

@@ -28,5 +28,5 @@ it("accepts only plain, non-negative prices", () => {
 it("narrows a job's period to its records, at their resolution", () => {
   const usage = { from: 0, to: 900_000, series: [{ at: 86_400 }] };
   expect(jobPeriodText({ ...usage, stepSeconds: 86_400 })).toBe("1970-01-02 UTC");
-  expect(jobPeriodText({ ...usage, stepSeconds: 3600 })).toBe("1970-01-02 00:00 to 1970-01-02 01:00 UTC");
+  expect(jobPeriodText({ ...usage, stepSeconds: 3600 })).toBe("1970-01-02 00:00 to 01:00 UTC");
 });

@@ -51,11 +51,14 @@ export function costText(cost: number): string {
   return cost >= 0.005 && cost < 100 ? cost.toFixed(2) : amountText(cost);
 }
 
+interface Lost {
+  readonly gpuHours: number | null;
+  readonly failedJobs: number;
+  readonly withoutCheckpoint: number;
+}
+
 /** Lost work in GPU-hours or, with a price, its cost. Jobs without checkpoint marks lost an unknown amount. */
-export function lostWorkText(
-  lost: { readonly gpuHours: number | null; readonly failedJobs: number; readonly withoutCheckpoint: number },
-  price?: number,
-): string {
+export function lostWorkText(lost: Lost, price?: number): string {
   const { gpuHours, failedJobs, withoutCheckpoint } = lost;
   if (failedJobs === 0) return "-";
   if (gpuHours === null || (withoutCheckpoint > 0 && gpuHours < 0.005)) return "unknown";
@@ -63,10 +66,20 @@ export function lostWorkText(
   return withoutCheckpoint > 0 ? `at least ${amount}` : amount;
 }
 
+/** One job's lost work as a sentence; null if it never failed. */
+export function jobLostWorkText(lost: Lost, price: number | null): string | null {
+  if (lost.failedJobs === 0) return null;
+  const title = `Lost work in ${lost.failedJobs} ${lost.failedJobs === 1 ? "failure" : "failures"}`;
+  if (!lost.gpuHours && lost.withoutCheckpoint > 0) return `${title}: unknown without checkpoint marks.`;
+  const cost = price === null ? "" : ` (cost ${lostWorkText(lost, price)})`;
+  return `${title}: ${lostWorkText(lost)} of these GPU-hours${cost}.`;
+}
+
 /** The period in UTC, in which the ledger's days begin. */
 export function periodText(from: number, to: number): string {
   const minute = (at: number): string => new Date(at * 1000).toISOString().slice(0, 16).replace("T", " ");
-  return `${minute(from)} to ${minute(to)} UTC`;
+  const [start, end] = [minute(from), minute(to)];
+  return `${start} to ${end.startsWith(start.slice(0, 10)) ? end.slice(11) : end} UTC`;
 }
 
 /** The hours or days in which a job has records. */
@@ -85,7 +98,8 @@ export function jobPeriodText(usage: {
 
 export const usageHints = {
   losses: "A job's loss can also be part of a fault's.",
-  lostWork: "Work since the last checkpoint of failed jobs. It is already included in the total.",
+  lostWork:
+    "Work since the last checkpoint of failed jobs. These hours are already counted in the classes above.",
   checkpoints: "Lost work is unknown for jobs that do not mark checkpoints.",
   offenders:
     "Jobs failed first on these nodes significantly more often than on their peers, over 30 days. This is advice only: drain the node yourself, then validate it.",

@@ -90,7 +90,10 @@ export function JobPage({ id }: { id: string }): JSX.Element {
 /** A job that only the usage ledger knows, such as an allocation without processes. */
 function LedgerJob({ id, usage }: { id: string; usage: Usage }): JSX.Element {
   const job = usage.rows.length === 1 ? usage.rows[0]?.job : undefined;
-  const [loss] = usage.losses;
+  // A short idle startup is not worth a warning.
+  const loss = usage.losses.find(
+    ({ kind, gpuHours }) => kind !== "idle" || gpuHours >= 0.1 * (usage.total?.gpuHours ?? 0),
+  );
   return (
     <>
       {job ? (

@@ -17,6 +17,7 @@ export function UsageChart({ usage }: { usage: Usage }): JSX.Element | null {
   const index = Math.min(pointed ?? steps.length, steps.length - 1);
   const step = steps[index];
   if (step === undefined) return null;
+  const part = (index + 0.5) / steps.length;
   const period = periodText(step.from, step.to);
   const values = usageOrder.map((name) => ({
     name,
@@ -49,7 +50,12 @@ export function UsageChart({ usage }: { usage: Usage }): JSX.Element | null {
           <div key={name} class="usage-layer" data-class={name} style={{ clipPath: paths[at] }} />
         ))}
         {pointed !== null && (
-          <div class="card usage-values" style={index < steps.length / 2 ? { right: 8 } : { left: 8 }}>
+          <div
+            class="card usage-values"
+            style={{
+              [part < 0.5 ? "left" : "right"]: `min(${100 * Math.min(part, 1 - part)}% + 12px, 100% - 150px)`,
+            }}
+          >
             <b>{period}</b>
             {step.hours === null ? (
               <p>{text}</p>

@@ -20,8 +20,13 @@ export function GroupTable({ usage, isPart = false }: { usage: Usage; isPart?: b
     {
       name: capitalized(group),
       isText: true,
-      value: ({ name }) => name,
-      show: ({ name, link }) => (link === null ? name : <a href={localLink(link)}>{name}</a>),
+      value: (row) => `${row.name} ${slurmName(row)}`,
+      show: (row) => (
+        <>
+          {row.link === null ? row.name : <a href={localLink(row.link)}>{row.name}</a>}{" "}
+          <span class="dim">{slurmName(row)}</span>
+        </>
+      ),
     },
     { name: "Owner", value: ({ job }) => job?.user ?? null },
     { name: "Incidents", value: ({ incidents }) => incidents ?? null },
@@ -65,4 +70,9 @@ export function GroupTable({ usage, isPart = false }: { usage: Usage; isPart?: b
       )}
     </div>
   );
+}
+
+/** Other kinds of jobs are already identified by name. */
+function slurmName({ job }: UsageRow): string {
+  return job?.kind === "slurm" ? job.name : "";
 }

@@ -1,14 +1,15 @@
-import { jobPeriodText, jobUsageClasses, type Usage } from "@ringrift/protocol/internal";
+import { jobLostWorkText, jobPeriodText, jobUsageClasses, type Usage } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { link } from "../address.ts";
-import { typed } from "../advice.tsx";
+import { Advice } from "../advice.tsx";
 import { GroupTable } from "./groups.tsx";
-import { ClassTotals, LostWorkTotals } from "./totals.tsx";
+import { ClassTotals } from "./totals.tsx";
 
 /** A job's GPU-hours over all its attempts. Renders nothing without records. */
 export function JobUsage({ usage }: { usage: Usage | null }): JSX.Element | null {
   if (!usage?.total) return null;
   const { total } = usage;
+  const lost = jobLostWorkText(total.lostWork, usage.price);
   const classes = jobUsageClasses(total.hours);
   return (
     <section class="card" aria-labelledby="job-usage">
@@ -30,12 +31,12 @@ export function JobUsage({ usage }: { usage: Usage | null }): JSX.Element | null
       </div>
       <div class="usage-columns">
         <ClassTotals usage={usage} total={total} classes={classes} />
-        {usage.lostWork.length > 0 && <LostWorkTotals usage={usage} />}
       </div>
+      {lost !== null && <p>{lost}</p>}
       {usage.rows.length > 1 && <GroupTable usage={usage} isPart />}
       {usage.notes.map(({ text }) => (
         <p key={text} class="dim">
-          {typed(text)}
+          <Advice text={text} />
         </p>
       ))}
     </section>

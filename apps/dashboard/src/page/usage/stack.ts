@@ -61,7 +61,7 @@ export function timeTicks(
     const [, day, month, year, time = ""] = date.toUTCString().split(" ");
     if (interval === undefined)
       return day === "01" && date.getUTCMonth() % 2 === 0 ? [[index, `${month} ${year}`] as const] : [];
-    if (from % (interval * 3600) !== 0) return [];
+    if (interval > 1 && from % (interval * 3600) !== 0) return [];
     return [[index, from % 86_400 === 0 ? `${Number(day)} ${month}` : time.slice(0, 5)] as const];
   });
 }

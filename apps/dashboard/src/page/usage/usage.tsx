@@ -11,7 +11,7 @@ import {
 import type { JSX } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { localLink, setQuery, view } from "../address.ts";
-import { typed } from "../advice.tsx";
+import { Advice } from "../advice.tsx";
 import { useAnswer } from "../ask.ts";
 import { Choices } from "../choices.tsx";
 import { CommandLine } from "../copy-button.tsx";
@@ -66,7 +66,7 @@ export function UsagePage(): JSX.Element {
       ))}
       {usage?.notes.map(({ code, text }) => (
         <p key={text} class={code === "partial_period" || code === "no_data" ? "say neutral" : "say"}>
-          {typed(text)}
+          <Advice text={text} />
         </p>
       ))}
       {usage?.total && <Report usage={usage} total={usage.total} by={by} />}
