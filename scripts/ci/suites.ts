@@ -74,8 +74,10 @@ export const suites: readonly Suite[] = [
   {
     name: "dashboard-pages",
     tier: "full",
-    include: platform("page alerts-page job-page validation-page manual-page manual-addresses demo"),
-    needs: ["chromium", "prometheus"],
+    include: platform(
+      "page alerts-page job-page usage-page validation-page manual-page manual-addresses demo",
+    ),
+    needs: ["chromium", "nginx", "prometheus"],
   },
   {
     name: "failures",
