@@ -169,7 +169,7 @@ export const suites: readonly Suite[] = [
     name: "slurm",
     tier: "full",
     include: platform(
-      "recovery repair slurm-site slurm-departures drain-page whose-work local-validation-slurm slurm-allocations",
+      "recovery repair slurm-site slurm-departures drain-page whose-work local-validation-slurm slurm-allocations usage-slurm",
     ),
     needs: [
       "root",
@@ -188,7 +188,7 @@ export const suites: readonly Suite[] = [
   {
     name: "kubernetes",
     tier: "full",
-    include: platform("kubernetes kubernetes-departures chart* node-conditions"),
+    include: platform("kubernetes kubernetes-departures chart* node-conditions usage-kubernetes"),
     needs: ["Kubernetes", "etcd", "openssl"],
   },
   {

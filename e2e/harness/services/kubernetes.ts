@@ -11,6 +11,7 @@ import { startEtcd } from "./etcd.ts";
 export interface KubernetesObject {
   readonly metadata: {
     readonly name: string;
+    readonly uid: string;
     readonly resourceVersion: string;
     readonly annotations?: Readonly<Record<string, string>>;
   };
