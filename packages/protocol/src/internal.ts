@@ -189,6 +189,5 @@ export {
   usageGroupings,
   usageHints,
   usageLabel,
-  usageLabels,
   usageOrder,
 } from "./words/usage-text.ts";

@@ -8,7 +8,7 @@ export type UsageClass = (typeof usageClasses)[number];
 export const usageGroupings = ["job", "user", "node", "fault"] as const;
 export type UsageGrouping = (typeof usageGroupings)[number];
 
-export const usageLabels: Readonly<Record<UsageClass, string>> = {
+const usageLabels: Readonly<Record<UsageClass, string>> = {
   unknown: "Unknown",
   unavailable: "Unavailable",
   free: "Free",
