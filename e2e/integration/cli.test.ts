@@ -50,6 +50,7 @@ describe("the command line", () => {
     ["nodes", "ringrift.nodes/1"],
     ["gpus", "ringrift.gpus/1"],
     ["jobs", "ringrift.jobs/1"],
+    ["usage", "ringrift.usage/1"],
     ["leader", "ringrift.leader/1"],
     ["daemons", "ringrift.daemons/1"],
     ["pipeline", "ringrift.pipeline/1"],
