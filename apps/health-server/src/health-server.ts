@@ -138,13 +138,7 @@ export async function startHealthServer(
     work,
     dataDir: memory.dataDir,
   });
-  const usage = new ServerUsage({
-    store: memory.usage,
-    mesh: asServerMesh(mesh),
-    overview,
-    context,
-    price: config.gpuHourPrice,
-  });
+  const usage = new ServerUsage({ store: memory.usage, mesh: asServerMesh(mesh), overview, context, config });
   const parts = { access, connection, memory, overview, rules, messages, accepts, recovery, lastHour, work };
   const serving = await serveServer(config, context, { ...parts, usage });
   // Run.

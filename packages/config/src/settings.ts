@@ -295,7 +295,7 @@ const fixedSettings = [
   setting("JOB_LABELS", {
     kind: "list",
     default: null,
-    programs: ["node-agent"],
+    programs: ["health-server", "node-agent"],
     meaning:
       "pod labels that identify a job; they take precedence over Job, JobSet, Kubeflow, Ray and Volcano labels",
   }),

@@ -10,6 +10,7 @@ const delaySeconds = 25;
 /** A node that was down can report the end of its jobs days later. */
 const revisedHours = 7 * 24;
 const maxJobsPerHour = 20_000;
+const noAllocations: ClusterAllocations = { nodes: new Map(), problem: null };
 
 interface LeaderUsageParts {
   readonly store: UsageStore;
@@ -25,6 +26,7 @@ export class LeaderUsage {
   readonly #recorder: UsageRecorder;
   #interval = minIntervalSeconds;
   #dueAt = 0;
+  #querySeconds = 0;
   #rounds = 0;
 
   constructor(parts: LeaderUsageParts) {
@@ -40,15 +42,19 @@ export class LeaderUsage {
   async record(): Promise<void> {
     const { overview, clock, readAllocations, isLeader } = this.#parts;
     const startedAt = clock.nowSeconds();
-    const ids = overview.nodeTable.ids();
-    const { nodes: allocations, problem } = await readAllocations(ids);
+    const ids = overview.orchestrator
+      .getNodes()
+      .filter(
+        ({ role, gpus, expectedGpus }) => role === "agent" && (gpus?.length !== 0 || Boolean(expectedGpus)),
+      )
+      .map(({ id }) => id);
+    const { nodes: allocations, problem } = ids.length === 0 ? noAllocations : await readAllocations(ids);
     const now = clock.nowSeconds();
     const previousInterval = this.#interval;
-    // Larger clusters and slower schedulers are sampled less often.
-    this.#interval = Math.min(
-      maxIntervalSeconds,
-      Math.max(minIntervalSeconds, ids.length / 10, problem === null ? 20 * (now - startedAt) : 0),
-    );
+    // Larger clusters and persistently slow schedulers are sampled less often.
+    const wanted = Math.max(ids.length / 10, 10 * Math.min(now - startedAt, this.#querySeconds));
+    this.#interval = Math.min(maxIntervalSeconds, Math.max(minIntervalSeconds, wanted));
+    this.#querySeconds = now - startedAt;
     this.#dueAt = startedAt + this.#interval;
     if (!isLeader()) return;
     const wall = clock.wallSeconds();

@@ -1,3 +1,4 @@
+import type { HealthServerConfig } from "@ringrift/config";
 import type { EndpointsApp } from "@ringrift/endpoints";
 import type { ServerMesh } from "@ringrift/mesh/internal";
 import type { MetricFamily } from "@ringrift/metrics";
@@ -26,7 +27,7 @@ interface UsageParts {
   readonly mesh: ServerMesh;
   readonly overview: Overview;
   readonly context: ProgramContext;
-  readonly price: number | null;
+  readonly config: Pick<HealthServerConfig, "gpuHourPrice" | "jobLabels">;
 }
 
 /** Usage accounting on one server: the leader records it, and every server replicates and serves it. */
@@ -54,7 +55,7 @@ export class ServerUsage {
       store,
       overview,
       clock,
-      readAllocations: createAllocationReader(),
+      readAllocations: createAllocationReader(process.env, parts.config.jobLabels ?? []),
       isLeader: () => this.#mayRecord(),
     });
     mesh.onEvent((event) => {
@@ -92,10 +93,10 @@ export class ServerUsage {
   }
 
   addRoutes(app: EndpointsApp): void {
-    const { store, price, overview } = this.#parts;
+    const { store, config, overview } = this.#parts;
     addUsageRoutes(app, {
       store,
-      price,
+      price: config.gpuHourPrice,
       wallSeconds: overview.wallSeconds,
       hasNode: (id) => overview.orchestrator.getNodeHealth(id)?.retired === null,
       notes: () => this.#notes(),

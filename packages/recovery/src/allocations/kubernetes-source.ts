@@ -24,8 +24,7 @@ const metadata = z.object({ continue: z.string().default("") });
 const podPage = z.object({ metadata, items: z.array(podSchema).nullable() });
 const nodePage = z.object({ metadata, rows: z.array(nodeRowSchema).nullable() });
 
-export function createKubernetesSource(env: KubernetesEnv): AllocationSource {
-  const jobLabels = env.RINGRIFT_JOB_LABELS?.match(/[^,\s]+/g) ?? [];
+export function createKubernetesSource(env: KubernetesEnv, jobLabels: readonly string[]): AllocationSource {
   return async () =>
     await askKubernetes(readCredentials(env), (ask) => query(ask, jobLabels), queryTimeoutMs);
 }

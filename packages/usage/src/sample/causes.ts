@@ -11,7 +11,7 @@ import type { Cause } from "../ledger/block.ts";
 
 type FaultyNode = Pick<NodeHealth, "faults" | "gpuErrors" | "bootId">;
 
-export const nodeDown: Cause = { name: "Node down", isDiagnosed: false };
+const nodeDown: Cause = { name: "Node down", isDiagnosed: false };
 const drained: Cause = { name: "Drained", isDiagnosed: false };
 const faultyGpu: Cause = { name: "GPU fault", isDiagnosed: false };
 

@@ -118,14 +118,21 @@ function matchAllocations(
   };
   const isSame = ({ job, aliases }: Allocation, { kind, id }: JobOwner): boolean =>
     job.kind === kind && (job.id === id || aliases?.includes(id) === true);
-  // A process that is started over SSH or by a container engine is outside its job's cgroup.
-  const couldOwn = (allocation: Allocation, { kind, user }: JobOwner): boolean =>
-    (held.get(allocation) ?? 0) > 0 &&
-    (kind === "user" ? user === allocation.job.user : kind === "unknown" || kind === "container");
+  const couldOwn = (allocation: Allocation, job: JobOwner): boolean =>
+    (held.get(allocation) ?? 0) > 0 && mayBelongTo(job, allocation.job);
   const unmatched = used
     .filter((share) => !assign(share, isSame))
     .filter((share) => !assign(share, couldOwn));
   return { shares: [...shares, ...unmatched], held };
+}
+
+/**
+ * A process that is started over SSH or by a container engine is outside its job's cgroup. An agent can also
+ * name a pod's job after variables that are not in the pod's spec.
+ */
+function mayBelongTo({ kind, name, user }: JobOwner, owner: JobOwner): boolean {
+  if (kind === "kubernetes") return owner.kind === kind && owner.name.split("/")[0] === name.split("/")[0];
+  return kind === "user" ? user === owner.user : kind !== "slurm";
 }
 
 function merged(shares: readonly Share[]): Share[] {

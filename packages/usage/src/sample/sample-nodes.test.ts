@@ -23,6 +23,7 @@ const runs = (
   owner: JobOwner = job,
   since: number = 0,
 ): SampledNode => reportedNode("n", now, [{ job: owner, gpus, load, since }]);
+const pod = (id: string): JobOwner => ({ kind: "kubernetes", id, name: id, user: null });
 const empty = reportedNode("n", now);
 const fault = (kind: FaultKind, subject: string = "node"): OpenFault[] => [
   { ...createFault(kind, subject, "text"), ageSeconds: 0 },
@@ -57,6 +58,12 @@ function account(node: SampledNode, scheduled: NodeAllocations | null): Rows {
 }
 
 const cases: [string, SampledNode, NodeAllocations | null, Record<string, number>][] = [
+  [
+    "a pod whose job the agent names differently",
+    runs(1, "full", pod("ml/head:1")),
+    holds(0, { jobs: [{ job: pod("ml/trainer"), gpus: 1 }] }),
+    { inUse: 1, free: 7 },
+  ],
   ["no scheduler", runs(2), null, { inUse: 2, free: 6 }],
   ["an allocation without processes", empty, holds(3), { idle: 3, free: 5 }],
   ["a partly used allocation", runs(1), holds(4), { inUse: 1, idle: 3, free: 4 }],

@@ -116,7 +116,7 @@ export async function readPacked({ run }: Snapshot, id: number): Promise<string 
   return found?.json?.[0]?.toString() ?? null;
 }
 
-export async function readBlock(snapshot: Snapshot, id: number): Promise<Block | null> {
+async function readBlock(snapshot: Snapshot, id: number): Promise<Block | null> {
   const json = await readPacked(snapshot, id);
   return json === null ? null : unpackBlock(JSON.parse(json));
 }
