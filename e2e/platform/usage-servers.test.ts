@@ -123,7 +123,7 @@ it("charges a lost GPU and the failed job to the Xid", async () => {
 
 it("keeps a departed node's hours, and adds no more", async () => {
   await cluster.agents[1]?.program.kill("SIGTERM");
-  const forget = (): Promise<number | null> =>
+  const forget = (): Promise<number | string> =>
     startProgram("cli", ["forget", "agent-2", "--server", cluster.servers[0]?.url ?? ""], {}).exited;
   await expect.poll(forget, { interval: 1000 }).toBe(0);
   const before = await agreedUsage();

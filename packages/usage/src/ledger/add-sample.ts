@@ -127,7 +127,7 @@ function addObserved(rows: Rows, nodes: readonly CountedNode[], seconds: number)
     const name = share.hang === undefined ? share.class : "hung";
     for (const row of [...rowsOf(rows, id, share), ...faultRows(rows, id, share, cause)]) row[name] += amount;
     if (name === "free" && !hasScheduler) rows.cluster().unverified += amount;
-    if (share.job !== undefined && (name === "idle" || name === "hung")) jobs[name].add(rows.job(share.job));
+    if (share.job !== undefined && (name === "idle" || name === "hung")) jobs[name].add(rows.ofOwner(share.job)[0]);
   };
   for (const node of nodes) {
     let remaining = node.gpus;
@@ -144,7 +144,7 @@ function addObserved(rows: Rows, nodes: readonly CountedNode[], seconds: number)
 
 function rowsOf(rows: Rows, node: string, { job }: Share): Row[] {
   const own = [rows.cluster(), rows.row("node", node)];
-  return job === undefined ? own : [...own, rows.job(job), rows.user(job)];
+  return job === undefined ? own : [...own, ...rows.ofOwner(job)];
 }
 
 function faultRows(rows: Rows, node: string, share: Share, cause: Cause | null): Row[] {

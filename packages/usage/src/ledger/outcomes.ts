@@ -63,7 +63,7 @@ function addLostWork(
     if (job.lostGpuHours === null) row.unmarked += 1;
     else row.lost += Math.max(0, Math.round(job.lostGpuHours * 3600 - excluded));
   };
-  for (const row of [rows.cluster(), rows.row("verdict", verdict), rows.job(job), rows.user(job)]) add(row);
+  for (const row of [rows.cluster(), rows.row("verdict", verdict), ...rows.ofOwner(job)]) add(row);
   if (verdict !== "node" || node === null) return;
   add(rows.row("node", node));
   const [outage] = (faults.get(node) ?? [])

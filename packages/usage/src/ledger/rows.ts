@@ -40,6 +40,8 @@ export interface Row extends Amounts {
   label: string;
 }
 
+type OwnerRows = readonly [job: Row, user: Row];
+
 /** Per section and block. Further keys are added up under `overflowKey`. */
 export const maxRows = 20_000;
 export const overflowKey = "";
@@ -49,6 +51,7 @@ const zeros = Object.fromEntries(columns.map((column) => [column, 0])) as Amount
 /** The totals of one hour or day. Accessors create a missing row. */
 export class Rows {
   readonly #sections = new Map(sections.map((section) => [section, new Map<string, Row>()]));
+  readonly #owners = new WeakMap<JobOwner, OwnerRows>();
 
   of(section: Section): Map<string, Row> {
     return this.#sections.get(section) as Map<string, Row>;
@@ -70,14 +73,13 @@ export class Rows {
     return this.row("cluster", "cluster");
   }
 
-  job(job: JobOwner): Row {
-    return this.row("job", jobRowKey(job), JSON.stringify(jobOwnerOf(job)));
-  }
-
-  /** The UID in a container identifies nobody, so pods are grouped by namespace. */
-  user({ kind, name, user }: JobOwner): Row {
-    const namespace = name.includes("/") ? `namespace ${name.split("/")[0]}` : null;
-    return this.row("user", (kind === "kubernetes" ? namespace : user) || "(unknown user)");
+  ofOwner(owner: JobOwner): OwnerRows {
+    const known = this.#owners.get(owner);
+    if (known !== undefined) return known;
+    const job = this.row("job", jobRowKey(owner), JSON.stringify(jobOwnerOf(owner)));
+    const rows = [job, this.row("user", userOf(owner))] as const;
+    this.#owners.set(owner, rows);
+    return rows;
   }
 
   fault(node: string, name: string): Row {
@@ -89,6 +91,12 @@ export class Rows {
     for (const [section, rows] of this.#sections)
       for (const row of rows.values()) if (columns.some((column) => row[column] !== 0)) yield [section, row];
   }
+}
+
+/** The UID in a container identifies nobody, so pods are grouped by namespace. */
+function userOf({ kind, name, user }: JobOwner): string {
+  const namespace = name.includes("/") ? `namespace ${name.split("/")[0]}` : null;
+  return (kind === "kubernetes" ? namespace : user) || "(unknown user)";
 }
 
 export function jobRowKey({ kind, id }: JobOwner): string {
