@@ -6,9 +6,9 @@ import {
   type Verdict,
 } from "@ringrift/protocol/internal";
 import { coveringBlocks, dayOf, daySeconds, isDay } from "../ledger/periods.ts";
-import { overflowKey, type Row, sections, sumOf } from "../ledger/rows.ts";
+import { overflowKey, type Row, sumOf } from "../ledger/rows.ts";
 import { allRows, readRows, readSums } from "../store/sums.ts";
-import type { Snapshot, UsageStore } from "../store/usage-store.ts";
+import { jobLossIndex, type Snapshot, type UsageStore } from "../store/usage-store.ts";
 import { amountsOf, lostWorkOf, nodeLink, rowOf } from "./amounts.ts";
 import { largestLosses, maxLosses } from "./losses.ts";
 import { notesOf } from "./notes.ts";
@@ -16,6 +16,7 @@ import { findRepeatOffenders } from "./repeat-offenders.ts";
 import { type Selection, select, type UsageQuery } from "./selection.ts";
 
 const offenderDays = 30;
+const faultColumns = ["unavailable", "hung", "lost", "unmarked", "incidents"] as const;
 
 /** The response of `GET /v1/usage`. @throws RingRiftError */
 export function usageReport(store: UsageStore, query: UsageQuery): Promise<Usage> {
@@ -30,7 +31,9 @@ export function usageReport(store: UsageStore, query: UsageQuery): Promise<Usage
     const verdicts = isCluster
       ? await readRows(snapshot, { section: "verdict", blocks, order: "lost desc" })
       : [];
-    const faults = isCluster ? await readRows(snapshot, { section: "fault", blocks }) : [];
+    const faults = isCluster
+      ? await readRows(snapshot, { section: "fault", blocks, columns: faultColumns })
+      : [];
     return {
       schema: usageSchemaName,
       from: headers[0]?.since ?? selection.from,
@@ -55,17 +58,20 @@ export function usageReport(store: UsageStore, query: UsageQuery): Promise<Usage
 }
 
 /**
- * Avoids adding up every job. The largest rows give a lower bound for the last listed loss, and a job can
- * reach that bound only if it has at least 1/n of it in one of the n blocks.
+ * Avoids adding up every job. The largest rows give a lower bound for the last listed loss. In n blocks, rows
+ * below 1/2n of that bound add up to less than half of it, so a job's larger rows must supply the other half.
  */
 async function costliestJobs(snapshot: Snapshot, { blocks, jobKeys }: Selection): Promise<Row[]> {
-  const loss = "max(idle, hung, lost)";
-  const jobs = `amount where block in blocks and section = ${sections.indexOf("job")} and key != '${overflowKey}'`;
-  const sql = `with blocks as (select value from json_each(?)),
-    largest as (select key, ${loss} as loss from ${jobs} order by loss desc limit ?),
-    bound as (select max(loss) as loss from largest group by key order by 1 desc limit 1 offset ${maxLosses - 1})
-    select distinct key from ${jobs} and ${loss} >= coalesce((select loss from bound) / ?, 1)`;
-  const values = [JSON.stringify(blocks), maxLosses * blocks.length, blocks.length];
+  const { loss, condition } = jobLossIndex;
+  const jobs = `amount indexed by jobLoss where block = blocks.value and ${condition} and key != '${overflowKey}'`;
+  const lastListed = `order by 1 desc limit 1 offset ${maxLosses - 1}`;
+  const sql = `with blocks as materialized (
+      select value, coalesce((select ${loss} from ${jobs} ${lastListed}), 0) as cutoff from json_each(?) as blocks),
+    bound as (select max(${loss}) as loss from blocks cross join ${jobs} and ${loss} >= max(1, cutoff) group by key ${lastListed}),
+    half as materialized (select coalesce((select loss from bound), 1) / 2.0 as loss)
+    select key from blocks cross join ${jobs} and ${loss} >= (select loss from half) / ?
+    group by key having sum(${loss}) >= (select loss from half)`;
+  const values = [JSON.stringify(blocks), blocks.length];
   const keys = jobKeys ?? ((await snapshot.run([{ sql, values }]))[0]?.key ?? []).map(String);
   return await readRows(snapshot, { section: "job", blocks, keys, order: `${loss} desc`, limit: maxLosses });
 }
@@ -82,7 +88,15 @@ async function repeatOffenders(
   );
   const columns = ["jobs", "failures", "jobSeconds", "jobShares"] as const;
   const rows = await readRows(snapshot, { section: "node", blocks, columns, where: "jobs > 0" });
-  return findRepeatOffenders(rows.map((row) => ({ ...row, node: row.key })))
+  return findRepeatOffenders(
+    rows.map(({ key, jobs, failures, jobSeconds, jobShares }) => ({
+      node: key,
+      jobs,
+      failures,
+      jobSeconds,
+      jobShares,
+    })),
+  )
     .filter(({ node }) => hasNode(node))
     .map((offender) => ({
       ...offender,

@@ -40,8 +40,9 @@ export async function readSums({ run }: Snapshot, query: SumQuery): Promise<Sums
     limit = -1,
   } = query;
   const fields = columns.map((name) => `'${name}', ${summed.includes(name) ? name : 0}`);
+  const label = section === "job" || section === "fault" ? "max(label)" : "''";
   const sql = `with sums as materialized (
-      select ${group} as name, max(label) as label, ${summed.map((name) => `sum(${name}) as ${name}`)} from amount
+      select ${group} as name, ${label} as label, ${summed.map((name) => `sum(${name}) as ${name}`)} from amount
       where block in (select value from json_each(?)) and section = ${sections.indexOf(section)} and ${where}
       ${keys === undefined ? "" : "and key in (select value from json_each(?))"} group by name),
     ranked as (

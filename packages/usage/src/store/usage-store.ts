@@ -2,16 +2,22 @@ import { createHistoryFile, type HistoryFile, type SqlStep } from "@ringrift/his
 import { RingRiftError } from "@ringrift/protocol";
 import { type Block, type BlockHeader, packRows, unpackBlock } from "../ledger/block.ts";
 import { dayId, supersedes } from "../ledger/periods.ts";
-import { columns } from "../ledger/rows.ts";
+import { columns, sections } from "../ledger/rows.ts";
 
 const formatVersion = 1;
 const headerColumns = ["id", "observed", "revision", "nonce", "since", "until", "recorded"] as const;
 const rowColumns = ["section", "key", "label", ...columns];
+/** A query can use the index only with exactly these expressions. */
+export const jobLossIndex: Readonly<Record<"loss" | "condition", string>> = {
+  loss: "max(idle, hung, lost)",
+  condition: `section = ${sections.indexOf("job")}`,
+};
 const schema = `
   create table block (id integer primary key, ${headerColumns.slice(1).map((name) => `${name} integer not null`)});
   create table state (block integer primary key, json text not null);
   create table amount (block integer, section integer, key text, label text not null,
     ${columns.map((name) => `${name} numeric not null`)}, primary key (block, section, key)) without rowid;
+  create index jobLoss on amount (block, ${jobLossIndex.loss}) where ${jobLossIndex.condition};
   create table counter (name text primary key, expired real not null default 0, published real not null default 0)`;
 const headerFields = headerColumns.map((name) => `'${name}', ${name}`).join();
 
