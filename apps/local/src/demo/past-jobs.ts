@@ -47,11 +47,21 @@ const evaluations = {
   "gpu-12": [156, 143, 130, 118, 104, 92, 80, 66, 53, 40, 20, 10],
 };
 
+/** The job that the demo continues. */
+export const runningJobPlan: PastJobPlan = { id: "88121", ...pretraining({}), hoursAgo: 0, hours: 48 };
+
 export const pastJobPlans: readonly PastJobPlan[] = [
   { id: "87950", ...pretraining(atLimit), hoursAgo: 121, hours: 48, hungHours: 6 },
   { id: "87985", ...pretraining(completed), hoursAgo: 72, hours: 46 },
-  { id: "88031", ...pretraining(completed), hoursAgo: 23, hours: 47 },
-  { id: "88059", ...pretraining(completed), hoursAgo: 0.05, hours: 18 },
+  { id: "88031", ...pretraining(completed), hoursAgo: 50, hours: 20 },
+  ...[158, 92, 84, 44, 26].map((hoursAgo, index) => ({
+    id: String(87_940 + index),
+    name: "fine-tune",
+    user: "research",
+    hoursAgo,
+    hours: 2,
+    nodes: { "gpu-11": failed },
+  })),
   { id: "87962", ...distilling, hoursAgo: 140, hours: 9, checkpointHours: 1.5 },
   { id: "88022", ...distilling, hoursAgo: 70, hours: 7, checkpointHours: 0.75 },
   ...Object.entries(evaluations)

@@ -1,7 +1,7 @@
 import { diagnoseJob } from "@ringrift/diagnosis/internal";
 import { composePastJob } from "@ringrift/jobs/internal";
 import { hourOf, type NodeSample, UsageRecorder, UsageStore } from "@ringrift/usage/internal";
-import { outcomesOf, pastJobPlans } from "./past-jobs.ts";
+import { outcomesOf, pastJobPlans, runningJobPlan } from "./past-jobs.ts";
 
 const weekHours = 7 * 24 + 1;
 const stepHours = 1 / 6;
@@ -60,7 +60,7 @@ function nodeAt(id: string, gpus: number, ago: number, now: number): NodeSample 
   if (["gpu-09", "gpu-10"].includes(id) && ago < 100 && ago > 69)
     return { ...free, shares: [{ job: salloc, gpus, class: "idle" }] };
   if (id === "gpu-12" && ago < 34 && ago > 30) return { ...free, rest: "unknown" };
-  const plan = pastJobPlans.find(
+  const plan = [...pastJobPlans, runningJobPlan].find(
     ({ nodes, hoursAgo, hours }) => id in nodes && ago > hoursAgo && ago < hoursAgo + hours,
   );
   if (plan === undefined) return free;
