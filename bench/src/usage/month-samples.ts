@@ -4,7 +4,8 @@ import { type NodeSample, type Sample, sampleNodes } from "@ringrift/usage/inter
 import { reportedNode } from "@ringrift/usage/test-kit";
 import { gpusPerNode, monthSeconds, type Phase, type PlantedMonth } from "./planted-month.ts";
 
-const intervalSeconds = 60;
+/** Twice the real interval, so that the benchmark finishes within 5 minutes. */
+const intervalSeconds = 120;
 const nodeDown = { ...createFault("node_down", "node", "not responding"), ageSeconds: 0 };
 
 /** The leader's samples, from the real classifier and hang detection. A node is reclassified only while its class can change. */

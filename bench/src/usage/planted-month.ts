@@ -1,7 +1,7 @@
 import type { JobOwner, PastJob } from "@ringrift/protocol";
 import type { UsageClass, Verdict } from "@ringrift/protocol/internal";
 
-export const nodeCount = 1000;
+const nodeCount = 1000;
 export const gpusPerNode = 8;
 export const monthSeconds = 30 * 86_400;
 const hour = 3600;
