@@ -18,8 +18,10 @@ export function usageParameters(query: UsageQuery): URLSearchParams {
 }
 
 export function fetchUsage(line: CommandLine, query: UsageQuery): Promise<FirstAnswer<Usage>> {
+  // Grouping a year of jobs takes longer than the default timeout.
+  const timeoutMs = Math.max(line.timeoutMs, query.by === "job" ? 30_000 : 0);
   return askUpgraded(line, "GPU usage reports", (server) =>
-    getAnswer(`/v1/usage?${usageParameters(query)}`, usageSchema, server),
+    getAnswer(`/v1/usage?${usageParameters(query)}`, usageSchema, { ...server, timeoutMs }),
   );
 }
 

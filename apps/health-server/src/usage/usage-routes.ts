@@ -51,7 +51,7 @@ export function addUsageRoutes(app: EndpointsApp, parts: UsageRouteParts): void 
       job,
       price = parts.price,
       to = now,
-      from = job === undefined ? to - defaultSeconds : 0,
+      from = job === undefined ? Math.min(to, now) - defaultSeconds : 0,
     } = given;
     if (from >= to) throw new QueryError("from", "The start of the period must be before its end.");
     if (job !== undefined && (by ?? "job") !== "job")

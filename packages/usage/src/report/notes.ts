@@ -19,13 +19,7 @@ export function notesOf(
   const note = (code: string, text: string): void => void notes.push({ code, text });
   const recorded = headers.reduce((sum, header) => sum + header.recorded, 0);
   const until = latest?.until ?? now;
-  if (total === null)
-    note(
-      "no_data",
-      job === undefined
-        ? "No GPU usage was recorded in this period. Recording starts within 1 minute after an agent reports a GPU."
-        : "No GPU usage was recorded for this job in this period.",
-    );
+  if (total === null) note("no_data", noDataText(job, to >= now));
   else if (job === undefined && Math.min(to, until) - from - recorded > staleSeconds)
     note(
       "partial_period",
@@ -48,4 +42,10 @@ export function notesOf(
   }
   if (latest?.schedulerProblem != null && to >= until) note("scheduler_failed", latest.schedulerProblem);
   return notes;
+}
+
+function noDataText(job: string | undefined, includesNow: boolean): string {
+  if (job !== undefined) return "No GPU usage was recorded for this job in this period.";
+  const hint = includesNow ? " Recording starts within 1 minute after an agent reports a GPU." : "";
+  return `No GPU usage was recorded in this period.${hint}`;
 }
