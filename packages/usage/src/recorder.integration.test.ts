@@ -78,6 +78,7 @@ it("adds the hang and the lost work to a fault's cost without counting the hang 
   await recordEnded(store, 2, [
     endedJob(4711, 2.5, "node", { checkpoint: { step: 1, at: at(1) }, lostGpuHours: 12 }),
   ]);
+  expect((await report(store, 3, { by: "fault" })).rows).toMatchObject([{ name: "Xid 79", gpuHours: 16 }]);
   expect((await report(store, 3)).losses[0]).toMatchObject({
     gpuHours: 16,
     detail: "4 unavailable, 4 in hung jobs, 8 of lost work",

@@ -32,7 +32,7 @@ export interface LostWork extends Shape<typeof lostWork> {}
 
 const amounts = z.object({
   hours,
-  gpuHours: z.number().describe("Sum of all classes."),
+  gpuHours: z.number().describe("Sum of all classes. For a fault, it also includes the known lost work."),
   cost: z.number().nullable().describe("`gpuHours` times the price. Null without a price."),
   lostWork,
 });
@@ -86,7 +86,9 @@ export const usageSchema = answer("Usage", usageSchemaName, {
   to: z.number().describe("End of the recorded time in the period."),
   price: z.number().nullable().describe("Per GPU-hour, in any currency."),
   total: amounts.nullable().describe("The cluster, or the selected job. Null if nothing was recorded."),
-  lostWork: z.array(lostWork.extend({ verdict: z.enum(verdicts).catch("unknown") })).describe("By verdict."),
+  lostWork: z
+    .array(lostWork.extend({ verdict: z.enum(verdicts).catch("unknown") }))
+    .describe("By verdict. Empty with `job`."),
   losses: z.array(loss).describe("The 10 largest losses. A job's loss can also be part of a fault's."),
   repeatOffenders: z.array(offender).describe("Based on the 30 days before `to`."),
   stepSeconds: z.number().describe("Width of one point of `series`: an hour or a UTC day."),

@@ -64,8 +64,8 @@ export function intervalOf(sample: Sample, previous: Pick<Block, "until" | "stat
 }
 
 /** An outage keeps its first diagnosis through the drain and the reboot, until the node is seen to be available. */
-function lastingCause({ cause, gpus, rest }: NodeSample, before: Cause | null): Cause | null {
-  if (cause === null) return gpus === null || rest === "unknown" ? before : null;
+function lastingCause({ cause, gpus }: NodeSample, before: Cause | null): Cause | null {
+  if (cause === null) return gpus === null ? before : null;
   return before === null || (cause.isDiagnosed && !before.isDiagnosed) ? cause : before;
 }
 
@@ -127,7 +127,8 @@ function addObserved(rows: Rows, nodes: readonly CountedNode[], seconds: number)
     const name = share.hang === undefined ? share.class : "hung";
     for (const row of [...rowsOf(rows, id, share), ...faultRows(rows, id, share, cause)]) row[name] += amount;
     if (name === "free" && !hasScheduler) rows.cluster().unverified += amount;
-    if (share.job !== undefined && (name === "idle" || name === "hung")) jobs[name].add(rows.ofOwner(share.job)[0]);
+    if (share.job !== undefined && (name === "idle" || name === "hung"))
+      jobs[name].add(rows.ofOwner(share.job)[0]);
   };
   for (const node of nodes) {
     let remaining = node.gpus;

@@ -4,12 +4,7 @@ import { emptyBlock, packRows, unpackBlock } from "./block.ts";
 import { columns, maxRows, overflowKey, Rows, sections, sumOf } from "./rows.ts";
 
 it("reads back any block, also with columns and sections of a later version", () => {
-  const entry = fc.tuple(
-    fc.constantFrom(...sections),
-    fc.string({ unit: "binary" }),
-    fc.constantFrom(...columns),
-    fc.nat(),
-  );
+  const entry = fc.tuple(fc.constantFrom(...sections), fc.string(), fc.constantFrom(...columns), fc.nat());
   fc.assert(
     fc.property(fc.array(entry), (entries) => {
       const block = emptyBlock(0, 0);

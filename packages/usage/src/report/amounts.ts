@@ -39,6 +39,11 @@ export function amountsOf(amounts: Amounts, price: number | null): UsageAmounts 
   return { hours, gpuHours: toHours(seconds), cost: costOf(seconds, price), lostWork: lostWorkOf(amounts) };
 }
 
+/** A fault has no time in use, so its lost work is in none of its classes. */
+export function faultSeconds({ unavailable, hung, lost }: Amounts): number {
+  return unavailable + hung + lost;
+}
+
 export function nodeLink(id: string): string {
   return `/#/nodes/${encodeURIComponent(id.toWellFormed())}`;
 }
@@ -47,7 +52,13 @@ export function rowOf(by: UsageGrouping, row: Row, { price, hasNode }: ReportCon
   const { key, label, incidents } = row;
   const plain = { name: key, link: null, ...amountsOf(row, price) };
   if (key === overflowKey) return { ...plain, name: `(other ${by}s)` };
-  if (by === "fault") return { ...plain, incidents };
+  if (by === "fault")
+    return {
+      ...plain,
+      incidents,
+      gpuHours: toHours(faultSeconds(row)),
+      cost: costOf(faultSeconds(row), price),
+    };
   if (by !== "job") return { ...plain, link: by === "node" && hasNode(key) ? nodeLink(key) : null };
   const job: JobOwner = JSON.parse(label);
   return {

@@ -1,7 +1,7 @@
 // core: pure
 import { amountText, type UsageLoss } from "@ringrift/protocol/internal";
-import { type Amounts, nodeOfFault, overflowKey, type Row, sumOf } from "../ledger/rows.ts";
-import { costOf, nodeLink, type ReportContext, rowOf, toHours } from "./amounts.ts";
+import { nodeOfFault, overflowKey, type Row, sumOf } from "../ledger/rows.ts";
+import { costOf, faultSeconds, nodeLink, type ReportContext, rowOf, toHours } from "./amounts.ts";
 
 export const maxLosses = 10;
 const minGpuHours = 0.01;
@@ -20,7 +20,7 @@ export function largestLosses(
   const nodes = Array.from(Map.groupBy(faults.filter(isNamed), nodeOfFault), ([node, rows]) => ({
     node,
     rows,
-    seconds: faultSeconds(sumOf(rows)),
+    seconds: rows.reduce((sum, row) => sum + faultSeconds(row), 0),
   }));
   const losses = [
     ...largest(nodes).map(({ node, rows }) => nodeLoss(node, rows, context)),
@@ -37,10 +37,6 @@ export function largestLosses(
 
 function largest<Item extends Pick<Loss, "seconds">>(items: readonly Item[]): Item[] {
   return items.toSorted((a, b) => b.seconds - a.seconds).slice(0, maxLosses);
-}
-
-function faultSeconds({ unavailable, hung, lost }: Amounts): number {
-  return unavailable + hung + lost;
 }
 
 function nodeLoss(node: string, faults: readonly Row[], { hasNode }: ReportContext): Loss {
