@@ -8,6 +8,7 @@ import { alertName, faultCatalog } from "@ringrift/protocol";
 import { afterAll, describe, expect, it } from "vitest";
 import { freePort } from "../harness/cluster/cluster.ts";
 import { startCommand, waitFor } from "../harness/cluster/program.ts";
+import { releaseName } from "../harness/releases/release.ts";
 
 const run = promisify(execFile);
 const folder = mkdtempSync(join(tmpdir(), "ringrift-deploy-"));
@@ -30,7 +31,7 @@ describe("the commands of docs/prometheus.md", () => {
     const blocks = [...page.matchAll(/^```sh\n([\s\S]*?)^```$/gm)].map(([, block = ""]) => block);
     const script = `
       mount -t tmpfs none /etc/prometheus; echo mine > /etc/prometheus/prometheus.yml
-      cp ${fileURLToPath(new URL("../..", import.meta.url))}ringrift-*.tgz ringrift-0.1.0.tgz
+      cp ${fileURLToPath(new URL("../..", import.meta.url))}${releaseName}.tgz .
       ${blocks.join("").replace(/^s1=.*/, "s1=10.0.0.2 s2=10.0.0.3 s3=c")}
       cat /etc/prometheus/*`;
     const { stdout } = await run("unshare", ["--mount", "sh", "-e", "-c", script], { cwd: folder });

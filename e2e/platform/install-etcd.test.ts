@@ -4,12 +4,12 @@ import { beforeAll, describe, expect, it } from "vitest";
 import { DebianHosts } from "../harness/hosts/debian-hosts.ts";
 import { secureCluster } from "../harness/hosts/secure-cluster.ts";
 import { secureEtcd, withEndpoint } from "../harness/hosts/secure-etcd.ts";
-import { commandsOf, lineIn, release } from "../harness/releases/release.ts";
+import { commandsOf, lineIn, release, releaseName } from "../harness/releases/release.ts";
 
 const hosts = new DebianHosts(["server-1", "server-2", "server-3", "gpu-1", "etcd"]);
 const url = "https://10.0.0.5:2379";
 const up = withEndpoint(commandsOf("install", "etcd")[0] ?? "false", url);
-const install = up.replace("ringrift up", "sh ringrift-0.1.0/install.sh");
+const install = up.replace("ringrift up", `sh ${releaseName}/install.sh`);
 const newServer = commandsOf("high-availability", "Server list").find((block) =>
   block.includes("new_server()"),
 );
@@ -33,7 +33,7 @@ describe("ringrift up with etcd under systemd", { timeout: 600_000 }, () => {
       for (const file of ["ca.pem", "client.pem", "client-key.pem", "password"])
         hosts.host(name).copyIn(etcd.path(file), file);
     }
-    for (const name of ["server-1", "server-2"]) hosts.host(name).copyIn(release, "ringrift-0.1.0");
+    for (const name of ["server-1", "server-2"]) hosts.host(name).copyIn(release, releaseName);
   });
 
   it.each<[string, string | RegExp, string]>([
@@ -77,7 +77,7 @@ describe("ringrift up with etcd under systemd", { timeout: 600_000 }, () => {
   it("fails for a single server whose state differs from that in etcd, and loses neither", async () => {
     await run(
       "server-2",
-      "sh ringrift-0.1.0/install.sh; ringrift silence server-2 --for 2h --reason unrelated",
+      `sh ${releaseName}/install.sh; ringrift silence server-2 --for 2h --reason unrelated`,
     );
     expect(await failure("server-2", up)).toContain("already holds different state");
     expect(await run("server-2", "ringrift up --no-etcd --quiet; ringrift silences")).toContain("unrelated");

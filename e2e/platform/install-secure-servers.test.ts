@@ -2,7 +2,7 @@ import { rmSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { DebianHosts } from "../harness/hosts/debian-hosts.ts";
 import { secureCluster } from "../harness/hosts/secure-cluster.ts";
-import { commandsOf, lineIn, previousRelease, release } from "../harness/releases/release.ts";
+import { commandsOf, lineIn, previousRelease, release, releaseName } from "../harness/releases/release.ts";
 
 const servers = ["server-1", "server-2", "server-3"];
 const hosts = new DebianHosts([...servers, "gpu-1"]);
@@ -13,8 +13,8 @@ const add = (address: string): Promise<string> =>
 
 describe("secure mode with several servers", { timeout: 300_000 }, () => {
   it("converts them with one CA", async () => {
-    hosts.host("server-1").copyIn(release, "ringrift-0.1.0");
-    await run("gpu-1", lineIn(await run("server-1", "sh ringrift-0.1.0/install.sh")));
+    hosts.host("server-1").copyIn(release, releaseName);
+    await run("gpu-1", lineIn(await run("server-1", `sh ${releaseName}/install.sh`)));
     await add("10.0.0.2");
     await run("server-1", "ringrift silence gpu-1 --for 2h --reason 'new fans'");
     expect(await failure("server-1", "ringrift up --secure --yes")).toContain("--create-ca");
@@ -73,7 +73,7 @@ describe("certificates in secure mode", { timeout: 300_000 }, () => {
   it("runs in the foreground without root", async () => {
     const start = (command: string): string =>
       `useradd --create-home ada; systemd-run --unit=front --uid=ada --property=StandardOutput=file:/root/screen sh -c '${command} --foreground'`;
-    await run("server-3", `mv ringrift-0.1.0 /srv/release; ${start("sh /srv/release/install.sh --secure")}`);
+    await run("server-3", `mv ${releaseName} /srv/release; ${start("sh /srv/release/install.sh --secure")}`);
     await eventually("server-3", "cat screen").toContain("Running.");
     const line = lineIn(await run("server-3", "cat screen")).replace("sudo ", "");
     await run("gpu-1", `ringrift down --data; ${start(line)}`);

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { DebianHosts } from "../harness/hosts/debian-hosts.ts";
 import { curl, secureCluster } from "../harness/hosts/secure-cluster.ts";
-import { commandsOf, lineIn, release } from "../harness/releases/release.ts";
+import { commandsOf, lineIn, release, releaseName } from "../harness/releases/release.ts";
 
 const names = ["server-1", "gpu-1", "gpu-2"];
 const hosts = new DebianHosts(names);
@@ -70,8 +70,8 @@ describe("ringrift up --secure", { timeout: 300_000 }, () => {
   let line = "";
 
   it("reports what is open by default, which a capture confirms", async () => {
-    hosts.host("server-1").copyIn(release, "ringrift-0.1.0");
-    const printed = await run("server-1", "sh ringrift-0.1.0/install.sh");
+    hosts.host("server-1").copyIn(release, releaseName);
+    const printed = await run("server-1", `sh ${releaseName}/install.sh`);
     expect(printed).toMatch(openLine);
     expect(await exposedSecrets("gpu-1", lineIn(printed), "http://10.0.0.1:8790")).toEqual([
       "apiToken",
@@ -164,7 +164,7 @@ describe("ringrift up --secure", { timeout: 300_000 }, () => {
   it("stays on without changes when rerun, and upgrades a node over TLS", async () => {
     const unchanged = { changes: [], notes: [], security: { tls: true, tokenToRead: true } };
     for (const [name, command] of [
-      ["server-1", "sh ringrift-0.1.0/install.sh"],
+      ["server-1", `sh ${releaseName}/install.sh`],
       ["server-1", "ringrift up --secure"],
       ["gpu-2", line],
       ["gpu-2", "ringrift up --secure"],
@@ -199,7 +199,7 @@ describe("ringrift up --secure", { timeout: 300_000 }, () => {
     for (const host of [1, 2])
       await hosts.network.start(host, "ip", ["addr", "add", `fd77::${host}/64`, "dev", "eth0", "nodad"], {})
         .exited;
-    await run("server-1", "dpkg --install ringrift-0.1.0/ringrift_*_$(dpkg --print-architecture).deb");
+    await run("server-1", `dpkg --install ${releaseName}/ringrift_*_$(dpkg --print-architecture).deb`);
     const join = lineIn(await run("server-1", "ringrift up --secure --address fd77::1"));
     expect(join).toContain("https://[fd77::1]:8790");
     await run("gpu-1", join);

@@ -7,8 +7,10 @@ import { DebianHosts, type Status } from "../harness/hosts/debian-hosts.ts";
 import {
   commandsOf,
   laterRelease,
+  laterVersion,
   lineIn,
   release,
+  releaseName,
   repository,
   version,
 } from "../harness/releases/release.ts";
@@ -45,8 +47,8 @@ describe("the commands of docs/install.md, on hosts without Node", () => {
 
   it("say in a dry run what they will do, and make a server", async () => {
     const server = host("server-1");
-    server.copyIn(release, "ringrift-0.1.0");
-    const dry = await server.run("sh ringrift-0.1.0/install.sh --dry-run");
+    server.copyIn(release, releaseName);
+    const dry = await server.run(`sh ${releaseName}/install.sh --dry-run`);
     expect(await hosts.leftovers(["server-1"])).toBe("");
     const printed = await timed("a server", server.run(`umask 077; ${commandsOf("install", "1. ")[0]}`));
     expect(printed.split("\n\n")[0]).toBe(dry.replace(/.*would:\n */, ""));
@@ -106,7 +108,7 @@ describe("the commands of docs/install.md, on hosts without Node", () => {
     const pids = "systemctl show --property=MainPID 'ringrift-*'";
     const before = await hosts.run(["server-1", "gpu-1"], pids);
     for (const [name, command] of [
-      ["server-1", "sh ringrift-0.1.0/install.sh"],
+      ["server-1", `sh ${releaseName}/install.sh`],
       ["server-1", "ringrift up"],
       ["gpu-1", line],
       ["gpu-1", "ringrift up"],
@@ -130,7 +132,7 @@ describe("the commands of docs/install.md, on hosts without Node", () => {
   });
 
   it("repair a program that lacks a file, also when two run at once and have no home", async () => {
-    const install = "env -u HOME sh ringrift-0.1.0/install.sh --quiet";
+    const install = `env -u HOME sh ${releaseName}/install.sh --quiet`;
     const both = await host("server-1").run(
       `rm /usr/local/lib/ringrift/dist/node-agent.js; ${install} & ${install}; wait $!`,
     );
@@ -292,15 +294,15 @@ describe("the commands of the manual", () => {
   it("upgrade one server after the other, and then the GPU hosts from them", async () => {
     const [onServer, onGpuHost] = commandsOf("upgrades", "Rolling upgrade");
     for (const name of servers) {
-      host(name).copyIn(later, "ringrift-0.2.0");
-      await hosts.run([name], onServer);
+      host(name).copyIn(later, "later");
+      await hosts.run([name], onServer?.replace(releaseName, "later"));
     }
     await hosts.run(gpuHosts, onGpuHost);
     await wholeCluster();
     const running = await hosts.run(names, "curl -fsS http://127.0.0.1:8791/status");
-    expect(running.map((text) => JSON.parse(text).node.version)).toEqual(names.map(() => "0.2.0"));
+    expect(running.map((text) => JSON.parse(text).node.version)).toEqual(names.map(() => laterVersion));
     expect(await host("server-1").run("ls /var/lib/ringrift/downloads")).toBe(
-      `install.sh\nringrift-0.2.0-linux-${process.arch}.tar.gz`,
+      `install.sh\nringrift-${laterVersion}-linux-${process.arch}.tar.gz`,
     );
   });
 

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { waitFor } from "../harness/cluster/program.ts";
 import type { DebianHost } from "../harness/hosts/debian.ts";
 import { DebianHosts } from "../harness/hosts/debian-hosts.ts";
-import { commandsOf, lineIn, release } from "../harness/releases/release.ts";
+import { commandsOf, lineIn, release, releaseName } from "../harness/releases/release.ts";
 
 const hosts = new DebianHosts(["server-1", "server-2", "server-3", "server-4", "server-5", "gpu-1"]);
 const server = (number: number): DebianHost => hosts.host(`server-${number}`);
@@ -70,7 +70,7 @@ function reset(on: DebianHost, reply = "yes"): Promise<string> {
 
 describe("the commands of the manual for the list of servers", () => {
   it("make three servers of one, without a restart of the first or of an agent", async () => {
-    server(1).copyIn(release, "ringrift-0.1.0");
+    server(1).copyIn(release, releaseName);
     await gpuHost().run(lineIn(await server(1).run(commandsOf("install", "1. ")[0] ?? "")));
     await server(1).run(`
       ringrift notify add webhook http://127.0.0.1:9/ --name on-call

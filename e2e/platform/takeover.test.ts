@@ -5,7 +5,14 @@ import { afterAll, expect, it } from "vitest";
 import { waitFor } from "../harness/cluster/program.ts";
 import { DebianHosts } from "../harness/hosts/debian-hosts.ts";
 import { installNode, oldestNodeVersion } from "../harness/releases/installed-node.ts";
-import { laterRelease, lineIn, release, repository, version } from "../harness/releases/release.ts";
+import {
+  laterRelease,
+  laterVersion,
+  lineIn,
+  release,
+  repository,
+  version,
+} from "../harness/releases/release.ts";
 
 /** The settings expect GPUs, which `cpu-1` lacks: its alert is open all the time. */
 const names = ["server-1", "gpu-1", "gpu-2", "cpu-1"];
@@ -146,7 +153,7 @@ it("install.sh, the printed line and the npm package take the hosts over", async
 it("they go to a later version, and back", async () => {
   for (const name of ["server-1", "cpu-1"]) hosts.host(name).copyIn(later, "later");
   for (const [from, expected] of [
-    ["later", "0.2.0"],
+    ["later", laterVersion],
     ["release", version],
   ] as const) {
     for (const name of ["server-1", "cpu-1"]) await on(name, `sh ${from}/install.sh`);

@@ -6,6 +6,7 @@ import { loadRulesFile } from "@ringrift/orchestrator";
 import { runProgram } from "@ringrift/program";
 import { recoveryLimits } from "@ringrift/recovery";
 import { startHealthServer } from "../../../apps/health-server/src/health-server.ts";
+import { version } from "../releases/release.ts";
 
 // HASTY_UPTIME_SECONDS backdates the start, which shortens the 60 s in which a server waits for its agents.
 const { HASTY_USER, HASTY_UPTIME_SECONDS = 0, RINGRIFT_DATA_DIR = "" } = process.env;
@@ -20,7 +21,7 @@ if (HASTY_USER !== undefined) {
 await runProgram({
   program: "health-server",
   name: "hasty-server",
-  version: "0.1.0",
+  version,
   description: "A health-server for tests.",
   examples: [],
   checkFiles: ({ rulesFile }) => {

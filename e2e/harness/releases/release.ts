@@ -7,8 +7,10 @@ import { archiveName, checksum, installScript, tarArguments, versionOf } from "@
 
 export const repository: string = fileURLToPath(new URL("../../..", import.meta.url));
 export const version: string = versionOf(repository);
+export const laterVersion = "99.0.0";
+export const releaseName: string = `ringrift-${version}`;
 /** What `pack:all` has built. */
-export const release: string = join(repository, `ringrift-${version}`);
+export const release: string = join(repository, releaseName);
 
 /** The commands below a heading of a page of the manual, block by block and as they stand there. */
 export function commandsOf(page: string, heading: string): readonly string[] {
@@ -32,12 +34,15 @@ export function unpackArchive(processor: string): string {
   return folder;
 }
 
-/** Makes a folder with today's programs as version 0.2.0, for this processor alone. The caller removes it. */
+/** Makes a folder with today's programs as `laterVersion`, for this processor alone. The caller removes it. */
 export function laterRelease(): string {
   const folder = unpackArchive(process.arch);
   const program = join(folder, "ringrift");
   const manifest = join(program, "package.json");
-  writeFileSync(manifest, readFileSync(manifest, "utf8").replace(/"version": ".*?"/, '"version": "0.2.0"'));
+  writeFileSync(
+    manifest,
+    readFileSync(manifest, "utf8").replace(/"version": ".*?"/, `"version": "${laterVersion}"`),
+  );
   writeFileSync(join(program, "dist/build-id"), "0".repeat(16));
   return repack(folder);
 }
