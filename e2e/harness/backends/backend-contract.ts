@@ -109,9 +109,11 @@ function testFailures(): void {
     const leader = await cluster.leader();
     await kill([...cluster.servers, ...(etcd?.members ?? [])]);
     rmSync(leader.dataDir, { recursive: true });
-    // The server that knows no alerts gets a head start.
-    for (const member of [leader, ...(etcd?.members ?? [])]) member.start();
-    await Promise.all([eventually(leader.status), etcd?.settled()]);
+    for (const member of etcd?.members ?? []) member.start();
+    await etcd?.settled();
+    // The server that knows no alerts gets a head start. It waits only 15 s for the others, so etcd is ready first.
+    leader.start();
+    await eventually(leader.status);
     for (const server of cluster.without(leader)) server.start();
     await cluster.expectIntact();
     await cluster.expectServerList();
