@@ -39,7 +39,10 @@ afterEach(() => {
 
 /** A rank that copies its stdin to its stdout, which is redirected like this. */
 async function start(rank: number, redirect: string, fields: Partial<KnownRank> = {}): Promise<KnownRank> {
-  const child = spawn("sh", ["-c", `sh -c 'echo $$ >pid${rank}; exec cat' ${redirect}`], { cwd: directory });
+  // Without the subshell, the rank's stdout would briefly be the PID file.
+  const child = spawn("sh", ["-c", `sh -c '(echo $$ >pid${rank}); exec cat' ${redirect}`], {
+    cwd: directory,
+  });
   const readPid = (): number => Number(readFileSync(join(directory, `pid${rank}`), "utf8"));
   await expect.poll(readPid).toBeGreaterThan(0);
   const pid = readPid();
