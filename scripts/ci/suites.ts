@@ -90,7 +90,9 @@ export const suites: readonly Suite[] = [
   {
     name: "rollback",
     tier: "full",
-    include: platform("job-history released-data released-history released-servers usage-servers"),
+    include: platform(
+      "job-history older-upgrades released-data released-history released-servers usage-servers",
+    ),
     needs: [],
   },
   {
