@@ -115,8 +115,9 @@ export class UsageStore {
 
 /** A `PackedBlock` as JSON, built on the database thread. */
 export async function readPacked({ run }: Snapshot, id: number): Promise<string | null> {
+  // Some SQLite versions embed a subquery's result as a string unless json() marks it.
   const sql = `select json_object(${headerFields}, 'state', json(json),
-    'rows', (select json_group_array(json_array(${rowColumns})) from amount where amount.block = id)) as json
+    'rows', json((select json_group_array(json_array(${rowColumns})) from amount where amount.block = id))) as json
     from block join state on state.block = id where id = ?`;
   const [found] = await run([{ sql, values: [id] }]);
   return found?.json?.[0]?.toString() ?? null;
