@@ -26,11 +26,11 @@ route:
       repeat_interval: 4h
 
 inhibit_rules:
-  # Component health is unknown while a node is unreachable.
+  # Component health is unknown while a node is unreachable, and a failed repair stands for its original fault.
   - source_matchers:
-      [alertname =~ "NodeDown|NodeNotBack|NodeSendsNoReports|ProviderDown|ServerDown", node != ""]
+      [alertname =~ "NodeDown|NodeNotBack|NodeSendsNoReports|ProviderDown|RepairFailed|ServerDown", node != ""]
     target_matchers:
-      [alertname !~ "NodeDown|NodeNotBack|NodeSendsNoReports|ProviderDown|ServerDown", node != ""]
+      [alertname !~ "NodeDown|NodeNotBack|NodeSendsNoReports|ProviderDown|RepairFailed|ServerDown", node != ""]
     equal: [cluster, node]
   # Alerts from the RingRift servers are more specific than Prometheus scrape failures.
   - source_matchers: [alertname =~ "NodesDownTogether|ManyNodesSilent"]
