@@ -28,9 +28,15 @@ route:
 inhibit_rules:
   # Component health is unknown while a node is unreachable, and a failed repair stands for its original fault.
   - source_matchers:
-      [alertname =~ "NodeDown|NodeNotBack|NodeSendsNoReports|ProviderDown|RepairFailed|ServerDown", node != ""]
+      [
+        alertname =~ "NodeDown|NodeNotBack|NodeSendsNoReports|ProviderDown|RepairFailed|ServerDown",
+        node != "",
+      ]
     target_matchers:
-      [alertname !~ "NodeDown|NodeNotBack|NodeSendsNoReports|ProviderDown|RepairFailed|ServerDown", node != ""]
+      [
+        alertname !~ "NodeDown|NodeNotBack|NodeSendsNoReports|ProviderDown|RepairFailed|ServerDown",
+        node != "",
+      ]
     equal: [cluster, node]
   # Alerts from the RingRift servers are more specific than Prometheus scrape failures.
   - source_matchers: [alertname =~ "NodesDownTogether|ManyNodesSilent"]
