@@ -180,15 +180,16 @@ function numberOf(database: DatabaseSync, pragma: string): number {
 }
 
 /** Ends where no folder can be made, as below /proc, where a recursive `mkdir` does not. */
-function makeFolder(path: string): void {
+function makeFolder(path: string, hasParent: boolean = false): void {
   try {
     mkdirSync(path, { mode: 0o700 });
   } catch (error) {
     const code = codeOf(error);
     if (code === "EEXIST") return;
-    if (code !== "ENOENT" || dirname(path) === path) throw error;
+    if (code !== "ENOENT" || hasParent || dirname(path) === path) throw error;
     makeFolder(dirname(path));
-    mkdirSync(path, { mode: 0o700 });
+    // Another thread can have created it meanwhile.
+    makeFolder(path, true);
   }
 }
 
