@@ -109,12 +109,19 @@ function testFailures(): void {
     const leader = await cluster.leader();
     await kill([...cluster.servers, ...(etcd?.members ?? [])]);
     rmSync(leader.dataDir, { recursive: true });
-    for (const member of etcd?.members ?? []) member.start();
-    await etcd?.settled();
-    // The server that knows no alerts gets a head start. It waits only 15 s for the others, so etcd is ready first.
+    // The server that knows no alerts gets a head start.
     leader.start();
     await eventually(leader.status);
     for (const server of cluster.without(leader)) server.start();
+    // With etcd, it would lead alone after 15 s, and the others can take longer to start on a busy machine.
+    await eventually(async () => {
+      const { nodes } = await leader.status();
+      expect(nodes.filter(({ role, link }) => role === "server" && link === "alive")).toHaveLength(
+        cluster.servers.length,
+      );
+    });
+    for (const member of etcd?.members ?? []) member.start();
+    await etcd?.settled();
     await cluster.expectIntact();
     await cluster.expectServerList();
     // The server with the new disk now counts toward the quorum.
