@@ -1,7 +1,7 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { validateHost } from "@ringrift/maintenance";
-import { inspectHost, isValidationRunning } from "@ringrift/maintenance/internal";
+import { createValidationCheck, inspectHost } from "@ringrift/maintenance/internal";
 import { type ValidationResult, validationResultSchema } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { type IdleHost, idleHost } from "../harness/hosts/idle-host.ts";
@@ -81,7 +81,7 @@ it("runs one validation at a time, and fails a GPU that is lost during or before
   node.host.setTests({});
   const lost = { outcome: "failed", gpus: [{ index: 0, outcome: "failed" }, { index: 1 }] };
   expect(await running).toMatchObject(lost);
-  expect(isValidationRunning(node)).toBe(false);
+  expect(createValidationCheck(node)()).toBe(false);
   expect(await validate({ ...node, expectedGpus: null })).toMatchObject(lost);
   node.host.reboot();
   expect((await validate(node)).outcome).toBe("passed");

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { inspectHost, isValidationRunning } from "@ringrift/maintenance/internal";
+import { createValidationCheck, inspectHost } from "@ringrift/maintenance/internal";
 import type { NodeDetail } from "@ringrift/protocol";
 import { afterEach, expect, it, vi } from "vitest";
 import { freePort, startCluster } from "../harness/cluster/cluster.ts";
@@ -62,7 +62,7 @@ it.each([
   await node.started();
   cli.process.kill(signal);
   expect(await cli.exited).toBe(exit);
-  expect(isValidationRunning(node)).toBe(false);
+  expect(createValidationCheck(node)()).toBe(false);
   // The simulated dcgmi stops its diagnostic only on SIGTERM.
   await expect.poll(async () => (await inspectHost(node)).occupied, patient).toBeNull();
   await vi.waitUntil(() => !existsSync(join(node.hostRoot, "usr/share/gpu-tests/running")), patient);

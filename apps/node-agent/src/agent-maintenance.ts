@@ -4,7 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { NodeAgentConfig } from "@ringrift/config";
 import {
   createHostActions,
-  isValidationRunning,
+  createValidationCheck,
   type MaintenanceRecord,
   maintenanceRecordSchema,
   NodeMaintenance,
@@ -41,6 +41,7 @@ export function createAgentMaintenance(
     onProblem,
   });
   const bootId = readBootId(config.hostRoot);
+  const isValidationRunning = createValidationCheck(config);
   let record: MaintenanceRecord = file.load() ?? { version: 1 };
   let isTestingLocally = false;
 
@@ -85,7 +86,7 @@ export function createAgentMaintenance(
     },
     tick: () => {
       maintenance.tick();
-      if (isTestingLocally === (record.validation?.result !== null && isValidationRunning(config))) return;
+      if (isTestingLocally === (record.validation?.result !== null && isValidationRunning())) return;
       isTestingLocally = !isTestingLocally;
       publish();
     },

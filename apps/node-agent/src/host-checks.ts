@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import type { NodeAgentConfig } from "@ringrift/config";
-import { isValidationRunning } from "@ringrift/maintenance/internal";
+import { createValidationCheck } from "@ringrift/maintenance/internal";
 import { credentialFaults, credentialsReport, type Mesh } from "@ringrift/mesh";
 import type { MetricFamily } from "@ringrift/metrics";
 import {
@@ -112,6 +112,7 @@ export function createHostChecks(options: HostChecksOptions): HostChecks {
   ];
   const custom = createCustomChecks(config, nowSeconds);
 
+  const isUnderTest = createValidationCheck(config);
   const watched = new WeakMap<Probe, WatchedProbe>();
   function watch(probe: Probe): WatchedProbe {
     const known = watched.get(probe);
@@ -120,7 +121,7 @@ export function createHostChecks(options: HostChecksOptions): HostChecks {
       nowSeconds,
       openBefore: report.openBefore(probe.name),
       wasLateSince: options.wasLateSince,
-      isUnderTest: () => isValidationRunning(config),
+      isUnderTest,
     });
     watched.set(probe, next);
     return next;

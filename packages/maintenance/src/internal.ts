@@ -8,7 +8,7 @@ export { saveEvidence } from "./bundle/save-evidence.ts";
 export { assertRootOnly, loadMaintenanceConfig, maintenanceFileOf } from "./config/maintenance-config.ts";
 export type { MaintenanceOptions } from "./config/maintenance-options.ts";
 export { inspectHost } from "./host/inspect-host.ts";
-export { isValidationRunning } from "./host/validation-lock.ts";
+export { createValidationCheck } from "./host/validation-lock.ts";
 export type { HostActions, HostInspection } from "./host-actions.ts";
 export { type MaintenanceRecord, maintenanceRecordSchema } from "./node/maintenance-record.ts";
 export { NodeMaintenance } from "./node/node-maintenance.ts";

@@ -8,7 +8,7 @@ import type { HostInspection } from "../host-actions.ts";
 import { createGpuSurvey, quickSurveyMs } from "./gpu-survey.ts";
 import { readOccupancy } from "./host-jobs.ts";
 import { commandLineOf, listProcesses, schedulersAmong } from "./host-processes.ts";
-import { isValidationRunning } from "./validation-lock.ts";
+import { createValidationCheck } from "./validation-lock.ts";
 
 const nodeProcess = /^(?:node|MainThread|ringrift)/;
 const serverCommand =
@@ -30,7 +30,7 @@ export async function inspectHost(options: MaintenanceOptions): Promise<HostInsp
     hasServerFiles(trees, options.dataDir) || runsServer(trees.procRoot),
   ]);
   return {
-    occupied: isValidationRunning(options) ? "A validation is running." : occupant,
+    occupied: createValidationCheck(options)() ? "A validation is running." : occupant,
     scheduler: hostSchedulers(options)[0] ?? null,
     hostsServer,
     hasRebootCommand,

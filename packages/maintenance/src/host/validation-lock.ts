@@ -10,9 +10,10 @@ import {
 } from "@ringrift/probe-kit/internal";
 import { errorText, RingRiftError } from "@ringrift/protocol";
 
-/** Whether any process is validating this host. Cheap enough to call every second. */
-export function isValidationRunning({ hostRoot }: { readonly hostRoot: string }): boolean {
-  return validationClaimants(hostTrees(hostRoot)).length > 0;
+/** @returns a check for whether any process is validating this host. On an idle host it costs one system call. */
+export function createValidationCheck({ hostRoot }: { readonly hostRoot: string }): () => boolean {
+  const trees = hostTrees(hostRoot);
+  return () => validationClaimants(trees).length > 0;
 }
 
 /**
