@@ -1,5 +1,6 @@
 import type { HealthServerConfig } from "@ringrift/config";
 import type { EndpointsApp } from "@ringrift/endpoints";
+import { HistoryError } from "@ringrift/history";
 import type { ServerMesh } from "@ringrift/mesh/internal";
 import type { MetricFamily } from "@ringrift/metrics";
 import type { Overview } from "@ringrift/overview";
@@ -22,6 +23,8 @@ const announceSeconds = 30;
 /** Agents reconnect, and the other servers list their blocks, within this time. */
 const startupSeconds = 5;
 
+type Task = "recording" | "storage";
+
 interface UsageParts {
   readonly store: UsageStore;
   readonly mesh: ServerMesh;
@@ -36,7 +39,8 @@ export class ServerUsage {
   readonly #replication: UsageReplication;
   readonly #leader: LeaderUsage;
   #counters: ReadonlyMap<string, number> = new Map();
-  #problem: string | null = null;
+  /** The latest error of each task. Only the same task's success clears it. */
+  readonly #errors = new Map<Task, unknown>();
   #isBusy = false;
   #isStopped = false;
   #hasReceived = false;
@@ -60,13 +64,13 @@ export class ServerUsage {
     });
     mesh.onEvent((event) => {
       if (event.type === "connected" && event.role === "server")
-        this.#replication.announce(event.nodeId).catch((error) => this.#fail(error));
+        this.#replication.announce(event.nodeId).catch((error) => this.#fail("storage", error));
       if (event.type === "usage")
         this.#replication.receive(event.nodeId, event.message).then(
           () => {
             this.#hasReceived ||= event.message.kind === "part";
           },
-          (error) => this.#fail(error),
+          (error) => this.#fail("storage", error),
         );
     });
   }
@@ -77,7 +81,7 @@ export class ServerUsage {
     if (this.#isBusy) return;
     this.#isBusy = true;
     void this.#update()
-      .catch((error) => this.#fail(error))
+      .catch((error) => this.#fail("storage", error))
       .then(() => {
         this.#isBusy = false;
       });
@@ -87,9 +91,10 @@ export class ServerUsage {
     return usageFamilies(this.#counters);
   }
 
-  /** Why the ledger cannot be stored. */
+  /** Why the database is unusable. Other errors appear only in the log and in usage reports. */
   problem(): string | null {
-    return this.#problem;
+    const error = [...this.#errors.values()].find((each) => each instanceof HistoryError);
+    return error === undefined ? null : problemText(error);
   }
 
   addRoutes(app: EndpointsApp): void {
@@ -114,16 +119,21 @@ export class ServerUsage {
       context: { clock },
     } = this.#parts;
     const isSampleDue = this.#leader.isDue();
-    if (isSampleDue) await this.#leader.record();
+    if (isSampleDue)
+      await this.#leader.record().then(
+        () => this.#errors.delete("recording"),
+        (error) => this.#fail("recording", error),
+      );
+    else if (this.#errors.has("recording") && !this.#mayRecord()) this.#errors.delete("recording");
     if (isSampleDue || clock.nowSeconds() >= this.#announceAt) {
       this.#announceAt = clock.nowSeconds() + announceSeconds;
       await this.#replication.announce();
-    } else if (!this.#hasReceived && this.#problem === null) return;
+    } else if (!this.#hasReceived && !this.#errors.has("storage")) return;
     if (this.#isBackfilling()) return;
     this.#hasReceived = false;
     await compact(store, clock.wallSeconds());
     this.#counters = await readCounters(store);
-    this.#problem = null;
+    this.#errors.delete("storage");
   }
 
   #mayRecord(): boolean {
@@ -147,7 +157,7 @@ export class ServerUsage {
   }
 
   #notes(): UsageNote[] {
-    const texts = this.#problem === null ? [] : [this.#problem];
+    const texts = this.#problems();
     if (this.#isBackfilling())
       texts.push("This server is still copying records from the others, so the totals are incomplete.");
     try {
@@ -159,9 +169,17 @@ export class ServerUsage {
     return texts.map((text) => ({ code: "stale", text }));
   }
 
-  #fail(error: unknown): void {
-    const problem = `GPU usage is not being stored: ${errorText(error)}`;
-    if (problem !== this.#problem && !this.#isStopped) this.#parts.context.log.error(problem);
-    this.#problem = problem;
+  #problems(): string[] {
+    return [...new Set([...this.#errors.values()].map(problemText))];
   }
+
+  #fail(task: Task, error: unknown): void {
+    const problem = problemText(error);
+    if (!this.#problems().includes(problem) && !this.#isStopped) this.#parts.context.log.error(problem);
+    this.#errors.set(task, error);
+  }
+}
+
+function problemText(error: unknown): string {
+  return `GPU usage is not being stored: ${errorText(error)}`;
 }

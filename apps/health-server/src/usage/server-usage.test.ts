@@ -1,0 +1,65 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { HistoryError } from "@ringrift/history";
+import { UsageStore } from "@ringrift/usage/internal";
+import { expect, it, onTestFinished, vi } from "vitest";
+import { ServerUsage } from "./server-usage.ts";
+
+const diskFull = new HistoryError("The disk is full.", { code: "HISTORY_UNAVAILABLE", nextStep: "" });
+
+/** A leader whose samples fail with this error, while its other writes succeed. */
+function failingLeader(error: Error) {
+  const directory = mkdtempSync(join(tmpdir(), "ringrift-usage-"));
+  const store = new UsageStore({ path: join(directory, "usage.db"), onReplaced: () => {} });
+  const put = vi.spyOn(store, "put").mockRejectedValue(error);
+  const mesh = { onEvent: vi.fn(), sendUsage: vi.fn(), assertLeader: vi.fn(), isWaking: () => false };
+  const log = { error: vi.fn() };
+  let now = 0;
+  const clock = { nowSeconds: () => now, wallSeconds: () => 1_800_000_000 + now };
+  const overview = {
+    orchestrator: { getNodes: () => [] },
+    recovery: () => ({ drains: [] }),
+    events: { query: async () => [] },
+  };
+  const context = { clock, log, startedAtSeconds: 0 };
+  const usage = new ServerUsage({ store, mesh, overview, context, config: {} } as never);
+  onTestFinished(async () => {
+    await usage.stop();
+    rmSync(directory, { recursive: true });
+  });
+  const tickUntil = (check: () => void): Promise<void> =>
+    vi.waitFor(() => {
+      now += 1;
+      usage.tick();
+      check();
+    });
+  const failThreeTimes = (): Promise<void> =>
+    tickUntil(() => expect(put.mock.calls.length).toBeGreaterThan(2));
+  return { usage, put, mesh, log, tickUntil, failThreeTimes };
+}
+
+it("reports a recording error once, until a sample is stored", async () => {
+  const { usage, put, log, tickUntil, failThreeTimes } = failingLeader(diskFull);
+  await failThreeTimes();
+  expect(log.error).toHaveBeenCalledOnce();
+  expect(usage.problem()).toContain("The disk is full.");
+  put.mockRestore();
+  await tickUntil(() => expect(usage.problem()).toBeNull());
+});
+
+it("clears a recording error when the server stops leading", async () => {
+  const { usage, mesh, tickUntil } = failingLeader(diskFull);
+  await tickUntil(() => expect(usage.problem()).not.toBeNull());
+  mesh.assertLeader.mockImplementation(() => {
+    throw new Error("not the leader");
+  });
+  await tickUntil(() => expect(usage.problem()).toBeNull());
+});
+
+it("logs other errors without blaming the disk", async () => {
+  const { usage, log, failThreeTimes } = failingLeader(new TypeError("invalid row"));
+  await failThreeTimes();
+  expect(log.error).toHaveBeenCalledExactlyOnceWith(expect.stringContaining("invalid row"));
+  expect(usage.problem()).toBeNull();
+});
