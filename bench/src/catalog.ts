@@ -43,10 +43,15 @@ export const catalog: Readonly<Record<string, Readonly<Record<string, Benchmark>
       load: () => import("./agent/checks.ts"),
     },
     probes: {
-      measures: "agent memory and CPU usage on idle and 8-GPU hosts, vs. node_exporter and the last release",
+      measures: "agent memory and CPU usage on idle and 8-GPU hosts, vs. node_exporter",
       minutes: 5,
       needs: ["node_exporter"],
       load: () => import("./agent/probes.ts"),
+    },
+    "agent-release": {
+      measures: "agent memory and CPU usage on idle and 8-GPU hosts, vs. the last release",
+      minutes: 4,
+      load: () => import("./agent/agent-release.ts"),
     },
   },
   Mesh: {

@@ -1,5 +1,4 @@
 import { type Program, startCommand } from "@ringrift/e2e/program";
-import { unpackRelease } from "@ringrift/e2e/released";
 import { type Figure, mean, median } from "../figure.ts";
 import { processCost } from "../process-cost.ts";
 import { runsPerFigure, sleep, versionOf } from "../timed.ts";
@@ -13,9 +12,7 @@ const ports = {
   hurried: 18_793,
   scraped: 18_794,
   unscraped: 18_795,
-  released: 18_796,
 };
-const release = "0a990735";
 const exporterName = "prometheus-node-exporter";
 /** Each window has every check at least once. */
 const [windows, windowMs] = [3, 60_000];
@@ -30,49 +27,41 @@ require("http").createServer().listen(0, "127.0.0.1", () => new Response(""));`;
 
 /** The cost of watching one host: agents that idle side by side, and one that many ask. */
 export function run(): Promise<Figure[]> {
-  const { programs, remove } = unpackRelease(release);
-  return withLab((lab) => measure(lab, programs)).finally(remove);
+  return withLab(measure);
 }
 
-async function measure({ startAgent, onHost }: Lab, releasedPrograms: string): Promise<Figure[]> {
+async function measure({ startAgent, onHost }: Lab): Promise<Figure[]> {
   const version = versionOf(exporterName, "--version");
   const exporter =
     version === null
       ? null
       : startCommand(exporterName, [`--web.listen-address=127.0.0.1:${ports.exporter}`], {});
-  const [empty, often, scraped, released, unscraped, bare, least] = [
+  const [empty, often, scraped, unscraped, bare, least] = [
     idler(await startAgent(ports.empty, hurried)),
     idler(await startAgent(ports.hurried, { ...onHost, ...hurried })),
     idler(await startAgent(ports.scraped, onHost)),
-    idler(await startAgent(ports.released, onHost, releasedPrograms)),
     idler(await startAgent(ports.unscraped, onHost)),
     idler(startCommand(process.execPath, ["-e", "setInterval(() => {}, 1e6)"], {})),
     idler(startCommand(process.execPath, ["-e", floor], {})),
   ];
   const theirs = exporter && idler(exporter);
   await idle(
-    [empty, often, scraped, released, unscraped, bare, least, ...(theirs === null ? [] : [theirs])],
-    [ports.empty, ports.hurried, ports.scraped, ports.released, ...(theirs === null ? [] : [ports.exporter])],
+    [empty, often, scraped, unscraped, bare, least, ...(theirs === null ? [] : [theirs])],
+    [ports.empty, ports.hurried, ports.scraped, ...(theirs === null ? [] : [ports.exporter])],
   );
   const busy = await throughput(exporter);
   const peer = (value: number | null): Pick<Figure, "peer" | "note"> =>
     value === null || version === null
       ? { note: `${exporterName} is not installed` }
       : { peer: { name: "node_exporter", version, value } };
-  const releasedPeer = (value: number): Pick<Figure, "peer"> => ({
-    peer: { name: "node-agent", version: release, value },
-  });
   const scrapeMs = (mean(scraped.cpu) - mean(unscraped.cpu)) * (scrapeEveryMs / 60);
   return [
     { ...cpuFigure("agent_idle_cpu_ratio", empty), ...peer(theirs && mean(theirs.cpu)) },
     { ...rssFigure("agent_idle_rss_mb", empty), ...peer(theirs && Math.max(...theirs.rss)) },
     { ...cpuFigure("agent_training_host_cpu_ratio", often), note: `${ordinaryHost}, checks every 10 s` },
     rssFigure("agent_training_host_rss_mb", often),
-    { ...cpuFigure("agent_training_host_default_cpu_ratio", scraped), ...releasedPeer(mean(released.cpu)) },
-    {
-      ...rssFigure("agent_training_host_default_rss_mb", scraped),
-      ...releasedPeer(Math.max(...released.rss)),
-    },
+    cpuFigure("agent_training_host_default_cpu_ratio", scraped),
+    rssFigure("agent_training_host_default_rss_mb", scraped),
     { ...cpuFigure("agent_training_host_unscraped_cpu_ratio", unscraped), note: "without scrapes" },
     {
       name: "agent_training_host_scrape_cpu_ms",
