@@ -74,5 +74,6 @@ function turbo(tasks: string): string {
 }
 
 function vitest(selected: readonly Suite[]): string {
-  return `${pnpm} exec vitest run --reporter=default ${selected.map(({ name }) => `--project=${name}`).join(" ")}`;
+  const reporters = "--reporter=default --reporter=./scripts/vitest/early-failures.ts";
+  return `${pnpm} exec vitest run ${reporters} ${selected.map(({ name }) => `--project=${name}`).join(" ")}`;
 }
