@@ -4,6 +4,7 @@ import { BaseSequencer, type TestSpecification } from "vitest/node";
 const longest = [
   "pods",
   "install",
+  "repair",
   "migration-kills",
   "migration",
   "stuck-or-at-work",
@@ -14,6 +15,7 @@ const longest = [
   "first-start",
   "recovery",
   "slurm-site",
+  "older-upgrades",
   "libraries",
   "forgetting",
   "home-page",
