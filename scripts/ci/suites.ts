@@ -235,7 +235,12 @@ export const suites: readonly Suite[] = [
   { name: "libraries", tier: "full", include: platform("libraries"), needs: ["etcd"] },
   // Packing replaces the `dist` directories that other suites read.
   { name: "packed-links", tier: "full", include: platform("packed-links"), needs: [], isExclusive: true },
-  { name: "first-start", tier: "full", include: platform("first-start"), needs: ["curl", "ps"] },
+  {
+    name: "first-start",
+    tier: "full",
+    include: platform("first-start checkout-programs"),
+    needs: ["curl", "ps"],
+  },
   { name: "simulator", tier: "full", include: soak("simulator"), needs: [] },
   { name: "quiet", tier: "full", include: soak("quiet quiet-jobs quiet-month quiet-upgrade"), needs: [] },
   {
