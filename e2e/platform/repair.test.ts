@@ -22,6 +22,8 @@ vi.setConfig({ testTimeout: 480_000 });
 
 const nodes = ["agent-1", "agent-2", "agent-3", "agent-4"];
 const captures = process.env.CONFORMANCE_DATA;
+/** Close to the recorded NCCL output, because the node that replays it is compared with the simulated ones. */
+const healthy = { busGigabytesPerSecond: 240 };
 const directory = mkdtempSync(join(tmpdir(), "ringrift-repair-"));
 const rebootLog = join(directory, "reboots");
 const configOf = (node: string): string => join(directory, `${node}.yaml`);
@@ -53,6 +55,7 @@ beforeAll(async () => {
     hostOf: (id, root) => {
       const host = new TrainingHost(root, { name: id, gpus: id === "agent-4" ? 1 : 8 });
       host.endJobs();
+      host.setTests(healthy);
       host.startProcess("slurmd");
       hosts.set(id, host);
       return host;
@@ -155,7 +158,7 @@ it("keeps a node that fails its tests drained, notifies once, and returns it aft
   await sleep(100_000);
   expect(sink.calls.filter(({ text }) => /repair_failed|validation_failed/.test(text))).toHaveLength(1);
   expect(await stateOf("agent-2")).toMatch(/^drained/);
-  host("agent-2").setTests({});
+  host("agent-2").setTests(healthy);
   await output(cli("validate", "agent-2"), 0);
   await until(() => stateOf("agent-2"), /^idle/);
   await until(async () => (await detail("agent-2")).node.state, /^healthy/);
@@ -208,11 +211,11 @@ it("refuses a node in service, and aborts on either kind of undrain and on reque
 });
 
 it("fails a node that is slower than its peers, until an operator accepts it", async () => {
-  host("agent-3").setTests({ busGigabytesPerSecond: 235 });
+  host("agent-3").setTests({ busGigabytesPerSecond: 120 });
   await output(cli("drain", "agent-[1-3]", "--reason", "test", "--yes"), 0);
   const text = await output(cli("validate", "agent-[1-3]"), 2);
   expect(text).toMatch(
-    /agent-1 +Passed.*\nagent-2 +Passed.*\nagent-3 +Failed +235 GB\/s, 50% of the median of [23] peers/,
+    /agent-1 +Passed.*\nagent-2 +Passed.*\nagent-3 +Failed +120 GB\/s, 50% of the median of [23] peers/,
   );
   expect((await detail("agent-3")).node.faults).toMatchObject([{ kind: "validation_failed" }]);
   await output(cli("accept", "agent-3"), 0);
