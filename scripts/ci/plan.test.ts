@@ -26,7 +26,7 @@ it("--full runs the default steps, and every other suite once", () => {
 
 it("turbo runs the build and the static checks, but no tests", () => {
   const tasks = commandsOf("--full").flatMap((command) => /turbo (.*?)(?: --|$)/.exec(command)?.[1] ?? []);
-  expect(tasks).toEqual(["layering", "docs:check", "lint", "typecheck", "bundle build"]);
+  expect(tasks).toEqual(["layering docs:check lint typecheck", "bundle build"]);
 });
 
 it("a named suite runs after its artifacts are built", () => {

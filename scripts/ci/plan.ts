@@ -38,10 +38,7 @@ export function planRun(args: readonly string[], env: NodeJS.ProcessEnv = proces
   }
   const selected = suites.filter(({ tier }) => isFull || tier !== "full");
   const steps = [
-    { name: "layering", command: turbo("layering") },
-    { name: "docs", command: turbo("docs:check") },
-    { name: "lint", command: turbo("lint") },
-    { name: "types", command: turbo("typecheck") },
+    { name: "layering, docs, lint and types", command: turbo("layering docs:check lint typecheck") },
     { name: "build", command: turbo("bundle build") },
     { name: "unit and smoke tests", command: `${pnpm} test`, budgetSeconds: 120 },
     ...packSteps(selected),
