@@ -26,6 +26,7 @@ const system = testsIn("system");
 const platform = testsIn("platform");
 const soak = testsIn("soak");
 const orphans = "packages/probe-kit/src/earlier-runs.test.ts";
+const electionSearch = "packages/consensus/sim/search/search.integration.test.ts";
 const conformance = ["probes", "diagnosis", "maintenance"].map(
   (name) => `packages/${name}/src/conformance.test.ts`,
 );
@@ -43,6 +44,7 @@ export const suites: readonly Suite[] = [
     name: "integration",
     tier: "ci",
     include: [`${sources}/*.integration.test.ts`, "e2e/integration/*.test.ts"],
+    exclude: [electionSearch],
     needs: ["python3", "ps", "openssl"],
   },
   // Any agent that starts kills the check processes of dead agents, and this test needs one to survive.
@@ -75,7 +77,7 @@ export const suites: readonly Suite[] = [
     name: "dashboard-pages",
     tier: "full",
     include: platform(
-      "page alerts-page job-page usage-page validation-page manual-page manual-addresses demo",
+      "page home-page-layouts alerts-page job-page usage-page validation-page manual-page manual-addresses demo",
     ),
     needs: ["chromium", "nginx", "prometheus"],
   },
@@ -123,9 +125,9 @@ export const suites: readonly Suite[] = [
   {
     name: "hosts",
     tier: "full",
-    include: platform(`agent-in-a-container agent-on-a-sick-host bad-nvidia-smi daemon-logs host-services
-      kernel-log network-mounts no-account odd-hosts validation-load`),
-    needs: ["root", "journalctl", "chronyd", "containerd", "python3", "ps"],
+    include: platform(`agent-in-a-container agent-on-a-sick-host bad-nvidia-smi daemon-logs doctor
+      host-services kernel-log network-mounts no-account odd-hosts validation-load`),
+    needs: ["root", "journalctl", "chronyd", "containerd", "python3", "ps", "openssl"],
   },
   // Any agent that starts meanwhile would report the unkillable nvidia-smi of this test.
   {
@@ -241,7 +243,7 @@ export const suites: readonly Suite[] = [
     include: platform("first-start checkout-programs"),
     needs: ["curl", "ps"],
   },
-  { name: "simulator", tier: "full", include: soak("simulator"), needs: [] },
+  { name: "simulator", tier: "full", include: [...soak("simulator"), electionSearch], needs: [] },
   { name: "quiet", tier: "full", include: soak("quiet quiet-jobs quiet-month quiet-upgrade"), needs: [] },
   {
     name: "kills",
