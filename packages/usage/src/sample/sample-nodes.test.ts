@@ -114,6 +114,12 @@ it("gives a retired node no capacity", () => {
   expect(gpuSeconds(account({ ...empty, retired }, null).cluster())).toBe(0);
 });
 
+it("does not charge a drain to a drill", () => {
+  const faults = fault("drill", "drill:1").map((each) => ({ ...each, severity: "critical" as const }));
+  const rows = account({ ...empty, faults }, holds(0, drained));
+  expect([...rows.of("fault").values()]).toMatchObject([{ label: "Drained", unavailable: 8 }]);
+});
+
 it("splits a shared GPU between its jobs", () => {
   const workloads = [1, 2].map((id): Workload => ({ job: slurmJob(id), gpus: 1, load: "full", since: 0 }));
   expect([
