@@ -17,8 +17,10 @@ afterAll(async () => {
 describe("five servers that are restarted one after the other", () => {
   it("change their leader only with the leader's own restart, once, and nobody is ever down", async () => {
     let before = await agreedLeader(all, cluster.servers);
+    const earlierLogs: string[] = [];
     for (const server of cluster.servers) {
       expect(await server.program.kill("SIGTERM")).toBe(0);
+      earlierLogs.push(`${server.id} before its restart:\n${server.program.output()}`);
       server.start();
       observers.listen(server);
       const after = await agreedLeader(all, cluster.servers);
@@ -30,6 +32,7 @@ describe("five servers that are restarted one after the other", () => {
       before = after;
     }
     expect(observers.termsWithTwoLeaders()).toEqual([]);
-    expect(observers.takeDowns()).toEqual([]);
+    const logs = all.map(({ id, program }) => `${id}:\n${program.output()}`);
+    expect(observers.takeDowns(), [...earlierLogs, ...logs].join("\n")).toEqual([]);
   });
 });
