@@ -1,6 +1,6 @@
 import { TrainingHost } from "@ringrift/local/training-host";
 import { TrainingRun } from "@ringrift/local/training-run";
-import type { JobList, PastJobList } from "@ringrift/protocol";
+import type { JobList, NodeDetail, PastJobList } from "@ringrift/protocol";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { type Cluster, type Member, startCluster } from "../harness/cluster/cluster.ts";
 import { startProgram, todaysPrograms } from "../harness/cluster/program.ts";
@@ -58,6 +58,11 @@ it("shows a partial exit as a running job, and then one failed attempt on every 
       Math.min(gpus, progress?.ranks ?? 0),
     );
   await soon(ranks).toEqual([16, 16]);
+  // Ranks are matched to their GPUs up to 5 s after the GPU check.
+  for (const { id } of cluster.agents)
+    await soon(async () =>
+      (await get<NodeDetail>(first, `nodes/${id}`)).node.runs[0]?.ranks.filter(({ gpu }) => gpu !== null),
+    ).toHaveLength(8);
   hosts.get("agent-2")?.begin("lost", [5]);
   await soon(async () => (await first.events()).map(({ name }) => name)).toContain("JOB_ENDED");
   expect((await first.events()).map(({ name }) => name)).not.toContain("JOB_OUTCOME");

@@ -25,6 +25,8 @@ interface Read {
   readonly readings: readonly RankReading[];
   /** Processes that run and have turned out to be no ranks. */
   readonly strangers: readonly RankReading[];
+  /** The GPUs of each PID in the latest GPU check, including processes that have exited since. */
+  readonly onGpus: ReadonlyMap<number, readonly string[]>;
 }
 
 const ticksPerSecond = 100;
@@ -110,7 +112,7 @@ export function createRankReader(
     const readings: RankReading[] = [];
     for (const one of sorted.ranks)
       readings.push({ ...one, usage: usage.get(one.pid), hasJoined: await joined(one, now, signal) });
-    return { readings, strangers: all.filter((one) => !readings.some(({ pid }) => pid === one.pid)) };
+    return { readings, onGpus, strangers: all.filter((one) => !readings.some(({ pid }) => pid === one.pid)) };
   };
 }
 

@@ -1,4 +1,5 @@
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
 import {
   chmodSync,
   mkdirSync,
@@ -95,6 +96,19 @@ describe.skipIf(!hasPython)("the watch over real ranks", () => {
     expect(after?.ranks.map(({ process, end }) => [process, end])).toEqual([
       ["running", undefined],
       ["ended", "killed, or crashed outside Python"],
+    ]);
+  });
+
+  it("keeps the GPU of a rank that exits just after nvidia-smi first lists it", async () => {
+    const [, second] = [train(0), train(1)];
+    const runs = watch();
+    const run = (await until(runs, bothMove)) as NodeRun;
+    const processes = [{ pid: second.pid ?? 0, gpu: "0000:3b:00.0", memoryBytes: 1, command: "python3" }];
+    second.kill("SIGKILL");
+    await once(second, "exit");
+    const node = { gpus: [], jobs: [{ ...run, processes, omittedProcesses: 0 }], faults: [] };
+    expect((await runs.look(node, new AbortController().signal)).runs).toMatchObject([
+      { ranks: [{ gpu: null }, { process: "ended", gpu: "0000:3b:00.0" }] },
     ]);
   });
 

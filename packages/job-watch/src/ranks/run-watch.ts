@@ -85,8 +85,16 @@ export function createRunWatch(options: RunWatchOptions): RunWatch {
         .filter(({ goneAt }) => goneAt === null)
         .sort((a, b) => a.status.phaseAt - b.status.phaseAt);
       const statuses = new Map(live.map(({ pid, status }) => [pid, status]));
-      const { readings, strangers } = await readRanks({ known, statuses, jobs, bootedAt, now }, signal);
-      known = known.filter((rank) => !strangers.some((other) => isSameProcess(rank, other)));
+      const { readings, strangers, onGpus } = await readRanks(
+        { known, statuses, jobs, bootedAt, now },
+        signal,
+      );
+      known = known
+        .filter((rank) => !strangers.some((other) => isSameProcess(rank, other)))
+        // The PID of a rank that ended earlier can have been reused.
+        .map((rank) =>
+          rank.process === "ended" ? rank : { ...rank, gpus: onGpus.get(rank.pid) ?? rank.gpus },
+        );
       const lastWords = ({ pid, startTicks }: KnownRank) =>
         files.find((file) => file.pid === pid && file.status.startTicks === startTicks)?.status ?? null;
       const outOfMemory = new Set([
