@@ -5,7 +5,7 @@ import { join } from "node:path";
 import type { ServersAnswer } from "@ringrift/protocol";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { secureEtcd, withEndpoint } from "../harness/hosts/secure-etcd.ts";
-import { Images, image } from "../harness/pods/images.ts";
+import { Images, image, useImage } from "../harness/pods/images.ts";
 import { PodCluster } from "../harness/pods/pod-cluster.ts";
 import { commandsOf, repository } from "../harness/releases/release.ts";
 
@@ -54,7 +54,7 @@ async function expectCluster(elector: string, count: number): Promise<void> {
 
 describe("the chart with etcd", { timeout }, () => {
   it("keeps the built-in election with --reuse-values from the released chart", async () => {
-    await run(install.replace("deploy/", `${folder}/package/deploy/`));
+    await run(`${install.replace("deploy/", `${folder}/package/deploy/`)} ${useImage}`);
     await soon("ringrift silence gpu-1 --for 2h --reason 'new fans'").toContain("Silenced");
     expect(await run(upgrade.replace("reset-then-", ""))).not.toContain("etcd");
     await expectCluster("mesh", 3);

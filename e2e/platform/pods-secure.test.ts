@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { Images, image } from "../harness/pods/images.ts";
+import { Images, image, useImage } from "../harness/pods/images.ts";
 import { PodCluster } from "../harness/pods/pod-cluster.ts";
 import { commandsOf, repository } from "../harness/releases/release.ts";
 
@@ -57,7 +57,7 @@ async function expectCluster(): Promise<void> {
 describe("the chart in secure mode", { timeout }, () => {
   it("keeps the credentials of a release from an older chart", async () => {
     await run(
-      `${install.replace("deploy/", `${folder}/package/deploy/`)} --set settings.RINGRIFT_TOKEN_TO_READ=true`,
+      `${install.replace("deploy/", `${folder}/package/deploy/`)} ${useImage} --set settings.RINGRIFT_TOKEN_TO_READ=true`,
     );
     await soon("ringrift silence gpu-1 --for 2h --reason 'new fans'").toContain("Silenced");
     const preview = await run(`${upgrade} --dry-run=server`);

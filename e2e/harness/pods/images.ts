@@ -5,6 +5,8 @@ import { debian, npmFolder } from "../hosts/debian.ts";
 import { commandsOf, release, repository, version } from "../releases/release.ts";
 
 export const image: string = `localhost/ringrift:${version}`;
+/** Makes an older chart use `image` instead of the image of its own version. */
+export const useImage: string = `--set image.tag=${version}`;
 const base = "docker.io/library/node:24-slim";
 
 /** Images without a registry, with podman in the place of docker. All that it stores lies in one folder. Needs root. */
