@@ -4,9 +4,11 @@ import { BaseSequencer, type TestSpecification } from "vitest/node";
 const longest = [
   "pods",
   "install",
-  "repair",
   "migration-kills",
   "migration",
+  "install-etcd",
+  "pods-etcd",
+  "repair",
   "stuck-or-at-work",
   "quiet",
   "takeover",
