@@ -10,7 +10,7 @@ const staleSeconds = 180;
 
 /** What a reader must know to interpret the totals. */
 export function notesOf(
-  { now, job }: UsageQuery,
+  { now, job, from: requested }: UsageQuery,
   { from, to, headers }: Selection,
   total: Amounts | null,
   latest: { readonly until: number; readonly schedulerProblem: string | null } | null,
@@ -19,8 +19,10 @@ export function notesOf(
   const note = (code: string, text: string): void => void notes.push({ code, text });
   const recorded = headers.reduce((sum, header) => sum + header.recorded, 0);
   const until = latest?.until ?? now;
+  // Widening can move the start to before both the request and the first record.
+  const start = Math.max(from, Math.min(requested, headers[0]?.since ?? from));
   if (total === null) note("no_data", noDataText(job, to >= now));
-  else if (job === undefined && Math.min(to, until) - from - recorded > staleSeconds)
+  else if (job === undefined && Math.min(to, until) - start - recorded > staleSeconds)
     note(
       "partial_period",
       `Records cover only ${durationText(recorded)} of the requested period. The rest is in no class.`,

@@ -58,6 +58,13 @@ it("states what the totals do not cover", async () => {
   expect(await codes(0, 4)).toEqual(["partial_period", "stale", "no_scheduler"]);
 });
 
+it("does not call a period incomplete because it was widened to a whole hour", async () => {
+  const store = openStore();
+  await record(store, [0.5, 1], [node("a")]);
+  expect((await report(store, 1, { from: at(0.75) })).notes).toEqual([]);
+  expect((await report(store, 1, { from: at(0.25) })).notes).toMatchObject([{ code: "partial_period" }]);
+});
+
 it("names a repeat offender only for separate failures that are not the job's or the scheduler's", async () => {
   const store = openStore();
   await record(store, [0, 1], [node("gpu-1")]);
