@@ -18,7 +18,9 @@ async function startRun(name: string): Promise<{ owner: ChildProcess; pids: read
   const program = join(folder, name);
   const pidFile = `${program}.pids`;
   const lines = ["#!/bin/bash", "trap '' TERM HUP INT", "setsid sleep 1000 &", `echo $$ $! > ${pidFile}.new`];
-  writeFileSync(program, [...lines, `mv ${pidFile}.new ${pidFile}`, "wait", ""].join("\n"));
+  // The write fills the pipe, so it blocks until the owner has started the guard and reads the output.
+  const awaitGuard = "head -c 500000 /dev/zero >&2";
+  writeFileSync(program, [...lines, awaitGuard, `mv ${pidFile}.new ${pidFile}`, "wait", ""].join("\n"));
   chmodSync(program, 0o755);
   const main = fileURLToPath(new URL("earlier-runs.test.program.ts", import.meta.url));
   const owner = spawn(process.execPath, [main, program], { stdio: "inherit" });

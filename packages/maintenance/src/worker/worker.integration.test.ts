@@ -30,7 +30,8 @@ it("reports progress, refuses to reboot during the test, and aborts with the cal
 });
 
 it("stops the test and reports an error if the worker is killed", async () => {
-  const host = hostRunning(endless);
+  // The write fills the pipe, so it blocks until the worker has started the guard and reads the output.
+  const host = hostRunning(`head -c 500000 /dev/zero; ${endless}`);
   const result = createHostActions(host).validate(() => {}, never);
   process.kill(Number(await waitFor(host, "worker")), "SIGKILL");
   await expect(result).rejects.toMatchObject({ code: "WORKER_FAILED" });
