@@ -1,8 +1,8 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { TrainingHost } from "@ringrift/local/training-host";
-import type { ReceiverList, ServersAnswer } from "@ringrift/protocol";
+import { type ReceiverList, type ServersAnswer, unpackView } from "@ringrift/protocol";
 import { expect, vi } from "vitest";
 import { type Sink, startSink } from "../alerts/sink.ts";
 import { agreedLeader } from "../cluster/agreement.ts";
@@ -38,6 +38,11 @@ function etcdSettings({ members }: EtcdCluster): Record<string, string> {
 
 export function stateDirectory({ dataDir, id }: Member): string {
   return join(dataDir, "health-server", id);
+}
+
+function savedDeliveryState(server: Member, node: string): string | undefined {
+  const { decided } = JSON.parse(readFileSync(join(stateDirectory(server), "cluster.json"), "utf8"));
+  return unpackView(decided.view).notifications.find((each) => each.node === node)?.deliveries[0]?.state;
 }
 
 export async function kill(
@@ -107,7 +112,7 @@ export class BackendCluster {
     await eventually(() => addSilence(server, "first"));
     await post("/v1/nodes/agent-3/retire", { reason: "returned to the vendor" });
     await kill(this.#cluster.agents.slice(2));
-    const alert = await this.#notifiedAlert(server, "agent-2");
+    const alert = await this.#notifiedAlert(server, "agent-2", this.servers);
     await post(`/v1/alerts/${alert}/ack`, { by: "ada" });
     this.records
       .add("receiver on-call")
@@ -123,14 +128,16 @@ export class BackendCluster {
       expect((await server.status()).nodes.find(({ id }) => id === "agent-1")?.state).toBe("healthy"),
     );
     this.#gpuHost.begin("lost", [1]);
-    await this.#notifiedAlert(server, "agent-1");
+    await this.#notifiedAlert(server, "agent-1", among);
   }
 
-  async #notifiedAlert(server: Member, node: string): Promise<string> {
+  async #notifiedAlert(server: Member, node: string, among: readonly Member[]): Promise<string> {
     return await eventually(async () => {
       const alert = (await firingAlerts(server)).find((each) => each.node === node);
       // A notification that is still in flight at a leader change is resent by design.
       if (alert?.told?.[0]?.state !== "told") throw new Error(`No alert of ${node} was notified.`);
+      // So is one whose delivery the killed servers had not saved yet.
+      for (const member of among) expect(savedDeliveryState(member, node), member.id).toBe("told");
       this.records.add(alertRecord(alert));
       return alert.id;
     });
