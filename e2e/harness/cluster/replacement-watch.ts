@@ -12,7 +12,7 @@ const usualRefusals: readonly string[] = [
   "old_incarnation",
   "refused_by_peer",
 ];
-/** Frames that are dropped whenever a server is away or frozen, or another one leads. Released agents count a report for a link that ends. */
+/** Drops expected while a server is down or frozen, or the leader changes. Released agents also count a report on a closing connection. */
 const usualDrops = /^(?:unreachable_voter|unconfirmed_view|report|(?:stale|late|unsent)_.*)$/;
 
 /** Asks the programs of a cluster again and again while they are replaced one by one, and notes what does not work on. */
