@@ -44,7 +44,14 @@ beforeAll(async () => {
   mkdirSync(join(directory, "slurm"));
   // Like the default on real hardware, this timeout is shorter than the boot. Slurm then removes the drain.
   slurm = await startSlurm(join(directory, "slurm"), nodes, {
-    settings: { RebootProgram: reboot, ResumeTimeout: 5, ReturnToService: 2, SlurmdTimeout: 30 },
+    settings: {
+      RebootProgram: reboot,
+      ResumeTimeout: 5,
+      ReturnToService: 2,
+      SlurmdTimeout: 30,
+      // A slurmd that survives the simulated reboot would return the node to service at the next ping.
+      SlurmdParameters: "shutdown_on_reboot",
+    },
   });
   cluster = await startCluster({
     servers: 3,
