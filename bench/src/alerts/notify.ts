@@ -49,11 +49,13 @@ async function lostGpuTold(): Promise<readonly number[]> {
   });
   try {
     const [server] = cluster.servers;
-    await waitFor("a leader", async () => ((await server?.status())?.cluster.leaderId == null ? null : true));
-    const added = await fetch(`${server?.url}/v1/receivers`, {
-      method: "POST",
-      headers: { "content-type": "application/json" },
-      body: JSON.stringify({ type: "webhook", target: sink.url }),
+    const added = await waitFor("a leader that holds its lease", async () => {
+      const response = await fetch(`${server?.url}/v1/receivers`, {
+        method: "POST",
+        headers: { "content-type": "application/json" },
+        body: JSON.stringify({ type: "webhook", target: sink.url }),
+      });
+      return response.status === 503 ? null : response;
     });
     if (!added.ok) throw new Error(`failed to add the receiver: ${await added.text()}`);
     const seconds: number[] = [];
