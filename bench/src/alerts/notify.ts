@@ -3,7 +3,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { freePort, startCluster } from "@ringrift/e2e/cluster";
+import { type Cluster, freePort, startCluster } from "@ringrift/e2e/cluster";
 import { tellOfFlapping } from "@ringrift/e2e/flapping-check";
 import { type KilledMessages, killDuringMessages } from "@ringrift/e2e/message-kills";
 import { startCommand, waitFor } from "@ringrift/e2e/program";
@@ -23,19 +23,11 @@ const patienceMs = 270_000;
 
 /** How soon people are told, and whether once. */
 export async function run(): Promise<Figure[]> {
-  const hasPeer = isInstalled("Prometheus") && isInstalled("Alertmanager");
-  // Both wait nearly all the time.
-  const [seconds, peer] = await Promise.all([lostGpuTold(), hasPeer ? prometheusTells() : null]);
-  const beside = peer === null ? { note: "Prometheus with Alertmanager is not installed" } : { peer };
-  return [
-    { name: "lost_gpu_message_seconds", unit: "s", value: median(seconds), runs: seconds, ...beside },
-    ...(await leaderKilled()),
-    await flapping(),
-  ];
+  return [await latency(), ...(await leaderKilled()), await flapping()];
 }
 
-/** A GPU falls off the bus until the message about it arrives at a webhook, without the delay. */
-async function lostGpuTold(): Promise<readonly number[]> {
+async function latency(): Promise<Figure> {
+  const hasPeer = isInstalled("Prometheus") && isInstalled("Alertmanager");
   const hosts: TrainingHost[] = [];
   const sink = await startSink();
   const cluster = await startCluster({
@@ -48,30 +40,45 @@ async function lostGpuTold(): Promise<readonly number[]> {
     },
   });
   try {
-    const [server] = cluster.servers;
-    const added = await waitFor("a leader that holds its lease", async () => {
-      const response = await fetch(`${server?.url}/v1/receivers`, {
-        method: "POST",
-        headers: { "content-type": "application/json" },
-        body: JSON.stringify({ type: "webhook", target: sink.url }),
-      });
-      return response.status === 503 ? null : response;
-    });
-    if (!added.ok) throw new Error(`failed to add the receiver: ${await added.text()}`);
-    const seconds: number[] = [];
-    for (const [index, agent] of cluster.agents.entries()) {
-      // Further nodes with the same fault would join the first message.
-      if (index > 0) await sleep(61_000);
-      const from = performance.now();
-      hosts[index]?.begin("lost", [index]);
-      const at = await heardOf(sink, agent.id);
-      seconds.push((at - from) / 1000 - delaySeconds);
-    }
-    return seconds;
+    // Both are mostly idle. Stopping the cluster kills every child process, including Prometheus.
+    const [seconds, peer] = await Promise.all([
+      lostGpuTold(cluster, hosts, sink),
+      hasPeer ? prometheusTells() : null,
+    ]);
+    const beside = peer === null ? { note: "Prometheus with Alertmanager is not installed" } : { peer };
+    return { name: "lost_gpu_message_seconds", unit: "s", value: median(seconds), runs: seconds, ...beside };
   } finally {
     await cluster.stop();
     sink.close();
   }
+}
+
+/** A GPU falls off the bus until the message about it arrives at a webhook, without the delay. */
+async function lostGpuTold(
+  cluster: Cluster,
+  hosts: readonly TrainingHost[],
+  sink: Sink,
+): Promise<readonly number[]> {
+  const [server] = cluster.servers;
+  const added = await waitFor("a leader that holds its lease", async () => {
+    const response = await fetch(`${server?.url}/v1/receivers`, {
+      method: "POST",
+      headers: { "content-type": "application/json" },
+      body: JSON.stringify({ type: "webhook", target: sink.url }),
+    });
+    return response.status === 503 ? null : response;
+  });
+  if (!added.ok) throw new Error(`failed to add the receiver: ${await added.text()}`);
+  const seconds: number[] = [];
+  for (const [index, agent] of cluster.agents.entries()) {
+    // Further nodes with the same fault would join the first message.
+    if (index > 0) await sleep(61_000);
+    const from = performance.now();
+    hosts[index]?.begin("lost", [index]);
+    const at = await heardOf(sink, agent.id);
+    seconds.push((at - from) / 1000 - delaySeconds);
+  }
+  return seconds;
 }
 
 /** The same fault as a metric, through Prometheus and Alertmanager with their defaults. */
