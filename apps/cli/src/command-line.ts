@@ -2,6 +2,7 @@ import { type CliConfig, loadConfig } from "@ringrift/config";
 import { commandName, withCommandName } from "@ringrift/protocol";
 import { readSeconds, readServerAddress } from "@ringrift/protocol/internal";
 import { type Command, Option } from "commander";
+import { ChangeRetries } from "./ask/change-retries.ts";
 import type { ClientOptions } from "./ask/client.ts";
 import { type FirstAnswer, firstAnswer } from "./ask/first-answer.ts";
 import { type AskingSettings, askingSettings, configFile } from "./ask/host-settings.ts";
@@ -34,6 +35,7 @@ export interface Answer {
 /** The options that every verb shares, and what they mean: whom to ask, how long to wait, how to answer. */
 export class CommandLine {
   readonly #program: Command;
+  readonly #retries = new ChangeRetries();
   #settings: AskingSettings | undefined;
 
   /** Adds its options to `program`. */
@@ -118,8 +120,10 @@ export class CommandLine {
     const token = this.#givenToken();
     const timeoutMs = Math.max(this.timeoutMs, only?.timeoutMs ?? longestAgreementMs);
     const servers = this.servers().filter(({ server }) => only === undefined || server === only.server);
-    const { value } = await firstAnswer(servers, (server) =>
-      question({ ...server, token: token ?? server.token ?? null, timeoutMs }),
+    const { value } = await this.#retries.run(() =>
+      firstAnswer(servers, (server) =>
+        question({ ...server, token: token ?? server.token ?? null, timeoutMs }),
+      ),
     );
     return value;
   }
