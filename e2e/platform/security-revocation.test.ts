@@ -128,11 +128,29 @@ it("revokes an offline holder of the cluster key, asks for rotation, and can und
   expect((await runCli(server, "revoke", second.id)).output).toContain("Key rotation is required: agent-2");
   await expect.poll(async () => (await server.status()).alerts).toMatchObject([{ state: "resolved" }]);
   for (const name of ["server-1", "typo"]) expect((await runCli(server, "revoke", name)).code).toBe(1);
-  expect(await runCli(server, "revoke", "gone-[01-60]", "--force")).toMatchObject({ code: 0 });
-  expect(await runCli(server, "revoke", "*", "--undo")).toMatchObject({ code: 0 });
+  const revoked = await runCli(server, "revoke", "gone-[01-60]", "--force");
+  expect(revoked.code, revoked.output).toBe(0);
+  const undone = await runCli(server, "revoke", "*", "--undo");
+  expect(undone.code, undone.output).toBe(0);
   second.program.process.kill("SIGCONT");
   await connected("agent-1", "agent-2");
 });
+
+it.each(["SIGKILL", "SIGSTOP"] as const)(
+  "revokes a whole list although the leader receives %s",
+  async (signal) => {
+    await start({});
+    const leader = await agreedLeader(cluster.servers, cluster.servers);
+    const follower = cluster.servers.find(({ id }) => id !== leader.id) as Member;
+    const cli = startProgram("cli", ["revoke", "gone-[01-30]", "--force", "--server", follower.url], {});
+    cli.onLine((line) => {
+      if (line.includes("gone-12"))
+        cluster.servers.find(({ id }) => id === leader.id)?.program.process.kill(signal);
+    });
+    expect(await cli.exited, cli.output()).toBe(0);
+    await expect.poll(async () => (await members(follower)).revoked).toHaveLength(30);
+  },
+);
 
 it("rotates the cluster key without a signal or an alert", async () => {
   const { server, first, second } = await start({});

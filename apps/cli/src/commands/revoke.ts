@@ -8,6 +8,7 @@ import {
 } from "@ringrift/protocol/internal";
 import { type Command, Option } from "commander";
 import { getAnswer, postJson } from "../ask/client.ts";
+import { confirmRevocation } from "../ask/confirm-revocation.ts";
 import { isPlainName } from "../ask/node-names.ts";
 import { type CommandLine, examples } from "../command-line.ts";
 import { forEachNode } from "../each-node.ts";
@@ -43,15 +44,18 @@ ${examples("ringrift revoke gpu-7", "ringrift revoke gpu-7 --undo")}`,
     )
     .action(async (words: readonly string[], options: Options) => {
       const action = options.undo ? "unrevoke" : options.readmit ? "readmit" : "revoke";
-      const names = await resolveNames(line, words, options);
+      const revoked = await revokedNames(line);
+      const names = resolveNames(words, revoked, options);
       const collected = isPlainName(words.join(" ")) ? {} : { schema: "ringrift.node-answers/1" };
       const answers: RevocationAnswer[] = [];
       try {
         await forEachNode(line, names, collected, async (id, index) => {
           if (index >= unpacedNodes) await sleep(paceMs);
           const path = `/v1/nodes/${encodeURIComponent(id)}/${action}`;
-          const answer = await line.change(async (server) =>
-            revocationAnswerSchema.parse(await postJson(path, server, { force: options.force })),
+          const answer = await confirmRevocation(id, revoked.includes(id), () =>
+            line.change(async (server) =>
+              revocationAnswerSchema.parse(await postJson(path, server, { force: options.force })),
+            ),
           );
           answers.push(answer);
           return { json: answer, screen: revocationLine(answer, action) };
@@ -63,12 +67,7 @@ ${examples("ringrift revoke gpu-7", "ringrift revoke gpu-7 --undo")}`,
     });
 }
 
-/** Revoked and forgotten nodes are not in the node list, which ranges and wildcards are normally matched against. */
-async function resolveNames(
-  line: CommandLine,
-  words: readonly string[],
-  options: Options,
-): Promise<readonly string[]> {
+async function revokedNames(line: CommandLine): Promise<readonly string[]> {
   const { value } = await line.ask((server) => getAnswer("/v1/members", memberListSchema, server));
   if (value.revoked === undefined)
     throw new RingRiftError(
@@ -78,12 +77,16 @@ async function resolveNames(
         nextStep: "Upgrade all servers, and specify one with --server.",
       },
     );
+  return value.revoked.map(({ id }) => id);
+}
+
+/** Revoked and forgotten nodes are not in the node list, which ranges and wildcards are normally matched against. */
+function resolveNames(
+  words: readonly string[],
+  revoked: readonly string[],
+  options: Options,
+): readonly string[] {
   if (words.every(isPlainName)) return words;
   const names = expandNodeList(words.join(" "));
-  if (options.undo || options.readmit)
-    return selectNodes(
-      names,
-      value.revoked.map(({ id }) => id),
-    );
-  return names;
+  return options.undo || options.readmit ? selectNodes(names, revoked) : names;
 }
