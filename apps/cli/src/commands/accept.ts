@@ -19,7 +19,7 @@ export function addAccept(program: Command, line: CommandLine): void {
       forEachNode(line, nodes, {}, async (id) => {
         const timeoutMs = Math.max(line.timeoutMs, longestAnswerMs);
         const path = `/v1/nodes/${encodeURIComponent(id)}/accept`;
-        const { value: answer } = await line.ask(async (server) =>
+        const answer = await line.change(async (server) =>
           acceptAnswerSchema.parse(await postJson(path, { ...server, timeoutMs }, {})),
         );
         const screen = answer.confirmed
