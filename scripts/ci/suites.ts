@@ -26,7 +26,10 @@ const system = testsIn("system");
 const platform = testsIn("platform");
 const soak = testsIn("soak");
 const orphans = "packages/probe-kit/src/earlier-runs.test.ts";
-const electionSearch = "packages/consensus/sim/search/search.integration.test.ts";
+const longSimulations = ["search/search", "detection"].map(
+  (name) => `packages/consensus/sim/${name}.integration.test.ts`,
+);
+const departures = "apps/health-server/src/departures/node-departures.integration.test.ts";
 const conformance = ["probes", "diagnosis", "maintenance"].map(
   (name) => `packages/${name}/src/conformance.test.ts`,
 );
@@ -44,7 +47,7 @@ export const suites: readonly Suite[] = [
     name: "integration",
     tier: "ci",
     include: [`${sources}/*.integration.test.ts`, "e2e/integration/*.test.ts"],
-    exclude: [electionSearch],
+    exclude: [...longSimulations, departures],
     needs: ["python3", "ps", "openssl"],
   },
   // Any agent that starts kills the check processes of dead agents, and this test needs one to survive.
@@ -62,16 +65,11 @@ export const suites: readonly Suite[] = [
     include: system("contract-etcd"),
     needs: ["etcd", "etcdctl"],
   },
-  {
-    name: "upgrade",
-    tier: "ci",
-    include: system("upgrade job-secrets"),
-    needs: ["python3"],
-  },
+  { name: "upgrade", tier: "ci", include: system("upgrade"), needs: [] },
   { name: "notifications", tier: "ci", include: system("messages"), needs: ["prometheus-alertmanager"] },
   { name: "prometheus", tier: "ci", include: system("prometheus"), needs: ["prometheus", "promtool"] },
   { name: "dashboard", tier: "ci", include: system("home-page"), needs: ["chromium"] },
-  { name: "examples", tier: "ci", include: system("examples"), needs: [] },
+  { name: "examples", tier: "full", include: platform("examples"), needs: [] },
   { name: "package", tier: "full", include: platform("installed-package"), needs: [], pack: "pack:release" },
   {
     name: "dashboard-pages",
@@ -93,9 +91,9 @@ export const suites: readonly Suite[] = [
     name: "rollback",
     tier: "full",
     include: platform(
-      "job-history older-upgrades released-data released-history released-servers usage-servers",
+      "job-history job-secrets older-upgrades released-data released-history released-servers usage-servers",
     ),
-    needs: [],
+    needs: ["python3"],
   },
   {
     name: "backends",
@@ -119,7 +117,7 @@ export const suites: readonly Suite[] = [
     needs: ["nginx", "chromium", "etcd", "etcdctl", "openssl"],
   },
   { name: "forgetting", tier: "full", include: platform("forgetting"), needs: ["etcd"] },
-  { name: "churn", tier: "full", include: soak("node-churn"), needs: [], isExclusive: true },
+  { name: "churn", tier: "full", include: [...soak("node-churn"), departures], needs: [], isExclusive: true },
   // Three servers and 3,000 agents need both cores.
   { name: "mass-failure", tier: "full", include: platform("bad-nodes"), needs: [], isExclusive: true },
   {
@@ -243,12 +241,12 @@ export const suites: readonly Suite[] = [
     include: platform("first-start checkout-programs"),
     needs: ["curl", "ps"],
   },
-  { name: "simulator", tier: "full", include: [...soak("simulator"), electionSearch], needs: [] },
+  { name: "simulator", tier: "full", include: [...soak("simulator"), ...longSimulations], needs: [] },
   { name: "quiet", tier: "full", include: soak("quiet quiet-jobs quiet-month quiet-upgrade"), needs: [] },
   {
     name: "kills",
     tier: "full",
-    include: soak("event-kills history-kills message-kills killed-leaders"),
+    include: soak("event-kills history-kills message-kills repair-kills killed-leaders"),
     needs: [],
   },
   // It checks detection times, which a server extends under CPU pressure.
