@@ -31,7 +31,7 @@ beforeAll(async () => {
   await images.build();
   cluster = new PodCluster(join(folder, "cluster"), await images.save(image));
   await cluster.ready();
-  await run(`cd ${folder}; tar -xzf ${repository}/e2e/released/package-0a990735.tar.gz; ${secureEtcd(url)}`);
+  await run(`cd ${folder}; tar -xzf ${repository}/e2e/released/ringrift-0a990735.tgz; ${secureEtcd(url)}`);
 }, timeout);
 
 afterAll(async () => {

@@ -34,7 +34,7 @@ beforeAll(async () => {
   await images.build();
   cluster = new PodCluster(join(folder, "cluster"), await images.save(image));
   await cluster.ready();
-  await run(`tar -C ${folder} -xzf ${repository}/e2e/released/package-0a990735.tar.gz`);
+  await run(`tar -C ${folder} -xzf ${repository}/e2e/released/ringrift-0a990735.tgz`);
 }, timeout);
 
 afterAll(async () => {

@@ -87,7 +87,8 @@ it("tokens wait for the last server's upgrade, and survive a rollback", async ()
   onTestFinished(() => {
     for (const { directory } of unpacked) rmSync(directory, { recursive: true });
   });
-  const old = unpacked.at(-1)?.programs ?? "";
+  // The last release without named tokens.
+  const old = unpacked[releases.indexOf("0a990735")]?.programs ?? "";
   cluster = await startCluster({
     servers: 3,
     agents: 0,

@@ -107,7 +107,7 @@ it("the released version runs by hand, with a trainer, a daemon and an alert", a
   const node = join(await installNode(folder, oldestNodeVersion()), "node");
   for (const host of names.map((name) => hosts.host(name))) {
     await host.addNodeAndNpm(node);
-    host.copyIn(join(repository, "e2e/released/package.tar.gz"), "released.tgz");
+    host.copyIn(join(repository, "e2e/released/ringrift-1cf08fad.tgz"), "released.tgz");
   }
   await hosts.run(names, byHand);
   await on("server-1", `systemctl enable --now ringrift-server; systemd-run python3 -c '${receiver}'`);

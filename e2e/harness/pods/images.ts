@@ -61,7 +61,7 @@ export class Images {
   async buildReleased(): Promise<void> {
     await this.#buildFrom(
       "localhost/ringrift:released",
-      "tar -xzf $OLDPWD/e2e/released/package.tar.gz && chmod +x package/dist/ringrift*.js",
+      "tar -xzf $OLDPWD/e2e/released/ringrift-1cf08fad.tgz && chmod +x package/dist/ringrift*.js",
       `FROM ${image}\nUSER 0\nRUN rm -r /opt/ringrift\nCOPY package /opt/ringrift\nUSER 1000:1000`,
     );
   }

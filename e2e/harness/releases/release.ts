@@ -52,7 +52,7 @@ export function previousRelease(): string {
   const folder = unpackArchive(process.arch);
   const program = join(folder, "ringrift");
   for (const part of ["dist", "deploy", "docs"]) rmSync(join(program, part), { recursive: true });
-  const released = join(repository, "e2e/released/package-0a990735.tar.gz");
+  const released = join(repository, "e2e/released/ringrift-0a990735.tgz");
   execFileSync("tar", ["-xzf", released, "--strip-components=1", "-C", program]);
   return repack(folder);
 }
