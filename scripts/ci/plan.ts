@@ -71,6 +71,8 @@ function turbo(tasks: string): string {
 }
 
 function vitest(selected: readonly Suite[]): string {
-  const reporters = "--reporter=default --reporter=./scripts/vitest/early-failures.ts";
+  const reporters = ["default", "./scripts/vitest/early-failures.ts", "./scripts/vitest/duration-recorder.ts"]
+    .map((reporter) => `--reporter=${reporter}`)
+    .join(" ");
   return `${pnpm} exec vitest run ${reporters} ${selected.map(({ name }) => `--project=${name}`).join(" ")}`;
 }
