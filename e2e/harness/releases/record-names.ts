@@ -47,10 +47,9 @@ try {
   await agreedLeader([...cluster.servers, ...cluster.agents], cluster.servers);
   const api = apiNames(JSON.parse(await read(cluster.servers.slice(0, 1), "/openapi.json")));
   for (const [kind, names] of Object.entries(api)) record(kind, names);
-  // The usage counters are the last metrics to appear.
-  const server = await waitFor("usage counters", async () => {
+  const server = await waitFor("node metrics", async () => {
     const text = await read(cluster.servers, "/metrics");
-    return /^ringrift_usage_gpu_seconds_total/m.test(text) ? text : null;
+    return /^ringrift_memory_/m.test(text) ? text : null;
   });
   record("metrics", { server, agent: await read(cluster.agents, "/metrics") }, /(?<=^# TYPE )\w+/gm);
   const readings = Object.values(readingCatalog).flatMap((list) =>
