@@ -88,8 +88,8 @@ export class ServerRecovery {
   async #send(node: string, order: MaintenanceOrder): Promise<MaintenanceAnswer> {
     const { mesh } = this.#parts;
     // An older leader would neither supervise the tests nor finish the repair.
-    if (order.type === "validate") mesh.assertUpgraded("Validating nodes");
-    if (order.type === "approve_reboot") mesh.assertUpgraded("Automatic repair");
+    if (order.type === "validate") mesh.assertUpgraded("validation");
+    if (order.type === "approve_reboot") mesh.assertUpgraded("repair");
     const answer = await askAgent(this.#parts, node, { type: "maintenance", order });
     if ("maintenance" in answer) return answer;
     throw new RingRiftError(`${node} sent an invalid response.`, { code: "ANSWER_FAILED" });

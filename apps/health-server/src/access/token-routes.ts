@@ -60,7 +60,7 @@ export function addTokenRoutes(app: EndpointsApp, parts: TokenRouteParts): void 
     body: tokenBody,
     answers: { 200: createdTokenSchema, ...refusedOrUndecided },
     handle: async ({ body: { name, role, expiresInSeconds } }) => {
-      mesh.assertUpgraded("Creating tokens");
+      mesh.assertUpgraded("createToken");
       // The prefix lets secret scanners recognize it.
       const token = `rrt_${randomBytes(32).toString("hex")}`;
       const expiresAt = expiresInSeconds === undefined ? null : Math.ceil(wallSeconds() + expiresInSeconds);
@@ -78,7 +78,7 @@ export function addTokenRoutes(app: EndpointsApp, parts: TokenRouteParts): void 
     handle: async ({ name }) => {
       // Only an older leader prevents a revocation.
       await propose(parts, { type: "revoke_token", name }).catch((error: { readonly code?: string }) => {
-        if (error.code === "PROPOSAL_INVALID") mesh.assertUpgraded("Revoking tokens");
+        if (error.code === "PROPOSAL_INVALID") mesh.assertUpgraded("revokeToken");
         throw error;
       });
       return list();

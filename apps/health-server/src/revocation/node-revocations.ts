@@ -31,7 +31,7 @@ export class NodeRevocations {
       throw new RingRiftError("Invalid node ID: expected 1 to 128 letters, digits or . : @ [ ] _ -", {
         code: "PROPOSAL_INVALID",
       });
-    mesh.assertUpgraded("Revoking nodes");
+    mesh.assertUpgraded("revokeNode");
     const role = overview.orchestrator.getNodeHealth(node)?.role;
     if (
       role === "server" ||
@@ -59,14 +59,14 @@ export class NodeRevocations {
 
   /** Unblocks the name. The revoked node key or certificate stays invalid. */
   async readmit(node: string): Promise<void> {
-    this.#parts.mesh.assertUpgraded("Readmitting nodes");
+    this.#parts.mesh.assertUpgraded("readmitNode");
     const at = this.all().get(node)?.at ?? 0;
     await propose(this.#parts, { type: "readmit", node, at, sources: this.#sources() });
   }
 
   /** Makes the revoked credentials valid again. */
   async undo(node: string): Promise<void> {
-    this.#parts.mesh.assertUpgraded("Undoing a revocation");
+    this.#parts.mesh.assertUpgraded("undoRevocation");
     await propose(this.#parts, { type: "unrevoke", node });
   }
 

@@ -161,7 +161,7 @@ export class ServerUsage {
     if (this.#isBackfilling())
       texts.push("This server is still copying records from the others, so the totals are incomplete.");
     try {
-      this.#parts.mesh.assertUpgraded("Uninterrupted usage accounting");
+      this.#parts.mesh.assertUpgraded("usage");
     } catch (error) {
       if (!(error instanceof RingRiftError)) throw error;
       texts.push(`${error.message} ${error.nextStep}`);

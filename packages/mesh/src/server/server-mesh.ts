@@ -1,16 +1,16 @@
 import { MeshError } from "@ringrift/mesh-link";
 import type { Revocations, UsageMessage } from "@ringrift/protocol/internal";
 import type { Mesh } from "../mesh.ts";
+import type { ClusterFeature } from "./cluster-features.ts";
 
 /** The internal operations that only a server's mesh has. */
 export interface ServerMesh extends Mesh {
   /**
-   * Checks that no listed server, running or not, was last seen by this process with a mesh protocol below 6.
+   * Checks that no listed server, running or not, was last seen by this process with a protocol too old for the feature.
    *
-   * @param feature The subject of the error message, such as "Revoking nodes".
    * @throws MeshError `SERVER_TOO_OLD`, naming the servers
    */
-  assertUpgraded(feature: string): void;
+  assertUpgraded(feature: ClusterFeature): void;
   /** Without `to`, sends it to all other servers that support it. */
   sendUsage(message: UsageMessage, to?: string): void;
   /** Disconnects, rejects and forgets revoked agents. Call it before `start`. `read` must return the same map until it changes. */

@@ -51,6 +51,7 @@ import { EventHub } from "../event-hub.ts";
 import type { MemberView, MeshEvent, MeshOptions, MeshStatus, ServersChange } from "../mesh.ts";
 import { ViewExchange } from "../view/view-exchange.ts";
 import { sendAll } from "./broadcast.ts";
+import { assertSupported, type ClusterFeature, clusterFeatures } from "./cluster-features.ts";
 import { LinkGuard } from "./link-guard.ts";
 import { ListKeeping } from "./list-keeping.ts";
 import { MemberTable } from "./member-table.ts";
@@ -65,7 +66,6 @@ import { ServerLinks } from "./server-links.ts";
 import type { ServerMesh } from "./server-mesh.ts";
 import { StatusPublisher } from "./status-publisher.ts";
 
-const upgradedProtocol = 6;
 const wholeVerdictMs = 10_000;
 const nodeRevisionMs = 1_000;
 const verdictTickMs = 500;
@@ -442,15 +442,9 @@ export class ServerPeer extends HealthCheckBase implements ServerMesh {
     });
   }
 
-  assertUpgraded(feature: string): void {
-    const older = this.#local.voters
-      .flatMap((voter) => this.#memberTable.nameOf(voter) ?? [])
-      .flatMap(({ nodeId, protocol = upgradedProtocol }) => (protocol < upgradedProtocol ? nodeId : []));
-    if (older.length > 0)
-      throw new MeshError(`${feature} requires all servers to be upgraded.`, {
-        code: "SERVER_TOO_OLD",
-        nextStep: `Upgrade ${older.join(", ")} first.`,
-      });
+  assertUpgraded(feature: ClusterFeature): void {
+    const servers = this.#local.voters.flatMap((voter) => this.#memberTable.nameOf(voter) ?? []);
+    assertSupported(clusterFeatures[feature], servers);
   }
 
   enforceRevocations(read: () => Revocations): void {
