@@ -15,7 +15,7 @@ import {
 } from "@ringrift/protocol";
 import { type FoundNode, findNode, listDrains, type WorkScheduler } from "@ringrift/recovery";
 import { z } from "zod";
-import { assertAgent, emptyBody, nodeRefusals } from "./node-decision.ts";
+import { agentIds, assertAgent, emptyBody, nodeRefusals } from "./node-decision.ts";
 
 export interface DrainRouteParts {
   readonly overview: Pick<Overview, "orchestrator" | "recovery" | "fleet">;
@@ -148,12 +148,13 @@ async function nodeToChange({ overview, schedulers }: DrainRouteParts, id: strin
           "Use a server with scheduler access, or the scheduler's own command. With the Helm chart, set servers.drain=true.",
       },
     );
-  const found = await findNode(schedulers, id);
+  const found = await findNode(schedulers, id, agentIds(overview.orchestrator));
   if (found !== null) return found;
   const names = schedulers.map(({ scheduler }) => schedulerNames[scheduler]).join(" and ");
   throw new RingRiftError(`Node ${id} was not found in ${names}.`, {
     code: "NODE_NOT_SCHEDULED",
-    nextStep: "Set RINGRIFT_NODE_ID on the agent to the node's name in the scheduler.",
+    nextStep:
+      "Set RINGRIFT_NODE_ID on the agent to the node's name in the scheduler. A short name that fits another node too is not used.",
   });
 }
 

@@ -79,3 +79,8 @@ export const decisionRefusals: Refusals = {
   BAD_RECEIVER: wrong,
   PROPOSAL_INVALID: wrong,
 };
+
+/** Includes retired agents. */
+export function agentIds(orchestrator: Overview["orchestrator"]): readonly string[] {
+  return orchestrator.getNodes().flatMap(({ id, role }) => (role === "agent" ? id : []));
+}

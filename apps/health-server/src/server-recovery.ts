@@ -21,6 +21,7 @@ import {
 import { askAgent } from "./daemon-orders.ts";
 import { addDrainRoutes } from "./drain-routes.ts";
 import { drainSchedulers } from "./drain-schedulers.ts";
+import { agentIds } from "./node-decision.ts";
 import { hostsServer } from "./server-hosts.ts";
 import { addValidationRoutes, stopTestsForUndrain, type ValidationParts } from "./validation-routes.ts";
 
@@ -52,7 +53,12 @@ export class ServerRecovery {
   constructor(parts: RecoveryParts) {
     this.#parts = parts;
     const { nodeId, mesh, overview, rules, context, limits = recoveryLimits } = parts;
-    const links = { cluster: overview, schedulers: this.#schedulers, send: this.#send.bind(this) };
+    const links = {
+      cluster: overview,
+      schedulers: this.#schedulers,
+      send: this.#send.bind(this),
+      agentIds: () => agentIds(overview.orchestrator),
+    };
     this.#links = links;
     const options: LeaderRepairsOptions = {
       ...links,

@@ -17,7 +17,7 @@ import { agentRefusals, fromAgent } from "./daemon-orders.ts";
 import { assertAgent } from "./node-decision.ts";
 
 export interface ValidationParts extends MaintenanceLinks {
-  readonly cluster: Pick<Overview, "orchestrator" | "recovery">;
+  readonly cluster: Pick<Overview, "orchestrator" | "recovery" | "fleet">;
 }
 
 const body = z.strictObject({ by: operatorSchema.default("") }).meta({ id: "ValidationBody" });

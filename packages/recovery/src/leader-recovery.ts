@@ -12,6 +12,7 @@ import {
   type ViewNode,
 } from "@ringrift/protocol";
 import { isRebooting, SchedulerError } from "@ringrift/protocol/internal";
+import { agentIdsOf, type KnownAgents } from "./agent-ids.ts";
 import { type FailedOrder, holdOrders, isForgotten, nextFailure } from "./core/failed-orders.ts";
 import { endangersJobs, type RecoveryNode } from "./core/node-signs.ts";
 import { keepOwn } from "./core/own-drain.ts";
@@ -48,7 +49,7 @@ export interface RecoveryCluster {
   decided(): { readonly nodes: readonly (Pick<ViewNode, "faults"> & Partial<ViewNode>)[] } | null;
 }
 
-export interface LeaderRecoveryOptions {
+export interface LeaderRecoveryOptions extends KnownAgents {
   readonly cluster: RecoveryCluster;
   readonly schedulers: readonly WorkScheduler[];
   readonly limits: RecoveryLimits;
@@ -83,7 +84,7 @@ export class LeaderRecovery {
   #listedAt = Number.NEGATIVE_INFINITY;
   /** By node, so that one node holds up no other. */
   readonly #failed = new Map<string, FailedOrder>();
-  readonly #schedulable = new SchedulableNodes();
+  readonly #schedulable = new SchedulableNodes(() => agentIdsOf(this.#options));
   #isBusy = false;
 
   constructor(options: LeaderRecoveryOptions) {
@@ -193,10 +194,9 @@ export class LeaderRecovery {
     const { cluster, nowSeconds } = this.#options;
     const { scheduler } = from;
     try {
-      const drains = await listDrains(
-        [from],
-        cluster.fleet().map(({ id }) => id),
-      );
+      const active = new Set(cluster.fleet().map(({ id }) => id));
+      const listed = await listDrains([from], agentIdsOf(this.#options), cluster.recovery().drains);
+      const drains = listed.filter(({ node }) => active.has(node));
       this.#inUse.add(scheduler);
       return await Promise.all(drains.map((drain) => restoreDrain(drain, from, this.#options)));
     } catch (error) {
@@ -268,7 +268,7 @@ export class LeaderRecovery {
   async #carryOut(order: RecoveryOrder): Promise<Drain | null> {
     const { cluster, schedulers, assertLeader, log, wallSeconds } = this.#options;
     const { node, alert } = order;
-    const found = await findNode(schedulers, node);
+    const found = await findNode(schedulers, node, agentIdsOf(this.#options));
     if (found === null)
       throw new SchedulerError(`Node ${node} was not found in the scheduler.`, {
         code: "NODE_NOT_SCHEDULED",

@@ -1,5 +1,7 @@
 import type { Scheduler } from "@ringrift/protocol";
 import type { SchedulableNode } from "@ringrift/protocol/internal";
+import { matchNodes } from "./node-matches.ts";
+import { recentNames } from "./scheduler-names.ts";
 import { namesOf } from "./schedulers.ts";
 import type { WorkScheduler } from "./work-scheduler.ts";
 
@@ -13,9 +15,14 @@ const minIntervalSeconds = 2;
  * that: the scheduler may not manage the node, or may have stopped using it for another reason.
  */
 export class SchedulableNodes {
+  readonly #agentIds: () => readonly string[];
   /** Null for a node that no scheduler reported as in service. */
   #queried: ReadonlyMap<string, Scheduler | null> = new Map();
   #queriedAt = Number.NEGATIVE_INFINITY;
+
+  constructor(agentIds: () => readonly string[]) {
+    this.#agentIds = agentIds;
+  }
 
   /** Makes the next `among` query the schedulers again. */
   expire(): void {
@@ -31,7 +38,7 @@ export class SchedulableNodes {
     const ids = nodes.map(({ node }) => node);
     if (ids.some((id) => !this.#queried.has(id)) && nowSeconds - this.#queriedAt >= minIntervalSeconds) {
       this.#queriedAt = nowSeconds;
-      this.#queried = await query(ids, schedulers);
+      this.#queried = await query(ids, this.#agentIds(), schedulers);
     }
     return nodes.flatMap((node) => {
       const scheduler = this.#queried.get(node.node);
@@ -42,13 +49,21 @@ export class SchedulableNodes {
 
 async function query(
   ids: readonly string[],
+  agentIds: readonly string[],
   schedulers: readonly WorkScheduler[],
 ): Promise<ReadonlyMap<string, Scheduler | null>> {
   const found = new Map<string, Scheduler | null>(ids.map((id) => [id, null]));
   for (const each of schedulers) {
+    const listed = await recentNames(each);
+    const names =
+      listed.length > 0
+        ? [...matchNodes(listed, agentIds)].flatMap(([name, id]) => (found.has(id) ? name : []))
+        : ids.flatMap(namesOf);
     // A failed query supports no claim. The query for drains logs outages.
-    const names = new Set(await each.inService?.(ids.flatMap(namesOf)).catch(() => []));
-    for (const id of ids) if (namesOf(id).some((name) => names.has(name))) found.set(id, each.scheduler);
+    const inService = (await each.inService?.(names).catch(() => [])) ?? [];
+    const matches = matchNodes([...listed, ...inService], agentIds);
+    for (const id of inService.flatMap((name) => matches.get(name) ?? []))
+      if (found.has(id)) found.set(id, each.scheduler);
   }
   return found;
 }

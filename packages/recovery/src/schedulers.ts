@@ -1,9 +1,11 @@
 import { hasKubernetes } from "@ringrift/kubernetes-client";
 import type { Drain } from "@ringrift/protocol";
 import { createKubernetes } from "./kubernetes/kubernetes.ts";
+import { matchNodes } from "./node-matches.ts";
+import { listNames, recentNames } from "./scheduler-names.ts";
 import { hasSlurm } from "./slurm/commands.ts";
 import { createSlurm } from "./slurm/slurm.ts";
-import type { WorkScheduler } from "./work-scheduler.ts";
+import type { ScheduledNode, WorkScheduler } from "./work-scheduler.ts";
 
 /** The job schedulers that can be reached from this host. */
 export function findSchedulers(
@@ -19,40 +21,42 @@ export function findSchedulers(
   ];
 }
 
-/** A node's names in a job scheduler: its own, and without its domain. */
+/** The names to query for a node: its own, and without its domain. Only `matchNodes` decides which is the node. */
 export function namesOf(node: string): readonly string[] {
   const [short = node] = node.split(".");
   return short === node ? [node] : [node, short];
 }
 
-/** Ignores letter case unless there is an exact match. */
-function lookup(entries: readonly (readonly [string, string])[]): (key: string) => string | undefined {
-  const exact = new Map(entries);
-  const folded = new Map(entries.map(([key, value]) => [key.toLowerCase(), value]));
-  return (key) => exact.get(key) ?? folded.get(key.toLowerCase());
-}
-
 /**
  * The node in the first of the job schedulers that has it; null where none does. One that fails hides no node of another.
  *
+ * @param nodes All node IDs. A scheduler name that belongs to another of them, or fits several, is not this node.
  * @throws SchedulerError
  */
 export async function findNode(
   schedulers: readonly WorkScheduler[],
   node: string,
+  nodes: readonly string[] = [],
 ): Promise<FoundNode | null> {
-  const looks = await Promise.allSettled(schedulers.map((scheduler) => findIn(scheduler, node)));
+  const looks = await Promise.allSettled(schedulers.map((scheduler) => findIn(scheduler, node, nodes)));
   for (const look of looks) if (look.status === "fulfilled" && look.value !== null) return look.value;
   for (const look of looks) if (look.status === "rejected") throw look.reason;
   return null;
 }
 
-async function findIn(scheduler: WorkScheduler, node: string): Promise<FoundNode | null> {
-  for (const name of namesOf(node)) {
-    const found = await scheduler.look(name);
-    if (found !== null) return { ...found, in: scheduler };
-  }
-  return null;
+async function findIn(
+  scheduler: WorkScheduler,
+  node: string,
+  nodes: readonly string[],
+): Promise<FoundNode | null> {
+  let candidate: ScheduledNode | null = null;
+  for (const name of namesOf(node)) candidate ??= await scheduler.look(name);
+  if (candidate?.name === node) return { ...candidate, in: scheduler };
+  const names = [...(await listNames(scheduler)), ...(candidate === null ? [] : [candidate.name])];
+  const [name] = [...matchNodes(names, [node, ...nodes])].find(([, id]) => id === node) ?? [];
+  // Read last, because the caller acts on this state.
+  const found = name === undefined ? null : await scheduler.look(name);
+  return found && { ...found, in: scheduler };
 }
 
 export interface FoundNode extends NonNullable<Awaited<ReturnType<WorkScheduler["look"]>>> {
@@ -62,16 +66,36 @@ export interface FoundNode extends NonNullable<Awaited<ReturnType<WorkScheduler[
 /**
  * Every drained node of the job schedulers, by the names that the nodes have here.
  *
+ * @param before The previous result. A drain stays with its node when another node makes its name ambiguous.
  * @throws SchedulerError
  */
 export async function listDrains(
   schedulers: readonly WorkScheduler[],
   nodes: Iterable<string>,
+  before: readonly Drain[] = [],
 ): Promise<readonly Drain[]> {
-  const idOf = lookup([...nodes].flatMap((id) => namesOf(id).map((name) => [name, id] as const)));
-  const drains = (await Promise.all(schedulers.map((scheduler) => scheduler.drains()))).flat();
+  const ids = new Set(nodes);
+  return (await Promise.all(schedulers.map((scheduler) => drainsIn(scheduler, ids, before)))).flat();
+}
+
+async function drainsIn(
+  from: WorkScheduler,
+  ids: ReadonlySet<string>,
+  before: readonly Drain[],
+): Promise<readonly Drain[]> {
+  const drains = await from.drains();
+  const drained = drains.map(({ node }) => node);
+  if (drained.every((name) => ids.has(name))) return drains;
+  const matches = matchNodes([...drained, ...(await recentNames(from))], ids);
+  const matched = new Set(matches.values());
+  const kept = matchNodes(
+    drained.filter((name) => !matches.has(name)),
+    before.flatMap(({ node, scheduler }) =>
+      scheduler === from.scheduler && ids.has(node) && !matched.has(node) ? node : [],
+    ),
+  );
   return drains.flatMap((drain) => {
-    const node = idOf(drain.node);
+    const node = matches.get(drain.node) ?? kept.get(drain.node);
     return node === undefined ? [] : [{ ...drain, node }];
   });
 }

@@ -123,6 +123,10 @@ export class NodeMaintenance {
     if (inspection.hostsServer) throw unavailable("A health-server is installed on this host.");
     if (!inspection.hasRebootCommand && request.scheduler !== "slurm")
       throw unavailable("The node's maintenance configuration has no rebootCommand.");
+    if (!inspection.hasRebootCommand && request.isNameInferred && inspection.scheduler !== "slurm")
+      throw unavailable(
+        "This host does not run slurmd, so the Slurm node with a similar name may be another host.",
+      );
     this.#assertIdle(inspection);
     const problem = await update({ reboot: { alert } });
     if (problem !== null) throw unavailable(`The agent cannot record the reboot. ${problem}`);

@@ -32,7 +32,14 @@ export const maintenanceOrderSchema = z.discriminatedUnion("type", [
   z.object({ type: z.literal("compare"), id, peers: peerBandwidthSchema.nullable() }),
   z.object({ type: z.literal("abort"), id, reason: text }),
   z.object({ type: z.literal("save_evidence"), alert }),
-  z.object({ type: z.literal("approve_reboot"), alert, bootId: id, scheduler: z.enum(schedulers) }),
+  z.object({
+    type: z.literal("approve_reboot"),
+    /** The node ID differs from its scheduler name, so that name could be another host's. Older agents ignore it. */
+    isNameInferred: z.boolean().optional(),
+    alert,
+    bootId: id,
+    scheduler: z.enum(schedulers),
+  }),
   /** Runs the node's reboot command. Valid once, and only just after the approval. */
   z.object({ type: z.literal("reboot"), alert }),
 ]);

@@ -1,4 +1,5 @@
 import { errorText, type OpenFault } from "@ringrift/protocol";
+import { agentIdsOf } from "../agent-ids.ts";
 import type { LeaderRecoveryOptions } from "../leader-recovery.ts";
 import { matchNodes } from "../node-matches.ts";
 import { namesOf } from "../schedulers.ts";
@@ -9,7 +10,10 @@ import { extendOutage, type Outage, outageFaults } from "./outage.ts";
 import type { MonitoredNode } from "./verdict.ts";
 
 interface PublisherOptions
-  extends Pick<LeaderRecoveryOptions, "limits" | "nowSeconds" | "wallSeconds" | "mayDrain" | "log"> {
+  extends Pick<
+    LeaderRecoveryOptions,
+    "limits" | "nowSeconds" | "wallSeconds" | "mayDrain" | "log" | "agentIds"
+  > {
   readonly api: NodeApi;
   readonly cluster: {
     /** Every agent that is not retired. */
@@ -121,7 +125,7 @@ export class ProblemPublisher {
     const { cluster, wallSeconds, limits, mayDrain } = this.#options;
     const published = this.#published;
     const nodes = new Map(cluster.fleet().map((node) => [node.id, node]));
-    const matches = matchNodes(published.keys(), nodes.keys());
+    const matches = matchNodes(published.keys(), agentIdsOf(this.#options));
     const writes = conditionWrites(published.values(), {
       now: Math.floor(wallSeconds()),
       nodeOf: (name) => nodes.get(matches.get(name) ?? ""),
@@ -146,10 +150,7 @@ export class ProblemPublisher {
     this.#announced = announced;
     const fresh = alerts.filter(({ id }) => !announced.has(id));
     if (fresh.length === 0) return;
-    const matches = matchNodes(
-      this.#published.keys(),
-      cluster.fleet().map(({ id }) => id),
-    );
+    const matches = matchNodes(this.#published.keys(), agentIdsOf(this.#options));
     await this.#send("create Events", alertEvents(fresh, matches), async (requests, event) => {
       await requests.create(event, wallSeconds());
       announced.add(event.alertId);

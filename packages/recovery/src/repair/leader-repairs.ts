@@ -104,7 +104,7 @@ export class LeaderRepairs {
   }
 
   /** The agent approves once, so a failure after the approval is never retried. */
-  async #reboot(order: RepairOrder, { drain: { scheduler } }: EmptyNode): Promise<string> {
+  async #reboot(order: RepairOrder, { name, drain: { scheduler } }: EmptyNode): Promise<string> {
     const { send, log } = this.#options;
     const { alert, node } = order;
     const { rebootBy } = await send(node.id, {
@@ -112,6 +112,7 @@ export class LeaderRepairs {
       alert,
       bootId: node.bootId ?? "",
       scheduler,
+      ...(name !== node.id && { isNameInferred: true }),
     });
     try {
       // The approval can take seconds.

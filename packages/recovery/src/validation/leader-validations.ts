@@ -4,7 +4,7 @@ import { findNode, listDrains } from "../schedulers.ts";
 import { hasTestingPeer, peerBandwidth, type TestedNode } from "./peer-bandwidth.ts";
 import type { MaintenanceLinks } from "./start-validation.ts";
 
-export interface LeaderValidationsOptions extends Pick<MaintenanceLinks, "schedulers" | "send"> {
+export interface LeaderValidationsOptions extends Pick<MaintenanceLinks, "schedulers" | "send" | "agentIds"> {
   /** Includes retired nodes, which operators validate before they return them. */
   readonly nodes: () => readonly TestedNode[];
   readonly nowSeconds: () => number;
@@ -85,11 +85,12 @@ export class LeaderValidations {
     const used = this.#options.schedulers.filter(({ scheduler }) =>
       this.#runs.some(({ validation }) => validation.scheduler === scheduler),
     );
-    const drains = await listDrains(
-      used,
-      this.#runs.map(({ node }) => node),
-    );
+    const drains = await listDrains(used, this.#nodeIds());
     return new Map(drains.map((drain) => [drain.node, drain]));
+  }
+
+  #nodeIds(): readonly string[] {
+    return this.#options.agentIds?.() ?? this.#options.nodes().map(({ id }) => id);
   }
 
   #continueOrder(run: Run, nodes: readonly TestedNode[]): MaintenanceOrder {
@@ -105,7 +106,7 @@ export class LeaderValidations {
 
   /** Reads the node itself first, because Kubernetes lists can lag behind a cordon. */
   async #abortOrder(run: Run): Promise<MaintenanceOrder | null> {
-    const found = await findNode(this.#options.schedulers, run.node);
+    const found = await findNode(this.#options.schedulers, run.node, this.#nodeIds());
     if (found !== null && isReserved(run, found.drain)) return null;
     const change =
       found?.drain === null ? "The node was undrained." : "The scheduler placed a job on the node.";

@@ -6,14 +6,15 @@ import {
   runOnText,
   shellWord,
 } from "@ringrift/protocol/internal";
+import { agentIdsOf, type KnownAgents } from "../agent-ids.ts";
 import { keepOwn } from "../core/own-drain.ts";
 import type { RecoveryCluster } from "../leader-recovery.ts";
 import { type FoundNode, findNode } from "../schedulers.ts";
 import type { WorkScheduler } from "../work-scheduler.ts";
 
 /** How a server reaches the schedulers and the agents. */
-export interface MaintenanceLinks {
-  readonly cluster: Pick<RecoveryCluster, "recovery">;
+export interface MaintenanceLinks extends KnownAgents {
+  readonly cluster: Pick<RecoveryCluster, "recovery" | "fleet">;
   readonly schedulers: readonly WorkScheduler[];
   /** @throws RingRiftError */
   readonly send: (node: string, order: MaintenanceOrder) => Promise<MaintenanceAnswer>;
@@ -29,11 +30,8 @@ export interface EmptyNode extends FoundNode {
  * @returns null if no scheduler of this server manages the node
  * @throws RingRiftError `NODE_NOT_DRAINED` or `NODE_NOT_EMPTY`, or a SchedulerError
  */
-export async function findEmptyNode(
-  { cluster, schedulers }: MaintenanceLinks,
-  node: string,
-): Promise<EmptyNode | null> {
-  const found = await findNode(schedulers, node);
+export async function findEmptyNode(links: MaintenanceLinks, node: string): Promise<EmptyNode | null> {
+  const found = await findNode(links.schedulers, node, agentIdsOf(links));
   if (found === null) return null;
   if (found.drain === null)
     throw new RingRiftError(`Node ${node} is not drained in ${schedulerNames[found.in.scheduler]}.`, {
@@ -45,7 +43,7 @@ export async function findEmptyNode(
       code: "NODE_NOT_EMPTY",
       nextStep: "Try again when its jobs have finished.",
     });
-  const before = cluster.recovery().drains.find((drain) => drain.node === node);
+  const before = links.cluster.recovery().drains.find((drain) => drain.node === node);
   return { ...found, drain: keepOwn(found.drain, before) };
 }
 
