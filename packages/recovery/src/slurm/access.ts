@@ -3,8 +3,8 @@ import { errorText, type SchedulerAccess } from "@ringrift/protocol";
 import { shellWord } from "@ringrift/protocol/internal";
 import type { RunSlurm } from "./commands.ts";
 
-/** What its commands say where there is no slurm.conf, and no address of a server that has one. */
-export const notSetUp: RegExp = /dns_srv|configuration source/i;
+/** The errors on a host without scontrol, or with neither slurm.conf nor the address of a server that has one. */
+export const notSetUp: RegExp = /dns_srv|configuration source|env: .*scontrol.*No such file/i;
 
 /** Root, Slurm's own user and its administrators may drain nodes. Its operators may not. */
 export async function slurmAccess(

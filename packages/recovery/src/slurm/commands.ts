@@ -1,8 +1,7 @@
-import { execFile } from "node:child_process";
-import { existsSync } from "node:fs";
-import { join } from "node:path";
+import { spawnSync } from "node:child_process";
 import { errorText, slurmPath } from "@ringrift/protocol";
 import { SchedulerError } from "@ringrift/protocol/internal";
+import { commandOutput } from "./command-output.ts";
 
 const timeoutMs = 10_000;
 const maxOutputBytes = 16 * 1024 * 1024;
@@ -12,10 +11,22 @@ const personalChoice = /^(?:SINFO|SQUEUE)_/;
 /** What a command of Slurm prints. @throws SchedulerError */
 export type RunSlurm = (command: string, ...args: string[]) => Promise<string>;
 
+/** The search runs in a subshell, so that the shell can be killed even if the search cannot. */
+const searchScript = '(for path; do [ -e "$path/scontrol" ] && exit 0; done; exit 1) & wait $!';
+const searchTimeoutMs = 3000;
+let hungPath: string | null = null;
+
+/** Also true if a searched directory hangs, because Slurm may be in it. That delays only the first call. */
 export function hasSlurm(env: NodeJS.ProcessEnv): boolean {
-  return slurmPath(env.PATH)
-    .split(":")
-    .some((folder) => existsSync(join(folder, "scontrol")));
+  const path = slurmPath(env.PATH);
+  if (path === hungPath) return true;
+  const { status, signal } = spawnSync("/bin/sh", ["-c", searchScript, "sh", ...path.split(":")], {
+    stdio: "ignore",
+    timeout: searchTimeoutMs,
+    killSignal: "SIGKILL",
+  });
+  if (signal === "SIGKILL") hungPath = path;
+  return status === 0 || path === hungPath;
 }
 
 export function slurmEnv(given: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
@@ -27,17 +38,22 @@ export function slurmEnv(given: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
 
 export function slurmCommands(given: Readonly<Record<string, string | undefined>>): RunSlurm {
   const env = slurmEnv(given);
-  const options = { env, timeout: timeoutMs, killSignal: "SIGKILL", maxBuffer: maxOutputBytes } as const;
-  return (command, ...args) =>
-    new Promise((resolve, reject) => {
-      execFile(command, args, options, (error, stdout, stderr) => {
-        if (error === null) return resolve(stdout);
-        const [said = ""] = stderr.split("\n");
-        const why =
-          error.killed === true ? `timed out after ${timeoutMs / 1000} s` : said || errorText(error);
-        reject(failure(command, why.replace(/\.$/, ""), error));
-      });
-    });
+  return async (command, ...args) => {
+    const signal = AbortSignal.timeout(timeoutMs);
+    const chunks: Buffer[] = [];
+    let bytes = 0;
+    try {
+      for await (const chunk of commandOutput(command, args, { env, signal })) {
+        bytes += chunk.length;
+        if (bytes > maxOutputBytes) throw new Error("the output exceeds 16 MiB");
+        chunks.push(chunk);
+      }
+    } catch (error) {
+      const why = signal.aborted ? `timed out after ${timeoutMs / 1000} s` : errorText(error);
+      throw failure(command, why.replace(/\.$/, ""), error);
+    }
+    return Buffer.concat(chunks).toString();
+  };
 }
 
 function failure(command: string, why: string, cause: unknown): SchedulerError {
@@ -46,7 +62,7 @@ function failure(command: string, why: string, cause: unknown): SchedulerError {
   if (/timed out|unable to contact|zero bytes|temporarily/i.test(why))
     return failed(
       `Slurm is not responding (${command}): ${why}.`,
-      "Check the controller with `scontrol ping`, then try again.",
+      "Check the controller with `scontrol ping`, and the file system that holds Slurm's commands. Then try again.",
     );
   const meaning = /invalid user id/i.test(why) ? " The server's user is not a Slurm administrator." : "";
   return failed(

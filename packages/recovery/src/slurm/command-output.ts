@@ -1,0 +1,50 @@
+import { type ChildProcess, spawn } from "node:child_process";
+import { addAbortSignal } from "node:stream";
+import { errorText } from "@ringrift/protocol";
+
+const maxErrorLength = 300;
+const maxStuck = 8;
+/** Killed commands that have not exited, as in uninterruptible I/O. */
+const stuck = new Set<ChildProcess>();
+
+export interface CommandOptions {
+  readonly env: NodeJS.ProcessEnv;
+  readonly signal: AbortSignal;
+}
+
+/** Yields a command's output. Throws if it fails, and as soon as the signal aborts, even if it cannot be killed. */
+export async function* commandOutput(
+  command: string,
+  args: readonly string[],
+  { env, signal }: CommandOptions,
+): AsyncGenerator<Buffer> {
+  if (stuck.size >= maxStuck)
+    throw new Error(`${stuck.size} earlier commands timed out and cannot be killed`);
+  // `spawn` blocks the event loop until exec returns, and Slurm is often on NFS. With `env`, only the child waits for it.
+  const child = spawn("/usr/bin/env", [command, ...args], {
+    env,
+    signal,
+    killSignal: "SIGKILL",
+    stdio: ["ignore", "pipe", "pipe"],
+  });
+  child.on("exit", () => stuck.delete(child));
+  let stderr = "";
+  const failure = new Promise<string | null>((resolve) => {
+    child.on("error", (error) => resolve(errorText(error)));
+    child.on("close", (code, killedBy) =>
+      resolve(code === 0 ? null : stderr.split("\n")[0] || `exited with ${code ?? killedBy}`),
+    );
+  });
+  try {
+    child.stderr.on("data", (chunk: Buffer) => {
+      stderr = `${stderr}${chunk}`.slice(0, maxErrorLength);
+    });
+    // A wrapper script's children can keep the pipes open after it is killed.
+    addAbortSignal(signal, child.stderr).on("error", () => undefined);
+    yield* addAbortSignal(signal, child.stdout);
+    const reason = await failure;
+    if (reason !== null) throw new Error(reason);
+  } finally {
+    if (child.pid !== undefined && child.kill("SIGKILL")) stuck.add(child);
+  }
+}
