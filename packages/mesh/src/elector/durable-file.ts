@@ -1,4 +1,4 @@
-import { closeSync, fsyncSync, mkdirSync, openSync, readFileSync, renameSync, writeSync } from "node:fs";
+import { closeSync, fsyncSync, mkdirSync, openSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 
 /** Puts a whole file in place of the old one; when this returns it survives a power cut. Blocks for one or two fsyncs. */
@@ -8,7 +8,8 @@ export function writeDurably(path: string, text: string): void {
   const temporary = `${path}.new`;
   const file = openSync(temporary, "w", 0o600);
   try {
-    writeSync(file, text);
+    // Unlike `writeSync`, this fails if a nearly full disk takes only part of the text.
+    writeFileSync(file, text);
     fsyncSync(file);
   } finally {
     closeSync(file);
