@@ -188,6 +188,12 @@ export const suites: readonly Suite[] = [
     ],
   },
   {
+    name: "slurm-repair",
+    tier: "full",
+    include: system("slurm-repair"),
+    needs: ["root", "munged", "slurmctld", "slurmd", "srun"],
+  },
+  {
     name: "kubernetes",
     tier: "full",
     include: platform("kubernetes kubernetes-departures chart* node-conditions usage-kubernetes"),
