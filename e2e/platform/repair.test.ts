@@ -1,171 +1,83 @@
-import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
-import { TrainingHost } from "@ringrift/local/training-host";
-import type { NodeDetail } from "@ringrift/protocol";
-import { afterAll, beforeAll, expect, it, vi } from "vitest";
+import { afterAll, beforeAll, expect, it } from "vitest";
 import { type Sink, startSink } from "../harness/alerts/sink.ts";
-import { type Cluster, type Member, startCluster } from "../harness/cluster/cluster.ts";
+import type { Member } from "../harness/cluster/cluster.ts";
+import { killLeftovers, waitFor } from "../harness/cluster/program.ts";
 import {
-  hastyServer,
-  type Program,
-  startProgram,
-  todaysPrograms,
-  waitFor,
-} from "../harness/cluster/program.ts";
+  output,
+  passingTests,
+  type RepairCluster,
+  startRepairCluster,
+  until,
+} from "../harness/recovery/repair-cluster.ts";
 import { unpackRelease } from "../harness/releases/released.ts";
-import { type Slurm, startSlurm } from "../harness/services/slurm.ts";
 
-vi.setConfig({ testTimeout: 480_000 });
-
-const nodes = ["agent-1", "agent-2", "agent-3", "agent-4"];
 const captures = process.env.CONFORMANCE_DATA;
-/** Close to the recorded NCCL output, because the node that replays it is compared with the simulated ones. */
-const healthy = { busGigabytesPerSecond: 240 };
-const directory = mkdtempSync(join(tmpdir(), "ringrift-repair-"));
-const rebootLog = join(directory, "reboots");
-const configOf = (node: string): string => join(directory, `${node}.yaml`);
-const hosts = new Map<string, TrainingHost>();
 const released = unpackRelease("0a990735");
-let slurm: Slurm;
-let cluster: Cluster;
+let cluster: RepairCluster;
 let sink: Sink;
 
 beforeAll(async () => {
   sink = await startSink();
-  const [rules, reboot] = [join(directory, "rules.yaml"), join(directory, "reboot")];
-  writeFileSync(rules, "faults:\n  gpu_lost: { recovery: repair }\n");
-  writeFileSync(rebootLog, "");
-  writeFileSync(reboot, `#!/bin/sh\necho "\${1:-slurm}" >> ${rebootLog}\n`, { mode: 0o755 });
-  for (const node of nodes) writeFileSync(configOf(node), "");
-  writeFileSync(configOf("agent-2"), `rebootCommand: [${reboot}, node]\n`);
-  mkdirSync(join(directory, "slurm"));
-  // Like the default on real hardware, this timeout is shorter than the boot. Slurm then removes the drain.
-  slurm = await startSlurm(join(directory, "slurm"), nodes, {
-    settings: {
-      RebootProgram: reboot,
-      ResumeTimeout: 5,
-      ReturnToService: 2,
-      SlurmdTimeout: 30,
-      // A slurmd that survives the simulated reboot would return the node to service at the next ping.
-      SlurmdParameters: "shutdown_on_reboot",
-    },
-  });
-  cluster = await startCluster({
+  cluster = await startRepairCluster({
     servers: 3,
-    agents: nodes.length,
-    serverEnv: { ...slurm.env, RINGRIFT_RULES_FILE: rules, HASTY_UPTIME_SECONDS: "45" },
-    ownEnv: (id) => (id.startsWith("agent") ? { RINGRIFT_MAINTENANCE_FILE: configOf(id) } : {}),
-    programs: (id) => (id.startsWith("server") ? hastyServer : todaysPrograms),
-    hostOf: (id, root) => {
-      const host = new TrainingHost(root, { name: id, gpus: id === "agent-4" ? 1 : 8 });
-      host.endJobs();
-      host.setTests(healthy);
-      host.startProcess("slurmd");
-      hosts.set(id, host);
-      return host;
-    },
+    agents: [{}, { hasRebootCommand: true }, {}, { gpus: 1 }],
+    // Like the default on real hardware, this timeout is shorter than the boot.
+    resumeTimeoutSeconds: 5,
   });
-  await waitFor("all nodes", async () =>
-    (await server().status()).counts.takeWork === nodes.length ? true : null,
-  );
-  await output(cli("notify", "add", "webhook", sink.url), 0);
+  await output(cluster.cli("notify", "add", "webhook", sink.url), 0);
   // The recorded DCGM output covers one GPU, so this node differs from its peers.
-  await output(cli("accept", "agent-4"), 0);
-}, 300_000);
-
-afterAll(async () => {
-  await slurm.endJobs();
-  await cluster.stop();
-  sink.close();
-  released.remove();
-  rmSync(directory, { recursive: true, force: true });
+  await output(cluster.cli("accept", "agent-4"), 0);
 });
 
-const server = (): Member =>
-  cluster.servers.find(({ program }) => program.process.signalCode === null) as Member;
-const agent = (node: string): Member => cluster.agents.find(({ id }) => id === node) as Member;
-const host = (node: string): TrainingHost => hosts.get(node) as TrainingHost;
-const reboots = (): string => readFileSync(rebootLog, "utf8");
-const cli = (...args: string[]): Program =>
-  startProgram("cli", [...args, "--server", cluster.servers.map(({ url }) => url).join()], {});
-const detail = async (node: string): Promise<NodeDetail> =>
-  (await (await fetch(`${server().url}/v1/nodes/${node}`)).json()) as NodeDetail;
-const stateOf = (node: string): Promise<string> =>
-  slurm.ask("sinfo", "--noheader", `--nodes=${node}`, "--format=%T|%E");
-const timeline = async (node: string): Promise<string> =>
-  (await detail(node)).repair?.steps
-    .map(({ step, state, detail }) => `${step} ${state}: ${detail}`)
-    .join("\n") ?? "";
-const firedKinds = async (node: string): Promise<unknown[]> =>
-  (await server().events())
-    .filter(({ name, data }) => name === "ALERT_FIRING" && data.nodeId === node)
-    .map(({ data }) => data.kind);
+afterAll(async () => {
+  await (cluster?.stop() ?? killLeftovers());
+  sink.close();
+  released.remove();
+});
 
-async function until(read: () => string | Promise<string>, pattern: RegExp): Promise<void> {
-  await expect.poll(read, { timeout: 200_000, interval: 500 }).toMatch(pattern);
-}
-
-async function output(program: Program, exitCode: number): Promise<string> {
-  expect(await program.exited, program.output()).toBe(exitCode);
-  return program.output();
-}
-
-async function boot(node: string): Promise<void> {
-  host(node).reboot();
-  agent(node).start();
-  await slurm.boot(node, 0);
-}
-
-it("drains, waits for the job, reboots once across a leader change, validates and returns the node", async () => {
-  const job = await slurm.startJob("train", "sleep 1000", "agent-1");
+it("reboots once across a leader change, and restores the drain after Slurm's ResumeTimeout", async () => {
+  const { slurm, agent, host, timeline, stateOf, reboots } = cluster;
+  await slurm.startJob("train", "sleep 1000", "agent-2");
   host("agent-1").begin("lost", [5]);
-  await until(() => timeline("agent-1"), /wait running/);
-  await until(async () => (await firedKinds("agent-1")).join(), /gpu_lost/);
-  expect(await output(cli("validate", "agent-1"), 3)).toContain(`Job ${job.id} is still running`);
-  expect(await output(cli("status"), 0)).toContain("No manual drain or reboot is needed");
-  expect(reboots()).toBe("");
-  await slurm.ask("scancel", job.id);
   await until(reboots, /slurm/);
   await until(() => timeline("agent-1"), /reboot running/);
-  const { leaderId } = (await server().status()).cluster;
+  const { leaderId } = (await agent("agent-1").status()).cluster;
   const leader = cluster.servers.find(({ id }) => id === leaderId) as Member;
   await leader.program.kill("SIGKILL");
-  // The new leader sees the old boot for longer than its own delay.
-  await sleep(15_000);
+  // A second repair proves that the new leader is acting while it still sees the old boot. The job holds it for the next test.
+  host("agent-2").begin("lost", [5]);
+  await until(() => timeline("agent-2"), /wait running/);
   await agent("agent-1").program.kill("SIGKILL");
   await until(() => stateOf("agent-1"), /^drained.*timed out/);
-  await boot("agent-1");
+  await cluster.boot("agent-1");
   await until(() => timeline("agent-1"), /evidence done.*\nreboot done.*\nvalidate done.*\nundrain done/);
   expect(await stateOf("agent-1")).toMatch(/^idle/);
   expect(reboots()).toBe("slurm\n");
   expect(host("agent-1").testCalls()).toHaveLength(2);
-  expect(await firedKinds("agent-1")).toEqual(["gpu_lost"]);
-  const evidence = (await detail("agent-1")).node.maintenance?.evidence?.detail ?? "";
-  expect(execFileSync("tar", ["-xzOf", evidence], { encoding: "utf8", maxBuffer: 1e8 })).toContain(
-    "fallen off the bus",
-  );
+  expect(await cluster.firedKinds("agent-1")).toEqual(["gpu_lost"]);
   leader.start();
   await waitFor("the restarted server", () => leader.status());
 });
 
 it("keeps a node that fails its tests drained, notifies once, and returns it after a manual pass", async () => {
-  writeFileSync(rebootLog, "");
+  const { slurm, agent, host, cli, detail, timeline, stateOf, reboots } = cluster;
+  cluster.clearReboots();
   host("agent-2").setTests({ failingGpus: [5] });
-  host("agent-2").begin("lost", [5]);
+  await slurm.endJobs();
   await until(reboots, /node/);
   await agent("agent-2").program.kill("SIGTERM");
-  await boot("agent-2");
+  await cluster.boot("agent-2");
   await until(() => timeline("agent-2"), /validate failed.*GPU 5/);
-  // The failure must survive a restart, and outlast the delay of the agent's own fault.
+  // The failure must survive a restart.
   await agent("agent-2").program.kill("SIGKILL");
   agent("agent-2").start();
-  await sleep(100_000);
+  await until(async () => JSON.stringify((await agent("agent-2").status()).nodes), /validation_failed/);
+  await until(() => sink.calls.map(({ text }) => text).join(), /repair_failed/);
   expect(sink.calls.filter(({ text }) => /repair_failed|validation_failed/.test(text))).toHaveLength(1);
   expect(await stateOf("agent-2")).toMatch(/^drained/);
-  host("agent-2").setTests(healthy);
+  host("agent-2").setTests(passingTests);
   await output(cli("validate", "agent-2"), 0);
   await until(() => stateOf("agent-2"), /^idle/);
   await until(async () => (await detail("agent-2")).node.state, /^healthy/);
@@ -175,25 +87,26 @@ it("keeps a node that fails its tests drained, notifies once, and returns it aft
 it.skipIf(!captures)(
   "returns a node whose tools replay recorded output with a configuration complaint",
   async () => {
+    const { directory, agent, host, cli, detail, timeline, reboots, boot } = cluster;
     const replay = (file: string, exitCode: number): string => {
       const script = `#!/bin/sh\ncat '${resolve(captures ?? "", "tools/node-tests", file)}'\nexit ${exitCode}\n`;
       writeFileSync(join(directory, file), script, { mode: 0o755 });
       return `{ path: ${join(directory, file)} }`;
     };
     writeFileSync(
-      configOf("agent-4"),
+      cluster.maintenanceFile("agent-4"),
       `dcgm: ${replay("dcgm4.5.2-r2-hardware-pass.json", 226)}\nnccl: ${replay("all-reduce-8xa100.txt", 0)}\n`,
     );
     await agent("agent-4").program.kill("SIGKILL");
     agent("agent-4").start({ RINGRIFT_EPHEMERAL: "true" });
     await until(async () => String((await detail("agent-4")).node.ephemeral), /true/);
-    writeFileSync(rebootLog, "");
+    cluster.clearReboots();
     host("agent-4").begin("lost", [0]);
     await until(reboots, /slurm/);
     await agent("agent-4").program.kill("SIGTERM");
-    // Without the repair, an ephemeral node would be forgotten after 30 s.
-    await sleep(40_000);
-    expect(await timeline("agent-4")).toContain("reboot running");
+    await until(() => timeline("agent-4"), /reboot running/);
+    // Like a real boot, this one must outlast Slurm's ResumeTimeout.
+    await until(() => cluster.stateOf("agent-4"), /^drained.*timed out/);
     await boot("agent-4");
     await until(() => timeline("agent-4"), /validate done.*with 1 note.*\nundrain done/);
     expect(await output(cli("node", "agent-4"), 0)).toMatch(/Persistence mode/i);
@@ -201,6 +114,7 @@ it.skipIf(!captures)(
 );
 
 it("refuses a node in service, and aborts on either kind of undrain and on request", async () => {
+  const { slurm, host, cli, firedKinds } = cluster;
   expect(await output(cli("validate", "agent-3"), 3)).toContain("ringrift drain agent-3");
   host("agent-3").setTests({ hangs: true });
   for (const [reason, stop] of [
@@ -218,6 +132,7 @@ it("refuses a node in service, and aborts on either kind of undrain and on reque
 });
 
 it("fails a node that is slower than its peers, until an operator accepts it", async () => {
+  const { host, cli, detail } = cluster;
   host("agent-3").setTests({ busGigabytesPerSecond: 120 });
   await output(cli("drain", "agent-[1-3]", "--reason", "test", "--yes"), 0);
   const text = await output(cli("validate", "agent-[1-3]"), 2);
@@ -230,15 +145,20 @@ it("fails a node that is slower than its peers, until an operator accepts it", a
 });
 
 it("names a released agent or server that prevents a validation", async () => {
+  const { agent, cli, detail } = cluster;
   for (const [member, node, refusal] of [
     [agent("agent-3"), "agent-3", /Upgrade ringrift-node-agent/],
     [cluster.servers[2] as Member, "agent-1", /Upgrade server-3/],
   ] as const) {
+    const { version } = (await detail(member.id)).node;
     await member.program.kill("SIGTERM");
     member.programs = released.programs;
     member.start({ RINGRIFT_RULES_FILE: undefined, RINGRIFT_MAINTENANCE_FILE: undefined });
     await until(async () => JSON.stringify((await member.status()).cluster.leaderId), /server/);
-    await sleep(5000);
+    await waitFor(`a report of the released ${member.id}`, async () => {
+      const reported = (await detail(member.id)).node;
+      return reported.link === "alive" && reported.version !== version ? true : null;
+    });
     expect(await output(cli("validate", node), 3)).toMatch(refusal);
   }
 });

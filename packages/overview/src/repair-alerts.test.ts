@@ -41,17 +41,25 @@ it.each([{ link: "down" }, { link: "left" }, { link: "down", hostAnswers: true }
   },
 );
 
-it("a repair that fails its validation notifies once, with the cause", () => {
-  const host = createHost({ members: [member("a")] });
-  const fault = createFault("validation_failed", "node", "validation failed");
-  setRepair(host, "failed", "validate");
-  for (let second = 0; second <= 600; second += 10) {
-    host.report("a", { state: "degraded", faults: [{ ...fault, ageSeconds: second }] });
-    host.at(second);
-  }
-  expect(host.overview.notifications()).toMatchObject([{ kind: "repair_failed", evidence: "The cause." }]);
-  expect(host.names().filter((name) => name === "ALERT_FIRING")).toHaveLength(1);
-});
+it.each([0, 10, 200])(
+  "a repair that fails its validation notifies once, with the cause (agent started at %d s)",
+  (startedAt) => {
+    const host = createHost({ members: [member("a")] });
+    const fault = createFault("validation_failed", "node", "validation failed");
+    setRepair(host, "failed", "validate");
+    for (let second = 0; second <= 600; second += 10) {
+      const since = second < startedAt ? 0 : startedAt;
+      host.report("a", {
+        startedAt: start + since,
+        state: "degraded",
+        faults: [{ ...fault, ageSeconds: second - since }],
+      });
+      host.at(second);
+    }
+    expect(host.overview.notifications()).toMatchObject([{ kind: "repair_failed", evidence: "The cause." }]);
+    expect(host.names().filter((name) => name === "ALERT_FIRING")).toHaveLength(1);
+  },
+);
 
 it("a repair that fails because the node is down neither resolves that alert nor adds a notification", () => {
   const host = createHost({ members: [member("a", { link: "down", lastSeenSeconds: 5 })] });

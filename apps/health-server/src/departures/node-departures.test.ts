@@ -1,0 +1,43 @@
+import { createHost, member, start } from "@ringrift/overview/test-kit";
+import { noRecovery } from "@ringrift/protocol";
+import { expect, it } from "vitest";
+import { NodeDepartures } from "./node-departures.ts";
+
+it("forgets an ephemeral node after a clean shutdown, unless a repair is rebooting it", () => {
+  const nodes = ["rebooting", "terminated"];
+  const host = createHost({ members: nodes.map((id) => member(id)) });
+  const forgotten = new Set<string>();
+  const departures = new NodeDepartures({
+    nodeId: "server-1",
+    mesh: {
+      status: () => host.mesh,
+      isWaking: () => false,
+      onEvent: (listener) => {
+        listener({ type: "leader", leaderId: "server-1", previous: null, term: 1 });
+        return () => undefined;
+      },
+      forgetNodes: async (departed) => {
+        for (const id of departed.keys()) forgotten.add(id);
+      },
+    },
+    overview: () => host.overview,
+    schedulers: [],
+    file: { load: () => null, save: () => undefined },
+    forgetOfflineSeconds: null,
+    nowSeconds: host.overview.wallSeconds,
+    warn: (text) => expect.fail(text),
+  });
+  for (const second of [0, 1000]) {
+    host.at(second);
+    for (const id of nodes) host.report(id, { ephemeral: true });
+  }
+  const steps = [{ step: "reboot", state: "running", at: start, detail: "" }] as const;
+  const repair = { node: "rebooting", alert: "1", kind: "gpu_lost", state: "running", steps } as const;
+  host.overview.setRecovery({ ...noRecovery, repairs: [repair] }, []);
+  for (const lastSeenSeconds of [1, 30, 2400]) {
+    host.mesh.members = nodes.map((id) => member(id, { link: "left", lastSeenSeconds }));
+    host.at(1000 + lastSeenSeconds);
+    departures.tick();
+  }
+  expect([...forgotten]).toEqual(["terminated"]);
+});
