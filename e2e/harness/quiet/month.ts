@@ -1,5 +1,5 @@
 import { createFault } from "@ringrift/protocol";
-import { type SlurmCall, VirtualSlurm } from "../recovery/virtual-slurm.ts";
+import { type SlurmCall, VirtualSlurm } from "@ringrift/recovery/test-kit";
 import { type Heard, type RealFault, RealFaults, type Told } from "./real-faults.ts";
 import { seededRandom } from "./seeded-random.ts";
 import { type HostFault, hostFaults, ordinaryTroubles } from "./troubled-host.ts";

@@ -4,8 +4,8 @@ import { AlertMessages, completeReceiver } from "@ringrift/notify";
 import { createOverview, type Overview } from "@ringrift/overview";
 import { alertDelaySeconds, HealthThresholds, type LeaderView } from "@ringrift/protocol";
 import { LeaderRecovery, recoveryLimits } from "@ringrift/recovery";
+import type { VirtualSlurm } from "@ringrift/recovery/test-kit";
 import { quietMember, quietMesh } from "../cluster/quiet-mesh.ts";
-import type { VirtualSlurm } from "../recovery/virtual-slurm.ts";
 import type { Told } from "./real-faults.ts";
 import type { Said } from "./virtual-agent.ts";
 

@@ -1,7 +1,7 @@
 import { createFault, type NodeHealth, noRecovery, type RecoveryMemory } from "@ringrift/protocol";
 import { LeaderRecovery, recoveryLimits, type WorkScheduler } from "@ringrift/recovery";
+import { VirtualSlurm } from "@ringrift/recovery/test-kit";
 import { seededRandom } from "../quiet/seeded-random.ts";
-import { VirtualSlurm } from "./virtual-slurm.ts";
 
 /** What became of one lost GPU after another, while leaders were killed. */
 export interface KilledLeaders {

@@ -1,21 +1,15 @@
 import { type HostActions, type MaintenanceRecord, NodeMaintenance } from "@ringrift/maintenance/internal";
-import { createFault, type NodeHealth, RingRiftError, unknownFacts } from "@ringrift/protocol";
+import { type NodeHealth, RingRiftError, unknownFacts } from "@ringrift/protocol";
 import type {
   MaintenanceAnswer,
   MaintenanceOrder,
   ValidationOutcome,
   ValidationResult,
 } from "@ringrift/protocol/internal";
-
-export const lostGpu = createFault("gpu_lost", "gpu:0000:3b:00.0", "GPU 5 fell off the bus (Xid 79)");
-
-export interface VirtualTime {
-  readonly now: () => number;
-  readonly after: (seconds: number, action: () => void) => void;
-}
+import { lostGpu, type VirtualNode, type VirtualTime } from "@ringrift/recovery/test-kit";
 
 /** A simulated host whose agent runs the real maintenance code. It records what happened to the hardware. */
-export class VirtualRepairNode {
+export class VirtualRepairNode implements VirtualNode {
   readonly id: string;
   outcome: ValidationOutcome = "passed";
   gigabytesPerSecond = 230;
@@ -93,6 +87,11 @@ export class VirtualRepairNode {
     if (this.reboots > 1) this.violations.push("second reboot");
     if (this.hasJob || this.hasStrayProcess) this.violations.push("reboot beside a job");
     this.#time.after(60, () => this.powerCycle());
+  }
+
+  onUndrain(isRepair: boolean): void {
+    if (this.isTesting) this.violations.push("returned during a test");
+    if (isRepair && !this.hasPassedThisBoot) this.violations.push("returned unvalidated");
   }
 
   powerCycle(): void {

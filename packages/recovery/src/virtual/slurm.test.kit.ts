@@ -1,5 +1,5 @@
 import type { Drain } from "@ringrift/protocol";
-import type { DrainOrder, ScheduledNode, WorkScheduler } from "@ringrift/recovery";
+import type { DrainOrder, ScheduledNode, WorkScheduler } from "../work-scheduler.ts";
 
 /** What a program asked of the job scheduler. */
 export interface SlurmCall {
@@ -13,7 +13,7 @@ export class VirtualSlurm implements WorkScheduler {
   readonly scheduler = "slurm";
   readonly calls: SlurmCall[] = [];
   readonly #drains = new Map<string, Drain>();
-  readonly #nodes: ReadonlySet<string>;
+  readonly #nodes: Set<string>;
   readonly #now: () => number;
 
   constructor(nodes: Iterable<string>, now: () => number) {
@@ -31,6 +31,17 @@ export class VirtualSlurm implements WorkScheduler {
     else this.#drains.set(node, this.#drainOf(node, { reason, by: "operator", alert: null }));
   }
 
+  /** Changes an existing drain. With a `state`, the node is down instead of drained. */
+  amend(node: string, fields: Partial<Drain>): void {
+    const drain = this.#drains.get(node);
+    if (drain !== undefined) this.#drains.set(node, { ...drain, ...fields });
+  }
+
+  remove(node: string): void {
+    this.#nodes.delete(node);
+    this.#drains.delete(node);
+  }
+
   async access(): Promise<Awaited<ReturnType<WorkScheduler["access"]>>> {
     return { scheduler: "slurm", problem: null, nextStep: null };
   }
@@ -42,9 +53,11 @@ export class VirtualSlurm implements WorkScheduler {
 
   async look(node: string): Promise<ScheduledNode | null> {
     this.#note("look", node);
-    return this.#nodes.has(node)
-      ? { name: node, drain: this.#drains.get(node) ?? null, isDown: false }
-      : null;
+    if (!this.#nodes.has(node)) return null;
+    const drain = this.#drains.get(node) ?? null;
+    return drain?.state === undefined
+      ? { name: node, drain, isDown: false }
+      : { name: node, drain: null, isDown: true, down: drain };
   }
 
   async drain({ name }: ScheduledNode, order: DrainOrder): Promise<void> {

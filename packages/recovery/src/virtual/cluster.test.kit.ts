@@ -1,0 +1,186 @@
+import { setImmediate as nextTurn } from "node:timers/promises";
+import {
+  type Drain,
+  type EventOccurrence,
+  type NodeHealth,
+  noRecovery,
+  type RecoveryMemory,
+} from "@ringrift/protocol";
+import type { Repair } from "@ringrift/protocol/internal";
+import { type RecoveryLimits, recoveryLimits } from "../core/recovery-limits.ts";
+import { LeaderRecovery } from "../leader-recovery.ts";
+import { LeaderRepairs, type LeaderRepairsOptions } from "../repair/leader-repairs.ts";
+import { LeaderValidations } from "../validation/leader-validations.ts";
+import { findEmptyNode, startValidation } from "../validation/start-validation.ts";
+import type { WorkScheduler } from "../work-scheduler.ts";
+import { lostGpu, type VirtualNode } from "./node.test.kit.ts";
+import { VirtualSlurm } from "./slurm.test.kit.ts";
+
+const tickSeconds = 5;
+
+export interface VirtualTime {
+  readonly now: () => number;
+  readonly after: (seconds: number, action: () => void) => void;
+}
+
+/** A cluster in virtual time, with the real leader code between a simulated scheduler and simulated nodes. */
+export class VirtualCluster<Node extends VirtualNode> {
+  readonly nodes: readonly [Node, ...Node[]];
+  readonly slurm: VirtualSlurm;
+  readonly events: EventOccurrence[] = [];
+  /** Every state that a leader has published, oldest first. */
+  readonly memories: RecoveryMemory[] = [noRecovery];
+  mode: "advise" | "act" | "repair" = "repair";
+  /** False: the leader has lost its lease, but has not been notified yet. */
+  hasLease = true;
+  isSettled = true;
+  hasAlerts = true;
+  readonly serverHosts: Set<string> = new Set();
+  readonly retired: Set<string> = new Set();
+  /** Called before and after each of the leader's calls. It can kill a process, or throw to fail the call. */
+  onCall: (call: string, phase: "before" | "after") => void = () => undefined;
+  now = 1_800_000_000;
+  readonly #limits: RecoveryLimits;
+  readonly #timers = new Set<{ readonly at: number; readonly action: () => void }>();
+  #leader: { readonly options: LeaderRepairsOptions; tick(): void };
+  #term = 0;
+
+  /** A new leader acts at once by default, which leaves the most room for a repeated action. */
+  constructor(
+    NodeType: new (id: string, time: VirtualTime) => Node,
+    count: number = 1,
+    limits: Partial<RecoveryLimits> = {},
+  ) {
+    const time = { now: () => this.now, after: this.after.bind(this) };
+    const others = Array.from({ length: count - 1 }, (_, index) => new NodeType(`gpu-${index + 2}`, time));
+    this.nodes = [new NodeType("gpu-1", time), ...others];
+    this.slurm = new VirtualSlurm(
+      this.nodes.map(({ id }) => id),
+      time.now,
+    );
+    this.#limits = { ...recoveryLimits, newLeaderSeconds: 0, ...limits };
+    this.#leader = this.#startLeader();
+  }
+
+  after(seconds: number, action: () => void): void {
+    this.#timers.add({ at: this.now + seconds, action });
+  }
+
+  repair(node: string = "gpu-1"): Repair | undefined {
+    return this.memories.at(-1)?.repairs?.find((each) => each.node === node);
+  }
+
+  /** @param lostUpdates How many of its latest states never reached the next leader. */
+  killLeader(lostUpdates: number = 0): void {
+    this.memories.length = Math.max(1, this.memories.length - lostUpdates);
+    this.#leader = this.#startLeader();
+  }
+
+  /** What `ringrift validate` does. */
+  async validate(node: string = "gpu-1"): Promise<void> {
+    const { options } = this.#leader;
+    await startValidation(options, node, await findEmptyNode(options, node), "operator");
+  }
+
+  /** Advances time until the condition holds, or for this long. */
+  async run(seconds: number, isDone: () => boolean = () => false): Promise<void> {
+    for (const end = this.now + seconds; this.now < end && !isDone(); ) await this.tick(tickSeconds);
+  }
+
+  /** Advances time in one step. */
+  async tick(seconds: number): Promise<void> {
+    this.now += seconds;
+    for (const timer of this.#timers) if (timer.at <= this.now && this.#timers.delete(timer)) timer.action();
+    for (const node of this.nodes) node.tick?.();
+    this.#leader.tick();
+    await nextTurn();
+  }
+
+  #node(id: string): Node {
+    return this.nodes.find((node) => node.id === id) ?? this.nodes[0];
+  }
+
+  #startLeader(): { readonly options: LeaderRepairsOptions; tick(): void } {
+    this.#term += 1;
+    const term = this.#term;
+    const call = async <Value>(name: string, action: () => Promise<Value>): Promise<Value> => {
+      if (term === this.#term) this.onCall(name, "before");
+      if (term !== this.#term) return await new Promise(() => undefined);
+      const value = await action();
+      this.onCall(name, "after");
+      return term === this.#term ? value : await new Promise(() => undefined);
+    };
+    const nodes = (): NodeHealth[] => this.nodes.map((node) => node.health());
+    const fleet = (): NodeHealth[] => nodes().filter(({ id }) => !this.retired.has(id));
+    const options: LeaderRepairsOptions = {
+      cluster: {
+        recovery: () => this.memories.at(-1) ?? noRecovery,
+        setRecovery: (memory, events) => {
+          if (term !== this.#term) return;
+          this.memories.push(memory);
+          this.events.push(...events);
+        },
+        fleet,
+        alerts: () =>
+          (this.hasAlerts ? this.nodes : []).map(({ id }) => ({
+            ...lostGpu,
+            id: id.replace("-", "").padEnd(10, "x"),
+            node: id,
+            state: "firing",
+          })),
+        isSettled: () => this.isSettled,
+        decided: () => ({ nodes: fleet() }),
+      },
+      schedulers: [this.#scheduler(call)],
+      send: (node, order) => call(order.type, () => this.#node(node).receive(order)),
+      limits: this.#limits,
+      nowSeconds: () => this.now,
+      wallSeconds: () => this.now,
+      mayDrain: () => this.mode !== "advise",
+      mayRepair: () => this.mode === "repair",
+      hostsServer: ({ id }) => this.serverHosts.has(id),
+      assertLeader: () => {
+        if (!this.hasLease) throw new Error("This server is not the leader.");
+      },
+      log: () => undefined,
+    };
+    const recovery = new LeaderRecovery(options);
+    const validations = new LeaderValidations({ ...options, nodes });
+    const parts = [recovery, new LeaderRepairs(options), validations];
+    recovery.lead(true);
+    return {
+      options,
+      tick: () => {
+        validations.wake();
+        for (const part of parts) void part.tick();
+      },
+    };
+  }
+
+  #scheduler(call: <Value>(name: string, action: () => Promise<Value>) => Promise<Value>): WorkScheduler {
+    const { slurm } = this;
+    const withJobs = (drain: Drain): Drain => {
+      const { hasJob } = this.#node(drain.node);
+      return { ...drain, jobs: hasJob === null ? null : Number(hasJob) };
+    };
+    return {
+      scheduler: "slurm",
+      access: () => slurm.access(),
+      drains: () => call("list", async () => (await slurm.drains()).map(withJobs)),
+      look: (name) =>
+        call("look", async () => {
+          const found = await slurm.look(name);
+          if (found === null) return null;
+          const { drain, isDown } = found;
+          return { ...found, drain: drain && withJobs(drain), isDown: isDown || !this.#node(name).isUp };
+        }),
+      drain: (node, order) => call("drain", () => slurm.drain(node, order)),
+      reboot: ({ name }) => call("reboot", async () => this.#node(name).requestReboot()),
+      undrain: (found) =>
+        call("undrain", async () => {
+          this.#node(found.name).onUndrain?.(this.mode === "repair");
+          await slurm.undrain(found);
+        }),
+    };
+  }
+}
