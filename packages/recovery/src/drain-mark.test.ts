@@ -19,6 +19,20 @@ it("text of others is no mark of ours", () => {
   expect(readReason(ticket, "root")).toEqual({ alert: null, by: "root", reason: ticket });
 });
 
+it.each([
+  "see ringrift-repair:k3f9x2m1aa:0badcafe",
+  "ringrift-repair:k3f9x2m1aa Xid 79",
+  "ringrift-repair:ticket:4711",
+  "ringrift:ticket",
+  "ringrift:maintenance",
+])("the reason '%s' is an operator's", (reason) => {
+  expect(readReason(reason, "root")).toEqual({ alert: null, by: "root", reason });
+});
+
+it("a reason is stored as one line of up to 200 characters", () => {
+  expect(markedReason({ alert: null, by: "", reason: `a\n${"b".repeat(300)}` })).toBe(`a ${"b".repeat(198)}`);
+});
+
 it("a repair's mark survives Slurm's reboot suffix, and differs from the mark that released servers revert", () => {
   const reason = markedReason({ alert: "k3f9x2m1aa", repairBoot: "0badcafe", by: "", reason: "Xid 79" });
   expect(readReason(`${reason} : reboot issued`, "root")).toMatchObject({
