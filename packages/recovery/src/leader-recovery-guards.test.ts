@@ -1,0 +1,73 @@
+import { expect, it } from "vitest";
+import { type Change, failCall, otherAlert, repairAt } from "./repair/stages.test.kit.ts";
+
+const either: [string, number, Change][] = [
+  ["nothing changes", 1, () => undefined],
+  ["the leader loses its lease", 0, (_, cluster) => Object.assign(cluster, { hasLease: false })],
+  ["an operator drains the node", 0, ({ id }, { slurm }) => slurm.set(id, "new fans")],
+  ["the node leaves the scheduler", 0, ({ id }, { slurm }) => slurm.remove(id)],
+  ["the scheduler fails", 0, (_, cluster) => failCall(cluster, "look", "SCHEDULER_FAILED")],
+];
+
+it.each<[string, number, Change]>([
+  ...either,
+  ["the node goes down", 0, (node) => Object.assign(node, { isUp: false })],
+])("if %s during the last query, the node is drained %d times", async (_, count, change) => {
+  const [node, cluster] = await repairAt("healthy");
+  node.loseGpu();
+  cluster.onCall = (call) => call === "look" && change(node, cluster);
+  await cluster.run(30);
+  expect(cluster.slurm.calls.filter(({ act }) => act === "drain")).toHaveLength(count);
+});
+
+it.each<[string, number, Change]>([
+  ...either,
+  ["Slurm replaces the reason", 1, ({ id }, { slurm }) => slurm.set(id, "Kill task failed")],
+  ["an operator quotes Slurm's reason", 0, ({ id }, { slurm }) => slurm.set(id, "fans: Kill task failed")],
+  ["the drain gets another alert", 0, ({ id }, { slurm }) => slurm.amend(id, { alert: otherAlert })],
+  ["the node is marked down", 0, ({ id }, { slurm }) => slurm.amend(id, { state: "down" })],
+  ["a validation starts", 0, (node) => node.amendValidation({ result: null })],
+  ["a local validation starts", 0, (node) => node.record({ isTestingLocally: true })],
+  ["another node starts a validation", 1, (_, { nodes }) => nodes[1]?.record({ isTestingLocally: true })],
+])("if %s during the last query, the node is undrained %d times", async (_, count, change) => {
+  const [node, cluster] = await repairAt("undrain waiting");
+  cluster.onCall = (call) => call === "look" && change(node, cluster);
+  await cluster.tick(60);
+  expect(cluster.slurm.calls.filter(({ act }) => act === "undrain")).toHaveLength(count);
+});
+
+it.each<[string, Change]>([
+  ["a fault", (node) => node.loseGpu()],
+  ["a local validation", (node) => node.record({ isTestingLocally: true })],
+])("%s restarts the 60 s for which a node must be healthy", async (_, change) => {
+  const [node, cluster] = await repairAt("undrain waiting");
+  const healthy = node.health();
+  change(node, cluster);
+  await cluster.tick(30);
+  node.report(healthy);
+  await cluster.tick(1);
+  await cluster.tick(59);
+  expect(cluster.slurm.isDrained(node.id)).toBe(true);
+  await cluster.tick(1);
+  expect(cluster.slurm.isDrained(node.id)).toBe(false);
+});
+
+it.each([
+  ["passed", false],
+  ["could_not_test", false],
+  ["failed", true],
+  [null, true],
+] as const)(
+  "without a repair, the validation outcome %s keeps a recovered node drained: %s",
+  async (outcome, isDrained) => {
+    const [node, cluster] = await repairAt("healthy");
+    cluster.mode = "act";
+    node.loseGpu();
+    await cluster.run(10);
+    node.recover();
+    await cluster.validate();
+    if (outcome !== null) node.finishValidation(outcome);
+    await cluster.run(90);
+    expect(cluster.slurm.isDrained(node.id)).toBe(isDrained);
+  },
+);

@@ -1,0 +1,106 @@
+import { describe, expect, it, vi } from "vitest";
+import { alert, type Change, failCall, otherAlert, repairAt, stageOf } from "./stages.test.kit.ts";
+
+it.each([
+  ["scheduler", []],
+  ["node", [{ type: "reboot", alert }]],
+] as const)(
+  "saves evidence, obtains the approval, and reboots once through the %s",
+  async (rebootBy, order) => {
+    const [node, cluster] = await repairAt("reboot waiting");
+    node.rebootBy = rebootBy;
+    await cluster.run(120);
+    expect(node.orders).toEqual([
+      { type: "save_evidence", alert },
+      { type: "approve_reboot", alert, bootId: node.health().bootId, scheduler: "slurm" },
+      ...order,
+    ]);
+    expect(cluster.nodes.map(({ reboots }) => reboots)).toEqual([1, 0, 0]);
+  },
+);
+
+describe.each<[string, number, Change]>([
+  ["nothing changes", 1, () => undefined],
+  ["Slurm replaces the reason", 1, ({ id }, { slurm }) => slurm.set(id, "Kill task failed")],
+  ["the leader loses its lease", 0, (_, cluster) => Object.assign(cluster, { hasLease: false })],
+  ["the node is undrained", 0, ({ id }, { slurm }) => slurm.set(id, null)],
+  ["an operator takes over the drain", 0, ({ id }, { slurm }) => slurm.set(id, "new fans")],
+  ["the drain belongs to another alert", 0, ({ id }, { slurm }) => slurm.amend(id, { alert: otherAlert })],
+  ["the drain loses its repair mark", 0, ({ id }, { slurm }) => slurm.amend(id, { repairBoot: undefined })],
+  ["a job starts", 0, (node) => Object.assign(node, { hasJob: true })],
+  ["the job count becomes unknown", 0, (node) => Object.assign(node, { hasJob: null })],
+  ["the node goes down in the scheduler", 0, (node) => Object.assign(node, { isUp: false })],
+  ["the node leaves the scheduler", 0, ({ id }, { slurm }) => slurm.remove(id)],
+  ["the scheduler fails", 0, (_, cluster) => failCall(cluster, "look", "SCHEDULER_FAILED")],
+])("if %s, the leader acts %d times", (_, count, change) => {
+  it("when it is about to request the approval", async () => {
+    const [node, cluster] = await repairAt("reboot waiting");
+    cluster.onCall = (call) => call === "look" && change(node, cluster);
+    await cluster.tick(30);
+    expect([node.count("approve_reboot"), node.reboots]).toEqual([count, count]);
+  });
+
+  it.each(["scheduler", "node"] as const)("when it is about to reboot through the %s", async (rebootBy) => {
+    const [node, cluster] = await repairAt("reboot waiting");
+    node.rebootBy = rebootBy;
+    cluster.onCall = (call) => call === "approve_reboot" && change(node, cluster);
+    await cluster.tick(30);
+    expect([node.count("approve_reboot"), node.reboots]).toEqual([1, count]);
+  });
+
+  it("when it is about to validate", async () => {
+    const [node, cluster] = await repairAt("reboot running");
+    node.boot();
+    cluster.onCall = (call) => call === "look" && change(node, cluster);
+    await cluster.tick(1);
+    expect(node.count("validate")).toBe(count);
+  });
+});
+
+it.each(["hasLease", "isSettled"] as const)("pauses a repair while %s is false", async (flag) => {
+  const [node, cluster] = await repairAt("wait running");
+  node.hasJob = false;
+  await cluster.run(60, () => cluster.memories.at(-1)?.drains[0]?.jobs === 0);
+  cluster[flag] = false;
+  await cluster.run(60);
+  expect([stageOf(cluster), node.orders]).toEqual(["wait running", []]);
+  cluster[flag] = true;
+  await cluster.run(60);
+  expect(node.reboots).toBe(1);
+});
+
+it.each([
+  ["approve_reboot", "NODE_BUSY", 4, "reboot waiting"],
+  ["approve_reboot", "NO_ANSWER", 4, "reboot waiting"],
+  ["approve_reboot", "AGENT_TOO_OLD", 1, "reboot failed"],
+  ["approve_reboot", "REBOOT_UNAVAILABLE", 1, "reboot failed"],
+  ["reboot", "SCHEDULER_FAILED", 1, "reboot failed"],
+  ["reboot", "NO_ANSWER", 1, "reboot running"],
+])("if %s fails with %s, makes %d attempts in 30 s and reaches '%s'", async (call, code, count, stage) => {
+  const [node, cluster] = await repairAt("reboot waiting");
+  const attempts = failCall(cluster, call, code);
+  await cluster.tick(30);
+  await cluster.run(30);
+  expect([attempts(), stageOf(cluster), node.reboots]).toEqual([count, stage, 0]);
+});
+
+it("does not reboot if the agent's response contains no approval", async () => {
+  const [node, cluster] = await repairAt("reboot waiting");
+  node.rebootBy = undefined;
+  await cluster.run(60);
+  expect([node.reboots, stageOf(cluster)]).toEqual([0, "reboot failed"]);
+});
+
+it("sends no further order while one is pending", async () => {
+  const [node, cluster] = await repairAt("reboot waiting");
+  const receive = vi.spyOn(node, "receive").mockReturnValue(new Promise(() => undefined));
+  await cluster.run(60);
+  expect(receive).toHaveBeenCalledOnce();
+});
+
+it("saves evidence even if the node is down in the scheduler", async () => {
+  const [node, cluster] = await repairAt("wait running");
+  Object.assign(node, { hasJob: false, isUp: false });
+  await cluster.run(60);
+  expect(node.orders).toEqual([{ type: "save_evidence", alert }]);
+});

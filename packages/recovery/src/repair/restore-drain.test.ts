@@ -1,0 +1,43 @@
+import { expect, it } from "vitest";
+import { alert, type Change, failCall, repairAt } from "./stages.test.kit.ts";
+
+it.each<[string, boolean, Change]>([
+  ["nothing else changes", true, () => undefined],
+  ["the leader loses its lease", false, (_, cluster) => Object.assign(cluster, { hasLease: false })],
+  ["an operator resumes the node", false, ({ id }, { slurm }) => slurm.set(id, null)],
+  ["an operator drains the node", false, ({ id }, { slurm }) => slurm.set(id, "new fans")],
+  ["an operator marks the node down", false, ({ id }, { slurm }) => slurm.amend(id, { alert: null })],
+  ["the scheduler fails", false, (_, cluster) => failCall(cluster, "drain", "SCHEDULER_FAILED")],
+])(
+  "if Slurm drops the drain during a reboot and %s, it is restored at once: %s",
+  async (_, isRestored, change) => {
+    const [node, cluster] = await repairAt("reboot running");
+    await cluster.tick(10);
+    cluster.slurm.amend(node.id, { state: "down" });
+    cluster.onCall = (call) => call === "look" && change(node, cluster);
+    await cluster.tick(1);
+    const drain = (await cluster.slurm.look(node.id))?.drain;
+    expect(drain?.alert === alert && drain.repairBoot !== undefined).toBe(isRestored);
+  },
+);
+
+it("does not restore a drain that an operator removed during the reboot", async () => {
+  const [node, cluster] = await repairAt("reboot running");
+  const { slurm } = cluster;
+  const [drain] = await slurm.drains();
+  slurm.set(node.id, null);
+  await cluster.run(10);
+  // Slurm keeps the reason of a rebooting node.
+  slurm.set(node.id, "");
+  slurm.amend(node.id, { ...drain, state: "down" });
+  await cluster.run(30);
+  expect([(await slurm.look(node.id))?.drain, cluster.repair()?.state]).toEqual([null, "canceled"]);
+});
+
+it("does not drain a node that is down for another reason", async () => {
+  const [node, cluster] = await repairAt("healthy");
+  cluster.slurm.set(node.id, "Not responding");
+  cluster.slurm.amend(node.id, { state: "down" });
+  await cluster.run(30);
+  expect((await cluster.slurm.look(node.id))?.drain).toBeNull();
+});
