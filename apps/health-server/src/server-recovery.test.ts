@@ -1,0 +1,116 @@
+import { expect, it } from "vitest";
+import { RecoveryServer, serverWithFault } from "./server-recovery.test.kit.ts";
+
+type Change = (server: RecoveryServer) => unknown;
+
+const deposed: [string, Change][] = [
+  ["the lease has expired", (server) => Object.assign(server, { hasLease: false })],
+  ["another server leads", (server) => server.elect("server-2")],
+  ["no server leads", (server) => server.elect(null)],
+];
+
+it.each([
+  ["gpu_lost: { recovery: repair }", true, 1],
+  ["gpu_lost: { recovery: act }", true, 0],
+  ["gpu_lost: { recovery: act }\n  drive_missing: { recovery: repair }", true, 0],
+  ["gpu_lost: { recovery: advise }", false, 0],
+  ["gpu_lost: critical", false, 0],
+  ["drive_missing: { recovery: repair }", false, 0],
+  ["", false, 0],
+])(
+  "with the rules %j, a lost GPU drains the node: %s, and reboots it %d times",
+  async (rules, isDrained, reboots) => {
+    const server = await serverWithFault(rules);
+    await server.tick(10, 8);
+    expect([server.slurm.isDrained("gpu-1"), server.node.reboots]).toEqual([isDrained, reboots]);
+    expect([server.slurm.isDrained("gpu-2"), server.peer.orders]).toEqual([false, []]);
+  },
+);
+
+it.each(deposed)("does not drain if %s", async (_, change) => {
+  const server = await serverWithFault();
+  change(server);
+  await server.tick(600, 2);
+  expect(server.slurm.isDrained("gpu-1")).toBe(false);
+});
+
+it("does not drain within 10 minutes of its election", async () => {
+  const server = await serverWithFault();
+  server.elect("server-1");
+  await server.tick(599);
+  expect(server.slurm.isDrained("gpu-1")).toBe(false);
+  await server.tick(1);
+  expect(server.slurm.isDrained("gpu-1")).toBe(true);
+});
+
+it.each<[string, Change, number?]>([
+  ["nothing changes", () => undefined, 1],
+  ...deposed,
+  ["the rules are reloaded with act", (server) => server.loadRules("gpu_lost: { recovery: act }")],
+  ["the rules are reloaded empty", (server) => server.loadRules("")],
+  ["a server is not upgraded", (server) => Object.assign(server, { isUpgraded: false })],
+  [
+    "a server has the node's boot ID",
+    (server) => Object.assign(server, { serverBootId: server.node.health().bootId }),
+  ],
+  ["a server has the node's address", (server) => Object.assign(server, { serverUrl: "ws://gpu-1/mesh" })],
+])("reboots a drained node only while every precondition holds: %s", async (_, change, reboots = 0) => {
+  const server = await serverWithFault();
+  await server.tick(10, 3);
+  expect(server.node.orders).toMatchObject([{ type: "save_evidence" }]);
+  change(server);
+  await server.tick(600, 2);
+  expect([server.node.count("approve_reboot"), server.node.reboots]).toEqual([reboots, reboots]);
+});
+
+it("does not reboot within 10 minutes of a reelection", async () => {
+  const server = await serverWithFault();
+  await server.tick(10, 3);
+  server.elect("server-1");
+  await server.tick(599);
+  expect(server.node.reboots).toBe(0);
+  await server.tick(1);
+  expect(server.node.reboots).toBe(1);
+});
+
+it.each([
+  ["passed", false],
+  ["failed", true],
+  ["could_not_test", true],
+] as const)(
+  "after a reboot and the validation outcome %s, the node remains drained: %s",
+  async (outcome, isDrained) => {
+    const server = await serverWithFault();
+    await server.tick(10, 6);
+    server.node.boot();
+    await server.tick(30, 3);
+    server.node.finishValidation(outcome);
+    await server.tick(30, 3);
+    expect([server.node.reboots, server.slurm.isDrained("gpu-1")]).toEqual([1, isDrained]);
+  },
+);
+
+it.each([
+  ["server-1", ["validate", "renew", "abort"]],
+  ["server-2", ["validate"]],
+])("supervises a validation only as the leader (leader: %s)", async (leaderId, orders) => {
+  const server = new RecoveryServer();
+  server.elect(leaderId);
+  server.slurm.set("gpu-1", "validation");
+  await server.tick(1);
+  await server.request("POST", "nodes/gpu-1/validate");
+  // An older server that joins must not prevent the abort.
+  server.isUpgraded = false;
+  await server.tick(1);
+  server.slurm.set("gpu-1", null);
+  await server.tick(1);
+  expect(server.node.orders.map(({ type }) => type)).toEqual(orders);
+});
+
+it.each([
+  ["repair", true],
+  ["act", false],
+])("with the policy %s, warns about Slurm's reboot settings: %s", async (policy, warns) => {
+  const server = await serverWithFault(`gpu_lost: { recovery: ${policy} }\n  swap_low: info`);
+  expect(JSON.stringify(await server.request("GET", "drains")).includes("rebootWarnings")).toBe(warns);
+});

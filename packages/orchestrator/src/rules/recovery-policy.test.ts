@@ -1,0 +1,33 @@
+import { expect, it } from "vitest";
+import type { AlertRules } from "./alert-rule.ts";
+import { complete } from "./complete-receiver.test.kit.ts";
+import { RulesError } from "./rules-error.ts";
+import { parseRulesFile } from "./rules-file.ts";
+
+const parse = (entry: string): AlertRules => parseRulesFile(`faults:\n  ${entry}\n`, "rules.yaml", complete);
+
+it.each([
+  ["critical", false, false],
+  ["{ severity: critical, after: 0 }", false, false],
+  ["{ recovery: advise }", false, false],
+  ["{ recovery: act }", true, false],
+  ["{ recovery: repair }", true, true],
+])("the override %s allows drains: %s, and reboots: %s", (override, drains, reboots) => {
+  const policies = [...parse(`gpu_lost: ${override}`).faults].map(
+    ([kind, { mayDrain = false, mayRepair = false }]) => [kind, mayDrain, mayRepair],
+  );
+  expect(policies).toEqual([["gpu_lost", drains, reboots]]);
+});
+
+it.each(["true", "false", "reboot", "Repair", '""', "[repair]"])("rejects the policy %s", (policy) => {
+  expect(() => parse(`gpu_lost: { recovery: ${policy} }`)).toThrow(RulesError);
+});
+
+it.each(["node_down", "drill", "job_stuck", "repair_failed", "node_rebooting"])(
+  "allows only advice for %s, which a drain does not remediate",
+  (kind) => {
+    expect(parse(`${kind}: { recovery: advise }`).faults.has(kind)).toBe(true);
+    for (const policy of ["act", "repair"])
+      expect(() => parse(`${kind}: { recovery: ${policy} }`)).toThrow(RulesError);
+  },
+);
