@@ -1,10 +1,10 @@
 // core: pure
 import { type Alert, byUrgency, causeOf, type Fault, isDrill, type Notification } from "@ringrift/protocol";
+import { affectedNodes, nodesOf } from "./affected-nodes.ts";
 import { knownIncidents } from "./incident-names.ts";
 
 /** Alerts that come within this time of one another have one cause, if they are of one node or of one kind. */
 const togetherSeconds = 60;
-const mostNames = 5;
 /** Most notifications at once. With more, alerts join one of the same severity. */
 export const maxNotifications = 100;
 
@@ -12,13 +12,20 @@ export const maxNotifications = 100;
  * The open notification that an alert belongs to: it came at the same time, on the same node or with the same fault, and is as severe.
  * A warning that stays would else keep a critical one open. A fault that came back never joins what people heard before: it would be
  * told to nobody. Each drill is told by itself, and no real fault hides behind one.
+ *
+ * @param closed IDs of the notifications that are {@link isClosed}.
  */
-export function notificationFor(alert: Alert, known: readonly Notification[]): Notification | undefined {
+export function notificationFor(
+  alert: Alert,
+  known: readonly Notification[],
+  closed: ReadonlySet<string>,
+): Notification | undefined {
   if (isDrill(alert) && known.length < maxNotifications) return undefined;
   const open = known.filter((item) => !item.isOver && !isDrill(item));
   const alike = open.filter(({ severity }) => severity === alert.severity);
   const recent = alike.filter(
-    ({ node, ageSeconds, grownAt }) =>
+    ({ id, node, ageSeconds, grownAt }) =>
+      !closed.has(id) &&
       node !== null &&
       ageSeconds - grownAt <= togetherSeconds &&
       (alert.returns === 0 || ageSeconds <= alert.ageSeconds),
@@ -28,7 +35,23 @@ export function notificationFor(alert: Alert, known: readonly Notification[]): N
       ? undefined
       : (recent.find(({ node }) => node === alert.node) ?? recent.find((item) => isAlike(item, alert)));
   if (related !== undefined || known.length < maxNotifications) return related;
-  return alike.at(-1) ?? open.at(-1);
+  // At the limit, prefer a notification that sends an update for this alert: for a new node, or a higher severity.
+  const lacksNode = ({ names }: Notification): boolean => alert.node !== null && !names.includes(alert.node);
+  return alike.findLast(lacksNode) ?? open.findLast(({ severity }) => severity === "warning") ?? open.at(-1);
+}
+
+/**
+ * A group takes no new alerts once one of its own has resolved, or is acknowledged or silenced. A newcomer would hide behind
+ * an alert that the operator considers done.
+ */
+export function isClosed(
+  { nodes }: Notification,
+  members: readonly Alert[],
+  handled: ReadonlySet<string>,
+): boolean {
+  return (
+    nodesOf(members).size < nodes || members.some(({ id, state }) => state !== "firing" || handled.has(id))
+  );
 }
 
 /** Of GPUs the text tells causes apart. Of other parts it names the part, and a switch hits many. */
@@ -53,9 +76,13 @@ export function openNotification(alert: Alert): Notification {
 }
 
 /** The notification as its alerts are now. Its text stays what people were told, unless something worse has come. */
-export function renewed(before: Notification, alerts: readonly Alert[], hasGrown: boolean): Notification {
+export function renewed(
+  before: Notification,
+  alerts: readonly Alert[],
+  hasGrown: boolean,
+  added: ReadonlySet<string>,
+): Notification {
   const open = alerts.filter(({ state }) => state === "firing");
-  const names = [...new Set(open.flatMap(({ node }) => node ?? []))];
   const worst = open.toSorted(byUrgency)[0];
   const isWorse = worst !== undefined && byUrgency({ ...before, ageSeconds: worst.ageSeconds }, worst) > 0;
   const { node, since, grownAt, ageSeconds } = before;
@@ -66,9 +93,7 @@ export function renewed(before: Notification, alerts: readonly Alert[], hasGrown
     ...(isWorse ? { ...textOf(worst), node: worst.node } : { node }),
     since: alerts.reduce((first, alert) => Math.min(first, alert.since), since),
     grownAt: hasGrown ? ageSeconds : grownAt,
-    // Nodes that are well again still belong to what people were told.
-    nodes: Math.max(before.nodes, names.length),
-    names: hasGrown ? names.sort().slice(0, mostNames) : before.names,
+    ...affectedNodes(before, alerts, isWorse ? worst.severity : before.severity, added, hasGrown),
     lastedSeconds: alerts.reduce(
       (longest, alert) => Math.max(longest, alert.ageSeconds - (alert.goneSeconds ?? 0)),
       before.lastedSeconds,

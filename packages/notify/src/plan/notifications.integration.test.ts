@@ -1,67 +1,8 @@
-import type { Alert, Notification } from "@ringrift/protocol";
+import type { Alert } from "@ringrift/protocol";
 import { describe, expect, it } from "vitest";
 import { alert, slackRules } from "../notification.test.kit.ts";
-import { dueMessage, type ReceiverRules, withBegun, withDelivered } from "./due-message.ts";
 import { maxNotifications } from "./join-alerts.ts";
-import { stepNotifications } from "./step-notifications.ts";
-
-/** A second of the leader, with a receiver that takes every message at once. */
-class Leader {
-  alerts: Alert[] = [];
-  notifications: readonly Notification[] = [];
-  readonly messages: string[] = [];
-  second = 0;
-  dropped = 0;
-  handled: ReadonlySet<string> = new Set();
-  rules: ReceiverRules = slackRules;
-  /** Whether the receiver takes messages. */
-  isReached = true;
-
-  run(seconds: number, change: (second: number) => void = () => undefined): void {
-    for (let passed = 0; passed < seconds; passed += 1) {
-      change(passed);
-      this.#step();
-    }
-  }
-
-  fire(...alerts: Alert[]): void {
-    this.alerts.push(...alerts);
-  }
-
-  resolve(isIt: (alert: Alert) => boolean = () => true): void {
-    this.alerts = this.alerts.map((item) =>
-      isIt(item) ? { ...item, state: "resolved", goneSeconds: 0 } : item,
-    );
-  }
-
-  #step(): void {
-    this.second += 1;
-    const older = this.alerts.map((item) => ({
-      ...item,
-      ageSeconds: item.ageSeconds + 1,
-      goneSeconds: item.goneSeconds === null ? null : item.goneSeconds + 1,
-    }));
-    const kept = older.filter(({ goneSeconds }) => (goneSeconds ?? 0) < 600);
-    const facts = { alerts: kept, handled: () => this.handled, receivers: ["slack"] };
-    const step = stepNotifications(this.notifications, facts, 1);
-    this.dropped += step.dropped;
-    this.alerts = [...step.alerts];
-    this.notifications = step.notifications.map((item) => this.#tell(item));
-  }
-
-  #tell(item: Notification): Notification {
-    const own = this.alerts.filter(
-      ({ notification, state }) => notification === item.id && state === "firing",
-    );
-    const isHandled = own.every(({ id }) => this.handled.has(id));
-    const reason = dueMessage(item, this.rules, () => isHandled);
-    if (reason === null) return item;
-    const begun = withBegun(item, "slack", reason);
-    if (!this.isReached) return begun;
-    this.messages.push(`${this.second} ${reason} ${item.severity} ${item.node} ${item.nodes}`);
-    return withDelivered(begun, "slack", reason);
-  }
-}
+import { Leader } from "./leader.test.kit.ts";
 
 const hour = 3600;
 

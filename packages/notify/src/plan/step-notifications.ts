@@ -1,13 +1,15 @@
 // core: pure
 import type { Alert, Notification } from "@ringrift/protocol";
 import { HangGroups, hasPendingCause, type SharesCause, withHangText } from "./hang-groups.ts";
-import { maxNotifications, notificationFor, openNotification, renewed } from "./join-alerts.ts";
+import { isClosed, maxNotifications, notificationFor, openNotification, renewed } from "./join-alerts.ts";
 
 /** People are told that a fault is over once it has been gone for this long: it may come and go. */
 export const settleSeconds = 120;
 
 export interface NotificationFacts {
   readonly alerts: readonly Alert[];
+  /** The alerts before this step, which show those that have become critical. */
+  readonly previousAlerts?: readonly Alert[];
   /** Ids of those that an operator takes care of or silenced. Asked only when there are new alerts. */
   readonly handled: (alerts: readonly Alert[]) => ReadonlySet<string>;
   /** Names of the receivers. What another one was told counts no longer. */
@@ -27,7 +29,7 @@ export interface NotificationStep {
 /** Which notifications there are now. Without a clock, as the alerts: whoever has the list and its age can go on. */
 export function stepNotifications(
   before: readonly Notification[],
-  { alerts, handled, receivers, sharesCause = () => false }: NotificationFacts,
+  { alerts, previousAlerts = [], handled, receivers, sharesCause = () => false }: NotificationFacts,
   elapsedSeconds: number,
 ): NotificationStep {
   const known = before.map((item) => ({
@@ -39,7 +41,9 @@ export function stepNotifications(
   const hasNotification = ({ notification }: Alert): boolean =>
     notification !== null && byId.get(notification)?.isOver === false;
   const hasNew = alerts.some((alert) => needsTelling(alert) && !hasNotification(alert));
-  const ofOperators = hasNew ? handled(alerts) : new Set();
+  const ofOperators = hasNew ? handled(alerts) : new Set<string>();
+  const closed = hasNew ? closedGroups(known, alerts, ofOperators) : new Set<string>();
+  const added = escalated(previousAlerts, alerts);
   const groups = new HangGroups(alerts.filter(hasNotification), sharesCause);
   const linked = alerts.map((alert): Alert => {
     if (!needsTelling(alert) || hasNotification(alert) || ofOperators.has(alert.id)) return alert;
@@ -49,10 +53,11 @@ export function stepNotifications(
       own ??
       byId.get(alert.id) ??
       byId.get(groups.join(alert) ?? "") ??
-      notificationFor(alert, [...byId.values()]) ??
+      notificationFor(alert, [...byId.values()], closed) ??
       openNotification(alert);
     byId.set(chosen.id, { ...chosen, isOver: false });
     grown.add(chosen.id);
+    if (own === undefined) added.add(alert.id);
     const member = alert.notification === chosen.id ? alert : { ...alert, notification: chosen.id };
     groups.add(member);
     return member;
@@ -61,7 +66,7 @@ export function stepNotifications(
   const stepped = [...byId.values()].flatMap((item): Notification[] => {
     const own = ofNotification.get(item.id) ?? [];
     const isAwaitingCause = item.deliveries.length === 0 && hasPendingCause(own, alerts, sharesCause);
-    const current = renewed(item, own, grown.has(item.id) || isAwaitingCause);
+    const current = renewed(item, own, grown.has(item.id) || isAwaitingCause, added);
     const next = groups.hasJoined(item.id) ? withHangText(current, own) : current;
     const isOver = own.every(
       ({ state, goneSeconds }) => state === "resolved" && (goneSeconds ?? 0) >= settleSeconds,
@@ -76,6 +81,25 @@ export function stepNotifications(
     alerts: linked,
     dropped: surplus.size,
   };
+}
+
+function closedGroups(
+  known: readonly Notification[],
+  alerts: readonly Alert[],
+  handled: ReadonlySet<string>,
+): ReadonlySet<string> {
+  const members = Map.groupBy(alerts, ({ notification }) => notification);
+  return new Set(
+    known.filter((item) => isClosed(item, members.get(item.id) ?? [], handled)).map(({ id }) => id),
+  );
+}
+
+/** IDs of the warnings that have become critical. */
+function escalated(before: readonly Alert[], alerts: readonly Alert[]): Set<string> {
+  const warnings = new Set(before.filter(({ severity }) => severity === "warning").map(({ id }) => id));
+  return new Set(
+    alerts.filter(({ id, severity }) => severity === "critical" && warnings.has(id)).map(({ id }) => id),
+  );
 }
 
 function needsTelling({ state, goneSeconds, explainedBy, severity }: Alert): boolean {

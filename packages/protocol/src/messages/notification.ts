@@ -38,7 +38,7 @@ export const notificationFields = z.object({
   ageSeconds: seconds,
   /** Its age when the last alert was added. */
   grownAt: seconds,
-  /** How many nodes it is about, and the first of them by name. */
+  /** How many nodes it is about, and up to 5 of their names. */
   nodes: count,
   names: z.array(z.string().max(200)).max(5),
   /** How long the fault was there, so far or in the end. */

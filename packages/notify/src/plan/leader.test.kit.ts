@@ -1,0 +1,74 @@
+import type { Alert, Notification } from "@ringrift/protocol";
+import { slackRules } from "../notification.test.kit.ts";
+import { dueMessage, type ReceiverRules, withBegun, withDelivered } from "./due-message.ts";
+import { stepNotifications } from "./step-notifications.ts";
+
+/** A leader in virtual time, with a receiver that responds at once. */
+export class Leader {
+  alerts: Alert[] = [];
+  notifications: readonly Notification[] = [];
+  readonly messages: string[] = [];
+  second = 0;
+  dropped = 0;
+  handled: ReadonlySet<string> = new Set();
+  rules: ReceiverRules = slackRules;
+  isReached = true;
+  onDelivery: (notification: Notification, firing: readonly Alert[]) => void = () => undefined;
+  #previous: readonly Alert[] = [];
+
+  run(seconds: number, change: (second: number) => void = () => undefined): void {
+    for (let passed = 0; passed < seconds; passed += 1) {
+      change(passed);
+      this.step(1);
+    }
+  }
+
+  fire(...alerts: Alert[]): void {
+    this.alerts.push(...alerts);
+  }
+
+  resolve(isIt: (alert: Alert) => boolean = () => true): void {
+    this.alerts = this.alerts.map((item) =>
+      isIt(item) ? { ...item, state: "resolved", goneSeconds: 0 } : item,
+    );
+  }
+
+  setSeverity(node: string, severity: Alert["severity"]): void {
+    this.alerts = this.alerts.map((item) => (item.node === node ? { ...item, severity } : item));
+  }
+
+  step(seconds: number): void {
+    this.second += seconds;
+    const older = this.alerts.map((item) => ({
+      ...item,
+      ageSeconds: item.ageSeconds + seconds,
+      goneSeconds: item.goneSeconds === null ? null : item.goneSeconds + seconds,
+    }));
+    const kept = older.filter(({ goneSeconds }) => (goneSeconds ?? 0) < 600);
+    const facts = {
+      alerts: kept,
+      previousAlerts: this.#previous,
+      handled: () => this.handled,
+      receivers: ["slack"],
+    };
+    const step = stepNotifications(this.notifications, facts, seconds);
+    this.dropped += step.dropped;
+    this.#previous = step.alerts;
+    this.alerts = [...step.alerts];
+    this.notifications = step.notifications.map((item) => this.#send(item));
+  }
+
+  #send(item: Notification): Notification {
+    const own = this.alerts.filter(
+      ({ notification, state }) => notification === item.id && state === "firing",
+    );
+    const isHandled = own.every(({ id }) => this.handled.has(id));
+    const reason = dueMessage(item, this.rules, () => isHandled);
+    if (reason === null) return item;
+    const begun = withBegun(item, "slack", reason);
+    if (!this.isReached) return begun;
+    this.messages.push(`${this.second} ${reason} ${item.severity} ${item.node} ${item.nodes}`);
+    this.onDelivery(item, own);
+    return withDelivered(begun, "slack", reason);
+  }
+}

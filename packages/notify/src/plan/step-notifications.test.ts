@@ -1,0 +1,120 @@
+import fc from "fast-check";
+import { expect, it } from "vitest";
+import { alert } from "../notification.test.kit.ts";
+import { maxNotifications } from "./join-alerts.ts";
+import { Leader } from "./leader.test.kit.ts";
+
+function notified(nodes: string, severity: "warning" | "critical" = "critical"): Leader {
+  const leader = new Leader();
+  leader.fire(...[...nodes].map((node) => alert(node, { severity })));
+  leader.run(10);
+  expect(leader.messages.splice(0)).toHaveLength(1);
+  return leader;
+}
+
+it.each([
+  ["another node, after the first has recovered", "a", alert("z")],
+  ["another node, after one of several has recovered", "abcdefg", alert("z")],
+  ["the same node, after its first fault has cleared", "a", alert("a", { id: "disk", kind: "disk_full" })],
+])("an alert on %s has its own notification", (_, nodes, next) => {
+  const leader = notified(nodes);
+  leader.resolve(({ node }) => node === "a");
+  leader.fire(next);
+  leader.run(2);
+  expect(leader.messages).toEqual([`12 new critical ${next.node} 1`]);
+});
+
+it("an alert does not hide behind a silenced one on its node", () => {
+  const leader = notified("a");
+  leader.handled = new Set([alert("a").id]);
+  leader.fire(alert("a", { id: "disk", kind: "disk_full" }));
+  leader.run(2);
+  expect(leader.messages).toEqual(["12 new critical a 1"]);
+});
+
+it("an update names the new node of a large group", () => {
+  const leader = notified("abcdefg");
+  leader.fire(alert("z"));
+  leader.run(300);
+  expect(leader.messages).toEqual(["306 grown critical a 8"]);
+  expect(leader.notifications[0]?.names).toContain("z");
+});
+
+it.each(["a", "abcdef"])(
+  "a grouped warning that becomes critical is notified, also long after nodes %s did",
+  (earlier) => {
+    const leader = notified(`${earlier}z`, "warning");
+    for (const node of earlier) leader.setSeverity(node, "critical");
+    leader.run(10);
+    leader.resolve(({ node }) => node !== "z");
+    leader.run(700);
+    leader.setSeverity("z", "critical");
+    leader.run(1);
+    expect(leader.messages.at(-1)).toBe(`721 grown critical a ${earlier.length + 1}`);
+    expect(leader.notifications[0]?.names).toContain("z");
+  },
+);
+
+it.each(["ab", "abcdefgh"])(
+  "nodes %s alternate between warning and critical without further notifications",
+  (nodes) => {
+    const leader = notified(nodes);
+    leader.run(700, (second) => {
+      for (const node of nodes) leader.setSeverity(node, second % 2 === 0 ? "warning" : "critical");
+    });
+    expect(leader.messages).toEqual([]);
+  },
+);
+
+it.each(["n1", "z", null])(
+  "at the limit of open notifications, a critical alert on %s is still sent",
+  (node) => {
+    const leader = new Leader();
+    for (let index = 0; index < maxNotifications; index += 1)
+      leader.fire(
+        alert(`n${index}`, {
+          id: `${index}`,
+          kind: `custom:${index}`,
+          severity: index === 1 ? "critical" : "warning",
+        }),
+      );
+    leader.run(62);
+    leader.fire(alert(node));
+    leader.run(1);
+    expect(leader.messages.slice(maxNotifications)).toEqual([expect.stringContaining("grown critical")]);
+  },
+);
+
+it("after any sequence of faults, each node with a critical alert is named within 5 minutes", () => {
+  const change = fc.record({
+    node: fc.constantFrom(..."abcde"),
+    to: fc.constantFrom("warning", "critical", "resolved" as const),
+    waitSeconds: fc.constantFrom(0, 1, 20, 70),
+    isReached: fc.boolean(),
+  });
+  const property = fc.property(fc.array(change, { minLength: 5, maxLength: 15 }), (changes) => {
+    const leader = new Leader();
+    const delivered = new Set<string>();
+    leader.onDelivery = ({ severity, node, nodes, names }, firing) => {
+      const named: readonly unknown[] = nodes > 1 ? names : [node];
+      for (const each of firing)
+        if (severity === "critical" && named.includes(each.node)) delivered.add(each.id);
+    };
+    for (const [index, { node, to, waitSeconds, isReached }] of changes.entries()) {
+      leader.isReached = isReached;
+      if (to === "resolved") leader.resolve((each) => each.node === node);
+      else if (leader.alerts.some((each) => each.node === node && each.state === "firing"))
+        leader.setSeverity(node, to);
+      else leader.fire(alert(node, { id: `${index}`, severity: to }));
+      leader.step(0);
+      leader.step(waitSeconds);
+    }
+    leader.isReached = true;
+    leader.step(300);
+    const critical = leader.alerts.filter(
+      ({ state, severity }) => state === "firing" && severity === "critical",
+    );
+    expect(critical.filter(({ id }) => !delivered.has(id))).toEqual([]);
+  });
+  fc.assert(property, { seed: 1, numRuns: 300 });
+});
