@@ -9,6 +9,7 @@ import { type Clock, createStateFile, type ProgramContext, type StateFile } from
 import { type SavedScheduledNodes, savedScheduledNodesSchema } from "@ringrift/recovery/internal";
 import { UsageStore } from "@ringrift/usage/internal";
 import { createClusterFile } from "./cluster-file.ts";
+import { provideSortDirectory } from "./sort-directory.ts";
 
 /** The vote lies on the same disk, and a server that cannot save it does not vote. */
 const spareBytes = 64 * 1024 * 1024;
@@ -37,6 +38,7 @@ export function openServerMemory(
   { log, clock, startedAtSeconds, version }: ProgramContext,
 ): ServerMemory {
   const dataDir = join(config.dataDir, "health-server", config.nodeId);
+  provideSortDirectory(dataDir);
   const damaged: string[] = [];
   const onProblem = (problem: string, during: "load" | "save"): void => {
     log.error(problem);
