@@ -17,7 +17,7 @@ export function readLimit(text: string, most: number = 999_999): number {
 /** Reads an option such as `--since 2h`, as seconds since 1970. @throws CommanderError */
 export function readTime(option: string): (text: string) => number {
   return (text) => {
-    const at = readMoment(text, Date.now() / 1000);
+    const at = readMoment(text, Date.now() / 1000) ?? readOverflowingDate(text);
     if (at === null) throw badValue(option, text, momentText);
     return Math.max(0, at);
   };
@@ -39,7 +39,7 @@ export const startText =
 /** Reads `--from`, as seconds since 1970. @throws CommanderError */
 export function readStart(text: string): number {
   const now = Date.now() / 1000;
-  const at = readMoment(text, now, 1);
+  const at = readMoment(text, now, 1) ?? readOverflowingDate(text);
   if (at === null || at < now - 60) throw badValue("from", text, startText);
   return at;
 }
@@ -50,6 +50,18 @@ export function readPort(option: string): (text: string) => string {
     if (/^[1-9]\d*$/.test(text) && Number(text) <= 65_535) return text;
     throw badValue(option, text, "a port from 1 to 65535");
   };
+}
+
+/** Version 0.1.0 accepted November 31, 24:00 and times that daylight saving skips, and moved them forward. */
+function readOverflowingDate(text: string): number | null {
+  const [, day, time = "00:00"] =
+    /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::[\d.]+)?(?:Z|[+-]\d\d:?\d\d)?))?$/.exec(
+      text.trim().replace(/ ?UTC$/, "Z"),
+    ) ?? [];
+  const date = new Date(day === undefined ? Number.NaN : `${day}T${time}`);
+  if (Number.isNaN(date.getTime())) return null;
+  process.stderr.write(`warning: ${text} does not exist; using ${date.toISOString()}\n`);
+  return date.getTime() / 1000;
 }
 
 /** For a selector that cannot be a list. Keeping only its last value would act on less than was requested. @throws CommanderError */

@@ -43,10 +43,9 @@ it.each([
 
 it.each([
   ["drain gpu-[01-04] --reason x", 1, "No node matches gpu-04"],
-  ["silence --node gpu-01,gpu-2 --for 1h", 1, "No node matches gpu-2"],
   ["retire gpu-[01", 64, "unbalanced brackets"],
   ["drill xid79 --node gpu-*", 64, "a single node"],
-  ["silence --kind a --kind b --for 1h", 64, "expected a single value"],
+  ["silence --node gpu-[01 --for 1h", 64, "unbalanced brackets"],
   ["start --port 0", 64, "a port from 1"],
 ])("%s changes nothing", async (line, code, message) => {
   expect(await run(line)).toMatchObject({ code, stderr: expect.stringContaining(message) });

@@ -120,6 +120,7 @@ export async function startHealthServer(
     orchestrator: overview.orchestrator,
     events,
     clock,
+    warn: (text) => log.warn(text),
   });
   const recovery: ServerRecovery = new ServerRecovery({
     nodeId,

@@ -16,10 +16,13 @@ await runProgram({
     "ringrift-health-server",
     "ringrift-health-server --host 10.0.0.1 --mesh-key-file /etc/ringrift/mesh.keys \\\n      --servers ws://10.0.0.1:8790/mesh,ws://10.0.0.2:8790/mesh,ws://10.0.0.3:8790/mesh",
   ],
-  checkFiles: (config) => {
+  checkFiles: (config, purpose) => {
     const { rulesFile } = config;
     loadCertificateSource(config);
-    if (rulesFile !== null) loadRulesFile(rulesFile, completeReceiver);
+    const warnings: string[] = [];
+    if (rulesFile !== null) loadRulesFile(rulesFile, completeReceiver, (text) => warnings.push(text));
+    // A starting server logs them.
+    if (purpose === "check") for (const text of warnings) process.stderr.write(`warning: ${text}\n`);
     loadProxy(config);
   },
   start: startHealthServer,

@@ -98,7 +98,10 @@ export function addSilenceRoutes(app: EndpointsApp, parts: SilenceParts): void {
         at,
         until: at + durationSeconds,
       };
-      const silences = splitSilence(requested, known);
+      const warnings = /[\s,]/.test(what.kind ?? "")
+        ? [`"${what.kind}" matches no alert: expected one fault kind.`]
+        : [];
+      const silences = splitSilence(requested, known, (text) => warnings.push(text));
       const silence = { ...requested, node: what.node && silences.map(({ node }) => node).join(",") };
       // Somebody would be woken in spite of a mistyped silence. What fits an alert is no mistake,
       // also when only newer versions know it.
@@ -106,7 +109,8 @@ export function addSilenceRoutes(app: EndpointsApp, parts: SilenceParts): void {
       if (mistake !== null && countSilenced([silence], alerts, parts.nodes(), at)[0]?.alerts === 0)
         throw new RingRiftError(`${mistake} Nothing was silenced.`, { code: "SILENCE_FITS_NONE" });
       await proposeAll(silences, parts);
-      return listOf(current().filter((one) => silences.some((part) => part.id === one.id)));
+      const created = listOf(current().filter((one) => silences.some((part) => part.id === one.id)));
+      return warnings.length === 0 ? created : { ...created, warnings };
     },
   });
   addRoute("DELETE /v1/silences/:id", {

@@ -69,7 +69,7 @@ export { hostAndPort } from "./host-and-port.ts";
 export { readSeconds } from "./input/duration.ts";
 export { matchesGlob } from "./input/glob.ts";
 export { expandNodeList } from "./input/node-list.ts";
-export { matchNodes, nodePatterns, selectNodes } from "./input/node-selection.ts";
+export { matchNodeList, matchNodes, selectNodes } from "./input/node-selection.ts";
 export { readBoolean, readNumber } from "./input/scalar.ts";
 export { readServerAddress } from "./input/server-address.ts";
 export { tokenFlaw } from "./input/token-strength.ts";

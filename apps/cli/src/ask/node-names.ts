@@ -1,6 +1,6 @@
-import { expandNodeList, matchNodes, selectNodes } from "@ringrift/protocol/internal";
+import { expandNodeList, matchNodeList, matchNodes, selectNodes } from "@ringrift/protocol/internal";
 import { z } from "zod";
-import type { CommandLine } from "../command-line.ts";
+import { type CommandLine, notice } from "../command-line.ts";
 import { badValue } from "../option-value.ts";
 import { getAnswer } from "./client.ts";
 
@@ -41,7 +41,7 @@ export async function targetNode(line: CommandLine, list: string): Promise<strin
 }
 
 /**
- * Resolves a `--node` filter.
+ * Resolves a `--node` filter. Names without a match are only a warning, because a node pool may be scaled to zero.
  *
  * @param seen Nodes in the data being filtered, which may have left the cluster.
  */
@@ -52,7 +52,9 @@ export async function filteredNodes(
 ): Promise<ReadonlySet<string> | undefined> {
   if (list === undefined) return undefined;
   if (seen.includes(list)) return new Set([list]);
-  return new Set(selectNodes(expandNodeList(list), [...seen, ...(await knownNodes(line))]));
+  const { ids, warnings } = matchNodeList(list, [...seen, ...(await knownNodes(line))]);
+  for (const warning of warnings) notice(`warning: ${warning}`);
+  return new Set(ids);
 }
 
 async function fetchNodes(line: CommandLine): Promise<z.output<typeof nodesSchema>["nodes"]> {

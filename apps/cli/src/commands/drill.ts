@@ -20,7 +20,7 @@ import { type Command, CommanderError, Option } from "commander";
 import { type ClientOptions, getAnswer, postJson } from "../ask/client.ts";
 import { targetNode } from "../ask/node-names.ts";
 import { type CommandLine, examples, typed } from "../command-line.ts";
-import { badValue, readDuration, readOnce } from "../option-value.ts";
+import { badValue, readDuration } from "../option-value.ts";
 import { cleanText } from "../screens/clean-text.ts";
 import { drillOutcome, drillSteps, withEarlierMessages } from "../screens/drill-steps.ts";
 import { table } from "../screens/table.ts";
@@ -38,7 +38,7 @@ export function addDrill(program: Command, line: CommandLine): void {
   program
     .command("drill [name]")
     .description("Test alert delivery with a simulated fault")
-    .option("--node <id>", "Node to run the drill on (default: this host)", readOnce("node"))
+    .option("--node <id>", "Node to run the drill on (default: this host)")
     .addOption(
       new Option("--for <duration>", "Drill duration, from 20s to 1h")
         .argParser(readDuration("for"))

@@ -125,7 +125,8 @@ describe("ringrift events", () => {
     // Only the history contains this node.
     expect(numbers((await run("gpu-50")).stdout)).toEqual([50]);
     expect(await run("gpu-01")).toMatchObject({
-      code: 1,
+      code: 0,
+      stdout: "",
       stderr: expect.stringContaining("No node matches gpu-01"),
     });
   });

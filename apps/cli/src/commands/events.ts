@@ -9,7 +9,7 @@ import {
   nearestName,
   toCloudEvent,
 } from "@ringrift/protocol";
-import { expandNodeList, matchNodes, selectNodes } from "@ringrift/protocol/internal";
+import { matchNodeList } from "@ringrift/protocol/internal";
 import { type Command, CommanderError, Option } from "commander";
 import { type EventFilter, EventReader, mostPerPage } from "../ask/event-reader.ts";
 import { isPlainName, knownNodes } from "../ask/node-names.ts";
@@ -82,15 +82,16 @@ export function addEvents(program: Command, line: CommandLine): void {
 
 /** A single name may also be a former node that only the history contains or, with --follow, one that has yet to join. */
 async function eventNodes(line: CommandLine, list: string, follow: boolean): Promise<ReadonlySet<string>> {
-  const names = expandNodeList(list);
-  const known = await knownNodes(line);
-  if (isPlainName(list) && matchNodes(names, known).get(list)?.length === 0) {
-    const nodes = new Set(names);
+  const { ids, warnings } = matchNodeList(list, await knownNodes(line));
+  // An empty set would not filter at all.
+  const nodes = new Set(ids.length === 0 ? [list] : ids);
+  if (isPlainName(list) && ids.length === 0) {
     const { events } = await new EventReader(line.servers(), { nodes }).newest(1);
     if (follow) notice(`Node ${list} is not in the cluster. Waiting for its events.`);
     if (follow || events.length > 0) return nodes;
   }
-  return new Set(selectNodes(names, known));
+  for (const warning of warnings) notice(`warning: ${warning}`);
+  return nodes;
 }
 
 /** Prints the events, and those that come later where they are followed. */

@@ -61,8 +61,13 @@ async function fetchPastJobs(
 
 async function printPastJobs(line: CommandLine, filter: RowFilter): Promise<void> {
   // An invalid list gets the same error as in other commands.
-  if (filter.node !== undefined) expandNodeList(filter.node);
-  const value = await fetchPastJobs(line, { node: filter.node, failed: filter.bad ? "true" : undefined });
+  // The server rejects malformed parts. `filteredNodes` reports them.
+  let node = filter.node;
+  if (node !== undefined)
+    expandNodeList(node, () => {
+      node = undefined;
+    });
+  const value = await fetchPastJobs(line, { node, failed: filter.bad ? "true" : undefined });
   const selected = await filteredNodes(
     line,
     filter.node,

@@ -16,7 +16,6 @@ import { followNodeLog } from "../ask/node-log.ts";
 import { targetNode } from "../ask/node-names.ts";
 import { type FollowedStream, followStream } from "../ask/stream-follow.ts";
 import { type CommandLine, examples, interrupted, notice } from "../command-line.ts";
-import { readOnce } from "../option-value.ts";
 import { readJson } from "../screens/clean-text.ts";
 import { tint } from "../screens/table.ts";
 
@@ -33,7 +32,7 @@ export function addLogs(program: Command, line: CommandLine): void {
   program
     .command("logs <name>")
     .description("Print the logs of a supervised daemon")
-    .option("--node <id>", "Node that runs the daemon (default: this host)", readOnce("node"))
+    .option("--node <id>", "Node that runs the daemon (default: this host)")
     .addOption(new Option("--lines <count>", "Number of recent lines to show").default("100"))
     .option("--follow", "Stream new output (with --json, one object per line)")
     .addHelpText(

@@ -1,15 +1,15 @@
 import { exitCodes } from "@ringrift/program";
 import { listOption } from "@ringrift/program/internal";
-import { type SilenceList, silenceListSchema, silenceText, spanText } from "@ringrift/protocol";
-import { expandNodeList, nodePatterns } from "@ringrift/protocol/internal";
+import { errorText, type SilenceList, silenceListSchema, silenceText, spanText } from "@ringrift/protocol";
+import { expandNodeList, matchNodeList } from "@ringrift/protocol/internal";
 import { type Command, CommanderError, Option } from "commander";
 import { alertTargets } from "../ask/alert-targets.ts";
 import { deleteJson, getAnswer, postJson } from "../ask/client.ts";
 import { findById } from "../ask/id-prefix.ts";
 import { knownNodes } from "../ask/node-names.ts";
 import { byOption } from "../ask/operator-name.ts";
-import { type CommandLine, examples } from "../command-line.ts";
-import { readDuration, readOnce, readStart, startText } from "../option-value.ts";
+import { type CommandLine, examples, notice } from "../command-line.ts";
+import { readDuration, readStart, startText } from "../option-value.ts";
 import { newSilenceText, silencesScreen } from "../screens/silences-screen.ts";
 
 interface Options {
@@ -27,8 +27,8 @@ export function addSilence(program: Command, line: CommandLine): void {
     .command("silence [alert|nodes...]")
     .description("Mute notifications by alert, node, fault kind or label")
     .addOption(listOption("--node <nodes>", "Match a node list, such as gpu-[01-04] or gpu-*"))
-    .option("--kind <kind>", "Match a fault kind, such as gpu_slowed (* is a wildcard)", readOnce("kind"))
-    .option("--label <key=value>", "Match a node label, such as rack=r12", readOnce("label"))
+    .option("--kind <kind>", "Match a fault kind, such as gpu_slowed (* is a wildcard)")
+    .option("--label <key=value>", "Match a node label, such as rack=r12")
     .addOption(
       new Option("--for <duration>", `Length of the silence: ${spanText}`)
         .argParser(readDuration("for"))
@@ -66,6 +66,7 @@ export function addSilence(program: Command, line: CommandLine): void {
         const answer = await line.change(async (server) =>
           silenceListSchema.parse(await postJson("/v1/silences", server, body)),
         );
+        for (const warning of answer.warnings ?? []) notice(`warning: ${warning}`);
         line.print({ json: answer, screen: newSilenceText(answer) });
       },
     );
@@ -103,18 +104,25 @@ export function addUnsilence(program: Command, line: CommandLine): void {
     });
 }
 
-/** Resolved here as well as on the server, because older servers ignore ranges and unknown names within a list. */
+/** Resolved here as well as on the server, because older servers do not expand ranges. */
 async function nodeMatcher(line: CommandLine, list: string | undefined): Promise<string | undefined> {
-  return list === undefined
-    ? undefined
-    : nodePatterns(expandNodeList(list), await knownNodes(line)).join(",");
+  if (list === undefined) return undefined;
+  const { patterns } = matchNodeList(list, await knownNodes(line));
+  // Malformed parts do not reach the server. They are an error only if nothing else is left.
+  expandNodeList(list, patterns.length === 0 ? undefined : (error) => notice(`warning: ${errorText(error)}`));
+  return patterns.join(",");
 }
 
 /** Matchers for the given nodes, or for the node and kind of one alert. */
-async function named(line: CommandLine, words: readonly string[]): Promise<{ node?: string; kind?: string }> {
+async function named(
+  line: CommandLine,
+  words: readonly string[],
+): Promise<{ node?: string | undefined; kind?: string }> {
+  // An alert ID is never part of a list.
+  if (words.some((word) => word.includes(","))) return { node: await nodeMatcher(line, words.join(" ")) };
   const { byId, nodeNames, known } = await alertTargets(line, words);
   const [alert] = byId;
-  if (alert === undefined) return { node: nodePatterns(nodeNames, known).join(",") };
+  if (alert === undefined) return { node: matchNodeList(nodeNames.join(), known).patterns.join(",") };
   if (byId.length + nodeNames.length > 1)
     throw new CommanderError(
       exitCodes.usage,

@@ -27,10 +27,11 @@ async function started(text: string) {
   const orchestrator = new HealthCheckOrchestrator({ emit: () => undefined });
   const file = join(folder, "rules.yaml");
   writeFileSync(file, text);
-  const rules = new ServerRules({ file, orchestrator, events, clock });
+  const warnings: string[] = [];
+  const rules = new ServerRules({ file, orchestrator, events, clock, warn: (line) => warnings.push(line) });
   const node = { id: "gpu-1", labels: {}, provider: null, version: "1" };
   const counts = (later = 0) => orchestrator.rules.of(node, now + later).map(({ summary }) => summary);
-  return { rules, file, fail, counts, orchestrator };
+  return { rules, file, fail, counts, orchestrator, warnings };
 }
 
 const times = (count: number): string => `rules: { f: DAEMON_FAILED ${count} times within 30m }`;
@@ -60,4 +61,15 @@ describe("the rules of a server", () => {
     fail(0);
     expect(counts()).toEqual(["DAEMON_FAILED 3 times within 30m"]);
   });
+});
+
+it.each([
+  "rules: { odd: { when: DAEMON_FAILED 2 times within 1h, label: 'rack=r1,rack=r2' } }",
+  "rules: { odd: { when: DAEMON_FAILED 2 times within 1h, nodes: 'gpu-[a-d]*' } }",
+  "receivers: { webhook: { target: 'http://127.0.0.1/', besideAlertmanager: maybe } }",
+])("a file that 0.1.0 accepted loads with a warning: %s", async (text) => {
+  const { rules, file, warnings, counts } = await started(`faults: { swap_low: info }\n${text}`);
+  expect(warnings).toEqual([expect.stringContaining(`${file}:2:`)]);
+  expect(rules.current.faults.has("swap_low")).toBe(true);
+  expect(counts()).toEqual([]);
 });

@@ -16,6 +16,7 @@ export interface ServerRulesOptions {
   readonly orchestrator: HealthCheckOrchestrator;
   readonly events: Pick<EventLog, "opened" | "lastSeq" | "newest" | "query" | "subscribe">;
   readonly clock: Pick<Clock, "nowSeconds" | "wallSeconds">;
+  readonly warn: (text: string) => void;
 }
 
 /** Rules count to 100, so more events than these hardly change anything. */
@@ -45,9 +46,9 @@ export class ServerRules {
 
   /** Reads the file again. @throws RulesError when it is bad; then the rules stay as they were */
   load(): void {
-    const { file, orchestrator } = this.#options;
+    const { file, orchestrator, warn } = this.#options;
     if (file === null) return;
-    this.#rules = loadRulesFile(file, completeReceiver);
+    this.#rules = loadRulesFile(file, completeReceiver, warn);
     orchestrator.setRules(this.#rules);
     this.#countedSeq = null;
     this.#loads += 1;

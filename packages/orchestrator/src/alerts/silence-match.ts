@@ -8,7 +8,7 @@ import {
   silencedNodes,
 } from "@ringrift/protocol";
 import { matchesGlob } from "@ringrift/protocol/internal";
-import { fitsLabel } from "../pattern.ts";
+import { fitsConvertedLabel, fitsLabel } from "../pattern.ts";
 import { type LabelledNode, labelsOf } from "./node-labels.ts";
 
 /**
@@ -41,8 +41,13 @@ function fitsAlert(
   return (
     (node === undefined || fitsNode(node, alert.node ?? "")) &&
     (kind === undefined || matchesGlob(kind, alert.kind)) &&
-    (label === undefined || fitsLabel(label, labels))
+    (label === undefined || silencesLabel(label, labels))
   );
+}
+
+/** A wildcard matches only the written value: `rack=1*` must not mute rack 01. */
+function silencesLabel(pattern: string, labels: Readonly<Record<string, string>>): boolean {
+  return fitsLabel(pattern, labels) || (!pattern.includes("*") && fitsConvertedLabel(pattern, labels));
 }
 
 function fitsNode(nodes: string, id: string): boolean {
@@ -63,11 +68,11 @@ export function silenceMistake(
   const patterns = silencedNodes(node ?? "*");
   const named = nodes.filter(({ id }) => patterns.some((pattern) => matchesGlob(pattern, id)));
   if (node !== undefined && named.length === 0) return `No node matches ${node}.`;
-  if (label === undefined || named.some((one) => fitsLabel(label, labelsOf(one)))) return null;
+  if (label === undefined || named.some((one) => silencesLabel(label, labelsOf(one)))) return null;
   return `No node${node === undefined ? "" : ` matching ${node}`} has the label ${label}.`;
 }
 
 function isKnownKind(kind: string): boolean {
   const kinds = Object.keys(faultCatalog) as FaultKind[];
-  return /^custom:[^\s,]+$/.test(kind) || kinds.some((known) => matchesGlob(kind, known));
+  return kind.startsWith("custom:") || kinds.some((known) => matchesGlob(kind, known));
 }

@@ -7,7 +7,7 @@ import {
   type ReceiverSettings,
 } from "@ringrift/protocol";
 import { type LabelledNode, labelsOf } from "../alerts/node-labels.ts";
-import { fitsLabel } from "../pattern.ts";
+import { fitsConvertedLabel, fitsLabel } from "../pattern.ts";
 import { selectsNode } from "./node-selector.ts";
 
 export type Comparison = ">" | ">=" | "<" | "<=" | "==" | "!=";
@@ -91,7 +91,12 @@ export function isEventRule(rule: AlertRule): rule is AlertRule<EventCondition> 
 
 /** True for a node that the rule is about. */
 export function isAbout(rule: Pick<AlertRule, "nodes" | "label">, node: LabelledNode): boolean {
-  return selectsNode(rule, node.id) && (rule.label === null || fitsLabel(rule.label, labelsOf(node)));
+  return (
+    selectsNode(rule, node.id) &&
+    (rule.label === null ||
+      fitsLabel(rule.label, labelsOf(node)) ||
+      fitsConvertedLabel(rule.label, labelsOf(node)))
+  );
 }
 
 /** A fault that waits as long as others of its severity does so with its new one. */

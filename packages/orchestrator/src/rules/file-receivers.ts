@@ -31,10 +31,11 @@ export function readReceiver(
     return [];
   }
   const besideAlertmanager = readBoolean(fields.get("besideAlertmanager") || "false");
-  if (besideAlertmanager === null) {
-    places.mistake(entry, "has an invalid besideAlertmanager value; expected true or false");
-    return [];
-  }
+  if (besideAlertmanager === null)
+    places.warn(
+      entry,
+      "has an invalid besideAlertmanager value, which counts as false; expected true or false",
+    );
   try {
     const given = complete({
       name: entry.key,
@@ -44,7 +45,7 @@ export function readReceiver(
       remindSeconds,
       quiet: fields.get("quiet"),
       timeZone: fields.get("timeZone"),
-      besideAlertmanager,
+      besideAlertmanager: besideAlertmanager === true,
     });
     return [given];
   } catch (error) {

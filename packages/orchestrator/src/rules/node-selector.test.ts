@@ -19,6 +19,10 @@ it("selects nodes by range, wildcard or YAML list", () => {
   expect(selected("[07, gpu-*3]")).toEqual(["gpu-03", "07"]);
 });
 
-it.each(["gpu-[2-1]", "[]"])("rejects %s with its line", (nodes) => {
+it("skips the malformed part of a string", () => {
+  expect(selected("gpu-[2-1],gpu-03")).toEqual(["gpu-03"]);
+});
+
+it.each(["['gpu-[2-1]']", "[]"])("rejects %s with its line", (nodes) => {
   expect(() => selected(nodes)).toThrow(/rules.yaml:4:5: .*Invalid node list/);
 });

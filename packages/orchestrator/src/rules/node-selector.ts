@@ -15,7 +15,8 @@ export function selectsNode(rule: { readonly nodes: string | null }, id: string)
 }
 
 function compile(list: string): Selector {
-  const names = new Set(expandNodeList(list));
+  // Loading the rules file reports the invalid parts.
+  const names = new Set(expandNodeList(list, () => undefined));
   const patterns = [...names].filter((name) => name.includes("*"));
   return (id) => names.has(id) || patterns.some((pattern) => matchesGlob(pattern, id));
 }

@@ -112,3 +112,11 @@ it.each([
 ])("A file of another form is refused: %j", (text, mistake) => {
   expect(mistakesIn(text)[0]).toContain(mistake);
 });
+
+it("accepts a no-break space within block text", () => {
+  const text =
+    "rules:\n  hot:\n    when: gpu_temperature_celsius > 85\n    action: |-\n      Call:\u00a0facilities\n";
+  expect(parseRulesFile(text, "rules.yaml", complete).rules).toMatchObject([
+    { action: "Call:\u00a0facilities" },
+  ]);
+});

@@ -42,19 +42,33 @@ const ofNoNode = ["Agents and servers", "Cluster", "Jobs"].flatMap((part) =>
   Object.keys(faultsByPart[part] ?? {}),
 );
 
-/** Reads a file of alert rules. @throws RulesError that names every mistake with its line */
-export function loadRulesFile(path: string, complete: CompleteReceiver): AlertRules {
+/**
+ * Reads a file of alert rules.
+ *
+ * @param warn Receives each invalid value that has no effect.
+ * @throws RulesError that names every other mistake with its line
+ */
+export function loadRulesFile(
+  path: string,
+  complete: CompleteReceiver,
+  warn?: (text: string) => void,
+): AlertRules {
   let text: string;
   try {
     text = readYamlText(path);
   } catch (error) {
     throw new RulesError([`${path}: ${errorText(error)}`]);
   }
-  return parseRulesFile(text, path, complete);
+  return parseRulesFile(text, path, complete, warn);
 }
 
 /** @param file is named in mistakes. @throws RulesError */
-export function parseRulesFile(text: string, file: string, complete: CompleteReceiver): AlertRules {
+export function parseRulesFile(
+  text: string,
+  file: string,
+  complete: CompleteReceiver,
+  warn?: (text: string) => void,
+): AlertRules {
   const places = new YamlPlaces(text, file);
   const parts = new Map(
     places.entries(places.root, ["faults", "rules", "receivers"]).map((entry) => [entry.key, entry]),
@@ -70,7 +84,8 @@ export function parseRulesFile(text: string, file: string, complete: CompleteRec
   const receivers = entriesOf(places, parts.get("receivers")).flatMap((entry) =>
     readReceiver(places, entry, complete),
   );
-  if (places.mistakes.length > 0) throw new RulesError(places.mistakes);
+  if (places.mistakes.length > 0) throw new RulesError([...places.mistakes, ...places.warnings]);
+  for (const warning of places.warnings) warn?.(warning);
   return { faults: new Map(faults), rules, receivers };
 }
 
@@ -159,18 +174,20 @@ function readNodes(places: YamlPlaces, entry: YamlEntry): string {
   const { value } = entry;
   const isList = Array.isArray(value) && value.every((item) => typeof item === "string");
   const list = isList ? value.join(",") : textOf(places, entry);
-  try {
-    if (isList || list !== "") expandNodeList(list);
-  } catch (error) {
-    places.mistake(entry, `is invalid. ${errorText(error)}`);
-  }
+  if (isList || list !== "")
+    expandNodeList(list, (error) => {
+      // Only a string was ever accepted unchecked.
+      if (isList) places.mistake(entry, `is invalid. ${errorText(error)}`);
+      else places.warn(entry, `has a part that matches no node. ${errorText(error)}`);
+    });
   return list;
 }
 
 function readLabel(places: YamlPlaces, entry: YamlEntry): string {
   const text = textOf(places, entry);
-  if (!text.includes("=") || text.includes(","))
-    places.mistake(entry, `${said(entry)}; expected a label such as rack=r12`);
+  if (!text.includes("=")) places.mistake(entry, `${said(entry)}; expected a label such as rack=r12`);
+  else if (text.includes(","))
+    places.warn(entry, `${said(entry)}, which matches no node; expected one label, such as rack=r12`);
   return text;
 }
 

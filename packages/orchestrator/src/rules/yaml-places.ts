@@ -14,6 +14,8 @@ export interface YamlEntry {
 /** A YAML file of maps, read entry by entry, so that each mistake says in which line it is. */
 export class YamlPlaces {
   readonly mistakes: string[] = [];
+  /** Errors that a release accepted, which therefore must not stop a server. */
+  readonly warnings: string[] = [];
   readonly root: YamlEntry;
   readonly #document: YamlDocument;
   readonly #file: string;
@@ -51,9 +53,17 @@ export class YamlPlaces {
     });
   }
 
-  mistake({ path }: YamlEntry, what: string): void {
+  mistake(entry: YamlEntry, what: string): void {
+    this.mistakes.push(this.#describe(entry, what));
+  }
+
+  warn(entry: YamlEntry, what: string): void {
+    this.warnings.push(this.#describe(entry, what));
+  }
+
+  #describe({ path }: YamlEntry, what: string): string {
     const { line, col } = this.#document.positionOf(path);
-    this.mistakes.push(`${this.#file}:${line}:${col}: ${path.join(".") || "The file"} ${what}`);
+    return `${this.#file}:${line}:${col}: ${path.join(".") || "The file"} ${what}`;
   }
 }
 

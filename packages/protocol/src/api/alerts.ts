@@ -85,6 +85,7 @@ export const silenceListSchema = answer("SilenceList", silenceListSchemaName, {
   silences: z.array(
     silenceSchema.extend({ alerts: z.number().describe("Open alerts that currently match the silence.") }),
   ),
+  warnings: z.array(z.string()).optional().describe("The parts of a new silence that match nothing."),
   timestamp: seconds,
 });
 /** The answer of `GET /v1/silences`, and of the calls that make and end one. */

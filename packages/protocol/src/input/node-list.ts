@@ -3,21 +3,39 @@ import { RingRiftError } from "../health/errors.ts";
 
 const maxNames = 100_000;
 const maxNameLength = 253;
+/** An invalid part can cost as much to expand as a whole list. */
+const maxErrors = 10;
 
 /**
  * Expands a Slurm-style host list, separated by commas or whitespace. Duplicates are removed and `*` is kept.
  *
+ * @param onInvalid Receives the errors instead, and the invalid parts are skipped. For input that 0.1.0 accepted.
  * @throws RingRiftError `NODE_LIST_INVALID` if the list is empty, malformed or has more than 100,000 names.
  *
  * @example
  * expandNodeList("gpu-[01-04,07] r[1-2]n[1-8],login");
  */
-export function expandNodeList(list: string): readonly string[] {
+export function expandNodeList(
+  list: string,
+  onInvalid: (error: unknown) => void = rethrow,
+): readonly string[] {
+  const terms = list.match(/(?:\[[^[\]]*\]|[^,\s])+/g) ?? [];
+  if (terms.length === 0) onInvalid(invalid(list, "no nodes specified"));
   const names: string[] = [];
-  for (const term of list.match(/(?:\[[^[\]]*\]|[^,\s])+/g) ?? [])
-    for (const name of expandTerm(term, maxNames - names.length)) names.push(name);
-  if (names.length === 0) throw invalid(list, "no nodes specified");
+  let errors = 0;
+  for (const term of terms)
+    try {
+      for (const name of expandTerm(term, maxNames - names.length)) names.push(name);
+    } catch (error) {
+      onInvalid(error);
+      errors += 1;
+      if (errors === maxErrors) break;
+    }
   return [...new Set(names)];
+}
+
+function rethrow(error: unknown): never {
+  throw error;
 }
 
 function expandTerm(term: string, room: number): readonly string[] {

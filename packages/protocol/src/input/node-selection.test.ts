@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { nodePatterns, selectNodes } from "./node-selection.ts";
+import { matchNodeList, selectNodes } from "./node-selection.ts";
 
 const known = ["gpu-1", "GPU-1", "gpu-2", "cpu-1", "Dgx-1"];
 
@@ -14,7 +14,7 @@ it("reports every name that matches nothing", () => {
 });
 
 it("produces patterns that match case-sensitively", () => {
-  expect(nodePatterns(["GPU-2", "CPU-*", "dgx-*", "gpu-*"], known)).toEqual([
+  expect(matchNodeList("GPU-2,CPU-*,dgx-*,gpu-*", known).patterns).toEqual([
     "gpu-2",
     "cpu-*",
     "Dgx-1",

@@ -1,6 +1,7 @@
 // core: pure
-import { RingRiftError } from "../health/errors.ts";
+import { errorText, RingRiftError } from "../health/errors.ts";
 import { matchesGlob } from "./glob.ts";
+import { expandNodeList } from "./node-list.ts";
 
 /** Each wildcard is compared with every node. */
 const maxWildcards = 1000;
@@ -35,27 +36,44 @@ export function matchNodes(
 
 /** The IDs that the names match. @throws RingRiftError `NODE_UNKNOWN` if any name matches nothing, and as {@link matchNodes} */
 export function selectNodes(names: readonly string[], known: readonly string[]): readonly string[] {
-  return [...new Set([...matchAll(names, known).values()].flat())];
+  const matches = matchNodes(names, known);
+  const problem = unmatchedText(matches);
+  if (problem !== null)
+    throw new RingRiftError(problem, { code: "NODE_UNKNOWN", nextStep: "List nodes with: ringrift nodes" });
+  return [...new Set([...matches.values()].flat())];
 }
 
-/** Like {@link selectNodes}, but keeps wildcards as case-sensitive patterns, so that they cover nodes that join later. */
-export function nodePatterns(names: readonly string[], known: readonly string[]): readonly string[] {
-  const patterns = [...matchAll(names, known)].flatMap(([name, ids]) => {
+interface ListMatches {
+  readonly ids: readonly string[];
+  /** Case-sensitive names and wildcards. They also cover nodes that join later. */
+  readonly patterns: readonly string[];
+  /** One sentence for each malformed part, and one for the unknown names. */
+  readonly warnings: readonly string[];
+}
+
+/** Resolves the node list of a filter or silence, which may name nodes that are absent. @throws as {@link matchNodes} */
+export function matchNodeList(list: string, known: readonly string[]): ListMatches {
+  const warnings: string[] = [];
+  const matches = matchNodes(
+    expandNodeList(list, (error) => warnings.push(errorText(error))),
+    known,
+  );
+  const patterns = [...matches].flatMap(([name, ids]) => {
     const spellings = [name, name.toLowerCase(), name.toUpperCase()];
     return spellings.find((pattern) => ids.every((id) => matchesGlob(pattern, id))) ?? ids;
   });
-  return [...new Set(patterns)];
+  return {
+    ids: [...new Set([...matches.values()].flat())],
+    patterns: [...new Set(patterns)],
+    warnings: warnings.concat(unmatchedText(matches) ?? []),
+  };
 }
 
-function matchAll(names: readonly string[], known: readonly string[]): ReturnType<typeof matchNodes> {
-  const matches = matchNodes(names, known);
-  const missing = names.filter((name) => name !== "*" && matches.get(name)?.length === 0);
-  if (missing.length === 0) return matches;
+function unmatchedText(matches: ReturnType<typeof matchNodes>): string | null {
+  const missing = [...matches].flatMap(([name, ids]) => (name !== "*" && ids.length === 0 ? name : []));
+  if (missing.length === 0) return null;
   const more = missing.length > maxReported ? ` and ${missing.length - maxReported} more` : "";
-  throw new RingRiftError(`No node matches ${missing.slice(0, maxReported).join(", ")}${more}.`, {
-    code: "NODE_UNKNOWN",
-    nextStep: "List nodes with: ringrift nodes",
-  });
+  return `No node matches ${missing.slice(0, maxReported).join(", ")}${more}.`;
 }
 
 function invalid(message: string): RingRiftError {

@@ -65,11 +65,9 @@ function hasTooManyTokens(text: string): boolean {
 
 function problemsOf(document: Document, text: string): readonly Problem[] {
   // Text copied from a web page. YAML would treat the character as part of a key.
-  const space = /^[ -]*(?:\w[\w.-]*:)?\u00a0/m.exec(text);
-  if (space !== null)
-    return [
-      [space.index + space[0].length - 1, "Found a no-break space (U+00A0); replace it with a regular space"],
-    ];
+  const space = misplacedSpace(document, text);
+  if (space !== undefined)
+    return [[space, "Found a no-break space (U+00A0); replace it with a regular space"]];
   if (document.errors.length > 0)
     return document.errors.map(({ pos, code, message }) => [
       pos[0],
@@ -93,6 +91,20 @@ function problemsOf(document: Document, text: string): readonly Problem[] {
     },
   });
   return problems;
+}
+
+/** The offset of a no-break space in an indentation or after a key. In quoted and block text, it is content. */
+function misplacedSpace(document: Document, text: string): number | undefined {
+  if (!text.includes("\u00a0")) return undefined;
+  const isContent = new Uint8Array(text.length);
+  yaml().visit(document, {
+    Scalar: (_, { type, range }) => {
+      if (type !== "PLAIN" && range) isContent.fill(1, range[0], range[1]);
+    },
+  });
+  return [...text.matchAll(/^[ -]*(?:\w[\w.-]*:)?\u00a0/gm)]
+    .map((match) => match.index + match[0].length - 1)
+    .find((offset) => isContent[offset] === 0);
 }
 
 function offsetOf(node: unknown, [key, ...rest]: readonly PropertyKey[], fallback = 0): number {
