@@ -1,7 +1,7 @@
 import { availableParallelism } from "node:os";
 import { fileURLToPath } from "node:url";
 import { configDefaults, defineConfig, type ViteUserConfig } from "vitest/config";
-import { type Suite, suites } from "./scripts/ci/suites.ts";
+import { fullTierWorkers, type Suite, suites } from "./scripts/ci/suites.ts";
 import { LongestFirst } from "./scripts/vitest/order.ts";
 
 const pathOf = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
@@ -25,8 +25,7 @@ process.umask(0o022);
 /** Suites of one group share their workers, and groups run one after the other. */
 function scheduleOf({ tier, isExclusive }: Suite): { groupOrder: number; maxWorkers: number } {
   if (isExclusive) return { groupOrder: 2, maxWorkers: 1 };
-  // These boot hosts and build images.
-  if (tier === "full") return { groupOrder: 1, maxWorkers: 3 };
+  if (tier === "full") return { groupOrder: 1, maxWorkers: fullTierWorkers };
   // The others wait for processes and timers about half of the time.
   return { groupOrder: 0, maxWorkers: Math.min(8, Math.max(4, availableParallelism())) };
 }

@@ -2,12 +2,15 @@ import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { planRun } from "./plan.ts";
 import { type Installation, planInstallation } from "./prerequisites.ts";
+import { testFiles } from "./shards.ts";
 import { suites } from "./suites.ts";
 
-const commandsOf = (...args: string[]): string[] => planRun(args)?.steps.map(({ command }) => command) ?? [];
+const env = { CONFORMANCE_DATA: "/data" };
+const commandsOf = (...args: string[]): string[] =>
+  planRun(args, env, true)?.steps.map(({ command }) => command) ?? [];
 
 function installationOf(args: readonly string[], ...present: readonly string[]): Installation {
-  const needs = planRun(args)?.suites.flatMap((suite) => suite.needs) ?? [];
+  const needs = planRun(args, env, present.includes("root"))?.suites.flatMap((suite) => suite.needs) ?? [];
   return planInstallation(needs, (name) => present.includes(name));
 }
 
@@ -24,6 +27,26 @@ it("--full runs the default steps, and every other suite once", () => {
   expect(projects?.sort()).toEqual(suites.flatMap(({ name, tier }) => (tier === "test" ? [] : name)).sort());
 });
 
+it.each([1, 3, 10])("%i shards run the default steps and every other file exactly once", (count) => {
+  const commands = Array.from({ length: count }, (_, index) =>
+    commandsOf("--full", "--shard", `${index + 1}/${count}`),
+  ).flat();
+  for (const step of commandsOf().filter((command) => !command.includes("pack:")))
+    expect(commands.filter((command) => command === step)).toHaveLength(1);
+  for (const { path, suite } of testFiles(suites.filter(({ tier }) => tier === "full")))
+    expect(commands.filter((command) => command.includes(path))).toEqual([
+      expect.stringContaining(`--project=${suite.name} `),
+    ]);
+});
+
+it("without root, suites that need it are skipped by name", () => {
+  const plan = planRun([], env, false);
+  expect(plan?.skipped).toEqual(["slurm-repair: requires root"]);
+  expect(JSON.stringify(plan?.steps)).not.toContain("slurm-repair");
+  expect(commandsOf().join()).toContain("--project=slurm-repair");
+  expect(planRun(["pods"], env, false)).toEqual({ suites: [], steps: [], skipped: ["pods: requires root"] });
+});
+
 it("turbo runs the build and the static checks, but no tests", () => {
   const tasks = commandsOf("--full").flatMap((command) => /turbo (.*?)(?: --|$)/.exec(command)?.[1] ?? []);
   expect(tasks).toEqual(["layering docs:check lint typecheck", "bundle build"]);
@@ -35,7 +58,7 @@ it("a named suite runs after its artifacts are built", () => {
 
 it("the conformance suite is reported as skipped, not passed, without its data", () => {
   const skipped = ["conformance: CONFORMANCE_DATA is not set"];
-  expect(planRun([], {})).toMatchObject({ skipped });
+  expect(planRun([], {}, true)).toMatchObject({ skipped });
   expect(planRun(["conformance"], { CONFORMANCE_DATA: "" })).toMatchObject({ steps: [], skipped });
   expect(planRun(["conformance"], { CONFORMANCE_DATA: "/data" })).toMatchObject({
     steps: [{ name: "conformance" }],
@@ -43,7 +66,16 @@ it("the conformance suite is reported as skipped, not passed, without its data",
   });
 });
 
-it.each(["--fast", "etcd ectd", "--full etcd"])("the arguments %s are invalid", (args) => {
+it.each([
+  "--fast",
+  "etcd ectd",
+  "--full etcd",
+  "--shard 1/2",
+  "--full --shard",
+  "--full --shard 0/2",
+  "--full --shard 3/2",
+  "--full --shard 1/0",
+])("the arguments %s are invalid", (args) => {
   expect(planRun(args.split(" "))).toBeNull();
 });
 

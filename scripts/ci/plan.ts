@@ -1,3 +1,5 @@
+import { isPresent } from "./prerequisites.ts";
+import { shardCount, splitTests, testFiles } from "./shards.ts";
 import { type Suite, suites } from "./suites.ts";
 
 export interface Step {
@@ -19,43 +21,80 @@ const pnpm = "npx --yes pnpm@12";
 const ofTier = (tier: Suite["tier"]): Suite[] => suites.filter((suite) => suite.tier === tier);
 const namesOf = (list: readonly Suite[]): string => list.map(({ name }) => name).join(" ");
 
-export const usage: string = `Usage: bash .ci/run [--full | SUITE...]
+export const usage: string = `Usage: bash .ci/run [--full [--shard I/N] | SUITE...]
 
 Without arguments: lint, types, layering, docs, build and these suites:
   ${namesOf([...ofTier("test"), ...ofTier("ci")])}
 --full adds:
-  ${namesOf(ofTier("full"))}`;
+  ${namesOf(ofTier("full"))}
+--shard I/N runs part I of N of that, such as 2/${shardCount}. Shard 1 includes the default run.`;
 
 /** What `.ci/run` does with these arguments. Null when they are invalid. */
-export function planRun(args: readonly string[], env: NodeJS.ProcessEnv = process.env): Plan | null {
-  const isFull = args.join() === "--full";
-  if (args.length > 0 && !isFull) {
-    const named = suites.filter(({ name }) => args.includes(name));
-    if (named.length < new Set(args).size) return null;
-    const active = named.filter((suite) => !isSkipped(suite, env));
-    const tests = active.length > 0 ? [{ name: namesOf(active), command: vitest(active) }] : [];
-    return { suites: active, steps: [...packSteps(active), ...tests], skipped: skipReasons(named, env) };
+export function planRun(
+  args: readonly string[],
+  env: NodeJS.ProcessEnv = process.env,
+  isRoot: boolean = isPresent("root"),
+): Plan | null {
+  const selection = select(args);
+  if (selection === null) return null;
+  const { hasDefault, extra, title, files } = selection;
+  const obstacleOf = ({ needs, skippedWithout }: Suite): string | null => {
+    if (needs.includes("root") && !isRoot) return "requires root";
+    return skippedWithout === undefined || env[skippedWithout] ? null : `${skippedWithout} is not set`;
+  };
+  const runnable = (list: readonly Suite[]): Suite[] => list.filter((suite) => obstacleOf(suite) === null);
+  const selected = [...(hasDefault ? [...ofTier("test"), ...ofTier("ci")] : []), ...extra];
+  const steps: Step[] = packSteps(runnable(selected));
+  if (hasDefault) {
+    steps.unshift(
+      { name: "layering, docs, lint and types", command: turbo("layering docs:check lint typecheck") },
+      { name: "build", command: turbo("bundle build") },
+      { name: "unit and smoke tests", command: `${pnpm} test`, budgetSeconds: 120 },
+    );
+    steps.push({
+      name: "integration and core system tests",
+      command: vitest(runnable(ofTier("ci"))),
+      budgetSeconds: 1150,
+    });
   }
-  const selected = suites.filter(({ tier }) => isFull || tier !== "full");
-  const steps = [
-    { name: "layering, docs, lint and types", command: turbo("layering docs:check lint typecheck") },
-    { name: "build", command: turbo("bundle build") },
-    { name: "unit and smoke tests", command: `${pnpm} test`, budgetSeconds: 120 },
-    ...packSteps(selected),
-    { name: "integration and core system tests", command: vitest(ofTier("ci")), budgetSeconds: 660 },
-    ...(isFull ? [{ name: "platform and soak tests", command: vitest(ofTier("full")) }] : []),
-  ];
-  return { suites: selected, steps, skipped: skipReasons(selected, env) };
+  if (runnable(extra).length > 0)
+    steps.push({ name: title, command: [vitest(runnable(extra)), ...files].join(" ") });
+  const skipped = selected.filter((suite) => obstacleOf(suite) !== null);
+  return {
+    suites: runnable(selected),
+    steps,
+    skipped: skipped.map((suite) => `${suite.name}: ${obstacleOf(suite)}`),
+  };
 }
 
-function isSkipped({ skippedWithout }: Suite, env: NodeJS.ProcessEnv): boolean {
-  return skippedWithout !== undefined && !env[skippedWithout];
+interface Selection {
+  /** Whether it includes the steps of a run without arguments. */
+  readonly hasDefault: boolean;
+  readonly extra: readonly Suite[];
+  readonly title: string;
+  /** Restricts the extra suites, unless it is empty. */
+  readonly files: readonly string[];
 }
 
-function skipReasons(selected: readonly Suite[], env: NodeJS.ProcessEnv): string[] {
-  return selected
-    .filter((suite) => isSkipped(suite, env))
-    .map(({ name, skippedWithout }) => `${name}: ${skippedWithout} is not set`);
+function select(args: readonly string[]): Selection | null {
+  const title = "platform and soak tests";
+  if (args.join() === "--full") return { hasDefault: true, extra: ofTier("full"), title, files: [] };
+  const [, index, count] =
+    /^--shard[ =](\d+)\/(\d{1,2})$/.exec(args.filter((arg) => arg !== "--full").join(" ")) ?? [];
+  if (args.includes("--full") && count !== undefined) {
+    const shard = splitTests(testFiles(ofTier("full")), Number(count))[Number(index) - 1];
+    if (shard === undefined) return null;
+    const extra = [...new Set(shard.map(({ suite }) => suite))];
+    return {
+      hasDefault: Number(index) === 1,
+      extra,
+      title: `${title}, shard ${index}/${count}`,
+      files: shard.map(({ path }) => path),
+    };
+  }
+  const named = suites.filter(({ name }) => args.includes(name));
+  if (named.length < new Set(args).size) return null;
+  return { hasDefault: args.length === 0, extra: named, title: namesOf(named), files: [] };
 }
 
 function packSteps(selected: readonly Suite[]): Step[] {

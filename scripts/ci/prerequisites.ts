@@ -39,7 +39,7 @@ function fromDebian(
 }
 
 const table = {
-  root: { isPresent: (): boolean => process.getuid?.() === 0, advice: "run as root" },
+  root: { isPresent: (): boolean => process.getuid?.() === 0 },
   "cgroup v1": {
     isPresent: hasFile("/sys/fs/cgroup/freezer/tasks"),
     advice: "boot with systemd.unified_cgroup_hierarchy=0",

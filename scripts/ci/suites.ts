@@ -17,6 +17,9 @@ export interface Suite {
   readonly isExclusive?: boolean;
 }
 
+/** These tests boot hosts and build images. */
+export const fullTierWorkers = 3;
+
 const sources = "{apps,bench,packages,release,scripts}/**";
 const testsIn =
   (directory: string) =>
@@ -69,8 +72,17 @@ export const suites: readonly Suite[] = [
   { name: "notifications", tier: "ci", include: system("messages"), needs: ["prometheus-alertmanager"] },
   { name: "prometheus", tier: "ci", include: system("prometheus"), needs: ["prometheus", "promtool"] },
   { name: "dashboard", tier: "ci", include: system("home-page"), needs: ["chromium"] },
+  { name: "tokens", tier: "ci", include: system("security-tokens"), needs: ["etcd", "etcdctl"] },
+  { name: "sso", tier: "ci", include: system("security-sso"), needs: ["nginx", "chromium", "openssl"] },
+  { name: "package", tier: "ci", include: system("installed-package"), needs: [], pack: "pack:release" },
+  { name: "released-data", tier: "ci", include: system("released-data job-secrets"), needs: ["python3"] },
+  {
+    name: "slurm-repair",
+    tier: "ci",
+    include: system("slurm-repair"),
+    needs: ["root", "munged", "slurmctld", "slurmd", "srun"],
+  },
   { name: "examples", tier: "full", include: platform("examples"), needs: [] },
-  { name: "package", tier: "full", include: platform("installed-package"), needs: [], pack: "pack:release" },
   {
     name: "dashboard-pages",
     tier: "full",
@@ -90,9 +102,7 @@ export const suites: readonly Suite[] = [
   {
     name: "rollback",
     tier: "full",
-    include: platform(
-      "job-history job-secrets older-upgrades released-data released-history released-servers usage-servers",
-    ),
+    include: platform("job-history older-upgrades released-history released-servers usage-servers"),
     needs: ["python3"],
   },
   {
@@ -188,12 +198,6 @@ export const suites: readonly Suite[] = [
     ],
   },
   {
-    name: "slurm-repair",
-    tier: "full",
-    include: system("slurm-repair"),
-    needs: ["root", "munged", "slurmctld", "slurmd", "srun"],
-  },
-  {
     name: "kubernetes",
     tier: "full",
     include: platform("kubernetes kubernetes-departures chart* node-conditions usage-kubernetes"),
@@ -252,7 +256,7 @@ export const suites: readonly Suite[] = [
   {
     name: "kills",
     tier: "full",
-    include: soak("event-kills history-kills message-kills repair-kills killed-leaders"),
+    include: soak("event-kills history-kills message-kills killed-leaders"),
     needs: [],
   },
   // It checks detection times, which a server extends under CPU pressure.
