@@ -18,11 +18,9 @@ const token = "test-token";
 
 /** A leader with the real recovery wiring, overview and routes. The mesh, Slurm and the clock are simulated. */
 export class RecoveryServer {
-  readonly node: UnguardedNode = new UnguardedNode("gpu-1");
+  readonly node: UnguardedNode;
   readonly peer: UnguardedNode = new UnguardedNode("gpu-2");
-  readonly host: Host = createHost({
-    members: [member("gpu-1"), member("gpu-2"), member("server-1", { role: "server" })],
-  });
+  readonly host: Host = createHost({ members: [] });
   readonly slurm: VirtualSlurm = new VirtualSlurm(
     ["gpu-1", "gpu-2", "server-1"],
     this.host.overview.wallSeconds,
@@ -36,7 +34,9 @@ export class RecoveryServer {
   #rules: AlertRules = noRules;
   #emit: (event: MeshEvent) => void = () => undefined;
 
-  constructor() {
+  constructor(nodeId: string = "gpu-1") {
+    this.node = new UnguardedNode(nodeId);
+    this.host.mesh.members = [member(nodeId), member("gpu-2"), member("server-1", { role: "server" })];
     const { overview } = this.host;
     const slurm = Object.assign(this.slurm, {
       reboot: async ({ name }: ScheduledNode) => this.#agent(name).requestReboot(),
@@ -137,8 +137,9 @@ export class RecoveryServer {
 /** A leader that may act, at the moment when gpu-1 loses a GPU. */
 export async function serverWithFault(
   entry: string = "gpu_lost: { recovery: repair }",
+  nodeId?: string,
 ): Promise<RecoveryServer> {
-  const server = new RecoveryServer();
+  const server = new RecoveryServer(nodeId);
   server.loadRules(entry);
   await server.tick(600);
   server.node.loseGpu();

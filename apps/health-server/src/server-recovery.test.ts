@@ -27,6 +27,27 @@ it.each([
   },
 );
 
+it.each([
+  ["gpu-1.lab", ["gpu-1"], 200],
+  ["gpu-2.lab", [], 409],
+])(
+  "%s uses its short name only if no other agent has it, even a retired one",
+  async (id, drained, status) => {
+    const server = await serverWithFault("gpu_lost: { recovery: act }", id);
+    server.host.overview.orchestrator.retire("gpu-2", "new fans");
+    await server.tick(10, 2);
+    expect((await server.slurm.drains()).map(({ node }) => node)).toEqual(drained);
+    expect(await server.request("POST", `nodes/${id}/drain`)).toMatchObject({ status });
+  },
+);
+
+it("requires confirmation for the second manual drain in a small cluster", async () => {
+  const server = new RecoveryServer();
+  expect(await server.request("POST", "nodes/gpu-1/drain")).toMatchObject({ status: 200 });
+  expect(await server.request("POST", "nodes/gpu-2/drain")).toMatchObject({ code: "MANY_DRAINED" });
+  expect(server.slurm.isDrained("gpu-2")).toBe(false);
+});
+
 it.each(deposed)("does not drain if %s", async (_, change) => {
   const server = await serverWithFault();
   change(server);
@@ -96,6 +117,8 @@ it.each([
 ])("supervises a validation only as the leader (leader: %s)", async (leaderId, orders) => {
   const server = new RecoveryServer();
   server.elect(leaderId);
+  // Operators validate retired nodes before they return them.
+  server.host.overview.orchestrator.retire("gpu-1", "new fans");
   server.slurm.set("gpu-1", "validation");
   await server.tick(1);
   await server.request("POST", "nodes/gpu-1/validate");

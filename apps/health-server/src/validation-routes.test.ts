@@ -1,3 +1,4 @@
+import { noRecovery } from "@ringrift/protocol";
 import { expect, it, vi } from "vitest";
 import { RecoveryServer, serverWithFault } from "./server-recovery.test.kit.ts";
 
@@ -47,6 +48,8 @@ it.each(["drain", "undrain", "validate", "validate/abort"])(
 it("refuses to validate a node while a repair is rebooting it", async () => {
   const server = await serverWithFault();
   server.slurm.set("gpu-2", "validation");
+  const earlier = { node: "gpu-2", alert: "1", kind: null, state: "completed", steps: [] } as const;
+  server.host.overview.setRecovery({ ...noRecovery, repairs: [earlier] }, []);
   await server.tick(10, 6);
   expect(await server.request("POST", "nodes/gpu-1/validate")).toMatchObject({ code: "NODE_BUSY" });
   expect(server.node.count("validate")).toBe(0);

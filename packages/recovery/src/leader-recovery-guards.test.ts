@@ -1,5 +1,8 @@
-import { expect, it } from "vitest";
+import { SchedulerError } from "@ringrift/protocol/internal";
+import { expect, it, vi } from "vitest";
 import { type Change, failCall, otherAlert, repairAt } from "./repair/stages.test.kit.ts";
+import { VirtualCluster } from "./virtual/cluster.test.kit.ts";
+import { lostGpu, UnguardedNode } from "./virtual/node.test.kit.ts";
 
 const either: [string, number, Change][] = [
   ["nothing changes", 1, () => undefined],
@@ -71,3 +74,54 @@ it.each([
     expect(cluster.slurm.isDrained(node.id)).toBe(isDrained);
   },
 );
+
+it("drains for a warning if the policy allows it", async () => {
+  const [node, cluster] = await repairAt("healthy");
+  node.report({ state: "degraded", faults: [{ ...lostGpu, severity: "warning" }] });
+  await cluster.tick(1);
+  expect(cluster.slurm.isDrained(node.id)).toBe(true);
+});
+
+it("still requires a validation after Slurm replaces the mark while agents are connecting", async () => {
+  const [node, cluster] = await repairAt("wait running");
+  cluster.slurm.set(node.id, "Kill task failed");
+  cluster.isSettled = false;
+  await cluster.run(10);
+  cluster.isSettled = true;
+  node.recover();
+  await cluster.run(90);
+  expect([cluster.repair()?.state, cluster.slurm.isDrained(node.id)]).toEqual(["running", true]);
+});
+
+it("sends no order for any node for 10 minutes after a permission error", async () => {
+  const [node, cluster] = await repairAt("healthy");
+  const error = new SchedulerError("Forbidden.", { code: "SCHEDULER_FAILED", isForbidden: true });
+  const drain = vi.spyOn(cluster.slurm, "drain").mockRejectedValue(error);
+  node.loseGpu();
+  cluster.nodes[1]?.loseGpu();
+  for (const seconds of [1, 599]) await cluster.tick(seconds);
+  expect(drain).toHaveBeenCalledTimes(1);
+  await cluster.tick(1);
+  expect(drain).toHaveBeenCalledTimes(2);
+});
+
+it.each(["active", "retired"])("never uses the scheduler's node of another, %s agent", async (state) => {
+  class Namesake extends UnguardedNode {
+    constructor(id: string) {
+      super(id === "gpu-1" ? "gpu-2.lab" : id);
+    }
+  }
+  const cluster = new VirtualCluster(Namesake, 2);
+  const [node] = cluster.nodes;
+  if (state === "retired") cluster.retired.add("gpu-2");
+  cluster.slurm.remove(node.id);
+  node.loseGpu();
+  await cluster.run(30);
+  expect(cluster.slurm.isDrained("gpu-2")).toBe(false);
+  cluster.slurm.set("gpu-2", "new fans");
+  await cluster.validate(node.id);
+  node.amendValidation({ scheduler: "slurm" });
+  await cluster.run(10);
+  expect(node.orders).toMatchObject([{ request: { scheduler: null } }, { type: "abort" }]);
+  expect(cluster.memories.at(-1)?.drains.map((drain) => drain.node)).not.toContain(node.id);
+});

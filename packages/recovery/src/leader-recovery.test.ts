@@ -381,3 +381,42 @@ it("shows an operator's drain and its end while agents are still connecting", as
   expect(memory()).toMatchObject({ drains: [], schedulable });
   expect(slurm.acts).toEqual([]);
 });
+
+it("a follower does not act, even if its lease is still valid", async () => {
+  const slurm = new TestScheduler("slurm");
+  const { recovery, tick } = startWith([slurm]);
+  recovery.lead(true);
+  const pending = tick();
+  recovery.lead(false);
+  await pending;
+  await tick();
+  expect(slurm.acts).toEqual([]);
+});
+
+it("a reelected leader observes a recovered node for a full minute again", async () => {
+  const slurm = new TestScheduler("slurm");
+  slurm.drain_ = drainOf("slurm", alertId);
+  const { recovery, tick, faults } = startWith([slurm]);
+  faults.length = 0;
+  recovery.lead(true);
+  await tick(0);
+  recovery.lead(true);
+  await tick(60);
+  expect(slurm.acts).toEqual([]);
+  await tick(60);
+  expect(slurm.acts).toEqual(["undrain"]);
+});
+
+it("a new leader keeps the known drains of a scheduler that it cannot reach", async () => {
+  const [slurm, kubernetes] = [new TestScheduler("slurm"), new TestScheduler("kubernetes")];
+  slurm.fails = true;
+  const drains = [drainOf("slurm", alertId)];
+  const { recovery, tick, memory } = startWith([slurm, kubernetes], undefined, {
+    ...noRecovery,
+    isKnown: true,
+    drains,
+  });
+  recovery.lead(true);
+  await tick();
+  expect([memory().isKnown, memory().drains, kubernetes.acts]).toEqual([true, drains, []]);
+});

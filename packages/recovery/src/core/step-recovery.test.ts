@@ -76,6 +76,25 @@ describe("a node with a fault", () => {
     expect([slow(299), slow(300)?.type]).toEqual([null, "drain"]);
   });
 
+  it("is not drained for an informational fault", () => {
+    expect(step({ nodes: [sick("a", { severity: "info" })] }).order).toBeNull();
+  });
+
+  it.each([{ state: "resolved" }, { node: "b-1" }, { kind: "drive_missing" }, { subject: "gpu:1" }] as const)(
+    "is not drained if the only alert has %j",
+    (fields) => {
+      const alert = {
+        id: alertId,
+        node: "a",
+        kind: "gpu_lost",
+        subject,
+        state: "firing",
+        ...fields,
+      } as const;
+      expect(step({ alerts: () => [alert] }).order).toBeNull();
+    },
+  );
+
   it("is left to people unless the user wants it drained, and they are told once", () => {
     const first = step({ mayAct: () => false });
     expect(first.order).toBeNull();
@@ -168,6 +187,33 @@ describe("the brakes", () => {
     const nodes = [sick("a"), sick("c", { ageSeconds: 50 }), sick("d", { ageSeconds: 65 }), ...others(27)];
     expect(whyNot({ nodes })).toBe("one_cause");
     expect(step({ nodes: nodes.slice(1).concat(sick("a", { ageSeconds: 300 })) }).order).not.toBeNull();
+  });
+
+  it.each([{ ageSeconds: 66 }, { kind: "drive_missing" }, { severity: "info" }] as const)(
+    "assume no common cause if the third fault has %j",
+    (fields) => {
+      const nodes = [sick("a"), sick("c"), sick("d", fields), ...others(27)];
+      expect(step({ nodes }).order).toMatchObject({ node: "a" });
+    },
+  );
+
+  it.each([
+    [{ link: "down", state: "offline" }, true],
+    [{ link: "left", state: "offline" }, false],
+    [{ state: "unknown" }, false],
+  ] as const)("count nodes with %j toward an outage: %s", (fields, counts) => {
+    const nodes = [sick("a"), ...others(2).map((node) => ({ ...node, ...fields }))];
+    expect(step({ nodes }).order === null).toBe(counts);
+  });
+
+  it("ignore the history of other nodes", () => {
+    const drainedAt = [now - 9000, now - 8000, now - 7000];
+    const memory = past({ node: "b-1", drainedAt, backAt: now - 1, byPerson: true });
+    const recovered = { nodes: [well("a")], drains: [drainOf("a")], wellSince: new Map([["a", 0]]) };
+    expect([step({ memory }).order?.type, step({ memory, ...recovered }).order?.type]).toEqual([
+      "drain",
+      "undrain",
+    ]);
   });
 
   it("let at most a tenth of all nodes be drained at once, but always one", () => {
@@ -291,7 +337,7 @@ describe("what became of drained nodes", () => {
     const { memory, events } = step({ drains: [], memory: { drains } });
     expect(events.map(({ name }) => name).filter((name) => name === "NODE_UNDRAINED")).toHaveLength(2);
     // Of the one with a fault, the next fault must be told from this one.
-    expect(memory.past.map(({ node }) => node)).toEqual(["a"]);
+    expect(memory.past).toMatchObject([{ node: "a", byPerson: false }]);
   });
 
   it("makes no event of nodes that people drained before anybody looked", () => {

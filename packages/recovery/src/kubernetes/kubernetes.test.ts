@@ -146,6 +146,7 @@ it("counts the jobs of 20 nodes, repairs first, and leaves the other counts unkn
     ...others,
     nodeObject("ringrift", "ringrift-repair:k3f9x2m1aa:0badcafe"),
   );
+  expect(await kubernetes.drains()).toHaveLength(21);
   expect((await kubernetes.drains()).filter(({ jobs }) => jobs !== 0)).toMatchObject([
     { node: "other-19", jobs: null },
   ]);

@@ -104,3 +104,11 @@ it("saves evidence even if the node is down in the scheduler", async () => {
   await cluster.run(60);
   expect(node.orders).toEqual([{ type: "save_evidence", alert }]);
 });
+
+it("warns the agent if its name in the scheduler was inferred", async () => {
+  const [node, cluster] = await repairAt("reboot waiting");
+  const found = await cluster.slurm.look(node.id);
+  vi.spyOn(cluster.slurm, "look").mockResolvedValue(found && { ...found, name: "GPU-1" });
+  await cluster.tick(30);
+  expect(node.orders.at(-1)).toMatchObject({ type: "approve_reboot", isNameInferred: true });
+});

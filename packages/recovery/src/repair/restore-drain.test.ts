@@ -1,5 +1,6 @@
+import { noRecovery } from "@ringrift/protocol";
 import { expect, it } from "vitest";
-import { alert, type Change, failCall, repairAt } from "./stages.test.kit.ts";
+import { alert, type Change, failCall, otherAlert, repairAt } from "./stages.test.kit.ts";
 
 it.each<[string, boolean, Change]>([
   ["nothing else changes", true, () => undefined],
@@ -40,4 +41,14 @@ it("does not drain a node that is down for another reason", async () => {
   cluster.slurm.amend(node.id, { state: "down" });
   await cluster.run(30);
   expect((await cluster.slurm.look(node.id))?.drain).toBeNull();
+});
+
+it("restores the drain of a repair that a new leader has lost", async () => {
+  const [node, cluster] = await repairAt("reboot running");
+  const unrelated = { node: "gpu-2", alert: otherAlert, kind: null, state: "canceled", steps: [] } as const;
+  cluster.killLeader();
+  cluster.memories.push({ ...noRecovery, repairs: [unrelated] });
+  cluster.slurm.amend(node.id, { state: "down" });
+  await cluster.tick(1);
+  expect((await cluster.slurm.look(node.id))?.drain).toMatchObject({ alert });
 });

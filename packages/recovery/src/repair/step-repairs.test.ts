@@ -1,3 +1,4 @@
+import { noRecovery } from "@ringrift/protocol";
 import { describe, expect, it } from "vitest";
 import { recoveryLimits } from "../core/recovery-limits.ts";
 import { alert, type Change, otherAlert, repairAt, stageOf } from "./stages.test.kit.ts";
@@ -41,6 +42,16 @@ describe("a faulty node", () => {
     expect(node.reboots).toBe(reboots);
   });
 
+  it("is not considered rebooted when it reports its first boot ID", async () => {
+    const [node, cluster] = await repairAt("healthy");
+    node.report({ bootId: undefined });
+    node.loseGpu();
+    await cluster.tick(1);
+    node.report({ bootId: "first" });
+    await cluster.run(60);
+    expect([node.reboots, stageOf(cluster)]).toEqual([0, "reboot failed"]);
+  });
+
   it("is not rebooted if repairs are enabled after its drain", async () => {
     const [node, cluster] = await repairAt("healthy");
     cluster.mode = "act";
@@ -65,6 +76,18 @@ describe("a reboot that is due", () => {
     ["a local validation is running", 0, "reboot waiting", (node) => node.record({ isTestingLocally: true })],
     ["2 nodes are unavailable", 1, "reboot running", offline(1)],
     ["3 nodes are unavailable", 0, "reboot waiting", offline(2)],
+    [
+      "the drain's alert is unknown",
+      0,
+      "reboot failed",
+      ({ id }, { slurm }) => slurm.amend(id, { alert: otherAlert }),
+    ],
+    [
+      "the drain lost its repair mark",
+      0,
+      "reboot skipped",
+      ({ id }, { slurm }) => slurm.amend(id, { repairBoot: undefined }),
+    ],
     ["the node has rebooted", 0, "validate running", (node) => node.boot()],
     ["the node was retired", 0, "reboot skipped", ({ id }, { retired }) => retired.add(id)],
     ["another leader has the approval", 0, "reboot running", (node) => node.record({ reboot: { alert } })],
@@ -161,6 +184,25 @@ describe("a repair", () => {
       "reboot failed",
       true,
     ]);
+  });
+
+  it.each([
+    ["another leader's approval", { alert }, "done"],
+    ["no approval", undefined, "skipped"],
+  ])("uses up its reboot only if it was approved: a boot with %s", async (_, reboot, state) => {
+    const [node, cluster] = await repairAt("reboot waiting");
+    node.record({ reboot });
+    node.boot();
+    await cluster.tick(1);
+    expect(cluster.repair()?.steps[3]).toMatchObject({ step: "reboot", state });
+    expect(cluster.repair()?.rebootAt).toBe(reboot && cluster.now);
+  });
+
+  it("fails, and is not canceled, if the leader has no scheduler access", async () => {
+    const [, cluster] = await repairAt("wait running");
+    cluster.memories.push({ ...noRecovery, repairs: cluster.memories.at(-1)?.repairs });
+    await cluster.tick(1);
+    expect(cluster.repair()?.state).toBe("failed");
   });
 
   it("does not resume after a failure, even if the cause disappears", async () => {

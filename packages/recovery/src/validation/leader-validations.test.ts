@@ -7,6 +7,7 @@ import { UnguardedNode } from "../virtual/node.test.kit.ts";
 /** Nodes whose validations have just been renewed. */
 async function validating(count: number = 1): Promise<[UnguardedNode, Cluster]> {
   const cluster = new VirtualCluster(UnguardedNode, count);
+  await cluster.tick(1);
   for (const { id } of cluster.nodes) {
     cluster.slurm.set(id, "validation");
     await cluster.validate(id);
@@ -60,6 +61,14 @@ describe("the lease of a validation", () => {
     change(node, cluster);
     await cluster.run(30);
     expect(node.orders).toEqual([]);
+  });
+
+  it("is renewed at once by a new leader, with or without a scheduler", async () => {
+    const [node, cluster] = await validating(2);
+    node.amendValidation({ scheduler: null });
+    cluster.killLeader();
+    await cluster.tick(1);
+    expect(cluster.nodes.map((each) => each.count("renew"))).toEqual([1, 1]);
   });
 
   it("is revoked before others are renewed, with at most 40 orders per tick", async () => {

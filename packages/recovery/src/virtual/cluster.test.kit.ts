@@ -23,6 +23,12 @@ export interface VirtualTime {
   readonly after: (seconds: number, action: () => void) => void;
 }
 
+interface Leader {
+  readonly options: LeaderRepairsOptions;
+  readonly validations: LeaderValidations;
+  tick(): void;
+}
+
 /** A cluster in virtual time, with the real leader code between a simulated scheduler and simulated nodes. */
 export class VirtualCluster<Node extends VirtualNode> {
   readonly nodes: readonly [Node, ...Node[]];
@@ -42,7 +48,7 @@ export class VirtualCluster<Node extends VirtualNode> {
   now = 1_800_000_000;
   readonly #limits: RecoveryLimits;
   readonly #timers = new Set<{ readonly at: number; readonly action: () => void }>();
-  #leader: { readonly options: LeaderRepairsOptions; tick(): void };
+  #leader: Leader;
   #term = 0;
 
   /** A new leader acts at once by default, which leaves the most room for a repeated action. */
@@ -100,7 +106,7 @@ export class VirtualCluster<Node extends VirtualNode> {
     return this.nodes.find((node) => node.id === id) ?? this.nodes[0];
   }
 
-  #startLeader(): { readonly options: LeaderRepairsOptions; tick(): void } {
+  #startLeader(): Leader {
     this.#term += 1;
     const term = this.#term;
     const call = async <Value>(name: string, action: () => Promise<Value>): Promise<Value> => {
@@ -132,7 +138,14 @@ export class VirtualCluster<Node extends VirtualNode> {
         decided: () => ({ nodes: fleet() }),
       },
       schedulers: [this.#scheduler(call)],
-      send: (node, order) => call(order.type, () => this.#node(node).receive(order)),
+      send: (node, order) =>
+        call(order.type, async () => {
+          const answer = await this.#node(node).receive(order);
+          // Like the report that announces the validation.
+          if (order.type === "validate") this.#leader.validations.wake();
+          return answer;
+        }),
+      agentIds: () => this.nodes.map(({ id }) => id),
       limits: this.#limits,
       nowSeconds: () => this.now,
       wallSeconds: () => this.now,
@@ -150,8 +163,8 @@ export class VirtualCluster<Node extends VirtualNode> {
     recovery.lead(true);
     return {
       options,
+      validations,
       tick: () => {
-        validations.wake();
         for (const part of parts) void part.tick();
       },
     };
