@@ -1,3 +1,4 @@
+import { expectedRole } from "@ringrift/endpoints/test-kit";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { ApiClient, SecretFiles } from "../harness/cluster/api-client.ts";
 import { type Cluster, type Member, startCluster } from "../harness/cluster/cluster.ts";
@@ -5,18 +6,6 @@ import { waitFor } from "../harness/cluster/program.ts";
 import { runCli } from "../harness/fleet/departures.ts";
 
 const ranks = ["public", "viewer", "operator", "admin"];
-/** Independent of the route declarations. Any other GET needs a viewer, and any other change an admin. */
-const exceptions: Readonly<Record<string, RegExp>> = {
-  public:
-    /^\/(?:$|health|livez|ready|docs|openapi|runbooks|manual|downloads|ringrift\.py|v1\/(?:session|join))/,
-  operator:
-    /\/(?:(?:un)?(?:ack|drain|retire)|forget|accept|drill|logs|stacks|validate(?:\/abort)?|silences\/\{id\}|\{stage\})$/,
-  admin: /\/(?:tokens|fields)$/,
-};
-function expectedRole(method: string, path: string): string {
-  if (method === "POST" && path === "/v1/silences") return "operator";
-  return ranks.find((role) => exceptions[role]?.test(path)) ?? (method === "GET" ? "viewer" : "admin");
-}
 
 const secrets = new SecretFiles();
 const apiToken = secrets.write("api.token");

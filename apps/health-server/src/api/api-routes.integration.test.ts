@@ -84,11 +84,3 @@ it("sends the description again only when it has changed", async () => {
   expect(await first?.json()).toMatchObject({ openapi: "3.1.0", info: { version: "1.2.3" } });
   expect((await ask({ "if-none-match": first?.headers.get("etag") ?? "" }))?.status).toBe(304);
 });
-
-it("describes every change for the audit log", () => {
-  const unaudited = apps
-    .flatMap(endpoints.describedRoutes)
-    .filter(({ call, facts }) => !(call.startsWith("GET ") || "audit" in facts));
-  // These write their own records.
-  expect(unaudited.map(({ call }) => call)).toEqual(["POST /v1/session", "DELETE /v1/session"]);
-});

@@ -66,3 +66,17 @@ it("stores and merges any names, times and sources (seed 1)", () => {
   expect(readDecisions(missingProposals(value, "").reduce(applyProposal, "")).revocations).toEqual(expected);
   expect(missingProposals(value, value)).toEqual([]);
 });
+
+it("readmits a node once, and keeps its key invalid for earlier and current cluster keys", () => {
+  const value = apply("", revoke("a", now, [k2]), readmit("a"));
+  expect(readDecisions(value).revocations?.get("a")).toMatchObject({ sources: [k2, k1], isBlocked: false });
+  expect(() => apply(value, readmit("a"))).toThrow("not revoked");
+});
+
+it("drops no revocation to make room for a merged one", () => {
+  const full = JSON.stringify({
+    revoked: { [k1]: Array.from({ length: 120 }, (_, index) => `${"n".repeat(100)}${index} 1 0`) },
+  });
+  const merged = missingProposals(apply("", revoke("a", now, [k2])), full);
+  expect(() => merged.reduce(applyProposal, full)).toThrow("list is full");
+});

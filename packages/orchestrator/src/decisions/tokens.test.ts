@@ -48,3 +48,12 @@ it("carries tokens into a cluster that started without them", () => {
     "old",
   ]);
 });
+
+it("stores a repeated proposal once, with its role and expiry, and revokes only the named token", () => {
+  const value = create(create("", "old"), "ci", createdAt + 60);
+  expect(create(value, "ci", createdAt + 60)).toBe(value);
+  expect(readDecisions(revoke(value, "OLD")).tokens).toEqual([
+    { name: "ci", role: "operator", hash: "ci".padEnd(22, "_"), createdAt, expiresAt: createdAt + 60 },
+  ]);
+  expect(() => revoke(value, "typo")).toThrow("not found");
+});

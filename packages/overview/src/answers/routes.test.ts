@@ -1,4 +1,5 @@
 import { createEndpoints, createLoopWatchdog, type EndpointsApp } from "@ringrift/endpoints";
+import { expectRouteRoles } from "@ringrift/endpoints/test-kit";
 import { EventLog, MemoryStore, type StoredBefore } from "@ringrift/history";
 import {
   daemonListSchema,
@@ -16,6 +17,7 @@ import {
 import { describe, expect, it } from "vitest";
 import { member } from "../mesh-status.test.kit.ts";
 import { createHost, type Host, type HostPlan } from "../overview.test.kit.ts";
+import { addLiveRoute } from "./live/live-route.ts";
 import { addReadingRoutes } from "./routes.ts";
 
 function setUp(
@@ -192,4 +194,10 @@ describe("the stream of events", () => {
     expect(again.status).toBe(200);
     for (const answer of [...open.slice(1), again]) await answer.body?.cancel();
   });
+});
+
+it.each(["server", "agent"] as const)("declares the expected role for each %s route", (role) => {
+  const { app, overview } = setUp(role);
+  addLiveRoute(app, overview);
+  expectRouteRoles(app, role);
 });

@@ -1,0 +1,4 @@
+// For the tests of other packages. Not included in the tarball.
+
+export { bearer, type Caller, outcomeOf, send, signIn, tlsSocket } from "./access/requests.test.kit.ts";
+export { expectedRole, expectRouteRoles } from "./access/route-roles.test.kit.ts";
