@@ -22,6 +22,8 @@ describe("a keyring", () => {
     [`a:${secret}\nb:short`, /Line 2 of keyring keys has a \d+-byte key/],
     [`a:${secret}\na:${secret}`, /Line 2 of keyring keys has duplicate/],
     [`a:${secret}:never`, /Line 1 of keyring keys has an invalid notAfter/],
+    [`a:${Buffer.alloc(31).toString("base64")}`, /has a 31-byte key/],
+    [`a/b/c:${secret}`, /has an invalid key ID/],
     [`a:!!!`, /Line 1 of keyring keys has a key that is not valid base64/],
   ])("refuses %j by naming the line", (text, message) => {
     expect(() => parseKeyring(text, "keys")).toThrow(message);

@@ -2,6 +2,7 @@ import type { PeerIdentity } from "@ringrift/protocol";
 import { expect, it } from "vitest";
 import { prove } from "../handshake/auth.ts";
 import { joinToken } from "../joining/join-token.ts";
+import { fingerprint } from "./fingerprints.ts";
 import { acceptedKey, agentKey, type MeshKey, parseKeyring } from "./keyring.ts";
 import { nodeToken, verifyNodeToken } from "./node-token.ts";
 
@@ -44,4 +45,15 @@ it.each([shared, own])("$kid is valid only on connections that an agent opens", 
     expect(prove(server, { dialer: peer("agent"), acceptor: peer("server") }, side, 0)).not.toBeNull();
     expect(prove(server, { dialer: peer("server"), acceptor: peer("server") }, side, 0)).toBeNull();
   }
+});
+
+it.each([
+  [true, [null, null]],
+  [false, [null, "gpu-1"]],
+])("rejects a revoked node key, and any token of a blocked name (blocked: %s)", (isBlocked, nodes) => {
+  const revocations = new Map([
+    ["gpu-1", { at: 1, sources: [fingerprint(cluster.secret)], credential: "node" as const, isBlocked }],
+  ]);
+  const tokens = [own, shared].map((key) => nodeToken({ keys: [key] }, "gpu-1", 0) ?? "");
+  expect(tokens.map((token) => verifyNodeToken({ ...server, revocations }, token, 0))).toEqual(nodes);
 });

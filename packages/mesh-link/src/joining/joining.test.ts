@@ -123,3 +123,22 @@ it("replaces a revoked node's key only for the cluster keys of that time, and on
   expect(keys).toMatchObject([{ kid: "k1/gpu-1" }, agentKey(k2, "gpu-1")]);
   expect(keys[0]).not.toEqual(agentKey(k1, "gpu-1"));
 });
+
+it("accepts no key for a blocked name, but a later token despite its old link", () => {
+  const revocation = { at: now / 1000 - 1, sources: [], credential: "cluster" as const, isBlocked: true };
+  const keyring = { ...cluster, revocations: new Map([["gpu-1", revocation]]) };
+  expect(() => join({ keyring: cluster }, { keyring })).toThrow(refused("JOIN_REFUSED"));
+  expect(join({ token }, { keyring, isTaken: true }).keys).not.toBeNull();
+});
+
+it("invalidates a token when any node is revoked afterward", () => {
+  const revocation = (at: number) => ({ at, sources: [], credential: "node" as const, isBlocked: true });
+  const keyring = {
+    ...cluster,
+    revocations: new Map([
+      ["gpu-8", revocation(1)],
+      ["gpu-9", revocation(now / 1000)],
+    ]),
+  };
+  expect(() => join({ token }, { keyring })).toThrow(refused("JOIN_TOKEN_ENDED"));
+});
