@@ -1,3 +1,5 @@
+import { rmSync } from "node:fs";
+import { join } from "node:path";
 import { expect, it, vi } from "vitest";
 import { rebootHost } from "./reboot-host.ts";
 import { hostRunning, written } from "./worker.test.kit.ts";
@@ -42,4 +44,11 @@ it.each([
   ["sleep 600", "did not exit within 0.05 s", 50],
 ])("reports the failure of: %s", async (script, problem, timeoutMs) => {
   await expect(rebootHost(hostRunning(script), { ...request, timeoutMs })).rejects.toThrow(problem);
+});
+
+it("refuses if the boot ID is unreadable", async () => {
+  const host = hostRunning(record);
+  rmSync(join(host.hostRoot, "proc/sys"), { recursive: true });
+  await expect(rebootHost(host, request)).rejects.toMatchObject({ code: "REBOOT_REFUSED" });
+  expect(written(host, "calls")).toBe("");
 });

@@ -1,12 +1,13 @@
 import { once } from "node:events";
 import { PassThrough, Readable } from "node:stream";
 import { text } from "node:stream/consumers";
+import { RingRiftError } from "@ringrift/protocol";
 import fc from "fast-check";
 import { expect, it, onTestFinished, vi } from "vitest";
 import type { HostActions } from "../host-actions.ts";
 import { receive } from "./json-lines.ts";
 import { requestSchema } from "./messages.ts";
-import { serveRequest } from "./serve-request.ts";
+import { serveRequest, type WorkerActions } from "./serve-request.ts";
 import { workerClient } from "./worker-client.ts";
 
 const never = new AbortController().signal;
@@ -79,4 +80,39 @@ it.each<[string, (actions: HostActions) => Promise<unknown>]>([
     once(output, "close"),
     vi.advanceTimersByTimeAsync(90_000),
   ]);
+});
+
+it.each([
+  ["validate", "aborts"],
+  ["validate", "disconnects"],
+  ["validate", "sends an invalid message"],
+  ["reboot", "disconnects"],
+  ["reboot", "is stopped with the worker"],
+] as const)("cancels %s and reports the error when the agent %s", async (type, event) => {
+  const [input, output] = [new PassThrough(), new PassThrough()];
+  const [agent, worker] = [new AbortController(), new AbortController()];
+  const events = {
+    aborts: () => agent.abort("Undrained."),
+    disconnects: () => input.end(),
+    "sends an invalid message": () => input.write("text\n"),
+    "is stopped with the worker": () => worker.abort(),
+  };
+  const run = async (signal: AbortSignal): Promise<never> => {
+    await Promise.all([once(signal, "abort"), events[event]()]);
+    throw new RingRiftError("Canceled.", { code: "CANCELED" });
+  };
+  const actions: WorkerActions = {
+    inspect: vi.fn(),
+    saveEvidence: vi.fn(),
+    validate: (_, signal) => run(signal),
+    reboot: (bootId, onStart, signal) => {
+      expect(bootId).toBe("first");
+      onStart();
+      return run(signal);
+    },
+  };
+  void serveRequest({ input, output }, actions, worker.signal);
+  const client = clientOf(output, input);
+  const call = type === "reboot" ? client.reboot("first") : client.validate(() => {}, agent.signal);
+  await expect(call).rejects.toMatchObject({ code: "CANCELED" });
 });

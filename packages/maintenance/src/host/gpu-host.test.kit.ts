@@ -1,0 +1,92 @@
+import { mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import * as probeKit from "@ringrift/probe-kit/internal";
+import { onTestFinished, vi } from "vitest";
+import type { MaintenanceOptions } from "../config/maintenance-options.ts";
+import { hostRunning } from "../worker/worker.test.kit.ts";
+
+interface HostProcess {
+  readonly name: string;
+  readonly command?: string;
+  readonly state?: string;
+  readonly uid?: number;
+  readonly parent?: number;
+  /** An open file. */
+  readonly holds?: string;
+}
+
+export interface HostChange {
+  /** By PID. Null removes the process. */
+  readonly processes?: Readonly<Record<number, HostProcess | null>>;
+  readonly files?: Readonly<Record<string, string>>;
+  /** The XML in each GPU's element. Null if nvidia-smi times out. */
+  readonly gpus?: readonly string[] | null;
+  /** Null if scontrol times out. */
+  readonly slurmState?: string | null;
+}
+
+export function gpu(pids: readonly number[] = [], used: string = "0 MiB"): string {
+  const processes = pids.map((pid) => `<process_info><pid>${pid}</pid></process_info>`).join("");
+  return `<fb_memory_usage><used>${used}</used></fb_memory_usage><processes>${processes}</processes>`;
+}
+export const jobStep: HostChange = {
+  processes: { 70: { name: "slurmstepd", command: "slurmstepd: [42.0]" } },
+};
+export const gpuHolder: HostChange = { processes: { 70: { name: "python", holds: "/dev/nvidia0" } } };
+export const gpuJob: HostChange = { ...gpuHolder, gpus: [gpu(), gpu([70])] };
+
+/** An idle, drained host with two GPUs. It simulates nvidia-smi and scontrol without starting a process. */
+export class GpuHost {
+  readonly options: MaintenanceOptions = {
+    ...hostRunning("", { "usr/bin/scontrol": "exit 1" }),
+    expectedGpus: 2,
+  };
+  #state: HostChange = { gpus: [gpu(), gpu()], slurmState: "IDLE+DRAIN" };
+
+  constructor(...changes: readonly HostChange[]) {
+    const runner = vi.spyOn(probeKit, "createProgramRunner").mockImplementation(({ program }) => async () => {
+      const stdout = this.#outputOf(program);
+      return stdout === null
+        ? { kind: "timed_out", afterSeconds: 1 }
+        : { kind: "exited", code: 0, stdout, stderr: "" };
+    });
+    onTestFinished(() => runner.mockRestore());
+    for (const change of [{ processes: { 2: { name: "kthreadd" } } }, ...changes]) this.change(change);
+  }
+
+  change({ processes = {}, files = {}, ...state }: HostChange): void {
+    this.#state = { ...this.#state, ...state };
+    for (const [pid, entry] of Object.entries(processes)) this.#setProcess(pid, entry);
+    for (const [name, text] of Object.entries(files)) writeFileSync(this.#prepare(name), text);
+  }
+
+  #setProcess(pid: string, entry: HostProcess | null): void {
+    const path = (name: string): string => this.#prepare(`proc/${pid}/${name}`);
+    rmSync(path(""), { recursive: true, force: true });
+    if (entry === null) return;
+    const { name, command, state = "S", uid = 1000, parent = 1, holds } = entry;
+    writeFileSync(path("stat"), `${pid} (${name}) ${state} ${parent} ${pid} ${pid}${" 0".repeat(20)}`);
+    writeFileSync(path("status"), `\nUid:\t${uid}\n`);
+    if (command !== undefined) writeFileSync(path("cmdline"), command.replaceAll(" ", "\0"));
+    for (const [fd, target] of (holds === undefined ? [] : ["/dev/null", holds]).entries())
+      symlinkSync(target, path(`fd/${fd}`));
+  }
+
+  #prepare(name: string): string {
+    const path = join(this.options.hostRoot, name);
+    mkdirSync(dirname(path), { recursive: true });
+    return path;
+  }
+
+  #outputOf(program: string): string | null {
+    const { gpus = null, slurmState = null } = this.#state;
+    if (program.endsWith("scontrol"))
+      return slurmState && `NodeName=${this.options.nodeId}\n   State=${slurmState}\n`;
+    const elements = gpus?.map(
+      (xml, index) => `<gpu id="00000000:1${index}:00.0"><uuid>GPU-${index}</uuid>${xml}</gpu>`,
+    );
+    return elements === undefined
+      ? null
+      : `<?xml version="1.0" ?>\n<nvidia_smi_log>${elements.join("")}</nvidia_smi_log>`;
+  }
+}

@@ -1,0 +1,137 @@
+import * as probeKit from "@ringrift/probe-kit/internal";
+import { beforeEach, expect, it, vi } from "vitest";
+import { GpuHost, gpu, gpuHolder, gpuJob, type HostChange, jobStep } from "./gpu-host.test.kit.ts";
+import { inspectHost } from "./inspect-host.ts";
+
+const running = (name: string, fields: object = {}): HostChange => ({
+  processes: { 70: { name, ...fields } },
+});
+const having = (file: string): HostChange => ({ files: { [file]: "" } });
+const secondGpu = (xml: string): HostChange => ({ gpus: [gpu(), xml] });
+const hungDriver = { gpus: null };
+const hiddenProcesses = { processes: { 2: null } };
+const hiddenFiles = having("proc/2/fd");
+const unreadableCommand = having("proc/70/cmdline/x");
+
+// A busy machine must not turn a read into a timeout.
+beforeEach(
+  () => void vi.spyOn(AbortSignal, "timeout").mockImplementation(() => new AbortController().signal),
+);
+
+it.each<[string, ...HostChange[]]>([
+  ["no processes"],
+  [
+    "the slurmstepd that holds the systemd scope",
+    running("slurmstepd", { command: "/usr/sbin/slurmstepd infinity" }),
+  ],
+  ["a job step that has exited", running("slurmstepd", { state: "Z" })],
+  ["a monitoring tool that the driver does not list", gpuHolder],
+  ["a GPU daemon of a system user", gpuJob, running("nv-hostengine", { uid: 999 })],
+  [
+    "a hung driver that only a daemon uses",
+    hungDriver,
+    running("nv-hostengine", { uid: 0, holds: "/dev/nvidia0" }),
+  ],
+  ["hidden processes and idle GPU memory", hiddenProcesses, secondGpu(gpu([], "127 MiB"))],
+  ["hidden files and a complete process list", hiddenFiles, secondGpu(gpu([], "1 GiB"))],
+  ["a server unit that is not enabled", having("usr/lib/systemd/system/ringrift-server.service")],
+  ["an agent", running("node", { command: "ringrift agent" }), having("var/log/pods/ops_ringrift-agent-x_1")],
+  ["a pager on a server's log", running("less", { command: "less ringrift-health-server.log" })],
+])("finds a host idle and without a server with %s", async (_, ...changes) => {
+  expect(await inspectHost(new GpuHost(...changes).options)).toEqual({
+    occupied: null,
+    hostsServer: false,
+    scheduler: null,
+    hasRebootCommand: true,
+  });
+});
+
+it.each<[string, string, ...HostChange[]]>([
+  ["a Slurm job without GPUs", "job 42", jobStep],
+  ["an unreadable job step", "process 70", running("slurmstepd"), unreadableCommand],
+  ["a GPU process", "Process 70", gpuJob],
+  ["a GPU process in another PID namespace", "Process 70", secondGpu(gpu([70]))],
+  ["a GPU process of root", "Process 70", gpuJob, running("python", { uid: 0 })],
+  ["a user's process with a daemon's name", "Process 70", gpuJob, running("nv-hostengine")],
+  [
+    "a daemon's name and an unknown user",
+    "Process 70",
+    gpuJob,
+    running("nv-hostengine"),
+    having("proc/70/status"),
+  ],
+  ["an open GPU and a hung driver", "Process 70", gpuHolder, hungDriver],
+  ["an open GPU and a missing GPU", "Process 70", gpuHolder, { gpus: [gpu()] }],
+  [
+    "an open GPU and a lost GPU",
+    "Process 70",
+    gpuHolder,
+    secondGpu(`<fan_speed>GPU is lost</fan_speed>${gpu()}`),
+  ],
+  ["an open GPU and no process list", "Process 70", gpuHolder, secondGpu("<processes>N/A</processes>")],
+  [
+    "a deleted GPU device",
+    "Process 70",
+    hungDriver,
+    running("python", { holds: "/dev/nvidia-uvm (deleted)" }),
+  ],
+  ["hidden processes and a hung driver", "unknown", hiddenProcesses, hungDriver],
+  ["hidden files and a hung driver", "unknown", running("bash"), hiddenFiles, hungDriver],
+  ["hidden processes and used GPU memory", "unknown", hiddenProcesses, secondGpu(gpu([], "128 MiB"))],
+  ["hidden processes and unknown GPU memory", "unknown", hiddenProcesses, secondGpu(gpu([], "N/A"))],
+])("finds a host occupied with %s", async (_, reason, ...changes) => {
+  expect((await inspectHost(new GpuHost(...changes).options)).occupied).toContain(reason);
+});
+
+const onBus = (bus: number): HostChange => ({
+  files: {
+    [`sys/bus/pci/devices/0000:${bus}:00.0/vendor`]: "0x10de",
+    [`sys/bus/pci/devices/0000:${bus}:00.0/class`]: "0x030200",
+  },
+});
+it.each<[string, boolean, ...HostChange[]]>([
+  ["no sign of a GPU", false, hungDriver],
+  ["a loaded driver", true, hungDriver, having("proc/driver/nvidia/version")],
+  ["a GPU on the bus", true, hungDriver, onBus(10)],
+  ["a GPU that nvidia-smi omits", true, ...[10, 11, 12].map(onBus)],
+])(
+  "without an expected GPU count and with %s, suspects hidden jobs: %s",
+  async (_, isOccupied, ...changes) => {
+    const { occupied } = await inspectHost({
+      ...new GpuHost(hiddenProcesses, ...changes).options,
+      expectedGpus: null,
+    });
+    expect(occupied !== null).toBe(isOccupied);
+  },
+);
+
+it("finds a host occupied if the GPU survey fails", async () => {
+  const { options } = new GpuHost();
+  vi.mocked(probeKit.createProgramRunner).mockReturnValue(() => Promise.reject(new Error("EMFILE")));
+  expect((await inspectHost(options)).occupied).toContain("EMFILE");
+});
+
+it.each<[string, ...HostChange[]]>([
+  ["the default data directory", having("var/lib/ringrift/health-server")],
+  ["the agent's data directory", having("data/health-server")],
+  ["an unreadable data directory", having("data")],
+  ["an enabled unit", having("etc/systemd/system/multi-user.target.wants/ringrift-server.service")],
+  ["a pod", having("var/log/pods/ops_ringrift-server-0_1"), having("var/log/pods/other")],
+  ["its executable", running("ringrift-health", { command: "ringrift-health-server" })],
+  ["its subcommand", running("MainThread", { command: "node ringrift.js server" })],
+  ["a checkout", running("node", { command: "node apps/health-server/src/main.ts" })],
+  ["an unreadable Node.js process", running("node"), unreadableCommand],
+])("assumes a server from %s", async (_, ...changes) => {
+  expect(await inspectHost({ ...new GpuHost(...changes).options, dataDir: "/data" })).toMatchObject({
+    hostsServer: true,
+  });
+});
+
+it.each([
+  ["slurmd", "slurm"],
+  ["kubelet", "kubernetes"],
+  ["k3s-agent", "kubernetes"],
+])("detects %s on a host without a reboot command", async (daemon, scheduler) => {
+  const { options } = new GpuHost(running(daemon), having("etc/ringrift/maintenance.yaml"));
+  expect(await inspectHost(options)).toMatchObject({ scheduler, hasRebootCommand: false });
+});

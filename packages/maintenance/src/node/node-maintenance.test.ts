@@ -1,0 +1,245 @@
+import { setImmediate as settle } from "node:timers/promises";
+import type { MaintenanceOrder, ValidationResult } from "@ringrift/protocol/internal";
+import { describe, expect, it, vi } from "vitest";
+import type { HostActions, HostInspection } from "../host-actions.ts";
+import type { MaintenanceRecord } from "./maintenance-record.ts";
+import { NodeMaintenance } from "./node-maintenance.ts";
+
+const approve = { type: "approve_reboot", alert: "a1", bootId: "first", scheduler: "slurm" } as const;
+const reboot = { type: "reboot", alert: "a1" } as const;
+const saveEvidence = { type: "save_evidence", alert: "a1" } as const;
+const request = { id: "v1", by: "", alert: null, scheduler: "slurm" } as const;
+const validate = { type: "validate", request } as const;
+const unscheduled = { ...validate, request: { ...request, scheduler: null } };
+const passed: ValidationResult = { outcome: "passed", summary: "new", nextStep: "", tests: [], gpus: [] };
+const measured = (busBytesPerSecond: number): ValidationResult => ({
+  ...passed,
+  bandwidth: { busBytesPerSecond, setup: "" },
+});
+
+interface Conditions extends Partial<HostInspection> {
+  readonly bootId?: string | null;
+  readonly diskProblem?: string;
+  readonly record?: MaintenanceRecord;
+}
+
+/** An agent on an idle Slurm node. Its tests and support bundles run until they are settled. */
+function startAgent({ bootId = "first", diskProblem, record = { version: 1 }, ...found }: Conditions = {}) {
+  const state = { now: 1000, record };
+  const [tests, bundle] = [Promise.withResolvers<ValidationResult>(), Promise.withResolvers<string>()];
+  const host = {
+    inspect: vi.fn<HostActions["inspect"]>(async () => ({
+      occupied: null,
+      scheduler: "slurm",
+      hostsServer: false,
+      hasRebootCommand: true,
+      ...found,
+    })),
+    validate: vi.fn<HostActions["validate"]>(() => tests.promise),
+    saveEvidence: vi.fn(() => bundle.promise),
+    reboot: vi.fn(async () => {}),
+  };
+  const onFinished = vi.fn();
+  const maintenance = new NodeMaintenance({
+    ...{ host, bootId, onFinished, nowSeconds: () => state.now, wallSeconds: () => 0 },
+    record: () => state.record,
+    update: async (change) => {
+      state.record = { ...state.record, ...change };
+      return diskProblem ?? null;
+    },
+  });
+  return {
+    ...{ state, host, tests, bundle, onFinished },
+    /** Resolves with the response, or with the code of the refusal. */
+    execute: (order: MaintenanceOrder): Promise<string | undefined> =>
+      maintenance
+        .execute(order)
+        .catch((error) => error.code ?? String(error))
+        .finally(settle),
+    wait: (seconds: number): void => {
+      state.now += seconds;
+      maintenance.tick();
+    },
+    isAborted: () => host.validate.mock.lastCall?.[1].aborted,
+    outcome: () => settle().then(() => state.record.validation?.result?.outcome),
+  };
+}
+
+describe("a reboot", () => {
+  it.each(["slurm", "kubernetes"] as const)(
+    "runs once, up to 30 s after its approval, in %s",
+    async (scheduler) => {
+      const { execute, wait, host } = startAgent();
+      expect(await execute({ ...approve, scheduler })).toBe("node");
+      expect(host.reboot).not.toHaveBeenCalled();
+      wait(30);
+      expect([await execute(reboot), await execute(reboot)]).toEqual([undefined, "REBOOT_UNAVAILABLE"]);
+      expect(host.reboot).toHaveBeenCalledExactlyOnceWith("first");
+    },
+  );
+
+  it.each<[string, string, Conditions, MaintenanceOrder?]>([
+    ["the node has rebooted", "REBOOT_REPEATED", { bootId: "second" }],
+    ["the boot ID is unknown", "REBOOT_REPEATED", { bootId: null }],
+    [
+      "it was approved before a restart",
+      "REBOOT_REPEATED",
+      { record: { version: 1, reboot: { alert: "a1" } } },
+    ],
+    ["the node hosts a server", "REBOOT_UNAVAILABLE", { hostsServer: true }],
+    ["the approval cannot be stored", "REBOOT_UNAVAILABLE", { diskProblem: "The disk is full." }],
+    ["a job is running", "NODE_BUSY", { occupied: "A job is running." }],
+    ["a validation is running", "NODE_BUSY", {}, validate],
+    ["a support bundle is being saved", "NODE_BUSY", {}, saveEvidence],
+  ])("is refused if %s", async (_, code, conditions, earlier) => {
+    for (const hasRebootCommand of [true, false]) {
+      const { execute, host } = startAgent({ ...conditions, hasRebootCommand });
+      if (earlier !== undefined) await execute(earlier);
+      expect([await execute(approve), await execute(reboot)]).toEqual([code, "REBOOT_UNAVAILABLE"]);
+      expect(host.reboot).not.toHaveBeenCalled();
+    }
+  });
+
+  it.each([
+    [30.001, "a1"],
+    [0, "a2"],
+  ])("is refused %d s after the approval of a1, for alert %s", async (seconds, alert) => {
+    const { execute, wait, host } = startAgent();
+    await execute(approve);
+    wait(seconds);
+    expect(await execute({ ...reboot, alert })).toBe("REBOOT_UNAVAILABLE");
+    expect(host.reboot).not.toHaveBeenCalled();
+  });
+
+  it("is approved once per alert, even if two leaders ask at once", async () => {
+    const { execute } = startAgent();
+    expect(await Promise.all([approve, approve].map(execute))).toEqual(["node", "REBOOT_REPEATED"]);
+    expect(await execute({ ...approve, alert: "a2" })).toBe("node");
+  });
+
+  it("is left only to Slurm, once, if the node has no reboot command", async () => {
+    const { execute } = startAgent({ hasRebootCommand: false });
+    expect(await execute({ ...approve, scheduler: "kubernetes" })).toBe("REBOOT_UNAVAILABLE");
+    expect(await execute(approve)).toBe("scheduler");
+    expect([await execute(reboot), await execute(approve)]).toEqual([
+      "REBOOT_UNAVAILABLE",
+      "REBOOT_REPEATED",
+    ]);
+  });
+
+  it("is reported and not approved again if it fails", async () => {
+    const { execute, host, state } = startAgent();
+    host.reboot.mockRejectedValue(new Error("inhibited"));
+    for (const order of [approve, reboot]) await execute(order);
+    expect(state.record.reboot?.error).toContain("inhibited");
+    expect(await execute(approve)).toBe("REBOOT_REPEATED");
+  });
+
+  it.each(["saved", "failed"])("is possible once the alert's only support bundle is %s", async (end) => {
+    const { execute, host, bundle, state } = startAgent();
+    for (const alert of ["a1", "a2"]) await execute({ ...saveEvidence, alert });
+    expect(await execute(approve)).toBe("NODE_BUSY");
+    expect(startAgent(state).state.record.evidence?.state).toBe("failed");
+    bundle[end === "saved" ? "resolve" : "reject"]("detail");
+    await settle();
+    await execute(saveEvidence);
+    expect(host.saveEvidence).toHaveBeenCalledExactlyOnceWith("a1");
+    expect(startAgent(state).state.record.evidence?.state).toBe(end);
+    expect(await execute(approve)).toBe("node");
+  });
+});
+
+it.each([approve, validate])("refuses $type if the host cannot be inspected", async (order) => {
+  const { execute, host, state } = startAgent();
+  host.inspect.mockRejectedValue({ code: "WORKER_FAILED" });
+  expect([await execute(order), state.record]).toEqual(["WORKER_FAILED", { version: 1 }]);
+});
+
+describe("a validation", () => {
+  it.each<[string, Conditions, MaintenanceOrder[], string?]>([
+    ["starts on a node without a scheduler", { scheduler: null }, [unscheduled]],
+    ["is refused if the server cannot confirm the drain", {}, [unscheduled], "NO_SCHEDULER"],
+    ["is refused if a job is running", { occupied: "A job is running." }, [validate], "NODE_BUSY"],
+    ["is refused while a support bundle is being saved", {}, [saveEvidence, validate], "NODE_BUSY"],
+  ])("%s", async (_, conditions, orders, code) => {
+    const { execute, host } = startAgent(conditions);
+    expect((await Promise.all(orders.map(execute))).at(-1)).toBe(code);
+    expect(host.validate).toHaveBeenCalledTimes(code === undefined ? 1 : 0);
+  });
+
+  it("starts once, even if two leaders ask at once", async () => {
+    const { execute, host } = startAgent();
+    expect(await Promise.all([validate, validate].map(execute))).toEqual([undefined, undefined]);
+    expect(host.validate).toHaveBeenCalledOnce();
+  });
+
+  it("is aborted 120 s after the last renewal of its own lease", async () => {
+    const { execute, wait, isAborted } = startAgent();
+    await execute(validate);
+    for (const id of ["v1", "other"]) {
+      wait(119);
+      await execute({ type: "renew", id });
+    }
+    await execute({ type: "abort", id: "other", reason: "" });
+    expect(isAborted()).toBe(false);
+    wait(1);
+    expect(isAborted()).toBe(true);
+  });
+
+  it.each([
+    ["passed", "could_not_test"],
+    ["failed", "failed"],
+  ] as const)(
+    "confirms an abort only when its tests have stopped, and reports %s as %s",
+    async (tested, expected) => {
+      const { execute, tests, isAborted, outcome } = startAgent();
+      await execute(validate);
+      const aborted = execute({ type: "abort", id: "v1", reason: "Undrained." });
+      expect(await Promise.race([aborted, settle().then(() => settle("pending"))])).toBe("pending");
+      expect(isAborted()).toBe(true);
+      tests.resolve({ ...measured(100), outcome: tested });
+      await aborted;
+      expect(await outcome()).toBe(expected);
+    },
+  );
+
+  it.each([
+    [80, 100, "passed"],
+    [79.9, 100, "failed"],
+    [1, null, "passed"],
+  ])("with a bandwidth of %d and a peer median of %s has %s", async (own, median, expected) => {
+    const { execute, tests, outcome, state } = startAgent();
+    tests.resolve(measured(own));
+    await execute(validate);
+    await execute({ type: "compare", id: "other", peers: null });
+    expect(state.record.validation).toMatchObject({ result: null, comparing: { busBytesPerSecond: own } });
+    await execute({
+      type: "compare",
+      id: "v1",
+      peers: median === null ? null : { nodes: 3, medianBytesPerSecond: median },
+    });
+    expect(await outcome()).toBe(expected);
+  });
+
+  it.each<[string, string | undefined, ValidationResult?]>([
+    ["passed", undefined, passed],
+    ["failed", "new", { ...measured(1), outcome: "failed" }],
+    ["could_not_test", "old"],
+  ])("with the outcome %s leaves the failure %s, also after a restart", async (expected, failure, result) => {
+    const { execute, tests, outcome, state, onFinished } = startAgent({
+      record: { version: 1, failure: "old" },
+    });
+    await execute(validate);
+    if (result === undefined) tests.reject(new Error("The worker was killed."));
+    else tests.resolve(result);
+    expect([await outcome(), state.record.failure]).toEqual([expected, failure]);
+    expect(onFinished).toHaveBeenCalledExactlyOnceWith(state.record.validation);
+    expect(startAgent(state).state.record).toEqual(state.record);
+  });
+
+  it.each(["first", "second"])("does not pass if the agent restarts in the %s boot", async (bootId) => {
+    const { execute, state } = startAgent();
+    await execute(validate);
+    expect(await startAgent({ ...state, bootId }).outcome()).toBe("could_not_test");
+  });
+});
