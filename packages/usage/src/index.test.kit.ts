@@ -4,6 +4,8 @@ import type { SampledNode } from "./sample/sample-nodes.ts";
 import { UsageReplication } from "./store/replication.ts";
 import type { UsageStore } from "./store/usage-store.ts";
 
+export { createMemoryFile } from "./store/memory-file.test.kit.ts";
+
 /** An uninstrumented job with one process on each of the node's first GPUs. `weak` is how a hang looks. */
 export interface Workload {
   readonly job: JobOwner;

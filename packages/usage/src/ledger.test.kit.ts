@@ -1,13 +1,15 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import * as history from "@ringrift/history/internal";
 import type { JobOwner, PastJob } from "@ringrift/protocol";
 import { type Usage, usageSchema, type Verdict } from "@ringrift/protocol/internal";
-import { onTestFinished } from "vitest";
+import { onTestFinished, vi } from "vitest";
 import { UsageRecorder } from "./recorder.ts";
 import type { UsageQuery } from "./report/selection.ts";
 import { usageReport } from "./report/usage-report.ts";
 import type { NodeSample } from "./sample/sample.ts";
+import { createMemoryFile } from "./store/memory-file.test.kit.ts";
 import { UsageStore } from "./store/usage-store.ts";
 
 /** Hours after a midnight in UTC, as a Unix timestamp. */
@@ -56,6 +58,11 @@ export function openStore(): UsageStore {
     rmSync(directory, { recursive: true });
   });
   return store;
+}
+
+export function memoryStore(): UsageStore {
+  vi.spyOn(history, "createHistoryFile").mockImplementationOnce(createMemoryFile);
+  return openStore();
 }
 
 /** Samples at these hours with a new recorder, as after a restart. */

@@ -87,6 +87,15 @@ const cases: [string, SampledNode, NodeAllocations | null, Record<string, number
   ["a full disk but no drain", { ...empty, faults: fault("disk_full") }, holds(0), { free: 8 }],
   ["an outage", { ...silent, faults: fault("node_down") }, holds(4), { unavailable: 8 }],
   ["a stopped agent", { ...runs(8), link: "down", faults: fault("agent_stopped") }, holds(8), { unknown: 8 }],
+  ["a late heartbeat", { ...runs(8), link: "suspect" }, holds(8), { inUse: 8 }],
+  ["no GPU report yet", { ...empty, gpus: null }, holds(0), { unknown: 8 }],
+  ["an outage that only the scheduler reports", silent, holds(2, { outage: "down" }), { unavailable: 8 }],
+  [
+    "an outage during a drain",
+    { ...silent, faults: fault("node_down") },
+    holds(2, drained),
+    { unavailable: 8 },
+  ],
   ["a stopped agent and a drain", silent, holds(2, drained), { unknown: 2, unavailable: 6 }],
   [
     "the owner's SSH session",
@@ -112,6 +121,28 @@ it.each(cases)("classifies a node with %s", (_, node, scheduled, expected) => {
 it("gives a retired node no capacity", () => {
   const retired = { reason: "RMA", at: 0 };
   expect(gpuSeconds(account({ ...empty, retired }, null).cluster())).toBe(0);
+});
+
+it("dates a hang by the wall clock, and finds the cause of each agent's outage", () => {
+  const nodes: SampledNode[] = [
+    runs(4, "weak", job, 100),
+    { ...empty, id: "drained" },
+    { ...empty, id: "down", link: "down", faults: fault("node_down") },
+    { ...empty, id: "server", role: "server" },
+  ];
+  const samples = sampleNodes({
+    nodes,
+    allocations: new Map([["n", holds(4)]]),
+    drains: [{ node: "drained" }],
+    now,
+    wall: now + 5000,
+  });
+  expect(samples.map(({ cause, hasScheduler }) => [cause?.name, hasScheduler])).toEqual([
+    [undefined, true],
+    ["Drained", false],
+    ["Node down", false],
+  ]);
+  expect(samples[0]?.shares[0]?.hang?.since).toBe(5100);
 });
 
 it("does not charge a drain to a drill", () => {

@@ -3,23 +3,12 @@ import { decodeFrame, encodeFrame } from "@ringrift/protocol";
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { replicate } from "../index.test.kit.ts";
-import { emptyBlock } from "../ledger/block.ts";
-import { dayId, isDay } from "../ledger/periods.ts";
+import { isDay } from "../ledger/periods.ts";
 import { at, node, openStore, record, report, slurmJob, totals } from "../ledger.test.kit.ts";
 import { readCounters } from "./counters.ts";
 import { compact } from "./retention.ts";
 
 const nodes = [node("gpu-1")];
-
-it("keeps observed time when a leader with an outdated copy has recorded a gap", async () => {
-  const [a, b] = [openStore(), openStore()];
-  await record(a, [0, 1], nodes);
-  await replicate([a, b], at(1));
-  await record(a, [4], nodes);
-  await record(b, [4, 5], nodes, 1);
-  await replicate([a, b], at(5));
-  for (const store of [a, b]) expect(await totals(store, 5)).toEqual({ free: 40 });
-});
 
 it("converges on exactly the capacity, whoever leads and whichever messages are lost", async () => {
   const stores = [openStore(), openStore(), openStore()] as const;
@@ -81,17 +70,4 @@ it("keeps the totals of deleted hours, and gives them to a new server", async ()
   });
   expect(await report(b, 300, period)).toEqual(await report(a, 300, period));
   expect(await readCounters(b)).toEqual(await readCounters(a));
-});
-
-it("deletes days after 400, and keeps them in the counters", async () => {
-  const store = openStore();
-  for (let day = 0; day < 403; day += 1) {
-    const block = emptyBlock(dayId(at(24 * day)), at(24 * day));
-    block.rows.cluster().free = 3600;
-    await store.put(block);
-  }
-  await compact(store, at(24 * 403));
-  expect(await store.headers()).toHaveLength(400);
-  expect(await totals(store, 24 * 403)).toEqual({ free: 400 });
-  expect((await readCounters(store)).get("free")).toBe(403 * 3600);
 });

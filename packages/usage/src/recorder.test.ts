@@ -1,9 +1,11 @@
 import { expect, it } from "vitest";
+import { intervalOf } from "./ledger/add-sample.ts";
+import { emptyBlock } from "./ledger/block.ts";
 import {
   at,
   endedJob,
+  memoryStore,
   node,
-  openStore,
   record,
   recordEnded,
   report,
@@ -20,7 +22,7 @@ const xid = { name: "Xid 79", isDiagnosed: true };
 const faulty = node("gpu-1", { rest: "unavailable", cause: xid });
 
 it("backdates a hang once, across midnight and restarts, without lowering a counter", async () => {
-  const store = openStore();
+  const store = memoryStore();
   await record(store, [22, 24.5], [busy()]);
   await compact(store, at(24.5));
   await readCounters(store);
@@ -35,7 +37,7 @@ it("backdates a hang once, across midnight and restarts, without lowering a coun
 });
 
 it("does not take working time for the part of a hang that no server observed", async () => {
-  const store = openStore();
+  const store = memoryStore();
   await record(store, [0, 0.25], [busy()]);
   await record(store, [0.75], [busy()], 0.1);
   await record(store, [0.875], [busy({ since: at(0.25), fault: null })]);
@@ -43,7 +45,7 @@ it("does not take working time for the part of a hang that no server observed", 
 });
 
 it("counts time without a leader as unknown, except for nodes that departed or joined", async () => {
-  const store = openStore();
+  const store = memoryStore();
   await record(store, [0, 1], [node("stays"), node("departs")]);
   await record(store, [6], [node("stays", { gpus: null, rest: "unknown" }), node("joins")], 1);
   expect(await totals(store, 6)).toEqual({ free: 16, unknown: 40 });
@@ -55,7 +57,7 @@ it("counts time without a leader as unknown, except for nodes that departed or j
 });
 
 it("charges the drain and the reboot to the fault, and counts each incident once", async () => {
-  const store = openStore();
+  const store = memoryStore();
   const drained = { ...faulty, cause: { name: "Drained", isDiagnosed: false } };
   const states = [
     node("gpu-1"),
@@ -72,7 +74,7 @@ it("charges the drain and the reboot to the fault, and counts each incident once
 });
 
 it("adds the hang and the lost work to a fault's cost without counting the hang twice", async () => {
-  const store = openStore();
+  const store = memoryStore();
   await record(store, [0, 2], [node("gpu-1"), busy()]);
   await record(store, [2.5], [faulty, busy({ since: at(2), fault: { node: "gpu-1", name: xid.name } })]);
   await recordEnded(store, 2, [
@@ -86,7 +88,7 @@ it("adds the hang and the lost work to a fault's cost without counting the hang 
 });
 
 it("replaces the outcomes of an hour, and leaves lost work unknown without a checkpoint", async () => {
-  const store = openStore();
+  const store = memoryStore();
   await record(store, [0, 1], [busy()]);
   await recordEnded(store, 0, [endedJob(1, 0.5, "unknown", { lostGpuHours: 3 })]);
   const revised = [
@@ -108,15 +110,31 @@ it("replaces the outcomes of an hour, and leaves lost work unknown without a che
 });
 
 it("counts no time twice when the clock is set back", async () => {
-  const store = openStore();
+  const store = memoryStore();
   await record(store, [0, 2.5, 1.5, 2.25, 3], [busy()]);
   expect(await totals(store, 3)).toEqual({ inUse: 24 });
 });
 
 it.each([30, 20_000])("loses nothing when the clock jumps %i hours ahead and back", async (jump) => {
-  const store = openStore();
+  const store = memoryStore();
   await record(store, [0, 1, jump], [busy()], 1);
   await compact(store, at(jump));
   await record(store, [1.5, 2.5], [busy()], 1);
   expect(await totals(store, 2.5)).toEqual({ inUse: 20 });
+});
+
+it.each([
+  [35, { observed: 35, recorded: 35 }],
+  [36, { observed: 0, recorded: 36 }],
+])("with a limit of 35 s, records an interval of %i s as %j", async (seconds, expected) => {
+  const store = memoryStore();
+  await record(store, [0, seconds / 3600], [busy()], 35 / 3600);
+  expect(await store.headers()).toMatchObject([expected]);
+});
+
+it("fills a gap of at most 7 days", () => {
+  const filledFrom = (time: number): number =>
+    intervalOf({ at: time, maxGapSeconds: 35, nodes: [], schedulerProblem: null }, emptyBlock(at(0), at(0)))
+      .from;
+  expect([at(168), at(168) + 1].map(filledFrom)).toEqual([at(0), at(168) + 1]);
 });
