@@ -48,11 +48,11 @@ function temperatureFaults(temperatures: Temperatures, { subject, name }: NamedG
   const toShutdown = margin(temperatures, "shutdown");
   const toSlowdown = margin(temperatures, "slowdown");
   const fault = (severity: "warning" | "critical", left: number, then: string): Fault => {
-    const distance = left <= 0 ? "has reached" : `is ${left} °C below`;
+    const distance = left <= 0 ? "has reached" : `is ${degrees(Math.max(1, left))} below`;
     const summary =
       gpu.value === null
         ? `${name} ${distance} its ${then} threshold`
-        : `${name} is at ${gpu.value} °C (${then} threshold ${gpu.value + left} °C)`;
+        : `${name} is at ${degrees(gpu.value)} (${then} threshold ${degrees(gpu.value + left)})`;
     return createFault("gpu_overheating", subject, summary, { severity });
   };
   const faults: Fault[] = [];
@@ -60,10 +60,10 @@ function temperatureFaults(temperatures: Temperatures, { subject, name }: NamedG
   else if (toSlowdown !== null && toSlowdown < warmMarginCelsius)
     faults.push(fault(toSlowdown <= 0 ? "critical" : "warning", toSlowdown, "slowdown"));
   else if (gpu.value !== null && slowdown.value === null && gpu.value >= alwaysHotCelsius)
-    faults.push(createFault("gpu_overheating", subject, `${name} is at ${gpu.value} °C`));
+    faults.push(createFault("gpu_overheating", subject, `${name} is at ${degrees(gpu.value)}`));
   const memoryLimit = memoryMax.value ?? memoryLimitCelsius;
   if (memory.value !== null && memory.value >= memoryLimit) {
-    const summary = `${name} has a memory temperature of ${memory.value} °C (limit ${memoryLimit} °C)`;
+    const summary = `${name} has a memory temperature of ${degrees(memory.value)} (limit ${degrees(memoryLimit)})`;
     faults.push(createFault("gpu_overheating", subject, summary, { severity: "warning" }));
   }
   return faults;
@@ -75,6 +75,11 @@ export function margin(temperatures: Temperatures, limit: "slowdown" | "shutdown
   return absolute ?? difference(temperatures.limitMargin, temperatures[`${limit}Margin`]);
 }
 
+function degrees(celsius: number): string {
+  return `${Math.round(celsius)} °C`;
+}
+
+/** Rounded, so that floating-point error cannot move a decimal temperature across a threshold. */
 function difference(a: Cell<number>, b: Cell<number>): number | null {
-  return a.value === null || b.value === null ? null : a.value - b.value;
+  return a.value === null || b.value === null ? null : Number((a.value - b.value).toFixed(3));
 }

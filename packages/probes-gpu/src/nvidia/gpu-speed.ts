@@ -92,7 +92,9 @@ export function clockFaults(facts: GpuFacts, { subject, name }: NamedGpu): Fault
   ).flatMap(([clock, now, max]) =>
     now === null || max === null || now >= max * slowClockRatio
       ? []
-      : [`${name} has a low ${clock} clock under load: ${now / 1e6} of ${max / 1e6} MHz`],
+      : [
+          `${name} has a low ${clock} clock under load: ${Math.round(now / 1e6)} of ${Math.round(max / 1e6)} MHz`,
+        ],
   );
   const state = readingOf(facts, "gpu_performance_state");
   if (state !== null && state >= savingState)

@@ -135,3 +135,58 @@ it("notes settings that a site may have chosen", () => {
     notes: expect.arrayContaining(["compute mode is Prohibited", "ECC mode change pending a reset"]),
   });
 });
+
+describe("value formats", () => {
+  const [core, memory, margin] = [
+    "temperature/gpu_temp",
+    "temperature/memory_temp",
+    "temperature/gpu_temp_tlimit",
+  ];
+
+  it.each<Cells>([
+    { [core]: "33.12 C", [memory]: "41.50 C", [margin]: "53.88 C" },
+    { "temperature/gpu_temp_slow_tlimit_threshold": "-2.00 C" },
+    { "utilization/gpu_util": "99.5 %", "fb_memory_usage/used": "1.25 GiB" },
+    { "temperature/gpu_target_temperature": "Auto", "utilization/encoder_util": "3 of 7 engines" },
+    { [core]: "0.00 C", "gpu_virtualization_mode/virtualization_mode": "VGPU" },
+  ])("raises no fault for %o", (cells) => {
+    expect(found(gpuWith(cells), 16)).toEqual([]);
+  });
+
+  it.each([
+    [core, "306.27 K", "temperature"],
+    [memory, "33,12 C", "temperature"],
+    ["remapped_rows/remapped_row_failure", "False", "remapped rows"],
+  ])("notes that %s is not checked when it reads %s", (place, text, part) => {
+    const { faults, notes } = judgeGpu(gpuWith({ [place]: text }), 16);
+    expect(faults).toEqual([]);
+    expect(notes).toContain(`unrecognized format, not checked: ${part}`);
+  });
+
+  it.each([
+    [core, "0.00 C"],
+    [core, "511.50 C"],
+    [core, "nan C"],
+    [memory, "Unknown Error"],
+    [memory, "Timeout"],
+    [memory, "4294967295.00 C"],
+    ["remapped_rows/remapped_row_failure", "Corrupted infoROM"],
+    ["remapped_rows/remapped_row_unc", "-1"],
+    ["remapped_rows/remapped_row_unc", "18446744073709551615"],
+  ])("reports a failed read when %s reads %s", (place, text) => {
+    expect(found(gpuWith({ [place]: text }), 16)).toEqual([expect.stringContaining(`(${text})`)]);
+  });
+
+  it("rounds temperatures in messages only", () => {
+    const hot = gpuWith({
+      [core]: "86.62 C",
+      [margin]: "0.37 C",
+      "temperature/gpu_temp_slow_tlimit_threshold": "-2.00 C",
+    });
+    expect(hot.temperatures.gpu.value).toBe(86.62);
+    expect(found(hot, 16)).toEqual(["warning: GPU 0 is at 87 °C (slowdown threshold 89 °C)"]);
+    expect(found(gpuWith({ [memory]: "96.25 C" }), 16)).toEqual([
+      "warning: GPU 0 has a memory temperature of 96 °C (limit 95 °C)",
+    ]);
+  });
+});

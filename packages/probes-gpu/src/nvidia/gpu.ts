@@ -17,7 +17,7 @@ import { isSuperchip, isWithoutValues } from "./gpu-model.ts";
 import { clockFaults, linkSpeedFaults, loweredPowerLimit, missingLanes, powerFaults } from "./gpu-speed.ts";
 import { noActiveLink } from "./nvlink.ts";
 import { deviceRights } from "./smi-failure.ts";
-import type { Cell } from "./smi-value.ts";
+import { type Cell, isUnfamiliar } from "./smi-value.ts";
 
 /** What is wrong with the NVLinks of a GPU; null for nothing, and where it is not known. */
 interface NvlinkFindings {
@@ -156,15 +156,14 @@ function licenseFaults({ license }: GpuFacts, { subject, name }: NamedGpu): Faul
  */
 function unreadFaults(facts: GpuFacts, lacking: LackingParts, { subject, name }: NamedGpu): Fault[] {
   if (facts.fault !== null || isWithoutValues(facts)) return [];
-  const essential: readonly (readonly [string, Cell<number>])[] = [
-    ["temperature", facts.temperatures.gpu],
-    ["memory", facts.memoryTotalBytes],
-    ["utilisation", facts.utilization],
-  ];
+  const essential = essentialCells(facts);
   const answered = essential.some(([, cell]) => cell.value !== null);
   const unreadable = [
     ...essential
-      .filter(([, cell]) => cell.value === null && (!answered || cell.absence === "unknown"))
+      .filter(
+        ([, cell]) =>
+          cell.value === null && (!answered || (cell.absence === "unknown" && !isUnfamiliar(cell))),
+      )
       .map(([part, cell]) => ({ part, text: cell.absence === undefined ? "" : (cell.text ?? "missing") })),
     ...[...facts.safety.values()].filter(({ absence }) => absence === "unknown"),
   ];
@@ -180,8 +179,39 @@ function unreadFaults(facts: GpuFacts, lacking: LackingParts, { subject, name }:
   return [noResult(subject, `${name} did not report ${[...cells].join(", ")}`, action)];
 }
 
+type NamedCell = readonly [part: string, cell: Cell<unknown>];
+
+function essentialCells(facts: GpuFacts): readonly NamedCell[] {
+  return [
+    ["temperature", facts.temperatures.gpu],
+    ["memory", facts.memoryTotalBytes],
+    ["utilisation", facts.utilization],
+  ];
+}
+
+/** An unfamiliar format is not a fault of the GPU, but the operator must see what goes unchecked. */
+function formatNotes(facts: GpuFacts): string[] {
+  const { ecc, repairPending, unrepairableMemory, sramThresholdExceeded } = facts;
+  const named = (part: string, cells: readonly Cell<unknown>[]): NamedCell[] =>
+    cells.map((cell) => [part, cell]);
+  const parts = [
+    ...essentialCells(facts),
+    ...named("temperature", Object.values(facts.temperatures)),
+    ...named("throttle reasons", Object.values(facts.slowdowns)),
+    ...named("ECC errors", [
+      ...ecc.map(({ count }) => count),
+      repairPending,
+      unrepairableMemory,
+      sramThresholdExceeded,
+    ]),
+    ...named("remapped rows", [facts.remapPending, facts.remapFailure]),
+    ...named("retired pages", [facts.retirementPending]),
+  ].flatMap(([part, cell]) => (isUnfamiliar(cell) ? part : []));
+  return parts.length === 0 ? [] : [`unrecognized format, not checked: ${[...new Set(parts)].join(", ")}`];
+}
+
 function notesOf(facts: GpuFacts, slotWidth: number | null): string[] {
-  const notes: string[] = [];
+  const notes = formatNotes(facts);
   const missing = missingLanes(facts, slotWidth);
   if (missing !== null) notes.push(`using ${missing}`);
   const loweredLimit = loweredPowerLimit(facts);

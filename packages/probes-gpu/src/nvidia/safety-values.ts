@@ -1,7 +1,7 @@
 // core: pure
 import { descend } from "./smi-document.ts";
 import type { SmiElement } from "./smi-elements.ts";
-import { type Absence, absent, isErrorText } from "./smi-value.ts";
+import { type Absence, absent, isErrorText, isFailedRead } from "./smi-value.ts";
 
 /** One cell that says whether a GPU is safe and fast. */
 interface SafetyValue {
@@ -52,8 +52,6 @@ const parts: readonly Part[] = [
 
 /** Lists of addresses, which are empty where there are none. */
 const lists: ReadonlySet<string> = new Set(["retired_pagelist"]);
-const strictValue =
-  /^(?:-?\d{1,4} C|\d{1,15}(?: (?:[KMG]iB|%|us|bank\(s\)))?|(?:not )?active|yes|no|none|enabled|disabled)$/i;
 
 /** Every cell of a GPU that says whether it is safe and fast, whatever its driver calls it. */
 export function safetyValues(gpu: SmiElement): SafetyValues {
@@ -81,6 +79,6 @@ export function safetyValues(gpu: SmiElement): SafetyValues {
 function absenceIn(text: string, { isStrict = false }: Part): Absence | null {
   const { absence } = absent(text);
   if (absence === "not_applicable") return absence;
-  const isValue = isStrict ? strictValue.test(text) : text !== "" && !isErrorText(text);
+  const isValue = isStrict ? !isFailedRead(text) : text !== "" && !isErrorText(text);
   return isValue ? null : "unknown";
 }

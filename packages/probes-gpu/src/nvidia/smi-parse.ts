@@ -143,7 +143,7 @@ function temperatures(gpu: SmiElement): Temperatures {
   const hasSensor = !isGuest(textAt(gpu, "gpu_virtualization_mode", "virtualization_mode"));
   const sensor = (name: string): Cell<number> => {
     const text = textAt(gpu, "temperature", name);
-    if (!hasSensor && text === "0 C") return { value: null, absence: "not_applicable", text };
+    if (!hasSensor && at(name).value === 0) return { value: null, absence: "not_applicable", text };
     return quantityWithin(text, ["C"], 1, 250);
   };
   return {

@@ -6,7 +6,12 @@ import { parseDecimal } from "@ringrift/probe-kit/internal";
  */
 export type Cell<Value> =
   | { readonly value: Value; readonly absence?: undefined }
-  | { readonly value: null; readonly absence: Absence; readonly text: string | null };
+  | {
+      readonly value: null;
+      readonly absence: Absence;
+      readonly text: string | null;
+      readonly isOutOfRange?: true;
+    };
 
 export type Absence = "unknown" | "not_applicable";
 
@@ -38,6 +43,23 @@ export function cellFault(text: string): CellFault | null {
  */
 export function isErrorText(text: string): boolean {
   return /\berr(or)?\b|\bunknown\b|\bpermissions?\b/i.test(text);
+}
+
+/** NVML's other error strings. Outside numbers and flags, such words can be a state. */
+const nvmlError =
+  /\b(?:uninitiali[sz]ed|invalid|insufficient|time(?:d )?out|corrupt\w*|fail\w*|mismatch|blocked|interrupt|in use|no data|unavailable|not (?:loaded|ready|available)|nan|inf)\b|^\[.*\]$/i;
+/** What an unset variable prints as: a negative count, or a number near the maximum of its type. */
+const impossibleNumber = /^(?:-[\d.]+(?: (?:[KMG]iB|%|us))?$|-?\d{5,}(?:\.\d+)? C$|\d{16})/;
+
+/** Whether a cell that should hold a number or a flag shows a failed read, as opposed to a value in any format. */
+export function isFailedRead(text: string): boolean {
+  if (!/\w/.test(text) || isErrorText(text) || cellFault(text) !== null) return true;
+  return nvmlError.test(text) || impossibleNumber.test(text);
+}
+
+/** Whether the driver reported a value that this version cannot parse. A number outside its range is an error instead. */
+export function isUnfamiliar(cell: Cell<unknown>): boolean {
+  return cell.absence === "unknown" && cell.text !== null && !cell.isOutOfRange && !isFailedRead(cell.text);
 }
 
 /** Why `text` is no value. Anything that is not plainly "does not exist here" is unknown. */
@@ -89,7 +111,7 @@ export function quantityWithin(
 ): Cell<number> {
   const cell = quantity(text, units);
   if (cell.value === null || (cell.value >= min && cell.value <= max)) return cell;
-  return { value: null, absence: "unknown", text };
+  return { value: null, absence: "unknown", text, isOutOfRange: true };
 }
 
 const yes: ReadonlySet<string> = new Set(["yes", "active", "enabled"]);

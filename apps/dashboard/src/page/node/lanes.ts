@@ -29,7 +29,7 @@ export function lanesOf({ host, slowdownCelsius: limit }: LiveNodePage, recent: 
       series: "gpuTemperature",
       now: highest(gpus.map((gpu) => gpu.celsius)),
       figure: figures.celsius,
-      of: limit === null ? "" : `throttles at ${limit} °C`,
+      of: limit === null ? "" : `throttles at ${Math.round(limit)} °C`,
       low: 20,
       least: (limit ?? 85) + 5,
       limit,
