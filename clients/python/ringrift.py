@@ -737,7 +737,13 @@ def HuggingFace():
             self._leave(_CHECKPOINT)
 
         def on_log(self, args, state, control, logs=None, **_):
-            loss((logs or {}).get("loss"))
+            value, norm = map((logs or {}).get, ("loss", "grad_norm"))
+            # By default, the Trainer omits non-finite losses and logs 0 if none is left.
+            # A non-finite norm alone is normal with fp16 loss scaling.
+            if isinstance(value, Real) and value == 0 and isinstance(norm, Real) and not isfinite(norm):
+                if getattr(args, "logging_nan_inf_filter", True):
+                    value = float("nan")
+            loss(value)
 
         def on_train_end(self, args, state, control, **_):
             self._leave()

@@ -259,6 +259,28 @@ print("trained")`);
     expect(statuses()).toMatchObject([{ progress: { step: 3, phase: "done" } }]);
   });
 
+  it.each([
+    ["loss=0.0, grad_norm=nan", "True", "NaN"],
+    ["loss=0.0, grad_norm=inf", "True", "NaN"],
+    ["loss=nan, grad_norm=nan", "False", "NaN"],
+    ["loss=2.5, grad_norm=nan", "True", 2.5],
+    ["loss=2.5, grad_norm=inf", "True", 2.5],
+    ["loss=0.0, grad_norm=0.1", "True", 0],
+    ["loss=0.0, grad_norm=None", "True", 0],
+    ["loss=0.0, grad_norm=inf", "False", 0],
+  ])("reports the Trainer log %s with logging_nan_inf_filter=%s as %s", (logs, filter, loss) => {
+    const output = train(`
+from math import inf, nan
+from types import SimpleNamespace
+sys.modules["transformers"] = SimpleNamespace(TrainerCallback=object)
+args, callback = SimpleNamespace(logging_nan_inf_filter=${filter}), ringrift.HuggingFace()
+callback.on_train_begin(args, None, None)
+callback.on_log(args, None, None, logs=dict(${logs}))
+callback.on_log(args, None, None, logs=dict(eval_loss=1.0))`);
+    expect(output).toBe("");
+    expect(statuses()).toMatchObject([{ progress: { loss } }]);
+  });
+
   it("is of the rank alone: what it forks says nothing, or speaks for itself", () => {
     train(`
 for i in ringrift.watch(range(3)):
