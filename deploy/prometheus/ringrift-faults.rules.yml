@@ -379,7 +379,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Loss invalid: {{ $labels.id }}"
-          description: "The training loss is NaN or infinite. Further steps will not improve the model. Remediation: Resume from the last checkpoint with a lower learning rate, or skip the bad data."
+          description: "The training loss is NaN or infinite. Further steps will not improve the model. Remediation: Resume from a checkpoint saved before the loss became invalid, and verify that its weights are finite. Lower the learning rate, or skip the bad data."
           runbook_url: http://ringrift:8790/runbooks/loss_invalid
       - alert: DaemonCrashLoop
         expr: 'max without (job, instance, state) (ringrift_daemon_state{state="degraded"}) == 1'

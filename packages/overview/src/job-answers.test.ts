@@ -219,3 +219,11 @@ it("gives the rank that works a row of its own, and keeps to the motions that ol
     "3 others: waiting for other ranks",
   ]);
 });
+
+it("does not count on the last checkpoint after an invalid loss", () => {
+  const host = createHost();
+  const ranks = [rank(0, start, {}, { loss: "NaN", invalidLossSince: start - 200 })];
+  host.report("a", { sentAt: start, full: true, runs: [run(start, ranks)] });
+  host.at(1);
+  expect(host.overview.job("4711")?.headline.more.at(-1)).toMatch(/^last checkpoint/);
+});

@@ -139,3 +139,10 @@ describe("a job that the scheduler does not call failed", () => {
     expect(showsFailure(jobOutcome("gpu-1", end, fields))).toBe(hasFailed);
   });
 });
+
+it("does not advise the last checkpoint for a job that ended with an invalid loss", () => {
+  expect(diagnose(timeLimit, timeLimit).advice[0]?.text).toContain("the last checkpoint");
+  expect(diagnose(timeLimit, { ...timeLimit, loss: "NaN" }).advice).toMatchObject([
+    { text: expect.stringContaining("before the loss became invalid") },
+  ]);
+});

@@ -1,5 +1,5 @@
 // core: pure
-import type { JobAdvice, JobOwner } from "@ringrift/protocol";
+import { faultCatalog, type JobAdvice, type JobOwner } from "@ringrift/protocol";
 import {
   type JobDiagnosis,
   type JobOutcome,
@@ -30,7 +30,9 @@ export function diagnoseJob(parts: readonly JobOutcome[]): JobDiagnosis {
     rank,
     node,
     evidence: listEvidence(evidence, cause),
-    advice: adviceFor(cause, parts),
+    advice: parts.some(({ loss }) => typeof loss === "string")
+      ? adviceAfterInvalidLoss(cause, parts)
+      : adviceFor(cause, parts),
   };
 }
 
@@ -97,6 +99,12 @@ function adviceFor({ verdict, node, action }: Cause, parts: readonly JobOutcome[
     ...own,
     { text: "Find the failed node, then resubmit the job without it.", command: "ringrift nodes --bad" },
   ];
+}
+
+function adviceAfterInvalidLoss(cause: Cause, parts: readonly JobOutcome[]): readonly JobAdvice[] {
+  // The advice for a job that the scheduler stopped is to resume from the last checkpoint.
+  const others = cause.verdict === "scheduler" ? [] : adviceFor(cause, parts);
+  return [...others, { text: faultCatalog.loss_invalid.action, command: null }];
 }
 
 function avoid(node: string, kind: JobOwner["kind"] | undefined): JobAdvice {

@@ -32,6 +32,13 @@ it("asks for the nodes where no rank stands out, for nothing while the job moves
   ]);
   expect(commandsFor({}, "slurm", 1)).toEqual([]);
   expect(commandsFor({ progress: { loss: "NaN" } }, "slurm", 1)).toEqual([
-    "Resume from the last checkpoint with a lower learning rate, or skip the bad data.",
+    "Resume from a checkpoint saved before the loss became invalid, and verify that its weights are finite. Lower the learning rate, or skip the bad data.",
   ]);
+});
+
+it.each(["running", "ended"] as const)("names no checkpoint if a %s rank has an invalid loss", (process) => {
+  const progress = stillFor(100, { phase: "data", loss: "NaN" });
+  expect(commandsFor({ process, progress }, "user").at(-1)).toBe(
+    "Restart the job from a checkpoint saved before the loss became invalid.",
+  );
 });

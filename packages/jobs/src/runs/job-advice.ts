@@ -11,7 +11,7 @@ export function jobAdvice(
   ranks: readonly PlacedRank[],
 ): readonly JobAdvice[] {
   const restart: JobAdvice = {
-    text: `Restart the job${checkpoint === null ? "" : ` from step ${checkpoint.step}`}.`,
+    text: `Restart the job${resumePoint(checkpoint, ranks)}.`,
     command: kind === "slurm" ? `scontrol requeue ${shellWord(id)}` : null,
   };
   // It runs on, and whether it is worth that is for its owner to say.
@@ -37,6 +37,13 @@ export function jobAdvice(
     phases.has("done") && phases.has("step") && (held.pod === undefined || held.rank !== null) ? even : look,
     restart,
   ];
+}
+
+function resumePoint(checkpoint: JudgedRun["checkpoint"], ranks: readonly PlacedRank[]): string {
+  // The loss is reported at intervals, so even a checkpoint from before the first invalid report can be affected.
+  if (ranks.some(({ progress }) => typeof progress?.loss === "string"))
+    return " from a checkpoint saved before the loss became invalid";
+  return checkpoint === null ? "" : ` from step ${checkpoint.step}`;
 }
 
 function readOutput(job: string, { pod }: PlacedRank): JobAdvice {

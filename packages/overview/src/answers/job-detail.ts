@@ -179,9 +179,10 @@ function lossText({ loss }: JobProgress, invalidSeconds: number): readonly strin
   return [`loss ${isValid ? Number(loss.toPrecision(4)) : `${loss} for ${durationText(invalidSeconds)}`}`];
 }
 
-function savedText({ checkpoint, step }: JobProgress, wallSeconds: number): readonly string[] {
+function savedText({ checkpoint, step, loss }: JobProgress, wallSeconds: number): readonly string[] {
   if (checkpoint === null) return [];
-  const lost = (step ?? 0) - checkpoint.step;
+  // After an invalid loss, a restart may need an earlier checkpoint.
+  const lost = typeof loss === "string" ? 0 : (step ?? 0) - checkpoint.step;
   return [
     `last checkpoint ${durationText(Math.max(0, wallSeconds - checkpoint.at))} ago`,
     ...(lost > 0 ? [`a restart now would lose ${lost} ${lost === 1 ? "step" : "steps"}`] : []),

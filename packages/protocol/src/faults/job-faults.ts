@@ -25,7 +25,8 @@ export const jobFaults = faultsOfPart({
     severity: "warning",
     meaning: "The training loss is NaN or infinite. Further steps will not improve the model.",
     howToTell: "`ringrift job ID` shows the latest loss and when it became invalid.",
-    action: "Resume from the last checkpoint with a lower learning rate, or skip the bad data.",
+    action:
+      "Resume from a checkpoint saved before the loss became invalid, and verify that its weights are finite. Lower the learning rate, or skip the bad data.",
     alertAfterSeconds: 30,
   },
 });
