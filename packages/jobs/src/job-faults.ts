@@ -64,11 +64,11 @@ function nodesText(nodes: readonly string[]): string {
   return more <= 1 ? nodes.join(", ") : `${nodes.slice(0, mostNamed).join(", ")} and ${more} more nodes`;
 }
 
-function faultOf({ owner, judged, run, nodes }: RunningJob): Fault | null {
+function faultOf({ owner, judged, run, nodes, requeue }: RunningJob): Fault | null {
   const { motion, heldUpBy, evidence, loss, work } = judged;
   const subject = `job:${owner.kind}:${owner.id}`;
   const name = jobText(owner);
-  const [advice] = jobAdvice(owner, judged, run.ranks);
+  const [advice] = jobAdvice(owner, judged, run.ranks, requeue);
   const command = advice?.command == null ? "" : ` \`${advice.command}\``;
   const who = heldUpBy === null ? "no stalled rank identified" : heldUpText(heldUpBy);
   const isPlaced = nodes.length === 1 && heldUpBy?.node === nodes[0];

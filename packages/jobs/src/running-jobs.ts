@@ -4,6 +4,7 @@ import type { JobOwner, NodeHealth, NodeRun } from "@ringrift/protocol";
 import { gpuNumbers, jobOwnerOf } from "@ringrift/protocol/internal";
 import { jobKey } from "./job-key.ts";
 import { presentRanks } from "./present-ranks.ts";
+import { type JobRequeue, jobRequeue } from "./runs/job-requeue.ts";
 import { type JudgedRun, judgeRun } from "./runs/judge-run.ts";
 import { isProgressing } from "./runs/motion-by-steps.ts";
 import type { JobRun, PlacedRank } from "./runs/placed-rank.ts";
@@ -18,6 +19,8 @@ export interface RunningJob {
   readonly nodes: readonly string[];
   readonly run: JobRun;
   readonly judged: JudgedRun;
+  /** Slurm jobs only. */
+  readonly requeue?: JobRequeue;
 }
 
 /** What the judgement needs to know of a node. */
@@ -94,6 +97,7 @@ function joined(parts: readonly Part[], ended: readonly Part[], now: number): Ru
     nodes: parts.map(({ node }) => node.id),
     run,
     judged: judgeRun(run, now),
+    ...(kind === "slurm" && { requeue: jobRequeue(runs) }),
   };
 }
 

@@ -227,3 +227,38 @@ it("does not count on the last checkpoint after an invalid loss", () => {
   host.at(1);
   expect(host.overview.job("4711")?.headline.more.at(-1)).toMatch(/^last checkpoint/);
 });
+
+const requeue = (target: string | null, appends = false): Partial<NodeRun> => ({
+  requeue: { target, appends },
+});
+
+it.each<[string, Partial<NodeRun>, Partial<NodeRun>, string | null, boolean]>([
+  ["a batch job", requeue("4711"), requeue("4711"), "4711", true],
+  ["a job that appends", requeue("4711", true), {}, "4711", false],
+  ["an array task that only one node recognizes", requeue("4711"), requeue("4711_2", true), "4711_2", true],
+  ["a job that Slurm refuses to requeue", requeue("4711_2"), requeue(null), null, true],
+  ["an array task on older agents", {}, { arrayId: "4711_2" }, "4711_2", true],
+  ["a possible array task on older agents", {}, {}, null, true],
+])("gives safe restart advice for %s", (_, a, b, target, warns) => {
+  const host = createHost();
+  const sent = { sentAt: start, full: true };
+  const stalledAt = start - 100;
+  host.report("a", {
+    ...sent,
+    runs: [
+      {
+        ...run(
+          start,
+          [0, 1, 2].map((number) => rank(number, stalledAt)),
+        ),
+        ...a,
+      },
+    ],
+  });
+  host.report("b", { ...sent, runs: [{ ...run(start, [rank(3, stalledAt, {}, { phase: "data" })]), ...b }] });
+  host.at(1);
+  expect(host.overview.job("4711")?.advice.at(-1)).toEqual({
+    text: `Restart the job from step 300.${warns ? " Copy its output first, because a restart can overwrite it." : ""}`,
+    command: target && `scontrol requeue ${target}`,
+  });
+});

@@ -39,6 +39,8 @@ export interface OwnedProcess extends RankNumber {
   readonly containerId?: string;
   /** True in a Slurm job that was allocated GPUs. */
   readonly hasGpuAllocation?: boolean;
+  /** Whether its Slurm job appends to its output. Missing if the environment is unreadable or not that job's. */
+  readonly appendsOutput?: boolean;
   /** Ticks after boot; with the pid it names one process for ever. */
   readonly startTicks: number;
   /** The kernel's letter for what its main thread does now. */

@@ -82,7 +82,7 @@ export function createProcessOwners(options: ProcessOwnersOptions): ProcessOwner
       const command = commandName(commandLine ?? "") || plainText(name);
       const rank = parseRankEnvironment(environment ?? "");
       const containerId = containerIdOfCgroup(cgroup);
-      const hasGpuAllocation = owner.kind === "slurm" && parseSlurmEnvironment(environment ?? "").hasGpus;
+      const slurm = owner.kind === "slurm" ? parseSlurmEnvironment(environment ?? "") : null;
       return {
         pid,
         process: {
@@ -92,7 +92,8 @@ export function createProcessOwners(options: ProcessOwnersOptions): ProcessOwner
           letter,
           ...rank,
           ...(containerId !== undefined && { containerId }),
-          ...(hasGpuAllocation && { hasGpuAllocation }),
+          ...(slurm?.hasGpus && { hasGpuAllocation: true }),
+          ...(slurm?.jobId === owner.id && { appendsOutput: slurm.appendsOutput === true }),
           ...(isNotebook(commandLine ?? "") && { isInteractive: true }),
         },
         isSettled: environment !== null,

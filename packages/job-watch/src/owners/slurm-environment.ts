@@ -9,6 +9,8 @@ export interface SlurmEnvironment {
   /** `JOB_TASK`, for a task of a job array. */
   readonly arrayId?: string;
   readonly hasGpus?: true;
+  /** Submitted with `--open-mode=append`. */
+  readonly appendsOutput?: true;
 }
 
 /** Reads a `/proc/PID/environ`, of which the end may be missing. */
@@ -25,6 +27,7 @@ export function parseSlurmEnvironment(text: string): SlurmEnvironment {
   return {
     ...(/^\d{1,20}_\d{1,20}$/.test(arrayId) && { arrayId }),
     ...(hasGpus && { hasGpus }),
+    ...(values.get("SLURM_OPEN_MODE") === "a" && { appendsOutput: true }),
     jobId: /^\d{1,20}$/.test(jobId) ? jobId : null,
     jobName: values.get("SLURM_JOB_NAME") ?? "",
     user: values.get("SLURM_JOB_USER") ?? null,

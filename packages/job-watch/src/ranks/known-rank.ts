@@ -30,6 +30,8 @@ export interface RankReading extends RankNumber {
   readonly status: RankStatus | null;
   readonly isInteractive?: boolean;
   readonly containerId?: string;
+  /** Whether its Slurm job appends to its output. Missing if the environment is unreadable or not that job's. */
+  readonly appendsOutput?: boolean;
   /** Whether it is where the ranks meet; only read while its start lasts. */
   readonly hasJoined?: boolean | null;
   /** Only measured while a rank of its run makes no step. */

@@ -39,7 +39,7 @@ const look = async (runs: RunWatch) =>
   await runs.look({ gpus: [], jobs: [], faults: [] }, new AbortController().signal);
 
 /** Starts a rank that makes a step every 20 ms. */
-function train(rank: number, code = "pass"): ChildProcess {
+function train(rank: number, code = "pass", env: Readonly<Record<string, string>> = {}): ChildProcess {
   if (rank === 0) {
     folders += 1;
     folder = join(top, `${folders}/runs`);
@@ -56,6 +56,7 @@ function train(rank: number, code = "pass"): ChildProcess {
       RANK: String(rank),
       WORLD_SIZE: "2",
       SLURM_JOB_ID: "4711",
+      ...env,
     },
   });
   started.push(child);
@@ -217,4 +218,16 @@ describe.skipIf(!hasPython)("the watch over real ranks", () => {
     watch();
     expect(statSync(folder).mode.toString(8)).toBe(after);
   });
+});
+
+it.skipIf(!hasPython).each([
+  [{}, { target: "4711", appends: false }],
+  [{ SLURM_OPEN_MODE: "t" }, { target: "4711", appends: false }],
+  [
+    { SLURM_OPEN_MODE: "a", SLURM_ARRAY_JOB_ID: "4711", SLURM_ARRAY_TASK_ID: "0" },
+    { target: "4711_0", appends: true },
+  ],
+])("reports how to requeue a job with the environment %o", async (env, requeue) => {
+  train(0, "pass", env);
+  expect((await until(watch(), (run) => run?.kind === "slurm"))?.requeue).toEqual(requeue);
 });

@@ -19,6 +19,7 @@ import { isSameProcess, type KnownRank, recalledRank, rememberedRank } from "./k
 import { missedRanks } from "./missed-ranks.ts";
 import { nextRanks, toNodeRuns } from "./next-ranks.ts";
 import { createRankReader } from "./rank-reader.ts";
+import { createRequeueWatch } from "./requeue-watch.ts";
 import { isTraining, takeEndedRuns } from "./run-end.ts";
 import { createStatusFiles, statusFileName } from "./status-files.ts";
 
@@ -42,7 +43,7 @@ interface HostFacts {
 }
 
 export interface RunWatch {
-  /** Reads all ranks again. It starts programs only for a job's output and after the end of a Slurm job. */
+  /** Reads all ranks again. It starts programs only for a job's output and to query Slurm. */
   look(
     facts: HostFacts,
     signal: AbortSignal,
@@ -66,6 +67,7 @@ export function createRunWatch(options: RunWatchOptions): RunWatch {
   const readStatusFiles = createStatusFiles(folder, procRoot);
   const readRanks = createRankReader(hostRoot, options.jobOfPod);
   const exits = createExitWatch(options);
+  const withRequeue = createRequeueWatch(nowSeconds);
   let known: readonly KnownRank[] = options.before.map((rank) => recalledRank(rank, nowSeconds()));
 
   let clockOffset: number | null = null;
@@ -120,7 +122,7 @@ export function createRunWatch(options: RunWatchOptions): RunWatch {
         now,
         signal,
       );
-      return { runs: toNodeRuns(known, now), endedRuns: parts, ...records };
+      return { runs: withRequeue(toNodeRuns(known, now), known, signal), endedRuns: parts, ...records };
     },
     rememberedEnds: () => {
       const ended = known.filter(({ process }) => process === "ended");

@@ -1,18 +1,22 @@
 // core: pure
 import { faultCatalog, type JobAdvice, type JobOwner } from "@ringrift/protocol";
 import { shellWord } from "@ringrift/protocol/internal";
+import type { JobRequeue } from "./job-requeue.ts";
 import type { JudgedRun } from "./judge-run.ts";
 import { isLost, type PlacedRank, phaseOf } from "./placed-rank.ts";
 
 /** What a person can do for a job that does not move, the first thing first. None of it ends the job. */
 export function jobAdvice(
-  { kind, id }: Pick<JobOwner, "kind" | "id">,
+  { kind, id, arrayId }: Pick<JobOwner, "kind" | "id" | "arrayId">,
   { motion, heldUpBy, checkpoint, loss, work, world }: JudgedRun,
   ranks: readonly PlacedRank[],
+  { target, appends }: JobRequeue = { target: arrayId ?? id, appends: false },
 ): readonly JobAdvice[] {
+  const warning =
+    kind === "slurm" && !appends ? " Copy its output first, because a restart can overwrite it." : "";
   const restart: JobAdvice = {
-    text: `Restart the job${resumePoint(checkpoint, ranks)}.`,
-    command: kind === "slurm" ? `scontrol requeue ${shellWord(id)}` : null,
+    text: `Restart the job${resumePoint(checkpoint, ranks)}.${warning}`,
+    command: kind === "slurm" && target !== null ? `scontrol requeue ${shellWord(target)}` : null,
   };
   // It runs on, and whether it is worth that is for its owner to say.
   if (typeof loss === "string" && motion !== "stuck")

@@ -74,7 +74,7 @@ export function composeJobDetail(parts: JobDetailParts): JobDetail {
           ? []
           : { node, severity, summary, from: since, to: resolvedAt },
       ),
-    advice: job === undefined ? [] : jobAdvice(job.owner, job.judged, job.run.ranks),
+    advice: job === undefined ? [] : jobAdvice(job.owner, job.judged, job.run.ranks, job.requeue),
     knownFrom: sourcesOf(job),
     timestamp: wallSeconds,
   };

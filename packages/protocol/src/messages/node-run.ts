@@ -144,6 +144,15 @@ export const nodeRunSchema = jobOwnerSchema.extend({
   world: z.int().min(1).nullable(),
   /** Where its ranks meet: `MASTER_ADDR:MASTER_PORT`. */
   meeting: text.optional(),
+  /** For a Slurm job. Missing if unknown, and from older agents. */
+  requeue: z
+    .object({
+      /** The argument of `scontrol requeue` that addresses only this job or array task; null if Slurm would refuse. */
+      target: text.nullable(),
+      /** Whether the next attempt is known to keep the output. */
+      appends: z.boolean(),
+    })
+    .optional(),
   ranks: z.array(nodeRank).max(maxRanksPerRun),
 });
 /** One owner's training on one node, rank by rank. */

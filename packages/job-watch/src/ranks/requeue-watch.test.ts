@@ -1,0 +1,51 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { NodeRun } from "@ringrift/protocol";
+import { expect, it, onTestFinished, vi } from "vitest";
+import { type KnownRank, type RankReading, seenRank } from "./known-rank.ts";
+import { toNodeRuns } from "./next-ranks.ts";
+import { now, owner, readingOf } from "./rank.test.kit.ts";
+import { createRequeueWatch } from "./requeue-watch.ts";
+import { parseRequeueTarget, requeueOf } from "./slurm-requeue.ts";
+
+const rank = (fields: Partial<RankReading>): KnownRank =>
+  seenRank(undefined, readingOf(0, fields), undefined, now);
+
+it.each([
+  ["a batch job", "7  7  1  1  \n", "7"],
+  ["a requeued job", "7 7 2 1", "7"],
+  ["the last array task", "8 7_0 1 1\n7 7_2 1 1\n9 7_1 1 1", "7_2"],
+  ["an interactive job", "7 7 0 1", null],
+  ["a --no-requeue job", "7 7 1 0", null],
+  ["a heterogeneous job", "7 6+1 1 1", null],
+  ["an unknown job", "", undefined],
+])("finds the requeue target of %s", (_, output, target) => {
+  expect(parseRequeueTarget(output, "7")).toBe(target);
+});
+
+it("falls back to the environment only if it was readable", () => {
+  const task = rank({ owner: { ...owner, arrayId: "4711_2" }, appendsOutput: true });
+  expect(requeueOf([rank({ appendsOutput: false }), task], undefined)).toEqual({
+    target: "4711_2",
+    appends: false,
+  });
+  expect(requeueOf([rank({})], undefined)).toBeUndefined();
+  expect(requeueOf([rank({})], "4711_2")).toEqual({ target: "4711_2", appends: false });
+});
+
+it("queries Slurm once per job, and reports that it refuses a requeue", async () => {
+  const directory = mkdtempSync(join(tmpdir(), "ringrift-requeue-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  writeFileSync(join(directory, "squeue"), '#!/bin/sh\necho "$2" >>"$0.calls"\necho 4711 4711 1 0\n', {
+    mode: 0o755,
+  });
+  vi.stubEnv("PATH", `${directory}:${process.env.PATH}`);
+  const watch = createRequeueWatch(() => now);
+  const ranks = [rank({ owner: { ...owner, id: "5" }, startedAt: now - 29 }), rank({ appendsOutput: true })];
+  const requeue = (): NodeRun["requeue"] =>
+    watch(toNodeRuns(ranks, now), ranks, new AbortController().signal)[1]?.requeue;
+  expect(requeue()).toEqual({ target: "4711", appends: true });
+  await expect.poll(requeue, { timeout: 30_000 }).toEqual({ target: null, appends: true });
+  expect(readFileSync(join(directory, "squeue.calls"), "utf8")).toBe("--jobs=4711\n");
+});

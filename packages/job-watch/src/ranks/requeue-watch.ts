@@ -1,0 +1,60 @@
+import { createProgramRunner } from "@ringrift/probe-kit/internal";
+import { type NodeRun, slurmPath } from "@ringrift/protocol";
+import { isSameRun, type KnownRank } from "./known-rank.ts";
+import { parseRequeueTarget, type RequeueTarget, requeueColumns, requeueOf } from "./slurm-requeue.ts";
+
+/** Shorter jobs cost Slurm no query. No hang is detected this early. */
+const minAgeSeconds = 30;
+const retrySeconds = 600;
+const timeoutMs = 5000;
+
+interface Query {
+  readonly at: number;
+  target?: RequeueTarget;
+}
+
+/** Adds `requeue` to the runs of Slurm jobs. It queries Slurm once per job, in the background. */
+export function createRequeueWatch(
+  nowSeconds: () => number,
+): (runs: readonly NodeRun[], ranks: readonly KnownRank[], signal: AbortSignal) => readonly NodeRun[] {
+  // `env` searches the PATH, so a hung network file system cannot block this process.
+  const runProgram = createProgramRunner({
+    program: "/usr/bin/env",
+    processName: "squeue",
+    environment: { PATH: slurmPath(process.env.PATH) },
+    timeoutMs,
+    nowSeconds,
+  });
+  const queries = new Map<string, Query>();
+  let isQuerying = false;
+
+  function isDue({ id, startedAt }: NodeRun): boolean {
+    const last = queries.get(id);
+    if (last === undefined) return nowSeconds() - (startedAt ?? 0) >= minAgeSeconds;
+    return last.target === undefined && nowSeconds() - last.at >= retrySeconds;
+  }
+
+  async function queryAll(jobs: readonly NodeRun[], signal: AbortSignal): Promise<void> {
+    isQuerying = true;
+    for (const { id } of jobs) {
+      const query: Query = { at: nowSeconds() };
+      queries.set(id, query);
+      const args = ["squeue", "--noheader", `--jobs=${id}`, `--Format=${requeueColumns}`];
+      const result = await runProgram(args, signal).catch(() => null);
+      if (result?.kind === "exited") query.target = parseRequeueTarget(result.stdout, id);
+    }
+    isQuerying = false;
+  }
+
+  return (runs, ranks, signal) => {
+    const jobs = runs.filter(({ kind }) => kind === "slurm");
+    for (const id of queries.keys()) if (!jobs.some((job) => job.id === id)) queries.delete(id);
+    if (!isQuerying) void queryAll(jobs.filter(isDue), signal);
+    return runs.map((run) => {
+      if (run.kind !== "slurm") return run;
+      const own = ranks.filter((rank) => isSameRun(rank, { owner: run }));
+      const requeue = requeueOf(own, queries.get(run.id)?.target);
+      return requeue === undefined ? run : { ...run, requeue };
+    });
+  };
+}

@@ -1,0 +1,19 @@
+// core: pure
+import type { NodeRun } from "@ringrift/protocol";
+
+/** How to requeue a Slurm job. Without a target, no command is known to be both allowed and safe. */
+export type JobRequeue = NonNullable<NodeRun["requeue"]>;
+
+/**
+ * Combines the reports of a job's nodes. The numeric ID of an array's last task addresses the whole array, and older
+ * agents do not report whether a job is an array task, so that ID is used only if an agent confirms it.
+ */
+export function jobRequeue(runs: readonly NodeRun[]): JobRequeue {
+  const reports = runs.flatMap(({ requeue }) => requeue ?? []);
+  const targets = runs.map(({ requeue, arrayId }) => (requeue === undefined ? arrayId : requeue.target));
+  const target = targets.find((each) => each?.includes("_")) ?? reports[0]?.target ?? null;
+  return {
+    target: targets.includes(null) ? null : target,
+    appends: reports.length > 0 && reports.every(({ appends }) => appends),
+  };
+}
