@@ -34,7 +34,7 @@ it("falls back to the environment only if it was readable", () => {
   expect(requeueOf([rank({})], "4711_2")).toEqual({ target: "4711_2", appends: false });
 });
 
-it("queries Slurm once per job, and reports that it refuses a requeue", async () => {
+it("queries Slurm once per job from the node of rank 0, and reports that it refuses a requeue", async () => {
   const directory = mkdtempSync(join(tmpdir(), "ringrift-requeue-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   writeFileSync(join(directory, "squeue"), '#!/bin/sh\necho "$2" >>"$0.calls"\necho 4711 4711 1 0\n', {
@@ -42,9 +42,13 @@ it("queries Slurm once per job, and reports that it refuses a requeue", async ()
   });
   vi.stubEnv("PATH", `${directory}:${process.env.PATH}`);
   const watch = createRequeueWatch(() => now);
-  const ranks = [rank({ owner: { ...owner, id: "5" }, startedAt: now - 29 }), rank({ appendsOutput: true })];
+  const ranks = [
+    rank({ owner: { ...owner, id: "4" }, rank: 8 }),
+    rank({ owner: { ...owner, id: "5" }, startedAt: now - 29 }),
+    rank({ appendsOutput: true }),
+  ];
   const requeue = (): NodeRun["requeue"] =>
-    watch(toNodeRuns(ranks, now), ranks, new AbortController().signal)[1]?.requeue;
+    watch(toNodeRuns(ranks, now), ranks, new AbortController().signal)[2]?.requeue;
   expect(requeue()).toEqual({ target: "4711", appends: true });
   await expect.poll(requeue, { timeout: 30_000 }).toEqual({ target: null, appends: true });
   expect(readFileSync(join(directory, "squeue.calls"), "utf8")).toBe("--jobs=4711\n");

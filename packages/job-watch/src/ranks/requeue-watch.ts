@@ -28,7 +28,9 @@ export function createRequeueWatch(
   const queries = new Map<string, Query>();
   let isQuerying = false;
 
-  function isDue({ id, startedAt }: NodeRun): boolean {
+  function isDue({ id, startedAt, ranks }: NodeRun): boolean {
+    // The node of rank 0 queries for all. Otherwise a large job would send one request per node at the same time.
+    if (ranks.every(({ rank }) => rank !== null && rank > 0)) return false;
     const last = queries.get(id);
     if (last === undefined) return nowSeconds() - (startedAt ?? 0) >= minAgeSeconds;
     return last.target === undefined && nowSeconds() - last.at >= retrySeconds;
