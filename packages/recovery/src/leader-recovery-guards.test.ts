@@ -29,6 +29,8 @@ it.each<[string, number, Change]>([
   ["an operator quotes Slurm's reason", 0, ({ id }, { slurm }) => slurm.set(id, "fans: Kill task failed")],
   ["the drain gets another alert", 0, ({ id }, { slurm }) => slurm.amend(id, { alert: otherAlert })],
   ["the node is marked down", 0, ({ id }, { slurm }) => slurm.amend(id, { state: "down" })],
+  ["the fault returns", 0, (node) => node.loseGpu()],
+  ["the node disconnects", 0, (node) => node.report({ link: "down" })],
   ["a validation starts", 0, (node) => node.amendValidation({ result: null })],
   ["a local validation starts", 0, (node) => node.record({ isTestingLocally: true })],
   ["another node starts a validation", 1, (_, { nodes }) => nodes[1]?.record({ isTestingLocally: true })],

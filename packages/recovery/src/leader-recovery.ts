@@ -14,7 +14,7 @@ import {
 import { isRebooting, SchedulerError } from "@ringrift/protocol/internal";
 import { agentIdsOf, type KnownAgents } from "./agent-ids.ts";
 import { type FailedOrder, holdOrders, isForgotten, nextFailure } from "./core/failed-orders.ts";
-import { endangersJobs, type RecoveryNode } from "./core/node-signs.ts";
+import { endangersJobs, isWell, type RecoveryNode } from "./core/node-signs.ts";
 import { keepOwn } from "./core/own-drain.ts";
 import type { RecoveryLimits } from "./core/recovery-limits.ts";
 import { isTesting } from "./core/return-gate.ts";
@@ -277,8 +277,8 @@ export class LeaderRecovery {
     if (order.type === "undrain") {
       const before = cluster.recovery().drains.find((drain) => drain.node === node);
       if (found.drain === null || keepOwn(found.drain, before).alert !== alert) return null;
-      // A validation may have started during the query.
-      if (cluster.fleet().some((each) => each.id === node && isTesting(each))) return null;
+      // A fault or a validation may have started during the query.
+      if (!cluster.fleet().some((each) => each.id === node && isWell(each) && !isTesting(each))) return null;
       await found.in.undrain(found);
       log("info", `${node} recovered and returned to service`);
     } else if (found.drain === null) {
