@@ -127,6 +127,15 @@ describe("a reboot", () => {
     ]);
   });
 
+  it.each([
+    [{ hasRebootCommand: false, scheduler: "slurm" }, "scheduler"],
+    [{ hasRebootCommand: false, scheduler: null }, "REBOOT_UNAVAILABLE"],
+    [{ hasRebootCommand: false, scheduler: "kubernetes" }, "REBOOT_UNAVAILABLE"],
+    [{ hasRebootCommand: true, scheduler: null }, "node"],
+  ] as const)("uses an inferred Slurm name only on a host with slurmd: %j", async (host, result) => {
+    expect(await startAgent(host).execute({ ...approve, isNameInferred: true })).toBe(result);
+  });
+
   it("is reported and not approved again if it fails", async () => {
     const { execute, host, state } = startAgent();
     host.reboot.mockRejectedValue(new Error("inhibited"));
