@@ -3,6 +3,7 @@ import type { AddressInfo } from "node:net";
 import type { PeerIdentity } from "@ringrift/protocol";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { WebSocket, WebSocketServer } from "ws";
+import { maySend } from "./frame-roles.ts";
 import { limits } from "./limits.ts";
 import { Link, socketOptions } from "./link.ts";
 import { tickMs } from "./ticker.ts";
@@ -103,4 +104,23 @@ describe("a link to a peer that stops reading", () => {
     link.tick();
     expect(ended).toEqual(["slow_peer"]);
   });
+});
+
+it("disconnects an agent that sends a frame that is reserved for servers", async () => {
+  for (const type of [
+    "propose",
+    "election",
+    "verdict",
+    "leader_view",
+    "change_servers",
+    "forget_nodes",
+    "usage",
+  ] as const)
+    expect([maySend("server", "server", type), maySend("agent", "server", type)], type).toEqual([
+      true,
+      false,
+    ]);
+  await vi.waitFor(() => expect(reader.readyState).toBe(reader.OPEN));
+  reader.send(JSON.stringify({ type: "propose", id: 1, proposal: "{}" }));
+  await vi.waitFor(() => expect(ended).toEqual(["role"]));
 });

@@ -12,6 +12,7 @@ import {
   slurmJob,
   totals,
 } from "./ledger.test.kit.ts";
+import { UsageRecorder } from "./recorder.ts";
 import type { Hang, NodeSample } from "./sample/sample.ts";
 import { readCounters } from "./store/counters.ts";
 import { compact } from "./store/retention.ts";
@@ -137,4 +138,41 @@ it("fills a gap of at most 7 days", () => {
     intervalOf({ at: time, maxGapSeconds: 35, nodes: [], schedulerProblem: null }, emptyBlock(at(0), at(0)))
       .from;
   expect([at(168), at(168) + 1].map(filledFrom)).toEqual([at(0), at(168) + 1]);
+});
+
+it("continues from the other leader's records when it leads again", async () => {
+  const store = memoryStore();
+  const recorder = new UsageRecorder(store);
+  const lead = async (hour: number): Promise<void> => {
+    await recorder.addSample({ at: at(hour), maxGapSeconds: 900, nodes: [busy()], schedulerProblem: null });
+    await recorder.flush();
+  };
+  await lead(0);
+  await record(store, [0.5], [node("gpu-2")]);
+  await lead(0.75);
+  expect(await totals(store, 1)).toEqual({ free: 4, inUse: 2 });
+});
+
+it("continues a hang on each new leader without reclassifying the work before it", async () => {
+  const store = memoryStore();
+  const idle = (hang?: Hang): NodeSample =>
+    node("gpu-2", { shares: [{ job, gpus: 8, class: "idle", hang }] });
+  await record(store, [0, 0.5], [busy()]);
+  await record(store, [1.5], [idle()]);
+  for (const hour of [1.625, 1.75, 2]) await record(store, [hour], [idle({ since: at(0.75), fault: null })]);
+  expect(await totals(store, 2)).toEqual({ inUse: 4, idle: 2, hung: 10 });
+  await record(store, [2.5], [busy()]);
+  for (const hour of [2.625, 2.75]) await record(store, [hour], [busy({ since: at(2.5), fault: null })]);
+  expect(await totals(store, 3)).toEqual({ inUse: 8, idle: 2, hung: 12 });
+});
+
+it("continues the outage of a node that never reported its GPUs under the first diagnosis", async () => {
+  const store = memoryStore();
+  const down = { name: "Node down", isDiagnosed: false };
+  for (const [hour, cause] of [down, { ...down, name: "Drained" }, xid, { ...xid, name: "Xid 48" }].entries())
+    await record(store, [hour], [{ ...faulty, gpus: null, expectedGpus: 4, cause }]);
+  expect((await report(store, 3, { by: "fault" })).rows).toMatchObject([
+    { name: "Xid 79", gpuHours: 8 },
+    { name: "Node down", gpuHours: 4 },
+  ]);
 });

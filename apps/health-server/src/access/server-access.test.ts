@@ -193,6 +193,12 @@ it("maps SSO groups to their roles", async () => {
   expect(await rolesOf(...callers)).toEqual(["viewer", "operator", "admin", null]);
 });
 
+it("attributes a silence to the verified user, whatever name the request declares", async () => {
+  const silence = { node: "server-1", by: "someone else", durationSeconds: 5 };
+  const response = await send(app, "POST /v1/silences", viaProxy("operators"), silence);
+  expect(await response.json()).toMatchObject({ silences: [{ by: "ada" }] });
+});
+
 it.each(["", "short"])("rejects the proxy secret %j", (secret) => {
   const proxySecretFile = join(directory, "weak");
   writeFileSync(proxySecretFile, secret);

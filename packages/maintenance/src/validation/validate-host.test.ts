@@ -121,6 +121,13 @@ it.each<[string, HostChange[], unknown, ValidateHostOptions?]>([
     [{ files: { [`run/ringrift/validation/${process.pid}.1.old`]: "" } }],
     passed,
   ],
+  ["no GPUs for its site tests", [{ gpus: [] }], passed, { expectedGpus: null }],
+  [
+    "no GPUs for its GPU tests",
+    [{ gpus: [], files: { "etc/ringrift/maintenance.yaml": "dcgm: { path: ringrift-stand-in }" } }],
+    refused,
+    { expectedGpus: null },
+  ],
   ["an aborted request", [], refused, { signal: AbortSignal.abort() }],
 ])("decides whether to start with %s", async (_, changes, expected, options) => {
   const { wait, finish } = await start(changes, options);
@@ -178,13 +185,24 @@ it.each([{}, slurm()])("stops on the caller's signal (%#)", async (change) => {
   expect(await finish()).toEqual(aborted);
 });
 
+it("does not pass if it is aborted as its last test exits", async () => {
+  const stop = new AbortController();
+  const { finish } = await start([], {
+    signal: stop.signal,
+    onProgress: ({ test }) => test === "second" && stop.abort(),
+  });
+  expect(await finish()).toEqual(["could_not_test", 2]);
+});
+
 it("starts no further test beside one that cannot be killed", async () => {
   expect(await (await start()).finish({ survivors: [70] })).toEqual(aborted);
 });
 
 it("occupies the host and excludes a second validation until it ends", async () => {
-  const { host, finish } = await start();
-  expect(await validateHost(host.options)).toMatchObject({ outcome: "could_not_test" });
+  const { host, stop, finish } = await start();
+  expect(await validateHost({ ...host.options, signal: stop.signal })).toMatchObject({
+    outcome: "could_not_test",
+  });
   expect((await inspectHost(host.options)).occupied).not.toBeNull();
   expect(await finish()).toEqual(passed);
   expect((await inspectHost(host.options)).occupied).toBeNull();

@@ -14,6 +14,7 @@ const jobStep = {
 it("runs the command once, without a shell, even if the agent then disconnects", async () => {
   const [host, agent] = [hostRunning(record), new AbortController()];
   await rebootHost(host, { ...request, signal: agent.signal, onStart: () => agent.abort() });
+  expect(agent.signal.aborted).toBe(true);
   expect(written(host, "calls")).toBe("a; b");
 });
 
