@@ -5,7 +5,7 @@ import { recordBuild, stateOfSources } from "./last-build.ts";
 import { bundleManual } from "./manual/manual-bundle.ts";
 import { notices } from "./notices.ts";
 import { bundlePage } from "./page-bundle.ts";
-import { bundleProgram } from "./program-bundle.ts";
+import { bundleApps, bundleProgram } from "./program-bundle.ts";
 import { launcher, programs } from "./programs.ts";
 import { writeFolder } from "./write-folder.ts";
 
@@ -21,20 +21,7 @@ const captures = ["fixtures/capture.mjs", "fixtures/gpu-changes.json", "fixtures
 const sourcesBefore = stateOfSources();
 const bundles = await Promise.all([
   bundlePage(),
-  bundleProgram(
-    {
-      cli: source("apps/cli/src/program.ts"),
-      start: source("apps/local/src/start.ts"),
-      up: source("apps/local/src/up/verbs.ts"),
-      demo: source("apps/local/src/demo.ts"),
-      "demo-trainer": source("apps/local/src/demo/trainer.ts"),
-      "ringrift-demo-server": source("apps/health-server/src/demo-server.ts"),
-      "health-server": source("apps/health-server/src/program.ts"),
-      "maintenance-worker": source("packages/maintenance/src/worker/maintenance-worker.ts"),
-      "node-agent": source("apps/node-agent/src/program.ts"),
-    },
-    true,
-  ),
+  bundleApps(),
   bundleProgram({ "sqlite-worker": source("packages/history/src/store/sqlite-worker.ts") }),
   bundleProgram({ "writer/main": source("packages/daemon-supervisor/src/log/writer/main.ts") }),
   ...Object.entries(programs).map(([name, app]) =>

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { type InputOption, rolldown } from "rolldown";
+import { type InputOption, type Plugin, rolldown } from "rolldown";
 import { bundledBeside, commonPlugins, packagesAtOnce, yamlFile } from "./bundle-plugins.ts";
 import { packagesOf } from "./notices.ts";
 
@@ -25,11 +25,12 @@ export async function bundleProgram(
   input: InputOption,
   isSplit: boolean = false,
   beside: Readonly<Record<string, string>> = {},
+  plugins: readonly Plugin[] = [],
 ): Promise<Bundle> {
   const bundle = await rolldown({
     input,
     platform: "node",
-    plugins: [bundledBeside(beside), ...commonPlugins, ...(isSplit ? [packagesAtOnce] : [])],
+    plugins: [...plugins, bundledBeside(beside), ...commonPlugins, ...(isSplit ? [packagesAtOnce] : [])],
     // @peculiar/x509 needs this polyfill, which exports nothing.
     treeshake: { moduleSideEffects: (id) => id.includes("/reflect-metadata/") },
   });
@@ -57,6 +58,26 @@ export async function bundleProgram(
     files: new Map([...files, ...yaml.files]),
     packages: new Set([...packages, ...yaml.packages]),
   };
+}
+
+/** The server, the agent and the commands, which share chunks. */
+export function bundleApps(plugins: readonly Plugin[] = []): Promise<Bundle> {
+  return bundleProgram(
+    {
+      cli: join(root, "apps/cli/src/program.ts"),
+      start: join(root, "apps/local/src/start.ts"),
+      up: join(root, "apps/local/src/up/verbs.ts"),
+      demo: join(root, "apps/local/src/demo.ts"),
+      "demo-trainer": join(root, "apps/local/src/demo/trainer.ts"),
+      "ringrift-demo-server": join(root, "apps/health-server/src/demo-server.ts"),
+      "health-server": join(root, "apps/health-server/src/program.ts"),
+      "maintenance-worker": join(root, "packages/maintenance/src/worker/maintenance-worker.ts"),
+      "node-agent": join(root, "apps/node-agent/src/program.ts"),
+    },
+    true,
+    {},
+    plugins,
+  );
 }
 
 async function bundleYaml(): Promise<Bundle> {

@@ -67,8 +67,12 @@ export const narrowed: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
-/** End-to-end files that may import unexported modules: the server's wiring and the mesh's test cluster. */
-const internalImporters = ["/e2e/harness/cluster/hasty-server.ts", "/e2e/system/mesh-lost-node.test.ts"];
+/** End-to-end files that may import unexported modules: the bundler, the server's wiring and the mesh's test cluster. */
+const internalImporters = [
+  "/e2e/harness/cluster/hasty-programs.ts",
+  "/e2e/harness/cluster/hasty-server.ts",
+  "/e2e/system/mesh-lost-node.test.ts",
+];
 
 const scope = "@ringrift/";
 const testCode = /\.test[.-]|(?:^|\/)test-kit(?:$|[./])/;

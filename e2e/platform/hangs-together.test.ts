@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { AlertList } from "@ringrift/protocol";
 import { expect, it, onTestFinished } from "vitest";
+import { buildHastyPrograms } from "../harness/cluster/hasty-programs.ts";
 import { waitFor } from "../harness/cluster/program.ts";
 import { startStackCluster } from "../harness/training/stack-cluster.ts";
 
@@ -21,15 +22,19 @@ for step in ringrift.watch(batches()):
 `;
 
 it("8 jobs that stall on their data together are one notification, and an unrelated hang is another", async () => {
-  const cluster = await startStackCluster();
+  const hasty = await buildHastyPrograms({
+    "packages/notify/src/plan/step-notifications.ts": { settleSeconds: 10 },
+  });
+  onTestFinished(hasty.remove);
+  const cluster = await startStackCluster(hasty.programs);
   onTestFinished(cluster.stop);
   for (let job = 1; job <= 8; job += 1)
     cluster.run(`810${job}`, job % 2 === 0 ? "gpu-1" : "gpu-2", "python3", ["-c", trainer, "loader"]);
   cluster.run("8200", "gpu-1", "python3", ["-c", trainer, "step"]);
   const received = (): readonly string[] =>
     cluster.receiver.calls
+      .filter(({ text }) => JSON.parse(text).data.kind.startsWith("job_"))
       .map(({ text }) => /(?:CRITICAL|RESOLVED) [^"]*?(?=, (?:since|lasted))/.exec(text)?.[0] ?? text)
-      .filter((title) => /job/.test(title))
       .sort();
 
   await waitFor("an alert for each job", async () => {
@@ -38,7 +43,7 @@ it("8 jobs that stall on their data together are one notification, and an unrela
       alerts.filter(({ kind, state }) => kind === "job_stuck" && state === "firing").length === 9 || null
     );
   });
-  await sleep(20_000);
+  await waitFor("the notifications", async () => received().length >= 2 || null);
   expect(received()).toEqual([
     expect.stringMatching(/^CRITICAL \S+ 8 jobs stalled at the same time/),
     expect.stringMatching(/^CRITICAL \S+ job 8200 is stuck/),
@@ -47,7 +52,8 @@ it("8 jobs that stall on their data together are one notification, and an unrela
 
   writeFileSync(join(cluster.directory, "resume"), "");
   await waitFor("the resolutions", async () => received().length >= 4 || null);
-  await sleep(10_000);
+  // The leader sends due notifications every second, so a duplicate would arrive within this time.
+  await sleep(3000);
   expect(received().slice(2)).toEqual([
     expect.stringMatching(/^RESOLVED \S+ 8 jobs stalled at the same time/),
     expect.stringMatching(/^RESOLVED \S+ job 8200 is stuck/),

@@ -1,8 +1,14 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { expect, it, onTestFailed, onTestFinished } from "vitest";
+import { afterAll, expect, it, onTestFailed, onTestFinished } from "vitest";
 import { BackendCluster, eventually, kill } from "../harness/backends/backend-cluster.ts";
 import type { Member } from "../harness/cluster/cluster.ts";
+import { buildHastyPrograms } from "../harness/cluster/hasty-programs.ts";
 import { startEtcd } from "../harness/services/etcd.ts";
+
+// After an absence shorter than this period, a server does not wait for those that are still starting.
+const recentViewMs = 5000;
+const hasty = await buildHastyPrograms({ "packages/mesh/src/backend/candidacy.ts": { recentViewMs } });
+afterAll(hasty.remove);
 
 it.each(["built-in", "etcd"])(
   "%s: a server that missed an alert leaves the election to one that knows it",
@@ -19,8 +25,8 @@ it.each(["built-in", "etcd"])(
     // The lower ID wins when two servers of the built-in election campaign at once.
     const [outdated, current] = cluster.without(leader) as [Member, Member];
     await kill([outdated]);
-    // After a shorter absence, a server does not wait for those that are still starting.
-    await Promise.all([cluster.raiseAlert([leader, current]), sleep(30_000)]);
+    outdated.programs = hasty.programs;
+    await Promise.all([cluster.raiseAlert([leader, current]), sleep(recentViewMs)]);
     await cluster.expectRecords([current]);
     await kill([leader, current], "SIGTERM");
     outdated.start();

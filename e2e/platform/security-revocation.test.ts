@@ -155,8 +155,11 @@ it.each(["SIGKILL", "SIGSTOP"] as const)(
 it("rotates the cluster key without a signal or an alert", async () => {
   const { server, first, second } = await start({});
   const distribute = async (...keys: MeshKey[]): Promise<void> => {
+    const reloads = (): number[] =>
+      cluster.servers.map(({ program }) => program.output().split("reloaded the changed files").length - 1);
+    const expected = reloads().map((count) => count + 1);
     for (const { id } of cluster.servers) writeKeys(id, ...keys);
-    await sleep(10_000);
+    await expect.poll(reloads).toEqual(expected);
   };
   await distribute(k1, k2);
   await distribute(k2, k1);
@@ -165,15 +168,11 @@ it("rotates the cluster key without a signal or an alert", async () => {
   // This agent keeps its old connections until the servers close them.
   second.program.process.kill("SIGHUP");
   await distribute(k2);
+  await expect
+    .poll(async () => (await members(server)).members.map(({ kid }) => kid))
+    .toEqual(["k2", "k2", "k2", "k2/agent-1", "k2/agent-2"]);
   await connected("agent-1", "agent-2");
   await agreedLeader(cluster.servers, cluster.servers);
-  expect((await members(server)).members.map(({ kid }) => kid)).toEqual([
-    "k2",
-    "k2",
-    "k2",
-    "k2/agent-1",
-    "k2/agent-2",
-  ]);
   expect(await firedAlerts(server)).toEqual([]);
 });
 

@@ -1,17 +1,23 @@
 import { globSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
-import type { JobDetail } from "@ringrift/protocol";
+import type { JobDetail, NodeDetail, NodeRank } from "@ringrift/protocol";
 import { jobStacksSchema } from "@ringrift/protocol/internal";
 import { afterAll, beforeAll, expect, it } from "vitest";
+import { buildHastyPrograms } from "../harness/cluster/hasty-programs.ts";
 import { waitFor } from "../harness/cluster/program.ts";
 import { type StackCluster, startStackCluster } from "../harness/training/stack-cluster.ts";
 
+const gpusAloneSeconds = 30;
+const hasty = await buildHastyPrograms({
+  "packages/job-watch/src/ranks/gpu-load.ts": { learningSeconds: 15 },
+  "packages/jobs/src/runs/motion-by-gpus.ts": { gpusAloneSeconds },
+});
+afterAll(hasty.remove);
 let cluster: StackCluster;
 let healthyPids: readonly number[];
 
 beforeAll(async () => {
-  cluster = await startStackCluster();
+  cluster = await startStackCluster(hasty.programs);
   healthyPids = await cluster.torchrun("100", ["gpu-2"], 2, "healthy", "--instrumented");
 }, 300_000);
 afterAll(() => cluster.stop());
@@ -56,14 +62,21 @@ it("names the rank of an unmodified job only if it is stalled outside communicat
     );
   const sampled = (): readonly number[] =>
     pids.filter((pid) => cluster.pySpyCalls().some((call) => call.endsWith(` ${pid}`)));
-  // The agent learns the usual power in 3 minutes. All GPUs then look alike, so only the stacks can name a rank.
+  const waitForRanks = (what: string, isReady: (rank: NodeRank) => boolean): Promise<boolean> =>
+    waitFor(what, async () => {
+      const { node } = JSON.parse(await get("/v1/nodes/gpu-1")) as NodeDetail;
+      const ready = node.runs.flatMap(({ ranks }) => ranks).filter(isReady);
+      return pids.every((pid) => ready.some((rank) => rank.pid === pid)) || null;
+    });
+  // The agent learns the usual power first. All GPUs then look alike, so only the stacks can name a rank.
   setWatts(650);
-  await sleep(220_000);
+  await waitForRanks("the usual power", ({ load }) => load?.usualWatts === 650);
+  const droppedAt = performance.now();
   setWatts(130);
-  await sleep(150_000);
-  expect(sampled()).toEqual([]);
+  await waitFor("the first sample", async () => sampled().length > 0 || null);
+  expect(performance.now() - droppedAt).toBeGreaterThan(gpusAloneSeconds * 1000);
   await waitFor("the samples", async () => sampled().length === pids.length || null);
-  await sleep(30_000);
+  await waitForRanks("the stacks", ({ stack }) => stack !== undefined && stack.state !== "unsampled");
 
   const found: Record<string, string | null> = {};
   for (const name of Object.keys(expected)) {
@@ -72,7 +85,9 @@ it("names the rank of an unmodified job only if it is stalled outside communicat
     found[name] = progress?.heldUpBy ? `${progress.heldUpBy.rank} ${progress.heldUpBy.why}` : null;
   }
   expect(found).toEqual(expected);
-  expect(await get("/v1/alerts")).toContain("the 3 ranks have 3 different stacks");
+  await expect
+    .poll(() => get("/v1/alerts"), { interval: 500 })
+    .toContain("the 3 ranks have 3 different stacks");
 }, 1_200_000);
 
 it("shows grouped stacks and loader workers on request, and keeps no frames", async () => {

@@ -6,10 +6,16 @@ import { type Usage, usageSchema } from "@ringrift/protocol/internal";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { agreedLeader } from "../harness/cluster/agreement.ts";
 import { type Cluster, type Member, startCluster } from "../harness/cluster/cluster.ts";
+import { buildHastyPrograms } from "../harness/cluster/hasty-programs.ts";
 import { startProgram, todaysPrograms, waitFor } from "../harness/cluster/program.ts";
 import { unpackRelease } from "../harness/releases/released.ts";
 
 const { programs: released, remove } = unpackRelease("0a990735");
+const hasty = await buildHastyPrograms({
+  "apps/health-server/src/usage/leader-usage.ts": { minIntervalSeconds: 3, delaySeconds: 5 },
+});
+/** Longer than the sum of those periods, which is the longest gap that a sample covers. */
+const rollbackSeconds = 10;
 const hosts = new Map<string, TrainingHost>();
 let cluster: Cluster;
 
@@ -33,6 +39,7 @@ beforeAll(async () => {
 afterAll(async () => {
   await cluster.stop();
   remove();
+  hasty.remove();
 });
 
 const usageOn = async ({ url }: Member): Promise<Usage> =>
@@ -100,16 +107,16 @@ it("counts a rollback as unknown, and continues after a rolling upgrade", async 
   };
   await Promise.all(cluster.servers.map((server) => restart(server, released)));
   await agreedLeader(cluster.servers, cluster.servers);
-  await sleep(40_000);
+  await sleep(rollbackSeconds * 1000);
   const [first, ...others] = cluster.servers as [Member, ...Member[]];
-  await restart(first, todaysPrograms);
+  await restart(first, hasty.programs);
   await expect
     .poll(async () => (await usageOn(first)).notes.map(({ text }) => text).join(), { interval: 500 })
     .toMatch(/Upgrade server-[23], server-[23]/);
-  for (const server of others) await restart(server, todaysPrograms);
+  for (const server of others) await restart(server, hasty.programs);
   const after = await agreedUsage();
   expectCapacity(before, after, 16);
-  expect(after.total?.hours.unknown).toBeGreaterThan((16 * 40) / 3600);
+  expect(after.total?.hours.unknown).toBeGreaterThan((16 * rollbackSeconds) / 3600);
 });
 
 it("charges a lost GPU and the failed job to the Xid", async () => {

@@ -3,13 +3,15 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Sink, startSink } from "../harness/alerts/sink.ts";
 import { agreedLeader } from "../harness/cluster/agreement.ts";
 import { type Cluster, type Member, startCluster } from "../harness/cluster/cluster.ts";
-import { startCommand, startProgram } from "../harness/cluster/program.ts";
+import { buildHastyPrograms } from "../harness/cluster/hasty-programs.ts";
+import { startCommand, startProgram, todaysPrograms } from "../harness/cluster/program.ts";
 import { FaultProxy } from "../harness/faults/fault-proxy.ts";
 import { type EtcdCluster, startEtcd } from "../harness/services/etcd.ts";
 
-/** `no_leader` is sent after 60 s. */
-const notified = { timeout: 90_000, interval: 500 };
-const soon = { timeout: 30_000, interval: 500 };
+/** The delay of the `no_leader` notification. */
+const leaderlessSeconds = 15;
+const hasty = await buildHastyPrograms({ "packages/notify/src/plan/outage.ts": { leaderlessSeconds } });
+const soon = { timeout: 90_000, interval: 500 };
 const wrongAdvice =
   /servers reset|servers that are down|Start the other|voters reachable|quorum \d of|majority/;
 
@@ -33,6 +35,7 @@ beforeAll(async () => {
   cluster = await startCluster({
     servers: 3,
     agents: 1,
+    programs: (id) => (id === "agent-1" ? todaysPrograms : hasty.programs),
     ownEnv: (id) =>
       id === "agent-1" ? {} : { RINGRIFT_ELECTOR: "etcd", RINGRIFT_ETCD_ENDPOINTS: endpointOf(id) },
   });
@@ -47,6 +50,7 @@ afterAll(async () => {
   await proxy?.close();
   await etcd?.stop();
   sink?.close();
+  hasty.remove();
 });
 
 /** The output without line wrapping. */
@@ -80,10 +84,10 @@ describe("status with etcd", { timeout: 240_000 }, () => {
   it("shows a server that is cut off from etcd, without a no_leader notification", async () => {
     const sent = watchNotifications();
     proxy.hold("out", "back");
-    const pastDelay = sleep(70_000);
     for (const server of [first, second])
       await expect.poll(() => cli(server, "status"), soon).toContain("server-1 cannot use etcd");
     await expect.poll(() => cli(first, "status"), soon).toContain("Alerting continues under leader");
+    const pastDelay = sleep((leaderlessSeconds + 3) * 1000);
     expect(await cli(second, "status")).toContain("(1 without etcd), can lose 1");
     await pastDelay;
     proxy.heal();
@@ -106,7 +110,7 @@ describe("status with etcd", { timeout: 240_000 }, () => {
     }
     expect(await cli(agent, "status")).toContain("the servers cannot use etcd");
     expect(await cli(second, "servers", "reset")).toContain("does not apply to etcd");
-    await expect.poll(sent, notified).not.toEqual([]);
+    await expect.poll(sent, soon).not.toEqual([]);
     await sleep(5000);
     etcd.members[0]?.start();
     await expect.poll(() => sent().join(), soon).toContain("RESOLVED");
@@ -119,8 +123,9 @@ describe("status with etcd", { timeout: 240_000 }, () => {
   });
 
   it("distinguishes an etcd that denies access from an unreachable one", async () => {
+    const options = ["--endpoints", etcdUrl, "--dial-timeout=60s", "--command-timeout=60s"];
     const etcdctl = async (...args: string[]): Promise<void> =>
-      expect(await startCommand("etcdctl", ["--endpoints", etcdUrl, ...args], {}).exited).toBe(0);
+      expect(await startCommand("etcdctl", [...options, ...args], {}).exited).toBe(0);
     await etcdctl("user", "add", "root:secret");
     await etcdctl("auth", "enable");
     await expect
@@ -142,7 +147,7 @@ describe("status with etcd", { timeout: 240_000 }, () => {
     const sent = watchNotifications();
     await third.program.kill("SIGTERM");
     await restartWithoutEtcd(second);
-    await expect.poll(sent, notified).not.toEqual([]);
+    await expect.poll(sent, soon).not.toEqual([]);
     await sleep(10_000);
     await restartWithoutEtcd(third);
     await expect.poll(() => sent().join(), soon).toContain("RESOLVED");

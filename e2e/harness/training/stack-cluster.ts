@@ -46,7 +46,8 @@ export interface StackCluster {
   stop(): Promise<void>;
 }
 
-export async function startStackCluster(): Promise<StackCluster> {
+/** @param bundles The directory of the server and the agent. */
+export async function startStackCluster(bundles: string): Promise<StackCluster> {
   const directory = mkdtempSync(join(tmpdir(), "ringrift-stacks-"));
   // The agent refuses a py-spy below /tmp, and conda installs it as group-writable.
   const trusted = mkdtempSync(join(dirname(dirname(bin)), "py-spy-"));
@@ -63,7 +64,12 @@ export async function startStackCluster(): Promise<StackCluster> {
     RINGRIFT_DATA_DIR: join(directory, "data"),
   };
   const programs = [
-    startProgram("health-server", ["--port", String(port)], { ...common, RINGRIFT_NODE_ID: "server-1" }),
+    startProgram(
+      "health-server",
+      ["--port", String(port)],
+      { ...common, RINGRIFT_NODE_ID: "server-1" },
+      bundles,
+    ),
   ];
   const setGpus: StackCluster["setGpus"] = (node, gpus) => {
     writeFileSync(join(directory, "next.xml"), smiDocument(gpus));
@@ -73,17 +79,22 @@ export async function startStackCluster(): Promise<StackCluster> {
   for (const node of stackNodes) {
     setGpus(node, []);
     programs.push(
-      startProgram("node-agent", [], {
-        ...common,
-        RINGRIFT_NODE_ID: node,
-        RINGRIFT_AGENT_PORT: "0",
-        RINGRIFT_RUNS: join(directory, node),
-        RINGRIFT_PY_SPY: join(trusted, "py-spy"),
-        RINGRIFT_KMSG: join(directory, "kernel.log"),
-        RINGRIFT_HEALTH_CHECK_INTERVAL: "10",
-        RINGRIFT_NVIDIA_SMI: join(fixtures, "nvidia-smi-replayer.mjs"),
-        NVIDIA_SMI_REPLAY_FILE: join(directory, `${node}.xml`),
-      }),
+      startProgram(
+        "node-agent",
+        [],
+        {
+          ...common,
+          RINGRIFT_NODE_ID: node,
+          RINGRIFT_AGENT_PORT: "0",
+          RINGRIFT_RUNS: join(directory, node),
+          RINGRIFT_PY_SPY: join(trusted, "py-spy"),
+          RINGRIFT_KMSG: join(directory, "kernel.log"),
+          RINGRIFT_HEALTH_CHECK_INTERVAL: "10",
+          RINGRIFT_NVIDIA_SMI: join(fixtures, "nvidia-smi-replayer.mjs"),
+          NVIDIA_SMI_REPLAY_FILE: join(directory, `${node}.xml`),
+        },
+        bundles,
+      ),
     );
   }
   for (const node of stackNodes)

@@ -6,14 +6,15 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import type { AlertList, JobDetail } from "@ringrift/protocol";
 import { freePort } from "../cluster/cluster.ts";
-import { type Program, startProgram, waitFor } from "../cluster/program.ts";
+import { type Program, startProgram, todaysPrograms, waitFor } from "../cluster/program.ts";
 import type { RunCase } from "./cases.ts";
 import { trainerModule } from "./training.ts";
 
 const scripts = fileURLToPath(new URL("cases/", import.meta.url));
-/** A run that is well must be left alone for longer than any hang takes to be told. */
-const quietSeconds = 250;
+/** A healthy run is observed for this much longer than the longest hang timeout. */
+const marginSeconds = 40;
 const mostSeconds = 600;
+const importTimeoutMs = 15_000;
 
 /** One server and one agent, with a folder for the ranks. */
 export interface Watch {
@@ -23,21 +24,34 @@ export interface Watch {
   readonly agent: Program;
 }
 
-export async function withWatch<T>(use: (watch: Watch) => Promise<T>): Promise<T> {
+export async function withWatch<T>(
+  use: (watch: Watch) => Promise<T>,
+  programs: string = todaysPrograms,
+): Promise<T> {
   const folder = mkdtempSync(join(tmpdir(), "ringrift-runs-"));
   const runs = join(folder, "runs");
   const port = await freePort();
   const common = { RINGRIFT_SERVERS: `ws://127.0.0.1:${port}/mesh`, RINGRIFT_DATA_DIR: folder };
-  const leader = startProgram("health-server", ["--port", String(port)], {
-    ...common,
-    RINGRIFT_NODE_ID: "server-1",
-  });
-  const agent = startProgram("node-agent", [], {
-    ...common,
-    RINGRIFT_NODE_ID: "gpu-1",
-    RINGRIFT_AGENT_PORT: "0",
-    RINGRIFT_RUNS: runs,
-  });
+  const leader = startProgram(
+    "health-server",
+    ["--port", String(port)],
+    {
+      ...common,
+      RINGRIFT_NODE_ID: "server-1",
+    },
+    programs,
+  );
+  const agent = startProgram(
+    "node-agent",
+    [],
+    {
+      ...common,
+      RINGRIFT_NODE_ID: "gpu-1",
+      RINGRIFT_AGENT_PORT: "0",
+      RINGRIFT_RUNS: runs,
+    },
+    programs,
+  );
   const server = `http://127.0.0.1:${port}`;
   try {
     await waitFor("the agent", async () => (await fetch(`${server}/v1/nodes/gpu-1`)).ok || null);
@@ -67,8 +81,18 @@ interface Watched {
   stuckAfterSeconds: number | null;
 }
 
-/** Runs the cases side by side, each as a job of its own. */
-export async function watchCases(cases: readonly RunCase[], python: string): Promise<readonly Outcome[]> {
+/**
+ * Runs the cases side by side, each as a job of its own.
+ *
+ * @param timeoutSeconds The hang timeout of `programs` outside the training loop.
+ */
+export async function watchCases(
+  cases: readonly RunCase[],
+  python: string,
+  programs: string = todaysPrograms,
+  timeoutSeconds: number = 210,
+): Promise<readonly Outcome[]> {
+  const quietSeconds = timeoutSeconds + marginSeconds;
   return await withWatch(async (watch) => {
     const all = cases.map(
       (runCase, index): Watched => ({
@@ -80,11 +104,16 @@ export async function watchCases(cases: readonly RunCase[], python: string): Pro
       }),
     );
     try {
-      for (const one of all) await start(one, watch, python);
+      // On a busy machine the server may close a connection just as it is used again.
+      const observe = (): Promise<void> => look(all, watch.server).catch(() => look(all, watch.server));
+      for (const one of all) {
+        await start(one, watch, python);
+        await waitForImports(join(watch.folder, one.id));
+        await observe();
+      }
       const begun = performance.now();
       for (let seconds = 0; seconds < mostSeconds; seconds = (performance.now() - begun) / 1000) {
-        // On a busy machine the server may close a connection just as it is used again.
-        await look(all, watch.server).catch(async () => await look(all, watch.server));
+        await observe();
         if (seconds > quietSeconds && all.every((one) => isRight(one) || one.alerts.size > 0)) break;
         await sleep(2000);
       }
@@ -97,7 +126,7 @@ export async function watchCases(cases: readonly RunCase[], python: string): Pro
       told: [...one.titles, ...one.alerts],
       output: readFileSync(join(watch.folder, one.id, "output"), "utf8").slice(-600),
     }));
-  });
+  }, programs);
 }
 
 /** It was told as it must be. A hang is one alert and has no other reason; all else is none. */
@@ -153,12 +182,29 @@ async function look(all: readonly Watched[], server: string): Promise<void> {
   }
 }
 
-/** Launchers and notebooks give their processes sessions of their own. All have their home in the folder. */
+/** If all cases imported PyTorch at once, each would get so little CPU time that it would look stuck. */
+async function waitForImports(home: string): Promise<void> {
+  const deadline = performance.now() + importTimeoutMs;
+  let isRunnable = true;
+  while (isRunnable && performance.now() < deadline) {
+    await sleep(500);
+    isRunnable = false;
+    forEachProcess(home, (pid) => {
+      isRunnable ||= /^State:\s+[RD]/m.test(readFileSync(`/proc/${pid}/status`, "utf8"));
+    });
+  }
+}
+
 export function killAllOf(folder: string): void {
+  forEachProcess(`${folder}/`, (pid) => process.kill(pid, "SIGKILL"));
+}
+
+/** Launchers and notebooks give their processes sessions of their own, but all inherit HOME. */
+function forEachProcess(homePrefix: string, visit: (pid: number) => void): void {
   for (const pid of readdirSync("/proc").filter(Number)) {
     try {
-      if (`\0${readFileSync(`/proc/${pid}/environ`, "utf8")}`.includes(`\0HOME=${folder}/`))
-        process.kill(Number(pid), "SIGKILL");
+      if (`\0${readFileSync(`/proc/${pid}/environ`, "utf8")}`.includes(`\0HOME=${homePrefix}`))
+        visit(Number(pid));
     } catch {
       // It has ended, or is another user's.
     }
