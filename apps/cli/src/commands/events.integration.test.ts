@@ -189,7 +189,7 @@ describe("ringrift events", () => {
   it("refuses what it does not understand, and names what was most likely meant", async () => {
     const name = await ringrift([], "events", "--name", "NODE_DWN");
     expect(name).toMatchObject({ code: 64, stderr: expect.stringContaining("Did you mean NODE_DOWN?") });
-    const time = await ringrift([], "events", "--since", "2026-02-30");
+    const time = await ringrift([], "events", "--since", "2026-13-01");
     expect(time).toMatchObject({ code: 64, stderr: expect.stringContaining("1h30m") });
     expect((await ringrift([], "events", "--limit", "1001")).code).toBe(64);
     expect((await ringrift([], "events", "--follow", "--until", "2h")).code).toBe(64);

@@ -83,7 +83,7 @@ export function addEvents(program: Command, line: CommandLine): void {
 /** A single name may also be a former node that only the history contains or, with --follow, one that has yet to join. */
 async function eventNodes(line: CommandLine, list: string, follow: boolean): Promise<ReadonlySet<string>> {
   const { ids, warnings } = matchNodeList(list, await knownNodes(line));
-  // An empty set would not filter at all.
+  // With an empty set, the reader would scan the whole history.
   const nodes = new Set(ids.length === 0 ? [list] : ids);
   if (isPlainName(list) && ids.length === 0) {
     const { events } = await new EventReader(line.servers(), { nodes }).newest(1);
