@@ -29,8 +29,12 @@ beforeAll(async () => {
   writeFileSync(daemons, "daemons:\n  - { name: worker, command: [sleep, '1000'] }\n");
   cluster = await startCluster({
     servers: 2,
-    agents: 2,
-    ownEnv: (id) => (id === "agent-1" ? { RINGRIFT_DAEMONS_FILE: daemons } : {}),
+    agents: 3,
+    ownEnv: (id) => ({
+      ...(id === "agent-1" && { RINGRIFT_DAEMONS_FILE: daemons }),
+      // The counter of rejected peers appears only after a rejection.
+      ...(id === "agent-3" && { RINGRIFT_CLUSTER_ID: "other" }),
+    }),
   });
 });
 afterAll(async () => {
