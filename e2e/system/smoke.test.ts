@@ -1,5 +1,5 @@
 import { TrainingHost } from "@ringrift/local/training-host";
-import type { AlertList, AlertRow } from "@ringrift/protocol";
+import type { AlertList, AlertRow, NodeDetail } from "@ringrift/protocol";
 import { expect, it, onTestFinished } from "vitest";
 import { agreedLeader, compareEpochs } from "../harness/cluster/agreement.ts";
 import { type Member, startCluster } from "../harness/cluster/cluster.ts";
@@ -23,9 +23,10 @@ it("a lost GPU becomes an alert, which survives the loss of the leader", async (
     },
   });
   onTestFinished(stop);
-  await waitFor("a healthy node", async () => {
-    const status = await servers[0]?.status();
-    return status?.nodes.find(({ id, state }) => id === "agent-1" && state === "healthy") ?? null;
+  // A GPU that is lost before the first nvidia-smi result has no index.
+  await waitFor("a healthy node with its GPUs", async () => {
+    const { node } = (await (await fetch(`${servers[0]?.url}/v1/nodes/agent-1`)).json()) as NodeDetail;
+    return node.state === "healthy" && node.gpus?.length === 8 ? node : null;
   });
 
   host?.begin("lost", [5]);
