@@ -1,5 +1,4 @@
-import { readFileSync, rmSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { readFileSync, rmSync } from "node:fs";
 import { afterAll, describe, expect, it } from "vitest";
 import { waitFor } from "../harness/cluster/program.ts";
 import type { DebianHost } from "../harness/hosts/debian.ts";
@@ -374,31 +373,3 @@ it("a person whose account is called ringrift keeps it", async () => {
     userdel --remove ringrift`);
   expect(printed).toContain("Anyone who can log in as this user can read their keys");
 });
-
-it("the playbook sets up a server and GPU hosts, changes nothing the second time, and enables secure mode", async () => {
-  const folder = host("server-3").path("/root");
-  writeFileSync(join(folder, "hosts"), "[server]\n10.0.0.1\n[gpus]\n10.0.0.4\n10.0.0.5\n");
-  const ssh = `-i ${folder}/.ssh/id_ed25519 -o UserKnownHostsFile=/dev/null -o StrictHostKeyChecking=no`;
-  const play = async (variables = ""): Promise<string> => {
-    const args = [
-      "-i",
-      join(folder, "hosts"),
-      "-e",
-      `release=${release} ${variables}`,
-      `--ssh-common-args=${ssh}`,
-      join(repository, "deploy/ansible/ringrift.yml"),
-    ];
-    const ansible = hosts.network.start(3, "ansible-playbook", args, {
-      ANSIBLE_HOME: join(later, "ansible"),
-      ANSIBLE_SSH_ARGS: "",
-      LC_ALL: "C.UTF-8",
-    });
-    expect(await ansible.exited, ansible.output()).toBe(0);
-    return ansible.output();
-  };
-  await play();
-  await hosts.wholeCluster(4);
-  expect((await play()).match(/changed=\d+/g)).toEqual(["changed=0", "changed=0", "changed=0"]);
-  await play("secure=true confirm=true");
-  expect(await host("gpu-1").run("ringrift doctor || true")).toMatch(/security\W+ok/);
-}, 900_000);

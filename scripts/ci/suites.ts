@@ -117,7 +117,7 @@ export const suites: readonly Suite[] = [
   {
     name: "migration",
     tier: "full",
-    include: [...platform("migration migration-obstacles migration-released"), ...soak("migration-kills")],
+    include: [...platform("migration migration-obstacles migration-released"), ...soak("migration-*")],
     needs: ["etcd", "etcdctl"],
   },
   {
