@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { TrainingHost } from "@ringrift/local/training-host";
 import { expect, it, onTestFinished } from "vitest";
 import { startCluster } from "../harness/cluster/cluster.ts";
-import { startProgram, waitFor } from "../harness/cluster/program.ts";
+import { startProgram } from "../harness/cluster/program.ts";
 
 it("a kernel log without access is the same note everywhere, and a warning for a managed agent", async () => {
   let hostEnv: Record<string, string> = {};
@@ -22,22 +22,17 @@ it("a kernel log without access is the same note everywhere, and a warning for a
   onTestFinished(() => cluster.stop());
   const [[server], [agent]] = [cluster.servers, cluster.agents];
   if (server === undefined || agent === undefined) throw new Error("The cluster is incomplete.");
-  const restart = async (managed: string, state: string) => {
+  const node = async () => (await server.status()).nodes.find(({ id }) => id === agent.id);
+  const restart = async (managed: string): Promise<void> => {
     await agent.program.kill("SIGTERM");
     // An explicitly configured log would always be a warning.
     agent.start({ RINGRIFT_KMSG: undefined, RINGRIFT_MANAGED: managed });
-    return await waitFor(
-      `a ${state} node`,
-      async () =>
-        (await server.status()).nodes.find((node) => node.id === agent.id && node.state === state) ?? null,
-    );
   };
 
-  expect(await restart("false", "healthy")).toMatchObject({
-    faults: [],
-    score: 100,
-    notMonitored: ["kernel log"],
-  });
+  await restart("false");
+  await expect
+    .poll(node)
+    .toMatchObject({ state: "healthy", faults: [], score: 100, notMonitored: ["kernel log"] });
   const { RINGRIFT_KMSG: _, ...env } = hostEnv;
   for (const args of [["status"], ["node", agent.id], ["scan"]]) {
     const cli = startProgram("cli", args, {
@@ -52,7 +47,8 @@ it("a kernel log without access is the same note everywhere, and a warning for a
     checks: expect.not.arrayContaining([expect.objectContaining({ name: "Kernel log" })]),
   });
 
-  const managed = await restart("true", "degraded");
-  expect(managed.faults).toMatchObject([{ kind: "check_gave_no_result" }]);
-  expect(managed.notMonitored).toBeUndefined();
+  await restart("true");
+  // A check without a result degrades the node before its fault is confirmed.
+  await expect.poll(node).toMatchObject({ state: "degraded", faults: [{ kind: "check_gave_no_result" }] });
+  expect(await node()).not.toHaveProperty("notMonitored");
 });
