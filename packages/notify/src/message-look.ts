@@ -1,5 +1,6 @@
 // core: pure
 import type { Message } from "./message.ts";
+import { splitSuffix } from "./plan/split-groups.ts";
 
 /** How urgent a message looks, the same with every receiver that has colours. */
 export type MessageTone = "critical" | "warning" | "good" | "plain";
@@ -27,6 +28,6 @@ export function plainBody({ lines, command, links, source }: Message): string {
     ...lines,
     ...(command === null ? [] : [`Next command:\n  ${command}`]),
     ...links.map(({ text, url }) => `${text}: ${url}`),
-    `Cluster ${source.cluster}, alert ${source.id}`,
+    `Cluster ${source.cluster}, alert ${source.id.replace(splitSuffix, "")}`,
   ].join("\n");
 }

@@ -2,7 +2,7 @@
 import type { Alert, FaultSeverity, Notification } from "@ringrift/protocol";
 import { isHang } from "./hang-groups.ts";
 
-const maxNames = 5;
+export const maxNames = 5;
 
 export function nodesOf(alerts: readonly Alert[]): ReadonlySet<string> {
   return new Set(alerts.flatMap(({ node }) => node ?? []));
@@ -12,14 +12,13 @@ export function nodesOf(alerts: readonly Alert[]): ReadonlySet<string> {
  * The nodes that have reached a notification's severity. Receivers get an update when the count rises, so a recovered node
  * stays counted: otherwise a newly failed one would take its place unnoticed.
  *
- * @param added IDs of the alerts that joined a notification or became critical in this step.
+ * @param added IDs of the alerts that joined a notification in this step.
  */
 export function affectedNodes(
   before: Notification,
   members: readonly Alert[],
   severity: FaultSeverity,
   added: ReadonlySet<string>,
-  hasGrown: boolean,
 ): Pick<Notification, "nodes" | "names"> {
   // A warning on a node can be the cause of a critical hang.
   const counted = members.some(isHang) ? members : members.filter((alert) => alert.severity === severity);
@@ -28,11 +27,8 @@ export function affectedNodes(
   const unnamed = before.nodes > before.names.length ? counted.filter(({ id }) => !added.has(id)) : [];
   const known = new Set([...before.names, ...nodesOf(unnamed)]);
   const joined = firing.filter((node) => !known.has(node)).sort();
-  // Beyond the stored names, a node that alternates between warning and critical would be counted each time.
-  const { size } = nodesOf(members);
-  const limit = hasGrown || size <= maxNames ? Number.POSITIVE_INFINITY : Math.max(before.nodes, size);
   return {
-    nodes: Math.max(Math.min(before.nodes + joined.length, limit), firing.length),
+    nodes: Math.max(before.nodes + joined.length, firing.length),
     // An update names the most recent nodes.
     names:
       before.deliveries.length === 0

@@ -48,12 +48,28 @@ describe("an incident", () => {
     leader.alerts = [slowed, memory];
     leader.step(0);
     leader.step(31);
+    leader.step(1, ({ id }) => (id === "a1" ? { state: "resolved", goneSeconds: 0 } : {}));
     leader.step(30, memoryIsCritical);
     leader.resolve();
     expect(leader.messages.map(({ reason, source }) => `${reason} ${source.kind} ${source.key}`)).toEqual([
       "new gpu_slowed prod-h100 gpu-03 gpu_slowed gpu:1",
       "grown memory_low prod-h100 gpu-03 gpu_slowed gpu:1",
       "over memory_low prod-h100 gpu-03 gpu_slowed gpu:1",
+    ]);
+  });
+
+  it("of an alert that has left its group is opened and closed separately", () => {
+    const leader = new Leader();
+    leader.alerts = [memory, slowed];
+    leader.step(0);
+    leader.step(31);
+    leader.step(30, memoryIsCritical);
+    leader.step(1);
+    leader.resolve();
+    const incidents = [...Map.groupBy(leader.messages, ({ source }) => source.key).values()];
+    expect(incidents.map((messages) => messages.map(({ id, severity }) => `${id} ${severity}`))).toEqual([
+      ["a2-new warning", "a2-over-2 warning"],
+      ["a2-split-new critical", "a2-split-over-2 critical"],
     ]);
   });
 

@@ -6,7 +6,9 @@ import { knownIncidents } from "./incident-names.ts";
 /** Alerts that come within this time of one another have one cause, if they are of one node or of one kind. */
 const togetherSeconds = 60;
 /** Most notifications at once. With more, alerts join one of the same severity. */
-export const maxNotifications = 100;
+export const maxNotifications = 1000;
+/** Warnings leave the rest to critical alerts. */
+const maxWarnings = 100;
 
 /**
  * The open notification that an alert belongs to: it came at the same time, on the same node or with the same fault, and is as severe.
@@ -34,23 +36,25 @@ export function notificationFor(
     alert.node === null
       ? undefined
       : (recent.find(({ node }) => node === alert.node) ?? recent.find((item) => isAlike(item, alert)));
-  if (related !== undefined || known.length < maxNotifications) return related;
+  const isFull =
+    known.length >= maxNotifications || (alert.severity === "warning" && alike.length >= maxWarnings);
+  if (related !== undefined || !isFull) return related;
   // At the limit, prefer a notification that sends an update for this alert: for a new node, or a higher severity.
   const lacksNode = ({ names }: Notification): boolean => alert.node !== null && !names.includes(alert.node);
   return alike.findLast(lacksNode) ?? open.findLast(({ severity }) => severity === "warning") ?? open.at(-1);
 }
 
 /**
- * A group takes no new alerts once one of its own has resolved, or is acknowledged or silenced. A newcomer would hide behind
+ * A group takes no new alerts once one of its own has resolved or left, or is acknowledged or silenced. A newcomer would hide behind
  * an alert that the operator considers done.
  */
 export function isClosed(
   { nodes }: Notification,
   members: readonly Alert[],
-  handled: ReadonlySet<string>,
+  isExcluded: (alert: Alert) => boolean,
 ): boolean {
   return (
-    nodesOf(members).size < nodes || members.some(({ id, state }) => state !== "firing" || handled.has(id))
+    nodesOf(members).size < nodes || members.some((alert) => alert.state !== "firing" || isExcluded(alert))
   );
 }
 
@@ -93,7 +97,7 @@ export function renewed(
     ...(isWorse ? { ...textOf(worst), node: worst.node } : { node }),
     since: alerts.reduce((first, alert) => Math.min(first, alert.since), since),
     grownAt: hasGrown ? ageSeconds : grownAt,
-    ...affectedNodes(before, alerts, isWorse ? worst.severity : before.severity, added, hasGrown),
+    ...affectedNodes(before, alerts, isWorse ? worst.severity : before.severity, added),
     lastedSeconds: alerts.reduce(
       (longest, alert) => Math.max(longest, alert.ageSeconds - (alert.goneSeconds ?? 0)),
       before.lastedSeconds,
@@ -101,6 +105,6 @@ export function renewed(
   };
 }
 
-function textOf({ kind, subject, severity, summary, action, evidence }: Fault): Fault {
+export function textOf({ kind, subject, severity, summary, action, evidence }: Fault): Fault {
   return { kind, subject, severity, summary, action, ...(evidence === undefined ? {} : { evidence }) };
 }

@@ -14,7 +14,6 @@ export class Leader {
   rules: ReceiverRules = slackRules;
   isReached = true;
   onDelivery: (notification: Notification, firing: readonly Alert[]) => void = () => undefined;
-  #previous: readonly Alert[] = [];
 
   run(seconds: number, change: (second: number) => void = () => undefined): void {
     for (let passed = 0; passed < seconds; passed += 1) {
@@ -47,13 +46,11 @@ export class Leader {
     const kept = older.filter(({ goneSeconds }) => (goneSeconds ?? 0) < 600);
     const facts = {
       alerts: kept,
-      previousAlerts: this.#previous,
       handled: () => this.handled,
       receivers: ["slack"],
     };
     const step = stepNotifications(this.notifications, facts, seconds);
     this.dropped += step.dropped;
-    this.#previous = step.alerts;
     this.alerts = [...step.alerts];
     this.notifications = step.notifications.map((item) => this.#send(item));
   }

@@ -248,22 +248,21 @@ describe("what people are told", () => {
     leader.isReached = false;
     const fire = (second: number): void =>
       leader.fire(alert(`gpu-${second}`, { id: `c${second}`, kind: `custom:${second}`, subject: "node" }));
-    leader.run(maxNotifications, fire);
+    for (let index = 0; index < maxNotifications; index += 1) fire(index);
     leader.run(5);
     leader.resolve();
-    leader.run(700);
+    leader.step(700);
     expect(leader.notifications.filter(({ isOver }) => isOver)).toHaveLength(maxNotifications);
-    leader.run(1, () => fire(999));
+    leader.run(1, () => fire(9999));
     expect(leader.notifications).toHaveLength(maxNotifications);
-    expect(leader.notifications.at(-1)).toMatchObject({ id: "c999", isOver: false });
+    expect(leader.notifications.at(-1)).toMatchObject({ id: "c9999", isOver: false });
     expect(leader.dropped).toBe(1);
   });
 
   it("stays bounded, and loses nobody", () => {
     const leader = new Leader();
-    leader.run(150, (second) =>
-      leader.fire(alert(`gpu-${second}`, { id: `b${second}`, kind: `custom:${second}`, subject: "node" })),
-    );
+    for (let index = 0; index < maxNotifications + 50; index += 1)
+      leader.fire(alert(`gpu-${index}`, { id: `b${index}`, kind: `custom:${index}`, subject: "node" }));
     leader.run(10);
     expect(leader.notifications).toHaveLength(maxNotifications);
     const told = new Set(leader.notifications.map(({ id }) => id));

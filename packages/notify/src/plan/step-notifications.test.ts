@@ -40,18 +40,69 @@ it("an update names the new node of a large group", () => {
   expect(leader.notifications[0]?.names).toContain("z");
 });
 
-it.each(["a", "abcdef"])(
-  "a grouped warning that becomes critical is notified, also long after nodes %s did",
-  (earlier) => {
-    const leader = notified(`${earlier}z`, "warning");
-    for (const node of earlier) leader.setSeverity(node, "critical");
+it.each([
+  ["a", "z"],
+  ["abcdef", "z"],
+  ["abcdefg", "tuvwxyz"],
+])("a grouped warning that becomes critical is notified, also long after nodes %s did", (earlier, later) => {
+  const leader = notified(earlier + later, "warning");
+  for (const node of earlier) leader.setSeverity(node, "critical");
+  leader.run(10);
+  expect(leader.messages).toEqual([expect.stringContaining(`new critical a ${earlier.length}`)]);
+  leader.resolve(({ severity }) => severity === "critical");
+  leader.run(700);
+  leader.setSeverity("z", "critical");
+  leader.run(2);
+  expect(leader.messages.at(-1)).toMatch(/^72\d (new|grown) critical z 1$/);
+});
+
+it("resolved warnings do not name the node whose alert has become critical", () => {
+  const leader = notified("abc", "warning");
+  leader.setSeverity("a", "critical");
+  leader.run(10);
+  leader.resolve(({ node }) => node !== "a");
+  leader.run(400);
+  expect(leader.messages).toEqual(["12 new critical a 1", "140 over warning b 2"]);
+});
+
+it("two warnings of one node are both notified when they become critical at different times", () => {
+  const leader = notified("a", "warning");
+  const kinds: string[] = [];
+  leader.onDelivery = ({ kind, severity }) => kinds.push(`${severity} ${kind}`);
+  leader.fire(alert("a", { id: "disk", kind: "disk_full", severity: "warning" }));
+  leader.run(10);
+  leader.alerts = leader.alerts.map((each) =>
+    each.id === "disk" ? { ...each, severity: "critical" } : each,
+  );
+  leader.run(100);
+  leader.setSeverity("a", "critical");
+  leader.run(100);
+  expect(kinds).toEqual(["critical disk_full", "critical gpu_lost"]);
+});
+
+it("a silenced warning that becomes critical is notified only when the silence ends", () => {
+  const leader = notified("abc", "warning");
+  leader.handled = new Set([alert("a").id]);
+  for (const node of "ab") leader.setSeverity(node, "critical");
+  leader.run(400);
+  leader.handled = new Set();
+  leader.run(400);
+  expect(leader.messages).toEqual(["12 new critical b 1", "411 new critical a 1"]);
+});
+
+it.each([
+  [[], ["140 over critical a 1", "141 new critical a 1"]],
+  [["disk"], []],
+])(
+  "a critical alert that outlasts the notified fault of its node is notified, unless acknowledged: %j",
+  (handled, messages) => {
+    const leader = notified("a");
+    leader.fire(alert("a", { id: "disk", kind: "disk_full" }));
     leader.run(10);
-    leader.resolve(({ node }) => node !== "z");
-    leader.run(700);
-    leader.setSeverity("z", "critical");
-    leader.run(1);
-    expect(leader.messages.at(-1)).toBe(`721 grown critical a ${earlier.length + 1}`);
-    expect(leader.notifications[0]?.names).toContain("z");
+    leader.handled = new Set(handled);
+    leader.resolve(({ id }) => id !== "disk");
+    leader.run(900);
+    expect(leader.messages).toEqual(messages);
   },
 );
 
@@ -66,22 +117,34 @@ it.each(["ab", "abcdefgh"])(
   },
 );
 
+function crowded(warnings: number, critical: number): Leader {
+  const leader = new Leader();
+  for (let index = 0; index < warnings + critical; index += 1) {
+    const severity = index < critical ? "critical" : "warning";
+    leader.fire(alert(`n${index}`, { id: `${index}`, kind: `custom:${index}`, severity }));
+  }
+  for (const seconds of [0, 30, 61]) leader.step(seconds);
+  leader.messages.length = 0;
+  return leader;
+}
+
 it.each(["n1", "z", null])(
-  "at the limit of open notifications, a critical alert on %s is still sent",
+  "among many open alerts, a critical one on %s has its own notification",
   (node) => {
-    const leader = new Leader();
-    for (let index = 0; index < maxNotifications; index += 1)
-      leader.fire(
-        alert(`n${index}`, {
-          id: `${index}`,
-          kind: `custom:${index}`,
-          severity: index === 1 ? "critical" : "warning",
-        }),
-      );
-    leader.run(62);
+    const leader = crowded(maxNotifications, 200);
     leader.fire(alert(node));
-    leader.run(1);
-    expect(leader.messages.slice(maxNotifications)).toEqual([expect.stringContaining("grown critical")]);
+    leader.run(2);
+    expect(leader.messages).toEqual([expect.stringContaining(`new critical ${node}`)]);
+  },
+);
+
+it.each(["n1", "z", null])(
+  "at the limit of open notifications, a critical alert on %s sends an update",
+  (node) => {
+    const leader = crowded(1, maxNotifications - 1);
+    leader.fire(alert(node));
+    leader.run(2);
+    expect(leader.messages).toEqual([expect.stringContaining("grown critical")]);
   },
 );
 

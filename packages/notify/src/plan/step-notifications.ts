@@ -2,15 +2,14 @@
 import type { Alert, Notification } from "@ringrift/protocol";
 import { HangGroups, hasPendingCause, type SharesCause, withHangText } from "./hang-groups.ts";
 import { isClosed, maxNotifications, notificationFor, openNotification, renewed } from "./join-alerts.ts";
+import { alertsToSplit, remainderOf, splitSuffix } from "./split-groups.ts";
 
 /** People are told that a fault is over once it has been gone for this long: it may come and go. */
 export const settleSeconds = 120;
 
 export interface NotificationFacts {
   readonly alerts: readonly Alert[];
-  /** The alerts before this step, which show those that have become critical. */
-  readonly previousAlerts?: readonly Alert[];
-  /** Ids of those that an operator takes care of or silenced. Asked only when there are new alerts. */
+  /** Ids of those that an operator takes care of or silenced. Called only when an alert needs a group. */
   readonly handled: (alerts: readonly Alert[]) => ReadonlySet<string>;
   /** Names of the receivers. What another one was told counts no longer. */
   readonly receivers: readonly string[];
@@ -29,7 +28,7 @@ export interface NotificationStep {
 /** Which notifications there are now. Without a clock, as the alerts: whoever has the list and its age can go on. */
 export function stepNotifications(
   before: readonly Notification[],
-  { alerts, previousAlerts = [], handled, receivers, sharesCause = () => false }: NotificationFacts,
+  { alerts, handled, receivers, sharesCause = () => false }: NotificationFacts,
   elapsedSeconds: number,
 ): NotificationStep {
   const known = before.map((item) => ({
@@ -38,23 +37,35 @@ export function stepNotifications(
   }));
   const byId = new Map<string, Notification>(known.map((item) => [item.id, item]));
   const grown = new Set<string>();
-  const hasNotification = ({ notification }: Alert): boolean =>
-    notification !== null && byId.get(notification)?.isOver === false;
-  const hasNew = alerts.some((alert) => needsTelling(alert) && !hasNotification(alert));
-  const ofOperators = hasNew ? handled(alerts) : new Set<string>();
-  const closed = hasNew ? closedGroups(known, alerts, ofOperators) : new Set<string>();
-  const added = escalated(previousAlerts, alerts);
+  let handledIds: ReadonlySet<string> | undefined;
+  const isHandled = ({ id }: Alert): boolean => {
+    handledIds ??= handled(alerts);
+    return handledIds.has(id);
+  };
+  const unsettled = alerts.filter((alert) => !isSettled(alert));
+  const split = alertsToSplit(known.length < maxNotifications ? known : [], unsettled, isHandled);
+  const hasNotification = ({ id, notification }: Alert): boolean =>
+    notification !== null && byId.get(notification)?.isOver === false && !split.has(id);
+  const needsGroup = (alert: Alert): boolean =>
+    split.has(alert.id) || (needsTelling(alert) && !hasNotification(alert) && !isHandled(alert));
+  const closed = alerts.some(needsGroup)
+    ? closedGroups(known, alerts, (alert) => split.has(alert.id) || isHandled(alert))
+    : new Set<string>();
+  const added = new Set<string>();
   const groups = new HangGroups(alerts.filter(hasNotification), sharesCause);
+  const groupFor = (alert: Alert): Notification => {
+    const opened = { ...openNotification(alert), id: byId.has(alert.id) ? alert.id + splitSuffix : alert.id };
+    if (isHandled(alert) && byId.size < maxNotifications) {
+      closed.add(opened.id);
+      return opened;
+    }
+    return byId.get(groups.join(alert) ?? "") ?? notificationFor(alert, [...byId.values()], closed) ?? opened;
+  };
   const linked = alerts.map((alert): Alert => {
-    if (!needsTelling(alert) || hasNotification(alert) || ofOperators.has(alert.id)) return alert;
-    const own = alert.notification === null ? undefined : byId.get(alert.notification);
-    // It came back after people were told that it is over.
-    const chosen =
-      own ??
-      byId.get(alert.id) ??
-      byId.get(groups.join(alert) ?? "") ??
-      notificationFor(alert, [...byId.values()], closed) ??
-      openNotification(alert);
+    if (!needsGroup(alert)) return alert;
+    // It fires again after its notification was resolved.
+    const own = split.has(alert.id) ? undefined : (byId.get(alert.notification ?? "") ?? byId.get(alert.id));
+    const chosen = own ?? groupFor(alert);
     byId.set(chosen.id, { ...chosen, isOver: false });
     grown.add(chosen.id);
     if (own === undefined) added.add(alert.id);
@@ -63,14 +74,14 @@ export function stepNotifications(
     return member;
   });
   const ofNotification = Map.groupBy(linked, ({ notification }) => notification);
+  const shrunk = new Set(alerts.filter(({ id }) => split.has(id)).map(({ notification }) => notification));
   const stepped = [...byId.values()].flatMap((item): Notification[] => {
     const own = ofNotification.get(item.id) ?? [];
     const isAwaitingCause = item.deliveries.length === 0 && hasPendingCause(own, alerts, sharesCause);
-    const current = renewed(item, own, grown.has(item.id) || isAwaitingCause, added);
+    const updated = renewed(item, own, grown.has(item.id) || isAwaitingCause, added);
+    const current = shrunk.has(item.id) ? remainderOf(updated, own) : updated;
     const next = groups.hasJoined(item.id) ? withHangText(current, own) : current;
-    const isOver = own.every(
-      ({ state, goneSeconds }) => state === "resolved" && (goneSeconds ?? 0) >= settleSeconds,
-    );
+    const isOver = own.every(isSettled);
     return isOver && !isAwaited(next, receivers) ? [] : [{ ...next, isOver }];
   });
   const { length } = stepped;
@@ -86,20 +97,16 @@ export function stepNotifications(
 function closedGroups(
   known: readonly Notification[],
   alerts: readonly Alert[],
-  handled: ReadonlySet<string>,
-): ReadonlySet<string> {
+  isExcluded: (alert: Alert) => boolean,
+): Set<string> {
   const members = Map.groupBy(alerts, ({ notification }) => notification);
   return new Set(
-    known.filter((item) => isClosed(item, members.get(item.id) ?? [], handled)).map(({ id }) => id),
+    known.filter((item) => isClosed(item, members.get(item.id) ?? [], isExcluded)).map(({ id }) => id),
   );
 }
 
-/** IDs of the warnings that have become critical. */
-function escalated(before: readonly Alert[], alerts: readonly Alert[]): Set<string> {
-  const warnings = new Set(before.filter(({ severity }) => severity === "warning").map(({ id }) => id));
-  return new Set(
-    alerts.filter(({ id, severity }) => severity === "critical" && warnings.has(id)).map(({ id }) => id),
-  );
+function isSettled({ state, goneSeconds }: Alert): boolean {
+  return state === "resolved" && (goneSeconds ?? 0) >= settleSeconds;
 }
 
 function needsTelling({ state, goneSeconds, explainedBy, severity }: Alert): boolean {

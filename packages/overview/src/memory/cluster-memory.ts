@@ -95,11 +95,7 @@ export class ClusterMemory {
     // Those of people may be quite well.
     const drained = new Set(this.recovery.drains.flatMap(({ node, alert }) => (alert === null ? [] : node)));
     const stops = stepStoppedNodes(this.#stopped, facts.nodes, facts.isSettled, elapsed, drained);
-    const stepped = stepNotifications(
-      this.#notifications,
-      { ...facts, alerts, previousAlerts: this.#alerts },
-      elapsed,
-    );
+    const stepped = stepNotifications(this.#notifications, { ...facts, alerts }, elapsed);
     this.#alerts = stepped.alerts;
     this.#notifications = stepped.notifications;
     this.#droppedNotifications += stepped.dropped;

@@ -95,6 +95,9 @@ describe("the leader's view on its way", () => {
     };
     const view = { ...dead(3), faults: [silent("x")], notifications: [told] };
     expect(unpackView(packView(view))).toEqual(view);
+    // Older servers reject a longer list.
+    const crowded = packView({ ...view, notifications: Array(1000).fill(told) });
+    expect(packedViewSchema.parse(crowded).notifications).toHaveLength(100);
   });
 
   it.each(["gpu-7", "a1", "NODE-7", "NODE"])("keeps words of a text of %s that look like a name", (id) => {

@@ -98,6 +98,8 @@ export interface PackedView extends Shape<typeof packedViewSchema> {}
 
 /** A view must fit into one frame. Alerts come first: they are lost with the leader. */
 const maxAlertsLength = 140_000;
+/** The limit of the servers that read this format. One that takes over notifies the other alerts again. */
+const maxNotifications = 100;
 const maxLength = 230_000;
 /** Of drained nodes. Those that people drained are left out first: the job scheduler knows them. */
 const maxRecoveryLength = 50_000;
@@ -111,12 +113,14 @@ export function packView(view: LeaderView): PackedView {
   const packFaults = (faults: readonly OpenFault[], name: string | null): PackedFault[] =>
     faults.map((fault) => [texts.place(fault, name), fault.ageSeconds]);
   const faults = packFaults(view.faults.slice(0, 100), null);
-  const notifications = view.notifications.map((each): Shape<typeof notification> => {
-    const { kind, subject, severity, summary, action, evidence, alertAfterSeconds, parts, signs, ...rest } =
-      each;
-    texts.length += JSON.stringify(rest).length;
-    return [texts.place(each, each.node), rest];
-  });
+  const notifications = view.notifications
+    .slice(0, maxNotifications)
+    .map((each): Shape<typeof notification> => {
+      const { kind, subject, severity, summary, action, evidence, alertAfterSeconds, parts, signs, ...rest } =
+        each;
+      texts.length += JSON.stringify(rest).length;
+      return [texts.place(each, each.node), rest];
+    });
   const recovery = view.recovery === undefined ? undefined : fittingRecovery(view.recovery);
   const returned = view.returned?.slice(-maxReturned);
   const recoveryLength = JSON.stringify([recovery, returned]).length;
