@@ -26,6 +26,7 @@ export class RecoveryServer {
     this.host.overview.wallSeconds,
   );
   hasLease = true;
+  isWaking = false;
   isUpgraded = true;
   serverUrl = "ws://server-1.invalid/mesh";
   serverBootId: string | undefined = "server-boot";
@@ -34,7 +35,7 @@ export class RecoveryServer {
   #rules: AlertRules = noRules;
   #emit: (event: MeshEvent) => void = () => undefined;
 
-  constructor(nodeId: string = "gpu-1") {
+  constructor(nodeId: string = "gpu-1", kubernetesConditions: boolean = false) {
     this.node = new UnguardedNode(nodeId);
     this.host.mesh.members = [member(nodeId), member("gpu-2"), member("server-1", { role: "server" })];
     const { overview } = this.host;
@@ -52,7 +53,7 @@ export class RecoveryServer {
       rules: () => this.#rules,
       context: { log, clock } as RecoveryParts["context"],
       limits: undefined,
-      kubernetesConditions: false,
+      kubernetesConditions,
     });
     spy.mockRestore();
     this.#recovery.addRoutes(this.#app);
@@ -125,7 +126,7 @@ export class RecoveryServer {
       assertLeader: () => assert(this.hasLease, "NOT_LEADER"),
       assertUpgraded: () => assert(this.isUpgraded, "SERVER_TOO_OLD"),
       servers: () => [{ voter: "server-1", url: this.serverUrl }],
-      isWaking: () => false,
+      isWaking: () => this.isWaking,
       onEvent: (listener) => {
         this.#emit = listener;
         return () => undefined;

@@ -1,4 +1,5 @@
-import { expect, it } from "vitest";
+import * as recovery from "@ringrift/recovery/internal";
+import { expect, it, onTestFinished, vi } from "vitest";
 import { RecoveryServer, serverWithFault } from "./server-recovery.test.kit.ts";
 
 type Change = (server: RecoveryServer) => unknown;
@@ -136,4 +137,18 @@ it.each([
 ])("with the policy %s, warns about Slurm's reboot settings: %s", async (policy, warns) => {
   const server = await serverWithFault(`gpu_lost: { recovery: ${policy} }\n  swap_low: info`);
   expect(JSON.stringify(await server.request("GET", "drains")).includes("rebootWarnings")).toBe(warns);
+});
+
+it.each<[string, Change, boolean?]>([
+  ["nothing changes", () => undefined, true],
+  ...deposed,
+  ["it has just resumed from a pause", (server) => Object.assign(server, { isWaking: true })],
+])("publishes node conditions only as the current leader: %s", async (_, change, publishes = false) => {
+  const request = vi.fn(() => Promise.reject(new Error("unreachable")));
+  const spy = vi.spyOn(recovery, "createNodeApi").mockReturnValue(request);
+  onTestFinished(() => spy.mockRestore());
+  const server = new RecoveryServer("gpu-1", true);
+  change(server);
+  await server.tick(60, 2);
+  expect(request.mock.calls.length > 0).toBe(publishes);
 });

@@ -1,7 +1,8 @@
-import { randomBytes } from "node:crypto";
+import { randomBytes, X509Certificate } from "node:crypto";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { rootCertificates } from "node:tls";
 import { type HealthServerConfig, loadConfig } from "@ringrift/config";
 import * as dashboard from "@ringrift/dashboard";
 import * as endpoints from "@ringrift/endpoints";
@@ -197,6 +198,20 @@ it("attributes a silence to the verified user, whatever name the request declare
   const silence = { node: "server-1", by: "someone else", durationSeconds: 5 };
   const response = await send(app, "POST /v1/silences", viaProxy("operators"), silence);
   expect(await response.json()).toMatchObject({ silences: [{ by: "ada" }] });
+});
+
+it("trusts only the certificates in proxyCertFile, and rejects a file without one", () => {
+  const proxyCertFile = join(directory, "proxy.pem");
+  const load = (text: string): ReturnType<typeof loadProxy> => {
+    writeFileSync(proxyCertFile, text);
+    return loadProxy({ ...config, proxySecretFile: null, proxyCertFile });
+  };
+  const pems = rootCertificates.slice(0, 2);
+  expect(load(pems.join("\n"))).toMatchObject({
+    secret: null,
+    certificates: pems.map((pem) => ({ fingerprint256: new X509Certificate(pem).fingerprint256 })),
+  });
+  expect(() => load("")).toThrow(expect.objectContaining({ code: "BAD_TLS" }));
 });
 
 it.each(["", "short"])("rejects the proxy secret %j", (secret) => {

@@ -2,6 +2,7 @@ import { chmodSync, readFileSync, rmSync } from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
 import { join } from "node:path";
 import timers from "node:timers/promises";
+import * as probeKit from "@ringrift/probe-kit/internal";
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import { GpuHost, gpu, gpuHolder, gpuJob, type HostChange, jobStep } from "../host/gpu-host.test.kit.ts";
 import { inspectHost } from "../host/inspect-host.ts";
@@ -218,4 +219,19 @@ it("does not rely on a lock that other users can remove", async () => {
     chmodSync(join(host.options.hostRoot, "run/ringrift/validation"), mode);
     expect(await validateHost(host.options)).toMatchObject({ outcome });
   }
+});
+
+it("yields to a validation that claims the host at the same moment", async () => {
+  const { host, finish } = await start();
+  await finish();
+  const { validationClaimants } = probeKit;
+  const spy = vi
+    .spyOn(probeKit, "validationClaimants")
+    .mockImplementation((trees) => validationClaimants(trees).flatMap((own) => [own, { ...own, pid: 1 }]));
+  const result = await validateHost(host.options).finally(() => spy.mockRestore());
+  expect(result).toMatchObject({
+    outcome: "could_not_test",
+    summary: expect.stringContaining("Another validation"),
+  });
+  expect(await validateHost(host.options)).toMatchObject({ outcome: "passed" });
 });
