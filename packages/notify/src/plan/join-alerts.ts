@@ -45,16 +45,18 @@ export function notificationFor(
 }
 
 /**
- * A group takes no new alerts once one of its own has resolved or left, or is acknowledged or silenced. A newcomer would hide behind
+ * A group takes no new alerts once one of its own has resolved or is escalating, or is acknowledged or silenced. A newcomer would hide behind
  * an alert that the operator considers done.
  */
 export function isClosed(
-  { nodes }: Notification,
+  { nodes, severity }: Notification,
   members: readonly Alert[],
   isExcluded: (alert: Alert) => boolean,
 ): boolean {
   return (
-    nodesOf(members).size < nodes || members.some((alert) => alert.state !== "firing" || isExcluded(alert))
+    nodesOf(members).size < nodes ||
+    (severity === "warning" && members.some((alert) => alert.severity === "critical")) ||
+    members.some((alert) => alert.state !== "firing" || isExcluded(alert))
   );
 }
 

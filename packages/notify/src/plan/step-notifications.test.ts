@@ -65,6 +65,14 @@ it("resolved warnings do not name the node whose alert has become critical", () 
   expect(leader.messages).toEqual(["12 new critical a 1", "140 over warning b 2"]);
 });
 
+it("a warning does not join a group at the moment that it becomes critical", () => {
+  const leader = notified("a", "warning");
+  leader.setSeverity("a", "critical");
+  leader.fire(alert("b", { severity: "warning" }));
+  leader.run(10);
+  expect(leader.messages).toEqual(["11 grown critical a 1", "12 new warning b 1"]);
+});
+
 it("two warnings of one node are both notified when they become critical at different times", () => {
   const leader = notified("a", "warning");
   const kinds: string[] = [];
