@@ -35,12 +35,16 @@ const killWaitMs = 10_000;
 /** Stops the test if this process dies. SIGTERM comes first, because only then does dcgmi cancel its diagnostic. */
 const guardScript = `
 trap '' TERM INT HUP
-group=$1 mark=$2
+mark=$1 groups=$2
+marked() { grep -lsF "$mark" /proc/[0-9]*/environ | cut -d / -f 3; }
 read -r _
-kill -s TERM -- "-$group"
-for _ in 1 2 3 4 5; do kill -s 0 -- "-$group" || break; sleep 1; done
-kill -s KILL -- "-$group"
-kill -s KILL $(grep -lsF "$mark" /proc/[0-9]*/environ | cut -d / -f 3)`;
+[ -n "$groups" ] || { sleep 1; groups=$(marked); }
+for group in $groups; do
+  kill -s TERM -- "-$group"
+  for _ in 1 2 3 4 5; do kill -s 0 -- "-$group" || break; sleep 1; done
+  kill -s KILL -- "-$group"
+done
+kill -s KILL $(marked)`;
 
 /** Runs a test without a shell, and resolves when everything that it started has exited. @throws if it cannot start */
 export async function runTestProcess(command: TestCommand, signal: AbortSignal): Promise<TestRun> {
@@ -63,11 +67,11 @@ export async function runTestProcess(command: TestCommand, signal: AbortSignal):
     ...command.env,
     [runVariable]: mark,
   };
-  const child = spawn(program, args, { cwd: "/", detached: true, stdio: ["ignore", "pipe", "pipe"], env });
-  const { pid } = child;
-  if (pid === undefined) throw (await once(child, "error"))[0];
   const unguarded = new AbortController();
-  const guard = startGuard(child, mark).on("error", (error) => unguarded.abort(error));
+  const { child, guard } = await startGuarded(mark, unguarded, () =>
+    spawn(program, args, { cwd: "/", detached: true, stdio: ["ignore", "pipe", "pipe"], env }),
+  );
+  const pid = Number(child.pid);
   const since = processEntry(pid)?.startTicks ?? 0;
   const [stdout, stderr] = [keepTail(child.stdout), keepTail(child.stderr)];
   const closed = new Promise((resolve) => child.once("close", resolve));
@@ -104,16 +108,33 @@ export async function runTestProcess(command: TestCommand, signal: AbortSignal):
   };
 }
 
-/** The guard holds the test's output open, so that a last message does not kill it with SIGPIPE during its cleanup. */
-function startGuard(test: ChildProcess, mark: string): ChildProcess {
+/** A first guard, which knows only the mark, covers the time until the test has its own. */
+async function startGuarded<Child extends ChildProcess>(
+  mark: string,
+  unguarded: AbortController,
+  start: () => Child,
+): Promise<{ readonly child: Child; readonly guard: ChildProcess }> {
+  const first = startGuard(mark);
+  if (first.pid === undefined) throw (await once(first, "error"))[0];
   try {
-    return spawn("/bin/sh", ["-c", guardScript, "guard", String(test.pid), `${runVariable}=${mark}`], {
+    const child = start();
+    if (child.pid === undefined) throw (await once(child, "error"))[0];
+    return { child, guard: startGuard(mark, child).on("error", (error) => unguarded.abort(error)) };
+  } finally {
+    first.kill("SIGKILL");
+  }
+}
+
+/** The guard holds the test's output open, so that a last message does not kill it with SIGPIPE during its cleanup. */
+function startGuard(mark: string, test?: ChildProcess): ChildProcess {
+  try {
+    return spawn("/bin/sh", ["-c", guardScript, "guard", `${runVariable}=${mark}`, String(test?.pid ?? "")], {
       detached: true,
-      stdio: ["pipe", "ignore", "ignore", test.stdout, test.stderr],
+      stdio: ["pipe", "ignore", "ignore", test?.stdout, test?.stderr],
       env: { PATH: systemPath },
     });
   } catch (error) {
-    test.kill("SIGKILL");
+    test?.kill("SIGKILL");
     throw error;
   }
 }
