@@ -230,6 +230,9 @@ importers:
       '@ringrift/recovery':
         specifier: workspace:*
         version: link:../../packages/recovery
+      '@ringrift/scheduler':
+        specifier: workspace:*
+        version: link:../../packages/scheduler
       '@ringrift/usage':
         specifier: workspace:*
         version: link:../../packages/usage
@@ -285,6 +288,9 @@ importers:
       '@ringrift/recovery':
         specifier: workspace:*
         version: link:../../packages/recovery
+      '@ringrift/scheduler':
+        specifier: workspace:*
+        version: link:../../packages/scheduler
 
   apps/node-agent:
     dependencies:
@@ -454,6 +460,9 @@ importers:
       '@ringrift/recovery':
         specifier: workspace:*
         version: link:../packages/recovery
+      '@ringrift/scheduler':
+        specifier: workspace:*
+        version: link:../packages/scheduler
       '@seriousme/openapi-schema-validator':
         specifier: 'catalog:'
         version: 2.11.0
@@ -658,6 +667,9 @@ importers:
       '@ringrift/protocol':
         specifier: workspace:*
         version: link:../protocol
+      '@ringrift/scheduler':
+        specifier: workspace:*
+        version: link:../scheduler
       modern-tar:
         specifier: 'catalog:'
         version: 0.8.7
@@ -904,6 +916,21 @@ importers:
       '@ringrift/cluster-monitor':
         specifier: workspace:*
         version: link:../cluster-monitor
+      '@ringrift/kubernetes-client':
+        specifier: workspace:*
+        version: link:../kubernetes-client
+      '@ringrift/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@ringrift/scheduler':
+        specifier: workspace:*
+        version: link:../scheduler
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
+
+  packages/scheduler:
+    dependencies:
       '@ringrift/kubernetes-client':
         specifier: workspace:*
         version: link:../kubernetes-client

@@ -104,6 +104,7 @@ const exampleOutput: Readonly<Record<string, RegExp>> = {
   program: /Monitoring \S+/,
   protocol: /^degraded error rate 60%/,
   recovery: /^Schedulers: \[/,
+  scheduler: /^gpu-1,GPU-1.example$/m,
   scorer: /^86 HEALTHY$/m,
 };
 /** These examples run until they are stopped. */

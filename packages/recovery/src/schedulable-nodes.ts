@@ -1,6 +1,6 @@
 import type { Scheduler } from "@ringrift/protocol";
 import type { SchedulableNode } from "@ringrift/protocol/internal";
-import { matchNodes } from "./node-matches.ts";
+import { matchNodes } from "@ringrift/scheduler";
 import { recentNames } from "./scheduler-names.ts";
 import { namesOf } from "./schedulers.ts";
 import type { WorkScheduler } from "./work-scheduler.ts";

@@ -1,7 +1,7 @@
 import { errorText, type Scheduler, type Shape, schedulerNames } from "@ringrift/protocol";
 import { type Departures, schedulers } from "@ringrift/protocol/internal";
+import { matchNodes } from "@ringrift/scheduler";
 import { z } from "zod";
-import { matchNodes } from "./node-matches.ts";
 import type { Presence, WorkScheduler } from "./work-scheduler.ts";
 
 const listIntervalSeconds = 60;

@@ -1,9 +1,9 @@
 import { hasKubernetes } from "@ringrift/kubernetes-client";
 import type { Drain } from "@ringrift/protocol";
+import { matchNodes } from "@ringrift/scheduler";
+import { hasSlurm } from "@ringrift/scheduler/internal";
 import { createKubernetes } from "./kubernetes/kubernetes.ts";
-import { matchNodes } from "./node-matches.ts";
 import { listNames, recentNames } from "./scheduler-names.ts";
-import { hasSlurm } from "./slurm/commands.ts";
 import { createSlurm } from "./slurm/slurm.ts";
 import type { ScheduledNode, WorkScheduler } from "./work-scheduler.ts";
 

@@ -1,6 +1,6 @@
 import { hasKubernetes } from "@ringrift/kubernetes-client";
 import type { ClusterAllocations } from "@ringrift/protocol/internal";
-import { hasSlurm } from "../slurm/commands.ts";
+import { hasSlurm } from "@ringrift/scheduler/internal";
 import { combineSources } from "./combine-sources.ts";
 import { createKubernetesSource } from "./kubernetes-source.ts";
 import { createSlurmSource } from "./slurm-source.ts";

@@ -1,6 +1,6 @@
 import { errorText, RingRiftError } from "@ringrift/protocol";
 import type { ClusterAllocations, NodeAllocations } from "@ringrift/protocol/internal";
-import { matchNodes } from "../node-matches.ts";
+import { matchNodes } from "@ringrift/scheduler";
 import type { AllocationSource, SchedulerNode } from "./allocation-source.ts";
 
 interface Reading extends ClusterAllocations {

@@ -1,9 +1,8 @@
 import { randomBytes } from "node:crypto";
 import { errorText } from "@ringrift/protocol";
 import { SchedulerError } from "@ringrift/protocol/internal";
+import { slurmRecords } from "@ringrift/scheduler/internal";
 import { notSetUp } from "../slurm/access.ts";
-import { slurmEnv } from "../slurm/commands.ts";
-import { streamRecords } from "../slurm/stream-records.ts";
 import { type AllocationSource, queryTimeoutMs, type SchedulerNode } from "./allocation-source.ts";
 import { queueFormat, SlurmJobs } from "./slurm-jobs.ts";
 import { allocationsOf, parseNode, type SlurmNode } from "./slurm-node.ts";
@@ -33,11 +32,12 @@ async function query(env: NodeJS.ProcessEnv): Promise<ReadonlyMap<string, Schedu
   // Slurm prints this marker in each timestamp, which user text cannot predict. A timestamp is limited to 31 characters.
   const marker = randomBytes(8).toString("hex");
   const options = {
-    env: { ...slurmEnv(env), SLURM_TIME_FORMAT: `${marker}%s` },
-    signal: AbortSignal.timeout(queryTimeoutMs),
+    env,
+    timeFormat: `${marker}%s`,
+    timeoutMs: queryTimeoutMs,
   };
   const nodes: SlurmNode[] = [];
-  for await (const line of streamRecords("scontrol", [...show, "nodes"], "\n", options)) {
+  for await (const line of slurmRecords(options, ["scontrol", ...show, "nodes"], "\n")) {
     if (nodes.length === 0 && line.startsWith("No nodes in the system")) return new Map();
     const node = parseNode(line);
     if (node !== null) nodes.push(node);
@@ -49,9 +49,9 @@ async function query(env: NodeJS.ProcessEnv): Promise<ReadonlyMap<string, Schedu
 
   const jobs = new SlurmJobs();
   const queue = [...scope, "--noheader", `--states=${holdingStates}`, `--format=${queueFormat}`];
-  for await (const record of streamRecords("squeue", queue, marker, options)) jobs.addQueued(record);
+  for await (const record of slurmRecords(options, ["squeue", ...queue], marker)) jobs.addQueued(record);
   if (!jobs.isEmpty)
-    for await (const segment of streamRecords("scontrol", [...show, "job"], ` SubmitTime=${marker}`, options))
+    for await (const segment of slurmRecords(options, ["scontrol", ...show, "job"], ` SubmitTime=${marker}`))
       jobs.addDetails(segment);
   const holdings = jobs.byNode();
   return new Map(nodes.map((node) => [node.name, allocationsOf(node, holdings.get(node.name) ?? [])]));

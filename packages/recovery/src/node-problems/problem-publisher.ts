@@ -1,7 +1,7 @@
 import { errorText, type OpenFault } from "@ringrift/protocol";
+import { matchNodes } from "@ringrift/scheduler";
 import { agentIdsOf } from "../agent-ids.ts";
 import type { LeaderRecoveryOptions } from "../leader-recovery.ts";
-import { matchNodes } from "../node-matches.ts";
 import { namesOf } from "../schedulers.ts";
 import { alertEvents, type EventAlert, expiredAlerts } from "./alert-events.ts";
 import { conditionWrites, type NodeCondition } from "./condition-writes.ts";

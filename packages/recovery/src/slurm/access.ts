@@ -1,7 +1,8 @@
 import { userInfo } from "node:os";
 import { errorText, type SchedulerAccess } from "@ringrift/protocol";
 import { shellWord } from "@ringrift/protocol/internal";
-import type { RunSlurm } from "./commands.ts";
+
+type RunSlurm = (command: string, ...args: string[]) => Promise<string>;
 
 /** The errors on a host without scontrol, or with neither slurm.conf nor the address of a server that has one. */
 export const notSetUp: RegExp = /dns_srv|configuration source|env: .*scontrol.*No such file/i;

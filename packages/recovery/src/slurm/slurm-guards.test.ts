@@ -1,6 +1,6 @@
+import * as commands from "@ringrift/scheduler/internal";
 import { expect, it, onTestFinished, vi } from "vitest";
 import type { WorkScheduler } from "../work-scheduler.ts";
-import * as commands from "./commands.ts";
 import { createSlurm } from "./slurm.ts";
 
 const alert = "k3f9x2m1aa";
@@ -14,7 +14,7 @@ function slurmWith(
   queue: string | null = "",
 ): [WorkScheduler, string[]] {
   const changes: string[] = [];
-  const spy = vi.spyOn(commands, "slurmCommands").mockReturnValue(async (command, ...args) => {
+  const spy = vi.spyOn(commands, "runSlurm").mockImplementation(async (_, command, ...args) => {
     if (command === "scontrol") changes.push(args.join(" "));
     if (!args.includes("--all")) return "";
     if (command === "squeue") return queue ?? Promise.reject(new Error("squeue failed"));
@@ -98,8 +98,3 @@ it.each(["gpu-[1-2]", "gpu", "ALL"])(
     expect([await slurm.look(name), changes]).toEqual([null, []]);
   },
 );
-
-it("ignores the variables that hide nodes and jobs", () => {
-  const env = commands.slurmEnv({ SQUEUE_USERS: "anna", SINFO_PARTITION: "cpu" });
-  expect([env.SQUEUE_USERS, env.SINFO_PARTITION]).toEqual([undefined, undefined]);
-});

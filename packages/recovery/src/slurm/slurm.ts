@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Drain } from "@ringrift/protocol";
 import { expandNodeList, SchedulerError } from "@ringrift/protocol/internal";
+import { runSlurm } from "@ringrift/scheduler/internal";
 import { markedReason, readReason } from "../drain-mark.ts";
 import type { Presence, ScheduledNode, WorkScheduler } from "../work-scheduler.ts";
 import { slurmAccess } from "./access.ts";
-import { slurmCommands } from "./commands.ts";
 import { parsePresence } from "./presence.ts";
 import { rebootWarnings } from "./reboot-settings.ts";
 
@@ -38,7 +38,7 @@ const rebootsSoon = ({ state }: Line): boolean => /^reboot|[@^]/.test(state);
 
 /** Slurm by its own commands, as the user of this program. */
 export function createSlurm(env: Readonly<Record<string, string | undefined>> = process.env): WorkScheduler {
-  const run = slurmCommands(env);
+  const run = runSlurm.bind(null, { env });
 
   async function lines(...choice: string[]): Promise<Line[]> {
     const output = await run("sinfo", "--Node", "--noheader", ...wholeCluster, ...choice, nodeFormat);

@@ -2,12 +2,23 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { addAbortSignal } from "node:stream";
 import { errorText } from "@ringrift/protocol";
 
-const maxErrorLength = 300;
+const maxErrorLength = 2000;
 const maxStuck = 8;
 /** Killed commands that have not exited, as in uninterruptible I/O. */
 const stuck = new Set<ChildProcess>();
 
-export interface CommandOptions {
+/** A command that could not start, or exited with an error. */
+export class CommandFailure extends Error {
+  /** The start of stderr, or else of stdout, where scontrol prints some errors. */
+  readonly output: string;
+
+  constructor(output: string) {
+    super(output.split("\n")[0]?.slice(0, 300));
+    this.output = output;
+  }
+}
+
+interface CommandOptions {
   readonly env: NodeJS.ProcessEnv;
   readonly signal: AbortSignal;
 }
@@ -31,9 +42,7 @@ export async function* commandOutput(
   let stderr = "";
   const failure = new Promise<string | null>((resolve) => {
     child.on("error", (error) => resolve(errorText(error)));
-    child.on("close", (code, killedBy) =>
-      resolve(code === 0 ? null : stderr.split("\n")[0] || `exited with ${code ?? killedBy}`),
-    );
+    child.on("close", (code, killedBy) => resolve(code === 0 ? null : `exited with ${code ?? killedBy}`));
   });
   try {
     child.stderr.on("data", (chunk: Buffer) => {
@@ -41,9 +50,15 @@ export async function* commandOutput(
     });
     // A wrapper script's children can keep the pipes open after it is killed.
     addAbortSignal(signal, child.stderr).on("error", () => undefined);
-    yield* addAbortSignal(signal, child.stdout);
+    let stdout: string | undefined;
+    for await (const chunk of addAbortSignal(signal, child.stdout)) {
+      stdout ??= chunk.toString("utf8", 0, maxErrorLength);
+      yield chunk;
+    }
     const reason = await failure;
-    if (reason !== null) throw new Error(reason);
+    signal.throwIfAborted();
+    if (reason !== null)
+      throw new CommandFailure(stderr.trim() || (child.exitCode === 1 && stdout) || reason);
   } finally {
     if (child.pid !== undefined && child.kill("SIGKILL")) stuck.add(child);
   }

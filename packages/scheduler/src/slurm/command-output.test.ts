@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { commandOutput } from "./command-output.ts";
-import { slurmCommands } from "./commands.ts";
+import { runSlurm } from "./commands.ts";
 
 const mayMount = spawnSync("unshare", ["--mount", "sh", "-c", ": <>/dev/fuse"]).status === 0;
 
@@ -15,7 +15,7 @@ it.skipIf(!mayMount)(
     const directory = mkdtempSync(join(tmpdir(), "ringrift-hung-slurm-"));
     onTestFinished(() => rmSync(directory, { recursive: true }));
     const script = `
-    const { hasSlurm } = await import("./commands.ts");
+    const { hasSlurm } = await import("./installation.ts");
     const { commandOutput } = await import("./command-output.ts");
     const env = { PATH: ${JSON.stringify(directory)} };
     const query = commandOutput("sinfo", [], { env, signal: AbortSignal.timeout(100) }).next();
@@ -33,7 +33,7 @@ it.skipIf(!mayMount)(
 );
 
 it("starts no command while eight cannot be killed, and recovers when they exit", async () => {
-  const run = slurmCommands(process.env);
+  const run = runSlurm.bind(null, { env: process.env });
   const kill = vi.spyOn(ChildProcess.prototype, "kill").mockReturnValue(true);
   for (let count = 0; count < 8; count += 1) {
     const options = { env: process.env, signal: AbortSignal.timeout(1) };

@@ -1,0 +1,1 @@
+export { matchNodes } from "./node-matches.ts";
