@@ -14,9 +14,9 @@ import {
 import { applyProposal, missingProposals } from "@ringrift/orchestrator";
 import type { ProgramContext } from "@ringrift/program";
 import { hostAndPort } from "@ringrift/protocol/internal";
-import { isWildcard, likelyHost } from "./own-address.ts";
-import { isOwnEntry, ownVoter } from "./own-voter.ts";
-import type { ServerReport } from "./server-report.ts";
+import { isWildcard, likelyHost } from "./servers/advertised-address.ts";
+import type { ServerReport } from "./servers/server-report.ts";
+import { isOwnEntry, ownVoter } from "./servers/voter-id.ts";
 import { type ListenTls, openServerTls, type ServerTls } from "./tls/server-tls.ts";
 
 const maxOtherServers = 6;

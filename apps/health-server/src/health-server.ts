@@ -6,19 +6,19 @@ import { type ProgramContext, RegularWork, type Running, WatchedFiles } from "@r
 import type { NodeHealth } from "@ringrift/protocol";
 import { hostAndPort } from "@ringrift/protocol/internal";
 import { findSchedulers, type RecoveryLimits } from "@ringrift/recovery";
-import { AcceptOrders } from "./accept-orders.ts";
 import { ServerAccess } from "./access/server-access.ts";
 import { connectServer, type ServerConnection } from "./connect-server.ts";
 import { NodeDepartures } from "./departures/node-departures.ts";
-import { LivingHosts } from "./living-hosts.ts";
-import { ServerMessages } from "./messages.ts";
-import { ownHost } from "./own-host.ts";
+import { keepHistory } from "./history/server-history.ts";
+import { ownHost } from "./join/host-setup.ts";
+import { AcceptOrders } from "./nodes/baseline-requests.ts";
+import { LivingHosts } from "./nodes/host-reachability.ts";
+import { ServerMessages } from "./notifications/server-notifications.ts";
+import { ServerRecovery } from "./recovery/server-recovery.ts";
 import { ServerRules } from "./rules/server-rules.ts";
 import { serveServer } from "./serve-server.ts";
-import { keepHistory } from "./server-history.ts";
-import { openServerMemory, savesWhenDue } from "./server-memory.ts";
-import { ServerRecovery } from "./server-recovery.ts";
-import { ServerReport } from "./server-report.ts";
+import { ServerReport } from "./servers/server-report.ts";
+import { openServerMemory, savesWhenDue } from "./storage/server-storage.ts";
 import { ServerUsage } from "./usage/server-usage.ts";
 
 const tickMs = 1000;

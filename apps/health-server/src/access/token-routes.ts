@@ -11,7 +11,7 @@ import {
   tokenNameSchema,
 } from "@ringrift/protocol/internal";
 import { z } from "zod";
-import { decisionRefusals, propose, refusedOrUndecided } from "../node-decision.ts";
+import { decisionRefusals, propose, refusedOrUndecided } from "../decisions/proposals.ts";
 
 const lifetime = "expected a lifetime from 1 s to 3650 days";
 const tokenBody = z

@@ -11,7 +11,7 @@ import {
   matchNodes,
 } from "@ringrift/protocol/internal";
 import { z } from "zod";
-import { decisionRefusals, propose, refusedOrUndecided } from "../node-decision.ts";
+import { decisionRefusals, propose, refusedOrUndecided } from "../decisions/proposals.ts";
 
 /** This many IDs of the maximum length fit into one proposal. */
 const nodesPerProposal = 60;

@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { beforeAll, expect, it } from "vitest";
 import { addApiRoutes } from "../api/api-routes.ts";
 import { pageStyle } from "../api/page-style.ts";
-import { addPage } from "../page-route.ts";
-import { createApp } from "../routes.test.kit.ts";
-import { addRunbookRoutes } from "../runbook-route.ts";
+import { createApp } from "../api/routes.test.kit.ts";
+import { addPage } from "../dashboard/dashboard-route.ts";
+import { addRunbookRoutes } from "../runbooks/runbook-route.ts";
 import { addManualRoutes } from "./manual-route.ts";
 
 const repository = join(import.meta.dirname, "../../../..");

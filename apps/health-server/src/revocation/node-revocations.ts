@@ -3,7 +3,7 @@ import { caFingerprints, fingerprint, keyType, type ServerMesh } from "@ringrift
 import type { Overview } from "@ringrift/overview";
 import { RingRiftError } from "@ringrift/protocol";
 import type { Revocation, Revocations } from "@ringrift/protocol/internal";
-import { propose } from "../node-decision.ts";
+import { propose } from "../decisions/proposals.ts";
 
 export interface RevocationParts {
   readonly mesh: Pick<ServerMesh, "propose" | "assertUpgraded" | "status">;

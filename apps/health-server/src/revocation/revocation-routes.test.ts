@@ -5,7 +5,7 @@ import { applyProposal, readDecisions } from "@ringrift/orchestrator";
 import { RingRiftError } from "@ringrift/protocol";
 import { expect, it, vi } from "vitest";
 import { addTokenRoutes } from "../access/token-routes.ts";
-import { createApp } from "../routes.test.kit.ts";
+import { createApp } from "../api/routes.test.kit.ts";
 import { NodeRevocations } from "./node-revocations.ts";
 import { addRevocationRoutes } from "./revocation-routes.ts";
 

@@ -5,7 +5,7 @@ import {
   revocationSchemaName,
 } from "@ringrift/protocol/internal";
 import { z } from "zod";
-import { decisionRefusals, emptyBody, refusedOrUndecided } from "../node-decision.ts";
+import { decisionRefusals, emptyBody, refusedOrUndecided } from "../decisions/proposals.ts";
 import type { NodeRevocations } from "./node-revocations.ts";
 
 const revokeBody = z

@@ -17,7 +17,7 @@ import {
   type RuleTestNode,
   ruleTestSchemaName,
 } from "@ringrift/protocol";
-import { readPastAlerts } from "../past-alerts.ts";
+import { readPastAlerts } from "../alerts/resolved-alerts.ts";
 import { prometheusQuery } from "./prometheus-query.ts";
 import { describeRule, type TestedRule } from "./tested-rule.ts";
 

@@ -2,7 +2,7 @@ import { EventLog, MemoryStore, type MinuteRun, type RunsQuery } from "@ringrift
 import { noRules, readCondition } from "@ringrift/orchestrator";
 import type { RuleTest } from "@ringrift/protocol";
 import { describe, expect, it } from "vitest";
-import { createApp } from "../routes.test.kit.ts";
+import { createApp } from "../api/routes.test.kit.ts";
 import { addRuleTest } from "./rule-test-route.ts";
 
 const now = 1_800_000_000;

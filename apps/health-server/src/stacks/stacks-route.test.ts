@@ -2,7 +2,7 @@ import { MeshError } from "@ringrift/mesh";
 import type { JobDetail } from "@ringrift/protocol";
 import { jobStacksSchema, type NodeStacks, nodeStacksSchemaName } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
-import { createApp } from "../routes.test.kit.ts";
+import { createApp } from "../api/routes.test.kit.ts";
 import { addStacksRoute } from "./stacks-route.ts";
 
 function stacksOf(rank: number, fingerprint: string): NodeStacks {

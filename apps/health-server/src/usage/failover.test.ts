@@ -6,7 +6,7 @@ import * as recovery from "@ringrift/recovery/internal";
 import { UsageRecorder, UsageReplication, UsageStore } from "@ringrift/usage/internal";
 import { createMemoryFile, reportedNode } from "@ringrift/usage/test-kit";
 import { afterEach, expect, it, onTestFinished, vi } from "vitest";
-import { createApp } from "../routes.test.kit.ts";
+import { createApp } from "../api/routes.test.kit.ts";
 import { ServerUsage } from "./server-usage.ts";
 
 const start = 1_800_000_000;

@@ -1,0 +1,134 @@
+import { type EndpointsApp, pastSeconds, routeAdder } from "@ringrift/endpoints";
+import { operatorName } from "@ringrift/endpoints/internal";
+import { operatorSchema, type Proposal, reasonSchema } from "@ringrift/orchestrator";
+import {
+  type AlertList,
+  type AlertRow,
+  alertListSchema,
+  alertListSchemaName,
+  RingRiftError,
+} from "@ringrift/protocol";
+import { z } from "zod";
+import { decisionRefusals, refusedOrUndecided, undecided } from "../decisions/proposals.ts";
+import type { PastAlerts } from "./resolved-alerts.ts";
+
+const by = operatorSchema.default("").describe("Your name.");
+const acknowledgeBody = z
+  .strictObject({ by, reason: reasonSchema.default("") })
+  .meta({ id: "AcknowledgeBody" });
+const takeBackBody = z.strictObject({ by }).meta({ id: "TakeBackBody" });
+
+export interface AlertParts {
+  /** The worst first, with what operators said; null while this server does not know them. */
+  alerts(): readonly AlertRow[] | null;
+  /** Those that were resolved from that time on, in seconds since 1970. */
+  pastAlerts(since: number, node?: string): Promise<PastAlerts>;
+  /** Has the servers agree on it; `alerts` shows it afterwards. @throws RingRiftError */
+  propose(proposal: Proposal): Promise<unknown>;
+  readonly wallSeconds: () => number;
+}
+
+/** Adds the routes that list the alerts and acknowledge them. */
+export function addAlertRoutes(app: EndpointsApp, parts: AlertParts): void {
+  const { alerts, pastAlerts, wallSeconds } = parts;
+  const addRoute = routeAdder(app, "alerts and decisions", {
+    ...decisionRefusals,
+    ALERT_NOT_OPEN: { status: 404, title: "Alert not found" },
+  });
+  const listOf = (rows: readonly AlertRow[]): AlertList => ({
+    schema: alertListSchemaName,
+    alerts: rows,
+    timestamp: wallSeconds(),
+  });
+  addRoute("GET /v1/alerts", {
+    does: "Lists open alerts, most severe first.",
+    role: "viewer",
+    parameters: {
+      since: pastSeconds.describe("Include alerts resolved after this Unix timestamp."),
+      node: "Filter by node.",
+    },
+    answers: { 200: alertListSchema, 503: alertsUnknownYet },
+    handle: async ({ since, node }) => {
+      const open = alerts() ?? refuseUnknownAlerts();
+      const past = since === undefined ? null : await pastAlerts(since, node);
+      const rows = past === null ? open.filter(isOpen) : withPast(open, past.rows);
+      const list = listOf(rows.filter((row) => node === undefined || row.node === node));
+      return past?.truncated ? { ...list, truncated: true } : list;
+    },
+  });
+
+  /** Decides about the alerts with these ids, which have commas between them: about all or none. */
+  const decide = async (
+    ids: string,
+    proposalOn: (alerts: readonly string[]) => Proposal,
+  ): Promise<AlertList> => {
+    const named = [...new Set(ids.split(","))];
+    const open = alerts() ?? refuseUnknownAlerts();
+    const missing = named.filter((id) => !open.some((row) => row.id === id && isOpen(row)));
+    if (missing.length > 0)
+      throw new RingRiftError(`No open alert has the ID ${missing.join(", ")}. It may have been resolved.`, {
+        code: "ALERT_NOT_OPEN",
+        nextStep: "List open alerts with: ringrift alerts",
+      });
+    await parts.propose(proposalOn(named));
+    return listOf(alerts()?.filter(({ id }) => named.includes(id)) ?? []);
+  };
+  const onAlerts = {
+    parameters: { ids: "Comma-separated IDs of open alerts." },
+  };
+  const noAlert = "One of the alerts is not open. No changes were made.";
+  addRoute("POST /v1/alerts/:ids/ack", {
+    ...onAlerts,
+    does: "Acknowledges alerts and stops their reminders.",
+    role: "operator",
+    audit: ({ ids }, result) => `Acknowledge ${alertsText(ids, result)}`,
+    body: acknowledgeBody,
+    answers: { 200: alertListSchema, 404: noAlert, ...refusedOrUndecided },
+    handle: ({ ids, body }, context) =>
+      decide(ids, (named) => ({
+        type: "acknowledge",
+        alerts: named,
+        ...body,
+        by: operatorName(context, body.by),
+        at: wallSeconds(),
+      })),
+  });
+  addRoute("POST /v1/alerts/:ids/unack", {
+    ...onAlerts,
+    does: "Removes acknowledgements.",
+    role: "operator",
+    audit: ({ ids }, result) => `Unacknowledge ${alertsText(ids, result)}`,
+    body: takeBackBody,
+    answers: { 200: alertListSchema, 404: noAlert, ...undecided },
+    handle: ({ ids }) => decide(ids, (named) => ({ type: "unacknowledge", alerts: named })),
+  });
+}
+
+export const alertsUnknownYet = "This server is starting and has not loaded the alerts yet.";
+
+/** For a server that has just started: an empty list would say that all is well. */
+export function refuseUnknownAlerts(): never {
+  throw new RingRiftError("This server has not synchronized the alerts yet.", {
+    code: "ALERTS_UNKNOWN",
+    nextStep: "Retry in a few seconds, or query another server.",
+  });
+}
+
+function alertsText(ids: string, result: AlertList | undefined): string {
+  const alerts = result?.alerts.map(({ id, kind, node }) => `${id} (${kind} on ${node ?? "the cluster"})`);
+  return `${ids.includes(",") ? "alerts" : "alert"} ${alerts?.join(", ") || ids}`;
+}
+
+function isOpen({ state }: AlertRow): boolean {
+  return state !== "resolved";
+}
+
+/** The open ones, then those that are over, the last one first. No alert is listed twice. */
+function withPast(known: readonly AlertRow[], past: readonly AlertRow[]): AlertRow[] {
+  const open = known.filter(isOpen);
+  const over = [...known.filter((row) => !isOpen(row)), ...past].sort(
+    (a, b) => (b.resolvedAt ?? 0) - (a.resolvedAt ?? 0),
+  );
+  const ids = new Set<string>();
+  return [...open, ...over].filter(({ id }) => !ids.has(id) && ids.add(id));
+}

@@ -1,0 +1,176 @@
+import { randomBytes } from "node:crypto";
+import { type EndpointsApp, maxBodyBytes, routeAdder } from "@ringrift/endpoints";
+import { operatorName } from "@ringrift/endpoints/internal";
+import {
+  type LabelledNode,
+  labelsOf,
+  type OperatorDecisions,
+  operatorSchema,
+  reasonSchema,
+  silenceMistake,
+  silenceOf,
+} from "@ringrift/orchestrator";
+import {
+  type AlertRow,
+  RingRiftError,
+  type Silence,
+  type SilenceList,
+  silenceListSchema,
+  silenceListSchemaName,
+  silenceText,
+} from "@ringrift/protocol";
+import { z } from "zod";
+import { decisionRefusals, refusedOrUndecided, undecided } from "../decisions/proposals.ts";
+import { type AlertParts, alertsUnknownYet, refuseUnknownAlerts } from "./alert-routes.ts";
+import { splitSilence } from "./silence-split.ts";
+
+const patternOf = (most: number) =>
+  z
+    .string()
+    .regex(new RegExp(`^\\P{Cc}{1,${most}}$`, "u"), `expected a string of 1 to ${most} characters`)
+    .optional();
+const pattern = patternOf(130);
+const silenceBody = z
+  .strictObject({
+    id: z
+      .string()
+      .regex(/^[a-z0-9]{4,10}$/, "expected 4 to 10 lowercase letters and digits")
+      .optional()
+      .describe("Client-supplied ID that makes the request idempotent."),
+    node: patternOf(maxBodyBytes).describe(
+      "Node list, such as `gpu-1,gpu-[03-08]`. `*` is a wildcard in node, kind and label. An alert must satisfy all specified matchers. A list that expands to more than 700 characters creates several silences.",
+    ),
+    kind: pattern.describe("Fault kind, as listed at `/runbooks`."),
+    label: pattern.describe("Node label, such as `rack=r12`."),
+    by: operatorSchema.default("").describe("Operator name."),
+    reason: reasonSchema.default(""),
+    from: z
+      .number()
+      .optional()
+      .describe("Start time for planned maintenance, in Unix seconds. Defaults to now."),
+    durationSeconds: z.number().min(1).describe("Duration in seconds, up to 30 days."),
+  })
+  .meta({ id: "SilenceBody" });
+
+export interface SilenceParts extends Omit<AlertParts, "pastAlerts"> {
+  /** What operators decided, as the servers agree on it. */
+  decisions(): Pick<OperatorDecisions, "silences">;
+  nodes(): readonly LabelledNode[];
+}
+
+/** Adds the routes by which an operator silences alerts for a while. */
+export function addSilenceRoutes(app: EndpointsApp, parts: SilenceParts): void {
+  const addRoute = routeAdder(app, "alerts and decisions", {
+    ...decisionRefusals,
+    SILENCE_FITS_NONE: { status: 400, title: "Silence matches nothing" },
+    NODE_LIST_INVALID: { status: 400, title: "Invalid node list" },
+    SILENCE_UNKNOWN: { status: 404, title: "Silence not found" },
+  });
+  const current = (): readonly Silence[] =>
+    parts.decisions().silences.filter(({ until }) => until > parts.wallSeconds());
+  const listOf = (found: readonly Silence[]): SilenceList => {
+    const timestamp = parts.wallSeconds();
+    const counted = countSilenced(found, parts.alerts() ?? refuseUnknownAlerts(), parts.nodes(), timestamp);
+    return { schema: silenceListSchemaName, silences: counted, timestamp };
+  };
+
+  addRoute("GET /v1/silences", {
+    does: "Lists active and scheduled silences.",
+    role: "viewer",
+    answers: { 200: silenceListSchema, 503: alertsUnknownYet },
+    handle: () => listOf(current()),
+  });
+  addRoute("POST /v1/silences", {
+    does: "Creates a silence that mutes current and future matching alerts.",
+    role: "operator",
+    audit: (_, result) => `Create silence ${silencesText(result)}`.trim(),
+    body: silenceBody,
+    answers: { 200: silenceListSchema, ...refusedOrUndecided },
+    handle: async ({ body }, context) => {
+      const { durationSeconds, from = 0, id = randomBytes(4).toString("hex"), ...what } = body;
+      const at = Math.max(from, parts.wallSeconds());
+      const alerts = parts.alerts() ?? refuseUnknownAlerts();
+      const known = [...parts.nodes().map((node) => node.id), ...alerts.flatMap(({ node }) => node ?? [])];
+      const requested: Silence = {
+        ...what,
+        by: operatorName(context, what.by),
+        id,
+        at,
+        until: at + durationSeconds,
+      };
+      const warnings = /[\s,]/.test(what.kind ?? "")
+        ? [`"${what.kind}" matches no alert: expected one fault kind.`]
+        : [];
+      const silences = splitSilence(requested, known, (text) => warnings.push(text));
+      const silence = { ...requested, node: what.node && silences.map(({ node }) => node).join(",") };
+      // Somebody would be woken in spite of a mistyped silence. What fits an alert is no mistake,
+      // also when only newer versions know it.
+      const mistake = silenceMistake(silence, parts.nodes());
+      if (mistake !== null && countSilenced([silence], alerts, parts.nodes(), at)[0]?.alerts === 0)
+        throw new RingRiftError(`${mistake} Nothing was silenced.`, { code: "SILENCE_FITS_NONE" });
+      await proposeAll(silences, parts);
+      const created = listOf(current().filter((one) => silences.some((part) => part.id === one.id)));
+      return warnings.length === 0 ? created : { ...created, warnings };
+    },
+  });
+  addRoute("DELETE /v1/silences/:id", {
+    does: "Expires a silence.",
+    role: "operator",
+    audit: ({ id }, result) => `Expire silence ${silencesText(result) || id}`,
+    parameters: { id: "Silence ID." },
+    answers: { 200: silenceListSchema, 404: "Silence not found.", ...undecided },
+    handle: async ({ id }) => {
+      const ended = current().filter((silence) => silence.id === id);
+      if (ended.length === 0)
+        throw new RingRiftError(`Silence ${id} not found. It may have expired.`, {
+          code: "SILENCE_UNKNOWN",
+          nextStep: "List them with: ringrift silences",
+        });
+      if (parts.alerts() === null) refuseUnknownAlerts();
+      await parts.propose({ type: "end_silence", id });
+      return listOf(ended);
+    },
+  });
+}
+
+function silencesText(list: SilenceList | undefined): string {
+  const end = ({ until }: Silence): string => `${new Date(until * 1000).toJSON()?.slice(0, 16)}Z`;
+  return (
+    list?.silences.map((each) => `${each.id} (${silenceText(each)}, until ${end(each)})`).join(", ") ?? ""
+  );
+}
+
+/** If one silence is rejected, the earlier ones are withdrawn, so that a failed request does not mute part of its nodes. */
+async function proposeAll(silences: readonly Silence[], parts: SilenceParts): Promise<void> {
+  const created: string[] = [];
+  try {
+    for (const silence of silences) {
+      await parts.propose({ type: "silence", ...silence });
+      created.push(silence.id);
+    }
+  } catch (error) {
+    for (const id of created) await parts.propose({ type: "end_silence", id });
+    throw error;
+  }
+}
+
+/** How many open alerts each silence fits: an alert names only one of its silences. */
+function countSilenced(
+  found: readonly Silence[],
+  alerts: readonly AlertRow[],
+  nodes: readonly LabelledNode[],
+  now: number,
+): SilenceList["silences"] {
+  const labels = new Map<string | null, ReturnType<typeof labelsOf>>(
+    nodes.map((node) => [node.id, labelsOf(node)]),
+  );
+  const open = alerts.filter(({ state }) => state !== "resolved");
+  return found.map((silence) => {
+    const fits = open.filter(
+      (alert) =>
+        alert.silenced?.id === silence.id ||
+        silenceOf(alert, labels.get(alert.node) ?? {}, [silence], now) !== null,
+    );
+    return { ...silence, alerts: fits.length };
+  });
+}

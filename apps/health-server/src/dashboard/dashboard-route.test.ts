@@ -1,0 +1,59 @@
+import { expect, it } from "vitest";
+import { createApp } from "../api/routes.test.kit.ts";
+import { addPage } from "./dashboard-route.ts";
+
+const app = createApp();
+addPage(app, { servers: () => [{ url: "wss://coord-1:8790/mesh" }, { url: "ws://127.0.0.1:8890/mesh" }] });
+app.get("/v1/nodes", (context) => context.json([]));
+
+it("may read from the servers of the list, and from nowhere else", async () => {
+  const { headers } = await app.request("/");
+  expect(headers.get("content-security-policy")).toContain(
+    "connect-src 'self' https://coord-1:8790 http://127.0.0.1:8890;",
+  );
+});
+
+it("allows a server with an IPv6 address by its port, because browsers ignore the address in a policy", async () => {
+  const ipv6 = createApp();
+  addPage(ipv6, { servers: () => [{ url: "ws://[fd00::2]:8790/mesh" }] });
+  const page = await ipv6.request("/");
+  expect(page.headers.get("content-security-policy")).toContain("connect-src 'self' http://*:8790;");
+  expect(await page.text()).toContain('data-servers="http://[fd00::2]:8790"');
+});
+
+it("follows a change of the list", async () => {
+  const changing = createApp();
+  let url = "ws://10.0.0.1:8790/mesh";
+  addPage(changing, { servers: () => [{ url }] });
+  const etag = (await changing.request("/")).headers.get("etag") ?? "";
+  url = "ws://10.0.0.2:8790/mesh";
+  const page = await changing.request("/", { headers: { "if-none-match": etag } });
+  expect(page.headers.get("content-security-policy")).toContain("connect-src 'self' http://10.0.0.2:8790;");
+  expect(await page.text()).toContain('data-servers="http://10.0.0.2:8790"');
+  const mayRead = async (origin: string): Promise<boolean> =>
+    (await changing.request("/v1/x", { headers: { origin } })).headers.has("access-control-allow-origin");
+  expect([await mayRead("http://10.0.0.1:8790"), await mayRead("http://10.0.0.2:8790")]).toEqual([
+    false,
+    true,
+  ]);
+});
+
+it("is not sent again while it is the same", async () => {
+  const first = await app.request("/", { headers: { "accept-encoding": "gzip, br" } });
+  expect(first.headers.get("content-encoding")).toBe("gzip");
+  const again = await app.request("/", { headers: { "if-none-match": first.headers.get("etag") ?? "" } });
+  expect(again.status).toBe(304);
+});
+
+it.each([
+  ["https://coord-1:8790", true],
+  ["http://127.0.0.1:8890", true],
+  ["http://localhost:8890", true],
+  ["http://coord-1:8790", false],
+  ["https://evil.example", false],
+])("lets the page of %s read: %s", async (origin, mayRead) => {
+  const { headers } = await app.request("/v1/nodes", { headers: { origin } });
+  expect(headers.get("access-control-allow-origin")).toBe(mayRead ? origin : null);
+  // A page of another server shows no cookie of this one.
+  expect(headers.get("access-control-allow-credentials")).toBeNull();
+});

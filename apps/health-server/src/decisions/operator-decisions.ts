@@ -1,0 +1,56 @@
+import type { EndpointsApp } from "@ringrift/endpoints";
+import type { EventLog } from "@ringrift/history";
+import type { Mesh } from "@ringrift/mesh";
+import type { AlertMessages } from "@ringrift/notify";
+import { type AlertRules, FormerAlerts, type Proposal, tidyProposal } from "@ringrift/orchestrator";
+import type { Overview } from "@ringrift/overview";
+import type { RegularWork } from "@ringrift/program";
+import { addAlertRoutes } from "../alerts/alert-routes.ts";
+import { readPastAlerts } from "../alerts/resolved-alerts.ts";
+import { addSilenceRoutes } from "../alerts/silence-routes.ts";
+import { addReceiverRoutes } from "../notifications/receiver-routes.ts";
+import { propose } from "./proposals.ts";
+
+/** So often the leader removes what operators said of alerts that are over. */
+const tidyEveryMs = 30_000;
+/** So long after its start, a server looks for its acknowledged alerts under other ids. */
+const formerAlertsSeconds = 600;
+
+export interface DecisionParts {
+  readonly mesh: Mesh;
+  readonly overview: Overview;
+  readonly events: EventLog;
+  readonly wallSeconds: () => number;
+  readonly messages: AlertMessages;
+  readonly rules: { readonly current: Pick<AlertRules, "receivers"> };
+}
+
+/**
+ * Adds the routes of alerts, silences and receivers. The leader removes decisions that are over.
+ */
+export function addOperatorDecisions(app: EndpointsApp, work: RegularWork, parts: DecisionParts): void {
+  const { mesh, overview, events, wallSeconds, messages, rules } = parts;
+  const { alerts, operatorDecisions: decisions, orchestrator } = overview;
+  const shared = {
+    alerts,
+    propose: (proposal: Proposal) => propose(parts, proposal),
+    wallSeconds,
+  };
+  addAlertRoutes(app, { ...shared, pastAlerts: (since, node) => readPastAlerts(events, since, { node }) });
+  addSilenceRoutes(app, { ...shared, decisions, nodes: () => orchestrator.getNodes() });
+  const isInFile = (name: string): boolean => rules.current.receivers.some((each) => each.name === name);
+  addReceiverRoutes(app, { ...shared, messages, isInFile });
+  const former = new FormerAlerts(alerts() ?? []);
+  const until = wallSeconds() + formerAlertsSeconds;
+  work.every(1000, () => {
+    if (wallSeconds() > until || overview.decided() === null) return;
+    const proposal = former.next(decisions(), alerts() ?? []);
+    if (proposal !== null) shared.propose(proposal).catch(() => undefined);
+  });
+  work.every(tidyEveryMs, () => {
+    if (!mesh.status().isLeader || !overview.isSettled()) return;
+    const proposal = tidyProposal(decisions(), alerts() ?? [], wallSeconds());
+    // What fails is tried again the next time.
+    if (proposal !== null) shared.propose(proposal).catch(() => undefined);
+  });
+}

@@ -1,0 +1,109 @@
+import { randomBytes } from "node:crypto";
+import { setTimeout as sleep } from "node:timers/promises";
+import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
+import type { Mesh } from "@ringrift/mesh";
+import { proposalText } from "@ringrift/orchestrator";
+import type { Overview } from "@ringrift/overview";
+import { type AcceptAnswer, acceptAnswerSchema, acceptSchemaName } from "@ringrift/protocol";
+import {
+  assertAgent,
+  decisionRefusals,
+  emptyBody,
+  propose,
+  refusedOrUndecided,
+} from "../decisions/proposals.ts";
+
+/** An agent with a connection answers within a heartbeat or two. */
+const confirmMs = 5_000;
+const pollMs = 100;
+
+export interface AcceptParts {
+  readonly mesh: Pick<Mesh, "propose" | "publishAccepts" | "assertLeader">;
+  readonly overview: Pick<Overview, "orchestrator" | "onMeshEvent" | "isSettled">;
+}
+
+/**
+ * Operators' orders to agents to take the parts that they see now as right. The servers agree on an
+ * order, so that an agent that is away gets it later; it is open until the agent has confirmed it.
+ */
+export class AcceptOrders {
+  readonly #parts: AcceptParts;
+  #open: ReadonlyMap<string, string> = new Map();
+  #isClosing = false;
+
+  constructor(parts: AcceptParts) {
+    this.#parts = parts;
+  }
+
+  /** Takes over the open orders that the servers agreed on, by node. */
+  take(open: ReadonlyMap<string, string>): void {
+    this.#open = open;
+    this.#parts.mesh.publishAccepts(open);
+  }
+
+  /** As the leader: closes one order that its node has confirmed, or whose node was forgotten. */
+  tick(): void {
+    if (this.#open.size === 0 || this.#isClosing) return;
+    const { overview } = this.#parts;
+    const isGone = (node: string): boolean => overview.isSettled() && !overview.orchestrator.agents.has(node);
+    const done = [...this.#open].find(([node, order]) => this.#isConfirmed(node, order) || isGone(node));
+    if (done === undefined || !this.#leads()) return;
+    const [node, order] = done;
+    this.#isClosing = true;
+    this.#parts.mesh
+      .propose(proposalText({ type: "accepted", node, order }))
+      // The next tick tries again.
+      .catch(() => undefined)
+      .finally(() => {
+        this.#isClosing = false;
+      });
+  }
+
+  addRoute(app: EndpointsApp): void {
+    const { overview } = this.#parts;
+    const addRoute = routeAdder(app, "alerts and decisions", decisionRefusals);
+    addRoute("POST /v1/nodes/:id/accept", {
+      does: "Sets the node's current hardware as its baseline.",
+      role: "operator",
+      audit: ({ id }) => `Accept the hardware of node ${id}`,
+      parameters: { id: "Node ID." },
+      body: emptyBody,
+      answers: {
+        200: { meaning: "The agent updated its baseline.", json: acceptAnswerSchema },
+        202: {
+          meaning: "The agent is unreachable and will update its baseline when it reconnects.",
+          json: acceptAnswerSchema,
+        },
+        404: "Node not found.",
+        ...refusedOrUndecided,
+      },
+      handle: async ({ id: node }, context) => {
+        assertAgent(overview.orchestrator, node);
+        const order = randomBytes(8).toString("hex");
+        await propose(this.#parts, { type: "accept", node, order });
+        const confirmed = await this.#confirmation(node, order);
+        const answer: AcceptAnswer = { schema: acceptSchemaName, node, confirmed };
+        return context.json(answer, confirmed ? 200 : 202);
+      },
+    });
+  }
+
+  async #confirmation(node: string, order: string): Promise<boolean> {
+    const end = performance.now() + confirmMs;
+    while (!this.#isConfirmed(node, order) && performance.now() < end) await sleep(pollMs);
+    return this.#isConfirmed(node, order);
+  }
+
+  #isConfirmed(node: string, order: string): boolean {
+    return this.#parts.overview.orchestrator.getNodeHealth(node)?.acceptedOrder === order;
+  }
+
+  #leads(): boolean {
+    try {
+      this.#parts.mesh.assertLeader();
+      return true;
+    } catch {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,126 @@
+import { type EndpointsApp, logLines, type Refusals, routeAdder } from "@ringrift/endpoints";
+import type { Mesh } from "@ringrift/mesh";
+import type { Overview } from "@ringrift/overview";
+import {
+  type AgentAnswer,
+  type AgentQuestion,
+  daemonActs,
+  daemonAnswerSchema,
+  daemonLogsSchema,
+  drillAnswerSchema,
+  drillOrderSchema,
+  RingRiftError,
+} from "@ringrift/protocol";
+import { shellWord } from "@ringrift/protocol/internal";
+import { assertAgent, nodeRefusals } from "../decisions/proposals.ts";
+
+export interface DaemonOrderParts {
+  readonly mesh: Pick<Mesh, "ask">;
+  readonly overview: Pick<Overview, "orchestrator">;
+}
+
+/**
+ * Adds the routes by which an operator reads the log of a daemon on any node, acts on it, or starts
+ * a drill. The agent gets the order over its connection to this server.
+ */
+export function addDaemonOrders(app: EndpointsApp, parts: DaemonOrderParts): void {
+  const addRoute = routeAdder(app, "cluster", agentRefusals);
+  const id = "Node ID.";
+  const onDaemon = { parameters: { id, name: "Daemon name." } };
+  addRoute("GET /v1/nodes/:id/daemons/:name/logs", {
+    ...onDaemon,
+    does: "Returns the most recent log lines of a daemon on any node, up to 256 KiB.",
+    role: "operator",
+    parameters: { ...onDaemon.parameters, lines: logLines },
+    answers: { 200: daemonLogsSchema, ...fromAgent },
+    handle: async ({ id, name, lines }, context) =>
+      context.json(await askAgent(parts, id, { type: "daemon_logs", daemon: name, lines })),
+  });
+  const late = "The operation may still complete. Check the daemon's state: ringrift daemons";
+  const does = {
+    start: "Starts a daemon on any node.",
+    stop: "Stops a daemon on any node.",
+    restart: "Restarts a daemon on any node.",
+  };
+  for (const act of daemonActs)
+    addRoute(`POST /v1/nodes/:id/daemons/:name/${act}`, {
+      ...onDaemon,
+      does: does[act],
+      role: "admin",
+      audit: ({ id, name }) => `Daemon ${name} on node ${id}: ${act}`,
+      answers: {
+        200: daemonAnswerSchema,
+        ...fromAgent,
+        409: "The operation conflicts with the daemon's current state. See `detail`.",
+      },
+      handle: async ({ id, name }, context) =>
+        context.json(await askAgent(parts, id, { type: "daemon_act", daemon: name, act }, late)),
+    });
+  addRoute("POST /v1/nodes/:id/drill", {
+    does: "Starts a drill on any node: a simulated fault that fires an alert and resolves automatically.",
+    role: "operator",
+    audit: ({ id, body }) => `Start drill ${body.drill} on node ${id}`,
+    parameters: { id },
+    body: drillOrderSchema,
+    answers: { 200: drillAnswerSchema, ...fromAgent, 409: "A drill is already running on the node." },
+    handle: async ({ id: node, body: order }, context) => {
+      const drillLate = "The drill may still start. Check for its alert: ringrift alerts";
+      return context.json(await askAgent(parts, node, { type: "drill", order }, drillLate));
+    },
+  });
+}
+
+/** What every call that an agent answers through a server may answer. */
+export const fromAgent = {
+  404: "Node or daemon not found.",
+  501: "The agent's version does not support this operation.",
+  503: "The node is not connected to this server.",
+  504: "The node did not respond within 10 s. The operation may still complete.",
+} as const;
+
+const busy = { status: 503, title: "Currently unavailable", retryAfterSeconds: 1 } as const;
+
+/** The answers where an agent refuses, or does not answer. */
+export const agentRefusals: Refusals = {
+  ...nodeRefusals,
+  DAEMON_UNKNOWN: { status: 404, title: "Daemon not found" },
+  AGENT_TOO_OLD: { status: 501, title: "Agent too old" },
+  NOT_CONNECTED: { status: 503, title: "Node not connected" },
+  QUESTIONS_FULL: busy,
+  AGENT_BUSY: busy,
+  NO_ANSWER: { status: 504, title: "Request timed out" },
+  default: { status: 409, title: "Currently unavailable" },
+};
+
+/**
+ * Passes a question on to an agent.
+ *
+ * @param whenLate What to do where an order got no answer.
+ * @throws RingRiftError with what to do next
+ */
+export async function askAgent(
+  { mesh, overview: { orchestrator } }: DaemonOrderParts,
+  node: string,
+  question: AgentQuestion,
+  whenLate: string = seeNode(node),
+): Promise<AgentAnswer> {
+  assertAgent(orchestrator, node);
+  try {
+    return await mesh.ask(node, question);
+  } catch (error) {
+    if (!(error instanceof RingRiftError) || error.nextStep !== undefined) throw error;
+    const isElsewhere = orchestrator.getNodeHealth(node)?.link === "alive";
+    const nextSteps: Readonly<Record<string, string>> = {
+      NO_ANSWER: whenLate,
+      NOT_CONNECTED: isElsewhere
+        ? "The node is connected to other servers. Send the request to one of them."
+        : seeNode(node),
+    };
+    const { code, message } = error;
+    throw new RingRiftError(message, { code, nextStep: nextSteps[code] ?? "" });
+  }
+}
+
+function seeNode(node: string): string {
+  return `Inspect the node: ringrift node ${shellWord(node)}`;
+}

@@ -1,0 +1,55 @@
+import { type EndpointsApp, routeAdder } from "@ringrift/endpoints";
+import { reasonSchema } from "@ringrift/orchestrator";
+import type { Overview } from "@ringrift/overview";
+import { type RetirementAnswer, retirementAnswerSchema } from "@ringrift/protocol";
+import { z } from "zod";
+import {
+  assertAgent,
+  decisionRefusals,
+  emptyBody,
+  type ProposalParts,
+  propose,
+  refusedOrUndecided,
+} from "../decisions/proposals.ts";
+
+const retireBody = z.strictObject({ reason: reasonSchema.default("") }).meta({ id: "RetireBody" });
+
+export interface RetireParts extends ProposalParts {
+  readonly overview: Pick<Overview, "orchestrator" | "onMeshEvent">;
+  readonly wallSeconds: () => number;
+}
+
+/** Adds the routes by which an operator retires a node, and takes it back. */
+export function addRetireRoutes(app: EndpointsApp, parts: RetireParts): void {
+  const addRoute = routeAdder(app, "alerts and decisions", decisionRefusals);
+  const facts = {
+    parameters: { id: "Node ID." },
+    answers: { 200: retirementAnswerSchema, 404: "Node not found.", ...refusedOrUndecided },
+  } as const;
+  const decide = async (
+    proposal: Parameters<typeof propose>[1] & { readonly node: string },
+  ): Promise<RetirementAnswer> => {
+    const { node } = proposal;
+    assertAgent(parts.overview.orchestrator, node);
+    const { stamp } = await propose(parts, proposal);
+    const retired = parts.overview.orchestrator.retirement(node);
+    return { schema: "ringrift.retirement/1", node, retired, stamp };
+  };
+  addRoute("POST /v1/nodes/:id/retire", {
+    ...facts,
+    does: "Retires a node, excluding it from alerts and cluster totals.",
+    role: "operator",
+    audit: ({ id }) => `Retire node ${id}`,
+    body: retireBody,
+    handle: ({ id: node, body: { reason } }) =>
+      decide({ type: "retire", node, reason, at: parts.wallSeconds() }),
+  });
+  addRoute("POST /v1/nodes/:id/unretire", {
+    ...facts,
+    does: "Restores a retired node.",
+    role: "operator",
+    audit: ({ id }) => `Unretire node ${id}`,
+    body: emptyBody,
+    handle: ({ id: node }) => decide({ type: "unretire", node }),
+  });
+}

@@ -1,0 +1,116 @@
+import { AlertMessages, completeReceiver } from "@ringrift/notify";
+import { applyProposal, proposalText, receivers } from "@ringrift/orchestrator";
+import type { ReceiverList } from "@ringrift/protocol";
+import { expect, it } from "vitest";
+import { createApp } from "../api/routes.test.kit.ts";
+import { addReceiverRoutes } from "./receiver-routes.ts";
+
+function setUp() {
+  let agreed = "";
+  const ofFile = completeReceiver({ name: "file", type: "ntfy", target: "https://ntfy.example.org/topic" });
+  const messages = new AlertMessages({
+    cluster: "test",
+    nodeId: "server-1",
+    servers: () => ({ isLeader: false, leaderId: "server-2", members: [] }),
+    alerts: () => ({
+      notifications: () => [],
+      changeNotification: () => undefined,
+      isTakenCareOf: () => true,
+      adviseOn: () => ({ effects: [], command: null }),
+      toldAlerts: () => [],
+      decided: () => null,
+    }),
+    receivers: () => [ofFile, ...receivers(agreed)],
+    pageUrl: null,
+    nowSeconds: () => 1,
+    wallSeconds: () => 1,
+    file: { load: () => null, save: () => undefined },
+  });
+  const app = createApp({ token: "token" });
+  addReceiverRoutes(app, {
+    messages,
+    isInFile: (name) => name === "file",
+    wallSeconds: () => 1,
+    propose: async (proposal) => {
+      agreed = applyProposal(agreed, proposalText(proposal));
+    },
+  });
+  const call = async (
+    method: string,
+    path: string,
+    body?: object,
+  ): Promise<[number, ReceiverList & { detail: string }]> => {
+    const answer = await app.request(path, {
+      method,
+      headers: { authorization: "Bearer token", "content-type": "application/json", host: "localhost" },
+      ...(body === undefined ? {} : { body: JSON.stringify(body) }),
+    });
+    return [answer.status, (await answer.json()) as ReceiverList & { detail: string }];
+  };
+  return { call, targetOf: (name: string) => messages.settingsOf(name)?.target };
+}
+
+it("A receiver is added, shown without its secret, replaced and removed", async () => {
+  const { call } = setUp();
+  const target = "https://hooks.slack.com/services/T0/B0/SECRET";
+  expect(await call("POST", "/v1/receivers", { type: "slack", target })).toMatchObject([
+    200,
+    {
+      receivers: [
+        { name: "slack", target: "https://hooks.slack.com/…", severity: "warning", remindSeconds: 14_400 },
+      ],
+    },
+  ]);
+  await call("POST", "/v1/receivers", { type: "slack", target, severity: "critical" });
+  const [, listed] = await call("GET", "/v1/receivers");
+  expect(listed.receivers.map(({ name, severity }) => `${name} ${severity}`)).toEqual([
+    "file warning",
+    "slack critical",
+  ]);
+  expect(JSON.stringify(listed)).not.toContain("SECRET");
+  expect((await call("DELETE", "/v1/receivers/slack"))[1].receivers.map(({ name }) => name)).toEqual([
+    "file",
+  ]);
+  expect((await call("DELETE", "/v1/receivers/slack"))[0]).toBe(404);
+});
+
+it("A change without a secret keeps the one there is, and no answer gives it away", async () => {
+  const { call, targetOf } = setUp();
+  await call("POST", "/v1/receivers", { type: "slack", fields: { target: " https://example.org/SECRET\n" } });
+  const [, changed] = await call("POST", "/v1/receivers", {
+    type: "slack",
+    fields: { target: "" },
+    severity: "critical",
+  });
+  expect([changed.receivers[0]?.severity, targetOf("slack")]).toEqual([
+    "critical",
+    "https://example.org/SECRET",
+  ]);
+  expect(await call("GET", "/v1/receivers/slack/fields")).toEqual([200, { fields: {} }]);
+  expect((await call("POST", "/v1/receivers", { type: "discord", name: "slack", fields: {} }))[0]).toBe(400);
+});
+
+it("A receiver of the rules file can only be changed and removed there", async () => {
+  const { call } = setUp();
+  expect((await call("GET", "/v1/receivers"))[1].receivers).toMatchObject([{ isInFile: true }]);
+  const other = { name: "file", type: "ntfy", target: "https://ntfy.example.org/other" };
+  expect((await call("POST", "/v1/receivers", other))[0]).toBe(409);
+  const [status, { detail }] = await call("DELETE", "/v1/receivers/file");
+  expect(status).toBe(409);
+  expect(detail).toBe(
+    "Receiver file is defined in the rules file. Remove it in that file on every server. The file is reloaded within 1 minute.",
+  );
+});
+
+it.each([
+  [{ type: "slak", target: "https://a" }, "Unknown receiver type slak. Did you mean slack?"],
+  [{ type: "slack", target: "hooks.slack.com" }, "Invalid URL. Receiver type slack requires"],
+  [{ type: "pagerduty", target: "short" }, "An integration key must be 32 alphanumeric characters."],
+  [{ type: "email", target: "smtp://mail.example.org" }, "The target has no recipient"],
+  [{ type: "ntfy", target: "https://ntfy.sh/a", quiet: "night" }, "Invalid quiet hours: night."],
+  [{ type: "ntfy", target: "https://ntfy.sh/a", timeZone: "Berlin" }, "Unknown time zone Berlin."],
+])("A receiver that cannot work is refused: %j", async (body, reason) => {
+  const [status, { detail }] = await setUp().call("POST", "/v1/receivers", body);
+  expect(status).toBe(400);
+  expect(detail).toContain(reason);
+});

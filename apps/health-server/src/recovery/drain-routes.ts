@@ -1,0 +1,176 @@
+import { type EndpointsApp, type Refusals, routeAdder } from "@ringrift/endpoints";
+import { operatorName } from "@ringrift/endpoints/internal";
+import { operatorSchema, reasonSchema } from "@ringrift/orchestrator";
+import type { Overview } from "@ringrift/overview";
+import {
+  type DrainAnswer,
+  drainAnswerSchema,
+  drainAnswerSchemaName,
+  drainListSchema,
+  drainListSchemaName,
+  type NodeHealth,
+  RingRiftError,
+  type SchedulerAccess,
+  schedulerNames,
+} from "@ringrift/protocol";
+import { type FoundNode, findNode, listDrains, type WorkScheduler } from "@ringrift/recovery";
+import { z } from "zod";
+import { agentIds, assertAgent, emptyBody, nodeRefusals } from "../decisions/proposals.ts";
+
+export interface DrainRouteParts {
+  readonly overview: Pick<Overview, "orchestrator" | "recovery" | "fleet">;
+  readonly schedulers: readonly WorkScheduler[];
+  readonly wallSeconds: () => number;
+  readonly isRepairEnabled?: () => boolean;
+  /** Stops a running validation. @throws RingRiftError if the node must not be undrained yet */
+  readonly beforeUndrain?: (node: string) => Promise<void>;
+  /** Has the leader look at the drained nodes soon. */
+  readonly onChange: () => void;
+}
+
+const slurmNotFound: SchedulerAccess = {
+  scheduler: "slurm",
+  problem: "The nodes run Slurm jobs, but Slurm was not found on this server, so it cannot drain them.",
+  nextStep:
+    "Add `scontrol` to the server's PATH. If `slurm.conf` is not in its default location, set SLURM_CONF.",
+};
+
+const drainBody = z
+  .strictObject({
+    reason: reasonSchema.default(""),
+    by: operatorSchema.default(""),
+    confirmed: z
+      .boolean()
+      .default(false)
+      .describe("Proceed even if more than 10% of all nodes would be drained."),
+    others: z
+      .array(z.string().max(200))
+      .max(10_000)
+      .default([])
+      .describe(
+        "Other nodes in the same batch. They count toward the limit, so that confirmation is required only once.",
+      ),
+  })
+  .meta({ id: "DrainBody" });
+
+/** Adds the routes by which an operator gives a node no new jobs. Running jobs go on. */
+export function addDrainRoutes(app: EndpointsApp, parts: DrainRouteParts): void {
+  const { overview, schedulers, wallSeconds, onChange } = parts;
+  const addRoute = routeAdder(app, "alerts and decisions", drainRefusals);
+  const facts = {
+    parameters: { id: "Node ID." },
+    answers: {
+      200: drainAnswerSchema,
+      404: "Node not found.",
+      409: "The scheduler rejected the request, or `confirmed` is required. See `detail`.",
+      503: "No scheduler is available on this server. Try another server.",
+    },
+  } as const;
+  const answerOf = async (found: FoundNode, node: string, changed: boolean): Promise<DrainAnswer> => {
+    const now = changed ? await found.in.look(found.name) : found;
+    const drain = now?.drain ?? now?.down ?? null;
+    if (changed) onChange();
+    return { schema: drainAnswerSchemaName, node, changed, drain: drain && { ...drain, node } };
+  };
+  let asking: Promise<readonly (SchedulerAccess | null)[]> | null = null;
+  /** Anybody may ask, and each question starts processes. So all who ask meanwhile get one answer. */
+  const access = async (): Promise<SchedulerAccess[]> => {
+    asking ??= Promise.all(schedulers.map((scheduler) => accessTo(scheduler, parts))).finally(() => {
+      asking = null;
+    });
+    const found = (await asking).filter((each) => each !== null);
+    const runsSlurm = ({ jobs }: NodeHealth): boolean => jobs?.some(({ kind }) => kind === "slurm") === true;
+    return found.length === 0 && overview.fleet().some(runsSlurm) ? [slurmNotFound] : found;
+  };
+  addRoute("GET /v1/drains", {
+    does: "Lists drained nodes, and whether this server can drain nodes.",
+    role: "viewer",
+    answers: { 200: drainListSchema },
+    handle: async () => ({
+      schema: drainListSchemaName,
+      schedulers: await access(),
+      drains: [...overview.recovery().drains],
+      timestamp: wallSeconds(),
+    }),
+  });
+  addRoute("POST /v1/nodes/:id/drain", {
+    ...facts,
+    does: "Drains a node in the scheduler: no new jobs are scheduled, and running jobs continue. An existing drain is left unchanged.",
+    role: "operator",
+    audit: ({ id }, result) => `Drain node ${id}${result?.changed === false ? " (already drained)" : ""}`,
+    body: drainBody,
+    handle: async ({ id, body: { reason, by, confirmed, others } }, context) => {
+      const found = await nodeToChange(parts, id);
+      if (found.drain !== null) return await answerOf(found, id, false);
+      if (!confirmed) {
+        const nodes = overview.fleet().map((node) => node.id);
+        const drains = await listDrains([found.in], nodes);
+        assertFew(new Set([...drains.map(({ node }) => node), id, ...others]).size, nodes.length);
+      }
+      await found.in.drain(found, { reason, by: operatorName(context, by), alert: null });
+      return await answerOf(found, id, true);
+    },
+  });
+  addRoute("POST /v1/nodes/:id/undrain", {
+    ...facts,
+    does: "Returns a drained node, or one that is down in Slurm, to service. A running validation is aborted first.",
+    role: "operator",
+    audit: ({ id }, result) => `Undrain node ${id}${result?.changed === false ? " (was not drained)" : ""}`,
+    body: emptyBody,
+    handle: async ({ id }) => {
+      const found = await nodeToChange(parts, id);
+      if (found.drain === null && found.down === undefined) return await answerOf(found, id, false);
+      await parts.beforeUndrain?.(id);
+      await found.in.undrain(found);
+      return await answerOf(found, id, true);
+    },
+  });
+}
+
+async function accessTo(
+  scheduler: WorkScheduler,
+  { isRepairEnabled }: DrainRouteParts,
+): Promise<SchedulerAccess | null> {
+  const access = await scheduler.access();
+  if (access?.problem !== null || isRepairEnabled?.() !== true) return access;
+  return { ...access, rebootWarnings: await scheduler.rebootWarnings?.() };
+}
+
+/** @throws RingRiftError where no job scheduler of this host has the node */
+async function nodeToChange({ overview, schedulers }: DrainRouteParts, id: string): Promise<FoundNode> {
+  assertAgent(overview.orchestrator, id);
+  if (schedulers.length === 0)
+    throw new RingRiftError(
+      "This server cannot drain nodes: neither Slurm nor Kubernetes is available on it.",
+      {
+        code: "NO_SCHEDULER",
+        nextStep:
+          "Use a server with scheduler access, or the scheduler's own command. With the Helm chart, set servers.drain=true.",
+      },
+    );
+  const found = await findNode(schedulers, id, agentIds(overview.orchestrator));
+  if (found !== null) return found;
+  const names = schedulers.map(({ scheduler }) => schedulerNames[scheduler]).join(" and ");
+  throw new RingRiftError(`Node ${id} was not found in ${names}.`, {
+    code: "NODE_NOT_SCHEDULED",
+    nextStep:
+      "Set RINGRIFT_NODE_ID on the agent to the node's name in the scheduler. A short name that fits another node too is not used.",
+  });
+}
+
+/** @throws RingRiftError `MANY_DRAINED` where more than a tenth of all nodes would be drained */
+function assertFew(count: number, nodes: number): void {
+  if (count <= Math.max(1, nodes / 10)) return;
+  // Without a next step: the page and the command ask for it, each in its own way.
+  throw new RingRiftError(`${count} of ${nodes} nodes would be out of service.`, { code: "MANY_DRAINED" });
+}
+
+const drainRefusals: Refusals = {
+  ...nodeRefusals,
+  NO_SCHEDULER: { status: 503, title: "No scheduler available" },
+  NODE_NOT_SCHEDULED: { status: 409, title: "Node not found in the scheduler" },
+  MANY_DRAINED: { status: 409, title: "Confirmation required" },
+  NODE_BUSY: { status: 409, title: "Validation still stopping" },
+  NODE_CHANGED: { status: 409, title: "Concurrent change" },
+  SCHEDULER_FAILED: { status: 409, title: "Rejected by the scheduler" },
+};

@@ -1,0 +1,143 @@
+import type { EndpointsApp } from "@ringrift/endpoints";
+import type { ServerMesh } from "@ringrift/mesh/internal";
+import type { AlertRules } from "@ringrift/orchestrator";
+import type { Overview } from "@ringrift/overview";
+import type { ProgramContext } from "@ringrift/program";
+import { type OpenFault, RingRiftError } from "@ringrift/protocol";
+import type { MaintenanceAnswer, MaintenanceOrder } from "@ringrift/protocol/internal";
+import {
+  LeaderRecovery,
+  type LeaderRecoveryOptions,
+  type RecoveryLimits,
+  recoveryLimits,
+} from "@ringrift/recovery";
+import {
+  createNodeApi,
+  LeaderRepairs,
+  type LeaderRepairsOptions,
+  LeaderValidations,
+  ProblemPublisher,
+} from "@ringrift/recovery/internal";
+import { agentIds } from "../decisions/proposals.ts";
+import { askAgent } from "../nodes/daemon-routes.ts";
+import { addDrainRoutes } from "./drain-routes.ts";
+import { drainSchedulers } from "./drain-schedulers.ts";
+import { hostsServer } from "./server-hosts.ts";
+import { addValidationRoutes, stopTestsForUndrain, type ValidationParts } from "./validation-routes.ts";
+
+export interface RecoveryParts {
+  readonly nodeId: string;
+  readonly mesh: Pick<
+    ServerMesh,
+    "ask" | "assertUpgraded" | "servers" | "assertLeader" | "isWaking" | "onEvent"
+  >;
+  readonly overview: Overview;
+  readonly rules: () => AlertRules;
+  readonly context: Pick<ProgramContext, "log" | "clock">;
+  readonly limits: RecoveryLimits | undefined;
+  readonly kubernetesConditions: boolean;
+}
+
+/** Drains and validations: manual ones through any server, and automatic ones on the leader. */
+export class ServerRecovery {
+  readonly #parts: RecoveryParts;
+  readonly #schedulers = drainSchedulers();
+  readonly #recovery: LeaderRecovery;
+  readonly #links: ValidationParts;
+  /** Null unless this server leads. */
+  #repairs: LeaderRepairs | null = null;
+  #validations: LeaderValidations | null = null;
+  /** Null unless this server leads and node conditions are enabled. */
+  #publisher: ProblemPublisher | null = null;
+
+  constructor(parts: RecoveryParts) {
+    this.#parts = parts;
+    const { nodeId, mesh, overview, rules, context, limits = recoveryLimits } = parts;
+    const links = {
+      cluster: overview,
+      schedulers: this.#schedulers,
+      send: this.#send.bind(this),
+      agentIds: () => agentIds(overview.orchestrator),
+    };
+    this.#links = links;
+    const options: LeaderRepairsOptions = {
+      ...links,
+      limits,
+      nowSeconds: context.clock.nowSeconds,
+      wallSeconds: context.clock.wallSeconds,
+      mayDrain: (kind) => rules().faults.get(kind)?.mayDrain === true,
+      mayRepair: (kind) => rules().faults.get(kind)?.mayRepair === true,
+      hostsServer: (node) =>
+        hostsServer(
+          node,
+          overview.orchestrator.getNodes().filter(({ role }) => role === "server"),
+          mesh.servers().map(({ url }) => url),
+        ),
+      assertLeader: () => mesh.assertLeader(),
+      log: (level, text) => context.log[level](text),
+    };
+    this.#recovery = new LeaderRecovery(options);
+    mesh.onEvent((event) => {
+      if (event.type === "report" && event.report.maintenance?.validation?.result === null)
+        this.#validations?.wake();
+      if (event.type !== "leader") return;
+      const isLeader = event.leaderId === nodeId;
+      this.#recovery.lead(isLeader);
+      this.#repairs = isLeader ? new LeaderRepairs(options) : null;
+      this.#validations = isLeader
+        ? new LeaderValidations({ ...options, nodes: () => overview.orchestrator.getNodes() })
+        : null;
+      this.#publisher = isLeader && parts.kubernetesConditions ? this.#createPublisher(options) : null;
+    });
+  }
+
+  async #send(node: string, order: MaintenanceOrder): Promise<MaintenanceAnswer> {
+    const { mesh } = this.#parts;
+    // An older leader would neither supervise the tests nor finish the repair.
+    if (order.type === "validate") mesh.assertUpgraded("validation");
+    if (order.type === "approve_reboot") mesh.assertUpgraded("repair");
+    const answer = await askAgent(this.#parts, node, { type: "maintenance", order });
+    if ("maintenance" in answer) return answer;
+    throw new RingRiftError(`${node} sent an invalid response.`, { code: "ANSWER_FAILED" });
+  }
+
+  #createPublisher(options: LeaderRecoveryOptions): ProblemPublisher {
+    const { mesh, overview } = this.#parts;
+    const isLeader = (): boolean => {
+      try {
+        mesh.assertLeader();
+      } catch {
+        return false;
+      }
+      return this.#publisher === publisher && !mesh.isWaking();
+    };
+    const publisher = new ProblemPublisher({ ...options, cluster: overview, api: createNodeApi(), isLeader });
+    return publisher;
+  }
+
+  addRoutes(app: EndpointsApp): void {
+    const { overview, rules, context } = this.#parts;
+    addDrainRoutes(app, {
+      overview,
+      schedulers: this.#schedulers,
+      wallSeconds: context.clock.wallSeconds,
+      onChange: () => this.#recovery.lookSoon(),
+      isRepairEnabled: () => [...rules().faults.values()].some(({ mayRepair }) => mayRepair),
+      beforeUndrain: (node) => stopTestsForUndrain(this.#links, node),
+    });
+    addValidationRoutes(app, this.#links);
+  }
+
+  /** Failures to publish to Kubernetes. */
+  faults(): readonly OpenFault[] {
+    return this.#publisher?.faults() ?? [];
+  }
+
+  /** Not awaited: a job scheduler that hangs must hold up nothing else. */
+  tick(): void {
+    void this.#recovery.tick();
+    void this.#repairs?.tick();
+    void this.#validations?.tick();
+    void this.#publisher?.tick();
+  }
+}

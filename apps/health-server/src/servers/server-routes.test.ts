@@ -1,0 +1,73 @@
+import { type Listening, listen } from "@ringrift/endpoints";
+import { RingRiftError } from "@ringrift/protocol";
+import { afterEach, expect, it } from "vitest";
+import { createApp } from "../api/routes.test.kit.ts";
+import { addServerRoutes } from "./server-routes.ts";
+
+let listening: Listening | undefined;
+afterEach(() => listening?.close());
+
+/** @param code With which the mesh refuses each change. */
+async function served(code?: string) {
+  const app = createApp({ token: "secret" });
+  const made: unknown[] = [];
+  const mesh = {
+    status: () => ({ leaderId: "a", quorum: { have: 1 }, servers: [] }),
+    changeServers: async () => {
+      if (code !== undefined) throw new RingRiftError("No.", { code, nextStep: "Do this." });
+    },
+  };
+  addServerRoutes(app, { mesh, onChange: (change) => made.push(change) });
+  listening = await listen({ app, host: "127.0.0.1", port: 0 });
+  const url = `http://127.0.0.1:${listening.port}/v1/servers`;
+  const post = (path: string, body: object, token = "secret"): Promise<Response> =>
+    fetch(url + path, {
+      method: "POST",
+      body: JSON.stringify(body),
+      headers: { authorization: `Bearer ${token}` },
+    });
+  return { url, post, made };
+}
+
+it("everybody may read the list, and a change needs the token", async () => {
+  const { url, post, made } = await served();
+  expect(await (await fetch(url)).json()).toEqual({
+    schema: "ringrift.servers/1",
+    leaderId: "a",
+    voting: 1,
+    servers: [],
+  });
+  const change = { add: "ws://b:8790/mesh", remove: "c" };
+  for (const [token, status] of [
+    ["wrong", 403],
+    ["secret", 200],
+  ] as const) {
+    expect((await post("", change, token)).status).toBe(status);
+    expect((await post("/reset", {}, token)).status).toBe(status);
+  }
+  expect(made).toEqual([change, "reset"]);
+});
+
+it.each([{}, { add: "" }, { remove: "a", reset: true }])("refuses the change %j", async (body) => {
+  const { post, made } = await served();
+  expect([(await post("", body)).status, made]).toEqual([400, []]);
+});
+
+it.each([
+  ["BAD_SERVERS", 400],
+  ["SERVER_UNKNOWN", 404],
+  ["SERVER_NOT_READY", 409],
+  ["SERVERS_FIXED", 409],
+  ["SERVERS_UNSAFE", 409],
+  ["SERVERS_BUSY", 409],
+  ["NO_LEADER", 503],
+  ["NOT_AGREED", 504],
+])("answers %s with %i and the next step", async (code, status) => {
+  const { post, made } = await served(code);
+  expect(await (await post("", { remove: "a" })).json()).toMatchObject({
+    code,
+    status,
+    detail: "No. Do this.",
+  });
+  expect(made).toEqual([]);
+});

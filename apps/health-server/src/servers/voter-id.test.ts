@@ -1,0 +1,29 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { parseServers } from "@ringrift/mesh";
+import { expect, it, onTestFinished } from "vitest";
+import { ownVoter } from "./voter-id.ts";
+
+const facts = { host: "0.0.0.0", port: 8790, nodeId: "b", localAddresses: ["10.0.0.2", "10.1.0.2"] };
+
+function voterWith(hosts: readonly string[], files: readonly string[] = []): string {
+  const folder = mkdtempSync(join(tmpdir(), "ringrift-voter-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  for (const file of files) writeFileSync(join(folder, file), "");
+  return ownVoter(parseServers(hosts.map((host) => `ws://${host}:8790/mesh`).join()), facts, folder);
+}
+
+it("a server votes under the id of its entry, and without one under its node id", () => {
+  expect(voterWith(["10.0.0.1", "10.0.0.2"])).toBe("10.0.0.2:8790");
+  expect(voterWith(["10.0.0.1"])).toBe("b");
+});
+
+it("a server keeps the id under which it has voted when its settings get an entry for it", () => {
+  expect(voterWith(["10.0.0.2"], ["vote-b.json"])).toBe("b");
+  expect(voterWith(["10.0.0.2"], ["vote-b.json", "vote-10.0.0.2%3A8790.json"])).toBe("10.0.0.2:8790");
+});
+
+it("several entries that may be this server are an error", () => {
+  expect(() => voterWith(["10.0.0.2", "10.1.0.2"])).toThrow(/Multiple server list entries/);
+});
