@@ -243,26 +243,17 @@ importers:
         specifier: 'catalog:'
         version: 4.6.7
 
-  apps/local:
+  apps/installer:
     dependencies:
       '@ringrift/config':
         specifier: workspace:*
         version: link:../../packages/config
-      '@ringrift/diagnosis':
-        specifier: workspace:*
-        version: link:../../packages/diagnosis
       '@ringrift/elector-etcd':
         specifier: workspace:*
         version: link:../../packages/elector-etcd
-      '@ringrift/history':
-        specifier: workspace:*
-        version: link:../../packages/history
       '@ringrift/http-client':
         specifier: workspace:*
         version: link:../../packages/http-client
-      '@ringrift/jobs':
-        specifier: workspace:*
-        version: link:../../packages/jobs
       '@ringrift/mesh':
         specifier: workspace:*
         version: link:../../packages/mesh
@@ -272,15 +263,39 @@ importers:
       '@ringrift/protocol':
         specifier: workspace:*
         version: link:../../packages/protocol
-      '@ringrift/usage':
-        specifier: workspace:*
-        version: link:../../packages/usage
       yaml:
         specifier: 'catalog:'
         version: 2.9.1
       zod:
         specifier: 'catalog:'
         version: 4.6.7
+
+  apps/local:
+    dependencies:
+      '@ringrift/config':
+        specifier: workspace:*
+        version: link:../../packages/config
+      '@ringrift/diagnosis':
+        specifier: workspace:*
+        version: link:../../packages/diagnosis
+      '@ringrift/history':
+        specifier: workspace:*
+        version: link:../../packages/history
+      '@ringrift/installer':
+        specifier: workspace:*
+        version: link:../installer
+      '@ringrift/jobs':
+        specifier: workspace:*
+        version: link:../../packages/jobs
+      '@ringrift/program':
+        specifier: workspace:*
+        version: link:../../packages/program
+      '@ringrift/protocol':
+        specifier: workspace:*
+        version: link:../../packages/protocol
+      '@ringrift/usage':
+        specifier: workspace:*
+        version: link:../../packages/usage
     devDependencies:
       '@ringrift/probes':
         specifier: workspace:*
@@ -424,6 +439,9 @@ importers:
       '@ringrift/http-client':
         specifier: workspace:*
         version: link:../packages/http-client
+      '@ringrift/installer':
+        specifier: workspace:*
+        version: link:../apps/installer
       '@ringrift/job-watch':
         specifier: workspace:*
         version: link:../packages/job-watch
@@ -973,9 +991,9 @@ importers:
       '@ringrift/health-server':
         specifier: workspace:*
         version: link:../apps/health-server
-      '@ringrift/local':
+      '@ringrift/installer':
         specifier: workspace:*
-        version: link:../apps/local
+        version: link:../apps/installer
       '@ringrift/node-agent':
         specifier: workspace:*
         version: link:../apps/node-agent

@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { checksum } from "@ringrift/local/archive";
+import { checksum } from "@ringrift/installer/archive";
 import { expect, it, onTestFinished } from "vitest";
 import { unpackNodeArchives } from "./node-archive.ts";
 import { nodeVersion } from "./node-runtime.ts";

@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { existsSync, lstatSync, mkdtempSync, readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { checksum, type Processor, processors } from "@ringrift/local/archive";
+import { checksum, type Processor, processors } from "@ringrift/installer/archive";
 import { type NodeRuntime, nodeVersion } from "./node-runtime.ts";
 
 const [major] = nodeVersion.split(".");

@@ -3,7 +3,7 @@ import { hash } from "node:crypto";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import type { Processor } from "@ringrift/local/archive";
+import type { Processor } from "@ringrift/installer/archive";
 import { withoutSymbols } from "./without-symbols.ts";
 
 const run = promisify(execFile);

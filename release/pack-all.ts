@@ -21,7 +21,7 @@ import {
   tarArguments,
   versionOf,
   writeProgram,
-} from "@ringrift/local/archive";
+} from "@ringrift/installer/archive";
 import { packDebian } from "./debian/debian-package.ts";
 import { unpackNodeArchives } from "./node-archive.ts";
 import { fetchNode, type NodeRuntime } from "./node-runtime.ts";

@@ -66,7 +66,7 @@ export function bundleApps(plugins: readonly Plugin[] = []): Promise<Bundle> {
     {
       cli: join(root, "apps/cli/src/program.ts"),
       start: join(root, "apps/local/src/start.ts"),
-      up: join(root, "apps/local/src/up/verbs.ts"),
+      up: join(root, "apps/installer/src/commands.ts"),
       demo: join(root, "apps/local/src/demo.ts"),
       "demo-trainer": join(root, "apps/local/src/demo/trainer.ts"),
       "ringrift-demo-server": join(root, "apps/health-server/src/demo-server.ts"),

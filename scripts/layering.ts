@@ -48,10 +48,11 @@ export const ranks: Readonly<Record<string, number>> = {
   "@ringrift/usage": 5,
   "@ringrift/cli": 6,
   "@ringrift/health-server": 6,
-  "@ringrift/local": 6,
+  "@ringrift/installer": 6,
   "@ringrift/node-agent": 6,
-  "@ringrift/e2e": 7,
-  "@ringrift/bench": 8,
+  "@ringrift/local": 7,
+  "@ringrift/e2e": 8,
+  "@ringrift/bench": 9,
 };
 
 /** Packages that may reach less than their rank allows: the CLI asks servers over HTTP, and knocks at the mesh's door. */

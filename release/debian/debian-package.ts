@@ -13,7 +13,7 @@ import {
 import { dirname, join, relative } from "node:path";
 import { promisify } from "node:util";
 import { gzipSync } from "node:zlib";
-import { commands, type Processor, versionOf } from "@ringrift/local/archive";
+import { commands, type Processor, versionOf } from "@ringrift/installer/archive";
 import type { NodeRuntime } from "../node-runtime.ts";
 
 const run = promisify(execFile);

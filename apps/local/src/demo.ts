@@ -7,6 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
+import { askOwn, needFreePorts, onEnd, Program, sshTunnel } from "@ringrift/installer/internal";
 import {
   commandName,
   nodeDetailSchema,
@@ -15,16 +16,11 @@ import {
   withCommandName,
 } from "@ringrift/protocol";
 import { shellWord } from "@ringrift/protocol/internal";
-import { askOwn } from "./ask-own.ts";
 import { repairedNodeJobs } from "./demo/repair-scene.ts";
 import { scenes } from "./demo/scenes.ts";
 import { writeSlurm } from "./demo/slurm.ts";
 import type { Actor, Scene, Stage } from "./demo/stage.ts";
 import { writeYesterday } from "./demo/yesterday.ts";
-import { needFreePorts } from "./free-ports.ts";
-import { onEnd } from "./on-end.ts";
-import { Program } from "./program.ts";
-import { sshTunnel } from "./ssh-tunnel.ts";
 import type { SlurmJob } from "./training-host/processes.ts";
 import { TrainingHost } from "./training-host/training-host.ts";
 import { TrainingRun } from "./training-host/training-run.ts";

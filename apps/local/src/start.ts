@@ -3,13 +3,9 @@ import { once } from "node:events";
 import { setTimeout as delay } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { loadConfig } from "@ringrift/config";
+import { askOwn, needFreePorts, onEnd, Program, sshTunnel } from "@ringrift/installer/internal";
 import { commandName, statusDocumentSchema, withCommandName } from "@ringrift/protocol";
-import { askOwn } from "./ask-own.ts";
-import { needFreePorts } from "./free-ports.ts";
-import { onEnd } from "./on-end.ts";
 import { openToOthers } from "./open-to-others.ts";
-import { Program } from "./program.ts";
-import { sshTunnel } from "./ssh-tunnel.ts";
 
 /** What is not known by then is told as it is. */
 const firstStatusMs = 30_000;

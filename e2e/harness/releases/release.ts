@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { archiveName, checksum, installScript, tarArguments, versionOf } from "@ringrift/local/archive";
+import { archiveName, checksum, installScript, tarArguments, versionOf } from "@ringrift/installer/archive";
 
 export const repository: string = fileURLToPath(new URL("../../..", import.meta.url));
 export const version: string = versionOf(repository);

@@ -1,6 +1,6 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { askOwn } from "../ask-own.ts";
+import { askOwn } from "@ringrift/installer/internal";
 import { repairScene } from "./repair-scene.ts";
 import { actor, type Scene, type Stage } from "./stage.ts";
 

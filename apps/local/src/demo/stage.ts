@@ -1,5 +1,5 @@
+import type { Program } from "@ringrift/installer/internal";
 import type { Repair } from "@ringrift/protocol/internal";
-import type { Program } from "../program.ts";
 import type { TrainingHost } from "../training-host/training-host.ts";
 import type { TrainingRun } from "../training-host/training-run.ts";
 import type { SimulatedSlurm } from "./slurm.ts";

@@ -2,7 +2,7 @@
 // while the file named by its first argument exists. The others are the agent's URL and its rank.
 
 import { existsSync } from "node:fs";
-import { askOwn } from "../ask-own.ts";
+import { askOwn } from "@ringrift/installer/internal";
 
 const [failing = "", agent = "", rank] = process.argv.slice(2);
 let step = 0;

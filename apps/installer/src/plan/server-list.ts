@@ -1,0 +1,52 @@
+import { learntServers } from "@ringrift/config";
+import { findSelf, parseServers, type SelfFacts } from "@ringrift/mesh";
+import { readServerAddress } from "@ringrift/protocol/internal";
+import type { Places } from "../host/install-paths.ts";
+import { serverUrl } from "../join/join-request.ts";
+import { hostNetwork } from "../network/host-network.ts";
+import { valuesIn } from "./settings-text.ts";
+
+const mostServers = 7;
+
+/** The list of a settings file, or the present one where a service of this host has learnt it. */
+export function presentServers(settings: string | null, { data }: Places): readonly string[] {
+  return learntServers({ dataDir: data, servers: entriesOf(valuesIn(settings)) });
+}
+
+/** The `servers` setting in the canonical form that the services use. */
+export function entriesOf({ servers = "", meshTlsCaFile }: ReturnType<typeof valuesIn>): readonly string[] {
+  return servers
+    .split(",")
+    .map((text) => readServerAddress(text, { isSecure: meshTlsCaFile !== undefined })?.entry ?? text.trim())
+    .filter((entry) => entry !== "")
+    .map((entry) => (meshTlsCaFile === undefined ? entry : withScheme(entry, "wss")));
+}
+
+/** Whether a server of this host would take this entry for its own. */
+export function isOwnEntry(entry: string, server: Omit<SelfFacts, "localAddresses">): boolean {
+  const localAddresses = hostNetwork().addresses.map(({ address }) => address);
+  try {
+    return findSelf(parseServers(entry), { ...server, localAddresses }) !== "";
+  } catch {
+    return false;
+  }
+}
+
+/**
+ * A list with the entry of this server. It stands in place of one with its name or its address. The
+ * others tell the server where to ask, and keep it from leading alone.
+ */
+export function withOwnEntry(entries: readonly string[], own: string, nodeId: string): readonly string[] {
+  const isOwn = (entry: string): boolean =>
+    entry.startsWith(`${nodeId}=`) || serverUrl(entry).host === serverUrl(own).host;
+  const others = entries.filter((entry) => !isOwn(entry));
+  return [...others.slice(0, mostServers - 1), own];
+}
+
+/** Changes the scheme of an entry and keeps its port, which is part of the voter ID. */
+export function withScheme(entry: string, scheme: "ws" | "wss"): string {
+  return entry.replace(/(wss?):\/\/([^/]+)/, (_, old: string, host: string) => {
+    const defaultPort = old === "ws" ? 80 : 443;
+    return `${scheme}://${old === scheme || /:\d+$/.test(host) ? host : `${host}:${defaultPort}`}`;
+  });
+}

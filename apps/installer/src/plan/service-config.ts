@@ -1,0 +1,95 @@
+import { existsSync } from "node:fs";
+import {
+  type ConfigByProgram,
+  type HealthServerConfig,
+  loadConfig,
+  type Machine,
+  type NodeAgentConfig,
+  thisMachine,
+} from "@ringrift/config";
+import { findSelf, type Keyring, parseKeyring, parseServers } from "@ringrift/mesh";
+import { textOf } from "../host/changes.ts";
+import type { Places } from "../host/install-paths.ts";
+import { serverUrl } from "../join/join-request.ts";
+import { hostNetwork } from "../network/host-network.ts";
+import { caBundle, readPem } from "../secure/certificates.ts";
+import { valuesIn } from "./settings-text.ts";
+
+export type App = "health-server" | "node-agent";
+export type ServiceConfig = HealthServerConfig | NodeAgentConfig;
+export type Variables = Readonly<Record<string, string>>;
+
+/** Files that are not written yet. */
+export interface Draft {
+  readonly settings: string;
+  /** New keys and tokens, by path. */
+  readonly secrets: ReadonlyMap<string, string>;
+  /** New contents of `Places.ca`. */
+  readonly ca?: string | undefined;
+  readonly notes: readonly string[];
+}
+
+/**
+ * The settings as a service will read them, once these files are written.
+ *
+ * @throws ConfigError
+ */
+export function configOf<Program extends App>(
+  app: Program,
+  { settings, secrets, ca }: Pick<Draft, "settings"> & Partial<Draft>,
+  places: Places,
+  { only, variables }: { readonly only?: readonly string[]; readonly variables?: Variables | undefined },
+): ConfigByProgram[Program] {
+  const real = thisMachine();
+  const machine: Machine = {
+    ...real,
+    readFile: (path) => (path === places.settings ? settings : real.readFile(path)),
+    // A dry run may be that of a user who cannot read them.
+    fileMode: (path) =>
+      secrets?.has(path) ||
+      (ca !== undefined && path === places.ca) ||
+      (existsSync(path) && textOf(path) === null)
+        ? 0o600
+        : real.fileMode(path),
+  };
+  const name = app === "health-server" && valuesIn(settings).nodeId === undefined ? keptName(places) : {};
+  const input = {
+    flags: { config: places.settings },
+    env: { RINGRIFT_DATA_DIR: places.data, ...name, ...variables },
+    machine,
+  };
+  return loadConfig(app, only === undefined ? { ...input, judgesAll: true } : { ...input, only });
+}
+
+/** The variable with the name that the server of this host has had. */
+function keptName({ serverName }: Places): Variables {
+  const name = /^RINGRIFT_NODE_ID=(.+)$/m.exec(textOf(serverName) ?? "")?.[1];
+  return name === undefined ? {} : { RINGRIFT_NODE_ID: name };
+}
+
+/** The address of this server's pages, as other hosts have it in their list. @throws MeshError where it is not in the list */
+export function ownEntry({ servers, host, port, nodeId }: HealthServerConfig): URL {
+  const list = parseServers(servers.join(","));
+  const localAddresses = hostNetwork().addresses.map(({ address }) => address);
+  const self = findSelf(list, { host, port, nodeId, localAddresses });
+  return serverUrl(list.find(({ voter }) => voter === self)?.url ?? "");
+}
+
+/** A publicly trusted certificate needs no CA file. */
+export function usesTls({ meshTlsCaFile, tlsCertFile }: HealthServerConfig): boolean {
+  return meshTlsCaFile !== null || tlsCertFile !== null;
+}
+
+/** The installed CA bundle; null without TLS. @throws RingRiftError `BAD_TLS` */
+export function caOf({ meshTlsCaFile }: ServiceConfig): string | null {
+  return meshTlsCaFile === null ? null : caBundle(readPem(meshTlsCaFile), meshTlsCaFile);
+}
+
+/** Undefined where there are none that this user may read. */
+export function keyringIn(path: string | null | undefined): Keyring | undefined {
+  try {
+    return parseKeyring(textOf(path ?? "") ?? "", "");
+  } catch {
+    return undefined;
+  }
+}

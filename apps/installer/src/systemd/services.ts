@@ -1,0 +1,170 @@
+import { existsSync, readdirSync, readlinkSync, realpathSync, statSync } from "node:fs";
+import { basename, join } from "node:path";
+import { RingRiftError } from "@ringrift/protocol";
+import { textOf } from "../host/changes.ts";
+import { run, tryToRun } from "../host/run-command.ts";
+import type { App, Variables } from "../plan/service-config.ts";
+
+const unitFolder = "/etc/systemd/system";
+export const unitWithDaemons = "ringrift-agent-with-daemons";
+/** The first of a program is the one that it gets, unless somebody has enabled another. */
+const units: Readonly<Record<string, App>> = {
+  "ringrift-server": "health-server",
+  "ringrift-agent": "node-agent",
+  [unitWithDaemons]: "node-agent",
+};
+
+export interface Unit {
+  /** Without the suffix for a service. */
+  readonly name: string;
+  /** systemd had a definition of it, valid or not. */
+  readonly isLoaded: boolean;
+  readonly isActive: boolean;
+  readonly isEnabled: boolean;
+  readonly isMasked: boolean;
+  /** 0 while it has no process. */
+  readonly pid: number;
+  /** When its process started, in ms since 1970; null while it has none. */
+  readonly startedAtMs: number | null;
+  /** It has ended, or systemd had to start it again so often. */
+  readonly hasFailed: boolean;
+  readonly restarts: number;
+}
+
+export interface Service extends Unit {
+  readonly app: App;
+}
+
+export function hasSystemd(): boolean {
+  return existsSync("/run/systemd/system");
+}
+
+export function services(): readonly Service[] {
+  return Object.entries(units).map(([name, app]) => ({ ...readUnit(name), app }));
+}
+
+/** They query the drives as root for the sandboxed agent. */
+export function driveUnits(): readonly [timer: Unit, service: Unit] {
+  return [readUnit("ringrift-drive-health.timer"), readUnit("ringrift-drive-health")];
+}
+
+/** They run validations, support bundles and reboots as root for the sandboxed agent. */
+export function maintenanceUnits(): readonly [socket: Unit, template: Unit] {
+  return [readUnit("ringrift-maintenance.socket"), readUnit("ringrift-maintenance@")];
+}
+
+function readUnit(name: string): Unit {
+  const facts = propertiesOf(
+    // systemctl cannot show a template, only an instance.
+    name.replace(/@$/, "@any"),
+    "LoadState",
+    "ActiveState",
+    "MainPID",
+    "NRestarts",
+    "ExecMainStartTimestampMonotonic",
+  );
+  // systemd and hrtime count by the same clock, which nobody sets.
+  const ageMs = Number(process.hrtime.bigint()) / 1e6 - Number(facts.ExecMainStartTimestampMonotonic) / 1000;
+  const pid = Number(facts.MainPID ?? 0);
+  // The property UnitFileState is cached until the next reload.
+  const listed = tryToRun(
+    "systemctl",
+    "--root=/",
+    "list-unit-files",
+    "--no-legend",
+    basename(unitFile({ name })),
+  );
+  const fileState = listed?.split(/\s+/)[1] ?? "";
+  return {
+    name,
+    isLoaded: facts.LoadState !== "not-found",
+    isActive: facts.ActiveState === "active" || facts.ActiveState === "activating",
+    isEnabled: fileState === "enabled",
+    isMasked: fileState.startsWith("masked"),
+    pid,
+    startedAtMs: pid === 0 ? null : Date.now() - ageMs,
+    hasFailed: facts.ActiveState === "failed",
+    restarts: Number(facts.NRestarts ?? 0),
+  };
+}
+
+export function propertiesOf(unit: string, ...names: readonly string[]): Readonly<Record<string, string>> {
+  const shown = run("systemctl", "show", `--property=${names.join(",")}`, unit);
+  return Object.fromEntries([...shown.matchAll(/^(\w+)=(.*)$/gm)].map(([, name, value]) => [name, value]));
+}
+
+/** Changes only the symlinks. Without `--root`, recent versions of systemctl would ask for a reload at every later command. */
+export function setBootStart(verb: "enable" | "disable", ...names: readonly string[]): void {
+  run("systemctl", verb, "--no-reload", "--root=/", "--quiet", ...names);
+}
+
+export function isInUse({ isEnabled, startedAtMs }: Service): boolean {
+  return isEnabled || startedAtMs !== null;
+}
+
+/** The service of a program. @throws RingRiftError where somebody has forbidden it */
+export function serviceOf(app: App, all: readonly Service[]): Service {
+  const ofApp = all.filter((each) => each.app === app);
+  const found = ofApp.find(({ startedAtMs }) => startedAtMs !== null) ?? ofApp.find(isInUse) ?? ofApp[0];
+  if (found !== undefined && !found.isMasked) return found;
+  throw new RingRiftError(`${found?.name} is masked and cannot be started.`, {
+    code: "SERVICE_MASKED",
+    nextStep: `To unmask it, run: sudo systemctl unmask --no-reload ${found?.name}`,
+  });
+}
+
+export function unitFile({ name }: Pick<Unit, "name">): string {
+  return join(unitFolder, name.includes(".") ? name : `${name}.service`);
+}
+
+/** What people have added to its unit, as `systemctl edit` does. */
+export function additionsOf(service: Unit): readonly string[] {
+  const folder = `${unitFile(service)}.d`;
+  const names = existsSync(folder) ? readdirSync(folder).filter((name) => /^[^.].*\.conf$/.test(name)) : [];
+  return names.sort().map((name) => join(folder, name));
+}
+
+/** Our settings among them. They win over the settings file. */
+export function addedVariables(service: Service): Variables {
+  const lines = additionsOf(service).flatMap((file) => textOf(file)?.match(/^\s*Environment=.*$/gm) ?? []);
+  const pairs = [...lines.join("\n").matchAll(/"(RINGRIFT_\w+)=([^"]*)"|\b(RINGRIFT_\w+)=("[^"]*"|\S*)/g)];
+  return Object.fromEntries(
+    pairs.map(([, one, quoted, other, plain = ""]) => [one ?? other, quoted ?? plain.replaceAll('"', "")]),
+  );
+}
+
+/** Whether its process runs another Node than this one, as that of a copy that is removed. */
+export function runsOtherThan({ pid }: Service, node: string): boolean {
+  try {
+    return readlinkSync(`/proc/${pid}/exe`) !== realpathSync(node);
+  } catch {
+    return false;
+  }
+}
+
+/** The processes that a stopped service has left running. */
+export function processesOf({ name }: Service): readonly string[] {
+  return readdirSync("/proc").filter(
+    (pid) => /^\d+$/.test(pid) && textOf(`/proc/${pid}/cgroup`)?.includes(`/${name}.service`),
+  );
+}
+
+/** Whether one of these files changed after the service had started. */
+export function isOlderThan({ startedAtMs }: Unit, files: readonly string[]): boolean {
+  return files.some((path) => (statSync(path, { throwIfNoEntry: false })?.ctimeMs ?? 0) > (startedAtMs ?? 0));
+}
+
+/** The end of its log, for people. */
+export function lastLines({ name }: Service): string {
+  const log = tryToRun("journalctl", "--unit", name, "--lines=12", "--no-pager", "--output=cat") ?? "";
+  return [...new Set(log.split("\n").map(plainLine))].map((line) => `  ${line}`).join("\n");
+}
+
+function plainLine(line: string): string {
+  try {
+    const { msg, nextStep = "" } = JSON.parse(line);
+    return `${msg} ${nextStep}`.trim();
+  } catch {
+    return line;
+  }
+}

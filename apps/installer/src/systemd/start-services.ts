@@ -1,0 +1,259 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { learntServers } from "@ringrift/config";
+import { RingRiftError } from "@ringrift/protocol";
+import { keepCommand, ofNpm, removeOtherCopies } from "../distribution/installed-builds.ts";
+import type { Changes } from "../host/changes.ts";
+import { systemPlaces } from "../host/install-paths.ts";
+import { run } from "../host/run-command.ts";
+import { isDeniedToUser, prepareUser, takeData, user } from "../host/service-user.ts";
+import { configsOf, type Plan } from "../plan/plan.ts";
+import type { ServiceConfig } from "../plan/service-config.ts";
+import {
+  isWaitingToBeAdded,
+  migrationProblem,
+  ownUrl,
+  runningDaemons,
+  usesEtcd,
+  waitUntil,
+  whatIsMissing,
+} from "../status/service-status.ts";
+import {
+  additionsOf,
+  driveUnits,
+  isOlderThan,
+  lastLines,
+  maintenanceUnits,
+  propertiesOf,
+  runsOtherThan,
+  type Service,
+  serviceOf,
+  services,
+  setBootStart,
+  unitFile,
+  unitWithDaemons,
+} from "./services.ts";
+import { type InstalledUnits, installUnits } from "./unit-files.ts";
+
+/** The slowest first checks take 20 s, and longer on a host that trains. */
+const readyMs = 60_000;
+
+interface Start {
+  readonly config: ServiceConfig;
+  readonly service: Service;
+  /** The folder of the program that it is to run. */
+  readonly program: string;
+  /** This run has changed what it reads. */
+  readonly isChanged: boolean;
+  /** It is no failure if it cannot work yet, unless it did before. */
+  readonly mayWait: boolean;
+}
+
+/** Lets systemd run the programs of the plan. @returns what people should know */
+export async function startServices(
+  plan: Plan,
+  units: readonly Service[],
+  { program, isChanged }: Pick<Start, "program" | "isChanged">,
+  changes: Changes,
+): Promise<readonly string[]> {
+  const configs = configsOf(plan);
+  const notes = [...prepareUser(configs.flatMap(secretsOf), changes)];
+  // Before the start, since systemd may find their commands first.
+  removeOtherCopies(program, changes);
+  const installed = prepareUnits(plan, units, program, changes);
+  notes.push(...installed.notes);
+  // All before the first start, which may fail: the next run does what is enabled.
+  const fresh = configs
+    .map(({ program }) => serviceOf(program, units))
+    .flatMap(({ name, isEnabled }) => (isEnabled ? [] : [name]));
+  if (fresh.length > 0)
+    changes.make(`enable ${fresh.join(" and ")} at boot`, () => setBootStart("enable", ...fresh));
+  // The first of several servers waits for the others, and they are started after it.
+  const mayWait =
+    plan.server !== null &&
+    [plan.server.servers, learntServers(plan.server)].some(({ length }) => length > 1);
+  for (const config of configs) {
+    const service = serviceOf(config.program, units);
+    notes.push(
+      ...(await startService(
+        { config, service, program, mayWait, isChanged: isChanged || installed.needsRestart },
+        changes,
+      )),
+    );
+  }
+  const daemons = join(systemPlaces.settingsFolder, "daemons.yaml");
+  if (
+    plan.agent?.daemonsFile === null &&
+    existsSync(daemons) &&
+    serviceOf("node-agent", units).name !== unitWithDaemons
+  )
+    notes.push(
+      `This agent does not run the daemons defined in ${daemons}. To run them, enable ${unitWithDaemons}. See \`ringrift manual daemons\`.`,
+    );
+  return notes;
+}
+
+function prepareUnits(
+  plan: Plan,
+  units: readonly Service[],
+  program: string,
+  changes: Changes,
+): InstalledUnits {
+  const drives = driveUnits();
+  const maintenance = maintenanceUnits();
+  const isSandboxed = plan.agent !== null && serviceOf("node-agent", units).name !== unitWithDaemons;
+  const helpers = [drives, maintenance].filter(
+    (pair) => isSandboxed && !pair.some(({ isMasked }) => isMasked),
+  );
+  const apps = configsOf(plan).map((config) => config.program);
+  // systemd reads a template again for each instance, so a change to it needs no reload.
+  const used = [
+    ...units.filter(({ app }) => apps.includes(app)),
+    ...helpers.flat().filter(({ name }) => !name.endsWith("@")),
+  ];
+  const installed = installUnits({ all: [...units, ...drives, ...maintenance], used }, program, changes);
+  for (const { name } of used) {
+    const [, command] = /\bpath=(\S+)/.exec(propertiesOf(name, "ExecStart").ExecStart ?? "") ?? [];
+    if (command !== undefined) keepCommand(command, program, changes);
+  }
+  // The agent's unit starts them too, but not while a reload is deferred. A timer that outlived a rollback has saved nothing since.
+  const hasChanges = changes.made.length > 0;
+  for (const [{ name, isActive }] of helpers)
+    if (!isActive || hasChanges)
+      changes.make(`${isActive ? "restart" : "start"} ${name}`, () => run("systemctl", "restart", name));
+  return installed;
+}
+
+/**
+ * Starts a service, or starts it again where its program, unit, settings or keys are newer than it. Then waits until it can work.
+ *
+ * @returns what people should know
+ * @throws RingRiftError when it does not come up
+ */
+async function startService(
+  { config, service, program, isChanged, mayWait }: Start,
+  changes: Changes,
+): Promise<readonly string[]> {
+  const { name } = service;
+  const files = [
+    join(program, "dist/build-id"),
+    unitFile(service),
+    ...additionsOf(service),
+    systemPlaces.settings,
+    systemPlaces.ca,
+    ...secretsOf(config).filter((path) => !certificateFilesOf(config).includes(path)),
+  ];
+  const runs = service.startedAtMs !== null;
+  const wasReady = runs && (await whatIsMissing(config))?.length === 0;
+  const node = ofNpm.includes(program) ? process.execPath : join(program, "bin/node");
+  if (!runs || isChanged || isOlderThan(service, files) || runsOtherThan(service, node)) {
+    const daemons =
+      runs && config.program === "node-agent" && name !== unitWithDaemons ? await runningDaemons(config) : [];
+    if (daemons.length > 0)
+      return [
+        `${name} was not restarted because that would terminate its daemons: ${daemons.join(", ")}. When it is safe to do so, run: sudo systemctl restart ${name}`,
+      ];
+    if (name !== unitWithDaemons) takeData(config.program, changes);
+    changes.make(`${runs ? "restart" : "start"} ${name}`, () => run("systemctl", "restart", name));
+  }
+  if (changes.isDry) return [];
+  // An etcd outage must not block an upgrade, even of a single server.
+  return await waitForService(config, !wasReady && (mayWait || (runs && usesEtcd(config))), mayWait);
+}
+
+/** @throws RingRiftError for a file that the sandbox of the server hides */
+export function needReadableSecrets({ server }: Plan, units: readonly Service[]): void {
+  // People may have opened the sandbox.
+  if (server === null || additionsOf(serviceOf(server.program, units)).length > 0) return;
+  const files = [
+    ...secretsOf(server),
+    ...etcdFilesOf(server),
+    ...certificateFilesOf(server),
+    ...Object.values(server.meshTls ?? {}),
+  ];
+  const hidden = files.find((path) => /^\/(?:root|home|tmp)\//.test(path));
+  if (hidden !== undefined)
+    throw new RingRiftError(`${hidden} is not accessible from the server's systemd sandbox.`, {
+      code: "FILE_HIDDEN",
+      nextStep: `Move the file to ${systemPlaces.settingsFolder} and update its path in the configuration.`,
+    });
+  const denied = certificateFilesOf(server).find((path) => !isManaged(path) && isDeniedToUser(path));
+  if (denied !== undefined)
+    throw new RingRiftError(`The service user ${user} cannot read ${denied}.`, {
+      code: "FILE_HIDDEN",
+      nextStep: `Grant that user read access, or put the file in ${systemPlaces.settingsFolder}.`,
+    });
+}
+
+function secretsOf(config: ServiceConfig): readonly string[] {
+  const { meshKeyFile, apiTokenFile, meshTls } = config;
+  const caKey = config.program === "health-server" ? config.tlsCaKeyFile : null;
+  const shared = [...etcdFilesOf(config), ...certificateFilesOf(config)].filter(isManaged);
+  return [meshKeyFile, apiTokenFile, meshTls?.keyFile, caKey, ...shared].filter((path) => path != null);
+}
+
+/** Files elsewhere may belong to other software, so their owner must not change. */
+function isManaged(path: string): boolean {
+  return path.startsWith(`${systemPlaces.settingsFolder}/`);
+}
+
+/** The server reloads them without a restart. */
+function certificateFilesOf(config: ServiceConfig): readonly string[] {
+  if (config.program !== "health-server") return [];
+  return [config.tlsCertFile, config.tlsKeyFile].filter((path) => path !== null);
+}
+
+function etcdFilesOf(config: ServiceConfig): readonly string[] {
+  if (config.program !== "health-server") return [];
+  const { passwordFile, tls } = config.etcdAccess;
+  return [passwordFile, ...Object.values(tls)].filter((path) => path !== null);
+}
+
+async function waitForService(
+  config: ServiceConfig,
+  mayWait: boolean,
+  hasPeers: boolean,
+): Promise<readonly string[]> {
+  const now = (): Service => serviceOf(config.program, services());
+  const { restarts } = now();
+  let answeredAt: number | undefined;
+  await waitUntil(readyMs, async () => {
+    const missing = await whatIsMissing(config);
+    if (missing === null) return now().hasFailed || now().restarts > restarts;
+    answeredAt ??= performance.now();
+    if (missing.length === 0 || (await isWaitingToBeAdded(config))) return true;
+    return performance.now() - answeredAt > 8000 && (mayWait || (await migrationProblem(config)) !== null);
+  });
+  const [missing, service] = [await whatIsMissing(config), now()];
+  if (missing === null)
+    throw new RingRiftError(
+      `${service.name} is not responding at ${ownUrl(config)}. Recent log output:\n${lastLines(service)}`,
+      {
+        code: "SERVICE_FAILED",
+        nextStep: "Fix the error, then rerun this command.",
+      },
+    );
+  if (missing.length === 0 || (await isWaitingToBeAdded(config))) return [];
+  const migration = await migrationProblem(config);
+  if (migration === null) return [notReadyNote(config, service, missing, mayWait)];
+  // The other servers come next, which the final report explains.
+  if (hasPeers) return [];
+  throw new RingRiftError(`${migration.summary}.`, { code: "SERVICE_NOT_READY", nextStep: migration.action });
+}
+
+/** @throws RingRiftError unless the service may wait */
+function notReadyNote(
+  config: ServiceConfig,
+  service: Service,
+  missing: readonly string[],
+  mayWait: boolean,
+): string {
+  const problem = `${service.name} is running but not ready: ${missing.join("; ")}.`;
+  const condition = usesEtcd(config) ? "it can use etcd" : "a majority of servers are running";
+  if (mayWait) return `${problem} It recovers automatically once ${condition}.`;
+  const nextStep =
+    config.program === "node-agent"
+      ? "For details, run: sudo ringrift doctor"
+      : "For details, run: ringrift leader";
+  throw new RingRiftError(problem, { code: "SERVICE_NOT_READY", nextStep });
+}
