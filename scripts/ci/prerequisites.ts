@@ -58,6 +58,7 @@ const table = {
   "Python 3.14": fromConda("python3.14", "python3", "python=3.14"),
   // Debian 12 and conda-forge only have etcd 3.4.
   "etcd 3.5": fromDebian("etcd3.5", "etcd", "trixie", "etcd-server", "etcd-client"),
+  "Slurm 24.11": fromDebian("slurm24.11", "srun", "trixie", "slurmctld", "slurmd", "slurm-client"),
   PyTorch: { isPresent: hasFile("/usr/lib/python3/dist-packages/torch"), debian: "python3-torch" },
   "PyTorch 2": fromConda("pytorch2", "torchrun", "pytorch-cpu>=2", "py-spy", "numpy"),
   "CNI plugins": { isPresent: hasFile("/usr/lib/cni/bridge"), debian: "containernetworking-plugins" },
@@ -85,6 +86,7 @@ const table = {
   munged: { debian: "munge" },
   nginx: { debian: "nginx" },
   openssl: { debian: "openssl" },
+  patchelf: { debian: "patchelf" },
   pip: {
     isPresent: (): boolean => spawnSync("python3", ["-m", "pip", "--version"]).status === 0,
     debian: "python3-pip",

@@ -5,6 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { freePort } from "../cluster/cluster.ts";
 import { type Program, startCommand, waitFor } from "../cluster/program.ts";
 import { accountingSettings, startAccounting } from "./slurm-accounting.ts";
+import { installSlurm, type SlurmVersion } from "./slurm-installation.ts";
 
 /** A Slurm on this machine, without systemd and cgroups. */
 export interface Slurm {
@@ -26,6 +27,8 @@ export interface Slurm {
 }
 
 export interface SlurmOptions {
+  /** By default, the system's. Other versions do not support `hasAccounting`. */
+  readonly version?: SlurmVersion;
   /** Of each node. */
   readonly gpus?: number;
   /** Lets up to 4 jobs share each node. */
@@ -54,7 +57,9 @@ export async function startSlurm(
   const [host = ""] = hostname().split(".");
   const names = nodes.length === 0 ? [host] : nodes;
   const ports = await Promise.all(names.map(freePort));
+  const installation = installSlurm(options.version ?? "22.05", folder);
   const settings = {
+    ...installation.settings,
     ClusterName: "test",
     SlurmctldHost: `${host}(127.0.0.1)`,
     SlurmctldPort: await freePort(),
@@ -97,7 +102,7 @@ export async function startSlurm(
     writeFileSync(at("gres.conf"), devices.map((device) => `Name=gpu File=/dev/${device}\n`).join(""));
   };
   if (gpus > 0) showGpus(gpus);
-  const env = { SLURM_CONF: at("slurm.conf") };
+  const env = { ...installation.env, SLURM_CONF: at("slurm.conf") };
   const run = (command: string, ...args: string[]): Program => startCommand(command, args, env);
 
   const files = [
