@@ -370,6 +370,9 @@ importers:
         specifier: 'catalog:'
         version: 4.6.7
     devDependencies:
+      '@ringrift/files':
+        specifier: workspace:*
+        version: link:../../packages/files
       '@ringrift/probe-kit':
         specifier: workspace:*
         version: link:../../packages/probe-kit
@@ -544,6 +547,9 @@ importers:
 
   packages/config:
     dependencies:
+      '@ringrift/files':
+        specifier: workspace:*
+        version: link:../files
       '@ringrift/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -556,6 +562,9 @@ importers:
 
   packages/daemon-supervisor:
     dependencies:
+      '@ringrift/files':
+        specifier: workspace:*
+        version: link:../files
       '@ringrift/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -611,8 +620,13 @@ importers:
         specifier: 'catalog:'
         version: 4.6.7
 
+  packages/files: {}
+
   packages/history:
     dependencies:
+      '@ringrift/files':
+        specifier: workspace:*
+        version: link:../files
       '@ringrift/program':
         specifier: workspace:*
         version: link:../program
@@ -649,6 +663,9 @@ importers:
 
   packages/kernel-log:
     dependencies:
+      '@ringrift/files':
+        specifier: workspace:*
+        version: link:../files
       '@ringrift/probe-kit':
         specifier: workspace:*
         version: link:../probe-kit
@@ -676,6 +693,9 @@ importers:
 
   packages/maintenance:
     dependencies:
+      '@ringrift/files':
+        specifier: workspace:*
+        version: link:../files
       '@ringrift/probe-kit':
         specifier: workspace:*
         version: link:../probe-kit
@@ -703,6 +723,9 @@ importers:
       '@ringrift/consensus':
         specifier: workspace:*
         version: link:../consensus
+      '@ringrift/files':
+        specifier: workspace:*
+        version: link:../files
       '@ringrift/mesh-link':
         specifier: workspace:*
         version: link:../mesh-link
@@ -889,6 +912,9 @@ importers:
 
   packages/probes-host:
     dependencies:
+      '@ringrift/files':
+        specifier: workspace:*
+        version: link:../files
       '@ringrift/probe-kit':
         specifier: workspace:*
         version: link:../probe-kit
@@ -904,6 +930,9 @@ importers:
       '@ringrift/config':
         specifier: workspace:*
         version: link:../config
+      '@ringrift/files':
+        specifier: workspace:*
+        version: link:../files
       '@ringrift/protocol':
         specifier: workspace:*
         version: link:../protocol

@@ -14,6 +14,7 @@ export interface Violation {
 
 /** The floor plan. A package may depend only on packages of a lower rank. */
 export const ranks: Readonly<Record<string, number>> = {
+  "@ringrift/files": 0,
   "@ringrift/protocol": 0,
   "@ringrift/config": 1,
   "@ringrift/consensus": 1,

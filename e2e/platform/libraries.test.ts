@@ -83,6 +83,7 @@ const exampleOutput: Readonly<Record<string, RegExp>> = {
   diagnosis: /^job 3 CUDA out of memory \(tried to allocate 2 GiB\)$/m,
   "elector-etcd": /^a \d+\.\d+$/m,
   endpoints: /double: 42/,
+  files: /^Start \d+$/m,
   history: /name: 'NODE_DOWN'/,
   "http-client": /"status":/,
   "job-watch": /runs on 0000:3b:00.0/,

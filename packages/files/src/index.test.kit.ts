@@ -1,0 +1,1 @@
+export { makeUnreadable, scratchDirectory } from "./unreadable.test.kit.ts";
