@@ -2,7 +2,7 @@ import { type HealthServerConfig, learntServersWriter, serverEntries } from "@ri
 import type { MeshStatus } from "@ringrift/mesh";
 import { asServerMesh } from "@ringrift/mesh/internal";
 import { createOverview, type Overview } from "@ringrift/overview";
-import { type ProgramContext, RegularWork, type Running, WatchedFiles } from "@ringrift/program";
+import { type ProgramContext, type Running, WatchedFiles } from "@ringrift/program";
 import type { NodeHealth } from "@ringrift/protocol";
 import { hostAndPort } from "@ringrift/protocol/internal";
 import { findSchedulers, type RecoveryLimits } from "@ringrift/recovery";
@@ -19,15 +19,17 @@ import { ServerRules } from "./rules/server-rules.ts";
 import { serveServer } from "./serve-server.ts";
 import { ServerReport } from "./servers/server-report.ts";
 import { openServerMemory, savesWhenDue } from "./storage/server-storage.ts";
+import { TaskRunner, tickMs } from "./tasks/task-runner.ts";
 import { ServerUsage } from "./usage/server-usage.ts";
 
-const tickMs = 1000;
 /** A larger cluster is reevaluated every other tick. New faults and disconnections still trigger an evaluation. */
 const largeClusterNodes = 1000;
+/** A leader that cannot evaluate raises no alerts, so it exits and another server takes over. */
+const maxEvaluationErrors = 5;
 const livingHostsMs = 4000;
 /** A new address or a clock step also requires a new certificate. */
 const certificateCheckMs = 5000;
-const recoveryMs = 2000;
+const rulesPollMs = 30_000;
 /** A removed key or token must stop working within 10 s, and a change needs two polls. */
 const credentialPollMs = 2000;
 /** The mesh's whole status is long in a large cluster. */
@@ -46,7 +48,7 @@ export async function startHealthServer(
 ): Promise<Running> {
   const { log, version, clock, startedAtSeconds } = context;
   const { nodeId, clusterId, elector, thresholds } = config;
-  const work = new RegularWork();
+  const tasks = new TaskRunner(log);
   // Open.
   const credentialFiles = new WatchedFiles(credentialPaths(config));
   const rulesFile = new WatchedFiles([config.rulesFile]);
@@ -132,15 +134,23 @@ export async function startHealthServer(
     kubernetesConditions: config.kubernetesConditions,
   });
   const messages = people.start(overview, () => rules.current);
-  const lastHour = keepHistory({ memory, mesh, overview, work });
+  // These two come first, because the other tasks read their results.
+  tasks.every("server_report", tickMs, () => {
+    report.gateAsked = overview.wasGateAsked();
+    const full = report.full();
+    overview.applyReport(nodeId, full);
+    mesh.sendReport(full);
+  });
+  addEvaluationTask(tasks, overview);
+  const lastHour = keepHistory({ memory, mesh, overview, tasks });
   const access = new ServerAccess(config, context, {
     mesh: asServerMesh(mesh),
     overview,
-    work,
+    tasks,
     dataDir: memory.dataDir,
   });
   const usage = new ServerUsage({ store: memory.usage, mesh: asServerMesh(mesh), overview, context, config });
-  const parts = { access, connection, memory, overview, rules, messages, accepts, recovery, lastHour, work };
+  const parts = { access, connection, memory, overview, rules, messages, accepts, recovery, lastHour, tasks };
   const serving = await serveServer(config, context, { ...parts, usage });
   // Run.
   // Not awaited: a disk that hangs must not keep the server from starting.
@@ -157,55 +167,43 @@ export async function startHealthServer(
   void showServers(mesh.servers());
   // Each tick ends in a decision, and so does a new alert between two ticks.
   overview.onDecision(savesWhenDue(cluster, overview, clock));
-  let ticks = 0;
-  function tick(): void {
-    report.gateAsked = overview.wasGateAsked();
-    const full = report.full();
-    overview.applyReport(nodeId, full);
-    mesh.sendReport(full);
-    const isLarge = overview.nodeTable.ids().length > largeClusterNodes;
-    if (!isLarge || ticks % 2 === 0) overview.tick();
-    ticks += 1;
-    work.run(performance.now());
-    serving.beat.renew();
-  }
-  work.every(ownReportMs, look);
-  work.every(tickMs, () => accepts.tick());
-  work.every(tickMs, () => departures.tick());
-  work.every(tickMs, () => usage.tick());
-  work.every(recoveryMs, () => recovery.tick());
-  work.every(livingHostsMs, () => void livingHosts.probe(agentsDown(connection, overview)));
-  async function renewCertificate(): Promise<void> {
-    try {
-      if (serverTls === null || !(await serverTls.renew())) return;
-      serving.listening.renewTls(serverTls.current());
-      log.info("renewed the TLS certificate");
-    } catch (err) {
-      log.error({ err }, "failed to renew the TLS certificate");
-    }
-  }
-  work.every(certificateCheckMs, () => void renewCertificate());
-  const ticker = setInterval(tick, tickMs);
-  tick();
-  serving.open();
+  tasks.every("self_check", ownReportMs, look);
+  accepts.addTasks(tasks);
+  departures.addTasks(tasks);
+  usage.addTasks(tasks);
+  recovery.addTasks(tasks);
+  tasks.every("host_reachability", livingHostsMs, () => livingHosts.probe(agentsDown(connection, overview)));
+  const certificateRenewal = tasks.every("certificate_renewal", certificateCheckMs, async () => {
+    if (serverTls === null || !(await serverTls.renew())) return;
+    serving.listening.renewTls(serverTls.current());
+    log.info("renewed the TLS certificate");
+  });
   function reloadCredentials(): void {
     const renewed = connection.reload();
     // After the keys, so that a mismatched certificate does not delay the removal of a key.
     serverTls?.reload();
-    void renewCertificate();
+    certificateRenewal.runNow();
     report.renew();
     look();
     if (renewed.tls !== null) serving.listening.renewTls(renewed.tls);
   }
-  credentialFiles.start(reloadCredentials, log, credentialPollMs);
-  access.watchFiles(credentialPollMs);
-  rulesFile.start(() => rules.load(), log);
+  function watch(name: string, intervalMs: number, files: WatchedFiles, reload: () => void): void {
+    tasks.every(name, intervalMs, async (task) => {
+      if (!(await files.poll(reload, log))) task.reportFailure();
+    });
+  }
+  watch("credentials_reload", credentialPollMs, credentialFiles, reloadCredentials);
+  watch("tokens_reload", credentialPollMs, access.watchedFiles, () => access.reload());
+  watch("rules_reload", rulesPollMs, rulesFile, () => rules.load());
+  tasks.every("watchdog", tickMs, () => serving.beat.renew());
+  tasks.start();
+  serving.open();
   const url = `${tls === null ? "http" : "https"}://${hostAndPort(config.host, serving.listening.port)}/`;
   log.info({ url, nodeId }, "health-server is up");
 
   return {
     stop: async () => {
-      clearInterval(ticker);
+      tasks.stop();
       credentialFiles.stop();
       rulesFile.stop();
       cluster.save(overview.toSave());
@@ -224,6 +222,15 @@ export async function startHealthServer(
       access.reload();
     },
   };
+}
+
+function addEvaluationTask(tasks: TaskRunner, overview: Overview): void {
+  let skipsTick = false;
+  const evaluate = (): void => {
+    if (!skipsTick) overview.tick();
+    skipsTick = !skipsTick && overview.nodeTable.ids().length > largeClusterNodes;
+  };
+  tasks.every("evaluation", tickMs, evaluate, { fatalAfterErrors: maxEvaluationErrors });
 }
 
 function credentialPaths(config: HealthServerConfig): readonly (string | null)[] {

@@ -14,7 +14,7 @@ import { asServerMesh } from "@ringrift/mesh/internal";
 import { MetricsPage, ProcessMetrics, ReadingsExporter } from "@ringrift/metrics";
 import type { AlertMessages } from "@ringrift/notify";
 import { addLiveRoute, addReadingRoutes, type Overview } from "@ringrift/overview";
-import type { ProgramContext, RegularWork } from "@ringrift/program";
+import type { ProgramContext } from "@ringrift/program";
 import { faultCatalog, HealthCheckResult } from "@ringrift/protocol";
 import { describeElection, hostAndPort } from "@ringrift/protocol/internal";
 import type { ServerAccess } from "./access/server-access.ts";
@@ -41,6 +41,8 @@ import { addServerRoutes } from "./servers/server-routes.ts";
 import { startStackSampling } from "./stacks/stack-sampling.ts";
 import { addStacksRoute } from "./stacks/stacks-route.ts";
 import type { ServerMemory } from "./storage/server-storage.ts";
+import { taskFamilies } from "./tasks/task-metrics.ts";
+import type { TaskRunner } from "./tasks/task-runner.ts";
 import type { ServerUsage } from "./usage/server-usage.ts";
 
 /** Ticks that may be missed before /livez says that the main loop has stalled. */
@@ -57,7 +59,7 @@ interface ServingParts {
   readonly recovery: ServerRecovery;
   readonly lastHour: LastHour;
   readonly usage: ServerUsage;
-  readonly work: RegularWork;
+  readonly tasks: TaskRunner;
 }
 
 export interface Serving {
@@ -85,7 +87,7 @@ export async function serveServer(
     recovery,
     lastHour,
     usage,
-    work,
+    tasks,
   }: ServingParts,
 ): Promise<Serving> {
   const { host, port, publicUrl } = config;
@@ -96,7 +98,12 @@ export async function serveServer(
   const beat = createLoopWatchdog(() => performance.now(), beatStaleMs);
   const processMetrics = new ProcessMetrics("health-server", version);
   const page = new MetricsPage({
-    families: [overview.families, () => usage.families(), () => processMetrics.families()],
+    families: [
+      overview.families,
+      () => usage.families(),
+      () => taskFamilies(tasks.stats()),
+      () => processMetrics.families(),
+    ],
     exporter: new ReadingsExporter({ keepLines: true }),
     readings: () => shownReadings(overview.orchestrator.getNodes()),
   });
@@ -147,8 +154,8 @@ export async function serveServer(
   addHistoryRoute(app, { store, lastHour, wallSeconds });
   addDaemonOrders(app, decisionParts);
   addStacksRoute(app, decisionParts);
-  startStackSampling(work, decisionParts);
-  addOperatorDecisions(app, work, decisionParts);
+  startStackSampling(tasks, decisionParts);
+  addOperatorDecisions(app, tasks, decisionParts);
   addRuleTest(app, {
     store,
     events,

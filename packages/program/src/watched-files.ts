@@ -19,6 +19,7 @@ export class WatchedFiles {
   #seen: Contents = [];
   #taken: Contents = [];
   #isLooking = false;
+  #isStopped = false;
   #timer: NodeJS.Timeout | undefined;
 
   /** @param paths A null is a file that is not configured. */
@@ -41,17 +42,19 @@ export class WatchedFiles {
    */
   start(reload: () => void, log: Pick<Logger, "info" | "error">, intervalMs: number = lookEveryMs): void {
     if (this.#paths.length === 0) return;
-    this.#timer = setInterval(() => this.#look(reload, log), intervalMs).unref();
+    this.#isStopped = false;
+    this.#timer = setInterval(() => this.poll(reload, log), intervalMs).unref();
   }
 
   stop(): void {
     clearInterval(this.#timer);
-    this.#timer = undefined;
+    this.#isStopped = true;
   }
 
-  async #look(reload: () => void, log: Pick<Logger, "info" | "error">): Promise<void> {
+  /** Polls once, for a caller that has its own timer instead of `start`. Resolves to false if a reload failed. */
+  async poll(reload: () => void, log: Pick<Logger, "info" | "error">): Promise<boolean> {
     // One read at a time: a disk that hangs then holds only one of Node's four threads.
-    if (this.#isLooking) return;
+    if (this.#isLooking) return true;
     this.#isLooking = true;
     const contents: (string | null)[] = [];
     for (const path of this.#paths) contents.push(await content(path));
@@ -60,7 +63,7 @@ export class WatchedFiles {
     const isSettled = isDeepStrictEqual(contents, this.#seen);
     this.#seen = contents;
     const files = this.#paths.filter((_, index) => contents[index] !== this.#taken[index]);
-    if (!isSettled || files.length === 0 || this.#timer === undefined) return;
+    if (!isSettled || files.length === 0 || this.#isStopped) return true;
     this.#taken = contents;
     try {
       // A write to a full disk leaves an empty file, which would be a valid file without rules.
@@ -68,8 +71,10 @@ export class WatchedFiles {
       if (empty !== undefined) throw new Error(`The file ${empty} is empty.`);
       reload();
       log.info({ files }, "reloaded the changed files");
+      return true;
     } catch (error) {
       log.error({ files, err: error }, "reload failed, keeping the previous configuration");
+      return false;
     }
   }
 }

@@ -17,12 +17,13 @@ import {
 } from "@ringrift/endpoints/test-kit";
 import { askToJoin, joinToken, loadKeyring, parseKeyring } from "@ringrift/mesh";
 import { nodeToken } from "@ringrift/mesh/internal";
-import { createClock, type Running, WatchedFiles } from "@ringrift/program";
+import { createClock, type Running } from "@ringrift/program";
 import { sessionSchema } from "@ringrift/protocol";
 import { auditListSchema, createdTokenSchema, tokenListSchema } from "@ringrift/protocol/internal";
 import * as recovery from "@ringrift/recovery";
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from "vitest";
 import { startHealthServer } from "../health-server.ts";
+import { type Task, TaskRunner } from "../tasks/task-runner.ts";
 import { loadProxy } from "./proxy-files.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "ringrift-access-"));
@@ -35,6 +36,7 @@ const secrets = {
 type SecretFile = keyof typeof secrets;
 let config: HealthServerConfig;
 let server: Running;
+let tokensReload: Task;
 let app: endpoints.EndpointsApp;
 /** The tests share one server, so each has its own name for tokens and nodes. */
 let name = "";
@@ -61,10 +63,7 @@ beforeAll(async () => {
     app = options.app;
     return listenOnceThere(options, onProblem);
   });
-  const { start } = WatchedFiles.prototype;
-  vi.spyOn(WatchedFiles.prototype, "start").mockImplementation(function (this: WatchedFiles, reload, log) {
-    start.call(this, reload, log, 20);
-  });
+  const every = vi.spyOn(TaskRunner.prototype, "every");
   const flags = {
     ...Object.fromEntries(Object.keys(secrets).map((file) => [file, rotate(file as SecretFile)])),
     ...{
@@ -89,6 +88,7 @@ beforeAll(async () => {
     clock,
     startedAtSeconds: clock.nowSeconds(),
   });
+  tokensReload = every.mock.results[every.mock.calls.findIndex(([task]) => task === "tokens_reload")]?.value;
   await vi.waitFor(async () => expect((await send(app, "GET /readyz")).status).toBe(200));
 });
 beforeEach(() => {
@@ -231,7 +231,10 @@ it.each<[SecretFile, string, () => Caller]>([
   const first = caller();
   rotate(file);
   const second = caller();
-  await vi.waitFor(async () => expect(await rolesOf(first, second)).toEqual([null, role]));
+  await vi.waitFor(async () => {
+    tokensReload.runNow();
+    expect(await rolesOf(first, second)).toEqual([null, role]);
+  });
   rotate(file);
   await server.reload?.();
   expect(await rolesOf(second, caller())).toEqual([null, role]);

@@ -5,9 +5,10 @@ import { addSignIn, type EndpointsApp } from "@ringrift/endpoints";
 import { type AccessPolicy, TokenFiles, type TrustedProxy } from "@ringrift/endpoints/internal";
 import type { ServerMesh } from "@ringrift/mesh/internal";
 import type { Overview } from "@ringrift/overview";
-import { type ProgramContext, type RegularWork, WatchedFiles } from "@ringrift/program";
+import { type ProgramContext, WatchedFiles } from "@ringrift/program";
 import { AuditLog } from "../audit/audit-log.ts";
 import { addAuditRoute } from "../audit/audit-route.ts";
+import { type TaskRunner, tickMs } from "../tasks/task-runner.ts";
 import { loadProxy } from "./proxy-files.ts";
 import { tokenHelp } from "./token-help.ts";
 import { addTokenRoutes } from "./token-routes.ts";
@@ -15,17 +16,18 @@ import { addTokenRoutes } from "./token-routes.ts";
 interface AccessParts {
   readonly mesh: ServerMesh;
   readonly overview: Overview;
-  readonly work: RegularWork;
+  readonly tasks: TaskRunner;
   readonly dataDir: string;
 }
 
 /** Connects a server's token files, named tokens, SSO proxy and audit log. */
 export class ServerAccess {
   readonly policy: AccessPolicy;
+  /** Call `reload` when they change. */
+  readonly watchedFiles: WatchedFiles;
   readonly #config: HealthServerConfig;
   readonly #context: ProgramContext;
   readonly #parts: AccessParts;
-  readonly #watched: WatchedFiles;
   readonly #files: TokenFiles;
   readonly #audit: AuditLog;
   #proxy: TrustedProxy | null;
@@ -33,18 +35,22 @@ export class ServerAccess {
   constructor(config: HealthServerConfig, context: ProgramContext, parts: AccessParts) {
     const { nodeId, apiTokenFile, viewerTokenFile, proxySecretFile, proxyCertFile } = config;
     const { log, clock } = context;
-    const { mesh, overview, work, dataDir } = parts;
+    const { mesh, overview, tasks, dataDir } = parts;
     this.#config = config;
     this.#context = context;
     this.#parts = parts;
-    this.#watched = new WatchedFiles([apiTokenFile, viewerTokenFile, proxySecretFile, proxyCertFile]);
+    this.watchedFiles = new WatchedFiles([apiTokenFile, viewerTokenFile, proxySecretFile, proxyCertFile]);
     this.#files = new TokenFiles(config, (text) => log.warn(text));
     this.#proxy = loadProxy(config);
     const audit = new AuditLog({ ...clock, nodeId, directory: join(dataDir, "audit"), mesh, log });
     this.#audit = audit;
     mesh.onEvent((event) => audit.onMeshEvent(event));
-    work.every(1000, () => audit.tick());
-    work.every(60_000, () => audit.endRateWindow());
+    tasks.every("audit_replication", tickMs, () => audit.tick());
+    tasks.every("audit_flush", tickMs, async (task) => {
+      await audit.flush();
+      if (audit.problem() !== null) task.reportFailure();
+    });
+    tasks.every("audit_rate_limit", 60_000, () => audit.endRateWindow());
     this.policy = {
       anonymousReaders: config.tokenToRead ? "nobody" : "anyone",
       apiToken: this.#files.apiToken,
@@ -73,10 +79,6 @@ export class ServerAccess {
     addAuditRoute(app, parts);
   }
 
-  watchFiles(intervalMs: number): void {
-    this.#watched.start(() => this.reload(), this.#context.log, intervalMs);
-  }
-
   reload(): void {
     this.#files.reload();
     this.#proxy = loadProxy(this.#config);
@@ -88,7 +90,7 @@ export class ServerAccess {
   }
 
   async stop(): Promise<void> {
-    this.#watched.stop();
+    this.watchedFiles.stop();
     this.#audit.endRateWindow();
     // A hung disk must not delay the shutdown.
     await Promise.race([this.#audit.flush(), sleep(2000, undefined, { ref: false })]);

@@ -83,7 +83,6 @@ export class AuditLog {
   tick(): void {
     this.#appended = 0;
     for (const category of auditCategories) this.peers = this.#pull(category);
-    void this.flush();
   }
 
   /** Records the suppressed refusals and resets the rate limits. Call it every minute. */

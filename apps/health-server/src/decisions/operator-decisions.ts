@@ -4,11 +4,11 @@ import type { Mesh } from "@ringrift/mesh";
 import type { AlertMessages } from "@ringrift/notify";
 import { type AlertRules, FormerAlerts, type Proposal, tidyProposal } from "@ringrift/orchestrator";
 import type { Overview } from "@ringrift/overview";
-import type { RegularWork } from "@ringrift/program";
 import { addAlertRoutes } from "../alerts/alert-routes.ts";
 import { readPastAlerts } from "../alerts/resolved-alerts.ts";
 import { addSilenceRoutes } from "../alerts/silence-routes.ts";
 import { addReceiverRoutes } from "../notifications/receiver-routes.ts";
+import { type TaskRunner, tickMs } from "../tasks/task-runner.ts";
 import { propose } from "./proposals.ts";
 
 /** So often the leader removes what operators said of alerts that are over. */
@@ -28,7 +28,7 @@ export interface DecisionParts {
 /**
  * Adds the routes of alerts, silences and receivers. The leader removes decisions that are over.
  */
-export function addOperatorDecisions(app: EndpointsApp, work: RegularWork, parts: DecisionParts): void {
+export function addOperatorDecisions(app: EndpointsApp, tasks: TaskRunner, parts: DecisionParts): void {
   const { mesh, overview, events, wallSeconds, messages, rules } = parts;
   const { alerts, operatorDecisions: decisions, orchestrator } = overview;
   const shared = {
@@ -42,15 +42,15 @@ export function addOperatorDecisions(app: EndpointsApp, work: RegularWork, parts
   addReceiverRoutes(app, { ...shared, messages, isInFile });
   const former = new FormerAlerts(alerts() ?? []);
   const until = wallSeconds() + formerAlertsSeconds;
-  work.every(1000, () => {
+  tasks.every("acknowledgement_transfer", tickMs, async (task) => {
     if (wallSeconds() > until || overview.decided() === null) return;
     const proposal = former.next(decisions(), alerts() ?? []);
-    if (proposal !== null) shared.propose(proposal).catch(() => undefined);
+    if (proposal !== null) await shared.propose(proposal).catch(task.reportFailure);
   });
-  work.every(tidyEveryMs, () => {
+  tasks.every("decision_cleanup", tidyEveryMs, async (task) => {
     if (!mesh.status().isLeader || !overview.isSettled()) return;
     const proposal = tidyProposal(decisions(), alerts() ?? [], wallSeconds());
     // What fails is tried again the next time.
-    if (proposal !== null) shared.propose(proposal).catch(() => undefined);
+    if (proposal !== null) await shared.propose(proposal).catch(task.reportFailure);
   });
 }

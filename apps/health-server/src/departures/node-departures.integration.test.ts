@@ -7,6 +7,7 @@ import { createOverview } from "@ringrift/overview";
 import { HealthThresholds } from "@ringrift/protocol";
 import type { WorkScheduler } from "@ringrift/recovery";
 import { expect, it } from "vitest";
+import { createTestRunner } from "../tasks/task-runner.test.kit.ts";
 import { NodeDepartures } from "./node-departures.ts";
 
 function heapBytes(): number {
@@ -91,6 +92,7 @@ it("20,000 planned departures beside 100 live nodes raise no alert, cost no poin
     nowSeconds,
     warn: (text) => expect.fail(text),
   });
+  const tasks = createTestRunner(departures);
   const named = (prefix: string, length: number): string[] =>
     Array.from({ length }, (_, index) => `${prefix}-${index}`);
   function setLinks(ids: readonly string[], link: MemberView["link"]): void {
@@ -122,7 +124,7 @@ it("20,000 planned departures beside 100 live nodes raise no alert, cost no poin
   async function advance(seconds: number): Promise<void> {
     now += seconds;
     overview.tick();
-    departures.tick();
+    tasks.tick();
     await setImmediate();
   }
 

@@ -1,6 +1,7 @@
 import { createHost, member, start } from "@ringrift/overview/test-kit";
 import { noRecovery } from "@ringrift/protocol";
 import { expect, it } from "vitest";
+import { createTestRunner } from "../tasks/task-runner.test.kit.ts";
 import { NodeDepartures } from "./node-departures.ts";
 
 it("forgets an ephemeral node after a clean shutdown, unless a repair is rebooting it", () => {
@@ -27,6 +28,7 @@ it("forgets an ephemeral node after a clean shutdown, unless a repair is rebooti
     nowSeconds: host.overview.wallSeconds,
     warn: (text) => expect.fail(text),
   });
+  const tasks = createTestRunner(departures);
   for (const second of [0, 1000]) {
     host.at(second);
     for (const id of nodes) host.report(id, { ephemeral: true });
@@ -37,7 +39,7 @@ it("forgets an ephemeral node after a clean shutdown, unless a repair is rebooti
   for (const lastSeenSeconds of [1, 30, 2400]) {
     host.mesh.members = nodes.map((id) => member(id, { link: "left", lastSeenSeconds }));
     host.at(1000 + lastSeenSeconds);
-    departures.tick();
+    tasks.tick();
   }
   expect([...forgotten]).toEqual(["terminated"]);
 });

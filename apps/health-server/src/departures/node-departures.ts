@@ -5,6 +5,7 @@ import { errorText, RingRiftError } from "@ringrift/protocol";
 import { type Departures, isRebooting } from "@ringrift/protocol/internal";
 import type { WorkScheduler } from "@ringrift/recovery";
 import { type SavedScheduledNodes, ScheduledNodes } from "@ringrift/recovery/internal";
+import { type Task, type TaskRunner, tickMs } from "../tasks/task-runner.ts";
 import { expiredNodes } from "./departure-policy.ts";
 
 /** Nodes that disconnect together share a query. */
@@ -27,8 +28,7 @@ export interface NodeDeparturesOptions {
 export class NodeDepartures {
   readonly #options: NodeDeparturesOptions;
   readonly #schedulers: readonly ScheduledNodes[];
-  /** A slow scheduler delays only its own queries. */
-  readonly #querying = new Set<ScheduledNodes>();
+  readonly #queryTasks: Task[] = [];
   /** The nodes that disconnected within `maxHoldSeconds`. */
   readonly #disconnectedAt = new Map<string, number>();
   #isLeader = false;
@@ -65,18 +65,27 @@ export class NodeDepartures {
     return { ...status, members: status.members.map((member) => this.hold(member)) };
   }
 
-  /** Call it once a second. */
-  tick(): void {
+  /** Each scheduler has its own tasks, so that a slow one delays only its own queries. */
+  addTasks(tasks: TaskRunner): void {
+    const { overview, nowSeconds, schedulers } = this.#options;
+    for (const [index, nodes] of this.#schedulers.entries()) {
+      const name = schedulers[index]?.scheduler;
+      tasks.every(`${name}_nodes`, tickMs, () => {
+        const { agents } = overview().orchestrator;
+        return nodes.refresh(agents.ids(), agents.disconnected(nowSeconds()));
+      });
+      this.#queryTasks.push(tasks.every(`${name}_departures`, tickMs, (task) => this.#query(nodes, task)));
+    }
+    tasks.every("node_expiry", tickMs, (task) => this.#expire(task));
+  }
+
+  /** It does not wait for the other servers, because holds must expire on time. */
+  #expire(task: Task): void {
     const { overview, forgetOfflineSeconds, nowSeconds } = this.#options;
     for (const [id, at] of this.#disconnectedAt)
       if (nowSeconds() - at > maxHoldSeconds) this.#disconnectedAt.delete(id);
-    const { agents } = overview().orchestrator;
-    const disconnected = agents.disconnected(nowSeconds());
-    for (const scheduler of this.#schedulers) {
-      void scheduler.refresh(agents.ids(), disconnected);
-      void this.#query(scheduler);
-    }
     if (!this.#mayDecide()) return;
+    const disconnected = overview().orchestrator.agents.disconnected(nowSeconds());
     // An ephemeral node also shuts down cleanly when a repair reboots it.
     const rebooting = new Set(
       overview()
@@ -86,12 +95,12 @@ export class NodeDepartures {
     );
     const absent = disconnected.filter(({ id }) => !rebooting.has(id));
     // After a server outage, every node looks as if it had been offline until it reconnects.
-    void this.#forget(expiredNodes(absent, overview().isSettled() ? forgetOfflineSeconds : null));
-    this.#sweep();
+    void this.#forget(expiredNodes(absent, overview().isSettled() ? forgetOfflineSeconds : null), task);
+    this.#sweep(task);
   }
 
   /** The orchestrator drops nodes that stayed only briefly, but the mesh keeps them. */
-  #sweep(): void {
+  #sweep(task: Task): void {
     const { mesh, overview, nowSeconds } = this.#options;
     if (nowSeconds() - this.#sweptAt < sweepIntervalSeconds) return;
     this.#sweptAt = nowSeconds();
@@ -102,7 +111,8 @@ export class NodeDepartures {
           role === "agent" && link === "left" && !overview().orchestrator.agents.has(id),
       );
     // They are already invisible, so a failure is not worth a warning.
-    if (stale.length > 0) mesh.forgetNodes(new Map(stale.map(({ id }) => [id, ""]))).catch(() => undefined);
+    if (stale.length > 0)
+      mesh.forgetNodes(new Map(stale.map(({ id }) => [id, ""]))).catch(task.reportFailure);
   }
 
   #querySoon(): void {
@@ -110,20 +120,18 @@ export class NodeDepartures {
     this.#isQueryPlanned = true;
     setTimeout(() => {
       this.#isQueryPlanned = false;
-      for (const scheduler of this.#schedulers) void this.#query(scheduler);
+      for (const task of this.#queryTasks) task.runNow();
     }, batchDelayMs).unref();
   }
 
-  async #query(scheduler: ScheduledNodes): Promise<void> {
+  async #query(scheduler: ScheduledNodes, task: Task): Promise<void> {
     const { overview, nowSeconds } = this.#options;
-    if (!this.#mayDecide() || this.#querying.has(scheduler)) return;
-    this.#querying.add(scheduler);
+    if (!this.#mayDecide()) return;
     const departures = await scheduler.departures(overview().orchestrator.agents.disconnected(nowSeconds()));
-    this.#querying.delete(scheduler);
     if (departures.size === 0) return;
-    void this.#forget(departures);
+    void this.#forget(departures, task);
     // A large scale-down takes several queries.
-    await this.#query(scheduler);
+    await this.#query(scheduler, task);
   }
 
   #mayDecide(): boolean {
@@ -131,12 +139,13 @@ export class NodeDepartures {
   }
 
   /** After a failure, the nodes are found again. */
-  async #forget(departures: Departures): Promise<void> {
+  async #forget(departures: Departures, task: Task): Promise<void> {
     if (departures.size === 0) return;
     try {
       await this.#options.mesh.forgetNodes(departures);
       this.#lastWarning = "";
     } catch (error) {
+      task.reportFailure();
       const text =
         error instanceof RingRiftError ? `${error.message} ${error.nextStep ?? ""}` : errorText(error);
       if (text !== this.#lastWarning) this.#options.warn(text);

@@ -1,8 +1,8 @@
 import { EventExchange, LastHour } from "@ringrift/history";
 import type { Mesh } from "@ringrift/mesh";
 import type { Overview } from "@ringrift/overview";
-import type { RegularWork } from "@ringrift/program";
 import type { ServerMemory } from "../storage/server-storage.ts";
+import type { TaskRunner } from "../tasks/task-runner.ts";
 import { MinuteAverages } from "./minute-averages.ts";
 
 /** So often servers compare which events they have. */
@@ -14,11 +14,11 @@ export interface HistoryParts {
   readonly memory: Pick<ServerMemory, "events" | "store" | "jobs">;
   readonly mesh: Pick<Mesh, "onEvent" | "sendHistory">;
   readonly overview: Overview;
-  readonly work: RegularWork;
+  readonly tasks: TaskRunner;
 }
 
 /** Exchanges events with the other servers, keeps the last hour of each node, and notes how the cluster is each minute. */
-export function keepHistory({ memory, mesh, overview, work }: HistoryParts): LastHour {
+export function keepHistory({ memory, mesh, overview, tasks }: HistoryParts): LastHour {
   const { events, store } = memory;
   const { wallSeconds } = overview;
   const exchange = new EventExchange({
@@ -33,12 +33,13 @@ export function keepHistory({ memory, mesh, overview, work }: HistoryParts): Las
     else if (event.type === "report") lastHour.take(event.nodeId, event.report, wallSeconds());
   });
   const averages = new MinuteAverages(lastHour);
-  work.every(compareEveryMs, () => exchange.tick());
+  tasks.every("event_replication", compareEveryMs, () => exchange.tick());
   // Queries update it too, so this only keeps them fast. The store reports its own problems.
-  const updateJobs = (): void => void memory.jobs.update().catch(() => undefined);
-  void events.opened.then(updateJobs);
-  work.every(compareEveryMs, updateJobs);
-  work.every(sampleEveryMs, () => {
+  const jobIndex = tasks.every("job_index", compareEveryMs, (task) =>
+    memory.jobs.update().catch(task.reportFailure),
+  );
+  void events.opened.then(jobIndex.runNow);
+  tasks.every("metric_history", sampleEveryMs, () => {
     const nodes = overview.orchestrator.getNodes();
     const minute = averages.look(nodes, overview.decided(), wallSeconds());
     if (minute !== null) store.addMinute(minute);

@@ -1,8 +1,10 @@
+import { setImmediate } from "node:timers/promises";
 import { type Listening, listen } from "@ringrift/endpoints";
 import type { Mesh } from "@ringrift/mesh";
 import { applyProposal, HealthCheckOrchestrator, openAccepts } from "@ringrift/orchestrator";
 import { afterEach, expect, it } from "vitest";
 import { createApp } from "../api/routes.test.kit.ts";
+import { createTestRunner } from "../tasks/task-runner.test.kit.ts";
 import { AcceptOrders } from "./baseline-requests.ts";
 
 let listening: Listening | undefined;
@@ -48,26 +50,29 @@ async function served(isAgentThere: boolean) {
     const answer = await fetch(`${base}/${node}/accept`, { method: "POST" });
     return { status: answer.status, json: (await answer.json()) as Record<string, unknown> };
   };
-  return { accept, orders, orchestrator, carriedOut, value: () => value };
+  return { accept, tasks: createTestRunner(orders), orchestrator, carriedOut, value: () => value };
 }
 
 it("an order to accept parts is answered once the agent has confirmed it, and then closed", async () => {
-  const { accept, orders, carriedOut, value } = await served(true);
+  const { accept, tasks, carriedOut, value } = await served(true);
   const answer = { schema: "ringrift.accept/1", node: "gpu-1", confirmed: true };
   expect(await accept("gpu-1")).toEqual({ status: 200, json: answer });
   expect(carriedOut).toHaveLength(1);
   expect(value()).toContain(carriedOut[0]);
-  orders.tick();
+  tasks.tick();
+  await setImmediate();
   expect(value()).not.toContain(carriedOut[0]);
 });
 
 it("an order for an agent that is away stays open, and the answer says that it was not confirmed", async () => {
-  const { accept, orders, orchestrator, value } = await served(false);
+  const { accept, tasks, orchestrator, value } = await served(false);
   expect(await accept("gpu-1")).toMatchObject({ status: 202, json: { confirmed: false } });
-  orders.tick();
+  tasks.tick();
+  await setImmediate();
   expect(JSON.parse(value())).toMatchObject({ accepts: { "gpu-1": expect.any(String) } });
   orchestrator.forget(["gpu-1"]);
-  orders.tick();
+  tasks.tick();
+  await setImmediate();
   expect(value()).not.toContain("gpu-1");
 });
 

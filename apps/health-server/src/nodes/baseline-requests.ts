@@ -12,6 +12,7 @@ import {
   propose,
   refusedOrUndecided,
 } from "../decisions/proposals.ts";
+import { type TaskRunner, tickMs } from "../tasks/task-runner.ts";
 
 /** An agent with a connection answers within a heartbeat or two. */
 const confirmMs = 5_000;
@@ -29,7 +30,6 @@ export interface AcceptParts {
 export class AcceptOrders {
   readonly #parts: AcceptParts;
   #open: ReadonlyMap<string, string> = new Map();
-  #isClosing = false;
 
   constructor(parts: AcceptParts) {
     this.#parts = parts;
@@ -41,22 +41,20 @@ export class AcceptOrders {
     this.#parts.mesh.publishAccepts(open);
   }
 
+  addTasks(tasks: TaskRunner): void {
+    // A proposal fails during a failover, and the next run repeats it.
+    tasks.every("baseline_requests", tickMs, (task) => this.#closeOne().catch(task.reportFailure));
+  }
+
   /** As the leader: closes one order that its node has confirmed, or whose node was forgotten. */
-  tick(): void {
-    if (this.#open.size === 0 || this.#isClosing) return;
+  async #closeOne(): Promise<void> {
+    if (this.#open.size === 0) return;
     const { overview } = this.#parts;
     const isGone = (node: string): boolean => overview.isSettled() && !overview.orchestrator.agents.has(node);
     const done = [...this.#open].find(([node, order]) => this.#isConfirmed(node, order) || isGone(node));
     if (done === undefined || !this.#leads()) return;
     const [node, order] = done;
-    this.#isClosing = true;
-    this.#parts.mesh
-      .propose(proposalText({ type: "accepted", node, order }))
-      // The next tick tries again.
-      .catch(() => undefined)
-      .finally(() => {
-        this.#isClosing = false;
-      });
+    await this.#parts.mesh.propose(proposalText({ type: "accepted", node, order }));
   }
 
   addRoute(app: EndpointsApp): void {

@@ -11,6 +11,8 @@ import type { ScheduledNode } from "@ringrift/recovery";
 import { UnguardedNode, VirtualSlurm } from "@ringrift/recovery/test-kit";
 import { vi } from "vitest";
 import { createApp } from "../api/routes.test.kit.ts";
+import { createTestRunner } from "../tasks/task-runner.test.kit.ts";
+import type { TaskRunner } from "../tasks/task-runner.ts";
 import * as schedulers from "./drain-schedulers.ts";
 import { type RecoveryParts, ServerRecovery } from "./server-recovery.ts";
 
@@ -31,7 +33,7 @@ export class RecoveryServer {
   serverUrl = "ws://server-1.invalid/mesh";
   serverBootId: string | undefined = "server-boot";
   readonly #app = createApp({ token });
-  readonly #recovery: ServerRecovery;
+  readonly #tasks: TaskRunner;
   #rules: AlertRules = noRules;
   #emit: (event: MeshEvent) => void = () => undefined;
 
@@ -46,7 +48,7 @@ export class RecoveryServer {
     const spy = vi.spyOn(schedulers, "drainSchedulers").mockReturnValue([slurm]);
     const log: Partial<RecoveryParts["context"]["log"]> = { info: () => undefined, warn: () => undefined };
     const clock = { nowSeconds: overview.wallSeconds, wallSeconds: overview.wallSeconds };
-    this.#recovery = new ServerRecovery({
+    const recovery = new ServerRecovery({
       nodeId: "server-1",
       mesh: this.#mesh(),
       overview,
@@ -56,7 +58,8 @@ export class RecoveryServer {
       kubernetesConditions,
     });
     spy.mockRestore();
-    this.#recovery.addRoutes(this.#app);
+    this.#tasks = createTestRunner(recovery);
+    recovery.addRoutes(this.#app);
     this.host.at(0);
     this.elect("server-1");
   }
@@ -95,7 +98,7 @@ export class RecoveryServer {
         this.#emit({ type: "report", nodeId: id, report } as MeshEvent);
       }
       this.host.at(second);
-      this.#recovery.tick();
+      this.#tasks.tick();
       await nextTurn();
     }
   }

@@ -20,10 +20,13 @@ import {
 } from "@ringrift/recovery/internal";
 import { agentIds } from "../decisions/proposals.ts";
 import { askAgent } from "../nodes/daemon-routes.ts";
+import type { TaskRunner } from "../tasks/task-runner.ts";
 import { addDrainRoutes } from "./drain-routes.ts";
 import { drainSchedulers } from "./drain-schedulers.ts";
 import { hostsServer } from "./server-hosts.ts";
 import { addValidationRoutes, stopTestsForUndrain, type ValidationParts } from "./validation-routes.ts";
+
+const intervalMs = 2000;
 
 export interface RecoveryParts {
   readonly nodeId: string;
@@ -133,11 +136,10 @@ export class ServerRecovery {
     return this.#publisher?.faults() ?? [];
   }
 
-  /** Not awaited: a job scheduler that hangs must hold up nothing else. */
-  tick(): void {
-    void this.#recovery.tick();
-    void this.#repairs?.tick();
-    void this.#validations?.tick();
-    void this.#publisher?.tick();
+  addTasks(tasks: TaskRunner): void {
+    tasks.every("drains", intervalMs, () => this.#recovery.tick());
+    tasks.every("repairs", intervalMs, () => this.#repairs?.tick());
+    tasks.every("validations", intervalMs, () => this.#validations?.tick());
+    tasks.every("node_conditions", intervalMs, () => this.#publisher?.tick());
   }
 }

@@ -7,6 +7,7 @@ import { UsageRecorder, UsageReplication, UsageStore } from "@ringrift/usage/int
 import { createMemoryFile, reportedNode } from "@ringrift/usage/test-kit";
 import { afterEach, expect, it, onTestFinished, vi } from "vitest";
 import { createApp } from "../api/routes.test.kit.ts";
+import { createTestRunner } from "../tasks/task-runner.test.kit.ts";
 import { ServerUsage } from "./server-usage.ts";
 
 const start = 1_800_000_000;
@@ -68,6 +69,7 @@ function startCluster() {
     return usage;
   }
   const servers = [startServer("a", "b"), startServer("b", "a")] as const;
+  const runners = servers.map(createTestRunner);
 
   async function settle(): Promise<void> {
     await setImmediate();
@@ -83,7 +85,7 @@ function startCluster() {
       Object.assign(state, change);
       while (state.now < second) {
         state.now += 1;
-        for (const server of servers) server.tick();
+        for (const tasks of runners) tasks.tick();
         await settle();
       }
       expect(log.error).not.toHaveBeenCalled();

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { HistoryError } from "@ringrift/history";
 import { UsageStore } from "@ringrift/usage/internal";
 import { expect, it, onTestFinished, vi } from "vitest";
+import { createTestRunner } from "../tasks/task-runner.test.kit.ts";
 import { ServerUsage } from "./server-usage.ts";
 
 const diskFull = new HistoryError("The disk is full.", { code: "HISTORY_UNAVAILABLE", nextStep: "" });
@@ -28,22 +29,24 @@ function failingLeader(error: Error) {
     await usage.stop();
     rmSync(directory, { recursive: true });
   });
+  const tasks = createTestRunner(usage);
   const tickUntil = (check: () => void): Promise<void> =>
     vi.waitFor(() => {
       now += 1;
-      usage.tick();
+      tasks.tick();
       check();
     });
   const failThreeTimes = (): Promise<void> =>
     tickUntil(() => expect(put.mock.calls.length).toBeGreaterThan(2));
-  return { usage, put, mesh, log, tickUntil, failThreeTimes };
+  return { usage, tasks, put, mesh, log, tickUntil, failThreeTimes };
 }
 
 it("reports a recording error once, until a sample is stored", async () => {
-  const { usage, put, log, tickUntil, failThreeTimes } = failingLeader(diskFull);
+  const { usage, tasks, put, log, tickUntil, failThreeTimes } = failingLeader(diskFull);
   await failThreeTimes();
   expect(log.error).toHaveBeenCalledOnce();
   expect(usage.problem()).toContain("The disk is full.");
+  expect(tasks.stats().find(({ name }) => name === "usage")?.failures).toBeGreaterThan(1);
   put.mockRestore();
   await tickUntil(() => expect(usage.problem()).toBeNull());
 });

@@ -15,6 +15,7 @@ import {
   UsageReplication,
   type UsageStore,
 } from "@ringrift/usage/internal";
+import { type Task, type TaskRunner, tickMs } from "../tasks/task-runner.ts";
 import { LeaderUsage } from "./leader-usage.ts";
 import { usageFamilies } from "./usage-metrics.ts";
 import { addUsageRoutes } from "./usage-routes.ts";
@@ -23,7 +24,7 @@ const announceSeconds = 30;
 /** Agents reconnect, and the other servers list their blocks, within this time. */
 const startupSeconds = 5;
 
-type Task = "recording" | "storage";
+type Operation = "recording" | "storage";
 
 interface UsageParts {
   readonly store: UsageStore;
@@ -39,9 +40,9 @@ export class ServerUsage {
   readonly #replication: UsageReplication;
   readonly #leader: LeaderUsage;
   #counters: ReadonlyMap<string, number> = new Map();
-  /** The latest error of each task. Only the same task's success clears it. */
-  readonly #errors = new Map<Task, unknown>();
-  #isBusy = false;
+  /** The latest error of each operation. Only the same operation's success clears it. */
+  readonly #errors = new Map<Operation, unknown>();
+  #task: Task | null = null;
   #isStopped = false;
   #hasReceived = false;
   #announceAt = 0;
@@ -75,16 +76,11 @@ export class ServerUsage {
     });
   }
 
-  /** Call it every second. It never waits for the disk or a scheduler. */
-  tick(): void {
-    this.#replication.tick();
-    if (this.#isBusy) return;
-    this.#isBusy = true;
-    void this.#update()
-      .catch((error) => this.#fail("storage", error))
-      .then(() => {
-        this.#isBusy = false;
-      });
+  addTasks(tasks: TaskRunner): void {
+    tasks.every("usage_replication", tickMs, () => this.#replication.tick());
+    this.#task = tasks.every("usage", tickMs, () =>
+      this.#update().catch((error) => this.#fail("storage", error)),
+    );
   }
 
   families(): MetricFamily[] {
@@ -173,10 +169,11 @@ export class ServerUsage {
     return [...new Set([...this.#errors.values()].map(problemText))];
   }
 
-  #fail(task: Task, error: unknown): void {
+  #fail(operation: Operation, error: unknown): void {
     const problem = problemText(error);
     if (!this.#problems().includes(problem) && !this.#isStopped) this.#parts.context.log.error(problem);
-    this.#errors.set(task, error);
+    this.#errors.set(operation, error);
+    this.#task?.reportFailure();
   }
 }
 
