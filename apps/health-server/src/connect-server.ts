@@ -14,9 +14,9 @@ import {
 import { applyProposal, missingProposals } from "@ringrift/orchestrator";
 import type { ProgramContext } from "@ringrift/program";
 import { hostAndPort } from "@ringrift/protocol/internal";
-import { isWildcard, likelyHost } from "./servers/advertised-address.ts";
+import { advertisedHost, isWildcard } from "./servers/advertised-address.ts";
 import type { ServerReport } from "./servers/server-report.ts";
-import { isOwnEntry, ownVoter } from "./servers/voter-id.ts";
+import { isOwnEntry, voterId } from "./servers/voter-id.ts";
 import { type ListenTls, openServerTls, type ServerTls } from "./tls/server-tls.ts";
 
 const maxOtherServers = 6;
@@ -58,7 +58,7 @@ export async function connectServer(
   const { self, servers } =
     config.elector === "etcd"
       ? withOwnEntry(config, configured, facts, dataDir)
-      : { self: ownVoter(configured, facts, dataDir), servers: configured };
+      : { self: voterId(configured, facts, dataDir), servers: configured };
   const own = servers.find(({ voter }) => voter === self) ?? servers.find((each) => isOwnEntry(each, facts));
   const meshLog: MeshLog = (level, message, fields) => log[level](fields ?? {}, message);
   const credentialFiles = { keyFile: config.meshKeyFile, tls: config.meshTls, caFile: config.meshTlsCaFile };
@@ -122,12 +122,12 @@ function withOwnEntry(
   dataDir: string,
 ): { readonly self: string; readonly servers: readonly ServerAddress[] } {
   const usable = configured.filter(({ url }) => !isWildcard(new URL(url).hostname));
-  const self = ownVoter(usable, facts, dataDir);
+  const self = voterId(usable, facts, dataDir);
   if (usable.some(({ voter }) => voter === self)) return { self, servers: usable };
   const own = usable.find((each) => isOwnEntry(each, facts));
   const others = usable.filter((each) => each !== own).slice(0, maxOtherServers);
   const peerUrls = [...others.map(({ url }) => url), ...(config.etcdEndpoints ?? [])];
-  const url = own?.url ?? meshUrl(config, likelyHost(facts, peerUrls));
+  const url = own?.url ?? meshUrl(config, advertisedHost(facts, peerUrls));
   return { self, servers: [...others, { voter: self, url }] };
 }
 

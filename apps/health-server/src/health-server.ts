@@ -9,16 +9,16 @@ import { findSchedulers, type RecoveryLimits } from "@ringrift/recovery";
 import { ServerAccess } from "./access/server-access.ts";
 import { connectServer, type ServerConnection } from "./connect-server.ts";
 import { NodeDepartures } from "./departures/node-departures.ts";
-import { keepHistory } from "./history/server-history.ts";
-import { ownHost } from "./join/host-setup.ts";
-import { AcceptOrders } from "./nodes/baseline-requests.ts";
-import { LivingHosts } from "./nodes/host-reachability.ts";
-import { ServerMessages } from "./notifications/server-notifications.ts";
+import { startHistory } from "./history/server-history.ts";
+import { hostSetup } from "./join/host-setup.ts";
+import { BaselineRequests } from "./nodes/baseline-requests.ts";
+import { HostReachability } from "./nodes/host-reachability.ts";
+import { ServerNotifications } from "./notifications/server-notifications.ts";
 import { ServerRecovery } from "./recovery/server-recovery.ts";
 import { ServerRules } from "./rules/server-rules.ts";
 import { serveServer } from "./serve-server.ts";
 import { ServerReport } from "./servers/server-report.ts";
-import { openServerMemory, savesWhenDue } from "./storage/server-storage.ts";
+import { createClusterSaver, openServerStorage } from "./storage/server-storage.ts";
 import { TaskRunner, tickMs } from "./tasks/task-runner.ts";
 import { ServerUsage } from "./usage/server-usage.ts";
 
@@ -26,19 +26,19 @@ import { ServerUsage } from "./usage/server-usage.ts";
 const largeClusterNodes = 1000;
 /** A leader that cannot evaluate raises no alerts, so it exits and another server takes over. */
 const maxEvaluationErrors = 5;
-const livingHostsMs = 4000;
+const reachabilityMs = 4000;
 /** A new address or a clock step also requires a new certificate. */
 const certificateCheckMs = 5000;
 const rulesPollMs = 30_000;
 /** A removed key or token must stop working within 10 s, and a change needs two polls. */
 const credentialPollMs = 2000;
 /** The mesh's whole status is long in a large cluster. */
-const ownReportMs = 3000;
+const selfCheckMs = 3000;
 
 /**
  * Starts HTTP and mesh on one port.
  *
- * @param limits Of what happens without a person; only tests change them.
+ * @param limits The limits of automatic recovery; only tests change them.
  * @throws RingRiftError when the port, the list of servers or the vote file is unusable.
  */
 export async function startHealthServer(
@@ -52,8 +52,8 @@ export async function startHealthServer(
   // Open.
   const credentialFiles = new WatchedFiles(credentialPaths(config));
   const rulesFile = new WatchedFiles([config.rulesFile]);
-  const memory = openServerMemory(config, context);
-  const { cluster, events, store, outage, damaged } = memory;
+  const storage = openServerStorage(config, context);
+  const { cluster, events, store, outage, damaged } = storage;
   // Connect.
   const report = new ServerReport({
     version,
@@ -63,17 +63,17 @@ export async function startHealthServer(
     clock,
   });
   const saved = cluster.load();
-  const connection = await connectServer(config, context, memory.dataDir, report, saved?.decided?.at);
+  const connection = await connectServer(config, context, storage.dataDir, report, saved?.decided?.at);
   const { mesh, ownUrl, tls, serverTls } = connection;
   const meshStatus = (): MeshStatus => serverTls?.withExpiry(mesh.status()) ?? mesh.status();
-  const people = new ServerMessages({ config, clock, page: ownUrl, mesh, file: outage });
-  const livingHosts = new LivingHosts();
+  const notifications = new ServerNotifications({ config, clock, meshUrl: ownUrl, mesh, file: outage });
+  const reachability = new HostReachability();
   const departures: NodeDepartures = new NodeDepartures({
     ...config,
     mesh,
     overview: () => overview,
     schedulers: findSchedulers(),
-    file: memory.scheduledNodes,
+    file: storage.scheduledNodes,
     nowSeconds: clock.nowSeconds,
     warn: (text) => log.warn(text),
   });
@@ -91,31 +91,31 @@ export async function startHealthServer(
         return mesh.servers().length > 1 ? "mesh" : "standalone";
       },
     },
-    mesh: () => departures.holdAll(livingHosts.addTo(meshStatus())),
+    mesh: () => departures.holdAll(reachability.addTo(meshStatus())),
     isWaking: () => mesh.isWaking(),
     expectedNodes: config.expectedNodes,
     thresholds,
     eventLog: events,
-    jobIndex: memory.jobs,
+    jobIndex: storage.jobs,
     publishView: (view) => mesh.publishView(view),
     publishRetired: (retired) => mesh.publishRetired(retired),
     saved,
-    receivers: people.receivers,
-    hasAlertmanager: people.hasAlertmanager,
-    ownHost: () => ownHost({ ...config, servers: serverEntries(mesh.servers()) }, process.env),
-    moreFaults: () => [...people.faults(), ...recovery.faults()],
+    receivers: notifications.receivers,
+    hasAlertmanager: notifications.hasAlertmanager,
+    ownHost: () => hostSetup({ ...config, servers: serverEntries(mesh.servers()) }, process.env),
+    moreFaults: () => [...notifications.faults(), ...recovery.faults()],
   });
   mesh.syncNodes(overview.nodeTable);
-  const accepts = new AcceptOrders({ mesh, overview });
-  const showServers = learntServersWriter(config, (err) =>
+  const baselines = new BaselineRequests({ mesh, overview });
+  const saveServerList = learntServersWriter(config, (err) =>
     log.warn({ err }, "failed to save the server list for the CLI on this host"),
   );
   mesh.onEvent((event) => {
     overview.onMeshEvent(
       event.type === "member" ? { ...event, member: departures.hold(event.member) } : event,
     );
-    if (event.type === "servers") void showServers(event.servers);
-    if (event.type === "agreed") accepts.take(overview.operatorDecisions().accepts);
+    if (event.type === "servers") void saveServerList(event.servers);
+    if (event.type === "agreed") baselines.setPending(overview.operatorDecisions().accepts);
   });
   const rules = new ServerRules({
     file: config.rulesFile,
@@ -133,7 +133,7 @@ export async function startHealthServer(
     limits,
     kubernetesConditions: config.kubernetesConditions,
   });
-  const messages = people.start(overview, () => rules.current);
+  const notifier = notifications.start(overview, () => rules.current);
   // These two come first, because the other tasks read their results.
   tasks.every("server_report", tickMs, () => {
     report.gateAsked = overview.wasGateAsked();
@@ -142,37 +142,56 @@ export async function startHealthServer(
     mesh.sendReport(full);
   });
   addEvaluationTask(tasks, overview);
-  const lastHour = keepHistory({ memory, mesh, overview, tasks });
+  const lastHour = startHistory({ storage, mesh, overview, tasks });
   const access = new ServerAccess(config, context, {
     mesh: asServerMesh(mesh),
     overview,
     tasks,
-    dataDir: memory.dataDir,
+    dataDir: storage.dataDir,
   });
-  const usage = new ServerUsage({ store: memory.usage, mesh: asServerMesh(mesh), overview, context, config });
-  const parts = { access, connection, memory, overview, rules, messages, accepts, recovery, lastHour, tasks };
+  const usage = new ServerUsage({
+    store: storage.usage,
+    mesh: asServerMesh(mesh),
+    overview,
+    context,
+    config,
+  });
+  const parts = {
+    access,
+    connection,
+    storage,
+    overview,
+    rules,
+    notifier,
+    baselines,
+    recovery,
+    lastHour,
+    tasks,
+  };
   const serving = await serveServer(config, context, { ...parts, usage });
   // Run.
   // Not awaited: a disk that hangs must not keep the server from starting.
   void events.open();
-  const look = (): void =>
-    report.look(meshStatus(), {
+  const selfCheck = (): void =>
+    report.update(meshStatus(), {
       address: serving.addressProblem(),
       files: cluster.problem(),
       history: store.problem() ?? access.problem() ?? usage.problem(),
       damaged,
     });
-  look();
+  selfCheck();
   await mesh.start();
-  void showServers(mesh.servers());
+  void saveServerList(mesh.servers());
   // Each tick ends in a decision, and so does a new alert between two ticks.
-  overview.onDecision(savesWhenDue(cluster, overview, clock));
-  tasks.every("self_check", ownReportMs, look);
-  accepts.addTasks(tasks);
+  overview.onDecision(createClusterSaver(cluster, overview, clock));
+  tasks.every("self_check", selfCheckMs, selfCheck);
+  baselines.addTasks(tasks);
   departures.addTasks(tasks);
   usage.addTasks(tasks);
   recovery.addTasks(tasks);
-  tasks.every("host_reachability", livingHostsMs, () => livingHosts.probe(agentsDown(connection, overview)));
+  tasks.every("host_reachability", reachabilityMs, () =>
+    reachability.probe(agentsDown(connection, overview)),
+  );
   const certificateRenewal = tasks.every("certificate_renewal", certificateCheckMs, async () => {
     if (serverTls === null || !(await serverTls.renew())) return;
     serving.listening.renewTls(serverTls.current());
@@ -183,8 +202,8 @@ export async function startHealthServer(
     // After the keys, so that a mismatched certificate does not delay the removal of a key.
     serverTls?.reload();
     certificateRenewal.runNow();
-    report.renew();
-    look();
+    report.recheckCredentials();
+    selfCheck();
     if (renewed.tls !== null) serving.listening.renewTls(renewed.tls);
   }
   function watch(name: string, intervalMs: number, files: WatchedFiles, reload: () => void): void {

@@ -20,16 +20,16 @@ import { describeElection, hostAndPort } from "@ringrift/protocol/internal";
 import type { ServerAccess } from "./access/server-access.ts";
 import { addApiRoutes } from "./api/api-routes.ts";
 import type { ServerConnection } from "./connect-server.ts";
-import { addPage } from "./dashboard/dashboard-route.ts";
+import { addDashboardRoute } from "./dashboard/dashboard-route.ts";
 import { addOperatorDecisions } from "./decisions/operator-decisions.ts";
 import { addForgetRoute } from "./departures/forget-route.ts";
 import { addHistoryRoute } from "./history/history-route.ts";
 import { addJoinRoutes } from "./join/join-routes.ts";
 import { addManualRoutes } from "./manual/manual-route.ts";
-import { shownReadings } from "./metrics/exported-readings.ts";
+import { exportedReadings } from "./metrics/exported-readings.ts";
 import { addHttpSdRoute } from "./metrics/http-sd-route.ts";
-import type { AcceptOrders } from "./nodes/baseline-requests.ts";
-import { addDaemonOrders } from "./nodes/daemon-routes.ts";
+import type { BaselineRequests } from "./nodes/baseline-requests.ts";
+import { addDaemonRoutes } from "./nodes/daemon-routes.ts";
 import { addRetireRoutes } from "./nodes/retire-routes.ts";
 import type { ServerRecovery } from "./recovery/server-recovery.ts";
 import { NodeRevocations } from "./revocation/node-revocations.ts";
@@ -40,7 +40,7 @@ import { addRunbookRoutes } from "./runbooks/runbook-route.ts";
 import { addServerRoutes } from "./servers/server-routes.ts";
 import { startStackSampling } from "./stacks/stack-sampling.ts";
 import { addStacksRoute } from "./stacks/stacks-route.ts";
-import type { ServerMemory } from "./storage/server-storage.ts";
+import type { ServerStorage } from "./storage/server-storage.ts";
 import { taskFamilies } from "./tasks/task-metrics.ts";
 import type { TaskRunner } from "./tasks/task-runner.ts";
 import type { ServerUsage } from "./usage/server-usage.ts";
@@ -51,11 +51,11 @@ const beatStaleMs = 5000;
 interface ServingParts {
   readonly access: ServerAccess;
   readonly connection: ServerConnection;
-  readonly memory: ServerMemory;
+  readonly storage: ServerStorage;
   readonly overview: Overview;
   readonly rules: ServerRules;
-  readonly messages: AlertMessages;
-  readonly accepts: AcceptOrders;
+  readonly notifier: AlertMessages;
+  readonly baselines: BaselineRequests;
   readonly recovery: ServerRecovery;
   readonly lastHour: LastHour;
   readonly usage: ServerUsage;
@@ -79,11 +79,11 @@ export async function serveServer(
   {
     access,
     connection,
-    memory,
+    storage,
     overview,
     rules,
-    messages,
-    accepts,
+    notifier,
+    baselines,
     recovery,
     lastHour,
     usage,
@@ -93,7 +93,7 @@ export async function serveServer(
   const { host, port, publicUrl } = config;
   const mesh = asServerMesh(connection.mesh);
   const { given, tls } = connection;
-  const { store, events } = memory;
+  const { store, events } = storage;
   const { wallSeconds } = clock;
   const beat = createLoopWatchdog(() => performance.now(), beatStaleMs);
   const processMetrics = new ProcessMetrics("health-server", version);
@@ -105,13 +105,13 @@ export async function serveServer(
       () => processMetrics.families(),
     ],
     exporter: new ReadingsExporter({ keepLines: true }),
-    readings: () => shownReadings(overview.orchestrator.getNodes()),
+    readings: () => exportedReadings(overview.orchestrator.getNodes()),
   });
   overview.onDecision(() => page.clear());
   const app = createEndpoints({
     health: () => new HealthCheckResult({ status: "healthy", timestamp: wallSeconds() }),
     gates: () => gates(overview, mesh.status().elector),
-    parts: { mesh, history: events, messages },
+    parts: { mesh, history: events, messages: notifier },
     metrics: (accept, withReadings) => page.read(accept, withReadings),
     status: () => overview.status(),
     beat,
@@ -125,8 +125,8 @@ export async function serveServer(
     access: access.policy,
     onError: (error, path) => log.error({ err: error, path }, "request failed"),
   });
-  const decisionParts = { mesh, overview, events, wallSeconds, messages, rules };
-  addPage(app, mesh);
+  const decisionParts = { mesh, overview, events, wallSeconds, notifier, rules };
+  addDashboardRoute(app, mesh);
   access.addRoutes(app);
   addReadingRoutes(app, overview);
   addLiveRoute(app, overview);
@@ -152,7 +152,7 @@ export async function serveServer(
     wallSeconds,
   });
   addHistoryRoute(app, { store, lastHour, wallSeconds });
-  addDaemonOrders(app, decisionParts);
+  addDaemonRoutes(app, decisionParts);
   addStacksRoute(app, decisionParts);
   startStackSampling(tasks, decisionParts);
   addOperatorDecisions(app, tasks, decisionParts);
@@ -168,9 +168,9 @@ export async function serveServer(
   addForgetRoute(app, {
     ...decisionParts,
     save: async () => {
-      memory.cluster.save(overview.toSave());
+      storage.cluster.save(overview.toSave());
       // A hung disk has its own alert.
-      await Promise.race([memory.cluster.flushed(), sleep(1000)]);
+      await Promise.race([storage.cluster.flushed(), sleep(1000)]);
     },
   });
   addServerRoutes(app, {
@@ -178,7 +178,7 @@ export async function serveServer(
     election: () => overview.cluster().election,
     onChange: (change) => log.info({ change }, "server list changed by an operator"),
   });
-  accepts.addRoute(app);
+  baselines.addRoute(app);
   recovery.addRoutes(app);
   usage.addRoutes(app);
 

@@ -79,7 +79,7 @@ async function call(method: string, path: string, body?: object, headers: Record
   const parts = {
     alerts: () =>
       open?.map((row) => ({ ...row, acknowledged: acknowledgements(decisions).get(row.id) ?? null })) ?? null,
-    pastAlerts: async () => ({ rows: past, truncated: false }),
+    resolvedAlerts: async () => ({ rows: past, truncated: false }),
     decisions: () => readDecisions(decisions),
     nodes: () => nodes,
     propose: async (proposal: Proposal) => {

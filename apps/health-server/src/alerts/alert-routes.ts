@@ -10,7 +10,7 @@ import {
 } from "@ringrift/protocol";
 import { z } from "zod";
 import { decisionRefusals, refusedOrUndecided, undecided } from "../decisions/proposals.ts";
-import type { PastAlerts } from "./resolved-alerts.ts";
+import type { ResolvedAlerts } from "./resolved-alerts.ts";
 
 const by = operatorSchema.default("").describe("Your name.");
 const acknowledgeBody = z
@@ -22,7 +22,7 @@ export interface AlertParts {
   /** The worst first, with what operators said; null while this server does not know them. */
   alerts(): readonly AlertRow[] | null;
   /** Those that were resolved from that time on, in seconds since 1970. */
-  pastAlerts(since: number, node?: string): Promise<PastAlerts>;
+  resolvedAlerts(since: number, node?: string): Promise<ResolvedAlerts>;
   /** Has the servers agree on it; `alerts` shows it afterwards. @throws RingRiftError */
   propose(proposal: Proposal): Promise<unknown>;
   readonly wallSeconds: () => number;
@@ -30,7 +30,7 @@ export interface AlertParts {
 
 /** Adds the routes that list the alerts and acknowledge them. */
 export function addAlertRoutes(app: EndpointsApp, parts: AlertParts): void {
-  const { alerts, pastAlerts, wallSeconds } = parts;
+  const { alerts, resolvedAlerts, wallSeconds } = parts;
   const addRoute = routeAdder(app, "alerts and decisions", {
     ...decisionRefusals,
     ALERT_NOT_OPEN: { status: 404, title: "Alert not found" },
@@ -50,7 +50,7 @@ export function addAlertRoutes(app: EndpointsApp, parts: AlertParts): void {
     answers: { 200: alertListSchema, 503: alertsUnknownYet },
     handle: async ({ since, node }) => {
       const open = alerts() ?? refuseUnknownAlerts();
-      const past = since === undefined ? null : await pastAlerts(since, node);
+      const past = since === undefined ? null : await resolvedAlerts(since, node);
       const rows = past === null ? open.filter(isOpen) : withPast(open, past.rows);
       const list = listOf(rows.filter((row) => node === undefined || row.node === node));
       return past?.truncated ? { ...list, truncated: true } : list;

@@ -1,7 +1,7 @@
 import { EventLog, MemoryStore } from "@ringrift/history";
 import type { EventOccurrence } from "@ringrift/protocol";
 import { expect, it } from "vitest";
-import { readPastAlerts } from "./resolved-alerts.ts";
+import { readResolvedAlerts } from "./resolved-alerts.ts";
 
 const start = 1_800_000_000;
 
@@ -29,7 +29,7 @@ it("filters past alerts before it limits them, keeps the newest, and says when i
     },
   });
   for (let index = 0; index < 10_500; index += 1) log.record(resolved(index), start + index, null);
-  const recent = await readPastAlerts(log, start + 9100);
+  const recent = await readResolvedAlerts(log, start + 9100);
   expect(recent).toMatchObject({ rows: { length: 1400 }, truncated: false });
   expect(recent.rows[0]).toMatchObject({
     id: "a10499",
@@ -38,9 +38,9 @@ it("filters past alerts before it limits them, keeps the newest, and says when i
     since: start + 10_409,
     resolvedAt: start + 10_499,
   });
-  const all = await readPastAlerts(log, start);
+  const all = await readResolvedAlerts(log, start);
   expect([all.rows[0]?.id, all.rows.length, all.truncated]).toEqual(["a10499", 10_000, true]);
-  expect(await readPastAlerts(log, start, { kind: "disk_full" })).toMatchObject({
+  expect(await readResolvedAlerts(log, start, { kind: "disk_full" })).toMatchObject({
     rows: [{ id: "a0" }],
     truncated: false,
   });

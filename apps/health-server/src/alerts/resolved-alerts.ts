@@ -5,7 +5,7 @@ import type { AlertRow } from "@ringrift/protocol";
 const maxEvents = 10_000;
 const names = ["ALERT_RESOLVED", "ALERT_ACKNOWLEDGED"];
 
-export interface PastAlerts {
+export interface ResolvedAlerts {
   /** Most recent first. */
   readonly rows: readonly AlertRow[];
   /** True if older ones were omitted. */
@@ -13,11 +13,11 @@ export interface PastAlerts {
 }
 
 /** The alerts that were resolved since a time (a Unix timestamp), from their events. */
-export async function readPastAlerts(
+export async function readResolvedAlerts(
   log: Pick<EventLog, "query">,
   since: number,
   filter: Pick<EventFilter, "node" | "kind"> = {},
-): Promise<PastAlerts> {
+): Promise<ResolvedAlerts> {
   const events = await log.query({ names, since, ...filter, limit: maxEvents + 1 });
   return { rows: pastAlerts(events.slice(-maxEvents)), truncated: events.length > maxEvents };
 }

@@ -52,7 +52,7 @@ const silenceBody = z
   })
   .meta({ id: "SilenceBody" });
 
-export interface SilenceParts extends Omit<AlertParts, "pastAlerts"> {
+export interface SilenceParts extends Omit<AlertParts, "resolvedAlerts"> {
   /** What operators decided, as the servers agree on it. */
   decisions(): Pick<OperatorDecisions, "silences">;
   nodes(): readonly LabelledNode[];

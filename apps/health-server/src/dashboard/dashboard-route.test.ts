@@ -1,9 +1,11 @@
 import { expect, it } from "vitest";
 import { createApp } from "../api/routes.test.kit.ts";
-import { addPage } from "./dashboard-route.ts";
+import { addDashboardRoute } from "./dashboard-route.ts";
 
 const app = createApp();
-addPage(app, { servers: () => [{ url: "wss://coord-1:8790/mesh" }, { url: "ws://127.0.0.1:8890/mesh" }] });
+addDashboardRoute(app, {
+  servers: () => [{ url: "wss://coord-1:8790/mesh" }, { url: "ws://127.0.0.1:8890/mesh" }],
+});
 app.get("/v1/nodes", (context) => context.json([]));
 
 it("may read from the servers of the list, and from nowhere else", async () => {
@@ -15,7 +17,7 @@ it("may read from the servers of the list, and from nowhere else", async () => {
 
 it("allows a server with an IPv6 address by its port, because browsers ignore the address in a policy", async () => {
   const ipv6 = createApp();
-  addPage(ipv6, { servers: () => [{ url: "ws://[fd00::2]:8790/mesh" }] });
+  addDashboardRoute(ipv6, { servers: () => [{ url: "ws://[fd00::2]:8790/mesh" }] });
   const page = await ipv6.request("/");
   expect(page.headers.get("content-security-policy")).toContain("connect-src 'self' http://*:8790;");
   expect(await page.text()).toContain('data-servers="http://[fd00::2]:8790"');
@@ -24,7 +26,7 @@ it("allows a server with an IPv6 address by its port, because browsers ignore th
 it("follows a change of the list", async () => {
   const changing = createApp();
   let url = "ws://10.0.0.1:8790/mesh";
-  addPage(changing, { servers: () => [{ url }] });
+  addDashboardRoute(changing, { servers: () => [{ url }] });
   const etag = (await changing.request("/")).headers.get("etag") ?? "";
   url = "ws://10.0.0.2:8790/mesh";
   const page = await changing.request("/", { headers: { "if-none-match": etag } });

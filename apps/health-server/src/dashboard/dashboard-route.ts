@@ -5,7 +5,10 @@ import { commandName, isLoopbackAddress } from "@ringrift/protocol";
 import { cors } from "hono/cors";
 
 /** Adds the page. It may read from the other servers, so that it goes on when this one stops. */
-export function addPage(app: EndpointsApp, mesh: { servers(): readonly { readonly url: string }[] }): void {
+export function addDashboardRoute(
+  app: EndpointsApp,
+  mesh: { servers(): readonly { readonly url: string }[] },
+): void {
   const origins = (): readonly string[] => mesh.servers().map(({ url }) => originOf(url));
   const pageNow = () => ({ origins: origins().join(), page: readPage(origins(), commandName(process.env)) });
   let shown = pageNow();

@@ -5,7 +5,7 @@ import type { AlertMessages } from "@ringrift/notify";
 import { type AlertRules, FormerAlerts, type Proposal, tidyProposal } from "@ringrift/orchestrator";
 import type { Overview } from "@ringrift/overview";
 import { addAlertRoutes } from "../alerts/alert-routes.ts";
-import { readPastAlerts } from "../alerts/resolved-alerts.ts";
+import { readResolvedAlerts } from "../alerts/resolved-alerts.ts";
 import { addSilenceRoutes } from "../alerts/silence-routes.ts";
 import { addReceiverRoutes } from "../notifications/receiver-routes.ts";
 import { type TaskRunner, tickMs } from "../tasks/task-runner.ts";
@@ -21,7 +21,7 @@ export interface DecisionParts {
   readonly overview: Overview;
   readonly events: EventLog;
   readonly wallSeconds: () => number;
-  readonly messages: AlertMessages;
+  readonly notifier: AlertMessages;
   readonly rules: { readonly current: Pick<AlertRules, "receivers"> };
 }
 
@@ -29,17 +29,20 @@ export interface DecisionParts {
  * Adds the routes of alerts, silences and receivers. The leader removes decisions that are over.
  */
 export function addOperatorDecisions(app: EndpointsApp, tasks: TaskRunner, parts: DecisionParts): void {
-  const { mesh, overview, events, wallSeconds, messages, rules } = parts;
+  const { mesh, overview, events, wallSeconds, notifier, rules } = parts;
   const { alerts, operatorDecisions: decisions, orchestrator } = overview;
   const shared = {
     alerts,
     propose: (proposal: Proposal) => propose(parts, proposal),
     wallSeconds,
   };
-  addAlertRoutes(app, { ...shared, pastAlerts: (since, node) => readPastAlerts(events, since, { node }) });
+  addAlertRoutes(app, {
+    ...shared,
+    resolvedAlerts: (since, node) => readResolvedAlerts(events, since, { node }),
+  });
   addSilenceRoutes(app, { ...shared, decisions, nodes: () => orchestrator.getNodes() });
   const isInFile = (name: string): boolean => rules.current.receivers.some((each) => each.name === name);
-  addReceiverRoutes(app, { ...shared, messages, isInFile });
+  addReceiverRoutes(app, { ...shared, notifier, isInFile });
   const former = new FormerAlerts(alerts() ?? []);
   const until = wallSeconds() + formerAlertsSeconds;
   tasks.every("acknowledgement_transfer", tickMs, async (task) => {

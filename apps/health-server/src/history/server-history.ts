@@ -1,7 +1,7 @@
 import { EventExchange, LastHour } from "@ringrift/history";
 import type { Mesh } from "@ringrift/mesh";
 import type { Overview } from "@ringrift/overview";
-import type { ServerMemory } from "../storage/server-storage.ts";
+import type { ServerStorage } from "../storage/server-storage.ts";
 import type { TaskRunner } from "../tasks/task-runner.ts";
 import { MinuteAverages } from "./minute-averages.ts";
 
@@ -11,15 +11,15 @@ const compareEveryMs = 5000;
 const sampleEveryMs = 15_000;
 
 export interface HistoryParts {
-  readonly memory: Pick<ServerMemory, "events" | "store" | "jobs">;
+  readonly storage: Pick<ServerStorage, "events" | "store" | "jobs">;
   readonly mesh: Pick<Mesh, "onEvent" | "sendHistory">;
   readonly overview: Overview;
   readonly tasks: TaskRunner;
 }
 
 /** Exchanges events with the other servers, keeps the last hour of each node, and notes how the cluster is each minute. */
-export function keepHistory({ memory, mesh, overview, tasks }: HistoryParts): LastHour {
-  const { events, store } = memory;
+export function startHistory({ storage, mesh, overview, tasks }: HistoryParts): LastHour {
+  const { events, store } = storage;
   const { wallSeconds } = overview;
   const exchange = new EventExchange({
     log: events,
@@ -36,7 +36,7 @@ export function keepHistory({ memory, mesh, overview, tasks }: HistoryParts): La
   tasks.every("event_replication", compareEveryMs, () => exchange.tick());
   // Queries update it too, so this only keeps them fast. The store reports its own problems.
   const jobIndex = tasks.every("job_index", compareEveryMs, (task) =>
-    memory.jobs.update().catch(task.reportFailure),
+    storage.jobs.update().catch(task.reportFailure),
   );
   void events.opened.then(jobIndex.runNow);
   tasks.every("metric_history", sampleEveryMs, () => {

@@ -1,6 +1,6 @@
 import { loadConfig, thisMachine } from "@ringrift/config";
 import { expect, it } from "vitest";
-import { ownHost } from "./host-setup.ts";
+import { hostSetup } from "./host-setup.ts";
 
 const open = "servers: ws://10.0.0.1:8790/mesh\nhealthServerHost: 0.0.0.0\nmeshKeyFile: /key\n";
 const tls = "servers: wss://10.0.0.1:8790/mesh\nmeshTlsCaFile: /a\nmeshTlsCertFile: /b\nmeshTlsKeyFile: /c\n";
@@ -17,9 +17,9 @@ it.each([
   ["/etc/ringrift/ringrift.yaml", tls, undefined],
 ])("names `up` for a new node only where that would work: %s with %j", (config, text, command) => {
   const machine = { ...thisMachine(), readFile: () => text, fileMode: () => 0o600 };
-  expect(ownHost(loadConfig("health-server", { flags: { config }, env: {}, machine })).inviteCommand).toEqual(
-    command,
-  );
+  expect(
+    hostSetup(loadConfig("health-server", { flags: { config }, env: {}, machine })).inviteCommand,
+  ).toEqual(command);
 });
 
 it.each([
@@ -33,6 +33,6 @@ it.each([
   (config, text, api, is) => {
     const machine = { ...thisMachine(), readFile: () => text, fileMode: () => 0o600 };
     const settings = loadConfig("health-server", { flags: { config }, env: {}, machine });
-    expect(ownHost(settings, { KUBERNETES_SERVICE_HOST: api }).isInPod ?? false).toBe(is);
+    expect(hostSetup(settings, { KUBERNETES_SERVICE_HOST: api }).isInPod ?? false).toBe(is);
   },
 );

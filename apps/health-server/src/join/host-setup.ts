@@ -4,10 +4,10 @@ import type { OverviewOptions } from "@ringrift/overview";
 import { isLoopbackAddress } from "@ringrift/protocol";
 import { shellWord } from "@ringrift/protocol/internal";
 
-type OwnHost = ReturnType<NonNullable<OverviewOptions["ownHost"]>>;
+type HostSetup = ReturnType<NonNullable<OverviewOptions["ownHost"]>>;
 
 /** What people need to know of this server's host to add another node. */
-export function ownHost(config: HealthServerConfig, env: NodeJS.ProcessEnv = {}): OwnHost {
+export function hostSetup(config: HealthServerConfig, env: NodeJS.ProcessEnv = {}): HostSetup {
   const up = upCommand(config);
   if (!isLoopbackAddress(config.host)) {
     // People also rent a pod as their host. There the server is on loopback, or `ringrift up` runs it.

@@ -5,7 +5,7 @@ import { beforeAll, expect, it } from "vitest";
 import { addApiRoutes } from "../api/api-routes.ts";
 import { pageStyle } from "../api/page-style.ts";
 import { createApp } from "../api/routes.test.kit.ts";
-import { addPage } from "../dashboard/dashboard-route.ts";
+import { addDashboardRoute } from "../dashboard/dashboard-route.ts";
 import { addRunbookRoutes } from "../runbooks/runbook-route.ts";
 import { addManualRoutes } from "./manual-route.ts";
 
@@ -13,7 +13,7 @@ const repository = join(import.meta.dirname, "../../../..");
 /** Readers have no token, and come through a proxy that adds a path. */
 const proxy = "http://127.0.0.1/health/";
 const app = createApp({ readToken: "a-token-that-no-reader-has" });
-addPage(app, { servers: () => [] });
+addDashboardRoute(app, { servers: () => [] });
 addApiRoutes(app, { version: "1.2.3", publicUrl: null });
 addRunbookRoutes(app);
 addManualRoutes(app);

@@ -1,7 +1,7 @@
 import { HealthCheckOrchestrator } from "@ringrift/orchestrator";
 import type { LinkState, NodeEndpoint } from "@ringrift/protocol";
 import { expect, it } from "vitest";
-import { shownReadings } from "./exported-readings.ts";
+import { exportedReadings } from "./exported-readings.ts";
 
 const orchestrator = new HealthCheckOrchestrator({ emit: () => undefined });
 
@@ -28,7 +28,7 @@ function join(id: string, endpoint: NodeEndpoint | null, link: LinkState = "aliv
 }
 
 function shown(): readonly string[] {
-  return [...shownReadings(orchestrator.getNodes())].map(
+  return [...exportedReadings(orchestrator.getNodes())].map(
     ({ node, readings }) => `${node}: ${readings.length}`,
   );
 }

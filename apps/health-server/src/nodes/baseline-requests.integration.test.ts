@@ -5,7 +5,7 @@ import { applyProposal, HealthCheckOrchestrator, openAccepts } from "@ringrift/o
 import { afterEach, expect, it } from "vitest";
 import { createApp } from "../api/routes.test.kit.ts";
 import { createTestRunner } from "../tasks/task-runner.test.kit.ts";
-import { AcceptOrders } from "./baseline-requests.ts";
+import { BaselineRequests } from "./baseline-requests.ts";
 
 let listening: Listening | undefined;
 afterEach(() => listening?.close());
@@ -38,9 +38,13 @@ async function served(isAgentThere: boolean) {
       orchestrator.applyReport("gpu-1", { ...report, acceptedOrder: order }, 0);
     },
   };
-  const orders: AcceptOrders = new AcceptOrders({
+  const orders: BaselineRequests = new BaselineRequests({
     mesh,
-    overview: { orchestrator, isSettled: () => true, onMeshEvent: () => orders.take(openAccepts(value)) },
+    overview: {
+      orchestrator,
+      isSettled: () => true,
+      onMeshEvent: () => orders.setPending(openAccepts(value)),
+    },
   });
   const app = createApp();
   orders.addRoute(app);

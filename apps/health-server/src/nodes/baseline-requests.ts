@@ -18,7 +18,7 @@ import { type TaskRunner, tickMs } from "../tasks/task-runner.ts";
 const confirmMs = 5_000;
 const pollMs = 100;
 
-export interface AcceptParts {
+export interface BaselineRequestParts {
   readonly mesh: Pick<Mesh, "propose" | "publishAccepts" | "assertLeader">;
   readonly overview: Pick<Overview, "orchestrator" | "onMeshEvent" | "isSettled">;
 }
@@ -27,16 +27,16 @@ export interface AcceptParts {
  * Operators' orders to agents to take the parts that they see now as right. The servers agree on an
  * order, so that an agent that is away gets it later; it is open until the agent has confirmed it.
  */
-export class AcceptOrders {
-  readonly #parts: AcceptParts;
+export class BaselineRequests {
+  readonly #parts: BaselineRequestParts;
   #open: ReadonlyMap<string, string> = new Map();
 
-  constructor(parts: AcceptParts) {
+  constructor(parts: BaselineRequestParts) {
     this.#parts = parts;
   }
 
   /** Takes over the open orders that the servers agreed on, by node. */
-  take(open: ReadonlyMap<string, string>): void {
+  setPending(open: ReadonlyMap<string, string>): void {
     this.#open = open;
     this.#parts.mesh.publishAccepts(open);
   }

@@ -4,7 +4,7 @@ import { HealthCheckOrchestrator } from "@ringrift/orchestrator";
 import type { AgentQuestion, LinkState } from "@ringrift/protocol";
 import { afterEach, describe, expect, it } from "vitest";
 import { createApp } from "../api/routes.test.kit.ts";
-import { addDaemonOrders } from "./daemon-routes.ts";
+import { addDaemonRoutes } from "./daemon-routes.ts";
 
 let listening: Listening | undefined;
 afterEach(() => listening?.close());
@@ -31,7 +31,7 @@ async function served(
       throw error;
     },
   };
-  addDaemonOrders(app, { mesh, overview: { orchestrator } });
+  addDaemonRoutes(app, { mesh, overview: { orchestrator } });
   listening = await listen({ app, host: "127.0.0.1", port: 0 });
   const base = `http://127.0.0.1:${listening.port}/v1/nodes`;
   const call = async (method: "GET" | "POST", path: string) => {

@@ -14,7 +14,7 @@ import {
 import { shellWord } from "@ringrift/protocol/internal";
 import { assertAgent, nodeRefusals } from "../decisions/proposals.ts";
 
-export interface DaemonOrderParts {
+export interface DaemonRouteParts {
   readonly mesh: Pick<Mesh, "ask">;
   readonly overview: Pick<Overview, "orchestrator">;
 }
@@ -23,7 +23,7 @@ export interface DaemonOrderParts {
  * Adds the routes by which an operator reads the log of a daemon on any node, acts on it, or starts
  * a drill. The agent gets the order over its connection to this server.
  */
-export function addDaemonOrders(app: EndpointsApp, parts: DaemonOrderParts): void {
+export function addDaemonRoutes(app: EndpointsApp, parts: DaemonRouteParts): void {
   const addRoute = routeAdder(app, "cluster", agentRefusals);
   const id = "Node ID.";
   const onDaemon = { parameters: { id, name: "Daemon name." } };
@@ -32,9 +32,9 @@ export function addDaemonOrders(app: EndpointsApp, parts: DaemonOrderParts): voi
     does: "Returns the most recent log lines of a daemon on any node, up to 256 KiB.",
     role: "operator",
     parameters: { ...onDaemon.parameters, lines: logLines },
-    answers: { 200: daemonLogsSchema, ...fromAgent },
+    answers: { 200: daemonLogsSchema, ...agentResponses },
     handle: async ({ id, name, lines }, context) =>
-      context.json(await askAgent(parts, id, { type: "daemon_logs", daemon: name, lines })),
+      context.json(await sendAgentRequest(parts, id, { type: "daemon_logs", daemon: name, lines })),
   });
   const late = "The operation may still complete. Check the daemon's state: ringrift daemons";
   const does = {
@@ -50,11 +50,11 @@ export function addDaemonOrders(app: EndpointsApp, parts: DaemonOrderParts): voi
       audit: ({ id, name }) => `Daemon ${name} on node ${id}: ${act}`,
       answers: {
         200: daemonAnswerSchema,
-        ...fromAgent,
+        ...agentResponses,
         409: "The operation conflicts with the daemon's current state. See `detail`.",
       },
       handle: async ({ id, name }, context) =>
-        context.json(await askAgent(parts, id, { type: "daemon_act", daemon: name, act }, late)),
+        context.json(await sendAgentRequest(parts, id, { type: "daemon_act", daemon: name, act }, late)),
     });
   addRoute("POST /v1/nodes/:id/drill", {
     does: "Starts a drill on any node: a simulated fault that fires an alert and resolves automatically.",
@@ -62,16 +62,16 @@ export function addDaemonOrders(app: EndpointsApp, parts: DaemonOrderParts): voi
     audit: ({ id, body }) => `Start drill ${body.drill} on node ${id}`,
     parameters: { id },
     body: drillOrderSchema,
-    answers: { 200: drillAnswerSchema, ...fromAgent, 409: "A drill is already running on the node." },
+    answers: { 200: drillAnswerSchema, ...agentResponses, 409: "A drill is already running on the node." },
     handle: async ({ id: node, body: order }, context) => {
       const drillLate = "The drill may still start. Check for its alert: ringrift alerts";
-      return context.json(await askAgent(parts, node, { type: "drill", order }, drillLate));
+      return context.json(await sendAgentRequest(parts, node, { type: "drill", order }, drillLate));
     },
   });
 }
 
 /** What every call that an agent answers through a server may answer. */
-export const fromAgent = {
+export const agentResponses = {
   404: "Node or daemon not found.",
   501: "The agent's version does not support this operation.",
   503: "The node is not connected to this server.",
@@ -98,8 +98,8 @@ export const agentRefusals: Refusals = {
  * @param whenLate What to do where an order got no answer.
  * @throws RingRiftError with what to do next
  */
-export async function askAgent(
-  { mesh, overview: { orchestrator } }: DaemonOrderParts,
+export async function sendAgentRequest(
+  { mesh, overview: { orchestrator } }: DaemonRouteParts,
   node: string,
   question: AgentQuestion,
   whenLate: string = seeNode(node),

@@ -1,6 +1,6 @@
 import type { MeshStatus } from "@ringrift/mesh";
 import { expect, it } from "vitest";
-import { LivingHosts } from "./host-reachability.ts";
+import { HostReachability } from "./host-reachability.ts";
 
 const node = (id: string, host: string | null, link: "down" | "alive" = "down") => ({
   id,
@@ -16,7 +16,7 @@ it("Says of agents that are down whether their hosts refuse connections, are gon
     "10.0.0.3": null,
   };
   const asked: string[] = [];
-  const hosts = new LivingHosts(async ({ host }) => {
+  const hosts = new HostReachability(async ({ host }) => {
     asked.push(host);
     return answers[host] ?? null;
   });
@@ -53,7 +53,7 @@ it("Says of agents that are down whether their hosts refuse connections, are gon
 
 it("Takes a host that once gives no answer for what it was, and one that goes on so for unknown", async () => {
   let answer: boolean | null = true;
-  const hosts = new LivingHosts(async () => answer);
+  const hosts = new HostReachability(async () => answer);
   const probe = async () => {
     await hosts.probe([node("a", "10.0.0.1")]);
     return hosts.addTo({ members: [{ id: "a", link: "down" }] } as unknown as MeshStatus).members[0]

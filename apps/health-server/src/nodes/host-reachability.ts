@@ -12,7 +12,7 @@ const maxFailedProbes = 3;
  * True: the host accepts or refuses the connection, so it runs. False: no host has this address.
  * Null: no answer.
  */
-export type AskHost = (endpoint: NodeEndpoint) => Promise<boolean | null>;
+export type HostProbe = (endpoint: NodeEndpoint) => Promise<boolean | null>;
 
 interface Found {
   readonly lives: boolean;
@@ -23,11 +23,11 @@ interface Found {
  * Whether the hosts of agents that are down still answer. The mesh knows it only where a host
  * closed the connection.
  */
-export class LivingHosts {
-  readonly #ask: AskHost;
+export class HostReachability {
+  readonly #ask: HostProbe;
   #found: ReadonlyMap<string, Found> = new Map();
 
-  constructor(ask: AskHost = connectTo) {
+  constructor(ask: HostProbe = connectTo) {
     this.#ask = ask;
   }
 

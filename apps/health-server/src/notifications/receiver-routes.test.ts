@@ -8,7 +8,7 @@ import { addReceiverRoutes } from "./receiver-routes.ts";
 function setUp() {
   let agreed = "";
   const ofFile = completeReceiver({ name: "file", type: "ntfy", target: "https://ntfy.example.org/topic" });
-  const messages = new AlertMessages({
+  const notifier = new AlertMessages({
     cluster: "test",
     nodeId: "server-1",
     servers: () => ({ isLeader: false, leaderId: "server-2", members: [] }),
@@ -28,7 +28,7 @@ function setUp() {
   });
   const app = createApp({ token: "token" });
   addReceiverRoutes(app, {
-    messages,
+    notifier,
     isInFile: (name) => name === "file",
     wallSeconds: () => 1,
     propose: async (proposal) => {
@@ -47,7 +47,7 @@ function setUp() {
     });
     return [answer.status, (await answer.json()) as ReceiverList & { detail: string }];
   };
-  return { call, targetOf: (name: string) => messages.settingsOf(name)?.target };
+  return { call, targetOf: (name: string) => notifier.settingsOf(name)?.target };
 }
 
 it("A receiver is added, shown without its secret, replaced and removed", async () => {

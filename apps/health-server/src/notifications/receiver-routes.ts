@@ -24,21 +24,21 @@ const receiverBody = receiverSettingsSchema
 const fieldsAnswer = z.object({ fields }).meta({ id: "ReceiverFields" });
 
 export interface ReceiverParts extends Pick<AlertParts, "propose" | "wallSeconds"> {
-  readonly messages: AlertMessages;
+  readonly notifier: AlertMessages;
   /** Whether the rules file names this receiver. */
   isInFile(name: string): boolean;
 }
 
 /** Adds the routes by which an operator says who gets messages about alerts, and tries it. */
 export function addReceiverRoutes(app: EndpointsApp, parts: ReceiverParts): void {
-  const { messages, propose, isInFile } = parts;
+  const { notifier, propose, isInFile } = parts;
   const addRoute = routeAdder(app, "alerts and decisions", {
     ...decisionRefusals,
     RECEIVER_UNKNOWN: { status: 404, title: "Receiver not found" },
     RECEIVER_IN_FILE: { status: 409, title: "Rejected" },
   });
   const list = (name?: string): ReceiverList => {
-    const rows = messages.rows().map((row) => ({ ...row, isInFile: isInFile(row.name) }));
+    const rows = notifier.rows().map((row) => ({ ...row, isInFile: isInFile(row.name) }));
     return {
       schema: receiverListSchemaName,
       receivers: rows.filter((row) => name === undefined || row.name === name),
@@ -75,7 +75,7 @@ export function addReceiverRoutes(app: EndpointsApp, parts: ReceiverParts): void
     handle: async ({ body: { fields = {}, ...body } }) => {
       const { type, name = type } = body;
       if (isInFile(name)) refuseInFile(name, "Change");
-      const target = body.target ?? receiverForms.targetOf(type, fields, messages.settingsOf(name));
+      const target = body.target ?? receiverForms.targetOf(type, fields, notifier.settingsOf(name));
       const receiver = completeReceiver({ ...body, target });
       await propose({ type: "set_receiver", receiver });
       return list(receiver.name);
@@ -89,7 +89,7 @@ export function addReceiverRoutes(app: EndpointsApp, parts: ReceiverParts): void
     role: "admin",
     answers: { 200: fieldsAnswer, 404: noReceiver },
     handle: ({ name }) => ({
-      fields: receiverForms.valuesOf(messages.settingsOf(name) ?? refuseUnknown(name)),
+      fields: receiverForms.valuesOf(notifier.settingsOf(name) ?? refuseUnknown(name)),
     }),
   });
   addRoute("DELETE /v1/receivers/:name", {
@@ -111,7 +111,7 @@ export function addReceiverRoutes(app: EndpointsApp, parts: ReceiverParts): void
     role: "admin",
     audit: ({ name }) => `Request a test notification for receiver ${name}`,
     answers: { 200: receiverTestSchema, 404: noReceiver },
-    handle: async ({ name }) => (await messages.test(name)) ?? refuseUnknown(name),
+    handle: async ({ name }) => (await notifier.test(name)) ?? refuseUnknown(name),
   });
 }
 

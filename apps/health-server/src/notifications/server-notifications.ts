@@ -7,11 +7,11 @@ import { notifierFacts } from "@ringrift/overview/internal";
 import type { Clock, StateFile } from "@ringrift/program";
 import { isLoopbackAddress, type OpenFault, type ReceiverSettings } from "@ringrift/protocol";
 
-export interface MessageParts {
+export interface NotificationParts {
   readonly config: Pick<HealthServerConfig, "clusterId" | "nodeId" | "publicUrl">;
   readonly clock: Pick<Clock, "nowSeconds" | "wallSeconds">;
   /** This server's own entry in the list of servers. */
-  readonly page: string | undefined;
+  readonly meshUrl: string | undefined;
   readonly mesh: Pick<Mesh, "status" | "isWaking">;
   readonly file: StateFile<SavedOutage>;
 }
@@ -20,12 +20,12 @@ export interface MessageParts {
  * This server's messages about alerts. It exists before the alerts, since they depend on the
  * receivers.
  */
-export class ServerMessages {
-  readonly #parts: MessageParts;
+export class ServerNotifications {
+  readonly #parts: NotificationParts;
   #messages: AlertMessages | null = null;
   #settings: () => readonly ReceiverSettings[] = () => [];
 
-  constructor(parts: MessageParts) {
+  constructor(parts: NotificationParts) {
     this.#parts = parts;
   }
 
@@ -40,7 +40,7 @@ export class ServerMessages {
    * operators added.
    */
   start(overview: Overview, rules: () => AlertRules): AlertMessages {
-    const { config, clock, page, mesh, file } = this.#parts;
+    const { config, clock, meshUrl, mesh, file } = this.#parts;
     this.#settings = remembered(
       () => [rules().receivers, overview.operatorDecisions().receivers],
       allReceivers,
@@ -51,7 +51,7 @@ export class ServerMessages {
       servers: () => ({ ...notifierFacts(mesh.status()), isWaking: mesh.isWaking() }),
       alerts: () => overview,
       receivers: this.#settings,
-      pageUrl: config.publicUrl ?? pageOf(page),
+      pageUrl: config.publicUrl ?? pageOf(meshUrl),
       nowSeconds: clock.nowSeconds,
       wallSeconds: clock.wallSeconds,
       file,

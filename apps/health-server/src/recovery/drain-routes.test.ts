@@ -11,7 +11,7 @@ afterEach(() => listening?.close());
 
 const known = Array.from({ length: 20 }, (_, index) => `gpu-${index + 1}`);
 
-/** A server of twenty agents, and a job scheduler that knows further nodes. */
+/** A server with 20 agents, and a scheduler that also has other nodes. */
 async function served(schedulers: readonly WorkScheduler[], jobs: NodeHealth["jobs"] = []) {
   const orchestrator = new HealthCheckOrchestrator({ emit: () => undefined });
   const facts = { role: "agent", link: "alive", lastSeenSeconds: 0, reason: "", version: "1" } as const;
@@ -63,7 +63,7 @@ function slurm() {
   return { scheduler, drains, drainOf, asked: () => asked };
 }
 
-it("a drained node stays as it is, and its reason is told", async () => {
+it("leaves an existing drain unchanged and returns its reason", async () => {
   const { scheduler } = slurm();
   const { order } = await served([scheduler]);
   const drain = { reason: "new fans", node: "gpu-1" };
@@ -76,9 +76,9 @@ it("a drained node stays as it is, and its reason is told", async () => {
   expect((await order("gpu-1", "undrain")).json).toMatchObject({ changed: false, drain: null });
 });
 
-it("asks back where more than a tenth of the watched nodes would be drained, with all that are wanted", async () => {
+it("requires confirmation if the whole batch would drain more than 10% of the monitored nodes", async () => {
   const { scheduler, drains, drainOf } = slurm();
-  // Nodes that nobody watches do not count.
+  // Unmonitored nodes do not count.
   for (const id of ["cpu-1", "cpu-2", "gpu-1"]) drains.set(id, drainOf(id, "old"));
   const { order } = await served([scheduler]);
   const refused = {
@@ -99,7 +99,7 @@ it("says why a node cannot be drained", async () => {
   expect(await other.order("gpu-1", "drain")).toMatchObject({ status: 503, json: { code: "NO_SCHEDULER" } });
 });
 
-it("asks the job scheduler once for its rights, however many ask at that moment", async () => {
+it("shares one scheduler permission check between concurrent requests", async () => {
   const { scheduler, asked } = slurm();
   const { get } = await served([scheduler]);
   const answers = await Promise.all([get(), get(), get()]);
@@ -109,7 +109,7 @@ it("asks the job scheduler once for its rights, however many ask at that moment"
   expect(asked()).toBe(2);
 });
 
-it("brings back a node that its job scheduler has down, and says so where it stays down", async () => {
+it("resumes a node that is down in the scheduler, and reports if it stays down", async () => {
   const { scheduler, drainOf } = slurm();
   const down = { ...drainOf("gpu-1", "Not responding"), state: "down" };
   const resumed: string[] = [];
@@ -123,7 +123,7 @@ it("brings back a node that its job scheduler has down, and says so where it sta
   expect([(await order("gpu-1", "undrain")).json, resumed]).toMatchObject([{ drain: down }, ["gpu-1"]]);
 });
 
-it("says that it misses Slurm where the nodes run its jobs", async () => {
+it("reports that Slurm is missing if the nodes run Slurm jobs", async () => {
   const job = { kind: "slurm", id: "7", name: "", user: null, startedAt: null, omittedProcesses: 0 } as const;
   const { get } = await served([], [{ ...job, processes: [] }]);
   expect((await get()).json).toMatchObject({

@@ -24,7 +24,7 @@ export interface DrainRouteParts {
   readonly isRepairEnabled?: () => boolean;
   /** Stops a running validation. @throws RingRiftError if the node must not be undrained yet */
   readonly beforeUndrain?: (node: string) => Promise<void>;
-  /** Has the leader look at the drained nodes soon. */
+  /** Makes the leader list the drained nodes soon. */
   readonly onChange: () => void;
 }
 
@@ -53,11 +53,11 @@ const drainBody = z
   })
   .meta({ id: "DrainBody" });
 
-/** Adds the routes by which an operator gives a node no new jobs. Running jobs go on. */
+/** Adds the routes that list, drain and undrain nodes. */
 export function addDrainRoutes(app: EndpointsApp, parts: DrainRouteParts): void {
   const { overview, schedulers, wallSeconds, onChange } = parts;
   const addRoute = routeAdder(app, "alerts and decisions", drainRefusals);
-  const facts = {
+  const common = {
     parameters: { id: "Node ID." },
     answers: {
       200: drainAnswerSchema,
@@ -66,19 +66,19 @@ export function addDrainRoutes(app: EndpointsApp, parts: DrainRouteParts): void 
       503: "No scheduler is available on this server. Try another server.",
     },
   } as const;
-  const answerOf = async (found: FoundNode, node: string, changed: boolean): Promise<DrainAnswer> => {
+  const responseOf = async (found: FoundNode, node: string, changed: boolean): Promise<DrainAnswer> => {
     const now = changed ? await found.in.look(found.name) : found;
     const drain = now?.drain ?? now?.down ?? null;
     if (changed) onChange();
     return { schema: drainAnswerSchemaName, node, changed, drain: drain && { ...drain, node } };
   };
-  let asking: Promise<readonly (SchedulerAccess | null)[]> | null = null;
-  /** Anybody may ask, and each question starts processes. So all who ask meanwhile get one answer. */
+  let pendingAccess: Promise<readonly (SchedulerAccess | null)[]> | null = null;
+  /** Any viewer can request this, and each check starts processes, so concurrent requests share one. */
   const access = async (): Promise<SchedulerAccess[]> => {
-    asking ??= Promise.all(schedulers.map((scheduler) => accessTo(scheduler, parts))).finally(() => {
-      asking = null;
+    pendingAccess ??= Promise.all(schedulers.map((scheduler) => accessTo(scheduler, parts))).finally(() => {
+      pendingAccess = null;
     });
-    const found = (await asking).filter((each) => each !== null);
+    const found = (await pendingAccess).filter((each) => each !== null);
     const runsSlurm = ({ jobs }: NodeHealth): boolean => jobs?.some(({ kind }) => kind === "slurm") === true;
     return found.length === 0 && overview.fleet().some(runsSlurm) ? [slurmNotFound] : found;
   };
@@ -94,35 +94,38 @@ export function addDrainRoutes(app: EndpointsApp, parts: DrainRouteParts): void 
     }),
   });
   addRoute("POST /v1/nodes/:id/drain", {
-    ...facts,
+    ...common,
     does: "Drains a node in the scheduler: no new jobs are scheduled, and running jobs continue. An existing drain is left unchanged.",
     role: "operator",
     audit: ({ id }, result) => `Drain node ${id}${result?.changed === false ? " (already drained)" : ""}`,
     body: drainBody,
     handle: async ({ id, body: { reason, by, confirmed, others } }, context) => {
       const found = await nodeToChange(parts, id);
-      if (found.drain !== null) return await answerOf(found, id, false);
+      if (found.drain !== null) return await responseOf(found, id, false);
       if (!confirmed) {
         const nodes = overview.fleet().map((node) => node.id);
         const drains = await listDrains([found.in], nodes);
-        assertFew(new Set([...drains.map(({ node }) => node), id, ...others]).size, nodes.length);
+        assertWithinDrainLimit(
+          new Set([...drains.map(({ node }) => node), id, ...others]).size,
+          nodes.length,
+        );
       }
       await found.in.drain(found, { reason, by: operatorName(context, by), alert: null });
-      return await answerOf(found, id, true);
+      return await responseOf(found, id, true);
     },
   });
   addRoute("POST /v1/nodes/:id/undrain", {
-    ...facts,
+    ...common,
     does: "Returns a drained node, or one that is down in Slurm, to service. A running validation is aborted first.",
     role: "operator",
     audit: ({ id }, result) => `Undrain node ${id}${result?.changed === false ? " (was not drained)" : ""}`,
     body: emptyBody,
     handle: async ({ id }) => {
       const found = await nodeToChange(parts, id);
-      if (found.drain === null && found.down === undefined) return await answerOf(found, id, false);
+      if (found.drain === null && found.down === undefined) return await responseOf(found, id, false);
       await parts.beforeUndrain?.(id);
       await found.in.undrain(found);
-      return await answerOf(found, id, true);
+      return await responseOf(found, id, true);
     },
   });
 }
@@ -136,7 +139,7 @@ async function accessTo(
   return { ...access, rebootWarnings: await scheduler.rebootWarnings?.() };
 }
 
-/** @throws RingRiftError where no job scheduler of this host has the node */
+/** @throws RingRiftError if no scheduler on this server manages the node */
 async function nodeToChange({ overview, schedulers }: DrainRouteParts, id: string): Promise<FoundNode> {
   assertAgent(overview.orchestrator, id);
   if (schedulers.length === 0)
@@ -158,10 +161,10 @@ async function nodeToChange({ overview, schedulers }: DrainRouteParts, id: strin
   });
 }
 
-/** @throws RingRiftError `MANY_DRAINED` where more than a tenth of all nodes would be drained */
-function assertFew(count: number, nodes: number): void {
+/** @throws RingRiftError `MANY_DRAINED` if more than 10% of all nodes would be drained */
+function assertWithinDrainLimit(count: number, nodes: number): void {
   if (count <= Math.max(1, nodes / 10)) return;
-  // Without a next step: the page and the command ask for it, each in its own way.
+  // No next step: the dashboard and the CLI each have their own confirmation prompt.
   throw new RingRiftError(`${count} of ${nodes} nodes would be out of service.`, { code: "MANY_DRAINED" });
 }
 

@@ -19,7 +19,7 @@ import {
   ProblemPublisher,
 } from "@ringrift/recovery/internal";
 import { agentIds } from "../decisions/proposals.ts";
-import { askAgent } from "../nodes/daemon-routes.ts";
+import { sendAgentRequest } from "../nodes/daemon-routes.ts";
 import type { TaskRunner } from "../tasks/task-runner.ts";
 import { addDrainRoutes } from "./drain-routes.ts";
 import { drainSchedulers } from "./drain-schedulers.ts";
@@ -99,8 +99,8 @@ export class ServerRecovery {
     // An older leader would neither supervise the tests nor finish the repair.
     if (order.type === "validate") mesh.assertUpgraded("validation");
     if (order.type === "approve_reboot") mesh.assertUpgraded("repair");
-    const answer = await askAgent(this.#parts, node, { type: "maintenance", order });
-    if ("maintenance" in answer) return answer;
+    const response = await sendAgentRequest(this.#parts, node, { type: "maintenance", order });
+    if ("maintenance" in response) return response;
     throw new RingRiftError(`${node} sent an invalid response.`, { code: "ANSWER_FAILED" });
   }
 

@@ -14,7 +14,7 @@ import {
 import { findEmptyNode, type MaintenanceLinks, startValidation } from "@ringrift/recovery/internal";
 import { z } from "zod";
 import { assertAgent } from "../decisions/proposals.ts";
-import { agentRefusals, fromAgent } from "../nodes/daemon-routes.ts";
+import { agentRefusals, agentResponses } from "../nodes/daemon-routes.ts";
 
 export interface ValidationParts extends MaintenanceLinks {
   readonly cluster: Pick<Overview, "orchestrator" | "recovery" | "fleet">;
@@ -28,8 +28,8 @@ export function addValidationRoutes(app: EndpointsApp, parts: ValidationParts): 
     NO_SCHEDULER: { status: 503, title: "No scheduler available" },
     default: { status: 409, title: "Rejected" },
   });
-  const facts = { role: "operator", parameters: { id: "Node ID." }, body } as const;
-  const answers = { ...fromAgent, 200: validationAnswerSchema, 404: "Node not found." } as const;
+  const common = { role: "operator", parameters: { id: "Node ID." }, body } as const;
+  const answers = { ...agentResponses, 200: validationAnswerSchema, 404: "Node not found." } as const;
   addRoute("GET /v1/validations", {
     does: "Lists the latest validation of each node. Earlier results are `VALIDATION_FINISHED` events.",
     role: "viewer",
@@ -44,7 +44,7 @@ export function addValidationRoutes(app: EndpointsApp, parts: ValidationParts): 
     }),
   });
   addRoute("POST /v1/nodes/:id/validate", {
-    ...facts,
+    ...common,
     does: "Starts the node's active tests, or returns the validation that is already running. Poll `GET /v1/validations` for its progress and result.",
     audit: ({ id }) => `Validate node ${id}`,
     answers: { ...answers, 409: "The node is not drained, empty and idle. See `detail`." },
@@ -58,18 +58,18 @@ export function addValidationRoutes(app: EndpointsApp, parts: ValidationParts): 
         empty,
         operatorName(context, by).slice(0, 100),
       );
-      return answerOf(id, maintenance.validation);
+      return responseOf(id, maintenance.validation);
     },
   });
   addRoute("POST /v1/nodes/:id/validate/abort", {
-    ...facts,
+    ...common,
     does: "Aborts the node's running validation. `result` is null if its tests are still stopping.",
     audit: ({ id }) => `Abort the validation of node ${id}`,
     answers: { ...answers, 409: "No validation is running." },
     handle: async ({ id, body: { by } }, context) => {
       assertAgent(parts.cluster.orchestrator, id);
       const operator = operatorName(context, by).slice(0, 100) || "an operator";
-      return answerOf(id, await abortValidation(parts, id, `Stopped by ${operator}.`));
+      return responseOf(id, await abortValidation(parts, id, `Stopped by ${operator}.`));
     },
   });
 }
@@ -109,7 +109,7 @@ function assertNoRebootDue({ cluster }: ValidationParts, node: string): void {
     });
 }
 
-function answerOf(node: string, validation: Validation | undefined): ValidationAnswer {
+function responseOf(node: string, validation: Validation | undefined): ValidationAnswer {
   if (validation === undefined)
     throw new RingRiftError(`No validation is running on ${node}.`, { code: "NO_VALIDATION" });
   return { schema: "ringrift.validation/1", node, validation };

@@ -17,7 +17,7 @@ import {
   type RuleTestNode,
   ruleTestSchemaName,
 } from "@ringrift/protocol";
-import { readPastAlerts } from "../alerts/resolved-alerts.ts";
+import { readResolvedAlerts } from "../alerts/resolved-alerts.ts";
 import { prometheusQuery } from "./prometheus-query.ts";
 import { describeRule, type TestedRule } from "./tested-rule.ts";
 
@@ -83,7 +83,7 @@ async function find(parts: ReplayParts, tested: TestedRule, time: Span): Promise
 /** The alerts that there were. */
 async function findAlerts({ events, alerts }: ReplayParts, kind: string, { from, to }: Span): Promise<Found> {
   const open = (alerts() ?? []).filter(({ state }) => state === "firing");
-  const past = await readPastAlerts(events, from, { kind });
+  const past = await readResolvedAlerts(events, from, { kind });
   const rows = [...past.rows, ...open].filter((row) => row.kind === kind);
   const spans = rows.map((row) => ({
     node: row.node,

@@ -10,7 +10,7 @@ export function isWildcard(host: string): boolean {
  * The address to register for a server without an entry in `servers`: its listen address, or else the interface address that
  * has the longest prefix in common with another server or with etcd.
  */
-export function likelyHost({ host, localAddresses }: SelfFacts, peerUrls: readonly string[]): string {
+export function advertisedHost({ host, localAddresses }: SelfFacts, peerUrls: readonly string[]): string {
   if (!isWildcard(host)) return host;
   const peers = peerUrls.map((url) => new URL(url).hostname.replace(/^\[|\]$/g, ""));
   const closeness = (address: string): number =>

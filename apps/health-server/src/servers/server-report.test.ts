@@ -14,17 +14,17 @@ function server() {
   const clock = { nowSeconds: () => now, wallSeconds: () => now };
   const report = new ServerReport({ version: "1", startedAt: start, thresholds: HealthThresholds, clock });
   /** @returns the faults that it reports after a look at this second */
-  const look = (
+  const update = (
     second: number,
     problems: Partial<HostProblems> = {},
     vote: Partial<Vote> = {},
     proof: MeshStatus["proof"] = noKey,
   ) => {
     now = start + second;
-    report.look({ proof, elector: vote as Vote }, { ...noProblem, ...problems });
+    report.update({ proof, elector: vote as Vote }, { ...noProblem, ...problems });
     return report.full().faults?.map(({ summary }) => summary);
   };
-  return { report, look };
+  return { report, update };
 }
 
 it.each([
@@ -34,32 +34,32 @@ it.each([
   [{ files: "full" }, { cannotSave: true }, ["The server cannot save its election state and is not voting"]],
   [{ address: "gone" }, { cannotSave: false }, ["The server cannot listen on its address"]],
 ])("a server with the problems %j and the vote %j reports %j", (problems, vote, faults) => {
-  expect(server().look(0, problems, vote)).toEqual(faults);
+  expect(server().update(0, problems, vote)).toEqual(faults);
 });
 
 it.each([
   [{ damaged: ["nodes.json"] }, {}],
   [{}, { damagedFiles: ["vote.json"] }],
 ])("a file that was damaged at the start is a fault for one day: %j %j", (problems, vote) => {
-  const { look } = server();
-  expect(look(daySeconds - 1, problems, vote)).toEqual([
+  const { update } = server();
+  expect(update(daySeconds - 1, problems, vote)).toEqual([
     expect.stringContaining("replaced an unusable state file"),
   ]);
-  expect(look(daySeconds, problems, vote)).toEqual([]);
+  expect(update(daySeconds, problems, vote)).toEqual([]);
 });
 
 it("checks its credentials once a minute however often it looks, and at once after a reload", () => {
-  const { report, look } = server();
+  const { report, update } = server();
   const checkedAt = (second: number): number => {
-    look(second);
+    update(second);
     return (report.full().checks[0]?.observedAt ?? 0) - start;
   };
   expect([0, 1, 59, 60, 61].map(checkedAt)).toEqual([0, 0, 0, 60, 60]);
-  report.renew();
+  report.recheckCredentials();
   expect(checkedAt(62)).toBe(62);
 });
 
 it("reports a certificate that expires soon", () => {
   const proof = { ...noKey, certificateExpiresAt: start + daySeconds };
-  expect(server().look(0, {}, {}, proof)).toEqual([expect.stringMatching(/certificate/)]);
+  expect(server().update(0, {}, {}, proof)).toEqual([expect.stringMatching(/certificate/)]);
 });

@@ -54,12 +54,12 @@ export class ServerReport {
   }
 
   /** Checks the credentials at the next look, after a reload. */
-  renew(): void {
+  recheckCredentials(): void {
     this.#checkedAt = Number.NEGATIVE_INFINITY;
   }
 
   /** Takes over how the server is now. */
-  look({ proof, elector }: Pick<MeshStatus, "proof" | "elector">, problems: HostProblems): void {
+  update({ proof, elector }: Pick<MeshStatus, "proof" | "elector">, problems: HostProblems): void {
     const { thresholds, clock } = this.#options;
     const now = clock.nowSeconds();
     if (now - this.#checkedAt >= checkEverySeconds) {

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseServers } from "@ringrift/mesh";
 import { expect, it, onTestFinished } from "vitest";
-import { ownVoter } from "./voter-id.ts";
+import { voterId } from "./voter-id.ts";
 
 const facts = { host: "0.0.0.0", port: 8790, nodeId: "b", localAddresses: ["10.0.0.2", "10.1.0.2"] };
 
@@ -11,7 +11,7 @@ function voterWith(hosts: readonly string[], files: readonly string[] = []): str
   const folder = mkdtempSync(join(tmpdir(), "ringrift-voter-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   for (const file of files) writeFileSync(join(folder, file), "");
-  return ownVoter(parseServers(hosts.map((host) => `ws://${host}:8790/mesh`).join()), facts, folder);
+  return voterId(parseServers(hosts.map((host) => `ws://${host}:8790/mesh`).join()), facts, folder);
 }
 
 it("a server votes under the id of its entry, and without one under its node id", () => {

@@ -10,7 +10,7 @@ import { registeredAddress } from "@ringrift/mesh/internal";
  *
  * @throws MeshError `SELF_NOT_IN_SERVERS` where several entries may be this server
  */
-export function ownVoter(servers: readonly ServerAddress[], facts: SelfFacts, dataDir: string): string {
+export function voterId(servers: readonly ServerAddress[], facts: SelfFacts, dataDir: string): string {
   const registered = registeredAddress(dataDir);
   if (registered !== undefined && isOwnEntry(registered, facts)) return registered.voter;
   if (!servers.some((server) => isOwnEntry(server, facts))) return facts.nodeId;

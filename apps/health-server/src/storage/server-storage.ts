@@ -16,7 +16,7 @@ const spareBytes = 64 * 1024 * 1024;
 const saveEverySeconds = 10;
 
 /** What a server keeps over a restart, but for its vote. */
-export interface ServerMemory {
+export interface ServerStorage {
   readonly dataDir: string;
   /** What could not be read, in sentences for people. The server goes on without it. */
   readonly damaged: readonly string[];
@@ -33,10 +33,10 @@ export interface ServerMemory {
   readonly usage: UsageStore;
 }
 
-export function openServerMemory(
+export function openServerStorage(
   config: Pick<HealthServerConfig, "dataDir" | "nodeId" | "jobErrors">,
   { log, clock, startedAtSeconds, version }: ProgramContext,
-): ServerMemory {
+): ServerStorage {
   const dataDir = join(config.dataDir, "health-server", config.nodeId);
   provideSortDirectory(dataDir);
   const damaged: string[] = [];
@@ -82,7 +82,7 @@ export function openServerMemory(
  * Gives the function that saves what a server knows: at once what must not be lost, and the rest
  * every 10 s.
  */
-export function savesWhenDue(
+export function createClusterSaver(
   file: StateFile<SavedOverview>,
   overview: Pick<Overview, "urgentPart" | "toSave">,
   { nowSeconds }: Pick<Clock, "nowSeconds">,

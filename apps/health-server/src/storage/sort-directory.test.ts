@@ -19,8 +19,8 @@ it("without a writable temporary directory, a large usage query sorts in the dat
     rmSync(dataDir, { recursive: true });
   });
   // In a new process, because SQLite chooses the directory once.
-  const script = `import("./server-storage.ts").then(async ({ openServerMemory }) => {
-    const { usage } = openServerMemory({ dataDir: process.argv[1], nodeId: "s1" }, { log: console, clock: {} });
+  const script = `import("./server-storage.ts").then(async ({ openServerStorage }) => {
+    const { usage } = openServerStorage({ dataDir: process.argv[1], nodeId: "s1" }, { log: console, clock: {} });
     await usage.exclusive(({ run }) => run([{ sql: process.argv[2] }]));
     process.exit();
   })`;
