@@ -448,6 +448,9 @@ importers:
       '@ringrift/job-watch':
         specifier: workspace:*
         version: link:../packages/job-watch
+      '@ringrift/kubernetes-client':
+        specifier: workspace:*
+        version: link:../packages/kubernetes-client
       '@ringrift/local':
         specifier: workspace:*
         version: link:../apps/local
@@ -511,6 +514,9 @@ importers:
       ws:
         specifier: 'catalog:'
         version: 8.23.0
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
 
   examples:
     devDependencies:

@@ -200,7 +200,9 @@ export const suites: readonly Suite[] = [
   {
     name: "kubernetes",
     tier: "full",
-    include: platform("kubernetes kubernetes-departures chart* node-conditions usage-kubernetes"),
+    include: platform(
+      "kubernetes kubernetes-client kubernetes-departures chart* node-conditions usage-kubernetes",
+    ),
     needs: ["Kubernetes", "etcd", "openssl"],
   },
   {

@@ -10,6 +10,8 @@ export interface HttpQuestion {
   readonly body?: string;
   /** Ends the question and the reading of its answer. */
   readonly signal: AbortSignal;
+  /** Lets the process exit while it waits for the response. */
+  readonly unref?: boolean;
 }
 
 export interface HttpAnswer {
@@ -33,7 +35,7 @@ export class HttpClient {
   }
 
   /** @throws the signal's reason when it aborts, else what the connection threw: see `connectionFault` */
-  ask(url: URL, { method, headers = {}, body, signal }: HttpQuestion): Promise<HttpAnswer> {
+  ask(url: URL, { method, headers = {}, body, signal, unref }: HttpQuestion): Promise<HttpAnswer> {
     return new Promise((resolve, reject) => {
       const options = { method, headers: { ...headers }, signal };
       const answered = (answer: IncomingMessage): void => {
@@ -44,6 +46,7 @@ export class HttpClient {
           ? httpsModule().request(url, { ...options, agent: this.#secureAgent() }, answered)
           : request(url, { ...options, agent: this.#plain }, answered);
       asked.on("error", (error) => reject(signal.aborted ? signal.reason : error));
+      if (unref) asked.on("socket", (socket) => socket.unref());
       asked.end(body);
     });
   }

@@ -51,7 +51,7 @@ it("the file of KUBECONFIG gives the current context, with files beside it or da
 });
 
 it.each([
-  ["exec", ours, "{ exec: { command: aws } }"],
+  ["exec.apiVersion", ours, "{ exec: { command: aws } }"],
   ["auth-provider", ours, "{ auth-provider: { name: oidc } }"],
   ["insecure-skip-tls-verify", "{ server: 'https://api', insecure-skip-tls-verify: true }", "{ token: a }"],
   ["proxy-url", "{ server: 'https://api', proxy-url: 'http://proxy' }", "{ token: a }"],

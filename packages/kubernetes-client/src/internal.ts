@@ -1,4 +1,7 @@
 // For RingRift packages only. These names can change in any version.
 
-export { roleStep } from "./kubernetes-api.ts";
+export { roleStep } from "./api-errors.ts";
+export { loadCredentials } from "./credentials.ts";
+export { listObjects } from "./object-list.ts";
+export { watchObjects } from "./object-watch.ts";
 export { readPodEnd } from "./pod-end.ts";

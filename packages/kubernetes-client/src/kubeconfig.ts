@@ -1,5 +1,6 @@
 // core: pure
 import { readBoolean, SchedulerError } from "@ringrift/protocol/internal";
+import { type ExecConfig, execConfigSchema } from "./exec-config.ts";
 
 const usable: ReadonlySet<string> = new Set([
   "server",
@@ -12,16 +13,24 @@ const usable: ReadonlySet<string> = new Set([
   "client-key",
   "client-key-data",
 ]);
-/** They change nothing for us. */
-const idle: ReadonlySet<string> = new Set(["extensions", "disable-compression"]);
+/** Ignored, or read separately. */
+const idle: ReadonlySet<string> = new Set(["exec", "extensions", "disable-compression"]);
+
+interface Kubeconfig {
+  /** The text fields of the cluster and the user. */
+  readonly fields: ReadonlyMap<string, string>;
+  readonly exec: ExecConfig | null;
+  /** The cluster's extension for the credential plugin. */
+  readonly execExtension: unknown;
+}
 
 /**
- * Reads the server and the user of the current context, all their fields side by side.
+ * Reads the cluster and the user of the current context.
  *
  * @param document What the file holds, parsed.
  * @throws SchedulerError
  */
-export function readKubeconfig(document: unknown): ReadonlyMap<string, string> {
+export function readKubeconfig(document: unknown): Kubeconfig {
   const context = named(document, "context", fieldOf(document, "current-context"));
   const parts = (["cluster", "user"] as const).map((kind) => named(document, kind, fieldOf(context, kind)));
   const fields = new Map<string, string>();
@@ -33,7 +42,12 @@ export function readKubeconfig(document: unknown): ReadonlyMap<string, string> {
   }
   if (!/^https:\/\/./.test(fields.get("server") ?? "") || !URL.canParse(fields.get("server") ?? ""))
     throw badKubeconfig("the server URL must start with https://");
-  return fields;
+  const [cluster, user] = parts;
+  const exec = execConfigSchema.nullable().safeParse(fieldOf(user, "exec") || null);
+  const [issue] = exec.error?.issues ?? [];
+  if (issue !== undefined) throw badKubeconfig(`${["exec", ...issue.path].join(".")}: ${issue.message}`);
+  const execExtension = entryOf(cluster, "extension", "client.authentication.k8s.io/exec");
+  return { fields, exec: exec.data ?? null, execExtension };
 }
 
 function fieldOf(of: unknown, name: string): unknown {
@@ -43,10 +57,14 @@ function fieldOf(of: unknown, name: string): unknown {
 }
 
 /** The part of that name in one of the file's lists. */
-function named(document: unknown, kind: "context" | "cluster" | "user", name: unknown): object {
+function entryOf(document: unknown, kind: string, name: unknown): unknown {
   const list = fieldOf(document, `${kind}s`);
   const found = Array.isArray(list) ? list.find((each) => fieldOf(each, "name") === name) : undefined;
-  const part = fieldOf(found, kind);
+  return fieldOf(found, kind);
+}
+
+function named(document: unknown, kind: "context" | "cluster" | "user", name: unknown): object {
+  const part = entryOf(document, kind, name);
   if (name === undefined || typeof part !== "object" || part === null)
     throw badKubeconfig(`${kind} ${name === undefined ? "for current-context" : `"${name}"`} not found`);
   return part;
@@ -56,7 +74,7 @@ export function badKubeconfig(why: string, cause?: unknown): SchedulerError {
   return new SchedulerError(`Failed to load KUBECONFIG: ${why}.`, {
     code: "SCHEDULER_FAILED",
     nextStep:
-      "Provide a single kubeconfig with the server URL, CA certificate and service account token. See `ringrift manual recovery`.",
+      "Provide a single kubeconfig with the server URL, the CA certificate, and a service account token or credential plugin. See `ringrift manual recovery`.",
     cause,
   });
 }

@@ -1,34 +1,15 @@
-import { readFileSync } from "node:fs";
 import type { RequestListener } from "node:http";
-import { createServer, type Server } from "node:https";
-import type { AddressInfo } from "node:net";
-import { fileURLToPath } from "node:url";
 import { SchedulerError } from "@ringrift/protocol/internal";
 import { afterEach, expect, it, vi } from "vitest";
 import { z } from "zod";
+import { startApi } from "./api-server.test.kit.ts";
 import { askKubernetes } from "./kubernetes-api.ts";
 
-const pem = (name: string): string =>
-  readFileSync(fileURLToPath(new URL(`../../mesh/fixtures/tls/${name}.pem`, import.meta.url)), "utf8");
-const servers: Server[] = [];
-afterEach(() => {
-  vi.restoreAllMocks();
-  for (const server of servers.splice(0)) {
-    server.closeAllConnections();
-    server.close();
-  }
-});
+afterEach(() => vi.restoreAllMocks());
 
 /** Asks an API that answers like this for a node. */
 async function ask(answer: RequestListener, certificate = "server-1"): Promise<unknown> {
-  const server = createServer({ cert: pem(certificate), key: pem(`${certificate}-key`) }, answer);
-  servers.push(server);
-  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
-  const credentials = {
-    server: `https://127.0.0.1:${(server.address() as AddressInfo).port}/clusters/a/`,
-    tls: { ca: pem("authority"), own: null },
-    token: "secret",
-  };
+  const credentials = await startApi(answer, certificate);
   return await askKubernetes(credentials, (askIt) =>
     askIt(z.object({ kind: z.literal("Node") }), "/api/v1/x"),
   );

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { hasKubernetes, type KubernetesEnv, readCredentials } from "./credentials.ts";
+import { hasKubernetes, type KubernetesEnv, loadCredentials } from "./credentials.ts";
 import { askKubernetes } from "./kubernetes-api.ts";
 
 const podSchema = z.object({ metadata: z.object({ labels: z.record(z.string(), z.string()).default({}) }) });
@@ -16,7 +16,7 @@ export async function readPodLabels(
 ): Promise<Readonly<Record<string, string>> | null> {
   if (!hasKubernetes(env)) return null;
   const [namespace, name] = pod.split("/").map(encodeURIComponent);
-  const found = await askKubernetes(readCredentials(env), (ask) =>
+  const found = await askKubernetes(await loadCredentials(env), (ask) =>
     ask(podSchema, `/api/v1/namespaces/${namespace}/pods/${name}?resourceVersion=0`, {
       accept: "application/json;as=PartialObjectMetadata;v=v1;g=meta.k8s.io",
     }),

@@ -9,13 +9,20 @@ export class SchedulerError extends RingRiftError {
   readonly retryAfterSeconds: number | undefined;
   /** The server lacks permission, so retrying soon is pointless. */
   readonly isForbidden: boolean;
+  /** From Kubernetes: 401 means invalid credentials, and 403 a missing permission. */
+  readonly httpStatus: number | undefined;
 
   constructor(
     message: string,
-    facts: ErrorFacts & { readonly retryAfterSeconds?: number; readonly isForbidden?: boolean },
+    facts: ErrorFacts & {
+      readonly retryAfterSeconds?: number;
+      readonly isForbidden?: boolean;
+      readonly httpStatus?: number;
+    },
   ) {
     super(message, facts);
     this.retryAfterSeconds = facts.retryAfterSeconds;
+    this.httpStatus = facts.httpStatus;
     this.isForbidden = facts.isForbidden ?? permissionError.test(message);
   }
 }

@@ -1,3 +1,3 @@
 export { isYamlMapping, parseYaml, type YamlDocument } from "./yaml-document.ts";
-export { readYamlText } from "./yaml-text.ts";
+export { loadYamlText, readYamlText } from "./yaml-text.ts";
 export { withSchemaTypes } from "./yaml-types.ts";

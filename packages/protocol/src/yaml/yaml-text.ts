@@ -1,10 +1,18 @@
-import { closeSync, openSync, readSync } from "node:fs";
+import { closeSync, createReadStream, openSync, readSync } from "node:fs";
 
 const maxBytes = 1024 * 1024;
 
 /** Reads a UTF-8 or UTF-16 file with normalized line endings. @throws if it is unreadable, RangeError if it exceeds 1 MiB */
 export function readYamlText(path: string): string {
-  const bytes = readStart(path, maxBytes + 1);
+  return decode(readStart(path, maxBytes + 1));
+}
+
+/** The asynchronous form of `readYamlText`. */
+export async function loadYamlText(path: string): Promise<string> {
+  return decode(Buffer.concat(await createReadStream(path, { end: maxBytes }).toArray()));
+}
+
+function decode(bytes: Buffer): string {
   if (bytes.length > maxBytes) throw new RangeError("file is larger than 1 MiB");
   const encoding = { fffe: "utf-16le", feff: "utf-16be" }[bytes.toString("hex", 0, 2)] ?? "utf-8";
   return new TextDecoder(encoding).decode(bytes).replace(/\r\n?/g, "\n");
