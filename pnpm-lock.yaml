@@ -200,6 +200,9 @@ importers:
       '@ringrift/endpoints':
         specifier: workspace:*
         version: link:../../packages/endpoints
+      '@ringrift/files':
+        specifier: workspace:*
+        version: link:../../packages/files
       '@ringrift/history':
         specifier: workspace:*
         version: link:../../packages/history
@@ -251,6 +254,9 @@ importers:
       '@ringrift/elector-etcd':
         specifier: workspace:*
         version: link:../../packages/elector-etcd
+      '@ringrift/files':
+        specifier: workspace:*
+        version: link:../../packages/files
       '@ringrift/http-client':
         specifier: workspace:*
         version: link:../../packages/http-client
@@ -278,6 +284,9 @@ importers:
       '@ringrift/diagnosis':
         specifier: workspace:*
         version: link:../../packages/diagnosis
+      '@ringrift/files':
+        specifier: workspace:*
+        version: link:../../packages/files
       '@ringrift/history':
         specifier: workspace:*
         version: link:../../packages/history

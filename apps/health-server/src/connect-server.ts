@@ -16,7 +16,7 @@ import type { ProgramContext } from "@ringrift/program";
 import { hostAndPort } from "@ringrift/protocol/internal";
 import { advertisedHost, isWildcard } from "./servers/advertised-address.ts";
 import type { ServerReport } from "./servers/server-report.ts";
-import { isOwnEntry, voterId } from "./servers/voter-id.ts";
+import { isOwnEntry, type VoterIdentity, voterId } from "./servers/voter-id.ts";
 import { type ListenTls, openServerTls, type ServerTls } from "./tls/server-tls.ts";
 
 const maxOtherServers = 6;
@@ -55,10 +55,10 @@ export async function connectServer(
     (list ?? []).map(({ address }) => address),
   );
   const facts = { host, port, nodeId, localAddresses };
-  const { self, servers } =
+  const { self, servers, confirmSelf } =
     config.elector === "etcd"
       ? withOwnEntry(config, configured, facts, dataDir)
-      : { self: voterId(configured, facts, dataDir), servers: configured };
+      : { ...voterId(configured, facts, dataDir), servers: configured };
   const own = servers.find(({ voter }) => voter === self) ?? servers.find((each) => isOwnEntry(each, facts));
   const meshLog: MeshLog = (level, message, fields) => log[level](fields ?? {}, message);
   const credentialFiles = { keyFile: config.meshKeyFile, tls: config.meshTls, caFile: config.meshTlsCaFile };
@@ -82,6 +82,7 @@ export async function connectServer(
     version,
     servers,
     self,
+    ...(confirmSelf && { confirmSelf }),
     dataDir,
     ...credentials,
     heartbeatIntervalMs: config.heartbeatIntervalSeconds * 1000,
@@ -120,15 +121,16 @@ function withOwnEntry(
   configured: readonly ServerAddress[],
   facts: SelfFacts,
   dataDir: string,
-): { readonly self: string; readonly servers: readonly ServerAddress[] } {
+): VoterIdentity & { readonly servers: readonly ServerAddress[] } {
   const usable = configured.filter(({ url }) => !isWildcard(new URL(url).hostname));
-  const self = voterId(usable, facts, dataDir);
-  if (usable.some(({ voter }) => voter === self)) return { self, servers: usable };
+  const identity = voterId(usable, facts, dataDir);
+  const { self } = identity;
+  if (usable.some(({ voter }) => voter === self)) return { ...identity, servers: usable };
   const own = usable.find((each) => isOwnEntry(each, facts));
   const others = usable.filter((each) => each !== own).slice(0, maxOtherServers);
   const peerUrls = [...others.map(({ url }) => url), ...(config.etcdEndpoints ?? [])];
   const url = own?.url ?? meshUrl(config, advertisedHost(facts, peerUrls));
-  return { self, servers: [...others, { voter: self, url }] };
+  return { ...identity, servers: [...others, { voter: self, url }] };
 }
 
 function meshUrl({ port, meshTlsCaFile, tlsCertFile }: HealthServerConfig, host: string): string {

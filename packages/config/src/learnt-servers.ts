@@ -1,6 +1,7 @@
 import { readFileSync, statSync } from "node:fs";
-import { chmod, mkdir, rename, writeFile } from "node:fs/promises";
+import { mkdir } from "node:fs/promises";
 import { dirname, join } from "node:path";
+import { replaceFile } from "@ringrift/files";
 import { systemDataDir } from "./settings.ts";
 
 const services = ["health-server", "node-agent"] as const;
@@ -34,10 +35,11 @@ export function learntServersWriter(
   const write = async (servers: readonly string[]): Promise<void> => {
     if (isSame(servers, read(path, given)?.servers ?? given)) return;
     await mkdir(dirname(path), { recursive: true });
-    const draft = `${path}.${process.pid}`;
-    await writeFile(draft, `${JSON.stringify({ given, servers })}\n`);
-    await chmod(draft, 0o644);
-    await rename(draft, path);
+    // Several agents on one host share this file.
+    await replaceFile(path, `${JSON.stringify({ given, servers })}\n`, {
+      mode: 0o644,
+      temporarySuffix: `.${process.pid}`,
+    });
   };
   return (servers) => {
     writing = writing.then(() => write(serverEntries(servers))).catch(onError);

@@ -10,6 +10,7 @@ import {
 } from "node:fs";
 import { homedir, hostname, tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { pathExists } from "@ringrift/files";
 import { readYamlText } from "@ringrift/protocol/internal/yaml";
 
 /** What the configuration needs to know of the machine; tests pass their own. */
@@ -42,7 +43,7 @@ export function thisMachine(): Machine {
       return stat.mode & 0o777;
     },
     countEntries: (path) => readdirSync(path).length,
-    ownFolder: (wanted) => (existsSync(wanted) || canMake(wanted) ? wanted : temporaryFolder()),
+    ownFolder: (wanted) => (mayExist(wanted) || canMake(wanted) ? wanted : temporaryFolder()),
   };
 }
 
@@ -52,6 +53,15 @@ function homeDirectory(): string {
     return homedir();
   } catch {
     return "";
+  }
+}
+
+/** An I/O error must not move a service to an empty data directory. Another user's directory is never usable. */
+function mayExist(path: string): boolean {
+  try {
+    return pathExists(path);
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code !== "EACCES";
   }
 }
 

@@ -1,5 +1,6 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { makeUnreadable } from "@ringrift/files/test-kit";
 import { expect, it } from "vitest";
 import { forever, sh, until, useRealDaemons } from "./daemons.test.kit.ts";
 import { groupMembers } from "./process/process-group.ts";
@@ -191,4 +192,20 @@ it("shows no value of a daemon's environment in answers, events or saved files",
   await daemons.stop();
   expect(JSON.stringify(shown)).not.toContain(secret);
   expect(readFileSync(join(stateDir, "state.json"), "utf8")).not.toContain(secret);
+});
+
+it("runs daemons while its state is unreadable, then restores the stops that no operator has overridden", async () => {
+  const stateDir = join(real.folder, "state");
+  const definitions = ["a", "b"].map((name) => ({ name, command: sh(forever) }));
+  const first = await real.start(definitions, { stateDir });
+  for (const { name } of definitions) await first.stopDaemon(name);
+  await first.stop();
+  const restore = makeUnreadable(join(stateDir, "state.json"));
+  const second = await real.start(definitions, { stateDir });
+  const states = () => second.daemons().map(({ state }) => state);
+  await until(() => expect(states()).toEqual(["running", "running"]));
+  await second.stopDaemon("b");
+  await second.startDaemon("b");
+  restore();
+  await until(() => expect(states()).toEqual(["stopped", "running"]));
 });

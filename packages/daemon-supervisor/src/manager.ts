@@ -61,7 +61,10 @@ export class Manager extends HealthCheckBase implements DaemonManager {
     checkTotalRestartLimits(limits);
     const nowMs = options.nowMs ?? (() => performance.now());
     const wallMs = options.wallMs ?? Date.now;
-    this.#takeover = new SupervisorTakeover({ ...options, nowMs, wallMs }, this.#runners);
+    this.#takeover = new SupervisorTakeover(
+      { ...options, nowMs, wallMs, onLateLoad: () => this.#restore() },
+      this.#runners,
+    );
     this.#host = {
       nowMs,
       wallMs,
@@ -307,6 +310,18 @@ export class Manager extends HealthCheckBase implements DaemonManager {
       const runner = this.#runners.get(name);
       if (runner !== undefined) await end(runner, name);
     });
+  }
+
+  /** An operator's request to this supervisor overrides a saved stop. */
+  #restore(): void {
+    for (const [name, memory] of this.#takeover.memories()) {
+      const runner = this.#runners.get(name);
+      runner?.record.restore(memory, this.#host.nowMs());
+      if (runner === undefined || !memory.stopped || this.#lastRequest.has(name)) continue;
+      void runner.stop({ reason: "An operator stopped the daemon.", byOperator: true });
+      void this.#lost(name, null);
+    }
+    this.#takeover.save();
   }
 
   #add(definition: DaemonDefinition, memory: DaemonMemory | null = null): void {

@@ -1,8 +1,16 @@
-import { appendFileSync, chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  appendFileSync,
+  chmodSync,
+  mkdtempSync,
+  promises,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { ListedEvent } from "@ringrift/protocol";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { FileStore } from "./file-store.ts";
 
 let folder: string;
@@ -81,4 +89,15 @@ describe("the events of a host in a plain file", () => {
     expect(store.problem()).toBeNull();
     expect(readFileSync(path, "utf8").trim().split("\n")).toHaveLength(2);
   });
+});
+
+it("does not compact a file that it cannot read", async () => {
+  const store = new FileStore(path, { onProblem, keep: 2 });
+  const read = vi.spyOn(promises, "readFile").mockRejectedValue(new Error("EIO"));
+  store.append([1, 2, 3, 4, 5].map((seq) => event(seq)));
+  await store.close();
+  read.mockRestore();
+  expect(store.problem()).toContain("EIO");
+  expect(await store.query({ limit: 9 })).toEqual([event(4), event(5)]);
+  await store.close();
 });

@@ -1,5 +1,6 @@
-import { appendFile, readFile, rename, writeFile } from "node:fs/promises";
+import { appendFile } from "node:fs/promises";
 import { dirname } from "node:path";
+import { readIfExists, replaceFile } from "@ringrift/files";
 import { makeDataFolder } from "@ringrift/program";
 import { errorText, type KnownStart, type ListedEvent, listedEventSchema } from "@ringrift/protocol";
 import { findEvents } from "./core/event-filter.ts";
@@ -36,7 +37,12 @@ export class FileStore implements EventStore {
   }
 
   async open(): Promise<StoredBefore> {
-    const stored = await this.#read("load");
+    const stored = await this.#read().catch((error: unknown) => {
+      // Not a `load` problem: nothing is lost, and every query reads the file again.
+      this.#onProblem(`Failed to read events from ${this.#path}: ${errorText(error)}.`, "save");
+      this.#endsCleanly = false;
+      return [];
+    });
     const starts = new Map<string, KnownStart>();
     for (const { emitter, start, number: upTo } of stored)
       starts.set(`${emitter}/${start}`, { emitter, start, upTo });
@@ -75,7 +81,7 @@ export class FileStore implements EventStore {
 
   async #all(): Promise<readonly ListedEvent[]> {
     const waiting = [...this.#waiting];
-    const stored = (await this.#read("save")).slice(-this.#keep);
+    const stored = (await this.#read().catch(() => [])).slice(-this.#keep);
     const lastSeq = stored.at(-1)?.seq ?? 0;
     return [...stored, ...waiting.filter(({ seq }) => seq > lastSeq)];
   }
@@ -113,23 +119,14 @@ export class FileStore implements EventStore {
   }
 
   async #shorten(): Promise<void> {
-    const kept = (await this.#read("save")).slice(-this.#keep);
-    const next = `${this.#path}.next`;
-    await writeFile(next, kept.map((event) => `${JSON.stringify(event)}\n`).join(""), { mode: 0o600 });
-    await rename(next, this.#path);
+    const kept = (await this.#read()).slice(-this.#keep);
+    await replaceFile(this.#path, kept.map((event) => `${JSON.stringify(event)}\n`).join(""));
     this.#lines = kept.length;
   }
 
-  /** The events of the file, each once; lines that are none are left out. */
-  async #read(during: "load" | "save"): Promise<readonly ListedEvent[]> {
-    let text = "";
-    try {
-      text = await readFile(this.#path, "utf8");
-    } catch (error) {
-      const isMissing = error instanceof Error && "code" in error && error.code === "ENOENT";
-      if (!isMissing && during === "load")
-        this.#onProblem(`Failed to read events from ${this.#path}: ${errorText(error)}.`, during);
-    }
+  /** Skips duplicate and invalid lines. @throws if the file is unreadable */
+  async #read(): Promise<readonly ListedEvent[]> {
+    const text = (await readIfExists(this.#path)) ?? "";
     this.#endsCleanly = text === "" || text.endsWith("\n");
     const lines = text.split("\n").filter((line) => line !== "");
     this.#lines = lines.length;

@@ -1,6 +1,7 @@
 import { appendFileSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { makeUnreadable } from "@ringrift/files/test-kit";
 import { createGpuRoster } from "@ringrift/probes-gpu/internal";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { boot, bootId, emptyHost, nowSeconds, write, xid } from "./kernel-log.test.kit.ts";
@@ -219,4 +220,23 @@ describe("a kernel log in the journal", () => {
       expect((await following.poll()).problem?.reason).toContain("no journal files were found");
     });
   });
+});
+
+it("reports new errors while its state is unreadable, and then counts each error once", async () => {
+  const { folder, log, start } = host();
+  write(log, xid(48));
+  await start().poll();
+  renameSync(log, `${log}.rotated`);
+  const restore = makeUnreadable(join(folder, "memory.json"));
+  const restarted = start();
+  write(log, xid(79));
+  expect(await news(restarted)).toEqual([79]);
+  expect((await restarted.poll()).memoryProblem).toContain("ELOOP");
+  restore();
+  const { faults, memoryProblem } = await restarted.poll();
+  expect(memoryProblem).toBeNull();
+  expect(faults.errorCounts()).toMatchObject([
+    { code: "48", count: 1 },
+    { code: "79", count: 1 },
+  ]);
 });

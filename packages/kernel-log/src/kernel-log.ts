@@ -13,7 +13,7 @@ import { readDiskFacts } from "./disk-facts.ts";
 import { createFileSource } from "./file-source.ts";
 import { createJournalSource } from "./journal-source.ts";
 import { createKmsgSource } from "./kmsg-source.ts";
-import { loadKernelLogMemory, saveKernelLogMemory } from "./memory-file.ts";
+import { type KernelLogMemory, loadKernelLogMemory, saveKernelLogMemory } from "./memory-file.ts";
 import type { KernelLogSource, SourceOptions, SourceRead } from "./source.ts";
 
 export interface KernelLogOptions {
@@ -66,18 +66,38 @@ export function createKernelLog(options: KernelLogOptions): KernelLog {
   let linesLost = 0;
   let memoryProblem: string | null = null;
   let saved = { cursor: "", at: Number.NEGATIVE_INFINITY };
+  let isMemoryUnreadable = false;
   let closed = false;
   let wasReadBefore = false;
   let isFirstRead = true;
   let isDeferred = options.defersBacklog ?? false;
   const startedAt = nowSeconds();
 
-  async function open(): Promise<{ faults: KernelFaults; source: KernelLogSource }> {
+  async function loadMemory(): Promise<KernelLogMemory | null> {
+    if (memoryFile === null) return null;
+    const result = await loadKernelLogMemory(memoryFile);
+    isMemoryUnreadable = result.state === "unreadable";
+    if (result.state === "unreadable")
+      memoryProblem = `failed to read ${memoryFile}: ${errorText(result.error)}`;
+    else if (result.state === "corrupt")
+      memoryProblem = `${memoryFile} was corrupt, so messages from this boot will be reported again`;
+    else memoryProblem = null;
+    return result.state === "loaded" ? result.value : null;
+  }
+
+  /** Replaying the log from the saved position merges the saved faults with the newer ones. */
+  async function retryMemory(): Promise<void> {
+    const memory = await loadMemory();
+    if (memory === null) return;
+    source?.close();
+    isFirstRead = true;
+    opened = open(memory);
+  }
+
+  async function open(
+    memory: KernelLogMemory | null,
+  ): Promise<{ faults: KernelFaults; source: KernelLogSource }> {
     const bootId = await readBootId(options.procRoot);
-    const loaded = memoryFile === null ? null : await loadKernelLogMemory(memoryFile);
-    if (loaded === "damaged")
-      memoryProblem = `${memoryFile ?? ""} was corrupt, so messages from this boot will be reported again`;
-    const memory = loaded === "damaged" ? null : loaded;
     wasReadBefore = memory?.cursor != null;
     const sourceOptions: SourceOptions = {
       bootId,
@@ -98,7 +118,8 @@ export function createKernelLog(options: KernelLogOptions): KernelLog {
   }
 
   async function read(): Promise<KernelLogEvidence> {
-    opened ??= open();
+    if (isMemoryUnreadable) await retryMemory();
+    opened ??= loadMemory().then(open);
     const { faults, source: reader } = await opened;
     const found = await (isFirstRead ? readToEnd(reader) : reader.read());
     let mustSave = false;
@@ -117,7 +138,7 @@ export function createKernelLog(options: KernelLogOptions): KernelLog {
     linesRead += found.lines.length;
     linesLost += found.lost;
     // Saved before it is reported: a crash in between loses an error and does not repeat it.
-    if (found.cursor !== null) await save(faults, found.cursor, mustSave);
+    if (found.cursor !== null && !isMemoryUnreadable) await save(faults, found.cursor, mustSave);
     return { faults, problem: found.problem, from, linesRead, linesLost, memoryProblem };
   }
 

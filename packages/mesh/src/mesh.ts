@@ -44,6 +44,8 @@ export interface MeshOptions {
   readonly self: string | null;
   /** Directory of a server's vote, and of the list that an agent has learnt; made when missing. */
   readonly dataDir: string;
+  /** The server stays out of elections, and retries, while this throws. For a `self` that depends on stored files. */
+  readonly confirmSelf?: () => void;
   /** Null, and no TLS either: only peers on this machine are accepted. */
   readonly keyring: Keyring | null;
   /**

@@ -1,6 +1,6 @@
-import { readFileSync } from "node:fs";
-import { rename, writeFile } from "node:fs/promises";
+import { writeFile } from "node:fs/promises";
 import { dirname } from "node:path";
+import { readIfExistsSync, replaceFile, retryLoad } from "@ringrift/files";
 import { makeDataFolder } from "@ringrift/program";
 import { errorText } from "@ringrift/protocol";
 import { type AuditEntry, auditEntrySchema } from "@ringrift/protocol/internal";
@@ -10,7 +10,7 @@ const entriesPerChunk = 500;
 
 /** An audit table that is persisted as JSON Lines. Writes never block a request. */
 export class AuditFile {
-  readonly table: AuditTable;
+  table: AuditTable;
   readonly #path: string;
   readonly #limit: number;
   readonly #warn: (text: string) => void;
@@ -28,6 +28,11 @@ export class AuditFile {
     this.#limit = limit;
     this.#warn = warn;
     this.#load();
+  }
+
+  /** False while the table lacks the stored entries. */
+  get isLoaded(): boolean {
+    return this.#readProblem === null;
   }
 
   problem(): string | null {
@@ -64,37 +69,46 @@ export class AuditFile {
   }
 
   async #append(entries: readonly AuditEntry[]): Promise<void> {
-    const options = { mode: 0o600, flush: true };
+    const maxLines = 1.5 * this.#limit;
+    if (!this.isLoaded && this.#lines > maxLines)
+      throw new Error("it cannot be compacted while it is unreadable");
     await writeFile(this.#path, [this.#endsCleanly ? "" : "\n", ...chunks(entries)].join(""), {
-      ...options,
+      mode: 0o600,
+      flush: true,
       flag: "a",
     });
     this.#endsCleanly = true;
     const written = new Set(entries);
     this.#pending = this.#pending.filter((entry) => !written.has(entry));
     this.#lines += entries.length;
-    if (this.#lines <= 1.5 * this.#limit) return;
+    if (this.#lines <= maxLines || !this.isLoaded) return;
     const kept = this.table.all();
-    await writeFile(`${this.#path}.next`, chunks(kept), options);
-    await rename(`${this.#path}.next`, this.#path);
+    await replaceFile(this.#path, chunks(kept));
     this.#lines = kept.length;
   }
 
   /** Synchronous, because sign-outs must be known before the first request. */
   #load(): void {
-    let text = "";
     try {
-      text = readFileSync(this.#path, "utf8");
+      this.#restore(readIfExistsSync(this.#path) ?? "");
     } catch (error) {
-      if (["ENOENT", "ENOTDIR"].includes((error as NodeJS.ErrnoException).code ?? "")) return;
       this.#readProblem = `Failed to read the audit log from ${this.#path}: ${errorText(error)}.`;
       this.#warn(this.#readProblem);
+      this.#endsCleanly = false;
+      retryLoad(this.#path, String, (result) => this.#restore(result.state === "loaded" ? result.value : ""));
     }
+  }
+
+  #restore(text: string): void {
     const lines = text.split("\n").filter((line) => line !== "");
     const entries = lines.flatMap((line) => parseLine(line) ?? []);
-    for (const entry of entries) this.table.add(entry);
+    // A table accepts each source's entries only in order.
+    const newer = this.table.all();
+    this.table = new AuditTable(this.#limit);
+    for (const entry of [...entries, ...newer]) this.table.add(entry);
+    this.#readProblem = null;
     this.#lines = lines.length;
-    this.#endsCleanly = text === "" || text.endsWith("\n");
+    this.#endsCleanly &&= text === "" || text.endsWith("\n");
     if (entries.length < lines.length)
       this.#warn(`Skipped unreadable lines in ${this.#path}: ${lines.length - entries.length}.`);
   }

@@ -1,9 +1,10 @@
-import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import fs, { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { makeUnreadable } from "@ringrift/files/test-kit";
 import { decodeFrame, encodeFrame, maxFrameBytes } from "@ringrift/protocol";
 import type { AuditCategory, AuditRecord } from "@ringrift/protocol/internal";
-import { afterEach, beforeEach, expect, it } from "vitest";
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { AuditLog } from "./audit-log.ts";
 
 let root = "";
@@ -166,4 +167,38 @@ it("reports a failing disk, and writes the entries once it recovers", async () =
   rmSync(join(root, "a"));
   await log.flush();
   expect([log.problem(), summaries(open("a"))]).toEqual([null, ["delayed"]]);
+});
+
+it("rejects earlier sessions while sign-outs are unreadable, and loses no entry", async () => {
+  const first = open("a");
+  first.record(record("session", "old", { endedSession: "ended" }));
+  await first.flush();
+  const issuedAt = now;
+  const restore = makeUnreadable(join(root, "a/session.v1.jsonl"));
+  const log = open("a");
+  const signedOut = () => ["ended", "open"].map((id) => log.isSignedOut({ id, issuedAt } as never));
+  log.record(record("session", "new"));
+  await log.flush();
+  expect(signedOut()).toEqual([true, true]);
+  expect(log.isSignedOut({ id: "later", issuedAt: now } as never)).toBe(false);
+  restore();
+  await vi.waitFor(() => expect(signedOut()).toEqual([true, false]));
+  await log.flush();
+  expect(log.problem()).toBeNull();
+  for (const each of [log, open("a")]) expect(summaries(each, "session")).toEqual(["old", "new"]);
+});
+
+it("does not compact a file that is writable but unreadable", async () => {
+  const first = open("a", 2);
+  first.record(record("change", "old"));
+  await first.flush();
+  vi.spyOn(fs.promises, "readFile").mockRejectedValue(new Error("EIO"));
+  vi.spyOn(fs, "readFileSync").mockImplementation(() => {
+    throw new Error("EIO");
+  });
+  const log = open("a", 2);
+  for (const summary of "abcd") log.record(record("change", summary));
+  await log.flush();
+  vi.restoreAllMocks();
+  expect(readFileSync(join(root, "a/change.v1.jsonl"), "utf8")).toContain('"old"');
 });

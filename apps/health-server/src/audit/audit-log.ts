@@ -37,6 +37,7 @@ export class AuditLog {
   readonly #options: AuditLogOptions;
   readonly #source = randomBytes(6).toString("hex");
   readonly #files: Readonly<Record<AuditCategory, AuditFile>>;
+  readonly #startedAt: number;
   readonly #refusals = new RefusalLimit();
   readonly #agentRecords = new Map<string, number>();
   /** Since the last tick. */
@@ -49,6 +50,7 @@ export class AuditLog {
     const open = (category: AuditCategory): AuditFile =>
       new AuditFile(join(directory, `${category}.v1.jsonl`), limits[category], (text) => log.error(text));
     this.#options = options;
+    this.#startedAt = Math.floor(options.wallSeconds());
     this.#files = {
       change: open("change"),
       node: open("node"),
@@ -65,9 +67,10 @@ export class AuditLog {
     return this.#files[category].table;
   }
 
-  /** Also true for a session so old that its sign-out could have been deleted. */
+  /** Also true for a session so old that its sign-out could have been deleted, or be in an unreadable file. */
   isSignedOut({ id, issuedAt }: SessionClaim): boolean {
-    const table = this.table("session");
+    const { table, isLoaded } = this.#files.session;
+    if (!isLoaded && issuedAt < this.#startedAt) return true;
     return table.hasEnded(id) || issuedAt <= (table.completeSince ?? 0);
   }
 

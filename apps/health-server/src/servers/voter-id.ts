@@ -1,7 +1,13 @@
-import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { pathExists } from "@ringrift/files";
 import { findSelf, type SelfFacts, type ServerAddress } from "@ringrift/mesh";
 import { registeredAddress } from "@ringrift/mesh/internal";
+
+export interface VoterIdentity {
+  readonly self: string;
+  /** Present if the data directory was unreadable. Throws until it confirms `self`. */
+  readonly confirmSelf?: () => void;
+}
 
 /**
  * The id under which this server votes: that of its entry in the settings, else its node id. A
@@ -10,13 +16,30 @@ import { registeredAddress } from "@ringrift/mesh/internal";
  *
  * @throws MeshError `SELF_NOT_IN_SERVERS` where several entries may be this server
  */
-export function voterId(servers: readonly ServerAddress[], facts: SelfFacts, dataDir: string): string {
+export function voterId(servers: readonly ServerAddress[], facts: SelfFacts, dataDir: string): VoterIdentity {
+  try {
+    return { self: storedVoter(servers, facts, dataDir) };
+  } catch {
+    // The server still monitors, but a vote under a guessed ID could be its second one.
+    const self = servers.some((server) => isOwnEntry(server, facts))
+      ? findSelf(servers, facts)
+      : facts.nodeId;
+    const confirmSelf = (): void => {
+      const stored = storedVoter(servers, facts, dataDir);
+      if (stored !== self)
+        throw new Error(`its voter ID ${stored} was unreadable at startup; restart the server`);
+    };
+    return { self, confirmSelf };
+  }
+}
+
+function storedVoter(servers: readonly ServerAddress[], facts: SelfFacts, dataDir: string): string {
   const registered = registeredAddress(dataDir);
   if (registered !== undefined && isOwnEntry(registered, facts)) return registered.voter;
   if (!servers.some((server) => isOwnEntry(server, facts))) return facts.nodeId;
   const listed = findSelf(servers, facts);
   const hasVoted = (voter: string): boolean =>
-    existsSync(join(dataDir, `vote-${encodeURIComponent(voter)}.json`));
+    pathExists(join(dataDir, `vote-${encodeURIComponent(voter)}.json`));
   return hasVoted(facts.nodeId) && !hasVoted(listed) ? facts.nodeId : listed;
 }
 

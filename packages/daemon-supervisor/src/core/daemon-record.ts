@@ -310,6 +310,13 @@ export class DaemonRecord {
     };
   }
 
+  /** Adds an earlier supervisor's history. The backoff is not restored, because the daemon has run since. */
+  restore({ restarts, lastDueMs, lastExit }: DaemonMemory, now: number): void {
+    this.#restarts += restarts;
+    this.lastDueMs ??= lastDueMs ?? null;
+    this.#lastExit ??= lastExit && { text: lastExit.text, at: now - lastExit.ageMs };
+  }
+
   /** What must outlive this supervisor. */
   memory(now: number): DaemonMemory {
     const lastExit = this.#lastExit;

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { forever, sh, until, useRealDaemons } from "../daemons.test.kit.ts";
 import { otherSupervisor } from "../supervisor.test.kit.ts";
-import { readState } from "./supervisor-state.ts";
+import { SupervisorStateFile } from "./supervisor-state.ts";
 
 const real = useRealDaemons();
 
@@ -88,7 +88,9 @@ it("a state can always be read, also when the program of a run has ended before 
   const problems: string[] = [];
   for (let i = 0; i < 30; i += 1) {
     await manager.startDaemon("a");
-    readState(join(stateDir, "state.json"), (text) => problems.push(text));
+    new SupervisorStateFile(join(stateDir, "state.json"), (text) => problems.push(text)).load(
+      () => undefined,
+    );
     await until(() => expect(real.one("a").state).toBe("completed"));
   }
   expect(problems).toEqual([]);

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { readState, StateWriter, type SupervisorState } from "./supervisor-state.ts";
+import { type SupervisorState, SupervisorStateFile } from "./supervisor-state.ts";
 
 let folder = "";
 let told: string[] = [];
@@ -16,6 +16,7 @@ afterEach(() => {
 
 const path = (): string => join(folder, "state.json");
 const tell = (text: string): number => told.push(text);
+const load = () => new SupervisorStateFile(path(), tell).load(() => undefined);
 const memory = {
   restarts: 3,
   attempt: 1,
@@ -33,40 +34,40 @@ const state = (savedAtMs: number): SupervisorState => ({
 });
 
 it("is read back as it was written, of several changes the last, with nothing lying beside it", async () => {
-  const writer = new StateWriter(path(), tell);
+  const writer = new SupervisorStateFile(path(), tell);
   for (let i = 0; i < 10; i += 1) writer.save(() => state(i));
   await writer.close();
-  expect(readState(path(), tell)).toEqual(state(9));
+  expect(load()).toEqual(state(9));
   expect(readdirSync(folder)).toEqual(["state.json"]);
   expect(told).toEqual([]);
 });
 
 it("is on disk when a flush resolves, also one that was asked for while something older was being written", async () => {
-  const writer = new StateWriter(path(), tell);
+  const writer = new SupervisorStateFile(path(), tell);
   for (let i = 0; i < 20; i += 1) {
     writer.save(() => state(i));
     const flushed = writer.flush();
     writer.save(() => state(i + 0.5));
     await Promise.all([flushed, writer.flush()]);
-    expect(readState(path(), tell)?.savedAtMs).toBe(i + 0.5);
+    expect(load()?.savedAtMs).toBe(i + 0.5);
   }
   await writer.close();
 });
 
 it("is not written when nothing changed", async () => {
-  const writer = new StateWriter(path(), tell);
+  const writer = new SupervisorStateFile(path(), tell);
   writer.save(() => null);
   await writer.close();
   expect(readdirSync(folder)).toEqual([]);
 });
 
 it("is written as soon as the disk takes it again, and the failure is reported once", async () => {
-  mkdirSync(`${path()}.part`);
-  const writer = new StateWriter(path(), tell);
+  mkdirSync(`${path()}.new`);
+  const writer = new SupervisorStateFile(path(), tell);
   writer.save(() => state(1));
   await vi.waitFor(() => expect(told).toHaveLength(1));
-  rmSync(`${path()}.part`, { recursive: true });
-  await vi.waitFor(() => expect(readState(path(), tell)).toEqual(state(1)));
+  rmSync(`${path()}.new`, { recursive: true });
+  await vi.waitFor(() => expect(load()).toEqual(state(1)));
   await writer.close();
   expect(told).toHaveLength(1);
 });
@@ -78,8 +79,8 @@ it.each([
   ["binary", "\0\u0001\u0002"],
 ])("is set aside and reported when it is %s", (_, text) => {
   writeFileSync(path(), text);
-  expect(readState(path(), tell)).toBeNull();
+  expect(load()).toBeNull();
   expect(told).toHaveLength(1);
   expect(readFileSync(`${path()}.bad`, "utf8")).toBe(text);
-  expect(readState(path(), tell)).toBeNull();
+  expect(load()).toBeNull();
 });

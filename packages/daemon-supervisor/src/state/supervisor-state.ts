@@ -1,6 +1,6 @@
-import { readFileSync, renameSync } from "node:fs";
-import { mkdir, open, rename } from "node:fs/promises";
+import { mkdir } from "node:fs/promises";
 import { dirname } from "node:path";
+import { type LoadResult, loadFileSync, replaceFile, retryLoad } from "@ringrift/files";
 import { errorText, type Shape } from "@ringrift/protocol";
 import { z } from "zod";
 import { daemonMemorySchema } from "../core/daemon-memory.ts";
@@ -33,26 +33,10 @@ const stateSchema = z.object({
 /** What a supervisor leaves to the next one. */
 export interface SupervisorState extends Shape<typeof stateSchema> {}
 
-/** Reads the state at `path`, null for none. A damaged state is set aside and reported. */
-export function readState(path: string, onProblem: (text: string) => void): SupervisorState | null {
-  try {
-    return stateSchema.parse(JSON.parse(readFileSync(path, "utf8")));
-  } catch (error) {
-    const code = error instanceof Error && "code" in error ? error.code : undefined;
-    if (code === "ENOENT" || code === "ENOTDIR") return null;
-    const why = error instanceof z.ZodError ? z.prettifyError(error).slice(0, 300) : errorText(error);
-    onProblem(`Moved supervisor state file ${path} to ${path}.bad and reset the restart counts: ${why}`);
-    try {
-      renameSync(path, `${path}.bad`);
-    } catch (cause) {
-      onProblem(`Failed to rename supervisor state file ${path}: ${errorText(cause)}`);
-    }
-    return null;
-  }
-}
+const parseState = (text: string): SupervisorState => stateSchema.parse(JSON.parse(text));
 
-/** Writes the newest state. A reader finds the old or the new one, never a part. */
-export class StateWriter {
+/** Loads the state and writes the newest one atomically. */
+export class SupervisorStateFile {
   readonly #path: string;
   readonly #onProblem: (text: string) => void;
   #writing: Promise<void> | null = null;
@@ -64,14 +48,44 @@ export class StateWriter {
   #current: Promise<void> = Promise.resolve();
   #problem = "";
   #closes = false;
+  /** Set while the file is unreadable. */
+  #cancelLoad: (() => void) | null = null;
 
   constructor(path: string, onProblem: (text: string) => void) {
     this.#path = path;
     this.#onProblem = onProblem;
   }
 
+  /** Null if the file is absent, corrupt or unreadable. In the last case, `save` is ignored until `onLateLoad`. */
+  load(onLateLoad: (state: SupervisorState | null) => void): SupervisorState | null {
+    const result = loadFileSync(this.#path, parseState);
+    if (result.state !== "unreadable") return this.#stateOf(result);
+    this.#onProblem(
+      `Failed to read supervisor state file ${this.#path}: ${errorText(result.error)}. All daemons run, including stopped ones, until it is readable.`,
+    );
+    this.#cancelLoad = retryLoad(this.#path, parseState, (late) => {
+      this.#cancelLoad = null;
+      onLateLoad(this.#stateOf(late));
+    });
+    return null;
+  }
+
+  #stateOf(result: LoadResult<SupervisorState>): SupervisorState | null {
+    if (result.state !== "corrupt") return result.state === "loaded" ? result.value : null;
+    const { error, moveError } = result;
+    const path = this.#path;
+    const why = error instanceof z.ZodError ? z.prettifyError(error).slice(0, 300) : errorText(error);
+    this.#onProblem(
+      `Moved supervisor state file ${path} to ${path}.bad and reset the restart counts: ${why}`,
+    );
+    if (moveError !== undefined)
+      this.#onProblem(`Failed to rename supervisor state file ${path}: ${errorText(moveError)}`);
+    return null;
+  }
+
   /** Writes what `state` returns, if it is not null. Changes that come close together are one. */
   save(state: () => SupervisorState | null): void {
+    if (this.#cancelLoad !== null) return;
     this.#next = { state, tried: this.#next?.tried ?? Promise.withResolvers() };
     this.#writing ??= this.#writeAll();
   }
@@ -87,6 +101,7 @@ export class StateWriter {
   /** Resolves when all that was asked for has been written, or could not be. */
   async close(): Promise<void> {
     this.#closes = true;
+    this.#cancelLoad?.();
     await this.#writing;
   }
 
@@ -110,7 +125,8 @@ export class StateWriter {
   async #write(state: SupervisorState | null): Promise<SupervisorState | null> {
     if (state === null) return null;
     try {
-      await writeAtomically(this.#path, JSON.stringify(state));
+      await mkdir(dirname(this.#path), { recursive: true, mode: 0o700 });
+      await replaceFile(this.#path, JSON.stringify(state));
       this.#problem = "";
       return null;
     } catch (error) {
@@ -138,18 +154,3 @@ const gatherMs = 50;
 const retryMs = 1_000;
 /** A disk that hangs must not keep a daemon from being stopped. */
 const longestFlushMs = 1_000;
-
-async function writeAtomically(path: string, text: string): Promise<void> {
-  const part = `${path}.part`;
-  await mkdir(dirname(path), { recursive: true, mode: 0o700 });
-  const file = await open(part, "w", 0o600);
-  try {
-    await file.writeFile(text);
-    await file.sync();
-  } finally {
-    await file.close();
-  }
-  await rename(part, path);
-  const folder = await open(dirname(path), "r");
-  await folder.sync().finally(() => folder.close());
-}

@@ -7,7 +7,7 @@ import { makeFifos } from "./fifo.ts";
 import { refugeOf, scopeOf } from "./refuge.ts";
 import { RunFiles } from "./run-files.ts";
 import { takeSupervisorLock } from "./supervisor-lock.ts";
-import { readState, StateWriter, type SupervisorState } from "./supervisor-state.ts";
+import { type SupervisorState, SupervisorStateFile } from "./supervisor-state.ts";
 
 /**
  * What a supervisor keeps on disk, for itself and for the one after it. Where the disk takes nothing new, the pipes of its daemons
@@ -17,24 +17,26 @@ export class SupervisorStore {
   /** Names the runs of this state directory among all of the host. */
   readonly scope: string;
   /** What the supervisor before left; null when there is nothing. */
-  readonly earlier: SupervisorState | null;
+  earlier: SupervisorState | null;
   readonly #folder: string;
   #refuge: string | null;
-  readonly #writer: StateWriter;
+  readonly #stateFile: SupervisorStateFile;
   readonly #onProblem: (text: string) => void;
   #isReported = false;
   readonly #unlocks: readonly (() => void)[];
 
   /** @throws RingRiftError `SUPERVISOR_ALREADY_RUNNING` */
-  constructor(folder: string, nowMs: number, onProblem: (text: string) => void) {
+  constructor(folder: string, nowMs: number, onProblem: (text: string) => void, onLateLoad: () => void) {
     this.#folder = folder;
     this.#onProblem = onProblem;
     this.scope = scopeOf(folder);
     this.#refuge = refugeOf(this.scope, false);
     this.#unlocks = this.#lock(nowMs);
-    const path = join(folder, "state.json");
-    this.earlier = readState(path, onProblem);
-    this.#writer = new StateWriter(path, onProblem);
+    this.#stateFile = new SupervisorStateFile(join(folder, "state.json"), onProblem);
+    this.earlier = this.#stateFile.load((state) => {
+      this.earlier = state;
+      onLateLoad();
+    });
   }
 
   logPath(daemon: string): string {
@@ -72,17 +74,17 @@ export class SupervisorStore {
 
   /** Soon writes what `state` then returns, unless that is null. */
   save(state: () => SupervisorState | null): void {
-    this.#writer.save(state);
+    this.#stateFile.save(state);
   }
 
   /** What was given to `save` is on disk, as far as the disk takes it. */
   async flush(): Promise<void> {
-    await this.#writer.flush();
+    await this.#stateFile.flush();
   }
 
   /** Lets another supervisor have the directory, once everything is written. */
   async close(): Promise<void> {
-    await this.#writer.close();
+    await this.#stateFile.close();
     this.#removeRefuge();
     for (const unlock of this.#unlocks) unlock();
   }

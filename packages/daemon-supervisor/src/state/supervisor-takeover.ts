@@ -28,6 +28,8 @@ export interface SuccessionOptions {
   readonly log: (level: LogLevel, message: string, fields?: Readonly<Record<string, unknown>>) => void;
   readonly nowMs: () => number;
   readonly wallMs: () => number;
+  /** Called when a state file that was unreadable at startup has been loaded. */
+  readonly onLateLoad: () => void;
 }
 
 /**
@@ -161,10 +163,10 @@ export class SupervisorTakeover {
   }
 
   #open(): SupervisorStore | null {
-    const { stateDir, log, wallMs } = this.#options;
+    const { stateDir, log, wallMs, onLateLoad } = this.#options;
     return stateDir === undefined
       ? null
-      : new SupervisorStore(stateDir, wallMs(), (text) => log("error", text));
+      : new SupervisorStore(stateDir, wallMs(), (text) => log("error", text), onLateLoad);
   }
 
   async #startLogWriter(): Promise<void> {

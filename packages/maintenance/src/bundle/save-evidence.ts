@@ -1,15 +1,6 @@
-import {
-  closeSync,
-  constants,
-  fstatSync,
-  fsyncSync,
-  mkdirSync,
-  openSync,
-  readdirSync,
-  rmSync,
-  statSync,
-} from "node:fs";
+import { closeSync, constants, fstatSync, mkdirSync, openSync, readdirSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
+import { syncDirectorySync } from "@ringrift/files";
 import { errorText, RingRiftError } from "@ringrift/protocol";
 import { writeArchive } from "./archive-file.ts";
 import type { BundleOptions } from "./bundle-options.ts";
@@ -33,21 +24,17 @@ export async function saveEvidence(
   const path = join(options.dataDir, "evidence");
   const at = new Date();
   const name = `${bundleName(options.nodeId, at)}.tar.gz`;
-  const opened: number[] = [];
+  let descriptor: number | undefined;
   try {
     mkdirSync(path, { recursive: true, mode: 0o700 });
-    opened.push(openSync(options.dataDir, constants.O_DIRECTORY));
-    const descriptor = openSync(path, constants.O_DIRECTORY | constants.O_NOFOLLOW);
-    opened.push(descriptor);
+    syncDirectorySync(options.dataDir);
+    descriptor = openSync(path, constants.O_DIRECTORY | constants.O_NOFOLLOW);
     const { uid, mode } = fstatSync(descriptor);
     if (uid !== process.geteuid?.() || (mode & 0o022) !== 0)
       throw new Error("another user can write to the directory");
     // The owner of the data directory could swap `path` for a symlink at any time, but not the open directory.
     const directory = `/proc/self/fd/${descriptor}`;
-    const save = (archive: Buffer): void => {
-      writeArchive(join(directory, name), archive);
-      for (const each of opened) fsyncSync(each);
-    };
+    const save = (archive: Buffer): void => writeArchive(join(directory, name), archive);
     makeRoom(directory);
     save(
       (await createBundle(options, at, { alert, ...(signal && { signal }), beforeBugReport: save })).archive,
@@ -61,7 +48,7 @@ export async function saveEvidence(
       cause,
     });
   } finally {
-    for (const each of opened) closeSync(each);
+    if (descriptor !== undefined) closeSync(descriptor);
   }
 }
 

@@ -1,5 +1,6 @@
-import { existsSync, lstatSync, readdirSync } from "node:fs";
+import { lstatSync, readdirSync } from "node:fs";
 import { join } from "node:path";
+import { pathExists } from "@ringrift/files";
 import { followLinks, type HostTrees, hostTrees } from "@ringrift/probe-kit/internal";
 import { errorText, type Scheduler } from "@ringrift/protocol";
 import { loadMaintenanceConfig } from "../config/maintenance-config.ts";
@@ -51,7 +52,7 @@ function hasServerFiles({ hostRoot, podLogsRoot }: HostTrees, dataDir: string): 
       ["var/lib/ringrift", dataDir].some((directory) => has(directory, "health-server")) ||
       // Packages install the unit on every node, so only an enabled one counts.
       has("etc/systemd/system/multi-user.target.wants", "ringrift-server.service") ||
-      (existsSync(podLogsRoot) && readdirSync(podLogsRoot).some((pod) => serverPod.test(pod)))
+      (pathExists(podLogsRoot) && readdirSync(podLogsRoot).some((pod) => serverPod.test(pod)))
     );
   } catch {
     // A server that cannot be ruled out must not be rebooted.

@@ -129,7 +129,15 @@ export class AgentPeer extends HealthCheckBase implements Mesh {
   }
 
   async start(): Promise<void> {
-    const remembered = this.#file.read();
+    const remembered = this.#file.read((saved) => {
+      const origin = this.#known.origin;
+      if (saved !== null) this.#known.rememberLate(saved);
+      if (this.#known.origin === undefined) return;
+      if (this.#known.origin !== origin) this.#clusterView = new ClusterView();
+      this.#file.keep(this.#known.toRemember());
+      this.#hub.servers(this.#known.addresses());
+      this.#links.connect();
+    });
     if (remembered !== null) this.#known.remember(remembered);
     if (this.#known.differsFromHints()) this.#hub.servers(this.#known.addresses());
     this.#hub.member(this.#ownView());
@@ -259,6 +267,7 @@ export class AgentPeer extends HealthCheckBase implements Mesh {
     if (this.#stopped) return;
     this.#stopped = true;
     this.#ticker?.stop();
+    this.#file.close();
     // Time for `leave` to be sent.
     if (this.#links.leave())
       await new Promise((resolve) => {

@@ -27,6 +27,11 @@ export class KnownServers {
     this.#requiresTls = requiresTls;
   }
 
+  /** Identifies the cluster; undefined until a list is known. */
+  get origin(): ServerList["origin"] | undefined {
+    return this.#list?.origin;
+  }
+
   addresses(): readonly ServerAddress[] {
     return this.#list === null ? this.#hints : withOwnAddresses(this.#list, this.#named(), this.#requiresTls);
   }
@@ -135,6 +140,14 @@ export class KnownServers {
   remember({ list, found }: Remembered): void {
     this.#list = list;
     for (const { url, voter } of found) this.found(url, voter);
+  }
+
+  /** Applies a saved list as if it had been known before the connected servers sent theirs. */
+  rememberLate(saved: Remembered): void {
+    if (this.#list !== null && isOneCluster(this.#list, saved.list) && !isNewer(saved.list, this.#list))
+      return;
+    this.remember({ ...saved, found: saved.found.filter(({ url }) => !this.#found.has(url)) });
+    for (const [voter, list] of [...this.#said]) this.hear(voter, list);
   }
 
   #named(): ServerAddress[] {

@@ -1,6 +1,6 @@
-import { readFileSync } from "node:fs";
-import { mkdir, rename, rm, writeFile } from "node:fs/promises";
+import { mkdir, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
+import { readIfExistsSync, replaceFile, retryLoad } from "@ringrift/files";
 import { errorText, serverListSchema } from "@ringrift/protocol";
 import type { MeshOptions } from "../mesh.ts";
 import type { Remembered } from "./known-servers.ts";
@@ -12,6 +12,8 @@ export class ServersFile {
   readonly #log: MeshOptions["log"];
   /** Null for no file. */
   #text: string | null = null;
+  /** Set while the file is unreadable. */
+  #cancelLoad: (() => void) | null = null;
   #writing: Promise<void> = Promise.resolve();
 
   constructor({ dataDir, servers, clusterId, log }: MeshOptions) {
@@ -20,10 +22,28 @@ export class ServersFile {
     this.#log = log;
   }
 
-  /** Null also where it cannot be read: the servers of the settings tell the list again. */
-  read(): Remembered | null {
+  /** Null also if the file is unreadable. Saving is then suspended until `onLateLoad` is called. */
+  read(onLateLoad: (saved: Remembered | null) => void): Remembered | null {
     try {
-      this.#text = readFileSync(this.#path, "utf8");
+      this.#text = readIfExistsSync(this.#path);
+    } catch (error) {
+      this.#log("warn", "failed to read the server list; retrying", { error: errorText(error) });
+      this.#cancelLoad = retryLoad(this.#path, String, (result) => {
+        this.#cancelLoad = null;
+        this.#text = result.state === "loaded" ? result.value : null;
+        onLateLoad(this.#parse());
+      });
+    }
+    return this.#parse();
+  }
+
+  close(): void {
+    this.#cancelLoad?.();
+  }
+
+  #parse(): Remembered | null {
+    if (this.#text === null) return null;
+    try {
       const { format, settings, list, found } = JSON.parse(this.#text);
       if (format !== 1 || withoutTls(settings) !== withoutTls(this.#settings)) return null;
       const isEmpty = Array.isArray(found) && found.length === 0;
@@ -42,7 +62,7 @@ export class ServersFile {
     const list = remembered && { ...remembered.list, term: 0 };
     const text =
       remembered && `${JSON.stringify({ format: 1, settings: this.#settings, ...remembered, list })}\n`;
-    if (text === this.#text) return;
+    if (text === this.#text || this.#cancelLoad !== null) return;
     this.#text = text;
     this.#writing = this.#writing
       .then(() => (text === this.#text ? this.#write(text) : undefined))
@@ -54,8 +74,7 @@ export class ServersFile {
   async #write(text: string | null): Promise<void> {
     if (text === null) return await rm(this.#path, { force: true });
     await mkdir(dirname(this.#path), { recursive: true, mode: 0o700 });
-    await writeFile(`${this.#path}.new`, text, { flush: true });
-    await rename(`${this.#path}.new`, this.#path);
+    await replaceFile(this.#path, text);
   }
 }
 

@@ -1,4 +1,4 @@
-import { existsSync, rmSync } from "node:fs";
+import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { kindOf } from "@ringrift/consensus/internal";
 import type { ServerAddress } from "@ringrift/mesh-link";
@@ -16,11 +16,11 @@ function parse(fields: unknown): BackendRecord | null {
 
 /** @throws if the file exists and cannot be read */
 export function readBackendFile(dataDir: string, onDamage: OnDamage): BackendRecord | null {
-  if (!existsSync(pathIn(dataDir))) return null;
   const record = openChecksumFile(pathIn(dataDir), parse, onDamage).read();
+  if (record === null) return null;
   const { generation } = keptEpoch(dataDir);
   // An older version, which ignores this file, may have returned to the built-in election.
-  return record !== null && kindOf(generation) !== "etcd" && generation > record.generation ? null : record;
+  return kindOf(generation) !== "etcd" && generation > record.generation ? null : record;
 }
 
 /** @throws if the file cannot be written */
@@ -36,7 +36,7 @@ export function removeBackendFile(dataDir: string): void {
   rmSync(pathIn(dataDir), { force: true });
 }
 
-/** The entry of the server with this data directory in etcd's server list. */
+/** The entry of the server with this data directory in etcd's server list. @throws if it is unreadable */
 export function registeredAddress(dataDir: string): ServerAddress | undefined {
   const record = peekChecksumFile(pathIn(dataDir), parse);
   return record?.state?.list.servers.find(({ voter }) => voter === record.voter);

@@ -7,7 +7,7 @@ import type { MeshOptions } from "../mesh.ts";
 import { readBackendFile, removeBackendFile, writeBackendFile } from "./backend-file.ts";
 import { type ClusterState, type Commitment, isBehind } from "./cluster-state.ts";
 
-type Options = Pick<MeshOptions, "dataDir" | "servers" | "elector" | "log">;
+type Options = Pick<MeshOptions, "dataDir" | "servers" | "elector" | "log" | "confirmSelf">;
 
 /** A server's state on disk while it is not voting in the built-in election. Methods throw if the disk fails. */
 export class LocalState {
@@ -39,7 +39,8 @@ export class LocalState {
   /** Does nothing after it has succeeded once. */
   load(): void {
     if (this.#isLoaded) return;
-    const { dataDir, servers, elector } = this.#options;
+    const { dataDir, servers, elector, confirmSelf } = this.#options;
+    confirmSelf?.();
     const record = readBackendFile(dataDir, this.#onDamage);
     this.epoch = keptEpoch(dataDir);
     this.hasUsedEtcd = record !== null || kindOf(this.epoch.generation) === "etcd";

@@ -1,6 +1,8 @@
 import { createHash } from "node:crypto";
-import { renameSync, rmSync } from "node:fs";
-import { readIfThere, writeDurably } from "./durable-file.ts";
+import { mkdirSync } from "node:fs";
+import { dirname } from "node:path";
+import { loadFileSync, readIfExistsSync, replaceFileSync } from "@ringrift/files";
+import { errorText } from "@ringrift/protocol";
 
 /** Called with a sentence for people about a damaged file, which is used no more. */
 export type OnDamage = (problem: string) => void;
@@ -23,45 +25,42 @@ export function openChecksumFile<Value>(
   parse: (fields: Readonly<Record<string, unknown>>) => Value | null,
   onDamage: OnDamage,
 ): ChecksumFile<Value> {
-  const setAside = (why: string): null => {
-    rmSync(`${path}.bad`, { recursive: true, force: true });
-    renameSync(path, `${path}.bad`);
-    onDamage(`Ignoring corrupt file ${path}: ${why}. It was moved to ${path}.bad.`);
-    return null;
+  const parseText = (text: string): Value => {
+    const fields = checkedFields(text);
+    const value = fields && parse(fields);
+    if (value === null) throw new Error(fields === null ? "checksum mismatch" : "unrecognized format");
+    return value;
   };
   return {
     path,
     read: () => {
-      let text: string | null;
-      try {
-        text = readIfThere(path);
-      } catch (error) {
-        if (error instanceof Error && "code" in error && error.code === "EISDIR")
-          return setAside("is a directory");
-        throw error;
+      const result = loadFileSync(path, parseText);
+      if (result.state === "unreadable") throw result.error;
+      if (result.state === "corrupt") {
+        if (result.moveError !== undefined) throw result.moveError;
+        onDamage(`Ignoring corrupt file ${path}: ${errorText(result.error)}. It was moved to ${path}.bad.`);
       }
-      if (text === null) return null;
-      const fields = checkedFields(text);
-      if (fields === null) return setAside("checksum mismatch");
-      return parse(fields) ?? setAside("unrecognized format");
+      return result.state === "loaded" ? result.value : null;
     },
     write: (fields) => {
       const body = JSON.stringify(fields);
-      writeDurably(path, `${JSON.stringify({ body, sha256: checksum(body) })}\n`);
+      mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
+      replaceFileSync(path, `${JSON.stringify({ body, sha256: checksum(body) })}\n`);
     },
   };
 }
 
-/** Reads without changing anything; null also where the file is damaged or the disk gives no answer. */
+/** Reads without changing anything; null if the file is absent or corrupt. @throws if it is unreadable */
 export function peekChecksumFile<Value>(
   path: string,
   parse: (fields: Readonly<Record<string, unknown>>) => Value | null,
 ): Value | null {
   try {
-    const fields = checkedFields(readIfThere(path) ?? "");
+    const fields = checkedFields(readIfExistsSync(path) ?? "");
     return fields === null ? null : parse(fields);
-  } catch {
-    return null;
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === "EISDIR") return null;
+    throw error;
   }
 }
 

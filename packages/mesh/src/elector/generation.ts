@@ -1,6 +1,6 @@
-import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { type ElectorKind, type Epoch, generationAtLeast, kindOf } from "@ringrift/consensus/internal";
+import { pathExists } from "@ringrift/files";
 import { type OnDamage, openChecksumFile, peekChecksumFile } from "./checksum-file.ts";
 
 /**
@@ -94,15 +94,15 @@ export function openGeneration(
   );
 }
 
-/** The back end of the last start; null where that is not known. */
+/** The back end of the last start; null if there was none. @throws if it is unreadable */
 export function keptKind(dataDir: string): ElectorKind | null {
   const kept = peekChecksumFile(join(dataDir, "generation.json"), asKept);
   // The first generation is not written.
-  if (kept === null) return existsSync(join(dataDir, "voters.json")) ? "standalone" : null;
+  if (kept === null) return pathExists(join(dataDir, "voters.json")) ? "standalone" : null;
   return kindOf(kept.generation);
 }
 
-/** The epoch on disk; 0.0 if there is none. */
+/** The epoch on disk; 0.0 if there is none. @throws if it is unreadable */
 export function keptEpoch(dataDir: string): Epoch {
   return peekChecksumFile(join(dataDir, "generation.json"), asKept) ?? { generation: 0, term: 0 };
 }

@@ -209,6 +209,13 @@ describe("a server whose disk refuses its vote", () => {
     expect(leads()).toBe(true);
   });
 
+  it("names the disk error when it cannot store a change", async () => {
+    await start("a", ["a"]);
+    pass(5_000);
+    setDisk("a", false);
+    await expect(leaderOf(["a"]).agree("one", "0.0")).rejects.toThrow(/failed to store the change.*EEXIST/);
+  });
+
   /** One thing that goes wrong, or right again. */
   async function disturb(id: string, random: SeededRandom): Promise<void> {
     if (random.chance(0.6)) setDisk(id, random.chance(0.5));

@@ -121,7 +121,8 @@ export class MeshElector extends DurableVoter implements Elector {
   }
 
   protected onStep(): void {
-    if (this.#write !== null && settleWrite(this.#write, this.able()?.state ?? null)) this.#write = null;
+    if (this.#write !== null && settleWrite(this.#write, this.able()?.state ?? null, this.refusal?.why))
+      this.#write = null;
   }
 
   #detail({ have, need }: Quorum): string {

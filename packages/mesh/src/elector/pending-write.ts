@@ -13,20 +13,23 @@ export interface PendingWrite extends AgreedStamp {
 export function settleWrite(
   { term, version, resolve, reject }: PendingWrite,
   state: ElectionState | null,
+  diskProblem: string | undefined,
 ): boolean {
   if (state?.role === "leader" && state.term === term && state.copy.version === version) {
     if (state.confirmed) resolve({ value: state.copy.value, stamp: stampText(state.copy), confirmed: true });
     return state.confirmed;
   }
-  reject(
-    new MeshError(
-      "The servers did not confirm the change: this server lost leadership before a majority responded.",
-      {
-        code: "NOT_AGREED",
-        nextStep: "Check the current state with `ringrift nodes` before retrying.",
-      },
-    ),
-  );
+  // A failed save can still have replaced the file, so its outcome is unknown too.
+  const message =
+    diskProblem === undefined
+      ? "The servers did not confirm the change: this server lost leadership before a majority responded."
+      : `The leader failed to store the change and reported: ${diskProblem}`;
+  const check = "Check the current state with `ringrift nodes` before retrying.";
+  const nextStep =
+    diskProblem === undefined
+      ? check
+      : `Free up disk space for that directory, or make it writable. ${check}`;
+  reject(new MeshError(message, { code: "NOT_AGREED", nextStep }));
   return true;
 }
 

@@ -42,9 +42,15 @@ export class WaitingElector implements Elector {
   }
 
   async start(onChange: () => void): Promise<void> {
-    const { dataDir, now } = this.#options;
+    const { dataDir, now, log } = this.#options;
     this.#onChange = onChange;
-    if ((keptKind(dataDir) ?? this.kind) === this.kind) this.#aloneFrom = now() + hearOthersMs;
+    try {
+      if ((keptKind(dataDir) ?? this.kind) === this.kind) this.#aloneFrom = now() + hearOthersMs;
+    } catch (error) {
+      log("error", "failed to read the previous election backend; waiting for a majority", {
+        error: errorText(error),
+      });
+    }
   }
 
   /** Waits a moment for the other servers, and begins where it may. @throws as `start` of the elector */

@@ -58,8 +58,13 @@ export class Proposals {
   propose(proposal: string): Promise<AgreedView> {
     checkProposal(proposal);
     const { elector, voter, links, now } = this.#options;
-    const { leader, waiting, etcd } = elector.view();
+    const { leader, waiting, etcd, cannotSave, detail } = elector.view();
     const problem = waiting ?? etcd?.problem;
+    if (leader === null && cannotSave === true)
+      throw noLeader(
+        `${detail} It has no leader`,
+        "Free up disk space for the data directory, or fix its permissions.",
+      );
     if (leader === null) throw noLeader(problem?.summary ?? "The cluster has no leader", problem?.action);
     if (this.#pending.size >= limits.proposalsPending)
       throw full(`${this.#pending.size} proposals are already pending`);

@@ -1,5 +1,6 @@
-import { existsSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { replaceFile } from "@ringrift/files";
 import { z } from "zod";
 import { createDriveQuery, type DriveQueryOptions, listDrives } from "./drive-query.ts";
 
@@ -43,10 +44,9 @@ export async function saveDriveSnapshot(options: DriveSnapshotOptions): Promise<
     drives.push({ name, output: await query(name, signal) });
   const path = snapshotPath(runRoot);
   mkdirSync(dirname(path), { recursive: true });
-  writeFileSync(`${path}.new`, JSON.stringify({ version: 1, monotonicSeconds: monotonicSeconds(), drives }), {
+  await replaceFile(path, JSON.stringify({ version: 1, monotonicSeconds: monotonicSeconds(), drives }), {
     mode: 0o644,
   });
-  renameSync(`${path}.new`, path);
 }
 
 export function readDriveSnapshot(path: string): DriveSnapshot | "missing" | "unreadable" {
