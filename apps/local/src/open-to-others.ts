@@ -1,10 +1,10 @@
 import { randomBytes } from "node:crypto";
 import { lookup } from "node:dns/promises";
-import { writeFile } from "node:fs/promises";
 import { isIP, isIPv6 } from "node:net";
 import { networkInterfaces } from "node:os";
 import { join } from "node:path";
 import { isLoopback, loadConfig } from "@ringrift/config";
+import { pathExists, replaceFile } from "@ringrift/files";
 import { makeDataFolder } from "@ringrift/program";
 import { RingRiftError } from "@ringrift/protocol";
 import { hostAndPort, shellWord } from "@ringrift/protocol/internal";
@@ -58,9 +58,5 @@ For a permanent installation, see \`ringrift manual install\`.`,
 /** Those of an earlier start stay: agents have them. */
 async function makeKeys(folder: string, path: string): Promise<void> {
   await makeDataFolder(folder);
-  try {
-    await writeFile(path, `k1:${randomBytes(32).toString("base64")}\n`, { mode: 0o600, flag: "wx" });
-  } catch (error) {
-    if (!(error instanceof Error && "code" in error && error.code === "EEXIST")) throw error;
-  }
+  if (!pathExists(path)) await replaceFile(path, `k1:${randomBytes(32).toString("base64")}\n`);
 }

@@ -1,7 +1,8 @@
-import { chmodSync, copyFileSync, existsSync, mkdirSync, readdirSync, renameSync } from "node:fs";
+import { copyFileSync, mkdirSync, readdirSync } from "node:fs";
 import { join } from "node:path";
+import { replaceFileSync } from "@ringrift/files";
 import { RingRiftError } from "@ringrift/protocol";
-import { type Changes, textOf } from "../host/changes.ts";
+import { type Changes, fileExists, textOf } from "../host/changes.ts";
 import { run, tryToRun } from "../host/run-command.ts";
 import {
   archiveName,
@@ -65,16 +66,14 @@ export function fillDownloads(
   const sums: Archives = {};
   for (const processor of processors) {
     const path = join(folder, archiveName(program, processor));
-    const kept = existsSync(path) ? keptSum(old, program, processor, given) : "";
+    const kept = fileExists(path) ? keptSum(old, program, processor, given) : "";
     const write = kept === "" ? writerOf(program, processor, given) : null;
     if (kept !== "") sums[processor] = kept;
     if (write === null) continue;
     sums[processor] = "not known yet";
     changes.make(`publish the ${processor} archive for other hosts`, () => {
       mkdirSync(folder, { recursive: true });
-      write(`${path}.new`);
-      chmodSync(`${path}.new`, 0o644);
-      renameSync(`${path}.new`, path);
+      replaceFileSync(path, write, { mode: 0o644 });
       sums[processor] = checksum(path);
     });
   }
@@ -89,7 +88,7 @@ export function fillDownloads(
 }
 
 function removeOthers(folder: string, kept: readonly (string | false)[], changes: Changes): void {
-  const stale = (existsSync(folder) ? readdirSync(folder) : []).filter((name) => !kept.includes(name));
+  const stale = (fileExists(folder) ? readdirSync(folder) : []).filter((name) => !kept.includes(name));
   changes.remove(...stale.map((name) => join(folder, name)));
 }
 
@@ -104,6 +103,6 @@ function keptSum(script: string, program: string, processor: Processor, given: A
 function writerOf(program: string, processor: Processor, given: Archives): ((file: string) => void) | null {
   const source = given[processor];
   if (source !== undefined) return (file) => copyFileSync(source, file);
-  if (processor !== process.arch || !existsSync(join(program, nodeLicence))) return null;
+  if (processor !== process.arch || !fileExists(join(program, nodeLicence))) return null;
   return (file) => run("tar", ...tarArguments(program, file));
 }

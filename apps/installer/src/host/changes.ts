@@ -1,18 +1,6 @@
-import {
-  chownSync,
-  lstatSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  realpathSync,
-  renameSync,
-  rmdirSync,
-  rmSync,
-  statSync,
-  unlinkSync,
-  writeFileSync,
-} from "node:fs";
+import { lstatSync, mkdirSync, readdirSync, realpathSync, rmdirSync, statSync, unlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { pathExists, readIfExistsSync, replaceFileSync } from "@ringrift/files";
 import { errorText, RingRiftError } from "@ringrift/protocol";
 
 /** Every change of the host goes through here, so that a dry run says the same as a real one. */
@@ -60,12 +48,29 @@ export class Changes {
   }
 }
 
-/** Null where it cannot be read. */
+/** Null if the file is absent or this user may not read it. @throws RingRiftError `FILE_UNREADABLE` */
 export function textOf(path: string): string | null {
+  return inspectFile(path, readIfExistsSync);
+}
+
+/** False also in a directory that this user may not access. @throws RingRiftError `FILE_UNREADABLE` */
+export function fileExists(path: string): boolean {
+  return inspectFile(path, pathExists) ?? false;
+}
+
+/** Any user can request a dry run, so a denied read is not an error. `Changes` never replaces such a file. */
+export function inspectFile<Value>(path: string, read: (path: string) => Value): Value | null {
   try {
-    return readFileSync(path, "utf8");
-  } catch {
-    return null;
+    return read(path);
+  } catch (cause) {
+    const { code, syscall } = cause as NodeJS.ErrnoException;
+    if (syscall === undefined) throw cause;
+    if (["ENOENT", "ENOTDIR", "EISDIR", "ESRCH", "EACCES", "EPERM"].includes(code ?? "")) return null;
+    throw new RingRiftError(`Failed to read ${path}: ${errorText(cause)}.`, {
+      code: "FILE_UNREADABLE",
+      nextStep: "Fix the error, then rerun this command.",
+      cause,
+    });
   }
 }
 
@@ -92,12 +97,9 @@ function removeAll(path: string): void {
 
 /** In one step, and on the disk before it counts. A file that was there keeps its owner, and a link its place. */
 function replaceFile(named: string, text: string, mode: number): void {
-  const old = statSync(named, { throwIfNoEntry: false });
+  // Throws if the file is unreadable: the new text was then planned without it.
+  const old = readIfExistsSync(named) === null ? undefined : statSync(named);
   const path = old === undefined ? named : realpathSync(named);
-  const draft = `${path}.new`;
   mkdirSync(dirname(path), { recursive: true });
-  rmSync(draft, { force: true });
-  writeFileSync(draft, text, { mode, flag: "wx", flush: true });
-  if (old !== undefined) chownSync(draft, old.uid, old.gid);
-  renameSync(draft, path);
+  replaceFileSync(path, text, { mode, owner: old });
 }

@@ -2,6 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { learntServersWriter } from "@ringrift/config";
+import { makeUnreadable } from "@ringrift/files/test-kit";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { type Places, placesIn } from "../host/install-paths.ts";
 import { configsOf, invitingServer, makePlan, type Plan, type Wishes } from "./plan.ts";
@@ -155,3 +156,13 @@ it("lets a node that has joined go on while its server is away", async () => {
     expect.stringMatching(/^No response.*keeps its existing key/),
   ]);
 });
+
+it.each(["keys", "apiToken", "settings", "serverName"] as const)(
+  "stops instead of regenerating the unreadable %s file",
+  async (name) => {
+    have(here);
+    writeFileSync(places[name], "", { flag: "a" });
+    makeUnreadable(places[name]);
+    await expect(plan({})).rejects.toThrow(`Failed to read ${places[name]}: ELOOP`);
+  },
+);

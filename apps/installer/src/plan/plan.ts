@@ -1,10 +1,9 @@
-import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { HealthServerConfig, NodeAgentConfig } from "@ringrift/config";
 import { loadCredentials, parseKeyring, verifyCredentials } from "@ringrift/mesh";
 import { isLoopbackAddress, RingRiftError } from "@ringrift/protocol";
 import { type EtcdOptions, etcdDraft, rejectEtcdOnNode } from "../etcd/etcd-options.ts";
-import { textOf } from "../host/changes.ts";
+import { fileExists, textOf } from "../host/changes.ts";
 import type { Places } from "../host/install-paths.ts";
 import { publicAddress } from "../network/address.ts";
 import { hostNetwork } from "../network/host-network.ts";
@@ -55,7 +54,7 @@ export async function makePlan(
   enabled: ReadonlyMap<App, Variables>,
 ): Promise<Plan> {
   const old = readSettingsText(places.settings);
-  if (old === null && existsSync(places.settings))
+  if (old === null && fileExists(places.settings))
     throw new RingRiftError(`Failed to read ${places.settings}: permission denied.`, {
       code: "SERVER_DENIED",
       nextStep: "Use sudo.",
@@ -70,7 +69,7 @@ export async function makePlan(
   const ran = both.filter((app) =>
     enabled.size > 0
       ? enabled.has(app)
-      : hasServers && existsSync(join(places.data, app)) && !(app === "health-server" && hasOwnKey(old)),
+      : hasServers && fileExists(join(places.data, app)) && !(app === "health-server" && hasOwnKey(old)),
   );
   const apps = appsOf(wishes, ran, byList);
   if (!apps.includes("health-server")) rejectEtcdOnNode(wishes);

@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
-import { existsSync } from "node:fs";
 import { hostAndPort, readBoolean } from "@ringrift/protocol/internal";
+import { fileExists } from "../host/changes.ts";
 import type { Places } from "../host/install-paths.ts";
 import { serverUrl } from "../join/join-request.ts";
 import { hostNetwork, serverAddress } from "../network/host-network.ts";
@@ -42,7 +42,7 @@ export async function serverDraft(
   const isLone = servers === null ? !isOneOfSeveral : servers.length === 1;
   const wanted = isLone || isFirst ? secretsOf(present, places) : [];
   const secrets = new Map(
-    wanted.filter(({ path }) => !existsSync(path)).map(({ path, text }) => [path, text]),
+    wanted.filter(({ path }) => !fileExists(path)).map(({ path, text }) => [path, text]),
   );
   const isOpen = isPublic && !hasCertificate;
   const values = {

@@ -87,8 +87,9 @@ export function caOf({ meshTlsCaFile }: ServiceConfig): string | null {
 
 /** Undefined where there are none that this user may read. */
 export function keyringIn(path: string | null | undefined): Keyring | undefined {
+  const text = textOf(path ?? "") ?? "";
   try {
-    return parseKeyring(textOf(path ?? "") ?? "", "");
+    return parseKeyring(text, "");
   } catch {
     return undefined;
   }

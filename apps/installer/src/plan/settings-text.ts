@@ -2,6 +2,7 @@ import { createRequire } from "node:module";
 import { ConfigError, settings } from "@ringrift/config";
 import { RingRiftError } from "@ringrift/protocol";
 import { parseYaml, readYamlText } from "@ringrift/protocol/internal/yaml";
+import { inspectFile } from "../host/changes.ts";
 
 export type SettingValues = Readonly<Record<string, string | readonly string[]>>;
 
@@ -79,12 +80,12 @@ function yaml(): typeof import("yaml") {
   return createRequire(import.meta.url)("yaml");
 }
 
-/** Null if the file is missing or unreadable. @throws ConfigError if it is too large */
+/** Null if the file is missing or access is denied. @throws ConfigError if it is too large, or `FILE_UNREADABLE` */
 export function readSettingsText(path: string): string | null {
   try {
-    return readYamlText(path);
+    return inspectFile(path, readYamlText);
   } catch (error) {
-    if (!(error instanceof RangeError)) return null;
+    if (!(error instanceof RangeError)) throw error;
     throw new ConfigError([{ key: "config", source: path, value: null, problem: error.message }]);
   }
 }

@@ -1,6 +1,6 @@
-import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { createCertificateAuthority } from "@ringrift/mesh/internal/certificates";
+import { fileExists } from "../host/changes.ts";
 import type { Places } from "../host/install-paths.ts";
 import type { SettingValues, valuesIn } from "../plan/settings-text.ts";
 import { caBundle, readPem } from "./certificates.ts";
@@ -33,7 +33,7 @@ export async function serverTlsDraft(
   // Configuration validation would blame a line that is not written yet.
   for (const path of [options.tlsCertFile, options.tlsKeyFile]) if (path !== undefined) readPem(path);
   const meshTlsCaFile = ca === undefined ? (present.meshTlsCaFile ?? places.ca) : places.ca;
-  const hasCa = ca !== undefined || present.meshTlsCaFile !== undefined || existsSync(places.ca);
+  const hasCa = ca !== undefined || present.meshTlsCaFile !== undefined || fileExists(places.ca);
   const identity = identityValues(options, present, places);
   if (hasCa && identity !== null) return { values: { meshTlsCaFile, ...identity }, ca, caKey };
   if (hasCa)
@@ -70,5 +70,5 @@ function identityValues(options: SecureOptions, present: Present, places: Places
   if ((cert ?? key) !== undefined)
     throw tlsError("--tls-cert-file and --tls-key-file must be used together.");
   if (present.tlsCaKeyFile !== undefined) return {};
-  return existsSync(places.caKey) ? { tlsCaKeyFile: places.caKey } : null;
+  return fileExists(places.caKey) ? { tlsCaKeyFile: places.caKey } : null;
 }

@@ -5,7 +5,7 @@ import { HttpClient, loadClientTls, readBody } from "@ringrift/http-client";
 import { registeredAddress } from "@ringrift/mesh/internal";
 import { hostAndPort } from "@ringrift/protocol/internal";
 import { z } from "zod";
-import { textOf } from "../host/changes.ts";
+import { inspectFile, textOf } from "../host/changes.ts";
 import { serverUrl } from "../join/join-request.ts";
 import { askOwn } from "../network/service-request.ts";
 import { withScheme } from "../plan/server-list.ts";
@@ -78,7 +78,7 @@ export function usesEtcd(config: ServiceConfig): boolean {
 export async function migrationProblem(config: ServiceConfig): Promise<z.output<typeof problem> | null> {
   if (
     !usesEtcd(config) &&
-    registeredAddress(join(config.dataDir, config.program, config.nodeId)) === undefined
+    inspectFile(join(config.dataDir, config.program, config.nodeId), registeredAddress) == null
   )
     return null;
   return (

@@ -1,8 +1,8 @@
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { RingRiftError } from "@ringrift/protocol";
 import { ofNpm, thisProgram } from "../distribution/installed-builds.ts";
-import { type Changes, textOf } from "../host/changes.ts";
+import { type Changes, fileExists, textOf } from "../host/changes.ts";
 import { run } from "../host/run-command.ts";
 import { reloadRisk } from "./gpu-containers.ts";
 import { additionsOf, isOlderThan, propertiesOf, type Unit, unitFile } from "./services.ts";
@@ -28,7 +28,7 @@ export function installUnits(
   program: string,
   changes: Changes,
 ): InstalledUnits {
-  const wasPending = existsSync(pendingMarker);
+  const wasPending = fileExists(pendingMarker);
   const written = writeUnits(all, program, changes);
   if (!used.some((unit) => isOutdated(unit, written.includes(unit), wasPending, changes.isDry)))
     return finishReload(wasPending, changes);
