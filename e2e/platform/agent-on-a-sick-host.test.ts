@@ -112,7 +112,7 @@ describe("an agent starts, runs its daemons and tells the servers what is wrong"
     mkdirSync(dataDir(), { recursive: true });
     writeFileSync(join(dataDir(), "stages.json"), '{"version":1,"sta');
     await daemonRuns();
-    await told(serverPort, /Ignoring unreadable file .*stages\.json/);
+    await told(serverPort, /Ignoring corrupt file .*stages\.json/);
     expect(readFileSync(join(dataDir(), "stages.json.bad"), "utf8")).toBe('{"version":1,"sta');
     expect(existsSync(join(dataDir(), "stages.json"))).toBe(false);
   });

@@ -1,7 +1,7 @@
 import { type HealthServerConfig, learntServersWriter, serverEntries } from "@ringrift/config";
 import type { MeshStatus } from "@ringrift/mesh";
 import { asServerMesh } from "@ringrift/mesh/internal";
-import { createOverview, type Overview } from "@ringrift/overview";
+import { createOverview, type Overview, type SavedOverview } from "@ringrift/overview";
 import { type ProgramContext, type Running, WatchedFiles } from "@ringrift/program";
 import type { NodeHealth } from "@ringrift/protocol";
 import { hostAndPort } from "@ringrift/protocol/internal";
@@ -62,7 +62,8 @@ export async function startHealthServer(
     thresholds,
     clock,
   });
-  const saved = cluster.load();
+  const lateLoad = Promise.withResolvers<SavedOverview>();
+  const saved = cluster.load(lateLoad.resolve);
   const connection = await connectServer(config, context, storage.dataDir, report, saved?.decided?.at);
   const { mesh, ownUrl, tls, serverTls } = connection;
   const meshStatus = (): MeshStatus => serverTls?.withExpiry(mesh.status()) ?? mesh.status();
@@ -175,11 +176,15 @@ export async function startHealthServer(
   const selfCheck = (): void =>
     report.update(meshStatus(), {
       address: serving.addressProblem(),
-      files: cluster.problem(),
+      files: cluster.problem() ?? outage.problem() ?? storage.scheduledNodes.problem(),
       history: store.problem() ?? access.problem() ?? usage.problem(),
       damaged,
     });
   selfCheck();
+  void lateLoad.promise.then((late) => {
+    overview.restore(late);
+    cluster.save(overview.toSave());
+  });
   await mesh.start();
   void saveServerList(mesh.servers());
   // Each tick ends in a decision, and so does a new alert between two ticks.

@@ -5,6 +5,7 @@ import { setImmediate } from "node:timers/promises";
 import { createClock } from "@ringrift/program";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { createAcceptOrder } from "./accept-order.ts";
+import { createStateFiles } from "./state-files.ts";
 
 let directory: string;
 beforeEach(() => {
@@ -18,9 +19,7 @@ it("an agent carries out an order once, also when it comes again after a restart
   const confirmed: string[] = [];
   const start = () =>
     createAcceptOrder({
-      dataDir: directory,
-      clock: createClock(),
-      onProblem: () => undefined,
+      files: createStateFiles(directory, { clock: createClock(), onProblem: () => undefined }),
       seesParts: () => seesParts,
       acceptParts: async () => {
         accepted += 1;

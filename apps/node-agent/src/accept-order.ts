@@ -1,13 +1,9 @@
-import { join } from "node:path";
-import { createStateFile, type ProgramContext } from "@ringrift/program";
 import { z } from "zod";
 import type { AgentMemory } from "./agent-memory.ts";
 
 const schema = z.object({ version: z.literal(1), order: z.string() });
 
-export interface AcceptOrderOptions
-  extends Pick<AgentMemory, "dataDir" | "onProblem">,
-    Pick<ProgramContext, "clock"> {
+export interface AcceptOrderOptions extends Pick<AgentMemory, "files"> {
   /** Whether every check has run since the start: before that the agent sees no parts. */
   readonly seesParts: () => boolean;
   /** Resolves when it is saved. */
@@ -26,14 +22,21 @@ export function createAcceptOrder(options: AcceptOrderOptions): {
   tick(): void;
   flushed(): Promise<void>;
 } {
-  const { dataDir, clock, onProblem, seesParts, acceptParts, confirm } = options;
-  const file = createStateFile(join(dataDir, "accepted.json"), { schema, clock, times: [], onProblem });
-  let last = file.load()?.order ?? null;
+  const { files, seesParts, acceptParts, confirm } = options;
+  const file = files.open("accepted.json", schema);
+  let last: string | null = null;
   let open: string | null = null;
-  if (last !== null) confirm(last);
+  function restore(saved: { readonly order: string } | null): void {
+    if (saved === null) return;
+    last = saved.order;
+    if (open === last) open = null;
+    confirm(last);
+  }
+  restore(file.load(restore));
   function tick(): void {
     const order = open;
-    if (order === null || !seesParts()) return;
+    // An unreadable file may show that the order is done, or hold the baseline that it changes.
+    if (order === null || !seesParts() || files.readProblems().length > 0) return;
     last = order;
     open = null;
     void acceptParts().then(() => {

@@ -12,11 +12,12 @@ export interface AgentCheckOptions {
   readonly dataDir: string;
   /** What the start found damaged and went on without. It is reported for a day. */
   readonly damaged: readonly string[];
+  readonly readProblems: () => readonly string[];
   readonly nowSeconds: () => number;
 }
 
 /** Whether the agent itself has what it needs. It runs without, and this check reports it. */
-export function createAgentCheck({ dataDir, damaged, nowSeconds }: AgentCheckOptions): Probe {
+export function createAgentCheck({ dataDir, damaged, readProblems, nowSeconds }: AgentCheckOptions): Probe {
   const startedAt = nowSeconds();
   return hostProbe(
     {
@@ -30,8 +31,10 @@ export function createAgentCheck({ dataDir, damaged, nowSeconds }: AgentCheckOpt
       check: async () => {
         const refusal = await refusalOf(dataDir);
         const old = nowSeconds() - startedAt < reportedSeconds ? damaged : [];
+        const [unreadable] = readProblems();
+        const unwritable = refusal === null ? [] : [cannotSave(dataDir, refusal)];
         const faults = [
-          ...(refusal === null ? [] : [cannotSave(dataDir, refusal)]),
+          ...(unreadable === undefined ? unwritable : [cannotRead(dataDir, unreadable)]),
           ...(old.length === 0 ? [] : [damagedFiles(old)]),
         ];
         return { judgement: { faults, reason: `data directory ${dataDir} is writable` } };
@@ -46,6 +49,15 @@ function cannotSave(folder: string, evidence: string): Fault {
   return createFault("agent_cannot_save", "node", "The agent cannot write to its data directory", {
     action,
     evidence,
+  });
+}
+
+/** The file may record a failed validation or a missing component, so a drained node stays drained. */
+function cannotRead(directory: string, evidence: string): Fault {
+  return createFault("agent_cannot_save", "node", "The agent cannot read its saved state", {
+    action: `Check the disk and the permissions of ${directory}. If the file is permanently unreadable, delete it.`,
+    evidence,
+    drainAdvice: "keep_drained",
   });
 }
 

@@ -3,10 +3,12 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { setImmediate } from "node:timers/promises";
+import { makeUnreadable, scratchDirectory } from "@ringrift/files/test-kit";
 import * as maintenance from "@ringrift/maintenance/internal";
 import { createClock } from "@ringrift/program";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { createAgentMaintenance } from "./agent-maintenance.ts";
+import { createStateFiles } from "./state-files.ts";
 
 const approve = { type: "approve_reboot", alert: "a1", bootId: "first", scheduler: "slurm" } as const;
 const reboot = { type: "reboot", alert: "a1" } as const;
@@ -39,7 +41,7 @@ function setUp() {
   const clock = { ...createClock(), nowSeconds: () => state.now };
   const startAgent = (dataDir: string = hostRoot) => {
     const host = { set: vi.fn(), setFaults: vi.fn(), emit: vi.fn() };
-    const memory = { dataDir, onProblem: vi.fn() };
+    const memory = { files: createStateFiles(dataDir, { clock, onProblem: vi.fn() }) };
     return {
       host,
       ...createAgentMaintenance(
@@ -119,4 +121,25 @@ it("reports a local validation while it runs", () => {
       maintenance: isTesting ? { isTestingLocally: true } : {},
     });
   }
+});
+
+it("approves no reboot while its record is unreadable, and then restores the approval and the failure", async () => {
+  const { startAgent, actions } = setUp();
+  const path = join(scratchDirectory(), "maintenance.json");
+  writeFileSync(path, JSON.stringify({ version: 1, reboot: { alert: "a1" }, failure: "GPU 3 failed." }));
+  const restore = makeUnreadable(path);
+  const agent = startAgent(dirname(path));
+  for (const alert of ["a1", "a2"])
+    await expect(agent.answer({ ...approve, alert })).rejects.toMatchObject({ code: "REBOOT_UNAVAILABLE" });
+  vi.spyOn(actions, "validate").mockRejectedValue(new Error("inconclusive"));
+  await agent.answer(validate);
+  await vi.waitFor(() => expect(agent.host.emit).toHaveBeenCalled());
+  restore();
+  await vi.waitFor(() =>
+    expect(agent.host.setFaults.mock.lastCall?.[1]).toMatchObject([{ kind: "validation_failed" }]),
+  );
+  await expect(agent.answer(approve)).rejects.toMatchObject({ code: "REBOOT_REPEATED" });
+  expect(await agent.answer({ ...approve, alert: "a2" })).toMatchObject({
+    maintenance: { validation: { id: "v1" } },
+  });
 });

@@ -9,8 +9,8 @@ import {
   maintenanceRecordSchema,
   NodeMaintenance,
 } from "@ringrift/maintenance/internal";
-import { type Clock, createStateFile } from "@ringrift/program";
-import { createFault } from "@ringrift/protocol";
+import { type Clock } from "@ringrift/program";
+import { createFault, RingRiftError } from "@ringrift/protocol";
 import type { Maintenance, MaintenanceAnswer, MaintenanceOrder } from "@ringrift/protocol/internal";
 import type { AgentMemory } from "./agent-memory.ts";
 import type { Host } from "./host.ts";
@@ -31,18 +31,13 @@ export interface AgentMaintenance {
 export function createAgentMaintenance(
   config: NodeAgentConfig,
   clock: Clock,
-  { dataDir, onProblem }: AgentMemory,
+  { files }: AgentMemory,
   host: Host,
 ): AgentMaintenance {
-  const file = createStateFile<MaintenanceRecord>(join(dataDir, "maintenance.json"), {
-    schema: maintenanceRecordSchema,
-    clock,
-    times: [],
-    onProblem,
-  });
+  const file = files.open<MaintenanceRecord>("maintenance.json", maintenanceRecordSchema);
   const bootId = readBootId(config.hostRoot);
   const isValidationRunning = createValidationCheck(config);
-  let record: MaintenanceRecord = file.load() ?? { version: 1 };
+  let record: MaintenanceRecord = file.load((saved) => maintenance.restore(saved)) ?? { version: 1 };
   let isTestingLocally = false;
 
   function reported(): Maintenance {
@@ -80,6 +75,14 @@ export function createAgentMaintenance(
   publish();
   return {
     answer: async (order) => {
+      if (order.type === "approve_reboot" && file.readProblem() !== null)
+        throw new RingRiftError(
+          `The agent cannot rule out an earlier reboot approval. ${file.readProblem()}`,
+          {
+            code: "REBOOT_UNAVAILABLE",
+            nextStep: "Reboot the node manually.",
+          },
+        );
       const executed = maintenance.execute(order);
       const rebootBy = await (order.type === "abort" ? within(abortWaitMs, executed) : executed);
       return { maintenance: reported(), rebootBy };

@@ -3,8 +3,9 @@ import type { NodeAgentConfig } from "@ringrift/config";
 import { EventLog, FileStore } from "@ringrift/history";
 import { conditionTimes, type SavedCondition, savedConditionSchema } from "@ringrift/orchestrator";
 import { createStages, loadStages, type Stages, stageMemorySchema, stageTimes } from "@ringrift/pipeline";
-import { createStateFile, type ProgramContext } from "@ringrift/program";
+import { type ProgramContext } from "@ringrift/program";
 import { maskReport } from "@ringrift/protocol/internal";
+import { createStateFiles, type StateFiles } from "./state-files.ts";
 
 /** Few, since an agent should be small; the others are in a file. */
 const eventsInMemory = 100;
@@ -13,14 +14,14 @@ const eventsInMemory = 100;
 export interface AgentMemory {
   /** By node, so that several agents of one host keep apart. */
   readonly dataDir: string;
-  /** What could not be read. The agent goes on without it and reports it. */
+  /** What was corrupt. The agent goes on without it and reports it. */
   readonly damaged: string[];
-  readonly onProblem: (problem: string, during: "load" | "save") => void;
+  readonly files: StateFiles;
   readonly events: EventLog;
   readonly stages: Stages;
   saveStages(): void;
   /** The host's condition when the agent last ended. */
-  readonly condition: SavedCondition | null;
+  loadCondition(onLateLoad: (saved: SavedCondition) => void): SavedCondition | null;
   saveCondition(condition: SavedCondition): void;
   close(): Promise<void>;
 }
@@ -36,17 +37,17 @@ export function openAgentMemory(
 ): AgentMemory {
   const dataDir = join(folder, "node-agent", nodeId);
   const damaged: string[] = [];
-  const onProblem: AgentMemory["onProblem"] = (problem, during) => {
+  const onProblem = (problem: string, during: "load" | "save"): void => {
     log.error(problem);
     if (during === "load") damaged.push(problem);
   };
-  const stageFile = createStateFile(join(dataDir, "stages.json"), {
-    schema: stageMemorySchema,
-    times: stageTimes,
-    clock,
-    onProblem,
+  const files = createStateFiles(dataDir, { clock, onProblem });
+  const stageFile = files.open("stages.json", stageMemorySchema, stageTimes);
+  const savedStages = stageFile.load((late) => {
+    recorded.restore(late.stages);
+    saveStages();
   });
-  const recorded = createStages(loadStages(stagesFile), stageFile.load()?.stages, stagesFile);
+  const recorded = createStages(loadStages(stagesFile), savedStages?.stages, stagesFile);
   // This also covers failures that an older version stored.
   const stages: Stages = {
     ...recorded,
@@ -57,12 +58,7 @@ export function openAgentMemory(
   const loaded = JSON.stringify(stages.memory());
   stages.reports(clock.nowSeconds());
   if (JSON.stringify(stages.memory()) !== loaded) saveStages();
-  const conditionFile = createStateFile<SavedCondition>(join(dataDir, "condition.json"), {
-    schema: savedConditionSchema,
-    times: conditionTimes,
-    clock,
-    onProblem,
-  });
+  const conditionFile = files.open<SavedCondition>("condition.json", savedConditionSchema, conditionTimes);
   let saved = "";
   const events = new EventLog({
     jobErrors,
@@ -75,11 +71,15 @@ export function openAgentMemory(
   return {
     dataDir,
     damaged,
-    onProblem,
+    files,
     events,
     stages,
     saveStages,
-    condition: conditionFile.load(),
+    loadCondition: (onLateLoad) =>
+      conditionFile.load((late) => {
+        saved = "";
+        onLateLoad(late);
+      }),
     saveCondition: (condition) => {
       const text = JSON.stringify(condition);
       if (text === saved) return;

@@ -9,6 +9,7 @@ import { createClock, type ProgramContext } from "@ringrift/program";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { createHostChecks } from "./host-checks.ts";
 import { createHostReport } from "./host-report.ts";
+import { createStateFiles } from "./state-files.ts";
 
 const fixtures = new URL("../../../packages/probes/fixtures/", import.meta.url);
 const nowSeconds = (): number => Date.now() / 1000;
@@ -39,7 +40,7 @@ function startChecks(dataDir: string) {
     config,
     dataDir,
     damaged: [],
-    onProblem: () => {},
+    files: createStateFiles(dataDir, { clock: createClock(), onProblem: () => {} }),
     mesh,
     report,
     onChange: () => {},

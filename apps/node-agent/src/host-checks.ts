@@ -17,7 +17,7 @@ import {
   type WatchedProbe,
   watchedProbe,
 } from "@ringrift/probes";
-import { createStateFile, type ProgramContext } from "@ringrift/program";
+import { type ProgramContext } from "@ringrift/program";
 import { type HealthCheckable, HealthCheckBase } from "@ringrift/protocol";
 import { createAgentCheck } from "./agent-check.ts";
 import type { AgentMemory } from "./agent-memory.ts";
@@ -26,7 +26,7 @@ import type { HostReport } from "./host-report.ts";
 import { createProbeEvents } from "./probe-events.ts";
 
 export interface HostChecksOptions
-  extends Pick<AgentMemory, "dataDir" | "damaged" | "onProblem">,
+  extends Pick<AgentMemory, "dataDir" | "damaged" | "files">,
     Pick<ProgramContext, "clock" | "log"> {
   readonly config: NodeAgentConfig;
   readonly mesh: Mesh;
@@ -81,14 +81,7 @@ export function createHostChecks(options: HostChecksOptions): HostChecks {
   const { nowSeconds } = clock;
   const metrics = createCheckMetrics();
   const textfiles = config.metricsDir === null ? null : createTextfiles(config.metricsDir, nowSeconds);
-  const parts = createHostParts(
-    createStateFile(join(dataDir, "parts.json"), {
-      schema: partsMemorySchema,
-      times: [],
-      clock,
-      onProblem: options.onProblem,
-    }),
-  );
+  const parts = createHostParts(options.files.open("parts.json", partsMemorySchema));
   const probes = [
     ...createProbes({
       parts,
@@ -107,8 +100,12 @@ export function createHostChecks(options: HostChecksOptions): HostChecks {
       nowSeconds,
     }),
     ...(textfiles === null ? [] : [textfiles.probe]),
-    // All files are loaded now. What cannot be written later is another fault.
-    createAgentCheck({ dataDir, nowSeconds, damaged: [...options.damaged] }),
+    createAgentCheck({
+      dataDir,
+      nowSeconds,
+      damaged: options.damaged,
+      readProblems: options.files.readProblems,
+    }),
   ];
   const custom = createCustomChecks(config, nowSeconds);
 

@@ -42,6 +42,8 @@ export interface HostReportOptions {
 
 /** What the agent knows of its host, and which part the servers do not have yet. */
 export interface HostReport {
+  /** Adds a saved condition that was unreadable at startup. */
+  restore(saved: SavedCondition): void;
   /** Names checks that will run. Until the end of its first run, each is unknown in the report. */
   expectChecks(names: readonly string[]): void;
   addOutcome(outcome: ProbeOutcome, nowSeconds: number): void;
@@ -217,6 +219,10 @@ export function createHostReport(options: HostReportOptions): HostReport {
     },
     lookAgainSeconds: (check, keepsInterval) => condition.lookAgainSeconds(check, keepsInterval),
     openBefore: (check) => saved?.checks[check]?.faults.map(({ since, ...fault }) => fault) ?? [],
+    restore: (late) => {
+      for (const [check, history] of Object.entries(late.checks))
+        if (checks.has(check) || pending.has(check)) condition.restore(check, history);
+    },
     forgetFailures: (check) => condition.forgetFailures(check),
     set,
     setRuns: (runs, nowSeconds) => {

@@ -60,6 +60,7 @@ export class Host extends EventEmitter<HostSignals> {
     this.#nowSeconds = nowSeconds;
     this.#circuits = new Circuits(thresholds, nodeId, memory.stages.memory());
     this.delay = new OwnDelay(nowSeconds());
+    const saved = memory.loadCondition((late) => this.report.restore(late));
     this.report = createHostReport({
       nodeId,
       version,
@@ -67,7 +68,7 @@ export class Host extends EventEmitter<HostSignals> {
       wallAheadSeconds: () => wallSeconds() - nowSeconds(),
       thresholds,
       onEvent: (event) => this.emit("event", event),
-      saved: memory.condition,
+      saved,
     });
     const { expectedGpus, labels } = config;
     this.report.set({ expectedGpus, labels, provider: labels.provider ?? null });
@@ -98,9 +99,9 @@ export class Host extends EventEmitter<HostSignals> {
       jobOfPod: this.jobOfPod,
       nowSeconds,
       wallSeconds,
-      before: memory.condition?.ranks ?? [],
-      endedBefore: memory.condition?.endedRuns,
-      endedJobsBefore: memory.condition?.endedJobs,
+      before: saved?.ranks ?? [],
+      endedBefore: saved?.endedRuns,
+      endedJobsBefore: saved?.endedJobs,
       readPodEnd,
       report: this.report,
       withStacks: this.stacks.decorate,

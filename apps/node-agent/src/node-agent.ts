@@ -62,8 +62,7 @@ export async function startNodeAgent(config: NodeAgentConfig, context: ProgramCo
     onChange: () => host.emit("change"),
   });
   const accepts = createAcceptOrder({
-    ...context,
-    ...memory,
+    files: memory.files,
     seesParts: () => report.checks().length >= checks.count,
     acceptParts: () => checks.acceptParts().then(maintenance.acceptFailure),
     confirm: (order) => host.set({ acceptedOrder: order }),

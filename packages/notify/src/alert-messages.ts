@@ -74,7 +74,10 @@ export interface AlertMessagesOptions {
   readonly nowSeconds: () => number;
   readonly wallSeconds: () => number;
   /** Keeps over a restart that people know of the missing leader. */
-  readonly file: { load(): SavedOutage | null; save(outage: SavedOutage): void };
+  readonly file: {
+    load(onLateLoad?: (saved: SavedOutage) => void): SavedOutage | null;
+    save(outage: SavedOutage): void;
+  };
   /** For tests in virtual time. */
   readonly wait?: (milliseconds: number) => Promise<void>;
   /** Finds the way to a type of receiver; those of this package unless given. */
@@ -111,7 +114,11 @@ export class AlertMessages extends HealthCheckBase {
       options.typeOf,
       (error) => (error === null ? this.recordSuccess() : this.recordError(error)),
     );
-    this.#outage = options.file.load()?.outage ?? null;
+    const saved = options.file.load(({ outage }) => {
+      if (!this.#outage?.deliveries.length && outage?.isOver === false) this.#outage = outage;
+      options.file.save({ outage: this.#outage });
+    });
+    this.#outage = saved?.outage ?? null;
     this.#leaderSeenAt = options.nowSeconds();
     this.#steppedAt = options.nowSeconds();
   }

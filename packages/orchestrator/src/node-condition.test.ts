@@ -347,3 +347,16 @@ describe("a repair", () => {
     expect(condition.faults(start)[0]?.backSeconds).toBeUndefined();
   });
 });
+
+it.each([
+  ["healthy", []],
+  ["unknown", [100]],
+  ["unhealthy", [100]],
+] as const)("restores a saved fault late unless the check has ruled it out: %s", (state, ages) => {
+  const faults = [createFault("drive_missing", "drive:0", "missing")];
+  const [earlier, current] = [new NodeCondition(HealthThresholds), new NodeCondition(HealthThresholds)];
+  earlier.observe({ check: "parts", state: "unhealthy", faults }, 0);
+  current.observe({ check: "parts", state, faults: state === "unhealthy" ? faults : [] }, 90);
+  for (const entry of Object.entries(earlier.save())) current.restore(...entry);
+  expect(current.faults(100).map(({ ageSeconds }) => ageSeconds)).toEqual(ages);
+});

@@ -91,6 +91,20 @@ export class NodeCondition {
     this.#checks = new Map(Object.entries(saved));
   }
 
+  /** Adds the saved history of a check that may have run since. Faults that it has ruled out do not return. */
+  restore(check: string, saved: CheckHistory): void {
+    const current = this.#checks.get(check) ?? saved;
+    const faults = current.faults.map((fault) => ({
+      ...fault,
+      since: saved.faults.find((old) => isSame(fault, old))?.since ?? fault.since,
+    }));
+    if (current.state === "unknown")
+      faults.push(...saved.faults.filter((old) => !faults.some((fault) => isSame(fault, old))));
+    const isStillFailing = current.state === "unknown" || current.state === "unhealthy";
+    const counts = isStillFailing && saved.failures > current.failures ? saved : current;
+    this.#checks.set(check, { ...counts, state: current.state, faults });
+  }
+
   /** Counts one run of a check. @returns the faults that are new */
   observe({ check, state, faults, unseenFaults = [] }: CheckOutcome, now: number): readonly Fault[] {
     const before = this.#checks.get(check);

@@ -36,6 +36,8 @@ export interface Stages {
   /** One stage overdue: degraded; two or more: unhealthy; none reported: unknown. */
   state(nowSeconds: number): SignalState;
   memory(): PipelineMemory;
+  /** Adds the signals of an earlier run that have not been reported again. */
+  restore(saved: PipelineMemory): void;
 }
 
 /**
@@ -131,6 +133,15 @@ export function createStages(
       unclear.set(stage, reason);
     },
     define,
+    restore: (saved) => {
+      for (const [name, old] of Object.entries(saved)) {
+        if (old.source !== sourceOf(known.get(name)?.from)) continue;
+        const current = seen.get(name);
+        const newer = Object.entries(current ?? {}).filter(([, value]) => value !== null);
+        const reset = current?.successAt != null && { failuresInARow: 0 };
+        seen.set(name, { ...old, ...reset, ...Object.fromEntries(newer), firstReportAt: old.firstReportAt });
+      }
+    },
     runs: (nowSeconds) => runs.runs(nowSeconds),
     reports,
     state: (nowSeconds) => {

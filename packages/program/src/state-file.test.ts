@@ -1,6 +1,7 @@
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { makeUnreadable } from "@ringrift/files/test-kit";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { z } from "zod";
 import type { ClockReading } from "./clock-reading.ts";
@@ -47,14 +48,14 @@ describe("a state file", () => {
     expect(readdirSync(join(directory, "deep"))).toEqual(["state.json"]);
   });
 
-  it.each(["", "{", '{"version":2,"count":1}'])(
+  it.each(["{", '{"version":2,"count":1}'])(
     "with the damaged content %j is set aside, reported once, and not used",
     async (text) => {
       const path = join(directory, "state.json");
       writeFileSync(path, text);
       const { file, problems } = stateFile(path);
       expect(file.load()).toBeNull();
-      expect(problems).toEqual([expect.stringContaining(`Ignoring unreadable file ${path}`)]);
+      expect(problems).toEqual([expect.stringContaining(`Ignoring corrupt file ${path}`)]);
       file.save({ version: 1, count: 1 });
       await file.flushed();
       expect(readFileSync(`${path}.bad`, "utf8")).toBe(text);
@@ -90,18 +91,6 @@ describe("a state file", () => {
     expect(file.load()).toEqual({ version: 1, count: 1 });
   });
 
-  it("in whose place a folder is takes it aside", async () => {
-    const path = join(directory, "state.json");
-    mkdirSync(join(path, "full"), { recursive: true });
-    for (const count of [1, 2]) {
-      const { file } = stateFile(path);
-      if (count === 1) expect(file.load()).toBeNull();
-      file.save({ version: 1, count });
-      await file.flushed();
-      expect(file.load()).toEqual({ version: 1, count });
-    }
-  });
-
   const timeSchema = z.object({ list: z.array(z.object({ since: z.number(), step: z.number() })) });
   /** Saves what began 100 s ago, and returns for how long it goes on at a later reading of the clocks. */
   async function ageAfter(saved: ClockReading, later: ClockReading): Promise<number> {
@@ -134,5 +123,39 @@ describe("a state file", () => {
     expect(await ageAfter(right, at(5_300))).toBe(400);
     expect(await ageAfter(right, at(9e9))).toBe(3_700);
     expect(await ageAfter(right, at(0))).toBe(100);
+  });
+});
+
+describe("an unreadable state file", () => {
+  async function start(onLateLoad?: (saved: object) => void) {
+    const path = join(directory, "state.json");
+    writeFileSync(path, '{"version":1,"count":7}');
+    const restore = makeUnreadable(path);
+    const { file } = stateFile(path);
+    expect(file.load(onLateLoad)).toBeNull();
+    file.save({ version: 1, count: 1 });
+    await file.flushed();
+    expect(file.problem()).toContain("ELOOP");
+    return { path, file, restore, stored: () => stateFile(path).file.load()?.count };
+  }
+
+  it("is loaded later, and not overwritten by a value that was computed without it", async () => {
+    const late = Promise.withResolvers<object>();
+    const { file, restore, stored } = await start(late.resolve);
+    restore();
+    expect(await late.promise).toEqual({ version: 1, count: 7 });
+    await file.flushed();
+    expect([stored(), file.problem()]).toEqual([7, null]);
+    file.save({ version: 1, count: 8 });
+    await file.flushed();
+    expect(stored()).toBe(8);
+  });
+
+  it("is written once an operator has deleted it", async () => {
+    const { path, file, stored } = await start();
+    rmSync(path);
+    await vi.waitUntil(() => file.problem() === null);
+    await file.flushed();
+    expect(stored()).toBe(1);
   });
 });

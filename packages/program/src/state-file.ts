@@ -1,6 +1,5 @@
-import { readFileSync, renameSync, rmSync } from "node:fs";
-import { open, rename } from "node:fs/promises";
 import { dirname } from "node:path";
+import { type LoadResult, loadFileSync, replaceFile, retryLoad } from "@ringrift/files";
 import { errorText } from "@ringrift/protocol";
 import { z } from "zod";
 import type { Clock } from "./clock.ts";
@@ -8,14 +7,25 @@ import { moveTimes, secondsBetween } from "./clock-reading.ts";
 import { makeDataFolder } from "./data-folder.ts";
 
 export interface StateFile<Value> {
-  /** What an earlier run saved; null where there is none, or it cannot be read. */
-  load(): Value | null;
+  /**
+   * What an earlier run saved; null if the file is absent, corrupt or unreadable. An unreadable file is retried, and
+   * nothing is saved until it has been loaded.
+   *
+   * @param onLateLoad Receives the content if a retry finds any, and must merge it and save the result. Without it,
+   *   saving stays suspended until the next `load`.
+   */
+  load(onLateLoad?: (saved: Value) => void): Value | null;
   /** Saves soon, and of several waiting values the last one. Never throws or waits. */
   save(value: Value): void;
-  /** Why the last write failed; null when it did not. */
+  /** Why saving is suspended, or why the last write failed; otherwise null. */
   problem(): string | null;
   /** Resolves once everything is written that can be. */
   flushed(): Promise<void>;
+}
+
+interface RetriedStateFile<Value> extends StateFile<Value> {
+  /** Why the saved content is still unknown; otherwise null. */
+  readProblem(): string | null;
 }
 
 export interface StateFileOptions<Value> {
@@ -25,7 +35,7 @@ export interface StateFileOptions<Value> {
   readonly clock: Pick<Clock, "read">;
   /** The fields that hold a time. They come back with the same age, whatever the clock did. */
   readonly times: readonly string[];
-  /** Gets a sentence for people, for a damaged file and for the first of several failed writes. */
+  /** `load` reports lost content. `save` reports the start of a period in which nothing can be saved. */
   readonly onProblem: (problem: string, during: "load" | "save") => void;
 }
 
@@ -33,17 +43,19 @@ export interface StateFileOptions<Value> {
 const retryMs = 10_000;
 
 /**
- * A small JSON file that a program remembers things in. A crash leaves the old or the new content.
- * A file that cannot be read is kept as `PATH.bad`, and the program starts without it.
+ * A small JSON file that persists state across restarts. A crash leaves the old or the new content.
+ * A corrupt file is moved to `PATH.bad`.
  */
 export function createStateFile<Value extends object>(
   path: string,
   options: StateFileOptions<Value>,
-): StateFile<Value> {
+): RetriedStateFile<Value> {
   const { clock, onProblem } = options;
   let waiting: { readonly text: string } | null = null;
   let writing: Promise<void> | null = null;
   let failure: string | null = null;
+  let readProblem: string | null = null;
+  let cancelLoad: (() => void) | undefined;
   let retry: ReturnType<typeof setTimeout> | undefined;
 
   async function write(): Promise<void> {
@@ -51,6 +63,7 @@ export function createStateFile<Value extends object>(
       const next = waiting;
       waiting = null;
       try {
+        await makeDataFolder(dirname(path));
         await replaceFile(path, next.text);
         failure = null;
       } catch (error) {
@@ -66,16 +79,44 @@ export function createStateFile<Value extends object>(
     writing = null;
   }
   function start(): void {
-    writing ??= write();
+    if (readProblem === null && waiting !== null) writing ??= write();
+  }
+
+  function load(onLateLoad?: (saved: Value) => void): Value | null {
+    const parse = (text: string): Value => parseState(text, options);
+    cancelLoad?.();
+    const result = loadFileSync(path, parse);
+    if (result.state !== "unreadable") return finishLoad(result);
+    readProblem = `Failed to read ${path}: ${errorText(result.error)}. Changes are not saved until it has been loaded.`;
+    onProblem(readProblem, "save");
+    cancelLoad = retryLoad(path, parse, (late) => {
+      if (late.state === "loaded" && onLateLoad === undefined) return;
+      const saved = finishLoad(late);
+      if (saved !== null) onLateLoad?.(saved);
+    });
+    return null;
+  }
+  function finishLoad(result: LoadResult<Value>): Value | null {
+    if (result.state === "corrupt") {
+      onProblem(`Ignoring corrupt file ${path}: ${reasonOf(result.error)}.`, "load");
+      if (result.moveError !== undefined)
+        onProblem(`Failed to preserve ${path} as ${path}.bad: ${errorText(result.moveError)}.`, "save");
+    }
+    // The waiting value was computed without the saved one.
+    if (readProblem !== null && result.state === "loaded") waiting = null;
+    readProblem = null;
+    start();
+    return result.state === "loaded" ? result.value : null;
   }
 
   return {
-    load: () => load(path, options),
+    load,
+    readProblem: () => readProblem,
     save: (value) => {
       waiting = { text: JSON.stringify({ ...value, clock: clock.read() }) };
       start();
     },
-    problem: () => failure,
+    problem: () => readProblem ?? failure,
     flushed: async () => {
       await writing;
     },
@@ -88,53 +129,18 @@ const readingSchema = z.object({
   uptime: z.number(),
   boot: z.string().nullable(),
 });
-/** No such file, or a file where a folder should be. */
-const absent: ReadonlySet<unknown> = new Set(["ENOENT", "ENOTDIR"]);
 /** Files of earlier versions have no clock: their times are taken as they stand. */
 const savedSchema = z.looseObject({ clock: readingSchema.optional() });
 
-function load<Value>(
-  path: string,
-  { schema, clock, times, onProblem }: StateFileOptions<Value>,
-): Value | null {
-  try {
-    const saved = savedSchema.parse(JSON.parse(readFileSync(path, "utf8")));
-    const now = clock.read();
-    const movedBy =
-      saved.clock === undefined ? 0 : now.now - secondsBetween(saved.clock, now) - saved.clock.now;
-    return schema.parse(moveTimes(saved, times, movedBy));
-  } catch (error) {
-    if (error instanceof Error && "code" in error && absent.has(error.code)) return null;
-    onProblem(`Ignoring unreadable file ${path}: ${reasonOf(error)}.`, "load");
-    setAside(path, onProblem);
-    return null;
-  }
+function parseState<Value>(text: string, { schema, clock, times }: StateFileOptions<Value>): Value {
+  const saved = savedSchema.parse(JSON.parse(text));
+  const now = clock.read();
+  const movedBy =
+    saved.clock === undefined ? 0 : now.now - secondsBetween(saved.clock, now) - saved.clock.now;
+  return schema.parse(moveTimes(saved, times, movedBy));
 }
 
 function reasonOf(error: unknown): string {
   const issue = error instanceof z.ZodError ? error.issues[0] : undefined;
   return issue === undefined ? errorText(error) : `${issue.path.join(".") || "(root)"}: ${issue.message}`;
-}
-
-/** The next save would else write over it. */
-function setAside(path: string, onProblem: StateFileOptions<never>["onProblem"]): void {
-  try {
-    rmSync(`${path}.bad`, { recursive: true, force: true });
-    renameSync(path, `${path}.bad`);
-  } catch (error) {
-    onProblem(`Failed to preserve ${path} as ${path}.bad: ${errorText(error)}.`, "save");
-  }
-}
-
-async function replaceFile(path: string, text: string): Promise<void> {
-  await makeDataFolder(dirname(path));
-  const next = `${path}.next`;
-  const file = await open(next, "w", 0o600);
-  try {
-    await file.writeFile(text);
-    await file.sync();
-  } finally {
-    await file.close();
-  }
-  await rename(next, path);
 }

@@ -64,8 +64,12 @@ export class ScheduledNodes {
 
   constructor(options: ScheduledNodesOptions) {
     this.#options = options;
-    for (const { id, scheduler, name } of options.saved)
-      if (scheduler === options.scheduler.scheduler)
+    this.restore(options.saved);
+  }
+
+  restore(saved: SavedScheduledNodes["nodes"]): void {
+    for (const { id, scheduler, name } of saved)
+      if (scheduler === this.#options.scheduler.scheduler && !this.#listed.has(id))
         this.#listed.set(id, { name, missingSince: null, queriedAt: null });
   }
 

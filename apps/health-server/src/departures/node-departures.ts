@@ -39,7 +39,11 @@ export class NodeDepartures {
   constructor(options: NodeDeparturesOptions) {
     this.#options = options;
     const { nodeId, mesh, file, nowSeconds, warn } = options;
-    const saved = file.load()?.nodes ?? [];
+    const onLateLoad = ({ nodes }: SavedScheduledNodes): void => {
+      for (const each of this.#schedulers) each.restore(nodes);
+      onChange();
+    };
+    const saved = file.load(onLateLoad)?.nodes ?? [];
     const onChange = (): void =>
       file.save({ version: 1, nodes: this.#schedulers.flatMap((each) => each.toSave()) });
     this.#schedulers = options.schedulers.map(

@@ -29,16 +29,18 @@ export function createClusterFile(
     deflating = null;
   }
 
+  function inflated({ deflatedView, decided, ...rest }: Shape<typeof schema>): SavedOverview {
+    if (decided === null || deflatedView === undefined) return { ...rest, decided };
+    const whole = inflateView(Buffer.from(deflatedView, "base64")) ?? undefined;
+    if (whole === undefined)
+      options.onProblem(`The file ${path} is corrupt. Some of its alerts may fire again.`, "load");
+    return { ...rest, decided: { ...decided, whole } };
+  }
+
   return {
-    load: () => {
-      const saved = file.load();
-      if (saved === null) return null;
-      const { deflatedView, decided, ...rest } = saved;
-      if (decided === null || deflatedView === undefined) return { ...rest, decided };
-      const whole = inflateView(Buffer.from(deflatedView, "base64")) ?? undefined;
-      if (whole === undefined)
-        options.onProblem(`The file ${path} is corrupt. Some of its alerts may fire again.`, "load");
-      return { ...rest, decided: { ...decided, whole } };
+    load: (onLateLoad) => {
+      const saved = file.load(onLateLoad && ((late) => onLateLoad(inflated(late))));
+      return saved && inflated(saved);
     },
     save: (value) => {
       waiting = value;

@@ -9,7 +9,7 @@ import {
 } from "@ringrift/protocol/internal";
 import type { HostInspection } from "../host-actions.ts";
 import { untestedResult } from "./final-result.ts";
-import type { MaintenancePorts } from "./maintenance-record.ts";
+import type { MaintenancePorts, MaintenanceRecord } from "./maintenance-record.ts";
 import { finishValidation, ValidationRun } from "./validation-run.ts";
 
 /** An order that was delayed for longer may predate an undrain. */
@@ -23,10 +23,22 @@ export class NodeMaintenance {
   #run: ValidationRun | null = null;
   #approval: (RebootRequest & { readonly expiresAt: number }) | null = null;
 
-  /** Closes the operations that the agent's last exit interrupted. */
   constructor(ports: MaintenancePorts) {
     this.#ports = ports;
-    const { validation, evidence } = ports.record();
+    this.#closeInterrupted(ports.record());
+  }
+
+  /** Adds a record that was unreadable at startup. Changes since then take precedence. */
+  restore(saved: MaintenanceRecord): void {
+    const current = this.#ports.record();
+    const earlier = Object.fromEntries(Object.entries(saved).filter(([key]) => !(key in current)));
+    void this.#ports.update(earlier);
+    this.#closeInterrupted(earlier);
+  }
+
+  /** Closes the operations that the agent's last exit interrupted. */
+  #closeInterrupted({ validation, evidence }: Partial<MaintenanceRecord>): void {
+    const ports = this.#ports;
     if (evidence?.state === "saving")
       void ports.update({ evidence: { ...evidence, state: "failed", detail: "The agent restarted." } });
     if (validation?.result !== null) return;

@@ -83,12 +83,10 @@ export class ValidationRun {
 export function finishValidation(
   { progress: _, comparing: __, ...started }: Validation,
   result: ValidationResult,
-  { record, update, wallSeconds, onFinished }: MaintenancePorts,
+  { update, wallSeconds, onFinished }: MaintenancePorts,
 ): void {
   const validation = { ...started, finishedAt: wallSeconds(), result };
-  const failure = { passed: undefined, failed: result.summary, could_not_test: record().failure }[
-    result.outcome
-  ];
-  void update({ validation, failure });
+  const change = { passed: { failure: undefined }, failed: { failure: result.summary }, could_not_test: {} };
+  void update({ validation, ...change[result.outcome] });
   onFinished(validation);
 }

@@ -1,5 +1,6 @@
 import { applyProposal, noRules, proposalText, readCondition } from "@ringrift/orchestrator";
 import type { Notification } from "@ringrift/protocol";
+import { noRecovery } from "@ringrift/protocol";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { member } from "../mesh-status.test.kit.ts";
 import { createHost, type Host, lostGpu, start } from "../overview.test.kit.ts";
@@ -234,4 +235,40 @@ it("a delivery reaches the listeners that save it before the next tick", () => {
   overview.changeNotification(id, (notification) => ({ ...notification, deliveries: [delivery] }));
   vi.runAllTimers();
   expect(saved).toContain("on-call");
+});
+
+describe("a saved view that is loaded late", () => {
+  const drained = (...drainedAt: number[]) => ({
+    ...noRecovery,
+    past: [{ node: "a", drainedAt, backAt: null, byPerson: false }],
+  });
+  function earlierRun(): Host {
+    const host = createHost();
+    host.report("a", sick);
+    host.overview.setRecovery(drained(1), []);
+    host.at(0);
+    host.at(11);
+    return host;
+  }
+
+  it("gives a leader back its alert IDs and drain history", () => {
+    const { overview } = earlierRun();
+    const host = createHost();
+    host.at(20);
+    host.report("a", sick);
+    host.overview.setRecovery(drained(2), []);
+    host.at(40);
+    const ids = [{ id: overview.alerts()?.[0]?.id }];
+    expect(host.overview.alerts()).not.toMatchObject(ids);
+    host.overview.restore(overview.toSave());
+    expect(host.overview.toSave().decided?.whole).toMatchObject({ alerts: ids, recovery: drained(1, 2) });
+  });
+
+  it("does not override another leader's view", () => {
+    const leader = createHost();
+    leader.at(0);
+    const host = follower(leader.overview.decided());
+    host.overview.restore(earlierRun().overview.toSave());
+    expect(host.overview.recovery().past).toEqual([]);
+  });
 });

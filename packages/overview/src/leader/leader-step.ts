@@ -7,6 +7,7 @@ import type { ClusterMemory } from "../memory/cluster-memory.ts";
 import type { ClusterFacts, KnownCluster } from "../memory/known-cluster.ts";
 import { listedNames, serverStanding, standsAside } from "../memory/listed-servers.ts";
 import { decidedBefore } from "../memory/saved-overview.ts";
+import type { SavedOverview } from "../memory/saved-overview-schema.ts";
 import { type DatedView, offlineNodes, statesOf } from "../memory/shared-view.ts";
 import type { OverviewOptions } from "../options.ts";
 import type { ClusterEvents } from "./cluster-events.ts";
@@ -22,6 +23,8 @@ const needNoStep: ReadonlySet<MeshEvent["type"]> = new Set(["view", "report", "r
 export interface LeaderStep {
   onMeshEvent(event: MeshEvent): void;
   applyReport(nodeId: string, report: NodeReport): void;
+  /** Adds what an earlier run saved, if it was not available as the `saved` option. */
+  restore(saved: SavedOverview): void;
   /** Renews everything that changes with time alone; call it about once a second. */
   tick(): void;
   /**
@@ -46,11 +49,8 @@ export function createLeaderStep(
   const meshEvents = new MeshEvents(identity.elector === "etcd");
   const listeners: (() => void)[] = [];
   let isAside = false;
-  if (options.saved != null) {
-    const decided = decidedBefore(options.saved);
-    orchestrator.restoreNodes(options.saved.nodes, statesOf(decided?.view));
-    if (decided !== null) hearLeader(decided);
-  }
+  let hasFollowed = false;
+  if (options.saved != null) restore(options.saved);
   // A pause that goes on is no event.
   let gateState = isServer ? known.gate().state : "running";
 
@@ -78,6 +78,19 @@ export function createLeaderStep(
   }
   const stepSoon = isServer ? paced(() => step()) : () => undefined;
   known.agents.onRemove = stepSoon;
+
+  function restore(saved: SavedOverview): void {
+    const decided = decidedBefore(saved);
+    const revision = saved.nodeListRevision ?? { origin: "", number: 0 };
+    const newerBy = revision.number - known.agents.revision().number;
+    // Another leader's node list and view supersede the saved ones.
+    if (!hasFollowed || newerBy >= 0) orchestrator.restoreNodes(saved.nodes, statesOf(decided?.view));
+    if (hasFollowed) return;
+    if (newerBy > 0) known.agents.remove([], revision);
+    if (decided === null) return;
+    if (decision.last === null) hearLeader(decided);
+    else memory.merge(maskView(decided.view, options.jobErrors));
+  }
 
   // Hear.
 
@@ -142,6 +155,7 @@ export function createLeaderStep(
         hearReport(event.nodeId, event.report);
         break;
       case "view":
+        hasFollowed = true;
         hearLeader({ view: event.view, at: nowSeconds() });
         events.leaderHeard();
         recordGate();
@@ -232,6 +246,10 @@ export function createLeaderStep(
   }
 
   return {
+    restore: (saved) => {
+      restore(saved);
+      step();
+    },
     applyReport: hearReport,
     onMeshEvent: (event) => {
       // Its peers have given it up, which says nothing of them. The first tick afterwards takes over all members.

@@ -1,4 +1,5 @@
 // core: pure
+
 import { type NotificationFacts, stepNotifications } from "@ringrift/notify";
 import {
   type AlertFacts,
@@ -10,12 +11,14 @@ import {
 import {
   type Alert,
   type EventOccurrence,
+  type LeaderView,
   type NodeHealth,
   type Notification,
   noRecovery,
   type RecoveryMemory,
 } from "@ringrift/protocol";
 import type { Repair } from "@ringrift/protocol/internal";
+import { mergedRecovery } from "./merged-recovery.ts";
 import type { DatedView } from "./shared-view.ts";
 
 interface MemoryFacts extends Omit<AlertFacts, "handled">, Omit<NotificationFacts, "alerts"> {
@@ -86,6 +89,17 @@ export class ClusterMemory {
     if (view.returned !== undefined) this.#returned = new Map(view.returned);
     this.recovery = view.recovery ?? this.recovery;
     this.#at = at;
+  }
+
+  /** Adds an earlier run's view. Its alerts replace their duplicates, because acknowledgements refer to their IDs. */
+  merge(saved: LeaderView): void {
+    const keyOf = ({ node, kind, subject }: Alert): string => JSON.stringify([node, kind, subject]);
+    const firing = saved.alerts.filter(({ state }) => state === "firing");
+    const keys = new Set(firing.map(keyOf));
+    this.#alerts = [...firing, ...this.#alerts.filter((alert) => !keys.has(keyOf(alert)))];
+    const ids = new Set(saved.notifications.map(({ id }) => id));
+    this.#notifications = [...saved.notifications, ...this.#notifications.filter(({ id }) => !ids.has(id))];
+    this.recovery = mergedRecovery(saved.recovery ?? noRecovery, this.recovery);
   }
 
   /** Steps to this moment. @returns the events to record */

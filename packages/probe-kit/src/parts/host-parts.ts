@@ -51,7 +51,7 @@ export interface PartsMemory extends Shape<typeof partsMemorySchema> {}
 
 /** Where the parts are saved: a state file of `@ringrift/program` is one. */
 export interface PartsFile {
-  load(): PartsMemory | null;
+  load(onLateLoad?: (saved: PartsMemory) => void): PartsMemory | null;
   save(memory: PartsMemory): void;
   flushed(): Promise<void>;
 }
@@ -82,12 +82,17 @@ export interface HostParts {
 
 /** @param file Without one, the parts are remembered until the process ends. */
 export function createHostParts(file: PartsFile | null = null): HostParts {
-  const known = new Map(Object.entries(file?.load()?.parts ?? {}));
+  const known = new Map(Object.entries(file?.load(restore)?.parts ?? {}));
   const lastSeen = new Map<PartKind, readonly Part[]>();
   const withShort = new Set<PartKind>();
   let readProfile = (): readonly Part[] | null => null;
   let acceptances = 0;
   const save = (): void => file?.save({ version: 1, parts: Object.fromEntries(known) });
+  /** The saved baseline replaces the provisional one. The next `update` adds any new components again. */
+  function restore(saved: PartsMemory): void {
+    for (const [kind, parts] of Object.entries(saved.parts)) known.set(kind, parts);
+    save();
+  }
   return {
     update: (kind, seen, isReplaced = () => false) => {
       lastSeen.set(kind, seen);
