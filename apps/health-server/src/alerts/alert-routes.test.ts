@@ -46,9 +46,9 @@ const ids = {
 let listening: Listening | undefined;
 let open: AlertRow[] | null;
 let past: AlertRow[];
-/** What the servers agreed on. */
+/** The replicated state. */
 let decisions: string;
-/** The error with which the servers answer. */
+/** The error that proposals fail with. */
 let refused: string | null;
 let token: string | null;
 
@@ -73,7 +73,7 @@ afterEach(() => listening?.close());
 
 const nodes = ["gpu-1", "gpu-2"].map((id) => ({ id, labels: { rack: "r12" }, provider: null, version: "" }));
 
-/** A server that agrees with itself at once, about alerts that nothing else changes. */
+/** A server that commits proposals immediately, with a fixed set of alerts. */
 async function call(method: string, path: string, body?: object, headers: Record<string, string> = {}) {
   const app = createApp({ token });
   const parts = {
@@ -93,12 +93,12 @@ async function call(method: string, path: string, body?: object, headers: Record
   addSilenceRoutes(app, parts);
   await listening?.close();
   listening = await listen({ app, host: "127.0.0.1", port: 0 });
-  const answer = await fetch(`http://127.0.0.1:${listening.port}/v1/${path}`, {
+  const response = await fetch(`http://127.0.0.1:${listening.port}/v1/${path}`, {
     method,
     headers,
     ...(body === undefined ? {} : { body: JSON.stringify(body) }),
   });
-  return { status: answer.status, json: (await answer.json()) as { detail: string; silences: unknown } };
+  return { status: response.status, json: (await response.json()) as { detail: string; silences: unknown } };
 }
 
 async function idsOf(path: string): Promise<string[]> {
@@ -106,18 +106,18 @@ async function idsOf(path: string): Promise<string[]> {
 }
 
 describe("the list of alerts", () => {
-  it("has the open ones, of one node when asked", async () => {
+  it("contains the open alerts, optionally filtered by node", async () => {
     expect(await idsOf("alerts")).toEqual([ids.lost, ids.slower, ids.slow, ids.new]);
     expect(await idsOf("alerts?node=gpu-2")).toEqual([ids.lost]);
   });
 
-  it("ends with those that are over, the last one first, and lists one that fires again once", async () => {
+  it("ends with resolved alerts, newest first, and lists a recurring alert once", async () => {
     const all = [ids.lost, ids.slower, ids.slow, ids.new, ids.over, ids.old];
     expect(await idsOf(`alerts?since=${now - 1000}`)).toEqual(all);
     expect(await call("GET", "alerts?since=2h")).toMatchObject({ status: 400, json: { field: "since" } });
   });
 
-  it("is not empty but unknown while the server does not know the alerts", async () => {
+  it("is unavailable, not empty, until the server has loaded the alerts", async () => {
     open = null;
     const unknown = { status: 503, json: { code: "ALERTS_UNKNOWN" } };
     for (const path of ["alerts", "silences"]) expect(await call("GET", path)).toMatchObject(unknown);
@@ -128,7 +128,7 @@ describe("the list of alerts", () => {
 });
 
 describe("acknowledging alerts", () => {
-  it("marks all that are named, and takes the marks back", async () => {
+  it("acknowledges and unacknowledges all specified alerts", async () => {
     const done = await call("POST", `alerts/${ids.slow},${ids.lost}/ack`, {
       by: "anna",
       reason: "on my way",
@@ -141,10 +141,10 @@ describe("acknowledging alerts", () => {
     expect([...acknowledgements(decisions).keys()]).toEqual([ids.lost]);
   });
 
-  it("marks none when one of them is not open any more", async () => {
-    const answer = await call("POST", `alerts/${ids.slow},${ids.over},nowhere/ack`);
-    expect(answer).toMatchObject({ status: 404, json: { code: "ALERT_NOT_OPEN" } });
-    expect(answer.json.detail).toMatch(/over000000, nowhere\. .*ringrift alerts/);
+  it("acknowledges none if one of them is no longer open", async () => {
+    const response = await call("POST", `alerts/${ids.slow},${ids.over},nowhere/ack`);
+    expect(response).toMatchObject({ status: 404, json: { code: "ALERT_NOT_OPEN" } });
+    expect(response.json.detail).toMatch(/over000000, nowhere\. .*ringrift alerts/);
     expect(decisions).toBe("");
   });
 
@@ -174,7 +174,7 @@ describe("silencing alerts", () => {
     durationSeconds: 60,
   };
 
-  it("lasts for a time, says how many alerts it silences, and can be ended", async () => {
+  it("has a duration, counts its alerts, and can be expired", async () => {
     const { durationSeconds, ...silence } = power;
     const expected = [{ ...silence, at: now, until: now + durationSeconds, alerts: 4 }];
     const made = await call("POST", "silences", power);
@@ -186,7 +186,7 @@ describe("silencing alerts", () => {
     expect(await call("DELETE", "silences/4fa1")).toMatchObject(unknown);
   });
 
-  it("is made once when the call is repeated, and counts its alerts also beside a longer one", async () => {
+  it("is idempotent, and counts alerts that a longer silence also matches", async () => {
     for (const body of [power, power, { label: "rack=r12", durationSeconds: 9000 }])
       expect((await call("POST", "silences", body)).status).toBe(200);
     expect((await call("GET", "silences")).json.silences).toMatchObject([{ alerts: 4 }, { alerts: 4 }]);
@@ -203,7 +203,7 @@ describe("silencing alerts", () => {
     expect(decisions).toBe("");
   });
 
-  it("takes a kind that only newer versions know, where an alert has it", async () => {
+  it("accepts a fault kind of a newer version if an alert has it", async () => {
     open = [alert("newer00000", { kind: "fault_of_a_newer_version" })];
     const body = { kind: "fault_of_a_newer_version", durationSeconds: 60 };
     expect((await call("POST", "silences", body)).status).toBe(200);

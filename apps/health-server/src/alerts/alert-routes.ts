@@ -16,14 +16,14 @@ const by = operatorSchema.default("").describe("Your name.");
 const acknowledgeBody = z
   .strictObject({ by, reason: reasonSchema.default("") })
   .meta({ id: "AcknowledgeBody" });
-const takeBackBody = z.strictObject({ by }).meta({ id: "TakeBackBody" });
+const unacknowledgeBody = z.strictObject({ by }).meta({ id: "TakeBackBody" });
 
 export interface AlertParts {
-  /** The worst first, with what operators said; null while this server does not know them. */
+  /** Most severe first, with acknowledgements and silences. Null until this server has loaded them. */
   alerts(): readonly AlertRow[] | null;
-  /** Those that were resolved from that time on, in seconds since 1970. */
+  /** The alerts resolved since a Unix timestamp. */
   resolvedAlerts(since: number, node?: string): Promise<ResolvedAlerts>;
-  /** Has the servers agree on it; `alerts` shows it afterwards. @throws RingRiftError */
+  /** Replicates a change, which `alerts` then reflects. @throws RingRiftError */
   propose(proposal: Proposal): Promise<unknown>;
   readonly wallSeconds: () => number;
 }
@@ -51,13 +51,13 @@ export function addAlertRoutes(app: EndpointsApp, parts: AlertParts): void {
     handle: async ({ since, node }) => {
       const open = alerts() ?? refuseUnknownAlerts();
       const past = since === undefined ? null : await resolvedAlerts(since, node);
-      const rows = past === null ? open.filter(isOpen) : withPast(open, past.rows);
+      const rows = past === null ? open.filter(isOpen) : withResolved(open, past.rows);
       const list = listOf(rows.filter((row) => node === undefined || row.node === node));
       return past?.truncated ? { ...list, truncated: true } : list;
     },
   });
 
-  /** Decides about the alerts with these ids, which have commas between them: about all or none. */
+  /** Applies a proposal to all of these comma-separated alert IDs, or to none. */
   const decide = async (
     ids: string,
     proposalOn: (alerts: readonly string[]) => Proposal,
@@ -98,7 +98,7 @@ export function addAlertRoutes(app: EndpointsApp, parts: AlertParts): void {
     does: "Removes acknowledgements.",
     role: "operator",
     audit: ({ ids }, result) => `Unacknowledge ${alertsText(ids, result)}`,
-    body: takeBackBody,
+    body: unacknowledgeBody,
     answers: { 200: alertListSchema, 404: noAlert, ...undecided },
     handle: ({ ids }) => decide(ids, (named) => ({ type: "unacknowledge", alerts: named })),
   });
@@ -106,7 +106,7 @@ export function addAlertRoutes(app: EndpointsApp, parts: AlertParts): void {
 
 export const alertsUnknownYet = "This server is starting and has not loaded the alerts yet.";
 
-/** For a server that has just started: an empty list would say that all is well. */
+/** For a server that has just started: an empty list would imply a healthy cluster. */
 export function refuseUnknownAlerts(): never {
   throw new RingRiftError("This server has not synchronized the alerts yet.", {
     code: "ALERTS_UNKNOWN",
@@ -123,12 +123,12 @@ function isOpen({ state }: AlertRow): boolean {
   return state !== "resolved";
 }
 
-/** The open ones, then those that are over, the last one first. No alert is listed twice. */
-function withPast(known: readonly AlertRow[], past: readonly AlertRow[]): AlertRow[] {
+/** Open alerts, then resolved ones, newest first. No alert is listed twice. */
+function withResolved(known: readonly AlertRow[], past: readonly AlertRow[]): AlertRow[] {
   const open = known.filter(isOpen);
-  const over = [...known.filter((row) => !isOpen(row)), ...past].sort(
+  const resolved = [...known.filter((row) => !isOpen(row)), ...past].sort(
     (a, b) => (b.resolvedAt ?? 0) - (a.resolvedAt ?? 0),
   );
   const ids = new Set<string>();
-  return [...open, ...over].filter(({ id }) => !ids.has(id) && ids.add(id));
+  return [...open, ...resolved].filter(({ id }) => !ids.has(id) && ids.add(id));
 }

@@ -5,7 +5,7 @@ import { readResolvedAlerts } from "./resolved-alerts.ts";
 
 const start = 1_800_000_000;
 
-it("filters past alerts before it limits them, keeps the newest, and says when it has cut", async () => {
+it("filters resolved alerts before the limit, keeps the newest, and reports truncation", async () => {
   const log = new EventLog({
     emitter: "coord-1",
     start: 1,

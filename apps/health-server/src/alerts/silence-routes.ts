@@ -24,10 +24,10 @@ import { decisionRefusals, refusedOrUndecided, undecided } from "../decisions/pr
 import { type AlertParts, alertsUnknownYet, refuseUnknownAlerts } from "./alert-routes.ts";
 import { splitSilence } from "./silence-split.ts";
 
-const patternOf = (most: number) =>
+const patternOf = (maxLength: number) =>
   z
     .string()
-    .regex(new RegExp(`^\\P{Cc}{1,${most}}$`, "u"), `expected a string of 1 to ${most} characters`)
+    .regex(new RegExp(`^\\P{Cc}{1,${maxLength}}$`, "u"), `expected a string of 1 to ${maxLength} characters`)
     .optional();
 const pattern = patternOf(130);
 const silenceBody = z
@@ -53,12 +53,12 @@ const silenceBody = z
   .meta({ id: "SilenceBody" });
 
 export interface SilenceParts extends Omit<AlertParts, "resolvedAlerts"> {
-  /** What operators decided, as the servers agree on it. */
+  /** The replicated operator decisions. */
   decisions(): Pick<OperatorDecisions, "silences">;
   nodes(): readonly LabelledNode[];
 }
 
-/** Adds the routes by which an operator silences alerts for a while. */
+/** Adds the routes that list, create and expire silences. */
 export function addSilenceRoutes(app: EndpointsApp, parts: SilenceParts): void {
   const addRoute = routeAdder(app, "alerts and decisions", {
     ...decisionRefusals,
@@ -87,24 +87,24 @@ export function addSilenceRoutes(app: EndpointsApp, parts: SilenceParts): void {
     body: silenceBody,
     answers: { 200: silenceListSchema, ...refusedOrUndecided },
     handle: async ({ body }, context) => {
-      const { durationSeconds, from = 0, id = randomBytes(4).toString("hex"), ...what } = body;
+      const { durationSeconds, from = 0, id = randomBytes(4).toString("hex"), ...fields } = body;
       const at = Math.max(from, parts.wallSeconds());
       const alerts = parts.alerts() ?? refuseUnknownAlerts();
       const known = [...parts.nodes().map((node) => node.id), ...alerts.flatMap(({ node }) => node ?? [])];
       const requested: Silence = {
-        ...what,
-        by: operatorName(context, what.by),
+        ...fields,
+        by: operatorName(context, fields.by),
         id,
         at,
         until: at + durationSeconds,
       };
-      const warnings = /[\s,]/.test(what.kind ?? "")
-        ? [`"${what.kind}" matches no alert: expected one fault kind.`]
+      const warnings = /[\s,]/.test(fields.kind ?? "")
+        ? [`"${fields.kind}" matches no alert: expected one fault kind.`]
         : [];
       const silences = splitSilence(requested, known, (text) => warnings.push(text));
-      const silence = { ...requested, node: what.node && silences.map(({ node }) => node).join(",") };
-      // Somebody would be woken in spite of a mistyped silence. What fits an alert is no mistake,
-      // also when only newer versions know it.
+      const silence = { ...requested, node: fields.node && silences.map(({ node }) => node).join(",") };
+      // A mistyped silence would mute nothing. One that matches an alert is valid,
+      // even if only newer versions know its fault kind.
       const mistake = silenceMistake(silence, parts.nodes());
       if (mistake !== null && countSilenced([silence], alerts, parts.nodes(), at)[0]?.alerts === 0)
         throw new RingRiftError(`${mistake} Nothing was silenced.`, { code: "SILENCE_FITS_NONE" });
@@ -120,15 +120,15 @@ export function addSilenceRoutes(app: EndpointsApp, parts: SilenceParts): void {
     parameters: { id: "Silence ID." },
     answers: { 200: silenceListSchema, 404: "Silence not found.", ...undecided },
     handle: async ({ id }) => {
-      const ended = current().filter((silence) => silence.id === id);
-      if (ended.length === 0)
+      const expired = current().filter((silence) => silence.id === id);
+      if (expired.length === 0)
         throw new RingRiftError(`Silence ${id} not found. It may have expired.`, {
           code: "SILENCE_UNKNOWN",
           nextStep: "List them with: ringrift silences",
         });
       if (parts.alerts() === null) refuseUnknownAlerts();
       await parts.propose({ type: "end_silence", id });
-      return listOf(ended);
+      return listOf(expired);
     },
   });
 }
@@ -154,7 +154,7 @@ async function proposeAll(silences: readonly Silence[], parts: SilenceParts): Pr
   }
 }
 
-/** How many open alerts each silence fits: an alert names only one of its silences. */
+/** Counts the open alerts that each silence matches, because an alert names only one of its silences. */
 function countSilenced(
   found: readonly Silence[],
   alerts: readonly AlertRow[],
@@ -166,11 +166,11 @@ function countSilenced(
   );
   const open = alerts.filter(({ state }) => state !== "resolved");
   return found.map((silence) => {
-    const fits = open.filter(
+    const matching = open.filter(
       (alert) =>
         alert.silenced?.id === silence.id ||
         silenceOf(alert, labels.get(alert.node) ?? {}, [silence], now) !== null,
     );
-    return { ...silence, alerts: fits.length };
+    return { ...silence, alerts: matching.length };
   });
 }

@@ -8,7 +8,7 @@ addDashboardRoute(app, {
 });
 app.get("/v1/nodes", (context) => context.json([]));
 
-it("may read from the servers of the list, and from nowhere else", async () => {
+it("may connect only to the servers in the server list", async () => {
   const { headers } = await app.request("/");
   expect(headers.get("content-security-policy")).toContain(
     "connect-src 'self' https://coord-1:8790 http://127.0.0.1:8890;",
@@ -40,7 +40,7 @@ it("follows a change of the list", async () => {
   ]);
 });
 
-it("is not sent again while it is the same", async () => {
+it("is not resent while it is unchanged", async () => {
   const first = await app.request("/", { headers: { "accept-encoding": "gzip, br" } });
   expect(first.headers.get("content-encoding")).toBe("gzip");
   const again = await app.request("/", { headers: { "if-none-match": first.headers.get("etag") ?? "" } });
@@ -53,9 +53,9 @@ it.each([
   ["http://localhost:8890", true],
   ["http://coord-1:8790", false],
   ["https://evil.example", false],
-])("lets the page of %s read: %s", async (origin, mayRead) => {
+])("allows cross-origin reads from %s: %s", async (origin, mayRead) => {
   const { headers } = await app.request("/v1/nodes", { headers: { origin } });
   expect(headers.get("access-control-allow-origin")).toBe(mayRead ? origin : null);
-  // A page of another server shows no cookie of this one.
+  // Another server's dashboard does not send this server's cookie.
   expect(headers.get("access-control-allow-credentials")).toBeNull();
 });

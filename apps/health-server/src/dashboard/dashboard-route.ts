@@ -4,14 +4,14 @@ import { mayRead } from "@ringrift/endpoints/internal";
 import { commandName, isLoopbackAddress } from "@ringrift/protocol";
 import { cors } from "hono/cors";
 
-/** Adds the page. It may read from the other servers, so that it goes on when this one stops. */
+/** Serves the dashboard. It may read from the other servers, so that it keeps working when this one stops. */
 export function addDashboardRoute(
   app: EndpointsApp,
   mesh: { servers(): readonly { readonly url: string }[] },
 ): void {
   const origins = (): readonly string[] => mesh.servers().map(({ url }) => originOf(url));
-  const pageNow = () => ({ origins: origins().join(), page: readPage(origins(), commandName(process.env)) });
-  let shown = pageNow();
+  const render = () => ({ origins: origins().join(), page: readPage(origins(), commandName(process.env)) });
+  let cached = render();
   let withoutServers: ReturnType<typeof readPage> | undefined;
   const anonymousPage = (): ReturnType<typeof readPage> =>
     (withoutServers ??= readPage([], commandName(process.env)));
@@ -21,8 +21,8 @@ export function addDashboardRoute(
     role: "public",
     answers: { 200: { meaning: "An HTML page that updates in real time.", texts: ["text/html"] } },
     handle: async (_, context) => {
-      if (shown.origins !== origins().join()) shown = pageNow();
-      const page = (await mayRead(app, context)) ? shown.page : anonymousPage();
+      if (cached.origins !== origins().join()) cached = render();
+      const page = (await mayRead(app, context)) ? cached.page : anonymousPage();
       context.header("vary", "Accept-Encoding");
       context.header("etag", page.etag);
       context.header("cache-control", "no-cache");
@@ -34,22 +34,22 @@ export function addDashboardRoute(
       return context.body(page.gzip);
     },
   });
-  const isFriend = (origin: string): boolean =>
-    origin !== "" && origins().flatMap(alsoLocalhost).includes(origin);
+  const isServerOrigin = (origin: string): boolean =>
+    origin !== "" && origins().flatMap(withLocalhost).includes(origin);
   app.use(
     "/v1/*",
-    // Without credentials: what changes something goes to the page's own server.
-    cors({ origin: (origin) => (isFriend(origin) ? origin : null), allowMethods: ["GET"] }),
+    // No credentials: the dashboard sends changes only to its own server.
+    cors({ origin: (origin) => (isServerOrigin(origin) ? origin : null), allowMethods: ["GET"] }),
   );
 }
 
-/** `http://coord-1:8790` of `ws://coord-1:8790/mesh`. */
+/** Converts `ws://coord-1:8790/mesh` to `http://coord-1:8790`. */
 function originOf(server: string): string {
   return new URL(server.replace(/^ws/, "http")).origin;
 }
 
-/** People open a server of their own machine under either name. */
-function alsoLocalhost(origin: string): readonly string[] {
+/** A local server can be opened by its loopback address or as localhost. */
+function withLocalhost(origin: string): readonly string[] {
   const url = new URL(origin);
   if (!isLoopbackAddress(url.hostname)) return [origin];
   url.hostname = "localhost";

@@ -11,10 +11,10 @@ import { addReceiverRoutes } from "../notifications/receiver-routes.ts";
 import { type TaskRunner, tickMs } from "../tasks/task-runner.ts";
 import { propose } from "./proposals.ts";
 
-/** So often the leader removes what operators said of alerts that are over. */
-const tidyEveryMs = 30_000;
-/** So long after its start, a server looks for its acknowledged alerts under other ids. */
-const formerAlertsSeconds = 600;
+/** How often the leader removes the decisions about resolved alerts. */
+const cleanupIntervalMs = 30_000;
+/** For this long after startup, a server transfers acknowledgements to alerts whose IDs have changed. */
+const transferWindowSeconds = 600;
 
 export interface DecisionParts {
   readonly mesh: Mesh;
@@ -25,9 +25,7 @@ export interface DecisionParts {
   readonly rules: { readonly current: Pick<AlertRules, "receivers"> };
 }
 
-/**
- * Adds the routes of alerts, silences and receivers. The leader removes decisions that are over.
- */
+/** Adds the alert, silence and receiver routes, and the tasks that maintain their replicated state. */
 export function addOperatorDecisions(app: EndpointsApp, tasks: TaskRunner, parts: DecisionParts): void {
   const { mesh, overview, events, wallSeconds, notifier, rules } = parts;
   const { alerts, operatorDecisions: decisions, orchestrator } = overview;
@@ -44,16 +42,16 @@ export function addOperatorDecisions(app: EndpointsApp, tasks: TaskRunner, parts
   const isInFile = (name: string): boolean => rules.current.receivers.some((each) => each.name === name);
   addReceiverRoutes(app, { ...shared, notifier, isInFile });
   const former = new FormerAlerts(alerts() ?? []);
-  const until = wallSeconds() + formerAlertsSeconds;
+  const until = wallSeconds() + transferWindowSeconds;
   tasks.every("acknowledgement_transfer", tickMs, async (task) => {
     if (wallSeconds() > until || overview.decided() === null) return;
     const proposal = former.next(decisions(), alerts() ?? []);
     if (proposal !== null) await shared.propose(proposal).catch(task.reportFailure);
   });
-  tasks.every("decision_cleanup", tidyEveryMs, async (task) => {
+  tasks.every("decision_cleanup", cleanupIntervalMs, async (task) => {
     if (!mesh.status().isLeader || !overview.isSettled()) return;
     const proposal = tidyProposal(decisions(), alerts() ?? [], wallSeconds());
-    // What fails is tried again the next time.
+    // The next run repeats a failed proposal.
     if (proposal !== null) await shared.propose(proposal).catch(task.reportFailure);
   });
 }

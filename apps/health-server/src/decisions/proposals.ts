@@ -6,7 +6,7 @@ import { RingRiftError } from "@ringrift/protocol";
 import { shellWord } from "@ringrift/protocol/internal";
 import { z } from "zod";
 
-/** @throws RingRiftError where operators cannot decide about this node: it is no known agent */
+/** @throws RingRiftError unless the node is a known agent */
 export function assertAgent(orchestrator: Overview["orchestrator"], node: string): void {
   const known = orchestrator.getNodeHealth(node);
   if (known === null)
@@ -21,7 +21,7 @@ export function assertAgent(orchestrator: Overview["orchestrator"], node: string
     });
 }
 
-/** The answers where a node is no known agent. */
+/** The error responses of `assertAgent`. */
 export const nodeRefusals = {
   NODE_UNKNOWN: { status: 404, title: "Node not found" },
   NODE_IS_SERVER: { status: 409, title: "Not an agent" },
@@ -32,17 +32,17 @@ export interface ProposalParts {
   readonly overview: Pick<Overview, "onMeshEvent">;
 }
 
-/** Has the servers agree on a decision. This server shows it at once. @throws RingRiftError */
+/** Replicates a decision, and applies it to this server's view immediately. @throws RingRiftError */
 export async function propose({ mesh, overview }: ProposalParts, proposal: Proposal): Promise<AgreedView> {
   const agreed = await mesh.propose(proposalText(proposal));
   overview.onMeshEvent({ type: "agreed", agreed });
   return agreed;
 }
 
-/** The body of decisions that need no more than the call itself. */
+/** The body of requests that have no options. */
 export const emptyBody = z.strictObject({}).meta({ id: "EmptyBody", description: "An empty object." });
 
-/** What every call that decides something may answer. */
+/** Responses common to all routes that change the replicated state. */
 export const undecided = {
   503: "The cluster has no leader. No changes were made; retry later.",
   504: "The outcome is unknown. Check the current state before retrying.",
@@ -52,32 +52,32 @@ export const refusedOrUndecided: Readonly<Record<409 | 503 | 504, string>> = {
   ...undecided,
 };
 
-const notNow = { status: 503, title: "Currently unavailable", retryAfterSeconds: 1 } as const;
-const refused = { status: 409, title: "Rejected" } as const;
-const wrong = { status: 400, title: "Rejected" } as const;
+const unavailable = { status: 503, title: "Currently unavailable", retryAfterSeconds: 1 } as const;
+const conflict = { status: 409, title: "Rejected" } as const;
+const badRequest = { status: 400, title: "Rejected" } as const;
 
-/** The answers where the servers did not agree on a decision. */
+/** The error responses for a proposal that was not committed. */
 export const decisionRefusals: Refusals = {
   ...nodeRefusals,
   ALERTS_UNKNOWN: { status: 503, title: "Alerts not ready", retryAfterSeconds: 5 },
-  NO_LEADER: notNow,
-  PROPOSALS_FULL: notNow,
-  AGREED_MOVED: notNow,
-  NO_PROPOSALS: notNow,
-  DECISIONS_UNREADABLE: notNow,
+  NO_LEADER: unavailable,
+  PROPOSALS_FULL: unavailable,
+  AGREED_MOVED: unavailable,
+  NO_PROPOSALS: unavailable,
+  DECISIONS_UNREADABLE: unavailable,
   NOT_AGREED: { status: 504, title: "Outcome unknown" },
-  ALREADY_RETIRED: refused,
-  TOO_MANY_RETIRED: refused,
-  TOO_MANY_ACCEPTS: refused,
-  TOO_MANY_ACKNOWLEDGED: refused,
-  TOO_MANY_SILENCES: refused,
-  TOO_MANY_RECEIVERS: refused,
-  DECISIONS_FULL: refused,
-  AGREED_TOO_LONG: refused,
-  SILENCE_FITS_ALL: wrong,
-  SILENCE_TOO_LONG: wrong,
-  BAD_RECEIVER: wrong,
-  PROPOSAL_INVALID: wrong,
+  ALREADY_RETIRED: conflict,
+  TOO_MANY_RETIRED: conflict,
+  TOO_MANY_ACCEPTS: conflict,
+  TOO_MANY_ACKNOWLEDGED: conflict,
+  TOO_MANY_SILENCES: conflict,
+  TOO_MANY_RECEIVERS: conflict,
+  DECISIONS_FULL: conflict,
+  AGREED_TOO_LONG: conflict,
+  SILENCE_FITS_ALL: badRequest,
+  SILENCE_TOO_LONG: badRequest,
+  BAD_RECEIVER: badRequest,
+  PROPOSAL_INVALID: badRequest,
 };
 
 /** Includes retired agents. */

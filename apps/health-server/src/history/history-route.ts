@@ -9,7 +9,7 @@ import {
   nodeHourSchemaName,
 } from "@ringrift/protocol";
 
-const dayLong = 86_400;
+const daySeconds = 86_400;
 
 export interface HistoryParts {
   readonly store: Pick<SqliteStore, "series">;
@@ -17,7 +17,7 @@ export interface HistoryParts {
   readonly wallSeconds: () => number;
 }
 
-/** Adds the routes that give the curves of charts. */
+/** Adds the routes that serve time series for charts. */
 export function addHistoryRoute(app: EndpointsApp, { store, lastHour, wallSeconds }: HistoryParts): void {
   const addRoute = routeAdder(app, "cluster", {
     HISTORY_UNKNOWN_SERIES: { status: 400, title: "Invalid query", field: "series" },
@@ -56,7 +56,7 @@ export function addHistoryRoute(app: EndpointsApp, { store, lastHour, wallSecond
       series: "Comma-separated series names, such as `score,gpusUsable`.",
     },
     answers: { 200: historyAnswerSchema, 503: "History is currently unavailable." },
-    handle: async ({ to = wallSeconds(), from = to - dayLong, node, series }) => {
+    handle: async ({ to = wallSeconds(), from = to - daySeconds, node, series }) => {
       if (from >= to)
         throw new QueryError("from", "Parameters from and to must be Unix timestamps, with from before to.");
       const known = Object.keys(node === undefined ? clusterSeries : nodeSeries);

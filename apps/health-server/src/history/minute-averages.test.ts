@@ -20,47 +20,47 @@ const gpu = (temperatureCelsius: number | null, utilizationRatio: number | null 
   ({ temperatureCelsius, utilizationRatio, powerWatts: 100 }) as GpuStatus;
 
 describe("the averages of a minute", () => {
-  it("come with the first look of the next minute", () => {
+  it("are returned with the first sample of the next minute", () => {
     const averages = new MinuteAverages(rates);
-    expect(averages.look([node("a", busy(0.2))], null, 600)).toBeNull();
-    expect(averages.look([node("a", busy(0.6))], null, 630)).toBeNull();
-    const minute = averages.look([node("a", busy(1))], null, 660);
+    expect(averages.sample([node("a", busy(0.2))], null, 600)).toBeNull();
+    expect(averages.sample([node("a", busy(0.6))], null, 630)).toBeNull();
+    const minute = averages.sample([node("a", busy(1))], null, 660);
     expect(minute).toMatchObject({ time: 600, nodes: ["a"], cluster: {} });
     expect(minute?.nodeValues.gpuUse?.[0]).toBeCloseTo(0.4);
-    expect(averages.look([], null, 720)?.nodeValues.gpuUse?.[0]).toBe(1);
+    expect(averages.sample([], null, 720)?.nodeValues.gpuUse?.[0]).toBe(1);
   });
 
-  it("leave unknown what nobody knew, and count no node as stopped of which nothing is known", () => {
+  it("keep missing values unknown, and do not count an unknown node as unavailable", () => {
     const averages = new MinuteAverages(rates);
-    averages.look(
+    averages.sample(
       [node("a", { state: "unknown" }), node("b", { gpus: [gpu(null), gpu(70), gpu(81)] })],
       null,
       0,
     );
-    const values = averages.look([], null, 60)?.nodeValues;
+    const values = averages.sample([], null, 60)?.nodeValues;
     expect(values?.takesWork).toEqual(Float32Array.of(Number.NaN, 1));
     expect(values?.cpuUse).toEqual(Float32Array.of(Number.NaN, Number.NaN));
     expect(values?.gpuTemperature?.[1]).toBe(81);
     expect(values?.gpuPower?.[1]).toBe(300);
   });
 
-  it("hold the rates of disks and network only of a node whose reports are fresh", () => {
+  it("include disk and network rates only for nodes with fresh reports", () => {
     const averages = new MinuteAverages(rates);
-    averages.look([node("a", busy(1)), node("silent")], null, 0);
-    const values = averages.look([], null, 60)?.nodeValues;
+    averages.sample([node("a", busy(1)), node("silent")], null, 0);
+    const values = averages.sample([], null, 60)?.nodeValues;
     expect(values?.diskRate).toEqual(Float32Array.of(2e6, Number.NaN));
     expect(values?.networkRate).toEqual(Float32Array.of(4e9, Number.NaN));
   });
 
-  it("count each GPU with a value once in the use of the cluster", () => {
+  it("weight every reporting GPU equally in the cluster's utilization", () => {
     const averages = new MinuteAverages(rates);
     const large = node("a", { gpus: [gpu(70, 1), gpu(70, 1), gpu(70, 1), gpu(null)] });
-    averages.look([large, node("b", { gpus: [gpu(30, 0)] })], null, 0);
-    expect(averages.look([node("c")], null, 60)?.cluster).toEqual({ gpuUse: 0.75 });
-    expect(averages.look([], null, 120)?.cluster).toEqual({});
+    averages.sample([large, node("b", { gpus: [gpu(30, 0)] })], null, 0);
+    expect(averages.sample([node("c")], null, 60)?.cluster).toEqual({ gpuUse: 0.75 });
+    expect(averages.sample([], null, 120)?.cluster).toEqual({});
   });
 
-  it("hold what the leader decided last in that minute", () => {
+  it("use the leader's last view of that minute", () => {
     const view = (takeWork: number): LeaderView =>
       ({
         score: { score: 90 },
@@ -72,8 +72,8 @@ describe("the averages of a minute", () => {
         ],
       }) as unknown as LeaderView;
     const averages = new MinuteAverages(rates);
-    for (const [index, takeWork] of [3, 2].entries()) averages.look([node("a")], view(takeWork), index);
-    expect(averages.look([], null, 60)?.cluster).toMatchObject({
+    for (const [index, takeWork] of [3, 2].entries()) averages.sample([node("a")], view(takeWork), index);
+    expect(averages.sample([], null, 60)?.cluster).toMatchObject({
       score: 90,
       nodesTakingWork: 2,
       gpusUsable: 16,

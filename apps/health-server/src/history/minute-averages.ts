@@ -26,13 +26,13 @@ interface Samples {
   readonly counts: number[];
 }
 
-/** Makes one row a minute of what is looked at a few times in it. What nobody knew in that minute stays unknown. */
+/** Averages each minute's samples into one row. A value without samples stays unknown. */
 export class MinuteAverages {
   readonly #rates: Pick<LastHour, "rate">;
   #minute = 0;
   #view: LeaderView | null = null;
   #nodes = new Map<string, Samples>();
-  /** Of all GPUs of the cluster. */
+  /** The utilization of all GPUs in the cluster. */
   #gpuUse = { sum: 0, count: 0 };
 
   constructor(rates: Pick<LastHour, "rate">) {
@@ -40,15 +40,15 @@ export class MinuteAverages {
   }
 
   /**
-   * Looks at everything once.
+   * Adds one sample of every node.
    *
-   * @param view What the leader decided; null where none is heard.
-   * @param wallSeconds seconds since 1970
-   * @returns the minute before, when this is the first look of another one
+   * @param view The leader's view; null without a leader.
+   * @param wallSeconds A Unix timestamp.
+   * @returns the previous minute, if this is the first sample of a new one
    */
-  look(nodes: readonly NodeHealth[], view: LeaderView | null, wallSeconds: number): HistoryMinute | null {
+  sample(nodes: readonly NodeHealth[], view: LeaderView | null, wallSeconds: number): HistoryMinute | null {
     const minute = Math.floor(wallSeconds / 60);
-    const done = minute === this.#minute || this.#nodes.size === 0 ? null : this.#take();
+    const done = minute === this.#minute || this.#nodes.size === 0 ? null : this.#finishMinute();
     this.#minute = minute;
     this.#view = view;
     for (const node of nodes)
@@ -62,8 +62,8 @@ export class MinuteAverages {
       samples = { sums: valueNames.map(() => 0), counts: valueNames.map(() => 0) };
       this.#nodes.set(node.id, samples);
     }
-    for (const use of known(node.gpus?.map((gpu) => gpu.utilizationRatio))) {
-      this.#gpuUse.sum += use;
+    for (const utilization of known(node.gpus?.map((gpu) => gpu.utilizationRatio))) {
+      this.#gpuUse.sum += utilization;
       this.#gpuUse.count += 1;
     }
     const rateOf: RateOf = (name) => this.#rates.rate(node.id, name, wallSeconds);
@@ -75,7 +75,7 @@ export class MinuteAverages {
     }
   }
 
-  #take(): HistoryMinute {
+  #finishMinute(): HistoryMinute {
     const samples = [...this.#nodes.values()];
     const column = (index: number): Float32Array =>
       // 0 / 0 is not a number, which stands for unknown.

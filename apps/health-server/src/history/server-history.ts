@@ -5,10 +5,10 @@ import type { ServerStorage } from "../storage/server-storage.ts";
 import type { TaskRunner } from "../tasks/task-runner.ts";
 import { MinuteAverages } from "./minute-averages.ts";
 
-/** So often servers compare which events they have. */
-const compareEveryMs = 5000;
-/** So often it looks at what the minute's averages are made of. */
-const sampleEveryMs = 15_000;
+/** How often servers compare their event logs. */
+const syncIntervalMs = 5000;
+/** How often the one-minute averages are sampled. */
+const sampleIntervalMs = 15_000;
 
 export interface HistoryParts {
   readonly storage: Pick<ServerStorage, "events" | "store" | "jobs">;
@@ -17,7 +17,7 @@ export interface HistoryParts {
   readonly tasks: TaskRunner;
 }
 
-/** Exchanges events with the other servers, keeps the last hour of each node, and notes how the cluster is each minute. */
+/** Replicates events, keeps each node's last hour of metrics, and stores one-minute averages. */
 export function startHistory({ storage, mesh, overview, tasks }: HistoryParts): LastHour {
   const { events, store } = storage;
   const { wallSeconds } = overview;
@@ -33,15 +33,15 @@ export function startHistory({ storage, mesh, overview, tasks }: HistoryParts): 
     else if (event.type === "report") lastHour.take(event.nodeId, event.report, wallSeconds());
   });
   const averages = new MinuteAverages(lastHour);
-  tasks.every("event_replication", compareEveryMs, () => exchange.tick());
+  tasks.every("event_replication", syncIntervalMs, () => exchange.tick());
   // Queries update it too, so this only keeps them fast. The store reports its own problems.
-  const jobIndex = tasks.every("job_index", compareEveryMs, (task) =>
+  const jobIndex = tasks.every("job_index", syncIntervalMs, (task) =>
     storage.jobs.update().catch(task.reportFailure),
   );
   void events.opened.then(jobIndex.runNow);
-  tasks.every("metric_history", sampleEveryMs, () => {
+  tasks.every("metric_history", sampleIntervalMs, () => {
     const nodes = overview.orchestrator.getNodes();
-    const minute = averages.look(nodes, overview.decided(), wallSeconds());
+    const minute = averages.sample(nodes, overview.decided(), wallSeconds());
     if (minute !== null) store.addMinute(minute);
     lastHour.keepOnly(new Set(nodes.map(({ id }) => id)), wallSeconds());
   });

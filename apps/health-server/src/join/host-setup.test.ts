@@ -15,7 +15,7 @@ it.each([
   ["/home/a/.config/ringrift/ringrift.yaml", open, "ringrift up --foreground"],
   ["/srv/ringrift.yaml", open, undefined],
   ["/etc/ringrift/ringrift.yaml", tls, undefined],
-])("names `up` for a new node only where that would work: %s with %j", (config, text, command) => {
+])("suggests `up` for a new node only if it would work: %s with %j", (config, text, command) => {
   const machine = { ...thisMachine(), readFile: () => text, fileMode: () => 0o600 };
   expect(
     hostSetup(loadConfig("health-server", { flags: { config }, env: {}, machine })).inviteCommand,

@@ -6,15 +6,15 @@ import { shellWord } from "@ringrift/protocol/internal";
 
 type HostSetup = ReturnType<NonNullable<OverviewOptions["ownHost"]>>;
 
-/** What people need to know of this server's host to add another node. */
+/** The details of this server's host that an operator needs to add a node. */
 export function hostSetup(config: HealthServerConfig, env: NodeJS.ProcessEnv = {}): HostSetup {
   const up = upCommand(config);
   if (!isLoopbackAddress(config.host)) {
-    // People also rent a pod as their host. There the server is on loopback, or `ringrift up` runs it.
+    // A rented host can also be a pod. In that case, the server listens on loopback or was started by `ringrift up`.
     const isInPod = up === undefined && (env.KUBERNETES_SERVICE_HOST ?? "") !== "";
     return { address: null, joinOptions: joinOptions(config), inviteCommand: up, isInPod };
   }
-  const address = ownAddress();
+  const address = localAddress();
   return {
     address,
     joinOptions: null,
@@ -22,7 +22,7 @@ export function hostSetup(config: HealthServerConfig, env: NodeJS.ProcessEnv = {
   };
 }
 
-/** Undefined where the settings are not in a file of `ringrift up`, or hosts need a certificate. */
+/** Undefined if `ringrift up` does not manage the configuration, or with mutual TLS. */
 function upCommand({ entries, meshTls }: HealthServerConfig): string | undefined {
   const file = entries.find(({ setting }) => setting.key === "servers")?.source ?? "";
   if (meshTls !== null) return undefined;
@@ -30,19 +30,19 @@ function upCommand({ entries, meshTls }: HealthServerConfig): string | undefined
   return file.startsWith("/etc/ringrift/ringrift.yaml:") ? "sudo ringrift up" : undefined;
 }
 
-function ownAddress(): string | null {
+function localAddress(): string | null {
   try {
     const addresses = Object.values(networkInterfaces()).flatMap((list) => list ?? []);
     // Only a link-local IPv6 address has a scope.
     const routable = addresses.filter(({ internal, scopeid }) => !internal && !scopeid);
     return (routable.find(({ family }) => family === "IPv4") ?? routable[0])?.address ?? null;
   } catch {
-    // A sandbox may forbid the question.
+    // A sandbox may deny the system call.
     return null;
   }
 }
 
-/** Those of an agent with its files beside it. */
+/** The options of an agent whose credentials are in its working directory. */
 function joinOptions({ publicUrl, servers, meshTls, meshTlsCaFile }: HealthServerConfig): string {
   const addresses = publicUrl === null ? servers : [`${publicUrl.replace(/^http/, "ws")}mesh`];
   const trust =

@@ -21,7 +21,7 @@ let listening: Listening | undefined;
 afterEach(() => listening?.close());
 afterAll(() => rmSync(dataDir, { recursive: true }));
 
-async function served(parts: Partial<JoinParts> = {}): Promise<string> {
+async function startServer(parts: Partial<JoinParts> = {}): Promise<string> {
   const app = createApp();
   addJoinRoutes(app, {
     clusterId: "lab",
@@ -40,13 +40,13 @@ async function served(parts: Partial<JoinParts> = {}): Promise<string> {
 
 async function joinAt(server: string, nodeId = "gpu-1") {
   const joining = askToJoin(nodeId, joinToken(keyring, 0), 0);
-  const answer = await fetch(`${server}/v1/join`, { method: "POST", body: JSON.stringify(joining.call) });
-  const body = await answer.json();
-  return answer.ok ? joining.open(body as Parameters<typeof joining.open>[0]) : body;
+  const response = await fetch(`${server}/v1/join`, { method: "POST", body: JSON.stringify(joining.call) });
+  const body = await response.json();
+  return response.ok ? joining.open(body as Parameters<typeof joining.open>[0]) : body;
 }
 
-it("gives a host its key, and what it must know of the cluster", async () => {
-  expect(await joinAt(await served({ isRetired: (id) => id === "gpu-1" }))).toEqual({
+it("returns the node key and the cluster's settings", async () => {
+  expect(await joinAt(await startServer({ isRetired: (id) => id === "gpu-1" }))).toEqual({
     keys: expect.stringMatching(/^k1\/gpu-1:/),
     facts: {
       clusterId: "lab",
@@ -63,23 +63,23 @@ it.each<[string, number, Partial<JoinParts>]>([
   ["JOIN_WITHOUT_KEYS", 409, { credentials: () => ({ keyring: null, tls: null }) }],
   ["JOIN_WITHOUT_KEYS", 409, { credentials: () => ({ keyring, tls: {} as MeshTls }) }],
 ])("refuses with %s", async (code, status, parts) => {
-  expect(await joinAt(await served(parts))).toMatchObject({ code, status });
+  expect(await joinAt(await startServer(parts))).toMatchObject({ code, status });
 });
 
-it("makes no key for a name that would add a line to a key file", async () => {
-  expect(await joinAt(await served(), "a\nk1")).toMatchObject({ code: "BODY_INVALID" });
+it("rejects a name that would add a line to a key file", async () => {
+  expect(await joinAt(await startServer(), "a\nk1")).toMatchObject({ code: "BODY_INVALID" });
 });
 
-it("hands out the script and archives, and no other file", async () => {
-  const server = await served();
+it("serves only the install script and archives", async () => {
+  const server = await startServer();
   expect(await (await fetch(`${server}/downloads/install.sh`)).text()).toBe("script");
   expect((await (await fetch(`${server}/downloads/${archive}`)).arrayBuffer()).byteLength).toBe(30e6);
   for (const name of ["notes.txt", "..%2Finstall.sh", "ringrift-2.tar.gz"])
     expect((await fetch(`${server}/downloads/${name}`)).status).toBe(404);
 });
 
-it("keeps no file open for a host that has gone, or has asked only for the size", async () => {
-  const url = `${await served()}/downloads/${archive}`;
+it("closes the file after a disconnection or a HEAD request", async () => {
+  const url = `${await startServer()}/downloads/${archive}`;
   const open = (): number =>
     readdirSync("/proc/self/fd").filter((fd) => {
       try {

@@ -12,7 +12,7 @@ import { revocationRefusals } from "../revocation/revocation-routes.ts";
 
 const short = z.string().max(200);
 const base64url = (length: number): z.ZodString => z.string().regex(new RegExp(`^[\\w-]{${length}}$`));
-const joinCall = z
+const joinRequest = z
   .object({
     nodeId: z.string().regex(/^[A-Za-z0-9][\w.-]{0,99}$/),
     publicKey: base64url(43).describe("Ephemeral X25519 public key."),
@@ -20,7 +20,7 @@ const joinCall = z
     key: z.object({ kid: short, proof: short }).optional(),
   })
   .meta({ id: "JoinCall" });
-const sealedAnswer = z.object({ publicKey: z.string(), sealed: z.string() }).meta({ id: "SealedAnswer" });
+const sealedResponse = z.object({ publicKey: z.string(), sealed: z.string() }).meta({ id: "SealedAnswer" });
 
 const refusals = {
   ...revocationRefusals,
@@ -30,15 +30,15 @@ const refusals = {
   JOIN_WITHOUT_KEYS: { status: 409, title: "Token join unavailable" },
 } as const;
 
-/** Each holds a file open and a buffer. */
-const mostDownloads = 256;
+/** Each download holds a file descriptor and a buffer. */
+const maxDownloads = 256;
 const isDownload = /^(?:install\.sh|ca\.pem|ringrift-[\w.+-]+\.tar\.gz)$/;
 
 export interface JoinParts {
   readonly clusterId: string;
-  /** The present list, as the setting `servers` has it. */
+  /** The current server list, in the format of the `servers` setting. */
   servers(): readonly string[];
-  /** `ringrift up` puts what the server hands out into `downloads` there. */
+  /** `ringrift up` publishes files in its `downloads` subdirectory. */
   readonly dataDir: string;
   credentials(): Credentials;
   links(): MeshStatus["links"];
@@ -47,18 +47,18 @@ export interface JoinParts {
   wallSeconds(): number;
 }
 
-/** Adds what `ringrift up` and `install.sh` of other hosts call. */
+/** Adds the routes that `ringrift up` and `install.sh` use on joining hosts. */
 export function addJoinRoutes(app: EndpointsApp, parts: JoinParts): void {
   const { clusterId, revocations } = parts;
-  const folder = join(parts.dataDir, "downloads");
+  const directory = join(parts.dataDir, "downloads");
   const addRoute = routeAdder(app, "cluster", refusals);
   addRoute("POST /v1/join", {
     does: "Issues a node key to a host that runs `ringrift up --join`. The join token itself is never transmitted.",
     role: "public",
     audit: ({ body }) => (body.token === undefined ? null : `Join node ${body.nodeId} with a join token`),
-    body: joinCall,
+    body: joinRequest,
     answers: {
-      200: sealedAnswer,
+      200: sealedResponse,
       403: "The join token belongs to another cluster, is older than 1 hour, or predates a revocation.",
       409: "The name is in use by another host, or the cluster uses certificates instead of keys.",
       ...undecided,
@@ -76,18 +76,18 @@ export function addJoinRoutes(app: EndpointsApp, parts: JoinParts): void {
                 : "Issue a certificate for the host. See `ringrift manual mutual-tls`.",
           },
         );
-      const installScript = await readFile(join(folder, "install.sh"), "utf8").catch(() => null);
+      const installScript = await readFile(join(directory, "install.sh"), "utf8").catch(() => null);
       const isRetired = parts.isRetired(body.nodeId);
       const facts = { clusterId, servers: parts.servers(), installScript, isRetired };
-      const respond = (): z.output<typeof sealedAnswer> =>
+      const respond = (): z.output<typeof sealedResponse> =>
         answerJoin(
           body,
           { keyring: { ...keyring, revocations: revocations.all() }, facts, links: parts.links },
           parts.wallSeconds() * 1000,
         );
       // For a revoked name, this throws unless the token is newer than the revocation.
-      const answer = respond();
-      if (revocations.all().get(body.nodeId)?.isBlocked !== true) return answer;
+      const response = respond();
+      if (revocations.all().get(body.nodeId)?.isBlocked !== true) return response;
       await revocations.readmit(body.nodeId);
       // Readmission can extend the revocation to more cluster keys.
       return respond();
@@ -105,7 +105,7 @@ export function addJoinRoutes(app: EndpointsApp, parts: JoinParts): void {
       503: "Too many concurrent downloads.",
     },
     handle: ({ file }, context) =>
-      sendDownload(context, isDownload.test(file) ? join(folder, file) : null, downloads),
+      sendDownload(context, isDownload.test(file) ? join(directory, file) : null, downloads),
   });
 }
 
@@ -114,12 +114,12 @@ async function sendDownload(
   path: string | null,
   downloads: { running: number },
 ): Promise<Response> {
-  if (downloads.running >= mostDownloads)
+  if (downloads.running >= maxDownloads)
     return problem(context, {
       status: 503,
       title: "Too many downloads",
       code: "TOO_MANY_DOWNLOADS",
-      detail: `${mostDownloads} downloads are in progress. Try again later.`,
+      detail: `${maxDownloads} downloads are in progress. Try again later.`,
       retryAfterSeconds: 5,
     });
   const file = path === null ? null : await open(path).catch(() => null);
@@ -140,7 +140,7 @@ async function sendDownload(
   stream.once("close", () => {
     downloads.running -= 1;
   });
-  // Also where nobody reads the body, as after HEAD.
+  // The body may never be read, as with HEAD.
   context.env.outgoing.once("close", () => stream.destroy());
   return context.body(Readable.toWeb(stream) as ReadableStream, 200, headers);
 }

@@ -33,7 +33,7 @@ function shown(): readonly string[] {
   );
 }
 
-it("shows what nodes measured, except where it is old or Prometheus reads it at the agent", () => {
+it("exports node readings unless they are stale or Prometheus scrapes the agent directly", () => {
   join("without-address", null);
   join("on-loopback", { host: "127.0.0.1", port: 8791 });
   join("on-the-network", { host: "10.0.0.7", port: 8791 });

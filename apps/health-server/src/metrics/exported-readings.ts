@@ -5,8 +5,8 @@ import { scrapeAddress } from "./scrape-address.ts";
 const hidden: ReadonlySet<NodeState> = new Set(["unknown", "offline", "retired"]);
 
 /**
- * The readings that the server's own page of metrics shows: of every node in use whose reports are fresh, since an old value is
- * not shown as if it were one of now. Left out are those that Prometheus reads at the agents themselves.
+ * The node readings on the server's `/metrics`. It omits retired nodes, nodes with stale reports, and agents that
+ * Prometheus scrapes directly.
  */
 export function* exportedReadings(nodes: readonly NodeHealth[]): Generator<NodeReadings> {
   for (const node of nodes) {

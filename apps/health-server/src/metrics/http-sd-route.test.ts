@@ -20,7 +20,7 @@ const report = (fields: Partial<NodeReport>): NodeReport => ({
   ...fields,
 });
 
-async function served(now: number, leaderId: string | null = "server-1") {
+async function startServer(now: number, leaderId: string | null = "server-1") {
   const status: MeshStatus = {
     leaderId,
     isLeader: leaderId !== null,
@@ -75,11 +75,11 @@ async function served(now: number, leaderId: string | null = "server-1") {
   return { app, url: `http://127.0.0.1:${listening.port}/v1/http_sd` };
 }
 
-it("lists the agents that say where they are, but no retired one", async () => {
-  const answer = await fetch((await served(60)).url);
-  expect(answer.headers.get("content-type")).toMatch(/^application\/json/);
+it("lists the agents that report an endpoint, except retired ones", async () => {
+  const response = await fetch((await startServer(60)).url);
+  expect(response.headers.get("content-type")).toMatch(/^application\/json/);
   const version = { __meta_ringrift_version: "1.2" };
-  expect(await answer.json()).toEqual([
+  expect(await response.json()).toEqual([
     {
       targets: ["10.0.0.7:8791"],
       labels: { __meta_ringrift_node: "gpu-1", __meta_ringrift_provider: "lab", ...version },
@@ -89,18 +89,21 @@ it("lists the agents that say where they are, but no retired one", async () => {
   ]);
 });
 
-it("names no address of loopback to a caller on another host", async () => {
-  const { app } = await served(60);
+it("omits loopback addresses for a remote client", async () => {
+  const { app } = await startServer(60);
   const incoming = { socket: { remoteAddress: "10.0.0.99" } };
-  const answer = await app.request("/v1/http_sd", {}, { incoming });
-  expect(await answer.text()).not.toContain("127.0.0.1");
+  const response = await app.request("/v1/http_sd", {}, { incoming });
+  expect(await response.text()).not.toContain("127.0.0.1");
 });
 
 it.each([
   ["without a leader", 60, null, /no leader/],
   ["before agents had the time to come back", 59, "server-1", /has just started/],
 ] as const)("gives no list at all %s", async (_, now, leaderId, why) => {
-  const answer = await fetch((await served(now, leaderId)).url);
-  expect(answer.status).toBe(503);
-  expect(await answer.json()).toMatchObject({ code: "MEMBERS_UNKNOWN", detail: expect.stringMatching(why) });
+  const response = await fetch((await startServer(now, leaderId)).url);
+  expect(response.status).toBe(503);
+  expect(await response.json()).toMatchObject({
+    code: "MEMBERS_UNKNOWN",
+    detail: expect.stringMatching(why),
+  });
 });

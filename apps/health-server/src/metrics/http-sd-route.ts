@@ -4,7 +4,7 @@ import { isLoopbackAddress, type NodeHealth, RingRiftError } from "@ringrift/pro
 import { z } from "zod";
 import { scrapeAddress } from "./scrape-address.ts";
 
-/** What Prometheus takes as groups of targets. */
+/** The target group format of Prometheus. */
 const targetGroups = z
   .array(
     z.object({
@@ -15,8 +15,8 @@ const targetGroups = z
   .meta({ id: "TargetGroups" });
 
 /**
- * Adds the route that lists the agents in the format of Prometheus' HTTP service discovery. Without
- * an answer Prometheus keeps its last list. An empty list would replace it.
+ * Adds Prometheus HTTP service discovery for agents. An incomplete list is an error, so that Prometheus keeps its
+ * previous targets.
  */
 export function addHttpSdRoute(app: EndpointsApp, overview: Overview): void {
   const refusals = {
@@ -31,26 +31,26 @@ export function addHttpSdRoute(app: EndpointsApp, overview: Overview): void {
       503: "The target list is incomplete. Prometheus keeps its previous list.",
     },
     handle: (_, { env }) => {
-      const why = whyUnknown(overview);
-      if (why !== null)
-        throw new RingRiftError(`The agent list is incomplete: ${why}.`, {
+      const reason = incompleteReason(overview);
+      if (reason !== null)
+        throw new RingRiftError(`The agent list is incomplete: ${reason}.`, {
           code: "MEMBERS_UNKNOWN",
         });
-      const isHere = isLoopbackAddress(env.incoming.socket.remoteAddress);
-      return overview.orchestrator.getNodes().flatMap((node) => targetsOf(node, isHere));
+      const isLocal = isLoopbackAddress(env.incoming.socket.remoteAddress);
+      return overview.orchestrator.getNodes().flatMap((node) => targetsOf(node, isLocal));
     },
   });
 }
 
-function whyUnknown({ cluster, isSettled }: Overview): string | null {
+function incompleteReason({ cluster, isSettled }: Overview): string | null {
   const { leaderId, quorum } = cluster();
   if (leaderId === null || !quorum.held) return "the cluster has no leader";
-  // A list made now would be of those that were quick.
+  // The list would contain only the first agents to connect.
   return isSettled() ? null : "this server has just started, and agents need up to a minute to connect";
 }
 
-function targetsOf(node: NodeHealth, isHere: boolean): z.output<typeof targetGroups> {
-  const address = scrapeAddress(node, isHere);
+function targetsOf(node: NodeHealth, isLocal: boolean): z.output<typeof targetGroups> {
+  const address = scrapeAddress(node, isLocal);
   if (address === null) return [];
   const { id, provider, version } = node;
   return [

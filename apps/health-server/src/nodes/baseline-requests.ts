@@ -14,8 +14,8 @@ import {
 } from "../decisions/proposals.ts";
 import { type TaskRunner, tickMs } from "../tasks/task-runner.ts";
 
-/** An agent with a connection answers within a heartbeat or two. */
-const confirmMs = 5_000;
+/** A connected agent responds within two heartbeats. */
+const confirmTimeoutMs = 5_000;
 const pollMs = 100;
 
 export interface BaselineRequestParts {
@@ -24,21 +24,21 @@ export interface BaselineRequestParts {
 }
 
 /**
- * Operators' orders to agents to take the parts that they see now as right. The servers agree on an
- * order, so that an agent that is away gets it later; it is open until the agent has confirmed it.
+ * Requests for agents to accept their current hardware as the baseline. A request stays in the replicated state until the
+ * agent confirms it, so that a disconnected agent receives it later.
  */
 export class BaselineRequests {
   readonly #parts: BaselineRequestParts;
-  #open: ReadonlyMap<string, string> = new Map();
+  #pending: ReadonlyMap<string, string> = new Map();
 
   constructor(parts: BaselineRequestParts) {
     this.#parts = parts;
   }
 
-  /** Takes over the open orders that the servers agreed on, by node. */
-  setPending(open: ReadonlyMap<string, string>): void {
-    this.#open = open;
-    this.#parts.mesh.publishAccepts(open);
+  /** Publishes the replicated request IDs, by node, to the agents. */
+  setPending(pending: ReadonlyMap<string, string>): void {
+    this.#pending = pending;
+    this.#parts.mesh.publishAccepts(pending);
   }
 
   addTasks(tasks: TaskRunner): void {
@@ -46,13 +46,16 @@ export class BaselineRequests {
     tasks.every("baseline_requests", tickMs, (task) => this.#closeOne().catch(task.reportFailure));
   }
 
-  /** As the leader: closes one order that its node has confirmed, or whose node was forgotten. */
+  /** On the leader, closes one request that its node has confirmed, or whose node was forgotten. */
   async #closeOne(): Promise<void> {
-    if (this.#open.size === 0) return;
+    if (this.#pending.size === 0) return;
     const { overview } = this.#parts;
-    const isGone = (node: string): boolean => overview.isSettled() && !overview.orchestrator.agents.has(node);
-    const done = [...this.#open].find(([node, order]) => this.#isConfirmed(node, order) || isGone(node));
-    if (done === undefined || !this.#leads()) return;
+    const isForgotten = (node: string): boolean =>
+      overview.isSettled() && !overview.orchestrator.agents.has(node);
+    const done = [...this.#pending].find(
+      ([node, order]) => this.#isConfirmed(node, order) || isForgotten(node),
+    );
+    if (done === undefined || !this.#isLeader()) return;
     const [node, order] = done;
     await this.#parts.mesh.propose(proposalText({ type: "accepted", node, order }));
   }
@@ -80,14 +83,14 @@ export class BaselineRequests {
         const order = randomBytes(8).toString("hex");
         await propose(this.#parts, { type: "accept", node, order });
         const confirmed = await this.#confirmation(node, order);
-        const answer: AcceptAnswer = { schema: acceptSchemaName, node, confirmed };
-        return context.json(answer, confirmed ? 200 : 202);
+        const response: AcceptAnswer = { schema: acceptSchemaName, node, confirmed };
+        return context.json(response, confirmed ? 200 : 202);
       },
     });
   }
 
   async #confirmation(node: string, order: string): Promise<boolean> {
-    const end = performance.now() + confirmMs;
+    const end = performance.now() + confirmTimeoutMs;
     while (!this.#isConfirmed(node, order) && performance.now() < end) await sleep(pollMs);
     return this.#isConfirmed(node, order);
   }
@@ -96,7 +99,7 @@ export class BaselineRequests {
     return this.#parts.overview.orchestrator.getNodeHealth(node)?.acceptedOrder === order;
   }
 
-  #leads(): boolean {
+  #isLeader(): boolean {
     try {
       this.#parts.mesh.assertLeader();
       return true;

@@ -9,8 +9,8 @@ import { addDaemonRoutes } from "./daemon-routes.ts";
 let listening: Listening | undefined;
 afterEach(() => listening?.close());
 
-/** A server whose agent refuses everything with `error`; null: it is never asked. */
-async function served(
+/** A server whose agent rejects every request with `error`. Null if no request is expected. */
+async function startServer(
   error: MeshError | null,
   { link = "alive" as LinkState, token = null as string | null } = {},
 ) {
@@ -23,11 +23,11 @@ async function served(
     ],
     0,
   );
-  const asked: AgentQuestion[] = [];
+  const forwarded: AgentQuestion[] = [];
   const app = createApp({ token });
   const mesh = {
     ask: async (_node: string, question: AgentQuestion) => {
-      asked.push(question);
+      forwarded.push(question);
       throw error;
     },
   };
@@ -35,26 +35,26 @@ async function served(
   listening = await listen({ app, host: "127.0.0.1", port: 0 });
   const base = `http://127.0.0.1:${listening.port}/v1/nodes`;
   const call = async (method: "GET" | "POST", path: string) => {
-    const answer = await fetch(`${base}/${path}`, { method });
+    const response = await fetch(`${base}/${path}`, { method });
     return {
-      status: answer.status,
-      retryAfter: answer.headers.get("retry-after"),
-      json: (await answer.json()) as Record<string, unknown>,
+      status: response.status,
+      retryAfter: response.headers.get("retry-after"),
+      json: (await response.json()) as Record<string, unknown>,
     };
   };
-  return { call, asked };
+  return { call, forwarded };
 }
 
 const refusal = (code: string, nextStep?: string): MeshError =>
   new MeshError("No.", { code, ...(nextStep === undefined ? {} : { nextStep }) });
 
-describe("an order for a daemon, given to a server", () => {
-  it("is passed on to the agent as it was given", async () => {
-    const { call, asked } = await served(refusal("X"));
+describe("a daemon request to a server", () => {
+  it("is forwarded to the agent unchanged", async () => {
+    const { call, forwarded } = await startServer(refusal("X"));
     await call("GET", "gpu-1/daemons/a%20b/logs");
     await call("GET", "gpu-1/daemons/a/logs?lines=7");
     for (const act of ["start", "stop", "restart"]) await call("POST", `gpu-1/daemons/a/${act}`);
-    expect(asked).toEqual([
+    expect(forwarded).toEqual([
       { type: "daemon_logs", daemon: "a b", lines: 100 },
       { type: "daemon_logs", daemon: "a", lines: 7 },
       { type: "daemon_act", daemon: "a", act: "start" },
@@ -63,8 +63,8 @@ describe("an order for a daemon, given to a server", () => {
     ]);
   });
 
-  it("is refused without asking where the node, the query or the token is wrong", async () => {
-    const { call, asked } = await served(null);
+  it("is not forwarded if the node, query or token is invalid", async () => {
+    const { call, forwarded } = await startServer(null);
     expect(await call("POST", "gpu-2/daemons/a/stop")).toMatchObject({
       status: 404,
       json: { code: "NODE_UNKNOWN" },
@@ -78,13 +78,13 @@ describe("an order for a daemon, given to a server", () => {
       json: { code: "QUERY_INVALID", field: "lines" },
     });
     await listening?.close();
-    const guarded = await served(null, { token: "secret" });
+    const guarded = await startServer(null, { token: "secret" });
     for (const [method, path] of [
       ["GET", "logs"],
       ["POST", "restart"],
     ] as const)
       expect((await guarded.call(method, `gpu-1/daemons/a/${path}`)).status).toBe(401);
-    expect([...asked, ...guarded.asked]).toEqual([]);
+    expect([...forwarded, ...guarded.forwarded]).toEqual([]);
   });
 
   it.each([
@@ -93,8 +93,8 @@ describe("an order for a daemon, given to a server", () => {
     ["AGENT_TOO_OLD", 501, null],
     ["QUESTIONS_FULL", 503, "1"],
     ["AGENT_BUSY", 503, "1"],
-  ])("that fails by %s is answered with %d and what to do", async (code, status, retryAfter) => {
-    const { call } = await served(refusal(code, "Do this."));
+  ])("that fails with %s returns %d and a next step", async (code, status, retryAfter) => {
+    const { call } = await startServer(refusal(code, "Do this."));
     expect(await call("POST", "gpu-1/daemons/a/stop")).toMatchObject({
       status,
       retryAfter,
@@ -106,15 +106,15 @@ describe("an order for a daemon, given to a server", () => {
     ["alive", "The node is connected to other servers. Send the request to one of them."],
     ["down", "Inspect the node: ringrift node gpu-1"],
   ] as const)("for a node without a connection, which is %s, says what to do", async (link, next) => {
-    const { call } = await served(refusal("NOT_CONNECTED"), { link });
+    const { call } = await startServer(refusal("NOT_CONNECTED"), { link });
     expect(await call("POST", "gpu-1/daemons/a/stop")).toMatchObject({
       status: 503,
       json: { code: "NOT_CONNECTED", detail: `No. ${next}` },
     });
   });
 
-  it("that gets no answer may have been carried out, and the answer says so", async () => {
-    const { call } = await served(refusal("NO_ANSWER"));
+  it("that times out reports that it may still complete", async () => {
+    const { call } = await startServer(refusal("NO_ANSWER"));
     expect(await call("POST", "gpu-1/daemons/a/stop")).toMatchObject({
       status: 504,
       json: { detail: "No. The operation may still complete. Check the daemon's state: ringrift daemons" },

@@ -20,8 +20,8 @@ export interface DaemonRouteParts {
 }
 
 /**
- * Adds the routes by which an operator reads the log of a daemon on any node, acts on it, or starts
- * a drill. The agent gets the order over its connection to this server.
+ * Adds the routes that control a daemon, read its log or start a drill on any node. Requests are forwarded over the
+ * agent's connection to this server.
  */
 export function addDaemonRoutes(app: EndpointsApp, parts: DaemonRouteParts): void {
   const addRoute = routeAdder(app, "cluster", agentRefusals);
@@ -36,8 +36,8 @@ export function addDaemonRoutes(app: EndpointsApp, parts: DaemonRouteParts): voi
     handle: async ({ id, name, lines }, context) =>
       context.json(await sendAgentRequest(parts, id, { type: "daemon_logs", daemon: name, lines })),
   });
-  const late = "The operation may still complete. Check the daemon's state: ringrift daemons";
-  const does = {
+  const daemonTimeoutAdvice = "The operation may still complete. Check the daemon's state: ringrift daemons";
+  const descriptions = {
     start: "Starts a daemon on any node.",
     stop: "Stops a daemon on any node.",
     restart: "Restarts a daemon on any node.",
@@ -45,7 +45,7 @@ export function addDaemonRoutes(app: EndpointsApp, parts: DaemonRouteParts): voi
   for (const act of daemonActs)
     addRoute(`POST /v1/nodes/:id/daemons/:name/${act}`, {
       ...onDaemon,
-      does: does[act],
+      does: descriptions[act],
       role: "admin",
       audit: ({ id, name }) => `Daemon ${name} on node ${id}: ${act}`,
       answers: {
@@ -54,7 +54,9 @@ export function addDaemonRoutes(app: EndpointsApp, parts: DaemonRouteParts): voi
         409: "The operation conflicts with the daemon's current state. See `detail`.",
       },
       handle: async ({ id, name }, context) =>
-        context.json(await sendAgentRequest(parts, id, { type: "daemon_act", daemon: name, act }, late)),
+        context.json(
+          await sendAgentRequest(parts, id, { type: "daemon_act", daemon: name, act }, daemonTimeoutAdvice),
+        ),
     });
   addRoute("POST /v1/nodes/:id/drill", {
     does: "Starts a drill on any node: a simulated fault that fires an alert and resolves automatically.",
@@ -64,13 +66,13 @@ export function addDaemonRoutes(app: EndpointsApp, parts: DaemonRouteParts): voi
     body: drillOrderSchema,
     answers: { 200: drillAnswerSchema, ...agentResponses, 409: "A drill is already running on the node." },
     handle: async ({ id: node, body: order }, context) => {
-      const drillLate = "The drill may still start. Check for its alert: ringrift alerts";
-      return context.json(await sendAgentRequest(parts, node, { type: "drill", order }, drillLate));
+      const drillTimeoutAdvice = "The drill may still start. Check for its alert: ringrift alerts";
+      return context.json(await sendAgentRequest(parts, node, { type: "drill", order }, drillTimeoutAdvice));
     },
   });
 }
 
-/** What every call that an agent answers through a server may answer. */
+/** Responses common to all routes that forward a request to an agent. */
 export const agentResponses = {
   404: "Node or daemon not found.",
   501: "The agent's version does not support this operation.",
@@ -80,7 +82,7 @@ export const agentResponses = {
 
 const busy = { status: 503, title: "Currently unavailable", retryAfterSeconds: 1 } as const;
 
-/** The answers where an agent refuses, or does not answer. */
+/** The error responses for an agent that rejects a request or does not respond. */
 export const agentRefusals: Refusals = {
   ...nodeRefusals,
   DAEMON_UNKNOWN: { status: 404, title: "Daemon not found" },
@@ -93,34 +95,34 @@ export const agentRefusals: Refusals = {
 };
 
 /**
- * Passes a question on to an agent.
+ * Forwards a request to an agent.
  *
- * @param whenLate What to do where an order got no answer.
- * @throws RingRiftError with what to do next
+ * @param timeoutAdvice The next step if the agent does not respond.
+ * @throws RingRiftError with a next step
  */
 export async function sendAgentRequest(
   { mesh, overview: { orchestrator } }: DaemonRouteParts,
   node: string,
-  question: AgentQuestion,
-  whenLate: string = seeNode(node),
+  request: AgentQuestion,
+  timeoutAdvice: string = inspectAdvice(node),
 ): Promise<AgentAnswer> {
   assertAgent(orchestrator, node);
   try {
-    return await mesh.ask(node, question);
+    return await mesh.ask(node, request);
   } catch (error) {
     if (!(error instanceof RingRiftError) || error.nextStep !== undefined) throw error;
     const isElsewhere = orchestrator.getNodeHealth(node)?.link === "alive";
     const nextSteps: Readonly<Record<string, string>> = {
-      NO_ANSWER: whenLate,
+      NO_ANSWER: timeoutAdvice,
       NOT_CONNECTED: isElsewhere
         ? "The node is connected to other servers. Send the request to one of them."
-        : seeNode(node),
+        : inspectAdvice(node),
     };
     const { code, message } = error;
     throw new RingRiftError(message, { code, nextStep: nextSteps[code] ?? "" });
   }
 }
 
-function seeNode(node: string): string {
+function inspectAdvice(node: string): string {
   return `Inspect the node: ringrift node ${shellWord(node)}`;
 }

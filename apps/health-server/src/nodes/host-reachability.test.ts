@@ -9,16 +9,16 @@ const node = (id: string, host: string | null, link: "down" | "alive" = "down") 
   endpoint: host === null ? null : { host, port: 8791 },
 });
 
-it("Says of agents that are down whether their hosts refuse connections, are gone, or keep silent", async () => {
-  const answers: Readonly<Record<string, boolean | null>> = {
+it("distinguishes hosts of down agents that refuse connections, are unreachable, or time out", async () => {
+  const results: Readonly<Record<string, boolean | null>> = {
     "10.0.0.1": true,
     "10.0.0.2": false,
     "10.0.0.3": null,
   };
-  const asked: string[] = [];
+  const probed: string[] = [];
   const hosts = new HostReachability(async ({ host }) => {
-    asked.push(host);
-    return answers[host] ?? null;
+    probed.push(host);
+    return results[host] ?? null;
   });
   const nodes = [
     node("refuses", "10.0.0.1"),
@@ -37,7 +37,7 @@ it("Says of agents that are down whether their hosts refuse connections, are gon
   const status = { members } as unknown as MeshStatus;
   expect(hosts.addTo(status)).toBe(status);
   await hosts.probe(nodes);
-  expect(asked).toEqual(["10.0.0.1", "10.0.0.2", "10.0.0.3"]);
+  expect(probed).toEqual(["10.0.0.1", "10.0.0.2", "10.0.0.3"]);
   expect(hosts.addTo(status).members.map((member) => member.hostAnswers)).toEqual([
     true,
     false,
@@ -51,15 +51,15 @@ it("Says of agents that are down whether their hosts refuse connections, are gon
   expect(hosts.addTo(status)).toBe(status);
 });
 
-it("Takes a host that once gives no answer for what it was, and one that goes on so for unknown", async () => {
-  let answer: boolean | null = true;
-  const hosts = new HostReachability(async () => answer);
+it("keeps the previous result after one timeout, and discards it after repeated ones", async () => {
+  let response: boolean | null = true;
+  const hosts = new HostReachability(async () => response);
   const probe = async () => {
     await hosts.probe([node("a", "10.0.0.1")]);
     return hosts.addTo({ members: [{ id: "a", link: "down" }] } as unknown as MeshStatus).members[0]
       ?.hostAnswers;
   };
   expect(await probe()).toBe(true);
-  answer = null;
+  response = null;
   expect([await probe(), await probe(), await probe(), await probe()]).toEqual([true, true, true, undefined]);
 });

@@ -8,7 +8,7 @@ import { addRetireRoutes } from "./retire-routes.ts";
 let listening: Listening | undefined;
 afterEach(() => listening?.close());
 
-/** A mesh of this server alone, that agrees with itself at once. */
+/** A single-server mesh that commits proposals immediately. */
 function lonelyMesh(): Pick<Mesh, "propose"> {
   let agreed: AgreedView = { value: "", stamp: "1.0", confirmed: true };
   let version = 0;
@@ -22,7 +22,7 @@ function lonelyMesh(): Pick<Mesh, "propose"> {
   };
 }
 
-async function served({
+async function startServer({
   mesh = lonelyMesh(),
   token = null,
 }: {
@@ -48,15 +48,15 @@ async function served({
   listening = await listen({ app, host: "127.0.0.1", port: 0 });
   const base = `http://127.0.0.1:${listening.port}/v1/nodes`;
   const post = async (path: string, body?: string, headers: Record<string, string> = {}) => {
-    const answer = await fetch(`${base}/${path}`, {
+    const response = await fetch(`${base}/${path}`, {
       method: "POST",
       headers,
       ...(body === undefined ? {} : { body }),
     });
     return {
-      status: answer.status,
-      headers: answer.headers,
-      json: (await answer.json()) as Record<string, unknown>,
+      status: response.status,
+      headers: response.headers,
+      json: (await response.json()) as Record<string, unknown>,
     };
   };
   return { post, orchestrator };
@@ -69,8 +69,8 @@ const refusing = (code: string, nextStep?: string): Pick<Mesh, "propose"> => ({
 });
 
 describe("retiring a node", () => {
-  it("is answered with what the servers agreed on, and so at once on this server", async () => {
-    const { post, orchestrator } = await served();
+  it("returns the committed state, which this server applies immediately", async () => {
+    const { post, orchestrator } = await startServer();
     const retired = { reason: "sent back", at: 7 };
     expect(await post("gpu-1/retire", '{"reason":"sent back"}')).toMatchObject({
       status: 200,
@@ -81,23 +81,23 @@ describe("retiring a node", () => {
     expect(orchestrator.getNodeHealth("gpu-1")?.state).toBe("offline");
   });
 
-  it("may be said again, but not with another reason", async () => {
-    const { post } = await served();
+  it("can be repeated, but not with another reason", async () => {
+    const { post } = await startServer();
     for (const body of [undefined, "{}", '{"reason":""}'])
       expect((await post("gpu-1/retire", body)).status).toBe(200);
     const other = await post("gpu-1/retire", '{"reason":"burnt"}');
     expect(other).toMatchObject({ status: 409, json: { code: "ALREADY_RETIRED" } });
   });
 
-  it("needs a node that is known, and is no server", async () => {
-    const { post } = await served();
+  it("requires a known agent", async () => {
+    const { post } = await startServer();
     expect(await post("gpu-2/retire")).toMatchObject({ status: 404, json: { code: "NODE_UNKNOWN" } });
     expect(await post("gpu-2/unretire")).toMatchObject({ status: 404, json: { code: "NODE_UNKNOWN" } });
     expect(await post("s1/retire")).toMatchObject({ status: 409, json: { code: "NODE_IS_SERVER" } });
   });
 
   it("needs the token where one is configured", async () => {
-    const { post, orchestrator } = await served({ token: "secret" });
+    const { post, orchestrator } = await startServer({ token: "secret" });
     expect((await post("gpu-1/retire")).status).toBe(401);
     expect((await post("gpu-1/retire", "", { authorization: "Bearer guess" })).status).toBe(403);
     expect(orchestrator.getNodeHealth("gpu-1")?.state).toBe("offline");
@@ -112,28 +112,28 @@ describe("retiring a node", () => {
     ['{"why":"typo"}', 400, "BODY_INVALID"],
     [JSON.stringify({ reason: "x".repeat(70_000) }), 413, "BODY_TOO_LARGE"],
   ])("refuses the body %.20s", async (body, status, code) => {
-    const { post } = await served();
-    const answer = await post("gpu-1/retire", body);
-    expect(answer).toMatchObject({ status, json: { code } });
-    expect(answer.headers.get("content-type")).toBe("application/problem+json");
+    const { post } = await startServer();
+    const response = await post("gpu-1/retire", body);
+    expect(response).toMatchObject({ status, json: { code } });
+    expect(response.headers.get("content-type")).toBe("application/problem+json");
   });
 
-  it("without a leader is for later, and says so", async () => {
-    const { post } = await served({ mesh: refusing("NO_LEADER", "Try again in a moment.") });
-    const answer = await post("gpu-1/retire");
-    expect(answer).toMatchObject({
+  it("returns a retryable error without a leader", async () => {
+    const { post } = await startServer({ mesh: refusing("NO_LEADER", "Try again in a moment.") });
+    const response = await post("gpu-1/retire");
+    expect(response).toMatchObject({
       status: 503,
       json: { code: "NO_LEADER", detail: "The servers said no. Try again in a moment." },
     });
-    expect(answer.headers.get("retry-after")).toBe("1");
+    expect(response.headers.get("retry-after")).toBe("1");
   });
 
   it.each([
     ["NOT_AGREED", 504],
     ["AGREED_TOO_LONG", 409],
     ["SOMETHING_ELSE", 500],
-  ])("answers %s with %i", async (code, status) => {
-    const { post, orchestrator } = await served({ mesh: refusing(code) });
+  ])("maps %s to status %i", async (code, status) => {
+    const { post, orchestrator } = await startServer({ mesh: refusing(code) });
     expect((await post("gpu-1/retire")).status).toBe(status);
     expect(orchestrator.getNodeHealth("gpu-1")?.state).toBe("offline");
   });

@@ -19,10 +19,10 @@ export interface RetireParts extends ProposalParts {
   readonly wallSeconds: () => number;
 }
 
-/** Adds the routes by which an operator retires a node, and takes it back. */
+/** Adds the routes that retire and unretire a node. */
 export function addRetireRoutes(app: EndpointsApp, parts: RetireParts): void {
   const addRoute = routeAdder(app, "alerts and decisions", decisionRefusals);
-  const facts = {
+  const common = {
     parameters: { id: "Node ID." },
     answers: { 200: retirementAnswerSchema, 404: "Node not found.", ...refusedOrUndecided },
   } as const;
@@ -36,7 +36,7 @@ export function addRetireRoutes(app: EndpointsApp, parts: RetireParts): void {
     return { schema: "ringrift.retirement/1", node, retired, stamp };
   };
   addRoute("POST /v1/nodes/:id/retire", {
-    ...facts,
+    ...common,
     does: "Retires a node, excluding it from alerts and cluster totals.",
     role: "operator",
     audit: ({ id }) => `Retire node ${id}`,
@@ -45,7 +45,7 @@ export function addRetireRoutes(app: EndpointsApp, parts: RetireParts): void {
       decide({ type: "retire", node, reason, at: parts.wallSeconds() }),
   });
   addRoute("POST /v1/nodes/:id/unretire", {
-    ...facts,
+    ...common,
     does: "Restores a retired node.",
     role: "operator",
     audit: ({ id }) => `Unretire node ${id}`,

@@ -40,12 +40,12 @@ function setUp() {
     path: string,
     body?: object,
   ): Promise<[number, ReceiverList & { detail: string }]> => {
-    const answer = await app.request(path, {
+    const response = await app.request(path, {
       method,
       headers: { authorization: "Bearer token", "content-type": "application/json", host: "localhost" },
       ...(body === undefined ? {} : { body: JSON.stringify(body) }),
     });
-    return [answer.status, (await answer.json()) as ReceiverList & { detail: string }];
+    return [response.status, (await response.json()) as ReceiverList & { detail: string }];
   };
   return { call, targetOf: (name: string) => notifier.settingsOf(name)?.target };
 }
@@ -74,7 +74,7 @@ it("A receiver is added, shown without its secret, replaced and removed", async 
   expect((await call("DELETE", "/v1/receivers/slack"))[0]).toBe(404);
 });
 
-it("A change without a secret keeps the one there is, and no answer gives it away", async () => {
+it("A change without a secret keeps the existing one, and no response reveals it", async () => {
   const { call, targetOf } = setUp();
   await call("POST", "/v1/receivers", { type: "slack", fields: { target: " https://example.org/SECRET\n" } });
   const [, changed] = await call("POST", "/v1/receivers", {
@@ -109,7 +109,7 @@ it.each([
   [{ type: "email", target: "smtp://mail.example.org" }, "The target has no recipient"],
   [{ type: "ntfy", target: "https://ntfy.sh/a", quiet: "night" }, "Invalid quiet hours: night."],
   [{ type: "ntfy", target: "https://ntfy.sh/a", timeZone: "Berlin" }, "Unknown time zone Berlin."],
-])("A receiver that cannot work is refused: %j", async (body, reason) => {
+])("An invalid receiver is rejected: %j", async (body, reason) => {
   const [status, { detail }] = await setUp().call("POST", "/v1/receivers", body);
   expect(status).toBe(400);
   expect(detail).toContain(reason);

@@ -21,7 +21,7 @@ const receiverBody = receiverSettingsSchema
   .required({ type: true })
   .strict()
   .meta({ id: "ReceiverBody" });
-const fieldsAnswer = z.object({ fields }).meta({ id: "ReceiverFields" });
+const fieldsResponse = z.object({ fields }).meta({ id: "ReceiverFields" });
 
 export interface ReceiverParts extends Pick<AlertParts, "propose" | "wallSeconds"> {
   readonly notifier: AlertMessages;
@@ -29,7 +29,7 @@ export interface ReceiverParts extends Pick<AlertParts, "propose" | "wallSeconds
   isInFile(name: string): boolean;
 }
 
-/** Adds the routes by which an operator says who gets messages about alerts, and tries it. */
+/** Adds the routes that manage and test notification receivers. */
 export function addReceiverRoutes(app: EndpointsApp, parts: ReceiverParts): void {
   const { notifier, propose, isInFile } = parts;
   const addRoute = routeAdder(app, "alerts and decisions", {
@@ -87,7 +87,7 @@ export function addReceiverRoutes(app: EndpointsApp, parts: ReceiverParts): void
     ...onReceiver,
     does: "Returns a receiver's configuration, without secrets.",
     role: "admin",
-    answers: { 200: fieldsAnswer, 404: noReceiver },
+    answers: { 200: fieldsResponse, 404: noReceiver },
     handle: ({ name }) => ({
       fields: receiverForms.valuesOf(notifier.settingsOf(name) ?? refuseUnknown(name)),
     }),
@@ -106,7 +106,7 @@ export function addReceiverRoutes(app: EndpointsApp, parts: ReceiverParts): void
   });
   addRoute("POST /v1/receivers/:name/test", {
     ...onReceiver,
-    // The answer is 200 also when the receiver did not take the message.
+    // The status is 200 even if the receiver rejects the notification.
     does: "Sends a test notification from this server and returns the receiver's response.",
     role: "admin",
     audit: ({ name }) => `Request a test notification for receiver ${name}`,

@@ -11,7 +11,7 @@ it.each([
   [["slack works", "email fails"], "warning", "email is not receiving notifications"],
   [["slack off", "alertmanager fails"], "critical", "alertmanager is not receiving notifications"],
   [["a works", "b works", "c works", "d works"], "ok", "4 receivers are receiving notifications"],
-])("says of %j whether people hear of a fault", (receivers, tone, title) => {
+])("summarizes the delivery status of %j", (receivers, tone, title) => {
   const rows = receivers.map((text) => text.split(" ")).map(([name, state]) => ({ name, type: name, state }));
   expect(receiversHeadline(rows as ReceiverRow[])).toMatchObject({ tone, title });
 });

@@ -10,82 +10,73 @@ import { isLoopbackAddress, type OpenFault, type ReceiverSettings } from "@ringr
 export interface NotificationParts {
   readonly config: Pick<HealthServerConfig, "clusterId" | "nodeId" | "publicUrl">;
   readonly clock: Pick<Clock, "nowSeconds" | "wallSeconds">;
-  /** This server's own entry in the list of servers. */
+  /** This server's URL in the server list. */
   readonly meshUrl: string | undefined;
   readonly mesh: Pick<Mesh, "status" | "isWaking">;
   readonly file: StateFile<SavedOutage>;
 }
 
-/**
- * This server's messages about alerts. It exists before the alerts, since they depend on the
- * receivers.
- */
+/** This server's alert notifications. It is created before the overview, whose alerts depend on the receivers. */
 export class ServerNotifications {
   readonly #parts: NotificationParts;
-  #messages: AlertMessages | null = null;
+  #notifier: AlertMessages | null = null;
   #settings: () => readonly ReceiverSettings[] = () => [];
 
   constructor(parts: NotificationParts) {
     this.#parts = parts;
   }
 
-  /** Names of those who get messages. */
-  readonly receivers = (): readonly string[] => this.#messages?.receivers() ?? [];
+  /** The names of the notification receivers. */
+  readonly receivers = (): readonly string[] => this.#notifier?.receivers() ?? [];
   readonly hasAlertmanager = (): boolean => this.#settings().some(({ type }) => type === "alertmanager");
-  /** Receivers that take no messages. */
-  readonly faults = (): readonly OpenFault[] => this.#messages?.faults() ?? [];
+  /** Delivery failures. */
+  readonly faults = (): readonly OpenFault[] => this.#notifier?.faults() ?? [];
 
-  /**
-   * Starts to send messages about alerts, to the receivers of the rules file and those that
-   * operators added.
-   */
+  /** Starts sending notifications after every evaluation. */
   start(overview: Overview, rules: () => AlertRules): AlertMessages {
     const { config, clock, meshUrl, mesh, file } = this.#parts;
-    this.#settings = remembered(
+    this.#settings = memoized(
       () => [rules().receivers, overview.operatorDecisions().receivers],
       allReceivers,
     );
-    const messages = new AlertMessages({
+    const notifier = new AlertMessages({
       cluster: config.clusterId,
       nodeId: config.nodeId,
       servers: () => ({ ...notifierFacts(mesh.status()), isWaking: mesh.isWaking() }),
       alerts: () => overview,
       receivers: this.#settings,
-      pageUrl: config.publicUrl ?? pageOf(meshUrl),
+      pageUrl: config.publicUrl ?? dashboardUrl(meshUrl),
       nowSeconds: clock.nowSeconds,
       wallSeconds: clock.wallSeconds,
       file,
     });
-    this.#messages = messages;
-    overview.onDecision(() => messages.run());
-    return messages;
+    this.#notifier = notifier;
+    overview.onDecision(() => notifier.run());
+    return notifier;
   }
 }
 
-/** Those of the rules file, and those that operators added. */
+/** A receiver in the rules file overrides one of the same name that was added through the API. */
 function allReceivers(
-  ofFile: readonly ReceiverSettings[],
+  fromFile: readonly ReceiverSettings[],
   added: readonly ReceiverSettings[],
 ): readonly ReceiverSettings[] {
-  const names = new Set(ofFile.map(({ name }) => name));
-  return [...ofFile, ...added.filter(({ name }) => !names.has(name))];
+  const names = new Set(fromFile.map(({ name }) => name));
+  return [...fromFile, ...added.filter(({ name }) => !names.has(name))];
 }
 
-/** Works out a value again only when what it follows from has changed. */
-function remembered<A, B, Value>(read: () => readonly [A, B], work: (a: A, b: B) => Value): () => Value {
-  let known: { readonly a: A; readonly b: B; readonly value: Value } | null = null;
+/** Recomputes a value only when its inputs change. */
+function memoized<A, B, Value>(read: () => readonly [A, B], compute: (a: A, b: B) => Value): () => Value {
+  let cached: { readonly a: A; readonly b: B; readonly value: Value } | null = null;
   return () => {
     const [a, b] = read();
-    if (known === null || known.a !== a || known.b !== b) known = { a, b, value: work(a, b) };
-    return known.value;
+    if (cached === null || cached.a !== a || cached.b !== b) cached = { a, b, value: compute(a, b) };
+    return cached.value;
   };
 }
 
-/**
- * The address of this server's page for others, from its entry in the list of servers. Null where
- * only this host reaches it.
- */
-function pageOf(meshUrl: string | undefined): string | null {
+/** The dashboard URL for links in notifications. Null if only this host can reach it. */
+function dashboardUrl(meshUrl: string | undefined): string | null {
   const url = meshUrl === undefined ? null : new URL(meshUrl.replace(/^ws/, "http"));
   const host = url?.hostname.replace(/^\[|\]$/g, "");
   return url === null || host === "localhost" || isLoopbackAddress(host) ? null : url.origin;

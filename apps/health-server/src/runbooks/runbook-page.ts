@@ -2,11 +2,11 @@
 import { type FaultKind, faultCatalog, faultsByPart, type Runbook, runbookOf } from "@ringrift/protocol";
 import { escapeHtml, inline, type PlainPage } from "../api/plain-page.ts";
 
-/** Only what can be a name, since the page repeats it within its advice. */
-const ownKind = /^custom:([\w-]{1,50})$/;
+/** Only valid names match, because the page repeats the name in its advice. */
+const customKind = /^custom:([\w-]{1,50})$/;
 
-/** What the pages of the manual answer, to which runbooks lead on. */
-const questions = {
+/** The manual pages that runbooks link to. */
+const manualTitles = {
   training: "Training job monitoring",
   pipeline: "Pipeline stages",
   daemons: "Process supervision",
@@ -16,18 +16,18 @@ const questions = {
   checks: "Checks and metrics",
   alerts: "Alerts and silences",
 } as const;
-type NextPage = keyof typeof questions;
+type RelatedPage = keyof typeof manualTitles;
 
-/** The page of a kind of fault; null for a kind that this version does not know. */
+/** The runbook of a fault kind; null if this version does not know the kind. */
 export function runbookPage(kind: string): PlainPage | null {
-  const name = ownKind.exec(kind)?.[1];
-  if (name !== undefined) return pageOf(kind, ownRunbook(name), ["custom-checks", "rules", "alerts"]);
+  const name = customKind.exec(kind)?.[1];
+  if (name !== undefined) return pageOf(kind, customRunbook(name), ["custom-checks", "rules", "alerts"]);
   if (!Object.hasOwn(faultCatalog, kind)) return null;
-  return pageOf(kind, runbookOf(kind as FaultKind), nextPages(kind as FaultKind));
+  return pageOf(kind, runbookOf(kind as FaultKind), relatedPages(kind as FaultKind));
 }
 
-/** Checks and rules share their kinds. The page is open to everybody, so it does not say which of them exist. */
-function ownRunbook(name: string): Runbook {
+/** Custom checks and rules share their kinds. The page is public, so it does not reveal which of them exist. */
+function customRunbook(name: string): Runbook {
   return {
     title: `Custom check or rule: ${name}`,
     parts: [
@@ -47,9 +47,9 @@ function ownRunbook(name: string): Runbook {
   };
 }
 
-function nextPages(kind: FaultKind): NextPage[] {
+function relatedPages(kind: FaultKind): RelatedPage[] {
   const { severity, action, stopsWork, lookAgainSeconds } = faultCatalog[kind];
-  const fits: Record<NextPage, boolean> = {
+  const isRelated: Record<RelatedPage, boolean> = {
     training: kind in (faultsByPart.Jobs ?? {}),
     pipeline: kind.startsWith("stage_"),
     daemons: kind.startsWith("daemon_"),
@@ -59,12 +59,12 @@ function nextPages(kind: FaultKind): NextPage[] {
     alerts: severity !== "info",
     rules: true,
   };
-  return (Object.keys(fits) as NextPage[]).filter((page) => fits[page]);
+  return (Object.keys(isRelated) as RelatedPage[]).filter((page) => isRelated[page]);
 }
 
-function pageOf(kind: string, { title, parts }: Runbook, next: readonly NextPage[]): PlainPage {
+function pageOf(kind: string, { title, parts }: Runbook, next: readonly RelatedPage[]): PlainPage {
   const sections = parts.map(({ heading, text }) => `<h2>${heading}</h2><p>${linked(inline(text))}</p>`);
-  const links = next.map((page) => `<li><a href="/manual/${page}">${questions[page]}</a></li>`);
+  const links = next.map((page) => `<li><a href="/manual/${page}">${manualTitles[page]}</a></li>`);
   const main = `<div class="runbook"><p class="crumb"><a href="/runbooks">Runbooks</a></p>
 <h1>${escapeHtml(title)}</h1><p class="dim"><code>${escapeHtml(kind)}</code></p>
 ${sections.join("\n")}
@@ -72,7 +72,7 @@ ${sections.join("\n")}
   return { title, main, nav: relatedFaults(kind) };
 }
 
-/** The texts of faults name pages by the command that prints them, since terminals show them too. */
+/** Fault descriptions also appear in terminals, so they refer to manual pages by command. */
 function linked(html: string): string {
   return html.replace(/<code>ringrift manual ([a-z-]+)<\/code>/g, '<a href="/manual/$1">$&</a>');
 }

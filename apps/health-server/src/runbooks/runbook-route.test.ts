@@ -5,13 +5,13 @@ import { addRunbookRoutes } from "./runbook-route.ts";
 
 const app = createApp();
 addRunbookRoutes(app);
-const ask = async (path: string) => {
-  const answer = await app.request(`http://127.0.0.1${path}`);
-  return { status: answer.status, headers: answer.headers, html: await answer.text() };
+const request = async (path: string) => {
+  const response = await app.request(`http://127.0.0.1${path}`);
+  return { status: response.status, headers: response.headers, html: await response.text() };
 };
 
-it("The page of a fault says what it means and what to do, without a script", async () => {
-  const { status, headers, html } = await ask("/runbooks/gpu_lost");
+it("A runbook explains the fault and its remediation, without scripts", async () => {
+  const { status, headers, html } = await request("/runbooks/gpu_lost");
   expect(status).toBe(200);
   expect(headers.get("content-type")).toMatch(/^text\/html/);
   expect(headers.get("content-security-policy")).toContain("default-src 'none'");
@@ -21,23 +21,23 @@ it("The page of a fault says what it means and what to do, without a script", as
   expect(html).not.toContain("<script");
 });
 
-it("A kind that is not known is answered with the list of all, and never as HTML", async () => {
-  const { status, html } = await ask("/runbooks/%3Cscript%3Ealert(1)%3C%2Fscript%3E");
+it("An unknown kind is escaped, and returns the list of all kinds", async () => {
+  const { status, html } = await request("/runbooks/%3Cscript%3Ealert(1)%3C%2Fscript%3E");
   expect(status).toBe(404);
   expect(html).toContain("No runbook exists for <code>&lt;script&gt;alert(1)&lt;/script&gt;</code>.");
   for (const kind of Object.keys(faultCatalog)) expect(html).toContain(`id="${kind}"`);
-  expect((await ask("/runbooks/constructor")).status).toBe(404);
+  expect((await request("/runbooks/constructor")).status).toBe(404);
 });
 
 const manualLinks = async (kind: string): Promise<string[]> => {
-  const { html } = await ask(`/runbooks/${kind}`);
+  const { html } = await request(`/runbooks/${kind}`);
   return [...html.matchAll(/<li><a href="\.\.\/manual\/([^"]+)"/g)].map(([, page = ""]) => page);
 };
 
 it.each(["custom:scratch-space", "custom%3Ascratch-space"])(
   "The alert of a user's own check or rule has a page: %s",
   async (kind) => {
-    const { status, html } = await ask(`/runbooks/${kind}`);
+    const { status, html } = await request(`/runbooks/${kind}`);
     expect(status).toBe(200);
     expect(html).toContain("<h1>Custom check or rule: scratch-space</h1>");
     expect(await manualLinks(kind)).toEqual(["custom-checks", "rules", "alerts"]);
@@ -47,7 +47,7 @@ it.each(["custom:scratch-space", "custom%3Ascratch-space"])(
 it.each(["custom:", "custom:x%60.%20Run%20%60reboot", "other:scratch"])(
   "No check or rule can have the kind %s, so it has no page",
   async (kind) => {
-    expect((await ask(`/runbooks/${kind}`)).status).toBe(404);
+    expect((await request(`/runbooks/${kind}`)).status).toBe(404);
   },
 );
 
@@ -57,11 +57,11 @@ it.each([
   ["stage_overdue", ["pipeline", "alerts", "rules"]],
   ["daemon_crash_loop", ["daemons", "alerts", "rules"]],
   ["gpu_program_error", ["rules"]],
-])("The page of %s leads on to %j", async (kind, pages) => {
+])("The runbook of %s links to %j", async (kind, pages) => {
   expect(await manualLinks(kind)).toEqual(pages);
 });
 
-it("A page of the manual that the text of a fault names is a link", async () => {
-  const { html } = await ask("/runbooks/job_may_be_stuck");
+it("A reference to a manual page becomes a link", async () => {
+  const { html } = await request("/runbooks/job_may_be_stuck");
   expect(html).toContain('<a href="../manual/training"><code>ringrift manual training</code></a>');
 });

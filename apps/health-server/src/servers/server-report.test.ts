@@ -13,7 +13,7 @@ function server() {
   let now = start;
   const clock = { nowSeconds: () => now, wallSeconds: () => now };
   const report = new ServerReport({ version: "1", startedAt: start, thresholds: HealthThresholds, clock });
-  /** @returns the faults that it reports after a look at this second */
+  /** @returns the faults that it reports after an update at this second */
   const update = (
     second: number,
     problems: Partial<HostProblems> = {},
@@ -48,7 +48,7 @@ it.each([
   expect(update(daySeconds, problems, vote)).toEqual([]);
 });
 
-it("checks its credentials once a minute however often it looks, and at once after a reload", () => {
+it("checks its credentials once a minute, and immediately after a reload", () => {
   const { report, update } = server();
   const checkedAt = (second: number): number => {
     update(second);

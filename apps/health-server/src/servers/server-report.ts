@@ -11,13 +11,11 @@ import {
   type ThresholdValues,
 } from "@ringrift/protocol";
 
-/**
- * A check runs again after this time, so that its failures in a row count as those of other checks.
- */
-const checkEverySeconds = 60;
+/** A fixed interval makes consecutive failures count like those of other checks. */
+const checkIntervalSeconds = 60;
 const damageShownSeconds = 86_400;
 
-/** What the server's host does not give it. Each text is null where nothing is wrong. */
+/** Problems with the server's host. Null means no problem. */
 export interface HostProblems {
   /** Why it cannot listen on its address. */
   readonly address: string | null;
@@ -25,27 +23,27 @@ export interface HostProblems {
   readonly files: string | null;
   /** Why events cannot be stored. */
   readonly history: string | null;
-  /** Files that were damaged at the start, in sentences for people. */
+  /** Descriptions of the files that were corrupt at startup. */
   readonly damaged: readonly string[];
 }
 
 export interface ServerReportOptions {
   readonly version: string;
-  /** Seconds since 1970. */
+  /** A Unix timestamp. */
   readonly startedAt: number;
   readonly bootId?: string | null;
   readonly thresholds: ThresholdValues;
   readonly clock: Pick<Clock, "nowSeconds" | "wallSeconds">;
 }
 
-/** A server's report of itself: it has no host to look at, but its key and certificate. */
+/** A server's own node report. It covers credentials, storage and the listen address, but no host checks. */
 export class ServerReport {
   readonly #options: ServerReportOptions;
   readonly #condition: NodeCondition;
   #check: CheckReport | null = null;
   #checkedAt = Number.NEGATIVE_INFINITY;
   #seq = 0;
-  /** Whether a trainer asked this server lately. */
+  /** Whether a job has recently polled this server's training gate. */
   gateAsked = false;
 
   constructor(options: ServerReportOptions) {
@@ -53,16 +51,16 @@ export class ServerReport {
     this.#condition = new NodeCondition(options.thresholds);
   }
 
-  /** Checks the credentials at the next look, after a reload. */
+  /** Makes the next update check the credentials, after a reload. */
   recheckCredentials(): void {
     this.#checkedAt = Number.NEGATIVE_INFINITY;
   }
 
-  /** Takes over how the server is now. */
+  /** Updates the faults from the server's current state. */
   update({ proof, elector }: Pick<MeshStatus, "proof" | "elector">, problems: HostProblems): void {
     const { thresholds, clock } = this.#options;
     const now = clock.nowSeconds();
-    if (now - this.#checkedAt >= checkEverySeconds) {
+    if (now - this.#checkedAt >= checkIntervalSeconds) {
       const report = credentialsReport(proof, thresholds, clock.wallSeconds());
       const faults = credentialFaults(proof, thresholds, clock.wallSeconds());
       this.#condition.observe({ check: report.check, state: report.state, faults }, now);

@@ -7,8 +7,8 @@ import { addServerRoutes } from "./server-routes.ts";
 let listening: Listening | undefined;
 afterEach(() => listening?.close());
 
-/** @param code With which the mesh refuses each change. */
-async function served(code?: string) {
+/** @param code The error with which the mesh rejects every change. */
+async function startServer(code?: string) {
   const app = createApp({ token: "secret" });
   const made: unknown[] = [];
   const mesh = {
@@ -29,8 +29,8 @@ async function served(code?: string) {
   return { url, post, made };
 }
 
-it("everybody may read the list, and a change needs the token", async () => {
-  const { url, post, made } = await served();
+it("requires the token to change the list, but not to read it", async () => {
+  const { url, post, made } = await startServer();
   expect(await (await fetch(url)).json()).toEqual({
     schema: "ringrift.servers/1",
     leaderId: "a",
@@ -49,7 +49,7 @@ it("everybody may read the list, and a change needs the token", async () => {
 });
 
 it.each([{}, { add: "" }, { remove: "a", reset: true }])("refuses the change %j", async (body) => {
-  const { post, made } = await served();
+  const { post, made } = await startServer();
   expect([(await post("", body)).status, made]).toEqual([400, []]);
 });
 
@@ -62,8 +62,8 @@ it.each([
   ["SERVERS_BUSY", 409],
   ["NO_LEADER", 503],
   ["NOT_AGREED", 504],
-])("answers %s with %i and the next step", async (code, status) => {
-  const { post, made } = await served(code);
+])("maps %s to status %i with a next step", async (code, status) => {
+  const { post, made } = await startServer(code);
   expect(await (await post("", { remove: "a" })).json()).toMatchObject({
     code,
     status,

@@ -15,14 +15,14 @@ const changeBody = z
   .refine(({ add, remove }) => add !== undefined || remove !== undefined, "specify add, remove or both")
   .meta({ id: "ServersChange", description: "With both fields, one server replaces the other." });
 
-const refused = { status: 409, title: "Rejected" } as const;
+const conflict = { status: 409, title: "Rejected" } as const;
 const refusals: Refusals = {
   BAD_SERVERS: { status: 400, title: "Rejected" },
   SERVER_UNKNOWN: { status: 404, title: "Server not found" },
-  SERVER_NOT_READY: refused,
-  SERVERS_FIXED: refused,
-  SERVERS_UNSAFE: refused,
-  SERVERS_BUSY: refused,
+  SERVER_NOT_READY: conflict,
+  SERVERS_FIXED: conflict,
+  SERVERS_UNSAFE: conflict,
+  SERVERS_BUSY: conflict,
   NO_LEADER: { status: 503, title: "Currently unavailable", retryAfterSeconds: 1 },
   NOT_AGREED: { status: 504, title: "Outcome unknown" },
 };
@@ -32,27 +32,27 @@ export interface ServerRouteParts {
     status(): Pick<MeshStatus, "leaderId" | "servers"> & { readonly quorum: { readonly have: number } };
   };
   readonly election?: () => ServersAnswer["election"];
-  /** Hears of each change that an operator has made through this server. */
+  /** Called after each change that an operator makes through this server. */
   onChange(change: Change): void;
 }
 
 /** Adds the routes that show and change the list of servers. */
 export function addServerRoutes(app: EndpointsApp, { mesh, election, onChange }: ServerRouteParts): void {
   const addRoute = routeAdder(app, "cluster", refusals);
-  const answer = (): ServersAnswer => {
+  const response = (): ServersAnswer => {
     const { leaderId, quorum, servers = [] } = mesh.status();
     return { schema: serversSchemaName, leaderId, voting: quorum.have, election: election?.(), servers };
   };
-  const change = async (wanted: Change): Promise<ServersAnswer> => {
-    await mesh.changeServers(wanted);
-    onChange(wanted);
-    return answer();
+  const change = async (requested: Change): Promise<ServersAnswer> => {
+    await mesh.changeServers(requested);
+    onChange(requested);
+    return response();
   };
   addRoute("GET /v1/servers", {
     does: "Lists member servers and servers waiting to be added.",
     role: "viewer",
     answers: { 200: serversAnswerSchema },
-    handle: answer,
+    handle: response,
   });
   addRoute("POST /v1/servers", {
     does: "Adds, removes or replaces a server. This can take up to 25 s.",

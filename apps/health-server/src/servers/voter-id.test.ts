@@ -9,10 +9,10 @@ import { voterId } from "./voter-id.ts";
 const facts = { host: "0.0.0.0", port: 8790, nodeId: "b", localAddresses: ["10.0.0.2", "10.1.0.2"] };
 
 function voterWith(hosts: readonly string[], files: readonly string[] = []): string {
-  const folder = mkdtempSync(join(tmpdir(), "ringrift-voter-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  for (const file of files) writeFileSync(join(folder, file), "");
-  return voterId(parseServers(hosts.map((host) => `ws://${host}:8790/mesh`).join()), facts, folder).self;
+  const directory = mkdtempSync(join(tmpdir(), "ringrift-voter-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  for (const file of files) writeFileSync(join(directory, file), "");
+  return voterId(parseServers(hosts.map((host) => `ws://${host}:8790/mesh`).join()), facts, directory).self;
 }
 
 it("a server votes under the id of its entry, and without one under its node id", () => {

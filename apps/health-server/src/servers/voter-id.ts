@@ -10,11 +10,10 @@ export interface VoterIdentity {
 }
 
 /**
- * The id under which this server votes: that of its entry in the settings, else its node id. A
- * server that has voted under its node id keeps it, also when the settings get an entry for it.
- * So does a server that has registered in etcd.
+ * This server's voter ID: that of its configured entry, or else its node ID. A server that has already voted under its
+ * node ID, or registered in etcd, keeps that ID when an entry is added.
  *
- * @throws MeshError `SELF_NOT_IN_SERVERS` where several entries may be this server
+ * @throws MeshError `SELF_NOT_IN_SERVERS` if several entries match this server
  */
 export function voterId(servers: readonly ServerAddress[], facts: SelfFacts, dataDir: string): VoterIdentity {
   try {

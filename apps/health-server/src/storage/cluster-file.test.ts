@@ -26,9 +26,9 @@ const whole: LeaderView = {
 const cut = { view: packView(whole), at: 5 };
 const saved: SavedOverview = { version: 1, nodes: [], decided: { ...cut, whole } };
 
-let folder: string;
+let directory: string;
 let problems: string[];
-const path = (): string => join(folder, "cluster.json");
+const path = (): string => join(directory, "cluster.json");
 const open = (): ReturnType<typeof createClusterFile> =>
   createClusterFile(path(), {
     clock: { read: () => ({ now: 9, wall: 9, uptime: 9, boot: null }) },
@@ -44,10 +44,10 @@ function change(fields: object): void {
 }
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "ringrift-cluster-"));
+  directory = mkdtempSync(join(tmpdir(), "ringrift-cluster-"));
   problems = [];
 });
-afterEach(() => rmSync(folder, { recursive: true }));
+afterEach(() => rmSync(directory, { recursive: true }));
 
 it("keeps all of 10,000 bad nodes in less than a megabyte, beside the view that older versions read", async () => {
   await save(saved);
@@ -56,7 +56,7 @@ it("keeps all of 10,000 bad nodes in less than a megabyte, beside the view that 
   expect(readFileSync(path()).length).toBeLessThan(1e6);
 });
 
-it("has the last value, though the one before took longer", async () => {
+it("saves the latest value even if the previous save takes longer", async () => {
   await save(saved, { ...saved, decided: null });
   expect(open().load()?.decided).toBeNull();
 });
@@ -67,7 +67,7 @@ it("reads the file of an older version", async () => {
   expect([open().load()?.decided, problems]).toEqual([cut, []]);
 });
 
-it("goes on with the cut view where the whole one is damaged, and says so", async () => {
+it("falls back to the truncated view if the full one is corrupt, and reports it", async () => {
   await save(saved);
   change({ deflatedView: "AAAA" });
   expect([open().load()?.decided, problems]).toEqual([cut, [expect.stringContaining("is corrupt")]]);

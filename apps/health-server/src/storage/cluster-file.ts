@@ -9,22 +9,22 @@ const schema = savedOverviewSchema.extend({
   deflatedView: z.string().optional().catch(undefined),
 });
 
-/** The file of the nodes and of the leader's last view. Older versions read and write it too, with the cut view alone. */
+/** Stores the nodes and the leader's last view. Older versions use the same file, but only its truncated view. */
 export function createClusterFile(
   path: string,
   options: Pick<Parameters<typeof createStateFile>[1], "clock" | "onProblem">,
 ): StateFile<SavedOverview> {
   const file = createStateFile<Shape<typeof schema>>(path, { ...options, schema, times: overviewTimes });
-  let waiting: SavedOverview | null = null;
+  let pending: SavedOverview | null = null;
   let deflating: Promise<void> | null = null;
 
   async function deflate(): Promise<void> {
-    while (waiting !== null) {
-      const { decided, ...rest } = waiting;
-      waiting = null;
+    while (pending !== null) {
+      const { decided, ...rest } = pending;
+      pending = null;
       const bytes = await (decided?.whole && deflateView(decided.whole));
-      const cut = decided && { view: decided.view, at: decided.at };
-      file.save({ ...rest, decided: cut, deflatedView: bytes?.toString("base64") });
+      const truncated = decided && { view: decided.view, at: decided.at };
+      file.save({ ...rest, decided: truncated, deflatedView: bytes?.toString("base64") });
     }
     deflating = null;
   }
@@ -43,7 +43,7 @@ export function createClusterFile(
       return saved && inflated(saved);
     },
     save: (value) => {
-      waiting = value;
+      pending = value;
       deflating ??= deflate();
     },
     problem: file.problem,

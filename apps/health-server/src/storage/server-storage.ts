@@ -11,18 +11,18 @@ import { UsageStore } from "@ringrift/usage/internal";
 import { createClusterFile } from "./cluster-file.ts";
 import { provideSortDirectory } from "./sort-directory.ts";
 
-/** The vote lies on the same disk, and a server that cannot save it does not vote. */
+/** Reserved for the election state on the same disk: a server that cannot save it does not vote. */
 const spareBytes = 64 * 1024 * 1024;
-const saveEverySeconds = 10;
+const saveIntervalSeconds = 10;
 
-/** What a server keeps over a restart, but for its vote. */
+/** A server's persistent state, except for its election state. */
 export interface ServerStorage {
   readonly dataDir: string;
-  /** What could not be read, in sentences for people. The server goes on without it. */
+  /** Descriptions of the files that failed to load. The server runs without them. */
   readonly damaged: readonly string[];
-  /** The nodes, and what the leader decided last. */
+  /** The nodes and the leader's last view. */
   readonly cluster: StateFile<SavedOverview>;
-  /** Whether people know that there is no leader. */
+  /** Whether the receivers have been notified that there is no leader. */
   readonly outage: StateFile<SavedOutage>;
   /** The nodes that Slurm or Kubernetes has listed. */
   readonly scheduledNodes: StateFile<SavedScheduledNodes>;
@@ -78,10 +78,7 @@ export function openServerStorage(
   };
 }
 
-/**
- * Gives the function that saves what a server knows: at once what must not be lost, and the rest
- * every 10 s.
- */
+/** Returns a function that saves the cluster state: immediately after an urgent change, and otherwise every 10 s. */
 export function createClusterSaver(
   file: StateFile<SavedOverview>,
   overview: Pick<Overview, "urgentPart" | "toSave">,
@@ -91,7 +88,7 @@ export function createClusterSaver(
   let savedAt = Number.NEGATIVE_INFINITY;
   return () => {
     const urgent = overview.urgentPart();
-    if (urgent === savedPart && nowSeconds() - savedAt < saveEverySeconds) return;
+    if (urgent === savedPart && nowSeconds() - savedAt < saveIntervalSeconds) return;
     savedPart = urgent;
     savedAt = nowSeconds();
     file.save(overview.toSave());
