@@ -16,11 +16,11 @@ import {
   archiveName,
   checksum,
   installScript,
-  nodeLicence,
+  nodeLicense,
   processors,
   tarArguments,
   versionOf,
-  writeProgram,
+  writeInstallation,
 } from "@ringrift/installer/archive";
 import { packDebian } from "./debian/debian-package.ts";
 import { unpackNodeArchives } from "./node-archive.ts";
@@ -53,7 +53,7 @@ try {
   writeFileSync(join(folder, "install.sh"), installScript(root, sums, ""), { mode: 0o755 });
   for (const file of ["LICENSE", "dist/THIRD-PARTY-LICENSES.txt"])
     copyFileSync(join(work, "package", file), join(folder, file.replace("dist/", "")));
-  writeFileSync(join(folder, nodeLicence), nodeNotice(runtimes));
+  writeFileSync(join(folder, nodeLicense), nodeNotice(runtimes));
   const wheelProblem = packWheel(folder);
   const names = readdirSync(folder).sort();
   writeFileSync(
@@ -96,8 +96,8 @@ function nodeNotice(runtimes: readonly NodeRuntime[]): string {
 async function pack(runtime: NodeRuntime): Promise<string> {
   const { node, processor } = runtime;
   const program = join(work, processor, "ringrift");
-  writeProgram(join(work, "package"), node, program);
-  writeFileSync(join(program, nodeLicence), nodeNotice([runtime]));
+  writeInstallation(join(work, "package"), node, program);
+  writeFileSync(join(program, nodeLicense), nodeNotice([runtime]));
   const archive = join(folder, archiveName(root, processor));
   await run("tar", tarArguments(program, archive));
   if (hasDpkg) await packDebian(program, runtime, folder);

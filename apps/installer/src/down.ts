@@ -3,17 +3,17 @@ import { dirname, join } from "node:path";
 import { learntServers, loadConfig, type NodeAgentConfig } from "@ringrift/config";
 import { RingRiftError } from "@ringrift/protocol";
 import { shellWord } from "@ringrift/protocol/internal";
-import { linksInto, ofDebian, ofNpm } from "./distribution/installed-builds.ts";
+import { debianInstallDir, linksInto, npmInstallDirs } from "./distribution/installed-builds.ts";
 import { etcdCopies } from "./etcd/etcd-options.ts";
-import { Changes, isThere } from "./host/changes.ts";
-import { isRoot, legacyProgram, type Places, systemPlaces, userPlaces } from "./host/install-paths.ts";
+import { Changes, entryExists } from "./host/changes.ts";
+import { type InstallPaths, isRoot, legacyInstallDir, systemPaths, userPaths } from "./host/install-paths.ts";
 import { lockHost } from "./host/lock.ts";
 import { run, tryToRun } from "./host/run-command.ts";
-import { isOurUser, user } from "./host/service-user.ts";
+import { isInstallerUser, user } from "./host/service-user.ts";
 import { isOwnEntry } from "./plan/server-list.ts";
 import { configOf } from "./plan/service-config.ts";
 import { readSettingsText, valuesIn } from "./plan/settings-text.ts";
-import { runningDaemons, whatIsMissing } from "./status/service-status.ts";
+import { readinessProblems, runningDaemons } from "./status/service-status.ts";
 import {
   driveUnits,
   hasSystemd,
@@ -34,16 +34,16 @@ interface DownOptions {
   readonly json?: boolean;
 }
 
-/** Takes away what `up` has made. Without `data`, all that `up` needs to bring the host back as it was stays. */
+/** Uninstalls the services. Without `data`, it keeps everything that `up` needs to restore the host. */
 export async function down({ data = false, dryRun = false, json = false }: DownOptions): Promise<void> {
-  const places = placesFor(dryRun);
+  const paths = pathsFor(dryRun);
   if (!dryRun) await lockHost();
-  const all = places === systemPlaces && hasSystemd() ? services() : [];
-  const agent = agentOf(places);
-  await needNoWork(agent, all);
+  const all = paths === systemPaths && hasSystemd() ? services() : [];
+  const agent = agentOf(paths);
+  await assertNothingRunning(agent, all);
   const changes = new Changes(dryRun, json ? () => {} : console.log);
-  const forCluster = all.some(isInUse) ? clusterNotes(agent, all, places) : [];
-  // The agent first, so that it can say goodbye to a server that still listens.
+  const forCluster = all.some(isInUse) ? clusterNotes(agent, all, paths) : [];
+  // The agent stops first, so that it can notify a server that is still listening.
   for (const { name, isEnabled } of all.filter(isInUse).toReversed())
     changes.make(`stop ${name}`, () => {
       if (isEnabled) setBootStart("disable", name);
@@ -56,28 +56,28 @@ export async function down({ data = false, dryRun = false, json = false }: DownO
   if (!dryRun && all.length > 0) tryToRun("systemctl", "stop", "ringrift-maintenance@*");
   const units = [...all, ...helpers];
   changes.remove(...units.filter(({ isMasked }) => !isMasked).map(unitFile));
-  if (data) removeData(places, units, changes);
+  if (data) removeData(paths, units, changes);
   // No reload: it can revoke GPUs from containers, and a stopped unit that systemd still remembers is harmless.
   if (!dryRun && all.length > 0) tryToRun("systemctl", "reset-failed", "ringrift-*");
   const notes = [
     ...(changes.made.length === 0 ? ["Nothing to remove on this host."] : []),
-    ...(data ? packageNotes() : keptNotes(places)),
+    ...(data ? packageNotes() : keptNotes(paths)),
     ...forCluster,
   ];
   if (json) console.log(JSON.stringify({ schema: "ringrift.down/1", changes: changes.made, notes }, null, 2));
   else for (const note of notes) console.log(note);
 }
 
-/** What the cluster must be told if this host does not come back. */
+/** The commands that remove this host from the cluster permanently. */
 function clusterNotes(
   agent: NodeAgentConfig | null,
   all: readonly Service[],
-  places: Places,
+  paths: InstallPaths,
 ): readonly string[] {
   if (agent === null) return [];
-  const servers = learntServers({ dataDir: places.data, servers: agent.servers });
+  const servers = learntServers({ dataDir: paths.data, servers: agent.servers });
   const isServer = all.some((each) => each.app === "health-server" && isInUse(each));
-  const name = isServer ? listedServer(servers, places) : null;
+  const name = isServer ? listedServer(servers, paths) : null;
   if (name !== null && servers.length === 1) return [];
   const steps = [
     ...(name === null ? [] : [`servers remove ${shellWord(name)}`]),
@@ -86,11 +86,11 @@ function clusterNotes(
   return steps.map((step) => `To remove this host from the cluster, run on a server: sudo ringrift ${step}`);
 }
 
-/** The name of this host's server; null where the list does not have it. */
-function listedServer(servers: readonly string[], places: Places): string | null {
+/** The name of this host's server; null if it is not in the server list. */
+function listedServer(servers: readonly string[], paths: InstallPaths): string | null {
   try {
-    const settings = readSettingsText(places.settings) ?? "";
-    const { nodeId, port } = configOf("health-server", { settings }, places, {
+    const settings = readSettingsText(paths.settings) ?? "";
+    const { nodeId, port } = configOf("health-server", { settings }, paths, {
       only: ["nodeId", "healthServerPort"],
     });
     const { healthServerHost: host = "0.0.0.0" } = valuesIn(settings);
@@ -100,18 +100,18 @@ function listedServer(servers: readonly string[], places: Places): string | null
   }
 }
 
-function placesFor(dryRun: boolean): Places {
-  if (isRoot()) return systemPlaces;
-  if (isThere(userPlaces().settings)) return userPlaces();
-  if (dryRun) return systemPlaces;
+function pathsFor(dryRun: boolean): InstallPaths {
+  if (isRoot()) return systemPaths;
+  if (entryExists(userPaths().settings)) return userPaths();
+  if (dryRun) return systemPaths;
   throw new RingRiftError("Removing services requires root.", {
     code: "SERVER_DENIED",
     nextStep: "Use sudo.",
   });
 }
 
-/** Null without settings. A mistake in them must not keep people from removing all. */
-function agentOf({ settings }: Places): NodeAgentConfig | null {
+/** Null without a valid configuration, which must not prevent uninstalling. */
+function agentOf({ settings }: InstallPaths): NodeAgentConfig | null {
   const only = ["nodeId", "servers", "agentHost", "agentPort", "apiTokenFile"];
   try {
     return loadConfig("node-agent", { flags: { config: settings }, env: {}, only, withoutCredentials: true });
@@ -120,8 +120,8 @@ function agentOf({ settings }: Places): NodeAgentConfig | null {
   }
 }
 
-/** Daemons are people's work, and a program in the foreground would write its files again. */
-async function needNoWork(agent: NodeAgentConfig | null, all: readonly Service[]): Promise<void> {
+/** Daemons are user workloads, and a foreground service would recreate its files. */
+async function assertNothingRunning(agent: NodeAgentConfig | null, all: readonly Service[]): Promise<void> {
   const stopped = all.find(({ name, pid }) => name === unitWithDaemons && pid === 0);
   if (stopped !== undefined && processesOf(stopped).length > 0)
     throw new RingRiftError("The agent is stopped, but its daemons are still running. Nothing was removed.", {
@@ -138,7 +138,7 @@ async function needNoWork(agent: NodeAgentConfig | null, all: readonly Service[]
         nextStep: `When it is safe to do so, stop each daemon: sudo ringrift daemon stop ${shellWord(daemons[0] ?? "NAME")}`,
       },
     );
-  if (!all.some(({ startedAtMs }) => startedAtMs !== null) && (await whatIsMissing(agent)) !== null)
+  if (!all.some(({ startedAtMs }) => startedAtMs !== null) && (await readinessProblems(agent)) !== null)
     throw new RingRiftError(
       `An agent is running outside systemd on port ${agent.port}. Nothing was removed.`,
       {
@@ -148,54 +148,56 @@ async function needNoWork(agent: NodeAgentConfig | null, all: readonly Service[]
     );
 }
 
-function removeData(places: Places, all: readonly Unit[], changes: Changes): void {
-  const ofSystem = places === systemPlaces;
-  const { settings, keys, apiToken, serverName, downloads, data, prefix } = places;
-  // A folder that is a link may hold more than our files.
-  const ours = [
+function removeData(paths: InstallPaths, all: readonly Unit[], changes: Changes): void {
+  const isSystemWide = paths === systemPaths;
+  const { settings, keys, apiToken, serverName, downloads, data, prefix } = paths;
+  // A symlinked directory may also hold unrelated files.
+  const installed = [
     settings,
     keys,
     apiToken,
-    places.ca,
-    places.caKey,
-    ...Object.values(etcdCopies).map((name) => join(places.settingsFolder, name)),
+    paths.ca,
+    paths.caKey,
+    ...Object.values(etcdCopies).map((name) => join(paths.configDirectory, name)),
     serverName,
     downloads,
     join(data, "health-server"),
     join(data, "node-agent"),
     join(data, "evidence"),
   ];
-  changes.remove(...ours.filter((path) => isThere(path) && lstatSync(dirname(path)).isSymbolicLink()));
   changes.remove(
-    places.settingsFolder,
-    places.data,
-    ...(ofSystem ? ["/run/ringrift"] : []),
+    ...installed.filter((path) => entryExists(path) && lstatSync(dirname(path)).isSymbolicLink()),
+  );
+  changes.remove(
+    paths.configDirectory,
+    paths.data,
+    ...(isSystemWide ? ["/run/ringrift"] : []),
     ...all.map((each) => `${unitFile(each)}.d`),
   );
-  if (ofSystem && isOurUser()) changes.make(`remove the user ${user}`, () => run("userdel", user));
-  // Of an install.sh that was killed.
+  if (isSystemWide && isInstallerUser()) changes.make(`remove the user ${user}`, () => run("userdel", user));
+  // Left behind by an interrupted install.sh.
   const lib = join(prefix, "lib");
   const unpacked = (existsSync(lib) ? readdirSync(lib) : []).filter((name) =>
     /^\.ringrift-\w{6}$/.test(name),
   );
-  const copies = [...(ofSystem ? [legacyProgram] : []), places.program];
+  const copies = [...(isSystemWide ? [legacyInstallDir] : []), paths.installDir];
   changes.remove(
-    ...copies.flatMap((copy) => [...linksInto(copy, places), copy]),
+    ...copies.flatMap((copy) => [...linksInto(copy, paths), copy]),
     ...unpacked.map((name) => join(lib, name)),
   );
 }
 
-function keptNotes({ settingsFolder, data }: Places): readonly string[] {
-  if (!isThere(settingsFolder)) return [];
+function keptNotes({ configDirectory, data }: InstallPaths): readonly string[] {
+  if (!entryExists(configDirectory)) return [];
   return [
-    `Kept the binaries, ${settingsFolder} and ${data}. Run \`ringrift up\` to reuse them, or \`ringrift down --data\` to remove them.`,
+    `Kept the binaries, ${configDirectory} and ${data}. Run \`ringrift up\` to reuse them, or \`ringrift down --data\` to remove them.`,
   ];
 }
 
 function packageNotes(): readonly string[] {
-  if (existsSync(join(ofDebian, "bin")))
+  if (existsSync(join(debianInstallDir, "bin")))
     return ["The Debian package is still installed. To remove it: sudo apt purge ringrift"];
-  return ofNpm.some(isThere)
+  return npmInstallDirs.some(entryExists)
     ? ["The npm package is still installed. To remove it: sudo npm uninstall --global ringrift"]
     : [];
 }

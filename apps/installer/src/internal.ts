@@ -1,5 +1,5 @@
-export { Program } from "./foreground/service-process.ts";
-export { onEnd } from "./foreground/shutdown.ts";
-export { needFreePorts } from "./network/free-ports.ts";
-export { askOwn } from "./network/service-request.ts";
+export { ServiceProcess } from "./foreground/service-process.ts";
+export { onShutdown } from "./foreground/shutdown.ts";
+export { assertPortsFree } from "./network/free-ports.ts";
+export { requestService } from "./network/service-request.ts";
 export { sshTunnel } from "./status/ssh-tunnel.ts";

@@ -1,28 +1,35 @@
 import { readFileSync } from "node:fs";
 import { RingRiftError } from "@ringrift/protocol";
-import { fillDownloads, givenArchives } from "./distribution/downloads.ts";
-import { installProgram, thisProgram } from "./distribution/installed-builds.ts";
-import { followServer } from "./distribution/node-upgrade.ts";
+import { givenArchives, publishDownloads } from "./distribution/downloads.ts";
+import { installBuild, runningInstallDir } from "./distribution/installed-builds.ts";
+import { upgradeNode } from "./distribution/node-upgrade.ts";
 import { withEtcdSource } from "./etcd/etcd-options.ts";
 import { preflightEtcd } from "./etcd/etcd-preflight.ts";
 import { runInForeground } from "./foreground/foreground.ts";
-import { onEnd } from "./foreground/shutdown.ts";
+import { onShutdown } from "./foreground/shutdown.ts";
 import { Changes } from "./host/changes.ts";
-import { isRoot, type Places, systemPlaces, userPlaces } from "./host/install-paths.ts";
+import { type InstallPaths, isRoot, systemPaths, userPaths } from "./host/install-paths.ts";
 import { lockHost } from "./host/lock.ts";
-import { needPorts } from "./network/service-ports.ts";
-import { configsOf, invitingServer, makePlan, type Plan, switchesTls, type Wishes } from "./plan/plan.ts";
-import { caOf, ownEntry } from "./plan/service-config.ts";
+import { assertPortsUsable } from "./network/service-ports.ts";
+import {
+  configsOf,
+  invitingServer,
+  makePlan,
+  type Plan,
+  type PlanOptions,
+  switchesTls,
+} from "./plan/plan.ts";
+import { advertisedUrl, caOf } from "./plan/service-config.ts";
 import { withSource } from "./plan/settings-text.ts";
 import { confirm } from "./secure/confirmation.ts";
 import { preflightSecureMode } from "./secure/preflight.ts";
-import { showArrivals } from "./status/initial-status.ts";
-import { type Manner, type Outcome, report, reportChanges } from "./status/report.ts";
-import { whatIsMissing } from "./status/service-status.ts";
-import { addedVariables, hasSystemd, isInUse, type Service, services } from "./systemd/services.ts";
-import { needReadableSecrets, startServices } from "./systemd/start-services.ts";
+import { showJoinedNodes } from "./status/initial-status.ts";
+import { type Outcome, type OutputOptions, report, reportChanges } from "./status/report.ts";
+import { readinessProblems } from "./status/service-status.ts";
+import { dropInVariables, hasSystemd, isInUse, type Service, services } from "./systemd/services.ts";
+import { assertSecretsReadable, startServices } from "./systemd/start-services.ts";
 
-interface UpOptions extends Wishes, Manner {
+interface UpOptions extends PlanOptions, OutputOptions {
   readonly archive?: readonly string[];
   readonly foreground?: boolean;
   readonly dryRun?: boolean;
@@ -30,112 +37,120 @@ interface UpOptions extends Wishes, Manner {
   readonly run: boolean;
 }
 
-/** Makes this host a server or a node. It changes nothing before it knows that the settings are good and the token is right. */
+/** Installs this host as a server or a node. Nothing changes until the configuration and the join token are validated. */
 export async function up(options: UpOptions): Promise<void> {
   // All users of the host may run the commands and read the settings.
   process.umask(0o022);
-  const places = placesFor(options);
+  const paths = pathsFor(options);
   const release = options.dryRun === true ? () => {} : await lockHost();
   const units = options.foreground === true || !hasSystemd() ? null : services();
-  const plan = await planFor(options, places, units ?? []);
+  const plan = await planFor(options, paths, units ?? []);
   const changes = new Changes(options.dryRun === true, options.json === true ? () => {} : console.log);
-  const runsAlready = units === null && (await runsInForeground(plan, options));
-  const followed =
-    units !== null && followsServer(options, plan) ? await followServer(plan, changes, release) : [];
-  if (followed === true) return changes.isDry ? reportChanges(changes, [], options) : undefined;
-  if (!runsAlready) await needPorts(plan, units, options);
-  if (units !== null) needReadableSecrets(plan, units);
-  const etcdNotes = await preflightEtcd(plan, options, places);
-  const secureNotes = await confirmSecureMode(plan, options, places);
+  const isAlreadyRunning = units === null && (await runsInForeground(plan, options));
+  const upgrade =
+    units !== null && upgradesFromServers(options, plan) ? await upgradeNode(plan, changes, release) : [];
+  if (upgrade === true) return changes.isDryRun ? reportChanges(changes, [], options) : undefined;
+  if (!isAlreadyRunning) await assertPortsUsable(plan, units, options);
+  if (units !== null) assertSecretsReadable(plan, units);
+  const etcdNotes = await preflightEtcd(plan, options, paths);
+  const secureNotes = await confirmSecureMode(plan, options, paths);
 
-  const { script, isChanged, notes } = await setUp(plan, { places, units, changes }, options.archive ?? []);
+  const { script, isChanged, notes } = await setUp(plan, { paths, units, changes }, options.archive ?? []);
   release();
   const stale =
-    runsAlready && isChanged ? ["RingRift is already running. Changes take effect after a restart."] : [];
+    isAlreadyRunning && isChanged
+      ? ["RingRift is already running. Changes take effect after a restart."]
+      : [];
   const outcome = {
     plan,
-    places,
+    paths,
     changes,
     script,
     isService: units !== null,
-    notes: [...plan.notes, ...etcdNotes, ...secureNotes, ...followed, ...notes, ...stale],
+    notes: [...plan.notes, ...etcdNotes, ...secureNotes, ...upgrade, ...notes, ...stale],
   };
-  await finish(outcome, options, units === null && !runsAlready);
+  await finish(outcome, options, units === null && !isAlreadyRunning);
 }
 
 /** @returns the next steps */
-async function confirmSecureMode(plan: Plan, options: UpOptions, places: Places): Promise<readonly string[]> {
-  const { warning, notes } = await preflightSecureMode(plan, options, places);
+async function confirmSecureMode(
+  plan: Plan,
+  options: UpOptions,
+  paths: InstallPaths,
+): Promise<readonly string[]> {
+  const { warning, notes } = await preflightSecureMode(plan, options, paths);
   if (options.dryRun === true) return warning;
   if (warning.length > 0) await confirm(warning, options.yes === true);
   return notes;
 }
 
-/** @param isToRun Nobody else runs the programs. */
-async function finish(outcome: Outcome, options: UpOptions, isToRun: boolean): Promise<void> {
+/** @param needsForeground Neither systemd nor another `up` runs the services. */
+async function finish(outcome: Outcome, options: UpOptions, needsForeground: boolean): Promise<void> {
   const { changes, notes } = outcome;
-  // The run that follows prints the one JSON text.
+  // The next run prints the only JSON document.
   if (!options.run && options.json === true) return;
-  if (changes.isDry || !options.run) reportChanges(changes, notes, options);
-  else if (isToRun) await runInForeground(outcome, options);
+  if (changes.isDryRun || !options.run) reportChanges(changes, notes, options);
+  else if (needsForeground) await runInForeground(outcome, options);
   else await reportAndWatch(outcome, options);
 }
 
-async function planFor(wishes: Wishes, places: Places, units: readonly Service[]): Promise<Plan> {
-  const token = wishes.token === "-" ? readFileSync(0, "utf8") : wishes.token;
-  const enabled = new Map(units.filter(isInUse).map((each) => [each.app, addedVariables(each)]));
-  return await makePlan({ ...wishes, token }, places, enabled).catch((error: unknown) => {
-    throw withEtcdSource(withSource(error, wishes.set ?? []), wishes);
+async function planFor(options: PlanOptions, paths: InstallPaths, units: readonly Service[]): Promise<Plan> {
+  const token = options.token === "-" ? readFileSync(0, "utf8") : options.token;
+  const enabled = new Map(units.filter(isInUse).map((each) => [each.app, dropInVariables(each)]));
+  return await makePlan({ ...options, token }, paths, enabled).catch((error: unknown) => {
+    throw withEtcdSource(withSource(error, options.set ?? []), options);
   });
 }
 
-/** @param units Null where systemd is not to run the programs. */
+/** @param units Null without systemd. */
 async function setUp(
   plan: Plan,
   {
-    places,
+    paths,
     units,
     changes,
-  }: { readonly places: Places; readonly units: readonly Service[] | null; readonly changes: Changes },
+  }: { readonly paths: InstallPaths; readonly units: readonly Service[] | null; readonly changes: Changes },
   archives: readonly string[],
 ): Promise<Pick<Outcome, "script" | "notes"> & { readonly isChanged: boolean }> {
   const server = invitingServer(plan);
-  const given = server === null ? {} : givenArchives(archives, thisProgram);
-  const program = installProgram(places, changes);
+  const given = server === null ? {} : givenArchives(archives, runningInstallDir);
+  const installation = installBuild(paths, changes);
   // Secrets first: settings that name a missing file would stop the next run.
   const written = [
     ...[...plan.secrets].map(([path, text]) => changes.write(path, text, 0o600)),
-    plan.ca !== undefined && changes.write(places.ca, plan.ca, 0o644),
-    changes.write(places.settings, plan.settings, 0o644),
+    plan.ca !== undefined && changes.write(paths.ca, plan.ca, 0o644),
+    changes.write(paths.settings, plan.settings, 0o644),
   ];
   if (plan.server !== null)
-    changes.write(places.serverName, `RINGRIFT_NODE_ID=${plan.server.nodeId}\n`, 0o644);
-  const isChanged = program.isNew || written.includes(true);
+    changes.write(paths.serverName, `RINGRIFT_NODE_ID=${plan.server.nodeId}\n`, 0o644);
+  const isChanged = installation.isNew || written.includes(true);
   const notes =
-    units === null ? [] : await startServices(plan, units, { program: program.folder, isChanged }, changes);
+    units === null
+      ? []
+      : await startServices(plan, units, { installDir: installation.directory, isChanged }, changes);
   const downloads = {
-    folder: places.downloads,
-    program: changes.isDry ? thisProgram : program.folder,
+    directory: paths.downloads,
+    installDir: changes.isDryRun ? runningInstallDir : installation.directory,
     given,
   };
   const script =
     server === null
       ? null
-      : fillDownloads(
-          { ...downloads, server: ownEntry(server).origin, ca: plan.ca ?? caOf(server) },
+      : publishDownloads(
+          { ...downloads, server: advertisedUrl(server).origin, ca: plan.ca ?? caOf(server) },
           changes,
         );
   return { script, notes, isChanged };
 }
 
-function placesFor({ foreground = false, dryRun = false, join, token, caHash }: UpOptions): Places {
+function pathsFor({ foreground = false, dryRun = false, join, token, caHash }: UpOptions): InstallPaths {
   if ((token ?? caHash) !== undefined && join === undefined)
     throw new RingRiftError(
       `${token === undefined ? "--ca-hash" : "--token"} requires --join with a server address.`,
       { code: "ADDRESS_NEEDED" },
     );
-  if (isRoot() || (dryRun && !foreground)) return systemPlaces;
-  if (foreground) return userPlaces();
+  if (isRoot() || (dryRun && !foreground)) return systemPaths;
+  if (foreground) return userPaths();
   if (!hasSystemd()) throw noSystemd();
   throw new RingRiftError("Installing services requires root.", {
     code: "SERVER_DENIED",
@@ -150,27 +165,30 @@ function noSystemd(): RingRiftError {
   });
 }
 
-/** @throws RingRiftError where it does not, and is not to */
+/** @throws RingRiftError if the services are not running and `--foreground` is missing */
 async function runsInForeground(plan: Plan, { foreground = false }: UpOptions): Promise<boolean> {
   const running = switchesTls(plan) ? { ...plan, server: plan.previousServer } : plan;
-  const runs = plan.wasSetUp && !(await Promise.all(configsOf(running).map(whatIsMissing))).includes(null);
-  if (!runs && !foreground) throw noSystemd();
-  return runs;
+  const isRunning =
+    plan.wasSetUp && !(await Promise.all(configsOf(running).map(readinessProblems))).includes(null);
+  if (!isRunning && !foreground) throw noSystemd();
+  return isRunning;
 }
 
-/** A package manager upgrades its own copy, and `install.sh` brings the one that it has. */
-function followsServer({ join, noSecure }: UpOptions, { server }: Plan): boolean {
-  return thisProgram === systemPlaces.program && server === null && join === undefined && noSecure !== true;
+/** A package manager upgrades its own installation, and `install.sh` installs the build that it downloaded. */
+function upgradesFromServers({ join, noSecure }: UpOptions, { server }: Plan): boolean {
+  return (
+    runningInstallDir === systemPaths.installDir && server === null && join === undefined && noSecure !== true
+  );
 }
 
-async function reportAndWatch(outcome: Outcome, manner: Manner): Promise<void> {
-  const invitation = await report(outcome, manner);
+async function reportAndWatch(outcome: Outcome, output: OutputOptions): Promise<void> {
+  const invitation = await report(outcome, output);
   const { server } = outcome.plan;
-  const isPersonThere = process.stdout.isTTY && process.stdin.isTTY && manner.json !== true;
-  if (server === null || invitation === null || !isPersonThere) return;
+  const isInteractive = process.stdout.isTTY && process.stdin.isTTY && output.json !== true;
+  if (server === null || invitation === null || !isInteractive) return;
   console.log("\nWaiting for hosts to join. Press Ctrl-C to exit; RingRift keeps running.");
-  const end = new AbortController();
-  onEnd(() => end.abort());
-  const tokenEnds = AbortSignal.timeout(Math.round(invitation.endsAt * 1000 - Date.now()));
-  await showArrivals(server, AbortSignal.any([end.signal, tokenEnds]));
+  const shutdown = new AbortController();
+  onShutdown(() => shutdown.abort());
+  const tokenExpiry = AbortSignal.timeout(Math.round(invitation.endsAt * 1000 - Date.now()));
+  await showJoinedNodes(server, AbortSignal.any([shutdown.signal, tokenExpiry]));
 }

@@ -7,7 +7,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { askOwn, needFreePorts, onEnd, Program, sshTunnel } from "@ringrift/installer/internal";
+import {
+  assertPortsFree,
+  onShutdown,
+  requestService,
+  ServiceProcess,
+  sshTunnel,
+} from "@ringrift/installer/internal";
 import {
   commandName,
   nodeDetailSchema,
@@ -39,14 +45,14 @@ const calmSeconds = 15;
 /** Checks compare counters: the first time after half a second, on a busy machine too. */
 const tickSeconds = 0.2;
 
-await needFreePorts([
+await assertPortsFree([
   ...serverPorts,
   ...Array.from({ length: agentCount }, (_, index) => firstAgentPort + index),
 ]);
 
 const directory = mkdtempSync(join(tmpdir(), "ringrift-demo-"));
 const ended = new AbortController();
-onEnd(() => ended.abort());
+onShutdown(() => ended.abort());
 const started = performance.now();
 
 function say(text: string): void {
@@ -94,7 +100,7 @@ const slurm = writeSlurm(
 );
 const servers = serverPorts.map((port, index) => {
   const name = `server-${index + 1}`;
-  return new Program("demo-server", name, {
+  return new ServiceProcess("demo-server", name, {
     ...common,
     RINGRIFT_RULES_FILE: rulesFile,
     RINGRIFT_NODE_ID: name,
@@ -129,7 +135,7 @@ function createActor(name: string, index: number): Actor {
   const daemons = index < trainers ? [{ name: "trainer", command, critical: true }] : [];
   // JSON is YAML too.
   writeFileSync(daemonsFile, JSON.stringify({ daemons }));
-  const agent = new Program("node-agent", name, {
+  const agent = new ServiceProcess("node-agent", name, {
     ...common,
     ...host.environment(),
     RINGRIFT_NODE_ID: name,
@@ -146,7 +152,7 @@ function createActor(name: string, index: number): Actor {
 async function ask<Value>(path: string, schema: { parse(json: unknown): Value }): Promise<Value | null> {
   for (const port of serverPorts) {
     try {
-      const answer = await askOwn(`http://127.0.0.1:${port}${path}`, 2000);
+      const answer = await requestService(`http://127.0.0.1:${port}${path}`, 2000);
       return schema.parse(JSON.parse(answer.text));
     } catch {
       // The next one may know.

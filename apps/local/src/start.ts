@@ -3,7 +3,13 @@ import { once } from "node:events";
 import { setTimeout as delay } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { loadConfig } from "@ringrift/config";
-import { askOwn, needFreePorts, onEnd, Program, sshTunnel } from "@ringrift/installer/internal";
+import {
+  assertPortsFree,
+  onShutdown,
+  requestService,
+  ServiceProcess,
+  sshTunnel,
+} from "@ringrift/installer/internal";
 import { commandName, statusDocumentSchema, withCommandName } from "@ringrift/protocol";
 import { openToOthers } from "./open-to-others.ts";
 
@@ -31,16 +37,16 @@ export async function start(host?: string): Promise<void> {
   // A port that is none is told with its variable, as the programs do.
   for (const program of ["health-server", "node-agent"] as const)
     loadConfig(program, { env: { ...common, RINGRIFT_SERVERS: undefined } });
-  await needFreePorts([Number(port), Number(agentPort)]);
+  await assertPortsFree([Number(port), Number(agentPort)]);
   const opened = host === undefined ? null : await openToOthers(host, port);
   const programs = [
-    new Program("health-server", "health-server", { ...common, ...opened?.server }),
-    new Program("node-agent", "node-agent", { ...common, ...opened?.agent }),
+    new ServiceProcess("health-server", "health-server", { ...common, ...opened?.server }),
+    new ServiceProcess("node-agent", "node-agent", { ...common, ...opened?.agent }),
   ];
 
   const ended = new AbortController();
   const end = (): void => ended.abort();
-  onEnd(end);
+  onShutdown(end);
   for (const program of programs) {
     program.start();
     void program.exited.then((code) => {
@@ -84,7 +90,7 @@ async function showFirstStatus(urls: readonly string[], ended: AbortSignal): Pro
 
 /** Whether all are ready, the first checks have run, and the server has heard of it: before, there is nothing to show. */
 async function isKnown(urls: readonly string[]): Promise<boolean> {
-  for (const url of urls) if (!(await askOwn(`${url}/ready`, 1000)).ok) return false;
-  const answer = await askOwn(`${urls[0]}/status`, 1000);
+  for (const url of urls) if (!(await requestService(`${url}/ready`, 1000)).ok) return false;
+  const answer = await requestService(`${urls[0]}/status`, 1000);
   return statusDocumentSchema.parse(JSON.parse(answer.text)).headline.severity !== "unknown";
 }

@@ -7,13 +7,13 @@ export const processors = ["x64", "arm64"] as const;
 export type Processor = (typeof processors)[number];
 
 export const commands = ["ringrift", "ringrift-health-server", "ringrift-node-agent"] as const;
-/** Only a copy with this file has a Node that runs on other hosts. */
-export const nodeLicence = "NODE-LICENSE.txt";
-/** `dist` is first, so that who looks for the build need not unpack Node. */
-const parts = ["dist", "deploy", "docs", "CHANGELOG.md", "README.md", "package.json", "LICENSE", nodeLicence];
+/** Only an installation with this file bundles a portable Node.js. */
+export const nodeLicense = "NODE-LICENSE.txt";
+/** `dist` is first, so that the build ID can be read without unpacking Node.js. */
+const parts = ["dist", "deploy", "docs", "CHANGELOG.md", "README.md", "package.json", "LICENSE", nodeLicense];
 
-/** Writes a copy of the program with a Node inside, which all may read and only its owner may change. */
-export function writeProgram(from: string, node: string, to: string): void {
+/** Copies an installation and bundles Node.js with it. The copy is world-readable, and writable only by its owner. */
+export function writeInstallation(from: string, node: string, to: string): void {
   mkdirSync(join(to, "bin"), { recursive: true });
   for (const part of parts.filter((each) => existsSync(join(from, each))))
     cpSync(join(from, part), join(to, part), { recursive: true });
@@ -21,7 +21,7 @@ export function writeProgram(from: string, node: string, to: string): void {
   for (const command of commands) {
     copyFileSync(join(from, "deploy/archive/launcher.sh"), join(to, "bin", command));
     chmodSync(join(to, "bin", command), 0o755);
-    // The Node of the host, if there is one, may be too old.
+    // The host's Node.js, if any, may be too old.
     const main = join(to, `dist/${command}.js`);
     writeFileSync(main, readFileSync(main, "utf8").replace(/^#!.*\n/, ""));
     chmodSync(main, 0o644);
@@ -29,9 +29,12 @@ export function writeProgram(from: string, node: string, to: string): void {
   run("chmod", "-R", "u+w,a+rX,go-w", to);
 }
 
-/** The arguments of tar for a folder `ringrift` that {@link writeProgram} wrote. With gzip, since small systems have no xz. */
-export function tarArguments(folder: string, file: string): readonly string[] {
-  const names = [...parts, "bin"].map((part) => join(basename(folder), part));
+/**
+ * The tar arguments for a `ringrift` directory from {@link writeInstallation}. It uses gzip, because minimal systems lack
+ * xz.
+ */
+export function tarArguments(directory: string, file: string): readonly string[] {
+  const names = [...parts, "bin"].map((part) => join(basename(directory), part));
   // In the Debian package, the executables are symlinks.
   return [
     "-czf",
@@ -41,21 +44,21 @@ export function tarArguments(folder: string, file: string): readonly string[] {
     "--group=0",
     "--sort=name",
     "-C",
-    dirname(folder),
+    dirname(directory),
     ...names,
   ];
 }
 
-export function buildOf(program: string): string {
-  return readFileSync(join(program, "dist/build-id"), "utf8");
+export function buildOf(installDir: string): string {
+  return readFileSync(join(installDir, "dist/build-id"), "utf8");
 }
 
-export function archiveName(program: string, processor: string): string {
-  return `ringrift-${versionOf(program)}-linux-${processor}.tar.gz`;
+export function archiveName(installDir: string, processor: string): string {
+  return `ringrift-${versionOf(installDir)}-linux-${processor}.tar.gz`;
 }
 
-export function versionOf(program: string): string {
-  return String(JSON.parse(readFileSync(join(program, "package.json"), "utf8")).version);
+export function versionOf(installDir: string): string {
+  return String(JSON.parse(readFileSync(join(installDir, "package.json"), "utf8")).version);
 }
 
 export function checksum(file: string): string {
@@ -63,30 +66,30 @@ export function checksum(file: string): string {
 }
 
 /**
- * `install.sh` for these archives of a program.
+ * Generates `install.sh` for the archives with these checksums.
  *
- * @param server The address that hands them out; empty where they lie beside the script.
+ * @param server The URL that serves them; empty if they are next to the script.
  * @param ca The certificates that verify that server.
  */
 export function installScript(
-  program: string,
+  installDir: string,
   sums: Partial<Record<Processor, string>>,
   server: string,
   ca: string | null = null,
 ): string {
   const values: Readonly<Record<string, string | undefined>> = {
-    version: versionOf(program),
-    build: buildOf(program),
+    version: versionOf(installDir),
+    build: buildOf(installDir),
     server,
     ca: ca ?? "",
     sum_x64: sums.x64,
     sum_arm64: sums.arm64,
   };
-  const pattern = readFileSync(join(program, "deploy/archive/install.sh"), "utf8");
-  return pattern.replace(/^(\w+)=$/gm, (_, name: string) => `${name}='${values[name] ?? ""}'`);
+  const template = readFileSync(join(installDir, "deploy/archive/install.sh"), "utf8");
+  return template.replace(/^(\w+)=$/gm, (_, name: string) => `${name}='${values[name] ?? ""}'`);
 }
 
-/** What {@link installScript} filled in; empty for what it left out. */
+/** A value that {@link installScript} filled in; empty if it was omitted. */
 export function valueIn(script: string, name: "version" | "build" | "reload" | `sum_${string}`): string {
   return new RegExp(`^${name}='(.*)'$`, "m").exec(script)?.[1] ?? "";
 }

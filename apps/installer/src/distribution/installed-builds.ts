@@ -12,37 +12,37 @@ import {
 import { basename, dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { RingRiftError } from "@ringrift/protocol";
-import { type Changes, isThere, textOf } from "../host/changes.ts";
-import { legacyProgram, type Places, systemPlaces } from "../host/install-paths.ts";
+import { type Changes, entryExists, textOf } from "../host/changes.ts";
+import { type InstallPaths, legacyInstallDir, systemPaths } from "../host/install-paths.ts";
 import { run, tryToRun } from "../host/run-command.ts";
-import { buildOf, commands, versionOf, writeProgram } from "./archive.ts";
+import { buildOf, commands, versionOf, writeInstallation } from "./archive.ts";
 
-/** The folder of the program that runs now. This code lies in its `dist`. */
-export const thisProgram: string = resolve(fileURLToPath(new URL("..", import.meta.url)));
+/** The installation that this process runs from. This code is in its `dist` directory. */
+export const runningInstallDir: string = resolve(fileURLToPath(new URL("..", import.meta.url)));
 
-export const ofDebian = "/usr/lib/ringrift";
-/** Where systemd finds the commands of `npm install --global`, and they find Node. */
-export const ofNpm: readonly string[] = ["/usr/local", "/usr"].map(
+export const debianInstallDir = "/usr/lib/ringrift";
+/** The locations of `npm install --global` in which systemd finds both the commands and Node.js. */
+export const npmInstallDirs: readonly string[] = ["/usr/local", "/usr"].map(
   (prefix) => `${prefix}/lib/node_modules/ringrift`,
 );
-const commandFolders = ["/usr/local/bin", "/usr/bin"];
+const binDirectories = ["/usr/local/bin", "/usr/bin"];
 
 /**
- * Sees to it that the commands of this host start the program that runs now, also for a service, which may not look into a home.
- * What a package manager has installed stays where it is. Any other copy is installed with its Node.
+ * Makes this host's commands start the running build, also for services, which cannot read home directories. A package
+ * manager's installation stays in place. Any other is copied along with its Node.js.
  *
- * @returns its folder, and whether that is new
+ * @returns the installation directory, and whether it changed
  */
-export function installProgram(
-  places: Places,
+export function installBuild(
+  paths: InstallPaths,
   changes: Changes,
-): { readonly folder: string; readonly isNew: boolean } {
-  const { program, prefix } = places;
-  const isOfNpm =
-    ofNpm.includes(thisProgram) &&
-    commandFolders.some((folder) => leadsTo(join(folder, "node"), process.execPath));
-  if (thisProgram === ofDebian || isOfNpm) return { folder: thisProgram, isNew: false };
-  if (places === systemPlaces && existsSync(join(ofDebian, "bin/ringrift")))
+): { readonly directory: string; readonly isNew: boolean } {
+  const { installDir, prefix } = paths;
+  const isNpm =
+    npmInstallDirs.includes(runningInstallDir) &&
+    binDirectories.some((directory) => resolvesTo(join(directory, "node"), process.execPath));
+  if (runningInstallDir === debianInstallDir || isNpm) return { directory: runningInstallDir, isNew: false };
+  if (paths === systemPaths && existsSync(join(debianInstallDir, "bin/ringrift")))
     throw new RingRiftError(
       "RingRift is installed as a Debian package, but you are running a different copy.",
       {
@@ -50,102 +50,113 @@ export function installProgram(
         nextStep: "Run /usr/bin/ringrift up. To switch to this copy, first run: sudo apt remove ringrift",
       },
     );
-  const isNew = !isSameCopy(program);
+  const isNew = !isSameCopy(installDir);
   if (isNew)
-    changes.make(`install RingRift ${versionOf(thisProgram)} and its Node.js runtime in ${program}`, () =>
-      replaceCopy(program),
+    changes.make(
+      `install RingRift ${versionOf(runningInstallDir)} and its Node.js runtime in ${installDir}`,
+      () => replaceCopy(installDir),
     );
-  const links = linksOf(places).filter(({ link, target }) => !leadsTo(link, target));
+  const links = linksOf(paths).filter(({ link, target }) => !resolvesTo(link, target));
   if (links.length > 0)
     changes.make(`link its commands into ${join(prefix, "bin")}`, () => {
       for (const { link, target } of links) replaceLink(link, target);
     });
   // Last, so that the commands work at every point of an interrupted migration.
-  if (places === systemPlaces && !leadsTo(legacyProgram, program))
-    changes.make(`link ${legacyProgram} to ${program}`, () => {
-      rmSync(legacyProgram, { recursive: true, force: true });
-      replaceLink(legacyProgram, program);
+  if (paths === systemPaths && !resolvesTo(legacyInstallDir, installDir))
+    changes.make(`link ${legacyInstallDir} to ${installDir}`, () => {
+      rmSync(legacyInstallDir, { recursive: true, force: true });
+      replaceLink(legacyInstallDir, installDir);
     });
-  return { folder: program, isNew };
+  return { directory: installDir, isNew };
 }
 
-/** One copy on a host, so that people and systemd start the same. */
+/** Leaves one installation on the host, so that users and systemd start the same build. */
 export function removeOtherCopies(kept: string, changes: Changes): void {
-  const own = kept === systemPlaces.program ? [] : [legacyProgram, systemPlaces.program];
-  const others = [...own, ...ofNpm].filter((folder) => folder !== kept && folder !== thisProgram);
-  // In a dry run, those that the kept copy takes over still lead to the others.
-  const taken = kept === systemPlaces.program ? linksOf(systemPlaces).map(({ link }) => link) : [];
-  for (const folder of others)
-    changes.remove(...linksInto(folder, systemPlaces).filter((link) => !taken.includes(link)), folder);
+  const own = kept === systemPaths.installDir ? [] : [legacyInstallDir, systemPaths.installDir];
+  const others = [...own, ...npmInstallDirs].filter(
+    (directory) => directory !== kept && directory !== runningInstallDir,
+  );
+  // In a dry run, the symlinks that the kept installation takes over still point to the others.
+  const taken = kept === systemPaths.installDir ? linksOf(systemPaths).map(({ link }) => link) : [];
+  for (const directory of others)
+    changes.remove(...linksInto(directory, systemPaths).filter((link) => !taken.includes(link)), directory);
 }
 
 /** Older versions of systemd resolve a unit's command when they load it. That path must outlive the copy that it belonged to. */
-export function keepCommand(path: string, program: string, changes: Changes): void {
+export function keepCommand(path: string, installDir: string, changes: Changes): void {
   const name = commands.find((each) => each === basename(path));
-  if (name === undefined || !commandFolders.includes(dirname(path)) || existsSync(path)) return;
-  const target = join(program, ofNpm.includes(program) ? `dist/${name}.js` : `bin/${name}`);
+  if (name === undefined || !binDirectories.includes(dirname(path)) || existsSync(path)) return;
+  const target = join(installDir, npmInstallDirs.includes(installDir) ? `dist/${name}.js` : `bin/${name}`);
   changes.make(`link ${path} to ${target}`, () => replaceLink(path, target));
 }
 
-/** The commands that start a copy. */
-export function linksInto(folder: string, { prefix }: Places): readonly string[] {
-  return [...new Set([join(prefix, "bin"), ...commandFolders])]
+/** The command symlinks that point into an installation. */
+export function linksInto(directory: string, { prefix }: InstallPaths): readonly string[] {
+  return [...new Set([join(prefix, "bin"), ...binDirectories])]
     .flatMap((each) => commands.map((name) => join(each, name)))
-    .filter((link) => targetOf(link)?.startsWith(`${folder}/`));
+    .filter((link) => targetOf(link)?.startsWith(`${directory}/`));
 }
 
-function linksOf({ prefix, program }: Places): readonly { readonly link: string; readonly target: string }[] {
+function linksOf({
+  prefix,
+  installDir,
+}: InstallPaths): readonly { readonly link: string; readonly target: string }[] {
   const links = commands.map((name) => ({
     link: join(prefix, "bin", name),
-    target: join(program, "bin", name),
+    target: join(installDir, "bin", name),
   }));
-  // The sudo of Red Hat does not look into /usr/local/bin.
-  const pathOfSudo = /^Defaults\s+secure_path\s*=(.*)$/m.exec(textOf("/etc/sudoers") ?? "")?.[1];
-  const isHidden = program === systemPlaces.program && pathOfSudo?.includes("/usr/local/bin") === false;
-  return isHidden ? [...links, { link: "/usr/bin/ringrift", target: join(program, "bin/ringrift") }] : links;
+  // On Red Hat, sudo does not search /usr/local/bin.
+  const sudoPath = /^Defaults\s+secure_path\s*=(.*)$/m.exec(textOf("/etc/sudoers") ?? "")?.[1];
+  const isHidden = installDir === systemPaths.installDir && sudoPath?.includes("/usr/local/bin") === false;
+  return isHidden
+    ? [...links, { link: "/usr/bin/ringrift", target: join(installDir, "bin/ringrift") }]
+    : links;
 }
 
-/** The same build with the same Node, and no file of it is missing. */
-function isSameCopy(folder: string): boolean {
-  const node = statSync(join(folder, "bin/node"), { throwIfNoEntry: false });
+/** Whether it has the same build and Node.js, with no missing files. */
+function isSameCopy(directory: string): boolean {
+  const node = statSync(join(directory, "bin/node"), { throwIfNoEntry: false });
   const files = [
     ...commands.map((name) => join("bin", name)),
     "CHANGELOG.md",
     ...["dist", "deploy", "docs"].flatMap((part) =>
-      readdirSync(join(thisProgram, part), { recursive: true, encoding: "utf8" }).map((name) =>
+      readdirSync(join(runningInstallDir, part), { recursive: true, encoding: "utf8" }).map((name) =>
         join(part, name),
       ),
     ),
   ];
   return (
-    textOf(join(folder, "dist/build-id")) === buildOf(thisProgram) &&
+    textOf(join(directory, "dist/build-id")) === buildOf(runningInstallDir) &&
     node?.size === statSync(process.execPath).size &&
-    files.every((file) => existsSync(join(folder, file)))
+    files.every((file) => existsSync(join(directory, file)))
   );
 }
 
-/** The old one goes only when the new one is whole, on the disk, and runs. */
-function replaceCopy(folder: string): void {
-  const [fresh, old] = [`${folder}.new`, `${folder}.old`];
+/** The old installation is removed only after the new one is complete, synced and known to run. */
+function replaceCopy(directory: string): void {
+  const [fresh, old] = [`${directory}.new`, `${directory}.old`];
   const clear = (): void => {
     for (const each of [fresh, old]) rmSync(each, { recursive: true, force: true });
   };
   clear();
   try {
-    writeProgram(thisProgram, process.execPath, fresh);
+    writeInstallation(runningInstallDir, process.execPath, fresh);
     if (tryToRun(join(fresh, "bin/ringrift"), "--version") === null)
-      throw new RingRiftError(`Node.js binary ${process.execPath} failed to run from ${dirname(folder)}.`, {
-        code: "NODE_NOT_MOVABLE",
-        nextStep: "Use install.sh, which bundles Node.js. See `ringrift manual install`.",
-      });
+      throw new RingRiftError(
+        `Node.js binary ${process.execPath} failed to run from ${dirname(directory)}.`,
+        {
+          code: "NODE_NOT_MOVABLE",
+          nextStep: "Use install.sh, which bundles Node.js. See `ringrift manual install`.",
+        },
+      );
     run("sync", "--file-system", fresh);
-    if (isThere(folder)) renameSync(folder, old);
-    renameSync(fresh, folder);
+    if (entryExists(directory)) renameSync(directory, old);
+    renameSync(fresh, directory);
   } finally {
     clear();
   }
-  // Where SELinux is on, systemd starts only files with the label of a program.
-  tryToRun("restorecon", "-R", folder);
+  // With SELinux, systemd starts only files that are labeled as executables.
+  tryToRun("restorecon", "-R", directory);
 }
 
 function replaceLink(link: string, target: string): void {
@@ -155,7 +166,7 @@ function replaceLink(link: string, target: string): void {
   renameSync(`${link}.new`, link);
 }
 
-function leadsTo(link: string, target: string): boolean {
+function resolvesTo(link: string, target: string): boolean {
   return existsSync(link) && existsSync(target) && realpathSync(link) === realpathSync(target);
 }
 

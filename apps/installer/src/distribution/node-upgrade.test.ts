@@ -19,6 +19,6 @@ it.each([
   [[offer("a", "new", "")], /an archive for x64/],
   [[nothing], /an archive for x64/],
   [[], /No server reported/],
-])("keeps its version, and says why", (offers, words) => {
-  expect(chooseOffer(offers, "old", "x64")).toEqual([expect.stringMatching(words)]);
+])("keeps its version, and says why", (offers, reason) => {
+  expect(chooseOffer(offers, "old", "x64")).toEqual([expect.stringMatching(reason)]);
 });

@@ -2,25 +2,25 @@ import { spawnSync } from "node:child_process";
 import { learntServers } from "@ringrift/config";
 import { RingRiftError } from "@ringrift/protocol";
 import type { Changes } from "../host/changes.ts";
-import { callServer, serverUrl } from "../join/join-request.ts";
+import { requestJoin, serverUrl } from "../join/join-request.ts";
 import type { Plan } from "../plan/plan.ts";
 import { withScheme } from "../plan/server-list.ts";
 import { caOf, keyringIn } from "../plan/service-config.ts";
 import { reloadRisk } from "../systemd/gpu-containers.ts";
 import { buildOf, valueIn } from "./archive.ts";
-import { thisProgram } from "./installed-builds.ts";
+import { runningInstallDir } from "./installed-builds.ts";
 
-const keeps = "so this host stays on its current version";
+const versionUnchanged = "so this host stays on its current version";
 
 /**
- * Upgrades a node to the build that its servers hand out, or takes it back to that. An answer is sealed with the key of this node, and
- * holds the checksum of the archive.
+ * Upgrades or rolls back a node to the build that its servers publish. Each response is sealed with this node's key and
+ * contains the archive's checksum.
  *
- * @param release Lets the program that comes change the host.
- * @returns whether that program has done all; else what people should know
- * @throws RingRiftError where all servers refuse this node
+ * @param release Releases the host lock for the downloaded installer.
+ * @returns true if that installer took over; otherwise, notes for the operator
+ * @throws RingRiftError if all servers reject this node
  */
-export async function followServer(
+export async function upgradeNode(
   { agent }: Plan,
   changes: Changes,
   release: () => void,
@@ -29,31 +29,31 @@ export async function followServer(
   if (agent === null || agent.meshKeyFile === null || agent.meshTls !== null) return [];
   if (keyring === undefined) return ["Checking the servers for a different version requires root."];
   const ca = caOf(agent);
-  const answers = await Promise.allSettled(
+  const responses = await Promise.allSettled(
     learntServers(agent)
       .map((entry) => serverUrl(ca === null ? entry : withScheme(entry, "wss")))
       .map(async (server) => {
-        const { installScript } = await callServer(server, agent.nodeId, { keyring }, ca);
+        const { installScript } = await requestJoin(server, agent.nodeId, { keyring }, ca);
         return { server: server.host, script: installScript ?? "" };
       }),
   );
-  const errors = answers.flatMap((each) => (each.status === "rejected" ? [each.reason] : []));
+  const errors = responses.flatMap((each) => (each.status === "rejected" ? [each.reason] : []));
   const isRefusal = (error: unknown): boolean =>
     error instanceof RingRiftError && ["SERVER_DENIED", "BAD_TLS"].includes(error.code);
-  if (errors.length === answers.length && errors.every(isRefusal)) throw errors[0];
+  if (errors.length === responses.length && errors.every(isRefusal)) throw errors[0];
   const offer = chooseOffer(
-    answers.flatMap((each) => (each.status === "fulfilled" ? [each.value] : [])),
-    buildOf(thisProgram),
+    responses.flatMap((each) => (each.status === "fulfilled" ? [each.value] : [])),
+    buildOf(runningInstallDir),
     process.arch,
   );
   if (!("script" in offer)) return offer;
   const risk = valueIn(offer.script, "reload") === "" ? reloadRisk() : null;
   if (risk !== null)
     return [
-      `The installer for the servers' ${buildText(offer.script)} always reloads systemd, and ${risk}, ${keeps}. Run \`sudo ringrift up\` again when no container uses GPUs.`,
+      `The installer for the servers' ${buildText(offer.script)} always reloads systemd, and ${risk}, ${versionUnchanged}. Run \`sudo ringrift up\` again when no container uses GPUs.`,
     ];
-  const words = process.argv.slice(2);
-  const args = words.toSpliced(words.indexOf("up"), 1);
+  const argv = process.argv.slice(2);
+  const args = argv.toSpliced(argv.indexOf("up"), 1);
   changes.make(`download ${buildText(offer.script)} from ${offer.server} and run its \`up\` command`, () => {
     release();
     process.exitCode =
@@ -64,27 +64,30 @@ export async function followServer(
 
 interface Offer {
   readonly server: string;
-  /** Its `install.sh`; empty where it hands out nothing. */
+  /** Its `install.sh`; empty if it publishes no archive. */
   readonly script: string;
 }
 
-/** What to fetch, else what to say. While servers differ, a node would go back and forth between them. */
+/**
+ * The build to download, or notes on why there is none. While servers differ, a node would alternate between their
+ * builds.
+ */
 export function chooseOffer(
-  answers: readonly Offer[],
+  responses: readonly Offer[],
   build: string,
   processor: string,
 ): Offer | readonly string[] {
-  if (answers.length === 0) return [`No server reported its version, ${keeps}.`];
-  const offers = answers.filter(({ script }) => script !== "");
+  if (responses.length === 0) return [`No server reported its version, ${versionUnchanged}.`];
+  const offers = responses.filter(({ script }) => script !== "");
   const builds = new Set(offers.map(({ script }) => valueIn(script, "build")));
   if (builds.size > 1) {
     const list = offers.map(({ server, script }) => `${server} runs ${buildText(script)}`).join(", ");
-    return [`Server versions differ, ${keeps}: ${list}. Upgrade all servers first.`];
+    return [`Server versions differ, ${versionUnchanged}: ${list}. Upgrade all servers first.`];
   }
   if (builds.has(build)) return [];
   return (
     offers.find(({ script }) => valueIn(script, `sum_${processor}`) !== "") ?? [
-      `No server provides an archive for ${processor}, ${keeps}.`,
+      `No server provides an archive for ${processor}, ${versionUnchanged}.`,
     ]
   );
 }

@@ -5,30 +5,30 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
-import { type Places, placesIn } from "../host/install-paths.ts";
-import { makePlan, type Plan, type Wishes } from "../plan/plan.ts";
+import { type InstallPaths, pathsIn } from "../host/install-paths.ts";
+import { makePlan, type Plan, type PlanOptions } from "../plan/plan.ts";
 import { withEtcdSource } from "./etcd-options.ts";
 import { preflightEtcd } from "./etcd-preflight.ts";
 
-let places: Places;
+let paths: InstallPaths;
 let user: { readonly etcdUsername: string; readonly etcdPasswordFile: string };
 beforeEach(() => {
   const directory = mkdtempSync(join(tmpdir(), "ringrift-up-etcd-"));
-  places = placesIn(directory, directory, directory);
+  paths = pathsIn(directory, directory, directory);
   user = { etcdUsername: "007", etcdPasswordFile: join(directory, "source") };
   writeFileSync(user.etcdPasswordFile, "hunter2\n");
 });
-afterEach(() => rmSync(places.data, { recursive: true }));
+afterEach(() => rmSync(paths.data, { recursive: true }));
 
-function plan(wishes: Wishes): Promise<Plan> {
-  return makePlan({ address: "127.0.0.1", ...wishes }, places, new Map());
+function plan(options: PlanOptions): Promise<Plan> {
+  return makePlan({ address: "127.0.0.1", ...options }, paths, new Map());
 }
 
-async function apply(wishes: Wishes): Promise<Plan> {
-  const made = await plan(wishes);
+async function apply(options: PlanOptions): Promise<Plan> {
+  const made = await plan(options);
   for (const [path, text] of made.secrets) writeFileSync(path, text);
-  writeFileSync(places.settings, made.settings);
-  mkdirSync(join(places.data, "health-server"), { recursive: true });
+  writeFileSync(paths.settings, made.settings);
+  mkdirSync(join(paths.data, "health-server"), { recursive: true });
   return made;
 }
 
@@ -37,7 +37,7 @@ describe("the etcd options", () => {
 
   it("configure only the server, with a copy of the password", async () => {
     const { server, agent, secrets } = await plan({ etcd, ...user });
-    const passwordFile = join(places.settingsFolder, "etcd.password");
+    const passwordFile = join(paths.configDirectory, "etcd.password");
     expect(server).toMatchObject({
       elector: "etcd",
       etcdEndpoints: etcd.split(","),
@@ -55,7 +55,7 @@ describe("the etcd options", () => {
     expect((await plan({ noEtcd: true })).settings).toBe(before.settings);
   });
 
-  it.each<[Wishes, string]>([
+  it.each<[PlanOptions, string]>([
     [{ etcd: "" }, "(from --etcd): must not be empty"],
     [{ etcd: "https://me:hunter2@a" }, "(from --etcd): invalid value"],
     [{ etcdUsername: "me" }, "requires --etcd"],
@@ -63,14 +63,14 @@ describe("the etcd options", () => {
     [{ etcd, etcdUsername: "me", etcdPasswordFile: "hunter2" }, "failed to read (ENOENT)"],
     [{ etcd, etcdCaFile: tmpdir() }, "not a regular file"],
     [{ etcd, set: ["elector=mesh"] }, "conflicts with an etcd option"],
-  ])("reject %j without printing a password", async (wishes, message) => {
-    const error = String(await plan(wishes).catch((cause: unknown) => withEtcdSource(cause, wishes)));
+  ])("reject %j without printing a password", async (options, message) => {
+    const error = String(await plan(options).catch((cause: unknown) => withEtcdSource(cause, options)));
     expect(error).toContain(message);
     expect(error).not.toContain("hunter2");
   });
 
   it("are rejected on a GPU node", async () => {
-    writeFileSync(places.settings, "servers: ws://192.0.2.1:8790/mesh\n");
+    writeFileSync(paths.settings, "servers: ws://192.0.2.1:8790/mesh\n");
     await expect(plan({ etcd, address: undefined })).rejects.toThrow("--etcd applies only to servers");
   });
 });
@@ -88,8 +88,8 @@ describe("the etcd preflight check", () => {
     return endpoint(200, { header: { cluster_id: id }, responses: [range, range] });
   }
 
-  const check = async (wishes: Wishes): Promise<readonly string[]> =>
-    preflightEtcd(await plan(wishes), wishes, places);
+  const check = async (options: PlanOptions): Promise<readonly string[]> =>
+    preflightEtcd(await plan(options), options, paths);
 
   it("only warns about one failed member", async () => {
     const failed = await endpoint(503);
@@ -112,14 +112,14 @@ describe("the etcd preflight check", () => {
   });
 
   it("requires etcd only for changed settings, changed files or a new server", async () => {
-    const wishes = { etcd: await endpoint(503), ...user };
+    const options = { etcd: await endpoint(503), ...user };
     const unreachable = { code: "ETCD_UNREACHABLE" };
-    await apply(wishes);
-    expect([await check({}), await check(wishes), await check({ noEtcd: true })]).toEqual([[], [], []]);
+    await apply(options);
+    expect([await check({}), await check(options), await check({ noEtcd: true })]).toEqual([[], [], []]);
     await expect(check({ set: ["etcdUsername=other"] })).rejects.toMatchObject(unreachable);
     writeFileSync(user.etcdPasswordFile, "rotated");
     await expect(check(user)).rejects.toMatchObject(unreachable);
-    rmSync(join(places.data, "health-server"), { recursive: true });
+    rmSync(join(paths.data, "health-server"), { recursive: true });
     await expect(check({})).rejects.toMatchObject(unreachable);
   });
 });

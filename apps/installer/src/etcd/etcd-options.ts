@@ -2,7 +2,7 @@ import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { ConfigError, settings } from "@ringrift/config";
 import { RingRiftError } from "@ringrift/protocol";
-import type { Places } from "../host/install-paths.ts";
+import type { InstallPaths } from "../host/install-paths.ts";
 import type { SettingValues, valuesIn } from "../plan/settings-text.ts";
 
 export interface EtcdOptions {
@@ -44,7 +44,7 @@ export function etcdDraft(
   options: EtcdOptions,
   present: ReturnType<typeof valuesIn>,
   set: SettingValues,
-  places: Places,
+  paths: InstallPaths,
 ): EtcdDraft {
   const values = backendValues(options, present);
   const files = new Map<string, string>();
@@ -52,7 +52,7 @@ export function etcdDraft(
     if (value.trim() === "") throw invalid(key, "must not be empty");
     if ((values.elector ?? set.elector ?? present.elector) !== "etcd") throw invalid(key, "requires --etcd");
     const name = etcdCopies[key];
-    values[key] = name === undefined ? value : join(places.settingsFolder, name);
+    values[key] = name === undefined ? value : join(paths.configDirectory, name);
     if (name !== undefined) files.set(values[key], readSource(key, value));
   }
   const key = Object.keys(values).find((each) => (set[each] ?? values[each]) !== values[each]);

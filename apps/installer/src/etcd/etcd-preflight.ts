@@ -4,7 +4,7 @@ import { EtcdError, loadEtcdAccess } from "@ringrift/elector-etcd";
 import { checkEtcd } from "@ringrift/elector-etcd/internal";
 import { RingRiftError } from "@ringrift/protocol";
 import { textOf } from "../host/changes.ts";
-import type { Places } from "../host/install-paths.ts";
+import type { InstallPaths } from "../host/install-paths.ts";
 import type { Plan } from "../plan/plan.ts";
 import { valuesIn } from "../plan/settings-text.ts";
 import { type EtcdOptions, etcdKeys, withFlagNames } from "./etcd-options.ts";
@@ -26,10 +26,10 @@ const nextSteps: Readonly<Record<string, string>> = {
 export async function preflightEtcd(
   plan: Plan,
   options: EtcdOptions,
-  places: Places,
+  paths: InstallPaths,
 ): Promise<readonly string[]> {
   const { server } = plan;
-  if (server?.elector !== "etcd" || !isNewConnection(plan, places)) return [];
+  if (server?.elector !== "etcd" || !isNewConnection(plan, paths)) return [];
   const { clusterId, etcdEndpoints, etcdAccess } = server;
   // The copies do not exist yet.
   const access = loadEtcdAccess({
@@ -54,12 +54,12 @@ export async function preflightEtcd(
     },
   );
   // With a new mesh key, this server could win the election but reach none of that cluster's hosts.
-  if (hasLeader && plan.secrets.has(places.keys))
+  if (hasLeader && plan.secrets.has(paths.keys))
     throw new RingRiftError(
       `A running cluster already uses /ringrift/${clusterId}/ in this etcd. Nothing was changed.`,
       {
         code: "ETCD_PREFIX_IN_USE",
-        nextStep: `To add a server to it, copy ${places.settingsFolder} from one of its servers and rerun with --address ADDRESS. To create a separate cluster, add: --set clusterId=NAME`,
+        nextStep: `To add a server to it, copy ${paths.configDirectory} from one of its servers and rerun with --address ADDRESS. To create a separate cluster, add: --set clusterId=NAME`,
       },
     );
   return unreachable.map(
@@ -68,10 +68,10 @@ export async function preflightEtcd(
   );
 }
 
-function isNewConnection({ settings, secrets }: Plan, places: Places): boolean {
-  const [before, after] = [valuesIn(textOf(places.settings)), valuesIn(settings)];
+function isNewConnection({ settings, secrets }: Plan, paths: InstallPaths): boolean {
+  const [before, after] = [valuesIn(textOf(paths.settings)), valuesIn(settings)];
   return (
-    !existsSync(join(places.data, "health-server")) ||
+    !existsSync(join(paths.data, "health-server")) ||
     ["elector", "clusterId", ...etcdKeys].some((key) => before[key] !== after[key]) ||
     [...secrets].some(([path, text]) => textOf(path) !== text)
   );

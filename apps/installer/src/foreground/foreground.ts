@@ -1,80 +1,82 @@
 import { once } from "node:events";
 import { setTimeout as delay } from "node:timers/promises";
 import { exitCodes } from "@ringrift/program";
-import type { Places } from "../host/install-paths.ts";
+import type { InstallPaths } from "../host/install-paths.ts";
 import { configsOf } from "../plan/plan.ts";
 import type { ServiceConfig } from "../plan/service-config.ts";
-import { showArrivals, withoutOurVariables } from "../status/initial-status.ts";
-import { type Manner, type Outcome, report } from "../status/report.ts";
-import { isWaitingToBeAdded, waitUntil, whatIsMissing } from "../status/service-status.ts";
-import { Program } from "./service-process.ts";
-import { onEnd } from "./shutdown.ts";
+import { serviceEnvironment, showJoinedNodes } from "../status/initial-status.ts";
+import { type Outcome, type OutputOptions, report } from "../status/report.ts";
+import { isWaitingToBeAdded, readinessProblems, waitUntil } from "../status/service-status.ts";
+import { ServiceProcess } from "./service-process.ts";
+import { onShutdown } from "./shutdown.ts";
 
-const restartMs = 2000;
-const readyMs = 15_000;
+const restartDelayMs = 2000;
+const readyTimeoutMs = 15_000;
 
-/** Does what systemd would, until a signal comes: starts the programs, and starts again one that ends. */
-export async function runInForeground(outcome: Outcome, manner: Manner): Promise<void> {
-  const programs = configsOf(outcome.plan).map((config) => programOf(config, outcome.places));
-  const end = new AbortController();
-  const ended = once(end.signal, "abort");
-  onEnd(() => end.abort());
-  // As under nohup, which Node does not obey by itself: a logout must not end it.
+/** Replaces systemd: starts the services, and restarts any that exit, until a signal arrives. */
+export async function runInForeground(outcome: Outcome, output: OutputOptions): Promise<void> {
+  const services = configsOf(outcome.plan).map((config) => processFor(config, outcome.paths));
+  const shutdown = new AbortController();
+  const stopped = once(shutdown.signal, "abort");
+  onShutdown(() => shutdown.abort());
+  // A logout must not stop the services under nohup, which Node.js does not honor by itself.
   if (!process.stdout.isTTY)
     process.removeAllListeners("SIGHUP").on("SIGHUP", () => {
-      for (const program of programs) program.signal("SIGHUP");
+      for (const service of services) service.signal("SIGHUP");
     });
-  const kept = programs.map((program) => keepRunning(program, end));
+  const supervisors = services.map((service) => keepRunning(service, shutdown));
   try {
-    await Promise.race([ended, watch(outcome, manner, end.signal).then(() => ended)]);
+    await Promise.race([stopped, watch(outcome, output, shutdown.signal).then(() => stopped)]);
   } finally {
-    end.abort();
-    // The agent first, so that it can say goodbye to a server that still listens.
-    for (const program of programs.toReversed()) await program.stop();
-    await Promise.all(kept);
+    shutdown.abort();
+    // The agent stops first, so that it can notify a server that is still listening.
+    for (const service of services.toReversed()) await service.stop();
+    await Promise.all(supervisors);
   }
 }
 
-function programOf({ program, entries, nodeId }: ServiceConfig, places: Places): Program {
+function processFor({ program, entries, nodeId }: ServiceConfig, paths: InstallPaths): ServiceProcess {
   const isLevelSet = entries.some(
     ({ setting, source }) => setting.key === "logLevel" && source !== "default",
   );
-  return new Program(program, program, {
-    ...withoutOurVariables(),
-    RINGRIFT_CONFIG: places.settings,
+  return new ServiceProcess(program, program, {
+    ...serviceEnvironment(),
+    RINGRIFT_CONFIG: paths.settings,
     RINGRIFT_NODE_ID: nodeId,
-    RINGRIFT_DATA_DIR: places.data,
+    RINGRIFT_DATA_DIR: paths.data,
     RINGRIFT_LOG_LEVEL: isLevelSet ? undefined : "warn",
   });
 }
 
-async function watch(outcome: Outcome, manner: Manner, ended: AbortSignal): Promise<void> {
+async function watch(outcome: Outcome, output: OutputOptions, stopped: AbortSignal): Promise<void> {
   const { plan } = outcome;
   for (const config of configsOf(plan))
     await waitUntil(
-      readyMs,
+      readyTimeoutMs,
       async () =>
-        ended.aborted || (await whatIsMissing(config))?.length === 0 || (await isWaitingToBeAdded(config)),
+        stopped.aborted ||
+        (await readinessProblems(config))?.length === 0 ||
+        (await isWaitingToBeAdded(config)),
     );
-  if (ended.aborted) return;
-  await report(outcome, manner);
-  if (manner.json === true) return;
+  if (stopped.aborted) return;
+  await report(outcome, output);
+  if (output.json === true) return;
   console.log("\nRunning. Press Ctrl-C to stop.");
-  if (plan.server !== null) await showArrivals(plan.server, ended);
+  if (plan.server !== null) await showJoinedNodes(plan.server, stopped);
 }
 
-/** A mistake in the settings ends all: a new start does not correct it. */
-async function keepRunning(program: Program, end: AbortController): Promise<void> {
-  const { signal } = end;
+/** A configuration error stops all services, because a restart would not fix it. */
+async function keepRunning(service: ServiceProcess, shutdown: AbortController): Promise<void> {
+  const { signal } = shutdown;
   while (!signal.aborted) {
-    program.start();
-    const code = await program.exited;
+    service.start();
+    const code = await service.exited;
     if (signal.aborted) return;
     if (code === exitCodes.configuration) {
       process.exitCode = code;
-      return end.abort();
+      return shutdown.abort();
     }
-    console.error(`${program.name} exited; restarting.`);
-    await delay(restartMs, undefined, { signal }).catch(() => {});
+    console.error(`${service.name} exited; restarting.`);
+    await delay(restartDelayMs, undefined, { signal }).catch(() => {});
   }
 }

@@ -3,8 +3,8 @@ import { fileURLToPath } from "node:url";
 
 type App = "health-server" | "node-agent" | "demo-server";
 
-/** One of our programs, started as an operator would start it, again and again. */
-export class Program {
+/** A server or agent as a restartable child process. */
+export class ServiceProcess {
   readonly name: string;
   readonly #app: App;
   readonly #environment: NodeJS.ProcessEnv;
@@ -17,18 +17,18 @@ export class Program {
     this.#environment = environment;
   }
 
-  /** Its exit code, once it has one; 1 where a signal ended it. */
+  /** Resolves to the exit code, or to 1 if a signal killed the process. */
   get exited(): Promise<number> {
     return this.#exited;
   }
 
   start(): void {
     if (this.#child !== null) return;
-    // Beside this file in the package that people install.
+    // Next to this file in the release bundle.
     const main = fileURLToPath(new URL(`ringrift-${this.#app}.js`, import.meta.url));
     const child = spawn(process.execPath, [main], {
       stdio: ["ignore", "inherit", "inherit"],
-      // Their own group, so that Ctrl-C reaches them through us once and in order.
+      // A separate process group, so that Ctrl-C reaches the services only through this process, once and in order.
       detached: true,
       env: this.#environment,
     });
@@ -54,7 +54,7 @@ export class Program {
     await this.#exited;
   }
 
-  /** Ends it in good order, also when it is frozen. @returns its exit code */
+  /** Stops it gracefully, even if it is suspended. @returns its exit code */
   async stop(): Promise<number> {
     this.signal("SIGCONT");
     this.signal("SIGTERM");

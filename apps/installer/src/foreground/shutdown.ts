@@ -1,6 +1,6 @@
-/** Calls `end` when somebody wants this program to end: by a signal, or because nobody reads any more what it says, as after `| head`. */
-export function onEnd(end: () => void): void {
-  for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) process.on(signal, end);
-  // In place of those that exit at once, which would leave the programs behind.
-  process.stdout.removeAllListeners("error").on("error", end);
+/** Calls `stop` on a termination signal, or when stdout is closed, as after `| head`. */
+export function onShutdown(stop: () => void): void {
+  for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) process.on(signal, stop);
+  // The existing listeners exit immediately, which would orphan the services.
+  process.stdout.removeAllListeners("error").on("error", stop);
 }

@@ -6,7 +6,7 @@ import { Changes } from "./changes.ts";
 
 it("replaces no file that it may not read, but allows a dry run", () => {
   const path = join(scratchDirectory(), "mesh.keys");
-  const write = (isDry: boolean, text: string) => new Changes(isDry, vi.fn()).write(path, text, 0o600);
+  const write = (isDryRun: boolean, text: string) => new Changes(isDryRun, vi.fn()).write(path, text, 0o600);
   write(false, "old");
   const read = vi.spyOn(fs, "readFileSync").mockImplementation(() => {
     throw Object.assign(new Error("EACCES"), { code: "EACCES", syscall: "open" });

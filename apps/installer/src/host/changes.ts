@@ -3,28 +3,28 @@ import { dirname, join } from "node:path";
 import { pathExists, readIfExistsSync, replaceFileSync } from "@ringrift/files";
 import { errorText, RingRiftError } from "@ringrift/protocol";
 
-/** Every change of the host goes through here, so that a dry run says the same as a real one. */
+/** Every change to the host goes through this class, so that a dry run prints the same steps as a real one. */
 export class Changes {
-  readonly isDry: boolean;
+  readonly isDryRun: boolean;
   readonly made: string[] = [];
-  readonly #say: (line: string) => void;
+  readonly #print: (line: string) => void;
 
-  constructor(isDry: boolean, say: (line: string) => void) {
-    this.isDry = isDry;
-    this.#say = say;
+  constructor(isDryRun: boolean, print: (line: string) => void) {
+    this.isDryRun = isDryRun;
+    this.#print = print;
   }
 
-  /** @param what In the imperative: "create the user ringrift". */
-  make(what: string, change: () => void): void {
-    if (this.made.length === 0 && this.isDry) this.#say("Without --dry-run, this command would:");
-    this.made.push(what);
-    this.#say(`  ${what}`);
-    if (this.isDry) return;
+  /** @param description In the imperative: "create the user ringrift". */
+  make(description: string, change: () => void): void {
+    if (this.made.length === 0 && this.isDryRun) this.#print("Without --dry-run, this command would:");
+    this.made.push(description);
+    this.#print(`  ${description}`);
+    if (this.isDryRun) return;
     try {
       change();
     } catch (cause) {
       if (cause instanceof RingRiftError) throw cause;
-      throw new RingRiftError(`Failed to ${what}: ${errorText(cause)}.`, {
+      throw new RingRiftError(`Failed to ${description}: ${errorText(cause)}.`, {
         code: "CHANGE_FAILED",
         nextStep: "Fix the error, then rerun this command.",
         cause,
@@ -32,18 +32,18 @@ export class Changes {
     }
   }
 
-  /** @returns whether the file had another text */
-  write(path: string, text: string, mode: number, what: string = `write ${path}`): boolean {
+  /** @returns whether the contents changed */
+  write(path: string, text: string, mode: number, description: string = `write ${path}`): boolean {
     if (textOf(path) === text) return false;
-    this.make(what, () => replaceFile(path, text, mode));
+    this.make(description, () => replaceFile(path, text, mode));
     return true;
   }
 
   remove(...paths: readonly string[]): void {
-    const there = paths.filter(isThere);
-    if (there.length === 0) return;
-    this.make(`remove ${there.join(", ")}`, () => {
-      for (const path of there) removeAll(path);
+    const existing = paths.filter(entryExists);
+    if (existing.length === 0) return;
+    this.make(`remove ${existing.join(", ")}`, () => {
+      for (const path of existing) removeAll(path);
     });
   }
 }
@@ -74,8 +74,8 @@ export function inspectFile<Value>(path: string, read: (path: string) => Value):
   }
 }
 
-/** Also a link that leads nowhere. */
-export function isThere(path: string): boolean {
+/** Also true for a dangling symlink. */
+export function entryExists(path: string): boolean {
   try {
     lstatSync(path);
     return true;
@@ -84,22 +84,22 @@ export function isThere(path: string): boolean {
   }
 }
 
-/** A folder on which a disk is mounted stays, empty. */
+/** A mount point is emptied but kept. */
 function removeAll(path: string): void {
-  const isFolder = lstatSync(path).isDirectory();
-  if (isFolder) for (const name of readdirSync(path)) removeAll(join(path, name));
+  const isDirectory = lstatSync(path).isDirectory();
+  if (isDirectory) for (const name of readdirSync(path)) removeAll(join(path, name));
   try {
-    (isFolder ? rmdirSync : unlinkSync)(path);
+    (isDirectory ? rmdirSync : unlinkSync)(path);
   } catch (error) {
     if (!/EBUSY|ENOTEMPTY/.test(errorText(error))) throw error;
   }
 }
 
-/** In one step, and on the disk before it counts. A file that was there keeps its owner, and a link its place. */
-function replaceFile(named: string, text: string, mode: number): void {
+/** Atomic and durable. An existing file keeps its owner, and a symlink is followed. */
+function replaceFile(pathOrLink: string, text: string, mode: number): void {
   // Throws if the file is unreadable: the new text was then planned without it.
-  const old = readIfExistsSync(named) === null ? undefined : statSync(named);
-  const path = old === undefined ? named : realpathSync(named);
+  const old = readIfExistsSync(pathOrLink) === null ? undefined : statSync(pathOrLink);
+  const path = old === undefined ? pathOrLink : realpathSync(pathOrLink);
   mkdirSync(dirname(path), { recursive: true });
   replaceFileSync(path, text, { mode, owner: old });
 }

@@ -2,53 +2,53 @@ import { homedir } from "node:os";
 import { join } from "node:path";
 import { loadConfig } from "@ringrift/config";
 
-/** Where `up` puts things. */
-export interface Places {
+/** The files and directories that `up` manages. */
+export interface InstallPaths {
   /** The commands are in `bin` below it. */
   readonly prefix: string;
-  readonly program: string;
-  readonly settingsFolder: string;
+  readonly installDir: string;
+  readonly configDirectory: string;
   readonly settings: string;
   readonly keys: string;
   readonly apiToken: string;
   readonly ca: string;
   readonly caKey: string;
   readonly data: string;
-  /** Holds the name of the server as a variable. Its data go by that name, so it must outlive the name of the host. */
+  /** An environment file with the server's node ID. Its data is stored under that ID, which must survive a hostname change. */
   readonly serverName: string;
-  /** What a server hands out. */
+  /** The files that a server publishes for other hosts. */
   readonly downloads: string;
 }
 
-export const systemPlaces: Places = {
-  ...placesIn("/usr/local", "/etc/ringrift", "/var/lib/ringrift"),
+export const systemPaths: InstallPaths = {
+  ...pathsIn("/usr/local", "/etc/ringrift", "/var/lib/ringrift"),
   // SELinux labels executables below `lib` as libraries, and denies such a service the executable memory that Node needs.
-  program: "/usr/local/libexec/ringrift",
+  installDir: "/usr/local/libexec/ringrift",
 };
 
 /** Where earlier versions installed. Now a symlink, for `install.sh`, running processes and users' configuration. */
-export const legacyProgram = "/usr/local/lib/ringrift";
+export const legacyInstallDir = "/usr/local/lib/ringrift";
 
-/** Those of somebody who runs it in the foreground, without root. */
-export function userPlaces(): Places {
+/** The paths of a foreground installation without root. */
+export function userPaths(): InstallPaths {
   const { dataDir } = loadConfig("cli", { env: {} });
-  return placesIn(join(homedir(), ".local"), join(homedir(), ".config/ringrift"), dataDir);
+  return pathsIn(join(homedir(), ".local"), join(homedir(), ".config/ringrift"), dataDir);
 }
 
 export function isRoot(): boolean {
   return process.getuid?.() === 0;
 }
 
-export function placesIn(prefix: string, settingsFolder: string, data: string): Places {
+export function pathsIn(prefix: string, configDirectory: string, data: string): InstallPaths {
   return {
     prefix,
-    program: join(prefix, "lib/ringrift"),
-    settingsFolder,
-    settings: join(settingsFolder, "ringrift.yaml"),
-    keys: join(settingsFolder, "mesh.keys"),
-    apiToken: join(settingsFolder, "api.token"),
-    ca: join(settingsFolder, "tls-ca.pem"),
-    caKey: join(settingsFolder, "tls-ca-key.pem"),
+    installDir: join(prefix, "lib/ringrift"),
+    configDirectory,
+    settings: join(configDirectory, "ringrift.yaml"),
+    keys: join(configDirectory, "mesh.keys"),
+    apiToken: join(configDirectory, "api.token"),
+    ca: join(configDirectory, "tls-ca.pem"),
+    caKey: join(configDirectory, "tls-ca-key.pem"),
     data,
     serverName: join(data, "server-name"),
     downloads: join(data, "downloads"),

@@ -6,40 +6,40 @@ import { textOf } from "./changes.ts";
 import { isRoot } from "./install-paths.ts";
 
 /**
- * Waits until no other `up` or `down` of this user changes the host. One that was killed holds nobody up.
+ * Waits for any other `up` or `down` of this user to finish. The lock of a killed process is removed.
  *
- * @returns what lets the next one in; the end of this process does too
+ * @returns a function that releases the lock, which also happens on exit
  */
 export async function lockHost(): Promise<() => void> {
   const path = isRoot() ? "/run/ringrift-up.pid" : join(homedir(), ".ringrift-up.pid");
-  const own = String(process.pid);
-  for (let isTold = false; !take(path, own); await delay(200)) {
-    const other = textOf(path);
-    if (other === own || !textOf(`/proc/${other}/cmdline`)?.includes("ringrift")) {
-      if (other !== null && textOf(path) === other) rmSync(path, { force: true });
+  const pid = String(process.pid);
+  for (let hasLogged = false; !acquire(path, pid); await delay(200)) {
+    const holder = textOf(path);
+    if (holder === pid || !textOf(`/proc/${holder}/cmdline`)?.includes("ringrift")) {
+      if (holder !== null && textOf(path) === holder) rmSync(path, { force: true });
       continue;
     }
-    if (!isTold) console.error(`Waiting for process ${other} to release the installation lock.`);
-    isTold = true;
+    if (!hasLogged) console.error(`Waiting for process ${holder} to release the installation lock.`);
+    hasLogged = true;
   }
   const release = (): void => {
-    if (textOf(path) === own) rmSync(path, { force: true });
+    if (textOf(path) === pid) rmSync(path, { force: true });
   };
   process.once("exit", release);
   return release;
 }
 
-/** By a link, so that nobody sees the file without its number. */
-function take(path: string, own: string): boolean {
-  const draft = `${path}.${own}`;
+/** Uses a hard link, so that the file never exists without its PID. */
+function acquire(path: string, pid: string): boolean {
+  const temporary = `${path}.${pid}`;
   try {
-    writeFileSync(draft, own, { flag: "wx" });
-    linkSync(draft, path);
+    writeFileSync(temporary, pid, { flag: "wx" });
+    linkSync(temporary, path);
     return true;
   } catch (error) {
-    // Where no such file can be made, the work is worth more than the order.
+    // If the lock file cannot be created, proceed without locking.
     return !(error instanceof Error && "code" in error && error.code === "EEXIST");
   } finally {
-    rmSync(draft, { force: true });
+    rmSync(temporary, { force: true });
   }
 }

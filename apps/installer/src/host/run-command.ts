@@ -1,24 +1,26 @@
 import { spawnSync } from "node:child_process";
 import { RingRiftError } from "@ringrift/protocol";
 
-/** `su` without a dash and cron leave the folders of useradd out. */
+/** Under cron, or `su` without a dash, PATH lacks the directory of useradd. */
 const path = `${process.env.PATH ?? ""}:/usr/sbin:/usr/bin:/sbin:/bin`;
 
-/** What a program of the host prints. @throws RingRiftError with its own words when it fails */
-export function run(program: string, ...args: readonly string[]): string {
-  const { status, stdout, stderr, error } = spawnSync(program, args, {
+/** Runs a command and returns its stdout. @throws RingRiftError with its stderr if it fails */
+export function run(command: string, ...args: readonly string[]): string {
+  const { status, stdout, stderr, error } = spawnSync(command, args, {
     encoding: "utf8",
     env: { ...process.env, PATH: path, LC_ALL: "C" },
   });
   if (status === 0) return stdout.trim();
-  const why = error?.message ?? stderr.trim();
-  throw new RingRiftError(`\`${[program, ...args].join(" ")}\` failed: ${why}`, { code: "PROGRAM_FAILED" });
+  const reason = error?.message ?? stderr.trim();
+  throw new RingRiftError(`\`${[command, ...args].join(" ")}\` failed: ${reason}`, {
+    code: "PROGRAM_FAILED",
+  });
 }
 
-/** As {@link run}; null where it fails. */
-export function tryToRun(program: string, ...args: readonly string[]): string | null {
+/** Like {@link run}, but returns null on failure. */
+export function tryToRun(command: string, ...args: readonly string[]): string | null {
   try {
-    return run(program, ...args);
+    return run(command, ...args);
   } catch {
     return null;
   }

@@ -2,24 +2,24 @@ import { chmodSync, existsSync, mkdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import type { App } from "../plan/service-config.ts";
 import type { Changes } from "./changes.ts";
-import { isRoot, systemPlaces } from "./install-paths.ts";
+import { isRoot, systemPaths } from "./install-paths.ts";
 import { run, tryToRun } from "./run-command.ts";
 
 export const user = "ringrift";
 
-/** A person may have an account of this name. */
-export function isOurUser(): boolean {
-  return tryToRun("getent", "passwd", user)?.split(":")[5] === systemPlaces.data;
+/** False for an unrelated account with the same name. */
+export function isInstallerUser(): boolean {
+  return tryToRun("getent", "passwd", user)?.split(":")[5] === systemPaths.data;
 }
 
 function hasUser(): boolean {
   return tryToRun("id", "-u", user) !== null;
 }
 
-/** Makes the user of the services, and lets it read settings and secrets. @returns what people should know */
+/** Creates the service user, with read access to the configuration and secrets. @returns notes for the operator */
 export function prepareUser(secrets: readonly string[], changes: Changes): readonly string[] {
-  const isOfOthers = hasUser() && !isOurUser();
-  const { data, settings, settingsFolder, ca } = systemPlaces;
+  const isPreexisting = hasUser() && !isInstallerUser();
+  const { data, settings, configDirectory, ca } = systemPaths;
   if (!hasUser())
     changes.make(`create the user ${user}`, () => {
       const group = tryToRun("getent", "group", user) === null ? ["--user-group"] : ["--gid", user];
@@ -35,8 +35,8 @@ export function prepareUser(secrets: readonly string[], changes: Changes): reado
         user,
       );
     });
-  if (!changes.isDry) mkdirSync(data, { recursive: true });
-  for (const path of [data, settingsFolder, settings, ca].filter(
+  if (!changes.isDryRun) mkdirSync(data, { recursive: true });
+  for (const path of [data, configDirectory, settings, ca].filter(
     (each) => existsSync(each) && !mayRead(each),
   ))
     changes.make(`make ${path} world-readable`, () =>
@@ -45,18 +45,20 @@ export function prepareUser(secrets: readonly string[], changes: Changes): reado
   for (const path of new Set(secrets))
     if (!existsSync(path) || !mayRead(path))
       changes.make(`change the owner of ${path} to ${user}`, () => run("chown", `${user}:`, path));
-  return isOfOthers
+  return isPreexisting
     ? [
         `The services run as the existing user ${user}. Anyone who can log in as this user can read their keys.`,
       ]
     : [];
 }
 
-/** A program that root ran in the foreground has left files that the service could not read. systemd looks at the folder alone. */
-export function takeData(app: App, changes: Changes): void {
-  const folder = join(systemPlaces.data, app);
-  if (tryToRun("find", folder, "!", "-user", user, "-print", "-quit"))
-    changes.make(`change the owner of ${folder} to ${user}`, () => run("chown", "-hR", `${user}:`, folder));
+/** A foreground run as root leaves files that the service cannot read. systemd checks only the directory's owner. */
+export function chownDataDirectory(app: App, changes: Changes): void {
+  const directory = join(systemPaths.data, app);
+  if (tryToRun("find", directory, "!", "-user", user, "-print", "-quit"))
+    changes.make(`change the owner of ${directory} to ${user}`, () =>
+      run("chown", "-hR", `${user}:`, directory),
+    );
 }
 
 /** Considers parent directories and ACLs. False if it cannot be determined. */

@@ -10,7 +10,7 @@ it.each([
   "http://ws-1",
   "http://[fd00::1]:8790",
   "http://[fd00::1]:9000",
-])("prints an address that leads back to %s", (server) =>
+])("prints an address that parses back to %s", (server) =>
   expect(serverUrl(invite(new URL(server), token, null).address).origin).toBe(server),
 );
 
@@ -21,7 +21,7 @@ it.each(["10.0.0.1", "10.0.0.1:8790/", "http://10.0.0.1:8790/nodes", "a=ws://10.
   },
 );
 
-it("says which archives the server lacks, and prints no line that could fetch nothing", () => {
+it("lists missing archives, and omits the download command if there is no archive", () => {
   const lines = (script: string | null): string =>
     invitationLines(invite(new URL("http://a:8790"), token, script), script, "up").join("\n");
   expect(lines(null)).toMatch(/install RingRift on it[\s\S]*no archive for x64 or arm64/);

@@ -8,15 +8,15 @@ export interface Invitation {
   readonly token: string;
   /** The value of `--ca-hash`; null without TLS. */
   readonly caHash: string | null;
-  /** In seconds since 1970. */
+  /** The token's expiry, as a Unix timestamp. */
   readonly endsAt: number;
   /** For a host that has RingRift. */
   readonly command: string;
-  /** For a host that has nothing; null where this server hands out no archive. */
+  /** For a host without RingRift; null if this server publishes no archive. */
   readonly installCommand: string | null;
 }
 
-/** The commands have no single quote, so that people can put them between two for ssh. */
+/** The commands contain no single quotes, so that they can be single-quoted for ssh. */
 export function invite(
   server: URL,
   { token, endsAtMs }: { readonly token: string; readonly endsAtMs: number },

@@ -3,10 +3,10 @@ import { askToJoin, type Keyring } from "@ringrift/mesh";
 import { RingRiftError } from "@ringrift/protocol";
 import { readServerAddress } from "@ringrift/protocol/internal";
 import { z } from "zod";
-import { askOwn } from "../network/service-request.ts";
+import { requestService } from "../network/service-request.ts";
 
 export const joinTimeoutMs = 10_000;
-const sealedAnswer = z.object({ publicKey: z.string(), sealed: z.string() });
+const sealedResponse = z.object({ publicKey: z.string(), sealed: z.string() });
 const refusal = z.object({ code: z.string().regex(/^(?:JOIN_|HOST_UNKNOWN)/), detail: z.string() });
 const serverFacts = z.object({
   clusterId: z.string(),
@@ -15,10 +15,10 @@ const serverFacts = z.object({
   isRetired: z.boolean(),
 });
 
-/** What a server tells a host that has a token or a key. `keys` is null without a valid token. */
-export type Welcome = z.output<typeof serverFacts> & { readonly keys: string | null };
+/** The response to a host with a join token or a node key. `keys` is null without a valid token. */
+export type JoinResponse = z.output<typeof serverFacts> & { readonly keys: string | null };
 
-/** The address of a server's pages, from `10.0.0.1`, `name:9000`, that of its page or that of its mesh. @throws RingRiftError */
+/** A server's base URL, from `10.0.0.1`, `name:9000`, or its dashboard or mesh URL. @throws RingRiftError */
 export function serverUrl(text: string): URL {
   const address = readServerAddress(text);
   if (address === null)
@@ -30,29 +30,32 @@ export function serverUrl(text: string): URL {
 }
 
 /** @throws RingRiftError `SERVER_UNREACHABLE`, `SERVER_DENIED` with the server's reason, `SERVER_ANSWER_BAD`, and as `askToJoin` */
-export async function callServer(
+export async function requestJoin(
   server: URL,
   nodeId: string,
-  held: { readonly token?: string | undefined; readonly keyring?: Keyring | undefined },
+  credentials: { readonly token?: string | undefined; readonly keyring?: Keyring | undefined },
   ca: string | null,
-): Promise<Welcome> {
-  const joining = askToJoin(nodeId, held, Date.now());
-  const { text } = await askOwn(new URL("v1/join", server).href, joinTimeoutMs, joining.call, ca).catch(
-    async (cause: unknown) => {
-      if (!(await requiresTls(server, cause))) throw unreachable(server, cause);
-      throw new RingRiftError(`${server.host} accepts only TLS connections.`, {
-        code: "BAD_TLS",
-        nextStep: pinStep,
-      });
-    },
-  );
-  const answer = jsonOf(text);
-  const refused = refusal.safeParse(answer).data;
+): Promise<JoinResponse> {
+  const joining = askToJoin(nodeId, credentials, Date.now());
+  const { text } = await requestService(
+    new URL("v1/join", server).href,
+    joinTimeoutMs,
+    joining.call,
+    ca,
+  ).catch(async (cause: unknown) => {
+    if (!(await requiresTls(server, cause))) throw unreachable(server, cause);
+    throw new RingRiftError(`${server.host} accepts only TLS connections.`, {
+      code: "BAD_TLS",
+      nextStep: pinStep,
+    });
+  });
+  const response = jsonOf(text);
+  const refused = refusal.safeParse(response).data;
   if (refused !== undefined)
     throw new RingRiftError(`${server.host} rejected ${nodeId}. ${refused.detail.replace(/[^ -~]/g, "?")}`, {
       code: "SERVER_DENIED",
     });
-  const sealed = sealedAnswer.safeParse(answer).data;
+  const sealed = sealedResponse.safeParse(response).data;
   if (sealed === undefined)
     throw new RingRiftError(
       `${server.origin} is not a RingRift server, or its version does not support join tokens.`,
@@ -102,7 +105,7 @@ export function unreachable(server: URL, cause: unknown): RingRiftError {
 /** A TLS server closes a plain connection without a response, but so does a server that is stopping. */
 async function requiresTls(server: URL, cause: unknown): Promise<boolean> {
   if (server.protocol !== "http:" || connectionFault(cause).fault !== "hung_up") return false;
-  return await askOwn(`https://${server.hostname}:${server.port || "80"}/livez`, joinTimeoutMs).then(
+  return await requestService(`https://${server.hostname}:${server.port || "80"}/livez`, joinTimeoutMs).then(
     () => true,
     (error: unknown) => ["untrusted", "wrong_name", "expired"].includes(connectionFault(error).fault),
   );

@@ -1,6 +1,6 @@
 // core: pure
 
-interface ArrivingNode {
+interface JoiningNode {
   readonly id: string;
   readonly role: string;
   readonly link: string;
@@ -9,43 +9,43 @@ interface ArrivingNode {
   readonly faults: readonly { readonly summary: string; readonly severity: string }[];
 }
 
-/** A node whose checks take longer is shown as it is. */
-const patienceMs = 20_000;
+/** After this time, a node is reported with incomplete results. */
+const firstChecksTimeoutMs = 20_000;
 
-/** Tells of each node that connects, once, when its first checks have run. */
-export class Arrivals {
-  readonly #told: Set<string>;
+/** Reports each node that connects once, after its first checks. */
+export class JoinedNodes {
+  readonly #reported: Set<string>;
   readonly #firstSeen = new Map<string, number>();
 
-  constructor(present: readonly ArrivingNode[]) {
-    this.#told = new Set(agentsAlive(present).map(({ id }) => id));
+  constructor(present: readonly JoiningNode[]) {
+    this.#reported = new Set(connectedAgents(present).map(({ id }) => id));
   }
 
-  lines(nodes: readonly ArrivingNode[], nowMs: number): readonly string[] {
+  lines(nodes: readonly JoiningNode[], nowMs: number): readonly string[] {
     const lines: string[] = [];
-    for (const node of agentsAlive(nodes).filter(({ id }) => !this.#told.has(id))) {
+    for (const node of connectedAgents(nodes).filter(({ id }) => !this.#reported.has(id))) {
       const since = this.#firstSeen.get(node.id) ?? nowMs;
       this.#firstSeen.set(node.id, since);
-      if ((node.state === "unknown" || node.gpus === null) && nowMs - since < patienceMs) continue;
-      this.#told.add(node.id);
+      if ((node.state === "unknown" || node.gpus === null) && nowMs - since < firstChecksTimeoutMs) continue;
+      this.#reported.add(node.id);
       lines.push(
-        `${node.id} has joined: ${gpusText(node)}, ${stateText(node)} (${this.#told.size} connected)`,
+        `${node.id} has joined: ${gpusText(node)}, ${stateText(node)} (${this.#reported.size} connected)`,
       );
     }
     return lines;
   }
 }
 
-function agentsAlive(nodes: readonly ArrivingNode[]): readonly ArrivingNode[] {
+function connectedAgents(nodes: readonly JoiningNode[]): readonly JoiningNode[] {
   return nodes.filter(({ role, link }) => role === "agent" && link === "alive");
 }
 
-function gpusText({ gpus }: ArrivingNode): string {
+function gpusText({ gpus }: JoiningNode): string {
   if (gpus === null) return "GPUs unknown";
   return gpus.total === 1 ? "1 GPU" : `${gpus.total || "no"} GPUs`;
 }
 
-function stateText({ state, faults }: ArrivingNode): string {
+function stateText({ state, faults }: JoiningNode): string {
   return (
     faults
       .find(({ severity }) => severity !== "info")

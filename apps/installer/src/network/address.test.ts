@@ -32,13 +32,13 @@ it.each([
   ["IPv6 alone", host("eth0 2001:db8::1", "eth0 fd00::1"), "fd00::1", "fd00::1"],
   ["a bridge as its main device", host("virbr0 10.0.0.1"), "10.0.0.1", "0.0.0.0"],
 ])(
-  "on a host with %s, it takes a private address and keeps the internet out",
-  (_, network, called, listensOn) => {
-    expect(chooseAddress(network)).toEqual({ called, listensOn, isPublic: false });
+  "on a host with %s, chooses a private address and is not exposed to the internet",
+  (_, network, advertised, listensOn) => {
+    expect(chooseAddress(network)).toEqual({ advertised, listensOn, isPublic: false });
   },
 );
 
-it("asks where no other host could reach a private address", () => {
+it("requires --address if no private address is reachable from other hosts", () => {
   const rented = host(
     "eth0 203.0.113.5",
     "docker0 172.17.0.1",
@@ -56,15 +56,15 @@ it("asks where no other host could reach a private address", () => {
 it.each([
   ["203.0.113.5", ["203.0.113.5"], "203.0.113.5", true],
   ["head.lab", ["10.0.0.1"], "10.0.0.1", false],
-  // Passed on by a router.
+  // Forwarded by a router.
   ["198.51.100.7", ["198.51.100.7"], "0.0.0.0", true],
   ["head", ["127.0.1.1"], "0.0.0.0", true],
   ["127.0.0.1", ["127.0.0.1"], "127.0.0.1", false],
 ])(
-  "takes the given address %s, and knows whether the internet reaches it",
+  "uses the specified address %s, and detects whether it is public",
   (name, addresses, listensOn, isPublic) => {
     const network = host("eth0 203.0.113.5", "eth1 10.0.0.1");
-    expect(chooseAddress(network, { name, addresses })).toEqual({ called: name, listensOn, isPublic });
+    expect(chooseAddress(network, { name, addresses })).toEqual({ advertised: name, listensOn, isPublic });
   },
 );
 

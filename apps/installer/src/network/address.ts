@@ -9,47 +9,51 @@ export interface HostNetwork {
 }
 
 export interface ServerAddress {
-  /** What other hosts call: an address or a name. */
-  readonly called: string;
+  /** The IP address or hostname that other hosts connect to. */
+  readonly advertised: string;
   readonly listensOn: string;
   /** The internet may reach it. */
   readonly isPublic: boolean;
 }
 
 /** Bridges and tunnels of containers and virtual machines, and the link to a server's own BMC: no other host reaches them. */
-const innerDevice =
+const hostOnlyDevice =
   /^(?:docker|br-[\da-f]{12}|veth|cni|flannel|cali|cilium|kube-|nodelocaldns|tunl|vxlan|weave|virbr|lx[cd]br|incusbr|podman|usb|idrac)/;
 
 const privateRanges = ranges("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10", "fc00::/7");
 const linkRanges = ranges("169.254.0.0/16", "fe80::/10");
 
 /**
- * Where a server is called and listens. By itself, it never listens where the internet may reach it.
+ * Chooses a server's advertised and listen addresses. By default, it never listens on a public address.
  *
- * @param given The address or name that a person gave, and the addresses that it stands for.
- * @throws RingRiftError where this host has no private address, and none is given
+ * @param given The value of `--address`, and the addresses that it resolves to.
+ * @throws RingRiftError if this host has no private address and none is specified
  */
 export function chooseAddress(
   network: HostNetwork,
   given?: { readonly name: string; readonly addresses: readonly string[] },
 ): ServerAddress {
   const all = network.addresses.map(({ address }) => address);
-  const called = given?.name ?? privateAddress(network);
-  // Debian gives the name of a host the address 127.0.1.1, which is not what other hosts find.
-  const meant = (given?.addresses ?? [called]).filter((each) => !isLoopbackAddress(each));
-  if (isLoopbackAddress(called) || called === "localhost")
-    return { called, listensOn: called, isPublic: false };
-  const own = meant.find((each) => all.includes(each));
-  if (own === undefined && isIP(called) !== 0 && !isPublic(called))
-    throw new RingRiftError(`${called} is not a local address.`, {
+  const advertised = given?.name ?? privateAddress(network);
+  // Debian resolves its own hostname to 127.0.1.1, unlike other hosts.
+  const resolved = (given?.addresses ?? [advertised]).filter((each) => !isLoopbackAddress(each));
+  if (isLoopbackAddress(advertised) || advertised === "localhost")
+    return { advertised, listensOn: advertised, isPublic: false };
+  const local = resolved.find((each) => all.includes(each));
+  if (local === undefined && isIP(advertised) !== 0 && !isPublic(advertised))
+    throw new RingRiftError(`${advertised} is not a local address.`, {
       code: "ADDRESS_NOT_HERE",
-      nextStep: `Local addresses: ${outerAddresses(network).join(", ") || "unknown"}.`,
+      nextStep: `Local addresses: ${routableAddresses(network).join(", ") || "unknown"}.`,
     });
-  const wildcard = meant.length > 0 && meant.every((each) => isIPv6(each)) ? "::" : "0.0.0.0";
+  const wildcard = resolved.length > 0 && resolved.every((each) => isIPv6(each)) ? "::" : "0.0.0.0";
   const hasPublic = publicAddress(network, wildcard) !== undefined;
-  // On all addresses, it also answers on loopback and in the host's other networks.
-  const listensOn = own !== undefined && (hasPublic || isIPv6(own)) ? own : wildcard;
-  return { called, listensOn, isPublic: meant.some(isPublic) || (listensOn === wildcard && hasPublic) };
+  // A wildcard address also covers loopback and the host's other networks.
+  const listensOn = local !== undefined && (hasPublic || isIPv6(local)) ? local : wildcard;
+  return {
+    advertised,
+    listensOn,
+    isPublic: resolved.some(isPublic) || (listensOn === wildcard && hasPublic),
+  };
 }
 
 /** An address at which a process that listens on a wildcard address is open to the internet. */
@@ -60,10 +64,10 @@ export function publicAddress({ addresses }: HostNetwork, listensOn: string): st
 }
 
 function privateAddress(network: HostNetwork): string {
-  const outer = outerAddresses(network);
-  const found = outer.find((each) => !isPublic(each));
+  const routable = routableAddresses(network);
+  const found = routable.find((each) => !isPublic(each));
   if (found !== undefined) return found;
-  const [first] = outer;
+  const [first] = routable;
   throw new RingRiftError(
     first === undefined
       ? "This host has no network address."
@@ -75,12 +79,12 @@ function privateAddress(network: HostNetwork): string {
   );
 }
 
-/** The best first: IPv4, and that of the default route. */
-function outerAddresses({ addresses, mainDevice }: HostNetwork): readonly string[] {
+/** In order of preference: IPv4, then the device of the default route. */
+function routableAddresses({ addresses, mainDevice }: HostNetwork): readonly string[] {
   const rank = ({ device, address }: HostNetwork["addresses"][number]): number =>
     (isIPv6(address) ? 2 : 0) + (device === mainDevice ? 0 : 1);
   return addresses
-    .filter(({ device }) => device === mainDevice || !innerDevice.test(device))
+    .filter(({ device }) => device === mainDevice || !hostOnlyDevice.test(device))
     .filter(({ address }) => !isLoopbackAddress(address) && !isIn(linkRanges, address))
     .toSorted((one, other) => rank(one) - rank(other))
     .map(({ address }) => address);

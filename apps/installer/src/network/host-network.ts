@@ -17,12 +17,12 @@ export function hostNetwork(): HostNetwork {
   };
 }
 
-/** @throws RingRiftError where `given` is no address or known name, and as {@link chooseAddress} */
+/** @throws RingRiftError if `given` is neither an IP address nor a resolvable name, and as {@link chooseAddress} */
 export async function serverAddress(given: string | undefined): Promise<ServerAddress> {
   if (given === undefined) return chooseAddress(hostNetwork());
   const name = given.replace(/^\[(.*)\]$/, "$1");
-  const isOne = (isIP(name) !== 0 || /^[a-z][\w.-]*$/i.test(name)) && !["0.0.0.0", "::"].includes(name);
-  const found = isOne ? await lookup(name, { all: true }).catch(() => []) : [];
+  const isValid = (isIP(name) !== 0 || /^[a-z][\w.-]*$/i.test(name)) && !["0.0.0.0", "::"].includes(name);
+  const found = isValid ? await lookup(name, { all: true }).catch(() => []) : [];
   if (found.length === 0)
     throw new RingRiftError(`Address "${given}" is not reachable from other hosts.`, {
       code: "ADDRESS_NOT_REACHABLE",

@@ -4,7 +4,7 @@ import { loadCredentials, parseKeyring, verifyCredentials } from "@ringrift/mesh
 import { isLoopbackAddress, RingRiftError } from "@ringrift/protocol";
 import { type EtcdOptions, etcdDraft, rejectEtcdOnNode } from "../etcd/etcd-options.ts";
 import { fileExists, textOf } from "../host/changes.ts";
-import type { Places } from "../host/install-paths.ts";
+import type { InstallPaths } from "../host/install-paths.ts";
 import { publicAddress } from "../network/address.ts";
 import { hostNetwork } from "../network/host-network.ts";
 import type { SecureOptions } from "../secure/options.ts";
@@ -13,25 +13,25 @@ import { nodeDraft } from "./node-draft.ts";
 import { serverDraft } from "./server-draft.ts";
 import {
   type App,
+  advertisedUrl,
   configOf,
   type Draft,
   keyringIn,
-  ownEntry,
   type ServiceConfig,
   type Variables,
 } from "./service-config.ts";
 import { givenSettings, readSettingsText, valuesIn, withSettings } from "./settings-text.ts";
 
-export interface Wishes extends EtcdOptions, SecureOptions {
+export interface PlanOptions extends EtcdOptions, SecureOptions {
   readonly join?: string | undefined;
   readonly token?: string | undefined;
   readonly address?: string | undefined;
   readonly set?: readonly string[] | undefined;
 }
 
-/** How the host is to be. To make it changes nothing. */
+/** The desired state of the host. Creating a plan changes nothing. */
 export interface Plan extends Draft {
-  /** The settings of those that are to run here; null for one that is not. */
+  /** The configuration of each service; null if it does not run on this host. */
   readonly server: HealthServerConfig | null;
   readonly agent: NodeAgentConfig | null;
   readonly wasSetUp: boolean;
@@ -40,65 +40,66 @@ export interface Plan extends Draft {
   readonly previousServer: HealthServerConfig | null;
 }
 
-const both = ["health-server", "node-agent"] as const;
+const allApps = ["health-server", "node-agent"] as const;
 
 /**
- * A host keeps the part that it has. One without any becomes a server, or with `join` a node.
+ * A host keeps its role. A new host becomes a server, or a node with `join`.
  *
- * @param enabled What systemd starts here, with the variables that people have added to its unit.
- * @throws RingRiftError; ConfigError where this version does not accept the settings
+ * @param enabled The enabled services, with the environment variables of their drop-ins.
+ * @throws RingRiftError; ConfigError if this version rejects the configuration
  */
 export async function makePlan(
-  wishes: Wishes,
-  places: Places,
+  options: PlanOptions,
+  paths: InstallPaths,
   enabled: ReadonlyMap<App, Variables>,
 ): Promise<Plan> {
-  const old = readSettingsText(places.settings);
-  if (old === null && fileExists(places.settings))
-    throw new RingRiftError(`Failed to read ${places.settings}: permission denied.`, {
+  const old = readSettingsText(paths.settings);
+  if (old === null && fileExists(paths.settings))
+    throw new RingRiftError(`Failed to read ${paths.settings}: permission denied.`, {
       code: "SERVER_DENIED",
       nextStep: "Use sudo.",
     });
-  const set = givenSettings(wishes.set ?? []);
-  const etcd = etcdDraft(wishes, valuesIn(old), set, places);
+  const set = givenSettings(options.set ?? []);
+  const etcd = etcdDraft(options, valuesIn(old), set, paths);
   const given = { ...set, ...etcd.values };
   const settings = old === null && Object.keys(given).length === 0 ? null : withSettings(old, given);
   const hasServers = valuesIn(old).servers !== undefined;
-  const byList = hasServers ? appsByList(settings ?? "", places, wishes.address) : null;
-  // The data of a server on a node are those of a trial with `ringrift start`.
-  const ran = both.filter((app) =>
+  const byList = hasServers ? appsByList(settings ?? "", paths, options.address) : null;
+  // Server data on a node is left from a trial with `ringrift start`.
+  const ran = allApps.filter((app) =>
     enabled.size > 0
       ? enabled.has(app)
-      : hasServers && fileExists(join(places.data, app)) && !(app === "health-server" && hasOwnKey(old)),
+      : hasServers && fileExists(join(paths.data, app)) && !(app === "health-server" && hasNodeKey(old)),
   );
-  const apps = appsOf(wishes, ran, byList);
-  if (!apps.includes("health-server")) rejectEtcdOnNode(wishes);
+  const apps = appsOf(options, ran, byList);
+  if (!apps.includes("health-server")) rejectEtcdOnNode(options);
 
-  const needsDraft = ran.length === 0 || wishes.address !== undefined || given.healthServerPort !== undefined;
+  const needsDraft =
+    ran.length === 0 || options.address !== undefined || given.healthServerPort !== undefined;
   let draft: Draft = { settings: settings ?? "", secrets: new Map(), notes: [] };
-  if (wishes.join !== undefined) draft = await nodeDraft(settings, wishes.join, wishes, places);
+  if (options.join !== undefined) draft = await nodeDraft(settings, options.join, options, paths);
   else if (needsDraft && apps.includes("health-server"))
-    draft = await serverDraft(settings, wishes.address, given, places, ran.includes("health-server"));
+    draft = await serverDraft(settings, options.address, given, paths, ran.includes("health-server"));
   draft = { ...draft, secrets: new Map([...draft.secrets, ...etcd.files]) };
-  draft = await secureDraft(draft, wishes, { places, set, isServer: apps.includes("health-server") });
+  draft = await secureDraft(draft, options, { paths, set, isServer: apps.includes("health-server") });
 
-  const config = <Program extends App>(app: Program) =>
-    apps.includes(app) ? configOf(app, draft, places, { variables: enabled.get(app) }) : null;
+  const config = <Name extends App>(app: Name) =>
+    apps.includes(app) ? configOf(app, draft, paths, { variables: enabled.get(app) }) : null;
   const plan = {
     ...draft,
     server: config("health-server"),
     agent: config("node-agent"),
     wasSetUp: hasServers || enabled.size > 0,
     hasServerRun: ran.includes("health-server"),
-    previousServer: previousServer(old, places, enabled.get("health-server")),
+    previousServer: previousServer(old, paths, enabled.get("health-server")),
   };
-  needToStart(plan);
+  assertStartable(plan);
   return { ...plan, notes: [...plan.notes, ...warningsOf(plan)] };
 }
 
 function previousServer(
   settings: string | null,
-  places: Places,
+  paths: InstallPaths,
   variables: Variables | undefined,
 ): HealthServerConfig | null {
   if (settings === null) return null;
@@ -108,7 +109,7 @@ function previousServer(
     [meshTlsCaFile, tlsCaKeyFile, tlsCertFile, tlsKeyFile].map((path) => [path ?? "", ""]),
   );
   try {
-    return configOf("health-server", { settings, secrets }, places, { variables });
+    return configOf("health-server", { settings, secrets }, paths, { variables });
   } catch {
     return null;
   }
@@ -136,9 +137,9 @@ export function configsOf({ server, agent }: Plan): readonly ServiceConfig[] {
   return [server, agent].filter((config) => config !== null);
 }
 
-/** Null where no host can join here with a token. */
+/** Null if hosts cannot join this one with a token. */
 export function invitingServer({ server }: Plan): HealthServerConfig | null {
-  return server === null || server.meshKeyFile === null || server.meshTls !== null || isAlone(server)
+  return server === null || server.meshKeyFile === null || server.meshTls !== null || isLoopbackOnly(server)
     ? null
     : server;
 }
@@ -149,30 +150,30 @@ export function switchesTls({ server, previousServer, ca }: Plan): boolean {
   return ca !== undefined || server.meshTlsCaFile !== previousServer.meshTlsCaFile;
 }
 
-export function isAlone({ host }: Pick<HealthServerConfig, "host">): boolean {
+export function isLoopbackOnly({ host }: Pick<HealthServerConfig, "host">): boolean {
   return isLoopbackAddress(host) || host === "localhost";
 }
 
 /**
- * @param ran What systemd starts here, else what has left data here.
- * @param byList What the settings say; null without a list of servers.
+ * @param ran The enabled services, or else those that have data on this host.
+ * @param byList The services that the server list implies; null without a list.
  */
 function appsOf(
-  { join, address }: Wishes,
+  { join, address }: PlanOptions,
   ran: readonly App[],
   byList: readonly App[] | null,
 ): readonly App[] {
-  const had = ran.length > 0 ? ran : byList;
+  const previous = ran.length > 0 ? ran : byList;
   if (join !== undefined) {
-    if (!had?.includes("health-server")) return ["node-agent"];
+    if (!previous?.includes("health-server")) return ["node-agent"];
     throw new RingRiftError("This host is a server and cannot join as a node.", {
       code: "HOST_IS_SERVER",
       nextStep:
         "To convert it, remove the server and all its data, then join again: sudo ringrift down --data",
     });
   }
-  if (had === null) return both;
-  if (address === undefined || had.includes("health-server")) return had;
+  if (previous === null) return allApps;
+  if (address === undefined || previous.includes("health-server")) return previous;
   // A node that was given the servers' files.
   if (byList?.includes("health-server")) return byList;
   throw new RingRiftError("This host is already a cluster node and does not run a server.", {
@@ -182,27 +183,24 @@ function appsOf(
   });
 }
 
-/**
- * A host is a server where it has a key of the whole cluster, and the list names it or it gets an
- * address at which the servers can reach it.
- */
-function appsByList(settings: string, places: Places, address: string | undefined): readonly App[] {
-  if (hasOwnKey(settings)) return ["node-agent"];
-  const config = configOf("health-server", { settings }, places, {
+/** A host is a server if it has a cluster key, and is either in the server list or given a reachable address. */
+function appsByList(settings: string, paths: InstallPaths, address: string | undefined): readonly App[] {
+  if (hasNodeKey(settings)) return ["node-agent"];
+  const config = configOf("health-server", { settings }, paths, {
     only: ["servers", "healthServerPort", "nodeId"],
   });
-  const isReachable = address !== undefined && !isAlone({ host: address });
+  const isReachable = address !== undefined && !isLoopbackOnly({ host: address });
   if (!isReachable && !isInList({ ...config, host: "0.0.0.0" })) return ["node-agent"];
-  // A certificate is that of one program.
-  return valuesIn(settings).meshTlsCertFile === undefined ? both : ["health-server"];
+  // A mutual TLS certificate identifies only one service.
+  return valuesIn(settings).meshTlsCertFile === undefined ? allApps : ["health-server"];
 }
 
-function hasOwnKey(settings: string | null): boolean {
+function hasNodeKey(settings: string | null): boolean {
   return keyringIn(valuesIn(settings).meshKeyFile)?.keys[0]?.kid.includes("/") === true;
 }
 
-/** What would stop a program at its start, beyond its settings. */
-function needToStart(plan: Plan): void {
+/** Checks for startup errors that configuration validation does not cover. */
+function assertStartable(plan: Plan): void {
   const { server, agent, secrets } = plan;
   if (server !== null && !isInList(server))
     throw new RingRiftError(
@@ -221,7 +219,7 @@ function needToStart(plan: Plan): void {
       },
     );
   for (const { program, clusterId, nodeId, meshKeyFile, meshTls } of configsOf(plan)) {
-    // A dry run may be that of a user who cannot read them.
+    // In a dry run, the user may lack permission to read the keys.
     const keys = meshKeyFile === null ? null : (secrets.get(meshKeyFile) ?? textOf(meshKeyFile));
     const { tls } = loadCredentials(
       { keyFile: null, tls: textOf(meshTls?.keyFile ?? "") === null ? null : meshTls },
@@ -237,7 +235,7 @@ function needToStart(plan: Plan): void {
 
 function isInList(server: HealthServerConfig): boolean {
   try {
-    return ownEntry(server) !== null;
+    return advertisedUrl(server) !== null;
   } catch {
     return false;
   }

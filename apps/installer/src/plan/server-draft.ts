@@ -1,27 +1,27 @@
 import { randomBytes } from "node:crypto";
 import { hostAndPort, readBoolean } from "@ringrift/protocol/internal";
 import { fileExists } from "../host/changes.ts";
-import type { Places } from "../host/install-paths.ts";
+import type { InstallPaths } from "../host/install-paths.ts";
 import { serverUrl } from "../join/join-request.ts";
 import { hostNetwork, serverAddress } from "../network/host-network.ts";
-import { entriesOf, isOwnEntry, presentServers, withOwnEntry } from "./server-list.ts";
+import { entriesOf, isOwnEntry, knownServers, withOwnEntry } from "./server-list.ts";
 import { configOf, type Draft } from "./service-config.ts";
 import { type SettingValues, valuesIn, withSettings } from "./settings-text.ts";
 
 const publicNote = "This server may be reachable from the internet, so read access requires the API token.";
 
 /**
- * Adds to the settings of a server what they lack: where it is, and its secrets.
+ * Adds the missing address and secrets to a server's configuration.
  *
- * @param address Where people want it to be from now on.
- * @param given What they set in this run. It wins over all else.
- * @param hasRun False where the settings may be copied from another server.
+ * @param address The value of `--address`.
+ * @param given The settings specified in this run, which take precedence.
+ * @param hasRun False if the configuration may have been copied from another server.
  */
 export async function serverDraft(
   settings: string | null,
   address: string | undefined,
   given: SettingValues,
-  places: Places,
+  paths: InstallPaths,
   hasRun: boolean,
 ): Promise<Draft> {
   const present = valuesIn(settings);
@@ -29,18 +29,18 @@ export async function serverDraft(
   const isOneOfSeveral = present.servers?.includes(",") === true;
   const before =
     present.servers === undefined || isOneOfSeveral ? undefined : serverUrl(present.servers).hostname;
-  const { called, listensOn, isPublic } = await serverAddress(address ?? before);
+  const { advertised, listensOn, isPublic } = await serverAddress(address ?? before);
   const isMoved = address !== undefined || given.healthServerPort !== undefined;
   const canMove = address !== undefined || !isOneOfSeveral;
   const servers =
     present.servers === undefined || (isMoved && canMove)
-      ? serversWith({ called, listensOn, hasRun, isGiven: given.servers !== undefined }, settings, places)
+      ? serversWith({ advertised, listensOn, hasRun, isGiven: given.servers !== undefined }, settings, paths)
       : null;
 
-  // Several servers share their secrets. Only the first may make them.
+  // Servers share their secrets, so only the first may generate them.
   const isFirst = given.servers !== undefined && present.meshKeyFile === undefined && !hasCertificate;
-  const isLone = servers === null ? !isOneOfSeveral : servers.length === 1;
-  const wanted = isLone || isFirst ? secretsOf(present, places) : [];
+  const isSingleServer = servers === null ? !isOneOfSeveral : servers.length === 1;
+  const wanted = isSingleServer || isFirst ? secretsOf(present, paths) : [];
   const secrets = new Map(
     wanted.filter(({ path }) => !fileExists(path)).map(({ path, text }) => [path, text]),
   );
@@ -56,50 +56,50 @@ export async function serverDraft(
   return { settings: withSettings(listed, values), secrets, notes };
 }
 
-interface NewPlace {
-  readonly called: string;
+interface NewAddress {
+  readonly advertised: string;
   readonly listensOn: string;
   readonly hasRun: boolean;
-  /** The list of the settings was set in this run. */
+  /** The server list was specified in this run. */
   readonly isGiven: boolean;
 }
 
-/** The setting `servers` of a server that is new or has moved. Null where it stays as it is. */
+/** The `servers` setting of a new or moved server. Null if it is unchanged. */
 function serversWith(
-  { called, listensOn, hasRun, isGiven }: NewPlace,
+  { advertised, listensOn, hasRun, isGiven }: NewAddress,
   settings: string | null,
-  places: Places,
+  paths: InstallPaths,
 ): readonly string[] | null {
   const present = valuesIn(settings);
   const only = ["nodeId", "healthServerPort"];
-  const { nodeId, port } = configOf("health-server", { settings: settings ?? "" }, places, { only });
-  const own = entryOf(called, nodeId, present);
+  const { nodeId, port } = configOf("health-server", { settings: settings ?? "" }, paths, { only });
+  const own = entryOf(advertised, nodeId, present);
   const written = entriesOf(present);
   const isNamed = written.some((entry) => isOwnEntry(entry, { host: listensOn, port, nodeId }));
   const hasSecrets = present.meshKeyFile !== undefined || present.meshTlsCertFile !== undefined;
   if (isGiven) return isNamed || !hasSecrets ? null : withOwnEntry(written, own, nodeId);
-  // The settings of the first server name it alone, also after others were added.
-  const known = presentServers(settings, places);
+  // The first server's configuration lists only itself, even after others were added.
+  const known = knownServers(settings, paths);
   if (known.length > 1) return isNamed && written.length > 1 ? null : withOwnEntry(known, own, nodeId);
-  const isOfOtherHost = (entry: string): boolean =>
+  const isRemote = (entry: string): boolean =>
     !isOwnEntry(entry, { host: "0.0.0.0", port: Number(serverUrl(entry).port), nodeId });
-  // A server that has run alone here moves. One that was removed from a cluster does not begin its own.
-  const isOfOthers = hasRun ? known.join() !== written.join() || written.length > 1 : hasSecrets;
-  return isOfOthers && known.every(isOfOtherHost) ? withOwnEntry(known, own, nodeId) : [own];
+  // A single server moves. One that was removed from a cluster must not start its own.
+  const belongsToCluster = hasRun ? known.join() !== written.join() || written.length > 1 : hasSecrets;
+  return belongsToCluster && known.every(isRemote) ? withOwnEntry(known, own, nodeId) : [own];
 }
 
-/** Those that the settings do not have in another place, each with a new text. */
-function secretsOf(present: ReturnType<typeof valuesIn>, { keys, apiToken }: Places) {
+/** Generates the secrets that are not configured at another path. */
+function secretsOf(present: ReturnType<typeof valuesIn>, { keys, apiToken }: InstallPaths) {
   const meshKey = { key: "meshKeyFile", path: keys, text: `k1:${randomBytes(32).toString("base64")}\n` };
   const token = { key: "apiTokenFile", path: apiToken, text: `${randomBytes(32).toString("hex")}\n` };
   const needed = present.meshTlsCertFile === undefined ? [meshKey, token] : [token];
   return needed.filter(({ key, path }) => (present[key] ?? path) === path);
 }
 
-/** This server in a list of servers. By its address alone, it finds itself there only where that is one of this host. */
-function entryOf(called: string, nodeId: string, present: ReturnType<typeof valuesIn>): string {
+/** This server's entry in the server list. With a non-local address, it needs the node ID to recognize the entry. */
+function entryOf(advertised: string, nodeId: string, present: ReturnType<typeof valuesIn>): string {
   const { meshTlsCaFile, healthServerPort = 8790 } = present;
-  const url = `${meshTlsCaFile === undefined ? "ws" : "wss"}://${hostAndPort(called, healthServerPort)}/mesh`;
-  if (hostNetwork().addresses.some(({ address }) => address === called)) return url;
+  const url = `${meshTlsCaFile === undefined ? "ws" : "wss"}://${hostAndPort(advertised, healthServerPort)}/mesh`;
+  if (hostNetwork().addresses.some(({ address }) => address === advertised)) return url;
   return `${nodeId}=${url}`;
 }

@@ -1,15 +1,15 @@
 import { learntServers } from "@ringrift/config";
 import { findSelf, parseServers, type SelfFacts } from "@ringrift/mesh";
 import { readServerAddress } from "@ringrift/protocol/internal";
-import type { Places } from "../host/install-paths.ts";
+import type { InstallPaths } from "../host/install-paths.ts";
 import { serverUrl } from "../join/join-request.ts";
 import { hostNetwork } from "../network/host-network.ts";
 import { valuesIn } from "./settings-text.ts";
 
-const mostServers = 7;
+const maxServers = 7;
 
-/** The list of a settings file, or the present one where a service of this host has learnt it. */
-export function presentServers(settings: string | null, { data }: Places): readonly string[] {
+/** The server list that a service on this host has learned from the cluster, or else the configured one. */
+export function knownServers(settings: string | null, { data }: InstallPaths): readonly string[] {
   return learntServers({ dataDir: data, servers: entriesOf(valuesIn(settings)) });
 }
 
@@ -22,7 +22,7 @@ export function entriesOf({ servers = "", meshTlsCaFile }: ReturnType<typeof val
     .map((entry) => (meshTlsCaFile === undefined ? entry : withScheme(entry, "wss")));
 }
 
-/** Whether a server of this host would take this entry for its own. */
+/** Whether a server on this host would recognize this entry as its own. */
 export function isOwnEntry(entry: string, server: Omit<SelfFacts, "localAddresses">): boolean {
   const localAddresses = hostNetwork().addresses.map(({ address }) => address);
   try {
@@ -33,14 +33,14 @@ export function isOwnEntry(entry: string, server: Omit<SelfFacts, "localAddresse
 }
 
 /**
- * A list with the entry of this server. It stands in place of one with its name or its address. The
- * others tell the server where to ask, and keep it from leading alone.
+ * Adds this server's entry, replacing any with the same name or address. The other entries let it find the cluster, and
+ * keep it from leading alone.
  */
 export function withOwnEntry(entries: readonly string[], own: string, nodeId: string): readonly string[] {
   const isOwn = (entry: string): boolean =>
     entry.startsWith(`${nodeId}=`) || serverUrl(entry).host === serverUrl(own).host;
   const others = entries.filter((entry) => !isOwn(entry));
-  return [...others.slice(0, mostServers - 1), own];
+  return [...others.slice(0, maxServers - 1), own];
 }
 
 /** Changes the scheme of an entry and keeps its port, which is part of the voter ID. */

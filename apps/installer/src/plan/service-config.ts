@@ -9,7 +9,7 @@ import {
 } from "@ringrift/config";
 import { findSelf, type Keyring, parseKeyring, parseServers } from "@ringrift/mesh";
 import { textOf } from "../host/changes.ts";
-import type { Places } from "../host/install-paths.ts";
+import type { InstallPaths } from "../host/install-paths.ts";
 import { serverUrl } from "../join/join-request.ts";
 import { hostNetwork } from "../network/host-network.ts";
 import { caBundle, readPem } from "../secure/certificates.ts";
@@ -24,7 +24,7 @@ export interface Draft {
   readonly settings: string;
   /** New keys and tokens, by path. */
   readonly secrets: ReadonlyMap<string, string>;
-  /** New contents of `Places.ca`. */
+  /** New contents of `InstallPaths.ca`. */
   readonly ca?: string | undefined;
   readonly notes: readonly string[];
 }
@@ -34,41 +34,41 @@ export interface Draft {
  *
  * @throws ConfigError
  */
-export function configOf<Program extends App>(
-  app: Program,
+export function configOf<Name extends App>(
+  app: Name,
   { settings, secrets, ca }: Pick<Draft, "settings"> & Partial<Draft>,
-  places: Places,
+  paths: InstallPaths,
   { only, variables }: { readonly only?: readonly string[]; readonly variables?: Variables | undefined },
-): ConfigByProgram[Program] {
+): ConfigByProgram[Name] {
   const real = thisMachine();
   const machine: Machine = {
     ...real,
-    readFile: (path) => (path === places.settings ? settings : real.readFile(path)),
-    // A dry run may be that of a user who cannot read them.
+    readFile: (path) => (path === paths.settings ? settings : real.readFile(path)),
+    // In a dry run, the user may lack permission to read the files.
     fileMode: (path) =>
       secrets?.has(path) ||
-      (ca !== undefined && path === places.ca) ||
+      (ca !== undefined && path === paths.ca) ||
       (existsSync(path) && textOf(path) === null)
         ? 0o600
         : real.fileMode(path),
   };
-  const name = app === "health-server" && valuesIn(settings).nodeId === undefined ? keptName(places) : {};
+  const name = app === "health-server" && valuesIn(settings).nodeId === undefined ? savedNodeId(paths) : {};
   const input = {
-    flags: { config: places.settings },
-    env: { RINGRIFT_DATA_DIR: places.data, ...name, ...variables },
+    flags: { config: paths.settings },
+    env: { RINGRIFT_DATA_DIR: paths.data, ...name, ...variables },
     machine,
   };
   return loadConfig(app, only === undefined ? { ...input, judgesAll: true } : { ...input, only });
 }
 
-/** The variable with the name that the server of this host has had. */
-function keptName({ serverName }: Places): Variables {
+/** The saved node ID of this host's server, as an environment variable. */
+function savedNodeId({ serverName }: InstallPaths): Variables {
   const name = /^RINGRIFT_NODE_ID=(.+)$/m.exec(textOf(serverName) ?? "")?.[1];
   return name === undefined ? {} : { RINGRIFT_NODE_ID: name };
 }
 
-/** The address of this server's pages, as other hosts have it in their list. @throws MeshError where it is not in the list */
-export function ownEntry({ servers, host, port, nodeId }: HealthServerConfig): URL {
+/** This server's base URL according to the server list. @throws MeshError if it is not in the list */
+export function advertisedUrl({ servers, host, port, nodeId }: HealthServerConfig): URL {
   const list = parseServers(servers.join(","));
   const localAddresses = hostNetwork().addresses.map(({ address }) => address);
   const self = findSelf(list, { host, port, nodeId, localAddresses });
@@ -85,7 +85,7 @@ export function caOf({ meshTlsCaFile }: ServiceConfig): string | null {
   return meshTlsCaFile === null ? null : caBundle(readPem(meshTlsCaFile), meshTlsCaFile);
 }
 
-/** Undefined where there are none that this user may read. */
+/** Undefined if the file is missing, unreadable or invalid. */
 export function keyringIn(path: string | null | undefined): Keyring | undefined {
   const text = textOf(path ?? "") ?? "";
   try {

@@ -3,7 +3,7 @@ import { givenSettings, valuesIn, withSettings } from "./settings-text.ts";
 
 const written = "# Ours.\nexpectedGpus: 8 # eight\nservers:   [ 'ws://a:1/mesh' ]\nclusterId: old\n";
 
-it("changes, adds and removes values, and keeps what people wrote beside them", () => {
+it("changes, adds and removes values, and preserves comments", () => {
   const text = withSettings(written, {
     nodeId: "007",
     clusterId: "",
@@ -17,7 +17,7 @@ it("changes, adds and removes values, and keeps what people wrote beside them", 
   });
 });
 
-it("leaves a file as it is where it has these values, or is no YAML", () => {
+it("leaves a file unchanged if it has these values or is not a YAML mapping", () => {
   expect(withSettings(written, { expectedGpus: "8", servers: ["ws://a:1/mesh"], nodeId: "" })).toBe(written);
   for (const text of ["a: [", "- a\n"]) expect(withSettings(text, { nodeId: "a" })).toBe(text);
 });

@@ -9,7 +9,7 @@ export type SettingValues = Readonly<Record<string, string | readonly string[]>>
 const heading =
   "# RingRift configuration. Reference: `ringrift manual settings`. To apply changes, run: sudo ringrift up\n";
 
-/** The text of a settings file with these values. All else stays as people wrote it. An empty value removes its key. */
+/** Sets values in the text of a configuration file, and preserves the rest. An empty value removes its key. */
 export function withSettings(text: string | null, values: SettingValues): string {
   // Validation reports the errors later, with their positions.
   if (parseYaml(text ?? "").errors.length > 0) return text ?? "";
@@ -31,7 +31,7 @@ export function withSettings(text: string | null, values: SettingValues): string
   return `${text === null ? heading : ""}${document.toString({ lineWidth: 0 })}`;
 }
 
-/** The values that a settings file gives, each as one text. */
+/** The values in a configuration file, as strings. */
 export function valuesIn(text: string | null): Readonly<Record<string, string | undefined>> {
   const values = Object.entries(parseYaml(text ?? "").data ?? {});
   return Object.fromEntries(values.map(([key, value]) => [key, String(value ?? "")]));

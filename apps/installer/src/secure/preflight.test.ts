@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createCertificateAuthority, issueServerCertificate } from "@ringrift/mesh/internal/certificates";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { type Places, placesIn } from "../host/install-paths.ts";
-import { makePlan, type Plan, type Wishes } from "../plan/plan.ts";
+import { type InstallPaths, pathsIn } from "../host/install-paths.ts";
+import { makePlan, type Plan, type PlanOptions } from "../plan/plan.ts";
 import { withScheme } from "../plan/server-list.ts";
 import { caBundle } from "./certificates.ts";
 import { preflightSecureMode } from "./preflight.ts";
@@ -15,28 +15,28 @@ const valid = await issueServerCertificate(ca, ["127.0.0.1"], Date.now());
 const misnamed = await issueServerCertificate(ca, ["localhost"], Date.now());
 const expired = await issueServerCertificate(ca, ["127.0.0.1"], Date.now() - 40 * 86_400_000);
 
-let places: Places;
+let paths: InstallPaths;
 let installed: Plan;
 beforeEach(async () => {
   const directory = mkdtempSync(join(tmpdir(), "ringrift-secure-"));
-  places = placesIn(directory, directory, directory);
+  paths = pathsIn(directory, directory, directory);
   installed = await up({ address: "127.0.0.1", set: ["healthServerPort=9"] });
 });
-afterEach(() => rmSync(places.data, { recursive: true }));
+afterEach(() => rmSync(paths.data, { recursive: true }));
 
 /** Plans, validates and writes the files of a stopped server. */
-async function up(wishes: Wishes): Promise<Plan & { readonly warning: string }> {
-  const plan = await makePlan(wishes, places, new Map([["health-server", {}]]));
-  const { warning } = await preflightSecureMode(plan, wishes, places);
+async function up(options: PlanOptions): Promise<Plan & { readonly warning: string }> {
+  const plan = await makePlan(options, paths, new Map([["health-server", {}]]));
+  const { warning } = await preflightSecureMode(plan, options, paths);
   for (const [path, text] of plan.secrets) writeFileSync(path, text, { mode: 0o600 });
-  if (plan.ca !== undefined) writeFileSync(places.ca, plan.ca);
-  writeFileSync(places.settings, plan.settings);
+  if (plan.ca !== undefined) writeFileSync(paths.ca, plan.ca);
+  writeFileSync(paths.settings, plan.settings);
   return { ...plan, warning: warning.join("\n") };
 }
 
-function files(contents: Readonly<Record<string, string>>): Wishes {
-  for (const [option, text] of Object.entries(contents)) writeFileSync(join(places.data, option), text);
-  return Object.fromEntries(Object.keys(contents).map((option) => [option, join(places.data, option)]));
+function files(contents: Readonly<Record<string, string>>): PlanOptions {
+  for (const [option, text] of Object.entries(contents)) writeFileSync(join(paths.data, option), text);
+  return Object.fromEntries(Object.keys(contents).map((option) => [option, join(paths.data, option)]));
 }
 
 it("does not claim that a stopped server has no nodes", async () => {
@@ -46,12 +46,12 @@ it("does not claim that a stopped server has no nodes", async () => {
 it("restores the configuration when disabled, and reuses the CA", async () => {
   await up({ secure: true });
   expect((await up({ noSecure: true })).settings).toBe(installed.settings);
-  expect(await up({ secure: true })).toMatchObject({ ca: undefined, server: { tlsCaKeyFile: places.caKey } });
+  expect(await up({ secure: true })).toMatchObject({ ca: undefined, server: { tlsCaKeyFile: paths.caKey } });
 });
 
 it("never regenerates a lost CA key, and warns before replacing the CA", async () => {
   await up({ secure: true });
-  rmSync(places.caKey);
+  rmSync(paths.caKey);
   await expect(up({ secure: true })).rejects.toThrow("tlsCaKeyFile");
   expect((await up(files({ tlsCaFile: ca.cert, tlsCaKeyFile: ca.key }))).warning).toContain(
     "Replacing the CA",

@@ -1,12 +1,12 @@
 import { type HealthServerConfig, learntServers } from "@ringrift/config";
 import { type ConnectionFault, connectionFault } from "@ringrift/http-client";
 import { textOf } from "../host/changes.ts";
-import type { Places } from "../host/install-paths.ts";
+import type { InstallPaths } from "../host/install-paths.ts";
 import { serverUrl } from "../join/join-request.ts";
-import { askOwn } from "../network/service-request.ts";
-import type { Plan, Wishes } from "../plan/plan.ts";
+import { requestService } from "../network/service-request.ts";
+import type { Plan, PlanOptions } from "../plan/plan.ts";
 import { withScheme } from "../plan/server-list.ts";
-import { caOf, ownEntry, type ServiceConfig, usesTls } from "../plan/service-config.ts";
+import { advertisedUrl, caOf, type ServiceConfig, usesTls } from "../plan/service-config.ts";
 import { statusOf } from "../status/service-status.ts";
 import { readPem, type ServerIdentity, trustProblem } from "./certificates.ts";
 import { impactLines, type ModeChange } from "./impact.ts";
@@ -24,14 +24,14 @@ const harmless: SecurePreflight = { warning: [], notes: [] };
 /** Validates the certificates and finds what the change would disconnect. It changes nothing. @throws RingRiftError `BAD_TLS` */
 export async function preflightSecureMode(
   plan: Plan,
-  wishes: Wishes,
-  places: Places,
+  options: PlanOptions,
+  paths: InstallPaths,
 ): Promise<SecurePreflight> {
   const { server, agent } = plan;
-  const isRequested = requestsSecureMode(wishes) || wishes.noSecure === true;
+  const isRequested = requestsSecureMode(options) || options.noSecure === true;
   if (server === null)
-    return wishes.noSecure === true && agent !== null ? await preflightNode(agent) : harmless;
-  if (!isRequested && wishes.address === undefined) return harmless;
+    return options.noSecure === true && agent !== null ? await preflightNode(agent) : harmless;
+  if (!isRequested && options.address === undefined) return harmless;
   const ca = plan.ca ?? caOf(server);
   const problem = ca === null ? null : await problemWith(ca, server, plan);
   if (problem !== null)
@@ -40,7 +40,7 @@ export async function preflightSecureMode(
     );
   const kind = isRequested ? await kindOfChange(server, plan) : null;
   if (kind === null) return harmless;
-  const servers = kind === "require-token" ? [] : await lostPeers(server, ca, kind, places);
+  const servers = kind === "require-token" ? [] : await lostPeers(server, ca, kind, paths);
   if (!plan.hasServerRun) return harmless;
   const change = { kind, servers, nodes: await remoteNodes(plan), tokenToRead: server.tokenToRead };
   return { warning: impactLines(change), notes: nextSteps(change, server) };
@@ -76,7 +76,7 @@ async function problemWith(
   else if (tlsCertFile !== null && tlsKeyFile !== null)
     identity = { cert: readPem(tlsCertFile), key: readPem(tlsKeyFile) };
   else return null;
-  return await trustProblem(identity, ca, ownEntry(server).hostname.replace(/^\[|\]$/g, ""));
+  return await trustProblem(identity, ca, advertisedUrl(server).hostname.replace(/^\[|\]$/g, ""));
 }
 
 /** @throws RingRiftError if this would introduce a second CA */
@@ -84,15 +84,15 @@ async function lostPeers(
   server: HealthServerConfig,
   ca: string | null,
   kind: ModeChange["kind"],
-  places: Places,
+  paths: InstallPaths,
 ): Promise<readonly string[]> {
-  const peers = serversOf(server, ca).filter(({ host }) => host !== ownEntry(server).host);
+  const peers = serversOf(server, ca).filter(({ host }) => host !== advertisedUrl(server).host);
   const faults = await Promise.all(peers.map((url) => probe(url, ca)));
   const foreign = peers[faults.indexOf("untrusted")];
   if (foreign !== undefined && kind === "enable")
     throw tlsError(
       `Server ${foreign.host} already uses another CA. All servers must share one.`,
-      `Copy ${places.ca} and ${places.caKey} from that server, then rerun this command.`,
+      `Copy ${paths.ca} and ${paths.caKey} from that server, then rerun this command.`,
     );
   return peers.filter((_, index) => faults[index] !== null).map(({ host }) => host);
 }
@@ -104,7 +104,7 @@ function serversOf(config: ServiceConfig, ca: string | null): readonly URL[] {
 /** Null if the server responds. The request carries no credential. */
 async function probe(server: URL, ca: string | null): Promise<ConnectionFault | null> {
   try {
-    return (await askOwn(new URL("livez", server).href, 5000, undefined, ca)).ok ? null : "other";
+    return (await requestService(new URL("livez", server).href, 5000, undefined, ca)).ok ? null : "other";
   } catch (error) {
     return connectionFault(error).fault;
   }

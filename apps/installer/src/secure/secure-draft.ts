@@ -1,13 +1,13 @@
-import type { Places } from "../host/install-paths.ts";
+import type { InstallPaths } from "../host/install-paths.ts";
 import { serverAddress } from "../network/host-network.ts";
-import { entriesOf, isOwnEntry, presentServers, withScheme } from "../plan/server-list.ts";
-import { configOf, type Draft, ownEntry } from "../plan/service-config.ts";
+import { entriesOf, isOwnEntry, knownServers, withScheme } from "../plan/server-list.ts";
+import { advertisedUrl, configOf, type Draft } from "../plan/service-config.ts";
 import { type SettingValues, valuesIn, withSettings } from "../plan/settings-text.ts";
 import { hasCertificateOptions, requestsSecureMode, type SecureOptions, tlsError } from "./options.ts";
 import { serverTlsDraft } from "./server-tls.ts";
 
 interface Host {
-  readonly places: Places;
+  readonly paths: InstallPaths;
   readonly isServer: boolean;
   /** The values of `--set`, which take precedence. */
   readonly set: SettingValues;
@@ -19,14 +19,14 @@ const tlsKeys = ["meshTlsCaFile", "tlsCaKeyFile", "tlsCertFile", "tlsKeyFile", "
 export async function secureDraft(draft: Draft, options: SecureOptions, host: Host): Promise<Draft> {
   if (options.noSecure === true) return await disabled(draft, host);
   if (!requestsSecureMode(options)) return draft;
-  const { places, isServer, set } = host;
+  const { paths, isServer, set } = host;
   const present = valuesIn(draft.settings);
   const tokenToRead = set.tokenToRead ?? "true";
   if (isServer && present.meshTlsCertFile === undefined) {
     const servers = currentServers(draft, host).map((entry) => withScheme(entry, "wss"));
-    const { values, ca, caKey } = await serverTlsDraft(options, present, places, servers.length > 1);
+    const { values, ca, caKey } = await serverTlsDraft(options, present, paths, servers.length > 1);
     const list = present.meshTlsCaFile === undefined && servers.length > 0 ? { servers } : {};
-    const secrets = caKey === undefined ? draft.secrets : new Map(draft.secrets).set(places.caKey, caKey);
+    const secrets = caKey === undefined ? draft.secrets : new Map(draft.secrets).set(paths.caKey, caKey);
     return { ...edited(draft, { ...list, ...values, tokenToRead }), secrets, ca };
   }
   if (hasCertificateOptions(options))
@@ -43,24 +43,27 @@ export async function secureDraft(draft: Draft, options: SecureOptions, host: Ho
 async function disabled(draft: Draft, host: Host): Promise<Draft> {
   const present = valuesIn(draft.settings);
   if (tlsKeys.every((key) => present[key] === undefined)) return draft;
-  const isPublic = host.isServer && (await isPublicServer(draft, host.places));
+  const isPublic = host.isServer && (await isPublicServer(draft, host.paths));
   const reading = isPublic ? {} : { tokenToRead: host.set.tokenToRead ?? "" };
   if (present.meshTlsCertFile !== undefined) return edited(draft, reading);
   const servers = currentServers(draft, host).map((entry) => withScheme(entry, "ws"));
   return edited(draft, { servers, ...reading, ...Object.fromEntries(tlsKeys.map((key) => [key, ""])) });
 }
 
-async function isPublicServer(draft: Draft, places: Places): Promise<boolean> {
+async function isPublicServer(draft: Draft, paths: InstallPaths): Promise<boolean> {
   const only = ["servers", "nodeId", "healthServerPort"];
-  const { hostname } = ownEntry({ ...configOf("health-server", draft, places, { only }), host: "0.0.0.0" });
+  const { hostname } = advertisedUrl({
+    ...configOf("health-server", draft, paths, { only }),
+    host: "0.0.0.0",
+  });
   return (await serverAddress(hostname)).isPublic;
 }
 
 /** Includes servers that were added later: only a configured address overrides the scheme in the replicated list. */
-function currentServers(draft: Draft, { places, isServer }: Host): readonly string[] {
-  const learnt = presentServers(draft.settings, places);
+function currentServers(draft: Draft, { paths, isServer }: Host): readonly string[] {
+  const learnt = knownServers(draft.settings, paths);
   if (!isServer) return learnt;
-  const { nodeId, port } = configOf("health-server", draft, places, { only: ["nodeId", "healthServerPort"] });
+  const { nodeId, port } = configOf("health-server", draft, paths, { only: ["nodeId", "healthServerPort"] });
   const isMember = learnt.some((entry) => isOwnEntry(entry, { host: "0.0.0.0", port, nodeId }));
   return isMember ? learnt : entriesOf(valuesIn(draft.settings));
 }

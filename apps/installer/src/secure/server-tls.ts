@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
 import { createCertificateAuthority } from "@ringrift/mesh/internal/certificates";
 import { fileExists } from "../host/changes.ts";
-import type { Places } from "../host/install-paths.ts";
+import type { InstallPaths } from "../host/install-paths.ts";
 import type { SettingValues, valuesIn } from "../plan/settings-text.ts";
 import { caBundle, readPem } from "./certificates.ts";
 import { type SecureOptions, tlsError } from "./options.ts";
@@ -10,7 +10,7 @@ type Present = ReturnType<typeof valuesIn>;
 
 export interface TlsDraft {
   readonly values: SettingValues;
-  /** New contents of `Places.ca` and `Places.caKey`. */
+  /** New contents of `InstallPaths.ca` and `InstallPaths.caKey`. */
   readonly ca?: string | undefined;
   readonly caKey?: string | undefined;
 }
@@ -24,7 +24,7 @@ export interface TlsDraft {
 export async function serverTlsDraft(
   options: SecureOptions,
   present: Present,
-  places: Places,
+  paths: InstallPaths,
   hasPeers: boolean,
 ): Promise<TlsDraft> {
   const { tlsCaFile, tlsCaKeyFile } = options;
@@ -32,9 +32,9 @@ export async function serverTlsDraft(
   const caKey = tlsCaKeyFile === undefined ? undefined : readPem(tlsCaKeyFile);
   // Configuration validation would blame a line that is not written yet.
   for (const path of [options.tlsCertFile, options.tlsKeyFile]) if (path !== undefined) readPem(path);
-  const meshTlsCaFile = ca === undefined ? (present.meshTlsCaFile ?? places.ca) : places.ca;
-  const hasCa = ca !== undefined || present.meshTlsCaFile !== undefined || fileExists(places.ca);
-  const identity = identityValues(options, present, places);
+  const meshTlsCaFile = ca === undefined ? (present.meshTlsCaFile ?? paths.ca) : paths.ca;
+  const hasCa = ca !== undefined || present.meshTlsCaFile !== undefined || fileExists(paths.ca);
+  const identity = identityValues(options, present, paths);
   if (hasCa && identity !== null) return { values: { meshTlsCaFile, ...identity }, ca, caKey };
   if (hasCa)
     throw tlsError(
@@ -46,29 +46,29 @@ export async function serverTlsDraft(
       "The CA certificate is missing. Nodes need it to verify this server.",
       "Add --tls-ca-file.",
     );
-  // Asking the other servers is not enough: the command may be running on all of them at once.
+  // Querying the other servers is not enough: the command may be running on all of them at once.
   if (hasPeers && options.createCa !== true)
     throw tlsError(
       "This cluster has several servers, which must share one CA, and this server does not have it.",
-      `On the first server only, add --create-ca. Copy ${places.ca} and ${places.caKey} from it to each other server, then rerun this command there.`,
+      `On the first server only, add --create-ca. Copy ${paths.ca} and ${paths.caKey} from it to each other server, then rerun this command there.`,
     );
   const created = await createCertificateAuthority(present.clusterId ?? "ringrift", Date.now());
   return {
-    values: { meshTlsCaFile, tlsCaKeyFile: places.caKey },
-    ca: caBundle(created.cert, places.ca),
+    values: { meshTlsCaFile, tlsCaKeyFile: paths.caKey },
+    ca: caBundle(created.cert, paths.ca),
     caKey: created.key,
   };
 }
 
 /** Null if the server has neither a certificate nor a CA key. */
-function identityValues(options: SecureOptions, present: Present, places: Places): SettingValues | null {
+function identityValues(options: SecureOptions, present: Present, paths: InstallPaths): SettingValues | null {
   if (options.tlsCaKeyFile !== undefined)
-    return { tlsCaKeyFile: places.caKey, tlsCertFile: "", tlsKeyFile: "" };
+    return { tlsCaKeyFile: paths.caKey, tlsCertFile: "", tlsKeyFile: "" };
   const { tlsCertFile: cert = present.tlsCertFile, tlsKeyFile: key = present.tlsKeyFile } = options;
   if (cert !== undefined && key !== undefined)
     return { tlsCertFile: resolve(cert), tlsKeyFile: resolve(key), tlsCaKeyFile: "", tlsNames: "" };
   if ((cert ?? key) !== undefined)
     throw tlsError("--tls-cert-file and --tls-key-file must be used together.");
   if (present.tlsCaKeyFile !== undefined) return {};
-  return fileExists(places.caKey) ? { tlsCaKeyFile: places.caKey } : null;
+  return fileExists(paths.caKey) ? { tlsCaKeyFile: paths.caKey } : null;
 }

@@ -2,60 +2,65 @@ import { homedir } from "node:os";
 import { joinToken, loadKeyring } from "@ringrift/mesh";
 import { shellWord } from "@ringrift/protocol/internal";
 import type { Changes } from "../host/changes.ts";
-import { type Places, systemPlaces } from "../host/install-paths.ts";
+import { type InstallPaths, systemPaths } from "../host/install-paths.ts";
 import { type Invitation, invitationLines, invite } from "../join/invitation.ts";
-import { invitingServer, isAlone, type Plan } from "../plan/plan.ts";
-import { caOf, ownEntry } from "../plan/service-config.ts";
+import { invitingServer, isLoopbackOnly, type Plan } from "../plan/plan.ts";
+import { advertisedUrl, caOf } from "../plan/service-config.ts";
 import { accessLines, exposureLine, type Security, securityOf } from "../secure/access-lines.ts";
 import { showStatus } from "./initial-status.ts";
-import { isClusterReadable, isWaitingToBeAdded, migrationProblem, whatIsMissing } from "./service-status.ts";
+import {
+  isClusterReadable,
+  isWaitingToBeAdded,
+  migrationProblem,
+  readinessProblems,
+} from "./service-status.ts";
 import { sshTunnel } from "./ssh-tunnel.ts";
 
-/** A host that is set up, and what there is to say of it. */
+/** The result of setting up a host. */
 export interface Outcome {
   readonly plan: Plan;
-  readonly places: Places;
+  readonly paths: InstallPaths;
   readonly changes: Changes;
   readonly notes: readonly string[];
-  /** systemd runs its programs. */
+  /** Whether systemd runs the services. */
   readonly isService: boolean;
-  /** The `install.sh` that its server hands out. */
+  /** The `install.sh` that its server publishes. */
   readonly script: string | null;
 }
 
-export interface Manner {
+export interface OutputOptions {
   readonly quiet?: boolean;
   readonly json?: boolean;
 }
 
-/** Prints the status, the addresses, and what to run on other hosts. @returns the last of these */
+/** Prints the status, the addresses and the join commands. @returns the join commands */
 export async function report(
-  { plan, places, changes, notes: ofSetUp, script, isService }: Outcome,
-  manner: Manner,
+  { plan, paths, changes, notes: setupNotes, script, isService }: Outcome,
+  output: OutputOptions,
 ): Promise<Invitation | null> {
-  const waiting = await waitingNotes(plan, places);
-  const notes = [...ofSetUp, ...waiting];
-  const server = manner.quiet === true || waiting.length > 0 ? null : invitingServer(plan);
+  const waiting = await waitingNotes(plan, paths);
+  const notes = [...setupNotes, ...waiting];
+  const server = output.quiet === true || waiting.length > 0 ? null : invitingServer(plan);
   const invitation =
     server === null
       ? null
       : invite(
-          ownEntry(server),
+          advertisedUrl(server),
           joinToken(loadKeyring(server.meshKeyFile ?? ""), Date.now()),
           script,
           caOf(server),
         );
-  if (manner.json === true || manner.quiet === true) {
-    reportChanges(changes, notes, manner, invitation, securityOf(plan));
+  if (output.json === true || output.quiet === true) {
+    reportChanges(changes, notes, output, invitation, securityOf(plan));
     return invitation;
   }
   if (changes.made.length > 0) console.log("");
   const shown = plan.agent ?? plan.server;
-  const gpus = shown === null ? undefined : await showStatus(shown, places.settings);
-  const up = `${places === systemPlaces ? "sudo " : ""}ringrift up${isService ? "" : " --foreground"}`;
+  const gpus = shown === null ? undefined : await showStatus(shown, paths.settings);
+  const up = `${paths === systemPaths ? "sudo " : ""}ringrift up${isService ? "" : " --foreground"}`;
   const parts = [
-    addressLines(plan, places, up),
-    await securityLines(plan, places, up),
+    addressLines(plan, paths, up),
+    await securityLines(plan, paths, up),
     ...(plan.server === null && gpus === 0
       ? [["The agent detected no GPUs. If this host has GPUs, run: sudo ringrift doctor"]]
       : []),
@@ -66,26 +71,26 @@ export async function report(
   return invitation;
 }
 
-async function securityLines(plan: Plan, places: Places, up: string): Promise<readonly string[]> {
+async function securityLines(plan: Plan, paths: InstallPaths, up: string): Promise<readonly string[]> {
   const { server, agent } = plan;
   const isReadable =
     server === null ? agent !== null && (await isClusterReadable(agent)) : !server.tokenToRead;
   const exposure = exposureLine(plan, isReadable, up);
   if (exposure !== null) return [exposure];
-  return server === null ? [] : accessLines(server, places === systemPlaces ? "sudo " : "");
+  return server === null ? [] : accessLines(server, paths === systemPaths ? "sudo " : "");
 }
 
-async function waitingNotes({ server }: Plan, places: Places): Promise<readonly string[]> {
+async function waitingNotes({ server }: Plan, paths: InstallPaths): Promise<readonly string[]> {
   if (server === null) return [];
   const migration = await migrationProblem(server);
-  if (migration !== null && (await whatIsMissing(server))?.length !== 0)
+  if (migration !== null && (await readinessProblems(server))?.length !== 0)
     return [
       `${migration.summary}. ${migration.action}`,
       "On each server, `ringrift up --etcd URLS` applies the etcd settings, and `ringrift up --no-etcd` removes them. To check progress, run: ringrift servers",
     ];
   if (!(await isWaitingToBeAdded(server))) return [];
-  const servers = `${places === systemPlaces ? "sudo " : ""}ringrift servers`;
-  const { protocol, hostname, port, origin } = ownEntry(server);
+  const servers = `${paths === systemPaths ? "sudo " : ""}ringrift servers`;
+  const { protocol, hostname, port, origin } = advertisedUrl(server);
   const address = protocol === "http:" && port === "8790" ? hostname.replace(/^\[|\]$/g, "") : origin;
   return [
     `This server is waiting to be added to the cluster. Run on any server: ${servers} add ${address}`,
@@ -95,9 +100,9 @@ async function waitingNotes({ server }: Plan, places: Places): Promise<readonly 
 
 /** The end of a run that shows no status. The changes were printed as they were made. */
 export function reportChanges(
-  { made, isDry }: Changes,
+  { made, isDryRun }: Changes,
   notes: readonly string[],
-  { json }: Manner,
+  { json }: OutputOptions,
   join: Invitation | null = null,
   security?: Security,
 ): void {
@@ -105,17 +110,19 @@ export function reportChanges(
     console.log(JSON.stringify({ schema: "ringrift.up/1", changes: made, notes, join, security }, null, 2));
   else {
     const unchanged = notes.length === 0 ? "This host is up to date." : "No changes would be made.";
-    for (const line of [...(isDry && made.length === 0 ? [unchanged] : []), ...notes]) console.log(line);
+    for (const line of [...(isDryRun && made.length === 0 ? [unchanged] : []), ...notes]) console.log(line);
   }
 }
 
-function addressLines({ server, agent, wasSetUp }: Plan, places: Places, up: string): readonly string[] {
-  const sudo = places === systemPlaces ? "sudo " : "";
+function addressLines({ server, agent, wasSetUp }: Plan, paths: InstallPaths, up: string): readonly string[] {
+  const sudo = paths === systemPaths ? "sudo " : "";
   const forCommands = sudo === "" ? ["  CLI        export PATH=~/.local/bin:$PATH"] : [];
   if (server === null) return [...forCommands, `Monitoring ${agent?.nodeId}.`];
   return [
-    `  dashboard  ${server.publicUrl ?? ownEntry(server).href}`,
-    ...(isAlone(server) ? sshTunnel(server.port, process.env).map((line) => `             ${line}`) : []),
+    `  dashboard  ${server.publicUrl ?? advertisedUrl(server).href}`,
+    ...(isLoopbackOnly(server)
+      ? sshTunnel(server.port, process.env).map((line) => `             ${line}`)
+      : []),
     ...(server.apiTokenFile === null
       ? []
       : [
@@ -123,7 +130,7 @@ function addressLines({ server, agent, wasSetUp }: Plan, places: Places, up: str
         ]),
     ...(wasSetUp ? [] : [`  receivers  none configured: ${sudo}ringrift notify add slack URL`]),
     ...forCommands,
-    ...(isAlone(server)
+    ...(isLoopbackOnly(server)
       ? [
           "",
           `The server is listening on loopback only. To let other hosts join, run: ${up} --address ADDRESS`,

@@ -7,15 +7,15 @@ import { hostAndPort } from "@ringrift/protocol/internal";
 import { z } from "zod";
 import { inspectFile, textOf } from "../host/changes.ts";
 import { serverUrl } from "../join/join-request.ts";
-import { askOwn } from "../network/service-request.ts";
+import { requestService } from "../network/service-request.ts";
 import { withScheme } from "../plan/server-list.ts";
-import { ownEntry, type ServiceConfig, usesTls } from "../plan/service-config.ts";
+import { advertisedUrl, type ServiceConfig, usesTls } from "../plan/service-config.ts";
 
-const longestAnswer = 64 * 1024 * 1024;
+const maxResponseBytes = 64 * 1024 * 1024;
 const readiness = z.object({
   gates: z.array(z.object({ name: z.string(), ok: z.boolean(), reason: z.string() })),
 });
-/** Only what is needed: the program that answers may be of another version. */
+/** Only the required fields, because the service may run another version. */
 const status = z.object({
   daemons: z.array(z.object({ name: z.string(), pid: z.number().nullable() })),
   nodes: z.array(
@@ -33,17 +33,17 @@ const problem = z.object({ summary: z.string(), action: z.string() });
 const serverList = z.object({
   servers: z.array(z.object({ isSelf: z.boolean(), state: z.string(), problem: problem.nullish() })),
 });
-type OwnStatus = z.output<typeof status>;
+type ServiceStatus = z.output<typeof status>;
 
-/** Where a program of this host answers. A certificate is for the address in the list. */
-export function ownUrl(config: ServiceConfig): string {
-  if (config.program === "health-server" && usesTls(config)) return ownEntry(config).origin;
+/** The URL of a service on this host. With TLS, it is the advertised address, which the certificate covers. */
+export function serviceUrl(config: ServiceConfig): string {
+  if (config.program === "health-server" && usesTls(config)) return advertisedUrl(config).origin;
   return `http://${hostAndPort(["0.0.0.0", "::"].includes(config.host) ? "127.0.0.1" : config.host, config.port)}`;
 }
 
-/** Null while it does not answer. */
-export async function statusOf(config: ServiceConfig): Promise<OwnStatus | null> {
-  return await ask(config, "/status", status);
+/** Null if the service does not respond. */
+export async function statusOf(config: ServiceConfig): Promise<ServiceStatus | null> {
+  return await getJson(config, "/status", status);
 }
 
 /** The names of the daemons that the agent of this host runs now. */
@@ -51,21 +51,21 @@ export async function runningDaemons(agent: NodeAgentConfig): Promise<readonly s
   return ((await statusOf(agent))?.daemons ?? []).filter(({ pid }) => pid !== null).map(({ name }) => name);
 }
 
-/** Why it cannot work yet; empty when it can, null while it does not answer. A daemon that is not ready is not its fault. */
-export async function whatIsMissing(config: ServiceConfig): Promise<readonly string[] | null> {
-  const answer = await ask(config, "/ready", readiness);
+/** Why a service is not ready: empty if it is, and null if it does not respond. Supervised daemons are ignored. */
+export async function readinessProblems(config: ServiceConfig): Promise<readonly string[] | null> {
+  const response = await getJson(config, "/ready", readiness);
   return (
-    answer?.gates
+    response?.gates
       .filter(({ name, ok }) => !ok && name !== "daemons")
       .map(({ name, reason }) => (reason || name).replace(/\.$/, "")) ?? null
   );
 }
 
-/** True for a server that runs, and that the list of its cluster does not name. With etcd, it adds itself. */
+/** True for a running server that is not in its cluster's server list. With etcd, a server adds itself. */
 export async function isWaitingToBeAdded(config: ServiceConfig): Promise<boolean> {
   const list =
     config.program === "health-server" && !usesEtcd(config)
-      ? await ask(config, "/v1/servers", serverList)
+      ? await getJson(config, "/v1/servers", serverList)
       : null;
   return list?.servers.some(({ isSelf, state }) => isSelf && state === "waiting") === true;
 }
@@ -82,7 +82,7 @@ export async function migrationProblem(config: ServiceConfig): Promise<z.output<
   )
     return null;
   return (
-    (await ask(config, "/v1/servers", serverList))?.servers.find(({ isSelf }) => isSelf)?.problem ?? null
+    (await getJson(config, "/v1/servers", serverList))?.servers.find(({ isSelf }) => isSelf)?.problem ?? null
   );
 }
 
@@ -92,20 +92,20 @@ export async function isClusterReadable(agent: NodeAgentConfig): Promise<boolean
   const responses = await Promise.allSettled(
     learntServers(agent).map((entry) => {
       const server = serverUrl(ca === null ? entry : withScheme(entry, "wss"));
-      return askOwn(new URL("v1/leader", server).href, 2000, undefined, ca);
+      return requestService(new URL("v1/leader", server).href, 2000, undefined, ca);
     }),
   );
   return responses.some((each) => each.status === "fulfilled" && each.value.ok);
 }
 
-/** Asks until it is so, or the time is over. */
-export async function waitUntil(limitMs: number, isSo: () => Promise<boolean>): Promise<boolean> {
-  for (const end = performance.now() + limitMs; performance.now() < end; await delay(200))
-    if (await isSo()) return true;
+/** Polls until the condition holds. @returns false after a timeout */
+export async function waitUntil(timeoutMs: number, condition: () => Promise<boolean>): Promise<boolean> {
+  for (const deadline = performance.now() + timeoutMs; performance.now() < deadline; await delay(200))
+    if (await condition()) return true;
   return false;
 }
 
-async function ask<Value>(
+async function getJson<Value>(
   config: ServiceConfig,
   path: string,
   schema: z.ZodType<Value>,
@@ -119,12 +119,12 @@ async function ask<Value>(
         ? { ca: textOf(config.meshTlsCaFile ?? ""), own: null }
         : loadClientTls(config.meshTls),
     );
-    const answer = await client.ask(new URL(path, ownUrl(config)), {
+    const response = await client.ask(new URL(path, serviceUrl(config)), {
       method: "GET",
       headers,
       signal: AbortSignal.timeout(5000),
     });
-    return schema.parse(JSON.parse(await readBody(answer, longestAnswer)));
+    return schema.parse(JSON.parse(await readBody(response, maxResponseBytes)));
   } catch {
     return null;
   } finally {

@@ -2,12 +2,13 @@ import { hostname } from "node:os";
 import { isLoopbackAddress } from "@ringrift/protocol";
 import { shellWord } from "@ringrift/protocol/internal";
 
-/** Lines that tell somebody who is logged in here over ssh how to open our page on their own machine; none for anybody else. */
+/** Instructions for opening the dashboard through an SSH tunnel. Empty outside an SSH session. */
 export function sshTunnel(port: number | string, variables: NodeJS.ProcessEnv): string[] {
   const { SSH_CONNECTION = "", USER } = variables;
   const [, , address, sshPort = "22"] = SSH_CONNECTION.split(" ");
   if (address === undefined) return [];
-  // Their machine has reached this address, and may not know this host's name. Loopback means that a relay on this host let them in.
+  // The client has reached this address, but may not resolve the hostname. Loopback means that it connected through a
+  // relay.
   const host = isLoopbackAddress(address) ? hostname() : address;
   const login = `${sshPort === "22" ? "" : `-p ${sshPort} `}${shellWord(USER === undefined ? host : `${USER}@${host}`)}`;
   return [

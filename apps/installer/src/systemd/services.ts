@@ -5,9 +5,9 @@ import { textOf } from "../host/changes.ts";
 import { run, tryToRun } from "../host/run-command.ts";
 import type { App, Variables } from "../plan/service-config.ts";
 
-const unitFolder = "/etc/systemd/system";
+const unitDirectory = "/etc/systemd/system";
 export const unitWithDaemons = "ringrift-agent-with-daemons";
-/** The first of a program is the one that it gets, unless somebody has enabled another. */
+/** Each service uses its first unit, unless another is enabled. */
 const units: Readonly<Record<string, App>> = {
   "ringrift-server": "health-server",
   "ringrift-agent": "node-agent",
@@ -24,9 +24,9 @@ export interface Unit {
   readonly isMasked: boolean;
   /** 0 while it has no process. */
   readonly pid: number;
-  /** When its process started, in ms since 1970; null while it has none. */
+  /** The start of its process, in Unix milliseconds; null without a process. */
   readonly startedAtMs: number | null;
-  /** It has ended, or systemd had to start it again so often. */
+  /** Whether systemd reports it as failed. */
   readonly hasFailed: boolean;
   readonly restarts: number;
 }
@@ -54,7 +54,7 @@ export function maintenanceUnits(): readonly [socket: Unit, template: Unit] {
 }
 
 function readUnit(name: string): Unit {
-  const facts = propertiesOf(
+  const properties = propertiesOf(
     // systemctl cannot show a template, only an instance.
     name.replace(/@$/, "@any"),
     "LoadState",
@@ -63,9 +63,10 @@ function readUnit(name: string): Unit {
     "NRestarts",
     "ExecMainStartTimestampMonotonic",
   );
-  // systemd and hrtime count by the same clock, which nobody sets.
-  const ageMs = Number(process.hrtime.bigint()) / 1e6 - Number(facts.ExecMainStartTimestampMonotonic) / 1000;
-  const pid = Number(facts.MainPID ?? 0);
+  // systemd and hrtime use the same monotonic clock.
+  const ageMs =
+    Number(process.hrtime.bigint()) / 1e6 - Number(properties.ExecMainStartTimestampMonotonic) / 1000;
+  const pid = Number(properties.MainPID ?? 0);
   // The property UnitFileState is cached until the next reload.
   const listed = tryToRun(
     "systemctl",
@@ -77,14 +78,14 @@ function readUnit(name: string): Unit {
   const fileState = listed?.split(/\s+/)[1] ?? "";
   return {
     name,
-    isLoaded: facts.LoadState !== "not-found",
-    isActive: facts.ActiveState === "active" || facts.ActiveState === "activating",
+    isLoaded: properties.LoadState !== "not-found",
+    isActive: properties.ActiveState === "active" || properties.ActiveState === "activating",
     isEnabled: fileState === "enabled",
     isMasked: fileState.startsWith("masked"),
     pid,
     startedAtMs: pid === 0 ? null : Date.now() - ageMs,
-    hasFailed: facts.ActiveState === "failed",
-    restarts: Number(facts.NRestarts ?? 0),
+    hasFailed: properties.ActiveState === "failed",
+    restarts: Number(properties.NRestarts ?? 0),
   };
 }
 
@@ -102,7 +103,7 @@ export function isInUse({ isEnabled, startedAtMs }: Service): boolean {
   return isEnabled || startedAtMs !== null;
 }
 
-/** The service of a program. @throws RingRiftError where somebody has forbidden it */
+/** The unit that runs a server or agent. @throws RingRiftError if it is masked */
 export function serviceOf(app: App, all: readonly Service[]): Service {
   const ofApp = all.filter((each) => each.app === app);
   const found = ofApp.find(({ startedAtMs }) => startedAtMs !== null) ?? ofApp.find(isInUse) ?? ofApp[0];
@@ -114,26 +115,28 @@ export function serviceOf(app: App, all: readonly Service[]): Service {
 }
 
 export function unitFile({ name }: Pick<Unit, "name">): string {
-  return join(unitFolder, name.includes(".") ? name : `${name}.service`);
+  return join(unitDirectory, name.includes(".") ? name : `${name}.service`);
 }
 
-/** What people have added to its unit, as `systemctl edit` does. */
-export function additionsOf(service: Unit): readonly string[] {
-  const folder = `${unitFile(service)}.d`;
-  const names = existsSync(folder) ? readdirSync(folder).filter((name) => /^[^.].*\.conf$/.test(name)) : [];
-  return names.sort().map((name) => join(folder, name));
+/** The unit's drop-in files, such as those of `systemctl edit`. */
+export function dropInsOf(service: Unit): readonly string[] {
+  const directory = `${unitFile(service)}.d`;
+  const names = existsSync(directory)
+    ? readdirSync(directory).filter((name) => /^[^.].*\.conf$/.test(name))
+    : [];
+  return names.sort().map((name) => join(directory, name));
 }
 
-/** Our settings among them. They win over the settings file. */
-export function addedVariables(service: Service): Variables {
-  const lines = additionsOf(service).flatMap((file) => textOf(file)?.match(/^\s*Environment=.*$/gm) ?? []);
+/** The RingRift variables in the drop-ins, which override the configuration file. */
+export function dropInVariables(service: Service): Variables {
+  const lines = dropInsOf(service).flatMap((file) => textOf(file)?.match(/^\s*Environment=.*$/gm) ?? []);
   const pairs = [...lines.join("\n").matchAll(/"(RINGRIFT_\w+)=([^"]*)"|\b(RINGRIFT_\w+)=("[^"]*"|\S*)/g)];
   return Object.fromEntries(
     pairs.map(([, one, quoted, other, plain = ""]) => [one ?? other, quoted ?? plain.replaceAll('"', "")]),
   );
 }
 
-/** Whether its process runs another Node than this one, as that of a copy that is removed. */
+/** Whether its process runs a different Node.js binary, such as that of a removed installation. */
 export function runsOtherThan({ pid }: Service, node: string): boolean {
   try {
     return readlinkSync(`/proc/${pid}/exe`) !== realpathSync(node);
@@ -154,8 +157,8 @@ export function isOlderThan({ startedAtMs }: Unit, files: readonly string[]): bo
   return files.some((path) => (statSync(path, { throwIfNoEntry: false })?.ctimeMs ?? 0) > (startedAtMs ?? 0));
 }
 
-/** The end of its log, for people. */
-export function lastLines({ name }: Service): string {
+/** The last lines of its journal, as plain text. */
+export function recentLog({ name }: Service): string {
   const log = tryToRun("journalctl", "--unit", name, "--lines=12", "--no-pager", "--output=cat") ?? "";
   return [...new Set(log.split("\n").map(plainLine))].map((line) => `  ${line}`).join("\n");
 }

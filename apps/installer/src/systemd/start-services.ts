@@ -2,29 +2,29 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { learntServers } from "@ringrift/config";
 import { RingRiftError } from "@ringrift/protocol";
-import { keepCommand, ofNpm, removeOtherCopies } from "../distribution/installed-builds.ts";
+import { keepCommand, npmInstallDirs, removeOtherCopies } from "../distribution/installed-builds.ts";
 import type { Changes } from "../host/changes.ts";
-import { systemPlaces } from "../host/install-paths.ts";
+import { systemPaths } from "../host/install-paths.ts";
 import { run } from "../host/run-command.ts";
-import { isDeniedToUser, prepareUser, takeData, user } from "../host/service-user.ts";
+import { chownDataDirectory, isDeniedToUser, prepareUser, user } from "../host/service-user.ts";
 import { configsOf, type Plan } from "../plan/plan.ts";
 import type { ServiceConfig } from "../plan/service-config.ts";
 import {
   isWaitingToBeAdded,
   migrationProblem,
-  ownUrl,
+  readinessProblems,
   runningDaemons,
+  serviceUrl,
   usesEtcd,
   waitUntil,
-  whatIsMissing,
 } from "../status/service-status.ts";
 import {
-  additionsOf,
   driveUnits,
+  dropInsOf,
   isOlderThan,
-  lastLines,
   maintenanceUnits,
   propertiesOf,
+  recentLog,
   runsOtherThan,
   type Service,
   serviceOf,
@@ -35,34 +35,34 @@ import {
 } from "./services.ts";
 import { type InstalledUnits, installUnits } from "./unit-files.ts";
 
-/** The slowest first checks take 20 s, and longer on a host that trains. */
-const readyMs = 60_000;
+/** The slowest first checks take 20 s, or longer during training. */
+const readyTimeoutMs = 60_000;
 
 interface Start {
   readonly config: ServiceConfig;
   readonly service: Service;
-  /** The folder of the program that it is to run. */
-  readonly program: string;
-  /** This run has changed what it reads. */
+  /** The installation to run. */
+  readonly installDir: string;
+  /** Whether this run has changed any of its files. */
   readonly isChanged: boolean;
-  /** It is no failure if it cannot work yet, unless it did before. */
+  /** Not being ready is acceptable, unless it was ready before. */
   readonly mayWait: boolean;
 }
 
-/** Lets systemd run the programs of the plan. @returns what people should know */
+/** Starts the planned services with systemd. @returns notes for the operator */
 export async function startServices(
   plan: Plan,
   units: readonly Service[],
-  { program, isChanged }: Pick<Start, "program" | "isChanged">,
+  { installDir, isChanged }: Pick<Start, "installDir" | "isChanged">,
   changes: Changes,
 ): Promise<readonly string[]> {
   const configs = configsOf(plan);
   const notes = [...prepareUser(configs.flatMap(secretsOf), changes)];
   // Before the start, since systemd may find their commands first.
-  removeOtherCopies(program, changes);
-  const installed = prepareUnits(plan, units, program, changes);
+  removeOtherCopies(installDir, changes);
+  const installed = prepareUnits(plan, units, installDir, changes);
   notes.push(...installed.notes);
-  // All before the first start, which may fail: the next run does what is enabled.
+  // Enable all before starting any: a start may fail, and the next run derives the host's role from the enabled units.
   const fresh = configs
     .map(({ program }) => serviceOf(program, units))
     .flatMap(({ name, isEnabled }) => (isEnabled ? [] : [name]));
@@ -76,12 +76,12 @@ export async function startServices(
     const service = serviceOf(config.program, units);
     notes.push(
       ...(await startService(
-        { config, service, program, mayWait, isChanged: isChanged || installed.needsRestart },
+        { config, service, installDir, mayWait, isChanged: isChanged || installed.needsRestart },
         changes,
       )),
     );
   }
-  const daemons = join(systemPlaces.settingsFolder, "daemons.yaml");
+  const daemons = join(systemPaths.configDirectory, "daemons.yaml");
   if (
     plan.agent?.daemonsFile === null &&
     existsSync(daemons) &&
@@ -96,7 +96,7 @@ export async function startServices(
 function prepareUnits(
   plan: Plan,
   units: readonly Service[],
-  program: string,
+  installDir: string,
   changes: Changes,
 ): InstalledUnits {
   const drives = driveUnits();
@@ -111,10 +111,10 @@ function prepareUnits(
     ...units.filter(({ app }) => apps.includes(app)),
     ...helpers.flat().filter(({ name }) => !name.endsWith("@")),
   ];
-  const installed = installUnits({ all: [...units, ...drives, ...maintenance], used }, program, changes);
+  const installed = installUnits({ all: [...units, ...drives, ...maintenance], used }, installDir, changes);
   for (const { name } of used) {
     const [, command] = /\bpath=(\S+)/.exec(propertiesOf(name, "ExecStart").ExecStart ?? "") ?? [];
-    if (command !== undefined) keepCommand(command, program, changes);
+    if (command !== undefined) keepCommand(command, installDir, changes);
   }
   // The agent's unit starts them too, but not while a reload is deferred. A timer that outlived a rollback has saved nothing since.
   const hasChanges = changes.made.length > 0;
@@ -125,46 +125,48 @@ function prepareUnits(
 }
 
 /**
- * Starts a service, or starts it again where its program, unit, settings or keys are newer than it. Then waits until it can work.
+ * Starts a service, or restarts it if its build, unit, configuration or keys have changed. Then waits until it is ready.
  *
- * @returns what people should know
- * @throws RingRiftError when it does not come up
+ * @returns notes for the operator
+ * @throws RingRiftError if it fails to start
  */
 async function startService(
-  { config, service, program, isChanged, mayWait }: Start,
+  { config, service, installDir, isChanged, mayWait }: Start,
   changes: Changes,
 ): Promise<readonly string[]> {
   const { name } = service;
   const files = [
-    join(program, "dist/build-id"),
+    join(installDir, "dist/build-id"),
     unitFile(service),
-    ...additionsOf(service),
-    systemPlaces.settings,
-    systemPlaces.ca,
+    ...dropInsOf(service),
+    systemPaths.settings,
+    systemPaths.ca,
     ...secretsOf(config).filter((path) => !certificateFilesOf(config).includes(path)),
   ];
-  const runs = service.startedAtMs !== null;
-  const wasReady = runs && (await whatIsMissing(config))?.length === 0;
-  const node = ofNpm.includes(program) ? process.execPath : join(program, "bin/node");
-  if (!runs || isChanged || isOlderThan(service, files) || runsOtherThan(service, node)) {
+  const isRunning = service.startedAtMs !== null;
+  const wasReady = isRunning && (await readinessProblems(config))?.length === 0;
+  const node = npmInstallDirs.includes(installDir) ? process.execPath : join(installDir, "bin/node");
+  if (!isRunning || isChanged || isOlderThan(service, files) || runsOtherThan(service, node)) {
     const daemons =
-      runs && config.program === "node-agent" && name !== unitWithDaemons ? await runningDaemons(config) : [];
+      isRunning && config.program === "node-agent" && name !== unitWithDaemons
+        ? await runningDaemons(config)
+        : [];
     if (daemons.length > 0)
       return [
         `${name} was not restarted because that would terminate its daemons: ${daemons.join(", ")}. When it is safe to do so, run: sudo systemctl restart ${name}`,
       ];
-    if (name !== unitWithDaemons) takeData(config.program, changes);
-    changes.make(`${runs ? "restart" : "start"} ${name}`, () => run("systemctl", "restart", name));
+    if (name !== unitWithDaemons) chownDataDirectory(config.program, changes);
+    changes.make(`${isRunning ? "restart" : "start"} ${name}`, () => run("systemctl", "restart", name));
   }
-  if (changes.isDry) return [];
+  if (changes.isDryRun) return [];
   // An etcd outage must not block an upgrade, even of a single server.
-  return await waitForService(config, !wasReady && (mayWait || (runs && usesEtcd(config))), mayWait);
+  return await waitForService(config, !wasReady && (mayWait || (isRunning && usesEtcd(config))), mayWait);
 }
 
 /** @throws RingRiftError for a file that the sandbox of the server hides */
-export function needReadableSecrets({ server }: Plan, units: readonly Service[]): void {
-  // People may have opened the sandbox.
-  if (server === null || additionsOf(serviceOf(server.program, units)).length > 0) return;
+export function assertSecretsReadable({ server }: Plan, units: readonly Service[]): void {
+  // A drop-in may have relaxed the sandbox.
+  if (server === null || dropInsOf(serviceOf(server.program, units)).length > 0) return;
   const files = [
     ...secretsOf(server),
     ...etcdFilesOf(server),
@@ -175,13 +177,13 @@ export function needReadableSecrets({ server }: Plan, units: readonly Service[])
   if (hidden !== undefined)
     throw new RingRiftError(`${hidden} is not accessible from the server's systemd sandbox.`, {
       code: "FILE_HIDDEN",
-      nextStep: `Move the file to ${systemPlaces.settingsFolder} and update its path in the configuration.`,
+      nextStep: `Move the file to ${systemPaths.configDirectory} and update its path in the configuration.`,
     });
   const denied = certificateFilesOf(server).find((path) => !isManaged(path) && isDeniedToUser(path));
   if (denied !== undefined)
     throw new RingRiftError(`The service user ${user} cannot read ${denied}.`, {
       code: "FILE_HIDDEN",
-      nextStep: `Grant that user read access, or put the file in ${systemPlaces.settingsFolder}.`,
+      nextStep: `Grant that user read access, or put the file in ${systemPaths.configDirectory}.`,
     });
 }
 
@@ -194,7 +196,7 @@ function secretsOf(config: ServiceConfig): readonly string[] {
 
 /** Files elsewhere may belong to other software, so their owner must not change. */
 function isManaged(path: string): boolean {
-  return path.startsWith(`${systemPlaces.settingsFolder}/`);
+  return path.startsWith(`${systemPaths.configDirectory}/`);
 }
 
 /** The server reloads them without a restart. */
@@ -216,26 +218,26 @@ async function waitForService(
 ): Promise<readonly string[]> {
   const now = (): Service => serviceOf(config.program, services());
   const { restarts } = now();
-  let answeredAt: number | undefined;
-  await waitUntil(readyMs, async () => {
-    const missing = await whatIsMissing(config);
-    if (missing === null) return now().hasFailed || now().restarts > restarts;
-    answeredAt ??= performance.now();
-    if (missing.length === 0 || (await isWaitingToBeAdded(config))) return true;
-    return performance.now() - answeredAt > 8000 && (mayWait || (await migrationProblem(config)) !== null);
+  let respondedAt: number | undefined;
+  await waitUntil(readyTimeoutMs, async () => {
+    const problems = await readinessProblems(config);
+    if (problems === null) return now().hasFailed || now().restarts > restarts;
+    respondedAt ??= performance.now();
+    if (problems.length === 0 || (await isWaitingToBeAdded(config))) return true;
+    return performance.now() - respondedAt > 8000 && (mayWait || (await migrationProblem(config)) !== null);
   });
-  const [missing, service] = [await whatIsMissing(config), now()];
-  if (missing === null)
+  const [problems, service] = [await readinessProblems(config), now()];
+  if (problems === null)
     throw new RingRiftError(
-      `${service.name} is not responding at ${ownUrl(config)}. Recent log output:\n${lastLines(service)}`,
+      `${service.name} is not responding at ${serviceUrl(config)}. Recent log output:\n${recentLog(service)}`,
       {
         code: "SERVICE_FAILED",
         nextStep: "Fix the error, then rerun this command.",
       },
     );
-  if (missing.length === 0 || (await isWaitingToBeAdded(config))) return [];
+  if (problems.length === 0 || (await isWaitingToBeAdded(config))) return [];
   const migration = await migrationProblem(config);
-  if (migration === null) return [notReadyNote(config, service, missing, mayWait)];
+  if (migration === null) return [notReadyNote(config, service, problems, mayWait)];
   // The other servers come next, which the final report explains.
   if (hasPeers) return [];
   throw new RingRiftError(`${migration.summary}.`, { code: "SERVICE_NOT_READY", nextStep: migration.action });
@@ -245,10 +247,10 @@ async function waitForService(
 function notReadyNote(
   config: ServiceConfig,
   service: Service,
-  missing: readonly string[],
+  problems: readonly string[],
   mayWait: boolean,
 ): string {
-  const problem = `${service.name} is running but not ready: ${missing.join("; ")}.`;
+  const problem = `${service.name} is running but not ready: ${problems.join("; ")}.`;
   const condition = usesEtcd(config) ? "it can use etcd" : "a majority of servers are running";
   if (mayWait) return `${problem} It recovers automatically once ${condition}.`;
   const nextStep =

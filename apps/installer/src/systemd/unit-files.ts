@@ -1,11 +1,11 @@
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { RingRiftError } from "@ringrift/protocol";
-import { ofNpm, thisProgram } from "../distribution/installed-builds.ts";
+import { npmInstallDirs, runningInstallDir } from "../distribution/installed-builds.ts";
 import { type Changes, fileExists, textOf } from "../host/changes.ts";
 import { run } from "../host/run-command.ts";
 import { reloadRisk } from "./gpu-containers.ts";
-import { additionsOf, isOlderThan, propertiesOf, type Unit, unitFile } from "./services.ts";
+import { dropInsOf, isOlderThan, propertiesOf, type Unit, unitFile } from "./services.ts";
 import { hasSameDirectives, unitText } from "./unit-text.ts";
 
 /** Exists while services run with outdated unit definitions. A reboot loads the new ones and clears /run. */
@@ -25,14 +25,14 @@ export interface InstalledUnits {
  */
 export function installUnits(
   { all, used }: { readonly all: readonly Unit[]; readonly used: readonly Unit[] },
-  program: string,
+  installDir: string,
   changes: Changes,
 ): InstalledUnits {
   const wasPending = fileExists(pendingMarker);
-  const written = writeUnits(all, program, changes);
-  if (!used.some((unit) => isOutdated(unit, written.includes(unit), wasPending, changes.isDry)))
+  const written = writeUnits(all, installDir, changes);
+  if (!used.some((unit) => isOutdated(unit, written.includes(unit), wasPending, changes.isDryRun)))
     return finishReload(wasPending, changes);
-  if (!changes.isDry) {
+  if (!changes.isDryRun) {
     mkdirSync(dirname(pendingMarker), { recursive: true });
     writeFileSync(pendingMarker, "");
   }
@@ -42,16 +42,16 @@ export function installUnits(
   return finishReload(true, changes);
 }
 
-function finishReload(needsRestart: boolean, { isDry }: Changes): InstalledUnits {
-  if (!isDry) rmSync(pendingMarker, { force: true });
+function finishReload(needsRestart: boolean, { isDryRun }: Changes): InstalledUnits {
+  if (!isDryRun) rmSync(pendingMarker, { force: true });
   return { needsRestart, notes: [] };
 }
 
-function deferReload(risk: string, used: readonly Unit[], { isDry }: Changes): InstalledUnits {
-  const problem = `The systemd reload ${isDry ? "would be" : "is"} deferred: ${risk}, and a reload can revoke GPUs from running containers.`;
+function deferReload(risk: string, used: readonly Unit[], { isDryRun }: Changes): InstalledUnits {
+  const problem = `The systemd reload ${isDryRun ? "would be" : "is"} deferred: ${risk}, and a reload can revoke GPUs from running containers.`;
   const nextStep =
     "Run `sudo ringrift up` again when no container uses GPUs. The next reboot also applies the units.";
-  const missing = isDry ? undefined : used.find(isCachedAsMissing);
+  const missing = isDryRun ? undefined : used.find(isCachedAsMissing);
   if (missing !== undefined)
     throw new RingRiftError(`${problem} systemd cannot start ${missing.name} without it.`, {
       code: "SERVICE_FAILED",
@@ -64,11 +64,11 @@ function deferReload(risk: string, used: readonly Unit[], { isDry }: Changes): I
 }
 
 /** @returns the units whose files changed */
-function writeUnits(all: readonly Unit[], program: string, changes: Changes): readonly Unit[] {
+function writeUnits(all: readonly Unit[], installDir: string, changes: Changes): readonly Unit[] {
   const systemdVersion = Number(/\d+/.exec(run("systemctl", "--version"))?.[0]);
-  const host = { systemdVersion, isNpm: ofNpm.includes(program) };
+  const host = { systemdVersion, isNpm: npmInstallDirs.includes(installDir) };
   return all.filter((unit) => {
-    const shipped = readFileSync(join(thisProgram, "deploy/systemd", basename(unitFile(unit))), "utf8");
+    const shipped = readFileSync(join(runningInstallDir, "deploy/systemd", basename(unitFile(unit))), "utf8");
     const text = unitText(shipped, host);
     // Any write makes systemd require a reload, which a changed comment does not justify.
     if (unit.isMasked || hasSameDirectives(textOf(unitFile(unit)) ?? "", text)) return false;
@@ -76,12 +76,12 @@ function writeUnits(all: readonly Unit[], program: string, changes: Changes): re
   });
 }
 
-function isOutdated(unit: Unit, isWritten: boolean, wasPending: boolean, isDry: boolean): boolean {
+function isOutdated(unit: Unit, isWritten: boolean, wasPending: boolean, isDryRun: boolean): boolean {
   if (unit.isMasked) return false;
-  if (!unit.isLoaded) return !isDry && isCachedAsMissing(unit);
+  if (!unit.isLoaded) return !isDryRun && isCachedAsMissing(unit);
   if (isWritten) return true;
   const { NeedDaemonReload, DropInPaths = "" } = propertiesOf(unit.name, "NeedDaemonReload", "DropInPaths");
-  const dropIns = additionsOf(unit);
+  const dropIns = dropInsOf(unit);
   // NeedDaemonReload misses a new drop-in directory.
   if (dropIns.some((path) => textOf(path) && !DropInPaths.includes(`/${basename(path)}`))) return true;
   if (NeedDaemonReload !== "yes") return false;

@@ -1,6 +1,6 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { askOwn } from "@ringrift/installer/internal";
+import { requestService } from "@ringrift/installer/internal";
 import { repairScene } from "./repair-scene.ts";
 import { actor, type Scene, type Stage } from "./stage.ts";
 
@@ -111,11 +111,11 @@ export const scenes: readonly Scene[] = [
       const { trainerFails, agentUrl } = actor(stage, 1);
       writeFileSync(trainerFails, "");
       // Screens tell of a pause only where a trainer asks.
-      askOwn(`${agentUrl}/v1/pipeline/gate`, 60_000).catch(() => undefined);
+      requestService(`${agentUrl}/v1/pipeline/gate`, 60_000).catch(() => undefined);
       return async () => {
         rmSync(trainerFails, { force: true });
         // It would be tried again by itself, but only minutes later.
-        await askOwn(`${agentUrl}/v1/daemons/trainer/restart`, 300_000, {});
+        await requestService(`${agentUrl}/v1/daemons/trainer/restart`, 300_000, {});
       };
     },
   },

@@ -1,4 +1,4 @@
-import type { Program } from "@ringrift/installer/internal";
+import type { ServiceProcess } from "@ringrift/installer/internal";
 import type { Repair } from "@ringrift/protocol/internal";
 import type { TrainingHost } from "../training-host/training-host.ts";
 import type { TrainingRun } from "../training-host/training-run.ts";
@@ -6,7 +6,7 @@ import type { SimulatedSlurm } from "./slurm.ts";
 
 /** A host that can be played with: its agent, and what the agent sees. */
 export interface Actor {
-  readonly agent: Program;
+  readonly agent: ServiceProcess;
   readonly host: TrainingHost;
   readonly agentUrl: string;
   /** While this file exists, the host's trainer fails. */
@@ -14,13 +14,13 @@ export interface Actor {
 }
 
 export interface Stage {
-  readonly servers: readonly Program[];
+  readonly servers: readonly ServiceProcess[];
   /** At least twelve, of which the last has free GPUs. */
   readonly actors: readonly Actor[];
   /** That of job 88121. */
   readonly run: TrainingRun;
   /** The leader; null without one, or when no server answers. */
-  leader(): Promise<Program | null>;
+  leader(): Promise<ServiceProcess | null>;
   readonly slurm: SimulatedSlurm;
   /** Replaces the rules file of all servers. */
   setRules(rules: object): void;

@@ -2,7 +2,7 @@
 // while the file named by its first argument exists. The others are the agent's URL and its rank.
 
 import { existsSync } from "node:fs";
-import { askOwn } from "@ringrift/installer/internal";
+import { requestService } from "@ringrift/installer/internal";
 
 const [failing = "", agent = "", rank] = process.argv.slice(2);
 let step = 0;
@@ -16,7 +16,7 @@ setInterval(() => {
   const loss = 2 / Math.sqrt(step + 1);
   if (step % 5 !== 0) return;
   console.log(`step ${step} loss ${loss.toFixed(3)}`);
-  askOwn(`${agent}/v1/pipeline/training`, 1000, { step, loss, rank: Number(rank) }).catch((error: unknown) =>
-    console.error(`agent is not responding: ${String(error)}`),
+  requestService(`${agent}/v1/pipeline/training`, 1000, { step, loss, rank: Number(rank) }).catch(
+    (error: unknown) => console.error(`agent is not responding: ${String(error)}`),
   );
 }, 1000);
