@@ -7,6 +7,7 @@ import {
   existsSync,
   mkdirSync,
   openSync,
+  readSync,
   renameSync,
   rmSync,
   statfsSync,
@@ -46,7 +47,7 @@ export type SqlOrder =
   | { readonly type: "close" };
 
 export interface SqlFailure {
-  readonly kind: /** The file cannot be read. */
+  readonly kind: /** The content is invalid. */
     | "damaged"
     /** Another version or another program made it. */
     | "foreign"
@@ -79,11 +80,50 @@ interface OpenFile {
   readonly statements: Map<string, StatementSync>;
 }
 let file: OpenFile | null = null;
+let lastOpen: Extract<SqlOrder, { type: "open" }> | null = null;
+let lastScan: { readonly failure: SqlFailure | null; readonly validUntil: number } | null = null;
 const maxStatements = 200;
 
 parentPort?.on("message", ({ id, order }: { readonly id: number; readonly order: SqlOrder }) => {
-  parentPort?.postMessage({ id, result: carryOut(order) } satisfies SqlAnswer);
+  parentPort?.postMessage({ id, result: withConfirmedDamage(order) } satisfies SqlAnswer);
 });
+
+/** SQLite also reports EIO as corruption. Damage counts only if every byte is readable and the order fails again. */
+function withConfirmedDamage(order: SqlOrder): SqlAnswer["result"] {
+  if (order.type === "open") lastOpen = order;
+  const result = carryOut(order);
+  if (!("kind" in result) || result.kind !== "damaged" || lastOpen === null) return result;
+  // Closing a second descriptor would release SQLite's lock.
+  carryOut({ type: "close" });
+  const startedAt = performance.now();
+  if (lastScan === null || startedAt >= lastScan.validUntil) {
+    const failure = readFailure(lastOpen.path) ?? readFailure(`${lastOpen.path}-wal`);
+    // A scan can outlast the order's timeout, so the next order must not repeat a slow one.
+    lastScan = { failure, validUntil: startedAt + 10 * (performance.now() - startedAt) };
+  }
+  const { failure } = lastScan;
+  if (failure !== null) return failure;
+  const reopened = carryOut(lastOpen);
+  const repeated = order.type === "open" || "kind" in reopened ? reopened : carryOut(order);
+  if (!("kind" in repeated)) lastScan = null;
+  return repeated;
+}
+
+function readFailure(path: string): SqlFailure | null {
+  const buffer = Buffer.allocUnsafe(1024 * 1024);
+  try {
+    const descriptor = openSync(path, "r");
+    try {
+      for (let position = 0, count = 1; count > 0; position += count)
+        count = readSync(descriptor, buffer, { position });
+    } finally {
+      closeSync(descriptor);
+    }
+    return null;
+  } catch (error) {
+    return codeOf(error) === "ENOENT" ? null : failureOf(error);
+  }
+}
 
 function carryOut(order: SqlOrder): SqlAnswer["result"] {
   try {
@@ -161,7 +201,7 @@ function touch(path: string): boolean {
     return true;
   } catch (error) {
     const code = codeOf(error);
-    if ((code === "EROFS" || code === "EACCES") && existsSync(path) && !existsSync(`${path}-wal`))
+    if ((code === "EROFS" || code === "EACCES") && existsSync(path) && identityOf(`${path}-wal`) === null)
       return false;
     throw error;
   }
