@@ -442,6 +442,9 @@ importers:
       '@ringrift/endpoints':
         specifier: workspace:*
         version: link:../packages/endpoints
+      '@ringrift/files':
+        specifier: workspace:*
+        version: link:../packages/files
       '@ringrift/health-server':
         specifier: workspace:*
         version: link:../apps/health-server

@@ -1,7 +1,7 @@
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import type { Notification, ReceiverSettings } from "@ringrift/protocol";
-import { afterEach, describe, expect, it } from "vitest";
+import { afterEach, describe, expect, it, vi } from "vitest";
 import { AlertMessages, type AlertSource } from "./alert-messages.ts";
 import { notification } from "./notification.test.kit.ts";
 import { startMailServer } from "./receivers/email/mail-server.test.kit.ts";
@@ -81,7 +81,12 @@ class Server {
   receivers: readonly ReceiverSettings[] = [];
   readonly messages: AlertMessages;
 
-  constructor() {
+  constructor(
+    file: ConstructorParameters<typeof AlertMessages>[0]["file"] = {
+      load: () => null,
+      save: () => undefined,
+    },
+  ) {
     const source: AlertSource = {
       notifications: () => this.notifications,
       changeNotification: (id, next) => {
@@ -101,7 +106,7 @@ class Server {
       pageUrl: null,
       nowSeconds: () => this.now,
       wallSeconds: () => this.now,
-      file: { load: () => null, save: () => undefined },
+      file,
     });
   }
 
@@ -421,4 +426,14 @@ describe("without a leader for a minute", () => {
     await second.until(() => second.now > later);
     expect(left.titles).toEqual([]);
   });
+});
+
+it("resolves a leader outage whose file was unreadable at startup", () => {
+  const file = { load: vi.fn(), save: vi.fn() };
+  const server = new Server(file);
+  const outage = notification();
+  file.load.mock.lastCall?.[0]({ outage });
+  expect(file.save).toHaveBeenLastCalledWith({ outage });
+  server.messages.run();
+  expect(file.save.mock.lastCall?.[0].outage?.isOver).not.toBe(false);
 });
