@@ -6,7 +6,8 @@ export const programFaults = faultsOfPart({
   agent_cannot_save: {
     title: "Agent data directory not writable",
     severity: "warning",
-    meaning: "The agent cannot write to its data directory. Checks and daemons keep running.",
+    meaning:
+      "The agent cannot write to its data directory, or cannot read a state file in it. Checks and daemons keep running.",
     howToTell:
       "To test write access, run `ringrift doctor` on the node as the agent's user and with the agent's settings.",
     action: "Free up disk space for the data directory, or make it writable.",
@@ -15,7 +16,7 @@ export const programFaults = faultsOfPart({
   agent_file_damaged: {
     title: "Agent state file corrupted",
     severity: "warning",
-    meaning: "The agent could not read one of its state files. It renamed the file and started without it.",
+    meaning: "The agent found a corrupt state file. It renamed the file and started without it.",
     howToTell: "`ringrift node NODE` identifies the file.",
     action: "Check the disk that holds the agent's data directory. The fault clears after 24 hours.",
     looks: 1,
@@ -44,7 +45,7 @@ export const programFaults = faultsOfPart({
     title: "Server data directory not writable",
     severity: "warning",
     meaning:
-      "The server cannot write to its data directory. It continues to serve requests, but does not take part in elections while it cannot persist its vote. It recovers automatically once writes succeed.",
+      "The server cannot write to its data directory, or cannot read a state file in it. It continues to serve requests, but does not take part in elections while it cannot persist its vote. It recovers automatically once writes succeed.",
     howToTell: "`ringrift node SERVER` shows the error. `df -h` on its host shows whether the disk is full.",
     action:
       "Make the data directory writable by the server's user, free up disk space, or set RINGRIFT_DATA_DIR to another directory.",
@@ -53,7 +54,7 @@ export const programFaults = faultsOfPart({
     title: "Server state file corrupted",
     severity: "warning",
     meaning:
-      "The server could not read one of its state files. It renamed the file and recovered the state from the other servers.",
+      "The server found a corrupt state file. It renamed the file and recovered the state from the other servers.",
     howToTell: "`ringrift node SERVER` identifies the file.",
     action:
       "This is expected after a downgrade. Otherwise, check the disk that holds the server's data directory. The fault clears after 24 hours.",
