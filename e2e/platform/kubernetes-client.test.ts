@@ -37,9 +37,9 @@ afterAll(async () => {
   rmSync(directory, { recursive: true });
 });
 
-async function watch(credentials: Credentials, resourceVersion: string): Promise<string[]> {
+async function watch(credentials: Credentials, resourceVersion: string, list = path): Promise<string[]> {
   const events: string[] = [];
-  const result = await watchObjects(credentials, name, path, {
+  const result = await watchObjects(credentials, name, list, {
     resourceVersion,
     timeoutSeconds: 4,
     signal: new AbortController().signal,
@@ -50,7 +50,7 @@ async function watch(credentials: Credentials, resourceVersion: string): Promise
   return [...events, result];
 }
 
-it("a watch continues a paginated list without a gap, and an old version expires", async () => {
+it("a watch continues a paginated list without a gap", async () => {
   const names = Array.from({ length: 260 }, (_, index) => `c${100 + index}`);
   // The API server compresses responses from 128 KiB.
   for (const name of names)
@@ -61,7 +61,26 @@ it("a watch continues a paginated list without a gap, and an old version expires
   await kubernetes.ask("PATCH", `${path}/new`, { data: { a: "b" } });
   await kubernetes.ask("DELETE", `${path}/new`);
   expect(await watch(admin, resourceVersion)).toEqual(["ADDED new", "MODIFIED new", "DELETED new", "closed"]);
-  expect((await watch(admin, "1")).at(-1)).toBe("expired");
+});
+
+it("a version from before the server's cache has expired", async () => {
+  // The cache of a custom resource starts with its definition.
+  const version = {
+    name: "v1",
+    served: true,
+    storage: true,
+    schema: { openAPIV3Schema: { type: "object" } },
+  };
+  await kubernetes.ask("POST", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", {
+    metadata: { name: "runs.example.com" },
+    spec: {
+      group: "example.com",
+      scope: "Cluster",
+      names: { plural: "runs", kind: "Run" },
+      versions: [version],
+    },
+  });
+  await expect.poll(() => watch(admin, "1", "/apis/example.com/v1/runs")).toEqual(["expired"]);
 });
 
 it("a missing permission differs from an invalid token", async () => {
@@ -73,10 +92,11 @@ it("a missing permission differs from an invalid token", async () => {
 });
 
 it("an open watch does not keep the process alive", async () => {
+  const { resourceVersion } = await listObjects(admin, name, "/api/v1/pods");
   const script = `
     const client = await import("${new URL("../../packages/kubernetes-client/src/internal.ts", import.meta.url)}");
     const timer = setInterval(() => {}, 1000);
-    const options = { resourceVersion: "0", signal: new AbortController().signal, onOpen: () => clearInterval(timer), onVersion() {} };
+    const options = { resourceVersion: "${resourceVersion}", signal: new AbortController().signal, onOpen: () => clearInterval(timer), onVersion() {} };
     client.watchObjects(await client.loadCredentials(process.env), null, "/api/v1/pods", options).then(console.log);`;
   const child = startCommand(process.execPath, ["--input-type=module", "--eval", script], { KUBECONFIG });
   expect([await child.exited, child.output()]).toEqual([0, ""]);

@@ -19,6 +19,7 @@ const eventSchema = z.discriminatedUnion("type", [
 ]);
 
 interface WatchOptions<T> {
+  /** From a list or `onVersion`. With an old etcd, Kubernetes 1.34 rejects "0". */
   readonly resourceVersion: string;
   /** Ends the watch as "closed". */
   readonly signal: AbortSignal;
