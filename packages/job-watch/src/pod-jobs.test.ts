@@ -32,6 +32,8 @@ it.each<[Labels, string | null]>([
   [{ ...ofJob, "team/run": "" }, "inner"],
   [ofGroup, "vllm-0"],
   [{ ...ofGroup, "team/run": "own" }, "own"],
+  [{ "kueue.x-k8s.io/pod-group-name": "run" }, "run"],
+  [{ ...ofGroup, "kueue.x-k8s.io/pod-group-name": "vllm-0-1a2b3" }, "vllm-0"],
   [ofSet, null],
   [{ app: "web" }, null],
   [null, null],

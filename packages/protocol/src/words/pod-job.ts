@@ -8,6 +8,7 @@ const usualLabels = [
   "volcano.sh/job-name",
   "batch.kubernetes.io/job-name",
   "job-name",
+  "kueue.x-k8s.io/pod-group-name",
 ];
 
 /** The job that a pod's labels name. Null for a standalone pod. */
