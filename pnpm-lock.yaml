@@ -154,6 +154,9 @@ importers:
       '@ringrift/protocol':
         specifier: workspace:*
         version: link:../../packages/protocol
+      '@ringrift/scheduler':
+        specifier: workspace:*
+        version: link:../../packages/scheduler
       commander:
         specifier: 'catalog:'
         version: 15.1.0
@@ -366,6 +369,9 @@ importers:
       '@ringrift/protocol':
         specifier: workspace:*
         version: link:../../packages/protocol
+      '@ringrift/scheduler':
+        specifier: workspace:*
+        version: link:../../packages/scheduler
       hono:
         specifier: 'catalog:'
         version: 4.13.19
@@ -669,6 +675,9 @@ importers:
       '@ringrift/protocol':
         specifier: workspace:*
         version: link:../protocol
+      '@ringrift/scheduler':
+        specifier: workspace:*
+        version: link:../scheduler
 
   packages/jobs:
     dependencies:

@@ -67,6 +67,7 @@ export const narrowed: Readonly<Record<string, readonly string[]>> = {
     "@ringrift/mesh",
     "@ringrift/probes",
     "@ringrift/program",
+    "@ringrift/scheduler",
   ],
 };
 

@@ -238,6 +238,22 @@ export const suites: readonly Suite[] = [
   },
   // Agents of other suites would find its OOM kill in the kernel log.
   {
+    name: "job-ends",
+    tier: "full",
+    include: platform("slurm-job-ends"),
+    needs: [
+      "root",
+      "munged",
+      "slurmctld",
+      "slurmd",
+      "slurmdbd",
+      "srun",
+      "mariadbd",
+      "Slurm 24.11",
+      "patchelf",
+    ],
+  },
+  {
     name: "job-failures",
     tier: "full",
     include: platform("job-failures"),

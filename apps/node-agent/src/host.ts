@@ -10,7 +10,6 @@ import {
 } from "@ringrift/daemon-supervisor";
 import { createJobStacks, createPodJobs, type JobStackWatch } from "@ringrift/job-watch/internal";
 import { readPodLabels } from "@ringrift/kubernetes-client";
-import { readPodEnd } from "@ringrift/kubernetes-client/internal";
 import { Circuits, circuitFaults, type StageDefinition, stageFaults } from "@ringrift/pipeline";
 import type { ProgramContext } from "@ringrift/program";
 import {
@@ -20,6 +19,7 @@ import {
   type JobOwner,
   type SomeFacts,
 } from "@ringrift/protocol";
+import { readPodEnd } from "@ringrift/scheduler/internal/job-ends";
 import type { AgentMemory } from "./agent-memory.ts";
 import { createDrills, type Drills } from "./drills.ts";
 import { createHostReport, type HostReport } from "./host-report.ts";

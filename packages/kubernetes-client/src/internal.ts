@@ -4,4 +4,3 @@ export { roleStep } from "./api-errors.ts";
 export { loadCredentials } from "./credentials.ts";
 export { listObjects } from "./object-list.ts";
 export { watchObjects } from "./object-watch.ts";
-export { readPodEnd } from "./pod-end.ts";

@@ -7,6 +7,7 @@ export { entryStatusText, type Manifest } from "./bundle/manifest.ts";
 export { saveEvidence } from "./bundle/save-evidence.ts";
 export { assertRootOnly, loadMaintenanceConfig, maintenanceFileOf } from "./config/maintenance-config.ts";
 export type { MaintenanceOptions } from "./config/maintenance-options.ts";
+export { listProcesses, schedulersAmong } from "./host/host-processes.ts";
 export { inspectHost } from "./host/inspect-host.ts";
 export { createValidationCheck } from "./host/validation-lock.ts";
 export type { HostActions, HostInspection } from "./host-actions.ts";

@@ -18,6 +18,7 @@ import { checkMaintenanceFile } from "./maintenance-file.ts";
 import { type ServerSecurity, securityFindings } from "./security-findings.ts";
 import { type Asker, testConnection } from "./server-connection.ts";
 import { type KnownMember, ServerPages } from "./server-http.ts";
+import { checkSlurmJobs } from "./slurm-jobs.ts";
 
 export interface DoctorQuestion {
   readonly flags: Readonly<Record<string, string | undefined>>;
@@ -55,9 +56,10 @@ export async function examineHost(question: DoctorQuestion): Promise<Diagnosis> 
             heartbeatIntervalMs: config.heartbeatIntervalSeconds * 1000,
             trust: credentials,
           };
-    const [gpus, kernelLog, port, connections] = await Promise.all([
+    const [gpus, kernelLog, slurmJobs, port, connections] = await Promise.all([
       probes.gpus(),
       probes.kernelLog(),
+      checkSlurmJobs(config, question.env, timeoutMs),
       checkPort(config, http, timeoutMs),
       Promise.all(servers.map((server) => checkServer(server, { agent, timeoutMs }, http, config.nodeId))),
     ]);
@@ -79,6 +81,7 @@ export async function examineHost(question: DoctorQuestion): Promise<Diagnosis> 
         port.finding,
         ...gpus,
         kernelLog,
+        ...slurmJobs,
         driveFinding(drives),
         ...connections.map(({ connection }) => connection),
         ...securityFindings(connections.flatMap(({ security }) => security ?? [])),

@@ -2,6 +2,7 @@
 import { type JobOutcome, type LinkedFault, rankEnds, type Verdict } from "@ringrift/protocol/internal";
 import { describeFinding, type FindingDescription } from "../core/description.ts";
 import { type Diagnosis, diagnoseLogs } from "../core/judge/diagnosis.ts";
+import { evictionCauses } from "./evictions.ts";
 import { faultRole, faultWindowSeconds, isFatal, isFresh } from "./fault-role.ts";
 
 export interface Cause {
@@ -47,6 +48,8 @@ export function findCause(evidence: JobEvidence): Cause {
   return (
     failedGpu(evidence) ??
     oomKill(evidence) ??
+    evictedPod(evidence, "job") ??
+    evictedPod(evidence, "node") ??
     lostNode(evidence) ??
     schedulerStop(evidence) ??
     corroboratedFault(evidence) ??
@@ -114,6 +117,15 @@ function oomKill(evidence: JobEvidence): Cause | null {
   return { verdict: "job", summary: "The job was OOM-killed", rank, node, action: moreMemory };
 }
 
+function evictedPod({ parts }: JobEvidence, verdict: Verdict): Cause | null {
+  const [first, ...others] = parts.flatMap(({ scheduler, nodeId }) => {
+    const cause = scheduler?.eviction && evictionCauses[scheduler.eviction];
+    return cause?.verdict === verdict ? { ...cause, rank: null, node: nodeId } : [];
+  });
+  if (first === undefined) return null;
+  return others.length === 0 ? first : { ...first, node: null };
+}
+
 function lostNode(evidence: JobEvidence): Cause | null {
   const { parts } = evidence;
   const isNodeFail = parts.some(({ scheduler }) => scheduler?.state === "node_fail");
@@ -133,7 +145,7 @@ function lostNode(evidence: JobEvidence): Cause | null {
   const what = part?.nodeLoss === "restarted" ? "restarted" : "stopped responding";
   const summary =
     part === undefined
-      ? "Slurm reported a node failure"
+      ? `${parts[0]?.job.kind === "kubernetes" ? "Kubernetes" : "Slurm"} reported a node failure`
       : lost.length > 1
         ? `${lost.length} nodes ${what}`
         : `The node ${what}`;
@@ -161,6 +173,7 @@ function schedulerStop(evidence: JobEvidence): Cause | null {
       logs.flat().some((finding) => describeFinding(finding)?.verdict === "scheduler"),
     );
   if (hasFailedBefore && blames(evidence, "job", "node", "network", "storage")) return null;
+  if (end.eviction !== undefined) return { ...evictionCauses[end.eviction], rank: null, node: null };
   const rule = describeFinding({
     rule: end.state === "timeout" ? "time_limit" : "preempted",
     line: 0,

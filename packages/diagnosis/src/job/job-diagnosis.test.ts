@@ -98,6 +98,36 @@ it.each<[string, Fields, Fields, string]>([
   expect(diagnose(first, second).verdict).toBe(verdict);
 });
 
+it.each([
+  ["failed", "storage_limit", "job", "gpu-17", "ephemeral-storage"],
+  ["failed", "memory_request", "job", "gpu-17", "memory request"],
+  ["node_fail", "node_pressure", "node", "gpu-17", "gpu-17"],
+  ["node_fail", "node_taint", "node", "gpu-17", "gpu-17"],
+  ["node_fail", "node_shutdown", "node", "gpu-17", "gpu-17"],
+  ["preempted", "api", "scheduler", null, "PodDisruptionBudget"],
+  ["preempted", "other", "scheduler", null, "kubectl get events"],
+] as const)(
+  "explains the eviction %s/%s, although its peers failed",
+  (state, eviction, verdict, node, advice) => {
+    const diagnosis = diagnose(
+      { ...timeout, scheduler: { state: "failed" } },
+      { scheduler: { state, eviction } },
+    );
+    expect(diagnosis).toMatchObject({ verdict, node });
+    expect(diagnosis.advice[0]?.text).toContain(advice);
+  },
+);
+
+it("blames no single node if pods were evicted from several", () => {
+  const evicted = { scheduler: { state: "node_fail", eviction: "node_taint" } } as const;
+  expect(diagnose(evicted, evicted)).toMatchObject({ verdict: "node", node: null });
+});
+
+it("says that Slurm hides the job, unless another node read its state", () => {
+  expect(diagnose({ isHidden: true }).evidence.join()).toContain("PrivateData");
+  expect(diagnose({ isHidden: true }, timeLimit).evidence.join()).not.toContain("PrivateData");
+});
+
 it("recommends no fix when the nodes' logs disagree", () => {
   const diagnosis = diagnose(logged(finding("disk_full", 0)), logged(finding("gpu_oom", 9)));
   expect(diagnosis).toMatchObject({

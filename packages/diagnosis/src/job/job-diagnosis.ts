@@ -10,6 +10,7 @@ import { describeFinding } from "../core/description.ts";
 import { type Cause, collectEvidence, findCause, type JobEvidence } from "./job-cause.ts";
 
 const maxFaults = 4;
+const hiddenState = "The Slurm job state was not read: PrivateData=jobs hides it from the agent";
 
 const unreadOutput: Readonly<Record<Exclude<OutputStatus, "read">, string>> = {
   disabled: "reading it is disabled (readJobOutput)",
@@ -69,6 +70,9 @@ function listEvidence({ parts, log, faults }: JobEvidence, cause: Cause): readon
   return [
     ...(isLogDeciding ? [...ofLogs, ...ofNode] : [...ofNode, ...ofLogs]),
     ...ofScheduler,
+    ...(parts.some(({ isHidden }) => isHidden) && !parts.some(({ scheduler }) => scheduler)
+      ? [hiddenState]
+      : []),
     ...outputNote(parts, ofLogs.length),
   ];
 }

@@ -1,5 +1,6 @@
 import type { JobOfPod } from "@ringrift/probe-kit/internal";
 import type { EndedJob } from "@ringrift/protocol";
+import type { ReadPodEnd } from "@ringrift/scheduler/internal/job-ends";
 import { createJobOutputs } from "../output/job-outputs.ts";
 import { scanReportedErrors } from "../output/scan-output.ts";
 import { isSameProcess, type KnownRank } from "../ranks/known-rank.ts";
@@ -9,7 +10,7 @@ import { nextEndedJobs } from "./ended-jobs.ts";
 import { composeOutcome, type Outcome, type RunOutput } from "./job-outcome.ts";
 import { createLaunches } from "./launches.ts";
 import type { NodeEvidence } from "./linked-faults.ts";
-import { createSchedulerEnd, type ReadPodEnd } from "./scheduler-end.ts";
+import { createSchedulerEnd } from "./scheduler-end.ts";
 
 /** A rank may still redirect its output, and the search for it can time out while a job's start loads the host. */
 const startupSeconds = 120;
@@ -55,7 +56,7 @@ export function createExitWatch(options: ExitWatchOptions): ExitWatch {
   const { hostRoot, nowSeconds } = options;
   const launches = createLaunches(hostRoot, options.jobOfPod);
   const outputs = options.readJobOutput === true ? createJobOutputs(hostRoot, nowSeconds) : null;
-  const ends = new RunEnds(createSchedulerEnd(nowSeconds, options.readPodEnd));
+  const ends = new RunEnds(createSchedulerEnd(options.readPodEnd));
   let endedJobs = options.endedJobsBefore ?? [];
   let seen: readonly KnownRank[] = [];
 

@@ -20,13 +20,22 @@ export interface Exit {
   readonly output: RunOutput;
   readonly faults: readonly LinkedFault[];
   readonly said: EndReason | null;
+  /** Slurm hides the job from this agent. */
+  readonly isHidden?: boolean;
 }
 
 /** Servers discard an event of more than 8,000 characters. The other fields can take 4,000. */
 const maxLogsLength = 3500;
 const nodeRestarted: EndReason = { failed: true, reason: "The node restarted." };
 
-export function composeOutcome({ group: exited, hasRestarted, output, faults, said }: Exit): Outcome {
+export function composeOutcome({
+  group: exited,
+  hasRestarted,
+  output,
+  faults,
+  said,
+  isHidden,
+}: Exit): Outcome {
   const isKilled = ({ pid }: KnownRank): boolean =>
     faults.some(({ kind, subject }) => kind === "out_of_memory" && subject === `process:${pid}`);
   const group = exited.map((rank) => (isKilled(rank) ? { ...rank, end: killedForMemory } : rank));
@@ -44,6 +53,7 @@ export function composeOutcome({ group: exited, hasRestarted, output, faults, sa
     rankIds: [...new Set(group.flatMap(({ rank }) => rank ?? []))].sort((a, b) => a - b).slice(0, 128),
     ...(pods.size > 0 && { pods: [...pods].slice(0, 8) }),
     scheduler: said?.scheduler ?? null,
+    ...(isHidden && { isHidden }),
     ...(hasRestarted && { nodeLoss: "restarted" }),
     faults,
     output: output.status,

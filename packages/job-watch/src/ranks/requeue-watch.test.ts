@@ -7,22 +7,10 @@ import { type KnownRank, type RankReading, seenRank } from "./known-rank.ts";
 import { toNodeRuns } from "./next-ranks.ts";
 import { now, owner, readingOf } from "./rank.test.kit.ts";
 import { createRequeueWatch } from "./requeue-watch.ts";
-import { parseRequeueTarget, requeueOf } from "./slurm-requeue.ts";
+import { requeueOf } from "./run-requeue.ts";
 
 const rank = (fields: Partial<RankReading>): KnownRank =>
   seenRank(undefined, readingOf(0, fields), undefined, now);
-
-it.each([
-  ["a batch job", "7  7  1  1  \n", "7"],
-  ["a requeued job", "7 7 2 1", "7"],
-  ["the last array task", "8 7_0 1 1\n7 7_2 1 1\n9 7_1 1 1", "7_2"],
-  ["an interactive job", "7 7 0 1", null],
-  ["a --no-requeue job", "7 7 1 0", null],
-  ["a heterogeneous job", "7 6+1 1 1", null],
-  ["an unknown job", "", undefined],
-])("finds the requeue target of %s", (_, output, target) => {
-  expect(parseRequeueTarget(output, "7")).toBe(target);
-});
 
 it("falls back to the environment only if it was readable", () => {
   const task = rank({ owner: { ...owner, arrayId: "4711_2" }, appendsOutput: true });

@@ -1,12 +1,11 @@
-import { createProgramRunner } from "@ringrift/probe-kit/internal";
-import { type NodeRun, slurmPath } from "@ringrift/protocol";
+import type { NodeRun } from "@ringrift/protocol";
+import { type RequeueTarget, readRequeueTarget } from "@ringrift/scheduler/internal/job-ends";
 import { isSameRun, type KnownRank } from "./known-rank.ts";
-import { parseRequeueTarget, type RequeueTarget, requeueColumns, requeueOf } from "./slurm-requeue.ts";
+import { requeueOf } from "./run-requeue.ts";
 
 /** Shorter jobs cost Slurm no query. No hang is detected this early. */
 const minAgeSeconds = 30;
 const retrySeconds = 600;
-const timeoutMs = 5000;
 
 interface Query {
   readonly at: number;
@@ -17,14 +16,6 @@ interface Query {
 export function createRequeueWatch(
   nowSeconds: () => number,
 ): (runs: readonly NodeRun[], ranks: readonly KnownRank[], signal: AbortSignal) => readonly NodeRun[] {
-  // `env` searches the PATH, so a hung network file system cannot block this process.
-  const runProgram = createProgramRunner({
-    program: "/usr/bin/env",
-    processName: "squeue",
-    environment: { PATH: slurmPath(process.env.PATH) },
-    timeoutMs,
-    nowSeconds,
-  });
   const queries = new Map<string, Query>();
   let isQuerying = false;
 
@@ -41,9 +32,7 @@ export function createRequeueWatch(
     for (const { id } of jobs) {
       const query: Query = { at: nowSeconds() };
       queries.set(id, query);
-      const args = ["squeue", "--noheader", `--jobs=${id}`, `--Format=${requeueColumns}`];
-      const result = await runProgram(args, signal).catch(() => null);
-      if (result?.kind === "exited") query.target = parseRequeueTarget(result.stdout, id);
+      query.target = await readRequeueTarget(process.env, id, signal);
     }
     isQuerying = false;
   }

@@ -54,11 +54,6 @@ export interface EndReason {
   readonly scheduler?: SchedulerEnd;
 }
 
-export function failedInState(state: SchedulerEnd["state"]): boolean | null {
-  if (state === "cancelled" || state === "preempted" || state === "other") return null;
-  return state !== "completed";
-}
-
 export function describeRunEnd(group: readonly KnownRank[], told: EndReason | null): RunEnd {
   const starts = group.flatMap(({ startedAt }) => startedAt ?? []);
   const progress = group.flatMap(({ status }) => status?.progress ?? []);

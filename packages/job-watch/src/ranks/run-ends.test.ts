@@ -1,10 +1,10 @@
 import { createFault, eventSchemas } from "@ringrift/protocol";
 import type { LogFinding } from "@ringrift/protocol/internal";
+import type { JobEnd, UnknownEnd } from "@ringrift/scheduler/internal/job-ends";
 import { expect, it } from "vitest";
 import { endedRank, type KnownRank, seenRank } from "./known-rank.ts";
 import { now, readingOf, statusAt } from "./rank.test.kit.ts";
 import { RunEnds } from "./run-ends.ts";
-import type { SlurmEnd } from "./slurm-end.ts";
 
 const completed = { failed: false, reason: "Slurm: completed", scheduler: { state: "completed" } } as const;
 const cancelled = {
@@ -25,7 +25,13 @@ const exitOf = (rank: KnownRank, logs: LogFinding[][] = []) =>
   ({ group: [rank], hasRestarted: false, output: { status: "read", logs } }) as const;
 
 /** What is told within an hour, with its second, where Slurm says one thing and from a second on another. */
-async function told(text: string | null, first: SlurmEnd, from = 0, then = first, others: KnownRank[] = []) {
+async function told(
+  text: string | null,
+  first: JobEnd | UnknownEnd,
+  from = 0,
+  then = first,
+  others: KnownRank[] = [],
+) {
   const found: unknown[] = [];
   let second = 0;
   let asked = 0;
@@ -92,7 +98,7 @@ const keyError: LogFinding = {
 
 async function recordsOf(
   exit: ReturnType<typeof exitOf>,
-  said: SlurmEnd,
+  said: JobEnd | UnknownEnd,
 ): Promise<Awaited<ReturnType<RunEnds["take"]>>> {
   const ends = new RunEnds(async () => said);
   ends.add(exit, now);
@@ -139,7 +145,7 @@ it("records a process that never used a GPU only if it failed, and not in place 
   const script = { ...brief, gpus: [], startedAt: now - 3600 };
   expect((await recordsOf(exitOf(script), completed)).outcomes).toEqual([]);
   expect((await recordsOf(exitOf(script, [[keyError]]), completed)).outcomes).toHaveLength(1);
-  let said: SlurmEnd = "running";
+  let said: JobEnd | UnknownEnd = "running";
   const ends = new RunEnds(async () => said);
   ends.add(exitOf(goneRank(cuda)), now);
   await ends.take([], healthy, now, never);
@@ -149,4 +155,12 @@ it("records a process that never used a GPU only if it failed, and not in place 
   expect(ends.awaitsTraining(script)).toBe(true);
   await ends.take([], healthy, now + 700, never);
   expect(ends.awaitsTraining(script)).toBe(false);
+});
+
+it("records that Slurm hides a job, and keeps its ranks' own result", async () => {
+  const ends = new RunEnds(async () => "hidden");
+  ends.add(exitOf(goneRank("")), now);
+  const { outcomes, ended } = await ends.take([], healthy, now, never);
+  expect(outcomes).toMatchObject([{ isHidden: true, scheduler: null, failed: false }]);
+  expect(eventSchemas.JOB_ENDED.safeParse({ ...ended[0], nodeId: "a" }).error).toBeUndefined();
 });

@@ -1,9 +1,9 @@
 import { faultWindowSeconds } from "@ringrift/diagnosis/internal";
+import type { JobEnd, UnknownEnd } from "@ringrift/scheduler/internal/job-ends";
 import { composeOutcome, type Exit, type Outcome, toRunEnd } from "../ends/job-outcome.ts";
 import { linkFaults, type NodeEvidence } from "../ends/linked-faults.ts";
 import { isSameRun, type KnownRank } from "./known-rank.ts";
 import { isTraining, type RunEnd } from "./run-end.ts";
-import type { SlurmEnd } from "./slurm-end.ts";
 
 /** So long an end is held back while Slurm is about to know it. */
 const heldSeconds = 300;
@@ -35,10 +35,10 @@ export interface Ends {
 
 /** Publishes one record for each run that has ended, and revises it when the scheduler or a check adds to it. */
 export class RunEnds {
-  readonly #ask: (group: readonly KnownRank[], signal: AbortSignal) => Promise<SlurmEnd>;
+  readonly #ask: (group: readonly KnownRank[], signal: AbortSignal) => Promise<JobEnd | UnknownEnd>;
   #followed: Followed[] = [];
 
-  constructor(ask: (group: readonly KnownRank[], signal: AbortSignal) => Promise<SlurmEnd>) {
+  constructor(ask: (group: readonly KnownRank[], signal: AbortSignal) => Promise<JobEnd | UnknownEnd>) {
     this.#ask = ask;
   }
 
@@ -113,6 +113,7 @@ export class RunEnds {
     );
     const said = goesOn || waited > followedSeconds ? "none" : await this.#ask(group, signal);
     if (typeof said === "object") each.exit = { ...each.exit, said };
+    if (said === "hidden") each.exit = { ...each.exit, isHidden: true };
     each.askedAt = now;
     const isOpen = said === "running" || said === "ending";
     each.askAt = isOpen ? now + Math.min(rarelySeconds, Math.max(soonSeconds, waited / 4)) : null;

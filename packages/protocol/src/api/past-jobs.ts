@@ -33,7 +33,7 @@ const pastJob = jobOwnerSchema.extend({
   lostGpuHours: maybeNumber.describe(
     "GPU-hours since a failed job's last checkpoint. Null if it reported no checkpoint.",
   ),
-  diagnosis: diagnosis.optional().describe("Present if the job failed or was preempted."),
+  diagnosis: diagnosis.optional().describe("Present if the job failed, or was preempted or evicted."),
 });
 /** A job that has ended. */
 export interface PastJob extends Shape<typeof pastJob> {}

@@ -37,6 +37,11 @@ const schedulerEnd = z.object({
     .catch("other"),
   /** When the scheduler ended the job, which can be long after its ranks exited. */
   at: z.number().optional(),
+  /** Why Kubernetes evicted the pod. Servers of 0.2.0 ignore it. */
+  eviction: z
+    .enum(["storage_limit", "memory_request", "node_pressure", "node_taint", "node_shutdown", "api", "other"])
+    .optional()
+    .catch(undefined),
 });
 /** The final state of a Slurm job or a pod. */
 export interface SchedulerEnd extends Shape<typeof schedulerEnd> {}
@@ -72,6 +77,8 @@ export const jobOutcomeSchema = z.object({
   /** Without the namespace. */
   pods: z.array(short).max(8).optional(),
   scheduler: schedulerEnd.nullable(),
+  /** `scheduler` is null because Slurm's `PrivateData=jobs` hides the job from the agent. */
+  isHidden: z.boolean().optional(),
   /** `down` is recorded by the leader on behalf of a node that stopped responding; the job may still be running. */
   nodeLoss: z.enum(["restarted", "down"]).optional().catch(undefined),
   faults: z.array(linkedFault).max(maxLinkedFaults),
