@@ -9,7 +9,7 @@ import {
   maintenanceRecordSchema,
   NodeMaintenance,
 } from "@ringrift/maintenance/internal";
-import { type Clock } from "@ringrift/program";
+import type { Clock } from "@ringrift/program";
 import { createFault, RingRiftError } from "@ringrift/protocol";
 import type { Maintenance, MaintenanceAnswer, MaintenanceOrder } from "@ringrift/protocol/internal";
 import type { AgentMemory } from "./agent-memory.ts";

@@ -3,7 +3,7 @@ import type { NodeAgentConfig } from "@ringrift/config";
 import { EventLog, FileStore } from "@ringrift/history";
 import { conditionTimes, type SavedCondition, savedConditionSchema } from "@ringrift/orchestrator";
 import { createStages, loadStages, type Stages, stageMemorySchema, stageTimes } from "@ringrift/pipeline";
-import { type ProgramContext } from "@ringrift/program";
+import type { ProgramContext } from "@ringrift/program";
 import { maskReport } from "@ringrift/protocol/internal";
 import { createStateFiles, type StateFiles } from "./state-files.ts";
 

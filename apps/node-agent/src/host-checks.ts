@@ -17,7 +17,7 @@ import {
   type WatchedProbe,
   watchedProbe,
 } from "@ringrift/probes";
-import { type ProgramContext } from "@ringrift/program";
+import type { ProgramContext } from "@ringrift/program";
 import { type HealthCheckable, HealthCheckBase } from "@ringrift/protocol";
 import { createAgentCheck } from "./agent-check.ts";
 import type { AgentMemory } from "./agent-memory.ts";
