@@ -197,8 +197,10 @@ it("does not compact a file that is writable but unreadable", async () => {
     throw new Error("EIO");
   });
   const log = open("a", 2);
-  for (const summary of "abcd") log.record(record("change", summary));
-  await log.flush();
+  for (const summary of "abcd") {
+    log.record(record("change", summary));
+    await log.flush();
+  }
   vi.restoreAllMocks();
   expect(readFileSync(join(root, "a/change.v1.jsonl"), "utf8")).toContain('"old"');
 });
