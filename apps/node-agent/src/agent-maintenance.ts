@@ -5,6 +5,7 @@ import type { NodeAgentConfig } from "@ringrift/config";
 import {
   createHostActions,
   createValidationCheck,
+  listSlurmJobs,
   type MaintenanceRecord,
   maintenanceRecordSchema,
   NodeMaintenance,
@@ -75,6 +76,8 @@ export function createAgentMaintenance(
   publish();
   return {
     answer: async (order) => {
+      if (order.type === "list_slurm_jobs")
+        return { maintenance: reported(), slurmJobs: await listSlurmJobs(join(config.hostRoot, "proc")) };
       if (order.type === "approve_reboot" && file.readProblem() !== null)
         throw new RingRiftError(
           `The agent cannot rule out an earlier reboot approval. ${file.readProblem()}`,

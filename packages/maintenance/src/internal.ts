@@ -8,6 +8,7 @@ export { saveEvidence } from "./bundle/save-evidence.ts";
 export { assertRootOnly, loadMaintenanceConfig, maintenanceFileOf } from "./config/maintenance-config.ts";
 export type { MaintenanceOptions } from "./config/maintenance-options.ts";
 export { listProcesses, schedulersAmong } from "./host/host-processes.ts";
+export { listSlurmJobs } from "./host/host-jobs.ts";
 export { inspectHost } from "./host/inspect-host.ts";
 export { createValidationCheck } from "./host/validation-lock.ts";
 export type { HostActions, HostInspection } from "./host-actions.ts";

@@ -61,7 +61,7 @@ export class NodeMaintenance {
     else if (order.type === "reboot") this.#reboot(order.alert);
     else if (order.type === "renew") run?.renew();
     else if (order.type === "compare") run?.compare(order.peers);
-    else if (run !== null) await this.abort(order.reason);
+    else if (order.type === "abort" && run !== null) await this.abort(order.reason);
     return undefined;
   }
 
