@@ -65,14 +65,14 @@ it("binds servers to both address families, and runs agents as managed", () => {
 });
 
 it.each([
-  ["keepData=false", ["nodes get,list", "pods list"]],
-  ["servers.readNodes=null,servers.readPods=null", ["nodes get,list", "pods list"]],
-  ["servers.readPods=false", ["nodes get,list"]],
+  ["keepData=false", ["nodes get,list,watch", "pods list,watch"]],
+  ["servers.readNodes=null,servers.readPods=null", ["nodes get,list,watch", "pods list,watch"]],
+  ["servers.readPods=false", ["nodes get,list,watch"]],
   ["servers.readNodes=false", []],
-  ["servers.readNodes=false,servers.drain=true", ["nodes get,list,patch", "pods list"]],
+  ["servers.readNodes=false,servers.drain=true", ["nodes get,list,watch,patch", "pods list,watch"]],
   [
     "servers.readNodes=false,servers.nodeConditions=true",
-    ["nodes get,list", "nodes/status patch", "events create"],
+    ["nodes get,list,watch", "nodes/status patch", "events create"],
   ],
 ])("grants servers only the permissions for %s", (values, rules) => {
   const manifest = render(`--set=${values}`);

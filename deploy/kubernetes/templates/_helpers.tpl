@@ -79,14 +79,14 @@ affinity:
 {{- $rules := dict }}
 {{- /* With `helm upgrade --reuse-values` from an older chart, readNodes and readPods are missing. */}}
 {{- if or (dig "readNodes" true $servers) $servers.nodeConditions }}
-{{- $_ := set $rules "nodes" (list "get" "list") }}
+{{- $_ := set $rules "nodes" (list "get" "list" "watch") }}
 {{- end }}
 {{- if and (dig "readNodes" true $servers) (dig "readPods" true $servers) }}
-{{- $_ := set $rules "pods" (list "list") }}
+{{- $_ := set $rules "pods" (list "list" "watch") }}
 {{- end }}
 {{- if $servers.drain }}
-{{- $_ := set $rules "nodes" (list "get" "list" "patch") }}
-{{- $_ := set $rules "pods" (list "list") }}
+{{- $_ := set $rules "nodes" (list "get" "list" "watch" "patch") }}
+{{- $_ := set $rules "pods" (list "list" "watch") }}
 {{- end }}
 {{- if $servers.nodeConditions }}
 {{- $_ := set $rules "nodes/status" (list "patch") }}
