@@ -315,9 +315,6 @@ importers:
       '@ringrift/recovery':
         specifier: workspace:*
         version: link:../../packages/recovery
-      '@ringrift/scheduler':
-        specifier: workspace:*
-        version: link:../../packages/scheduler
 
   apps/node-agent:
     dependencies:

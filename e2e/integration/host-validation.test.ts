@@ -124,7 +124,7 @@ it("finds a server by its data, unit, pod or process", async () => {
 it("assumes a drain only where no scheduler can be asked", async () => {
   const node = idleHost();
   node.host.startProcess("slurmd");
-  node.write("usr/bin/scontrol", "#!/bin/sh\necho '   State=IDLE Weight=1'");
+  node.write("usr/bin/scontrol", `#!/bin/sh\necho 'NodeName=${node.nodeId} State=IDLE'`);
   expect(await validate(node, true)).toMatchObject(untested("not drained"));
   node.write("usr/bin/scontrol", "#!/bin/sh\nexit 1");
   expect(await validate(node)).toMatchObject(untested("Failed to verify"));

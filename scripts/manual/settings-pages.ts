@@ -22,6 +22,7 @@ const topics: Readonly<Record<string, RegExp>> = {
   "Validation and repair": /^maintenance/,
   "Usage accounting": /^gpuHour/,
   "Leader election": /^(?:elector|etcd)/,
+  Schedulers: /^(?:scheduler|slurm)/,
   Kubernetes: /^kubernetes/,
 };
 const programNames = { "health-server": "server", "node-agent": "agent", cli: "CLI" } as const;

@@ -5,7 +5,7 @@ import { createOverview, type Overview, type SavedOverview } from "@ringrift/ove
 import { type ProgramContext, type Running, WatchedFiles } from "@ringrift/program";
 import type { NodeHealth } from "@ringrift/protocol";
 import { hostAndPort } from "@ringrift/protocol/internal";
-import { findSchedulers, type RecoveryLimits } from "@ringrift/recovery";
+import type { RecoveryLimits } from "@ringrift/recovery";
 import { ServerAccess } from "./access/server-access.ts";
 import { connectServer, type ServerConnection } from "./connect-server.ts";
 import { NodeDepartures } from "./departures/node-departures.ts";
@@ -15,6 +15,7 @@ import { BaselineRequests } from "./nodes/baseline-requests.ts";
 import { HostReachability } from "./nodes/host-reachability.ts";
 import { ServerNotifications } from "./notifications/server-notifications.ts";
 import { ServerRecovery } from "./recovery/server-recovery.ts";
+import { connectSchedulers } from "./recovery/server-schedulers.ts";
 import { ServerRules } from "./rules/server-rules.ts";
 import { serveServer } from "./serve-server.ts";
 import { ServerReport } from "./servers/server-report.ts";
@@ -29,6 +30,7 @@ const maxEvaluationErrors = 5;
 const reachabilityMs = 4000;
 /** A new address or a clock step also requires a new certificate. */
 const certificateCheckMs = 5000;
+const slurmDetectionMs = 60_000;
 const rulesPollMs = 30_000;
 /** A removed key or token must stop working within 10 s, and a change needs two polls. */
 const credentialPollMs = 2000;
@@ -69,11 +71,12 @@ export async function startHealthServer(
   const meshStatus = (): MeshStatus => serverTls?.withExpiry(mesh.status()) ?? mesh.status();
   const notifications = new ServerNotifications({ config, clock, meshUrl: ownUrl, mesh, file: outage });
   const reachability = new HostReachability();
+  const schedulers = await connectSchedulers(config, { ...clock, mesh, overview: (): Overview => overview });
   const departures: NodeDepartures = new NodeDepartures({
     ...config,
     mesh,
     overview: () => overview,
-    schedulers: findSchedulers(),
+    inventory: schedulers.inventory,
     file: storage.scheduledNodes,
     nowSeconds: clock.nowSeconds,
     warn: (text) => log.warn(text),
@@ -132,6 +135,8 @@ export async function startHealthServer(
     rules: () => rules.current,
     context,
     limits,
+    schedulers,
+    pollSeconds: config.schedulerPollSeconds,
     kubernetesConditions: config.kubernetesConditions,
   });
   const notifier = notifications.start(overview, () => rules.current);
@@ -152,6 +157,7 @@ export async function startHealthServer(
   });
   const usage = new ServerUsage({
     store: storage.usage,
+    schedulers,
     mesh: asServerMesh(mesh),
     overview,
     context,
@@ -191,6 +197,7 @@ export async function startHealthServer(
   overview.onDecision(createClusterSaver(cluster, overview, clock));
   tasks.every("self_check", selfCheckMs, selfCheck);
   baselines.addTasks(tasks);
+  tasks.every("slurm_detection", slurmDetectionMs, () => schedulers.detectSlurm());
   departures.addTasks(tasks);
   usage.addTasks(tasks);
   recovery.addTasks(tasks);
@@ -228,6 +235,7 @@ export async function startHealthServer(
   return {
     stop: async () => {
       tasks.stop();
+      schedulers.close();
       credentialFiles.stop();
       rulesFile.stop();
       cluster.save(overview.toSave());

@@ -349,6 +349,31 @@ const fixedSettings = [
     meaning:
       "YAML file defining alert rules; must match on all servers; reloaded within 1 minute of a change and on SIGHUP",
   }),
+  setting("SCHEDULER_POLL_INTERVAL", {
+    property: "schedulerPollSeconds",
+    kind: "number",
+    unitSeconds: 1,
+    default: "10",
+    min: 2,
+    max: 300,
+    programs: ["health-server"],
+    meaning:
+      "time between scheduler polls for drains and GPU allocations, in seconds; safety checks do not wait for it",
+  }),
+  setting("SCHEDULER_ALLOCATIONS", {
+    kind: "flag",
+    default: "true",
+    programs: ["health-server"],
+    meaning:
+      "read GPU allocations from the scheduler for usage reports; draining works without them; must match on all servers",
+  }),
+  setting("SLURM_WORKER_LABELS", {
+    kind: "list",
+    default: null,
+    programs: ["health-server"],
+    meaning:
+      "pod labels, as key or key=value, any of which identifies a pod that runs slurmd; Slinky's worker pods are always recognized",
+  }),
   setting("KUBERNETES_CONDITIONS", {
     kind: "flag",
     default: "false",

@@ -1,7 +1,5 @@
 // For RingRift packages only. These names can change in any version.
 
-export { createAllocationReader } from "./allocations/allocation-reader.ts";
-export { createNodeApi } from "./node-problems/node-api.ts";
 export { ProblemPublisher } from "./node-problems/problem-publisher.ts";
 export { LeaderRepairs, type LeaderRepairsOptions } from "./repair/leader-repairs.ts";
 export { type SavedScheduledNodes, ScheduledNodes, savedScheduledNodesSchema } from "./scheduled-nodes.ts";

@@ -127,3 +127,12 @@ it.each(["active", "retired"])("never uses the scheduler's node of another, %s a
   expect(node.orders).toMatchObject([{ request: { scheduler: null } }, { type: "abort" }]);
   expect(cluster.memories.at(-1)?.drains.map((drain) => drain.node)).not.toContain(node.id);
 });
+
+it("does not repeat NODE_EMPTY after the job count was unknown", async () => {
+  const [node, cluster] = await repairAt("reboot running");
+  for (const hasJob of [null, false]) {
+    node.hasJob = hasJob;
+    await cluster.run(30);
+  }
+  expect(cluster.events.filter(({ name }) => name === "NODE_EMPTY")).toHaveLength(1);
+});

@@ -1,9 +1,9 @@
 import { createFault, type Drain, noRecovery, type RecoveryMemory, type Scheduler } from "@ringrift/protocol";
 import { SchedulerError } from "@ringrift/protocol/internal";
+import type { WorkScheduler } from "@ringrift/scheduler/internal";
 import { expect, it } from "vitest";
 import { recoveryLimits } from "./core/recovery-limits.ts";
 import { LeaderRecovery, type RecoveryCluster } from "./leader-recovery.ts";
-import type { WorkScheduler } from "./work-scheduler.ts";
 
 const lost = { ...createFault("gpu_lost", "gpu:1", "GPU 5 is lost"), signs: 2, ageSeconds: 5 };
 const alertId = "k3f9x2m1aa";

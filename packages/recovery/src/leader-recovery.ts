@@ -12,7 +12,13 @@ import {
   type ViewNode,
 } from "@ringrift/protocol";
 import { isRebooting, SchedulerError } from "@ringrift/protocol/internal";
-import { agentIdsOf, type KnownAgents } from "./agent-ids.ts";
+import type { WorkScheduler } from "@ringrift/scheduler/internal";
+import {
+  markedReason,
+  readReason,
+  SchedulerInventory,
+  type SchedulerReader,
+} from "@ringrift/scheduler/internal";
 import { type FailedOrder, holdOrders, isForgotten, nextFailure } from "./core/failed-orders.ts";
 import { endangersJobs, isWell, type RecoveryNode } from "./core/node-signs.ts";
 import { keepOwn } from "./core/own-drain.ts";
@@ -25,14 +31,10 @@ import {
   type RecoveryStep,
   stepRecovery,
 } from "./core/step-recovery.ts";
-import { markedReason, readReason } from "./drain-mark.ts";
 import { restoreDrain } from "./repair/restore-drain.ts";
 import { SchedulableNodes } from "./schedulable-nodes.ts";
-import { findNode, listDrains } from "./schedulers.ts";
-import type { WorkScheduler } from "./work-scheduler.ts";
 
-/** So often the leader asks the job schedulers for the drained nodes. */
-const listEverySeconds = 10;
+const defaultPollSeconds = 10;
 /** One that has never answered is asked again after this time. */
 const unusedSeconds = 60;
 
@@ -49,7 +51,7 @@ export interface RecoveryCluster {
   decided(): { readonly nodes: readonly (Pick<ViewNode, "faults"> & Partial<ViewNode>)[] } | null;
 }
 
-export interface LeaderRecoveryOptions extends KnownAgents {
+export interface LeaderRecoveryOptions {
   readonly cluster: RecoveryCluster;
   readonly schedulers: readonly WorkScheduler[];
   readonly limits: RecoveryLimits;
@@ -66,12 +68,28 @@ export interface LeaderRecoveryOptions extends KnownAgents {
   readonly log: (level: "info" | "warn", text: string) => void;
 }
 
+/** On a server, all features share one inventory. */
+export interface LeaderOptions extends Omit<LeaderRecoveryOptions, "schedulers"> {
+  readonly inventory: SchedulerInventory;
+  /** The time between listings of the drained nodes. */
+  readonly pollSeconds?: number;
+  /** Counts a failure, whether or not it is logged. */
+  readonly onFailure?: () => void;
+}
+
+function withInventory(options: LeaderRecoveryOptions): LeaderOptions {
+  const agentIds = (): string[] => options.cluster.fleet().map(({ id }) => id);
+  const inventory = new SchedulerInventory({ adapters: () => options.schedulers, agentIds });
+  // Not a copy, because the caller's object can have getters.
+  return Object.assign(Object.create(options), { inventory });
+}
+
 /**
  * Drains bad nodes, and lets repaired ones work again, while its server leads. What it knows goes
  * with the leader's view to all servers.
  */
 export class LeaderRecovery {
-  readonly #options: LeaderRecoveryOptions;
+  readonly #options: LeaderOptions;
   #leadsSince: number | null = null;
   #wellSince: RecoveryStep["wellSince"] = new Map();
   /** Null where the job schedulers could not be asked. */
@@ -84,11 +102,14 @@ export class LeaderRecovery {
   #listedAt = Number.NEGATIVE_INFINITY;
   /** By node, so that one node holds up no other. */
   readonly #failed = new Map<string, FailedOrder>();
-  readonly #schedulable = new SchedulableNodes(() => agentIdsOf(this.#options));
+  readonly #schedulable: SchedulableNodes;
+  /** The automatic drains, by node, that are known to have been empty. */
+  readonly #emptied = new Set<string>();
   #isBusy = false;
 
-  constructor(options: LeaderRecoveryOptions) {
-    this.#options = options;
+  constructor(options: LeaderRecoveryOptions | LeaderOptions) {
+    this.#options = "schedulers" in options ? withInventory(options) : options;
+    this.#schedulable = new SchedulableNodes(this.#options.inventory);
   }
 
   /** Tells it that a server leads from now on: its own, or another one. */
@@ -97,6 +118,7 @@ export class LeaderRecovery {
     this.#wellSince = new Map();
     this.#drains = null;
     this.#stepped = null;
+    this.#emptied.clear();
     this.lookSoon();
   }
 
@@ -115,6 +137,7 @@ export class LeaderRecovery {
       if (order !== null) await this.#attempt(order);
       await this.#shareSchedulable();
     } catch (error) {
+      this.#options.onFailure?.();
       this.#options.log("warn", errorText(error));
     } finally {
       this.#isBusy = false;
@@ -130,6 +153,7 @@ export class LeaderRecovery {
       this.lookSoon();
     } catch (error) {
       if (!(error instanceof SchedulerError)) throw error;
+      this.#options.onFailure?.();
       const before = this.#failed.get(order.node);
       // Where somebody else was quicker, the next look shows it.
       if (error.code === "NODE_CHANGED") this.lookSoon();
@@ -143,14 +167,14 @@ export class LeaderRecovery {
   }
 
   async #shareSchedulable(): Promise<void> {
-    const { cluster, schedulers, nowSeconds } = this.#options;
+    const { cluster, inventory, nowSeconds } = this.#options;
     const drained = new Set(this.#drains?.map(({ node }) => node));
     const faulty = (cluster.decided()?.nodes ?? []).flatMap(({ id, role, state = "unknown", faults }) =>
       id !== undefined && role === "agent" && !drained.has(id) && endangersJobs({ state, faults })
         ? [{ node: id, state }]
         : [],
     );
-    const inUse = schedulers.filter(({ scheduler }) => this.#inUse.has(scheduler));
+    const inUse = inventory.schedulers.filter(({ scheduler }) => this.#inUse.has(scheduler));
     const found = this.#drains === null ? [] : await this.#schedulable.among(faulty, inUse, nowSeconds());
     const { schedulable = [], ...rest } = cluster.recovery();
     if (this.#leadsSince !== null && JSON.stringify(found) !== JSON.stringify(schedulable))
@@ -169,33 +193,37 @@ export class LeaderRecovery {
   }
 
   async #list(): Promise<void> {
-    const { cluster, nowSeconds, log } = this.#options;
+    const { cluster, nowSeconds, log, pollSeconds = defaultPollSeconds } = this.#options;
     const now = nowSeconds();
     // Slurm can drop the drain of a rebooting node, which must be restored before the node is back.
-    const isUrgent = this.#inUse.has("slurm") && cluster.recovery().repairs?.some(isRebooting) === true;
-    if (now - this.#listedAt < listEverySeconds && !isUrgent) return;
-    this.#listedAt = now;
-    this.#schedulable.expire();
-    const due = this.#options.schedulers.filter(
+    const rebooting = this.#inUse.has("slurm") ? (cluster.recovery().repairs?.filter(isRebooting) ?? []) : [];
+    const recheck = now - this.#listedAt < pollSeconds ? rebooting.map(({ node }) => node) : undefined;
+    if (recheck?.length === 0) return;
+    if (recheck === undefined) {
+      this.#listedAt = now;
+      this.#schedulable.expire();
+    }
+    const due = this.#options.inventory.schedulers.filter(
       ({ scheduler }) => now >= (this.#unusedUntil.get(scheduler) ?? 0),
     );
     try {
-      const lists = await Promise.all(due.map((scheduler) => this.#drainsOf(scheduler)));
+      const lists = await Promise.all(due.map((scheduler) => this.#drainsOf(scheduler, recheck)));
       this.#drains = this.#inUse.size === 0 ? null : lists.flat();
       this.#shareWhileSettling();
     } catch (error) {
+      this.#options.onFailure?.();
       if (this.#drains !== null) log("warn", errorText(error));
       this.#drains = null;
     }
   }
 
   /** Empty for one that has never answered: it may be installed and not in use. @throws SchedulerError */
-  async #drainsOf(from: WorkScheduler): Promise<readonly Drain[]> {
-    const { cluster, nowSeconds } = this.#options;
+  async #drainsOf(from: SchedulerReader, recheck: readonly string[] | undefined): Promise<readonly Drain[]> {
+    const { cluster, inventory, nowSeconds } = this.#options;
     const { scheduler } = from;
     try {
       const active = new Set(cluster.fleet().map(({ id }) => id));
-      const listed = await listDrains([from], agentIdsOf(this.#options), cluster.recovery().drains);
+      const listed = await inventory.drains(from, { before: cluster.recovery().drains, recheck });
       const drains = listed.filter(({ node }) => active.has(node));
       this.#inUse.add(scheduler);
       return await Promise.all(drains.map((drain) => restoreDrain(drain, from, this.#options)));
@@ -210,7 +238,8 @@ export class LeaderRecovery {
   }
 
   #step(drains: readonly Drain[] | null = this.#drains): RecoveryOrder | null {
-    const { cluster, schedulers, nowSeconds, wallSeconds, limits } = this.#options;
+    const { cluster, nowSeconds, wallSeconds, limits } = this.#options;
+    const { schedulers } = this.#options.inventory;
     if (this.#leadsSince === null || !cluster.isSettled() || this.#hasNothingToDo()) return null;
     this.#stepped = drains;
     const memory = cluster.recovery();
@@ -235,13 +264,25 @@ export class LeaderRecovery {
     this.#wellSince = step.wellSince;
     for (const [node, failure] of this.#failed)
       if (node !== step.order?.node && isForgotten(failure, nowSeconds())) this.#failed.delete(node);
-    if (step.events.length > 0 || JSON.stringify(step.memory) !== JSON.stringify(memory))
-      cluster.setRecovery(step.memory, step.events);
+    const events = this.#withoutRepeats(memory, step);
+    if (events.length > 0 || JSON.stringify(step.memory) !== JSON.stringify(memory))
+      cluster.setRecovery(step.memory, events);
     return step.order;
   }
 
+  /** A job count can be unknown for a while, as during a reboot. A second `NODE_EMPTY` could trigger another one. */
+  #withoutRepeats(before: RecoveryMemory, { memory, events }: RecoveryStep): readonly EventOccurrence[] {
+    for (const { node, alert, jobs } of before.drains) {
+      const continues =
+        alert !== null && memory.drains.some((drain) => drain.node === node && drain.alert === alert);
+      if (!continues || jobs) this.#emptied.delete(node);
+      else if (jobs === 0) this.#emptied.add(node);
+    }
+    return events.filter((event) => event.name !== "NODE_EMPTY" || !this.#emptied.has(event.data.nodeId));
+  }
+
   #mayAct({ kind }: Pick<OpenFault, "kind">): boolean {
-    return this.#options.schedulers.length > 0 && this.#options.mayDrain(kind);
+    return this.#options.inventory.schedulers.length > 0 && this.#options.mayDrain(kind);
   }
 
   /** Most of the time no node is drained or should be. Then thousands of nodes are not looked at. */
@@ -253,7 +294,7 @@ export class LeaderRecovery {
     // Those of people change only when the job scheduler lists them anew.
     if (this.#drains !== this.#stepped && (!isKnown || drains.length + (this.#drains?.length ?? 0) > 0))
       return false;
-    if (this.#options.schedulers.length === 0 && drains.length > 0) return false;
+    if (this.#options.inventory.schedulers.length === 0 && drains.length > 0) return false;
     return !(cluster.decided()?.nodes ?? []).some(({ faults }) =>
       faults.some((fault) => (fault.severity === "critical" && asksForDrain(fault)) || this.#mayAct(fault)),
     );
@@ -266,9 +307,9 @@ export class LeaderRecovery {
    * @throws SchedulerError
    */
   async #carryOut(order: RecoveryOrder): Promise<Drain | null> {
-    const { cluster, schedulers, assertLeader, log, wallSeconds } = this.#options;
+    const { cluster, inventory, assertLeader, log, wallSeconds } = this.#options;
     const { node, alert } = order;
-    const found = await findNode(schedulers, node, agentIdsOf(this.#options));
+    const found = await inventory.read(node);
     if (found === null)
       throw new SchedulerError(`Node ${node} was not found in the scheduler.`, {
         code: "NODE_NOT_SCHEDULED",
@@ -279,7 +320,7 @@ export class LeaderRecovery {
       if (found.drain === null || keepOwn(found.drain, before).alert !== alert) return null;
       // A fault or a validation may have started during the query.
       if (!cluster.fleet().some((each) => each.id === node && isWell(each) && !isTesting(each))) return null;
-      await found.in.undrain(found);
+      await inventory.undrain(found);
       log("info", `${node} recovered and returned to service`);
     } else if (found.drain === null) {
       if (found.isDown)
@@ -291,7 +332,7 @@ export class LeaderRecovery {
         );
       const { type: _, node: __, ...mark } = order;
       const request = { ...mark, by: "" };
-      await found.in.drain(found, request);
+      await inventory.drain(found, request);
       log("info", `${node} drained: ${order.reason}`);
       const since = Math.round(wallSeconds());
       const stored = readReason(markedReason(request), "");

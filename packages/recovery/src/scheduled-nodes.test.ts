@@ -1,6 +1,6 @@
+import type { Presence, WorkScheduler } from "@ringrift/scheduler/internal";
 import { expect, it } from "vitest";
 import { type SavedScheduledNodes, ScheduledNodes } from "./scheduled-nodes.ts";
-import type { Presence, WorkScheduler } from "./work-scheduler.ts";
 
 function setUp(saved: SavedScheduledNodes["nodes"] = []) {
   const nodes = new Map<string, Presence>([["gpu-1", "present"]]);
@@ -92,3 +92,15 @@ it.each([false, true])(
     expect(scheduled.mayHaveLeft("GPU-1.example", now)).toBe(false);
   },
 );
+
+it("a crash under a job is not a planned departure until the node is deleted", async () => {
+  const { nodes, state, scheduled, run } = setUp();
+  await run(1, false);
+  const crashed = [{ id: "GPU-1.example", lastSeenSeconds: 1, hasCrashed: true }];
+  nodes.set("gpu-1", "leaving");
+  expect(await scheduled.departures(crashed)).toHaveLength(0);
+  expect(scheduled.mayHaveLeft("GPU-1.example", state.now)).toBe(false);
+  nodes.clear();
+  state.now += 60;
+  expect(await scheduled.departures(crashed)).toHaveLength(1);
+});

@@ -1,8 +1,8 @@
 import { errorText, type Scheduler, type Shape, schedulerNames } from "@ringrift/protocol";
 import { type Departures, schedulers } from "@ringrift/protocol/internal";
 import { matchNodes } from "@ringrift/scheduler";
+import type { Presence, SchedulerReader } from "@ringrift/scheduler/internal";
 import { z } from "zod";
-import type { Presence, WorkScheduler } from "./work-scheduler.ts";
 
 const listIntervalSeconds = 60;
 /** After an agent joins, and between queries about the same disconnected node. */
@@ -28,14 +28,17 @@ interface ListedNode {
 interface DisconnectedNode {
   readonly id: string;
   readonly lastSeenSeconds: number | null;
+  /** It disconnected uncleanly while it may have been running GPU jobs. */
+  readonly hasCrashed?: boolean;
 }
 
 interface ScheduledNodesOptions {
-  readonly scheduler: WorkScheduler;
+  readonly scheduler: SchedulerReader;
   readonly saved: SavedScheduledNodes["nodes"];
   readonly nowSeconds: () => number;
   /** Called when the result of `toSave` changes. */
   readonly onChange: () => void;
+  readonly onFailure?: (kind: "list" | "query") => void;
   readonly warn: (text: string) => void;
 }
 
@@ -115,8 +118,15 @@ export class ScheduledNodes {
     if (due.length === 0) return departures;
     const found = await this.#attempt("query", () => scheduler.presence?.(due.map(([, { name }]) => name)));
     if (found === undefined) this.#queryAfter = nowSeconds() + minIntervalSeconds;
+    // Karpenter can keep a tainted node for hours while its jobs finish. Slurm powers down only nodes without jobs.
+    const crashed = new Set(
+      disconnected.flatMap(({ id, hasCrashed }) =>
+        hasCrashed && scheduler.scheduler === "kubernetes" ? id : [],
+      ),
+    );
     for (const [id, node] of due) {
-      const presence: Presence | undefined = found?.get(node.name);
+      const reported: Presence | undefined = found?.get(node.name);
+      const presence = reported === "leaving" && crashed.has(id) ? "present" : reported;
       if (presence !== undefined) node.queriedAt = now;
       if (presence === "present") node.presentAt = now;
       if (presence === "leaving") departures.set(id, leavingReasons[scheduler.scheduler]);
@@ -169,6 +179,7 @@ export class ScheduledNodes {
         warn(
           `Cannot detect planned departures in ${schedulerNames[scheduler.scheduler]}. ${errorText(error)}`,
         );
+      if (this.#listed.size > 0) this.#options.onFailure?.(kind);
       this.#failing.add(kind);
       return undefined;
     }

@@ -1,7 +1,7 @@
 import { SchedulerError } from "@ringrift/protocol/internal";
+import type { WorkScheduler } from "@ringrift/scheduler/internal";
 import { expect, it } from "vitest";
-import { findNode, findSchedulers } from "./schedulers.ts";
-import type { WorkScheduler } from "./work-scheduler.ts";
+import { findNode, findSchedulers } from "./index.ts";
 
 /** A job scheduler with these nodes; null for one that does not answer. */
 function scheduler(nodes: readonly string[] | null): WorkScheduler {

@@ -1,4 +1,9 @@
 // For RingRift packages only. These names can change in any version.
 
-export { runSlurm, slurmRecords } from "./slurm/commands.ts";
-export { hasSlurm } from "./slurm/installation.ts";
+export type { DrainOrder, Presence, ScheduledNode, WorkScheduler } from "./adapter.ts";
+export { type ConnectionOptions, findSchedulers, SchedulerConnection } from "./connection.ts";
+export { markedReason, readReason } from "./drain-mark.ts";
+export { type NodeRef, SchedulerInventory, type SchedulerReader } from "./inventory.ts";
+export type { Condition } from "./kubernetes/node.ts";
+export type { NodeApi, NodeEvent, NodeRequests } from "./kubernetes/node-conditions.ts";
+export { isSlurmReason } from "./slurm/node.ts";

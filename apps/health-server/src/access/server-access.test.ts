@@ -20,7 +20,7 @@ import { nodeToken } from "@ringrift/mesh/internal";
 import { createClock, type Running } from "@ringrift/program";
 import { sessionSchema } from "@ringrift/protocol";
 import { auditListSchema, createdTokenSchema, tokenListSchema } from "@ringrift/protocol/internal";
-import * as recovery from "@ringrift/recovery";
+import { SchedulerConnection } from "@ringrift/scheduler/internal";
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from "vitest";
 import { startHealthServer } from "../health-server.ts";
 import { type Task, TaskRunner } from "../tasks/task-runner.ts";
@@ -50,7 +50,7 @@ function rotate(file: SecretFile): string {
 
 beforeAll(async () => {
   vi.useFakeTimers({ now: 1_800_000_000_000, toFake: ["Date"] });
-  vi.spyOn(recovery, "findSchedulers").mockReturnValue([]);
+  vi.spyOn(SchedulerConnection.prototype, "detectSlurm").mockResolvedValue();
   // The real page would have to be bundled first.
   vi.spyOn(dashboard, "readPage").mockImplementation((origins) => ({
     html: origins.join(),

@@ -1,6 +1,6 @@
 import { createFault } from "@ringrift/protocol";
 import { expect, it } from "vitest";
-import { type DisconnectedAgent, expiredNodes } from "./departure-policy.ts";
+import { type DisconnectedAgent, expiredNodes, hasCrashed } from "./departure-policy.ts";
 
 const refusal = { ...createFault("agent_refused", "node", "wrong key"), ageSeconds: 0 };
 
@@ -21,4 +21,14 @@ it.each<[string, Partial<DisconnectedAgent>, number | null, boolean]>([
 ])("%s", (_, fields, limit, isForgotten) => {
   const node: DisconnectedAgent = { id: "a", link: "down", lastSeenSeconds: 3600, ...fields };
   expect(expiredNodes([node], limit).has("a")).toBe(isForgotten);
+});
+
+it.each([
+  ["suspect", [{}], [{}], true],
+  ["down", null, [{}], true],
+  ["left", [{}], [{}], false],
+  ["down", [], [{}], false],
+  ["down", null, [], false],
+])("a node that is %s with the jobs %j and the GPUs %j has crashed: %s", (link, jobs, gpus, expected) => {
+  expect(hasCrashed({ link, jobs, gpus } as never)).toBe(expected);
 });

@@ -1,5 +1,5 @@
 // core: pure
-import { durationText, type LinkState, type OpenFault } from "@ringrift/protocol";
+import { durationText, type LinkState, type NodeFacts, type OpenFault } from "@ringrift/protocol";
 import type { Departures } from "@ringrift/protocol/internal";
 
 /** Restarting an agent must not resolve its alerts and then fire them again. */
@@ -32,4 +32,13 @@ export function expiredNodes(
       departures.set(id, `The node was forgotten after ${durationText(forgetOfflineSeconds)} offline.`);
   }
   return departures;
+}
+
+/** Whether an agent disconnected uncleanly while its GPUs may have been running jobs. */
+export function hasCrashed({
+  link,
+  jobs,
+  gpus,
+}: DisconnectedAgent & Pick<NodeFacts, "jobs" | "gpus">): boolean {
+  return link !== "left" && (jobs ?? gpus ?? []).length > 0;
 }

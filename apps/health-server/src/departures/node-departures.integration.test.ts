@@ -86,7 +86,7 @@ it("20,000 planned departures beside 100 live nodes raise no alert, cost no poin
       },
     },
     overview: () => overview,
-    schedulers: [scheduler as WorkScheduler],
+    inventory: { allSchedulers: [scheduler as WorkScheduler] },
     file: { load: () => null, save: () => undefined },
     forgetOfflineSeconds: null,
     nowSeconds,

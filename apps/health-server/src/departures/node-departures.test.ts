@@ -22,7 +22,7 @@ it("forgets an ephemeral node after a clean shutdown, unless a repair is rebooti
       },
     },
     overview: () => host.overview,
-    schedulers: [],
+    inventory: { allSchedulers: [] },
     file: { load: () => null, save: () => undefined },
     forgetOfflineSeconds: null,
     nowSeconds: host.overview.wallSeconds,

@@ -1,12 +1,12 @@
 import type { MemberView, Mesh, MeshStatus } from "@ringrift/mesh";
 import type { Overview } from "@ringrift/overview";
 import type { StateFile } from "@ringrift/program";
-import { errorText, RingRiftError } from "@ringrift/protocol";
+import { errorText, RingRiftError, type Scheduler } from "@ringrift/protocol";
 import { type Departures, isRebooting } from "@ringrift/protocol/internal";
-import type { WorkScheduler } from "@ringrift/recovery";
 import { type SavedScheduledNodes, ScheduledNodes } from "@ringrift/recovery/internal";
+import type { SchedulerInventory } from "@ringrift/scheduler/internal";
 import { type Task, type TaskRunner, tickMs } from "../tasks/task-runner.ts";
-import { expiredNodes } from "./departure-policy.ts";
+import { expiredNodes, hasCrashed } from "./departure-policy.ts";
 
 /** Nodes that disconnect together share a query. */
 const batchDelayMs = 200;
@@ -17,7 +17,7 @@ export interface NodeDeparturesOptions {
   readonly nodeId: string;
   readonly mesh: Pick<Mesh, "forgetNodes" | "isWaking" | "onEvent" | "status">;
   readonly overview: () => Pick<Overview, "orchestrator" | "isSettled" | "recovery">;
-  readonly schedulers: readonly WorkScheduler[];
+  readonly inventory: Pick<SchedulerInventory, "allSchedulers">;
   readonly file: Pick<StateFile<SavedScheduledNodes>, "load" | "save">;
   readonly forgetOfflineSeconds: number | null;
   readonly nowSeconds: () => number;
@@ -27,7 +27,9 @@ export interface NodeDeparturesOptions {
 /** Forgets the nodes that have left permanently, while this server leads. */
 export class NodeDepartures {
   readonly #options: NodeDeparturesOptions;
-  readonly #schedulers: readonly ScheduledNodes[];
+  readonly #schedulers = new Map<Scheduler, ScheduledNodes>();
+  /** As loaded. The entries of a scheduler that has not been detected yet are saved unchanged. */
+  #saved: SavedScheduledNodes["nodes"];
   readonly #queryTasks: Task[] = [];
   /** The nodes that disconnected within `maxHoldSeconds`. */
   readonly #disconnectedAt = new Map<string, number>();
@@ -38,17 +40,13 @@ export class NodeDepartures {
 
   constructor(options: NodeDeparturesOptions) {
     this.#options = options;
-    const { nodeId, mesh, file, nowSeconds, warn } = options;
+    const { nodeId, mesh, file, nowSeconds } = options;
     const onLateLoad = ({ nodes }: SavedScheduledNodes): void => {
-      for (const each of this.#schedulers) each.restore(nodes);
-      onChange();
+      this.#saved = nodes;
+      for (const each of this.#schedulers.values()) each.restore(nodes);
+      this.#save();
     };
-    const saved = file.load(onLateLoad)?.nodes ?? [];
-    const onChange = (): void =>
-      file.save({ version: 1, nodes: this.#schedulers.flatMap((each) => each.toSave()) });
-    this.#schedulers = options.schedulers.map(
-      (scheduler) => new ScheduledNodes({ scheduler, saved, nowSeconds, onChange, warn }),
-    );
+    this.#saved = file.load(onLateLoad)?.nodes ?? [];
     mesh.onEvent((event) => {
       if (event.type === "leader") this.#isLeader = event.leaderId === nodeId;
       if (event.type !== "member" || event.previous !== "alive" || !this.#isLeader) return;
@@ -60,7 +58,9 @@ export class NodeDepartures {
   /** Keeps a node suspect while the scheduler is being queried, so that a slow response does not pause training. */
   hold(member: MemberView): MemberView {
     const since = member.link === "down" ? this.#disconnectedAt.get(member.id) : undefined;
-    const isHeld = since !== undefined && this.#schedulers.some((each) => each.mayHaveLeft(member.id, since));
+    const isHeld =
+      since !== undefined &&
+      [...this.#schedulers.values()].some((each) => each.mayHaveLeft(member.id, since));
     return isHeld ? { ...member, link: "suspect" } : member;
   }
 
@@ -69,18 +69,42 @@ export class NodeDepartures {
     return { ...status, members: status.members.map((member) => this.hold(member)) };
   }
 
-  /** Each scheduler has its own tasks, so that a slow one delays only its own queries. */
   addTasks(tasks: TaskRunner): void {
-    const { overview, nowSeconds, schedulers } = this.#options;
-    for (const [index, nodes] of this.#schedulers.entries()) {
-      const name = schedulers[index]?.scheduler;
-      tasks.every(`${name}_nodes`, tickMs, () => {
+    this.#trackNewSchedulers(tasks);
+    tasks.every("node_expiry", tickMs, (task) => {
+      this.#trackNewSchedulers(tasks);
+      this.#expire(task);
+    });
+  }
+
+  /** Each scheduler has its own tasks, so that a slow one delays only its own queries. */
+  #trackNewSchedulers(tasks: TaskRunner): void {
+    const { overview, nowSeconds, inventory, warn } = this.#options;
+    for (const scheduler of inventory.allSchedulers) {
+      const name = scheduler.scheduler;
+      if (this.#schedulers.has(name)) continue;
+      const nodes: ScheduledNodes = new ScheduledNodes({
+        scheduler,
+        saved: this.#saved,
+        nowSeconds,
+        onChange: () => this.#save(),
+        onFailure: (kind) => (kind === "list" ? list : query).reportFailure(),
+        warn,
+      });
+      const list = tasks.every(`${name}_nodes`, tickMs, () => {
         const { agents } = overview().orchestrator;
         return nodes.refresh(agents.ids(), agents.disconnected(nowSeconds()));
       });
-      this.#queryTasks.push(tasks.every(`${name}_departures`, tickMs, (task) => this.#query(nodes, task)));
+      const query = tasks.every(`${name}_departures`, tickMs, (task) => this.#query(nodes, task));
+      this.#schedulers.set(name, nodes);
+      this.#queryTasks.push(query);
     }
-    tasks.every("node_expiry", tickMs, (task) => this.#expire(task));
+  }
+
+  #save(): void {
+    const tracked = [...this.#schedulers.values()].flatMap((each) => each.toSave());
+    const others = this.#saved.filter(({ scheduler }) => !this.#schedulers.has(scheduler));
+    this.#options.file.save({ version: 1, nodes: [...tracked, ...others] });
   }
 
   /** It does not wait for the other servers, because holds must expire on time. */
@@ -120,7 +144,7 @@ export class NodeDepartures {
   }
 
   #querySoon(): void {
-    if (this.#isQueryPlanned || this.#schedulers.length === 0) return;
+    if (this.#isQueryPlanned || this.#schedulers.size === 0) return;
     this.#isQueryPlanned = true;
     setTimeout(() => {
       this.#isQueryPlanned = false;
@@ -131,7 +155,14 @@ export class NodeDepartures {
   async #query(scheduler: ScheduledNodes, task: Task): Promise<void> {
     const { overview, nowSeconds } = this.#options;
     if (!this.#mayDecide()) return;
-    const departures = await scheduler.departures(overview().orchestrator.agents.disconnected(nowSeconds()));
+    const disconnected = overview().orchestrator.agents.disconnected(nowSeconds());
+    const departures = await scheduler.departures(
+      disconnected.map((node) => ({
+        id: node.id,
+        lastSeenSeconds: node.lastSeenSeconds,
+        hasCrashed: hasCrashed(node),
+      })),
+    );
     if (departures.size === 0) return;
     void this.#forget(departures, task);
     // A large scale-down takes several queries.

@@ -2,6 +2,7 @@ import { type Listening, listen } from "@ringrift/endpoints";
 import { HealthCheckOrchestrator } from "@ringrift/orchestrator";
 import { type Drain, type NodeHealth, noRecovery } from "@ringrift/protocol";
 import type { WorkScheduler } from "@ringrift/recovery";
+import { SchedulerInventory } from "@ringrift/scheduler/internal";
 import { afterEach, expect, it } from "vitest";
 import { createApp } from "../api/routes.test.kit.ts";
 import { addDrainRoutes } from "./drain-routes.ts";
@@ -27,7 +28,7 @@ async function served(schedulers: readonly WorkScheduler[], jobs: NodeHealth["jo
   };
   addDrainRoutes(app, {
     overview,
-    schedulers,
+    inventory: new SchedulerInventory({ adapters: () => schedulers, agentIds: () => known }),
     wallSeconds: () => 1000,
     onChange: () => undefined,
   });

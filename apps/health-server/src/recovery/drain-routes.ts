@@ -13,13 +13,13 @@ import {
   type SchedulerAccess,
   schedulerNames,
 } from "@ringrift/protocol";
-import { type FoundNode, findNode, listDrains, type WorkScheduler } from "@ringrift/recovery";
+import type { NodeRef, SchedulerInventory, SchedulerReader } from "@ringrift/scheduler/internal";
 import { z } from "zod";
-import { agentIds, assertAgent, emptyBody, nodeRefusals } from "../decisions/proposals.ts";
+import { assertAgent, emptyBody, nodeRefusals } from "../decisions/proposals.ts";
 
 export interface DrainRouteParts {
   readonly overview: Pick<Overview, "orchestrator" | "recovery" | "fleet">;
-  readonly schedulers: readonly WorkScheduler[];
+  readonly inventory: SchedulerInventory;
   readonly wallSeconds: () => number;
   readonly isRepairEnabled?: () => boolean;
   /** Stops a running validation. @throws RingRiftError if the node must not be undrained yet */
@@ -55,7 +55,7 @@ const drainBody = z
 
 /** Adds the routes that list, drain and undrain nodes. */
 export function addDrainRoutes(app: EndpointsApp, parts: DrainRouteParts): void {
-  const { overview, schedulers, wallSeconds, onChange } = parts;
+  const { overview, inventory, wallSeconds, onChange } = parts;
   const addRoute = routeAdder(app, "alerts and decisions", drainRefusals);
   const common = {
     parameters: { id: "Node ID." },
@@ -66,7 +66,7 @@ export function addDrainRoutes(app: EndpointsApp, parts: DrainRouteParts): void 
       503: "No scheduler is available on this server. Try another server.",
     },
   } as const;
-  const responseOf = async (found: FoundNode, node: string, changed: boolean): Promise<DrainAnswer> => {
+  const responseOf = async (found: NodeRef, node: string, changed: boolean): Promise<DrainAnswer> => {
     const now = changed ? await found.in.look(found.name) : found;
     const drain = now?.drain ?? now?.down ?? null;
     if (changed) onChange();
@@ -75,7 +75,9 @@ export function addDrainRoutes(app: EndpointsApp, parts: DrainRouteParts): void 
   let pendingAccess: Promise<readonly (SchedulerAccess | null)[]> | null = null;
   /** Any viewer can request this, and each check starts processes, so concurrent requests share one. */
   const access = async (): Promise<SchedulerAccess[]> => {
-    pendingAccess ??= Promise.all(schedulers.map((scheduler) => accessTo(scheduler, parts))).finally(() => {
+    pendingAccess ??= Promise.all(
+      inventory.schedulers.map((scheduler) => accessTo(scheduler, parts)),
+    ).finally(() => {
       pendingAccess = null;
     });
     const found = (await pendingAccess).filter((each) => each !== null);
@@ -103,14 +105,11 @@ export function addDrainRoutes(app: EndpointsApp, parts: DrainRouteParts): void 
       const found = await nodeToChange(parts, id);
       if (found.drain !== null) return await responseOf(found, id, false);
       if (!confirmed) {
-        const nodes = overview.fleet().map((node) => node.id);
-        const drains = await listDrains([found.in], nodes);
-        assertWithinDrainLimit(
-          new Set([...drains.map(({ node }) => node), id, ...others]).size,
-          nodes.length,
-        );
+        const nodes = new Set(overview.fleet().map((node) => node.id));
+        const drains = (await inventory.drains(found.in)).filter(({ node }) => nodes.has(node));
+        assertWithinDrainLimit(new Set([...drains.map(({ node }) => node), id, ...others]).size, nodes.size);
       }
-      await found.in.drain(found, { reason, by: operatorName(context, by), alert: null });
+      await inventory.drain(found, { reason, by: operatorName(context, by), alert: null });
       return await responseOf(found, id, true);
     },
   });
@@ -124,14 +123,14 @@ export function addDrainRoutes(app: EndpointsApp, parts: DrainRouteParts): void 
       const found = await nodeToChange(parts, id);
       if (found.drain === null && found.down === undefined) return await responseOf(found, id, false);
       await parts.beforeUndrain?.(id);
-      await found.in.undrain(found);
+      await inventory.undrain(found);
       return await responseOf(found, id, true);
     },
   });
 }
 
 async function accessTo(
-  scheduler: WorkScheduler,
+  scheduler: SchedulerReader,
   { isRepairEnabled }: DrainRouteParts,
 ): Promise<SchedulerAccess | null> {
   const access = await scheduler.access();
@@ -140,9 +139,9 @@ async function accessTo(
 }
 
 /** @throws RingRiftError if no scheduler on this server manages the node */
-async function nodeToChange({ overview, schedulers }: DrainRouteParts, id: string): Promise<FoundNode> {
+async function nodeToChange({ overview, inventory }: DrainRouteParts, id: string): Promise<NodeRef> {
   assertAgent(overview.orchestrator, id);
-  if (schedulers.length === 0)
+  if (inventory.schedulers.length === 0)
     throw new RingRiftError(
       "This server cannot drain nodes: neither Slurm nor Kubernetes is available on it.",
       {
@@ -151,9 +150,9 @@ async function nodeToChange({ overview, schedulers }: DrainRouteParts, id: strin
           "Use a server with scheduler access, or the scheduler's own command. With the Helm chart, set servers.drain=true.",
       },
     );
-  const found = await findNode(schedulers, id, agentIds(overview.orchestrator));
+  const found = await inventory.read(id);
   if (found !== null) return found;
-  const names = schedulers.map(({ scheduler }) => schedulerNames[scheduler]).join(" and ");
+  const names = inventory.schedulers.map(({ scheduler }) => schedulerNames[scheduler]).join(" and ");
   throw new RingRiftError(`Node ${id} was not found in ${names}.`, {
     code: "NODE_NOT_SCHEDULED",
     nextStep:

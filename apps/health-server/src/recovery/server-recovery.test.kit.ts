@@ -9,11 +9,12 @@ import { createHost, type Host, member, start } from "@ringrift/overview/test-ki
 import { RingRiftError } from "@ringrift/protocol";
 import type { ScheduledNode } from "@ringrift/recovery";
 import { UnguardedNode, VirtualSlurm } from "@ringrift/recovery/test-kit";
+import { type NodeApi, SchedulerInventory } from "@ringrift/scheduler/internal";
 import { vi } from "vitest";
 import { createApp } from "../api/routes.test.kit.ts";
+import { agentIds } from "../decisions/proposals.ts";
 import { createTestRunner } from "../tasks/task-runner.test.kit.ts";
 import type { TaskRunner } from "../tasks/task-runner.ts";
-import * as schedulers from "./drain-schedulers.ts";
 import { type RecoveryParts, ServerRecovery } from "./server-recovery.ts";
 
 const token = "test-token";
@@ -27,6 +28,11 @@ export class RecoveryServer {
     ["gpu-1", "gpu-2", "server-1"],
     this.host.overview.wallSeconds,
   );
+  readonly nodeApi: NodeApi = {
+    list: vi.fn(() => Promise.reject(new Error("No API server."))),
+    names: vi.fn(),
+    batch: vi.fn(),
+  };
   hasLease = true;
   isWaking = false;
   isUpgraded = true;
@@ -45,7 +51,10 @@ export class RecoveryServer {
       reboot: async ({ name }: ScheduledNode) => this.#agent(name).requestReboot(),
       rebootWarnings: async () => [{ problem: "No RebootProgram.", nextStep: "Set it." }],
     });
-    const spy = vi.spyOn(schedulers, "drainSchedulers").mockReturnValue([slurm]);
+    const inventory = new SchedulerInventory({
+      adapters: () => [slurm],
+      agentIds: () => agentIds(overview.orchestrator),
+    });
     const log: Partial<RecoveryParts["context"]["log"]> = { info: () => undefined, warn: () => undefined };
     const clock = { nowSeconds: overview.wallSeconds, wallSeconds: overview.wallSeconds };
     const recovery = new ServerRecovery({
@@ -54,10 +63,11 @@ export class RecoveryServer {
       overview,
       rules: () => this.#rules,
       context: { log, clock } as RecoveryParts["context"],
+      schedulers: { inventory, nodeApi: this.nodeApi },
+      pollSeconds: 10,
       limits: undefined,
       kubernetesConditions,
     });
-    spy.mockRestore();
     this.#tasks = createTestRunner(recovery);
     recovery.addRoutes(this.#app);
     this.host.at(0);

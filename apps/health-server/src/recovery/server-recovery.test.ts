@@ -1,5 +1,4 @@
-import * as recovery from "@ringrift/recovery/internal";
-import { expect, it, onTestFinished, vi } from "vitest";
+import { expect, it, vi } from "vitest";
 import { RecoveryServer, serverWithFault } from "./server-recovery.test.kit.ts";
 
 type Change = (server: RecoveryServer) => unknown;
@@ -144,11 +143,8 @@ it.each<[string, Change, boolean?]>([
   ...deposed,
   ["it has just resumed from a pause", (server) => Object.assign(server, { isWaking: true })],
 ])("publishes node conditions only as the current leader: %s", async (_, change, publishes = false) => {
-  const request = vi.fn(() => Promise.reject(new Error("unreachable")));
-  const spy = vi.spyOn(recovery, "createNodeApi").mockReturnValue(request);
-  onTestFinished(() => spy.mockRestore());
   const server = new RecoveryServer("gpu-1", true);
   change(server);
   await server.tick(60, 2);
-  expect(request.mock.calls.length > 0).toBe(publishes);
+  expect(vi.mocked(server.nodeApi.list).mock.calls.length > 0).toBe(publishes);
 });

@@ -5,24 +5,17 @@ import type { Overview } from "@ringrift/overview";
 import type { ProgramContext } from "@ringrift/program";
 import { type OpenFault, RingRiftError } from "@ringrift/protocol";
 import type { MaintenanceAnswer, MaintenanceOrder } from "@ringrift/protocol/internal";
+import { LeaderRecovery, type RecoveryLimits, recoveryLimits } from "@ringrift/recovery";
 import {
-  LeaderRecovery,
-  type LeaderRecoveryOptions,
-  type RecoveryLimits,
-  recoveryLimits,
-} from "@ringrift/recovery";
-import {
-  createNodeApi,
   LeaderRepairs,
   type LeaderRepairsOptions,
   LeaderValidations,
   ProblemPublisher,
 } from "@ringrift/recovery/internal";
-import { agentIds } from "../decisions/proposals.ts";
+import type { SchedulerConnection } from "@ringrift/scheduler/internal";
 import { sendAgentRequest } from "../nodes/daemon-routes.ts";
-import type { TaskRunner } from "../tasks/task-runner.ts";
+import type { Task, TaskRunner } from "../tasks/task-runner.ts";
 import { addDrainRoutes } from "./drain-routes.ts";
-import { drainSchedulers } from "./drain-schedulers.ts";
 import { hostsServer } from "./server-hosts.ts";
 import { addValidationRoutes, stopTestsForUndrain, type ValidationParts } from "./validation-routes.ts";
 
@@ -37,6 +30,8 @@ export interface RecoveryParts {
   readonly overview: Overview;
   readonly rules: () => AlertRules;
   readonly context: Pick<ProgramContext, "log" | "clock">;
+  readonly schedulers: Pick<SchedulerConnection, "inventory" | "nodeApi">;
+  readonly pollSeconds: number;
   readonly limits: RecoveryLimits | undefined;
   readonly kubernetesConditions: boolean;
 }
@@ -44,7 +39,7 @@ export interface RecoveryParts {
 /** Drains and validations: manual ones through any server, and automatic ones on the leader. */
 export class ServerRecovery {
   readonly #parts: RecoveryParts;
-  readonly #schedulers = drainSchedulers();
+  readonly #tasks = new Map<string, Task>();
   readonly #recovery: LeaderRecovery;
   readonly #links: ValidationParts;
   /** Null unless this server leads. */
@@ -58,9 +53,8 @@ export class ServerRecovery {
     const { nodeId, mesh, overview, rules, context, limits = recoveryLimits } = parts;
     const links = {
       cluster: overview,
-      schedulers: this.#schedulers,
+      inventory: parts.schedulers.inventory,
       send: this.#send.bind(this),
-      agentIds: () => agentIds(overview.orchestrator),
     };
     this.#links = links;
     const options: LeaderRepairsOptions = {
@@ -79,18 +73,26 @@ export class ServerRecovery {
       assertLeader: () => mesh.assertLeader(),
       log: (level, text) => context.log[level](text),
     };
-    this.#recovery = new LeaderRecovery(options);
+    const optionsFor = (task: string): LeaderRepairsOptions => ({
+      ...options,
+      onFailure: () => this.#tasks.get(task)?.reportFailure(),
+    });
+    this.#recovery = new LeaderRecovery({ ...optionsFor("drains"), pollSeconds: parts.pollSeconds });
     mesh.onEvent((event) => {
       if (event.type === "report" && event.report.maintenance?.validation?.result === null)
         this.#validations?.wake();
       if (event.type !== "leader") return;
       const isLeader = event.leaderId === nodeId;
       this.#recovery.lead(isLeader);
-      this.#repairs = isLeader ? new LeaderRepairs(options) : null;
+      this.#repairs = isLeader ? new LeaderRepairs(optionsFor("repairs")) : null;
       this.#validations = isLeader
-        ? new LeaderValidations({ ...options, nodes: () => overview.orchestrator.getNodes() })
+        ? new LeaderValidations({
+            ...optionsFor("validations"),
+            nodes: () => overview.orchestrator.getNodes(),
+          })
         : null;
-      this.#publisher = isLeader && parts.kubernetesConditions ? this.#createPublisher(options) : null;
+      this.#publisher =
+        isLeader && parts.kubernetesConditions ? this.#createPublisher(optionsFor("node_conditions")) : null;
     });
   }
 
@@ -104,8 +106,8 @@ export class ServerRecovery {
     throw new RingRiftError(`${node} sent an invalid response.`, { code: "ANSWER_FAILED" });
   }
 
-  #createPublisher(options: LeaderRecoveryOptions): ProblemPublisher {
-    const { mesh, overview } = this.#parts;
+  #createPublisher(options: LeaderRepairsOptions): ProblemPublisher {
+    const { mesh, overview, schedulers } = this.#parts;
     const isLeader = (): boolean => {
       try {
         mesh.assertLeader();
@@ -114,7 +116,13 @@ export class ServerRecovery {
       }
       return this.#publisher === publisher && !mesh.isWaking();
     };
-    const publisher = new ProblemPublisher({ ...options, cluster: overview, api: createNodeApi(), isLeader });
+    const publisher = new ProblemPublisher({
+      ...options,
+      cluster: overview,
+      api: schedulers.nodeApi,
+      agentIds: schedulers.inventory.agentIds,
+      isLeader,
+    });
     return publisher;
   }
 
@@ -122,7 +130,7 @@ export class ServerRecovery {
     const { overview, rules, context } = this.#parts;
     addDrainRoutes(app, {
       overview,
-      schedulers: this.#schedulers,
+      inventory: this.#links.inventory,
       wallSeconds: context.clock.wallSeconds,
       onChange: () => this.#recovery.lookSoon(),
       isRepairEnabled: () => [...rules().faults.values()].some(({ mayRepair }) => mayRepair),
@@ -137,9 +145,11 @@ export class ServerRecovery {
   }
 
   addTasks(tasks: TaskRunner): void {
-    tasks.every("drains", intervalMs, () => this.#recovery.tick());
-    tasks.every("repairs", intervalMs, () => this.#repairs?.tick());
-    tasks.every("validations", intervalMs, () => this.#validations?.tick());
-    tasks.every("node_conditions", intervalMs, () => this.#publisher?.tick());
+    const add = (name: string, run: () => unknown): void =>
+      void this.#tasks.set(name, tasks.every(name, intervalMs, run));
+    add("drains", () => this.#recovery.tick());
+    add("repairs", () => this.#repairs?.tick());
+    add("validations", () => this.#validations?.tick());
+    add("node_conditions", () => this.#publisher?.tick());
   }
 }

@@ -2,7 +2,6 @@ import { setImmediate } from "node:timers/promises";
 import { send } from "@ringrift/endpoints/test-kit";
 import * as history from "@ringrift/history/internal";
 import { type ClusterAllocations, type UsageMessage, usageSchema } from "@ringrift/protocol/internal";
-import * as recovery from "@ringrift/recovery/internal";
 import { UsageRecorder, UsageReplication, UsageStore } from "@ringrift/usage/internal";
 import { createMemoryFile, reportedNode } from "@ringrift/usage/test-kit";
 import { afterEach, expect, it, onTestFinished, vi } from "vitest";
@@ -26,8 +25,7 @@ function startCluster() {
     events: [{ time: start }],
     pastJobs: { jobs: [] as object[], truncated: false },
   };
-  const readAllocations = vi.fn(async () => noAllocations);
-  vi.spyOn(recovery, "createAllocationReader").mockReturnValue(readAllocations);
+  const readAllocations = vi.fn(async (_: readonly string[]) => noAllocations);
   vi.spyOn(history, "createHistoryFile").mockImplementation(createMemoryFile);
   const receive = vi.spyOn(UsageReplication.prototype, "receive");
   const addSample = vi.spyOn(UsageRecorder.prototype, "addSample");
@@ -63,6 +61,7 @@ function startCluster() {
       mesh,
       overview,
       context,
+      schedulers: { allocations: (ids: readonly string[]) => readAllocations(ids) },
       config: { gpuHourPrice: null },
     } as never);
     onTestFinished(() => usage.stop());

@@ -7,7 +7,7 @@ import type { Overview } from "@ringrift/overview";
 import type { ProgramContext } from "@ringrift/program";
 import { errorText, RingRiftError } from "@ringrift/protocol";
 import type { UsageNote } from "@ringrift/protocol/internal";
-import { createAllocationReader } from "@ringrift/recovery/internal";
+import type { SchedulerConnection } from "@ringrift/scheduler/internal";
 import {
   compact,
   hourSeconds,
@@ -31,7 +31,8 @@ interface UsageParts {
   readonly mesh: ServerMesh;
   readonly overview: Overview;
   readonly context: ProgramContext;
-  readonly config: Pick<HealthServerConfig, "gpuHourPrice" | "jobLabels">;
+  readonly config: Pick<HealthServerConfig, "gpuHourPrice">;
+  readonly schedulers: Pick<SchedulerConnection, "allocations">;
 }
 
 /** Usage accounting on one server: the leader records it, and every server replicates and serves it. */
@@ -60,7 +61,7 @@ export class ServerUsage {
       store,
       overview,
       clock,
-      readAllocations: createAllocationReader(process.env, parts.config.jobLabels ?? []),
+      readAllocations: (ids) => parts.schedulers.allocations(ids, this.#task?.reportFailure),
       isLeader: () => this.#mayRecord(),
     });
     mesh.onEvent((event) => {

@@ -3,7 +3,6 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { findNode, findSchedulers } from "@ringrift/recovery";
-import { createAllocationReader } from "@ringrift/recovery/internal";
 import { afterEach, expect, it, vi } from "vitest";
 import { writeSlurm } from "./slurm.ts";
 
@@ -25,8 +24,6 @@ it("the nodes of the demo can be drained, while their jobs run on, and get new j
     if (node === null) throw new Error("there is no such node");
     return node;
   };
-  const { nodes } = await createAllocationReader()(["gpu-02"]);
-  expect(nodes.get("gpu-02")).toMatchObject({ isComplete: true, jobs: [{ job: { id: "88122" }, gpus: 4 }] });
   const node = await look();
   expect(node.drain).toBeNull();
   expect(await node.in.access()).toMatchObject({ problem: null });

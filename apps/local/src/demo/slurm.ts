@@ -1,23 +1,23 @@
 import { existsSync, mkdirSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-/** Answers as the commands of Slurm do, as far as a server asks them. Each node is a file with its line. */
+/** Responds to the Slurm commands that a server runs. A drained node has a file with the time and reason. */
 const script = `#!/bin/sh
-cd "\${0%/*}/nodes" || exit 1
+cd "\${0%/*}" || exit 1
 name=\${2#nodename=}
+marker=\${SLURM_TIME_FORMAT%??}
 case "\${0##*/} $*" in
-  *"--details --oneliner show nodes") ls | sed 's/.*/NodeName=& Gres=gpu:8 State=MIXED/' ;;
-  *"--details --oneliner show job") sed "s/@/$SLURM_TIME_FORMAT/" ../details ;;
-  squeue*%V*) sed "s/@/$SLURM_TIME_FORMAT/" ../queue ;;
-  *--states=down*|*--states=drain*--nodes=*) ;;
-  *--nodes=*) name="$*"; name=\${name#*--nodes=}; (IFS=,; cat \${name%% *} 2>/dev/null) ;;
-  "scontrol show config") printf '%s\\n' "SlurmUser = demo($(id -u))" "RebootProgram = simulated" ;;
-  "scontrol reboot "*) [ -f "$name" ] || exit 1; : >"../reboot-$name" ;;
-  *--states=drain*) grep -h '|drain' * ;;
-  sinfo*) cat * ;;
-  squeue*) cat ../jobs ;;
-  *=resume) echo "$name|allocated|||none" >"$name" ;;
-  *=drain*) printf '%s\\n' "$name|draining|demo|$(date +%FT%T)|\${4#reason=}" >"$name" ;;
+  "scontrol update $2 state=resume") rm -f "drains/$name" ;;
+  *=drain*) printf '%s\\n' "$(date +%s) \${4#reason=}" >"next-$$"; mv "next-$$" "drains/$name" ;;
+  *"show nodes") while read -r name fields; do
+    if read -r at reason <"drains/$name"; then fields="$fields+DRAIN Reason=$reason [demo@$marker$at]"; fi
+    printf '%s\\n' "NodeName=$name $fields"
+  done <nodes 2>/dev/null ;;
+  *"show job"*) sed "s/@/$marker/" details ;;
+  *"show config") printf '%s\\n' "SlurmUser = demo($(id -u))" "RebootProgram = simulated" ;;
+  "scontrol reboot "*) [ -f "drains/$name" ] || exit 1; : >"reboot-$name" ;;
+  *--only-job-state*) cat states ;;
+  squeue*%V*) sed "s/^@/$marker/" queue ;;
 esac
 exit 0
 `;
@@ -39,45 +39,49 @@ export interface SimulatedSlurm {
 }
 
 /**
- * A Slurm of files, so that people can drain the nodes of the demo, and none of a real Slurm.
+ * A simulated Slurm, so that draining a demo node never affects a real cluster.
  *
  * @param jobs The jobs of each node.
  */
-export function writeSlurm(folder: string, jobs: ReadonlyMap<string, readonly HeldGpus[]>): SimulatedSlurm {
+export function writeSlurm(
+  directory: string,
+  jobs: ReadonlyMap<string, readonly HeldGpus[]>,
+): SimulatedSlurm {
   const running = new Map(jobs);
   const replace = (file: string, text: string): void => {
-    writeFileSync(join(folder, "next"), text);
-    renameSync(join(folder, "next"), join(folder, file));
+    writeFileSync(join(directory, "next"), text);
+    renameSync(join(directory, "next"), join(directory, file));
   };
   const writeJobs = (): void => {
     const parts = [...running].flatMap(([node, held]) => held.map((job) => ({ ...job, node })));
-    const files = { jobs: "", queue: "", details: "" };
+    const files = { queue: "", details: "", states: "", nodes: "" };
     for (const [id, own] of Map.groupBy(parts, (part) => part.id)) {
       const nodes = own.map(({ node }) => node).join();
       const gres = own.map(({ node, gpus }) => ` Nodes=${node} CPU_IDs=0 Mem=0 GRES=gpu:${gpus}`).join("");
-      files.jobs += `${id}|${nodes}\n`;
-      files.queue += `@|${id}|${id}|ada|${nodes}|OK|${own[0]?.name}\n`;
+      files.states += `${id} RUNNING\n`;
+      files.queue += `@|${id}|${id}|ada|${nodes}|RUNNING|OK|${own[0]?.name}\n`;
       files.details += `JobId=${id} JobName=simulated SubmitTime=@${gres} MinCPUsNode=1\n`;
+    }
+    for (const [node, held] of running) {
+      const used = held.reduce((sum, { gpus }) => sum + gpus, 0);
+      files.nodes += `${node} CPUAlloc=${held.length} Gres=gpu:8 GresUsed=gpu:${used} State=${held.length === 0 ? "IDLE" : "MIXED"}\n`;
     }
     for (const [file, text] of Object.entries(files)) replace(file, text);
   };
-  const resume = (node: string): void => replace(`nodes/${node}`, `${node}|allocated|||none\n`);
-  mkdirSync(join(folder, "nodes"), { recursive: true });
-  for (const name of jobs.keys()) resume(name);
+  mkdirSync(join(directory, "drains"), { recursive: true });
   writeJobs();
-  writeFileSync(join(folder, "sinfo"), script, { mode: 0o755 });
-  for (const name of ["squeue", "scontrol"]) symlinkSync("sinfo", join(folder, name));
+  writeFileSync(join(directory, "sinfo"), script, { mode: 0o755 });
+  for (const name of ["squeue", "scontrol"]) symlinkSync("sinfo", join(directory, name));
   return {
-    path: folder,
-    resume,
-    drain: (node, reason) =>
-      replace(`nodes/${node}`, `${node}|draining|demo|${new Date().toISOString().slice(0, 19)}|${reason}\n`),
+    path: directory,
+    resume: (node) => rmSync(join(directory, "drains", node), { force: true }),
+    drain: (node, reason) => replace(`drains/${node}`, `${Math.floor(Date.now() / 1000)} ${reason}\n`),
     setJobs: (node, held) => {
       running.set(node, held);
       writeJobs();
     },
     takeRebootRequest: (node) => {
-      const request = join(folder, `reboot-${node}`);
+      const request = join(directory, `reboot-${node}`);
       if (!existsSync(request)) return false;
       rmSync(request);
       return true;

@@ -21,7 +21,7 @@ export interface HostChange {
   readonly files?: Readonly<Record<string, string>>;
   /** The XML in each GPU's element. Null if nvidia-smi times out. */
   readonly gpus?: readonly string[] | null;
-  /** Null if scontrol times out. */
+  /** Null if scontrol fails. */
   readonly slurmState?: string | null;
 }
 
@@ -35,17 +35,17 @@ export const jobStep: HostChange = {
 export const gpuHolder: HostChange = { processes: { 70: { name: "python", holds: "/dev/nvidia0" } } };
 export const gpuJob: HostChange = { ...gpuHolder, gpus: [gpu(), gpu([70])] };
 
-/** An idle, drained host with two GPUs. It simulates nvidia-smi and scontrol without starting a process. */
+/** An idle, drained host with two GPUs. It simulates nvidia-smi without starting a process. */
 export class GpuHost {
   readonly options: MaintenanceOptions = {
-    ...hostRunning("", { "usr/bin/scontrol": "exit 1" }),
+    ...hostRunning("", { "usr/bin/scontrol": 'cat "$root/slurm-node"', "usr/bin/squeue": "" }),
     expectedGpus: 2,
   };
   #state: HostChange = { gpus: [gpu(), gpu()], slurmState: "IDLE+DRAIN" };
 
   constructor(...changes: readonly HostChange[]) {
-    const runner = vi.spyOn(probeKit, "createProgramRunner").mockImplementation(({ program }) => async () => {
-      const stdout = this.#outputOf(program);
+    const runner = vi.spyOn(probeKit, "createProgramRunner").mockImplementation(() => async () => {
+      const stdout = this.#smiOutput();
       return stdout === null
         ? { kind: "timed_out", afterSeconds: 1 }
         : { kind: "exited", code: 0, stdout, stderr: "" };
@@ -56,6 +56,11 @@ export class GpuHost {
 
   change({ processes = {}, files = {}, ...state }: HostChange): void {
     this.#state = { ...this.#state, ...state };
+    const { slurmState } = this.#state;
+    writeFileSync(
+      this.#prepare("slurm-node"),
+      slurmState ? `NodeName=${this.options.nodeId} State=${slurmState}` : "",
+    );
     for (const [pid, entry] of Object.entries(processes)) this.#setProcess(pid, entry);
     for (const [name, text] of Object.entries(files)) writeFileSync(this.#prepare(name), text);
   }
@@ -78,10 +83,8 @@ export class GpuHost {
     return path;
   }
 
-  #outputOf(program: string): string | null {
-    const { gpus = null, slurmState = null } = this.#state;
-    if (program.endsWith("scontrol"))
-      return slurmState && `NodeName=${this.options.nodeId}\n   State=${slurmState}\n`;
+  #smiOutput(): string | null {
+    const { gpus = null } = this.#state;
     const elements = gpus?.map(
       (xml, index) => `<gpu id="00000000:1${index}:00.0"><uuid>GPU-${index}</uuid>${xml}</gpu>`,
     );

@@ -37,7 +37,7 @@ export function needsChroot(root: string): boolean {
  * The chart mounts the host read-only, but tests need /tmp and /dev/shm. Process 1 sees the same tree, writable. A chroot into
  * its root is not enough: a test that starts a container would then change the propagation of the host's own mounts.
  */
-function enterHost(hostRoot: string): readonly string[] {
+export function enterHost(hostRoot: string): readonly string[] {
   const chroot = ["/usr/sbin/chroot", hostRoot];
   try {
     const [mounted, init] = [statSync(hostRoot), statSync(join(hostRoot, "proc/1/root"))];

@@ -1,73 +1,61 @@
-import { hostname } from "node:os";
-import { createProgramRunner } from "@ringrift/probe-kit/internal";
+import { join } from "node:path";
+import { errorText, slurmPath } from "@ringrift/protocol";
 import { shellWord } from "@ringrift/protocol/internal";
+import { type LocalNode, readLocalNode } from "@ringrift/scheduler/internal/local-node";
 import type { MaintenanceOptions } from "../config/maintenance-options.ts";
-import { textLines } from "../validation/core/result-text.ts";
-import { hostCommand } from "./host-command.ts";
+import { enterHost, needsChroot, systemPath } from "./host-command.ts";
 
 interface DrainProblem {
-  /** False if Slurm could not be asked. */
+  /** False if Slurm could not be queried. */
   readonly isCertain: boolean;
   readonly summary: string;
   readonly nextStep: string;
 }
 
-const slurmDirectories = ["/opt/slurm/bin", "/cm/shared/apps/slurm/current/bin"];
-const timeoutMs = 10_000;
-
-/** Asks Slurm about this node. The check resolves to null if the node is drained and empty. */
+/** Queries Slurm about this node. The check resolves to null if the node is drained and empty. */
 export function createDrainCheck({
   hostRoot,
   nodeId,
 }: Pick<MaintenanceOptions, "hostRoot" | "nodeId">): (signal: AbortSignal) => Promise<DrainProblem | null> {
-  const [program, ...prefix] = hostCommand(hostRoot, "scontrol", slurmDirectories) ?? [];
-  if (program === undefined) return async () => unverified("scontrol was not found");
-  const scontrol = createProgramRunner({
-    program,
-    processName: null,
-    timeoutMs,
-    nowSeconds: () => performance.now() / 1000,
-  });
-  // Slurm usually knows a node by its short hostname.
-  let names = [...new Set([nodeId, nodeId === hostname() ? nodeId.replace(/\..*/, "") : nodeId])];
+  const path = slurmPath(`${process.env.PATH}:${systemPath}`);
+  const own = { env: { ...process.env, PATH: path } };
+  const hostPath = path.split(":").map((directory) => join(hostRoot, directory));
+  // The host's commands come first, then this container's.
+  const calls = needsChroot(hostRoot)
+    ? [{ ...own, launcher: enterHost(hostRoot) }, own]
+    : [{ env: { ...process.env, PATH: [...new Set([...hostPath, ...path.split(":")])].join(":") } }];
+  let wasEmpty = false;
   return async (signal) => {
-    let cause = "scontrol did not respond";
-    for (const name of names) {
-      const run = await scontrol([...prefix, "--all", "show", "node", name], signal).catch(() => null);
-      if (run?.kind !== "exited") break;
-      const state = /^ *State=(\S+)/m.exec(run.stdout)?.[1];
-      if (run.code === 0 && state !== undefined) {
-        names = [name];
-        return judgeState(name, state);
+    const errors: unknown[] = [];
+    for (const call of calls) {
+      try {
+        const problem = judge(await readLocalNode({ ...call, signal }, nodeId, !wasEmpty));
+        wasEmpty = problem === null;
+        return problem;
+      } catch (error) {
+        errors.push(error);
       }
-      cause = textLines(`${run.stdout}\n${run.stderr}`).at(-1) ?? `scontrol exited with code ${run.code}`;
     }
-    return unverified(cause);
+    return {
+      isCertain: false,
+      summary: `Failed to verify that the node is drained in Slurm. ${errorText(errors[0])}`,
+      nextStep:
+        "Check that scontrol works here and that RINGRIFT_NODE_ID is the node's name in Slurm. If the node is drained, add --assume-drained.",
+    };
   };
 }
 
-function judgeState(node: string, state: string): DrainProblem | null {
-  const flags: readonly string[] = state.match(/[A-Z_]+/g) ?? [];
-  // A node that is only DOWN can return to service by itself.
-  if (!flags.includes("DRAIN"))
+function judge({ name, state, isDrained, hasJobs }: LocalNode): DrainProblem | null {
+  if (!isDrained)
     return {
       isCertain: true,
-      summary: `Node ${node} is not drained in Slurm (${state}).`,
-      nextStep: `Drain it first: scontrol update NodeName=${shellWord(node)} State=DRAIN Reason=validation`,
+      summary: `Node ${name} is not drained in Slurm (${state}).`,
+      nextStep: `Drain it first: scontrol update NodeName=${shellWord(name)} State=DRAIN Reason=validation`,
     };
-  if (["IDLE", "DOWN"].includes(flags[0] ?? "") && !flags.includes("COMPLETING")) return null;
+  if (!hasJobs) return null;
   return {
     isCertain: true,
-    summary: `Node ${node} is not empty in Slurm (${state}).`,
-    nextStep: "Wait for its jobs to finish, then validate again.",
-  };
-}
-
-function unverified(cause: string): DrainProblem {
-  return {
-    isCertain: false,
-    summary: `Failed to verify that the node is drained in Slurm: ${cause}.`,
-    nextStep:
-      "Check that scontrol works here and that RINGRIFT_NODE_ID is the node's name in Slurm. If the node is drained, add --assume-drained.",
+    summary: `Node ${name} is not empty in Slurm (${state}).`,
+    nextStep: "Wait for its running and suspended jobs to finish, then validate again.",
   };
 }

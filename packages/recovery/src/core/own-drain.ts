@@ -1,13 +1,7 @@
 // core: pure
-import type { Drain } from "@ringrift/protocol";
 
-/**
- * How the reasons begin that Slurm writes by itself, mostly for a node that has less than slurm.conf says.
- *
- * They are known by their words and not by their user, since `SlurmUser` may be root, as people are too.
- */
-const ofSlurm =
-  /^(?:none$|gres\/|Low (?:CPUs|RealMemory|TmpDisk|socket)|Bad core count|CoreSpec differ|Could not unpack gres|Reported active features|Failed to (?:parse dynamic_conf|set topology)|Not responding|Node unexpectedly rebooted|[Rr]eboot (?:ASAP|requested|issued|complete|timed out)|ResumeTimeout|Kill task failed|Prolog(?: error|\/)|Epilog error|Duplicate jobid|[Bb]atch job complete failure|Job env setup error)/;
+import type { Drain } from "@ringrift/protocol";
+import { isSlurmReason } from "@ringrift/scheduler/internal";
 
 /**
  * A drain of ours that never ended is still ours where Slurm itself changed its reason, and it began when it began. One
@@ -19,7 +13,7 @@ export function keepOwn(drain: Drain, before: Drain | undefined): Drain {
   if (before?.alert == null || drain.state !== undefined) return drain;
   const isOwn =
     drain.alert === null
-      ? drain.scheduler === "slurm" && ofSlurm.test(drain.reason)
+      ? drain.scheduler === "slurm" && isSlurmReason(drain.reason)
       : drain.alert === before.alert;
   if (!isOwn) return drain;
   const { alert, since, repairBoot } = before;

@@ -1,17 +1,14 @@
 // core: pure
+
 import { type Alert, isDrill } from "@ringrift/protocol";
+import type { NodeEvent } from "@ringrift/scheduler/internal";
 import { reasonOf } from "./verdict.ts";
 
 export type EventAlert = Pick<Alert, "id" | "node" | "kind" | "state" | "severity" | "summary" | "since">;
 
-export interface NodeEvent {
-  /** Derived from the alert ID, so that the API server rejects a duplicate from another leader. */
-  readonly name: string;
+/** Its name is derived from the alert ID, so that the API server rejects a duplicate from another leader. */
+export interface AlertEvent extends NodeEvent {
   readonly alertId: string;
-  readonly nodeName: string;
-  readonly type: "Normal" | "Warning";
-  readonly reason: string;
-  readonly message: string;
 }
 
 /** The API server's default `--event-ttl`. */
@@ -32,9 +29,9 @@ export function expiredAlerts(alerts: readonly EventAlert[], now: number): reado
 export function alertEvents(
   alerts: readonly EventAlert[],
   matches: ReadonlyMap<string, string>,
-): readonly NodeEvent[] {
+): readonly AlertEvent[] {
   const names = new Map<string | null, string>([...matches].map(([name, id]) => [id, name]));
-  return alerts.flatMap(({ id, node, kind, state, severity, summary }): NodeEvent | [] => {
+  return alerts.flatMap(({ id, node, kind, state, severity, summary }): AlertEvent | [] => {
     const nodeName = names.get(node);
     if (nodeName === undefined || state === "pending") return [];
     const isResolved = state === "resolved";

@@ -1,11 +1,6 @@
 // core: pure
-import { type MonitoredNode, type Verdict, type VerdictPolicy, verdictOf } from "./verdict.ts";
-
-/** Times are seconds since 1970. */
-interface Condition extends Verdict {
-  readonly transitionAt: number;
-  readonly heartbeatAt: number;
-}
+import type { Condition } from "@ringrift/scheduler/internal";
+import { type MonitoredNode, type VerdictPolicy, verdictOf } from "./verdict.ts";
 
 /** A Kubernetes Node and its RingRift condition, which is null if it has none. */
 export interface NodeCondition {

@@ -1,9 +1,9 @@
 import { SchedulerError } from "@ringrift/protocol/internal";
+import type { NodeEvent, NodeRequests } from "@ringrift/scheduler/internal";
 import { expect, it } from "vitest";
 import { recoveryLimits } from "../core/recovery-limits.ts";
-import type { EventAlert, NodeEvent } from "./alert-events.ts";
+import type { EventAlert } from "./alert-events.ts";
 import type { NodeCondition } from "./condition-writes.ts";
-import type { NodeRequests } from "./node-api.ts";
 import { fault, node } from "./nodes.test.kit.ts";
 import { ProblemPublisher } from "./problem-publisher.ts";
 import type { MonitoredNode } from "./verdict.ts";
@@ -41,7 +41,6 @@ class Simulation {
     const nodes = (): NodeCondition[] =>
       [...this.conditions].map(([name, condition]) => ({ name, condition }));
     const requests: NodeRequests = {
-      list: () => answer("list", { nodes: nodes(), next: "" }),
       read: (name) => answer(`read ${name}`, nodes().find((each) => each.name === name) ?? null),
       write: ({ name, condition }) => {
         if (this.conditions.has(name)) this.conditions.set(name, condition);
@@ -49,11 +48,16 @@ class Simulation {
       },
       create: (event) => {
         this.events.push(event);
-        return answer(`create ${event.alertId}`, undefined);
+        return answer(`create ${event.name.replace("ringrift-", "")}`, undefined);
       },
     };
     this.publisher = new ProblemPublisher({
-      api: (work) => work(requests),
+      api: {
+        list: () => answer("list", nodes()),
+        names: () => answer("names", [...this.conditions.keys()]),
+        batch: (work) => work(requests),
+      },
+      agentIds: () => this.fleet.map(({ id }) => id),
       cluster: { fleet: () => this.fleet, alerts: () => this.alerts, isSettled: () => this.isSettled },
       isLeader: () => this.isLeader,
       limits: recoveryLimits,
@@ -142,7 +146,7 @@ it("looks up a new agent once, and stops writing to a deleted Node", async () =>
   const sim = await withFault();
   sim.conditions.set("new", null).delete("n0");
   sim.fleet = [node(), node({ id: "NEW.x" }), node({ id: "vm" })];
-  expect(await sim.run(20)).toEqual(["read new.x", "read new", "read vm", "write n0", "write new"]);
+  expect(await sim.run(20)).toEqual(["names", "read new", "write n0", "write new"]);
 });
 
 it("stops within a batch when it loses the leadership", async () => {

@@ -1,20 +1,17 @@
 import { errorText, type OpenFault } from "@ringrift/protocol";
 import { matchNodes } from "@ringrift/scheduler";
-import { agentIdsOf } from "../agent-ids.ts";
-import type { LeaderRecoveryOptions } from "../leader-recovery.ts";
-import { namesOf } from "../schedulers.ts";
+import type { NodeApi, NodeRequests } from "@ringrift/scheduler/internal";
+import type { LeaderOptions } from "../leader-recovery.ts";
 import { alertEvents, type EventAlert, expiredAlerts } from "./alert-events.ts";
 import { conditionWrites, type NodeCondition } from "./condition-writes.ts";
-import type { NodeApi, NodeRequests } from "./node-api.ts";
 import { extendOutage, type Outage, outageFaults } from "./outage.ts";
 import type { MonitoredNode } from "./verdict.ts";
 
 interface PublisherOptions
-  extends Pick<
-    LeaderRecoveryOptions,
-    "limits" | "nowSeconds" | "wallSeconds" | "mayDrain" | "log" | "agentIds"
-  > {
+  extends Pick<LeaderOptions, "limits" | "nowSeconds" | "wallSeconds" | "mayDrain" | "log" | "onFailure"> {
   readonly api: NodeApi;
+  /** Includes retired agents. */
+  readonly agentIds: () => readonly string[];
   readonly cluster: {
     /** Every agent that is not retired. */
     fleet(): readonly MonitoredNode[];
@@ -83,6 +80,7 @@ export class ProblemPublisher {
       await work();
       this.#outages.delete(task);
     } catch (error) {
+      this.#options.onFailure?.();
       this.#outages.set(task, extendOutage(outage, error, nowSeconds()));
       if (nowSeconds() - this.#loggedAt < logEverySeconds) return;
       this.#loggedAt = nowSeconds();
@@ -91,41 +89,30 @@ export class ProblemPublisher {
   }
 
   async #readNodes(): Promise<void> {
-    const { cluster, nowSeconds } = this.#options;
+    const { api, cluster, agentIds, nowSeconds } = this.#options;
     const ids = cluster.fleet().map(({ id }) => id);
     if (this.#listAt === null || nowSeconds() >= this.#listAt) {
-      this.#published = await this.#list();
+      this.#published = new Map((await api.list()).map((node) => [node.name, node]));
       this.#searched = new Set(ids);
       this.#listAt = nowSeconds() + resyncSeconds[this.#listAt === null ? "first" : "later"];
     }
-    const joined = ids
-      .filter((id) => !this.#searched.has(id) && !this.#published.has(id))
-      .map((name) => ({ name }));
-    await this.#send("read nodes", joined, async (requests, { name: id }) => {
-      for (const name of namesOf(id.toLowerCase())) {
-        const node = this.#published.get(name) ?? (await requests.read(name));
-        if (node !== null) this.#published.set(name, node);
-      }
+    if (ids.every((id) => this.#searched.has(id) || this.#published.has(id))) return;
+    const matches = matchNodes(await api.names(), agentIds());
+    const unread = [...matches].flatMap(([name, id]) => (this.#published.has(name) ? [] : { name, id }));
+    this.#searched = new Set(ids);
+    for (const { id } of unread) this.#searched.delete(id);
+    await this.#send("read nodes", unread, async (requests, { name, id }) => {
+      const node = await requests.read(name);
+      if (node !== null) this.#published.set(name, node);
       this.#searched.add(id);
     });
-  }
-
-  async #list(): Promise<Map<string, NodeCondition>> {
-    const found = new Map<string, NodeCondition>();
-    let from = "";
-    do {
-      const { nodes, next } = await this.#options.api((requests) => requests.list(from));
-      for (const node of nodes) found.set(node.name, node);
-      from = next;
-    } while (from !== "");
-    return found;
   }
 
   async #writeConditions(): Promise<void> {
     const { cluster, wallSeconds, limits, mayDrain } = this.#options;
     const published = this.#published;
     const nodes = new Map(cluster.fleet().map((node) => [node.id, node]));
-    const matches = matchNodes(published.keys(), agentIdsOf(this.#options));
+    const matches = matchNodes(published.keys(), this.#options.agentIds());
     const writes = conditionWrites(published.values(), {
       now: Math.floor(wallSeconds()),
       nodeOf: (name) => nodes.get(matches.get(name) ?? ""),
@@ -150,7 +137,7 @@ export class ProblemPublisher {
     this.#announced = announced;
     const fresh = alerts.filter(({ id }) => !announced.has(id));
     if (fresh.length === 0) return;
-    const matches = matchNodes(this.#published.keys(), agentIdsOf(this.#options));
+    const matches = matchNodes(this.#published.keys(), this.#options.agentIds());
     await this.#send("create Events", alertEvents(fresh, matches), async (requests, event) => {
       await requests.create(event, wallSeconds());
       announced.add(event.alertId);
@@ -170,7 +157,7 @@ export class ProblemPublisher {
     if (items.length === 0) return;
     const ordered = items.toSorted((a, b) => (failedAt.get(a.name) ?? 0) - (failedAt.get(b.name) ?? 0));
     const deadline = nowSeconds() + batchSeconds;
-    await api(async (requests) => {
+    await api.batch(async (requests) => {
       for (const item of ordered.slice(0, requestsPerTick[task])) {
         if (!isLeader() || nowSeconds() >= deadline) return;
         failedAt.set(item.name, nowSeconds());

@@ -1,7 +1,7 @@
 import { errorText, RingRiftError, schedulerNames } from "@ringrift/protocol";
-import { problemText } from "@ringrift/protocol/internal";
+import { problemText, SchedulerError } from "@ringrift/protocol/internal";
 import { isOpen } from "../core/return-gate.ts";
-import type { LeaderRecoveryOptions } from "../leader-recovery.ts";
+import type { LeaderOptions } from "../leader-recovery.ts";
 import {
   type EmptyNode,
   findEmptyNode,
@@ -11,7 +11,7 @@ import {
 import { type RepairFacts, type RepairOrder, stepRepairs } from "./step-repairs.ts";
 import type { Attempt } from "./step-rules.ts";
 
-export type LeaderRepairsOptions = LeaderRecoveryOptions &
+export type LeaderRepairsOptions = LeaderOptions &
   MaintenanceLinks &
   Pick<RepairFacts, "mayRepair" | "hostsServer">;
 
@@ -44,6 +44,7 @@ export class LeaderRepairs {
       await this.#attempt(order);
       this.#step();
     } catch (error) {
+      this.#options.onFailure?.();
       this.#options.log("warn", errorText(error));
     } finally {
       this.#isBusy = false;
@@ -86,6 +87,7 @@ export class LeaderRepairs {
       (detail) => ({ result: "accepted", detail }) as const,
       (error: unknown) => {
         const isPermanent = error instanceof RingRiftError && permanentErrors.has(error.code);
+        if (isPermanent || error instanceof SchedulerError) this.#options.onFailure?.();
         return { result: isPermanent ? "failed" : "refused", detail: problemText(error) } as const;
       },
     );
@@ -104,7 +106,7 @@ export class LeaderRepairs {
   }
 
   /** The agent approves once, so a failure after the approval is never retried. */
-  async #reboot(order: RepairOrder, { name, drain: { scheduler } }: EmptyNode): Promise<string> {
+  async #reboot(order: RepairOrder, { ref, drain: { scheduler } }: EmptyNode): Promise<string> {
     const { send, log } = this.#options;
     const { alert, node } = order;
     const { rebootBy } = await send(node.id, {
@@ -112,13 +114,13 @@ export class LeaderRepairs {
       alert,
       bootId: node.bootId ?? "",
       scheduler,
-      ...(name !== node.id && { isNameInferred: true }),
+      ...(ref.name !== node.id && { isNameInferred: true }),
     });
     try {
       // The approval can take seconds.
       const empty = await this.#confirm(order);
       if (rebootBy === "node") await send(node.id, { type: "reboot", alert });
-      else if (rebootBy === "scheduler" && empty.in.reboot !== undefined) await empty.in.reboot(empty);
+      else if (rebootBy === "scheduler") await this.#options.inventory.reboot(empty.ref);
       else throw new Error("No reboot method is available.");
     } catch (error) {
       if (error instanceof RingRiftError && error.code === "NO_ANSWER")
@@ -137,7 +139,7 @@ export class LeaderRepairs {
     if (empty?.drain.alert !== alert || empty.drain.repairBoot === undefined)
       throw new RingRiftError("Someone else changed the drain.", { code: "NODE_CHANGED" });
     // This includes a reboot that is pending in Slurm.
-    if (empty.isDown && step !== "evidence")
+    if (empty.ref.isDown && step !== "evidence")
       throw new RingRiftError(`The node is not ready in ${schedulerNames[empty.drain.scheduler]}.`, {
         code: "NODE_DOWN",
       });

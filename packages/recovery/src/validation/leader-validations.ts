@@ -1,13 +1,13 @@
 import { type Drain, errorText } from "@ringrift/protocol";
 import type { MaintenanceOrder, Validation } from "@ringrift/protocol/internal";
-import { findNode, listDrains } from "../schedulers.ts";
 import { hasTestingPeer, peerBandwidth, type TestedNode } from "./peer-bandwidth.ts";
 import type { MaintenanceLinks } from "./start-validation.ts";
 
-export interface LeaderValidationsOptions extends Pick<MaintenanceLinks, "schedulers" | "send" | "agentIds"> {
+export interface LeaderValidationsOptions extends Pick<MaintenanceLinks, "inventory" | "send"> {
   /** Includes retired nodes, which operators validate before they return them. */
   readonly nodes: () => readonly TestedNode[];
   readonly nowSeconds: () => number;
+  readonly onFailure?: () => void;
   readonly log: (level: "warn", text: string) => void;
 }
 
@@ -48,6 +48,7 @@ export class LeaderValidations {
     try {
       await this.#supervise();
     } catch (error) {
+      this.#options.onFailure?.();
       this.#options.log("warn", errorText(error));
     } finally {
       this.#isBusy = false;
@@ -82,15 +83,14 @@ export class LeaderValidations {
 
   /** A scheduler that fails confirms no drain, so the leases of its nodes expire. */
   async #listDrains(): Promise<ReadonlyMap<string, Drain>> {
-    const used = this.#options.schedulers.filter(({ scheduler }) =>
-      this.#runs.some(({ validation }) => validation.scheduler === scheduler),
-    );
-    const drains = await listDrains(used, this.#nodeIds());
-    return new Map(drains.map((drain) => [drain.node, drain]));
-  }
-
-  #nodeIds(): readonly string[] {
-    return this.#options.agentIds?.() ?? this.#options.nodes().map(({ id }) => id);
+    const { inventory } = this.#options;
+    const lists = inventory.schedulers.map((from) => {
+      const recheck = this.#runs.flatMap(({ node, validation }) =>
+        validation.scheduler === from.scheduler ? node : [],
+      );
+      return recheck.length === 0 ? [] : inventory.drains(from, { recheck });
+    });
+    return new Map((await Promise.all(lists)).flat().map((drain) => [drain.node, drain]));
   }
 
   #continueOrder(run: Run, nodes: readonly TestedNode[]): MaintenanceOrder {
@@ -106,7 +106,7 @@ export class LeaderValidations {
 
   /** Reads the node itself first, because Kubernetes lists can lag behind a cordon. */
   async #abortOrder(run: Run): Promise<MaintenanceOrder | null> {
-    const found = await findNode(this.#options.schedulers, run.node, this.#nodeIds());
+    const found = await this.#options.inventory.read(run.node);
     if (found !== null && isReserved(run, found.drain)) return null;
     const change =
       found?.drain === null ? "The node was undrained." : "The scheduler placed a job on the node.";

@@ -6,32 +6,31 @@ import {
   runOnText,
   shellWord,
 } from "@ringrift/protocol/internal";
-import { agentIdsOf, type KnownAgents } from "../agent-ids.ts";
+import type { NodeRef, SchedulerInventory } from "@ringrift/scheduler/internal";
 import { keepOwn } from "../core/own-drain.ts";
 import type { RecoveryCluster } from "../leader-recovery.ts";
-import { type FoundNode, findNode } from "../schedulers.ts";
-import type { WorkScheduler } from "../work-scheduler.ts";
 
 /** How a server reaches the schedulers and the agents. */
-export interface MaintenanceLinks extends KnownAgents {
-  readonly cluster: Pick<RecoveryCluster, "recovery" | "fleet">;
-  readonly schedulers: readonly WorkScheduler[];
+export interface MaintenanceLinks {
+  readonly cluster: Pick<RecoveryCluster, "recovery">;
+  readonly inventory: SchedulerInventory;
   /** @throws RingRiftError */
   readonly send: (node: string, order: MaintenanceOrder) => Promise<MaintenanceAnswer>;
 }
 
-export interface EmptyNode extends FoundNode {
+export interface EmptyNode {
+  readonly ref: NodeRef;
   readonly drain: Drain;
 }
 
 /**
- * Queries the scheduler now, because the leader's list of drains can be 10 s old.
+ * Queries the scheduler now, because the leader's list of drains can be out of date.
  *
  * @returns null if no scheduler of this server manages the node
  * @throws RingRiftError `NODE_NOT_DRAINED` or `NODE_NOT_EMPTY`, or a SchedulerError
  */
 export async function findEmptyNode(links: MaintenanceLinks, node: string): Promise<EmptyNode | null> {
-  const found = await findNode(links.schedulers, node, agentIdsOf(links));
+  const found = await links.inventory.read(node);
   if (found === null) return null;
   if (found.drain === null)
     throw new RingRiftError(`Node ${node} is not drained in ${schedulerNames[found.in.scheduler]}.`, {
@@ -41,10 +40,13 @@ export async function findEmptyNode(links: MaintenanceLinks, node: string): Prom
   if (found.drain.jobs !== 0)
     throw new RingRiftError(`Node ${node} must be empty. ${runOnText(found.drain)}`, {
       code: "NODE_NOT_EMPTY",
-      nextStep: "Try again when its jobs have finished.",
+      nextStep:
+        found.drain.jobs === null
+          ? "Check that the server can list its jobs: ringrift manual schedulers"
+          : "Try again when its jobs have finished.",
     });
   const before = links.cluster.recovery().drains.find((drain) => drain.node === node);
-  return { ...found, drain: keepOwn(found.drain, before) };
+  return { ref: found, drain: keepOwn(found.drain, before) };
 }
 
 /** @param empty The result of {@link findEmptyNode}. Given null, an agent under a scheduler refuses. */

@@ -7,12 +7,13 @@ import {
   type RecoveryMemory,
 } from "@ringrift/protocol";
 import type { Repair } from "@ringrift/protocol/internal";
+import type { WorkScheduler } from "@ringrift/scheduler/internal";
+import { SchedulerInventory } from "@ringrift/scheduler/internal";
 import { type RecoveryLimits, recoveryLimits } from "../core/recovery-limits.ts";
 import { LeaderRecovery } from "../leader-recovery.ts";
 import { LeaderRepairs, type LeaderRepairsOptions } from "../repair/leader-repairs.ts";
 import { LeaderValidations } from "../validation/leader-validations.ts";
 import { findEmptyNode, startValidation } from "../validation/start-validation.ts";
-import type { WorkScheduler } from "../work-scheduler.ts";
 import { lostGpu, type VirtualNode } from "./node.test.kit.ts";
 import { VirtualSlurm } from "./slurm.test.kit.ts";
 
@@ -118,6 +119,7 @@ export class VirtualCluster<Node extends VirtualNode> {
     };
     const nodes = (): NodeHealth[] => this.nodes.map((node) => node.health());
     const fleet = (): NodeHealth[] => nodes().filter(({ id }) => !this.retired.has(id));
+    const adapters = [this.#scheduler(call)];
     const options: LeaderRepairsOptions = {
       cluster: {
         recovery: () => this.memories.at(-1) ?? noRecovery,
@@ -137,7 +139,11 @@ export class VirtualCluster<Node extends VirtualNode> {
         isSettled: () => this.isSettled,
         decided: () => ({ nodes: fleet() }),
       },
-      schedulers: [this.#scheduler(call)],
+      inventory: new SchedulerInventory({
+        adapters: () => adapters,
+        agentIds: () => this.nodes.map(({ id }) => id),
+        nowSeconds: () => this.now,
+      }),
       send: (node, order) =>
         call(order.type, async () => {
           const answer = await this.#node(node).receive(order);
@@ -145,7 +151,6 @@ export class VirtualCluster<Node extends VirtualNode> {
           if (order.type === "validate") this.#leader.validations.wake();
           return answer;
         }),
-      agentIds: () => this.nodes.map(({ id }) => id),
       limits: this.#limits,
       nowSeconds: () => this.now,
       wallSeconds: () => this.now,

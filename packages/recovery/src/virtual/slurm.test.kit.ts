@@ -1,5 +1,5 @@
 import type { Drain } from "@ringrift/protocol";
-import type { DrainOrder, ScheduledNode, WorkScheduler } from "../work-scheduler.ts";
+import type { DrainOrder, Presence, ScheduledNode, WorkScheduler } from "@ringrift/scheduler/internal";
 
 /** What a program asked of the job scheduler. */
 export interface SlurmCall {
@@ -12,6 +12,8 @@ export interface SlurmCall {
 export class VirtualSlurm implements WorkScheduler {
   readonly scheduler = "slurm";
   readonly calls: SlurmCall[] = [];
+  /** Job IDs by node. */
+  readonly jobs: Map<string, readonly string[]> = new Map();
   readonly #drains = new Map<string, Drain>();
   readonly #nodes: Set<string>;
   readonly #now: () => number;
@@ -48,13 +50,25 @@ export class VirtualSlurm implements WorkScheduler {
 
   async drains(): Promise<readonly Drain[]> {
     this.#note("list", null);
-    return [...this.#drains.values()];
+    return [...this.#drains.keys()].flatMap((node) => this.#withJobs(node) ?? []);
+  }
+
+  async nodeNames(): Promise<readonly string[]> {
+    return [...this.#nodes];
+  }
+
+  async inService(names: readonly string[]): Promise<readonly string[]> {
+    return names.filter((name) => this.#nodes.has(name) && !this.#drains.has(name));
+  }
+
+  async presence(names: readonly string[]): Promise<ReadonlyMap<string, Presence>> {
+    return new Map(names.map((name) => [name, this.#nodes.has(name) ? "present" : "deleted"]));
   }
 
   async look(node: string): Promise<ScheduledNode | null> {
     this.#note("look", node);
     if (!this.#nodes.has(node)) return null;
-    const drain = this.#drains.get(node) ?? null;
+    const drain = this.#withJobs(node);
     return drain?.state === undefined
       ? { name: node, drain, isDown: false }
       : { name: node, drain: null, isDown: true, down: drain };
@@ -68,6 +82,11 @@ export class VirtualSlurm implements WorkScheduler {
   async undrain({ name }: ScheduledNode): Promise<void> {
     this.#note("undrain", name);
     this.#drains.delete(name);
+  }
+
+  #withJobs(node: string): Drain | null {
+    const [drain = null, jobIds] = [this.#drains.get(node), this.jobs.get(node)];
+    return drain && jobIds ? { ...drain, jobs: jobIds.length, jobIds } : drain;
   }
 
   #note(act: SlurmCall["act"], node: string | null): void {

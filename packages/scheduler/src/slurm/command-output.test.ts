@@ -15,11 +15,12 @@ it.skipIf(!mayMount)(
     const directory = mkdtempSync(join(tmpdir(), "ringrift-hung-slurm-"));
     onTestFinished(() => rmSync(directory, { recursive: true }));
     const script = `
-    const { hasSlurm } = await import("./installation.ts");
+    const { hasSlurm, hasSlurmSync } = await import("./installation.ts");
     const { commandOutput } = await import("./command-output.ts");
     const env = { PATH: ${JSON.stringify(directory)} };
     const query = commandOutput("sinfo", [], { env, signal: AbortSignal.timeout(100) }).next();
-    console.log(await query.catch(({ name }) => name), hasSlurm(env));`;
+    const detected = hasSlurm(env);
+    console.log(await query.catch(({ name }) => name), hasSlurmSync(env), await detected);`;
     // Nothing serves this mount, so every access blocks.
     const mount =
       'exec 3<>/dev/fuse; mount -i -t fuse -o fd=3,rootmode=40000,user_id=0,group_id=0 hung "$0" && "$@"';
@@ -28,7 +29,7 @@ it.skipIf(!mayMount)(
       ["--mount", "--pid", "--kill-child", "sh", "-c", mount, directory, process.execPath, "-e", script],
       { cwd: import.meta.dirname, encoding: "utf8", timeout: 60_000, killSignal: "SIGKILL" },
     );
-    expect(stdout, stderr).toBe("AbortError true\n");
+    expect(stdout, stderr).toBe("AbortError true true\n");
   },
 );
 

@@ -1,20 +1,29 @@
 import { spawnSync } from "node:child_process";
 import { slurmPath } from "@ringrift/protocol";
+import { failedWith, runSlurm } from "./commands.ts";
 
 /** The search runs in a subshell, so that the shell can be killed even if the search cannot. */
-const searchScript = '(for path; do [ -e "$path/scontrol" ] && exit 0; done; exit 1) & wait $!';
-const searchTimeoutMs = 3000;
-let hungPath: string | null = null;
+const script = '(for path; do [ -e "$path/scontrol" ] && exit 0; done; exit 1) & wait $!';
+const timeoutMs = 3000;
 
-/** Also true if a searched directory hangs, because Slurm may be in it. That delays only the first call. */
-export function hasSlurm(env: NodeJS.ProcessEnv): boolean {
-  const path = slurmPath(env.PATH);
-  if (path === hungPath) return true;
-  const { status, signal } = spawnSync("/bin/sh", ["-c", searchScript, "sh", ...path.split(":")], {
-    stdio: "ignore",
-    timeout: searchTimeoutMs,
-    killSignal: "SIGKILL",
-  });
-  if (signal === "SIGKILL") hungPath = path;
-  return status === 0 || path === hungPath;
+const searchArgs = (env: NodeJS.ProcessEnv): string[] => [
+  "-c",
+  script,
+  "sh",
+  ...slurmPath(env.PATH).split(":"),
+];
+
+/** Also true if a searched directory hangs, because Slurm may be in it. */
+export function hasSlurm(env: NodeJS.ProcessEnv): Promise<boolean> {
+  return runSlurm({ env, timeoutMs }, "/bin/sh", ...searchArgs(env)).then(
+    () => true,
+    (error: unknown) => !failedWith(error, /./),
+  );
+}
+
+/** For the released synchronous API. A hung directory blocks the caller for 3 s. */
+export function hasSlurmSync(env: NodeJS.ProcessEnv): boolean {
+  const options = { stdio: "ignore", timeout: timeoutMs, killSignal: "SIGKILL" } as const;
+  const { status, signal } = spawnSync("/bin/sh", searchArgs(env), options);
+  return status === 0 || signal === "SIGKILL";
 }

@@ -1,0 +1,43 @@
+import type { HealthServerConfig } from "@ringrift/config";
+import type { Mesh } from "@ringrift/mesh";
+import type { Overview } from "@ringrift/overview";
+import { SchedulerConnection } from "@ringrift/scheduler/internal";
+import { agentIds } from "../decisions/proposals.ts";
+
+interface SchedulerParts {
+  readonly mesh: Pick<Mesh, "ask">;
+  readonly overview: () => Pick<Overview, "orchestrator">;
+  readonly nowSeconds: () => number;
+}
+
+export async function connectSchedulers(
+  config: HealthServerConfig,
+  parts: SchedulerParts,
+): Promise<SchedulerConnection> {
+  const connection = new SchedulerConnection({
+    env: process.env,
+    nowSeconds: parts.nowSeconds,
+    intervalSeconds: config.schedulerPollSeconds,
+    readsAllocations: config.schedulerAllocations,
+    jobLabels: config.jobLabels ?? [],
+    workerLabels: config.slurmWorkerLabels ?? [],
+    agentIds: () => agentIds(parts.overview().orchestrator),
+    agentJobs: (id) => slurmJobsOn(parts, id),
+  });
+  await connection.detectSlurm();
+  return connection;
+}
+
+/** A report lists only jobs with GPU processes, so it can show that a node is busy, but never that it is empty. */
+export async function slurmJobsOn(
+  { mesh, overview }: Omit<SchedulerParts, "nowSeconds">,
+  id: string,
+): Promise<readonly string[] | null> {
+  const response = await mesh
+    .ask(id, { type: "maintenance", order: { type: "list_slurm_jobs" } })
+    .catch(() => null);
+  const found = response !== null && "maintenance" in response ? (response.slurmJobs ?? null) : null;
+  const jobs = overview().orchestrator.getNodeHealth(id)?.jobs ?? [];
+  const reported = jobs.flatMap((job) => (job.kind === "slurm" ? job.id : []));
+  return reported.length === 0 ? found : [...new Set([...reported, ...(found ?? [])])];
+}

@@ -1,0 +1,92 @@
+import { hasKubernetes } from "@ringrift/kubernetes-client";
+import type { ClusterAllocations } from "@ringrift/protocol/internal";
+import type { PollOptions, SchedulerAdapter, WorkScheduler } from "./adapter.ts";
+import { AllocationReader } from "./allocations/allocation-reader.ts";
+import { SchedulerInventory } from "./inventory.ts";
+import { createKubernetes, type KubernetesAdapter } from "./kubernetes/kubernetes.ts";
+import type { NodeApi } from "./kubernetes/node-conditions.ts";
+import type { PodRules } from "./kubernetes/pod.ts";
+import { hasSlurm, hasSlurmSync } from "./slurm/installation.ts";
+import { createSlurm } from "./slurm/slurm.ts";
+import { countWorkerJobs } from "./worker-jobs.ts";
+
+export interface ConnectionOptions extends PollOptions, PodRules {
+  readonly env: NodeJS.ProcessEnv;
+  readonly readsAllocations: boolean;
+  /** All agents, including retired ones. */
+  readonly agentIds: () => readonly string[];
+  /** The Slurm jobs that have processes on an agent's host. Null if the agent cannot tell. */
+  readonly agentJobs: (nodeId: string) => Promise<readonly string[] | null>;
+}
+
+/** A server's connection to its schedulers. All features share its adapters, and thereby their queries. */
+export class SchedulerConnection {
+  readonly inventory: SchedulerInventory;
+  /** Its requests fail if the server has no Kubernetes credentials. */
+  readonly nodeApi: NodeApi;
+  readonly #options: ConnectionOptions;
+  readonly #adapters: SchedulerAdapter[] = [];
+  readonly #allocations = new AllocationReader();
+  readonly #closed = new AbortController();
+  #slurm: SchedulerAdapter | undefined;
+
+  /** Call `detectSlurm` before the first use. */
+  constructor(options: ConnectionOptions) {
+    const { env } = options;
+    this.#options = options;
+    this.inventory = new SchedulerInventory({ ...options, adapters: () => this.#adapters });
+    const agentJobs = async (name: string): Promise<readonly string[] | null> => {
+      const id = await this.inventory.idOf(kubernetes, name);
+      return id === undefined ? null : await options.agentJobs(id);
+    };
+    const kubernetes: KubernetesAdapter = {
+      ...createKubernetes(env, {
+        ...options,
+        signal: this.#closed.signal,
+        countWorkerJobs: (worker, freshness) =>
+          countWorkerJobs({ slurm: this.#slurm, agentJobs }, worker, freshness),
+      }),
+      // The Helm chart sets this if it mounts a token for other purposes only. It is not a RINGRIFT_ setting, because the
+      // chart's defaults must work with older images, which reject unknown settings.
+      isReadOnly: env.SERVICE_ACCOUNT_CAN_CORDON === "false" && !env.KUBECONFIG,
+    };
+    this.nodeApi = kubernetes.nodeApi;
+    if (hasKubernetes(env)) this.#adapters.push(kubernetes);
+  }
+
+  /** Repeat it, because Slurm's file system can be mounted after the server has started. Settles within 3 s. */
+  async detectSlurm(): Promise<void> {
+    const { env } = this.#options;
+    if (this.#slurm !== undefined || !(await hasSlurm(env))) return;
+    this.#slurm = createSlurm({ env, signal: this.#closed.signal }, this.#options);
+    this.#adapters.unshift(this.#slurm);
+  }
+
+  /** Which jobs hold GPUs on these nodes. Never rejects, and settles within 20 s. */
+  allocations(nodeIds: readonly string[], onFailure?: () => void): Promise<ClusterAllocations> {
+    const { readsAllocations, agentIds } = this.#options;
+    return this.#allocations.read(readsAllocations ? this.#adapters : [], {
+      nodeIds,
+      agentIds: agentIds(),
+      onFailure,
+    });
+  }
+
+  /** Ends the watches and running commands. */
+  close(): void {
+    this.#closed.abort();
+  }
+}
+
+/** The schedulers that are available on this host. They cache nothing and run nothing in the background. */
+export function findSchedulers(
+  env: Readonly<Record<string, string | undefined>> = process.env,
+): readonly WorkScheduler[] {
+  const PATH = [...new Set([env.PATH, process.env.PATH])].filter(Boolean).join(":");
+  const slurm = hasSlurmSync(env) ? createSlurm({ env: { ...process.env, PATH } }) : undefined;
+  const count = countWorkerJobs.bind(null, { slurm, agentJobs: async () => null });
+  return [
+    ...(slurm ? [slurm] : []),
+    ...(hasKubernetes(env) ? [createKubernetes(env, { countWorkerJobs: count })] : []),
+  ];
+}

@@ -1,0 +1,36 @@
+// core: pure
+import { type Drain, type Scheduler, schedulerNames } from "@ringrift/protocol";
+import { SchedulerError } from "@ringrift/protocol/internal";
+import type { DrainOrder } from "./adapter.ts";
+
+/** The reason to store in the scheduler. Its mark lets every server recognize an automatic drain. */
+export function markedReason({ alert, repairBoot, by, reason }: DrainOrder): string {
+  const text = reason.replaceAll(/\s+/g, " ").slice(0, 200);
+  // Released servers read this mark as a manual drain, so they never return the node without validation.
+  if (alert !== null && repairBoot !== undefined) return `ringrift-repair:${alert}:${repairBoot} ${text}`;
+  if (alert !== null) return `ringrift:${alert} ${text}`;
+  return by === "" ? text : `${text} (by ${by})`.trim();
+}
+
+/** @param by The user that the scheduler recorded. */
+export function readReason(text: string, by: string): Pick<Drain, "alert" | "repairBoot" | "by" | "reason"> {
+  const [, repair, repairBoot, ofRepair = ""] =
+    /^ringrift-repair:([a-z0-9]{10}):(\w{1,12})\b ?(.*)$/s.exec(text) ?? [];
+  if (repair !== undefined) return { alert: repair, repairBoot, by, reason: ofRepair.slice(0, 300) };
+  const [, alert, ofAlert = ""] = /^ringrift:([a-z0-9]{10})\b ?(.*)$/s.exec(text) ?? [];
+  if (alert !== undefined) return { alert, by, reason: ofAlert.slice(0, 300) };
+  const [, own = text, operator = by] = /^(.*?) ?\(by ([^()]{1,60})\)$/s.exec(text) ?? [];
+  return { alert: null, by: operator, reason: own.slice(0, 300) };
+}
+
+/** Whether two readings show the same owner and reason, or both show no drain. */
+export function isSameDrain(a: Drain | null, b: Drain | null): boolean {
+  return a?.alert === b?.alert && a?.by === b?.by && a?.reason === b?.reason;
+}
+
+export function nodeChanged(name: string, scheduler: Scheduler): SchedulerError {
+  return new SchedulerError(`Node ${name} was modified concurrently in ${schedulerNames[scheduler]}.`, {
+    code: "NODE_CHANGED",
+    nextStep: "Check the node's state, then try again.",
+  });
+}

@@ -1,0 +1,193 @@
+import type { Drain, Scheduler } from "@ringrift/protocol";
+import { type DrainOrder, type ScheduledNode, type SchedulerAdapter, uncached } from "./adapter.ts";
+import { isSameDrain, nodeChanged } from "./drain-mark.ts";
+import { matchNodes } from "./node-matches.ts";
+
+/** Polling must not list a large cluster's names every few seconds. */
+const namesMaxAgeSeconds = 60;
+/** A reference that is older than this is read again before a change. */
+const freshSeconds = 1;
+
+/** A node as its scheduler reported it in a fresh read. Only `SchedulerInventory.read` creates a valid one. */
+export interface NodeRef extends ScheduledNode {
+  readonly id: string;
+  readonly in: SchedulerReader;
+}
+
+/** A scheduler without the methods that change nodes. */
+export type SchedulerReader = Omit<SchedulerAdapter, "drain" | "undrain" | "reboot">;
+
+export interface InventoryOptions {
+  /** In order of precedence, for a node that several of them manage. */
+  readonly adapters: () => readonly SchedulerAdapter[];
+  /** All agents, including retired ones, which keep their scheduler names. */
+  readonly agentIds: () => readonly string[];
+  /** A monotonic clock. */
+  readonly nowSeconds?: () => number;
+}
+
+interface DrainQuery {
+  /** The previous result. A drain stays with its node when another node makes its name ambiguous. */
+  readonly before?: readonly Drain[];
+  /** For frequent polling: only these nodes must be up to date. */
+  readonly recheck?: readonly string[] | undefined;
+}
+
+/** The schedulers' nodes by node ID. Every lookup and change goes through it, so no caller guesses a name. */
+export class SchedulerInventory {
+  readonly agentIds: () => readonly string[];
+  readonly #adapters: InventoryOptions["adapters"];
+  readonly #nowSeconds: () => number;
+  readonly #names = new WeakMap<
+    SchedulerReader,
+    { readonly names: readonly string[]; readonly at: number }
+  >();
+  readonly #reads = new WeakMap<NodeRef, { readonly adapter: SchedulerAdapter; at: number }>();
+
+  constructor({ adapters, agentIds, nowSeconds = uncached.nowSeconds }: InventoryOptions) {
+    this.agentIds = agentIds;
+    this.#adapters = adapters;
+    this.#nowSeconds = nowSeconds;
+  }
+
+  /** Including those in which this server cannot drain nodes. */
+  get allSchedulers(): readonly SchedulerReader[] {
+    return this.#adapters();
+  }
+
+  /** The schedulers in which this server drains nodes. */
+  get schedulers(): readonly SchedulerReader[] {
+    return this.#adapters().filter(({ isReadOnly }) => !isReadOnly);
+  }
+
+  /** Reads a node from the first scheduler that has it. One that fails hides no node of another. @throws SchedulerError */
+  async read(id: string, among: readonly SchedulerReader[] = this.schedulers): Promise<NodeRef | null> {
+    const errors: unknown[] = [];
+    for (const adapter of this.#adapters().filter((each) => among.includes(each))) {
+      const node = await this.#readFrom(adapter, id).catch((error: unknown) => void errors.push(error));
+      if (node == null) continue;
+      const ref = { ...node, id, in: adapter };
+      this.#reads.set(ref, { adapter, at: this.#nowSeconds() });
+      return ref;
+    }
+    if (errors.length > 0) throw errors[0];
+    return null;
+  }
+
+  /** @throws SchedulerError, with `NODE_CHANGED` if the node is no longer as it was read */
+  drain(node: NodeRef, order: DrainOrder): Promise<void> {
+    return this.#change(node, (adapter) => adapter.drain(node, order));
+  }
+
+  /** @throws SchedulerError, as `drain` does */
+  undrain(node: NodeRef): Promise<void> {
+    return this.#change(node, (adapter) => adapter.undrain(node));
+  }
+
+  /** @throws unless the node is drained and empty, and its scheduler can reboot it */
+  reboot(node: NodeRef): Promise<void> {
+    return this.#change(node, async (adapter, { drain }) => {
+      if (drain?.jobs !== 0) throw nodeChanged(node.name, adapter.scheduler);
+      if (adapter.reboot === undefined) throw new Error("No reboot method is available.");
+      await adapter.reboot(node);
+    });
+  }
+
+  /** The drained nodes of a scheduler. The result can come from a cache. @throws SchedulerError */
+  async drains(from: SchedulerReader, { before = [], recheck }: DrainQuery = {}): Promise<readonly Drain[]> {
+    const drains =
+      recheck === undefined || from.recheckDrains === undefined
+        ? await from.drains()
+        : await from.recheckDrains([...(await this.#match(from, recheck)).keys()]);
+    const ids = new Set(this.agentIds());
+    const drained = drains.map(({ node }) => node);
+    if (drained.every((name) => ids.has(name))) return drains;
+    const matches = matchNodes([...drained, ...(await this.#namesIn(from))], ids);
+    const matched = new Set(matches.values());
+    const kept = matchNodes(
+      drained.filter((name) => !matches.has(name)),
+      before.flatMap(({ node, scheduler }) =>
+        scheduler === from.scheduler && ids.has(node) && !matched.has(node) ? node : [],
+      ),
+    );
+    return drains.flatMap((drain) => {
+      const node = matches.get(drain.node) ?? kept.get(drain.node);
+      return node === undefined ? [] : [{ ...drain, node }];
+    });
+  }
+
+  /** Those of the nodes on which a scheduler is known to be able to start jobs. */
+  async inService(
+    ids: readonly string[],
+    among: readonly SchedulerReader[],
+  ): Promise<ReadonlyMap<string, Scheduler>> {
+    const found = new Map<string, Scheduler>();
+    for (const from of among) {
+      const listed = await this.#namesIn(from);
+      const names = listed.length > 0 ? [...(await this.#match(from, ids)).keys()] : ids.flatMap(likelyNames);
+      // A failed query supports no claim. The query for drains reports outages.
+      const accepting = (await from.inService?.(names).catch(() => [])) ?? [];
+      const matches = matchNodes([...listed, ...accepting], this.agentIds());
+      for (const id of accepting.flatMap((name) => matches.get(name) ?? [])) found.set(id, from.scheduler);
+    }
+    return found;
+  }
+
+  /** The ID of the agent on a scheduler's node. */
+  async idOf(from: SchedulerReader, name: string): Promise<string | undefined> {
+    return matchNodes([name, ...(await this.#namesIn(from))], this.agentIds()).get(name);
+  }
+
+  async #change(
+    node: NodeRef,
+    apply: (adapter: SchedulerAdapter, now: ScheduledNode) => Promise<void>,
+  ): Promise<void> {
+    const read = this.#reads.get(node);
+    if (read === undefined) throw new Error(`Node ${node.id} was not read from this inventory.`);
+    const isFresh = this.#nowSeconds() - read.at < freshSeconds;
+    read.at = Number.NEGATIVE_INFINITY;
+    const now = isFresh ? node : await this.#readFrom(read.adapter, node.id);
+    if (now?.name !== node.name || !isSameDrain(now.drain, node.drain))
+      throw nodeChanged(node.name, node.in.scheduler);
+    await apply(read.adapter, now);
+  }
+
+  async #readFrom(from: SchedulerReader, id: string): Promise<ScheduledNode | null> {
+    let candidate = await from.look(id);
+    if (candidate?.name === id) return candidate;
+    const listed = await this.#namesIn(from, 0);
+    if (listed.length === 0) for (const name of likelyNames(id).slice(1)) candidate ??= await from.look(name);
+    const matches = matchNodes(candidate === null ? listed : [...listed, candidate.name], [
+      id,
+      ...this.agentIds(),
+    ]);
+    const [name] = [...matches].find(([, match]) => match === id) ?? [];
+    // Read last, because the caller acts on this state.
+    return name === undefined ? null : await from.look(name);
+  }
+
+  /** The given IDs by scheduler name. */
+  async #match(from: SchedulerReader, ids: readonly string[]): Promise<ReadonlyMap<string, string>> {
+    const wanted = new Set(ids);
+    return new Map(
+      [...matchNodes(await this.#namesIn(from), this.agentIds())].filter(([, id]) => wanted.has(id)),
+    );
+  }
+
+  /** If the scheduler cannot list its nodes, this is the last list, so that known conflicts still count. */
+  async #namesIn(
+    from: SchedulerReader,
+    maxAgeSeconds: number = namesMaxAgeSeconds,
+  ): Promise<readonly string[]> {
+    const last = this.#names.get(from);
+    if (last !== undefined && this.#nowSeconds() - last.at < maxAgeSeconds) return last.names;
+    const names = (await from.nodeNames?.().catch(() => null)) ?? last?.names ?? [];
+    this.#names.set(from, { names, at: this.#nowSeconds() });
+    return names;
+  }
+}
+
+/** The names to try in a scheduler that cannot list its nodes. Only `matchNodes` decides which one is the node. */
+function likelyNames(id: string): readonly string[] {
+  return [...new Set([id, id.replace(/\..*/, "")])];
+}

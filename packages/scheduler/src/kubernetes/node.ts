@@ -1,0 +1,84 @@
+// core: pure
+import { z } from "zod";
+import type { ScheduledNode } from "../adapter.ts";
+import { metadataSchema, type NodeVersion, readCordon } from "./cordon.ts";
+
+/** The chart's cleanup hook has the same name. */
+export const conditionType = "RingRiftDrainRecommended";
+/** Set once removal is decided. Cluster Autoscaler's DeletionCandidateOfClusterAutoscaler marks only a candidate. */
+const removalTaints: ReadonlySet<string> = new Set([
+  "ToBeDeletedByClusterAutoscaler",
+  "karpenter.sh/disrupted",
+  "karpenter.sh/disruption",
+]);
+const gpuLabel = /^nvidia\.com\/.*\.(?:product|replicas)$/;
+
+/** The RingRift condition of a Node. Times are seconds since 1970. */
+export interface Condition {
+  readonly status: string;
+  readonly reason: string;
+  readonly message: string;
+  readonly transitionAt: number;
+  readonly heartbeatAt: number;
+}
+
+/** The parts of a Node that are kept in memory. A drain's job count is unknown. */
+export interface KubernetesNode extends ScheduledNode, NodeVersion {
+  /** Unlike `isDown`, false for a node that has no Ready condition yet. */
+  readonly isNotReady: boolean;
+  readonly isLeaving: boolean;
+  /** From GPU Feature Discovery. */
+  readonly gpuLabels: Readonly<Record<string, string>>;
+  readonly condition: Condition | null;
+}
+
+const text = z.string().default("");
+const seconds = z
+  .string()
+  .nullish()
+  .transform((time) => Date.parse(time ?? "") / 1000 || 0);
+const conditionSchema = z.object({
+  type: text,
+  status: text,
+  reason: text,
+  message: text,
+  lastTransitionTime: seconds,
+  lastHeartbeatTime: seconds,
+});
+
+export const nodeSchema: z.ZodType<KubernetesNode> = z
+  .object({
+    metadata: metadataSchema,
+    spec: z.object({
+      unschedulable: z.boolean().optional(),
+      taints: z.array(z.object({ key: text })).nullish(),
+    }),
+    status: z.object({ conditions: z.array(conditionSchema).nullish() }),
+  })
+  .transform(({ metadata, spec, status }): KubernetesNode => {
+    const { name, uid, resourceVersion, labels, deletionTimestamp } = metadata;
+    const [ready, own] = ["Ready", conditionType].map((type) =>
+      status.conditions?.find((each) => each.type === type),
+    );
+    const cordon = readCordon(metadata);
+    const isNotReady = ready !== undefined && ready.status !== "True";
+    const reason = ready?.message.slice(0, 300) ?? "";
+    return {
+      name,
+      uid,
+      resourceVersion,
+      drain: spec.unschedulable ? cordon : null,
+      isDown: ready?.status !== "True",
+      ...(isNotReady &&
+        !spec.unschedulable && { down: { ...cordon, state: "not ready", alert: null, by: "", reason } }),
+      isNotReady,
+      isLeaving: deletionTimestamp != null || (spec.taints ?? []).some(({ key }) => removalTaints.has(key)),
+      gpuLabels: Object.fromEntries(Object.entries(labels).filter(([key]) => gpuLabel.test(key))),
+      condition: own === undefined ? null : conditionOf(own),
+    };
+  });
+
+function conditionOf(condition: z.infer<typeof conditionSchema>): Condition {
+  const { status, reason, message, lastTransitionTime, lastHeartbeatTime } = condition;
+  return { status, reason, message, transitionAt: lastTransitionTime, heartbeatAt: lastHeartbeatTime };
+}

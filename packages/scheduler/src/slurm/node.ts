@@ -1,0 +1,136 @@
+// core: pure
+import type { Drain } from "@ringrift/protocol";
+import type { ScheduledNode } from "../adapter.ts";
+import { readReason } from "../drain-mark.ts";
+import { unknownJobs } from "../job-count.ts";
+import { type Gres, parseGres } from "./gres.ts";
+
+export interface SlurmNode {
+  readonly name: string;
+  /** The base state and its flags. */
+  readonly states: readonly string[];
+  readonly configured: Gres;
+  readonly used: Gres;
+  /** The allocated CPUs, memory and GRES, to detect changes. */
+  readonly counters: string;
+  /** Advances when the last running job ends or is suspended. */
+  readonly lastBusy: string;
+  readonly reason: string;
+  readonly user: string;
+  readonly since: number | null;
+}
+
+export type SlurmNodes = ReadonlyMap<string, SlurmNode>;
+
+/** Before version 21.08, these flags are suffixes of the base state. */
+const suffixFlags: Readonly<Record<string, string>> = {
+  "*": "NOT_RESPONDING",
+  $: "MAINTENANCE",
+  "@": "REBOOT_REQUESTED",
+  "^": "REBOOT_ISSUED",
+};
+
+/** Recognized by their text and not by their user, because `SlurmUser` and operators can both be root. */
+const ownReasons =
+  /^(?:none$|gres\/|Low (?:CPUs|RealMemory|TmpDisk|socket)|Bad core count|CoreSpec differ|Could not unpack gres|Reported active features|Failed to (?:parse dynamic_conf|set topology)|Not responding|Node unexpectedly rebooted|[Rr]eboot (?:ASAP|requested|issued|complete|timed out)|ResumeTimeout|Kill task failed|Prolog(?: error|\/)|Epilog error|Duplicate jobid|[Bb]atch job complete failure|Job env setup error)/;
+
+/** Whether Slurm itself writes this reason, mostly for a node that has fewer resources than slurm.conf defines. */
+export function isSlurmReason(reason: string): boolean {
+  return ownReasons.test(reason);
+}
+
+/**
+ * Parses a line of `scontrol --details --oneliner show nodes`, which unlike sinfo shows all state flags.
+ *
+ * @param marker Precedes each timestamp, and so marks the end of the reason.
+ */
+export function parseNode(line: string, marker: string): SlurmNode | null {
+  const [fields = ""] = line.split(/ (?:Reason|Comment|Extra)=/, 1);
+  const field = (key: string): string => new RegExp(`(?:^| )${key}=(\\S*)`).exec(fields)?.[1] ?? "";
+  const states = field("State").match(/[A-Z_]+|[*$@^]/g);
+  if (!line.startsWith("NodeName=") || states === null) return null;
+  const text = line.slice(fields.length);
+  const [, reason = "none", user = "", since] =
+    new RegExp(`^ Reason=(.*) \\[([^[]*)@${marker}(\\d+)\\]`, "s").exec(text) ??
+    /^ Reason=(.*)/.exec(text) ??
+    [];
+  return {
+    name: field("NodeName"),
+    states: states.map((state) => suffixFlags[state] ?? state),
+    configured: parseGres(field("Gres")),
+    used: parseGres(field("GresUsed")),
+    counters: ["CPUAlloc", "AllocMem", "GresUsed"].map(field).join(),
+    lastBusy: field("LastBusyTime").replace(marker, ""),
+    reason,
+    user: user.slice(0, 100),
+    since: since === undefined ? null : Number(since),
+  };
+}
+
+export function hasState({ states }: SlurmNode, ...names: string[]): boolean {
+  return names.some((name) => states.includes(name));
+}
+
+/** True for an unfamiliar state. A node that is not busy can still have suspended jobs. */
+export function isBusy(node: SlurmNode): boolean {
+  return hasState(node, "COMPLETING") || !hasState(node, "IDLE", "DOWN", "REBOOT");
+}
+
+/** Whether the node's jobs may have changed between two readings. */
+export function hasJobActivity(before: SlurmNode | undefined, now: SlurmNode): boolean {
+  return (
+    before?.counters !== now.counters || before.lastBusy !== now.lastBusy || isBusy(before) !== isBusy(now)
+  );
+}
+
+export function hasPendingReboot(node: SlurmNode): boolean {
+  return hasState(node, "REBOOT", "REBOOT_REQUESTED", "REBOOT_ISSUED");
+}
+
+export function isUnresponsive(node: SlurmNode): boolean {
+  return hasState(node, "NOT_RESPONDING") && !hasState(node, "POWERING_UP", "POWERING_DOWN", "POWERED_DOWN");
+}
+
+export function acceptsJobs(node: SlurmNode): boolean {
+  return (
+    hasState(node, "IDLE", "ALLOCATED", "MIXED") &&
+    !hasState(node, "DRAIN", "MAINT", "MAINTENANCE", "REBOOT_ISSUED") &&
+    downState(node) === null
+  );
+}
+
+/** POWER_DOWN is only a request, and jobs may still be running. A broken physical node still needs repair when it is off. */
+export function isLeaving(node: SlurmNode): boolean {
+  return (
+    hasState(node, "POWERING_DOWN", "POWERED_DOWN") &&
+    (hasState(node, "CLOUD") || !hasState(node, "DOWN", "DRAIN", "FAIL"))
+  );
+}
+
+/** The job count is left unknown. */
+export function scheduledNode(node: SlurmNode): ScheduledNode {
+  const { name, reason, user, since } = node;
+  const state = downState(node);
+  const drain: Drain = { node: name, scheduler: "slurm", ...readReason(reason, user), since, ...unknownJobs };
+  if (hasState(node, "DRAIN")) return { name, drain, isDown: state !== null };
+  if (state === null) return { name, drain: null, isDown: false };
+  // Before version 23.11.6, a reboot timeout replaces a repair's drain.
+  const { repairBoot, ...rest } = drain;
+  const down =
+    repairBoot !== undefined && state === "down" && reason.includes("reboot timed out")
+      ? drain
+      : { ...rest, alert: null, reason: reason === "none" ? "" : drain.reason };
+  return { name, drain: null, isDown: true, down: { ...down, state } };
+}
+
+/** A drained node can stay DOWN after it has booted, so only its other flags count. */
+function downState(node: SlurmNode): string | null {
+  if (hasState(node, "INVALID_REG", "INVAL")) return "invalid";
+  if (hasPendingReboot(node) && !hasState(node, "ALLOCATED", "MIXED")) return "rebooting";
+  if (!hasState(node, "DRAIN")) {
+    if (hasState(node, "FAIL")) return isBusy(node) ? "failing" : "failed";
+    if (hasState(node, "DOWN")) return "down";
+    if (hasState(node, "FUTURE")) return "future";
+  }
+  return isUnresponsive(node) || hasState(node, "UNKNOWN") ? "not responding" : null;
+}

@@ -1,0 +1,171 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Drain } from "@ringrift/protocol";
+import { SchedulerError } from "@ringrift/protocol/internal";
+import { type Presence, type ScheduledNode, type SchedulerAdapter, uncached } from "../adapter.ts";
+import type { SchedulerAllocations } from "../allocations/allocation-source.ts";
+import { markedReason } from "../drain-mark.ts";
+import { unlessSlow } from "../query-pacing.ts";
+import { hidesJobs, notConfigured, slurmAccess } from "./access.ts";
+import { failedWith, runSlurm, type SlurmCall } from "./commands.ts";
+import { type JobList, jobsOn, suspendedJobs } from "./job-list.ts";
+import { jobsByNode } from "./job-records.ts";
+import { JobTracker, type TrackerOptions } from "./job-tracker.ts";
+import {
+  acceptsJobs,
+  hasJobActivity,
+  hasPendingReboot,
+  hasState,
+  isBusy,
+  isLeaving,
+  isUnresponsive,
+  type SlurmNode,
+  type SlurmNodes,
+  scheduledNode,
+} from "./node.ts";
+import { allocationsOf } from "./node-allocations.ts";
+import { NodeList } from "./node-list.ts";
+import { readJobStates, readJobs, readMajorVersion } from "./queries.ts";
+import { rebootWarnings } from "./reboot-settings.ts";
+
+/** A resumed node must register again, which takes a second or two. */
+const registration = { attempts: 10, delayMs: 500 } as const;
+/** The jobs on a draining node are counted at least this often, even if its counters do not change. */
+const recountSeconds = 60;
+const outOfService = ["DRAIN", "DOWN", "FAIL"];
+
+export type SlurmAdapter = Required<Omit<SchedulerAdapter, "isReadOnly">>;
+
+/** Slurm through its commands, as the user of this process. */
+export function createSlurm(
+  call: SlurmCall,
+  options: TrackerOptions = { ...uncached, readsAllocations: false },
+): SlurmAdapter {
+  const nodeList = new NodeList(call, options);
+  const tracker = new JobTracker(call, options);
+
+  async function drainsAmong(nodes: SlurmNodes): Promise<readonly Drain[]> {
+    const listed = [...nodes.values()].filter((node) => hasState(node, ...outOfService));
+    const isOutdated = (node: SlurmNode): boolean =>
+      hasJobActivity(tracker.latest?.nodes.get(node.name), node) ||
+      (jobsOn(node, tracker.latest).jobs !== 0 && tracker.ageSeconds() >= recountSeconds);
+    if (options.intervalSeconds === 0 && listed.length > 0) await tracker.refresh(nodes);
+    else if (listed.some(isOutdated)) await unlessSlow(tracker.refresh(nodes));
+    return listed.flatMap((node) => {
+      const { drain, down } = withJobs(node, tracker.latest);
+      return drain ?? down ?? [];
+    });
+  }
+
+  async function look(name: string): Promise<ScheduledNode | null> {
+    const nodes = await nodeList.read();
+    const node =
+      nodes.get(name) ?? [...nodes.values()].find((each) => each.name.toLowerCase() === name.toLowerCase());
+    if (node === undefined) return null;
+    const found = scheduledNode(node);
+    if (found.drain === null && !found.isDown) return found;
+    // A node can be undrained without knowing its jobs.
+    const jobs = await readJobList(call, nodes, node).catch(() => null);
+    // The job query can take seconds.
+    const now = (await nodeList.read()).get(node.name);
+    return now === undefined ? null : withJobs(now, jobs);
+  }
+
+  async function change(...args: string[]): Promise<void> {
+    await runSlurm(call, "scontrol", ...args).finally(() => nodeList.expire());
+  }
+
+  async function undrain({ name }: ScheduledNode): Promise<void> {
+    const node = (await nodeList.read()).get(name);
+    if (node === undefined) return;
+    if (hasState(node, "INVALID_REG", "INVAL"))
+      throw new SchedulerError(
+        `Node ${name} has an invalid registration in Slurm: ${node.reason}. Restart slurmd on the node.`,
+        {
+          code: "SCHEDULER_FAILED",
+          nextStep: "The node's resources must match its definition in slurm.conf.",
+        },
+      );
+    // A node that is only unresponsive returns by itself.
+    if (!hasState(node, ...outOfService)) return;
+    // "resume" would cancel the reboot.
+    await change("update", `nodename=${name}`, `state=${hasPendingReboot(node) ? "undrain" : "resume"}`);
+    for (let attempt = 0; attempt < registration.attempts; attempt += 1) {
+      const now = (await nodeList.recheck([name])).get(name);
+      if (now === undefined || !isUnresponsive(now) || hasPendingReboot(now)) return;
+      await sleep(registration.delayMs);
+    }
+  }
+
+  async function presence(names: readonly string[]): Promise<ReadonlyMap<string, Presence>> {
+    const among = (nodes: SlurmNodes): (readonly [string, Presence])[] =>
+      names.map((name) => {
+        const node = nodes.get(name);
+        return [name, node === undefined ? "deleted" : isLeaving(node) ? "leaving" : "present"];
+      });
+    const polled = among(await nodeList.recheck(names));
+    // A departure resolves alerts, so it needs a fresh read.
+    return new Map(polled.every(([, each]) => each === "present") ? polled : among(await nodeList.read()));
+  }
+
+  async function allocations(): Promise<SchedulerAllocations> {
+    try {
+      // Samples are not exactly one interval apart.
+      const recent = tracker.ageSeconds() < 0.8 * options.intervalSeconds ? tracker.latest : null;
+      const { nodes, byNode } = recent ?? (await tracker.refresh(await nodeList.recent(1)));
+      const current = options.intervalSeconds === 0 ? nodes : await nodeList.recent();
+      return {
+        isConnected: true,
+        nodes: new Map(
+          Array.from(current, ([name, node]) => [
+            name,
+            allocationsOf(nodes.get(name) ?? node, byNode.get(name) ?? [], node),
+          ]),
+        ),
+      };
+    } catch (error) {
+      // Configless Slurm reports the same error during an outage.
+      if (tracker.latest === null && failedWith(error, notConfigured))
+        return { isConnected: false, problem: null };
+      throw error;
+    }
+  }
+
+  return {
+    scheduler: "slurm",
+    access: () => slurmAccess(call),
+    drains: async () => await drainsAmong(await nodeList.read()),
+    recheckDrains: async (names) => await drainsAmong(await nodeList.recheck(names)),
+    inService: async (names) => {
+      const nodes = [...(await nodeList.recent(10)).values()];
+      const accepting = new Set(nodes.filter(acceptsJobs).map(({ name }) => name.toLowerCase()));
+      return names.filter((name) => accepting.has(name.toLowerCase()));
+    },
+    nodeNames: async () => [...(await nodeList.recent(2)).keys()],
+    presence,
+    allocations,
+    look,
+    drain: ({ name }, order) =>
+      change("update", `nodename=${name}`, "state=drain", `reason=${markedReason(order)}`),
+    undrain,
+    rebootWarnings: async () => rebootWarnings(await runSlurm(call, "scontrol", "show", "config")),
+    // A reason would replace our mark, and ASAP or a next state would return the node before its validation.
+    reboot: ({ name }) => change("reboot", name),
+  };
+}
+
+/** Reads the jobs that matter for one node. For an idle node, the job states often prove that there is none. */
+async function readJobList(call: SlurmCall, nodes: SlurmNodes, node: SlurmNode): Promise<JobList> {
+  const states = await readJobStates(call);
+  const suspended = states && suspendedJobs(states);
+  const jobs =
+    suspended?.length === 0 && !isBusy(node) ? [] : await readJobs(call, await readMajorVersion(call));
+  const visible = new Set(jobs.map(({ owner }) => owner.id));
+  const mayHideSuspended = suspended?.some((id) => !visible.has(id)) ?? (await hidesJobs(call));
+  return { nodes, byNode: jobsByNode(jobs), mayHideSuspended };
+}
+
+function withJobs(node: SlurmNode, jobs: JobList | null): ScheduledNode {
+  const { drain, down, ...rest } = scheduledNode(node);
+  const count = jobsOn(node, jobs);
+  return { ...rest, drain: drain && { ...drain, ...count }, ...(down && { down: { ...down, ...count } }) };
+}
