@@ -13,7 +13,7 @@ if (process.platform !== "linux")
 const inherited = [
   /^(PATH|LD_LIBRARY_PATH|PYENV_\w+|HOME|USER|TMPDIR|XDG_CACHE_HOME)$/,
   // For vitest itself, and the switches of our tests.
-  /^(CI|TERM|NO_COLOR|TEST|VITEST\w*|SYSTEM_TEST_LONG|QUIET_MINUTES|FUZZ_SEED|GOLDEN|CONFORMANCE_DATA)$/,
+  /^(CI|TERM|NO_COLOR|TEST|VITEST\w*|SYSTEM_TEST_LONG|QUIET_MINUTES|FUZZ_SEED|SLURM_VERSIONS|GOLDEN|CONFORMANCE_DATA)$/,
   // System tests install packages.
   /^(npm_config_\w+|https_proxy|no_proxy|NODE_EXTRA_CA_CERTS|SSL_CERT_\w+)$/i,
 ];

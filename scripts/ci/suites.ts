@@ -82,6 +82,12 @@ export const suites: readonly Suite[] = [
     include: system("slurm-repair"),
     needs: ["root", "munged", "slurmctld", "slurmd", "srun"],
   },
+  {
+    name: "slurm-contract",
+    tier: "ci",
+    include: system("slurm-contract"),
+    needs: ["root", "munged", "slurmctld", "slurmd", "srun", "patchelf", "Slurm 24.11"],
+  },
   { name: "examples", tier: "full", include: platform("examples"), needs: [] },
   {
     name: "dashboard-pages",
@@ -181,7 +187,7 @@ export const suites: readonly Suite[] = [
     name: "slurm",
     tier: "full",
     include: platform(
-      "recovery repair slurm-site slurm-departures drain-page whose-work local-validation-slurm slurm-allocations usage-slurm",
+      "recovery repair slurm-site slurm-departures drain-page whose-work local-validation-slurm usage-slurm",
     ),
     needs: [
       "root",
@@ -201,7 +207,7 @@ export const suites: readonly Suite[] = [
     name: "kubernetes",
     tier: "full",
     include: platform(
-      "kubernetes kubernetes-client kubernetes-departures chart* node-conditions usage-kubernetes",
+      "kubernetes kubernetes-client kubernetes-contract kubernetes-departures chart* node-conditions usage-kubernetes",
     ),
     needs: ["Kubernetes", "etcd", "openssl"],
   },
