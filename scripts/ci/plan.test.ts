@@ -41,7 +41,7 @@ it.each([1, 3, 10])("%i shards run the default steps and every other file exactl
 
 it("without root, suites that need it are skipped by name", () => {
   const plan = planRun([], env, false);
-  expect(plan?.skipped).toEqual(["slurm-repair: requires root"]);
+  expect(plan?.skipped).toEqual(["slurm-repair: requires root", "slurm-contract: requires root"]);
   expect(JSON.stringify(plan?.steps)).not.toContain("slurm-repair");
   expect(commandsOf().join()).toContain("--project=slurm-repair");
   expect(planRun(["pods"], env, false)).toEqual({ suites: [], steps: [], skipped: ["pods: requires root"] });

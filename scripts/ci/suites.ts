@@ -212,6 +212,12 @@ export const suites: readonly Suite[] = [
     needs: ["Kubernetes", "etcd", "openssl"],
   },
   {
+    name: "kubernetes-jobs",
+    tier: "full",
+    include: platform("kubernetes-jobs"),
+    needs: ["root", "munged", "slurmctld", "slurmd", "srun", "Kubernetes", "etcd", "openssl"],
+  },
+  {
     name: "pods",
     tier: "full",
     include: platform("pods pods-*"),

@@ -30,5 +30,18 @@ it.each([
   ["down", [], [{}], false],
   ["down", null, [], false],
 ])("a node that is %s with the jobs %j and the GPUs %j has crashed: %s", (link, jobs, gpus, expected) => {
-  expect(hasCrashed({ link, jobs, gpus } as never)).toBe(expected);
+  expect(hasCrashed({ link, jobs, gpus, reportAgeSeconds: 5 } as never)).toBe(expected);
+});
+
+it("a server restart does not turn a crash into a planned departure", () => {
+  expect(
+    hasCrashed({
+      id: "a",
+      link: "down",
+      lastSeenSeconds: 60,
+      jobs: null,
+      gpus: null,
+      reportAgeSeconds: null,
+    }),
+  ).toBe(true);
 });

@@ -34,11 +34,12 @@ export function expiredNodes(
   return departures;
 }
 
+interface LastReport extends Pick<NodeFacts, "jobs" | "gpus"> {
+  /** Null if the node has not reported since this server started. Its jobs are not saved. */
+  readonly reportAgeSeconds: number | null;
+}
+
 /** Whether an agent disconnected uncleanly while its GPUs may have been running jobs. */
-export function hasCrashed({
-  link,
-  jobs,
-  gpus,
-}: DisconnectedAgent & Pick<NodeFacts, "jobs" | "gpus">): boolean {
-  return link !== "left" && (jobs ?? gpus ?? []).length > 0;
+export function hasCrashed({ link, jobs, gpus, reportAgeSeconds }: DisconnectedAgent & LastReport): boolean {
+  return link !== "left" && (reportAgeSeconds === null || (jobs ?? gpus ?? []).length > 0);
 }
