@@ -136,6 +136,7 @@ export async function startHealthServer(
     context,
     limits,
     schedulers,
+    isStateUnreadable: () => cluster.readProblem() !== null,
     pollSeconds: config.schedulerPollSeconds,
     kubernetesConditions: config.kubernetesConditions,
   });

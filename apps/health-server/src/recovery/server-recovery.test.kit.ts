@@ -33,6 +33,7 @@ export class RecoveryServer {
     names: vi.fn(),
     batch: vi.fn(),
   };
+  isStateUnreadable = false;
   hasLease = true;
   isWaking = false;
   isUpgraded = true;
@@ -65,6 +66,7 @@ export class RecoveryServer {
       context: { log, clock } as RecoveryParts["context"],
       schedulers: { inventory, nodeApi: this.nodeApi },
       pollSeconds: 10,
+      isStateUnreadable: () => this.isStateUnreadable,
       limits: undefined,
       kubernetesConditions,
     });

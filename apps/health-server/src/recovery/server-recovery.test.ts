@@ -148,3 +148,15 @@ it.each<[string, Change, boolean?]>([
   await server.tick(60, 2);
   expect(vi.mocked(server.nodeApi.list).mock.calls.length > 0).toBe(publishes);
 });
+
+it("a single server drains nothing until it can read its record of earlier actions", async () => {
+  const server = Object.assign(await serverWithFault(), { isStateUnreadable: true });
+  await server.tick(10, 12);
+  expect(server.slurm.isDrained("gpu-1")).toBe(false);
+  expect(server.host.overview.recovery().undrained).toMatchObject([
+    { reason: expect.stringContaining("cluster.json") },
+  ]);
+  server.isStateUnreadable = false;
+  await server.tick(10, 7);
+  expect(server.slurm.isDrained("gpu-1")).toBe(true);
+});

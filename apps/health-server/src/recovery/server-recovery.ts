@@ -5,7 +5,7 @@ import type { Overview } from "@ringrift/overview";
 import type { ProgramContext } from "@ringrift/program";
 import { type OpenFault, RingRiftError } from "@ringrift/protocol";
 import type { MaintenanceAnswer, MaintenanceOrder } from "@ringrift/protocol/internal";
-import { LeaderRecovery, type RecoveryLimits, recoveryLimits } from "@ringrift/recovery";
+import { LeaderRecovery, type RecoveryLimits, recoveryLimits, SchedulerError } from "@ringrift/recovery";
 import {
   LeaderRepairs,
   type LeaderRepairsOptions,
@@ -31,6 +31,8 @@ export interface RecoveryParts {
   readonly rules: () => AlertRules;
   readonly context: Pick<ProgramContext, "log" | "clock">;
   readonly schedulers: Pick<SchedulerConnection, "inventory" | "nodeApi">;
+  /** Whether the saved record of earlier drains and reboots cannot be read. */
+  readonly isStateUnreadable: () => boolean;
   readonly pollSeconds: number;
   readonly limits: RecoveryLimits | undefined;
   readonly kubernetesConditions: boolean;
@@ -70,7 +72,7 @@ export class ServerRecovery {
           overview.orchestrator.getNodes().filter(({ role }) => role === "server"),
           mesh.servers().map(({ url }) => url),
         ),
-      assertLeader: () => mesh.assertLeader(),
+      assertLeader: () => this.#assertMayAct(),
       log: (level, text) => context.log[level](text),
     };
     const optionsFor = (task: string): LeaderRepairsOptions => ({
@@ -94,6 +96,16 @@ export class ServerRecovery {
       this.#publisher =
         isLeader && parts.kubernetesConditions ? this.#createPublisher(optionsFor("node_conditions")) : null;
     });
+  }
+
+  /** The safety limits count earlier actions. With several servers, the others also have that record. */
+  #assertMayAct(): void {
+    const { mesh, isStateUnreadable } = this.#parts;
+    mesh.assertLeader();
+    if (isStateUnreadable() && mesh.servers().length <= 1)
+      throw new SchedulerError("Automatic actions are suspended until the server can read cluster.json.", {
+        code: "STATE_UNREADABLE",
+      });
   }
 
   async #send(node: string, order: MaintenanceOrder): Promise<MaintenanceAnswer> {

@@ -9,11 +9,16 @@ const schema = savedOverviewSchema.extend({
   deflatedView: z.string().optional().catch(undefined),
 });
 
+export interface ClusterFile extends StateFile<SavedOverview> {
+  /** Why the saved content is still unknown; otherwise null. */
+  readProblem(): string | null;
+}
+
 /** Stores the nodes and the leader's last view. Older versions use the same file, but only its truncated view. */
 export function createClusterFile(
   path: string,
   options: Pick<Parameters<typeof createStateFile>[1], "clock" | "onProblem">,
-): StateFile<SavedOverview> {
+): ClusterFile {
   const file = createStateFile<Shape<typeof schema>>(path, { ...options, schema, times: overviewTimes });
   let pending: SavedOverview | null = null;
   let deflating: Promise<void> | null = null;
@@ -46,6 +51,7 @@ export function createClusterFile(
       pending = value;
       deflating ??= deflate();
     },
+    readProblem: file.readProblem,
     problem: file.problem,
     flushed: async () => {
       await deflating;

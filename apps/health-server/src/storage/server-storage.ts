@@ -8,7 +8,7 @@ import { jobProjection, type StoredJob } from "@ringrift/overview/internal";
 import { type Clock, createStateFile, type ProgramContext, type StateFile } from "@ringrift/program";
 import { type SavedScheduledNodes, savedScheduledNodesSchema } from "@ringrift/recovery/internal";
 import { UsageStore } from "@ringrift/usage/internal";
-import { createClusterFile } from "./cluster-file.ts";
+import { type ClusterFile, createClusterFile } from "./cluster-file.ts";
 import { provideSortDirectory } from "./sort-directory.ts";
 
 /** Reserved for the election state on the same disk: a server that cannot save it does not vote. */
@@ -21,7 +21,7 @@ export interface ServerStorage {
   /** Descriptions of the files that failed to load. The server runs without them. */
   readonly damaged: readonly string[];
   /** The nodes and the leader's last view. */
-  readonly cluster: StateFile<SavedOverview>;
+  readonly cluster: ClusterFile;
   /** Whether the receivers have been notified that there is no leader. */
   readonly outage: StateFile<SavedOutage>;
   /** The nodes that Slurm or Kubernetes has listed. */
