@@ -58,7 +58,7 @@ export class SchedulerConnection {
   async detectSlurm(): Promise<void> {
     const { env } = this.#options;
     if (this.#slurm !== undefined || !(await hasSlurm(env))) return;
-    this.#slurm = createSlurm({ env, signal: this.#closed.signal }, this.#options);
+    this.#slurm = createSlurm({ env }, this.#options);
     this.#adapters.unshift(this.#slurm);
   }
 
@@ -72,7 +72,7 @@ export class SchedulerConnection {
     });
   }
 
-  /** Ends the watches and running commands. */
+  /** Ends the watches. */
   close(): void {
     this.#closed.abort();
   }

@@ -5,7 +5,10 @@ import type { Freshness } from "./kubernetes/queries.ts";
 import { matchNodes } from "./node-matches.ts";
 import { unlessSlow } from "./query-pacing.ts";
 
-export interface WorkerSources {
+/** A poll must still get the count from Slurm if the agent hangs. */
+const agentWaitMs = { cached: 2000, fresh: 10_000 } as const;
+
+interface WorkerSources {
   /** Undefined if this host has no Slurm commands. */
   readonly slurm: Pick<SchedulerAdapter, "nodeNames" | "look" | "recheckDrains"> | undefined;
   /** The Slurm jobs that have processes on a Kubernetes node. Null if its agent cannot tell. */
@@ -20,7 +23,7 @@ export async function countWorkerJobs(
 ): Promise<JobCount> {
   const [inSlurm, onHost] = await Promise.all([
     slurm && slurmJobs(slurm, worker, freshness),
-    unlessSlow(agentJobs(worker.node)).then((ids) => ids && countJobs(ids)),
+    unlessSlow(agentJobs(worker.node), agentWaitMs[freshness]).then((ids) => ids && countJobs(ids)),
   ]);
   const counts = [inSlurm, onHost].filter((count) => count != null);
   return counts.find(({ jobs }) => jobs) ?? (worker.isActive ? undefined : counts[0]) ?? unknownJobs;

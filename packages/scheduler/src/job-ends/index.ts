@@ -1,7 +1,7 @@
 // For RingRift packages only. Agents load this entry, so it must not import the servers' code.
 
+export { areJobsHidden } from "../slurm/privacy.ts";
 export type { JobEnd, UnknownEnd } from "./job-end.ts";
 export { type ReadPodEnd, readPodEnd, readPodsEnd } from "./pod-queries.ts";
-export { areJobsHidden } from "./slurm-privacy.ts";
 export { createSlurmEndReader, readRequeueTarget } from "./slurm-queries.ts";
 export type { RequeueTarget } from "./slurm-requeue.ts";

@@ -1,7 +1,7 @@
-import { failedWith, runSlurm, type SlurmCall } from "../slurm/commands.ts";
+import { failedWith, isOutage, runSlurm, type SlurmCall } from "../slurm/commands.ts";
+import { areJobsHidden } from "../slurm/privacy.ts";
 import type { JobEnd, UnknownEnd } from "./job-end.ts";
 import { endColumns, parseSlurmEnd } from "./slurm-end.ts";
-import { areJobsHidden } from "./slurm-privacy.ts";
 import { parseRequeueTarget, type RequeueTarget, requeueColumns } from "./slurm-requeue.ts";
 
 const timeoutMs = 5000;
@@ -26,7 +26,7 @@ export function createSlurmEndReader(
   }
 
   return (id, signal) =>
-    read({ env, signal, timeoutMs }, id).catch((error) => (isUnresponsive(error) ? "ending" : "none"));
+    read({ env, signal, timeoutMs }, id).catch((error) => (isOutage(error) ? "ending" : "none"));
 }
 
 export async function readRequeueTarget(
@@ -59,9 +59,4 @@ async function readColumns(call: SlurmCall, id: string, columns: string): Promis
   // The ID of an array's last task selects all tasks.
   const line = output.split("\n").find((each) => each.startsWith(`${id} `)) ?? "";
   return line.trim().split(/\s+/).slice(1);
-}
-
-function isUnresponsive(error: unknown): boolean {
-  const hasExited = failedWith(error, /^/);
-  return !hasExited || failedWith(error, /timed out|unable to contact|zero bytes|temporarily/i);
 }

@@ -31,7 +31,7 @@ const settleSeconds = 10;
 /** A cache is assumed to show our own change after this time. */
 const maxLagSeconds = 60;
 
-export type CountWorkerJobs = (worker: SlurmWorker, freshness: Freshness) => Promise<JobCount>;
+type CountWorkerJobs = (worker: SlurmWorker, freshness: Freshness) => Promise<JobCount>;
 
 interface KubernetesOptions extends Omit<CacheOptions, "env">, PodRules {
   readonly countWorkerJobs: CountWorkerJobs;

@@ -1,15 +1,15 @@
 import { expect, it, onTestFinished, vi } from "vitest";
-import { hidesJobs, slurmAccess } from "./access.ts";
+import { slurmAccess } from "./access.ts";
 import * as commands from "./commands.ts";
 
 const user = { uid: 990, username: "ringrift" };
 
 /** @param uid The user's UID on the controller. */
-function accessOf(level: string, uid = 990, storage = "slurmdbd", privateData = "jobs") {
+function accessOf(level: string, uid = 990, storage = "slurmdbd") {
   const run = async (_: unknown, command?: string, ...args: string[]): Promise<string> => {
     if (command === "sacctmgr") return `${level}\n`;
     return args.includes("config")
-      ? `SlurmUser               = slurm(64030)\nAccountingStorageType   = accounting_storage/${storage}\nPrivateData = ${privateData}\n`
+      ? `SlurmUser               = slurm(64030)\nAccountingStorageType   = accounting_storage/${storage}\n`
       : `User Records\n\nUserName=ringrift(${uid}) DefAccount=root DefWckey= AdminLevel=${level}\n`;
   };
   const spy = vi.spyOn(commands, "runSlurm").mockImplementation(run);
@@ -30,14 +30,4 @@ it("an administrator may drain nodes, and an operator may not", async () => {
 
 it.each([991, 4294967294])("an administrator whom the controller knows as %d may not", async (uid) => {
   expect((await accessOf("Administrator", uid))?.nextStep).toMatch(/UID 990 to user ringrift on that host/);
-});
-
-it.each([
-  ["None", 990, "accounts,jobs", true],
-  ["None", 990, "accounts", false],
-  ["Operator", 990, "jobs", false],
-  ["Operator", 991, "jobs", true],
-])("level %s with UID %d and PrivateData=%s hides jobs: %s", async (level, uid, privateData, isHidden) => {
-  await accessOf(level, uid, "slurmdbd", privateData);
-  expect(await hidesJobs({ env: {} }, user)).toBe(isHidden);
 });

@@ -48,15 +48,6 @@ export async function slurmAccess(
   }
 }
 
-/** Whether PrivateData may hide other users' jobs from this user. @throws SchedulerError */
-export async function hidesJobs(call: SlurmCall, user: User = currentUser()): Promise<boolean> {
-  if (user.uid === 0) return false;
-  const config = await runSlurm(call, "scontrol", "show", "config");
-  if (!/^PrivateData\s*=.*jobs/m.test(config) || user.uid === slurmUser(config).uid) return false;
-  const level = hasAccounting(config) ? await adminLevel(call, user.username).catch(() => "") : "";
-  return !/Administrator|Operator/.test(level) || !(await matchesControllerUid(call, user));
-}
-
 function slurmUser(config: string): User {
   const [, username = "root", uid = "0"] = /^SlurmUser\s*=\s*(\S+)\((\d+)\)/m.exec(config) ?? [];
   return { username, uid: Number(uid) };

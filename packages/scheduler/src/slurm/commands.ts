@@ -64,6 +64,18 @@ export function failedWith(error: unknown, message: RegExp): boolean {
   return error instanceof Error && error.cause instanceof CommandFailure && message.test(error.cause.output);
 }
 
+/** Whether Slurm did not respond, as opposed to rejecting the request. */
+export function isOutage(error: unknown): boolean {
+  return error instanceof Error && isTransient(error.cause);
+}
+
+function isTransient(cause: unknown): boolean {
+  return (
+    !(cause instanceof CommandFailure) ||
+    /timed out|unable to contact|zero bytes|temporarily/i.test(cause.output)
+  );
+}
+
 function environmentOf({ env, timeFormat = "standard" }: SlurmCall): NodeJS.ProcessEnv {
   const kept = Object.entries(env).filter(([name]) => !personalFilter.test(name));
   return { ...Object.fromEntries(kept), PATH: slurmPath(env.PATH), TZ: "UTC", SLURM_TIME_FORMAT: timeFormat };
@@ -72,10 +84,7 @@ function environmentOf({ env, timeFormat = "standard" }: SlurmCall): NodeJS.Proc
 function failure(command: string, reason: string, cause: unknown): SchedulerError {
   const failed = (message: string, nextStep: string): SchedulerError =>
     new SchedulerError(message, { code: "SCHEDULER_FAILED", nextStep, cause });
-  if (
-    !(cause instanceof CommandFailure) ||
-    /timed out|unable to contact|zero bytes|temporarily/i.test(cause.output)
-  )
+  if (isTransient(cause))
     return failed(
       `Slurm is not responding (${command}): ${reason}.`,
       "Check the controller with `scontrol ping`, and the file system that holds Slurm's commands. Then try again.",

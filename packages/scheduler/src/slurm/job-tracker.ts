@@ -1,10 +1,10 @@
 import type { PollOptions } from "../adapter.ts";
 import { bulkPauseSeconds, queryEach } from "../query-pacing.ts";
-import { hidesJobs } from "./access.ts";
 import type { SlurmCall } from "./commands.ts";
 import { type JobList, possiblyMoved, suspendedJobs } from "./job-list.ts";
 import { jobsByNode, type SlurmJob } from "./job-records.ts";
 import { hasJobActivity, type SlurmNodes } from "./node.ts";
+import { areJobsHidden } from "./privacy.ts";
 import { readGres, readJobStates, readJobs, readMajorVersion } from "./queries.ts";
 
 /** Above this number of jobs, one bulk query replaces the individual ones. */
@@ -48,6 +48,11 @@ export class JobTracker {
     return this.#latest;
   }
 
+  /** Whether a refresh normally avoids downloading the queue. */
+  isIncremental(): boolean {
+    return this.#latest?.states != null;
+  }
+
   ageSeconds(): number {
     return this.#options.nowSeconds() - (this.#latest?.at ?? Number.NEGATIVE_INFINITY);
   }
@@ -89,7 +94,7 @@ export class JobTracker {
       jobs = await this.#readAll(nodes);
     }
     const mayHideSuspended =
-      states === null ? await hidesJobs(this.#call) : suspendedJobs(states).some((id) => !jobs.has(id));
+      states === null ? await areJobsHidden(this.#call) : suspendedJobs(states).some((id) => !jobs.has(id));
     return { at, nodes, jobs, states, byNode: jobsByNode(jobs.values()), mayHideSuspended };
   }
 

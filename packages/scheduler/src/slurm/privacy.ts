@@ -1,4 +1,4 @@
-import { runSlurm, type SlurmCall } from "../slurm/commands.ts";
+import { runSlurm, type SlurmCall } from "./commands.ts";
 
 /**
  * Whether `PrivateData=jobs` hides the jobs of other users. Root, SlurmUser, operators and administrators see them.

@@ -9,7 +9,8 @@ const scope = ["--all", "--local"];
 const show = ["scontrol", ...scope, "--details", "--oneliner", "show"];
 /** A suspended job releases its CPUs, but keeps its processes and GPUs. */
 const activeStates = "--states=RUNNING,SUSPENDED,CONFIGURING,STOPPED,SIGNALING,RESIZING,COMPLETING";
-const bulkTimeoutMs = 30_000;
+/** Also for one job: the task that has the ID of its array selects the whole array. */
+const jobTimeoutMs = 30_000;
 const unknownOption = /only-job-state/;
 /** The job has been purged, or PrivateData hides it. */
 const unknownJob = /Invalid job id|Job \S+ not found/i;
@@ -62,7 +63,7 @@ export async function readMajorVersion(call: SlurmCall): Promise<number> {
 
 /** One active job, or all. squeue downloads the whole queue unless it is given exactly one ID. */
 export async function readJobs(call: SlurmCall, majorVersion: number, id?: string): Promise<SlurmJob[]> {
-  const [marked, marker] = withMarker(id === undefined ? { ...call, timeoutMs: bulkTimeoutMs } : call);
+  const [marked, marker] = withMarker({ ...call, timeoutMs: jobTimeoutMs });
   const commandLine = ["squeue", ...scope, "--noheader", activeStates, queueFormat(majorVersion)];
   const jobs: SlurmJob[] = [];
   try {
@@ -81,7 +82,7 @@ export async function readJobs(call: SlurmCall, majorVersion: number, id?: strin
 /** The GRES of jobs, by ID. For more than one job, it downloads the whole queue. */
 export async function readGres(call: SlurmCall, jobs: readonly SlurmJob[]): Promise<[string, GresByNode][]> {
   const ids = jobs.length === 1 ? jobs.map(({ owner }) => owner.id) : [];
-  const [marked, marker] = withMarker(ids.length === 0 ? { ...call, timeoutMs: bulkTimeoutMs } : call);
+  const [marked, marker] = withMarker({ ...call, timeoutMs: jobTimeoutMs });
   const details = new JobDetails(jobs);
   try {
     for await (const segment of slurmRecords(marked, [...show, "job", ...ids], ` SubmitTime=${marker}`))

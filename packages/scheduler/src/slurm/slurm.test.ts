@@ -1,8 +1,8 @@
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import * as access from "./access.ts";
 import { CommandFailure } from "./command-output.ts";
 import { Controller } from "./controller.test.kit.ts";
 import { readLocalNode } from "./local-node.ts";
+import * as privacy from "./privacy.ts";
 
 const alert = "k3f9x2m1aa";
 const mark = `ringrift-repair:${alert}:0badcafe Xid 79`;
@@ -33,7 +33,7 @@ describe.each([22, 24])("the job count of a drained node in Slurm %d", (version)
     ["IDLE+DRAIN", { state: "SUSPENDED", gpus: 0, isHidden: true }, null],
   ])("in state %s with the job %j is %s", async (state, job, jobs) => {
     const controller = Object.assign(withState(state), { version });
-    const spy = vi.spyOn(access, "hidesJobs").mockResolvedValue(version === 22 && "isHidden" in job);
+    const spy = vi.spyOn(privacy, "areJobsHidden").mockResolvedValue(version === 22 && "isHidden" in job);
     onTestFinished(() => spy.mockRestore());
     controller.start(7, job);
     expect(await counts(controller)).toEqual([jobs, jobs]);
@@ -160,3 +160,16 @@ it("Slurm without a configuration is not connected, unless it has responded befo
   expect(await sample(true)).toMatchObject({ isConnected: true });
   await expect(sample(false)).rejects.toThrow("configuration source");
 });
+
+it.each(["MIXED+DRAIN", "IDLE+DRAIN"])(
+  "a fresh read of a node in state %s does not download the queue",
+  async (state) => {
+    const controller = withState(state);
+    controller.start(1, { state: "SUSPENDED" });
+    for (let id = 2; id < 200; id += 1) controller.start(id, { node: "n2" });
+    await controller.slurm.allocations();
+    controller.takeQueries();
+    expect((await controller.slurm.look("n1"))?.drain?.jobIds).toEqual(["1"]);
+    expect(controller.takeQueries()).not.toContain("job all");
+  },
+);

@@ -5,10 +5,10 @@ import { type Presence, type ScheduledNode, type SchedulerAdapter, uncached } fr
 import type { SchedulerAllocations } from "../allocations/allocation-source.ts";
 import { markedReason } from "../drain-mark.ts";
 import { unlessSlow } from "../query-pacing.ts";
-import { hidesJobs, notConfigured, slurmAccess } from "./access.ts";
+import { notConfigured, slurmAccess } from "./access.ts";
 import { failedWith, runSlurm, type SlurmCall } from "./commands.ts";
-import { type JobList, jobsOn, suspendedJobs } from "./job-list.ts";
-import { jobsByNode } from "./job-records.ts";
+import { readFreshJobs } from "./fresh-jobs.ts";
+import { type JobList, jobsOn } from "./job-list.ts";
 import { JobTracker, type TrackerOptions } from "./job-tracker.ts";
 import {
   acceptsJobs,
@@ -24,13 +24,14 @@ import {
 } from "./node.ts";
 import { allocationsOf } from "./node-allocations.ts";
 import { NodeList } from "./node-list.ts";
-import { readJobStates, readJobs, readMajorVersion } from "./queries.ts";
 import { rebootWarnings } from "./reboot-settings.ts";
 
 /** A resumed node must register again, which takes a second or two. */
 const registration = { attempts: 10, delayMs: 500 } as const;
 /** The jobs on a draining node are counted at least this often, even if its counters do not change. */
 const recountSeconds = 60;
+/** A node can be undrained without knowing its jobs. */
+const freshJobsWaitMs = 10_000;
 const outOfService = ["DRAIN", "DOWN", "FAIL"];
 
 export type SlurmAdapter = Required<Omit<SchedulerAdapter, "isReadOnly">>;
@@ -63,8 +64,10 @@ export function createSlurm(
     if (node === undefined) return null;
     const found = scheduledNode(node);
     if (found.drain === null && !found.isDown) return found;
-    // A node can be undrained without knowing its jobs.
-    const jobs = await readJobList(call, nodes, node).catch(() => null);
+    // A busy node is never empty, so its count authorizes nothing.
+    const query =
+      isBusy(node) && tracker.isIncremental() ? tracker.refresh(nodes) : readFreshJobs(call, node);
+    const jobs = (await unlessSlow(query, freshJobsWaitMs)) ?? null;
     // The job query can take seconds.
     const now = (await nodeList.read()).get(node.name);
     return now === undefined ? null : withJobs(now, jobs);
@@ -151,17 +154,6 @@ export function createSlurm(
     // A reason would replace our mark, and ASAP or a next state would return the node before its validation.
     reboot: ({ name }) => change("reboot", name),
   };
-}
-
-/** Reads the jobs that matter for one node. For an idle node, the job states often prove that there is none. */
-async function readJobList(call: SlurmCall, nodes: SlurmNodes, node: SlurmNode): Promise<JobList> {
-  const states = await readJobStates(call);
-  const suspended = states && suspendedJobs(states);
-  const jobs =
-    suspended?.length === 0 && !isBusy(node) ? [] : await readJobs(call, await readMajorVersion(call));
-  const visible = new Set(jobs.map(({ owner }) => owner.id));
-  const mayHideSuspended = suspended?.some((id) => !visible.has(id)) ?? (await hidesJobs(call));
-  return { nodes, byNode: jobsByNode(jobs), mayHideSuspended };
 }
 
 function withJobs(node: SlurmNode, jobs: JobList | null): ScheduledNode {
