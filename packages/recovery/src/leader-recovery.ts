@@ -197,7 +197,9 @@ export class LeaderRecovery {
     const now = nowSeconds();
     // Slurm can drop the drain of a rebooting node, which must be restored before the node is back.
     const rebooting = this.#inUse.has("slurm") ? (cluster.recovery().repairs?.filter(isRebooting) ?? []) : [];
-    const recheck = now - this.#listedAt < pollSeconds ? rebooting.map(({ node }) => node) : undefined;
+    // Nothing is drained without a list, so a failed one is retried soon.
+    const interval = this.#drains === null ? Math.min(pollSeconds, defaultPollSeconds) : pollSeconds;
+    const recheck = now - this.#listedAt < interval ? rebooting.map(({ node }) => node) : undefined;
     if (recheck?.length === 0) return;
     if (recheck === undefined) {
       this.#listedAt = now;
