@@ -212,6 +212,22 @@ export const catalog: Readonly<Record<string, Readonly<Record<string, Benchmark>
       minutes: 5,
       load: () => import("./usage/usage.ts"),
     },
+    "slurm-traffic": {
+      measures: "traffic to Slurm with 50,000 queued jobs, vs. release 0.2.0",
+      minutes: 5,
+      needs: ["Slurm"],
+      load: async () => ({
+        run: async () => (await import("./usage/scheduler-traffic.ts")).runWith("slurm"),
+      }),
+    },
+    "kubernetes-traffic": {
+      measures: "traffic to Kubernetes with 2,000 pods, vs. release 0.2.0",
+      minutes: 5,
+      needs: ["etcd"],
+      load: async () => ({
+        run: async () => (await import("./usage/scheduler-traffic.ts")).runWith("kubernetes"),
+      }),
+    },
     diagnose: {
       measures: "time and memory to diagnose 1 GB logs, vs. grep -c",
       minutes: 2,

@@ -14,6 +14,8 @@ export class FaultProxy {
   readonly #held = new Set<Way>();
   #delayMs = 0;
   port = 0;
+  /** Forwarded in both directions. */
+  bytes = 0;
 
   constructor(targetPort: number) {
     this.#target = targetPort;
@@ -61,7 +63,12 @@ export class FaultProxy {
   }
 
   #join(client: Socket): void {
-    const pair = new Pair(client, dial(this.#target, "127.0.0.1"), () => this.#delayMs);
+    const target = dial(this.#target, "127.0.0.1");
+    for (const socket of [client, target])
+      socket.on("data", (chunk) => {
+        this.bytes += chunk.length;
+      });
+    const pair = new Pair(client, target, () => this.#delayMs);
     this.#pairs.add(pair);
     pair.onEnd = () => this.#pairs.delete(pair);
     pair.obey(this.#held);
