@@ -40,8 +40,8 @@ servers:
   listed: null # Size of the server list after changing it with `ringrift servers`. If null, the list follows count
   storage: 1Gi # Volume size per server. If empty, no volume is created and history is lost with the pod
   storageClass: null # If null, uses the default StorageClass
-  readNodes: true # Allow the servers to get and list nodes, so that they recognize nodes that are scaled down or deleted
-  readPods: true # Allow the servers to list pods, so that GPU usage includes idle allocations. Requires readNodes
+  readNodes: true # Allow the servers to get, list and watch nodes, so that they recognize nodes that are scaled down or deleted
+  readPods: true # Allow the servers to list and watch pods, so that GPU usage includes idle allocations. Requires readNodes
   drain: false # Allow the servers to cordon nodes
   nodeConditions: false # Publish the node condition RingRiftDrainRecommended and an Event per alert
   publicUrl: "" # External dashboard URL, such as an Ingress address
