@@ -149,3 +149,14 @@ it.each([
   const found = await kubernetesWith(node).read();
   expect([found.isDown, found.down?.alert]).toEqual([isDown, isDown && status !== null ? null : undefined]);
 });
+
+it("a fresh read sees an uncordon during its job count", async () => {
+  const { api } = kubernetesWith(nodeObject("ringrift"));
+  api.pods = [{ metadata: { name: "worker", labels: { slurmd: "" } } }];
+  const countWorkerJobs = async () => {
+    api.nodes = [nodeObject(null)];
+    return { jobs: 0, jobIds: [] };
+  };
+  const kubernetes = createKubernetes({}, { workerLabels: ["slurmd"], countWorkerJobs });
+  expect(await kubernetes.look("gpu-1")).toMatchObject({ drain: null });
+});

@@ -56,7 +56,7 @@ describe.each([22, 24])("the job count of a drained node in Slurm %d", (version)
 
 it("a suspended job that resumes during a fresh read is not missed", async () => {
   const controller = withState("IDLE+DRAIN");
-  controller.start(7, { state: "SUSPENDED" });
+  controller.start(7, { state: "SUSPENDED", gpus: 0 });
   controller.onQuery = (query) => {
     if (query !== "states") return;
     controller.start(7);
@@ -68,7 +68,8 @@ it("a suspended job that resumes during a fresh read is not missed", async () =>
 it("a hung job query neither delays the drains nor leaves an outdated 0", async () => {
   const controller = withState("IDLE+DRAIN");
   await controller.slurm.drains();
-  controller.start(7, { state: "SUSPENDED" });
+  controller.start(7, { state: "SUSPENDED", gpus: 0 });
+  controller.nodes.n1.lastBusy += 1;
   vi.useFakeTimers({ toFake: ["setTimeout"] });
   onTestFinished(() => void vi.useRealTimers());
   controller.onQuery = (query) => query === "states" && new Promise(() => vi.advanceTimersByTimeAsync(3000));
@@ -173,3 +174,16 @@ it.each(["MIXED+DRAIN", "IDLE+DRAIN"])(
     expect(controller.takeQueries()).not.toContain("job all");
   },
 );
+
+it("a fresh read sees a drain that the last poll did not", async () => {
+  const { slurm, nodes } = withState("IDLE");
+  await slurm.drains();
+  nodes.n1.state = "IDLE+DRAIN";
+  expect(await slurm.look("n1")).toMatchObject({ drain: { jobs: 0 } });
+});
+
+it("an idle node with allocated GPUs is not empty, even if no job is listed", async () => {
+  const controller = Object.assign(withState("IDLE+DRAIN"), { version: 22 });
+  controller.start(7, { state: "SUSPENDED", isHidden: true });
+  expect(await counts(controller)).toEqual([null, null]);
+});
