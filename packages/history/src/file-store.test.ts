@@ -101,3 +101,16 @@ it("does not compact a file that it cannot read", async () => {
   expect(await store.query({ limit: 9 })).toEqual([event(4), event(5)]);
   await store.close();
 });
+
+it("does not replicate past stored events that it cannot read", async () => {
+  const store = new FileStore(path, { onProblem });
+  const { emitter, start } = event(1);
+  store.append([event(1)]);
+  await store.close();
+  const read = vi.spyOn(promises, "readFile").mockRejectedValue(new Error("EIO"));
+  store.append([event(2)]);
+  const results = await Promise.allSettled([0, 1].map((after) => store.ofStart(emitter, start, after, 9)));
+  read.mockRestore();
+  await store.close();
+  expect(results).toMatchObject([{ status: "rejected" }, { value: [event(2)] }]);
+});

@@ -24,6 +24,8 @@ export class FileStore implements EventStore {
   readonly #keep: number;
   #waiting: ListedEvent[] = [];
   #lines = 0;
+  /** The last event that this process has written. */
+  #lastWritten: ListedEvent | undefined;
   /** A crash may have left half a line at the end. */
   #endsCleanly = true;
   #writing: Promise<void> | null = null;
@@ -56,7 +58,7 @@ export class FileStore implements EventStore {
   }
 
   async query(query: EventQuery): Promise<readonly ListedEvent[]> {
-    return findEvents(await this.#all(), query);
+    return findEvents(await this.#all().catch(() => this.#waiting), query);
   }
 
   async ofStart(
@@ -65,7 +67,12 @@ export class FileStore implements EventStore {
     after: number,
     limit: number,
   ): Promise<readonly ListedEvent[]> {
-    return (await this.#all())
+    const events = await this.#all().catch((error: unknown) => {
+      // A server that receives later events never requests the earlier ones again.
+      if (after < (this.#lastWritten?.number ?? 0)) throw error;
+      return this.#waiting;
+    });
+    return events
       .filter((event) => event.emitter === emitter && event.start === start && event.number > after)
       .slice(0, limit);
   }
@@ -81,7 +88,7 @@ export class FileStore implements EventStore {
 
   async #all(): Promise<readonly ListedEvent[]> {
     const waiting = [...this.#waiting];
-    const stored = (await this.#read().catch(() => [])).slice(-this.#keep);
+    const stored = (await this.#read()).slice(-this.#keep);
     const lastSeq = stored.at(-1)?.seq ?? 0;
     return [...stored, ...waiting.filter(({ seq }) => seq > lastSeq)];
   }
@@ -102,7 +109,8 @@ export class FileStore implements EventStore {
         await appendFile(this.#path, this.#endsCleanly ? text : `\n${text}`, { mode: 0o600 });
         this.#endsCleanly = true;
         this.#lines += events.length;
-        const last = events.at(-1)?.seq ?? 0;
+        this.#lastWritten = events.at(-1);
+        const last = this.#lastWritten?.seq ?? 0;
         this.#waiting = this.#waiting.filter(({ seq }) => seq > last);
         if (this.#lines > 2 * this.#keep) await this.#shorten();
         this.#failure = null;
