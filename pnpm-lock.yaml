@@ -1047,6 +1047,9 @@ importers:
       '@ringrift/installer':
         specifier: workspace:*
         version: link:../apps/installer
+      '@ringrift/local':
+        specifier: workspace:*
+        version: link:../apps/local
       '@ringrift/node-agent':
         specifier: workspace:*
         version: link:../apps/node-agent
