@@ -6,7 +6,7 @@ import { expect, it, onTestFinished } from "vitest";
 import { freePort } from "../harness/cluster/cluster.ts";
 import { killLeftovers, type Program, startProgram } from "../harness/cluster/program.ts";
 
-/** The programs look at their files every 100 ms, in place of every 30 s. */
+/** Shortens 30 s timers to 100 ms. The server polls from its task runner, which keeps its intervals. */
 const hurry =
   "const real = setInterval; globalThis.setInterval = (act, ms) => real(act, ms === 30000 ? 100 : ms);";
 
