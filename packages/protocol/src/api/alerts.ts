@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { faultSchema } from "../faults/fault.ts";
-import { alertStates } from "../messages/alert.ts";
+import { alertStates, resolutionFields } from "../messages/alert.ts";
 import type { Shape } from "../shape.ts";
 import { answer } from "./answer.ts";
 
@@ -49,6 +49,7 @@ export const alertRowSchema = faultSchema
         "When a pending alert will fire if the fault persists. Absent while another alert inhibits it.",
       ),
     resolvedAt: seconds.nullable().describe("Null until the alert is resolved."),
+    ...resolutionFields,
     quietSince: seconds
       .optional()
       .describe(

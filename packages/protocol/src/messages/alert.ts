@@ -6,6 +6,20 @@ export const alertStates = ["pending", "firing", "resolved"] as const;
 /** `pending`: the fault has not lasted long enough yet. `resolved`: it is gone. */
 export type AlertState = (typeof alertStates)[number];
 
+export const alertResolutions = ["recovered", "repaired", "removed"] as const;
+export type AlertResolution = (typeof alertResolutions)[number];
+
+export const resolutionFields = {
+  resolution: z
+    .enum(alertResolutions)
+    .optional()
+    .catch(undefined)
+    .describe(
+      "Why the alert resolved. `recovered`: the fault cleared. `repaired`: the reboot of an automatic repair cleared it. `removed`: the alert no longer applies, but the fault may remain. Absent if an older version resolved it.",
+    ),
+  resolutionReason: z.string().max(1000).optional().describe("The resolution as a sentence."),
+};
+
 export const alertSchema = faultSchema.extend({
   /** 10 letters and digits, which people type. */
   id: z.string().regex(/^[a-z0-9]{10}$/),
@@ -28,6 +42,7 @@ export const alertSchema = faultSchema.extend({
   told: z.boolean(),
   /** Id of its notification. Null where people need none, and from an older leader. */
   notification: z.string().max(20).nullable().default(null),
+  ...resolutionFields,
 });
 
 /** A fault that lasts, as the leader keeps it. `id` names this occurrence of it. */

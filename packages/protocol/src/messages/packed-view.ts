@@ -50,7 +50,7 @@ const node = z.tuple([
 /** Place of its text, then `ownFields`. They are checked when the alert is whole again. */
 const alert = z.tuple([count], z.union([id, z.number(), z.boolean(), z.null()]));
 /** What an alert has besides its text. */
-const ownFields: readonly Exclude<keyof Alert, keyof Fault>[] = [
+const ownFields = [
   "id",
   "node",
   "state",
@@ -62,7 +62,7 @@ const ownFields: readonly Exclude<keyof Alert, keyof Fault>[] = [
   "explainedBy",
   "told",
   "notification",
-];
+] as const satisfies readonly (keyof Alert)[];
 
 /** Place of its text, and all else. There are few of them. */
 const notification = z.tuple([count, notificationFields]);
