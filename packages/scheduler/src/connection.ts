@@ -12,6 +12,8 @@ import { countWorkerJobs } from "./worker-jobs.ts";
 
 export interface ConnectionOptions extends PollOptions, PodRules {
   readonly env: NodeJS.ProcessEnv;
+  /** Disables the detection of schedulers, and uses these instead. */
+  readonly adapters?: readonly SchedulerAdapter[] | undefined;
   readonly readsAllocations: boolean;
   /** All agents, including retired ones. */
   readonly agentIds: () => readonly string[];
@@ -51,13 +53,13 @@ export class SchedulerConnection {
       isReadOnly: env.SERVICE_ACCOUNT_CAN_CORDON === "false" && !env.KUBECONFIG,
     };
     this.nodeApi = kubernetes.nodeApi;
-    if (hasKubernetes(env)) this.#adapters.push(kubernetes);
+    this.#adapters.push(...(options.adapters ?? (hasKubernetes(env) ? [kubernetes] : [])));
   }
 
   /** Repeat it, because Slurm's file system can be mounted after the server has started. Settles within 3 s. */
   async detectSlurm(): Promise<void> {
-    const { env } = this.#options;
-    if (this.#slurm !== undefined || !(await hasSlurm(env))) return;
+    const { env, adapters } = this.#options;
+    if (adapters !== undefined || this.#slurm !== undefined || !(await hasSlurm(env))) return;
     this.#slurm = createSlurm({ env }, this.#options);
     this.#adapters.unshift(this.#slurm);
   }

@@ -1,10 +1,10 @@
 import type { HealthServerConfig } from "@ringrift/config";
 import type { Mesh } from "@ringrift/mesh";
 import type { Overview } from "@ringrift/overview";
-import { SchedulerConnection } from "@ringrift/scheduler/internal";
+import { type ConnectionOptions, SchedulerConnection } from "@ringrift/scheduler/internal";
 import { agentIds } from "../decisions/proposals.ts";
 
-interface SchedulerParts {
+interface SchedulerParts extends Pick<ConnectionOptions, "adapters"> {
   readonly mesh: Pick<Mesh, "ask">;
   readonly overview: () => Pick<Overview, "orchestrator">;
   readonly nowSeconds: () => number;
@@ -16,6 +16,7 @@ export async function connectSchedulers(
 ): Promise<SchedulerConnection> {
   const connection = new SchedulerConnection({
     env: process.env,
+    adapters: parts.adapters,
     nowSeconds: parts.nowSeconds,
     intervalSeconds: config.schedulerPollSeconds,
     readsAllocations: config.schedulerAllocations,

@@ -3,9 +3,8 @@ import { type HealthServerConfig, serverEntries } from "@ringrift/config";
 import {
   createEndpoints,
   createLoopWatchdog,
-  type Listening,
+  type EndpointsApp,
   type LoopWatchdog,
-  listenOnceThere,
   type ReadinessCheck,
 } from "@ringrift/endpoints";
 import type { LastHour } from "@ringrift/history";
@@ -48,7 +47,7 @@ import type { ServerUsage } from "./usage/server-usage.ts";
 /** Ticks that may be missed before /livez says that the main loop has stalled. */
 const beatStaleMs = 5000;
 
-interface ServingParts {
+interface AppParts {
   readonly access: ServerAccess;
   readonly connection: ServerConnection;
   readonly storage: ServerStorage;
@@ -62,18 +61,14 @@ interface ServingParts {
   readonly tasks: TaskRunner;
 }
 
-export interface Serving {
-  readonly listening: Listening;
-  /** Requests wait until this is called: a lone server hears the others out before it leads. */
-  open(): void;
-  readonly beat: LoopWatchdog;
-  /** Why it cannot listen on its address; null where it does. */
-  addressProblem(): string | null;
-  stop(): Promise<void>;
+export interface ServerApp {
+  readonly app: EndpointsApp;
+  readonly watchdog: LoopWatchdog;
+  stop(): void;
 }
 
-/** Answers over HTTP, and takes the connections of the mesh on the same port. */
-export async function serveServer(
+/** The server's HTTP routes, without a listener. */
+export function createServerApp(
   config: HealthServerConfig,
   { log, version, clock }: ProgramContext,
   {
@@ -88,11 +83,11 @@ export async function serveServer(
     lastHour,
     usage,
     tasks,
-  }: ServingParts,
-): Promise<Serving> {
+  }: AppParts,
+): ServerApp {
   const { host, port, publicUrl } = config;
   const mesh = asServerMesh(connection.mesh);
-  const { given, tls } = connection;
+  const { given } = connection;
   const { store, events } = storage;
   const { wallSeconds } = clock;
   const beat = createLoopWatchdog(() => performance.now(), beatStaleMs);
@@ -182,32 +177,7 @@ export async function serveServer(
   recovery.addRoutes(app);
   usage.addRoutes(app);
 
-  let addressProblem: string | null = null;
-  const onUpgrade = mesh.handleUpgrade.bind(mesh);
-  const { promise: opened, resolve: open } = Promise.withResolvers<void>();
-  const options = {
-    app,
-    opened,
-    host,
-    port,
-    tls,
-    onUpgrade,
-    requestsClientCert: config.proxyCertFile !== null,
-  };
-  const listening = await listenOnceThere(options, (problem) => {
-    addressProblem = problem;
-    if (problem !== null) log.error(problem);
-  });
-  return {
-    listening,
-    open,
-    beat,
-    addressProblem: () => addressProblem,
-    stop: async () => {
-      await listening.close();
-      processMetrics.stop();
-    },
-  };
+  return { app, watchdog: beat, stop: () => processMetrics.stop() };
 }
 
 function gates(overview: Overview, elector: MeshStatus["elector"]): ReadinessCheck[] {

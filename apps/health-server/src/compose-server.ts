@@ -1,0 +1,266 @@
+import { type HealthServerConfig, serverEntries } from "@ringrift/config";
+import type { EndpointsApp } from "@ringrift/endpoints";
+import type { MeshStatus } from "@ringrift/mesh";
+import { asServerMesh } from "@ringrift/mesh/internal";
+import { createOverview, type Overview, type SavedOverview } from "@ringrift/overview";
+import type { ProgramContext } from "@ringrift/program";
+import type { NodeHealth } from "@ringrift/protocol";
+import type { RecoveryLimits } from "@ringrift/recovery";
+import type { WorkScheduler } from "@ringrift/scheduler/internal";
+import { ServerAccess } from "./access/server-access.ts";
+import type { ServerConnection } from "./connect-server.ts";
+import { NodeDepartures } from "./departures/node-departures.ts";
+import { startHistory } from "./history/server-history.ts";
+import { hostSetup } from "./join/host-setup.ts";
+import { BaselineRequests } from "./nodes/baseline-requests.ts";
+import { HostReachability } from "./nodes/host-reachability.ts";
+import { ServerNotifications } from "./notifications/server-notifications.ts";
+import { ServerRecovery } from "./recovery/server-recovery.ts";
+import { connectSchedulers } from "./recovery/server-schedulers.ts";
+import { ServerRules } from "./rules/server-rules.ts";
+import { createServerApp } from "./server-app.ts";
+import { ServerReport } from "./servers/server-report.ts";
+import { createClusterSaver, type ServerStorage } from "./storage/server-storage.ts";
+import { TaskRunner, tickMs } from "./tasks/task-runner.ts";
+import { ServerUsage } from "./usage/server-usage.ts";
+
+/** A larger cluster is reevaluated every other tick. New faults and disconnections still trigger an evaluation. */
+const largeClusterNodes = 1000;
+/** A leader that cannot evaluate raises no alerts, so it exits and another server takes over. */
+const maxEvaluationErrors = 5;
+const reachabilityMs = 4000;
+const slurmDetectionMs = 60_000;
+/** The mesh's whole status is long in a large cluster. */
+const selfCheckMs = 3000;
+
+/** The parts that the cluster simulation replaces, besides the clock and the notification receivers. */
+export interface ServerPorts {
+  readonly storage: ServerStorage;
+  /** @param savedViewAt When the previous run received its last leader view. */
+  readonly connect: (report: ServerReport, savedViewAt: number | undefined) => Promise<ServerConnection>;
+  /** By default, the schedulers that are detected on this host. */
+  readonly schedulerAdapters?: readonly WorkScheduler[];
+  /** The limits of automatic recovery; only tests and the demo change them. */
+  readonly limits?: RecoveryLimits | undefined;
+}
+
+export interface ComposedServer {
+  readonly app: EndpointsApp;
+  readonly connection: ServerConnection;
+  readonly overview: Overview;
+  readonly tasks: TaskRunner;
+  readonly rules: ServerRules;
+  readonly access: ServerAccess;
+  /** Joins the mesh and starts the tasks. `addressProblem` returns why the server cannot listen. */
+  start(addressProblem?: () => string | null): Promise<void>;
+  recheckCredentials(): void;
+  /** `closeListener` runs before the audit log is flushed, so that no request goes unrecorded. */
+  stop(closeListener?: () => Promise<void>): Promise<void>;
+}
+
+/** Wires a server from node reports to alerts, notifications, repairs and API responses. */
+export async function composeServer(
+  config: HealthServerConfig,
+  context: ProgramContext,
+  { storage, connect, schedulerAdapters, limits }: ServerPorts,
+): Promise<ComposedServer> {
+  const { log, version, clock, startedAtSeconds } = context;
+  const { nodeId, clusterId, elector, thresholds } = config;
+  const tasks = new TaskRunner(log);
+  const { cluster, events, store, outage, damaged } = storage;
+  const report = new ServerReport({
+    version,
+    startedAt: startedAtSeconds,
+    bootId: clock.read().boot,
+    thresholds,
+    clock,
+  });
+  const lateLoad = Promise.withResolvers<SavedOverview>();
+  const saved = cluster.load(lateLoad.resolve);
+  const connection = await connect(report, saved?.decided?.at);
+  const { mesh, ownUrl, serverTls } = connection;
+  const meshStatus = (): MeshStatus => serverTls?.withExpiry(mesh.status()) ?? mesh.status();
+  const notifications = new ServerNotifications({ config, clock, meshUrl: ownUrl, mesh, file: outage });
+  const reachability = new HostReachability();
+  const schedulers = await connectSchedulers(config, {
+    ...clock,
+    mesh,
+    overview: (): Overview => overview,
+    adapters: schedulerAdapters,
+  });
+  const departures: NodeDepartures = new NodeDepartures({
+    ...config,
+    mesh,
+    overview: () => overview,
+    inventory: schedulers.inventory,
+    file: storage.scheduledNodes,
+    nowSeconds: clock.nowSeconds,
+    warn: (text) => log.warn(text),
+  });
+  const overview = createOverview({
+    jobErrors: config.jobErrors,
+    ...clock,
+    identity: {
+      id: nodeId,
+      role: "server",
+      version,
+      startedAtSeconds,
+      clusterId,
+      get elector() {
+        if (elector === "etcd") return elector;
+        return mesh.servers().length > 1 ? "mesh" : "standalone";
+      },
+    },
+    mesh: () => departures.holdAll(reachability.addTo(meshStatus())),
+    isWaking: () => mesh.isWaking(),
+    expectedNodes: config.expectedNodes,
+    thresholds,
+    eventLog: events,
+    jobIndex: storage.jobs,
+    publishView: (view) => mesh.publishView(view),
+    publishRetired: (retired) => mesh.publishRetired(retired),
+    saved,
+    receivers: notifications.receivers,
+    hasAlertmanager: notifications.hasAlertmanager,
+    ownHost: () => hostSetup({ ...config, servers: serverEntries(mesh.servers()) }, process.env),
+    moreFaults: () => [...notifications.faults(), ...recovery.faults()],
+  });
+  mesh.syncNodes(overview.nodeTable);
+  const baselines = new BaselineRequests({ mesh, overview });
+  mesh.onEvent((event) => {
+    overview.onMeshEvent(
+      event.type === "member" ? { ...event, member: departures.hold(event.member) } : event,
+    );
+    if (event.type === "agreed") baselines.setPending(overview.operatorDecisions().accepts);
+  });
+  const rules = new ServerRules({
+    file: config.rulesFile,
+    orchestrator: overview.orchestrator,
+    events,
+    clock,
+    warn: (text) => log.warn(text),
+  });
+  const recovery: ServerRecovery = new ServerRecovery({
+    nodeId,
+    mesh: asServerMesh(mesh),
+    overview,
+    rules: () => rules.current,
+    context,
+    limits,
+    schedulers,
+    isStateUnreadable: () => cluster.readProblem() !== null,
+    pollSeconds: config.schedulerPollSeconds,
+    kubernetesConditions: config.kubernetesConditions,
+  });
+  const notifier = notifications.start(overview, () => rules.current);
+  // These two come first, because the other tasks read their results.
+  tasks.every("server_report", tickMs, () => {
+    report.gateAsked = overview.wasGateAsked();
+    const full = report.full();
+    overview.applyReport(nodeId, full);
+    mesh.sendReport(full);
+  });
+  addEvaluationTask(tasks, overview);
+  const lastHour = startHistory({ storage, mesh, overview, tasks });
+  const access = new ServerAccess(config, context, {
+    mesh: asServerMesh(mesh),
+    overview,
+    tasks,
+    dataDir: storage.dataDir,
+  });
+  const usage = new ServerUsage({
+    store: storage.usage,
+    schedulers,
+    mesh: asServerMesh(mesh),
+    overview,
+    context,
+    config,
+  });
+  const http = createServerApp(config, context, {
+    access,
+    connection,
+    storage,
+    overview,
+    rules,
+    notifier,
+    baselines,
+    recovery,
+    lastHour,
+    tasks,
+    usage,
+  });
+  let addressProblem = (): string | null => null;
+  const selfCheck = (): void =>
+    report.update(meshStatus(), {
+      address: addressProblem(),
+      files: cluster.problem() ?? outage.problem() ?? storage.scheduledNodes.problem(),
+      history: store.problem() ?? access.problem() ?? usage.problem(),
+      damaged,
+    });
+  tasks.every("self_check", selfCheckMs, selfCheck);
+  baselines.addTasks(tasks);
+  tasks.every("slurm_detection", slurmDetectionMs, () => schedulers.detectSlurm());
+  departures.addTasks(tasks);
+  usage.addTasks(tasks);
+  recovery.addTasks(tasks);
+  tasks.every("host_reachability", reachabilityMs, () =>
+    reachability.probe(agentsDown(connection, overview)),
+  );
+
+  return {
+    app: http.app,
+    connection,
+    overview,
+    tasks,
+    rules,
+    access,
+    start: async (ofListener = addressProblem) => {
+      addressProblem = ofListener;
+      // Not awaited: a disk that hangs must not keep the server from starting.
+      void events.open();
+      selfCheck();
+      void lateLoad.promise.then((late) => {
+        overview.restore(late);
+        cluster.save(overview.toSave());
+      });
+      await mesh.start();
+      // Each tick ends in a decision, and so does a new alert between two ticks.
+      overview.onDecision(createClusterSaver(cluster, overview, clock));
+      tasks.every("watchdog", tickMs, () => http.watchdog.renew());
+      tasks.start();
+    },
+    recheckCredentials: () => {
+      report.recheckCredentials();
+      selfCheck();
+    },
+    stop: async (closeListener) => {
+      tasks.stop();
+      schedulers.close();
+      cluster.save(overview.toSave());
+      await cluster.flushed();
+      await mesh.stop();
+      await Promise.all([events.close(), usage.stop()]);
+      await closeListener?.();
+      http.stop();
+      await access.stop();
+    },
+  };
+}
+
+function addEvaluationTask(tasks: TaskRunner, overview: Overview): void {
+  let skipsTick = false;
+  const evaluate = (): void => {
+    if (!skipsTick) overview.tick();
+    skipsTick = !skipsTick && overview.nodeTable.ids().length > largeClusterNodes;
+  };
+  tasks.every("evaluation", tickMs, evaluate, { fatalAfterErrors: maxEvaluationErrors });
+}
+
+/** Composing only these nodes costs little in a large cluster. */
+function agentsDown({ mesh }: ServerConnection, { orchestrator }: Overview): readonly NodeHealth[] {
+  return mesh
+    .status()
+    .members.filter(({ role, link }) => role === "agent" && link === "down")
+    .flatMap(({ id }) => orchestrator.getNodeHealth(id) ?? [])
+    .filter(({ retired }) => retired === null);
+}
