@@ -260,13 +260,14 @@ describe("the alerts of a node that nobody hears", () => {
     expect(time.alerts[1]).toMatchObject({ state: "pending", returns: 0 });
   });
 
-  it("are explained by the alert of the node, which is the only one that tells", () => {
+  it("are inhibited by the alert of the node, unless they are critical and firing", () => {
     const time = timeline();
     time.run(30, broken(lost, slow));
     time.run(60, (second) => [down("gpu-1", second + 8)]);
     expect(time.told).toEqual(["ALERT_FIRING gpu_lost", "ALERT_FIRING node_down"]);
     const ofNode = time.alerts.find(({ kind }) => kind === "node_down");
-    expect(time.alerts.filter(({ explainedBy }) => explainedBy === ofNode?.id)).toHaveLength(2);
+    expect(time.alerts.filter(({ explainedBy }) => explainedBy === ofNode?.id)).toHaveLength(1);
+    expect(time.alerts.find(({ kind }) => kind === "gpu_lost")?.explainedBy).toBeNull();
     // It answers again, and its checks have not run yet.
     time.run(5, () => [heard("gpu-1", [], { state: "unknown", pendingChecks: ["gpu"] })]);
     expect(time.told.slice(2)).toEqual(["ALERT_RESOLVED node_down"]);

@@ -166,7 +166,8 @@ class Step {
       ({ alert, fault }) => fault !== undefined && isOfWholeNode(alert.kind),
     )?.alert;
     for (const { alert, fault } of stepped) {
-      const cause = ofNode ?? (fault === undefined ? undefined : alertOf.get(fault));
+      const ofFault = fault === undefined ? undefined : alertOf.get(fault);
+      const cause = ofNode !== undefined && mayInhibit(ofNode, alert) ? ofNode : ofFault;
       const explainedBy = explanationOf(alert, cause, groupAlertId);
       const explained = explainedBy === alert.explainedBy ? alert : { ...alert, explainedBy };
       this.#keep(explained, fault !== undefined, visibility.removed);
@@ -217,6 +218,15 @@ interface SteppedAlert {
   readonly alert: Alert;
   readonly fault: OpenFault | undefined;
   readonly isPart: boolean;
+}
+
+/**
+ * A firing critical alert about a component is no consequence of its node's absence. It stays visible, so that
+ * neither a warning nor an acknowledged or silenced outage hides it.
+ */
+function mayInhibit(ofNode: Alert, { severity, state, kind }: Alert): boolean {
+  if (severity !== "critical" || state !== "firing") return true;
+  return ofNode.severity === "critical" && isOfWholeNode(kind);
 }
 
 /**
