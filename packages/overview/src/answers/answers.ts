@@ -34,6 +34,7 @@ import { electionOf } from "../memory/election.ts";
 import type { KnownCluster } from "../memory/known-cluster.ts";
 import { differingVoters, ownDifference } from "../memory/listed-servers.ts";
 import type { OverviewOptions } from "../options.ts";
+import { AlertedFaults } from "./alerted-faults.ts";
 import { statusFamilies } from "./families.ts";
 import { composeFirstRun } from "./first-run/first-run.ts";
 import { composeHeadline, waitingHeadline } from "./headline.ts";
@@ -121,6 +122,11 @@ export function createAnswers(options: OverviewOptions, known: KnownCluster): An
   const credentials = ({ proof }: MeshStatus): HealthCheckResult | null =>
     judgeCredentials(proof, thresholds, wallSeconds());
 
+  function shownNodes(alerts = alertRows()): readonly NodeHealth[] {
+    const alerted = new AlertedFaults(alerts, wallSeconds());
+    return sortedNodes().map((node) => alerted.addToNode(node));
+  }
+
   function cluster(): StatusCluster {
     const mesh = known.meshInUse();
     const ofDisks = unsaved(mesh).map((text) => `${text}. ${faultCatalog.server_cannot_save.action}`);
@@ -172,7 +178,7 @@ export function createAnswers(options: OverviewOptions, known: KnownCluster): An
     const decided = isCut
       ? { ...fresh, score: unknownScore }
       : (fresh ?? decideAll(known.facts(mesh), () => decision.gateDecision));
-    const view = withoutOwn(decided, own);
+    const view = withoutOwn(new AlertedFaults(alerts, wallSeconds()).addToView(decided), own);
     const waiting = isCut ? quorumLossText(mesh) : alone;
     const headline =
       waiting === null
@@ -200,11 +206,12 @@ export function createAnswers(options: OverviewOptions, known: KnownCluster): An
   }
 
   function status(): StatusDocument {
+    const current = situation();
     return composeStatus({
-      ...situation(),
+      ...current,
       identity,
       cluster: cluster(),
-      nodes: sortedNodes(),
+      nodes: shownNodes(current.alerts),
       gate: known.gate(),
       thresholds,
       nowSeconds: nowSeconds(),
@@ -215,13 +222,13 @@ export function createAnswers(options: OverviewOptions, known: KnownCluster): An
   return {
     alerts: () => (awaitsAlerts() ? null : alertRows()),
     cluster,
-    nodes: () => statusNodes(sortedNodes()),
+    nodes: () => statusNodes(shownNodes()),
     node: (id) => {
       const node = known.ownNodes().find((each) => each.id === id);
       if (node === undefined) return null;
       const aheadSeconds = wallSeconds() - nowSeconds();
       const checks = node.checks.map((check) => ({ ...check, observedAt: check.observedAt + aheadSeconds }));
-      return { ...node, checks };
+      return new AlertedFaults(alertRows(), wallSeconds()).addToNode({ ...node, checks });
     },
     recovery: () => memory.recovery,
     summary: () => summarize(known.ownNodes()),

@@ -10,8 +10,10 @@ import {
   listConcerns,
   type OpenFault,
   type StatusHeadline,
+  type ViewNode,
 } from "@ringrift/protocol";
 import { holdsTraining } from "../memory/gate-questions.ts";
+import { isUnhandledCritical } from "./alerted-faults.ts";
 
 const mostDescribed = 3;
 const mostNamed = 10;
@@ -57,7 +59,7 @@ export function composeHeadline(facts: HeadlineFacts): StatusHeadline {
   const lasting = all.some(({ isNew }) => isNew)
     ? listConcerns({ nodes: view.nodes.map(({ state, ...node }) => node), faults }, alerts)
     : all;
-  const severity = severityOf(view, lasting);
+  const severity = alerts.some(isUnhandledCritical) ? "critical" : severityOf(view, lasting);
   const tone = toneOf(severity, entries);
   return {
     severity,
@@ -74,7 +76,7 @@ export function waitingHeadline(title: string): StatusHeadline {
   return { severity: "unknown", title, text: `${title}. Retry in a few seconds.` };
 }
 
-function titleOf({ counts, faults }: LeaderView, concerns: readonly Concern[]): string {
+function titleOf({ counts, faults, nodes }: LeaderView, concerns: readonly Concern[]): string {
   const { total, takeWork, unknown, justLeft = 0 } = counts;
   const entries = concerns.filter((concern) => !concern.isNew && !isBack(concern));
   const back = concerns.filter(isBack).length;
@@ -101,9 +103,14 @@ function titleOf({ counts, faults }: LeaderView, concerns: readonly Concern[]): 
     ...jobs.map(capitalized),
     jobs.length === 0 ? working : `${working.charAt(0).toLowerCase()}${working.slice(1)}`,
     ...counted(unknown, "is unknown", "are unknown"),
+    ...counted(nodes.filter(isShutDown).length, "is shut down", "are shut down"),
     ...changing,
     ...counted(warnings, "warning", "warnings"),
   ].join(", ");
+}
+
+function isShutDown({ faults }: ViewNode): boolean {
+  return faults.some(({ kind }) => kind === "node_shut_down" || kind === "node_not_back");
 }
 
 function isRefusal({ fault }: Concern): boolean {
@@ -183,7 +190,9 @@ function severityOf(
   const isPausedNow = holdsTraining(gate) && gate.quietSeconds === null;
   if (has("critical") || (isPausedNow && !isHandled)) return "critical";
   const { total, unknown, justLeft = 0 } = counts;
-  if (total === 0 && justLeft > 0) return has("warning") ? "warning" : "ok";
+  // There is no score while all agents restart.
+  if (justLeft > 0 && (total === 0 || score.level === "UNKNOWN"))
+    return unknown > 0 ? "unknown" : has("warning") ? "warning" : "ok";
   if (unknown === total || (unknown > 0 && !isSettled)) return "unknown";
   if (score.level === "CRITICAL") return "critical";
   if (has("warning") || holdsTraining(gate)) return "warning";

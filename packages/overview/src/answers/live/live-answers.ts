@@ -2,6 +2,7 @@ import { composeJobs } from "@ringrift/jobs";
 import type { JobRow, LiveAlerts, LiveHome, LiveNodePage, NodeHealth, Scheduler } from "@ringrift/protocol";
 import type { KnownCluster } from "../../memory/known-cluster.ts";
 import type { OverviewOptions } from "../../options.ts";
+import { AlertedFaults } from "../alerted-faults.ts";
 import { refusedNote } from "../refused-note.ts";
 import { composeLiveAlerts } from "./live-alerts.ts";
 import { composeLiveHome, type JobFacts } from "./live-home.ts";
@@ -12,6 +13,8 @@ import { composeLiveNodePage } from "./live-node-page.ts";
 export interface LiveAnswers {
   /** Every agent that is not retired, in any order. */
   fleet(): readonly NodeHealth[];
+  /** The same for display, with the faults of their firing alerts. */
+  shownFleet(): readonly NodeHealth[];
   /** The first screen beside its faults, and all jobs. It looks at every node. */
   home(): { readonly home: LiveHome; readonly jobs: readonly JobRow[] };
   /** Null where there is no such node. */
@@ -29,6 +32,10 @@ export function createLiveAnswers(options: OverviewOptions, known: KnownCluster)
   const { nowSeconds, wallSeconds } = known;
   const fleet = (): readonly NodeHealth[] =>
     known.ownNodes().filter(({ role, retired }) => role === "agent" && retired === null);
+  const shown = (nodes: readonly NodeHealth[]): readonly NodeHealth[] => {
+    const alerted = new AlertedFaults(known.alertRows(), wallSeconds());
+    return nodes.map((node) => alerted.addToNode(node));
+  };
   const jobFacts = (): JobFacts => ({ curves: known.jobCurves, aheadSeconds: wallSeconds() - nowSeconds() });
   const needParts = (scheduler: Scheduler | null, jobs: readonly JobRow[]): Omit<NeedParts, "node"> => ({
     alerts: known.alertRows(),
@@ -43,12 +50,13 @@ export function createLiveAnswers(options: OverviewOptions, known: KnownCluster)
   });
   return {
     fleet,
+    shownFleet: () => shown(fleet()),
     home: () => {
       const nodes = fleet();
       const { jobs } = composeJobs(nodes, nowSeconds(), wallSeconds());
       const home = composeLiveHome({
         ...jobFacts(),
-        nodes,
+        nodes: shown(nodes),
         jobs,
         alerts: known.alertRows(),
         ownHost: options.ownHost?.() ?? { address: null, joinOptions: null },
@@ -59,7 +67,7 @@ export function createLiveAnswers(options: OverviewOptions, known: KnownCluster)
       return { home: { ...home, setupNote }, jobs };
     },
     nodePage: (id, scheduler, jobs) => {
-      const node = known.ownNodes().find((each) => each.id === id);
+      const [node] = shown(known.ownNodes().filter((each) => each.id === id));
       if (node === undefined) return null;
       return composeLiveNodePage(node, { ...jobFacts(), ...needParts(scheduler, jobs), node: () => node });
     },

@@ -44,7 +44,7 @@ export function addLiveRoute(app: EndpointsApp, overview: Overview): void {
   let nodes: readonly NodeHealth[] = [];
   let jobs: readonly JobRow[] = [];
   const lookAtNodes = paced(() => {
-    nodes = overview.fleet();
+    nodes = overview.shownFleet();
     feed.takeNodes(nodes);
     scheduler = schedulerOf(nodes);
   });

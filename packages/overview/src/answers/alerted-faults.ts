@@ -1,0 +1,79 @@
+// core: pure
+import {
+  type AlertRow,
+  byUrgency,
+  isDrill,
+  isSameFault,
+  type LeaderView,
+  needsPerson,
+  type OpenFault,
+  type ViewNode,
+} from "@ringrift/protocol";
+
+/** No verdict may be OK while this is true of an alert. */
+export function isUnhandledCritical(alert: AlertRow): boolean {
+  return alert.severity === "critical" && needsPerson(alert) && !isDrill(alert);
+}
+
+/**
+ * An alert outlives the report of its fault, for example while its node is off or starting. Clients derive their
+ * verdicts from faults, so every response lists the faults of the firing alerts too.
+ */
+export class AlertedFaults {
+  readonly #byNode: ReadonlyMap<string | null, readonly AlertRow[]>;
+  readonly #wallSeconds: number;
+
+  constructor(alerts: readonly AlertRow[], wallSeconds: number) {
+    const firing = alerts.filter(
+      (alert) => alert.state === "firing" && alert.quietSince === undefined && !isDrill(alert),
+    );
+    const groups = new Map(
+      firing.filter(({ kind }) => kind === "nodes_down_together").map((alert) => [alert.id, alert]),
+    );
+    // A group is listed through its nodes, which clients join into one incident.
+    const listed = firing.flatMap((alert) => {
+      if (alert.explainedBy === null) return groups.has(alert.id) ? [] : alert;
+      const group = groups.get(alert.explainedBy);
+      if (group === undefined) return [];
+      return alert.kind === "node_not_back" ? { ...alert, severity: group.severity } : alert;
+    });
+    this.#byNode = Map.groupBy(listed, ({ node }) => node);
+    this.#wallSeconds = wallSeconds;
+  }
+
+  addToNode<Node extends Pick<ViewNode, "id" | "state" | "faults">>(node: Node): Node {
+    const faults = node.state === "retired" ? node.faults : this.#addTo(node.faults, node.id);
+    return faults === node.faults ? node : { ...node, faults };
+  }
+
+  addToView(view: LeaderView): LeaderView {
+    if (this.#byNode.size === 0) return view;
+    const listed = new Set(view.nodes.map(({ id }) => id));
+    const unlisted = [...this.#byNode.keys()].flatMap((id): ViewNode[] =>
+      id === null || listed.has(id)
+        ? []
+        : [{ id, role: "agent", state: "unknown", faults: [], stoppedSeconds: null }],
+    );
+    const nodes = [...view.nodes, ...unlisted].map((node) => this.addToNode(node));
+    return { ...view, nodes, faults: this.#addTo(view.faults, null) };
+  }
+
+  #addTo(faults: readonly OpenFault[], node: string | null): readonly OpenFault[] {
+    const missing = (this.#byNode.get(node) ?? []).filter(
+      (alert) => !faults.some((fault) => isSameFault(alert, fault) && isAsSevere(fault, alert)),
+    );
+    if (missing.length === 0) return faults;
+    const others = faults.filter((fault) => !missing.some((alert) => isSameFault(alert, fault)));
+    return [...others, ...missing.map((alert) => this.#faultOf(alert))].sort(byUrgency);
+  }
+
+  #faultOf({ kind, subject, severity, summary, action, drainAdvice, evidence, since }: AlertRow): OpenFault {
+    const ageSeconds = Math.max(0, Math.round(this.#wallSeconds - since));
+    const details = { ...(drainAdvice && { drainAdvice }), ...(evidence && { evidence }) };
+    return { kind, subject, severity, summary, action, ...details, ageSeconds };
+  }
+}
+
+function isAsSevere({ severity }: OpenFault, alert: AlertRow): boolean {
+  return severity === "critical" || severity === alert.severity;
+}
