@@ -257,7 +257,7 @@ describe("a node over time", () => {
     expect(monitor.node("a", start + 5000)).toMatchObject({ sighted: false, lastSeenSeconds: 5000 });
   });
 
-  it("is forgotten a minute after it left, unless it had stayed for ten minutes", () => {
+  it("is kept after a clean shutdown, however short its membership", () => {
     const monitor = createClusterMonitor();
     monitor.applyMembers([sighting()], start);
     monitor.applyMembers([sighting(), sighting({ id: "b" })], start + 300);
@@ -267,9 +267,7 @@ describe("a node over time", () => {
     monitor.applyMembers(left(60), start + 660);
     expect([...monitor.nodes(start + 660)]).toHaveLength(2);
     monitor.applyMembers(left(61), start + 661);
-    expect([...monitor.nodes(start + 661)].map(({ id }) => id)).toEqual(["a"]);
-    monitor.applyMembers(left(62), start + 662);
-    expect(monitor.has("b")).toBe(false);
+    expect(monitor.has("b")).toBe(true);
   });
 
   it("that had left before this server heard of it is none", () => {

@@ -51,6 +51,8 @@ export interface NodeRecord extends NodeFacts {
   /** For how long this start of the node has reported, and whether its full report was among that. */
   readonly reportsForSeconds: number;
   readonly hasFullReport: boolean;
+  /** How many GPUs it had or should have had when it last listed them. */
+  readonly lastGpuCount?: number | undefined;
   readonly checks: readonly CheckReport[];
 }
 
@@ -67,6 +69,7 @@ export interface KnownNode {
   /** Where its connection came from last; absent in older files. */
   readonly address?: string | undefined;
   readonly ephemeral?: boolean | undefined;
+  readonly gpuCount?: number | undefined;
 }
 
 export interface ClusterMonitor {
@@ -114,9 +117,8 @@ export interface DroppedCounts {
 
 /** As many as one report may hold. */
 const maxChecksPerNode = 200;
-/** A node that came only for a shorter time and left cleanly is forgotten after a minute. */
+/** Servers up to 0.2.0 drop a node that shuts down cleanly after a shorter membership. */
 export const briefStaySeconds = 600;
-const forgetBriefSeconds = 60;
 /** By then the connection of a silent node is closed, so it sends a full report if it returns. */
 const keepReadingsSeconds = 30;
 /** Servers pass on reports of an earlier start for a moment. */
@@ -146,6 +148,7 @@ interface Entry {
   lastSeenAt: number | null;
   left: boolean;
   address: string | undefined;
+  gpuCount: number | undefined;
 }
 
 /**
@@ -239,6 +242,8 @@ export function createClusterMonitor({
       entry.earlierFaults = earlier;
       entry.faultsAt = nowSeconds;
     }
+    const { gpus, expectedGpus } = entry.facts;
+    if (gpus !== null) entry.gpuCount = Math.max(gpus.length, expectedGpus ?? 0);
     if (report.stages !== undefined) entry.stagesAt = nowSeconds;
     if (entry.facts.pendingChecks.length === 0) entry.earlierFaults = [];
     entry.hasFullReport = report.full || (entry.hasFullReport && !isNewStart);
@@ -264,14 +269,6 @@ export function createClusterMonitor({
       entry.lastSeenAt = Math.max(entry.lastSeenAt ?? 0, nowSeconds - member.lastSeenSeconds);
   }
 
-  function forgetBriefStays(nowSeconds: number): void {
-    for (const [id, { left, knownSince, lastSeenAt }] of entries) {
-      if (!left || lastSeenAt === null || refused.faultOf(id, "left", nowSeconds) !== null) continue;
-      if (lastSeenAt - knownSince < briefStaySeconds && nowSeconds - lastSeenAt > forgetBriefSeconds)
-        entries.delete(id);
-    }
-  }
-
   /** A node that is refused has not left, and has not only lost its program. */
   function withRefusal(node: NodeRecord, nowSeconds: number): NodeRecord {
     const refusal = refused.faultOf(node.id, node.link, nowSeconds);
@@ -287,18 +284,27 @@ export function createClusterMonitor({
         knownSince,
         lastSeenAt,
         left,
-        labels = {},
-        provider = null,
+        labels,
+        provider,
         address,
         ephemeral,
+        gpuCount,
       } of nodes) {
         const entry = entryOf(id, knownSince);
         if (entry === null || entry.sighting !== null) continue;
         entry.knownSince = Math.min(entry.knownSince, knownSince);
         entry.lastSeenAt = lastSeenAt;
         entry.left = left;
+        entry.gpuCount ??= gpuCount;
         entry.address = address ?? entry.address;
-        if (entry.report === null) entry.facts = { ...entry.facts, labels, provider, ephemeral };
+        // A leader's view names offline nodes without the labels that silences match.
+        if (entry.report === null)
+          entry.facts = {
+            ...entry.facts,
+            labels: labels ?? entry.facts.labels,
+            provider: provider ?? entry.facts.provider,
+            ephemeral: ephemeral ?? entry.facts.ephemeral,
+          };
       }
     },
     known: () => [...entries].flatMap(([id, entry]) => knownNode(id, entry) ?? []),
@@ -311,7 +317,6 @@ export function createClusterMonitor({
           entry.answersSince = null;
         }
       for (const member of members) applyMember(member, nowSeconds);
-      forgetBriefStays(nowSeconds);
       for (const entry of entries.values()) dropOldReadings(entry, nowSeconds);
       refused.tidy(nowSeconds);
     },
@@ -351,7 +356,7 @@ export function createClusterMonitor({
 /** What is kept of an agent over a restart of the server; null for a server, and for what was never seen. */
 function knownNode(
   id: string,
-  { role, knownSince, lastSeenAt, left, facts, address }: Entry,
+  { role, knownSince, lastSeenAt, left, facts, address, gpuCount }: Entry,
 ): KnownNode | null {
   if (role === "server" || lastSeenAt === null) return null;
   const { labels, provider, ephemeral } = facts;
@@ -364,6 +369,7 @@ function knownNode(
     ...(provider === null ? {} : { provider }),
     ...(address === undefined ? {} : { address }),
     ...(ephemeral === true ? { ephemeral } : {}),
+    ...(gpuCount ? { gpuCount } : {}),
   };
 }
 
@@ -414,6 +420,7 @@ function emptyEntry(nowSeconds: number): Entry {
     lastSeenAt: null,
     left: false,
     address: undefined,
+    gpuCount: undefined,
   };
 }
 
@@ -436,6 +443,7 @@ function record(id: string, entry: Entry, nowSeconds: number): NodeRecord {
     reportAgeSeconds: report === null ? null : Math.max(0, nowSeconds - entry.reportedAt),
     reportsForSeconds: report === null ? 0 : Math.max(0, nowSeconds - entry.reportsSince),
     hasFullReport: entry.hasFullReport,
+    lastGpuCount: entry.gpuCount,
     checks: [...entry.checks.values()],
   };
 }

@@ -15,9 +15,9 @@ export function isAvailable({ state }: Pick<NodeHealth, "state">): boolean {
   return state === "healthy" || state === "degraded";
 }
 
-/** Agents that count: neither retired nor stopped on purpose. */
+/** An agent counts in the totals until it is retired or forgotten. */
 export function countedAgents(nodes: readonly NodeHealth[]): NodeHealth[] {
-  return nodes.filter(({ role, state, link }) => role === "agent" && state !== "retired" && link !== "left");
+  return nodes.filter(({ role, state }) => role === "agent" && state !== "retired");
 }
 
 /** @param drained Nodes that get no new work from Slurm or Kubernetes. */
@@ -72,11 +72,9 @@ export function summarize(nodes: readonly NodeHealth[]): ClusterHealthSummary {
     if (node.state === "retired") continue;
     if (node.provider !== null) byProvider.set(node.provider, (byProvider.get(node.provider) ?? 0) + 1);
     const counts = gpuCounts(node);
+    gpus.total += counts?.total ?? node.expectedGpus ?? 0;
     if (counts === null) gpus.unknownNodes += 1;
-    else {
-      gpus.total += counts.total;
-      if (isAvailable(node)) gpus.available += counts.healthy ?? 0;
-    }
+    else if (isAvailable(node)) gpus.available += counts.healthy ?? 0;
     const cores = node.resources?.cpuCores ?? null;
     if (cores === null) cpuCores.unknownNodes += 1;
     else {

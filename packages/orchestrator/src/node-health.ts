@@ -1,5 +1,5 @@
 // core: pure
-import { briefStaySeconds, type NodeRecord } from "@ringrift/cluster-monitor";
+import type { NodeRecord } from "@ringrift/cluster-monitor";
 import {
   byUrgency,
   createFault,
@@ -43,6 +43,7 @@ interface DecidedState {
   readonly why: string;
   readonly retired: Retirement | null;
   readonly hasFreshReport: boolean;
+  readonly isInMaintenance: boolean;
   /** The fault with what a user changed about its kind. */
   readonly changed: (fault: OpenFault) => OpenFault;
   /** The faults as an automatic repair changes them. */
@@ -82,6 +83,9 @@ export function nodeHealth(record: NodeRecord, decided: DecidedState): NodeHealt
     faults,
     reasons: reasonsOf(record, decided, joinGpuFaults(faults, gpusOf(record))),
     gpus: isCurrent ? gpus : null,
+    // The GPUs of a node that does not report them still count in the totals.
+    expectedGpus:
+      isCurrent && gpus !== null ? record.expectedGpus : record.lastGpuCount || record.expectedGpus,
     resources: isCurrent ? resources : null,
     retired,
   };
@@ -132,7 +136,10 @@ export function statusOfState(state: NodeState): HealthStatus | "unknown" {
  * The present faults of the node. A node that does not answer has only that one, since the faults
  * of its parts follow from it.
  */
-function faultsOf(record: NodeRecord, { state, why, hasFreshReport }: DecidedState): readonly OpenFault[] {
+function faultsOf(
+  record: NodeRecord,
+  { state, why, hasFreshReport, isInMaintenance }: DecidedState,
+): readonly OpenFault[] {
   const ageSeconds = Math.round(record.lastSeenSeconds ?? 0);
   const refusals = record.refusal === undefined ? [] : [record.refusal];
   switch (state) {
@@ -149,7 +156,7 @@ function faultsOf(record: NodeRecord, { state, why, hasFreshReport }: DecidedSta
       ];
     case "offline":
       return record.refusal === undefined
-        ? offlineFaults(record, ageSeconds)
+        ? offlineFaults(record, ageSeconds, isInMaintenance)
         : [{ ...record.refusal, ageSeconds }];
     default:
       return [
@@ -200,26 +207,35 @@ function incompleteFaults(record: NodeRecord): OpenFault[] {
   return [{ ...fault, ageSeconds: Math.round(reportsForSeconds) }];
 }
 
-function offlineFaults({ id, role, link, knownSeconds }: NodeRecord, ageSeconds: number): OpenFault[] {
+function offlineFaults(
+  { id, role, link }: NodeRecord,
+  ageSeconds: number,
+  isInMaintenance: boolean,
+): OpenFault[] {
   if (role === "server") return [{ ...createFault("server_down", "node", "not responding"), ageSeconds }];
-  const gone = `If it was permanently removed: ringrift forget ${shellWord(id)}`;
   if (link !== "left")
     return [
       {
         ...createFault("node_down", "node", "not responding", {
-          action: `Check the node's power and network, then its agent. ${gone}`,
+          action: `Check the node's power and network, then its agent. ${forgetAdvice(id)}`,
         }),
         ageSeconds,
       },
     ];
-  if (knownSeconds < briefStaySeconds || ageSeconds < notBackSeconds) return [];
-  const summary = "agent stopped and not restarted";
-  return [
-    {
-      ...createFault("node_not_back", "node", summary, { action: `Restart the agent. ${gone}` }),
-      ageSeconds,
-    },
-  ];
+  if (ageSeconds >= notBackSeconds && !isInMaintenance) return [notBackFault(id, ageSeconds)];
+  return [{ ...createFault("node_shut_down", "node", "agent shut down cleanly"), ageSeconds }];
+}
+
+export function notBackFault(id: string, ageSeconds: number): OpenFault {
+  const action = `Restart the agent. ${forgetAdvice(id)}`;
+  return {
+    ...createFault("node_not_back", "node", "agent stopped and not restarted", { action }),
+    ageSeconds,
+  };
+}
+
+function forgetAdvice(id: string): string {
+  return `If it was permanently removed: ringrift forget ${shellWord(id)}`;
 }
 
 function evidence(text: string): { readonly evidence?: string } {

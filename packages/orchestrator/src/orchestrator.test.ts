@@ -143,10 +143,8 @@ describe("the orchestrator", () => {
       members(second, member("left", id, { lastSeenSeconds: null }));
       return orchestrator.getNodeHealth(id)?.faults.map(({ kind, severity }) => [kind, severity]);
     };
-    expect(faultsAfter(600 + 899, "gpu-2")).toEqual([]);
+    expect(faultsAfter(600 + 899, "gpu-2")).toEqual([["node_shut_down", "info"]]);
     expect(faultsAfter(600 + 900, "gpu-2")).toEqual([["node_not_back", "warning"]]);
-    // It had come for less than ten minutes.
-    expect(faultsAfter(600 + 901, "gpu-1")).toBeUndefined();
   });
 
   it("takes a node that it knows from an earlier run for unknown at first, and for offline once all had time to connect", () => {

@@ -44,6 +44,8 @@ export interface OrchestratorOptions {
   readonly isInPod?: boolean;
   /** The latest automatic repair of a node. */
   readonly repairOf?: (node: string) => Repair | undefined;
+  /** Whether a node is drained or has been ordered to reboot, so that its shutdown is expected. */
+  readonly isInMaintenance?: (node: string) => boolean;
 }
 
 /** What the list of servers says of a server, by its node id. */
@@ -80,6 +82,7 @@ export class HealthCheckOrchestrator {
   readonly #sink: OrchestratorOptions["emit"];
   readonly #isInPod: boolean;
   readonly #repairOf: OrchestratorOptions["repairOf"];
+  readonly #isInMaintenance: OrchestratorOptions["isInMaintenance"];
   readonly #monitor: ClusterMonitor;
   readonly #retired = new RetiredNodes();
   readonly #likeHosts = new LikeHosts();
@@ -98,6 +101,7 @@ export class HealthCheckOrchestrator {
     this.#sink = options.emit ?? (() => {});
     this.#isInPod = options.isInPod ?? false;
     this.#repairOf = options.repairOf;
+    this.#isInMaintenance = options.isInMaintenance;
     this.#monitor = createClusterMonitor({
       reportStaleSeconds: this.#thresholds.REPORT_STALE_SECONDS,
       ...(options.maxNodes === undefined ? {} : { maxNodes: options.maxNodes }),
@@ -428,6 +432,7 @@ export class HealthCheckOrchestrator {
       state: this.#stateOf(record),
       why: retired?.reason ?? this.#providersDown.get(record.provider ?? "") ?? "",
       retired,
+      isInMaintenance: this.#isInMaintenance?.(record.id) ?? false,
       withRepair: (faults) =>
         withRepairFault(faults, record.link, this.#repairOf?.(record.id), this.#nowSeconds),
       hasFreshReport: isLinked ? this.#isFresh(record) : isAgentStopped(record) && countsOn(record),

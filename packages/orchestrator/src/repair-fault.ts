@@ -2,7 +2,12 @@
 import { createFault, faultCatalog, type LinkState, type OpenFault } from "@ringrift/protocol";
 import { isRebooting, type Repair, shellWord } from "@ringrift/protocol/internal";
 
-const absences: ReadonlySet<string> = new Set(["node_down", "node_not_back", "agent_stopped"]);
+const absences: ReadonlySet<string> = new Set([
+  "node_down",
+  "node_shut_down",
+  "node_not_back",
+  "agent_stopped",
+]);
 
 /** A node is expected to be offline during its reboot, and a failed repair has one alert, even if the node stays offline. */
 export function withRepairFault(

@@ -54,7 +54,7 @@ describe("a leader", () => {
     expect(host.overview.status().score).toBeGreaterThan(80);
   });
 
-  it("forgets what it last knew of a node that answers and no longer reports, and says so", () => {
+  it("marks a connected node that no longer reports as unknown, and keeps its critical fault", () => {
     const host = createLeader();
     host.report("a", { state: "unhealthy", faults: [lostGpu] });
     host.at(2);
@@ -64,7 +64,7 @@ describe("a leader", () => {
     }
     expect(host.overview.node("a")).toMatchObject({
       state: "unknown",
-      faults: [{ kind: "node_sends_no_reports" }],
+      faults: [{ kind: "gpu_lost" }, { kind: "node_sends_no_reports" }],
     });
   });
 

@@ -21,6 +21,11 @@ export interface SystemInputs {
     readonly unknown?: number;
     /** Nodes that were stopped cleanly a moment ago, and how many of them took work: they count as they were. */
     readonly justLeft?: { readonly online: number; readonly total: number };
+    /**
+     * All further nodes that were shut down cleanly, and how many of them count as online. It replaces `justLeft` in the
+     * availability, but not in the offline share that pauses the pipeline.
+     */
+    readonly shutDown?: { readonly online: number; readonly total: number };
   } | null;
   readonly circuits:
     | readonly { readonly name: string; readonly state: CircuitState; readonly critical: boolean }[]
@@ -115,20 +120,22 @@ export function levelOf(score: number | null, overrides: Partial<ThresholdValues
 function nodeAvailability(nodes: SystemInputs["nodes"]): ScoreComponent {
   const weight = 0.4;
   if (nodes === null) return notKnown(weight, "no node data");
-  if (nodes.expected === 0) return notKnown(weight, "no nodes expected");
   const { online, expected, unknown = 0 } = nodes;
-  const detail = `${online} of ${expected + unknown} nodes are healthy or degraded${unknown === 0 ? "" : `, ${unknown} unknown`}`;
-  return known(weight, 100 * (1 - offlineRatio(nodes)), detail);
+  const shutDown = nodes.shutDown?.total ?? 0;
+  if (expected + shutDown === 0) return notKnown(weight, "no nodes expected");
+  const detail = [
+    `${online} of ${expected + unknown + shutDown} nodes are healthy or degraded`,
+    ...(unknown === 0 ? [] : [`${unknown} unknown`]),
+    ...(shutDown === 0 ? [] : [`${shutDown} shut down`]),
+  ].join(", ");
+  return known(weight, 100 * (1 - offlineRatio(nodes, nodes.shutDown)), detail);
 }
 
 /** Share of all nodes that are known to take no work, 0-1. */
-function offlineRatio({
-  online,
-  expected,
-  unknown = 0,
-  justLeft,
-}: NonNullable<SystemInputs["nodes"]>): number {
-  const left = justLeft ?? { online: 0, total: 0 };
+function offlineRatio(
+  { online, expected, unknown = 0, justLeft }: NonNullable<SystemInputs["nodes"]>,
+  left = justLeft ?? { online: 0, total: 0 },
+): number {
   return (Math.max(0, expected - online) + left.total - left.online) / (expected + unknown + left.total);
 }
 
@@ -228,7 +235,7 @@ function capsOf(inputs: SystemInputs, pauseTriggers: readonly string[]): Cap[] {
       cap: capWithoutQuorum,
       reason: inputs.quorumLossReason ?? "Quorum is lost",
     });
-  if (inputs.nodes !== null && offlineRatio(inputs.nodes) === 1)
+  if (inputs.nodes !== null && offlineRatio(inputs.nodes, inputs.nodes.shutDown) === 1)
     caps.push({ cap: capAllOffline, reason: "No nodes are usable" });
   if (pauseTriggers.length > 0) caps.push({ cap: capPaused, reason: "A pause condition is active" });
   if (inputs.fresh === false) caps.push({ cap: capStale, reason: "All data is stale" });
@@ -246,6 +253,8 @@ function checkInputs(inputs: SystemInputs): void {
     checkCount("nodes.unknown", nodes.unknown ?? 0);
     checkCount("nodes.justLeft.online", nodes.justLeft?.online ?? 0);
     checkCount("nodes.justLeft.total", nodes.justLeft?.total ?? 0);
+    checkCount("nodes.shutDown.online", nodes.shutDown?.online ?? 0);
+    checkCount("nodes.shutDown.total", nodes.shutDown?.total ?? 0);
   }
   if (recentErrors !== null) checkCount("recentErrors", recentErrors);
   if (recoveries !== null) {

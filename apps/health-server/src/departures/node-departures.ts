@@ -11,7 +11,6 @@ import { expiredNodes, hasCrashed } from "./departure-policy.ts";
 /** Nodes that disconnect together share a query. */
 const batchDelayMs = 200;
 const maxHoldSeconds = 8;
-const sweepIntervalSeconds = 10;
 
 export interface NodeDeparturesOptions {
   readonly nodeId: string;
@@ -35,7 +34,6 @@ export class NodeDepartures {
   readonly #disconnectedAt = new Map<string, number>();
   #isLeader = false;
   #isQueryPlanned = false;
-  #sweptAt = 0;
   #lastWarning = "";
 
   constructor(options: NodeDeparturesOptions) {
@@ -124,23 +122,6 @@ export class NodeDepartures {
     const absent = disconnected.filter(({ id }) => !rebooting.has(id));
     // After a server outage, every node looks as if it had been offline until it reconnects.
     void this.#forget(expiredNodes(absent, overview().isSettled() ? forgetOfflineSeconds : null), task);
-    this.#sweep(task);
-  }
-
-  /** The orchestrator drops nodes that stayed only briefly, but the mesh keeps them. */
-  #sweep(task: Task): void {
-    const { mesh, overview, nowSeconds } = this.#options;
-    if (nowSeconds() - this.#sweptAt < sweepIntervalSeconds) return;
-    this.#sweptAt = nowSeconds();
-    const stale = mesh
-      .status()
-      .members.filter(
-        ({ id, role, link }) =>
-          role === "agent" && link === "left" && !overview().orchestrator.agents.has(id),
-      );
-    // They are already invisible, so a failure is not worth a warning.
-    if (stale.length > 0)
-      mesh.forgetNodes(new Map(stale.map(({ id }) => [id, ""]))).catch(task.reportFailure);
   }
 
   #querySoon(): void {

@@ -6,13 +6,14 @@ import {
   joinGpuFaults,
   type OpenFault,
 } from "@ringrift/protocol";
-import { gpusOf } from "../node-health.ts";
+import { gpusOf, notBackFault } from "../node-health.ts";
 import type { RuleFaults } from "../rules/rule-faults.ts";
 import { alertEvent } from "./alert-events.ts";
 import { createAlertId } from "./alert-id.ts";
 import { limitAlerts } from "./alert-limit.ts";
 import { ageAlert, openAlert } from "./alert-step.ts";
-import { findGroupOutages, isDown } from "./stopped-together.ts";
+import { findGroupShutdowns, withNotBack } from "./group-shutdowns.ts";
+import { findGroupOutages, type GroupOutage, isDown } from "./stopped-together.ts";
 import {
   type AlertNode,
   isOfWholeNode,
@@ -35,6 +36,8 @@ export interface AlertFacts {
   readonly removalReason?: (node: string) => string | null;
   /** Whether a node may have faults that its partial reports do not repeat. */
   readonly awaitsFullReport?: (node: string) => boolean;
+  /** Whether a node is drained or has been ordered to reboot, so that its shutdown is expected. */
+  readonly isInMaintenance?: (node: string) => boolean;
   /** The names of all servers of the list; null or absent while one is not known. */
   readonly servers?: ReadonlySet<string> | null;
   /**
@@ -44,7 +47,7 @@ export interface AlertFacts {
   readonly wallMs: number;
   /**
    * Ids of the alerts that an operator acknowledged or silenced. Called only when an alert gets
-   * more GPUs.
+   * more GPUs or nodes.
    */
   readonly handled?: (alerts: readonly Alert[]) => ReadonlySet<string>;
   /** What the rules of a user change; absent where there are none. */
@@ -68,17 +71,11 @@ export interface AlertStep {
 export function stepAlerts(before: readonly Alert[], facts: AlertFacts, elapsedSeconds: number): AlertStep {
   const step = new Step(before, facts, elapsedSeconds);
   const { rules } = facts;
-  const outages = findGroupOutages(before, facts.nodes, facts.isSettled).map((outage) => ({
-    ...outage,
-    fault: rules?.changed(outage.fault) ?? outage.fault,
-  }));
+  const changed = (fault: OpenFault): OpenFault => rules?.changed(fault) ?? fault;
+  const outages = findGroups(before, facts, changed);
   const ofCluster = [...facts.clusterFaults, ...outages.map(({ fault }) => fault)];
   step.take(null, ofCluster, visibilityOfCluster(facts.isSettled), null);
-  const groupAlertOf = new Map<string, string>();
-  for (const { fault, nodes } of outages) {
-    const id = step.alerts.find((alert) => isSameFault(alert, fault))?.id;
-    if (id !== undefined) for (const node of nodes) groupAlertOf.set(node, id);
-  }
+  const groupAlertOf = groupAlertIds(outages, step.alerts);
   // Servers wait whether many silent agents come back. Until then a node that is down gets no alert
   // of its own.
   const undecided = step.alerts.find(
@@ -87,14 +84,41 @@ export function stepAlerts(before: readonly Alert[], facts: AlertFacts, elapsedS
   for (const node of facts.nodes) {
     const { id, state } = node;
     if (node.faults.length === 0 && !step.isOpen(id)) continue;
-    const faults = state === "retired" ? [] : joinGpuFaults(node.faults, gpusOf(node));
-    const groupAlertId = groupAlertOf.get(id) ?? (step.hasFiredForOutage(id) ? null : undecided?.id);
+    const listed = groupAlertOf.has(id) || step.isNotBack(id) ? withNotBack(node, changed) : node.faults;
+    const faults = state === "retired" ? [] : joinGpuFaults(listed, gpusOf(node));
+    const groupAlertId =
+      groupAlertOf.get(id) ?? (node.link === "left" || step.hasFiredForOutage(id) ? null : undecided?.id);
     const visibility = visibilityOfNode(node, rules, facts.awaitsFullReport?.(id));
     step.take(id, faults, visibility, groupAlertId ?? null);
   }
   for (const node of step.notTaken())
     step.take(node, [], visibilityOfUnlisted(node, facts, step), groupAlertOf.get(node) ?? null);
   return limitAlerts(step.alerts, step.events);
+}
+
+function findGroups(
+  before: readonly Alert[],
+  { nodes, isSettled, handled, isInMaintenance = () => false }: AlertFacts,
+  changed: (fault: OpenFault) => OpenFault,
+): readonly GroupOutage[] {
+  const isHandled = ({ id }: Alert): boolean => handled?.(before).has(id) ?? false;
+  // A rule that turns off node_not_back turns off all alerts for clean shutdowns.
+  const isOff = changed(notBackFault("", 0)).severity === "info";
+  const shutdowns = isOff ? [] : findGroupShutdowns(before, { nodes, isSettled, isInMaintenance, isHandled });
+  const groups = [...findGroupOutages(before, nodes, isSettled), ...shutdowns];
+  return groups.map((group) => ({ ...group, fault: changed(group.fault) }));
+}
+
+function groupAlertIds(
+  groups: readonly GroupOutage[],
+  alerts: readonly Alert[],
+): ReadonlyMap<string, string> {
+  const byNode = new Map<string, string>();
+  for (const { fault, nodes } of groups) {
+    const id = alerts.find((alert) => isSameFault(alert, fault))?.id;
+    if (id !== undefined) for (const node of nodes) byNode.set(node, id);
+  }
+  return byNode;
 }
 
 function visibilityOfUnlisted(node: string, facts: AlertFacts, step: Step): Visibility {
@@ -129,6 +153,13 @@ class Step {
   /** True for a node that was down before: it is not one of those that stop answering now. */
   hasFiredForOutage(node: string): boolean {
     return this.#before.get(node)?.some(({ kind, told }) => told && isDown(kind)) ?? false;
+  }
+
+  isNotBack(node: string): boolean {
+    return (this.#before.get(node) ?? []).some(
+      ({ kind, state, goneSeconds }) =>
+        kind === "node_not_back" && state === "firing" && goneSeconds === null,
+    );
   }
 
   /** True for a node with an alert that only servers have. */
@@ -236,7 +267,7 @@ function mayInhibit(ofNode: Alert, { severity, state, kind }: Alert): boolean {
 function explanationOf(alert: Alert, cause: Alert | undefined, groupAlertId: string | null): string | null {
   if (alert.goneSeconds !== null) return alert.explainedBy;
   if (cause !== undefined && cause !== alert) return cause.id;
-  return isDown(alert.kind) ? groupAlertId : null;
+  return isDown(alert.kind) || alert.kind === "node_not_back" ? groupAlertId : null;
 }
 
 /**

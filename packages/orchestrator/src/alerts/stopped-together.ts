@@ -7,6 +7,8 @@ import { type AlertNode, visibilityOfNode } from "./visibility.ts";
 export const leastAgents = 3;
 /** Nodes stopped together when their last heartbeats are within this time. */
 export const togetherSeconds = 60;
+/** Starts the subject of a group whose nodes shut down cleanly. */
+export const shutdownPrefix = "shutdown:";
 
 /** Nodes that stopped at the same time, as one fault of the cluster. */
 export interface GroupOutage {
@@ -64,7 +66,7 @@ export function findGroupOutages(
 }
 
 /** True while the nodes come back one after the other: the last ones get no alert of their own. */
-function isReturning(members: readonly Alert[], { id }: Alert, down: readonly string[]): boolean {
+export function isReturning(members: readonly Alert[], { id }: Alert, down: readonly string[]): boolean {
   return members.some(
     ({ node, explainedBy, goneSeconds }) =>
       explainedBy === id && !down.includes(node ?? "") && (goneSeconds ?? 0) < togetherSeconds,
@@ -137,8 +139,8 @@ function createGroupOutage(subject: string, summary: string, down: readonly Stop
   return { fault: { ...fault, ageSeconds: longestDown(down) }, nodes };
 }
 
-function isGroupOutage({ kind }: Alert): boolean {
-  return kind === "nodes_down_together";
+function isGroupOutage({ kind, subject }: Alert): boolean {
+  return kind === "nodes_down_together" && !subject.startsWith(shutdownPrefix);
 }
 
 function isTooSmall(nodes: readonly StoppedNode[]): boolean {

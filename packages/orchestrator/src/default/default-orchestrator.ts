@@ -85,7 +85,7 @@ export class DefaultOrchestrator extends HealthCheckOrchestrator {
    * nodes count as unavailable: without a mesh, missing reports are the only sign that a node is down.
    */
   getSystemInputs(): SystemInputs {
-    const nodes = countedAgents(this.getNodes());
+    const nodes = countedAgents(this.getNodes()).filter(({ link }) => link !== "left");
     if (nodes.every(({ state }) => state === "unknown"))
       return { nodes: null, circuits: null, recentErrors: null, recoveries: null, quorumHeld: null };
     return {

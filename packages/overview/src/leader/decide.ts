@@ -25,12 +25,25 @@ function neverReported({ nodes, expectedNodes, isSettled }: ClusterFacts): numbe
   return isSettled ? Math.max(0, expectedNodes - inUse.length) : 0;
 }
 
+/** An agent upgrade and the removal of a departed node take less time than this. */
+const restartSeconds = 60;
+
+type ShutDown = NonNullable<SystemInputs["nodes"]>["shutDown"];
+
+/** Undefined until a node has been shut down for longer than a restart takes. */
+function shutDownNodes({ nodes, stopped }: ClusterFacts): ShutDown {
+  const all = countedAgents(nodes).filter(({ link }) => link === "left");
+  const restarting = all.filter(({ lastSeenSeconds }) => (lastSeenSeconds ?? 0) < restartSeconds);
+  if (restarting.length === all.length) return undefined;
+  return { online: restarting.filter(({ id }) => !stopped.has(id)).length, total: all.length };
+}
+
 /**
  * The inputs of the score. Unknown nodes are left out. Of a node that is down, only that counts.
  */
-export function systemInputs(facts: ClusterFacts): SystemInputs {
+export function systemInputs(facts: ClusterFacts, shutDown?: ShutDown): SystemInputs {
   const { mesh, thresholds } = facts;
-  const agents = countedAgents(facts.nodes);
+  const agents = countedAgents(facts.nodes).filter(({ link }) => link !== "left");
   const known = agents.filter(({ state }) => state !== "unknown");
   const expected = known.length + neverReported(facts);
   const newAlerts = countNewAlerts(facts.alerts, thresholds.ERROR_WINDOW_SECONDS);
@@ -38,20 +51,22 @@ export function systemInputs(facts: ClusterFacts): SystemInputs {
   const quorumHeld = !facts.isQuorumNeeded ? null : mesh.quorum.held && mesh.leaderId !== null;
   const cause = quorumHeld === false ? electionOf(mesh).problem?.cause : null;
   const quorum = { quorumHeld, ...(cause != null && { quorumLossReason: `There is no leader (${cause})` }) };
-  if (expected === 0) return { nodes: null, circuits: null, recentErrors: null, recoveries: null, ...quorum };
+  if (expected === 0 && shutDown === undefined)
+    return { nodes: null, circuits: null, recentErrors: null, recoveries: null, ...quorum };
   return {
     nodes: {
       online: known.filter(isAvailable).length,
       expected,
       unknown: agents.length - known.length,
       justLeft: facts.justLeft,
+      ...(shutDown && { shutDown }),
     },
     circuits: known.filter(({ state }) => state !== "offline").flatMap(({ circuits }) => circuits),
     recentErrors: newAlerts.count,
     recentErrorNodes: newAlerts.nodes / Math.max(1, agents.length + facts.justLeft.total),
     recoveries: recoveriesOf(facts, agents),
     ...quorum,
-    fresh: known.length > 0,
+    fresh: known.length > 0 || shutDown !== undefined,
   };
 }
 
@@ -73,11 +88,12 @@ function recoveriesOf(
 /** All that a leader decides; `gateOf` says whether the pipeline may run with that score. */
 export function decideAll(facts: ClusterFacts, gateOf: (score: SystemHealth) => GateDecision): LeaderView {
   const { thresholds } = facts;
-  const score = new UnifiedHealthManager({
-    read: () => systemInputs(facts),
-    thresholds,
-  }).getSystemHealth();
-  return composeView(facts, score, gateOf(score));
+  const scoreOf = (shutDown?: ShutDown): SystemHealth =>
+    new UnifiedHealthManager({ read: () => systemInputs(facts, shutDown), thresholds }).getSystemHealth();
+  // Clean shutdowns lower the score but never pause training: jobs can outlive a stopped agent.
+  const ofGate = scoreOf();
+  const shutDown = shutDownNodes(facts);
+  return composeView(facts, shutDown === undefined ? ofGate : scoreOf(shutDown), gateOf(ofGate));
 }
 
 /** The view of what a program knows and the score that follows from it. */

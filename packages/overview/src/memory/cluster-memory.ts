@@ -41,6 +41,19 @@ export class ClusterMemory {
   recovery: RecoveryMemory = noRecovery;
   #indexedRepairs: RecoveryMemory["repairs"];
   #repairByNode: ReadonlyMap<string, Repair> = new Map();
+  #indexedDrains: RecoveryMemory["drains"] = [];
+  #inMaintenance: ReadonlySet<string> = new Set();
+
+  /** Whether a node is drained or has been ordered to reboot. Schedulers set the other states by themselves. */
+  isInMaintenance(node: string): boolean {
+    const { drains } = this.recovery;
+    if (drains !== this.#indexedDrains)
+      this.#inMaintenance = new Set(
+        drains.filter(({ state }) => state === undefined || state === "rebooting").map((each) => each.node),
+      );
+    this.#indexedDrains = drains;
+    return this.#inMaintenance.has(node);
+  }
 
   /** Indexed, because each evaluation asks for every node. */
   repairOf(node: string): Repair | undefined {

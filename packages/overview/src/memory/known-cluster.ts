@@ -82,6 +82,7 @@ export class KnownCluster {
       emit,
       isInPod,
       repairOf: (node) => this.memory.repairOf(node),
+      isInMaintenance: (node) => this.memory.isInMaintenance(node),
     });
     const revision = options.saved?.nodeListRevision;
     this.agents = new KnownAgents({ orchestrator: this.orchestrator, emit, nowSeconds, revision });

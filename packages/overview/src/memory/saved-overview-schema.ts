@@ -16,6 +16,7 @@ export const savedOverviewSchema = z.object({
       labels: labelsSchema.optional(),
       provider: z.string().optional(),
       address: z.string().optional(),
+      gpuCount: z.number().optional(),
       ephemeral: z.boolean().optional(),
     }),
   ),

@@ -40,18 +40,25 @@ export const clusterFaults = faultsOfPart({
     title: "Multiple nodes down",
     severity: "critical",
     meaning:
-      "Three or more nodes became unreachable within 1 minute. This alert lists their common labels and replaces their individual alerts. The severity is warning if only servers are down.",
+      "Three or more nodes became unreachable within 1 minute, or several undrained nodes shut down cleanly and did not return. This alert replaces their individual alerts, and lists the common labels of unreachable nodes. The severity is warning if only servers are down.",
     howToTell: "List the nodes with `ringrift nodes --bad`, then `ping` one of them from another rack.",
     action: "Check shared infrastructure: power, switch, rack or provider.",
     // Their switch may lose its links for some seconds.
     alertAfterSeconds: 25,
     explains: "nodes",
   },
+  node_shut_down: {
+    severity: "info",
+    meaning:
+      "The agent shut down cleanly, as it does for an upgrade, a reboot or a power-off. The node counts in the totals until it is retired or forgotten.",
+    howToTell: "`ringrift members` shows the node as `left`.",
+    action: "If the node will not return, retire or forget it.",
+  },
   node_not_back: {
     title: "Node did not reconnect",
     severity: "warning",
     meaning:
-      "The agent shut down cleanly more than 15 minutes ago and has not reconnected. A reboot may have failed.",
+      "The agent of an undrained node shut down cleanly more than 15 minutes ago, or along with several others, and has not reconnected. A reboot may have failed.",
     howToTell: "`ringrift members` shows the node as `left`. `ssh NODE uptime` shows whether it has booted.",
     action: "Restart the agent, or forget the node if it has been decommissioned.",
     explains: "node",

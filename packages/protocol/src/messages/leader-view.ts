@@ -54,10 +54,10 @@ export const nodeCountsSchema = z.object({
   /** GPUs of all these nodes, and the healthy ones of those that take work. */
   gpus: count,
   usableGpus: count,
-  /** They are in none of the other counts. */
+  /** Leaders up to 0.2.0 omit them from the other counts. */
   justLeft: count.optional().describe("Agents that shut down gracefully in the last 5 minutes."),
 });
-/** Agents that count: neither retired nor stopped on purpose. */
+/** All agents that are not retired. */
 export interface NodeCounts extends Shape<typeof nodeCountsSchema> {}
 
 /** A node that is not healthy, has a fault, or has just begun to take work again. */
