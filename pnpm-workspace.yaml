@@ -40,6 +40,7 @@ catalog:
   "@rgrove/parse-xml": ^4.2.3
   axe-core: ^4.14.1
   "@seriousme/openapi-schema-validator": ^2.11.0
+  "@sinonjs/fake-timers": ^15.5.0
   "@types/node": ^26.6.6
   "@vitest/coverage-v8": ^5.1.1
   "@types/nodemailer": ^8.0.2

@@ -1,4 +1,4 @@
 // For the tests of other packages. Not included in the tarball.
 
-export { member } from "./mesh-status.test.kit.ts";
+export { member, meshStatus } from "./mesh-status.test.kit.ts";
 export { createHost, type Host, start } from "./overview.test.kit.ts";

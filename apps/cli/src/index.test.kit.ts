@@ -1,0 +1,3 @@
+// For the tests of other packages. Not included in the tarball.
+
+export { checkCluster, checkNode, pluginLine } from "./scan/plugin-check.ts";

@@ -1,0 +1,75 @@
+import { EventLog, MemoryStore, type SqliteStore } from "@ringrift/history";
+import { savedOutageSchema } from "@ringrift/notify";
+import { type SavedOverview, savedOverviewSchema } from "@ringrift/overview";
+import type { StateFile } from "@ringrift/program";
+import { savedScheduledNodesSchema } from "@ringrift/recovery/internal";
+import type { UsageStore } from "@ringrift/usage/internal";
+import type { ServerStorage } from "../src/storage/server-storage.ts";
+import { after, now } from "./virtual-clock.ts";
+
+const writeSeconds = 0.05;
+const never = (): Promise<never> => new Promise(() => undefined);
+
+/** A server's state files and events, which outlive its restarts. Metric history, job records and usage are not stored. */
+export class SimulatedDisk {
+  readProblem: string | null = null;
+  readonly #files = new Map<string, unknown>();
+  readonly #events = new MemoryStore();
+  #crashes = 0;
+
+  /** Discards the writes in progress, and all later ones of the same process. */
+  crash(): void {
+    this.#crashes += 1;
+  }
+
+  open(nodeId: string, dataDir: string): ServerStorage {
+    const store: SqliteStore = Object.assign(this.#events, {
+      addMinute: () => undefined,
+      series: never,
+      runs: never,
+      jobIndex: () => jobs,
+    });
+    const jobs = { update: async () => undefined, find: async () => [] };
+    const usage: Partial<UsageStore> = {
+      exclusive: never,
+      headers: never,
+      get: never,
+      close: async () => undefined,
+    };
+    return {
+      dataDir,
+      damaged: [],
+      cluster: { ...this.#file("cluster", parseOverview), readProblem: () => this.readProblem },
+      outage: this.#file("outage", savedOutageSchema.parse),
+      scheduledNodes: this.#file("scheduled-nodes", savedScheduledNodesSchema.parse),
+      store,
+      jobs,
+      usage: usage as UsageStore,
+      events: new EventLog({ emitter: nodeId, start: Date.now(), store, wallSeconds: now }),
+    };
+  }
+
+  #file<Value>(name: string, parse: (saved: Value) => Value): StateFile<Value> {
+    const crashes = this.#crashes;
+    let pending: Value | null = null;
+    const write = (): void => {
+      if (pending !== null && crashes === this.#crashes) this.#files.set(name, pending);
+      pending = null;
+    };
+    return {
+      load: () => (this.#files.has(name) ? parse(JSON.parse(JSON.stringify(this.#files.get(name)))) : null),
+      save: (value) => {
+        if (pending === null) after(writeSeconds, write);
+        pending = value;
+      },
+      problem: () => null,
+      flushed: async () => write(),
+    };
+  }
+}
+
+/** The complete view is stored beside the schema's truncated one. */
+function parseOverview(saved: SavedOverview): SavedOverview {
+  const { decided, ...rest } = savedOverviewSchema.parse(saved);
+  return { ...rest, decided: decided && { ...decided, whole: saved.decided?.whole } };
+}

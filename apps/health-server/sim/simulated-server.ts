@@ -1,0 +1,89 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { loadConfig } from "@ringrift/config";
+import type { ServerMesh } from "@ringrift/mesh/internal";
+import type { Logger } from "@ringrift/program";
+import { type ComposedServer, composeServer, type ServerPorts } from "../src/compose-server.ts";
+import type { SimulatedDisk } from "./simulated-disk.ts";
+import { clock, now } from "./virtual-clock.ts";
+
+const token = "simulated-token-0123456789abcdef";
+
+export interface SimulatedServerOptions
+  extends Pick<ServerPorts, "limits">,
+    Required<Pick<ServerPorts, "schedulerAdapters">> {
+  readonly id: string;
+  readonly mesh: ServerMesh;
+  readonly disk: SimulatedDisk;
+  /** The content of the rules file. */
+  readonly rules: string;
+  /** Settings, as `RINGRIFT_` variables. */
+  readonly env?: Readonly<Record<string, string>>;
+  /** Receives what the server logs as an error. */
+  readonly onError: (error: unknown) => void;
+}
+
+export interface SimulatedServer extends Pick<ComposedServer, "overview"> {
+  readonly id: string;
+  request(method: "GET" | "POST" | "DELETE", path: string, body?: object): Promise<Response>;
+  loadRules(rules: string): void;
+  /** Settles in real time, because the audit log is a real file. */
+  stop(): Promise<void>;
+}
+
+/** Starts the production wiring. A `VirtualClock` must be installed. */
+export async function startSimulatedServer(options: SimulatedServerOptions): Promise<SimulatedServer> {
+  const { id, mesh, disk, onError } = options;
+  const directory = mkdtempSync(join(tmpdir(), "ringrift-sim-"));
+  const write = (name: string, text: string): string => {
+    writeFileSync(join(directory, name), text, { mode: 0o600 });
+    return join(directory, name);
+  };
+  const config = loadConfig("health-server", {
+    flags: { config: write("ringrift.yaml", "{}") },
+    env: {
+      RINGRIFT_NODE_ID: id,
+      RINGRIFT_DATA_DIR: directory,
+      RINGRIFT_RULES_FILE: write("rules.yaml", options.rules),
+      RINGRIFT_API_TOKEN_FILE: write("token", token),
+      ...options.env,
+    },
+  });
+  const ignore = (): void => undefined;
+  const log: Partial<Logger> = { debug: ignore, info: ignore, warn: ignore, error: onError };
+  const credentials = () => ({ keyring: null, tls: null });
+  const server = await composeServer(
+    config,
+    { log: log as Logger, version: "1.0.0", clock, startedAtSeconds: now() },
+    {
+      ...options,
+      storage: disk.open(id, directory),
+      connect: async () => ({
+        mesh,
+        given: [],
+        ownUrl: undefined,
+        tls: null,
+        serverTls: null,
+        credentials,
+        reload: credentials,
+      }),
+    },
+  );
+  await server.start();
+  return {
+    id,
+    overview: server.overview,
+    request: async (method, path, body = {}) =>
+      await server.app.request(path, {
+        method,
+        headers: { authorization: `Bearer ${token}`, "content-type": "application/json" },
+        body: method === "POST" ? JSON.stringify(body) : null,
+      }),
+    loadRules: (rules) => {
+      write("rules.yaml", rules);
+      server.rules.load();
+    },
+    stop: () => server.stop().finally(() => rmSync(directory, { recursive: true, force: true })),
+  };
+}
