@@ -18,6 +18,7 @@ import { composeMessage, type Message, type MessageContext, testMessage } from "
 import type { Outbox } from "./message-sender.ts";
 import { Notifier, type Outgoing, type ReceiverState } from "./notifier.ts";
 import type { MessageReason } from "./plan/due-message.ts";
+import { messageContent } from "./plan/message-content.ts";
 import { stepOutage } from "./plan/outage.ts";
 import type { AlertList, ListedAlert, ReceiverType } from "./receiver.ts";
 import { ReceiverNews } from "./receiver-news.ts";
@@ -325,8 +326,9 @@ export class AlertMessages extends HealthCheckBase {
     how: Pick<MessageContext, "isRepeat" | "timeZone" | "receiver">,
   ): Message {
     const { cluster, pageUrl, alerts, wallSeconds } = this.#options;
-    return composeMessage(notification, reason, {
-      ...alerts().adviseOn(notification),
+    const content = messageContent(notification, how.receiver ?? "", reason, alerts().toldAlerts());
+    return composeMessage(content, reason, {
+      ...alerts().adviseOn(content),
       cluster,
       pageUrl,
       wallSeconds: wallSeconds(),

@@ -1,6 +1,6 @@
 // core: pure
 import type { Message } from "./message.ts";
-import { splitSuffix } from "./plan/split-groups.ts";
+import { splitSuffix } from "./plan/grouping.ts";
 
 /** How urgent a message looks, the same with every receiver that has colours. */
 export type MessageTone = "critical" | "warning" | "good" | "plain";

@@ -2,8 +2,17 @@
 import { durationText, type FaultSeverity, type Notification } from "@ringrift/protocol";
 import { singleLine } from "@ringrift/protocol/internal";
 import { inertText, withInertTexts } from "./inert-text.ts";
+import {
+  alertLines,
+  type MessageAlert,
+  maxMessageAlerts,
+  messageAlerts,
+  sentence,
+} from "./message-alerts.ts";
 import { deliveryTo, type MessageReason, messageNumber } from "./plan/due-message.ts";
+import { isHang } from "./plan/hang-groups.ts";
 import { incidentName } from "./plan/incident-names.ts";
+import { membersOf, nodesOf, rankOf, wasSent } from "./plan/notification-log.ts";
 
 /** One message, as every receiver gets it. Each receiver gives it its own form. */
 export interface Message {
@@ -21,6 +30,10 @@ export interface Message {
   readonly command: string | null;
   readonly links: readonly MessageLink[];
   readonly source: MessageSource;
+  /** Up to 100 of its alerts. In an update, the new ones come first. */
+  readonly alerts?: readonly MessageAlert[];
+  /** How many alerts are missing from `alerts`. */
+  readonly truncatedAlerts?: number;
   /** Further keys under which older versions opened incidents of the same cause. */
   readonly olderKeys: readonly string[];
 }
@@ -71,6 +84,7 @@ export function composeMessage(raw: Notification, reason: MessageReason, context
   const notification = withInertTexts(raw);
   const { severity, id, node, nodes, kind, subject, since, lastedSeconds } = notification;
   const isOver = reason === "over";
+  const alerts = messageAlerts(membersOf(raw));
   const [key = "", ...olderKeys] = (notification.incidents ?? [incidentName(raw)]).map(
     (name) => `${context.cluster} ${name}`,
   );
@@ -82,7 +96,9 @@ export function composeMessage(raw: Notification, reason: MessageReason, context
     title: titleOf(notification, reason, context),
     lines: [
       ...opening(notification, reason, context.receiver),
-      ...(isOver ? [] : [...details(notification), ...context.effects.map(inertText)]),
+      ...(isOver
+        ? alertLines(alerts)
+        : [...details(notification, alerts), ...context.effects.map(inertText)]),
       ...(context.isRepeat
         ? ["This may be a duplicate: delivery of the previous attempt was not confirmed."]
         : []),
@@ -100,17 +116,36 @@ export function composeMessage(raw: Notification, reason: MessageReason, context
       since,
       lastedSeconds,
     },
+    alerts: alerts.slice(0, maxMessageAlerts),
+    truncatedAlerts: Math.max(0, alerts.length - maxMessageAlerts) + (isOver ? (raw.droppedMembers ?? 0) : 0),
     olderKeys,
   };
 }
 
+/** A retry that announces other alerts gets another ID. Otherwise receivers would discard it as a duplicate. */
 function idOf(notification: Notification, reason: MessageReason, receiver?: string): string {
-  const { id, severity, nodes } = notification;
+  const { id, severity } = notification;
   const number = messageNumber(notification, receiver, reason);
-  const delivered = deliveryTo(notification, receiver) ?? notification;
-  // One that says more than at the first try is another message to those who leave out doubles.
-  const hasGrown = delivered.nodes !== nodes || delivered.severity !== severity;
-  return [id, reason, ...(number === 1 ? [] : [number]), ...(hasGrown ? [severity, nodes] : [])].join("-");
+  const base = [id, reason, ...(number === 1 ? [] : [number])].join("-");
+  if (reason === "over" || reason === "reminder") return base;
+  const members = membersOf(notification);
+  const isUnchanged =
+    (deliveryTo(notification, receiver)?.severity ?? severity) === severity &&
+    members.every((member) => id.startsWith(member.id) && member.parts === undefined);
+  const content = members.map((member) => `${member.id} ${member.severity} ${member.parts}`);
+  return isUnchanged ? base : `${base}-${checksum(content.sort().join())}`;
+}
+
+function checksum(text: string): string {
+  let sum = 0;
+  for (const character of text) sum = (sum * 131 + character.charCodeAt(0)) % 4_294_967_291;
+  return sum.toString(36);
+}
+
+/** Whether the text, which describes one node, would be wrong for another node of the group. */
+function isMixed({ members = [] }: Notification): boolean {
+  const summaries = new Set(members.filter((member) => !isHang(member)).map(({ summary }) => summary));
+  return summaries.size > 1 && nodesOf(members).length > 1;
 }
 
 /** A message that shows that a receiver works. */
@@ -139,24 +174,39 @@ export function testMessage(
       since: Math.round(wallSeconds),
       lastedSeconds: 0,
     },
+    alerts: [],
+    truncatedAlerts: 0,
     olderKeys: [],
   };
 }
 
 function titleOf(
-  { severity, summary, node, nodes, since, lastedSeconds }: Notification,
+  notification: Notification,
   reason: MessageReason,
   { timeZone, wallSeconds, cluster }: MessageContext,
 ): string {
+  const { severity, summary, node, nodes, since, lastedSeconds } = notification;
   const where = node === null ? cluster : shortened(node);
   const others = node === null ? 0 : nodes - 1;
-  const more = others < 1 ? "" : ` and ${others.toLocaleString("en")} more`;
+  const count = others.toLocaleString("en");
+  const title = (first: string, last: string): string => {
+    if (others < 1) return fitted(first, where, summary, last);
+    return isMixed(notification)
+      ? fitted(first, where, summary, `, +${count} ${others === 1 ? "node" : "nodes"}${last}`)
+      : fitted(first, `${where} and ${count} more`, summary, last);
+  };
   const word = severity.toUpperCase();
   if (reason === "over")
-    return fitted("RESOLVED ", where + more, summary, `, lasted ${durationText(lastedSeconds)}`);
-  if (reason === "reminder")
-    return fitted(`STILL ${word} `, where + more, summary, `, for ${durationText(lastedSeconds)}`);
-  return fitted(`${word} `, where + more, summary, `, since ${clockTime(since, wallSeconds, timeZone)}`);
+    return title("RESOLVED ", `, ${endText(notification)} ${durationText(lastedSeconds)}`);
+  if (reason === "reminder") return title(`STILL ${word} `, `, for ${durationText(lastedSeconds)}`);
+  return title(`${word} `, `, since ${clockTime(since, wallSeconds, timeZone)}`);
+}
+
+/** A title that is read alone must not suggest that a removed node recovered. */
+function endText({ members = [] }: Notification): string {
+  const removed = members.filter(({ resolution }) => resolution === "removed").length;
+  if (removed === 0) return "lasted";
+  return removed === members.length ? "removed after" : `${removed} removed after`;
 }
 
 /** Only the summary is cut: the other parts say who must come, where to, and how urgent it is. */
@@ -172,40 +222,46 @@ function shortened(name: string): string {
 }
 
 function opening(notification: Notification, reason: MessageReason, receiver?: string): readonly string[] {
-  const { lastedSeconds, summary, nodes } = notification;
+  const { lastedSeconds, summary } = notification;
   const lasted = durationText(lastedSeconds);
-  const joined = nodes - (deliveryTo(notification, receiver)?.nodes ?? nodes);
   switch (reason) {
     case "new":
       return [];
     case "again":
       return ["The alert is firing again after it was resolved."];
     case "grown":
-      return [
-        joined > 0
-          ? `The alert now affects ${joined} more ${joined === 1 ? "node" : "nodes"}.`
-          : "The severity has increased.",
-      ];
+      return [updateText(notification, receiver)];
     case "reminder":
       return [`This alert has been unacknowledged for ${lasted}.`];
     case "over":
-      return [`Resolved: ${sentence(summary)} Duration: ${lasted}.`];
+      return [`Resolved${isMixed(notification) ? "." : `: ${sentence(summary)}`} Duration: ${lasted}.`];
   }
 }
 
-function details({ nodes, names, evidence, action, summary }: Notification): readonly string[] {
+function updateText(notification: Notification, receiver = ""): string {
+  if (rankOf(notification) > rankOf(deliveryTo(notification, receiver) ?? notification))
+    return "The severity has increased.";
+  const count = membersOf(notification).filter((member) => !wasSent(member, receiver)).length;
+  return `${count.toLocaleString("en")} ${count === 1 ? "alert is" : "alerts are"} new or worse since the last notification.`;
+}
+
+function details(notification: Notification, alerts: readonly MessageAlert[]): readonly string[] {
+  const { node, nodes, names, evidence, action, summary } = notification;
+  const hasOneText = !isMixed(notification);
+  const scope = hasOneText || node === null ? "" : ` for ${node}`;
   const more = nodes - names.length;
   const list = names.join(", ");
   return [
     // The title may have been cut.
-    ...(summary.length > 40 ? [sentence(capitalized(summary))] : []),
-    ...(nodes > 1
+    ...(hasOneText && summary.length > 40 ? [sentence(capitalized(summary))] : []),
+    ...(hasOneText && nodes > 1
       ? [
           `${nodes.toLocaleString("en")} nodes: ${list}${more > 0 ? ` and ${more.toLocaleString("en")} more` : ""}.`,
         ]
       : []),
-    ...(evidence === undefined || evidence === "" ? [] : [`Evidence: ${sentence(evidence)}`]),
-    ...(action === "" ? [] : [`Recommended action: ${sentence(action)}`]),
+    ...alertLines(alerts),
+    ...(evidence === undefined || evidence === "" ? [] : [`Evidence${scope}: ${sentence(evidence)}`]),
+    ...(action === "" ? [] : [`Recommended action${scope}: ${sentence(action)}`]),
   ];
 }
 
@@ -234,10 +290,6 @@ function clockTime(seconds: number, now: number, timeZone: string | null): strin
     minute: "2-digit",
     timeZoneName: "short",
   }).format(seconds * 1000);
-}
-
-function sentence(text: string): string {
-  return /[.!?]$/.test(text) ? text : `${text}.`;
 }
 
 function capitalized(text: string): string {

@@ -106,6 +106,7 @@ export {
   type NodeTable,
   nodeListRevisionSchema,
 } from "./messages/node-table.ts";
+export { type GroupMember, maxMemberTextLength } from "./messages/notification.ts";
 export { encodeTimes, type ReadingTimes, timeDecoder } from "./messages/reading-times.ts";
 export { type SchedulableNode, schedulers } from "./messages/recovery.ts";
 export {

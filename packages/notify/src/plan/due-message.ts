@@ -1,23 +1,19 @@
 // core: pure
-import {
-  type Delivery,
-  type DeliveryState,
-  type FaultSeverity,
-  faultSeverities,
-  type Notification,
-} from "@ringrift/protocol";
+import type { Delivery, DeliveryState, Notification } from "@ringrift/protocol";
+import type { GroupMember } from "@ringrift/protocol/internal";
 import { isHang } from "./hang-groups.ts";
+import { isActive, isUndelivered, membersOf, rankOf, wasSent, withSent } from "./notification-log.ts";
 
 /** Why a message is sent. `again`: it was said to be over. */
 export const messageReasons = ["new", "again", "grown", "reminder", "over"] as const;
 export type MessageReason = (typeof messageReasons)[number];
 
-/** What decides when one receiver is told. */
+/** The routing settings of one receiver. */
 export interface ReceiverRules {
   readonly name: string;
   /** Faults that are less severe are not sent. */
   readonly severity: "warning" | "critical";
-  /** After this time people are told once more; null for never. */
+  /** The repeat interval; null for never. */
   readonly remindSeconds: number | null;
   /** Warnings wait until the quiet hours are over. */
   readonly isQuiet: boolean;
@@ -25,19 +21,18 @@ export interface ReceiverRules {
   readonly timeZone: string | null;
 }
 
-/** Faults often come in groups: the first message waits for a moment, and longer while more nodes join. */
-const waitSeconds = 0.5;
-const growingSeconds = 5;
-const longestWaitSeconds = 30;
-const fewNodes = 2;
-/** After a message, further nodes are told together: soon when they have doubled, else later. */
-const doubledSeconds = 60;
-const moreSeconds = 300;
+/** The first message waits for related alerts, and longer while more keep joining. */
+const groupWaitSeconds = { small: 0.5, growing: 5, max: 30 } as const;
+const smallGroupNodes = 2;
+/** The time between a message and an update with further alerts. */
+const groupIntervalSeconds = { critical: 60, warning: 300 } as const;
+/** The schema's limit. Only removed receivers can exceed it. */
+const maxDeliveries = 20;
 
 /**
- * What the receiver should be told next; null for nothing now.
+ * The message that a receiver should get now, or null.
  *
- * @param isHandled Somebody takes care of all that is open, or nothing is: nobody need come. Asked only when a message is due otherwise.
+ * @param isHandled Whether no alert of the group needs attention. Called only when a message is otherwise due.
  */
 export function dueMessage(
   notification: Notification,
@@ -45,45 +40,51 @@ export function dueMessage(
   isHandled: () => boolean,
 ): MessageReason | null {
   const last = deliveryTo(notification, rules.name);
-  // What was begun is told first, so that nobody hears of an end without a beginning.
-  if (last?.state === "sending") return (last.number ?? 1) > 1 ? "again" : "new";
+  // An unconfirmed first message precedes its resolution.
+  if (last?.state === "sending" && listedMembers(notification, rules.name, "new").length > 0)
+    return (last.number ?? 1) > 1 ? "again" : "new";
   if (notification.isOver) return last === undefined || last.state === "ended" ? null : "over";
-  const { severity } = notification;
-  if (rules.isQuiet && severity !== "critical") return null;
-  if (rankOf(severity) < rankOf(rules.severity)) return null;
-  const reason =
-    last === undefined ? dueBeginning(notification) : dueUpdate(notification, last, rules.remindSeconds);
+  const reason = dueWhileFiring(notification, rules, last);
   return reason === null || isHandled() ? null : reason;
 }
 
-function dueBeginning(notification: Notification): MessageReason | null {
-  return hasGathered(notification) ? "new" : null;
-}
-
-/** What there is to say to people who know of the fault. */
-function dueUpdate(
-  { severity, nodes, ageSeconds }: Notification,
-  last: Delivery,
-  remindSeconds: number | null,
+function dueWhileFiring(
+  notification: Notification,
+  rules: ReceiverRules,
+  last?: Delivery,
 ): MessageReason | null {
+  const minRank = rankOf(rules.isQuiet ? { severity: "critical" } : rules);
+  const matching = membersOf(notification).filter((member) => isActive(member) && rankOf(member) >= minRank);
+  if (matching.length === 0) return null;
+  const undelivered = matching.filter((member) => isUndelivered(member, rules.name));
+  if (last === undefined) return undelivered.length > 0 && hasGroupWaitPassed(notification) ? "new" : null;
   if (last.state === "ended" || last.state === "ending") return "again";
-  if (rankOf(severity) > rankOf(last.severity)) return "grown";
-  const hasGrown = nodes > last.nodes;
-  if (last.state === "updating") return hasGrown ? "grown" : "reminder";
-  const passed = ageSeconds - last.at;
-  const wait = nodes >= 2 * last.nodes ? doubledSeconds : moreSeconds;
-  if (hasGrown && passed >= wait) return "grown";
-  return remindSeconds !== null && passed >= remindSeconds ? "reminder" : null;
+  const passed = notification.ageSeconds - last.at;
+  const isRepeatDue =
+    last.state === "updating" || passed >= (rules.remindSeconds ?? Number.POSITIVE_INFINITY);
+  if (undelivered.length === 0) return isRepeatDue ? "reminder" : null;
+  const severity = undelivered.some((member) => member.severity === "critical") ? "critical" : "warning";
+  const hasEscalated = rankOf({ severity }) > rankOf(last);
+  return isRepeatDue || hasEscalated || passed >= groupIntervalSeconds[severity] ? "grown" : null;
 }
 
-function rankOf(severity: FaultSeverity): number {
-  return faultSeverities.indexOf(severity);
-}
-
-function hasGathered({ ageSeconds, grownAt, nodes, kind }: Notification): boolean {
-  if (ageSeconds >= longestWaitSeconds) return true;
+function hasGroupWaitPassed({ ageSeconds, grownAt, nodes, kind }: Notification): boolean {
   // Jobs that hang together reach their timeouts a few seconds apart.
-  return ageSeconds - grownAt >= (nodes > fewNodes || isHang({ kind }) ? growingSeconds : waitSeconds);
+  const size = nodes > smallGroupNodes || isHang({ kind }) ? "growing" : "small";
+  return ageSeconds >= groupWaitSeconds.max || ageSeconds - grownAt >= groupWaitSeconds[size];
+}
+
+/** The alerts that a message reports. Silenced and acknowledged alerts are not announced. */
+export function listedMembers(
+  notification: Notification,
+  receiver: string,
+  reason: MessageReason,
+): readonly GroupMember[] {
+  const members = membersOf(notification);
+  if (reason !== "over") return members.filter(members.some(isActive) ? isActive : ({ isMuted }) => !isMuted);
+  const known = members.filter((member) => !member.isMuted || wasSent(member, receiver));
+  // An unconfirmed message may have opened an incident.
+  return known.length > 0 ? known : members;
 }
 
 const begun: Readonly<Record<MessageReason, DeliveryState>> = {
@@ -125,7 +126,7 @@ export function withBegun(notification: Notification, receiver: string, reason: 
 /**
  * The notification once the receiver has taken the message.
  *
- * @param said The notification as the message had it: more nodes may have joined since.
+ * @param said The notification as the message had it: more alerts may have joined since.
  */
 export function withDelivered(
   notification: Notification,
@@ -134,7 +135,11 @@ export function withDelivered(
   said: Notification = notification,
 ): Notification {
   const number = messageNumber(notification, receiver, reason);
-  return withDelivery(notification, receiver, reason === "over" ? "ended" : "told", { ...said, number });
+  const next = withDelivery(notification, receiver, reason === "over" ? "ended" : "told", {
+    ...said,
+    number,
+  });
+  return withSent(next, receiver, listedMembers(said, receiver, reason));
 }
 
 /** Which message to this receiver this one is, from 1 on. It stays the same when the message is sent again, by whichever server. */
@@ -160,6 +165,8 @@ function withDelivery(
   const others = deliveries.filter((delivery) => delivery.receiver !== receiver);
   return {
     ...notification,
-    deliveries: [...others, { receiver, state, nodes, severity, at: ageSeconds, number }],
+    deliveries: [...others, { receiver, state, nodes, severity, at: ageSeconds, number }].slice(
+      -maxDeliveries,
+    ),
   };
 }

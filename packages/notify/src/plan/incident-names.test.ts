@@ -68,7 +68,7 @@ describe("an incident", () => {
     leader.resolve();
     const incidents = [...Map.groupBy(leader.messages, ({ source }) => source.key).values()];
     expect(incidents.map((messages) => messages.map(({ id, severity }) => `${id} ${severity}`))).toEqual([
-      ["a2-new warning", "a2-over-2 warning"],
+      [expect.stringMatching(/^a2-new-\w+ warning$/), "a2-over-2 warning"],
       ["a2-split-new critical", "a2-split-over-2 critical"],
     ]);
   });

@@ -35,3 +35,13 @@ export function knownIncidents(
   const first = alerts.find(({ id }) => id === before.id);
   return [...new Set([before, ...(first === undefined ? [] : [first])].map(incidentName))];
 }
+
+/** After two leaders' states were merged, a resolved notification may have the name of an open incident. It must not close it. */
+export function withoutSharedIncidents(all: readonly Notification[]): readonly Notification[] {
+  const open = new Set(all.flatMap(({ isOver, incidents = [] }) => (isOver ? [] : incidents)));
+  return all.map((item) =>
+    item.isOver && item.incidents?.some((name) => open.has(name))
+      ? { ...item, incidents: item.incidents.map((name) => (open.has(name) ? `${name} ${item.id}` : name)) }
+      : item,
+  );
+}

@@ -1,6 +1,7 @@
 import type { Alert, Notification } from "@ringrift/protocol";
 import { slackRules } from "../notification.test.kit.ts";
 import { dueMessage, type ReceiverRules, withBegun, withDelivered } from "./due-message.ts";
+import { messageContent } from "./message-content.ts";
 import { stepNotifications } from "./step-notifications.ts";
 
 /** A leader in virtual time, with a receiver that responds at once. */
@@ -64,8 +65,9 @@ export class Leader {
     if (reason === null) return item;
     const begun = withBegun(item, "slack", reason);
     if (!this.isReached) return begun;
-    this.messages.push(`${this.second} ${reason} ${item.severity} ${item.node} ${item.nodes}`);
-    this.onDelivery(item, own);
+    const content = messageContent(begun, "slack", reason, this.alerts);
+    this.messages.push(`${this.second} ${reason} ${content.severity} ${content.node} ${content.nodes}`);
+    this.onDelivery(content, own);
     return withDelivered(begun, "slack", reason);
   }
 }

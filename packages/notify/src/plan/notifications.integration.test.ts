@@ -1,7 +1,7 @@
 import type { Alert } from "@ringrift/protocol";
 import { describe, expect, it } from "vitest";
 import { alert, slackRules } from "../notification.test.kit.ts";
-import { maxNotifications } from "./join-alerts.ts";
+import { maxNotifications } from "./grouping.ts";
 import { Leader } from "./leader.test.kit.ts";
 
 const hour = 3600;
@@ -60,17 +60,22 @@ describe("what people are told", () => {
         leader.fire(alert(`gpu-${second}`, { kind: "port_down", subject: "port:mlx5_0" }));
     });
     leader.run(hour);
-    expect(leader.messages).toEqual(["2 new critical gpu-0 1", "62 grown critical gpu-0 4"]);
+    expect(leader.messages).toEqual(["2 new critical gpu-0 1", "62 grown critical gpu-10 4"]);
   });
 
-  it("is one message for a node while less than a minute passes from one of its alerts to the next", () => {
+  it("is one notification for a node while less than a minute passes from one of its alerts to the next", () => {
     const leader = new Leader();
     const kinds = new Map([0, 50, 100, 161].map((second) => [second, `custom:${second}`]));
     leader.run(200, (second) => {
       const kind = kinds.get(second);
       if (kind !== undefined) leader.fire(alert("gpu-1", { id: `n${second}`, kind }));
     });
-    expect(leader.messages).toEqual(["2 new critical gpu-1 1", "163 new critical gpu-1 1"]);
+    expect(leader.messages).toEqual([
+      "2 new critical gpu-1 1",
+      "62 grown critical gpu-1 1",
+      "122 grown critical gpu-1 1",
+      "163 new critical gpu-1 1",
+    ]);
     expect(leader.notifications).toMatchObject([
       { names: ["gpu-1"], lastedSeconds: 200 },
       { names: ["gpu-1"], lastedSeconds: 39 },

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { alert } from "../notification.test.kit.ts";
-import { maxNotifications } from "./join-alerts.ts";
+import { maxNotifications } from "./grouping.ts";
 import { Leader } from "./leader.test.kit.ts";
 
 function notified(nodes: string, severity: "warning" | "critical" = "critical"): Leader {
@@ -14,7 +14,6 @@ function notified(nodes: string, severity: "warning" | "critical" = "critical"):
 
 it.each([
   ["another node, after the first has recovered", "a", alert("z")],
-  ["another node, after one of several has recovered", "abcdefg", alert("z")],
   ["the same node, after its first fault has cleared", "a", alert("a", { id: "disk", kind: "disk_full" })],
 ])("an alert on %s has its own notification", (_, nodes, next) => {
   const leader = notified(nodes);
@@ -32,12 +31,12 @@ it("an alert does not hide behind a silenced one on its node", () => {
   expect(leader.messages).toEqual(["12 new critical a 1"]);
 });
 
-it("an update names the new node of a large group", () => {
+it("an update names the new node of a large group, also if another has recovered", () => {
   const leader = notified("abcdefg");
+  leader.resolve(({ node }) => node === "a");
   leader.fire(alert("z"));
   leader.run(300);
-  expect(leader.messages).toEqual(["306 grown critical a 8"]);
-  expect(leader.notifications[0]?.names).toContain("z");
+  expect(leader.messages).toEqual(["66 grown critical z 7"]);
 });
 
 it.each([
@@ -95,11 +94,11 @@ it("a silenced warning that becomes critical is notified only when the silence e
   leader.run(400);
   leader.handled = new Set();
   leader.run(400);
-  expect(leader.messages).toEqual(["12 new critical b 1", "411 new critical a 1"]);
+  expect(leader.messages).toEqual(["12 new critical b 1", "412 new critical a 1"]);
 });
 
 it.each([
-  [[], ["140 over critical a 1", "141 new critical a 1"]],
+  [[], ["62 grown critical a 1"]],
   [["disk"], []],
 ])(
   "a critical alert that outlasts the notified fault of its node is notified, unless acknowledged: %j",
@@ -156,7 +155,7 @@ it.each(["n1", "z", null])(
   },
 );
 
-it("after any sequence of faults, each node with a critical alert is named within 5 minutes", () => {
+it("after any sequence of faults, each node with a critical alert is named within the group interval", () => {
   const change = fc.record({
     node: fc.constantFrom(..."abcde"),
     to: fc.constantFrom("warning", "critical", "resolved" as const),
@@ -181,7 +180,7 @@ it("after any sequence of faults, each node with a critical alert is named withi
       leader.step(waitSeconds);
     }
     leader.isReached = true;
-    leader.step(300);
+    leader.step(60);
     const critical = leader.alerts.filter(
       ({ state, severity }) => state === "firing" && severity === "critical",
     );

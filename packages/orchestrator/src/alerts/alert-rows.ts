@@ -19,7 +19,7 @@ export function alertRows(
   nowSeconds: number,
   notifications: readonly Notification[] = [],
 ): readonly AlertRow[] {
-  const messagesById = new Map(notifications.map((item) => [item.id, messagesOf(item, nowSeconds)]));
+  const logs = new Map(notifications.map((item) => [item.id, deliveryLog(item, nowSeconds)]));
   const { acknowledged, silences } = readDecisions(decisions);
   const silenced = silencedAlerts(alerts, silences, nodes, nowSeconds);
   return alerts
@@ -27,8 +27,7 @@ export function alertRows(
     .sort(compareAlerts)
     .map((alert) => {
       const { ageSeconds, presentSeconds, goneSeconds, told: _, notification, ...rest } = alert;
-      // An earlier message was about the alerts that it joined.
-      const messages = messagesById.get(notification ?? "")?.filter(({ at }) => at >= alert.since);
+      const messages = logs.get(notification ?? "")?.(alert);
       const goneSince = goneSeconds === null ? null : nowSeconds - goneSeconds;
       return {
         ...rest,
@@ -44,12 +43,32 @@ export function alertRows(
     });
 }
 
-function messagesOf({ deliveries, ageSeconds }: Notification, nowSeconds: number): readonly AlertMessage[] {
-  return deliveries.map(({ receiver, state, at }) => ({
-    receiver,
-    at: Math.round(nowSeconds - (ageSeconds - at)),
-    state: state === "sending" ? "sending" : state === "ended" ? "over" : "told",
-  }));
+/** Finds the deliveries of each alert in a notification. */
+function deliveryLog(
+  { deliveries, members, ageSeconds }: Notification,
+  nowSeconds: number,
+): (alert: Alert) => readonly AlertMessage[] {
+  const timeOf = (age: number): number => Math.round(nowSeconds - (ageSeconds - age));
+  const latest = deliveries.map(
+    ({ receiver, state, at }): AlertMessage => ({
+      receiver,
+      at: timeOf(at),
+      state: state === "sending" ? "sending" : state === "ended" ? "over" : "told",
+    }),
+  );
+  // An older leader keeps no log. A message from before the alert was not about it.
+  if (members === undefined) return ({ since }) => latest.filter(({ at }) => at >= since);
+  const byId = new Map(members.map((member) => [member.id, member]));
+  return ({ id }) => {
+    const member = byId.get(id);
+    return deliveries.flatMap(({ receiver, state, at }): AlertMessage[] => {
+      const [, sentAt] = member?.sent.find(([name]) => name === receiver) ?? [];
+      if (sentAt !== undefined)
+        return [{ receiver, at: timeOf(sentAt), state: state === "ended" ? "over" : "told" }];
+      const isSending = member?.isMuted === false && (state === "sending" || state === "updating");
+      return isSending ? [{ receiver, at: timeOf(at), state: "sending" }] : [];
+    });
+  };
 }
 
 /**

@@ -2,6 +2,7 @@ import { z } from "zod";
 import { faultSchema } from "../faults/fault.ts";
 import { faultSeverities } from "../faults/fault-severity.ts";
 import type { Shape } from "../shape.ts";
+import { resolutionFields } from "./alert.ts";
 
 /**
  * `told`: the message has arrived. `ended`: so has the one that it is over. Otherwise a message is
@@ -27,6 +28,26 @@ const delivery = z.object({
 /** What one receiver got. */
 export interface Delivery extends Shape<typeof delivery> {}
 
+export const maxMemberTextLength = 200;
+
+const groupMember = faultSchema
+  .pick({ kind: true, subject: true, severity: true, summary: true, parts: true })
+  .extend({
+    /** The alert's ID. */
+    id: z.string().max(20),
+    node: z.string().max(200).nullable(),
+    state: z.enum(["firing", "resolved"]),
+    /** Silenced or acknowledged, now or when it resolved. */
+    isMuted: z.boolean(),
+    /** The receivers that got it at this severity and number of parts, with the notification's age at the last delivery. */
+    sent: z.array(z.tuple([delivery.shape.receiver, seconds])).max(20),
+    /** The receivers that got its cause instead. */
+    inhibitedFor: z.array(delivery.shape.receiver).optional(),
+    ...resolutionFields,
+  });
+/** An alert in the notification log. The entry outlives the alert, until receivers have its resolution. */
+export interface GroupMember extends Shape<typeof groupMember> {}
+
 /** All but its text, which is that of a fault. */
 export const notificationFields = z.object({
   /** Id of its first alert. */
@@ -48,7 +69,13 @@ export const notificationFields = z.object({
   /** Its names at services that keep incidents. The end closes all of them. */
   incidents: z.array(z.string().max(700)).max(5).optional(),
 });
-export const notificationSchema = faultSchema.extend(notificationFields.shape);
+export const notificationSchema = faultSchema.extend({
+  ...notificationFields.shape,
+  /** The notification log. Versions up to 0.2.0 drop it, and the next leader reconstructs it. */
+  members: z.array(groupMember).optional().catch(undefined),
+  /** How many resolved members were dropped to bound the log. */
+  droppedMembers: count.optional(),
+});
 /**
  * The messages to people about one cause. The leader shares them, so that the next one can go on.
  */

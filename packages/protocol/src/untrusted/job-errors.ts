@@ -9,6 +9,8 @@ import { maskSecrets } from "./mask-secrets.ts";
 /** How much of a job's error is published: its text with credentials masked, or only its exception class. */
 export type JobErrorDetail = "masked" | "class";
 
+type FaultText = Pick<Fault, "kind" | "subject" | "summary" | "evidence">;
+
 const withheld = "error text withheld";
 /** Keeps {@link endOrder} from blaming a rank that only lost its peer. */
 const peerHint = " (possibly caused by a peer)";
@@ -49,14 +51,16 @@ export function maskReport<Report extends SomeFacts>(report: Report, detail?: Jo
 
 /** Masks the job errors in a view that an older version shared or stored. */
 export function maskView(view: LeaderView, detail?: JobErrorDetail): LeaderView {
-  const masked = <Item extends Fault>(items: readonly Item[]): Item[] =>
+  const masked = <Item extends FaultText>(items: readonly Item[]): Item[] =>
     items.map((item) => maskFault(item, detail));
   return {
     ...view,
     faults: masked(view.faults),
     nodes: view.nodes.map((node) => ({ ...node, faults: masked(node.faults) })),
     alerts: masked(view.alerts),
-    notifications: masked(view.notifications),
+    notifications: masked(view.notifications).map((item) =>
+      item.members ? { ...item, members: masked(item.members) } : item,
+    ),
   };
 }
 
@@ -80,7 +84,7 @@ function maskRun(run: NodeRun, detail?: JobErrorDetail): NodeRun {
   return { ...run, ranks };
 }
 
-function maskFault<Item extends Fault>(fault: Item, detail?: JobErrorDetail): Item {
+function maskFault<Item extends FaultText>(fault: Item, detail?: JobErrorDetail): Item {
   const { kind, subject, summary, evidence } = fault;
   if (kind === "stage_failing" && evidence) return { ...fault, evidence: maskJobError(evidence, detail) };
   if (!subject.startsWith("job:")) return fault;

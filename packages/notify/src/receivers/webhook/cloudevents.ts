@@ -16,7 +16,8 @@ export const cloudEvents: ReceiverType = webhook({
   body: cloudEventBody,
 });
 
-function cloudEventBody({ id, reason, severity, title, lines, command, links, source }: Message): unknown {
+function cloudEventBody(message: Message): unknown {
+  const { id, reason, severity, title, lines, command, links, source, alerts, truncatedAlerts } = message;
   const { cluster, lastedSeconds, since } = source;
   return {
     specversion: "1.0",
@@ -26,6 +27,6 @@ function cloudEventBody({ id, reason, severity, title, lines, command, links, so
     subject: source.node ?? "cluster",
     time: new Date((since + lastedSeconds) * 1000).toISOString(),
     datacontenttype: "application/json",
-    data: { reason, severity, title, lines, command, links, ...source },
+    data: { reason, severity, title, lines, command, links, ...source, alerts, truncatedAlerts },
   };
 }

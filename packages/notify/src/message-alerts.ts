@@ -1,0 +1,73 @@
+// core: pure
+import { type AlertResolution, type GroupMember, singleLine } from "@ringrift/protocol/internal";
+import { inertText } from "./inert-text.ts";
+
+/** One alert of a message, as in the webhook payload. */
+export type MessageAlert = Pick<
+  GroupMember,
+  "id" | "node" | "kind" | "subject" | "severity" | "summary" | "state" | "resolution" | "resolutionReason"
+>;
+
+export const maxMessageAlerts = 100;
+const maxLines = 10;
+const maxNodesPerLine = 5;
+
+/** The outcomes that may need attention come first, so that truncation does not hide them. */
+const resolutionOrder: readonly (AlertResolution | undefined)[] = [
+  "removed",
+  undefined,
+  "repaired",
+  "recovered",
+];
+const resolutionLabels: Readonly<Record<AlertResolution, string>> = {
+  recovered: "Recovered",
+  repaired: "Repaired",
+  removed: "Removed",
+};
+
+export function messageAlerts(members: readonly GroupMember[]): readonly MessageAlert[] {
+  return members
+    .toSorted((a, b) => resolutionOrder.indexOf(a.resolution) - resolutionOrder.indexOf(b.resolution))
+    .map(({ id, node, kind, subject, severity, summary, state, resolution, resolutionReason }) => ({
+      id,
+      node,
+      kind,
+      subject: singleLine(subject),
+      severity,
+      summary: inertText(summary),
+      state,
+      ...(resolution && { resolution }),
+      ...(resolutionReason && { resolutionReason: inertText(resolutionReason) }),
+    }));
+}
+
+/** Gives each node its own fault and resolution. What all alerts share is stated once. */
+export function alertLines(alerts: readonly MessageAlert[]): readonly string[] {
+  const outcomes = new Set(alerts.map(resolutionText));
+  const shared = outcomes.size === 1 ? [...outcomes].filter((text) => text !== "") : [];
+  const byText = Map.groupBy(alerts, (alert) =>
+    `${sentence(alert.summary)} ${outcomes.size > 1 ? resolutionText(alert) : ""}`.trimEnd(),
+  );
+  if (byText.size === 1) return shared;
+  const lines = [...byText].slice(0, maxLines).map(([text, same]) => `${nodeList(same)}: ${text}`);
+  const omitted = [...byText.values()].slice(maxLines).flat().length;
+  const more = omitted === 0 ? [] : [`And ${omitted.toLocaleString("en")} more: see \`ringrift alerts\`.`];
+  return [...shared, ...lines, ...more];
+}
+
+function resolutionText({ resolution, resolutionReason }: MessageAlert): string {
+  if (resolution === undefined) return "";
+  return sentence(resolutionLabels[resolution] + (resolutionReason ? `: ${resolutionReason}` : ""));
+}
+
+function nodeList(alerts: readonly MessageAlert[]): string {
+  const nodes = [...new Set(alerts.map(({ node }) => node ?? "Cluster"))];
+  const more = nodes.length - maxNodesPerLine;
+  return (
+    nodes.slice(0, maxNodesPerLine).join(", ") + (more > 0 ? ` and ${more.toLocaleString("en")} more` : "")
+  );
+}
+
+export function sentence(text: string): string {
+  return /[.!?]$/.test(text) ? text : `${text}.`;
+}

@@ -1,0 +1,95 @@
+// core: pure
+import { type Alert, causeOf, type Fault, isDrill, type Notification } from "@ringrift/protocol";
+import { isHang } from "./hang-groups.ts";
+import { rankOf } from "./notification-log.ts";
+
+/** A group accepts related alerts for this long after the last one joined. */
+const groupWindowSeconds = 60;
+/** Beyond this number, alerts join a group regardless of their cause. */
+export const maxNotifications = 1000;
+/** Leaves the rest to critical alerts. */
+const maxWarnings = 100;
+/** Keeps a notification within one piece of the replicated view. */
+export const maxMembers = 2500;
+/** Added to the ID of a notification whose alert has left a group with the same ID. */
+export const splitSuffix = "-split";
+
+/** A notification and its alerts during one step. */
+export interface Group {
+  readonly notification: Notification;
+  readonly alerts: Alert[];
+}
+
+export function hasRoom({ alerts }: Group): boolean {
+  return alerts.length < maxMembers;
+}
+
+/**
+ * The recent group of the same severity that shares the alert's node or fault. An alert does not join an incident that
+ * operators consider done, and a recurrence does not join an earlier one. Drills are never grouped.
+ *
+ * @param isActive Whether an alert is firing, and neither silenced nor acknowledged.
+ */
+export function groupFor(
+  alert: Alert,
+  groups: readonly Group[],
+  isActive: (alert: Alert) => boolean,
+): Group | undefined {
+  const isFull = groups.length >= maxNotifications;
+  if (isDrill(alert) && !isFull) return undefined;
+  const open = groups.filter(
+    (group) => !group.notification.isOver && !isDrill(group.notification) && hasRoom(group),
+  );
+  const alike = open.filter(({ notification }) => notification.severity === alert.severity);
+  const recent = alike.filter(
+    ({ notification: { node, ageSeconds, grownAt }, alerts }) =>
+      alert.node !== null &&
+      node !== null &&
+      ageSeconds - grownAt <= groupWindowSeconds &&
+      (alert.returns === 0 || ageSeconds <= alert.ageSeconds) &&
+      alerts.some((other) => other.severity === alert.severity && isActive(other)),
+  );
+  const related =
+    recent.find(({ notification }) => notification.node === alert.node) ??
+    recent.find(({ notification }) => isAlike(notification, alert));
+  const mustJoin = isFull || (alert.severity === "warning" && alike.length >= maxWarnings);
+  return related ?? (mustJoin ? (alike.at(-1) ?? open.at(-1)) : undefined);
+}
+
+/** The group without the alerts that have become more severe than the rest. A lasting warning must not keep their incident open. */
+export function withoutEscalated(group: Group, isActive: (alert: Alert) => boolean): Group {
+  const { notification, alerts } = group;
+  const stays = (alert: Alert): boolean => rankOf(alert) <= rankOf(notification) || !isActive(alert);
+  const staying = alerts.filter(stays);
+  if (alerts.some(isHang) || !staying.some(({ state }) => state === "firing")) return group;
+  const left = new Set(alerts.filter((alert) => !stays(alert)).map(({ id }) => id));
+  const members = notification.members?.filter(({ id }) => !left.has(id));
+  return { notification: { ...notification, members }, alerts: staying };
+}
+
+/** The text distinguishes the causes of GPU faults. For other components it only names them, and one switch affects many. */
+function isAlike(a: Fault, b: Fault): boolean {
+  return a.kind === b.kind && (!a.subject.startsWith("gpu:") || causeOf(a) === causeOf(b));
+}
+
+export function openGroup(alert: Alert, id: string): Group {
+  const notification: Notification = {
+    ...textOf(alert),
+    id,
+    node: alert.node,
+    since: alert.since,
+    ageSeconds: 0,
+    grownAt: 0,
+    nodes: 0,
+    names: [],
+    lastedSeconds: 0,
+    isOver: false,
+    deliveries: [],
+    members: [],
+  };
+  return { notification, alerts: [] };
+}
+
+export function textOf({ kind, subject, severity, summary, action, evidence }: Fault): Fault {
+  return { kind, subject, severity, summary, action, evidence };
+}

@@ -1,0 +1,117 @@
+// core: pure
+// The notification log records which receivers got each alert of a group. Only `withSent` adds to it,
+// after a receiver has accepted a message, so no grouping decision can lose an alert.
+import {
+  type Alert,
+  type Delivery,
+  type Fault,
+  faultSeverities,
+  type Notification,
+} from "@ringrift/protocol";
+import { type GroupMember, maxMemberTextLength } from "@ringrift/protocol/internal";
+import { isHang } from "./hang-groups.ts";
+
+export function rankOf({ severity }: Pick<Fault, "severity">): number {
+  return faultSeverities.indexOf(severity);
+}
+
+export function nodesOf(members: readonly GroupMember[]): readonly string[] {
+  return [...new Set(members.flatMap(({ node }) => node ?? []))];
+}
+
+export function isActive({ state, isMuted }: GroupMember): boolean {
+  return state === "firing" && !isMuted;
+}
+
+export function wasSent({ sent }: GroupMember, receiver: string): boolean {
+  return sent.some(([name]) => name === receiver);
+}
+
+/** Whether a receiver still has to be notified of this alert. */
+export function isUndelivered(member: GroupMember, receiver: string): boolean {
+  return isActive(member) && !wasSent(member, receiver) && !member.inhibitedFor?.includes(receiver);
+}
+
+export function newMember(alert: Fault & Pick<Alert, "id" | "node">): GroupMember {
+  const { id, node, kind, subject, severity, parts } = alert;
+  const summary = shortened(alert.summary);
+  return { id, node, kind, subject, severity, summary, parts, state: "firing", isMuted: false, sent: [] };
+}
+
+/** A higher severity, or a critical fault on more GPUs, must be delivered like a new alert. */
+export function hasEscalated(before: GroupMember, now: Pick<Fault, "severity" | "parts">): boolean {
+  return (
+    rankOf(now) > rankOf(before) || (now.severity === "critical" && (now.parts ?? 1) > (before.parts ?? 1))
+  );
+}
+
+/** The member keeps the text that receivers know, unless its alert escalates or fires again. */
+export function updatedMember(before: GroupMember, alert: Alert, isMuted: boolean): GroupMember {
+  if (alert.state === "resolved") {
+    const { resolution, resolutionReason: reason } = alert;
+    return { ...before, state: "resolved", resolution, resolutionReason: reason && shortened(reason) };
+  }
+  const isNew = before.state === "resolved" || (!isMuted && hasEscalated(before, alert));
+  return { ...(isNew ? newMember(alert) : before), isMuted };
+}
+
+/** Records that a receiver accepted a message about `listed`. An alert that has escalated since then stays undelivered. */
+export function withSent(
+  notification: Notification,
+  receiver: string,
+  listed: readonly GroupMember[],
+): Notification {
+  if (notification.members === undefined) return notification;
+  const byId = new Map(listed.map((member) => [member.id, member]));
+  const others = new Set(notification.deliveries.map((delivery) => delivery.receiver));
+  others.delete(receiver);
+  const members = notification.members.map((member): GroupMember => {
+    const reported = byId.get(member.id);
+    if (reported === undefined || hasEscalated(reported, member)) return member;
+    const sent = member.sent.filter(([name]) => others.has(name));
+    return { ...member, sent: [...sent, [receiver, notification.ageSeconds]] };
+  });
+  return { ...notification, members };
+}
+
+/** A notification without a log, such as the one for a missing leader, counts as a single alert. */
+export function membersOf(notification: Notification): readonly GroupMember[] {
+  const { members = [], isOver, kind, nodes } = notification;
+  if (members.length > 0) return members;
+  const member = inferredMember(notification, notification, (delivery) => delivery.nodes >= nodes);
+  if (!isOver) return [member];
+  return [{ ...member, state: "resolved", resolution: kind === "no_leader" ? "recovered" : undefined }];
+}
+
+/** Reconstructs the log of an older version's notification. In doubt, an alert counts as undelivered. */
+export function inferredMembers(
+  notification: Notification,
+  alerts: readonly Alert[],
+): readonly GroupMember[] {
+  const { id, kind, nodes, grownAt } = notification;
+  return alerts.map((alert) => {
+    // Those versions describe only one fault kind, and the jobs that it blocks.
+    const isDescribed = alert.kind === kind || isHang(alert);
+    const isFirst = alert.id === id && alert.kind === kind;
+    return inferredMember(
+      notification,
+      alert,
+      (delivery) => isFirst || (isDescribed && delivery.at >= grownAt && delivery.nodes >= nodes),
+    );
+  });
+}
+
+function inferredMember(
+  { deliveries }: Notification,
+  alert: Alert | Notification,
+  isIncluded: (delivery: Delivery) => boolean,
+): GroupMember {
+  const accepted = deliveries.filter(
+    (delivery) => delivery.state !== "sending" && rankOf(delivery) >= rankOf(alert) && isIncluded(delivery),
+  );
+  return { ...newMember(alert), sent: accepted.map(({ receiver, at }) => [receiver, at]) };
+}
+
+function shortened(text: string): string {
+  return text.length <= maxMemberTextLength ? text : `${text.slice(0, maxMemberTextLength - 1)}…`;
+}
