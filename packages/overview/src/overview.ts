@@ -7,7 +7,7 @@ import type { NodeTable } from "@ringrift/protocol/internal";
 import { type Answers, createAnswers } from "./answers/answers.ts";
 import { ClusterEvents } from "./leader/cluster-events.ts";
 import { createLeaderStep, type LeaderStep } from "./leader/leader-step.ts";
-import { createPeople, type People } from "./leader/people.ts";
+import { createNotificationSource, type NotificationSource } from "./leader/notification-source.ts";
 import { GateQuestions } from "./memory/gate-questions.ts";
 import { KnownCluster } from "./memory/known-cluster.ts";
 import type { CurrentGate } from "./memory/last-decision.ts";
@@ -21,7 +21,7 @@ import type { Identity, OverviewOptions } from "./options.ts";
  * overview is of the cluster, an agent's of its own host. The leader decides, and the other servers
  * answer from its decision.
  */
-export interface Overview extends LeaderStep, People, Answers {
+export interface Overview extends LeaderStep, NotificationSource, Answers {
   readonly identity: Identity;
   readonly orchestrator: HealthCheckOrchestrator;
   readonly events: EventLog;
@@ -79,7 +79,7 @@ export function createOverview(options: OverviewOptions): Overview {
     nodeTable: agents,
     wallSeconds,
     ...createLeaderStep(options, known, events),
-    ...createPeople(known),
+    ...createNotificationSource(known),
     ...createAnswers(options, known),
     isSettled: () => known.isSettled(),
     hungJobs: () => (leadership.isLeader ? known.hungJobs : []),

@@ -13,8 +13,8 @@ import type { OverviewOptions } from "../options.ts";
 import type { ClusterEvents } from "./cluster-events.ts";
 import { clusterFaults, decideAll } from "./decide.ts";
 import { MeshEvents } from "./mesh-events.ts";
+import { handledAlerts } from "./notification-source.ts";
 import { paced } from "./paced.ts";
-import { handledAlerts } from "./people.ts";
 
 /** Another leader's decision calls for none here, a report has called for one itself, and strangers must cause no work. */
 const needNoStep: ReadonlySet<MeshEvent["type"]> = new Set(["view", "report", "refused", "blocked"]);

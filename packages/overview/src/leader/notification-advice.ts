@@ -4,7 +4,6 @@ import { hitJobs, mostHitJobs } from "@ringrift/jobs/internal";
 import { inertText } from "@ringrift/notify/internal";
 import {
   type Alert,
-  type AlertRow,
   type GateDecision,
   type NodeHealth,
   type Notification,
@@ -16,41 +15,8 @@ import {
 } from "@ringrift/protocol";
 import { schedulingText } from "@ringrift/protocol/internal";
 import { holdsTraining } from "../memory/gate-questions.ts";
-import type { KnownCluster } from "../memory/known-cluster.ts";
 
 type Scheduling = Pick<RecoveryMemory, "drains" | "undrained" | "schedulable" | "repairs">;
-
-/** What messages about alerts need to know. */
-export interface People {
-  /** The messages to people about alerts. The leader changes them. */
-  notifications(): readonly Notification[];
-  /** The alerts with messages to people, and those that ended in the last minutes. */
-  toldAlerts(): readonly Alert[];
-  /** Whether operators take care of all open alerts of a notification, or none is open. */
-  isTakenCareOf(notification: Notification): boolean;
-  adviseOn(notification: Notification): MessageAdvice;
-}
-
-export function createPeople(known: KnownCluster): People {
-  const { memory, operators, orchestrator } = known;
-  // Worked out once for each decision: every notification asks for it, for every receiver.
-  let of: readonly [unknown, unknown] = [null, null];
-  let handled: ReadonlySet<string> = new Set();
-  return {
-    notifications: () => memory.notifications,
-    toldAlerts: () => memory.alerts.filter((alert) => alert.notification !== null),
-    isTakenCareOf: ({ id }) => {
-      const { alerts } = memory;
-      if (of[0] !== alerts || of[1] !== operators.decisions) handled = handledAlerts(known.alertRows());
-      of = [alerts, operators.decisions];
-      return alerts.every(
-        (alert) => alert.notification !== id || alert.state !== "firing" || handled.has(alert.id),
-      );
-    },
-    adviseOn: (notification) =>
-      adviseOn(notification, memory.alerts, orchestrator.getNodes(), known.gate(), memory.recovery),
-  };
-}
 
 /** What a message adds to the fault: what has happened because of it, and what to type next. */
 export interface MessageAdvice {
@@ -128,10 +94,4 @@ function repairTexts(nodes: readonly NodeHealth[], { repairs = [] }: Scheduling)
 function timeText(seconds: number, now: number): string {
   const [day, time = ""] = new Date(seconds * 1000).toISOString().split("T");
   return `${now - seconds < 43_200 ? "" : `${day} `}${time.slice(0, 5)} UTC`;
-}
-
-/** Ids of the alerts that an operator acknowledged or silenced. */
-export function handledAlerts(rows: readonly AlertRow[]): ReadonlySet<string> {
-  const handled = rows.filter(({ acknowledged, silenced }) => acknowledged !== null || silenced !== null);
-  return new Set(handled.map(({ id }) => id));
 }

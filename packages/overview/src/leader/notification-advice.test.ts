@@ -2,7 +2,7 @@ import type { Alert, Notification } from "@ringrift/protocol";
 import { node } from "@ringrift/protocol/test-kit";
 import { expect, it } from "vitest";
 import { lostGpu } from "../overview.test.kit.ts";
-import { adviseOn } from "./people.ts";
+import { adviseOn } from "./notification-advice.ts";
 
 const gate = { state: "paused", reasons: ["nodes_offline:50%"] } as const;
 const drain = { ...lostGpu, action: "Drain the node, then reboot it." };

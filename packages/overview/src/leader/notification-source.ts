@@ -1,0 +1,42 @@
+// core: pure
+import type { Alert, AlertRow, Notification } from "@ringrift/protocol";
+import type { KnownCluster } from "../memory/known-cluster.ts";
+import { adviseOn, type MessageAdvice } from "./notification-advice.ts";
+
+/** What the notification sender reads from the cluster state. */
+export interface NotificationSource {
+  /** The alert groups and their delivery state. Only the leader changes them. */
+  notifications(): readonly Notification[];
+  /** The alerts that belong to a notification, including recently resolved ones. */
+  toldAlerts(): readonly Alert[];
+  /** Whether every firing alert of a notification is acknowledged or silenced. */
+  isTakenCareOf(notification: Notification): boolean;
+  adviseOn(notification: Notification): MessageAdvice;
+}
+
+export function createNotificationSource(known: KnownCluster): NotificationSource {
+  const { memory, operators, orchestrator } = known;
+  // Cached per evaluation, because it is read for every notification and receiver.
+  let of: readonly [unknown, unknown] = [null, null];
+  let handled: ReadonlySet<string> = new Set();
+  return {
+    notifications: () => memory.notifications,
+    toldAlerts: () => memory.alerts.filter((alert) => alert.notification !== null),
+    isTakenCareOf: ({ id }) => {
+      const { alerts } = memory;
+      if (of[0] !== alerts || of[1] !== operators.decisions) handled = handledAlerts(known.alertRows());
+      of = [alerts, operators.decisions];
+      return alerts.every(
+        (alert) => alert.notification !== id || alert.state !== "firing" || handled.has(alert.id),
+      );
+    },
+    adviseOn: (notification) =>
+      adviseOn(notification, memory.alerts, orchestrator.getNodes(), known.gate(), memory.recovery),
+  };
+}
+
+/** Ids of the alerts that an operator acknowledged or silenced. */
+export function handledAlerts(rows: readonly AlertRow[]): ReadonlySet<string> {
+  const handled = rows.filter(({ acknowledged, silenced }) => acknowledged !== null || silenced !== null);
+  return new Set(handled.map(({ id }) => id));
+}
