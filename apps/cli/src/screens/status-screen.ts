@@ -104,7 +104,7 @@ function rowOf(
   const { nodes, fault, handled, alerts } = cause;
   const name = causeName(cause);
   const [alert] = alerts;
-  const drain = nodes.length === 0 ? null : nextCommand(fault, nodes, scheduler, status.drains);
+  const drain = nodes.length === 0 ? null : nextCommand(fault, nodes, scheduler, status.drains, alerts);
   const advice = nodes.map((id) =>
     repairAdvice(
       fault,

@@ -79,3 +79,15 @@ it("warns that an undrained node can still get jobs, and offers the command even
     command: "kubectl cordon b",
   });
 });
+
+it.each([
+  [
+    "bc",
+    "scontrol update nodename=b state=drain reason='GPU 0 is lost'; scontrol update nodename=c state=drain reason='GPU 1 is lost'",
+  ],
+  ["bcdefghij", "scontrol update nodename=b,c,d,e,f,g,h,i,j state=drain reason=gpu_lost"],
+])("no drain reason names another node's GPU: nodes %s", (ids, command) => {
+  const alerts = [...ids].map((id, index) => alertOf(id, { summary: `GPU ${index} is lost` }));
+  const nodes = [...ids].map((id) => node({ id, jobs: [{ ...job, memoryBytes: null } as never] }));
+  expect(adviseOn(notification, alerts, nodes, gate).command).toBe(command);
+});

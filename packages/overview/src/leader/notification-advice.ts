@@ -13,7 +13,7 @@ import {
   type RecoveryMemory,
   stateText,
 } from "@ringrift/protocol";
-import { schedulingText } from "@ringrift/protocol/internal";
+import { type GroupMember, schedulingText } from "@ringrift/protocol/internal";
 import { holdsTraining } from "../memory/gate-questions.ts";
 
 type Scheduling = Pick<RecoveryMemory, "drains" | "undrained" | "schedulable" | "repairs">;
@@ -32,8 +32,12 @@ export function adviseOn(
   recovery: Scheduling = noRecovery,
 ): MessageAdvice {
   const { id, kind, node: first } = notification;
-  const own = alerts.filter((alert) => alert.notification === id && alert.kind === kind);
-  const ids = new Set([first, ...own.filter(({ state }) => state === "firing").map(({ node }) => node)]);
+  const members: readonly (Alert | GroupMember)[] =
+    notification.members ?? alerts.filter((alert) => alert.notification === id);
+  const own = members
+    .filter((member) => member.kind === kind && member.state === "firing")
+    .map(({ node, summary }) => ({ node, summary: inertText(summary) }));
+  const ids = new Set([first, ...own.map(({ node }) => node)]);
   const hit = nodes.filter((node) => ids.has(node.id)).sort(byRoleAndId);
   const causes = gate.reasons.map((reason) => pauseReasonText(reason, null)).join(", ");
   const pause = holdsTraining(gate) ? [`Training is paused: ${causes}.`] : [];
@@ -50,10 +54,11 @@ export function adviseOn(
       hit.length === 0
         ? null
         : nextCommand(
-            { ...notification, summary: inertText(notification.summary) },
+            { ...notification, summary: ids.size > 1 ? kind : inertText(notification.summary) },
             hit.map((node) => node.id),
             recovery.schedulable?.find(({ node }) => ids.has(node))?.scheduler ?? schedulerOf(nodes),
             recovery.drains,
+            own,
           ),
   };
 }

@@ -1,6 +1,7 @@
 // core: pure
 import { asksForDrain } from "../faults/drain-advice.ts";
 import type { Fault } from "../faults/fault.ts";
+import type { Alert } from "../messages/alert.ts";
 import type { JobKind } from "../messages/node-job.ts";
 import type { Drain, Scheduler } from "../messages/recovery.ts";
 import { shellWord } from "../untrusted/shell-word.ts";
@@ -14,20 +15,30 @@ export function schedulerOfJobs(jobs: Iterable<{ readonly kind: JobKind }>): Sch
 /** For a part, node or server that is gone for good: nobody should type it before that is certain. */
 const endsTheFault = /^ringrift (?:accept|retire|forget|servers (?:replace|remove|reset))\b/;
 
-/** What to type for the first step of the fault's action; null where that is not one command, or where all nodes are drained already. None ends work that runs. */
+/** One for each GPU of a typical node. */
+const maxDrainReasons = 8;
+
+type NodeSummary = Pick<Alert, "node" | "summary">;
+
+/**
+ * The command line for the first step of the fault's action; null if there is none, or if all nodes are already drained.
+ * It never kills running jobs.
+ *
+ * @param alerts Give each node its own drain reason. The fault's summary is the fallback, so it must hold for all nodes.
+ */
 export function nextCommand(
   { action, drainAdvice, summary }: Pick<Fault, "action" | "drainAdvice" | "summary">,
   nodes: readonly string[],
   scheduler: Scheduler | null,
   drains: readonly Pick<Drain, "node" | "state">[] = [],
+  alerts: readonly NodeSummary[] = [],
 ): string | null {
   if (asksForDrain({ action, drainAdvice }) && scheduler !== null) {
     const working = nodes.filter(
       (node) => !drains.some((drain) => drain.node === node && drain.state === undefined),
     );
     if (working.length === 0) return null;
-    if (scheduler === "slurm")
-      return `scontrol update nodename=${shellWord(working.join())} state=drain reason=${shellWord(summary)}`;
+    if (scheduler === "slurm") return slurmDrainCommand(working, summary, alerts);
     // Not "kubectl drain", which ends the pods that run.
     return `kubectl cordon ${working.map((node) => shellWord(node.toLowerCase())).join(" ")}`;
   }
@@ -37,4 +48,13 @@ export function nextCommand(
   const [node = ""] = nodes;
   if (command === null || !/\bNODE\b/.test(command)) return command;
   return nodes.length === 1 ? command.replace(/\bNODE\b/, () => shellWord(node)) : null;
+}
+
+function slurmDrainCommand(nodes: readonly string[], common: string, alerts: readonly NodeSummary[]): string {
+  const summaries = new Map(alerts.toReversed().map(({ node, summary }) => [node, summary]));
+  const byReason = Map.groupBy(nodes, (node) => summaries.get(node) ?? common);
+  const drain = (reason: string, names: readonly string[]): string =>
+    `scontrol update nodename=${shellWord(names.join())} state=drain reason=${shellWord(reason)}`;
+  if (byReason.size > maxDrainReasons) return drain(common, nodes);
+  return [...byReason].map(([reason, names]) => drain(reason, names)).join("; ");
 }

@@ -55,7 +55,7 @@ export function needOf(cause: Cause, parts: NeedParts): LiveNeed {
       alert.node === id && alert.state !== "resolved" && others.some((other) => isSameFault(other, alert)),
   );
   const { kind, subject, severity, summary, action, drainAdvice, evidence } = fault;
-  const command = nodes.length === 0 ? null : nextCommand(fault, nodes, scheduler, drains);
+  const command = nodes.length === 0 ? null : nextCommand(fault, nodes, scheduler, drains, cause.alerts);
   const otherCount = id === null ? Math.max(0, faults.length - nodes.length) : others.length;
   const affected = faults.reduce((sum, one) => sum + (one.kind === kind ? (one.parts ?? 1) : 0), 0);
   const repairs = parts.repairs?.filter(({ node }) => ids.has(node)) ?? [];
