@@ -17,6 +17,7 @@ export interface Answerable {
   readonly nodes?: readonly string[];
   readonly shared?: string | undefined;
   readonly kind: string;
+  readonly subject?: string | undefined;
   readonly summary: string;
 }
 
@@ -102,7 +103,8 @@ function durations(): readonly (readonly [string, number])[] {
 
 function silence(to: Answerable, { what, pick }: Entered, who: object): Promise<unknown> {
   // The alert of nodes that stopped together is silenced with those of all its nodes.
-  const kindOnNodes = to.kind === "nodes_down_together" ? "*_down" : to.kind;
+  const memberKind = to.subject?.startsWith("shutdown:") ? "node_not_back" : "*_down";
+  const kindOnNodes = to.kind === "nodes_down_together" ? memberKind : to.kind;
   return change("POST", "v1/silences", {
     node: to.node ?? (what === "nodes" ? namesOf(to) : undefined),
     kind: what === "node" ? undefined : what === "kind" ? to.kind : kindOnNodes,

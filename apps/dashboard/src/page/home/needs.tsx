@@ -192,7 +192,7 @@ export function Answers({ need }: { need: LiveNeed }): JSX.Element {
     <>
       {alerts.length > 0 && (
         <RespondButtons
-          to={{ alerts, node, nodes, shared, kind, summary }}
+          to={{ alerts, node, nodes, shared, kind, subject: need.fault.subject, summary }}
           isHandled={handled?.how === "acknowledged"}
         />
       )}

@@ -65,7 +65,7 @@ export function needOf(cause: Cause, parts: NeedParts): LiveNeed {
     fault: {
       ...{ kind, severity, summary, action },
       ...(drainAdvice === undefined ? {} : { drainAdvice }),
-      ...(nodes.length > 0 || id !== null ? {} : { subject }),
+      ...((nodes.length > 0 || id !== null) && kind !== "nodes_down_together" ? {} : { subject }),
       ...(evidence === undefined ? {} : { evidence }),
     },
     ...(fault.backSeconds !== undefined ? { phase: "back" } : isNew ? { phase: "new" } : {}),
