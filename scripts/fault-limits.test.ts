@@ -16,6 +16,7 @@ import {
   notBackSeconds,
 } from "../packages/orchestrator/src/node-health.ts";
 import { leaderStaleSeconds } from "../packages/overview/src/memory/last-decision.ts";
+import { bootSeconds } from "../packages/probe-kit/src/boot-grace.ts";
 import { minAlike } from "../packages/probe-kit/src/parts/known-parts.ts";
 import { warmMarginCelsius } from "../packages/probes-gpu/src/nvidia/gpu-heat.ts";
 import { ownMemoryBytes } from "../packages/probes-gpu/src/nvidia/gpu-memory.ts";
@@ -49,7 +50,6 @@ import {
 } from "../packages/probes-host/src/host/swap.ts";
 import { leastFabricCards } from "../packages/probes-host/src/parts/card-lacks.ts";
 import { linksEverySeconds } from "../packages/probes-host/src/parts/parts-probe.ts";
-import { bootSeconds } from "../packages/probes-host/src/parts/pci-cards.ts";
 import { silentSeconds } from "../packages/probes-host/src/storage/network-mounts.ts";
 import { leastSeconds } from "../packages/protocol/src/health/rank-patience.ts";
 

@@ -17,6 +17,7 @@ import {
   type WatchedProbe,
   watchedProbe,
 } from "@ringrift/probes";
+import { createBootCheck } from "@ringrift/probes/internal";
 import type { ProgramContext } from "@ringrift/program";
 import { type HealthCheckable, HealthCheckBase } from "@ringrift/protocol";
 import { createAgentCheck } from "./agent-check.ts";
@@ -110,6 +111,7 @@ export function createHostChecks(options: HostChecksOptions): HostChecks {
   const custom = createCustomChecks(config, nowSeconds);
 
   const isUnderTest = createValidationCheck(config);
+  const isBooting = createBootCheck(join(config.hostRoot, "proc"));
   const watched = new WeakMap<Probe, WatchedProbe>();
   function watch(probe: Probe): WatchedProbe {
     const known = watched.get(probe);
@@ -119,6 +121,7 @@ export function createHostChecks(options: HostChecksOptions): HostChecks {
       openBefore: report.openBefore(probe.name),
       wasLateSince: options.wasLateSince,
       isUnderTest,
+      isBooting,
     });
     watched.set(probe, next);
     return next;

@@ -36,6 +36,14 @@ describe("the host's report", () => {
     expect(create().takeDelta(start)).toBeNull();
   });
 
+  it("lists a check as pending while it waits for the host to boot", () => {
+    const report = create();
+    report.addOutcome({ ...run("parts", "unknown"), isPending: true }, start);
+    expect(report.takeDelta(start)?.pendingChecks).toEqual(["parts"]);
+    report.addOutcome(run("parts"), start);
+    expect(report.takeDelta(start)?.pendingChecks).toEqual([]);
+  });
+
   it("holds in a delta only the checks that ran again and the facts that changed", () => {
     const report = create();
     report.addOutcome({ ...run("cpu"), resources: { cpuCores: 8 } }, start);

@@ -198,7 +198,9 @@ export function createHostReport(options: HostReportOptions): HostReport {
       const faults = named(found);
       checks.set(check, report);
       fresh.add(check);
-      if (pending.delete(check)) set({ pendingChecks: [...pending] });
+      // While a check is pending, servers neither resolve the node's alerts nor return it to service.
+      if (outcome.isPending === true) set({ pendingChecks: [...pending.add(check)] });
+      else if (pending.delete(check)) set({ pendingChecks: [...pending] });
       tellNew(check, faults, nowSeconds);
       condition.observe({ check, state, faults, unseenFaults }, nowSeconds);
       if (gpuErrors !== undefined) {

@@ -1,5 +1,6 @@
 // For RingRift packages only. These names can change in any version.
 
+export { bootSeconds, createBootCheck } from "./boot-grace.ts";
 export { type Check, type Clock, gpuReading, probeOf, reading, type Started } from "./check.ts";
 export {
   distinctFaults,

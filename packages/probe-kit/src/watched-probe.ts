@@ -1,4 +1,5 @@
 import type { Fault } from "@ringrift/protocol";
+import { isStartupFault } from "./boot-grace.ts";
 import { faultKey, reasonOfFaults, stateOfFaults } from "./check-faults.ts";
 import { confirmFaults, heldBefore } from "./confirmed-faults.ts";
 import { withConfirmedFaults } from "./confirmed-gpu.ts";
@@ -20,6 +21,8 @@ export interface WatchOptions {
   readonly wasLateSince?: (seconds: number) => boolean;
   /** Whether a validation is running. The effects of its load then open no new faults. */
   readonly isUnderTest?: () => boolean;
+  /** Whether the host is booting. A component that is not up yet then opens no new fault. */
+  readonly isBooting?: () => boolean;
 }
 
 /** A check that runs again and again. */
@@ -38,6 +41,25 @@ export interface WatchedProbe {
 export function watchedProbe(probe: Probe, options: WatchOptions): WatchedProbe {
   const { nowSeconds, openBefore = [], wasLateSince = () => false, isUnderTest = () => false } = options;
   let held = heldBefore(openBefore);
+  const earlier = held.open;
+  let isPending = false;
+
+  /** Runs after confirmation, so that a component that stays down is a fault as soon as the grace period ends. */
+  function withBootGrace(outcome: ProbeOutcome): ProbeOutcome {
+    const isBooting = options.isBooting?.() ?? false;
+    if (!isBooting && !isPending) return outcome;
+    const isUnconfirmed = (fault: Fault): boolean => (held.open.get(faultKey(fault))?.held.worse ?? 0) > 0;
+    const isAwaited = (fault: Fault): boolean =>
+      isBooting &&
+      isStartupFault(fault) &&
+      (fault.severity !== "info" || isUnconfirmed(fault)) &&
+      !earlier.has(faultKey(fault)) &&
+      probe.isSaidOutright?.(fault) !== true;
+    isPending = outcome.isPending === true || outcome.faults.some(isBooting ? isAwaited : isUnconfirmed);
+    if (!isPending) return outcome;
+    const faults = outcome.faults.map((fault) => (isAwaited(fault) ? asBootNote(fault) : fault));
+    return asPending(withFaults(outcome, faults));
+  }
 
   function confirm(found: ProbeOutcome, isLate: boolean): ProbeOutcome {
     const outcome = isLate ? withoutTimeouts(found) : found;
@@ -90,13 +112,24 @@ export function watchedProbe(probe: Probe, options: WatchOptions): WatchedProbe 
       const startedAt = nowSeconds();
       const wasUnderTest = isUnderTest();
       const outcome = await runProbe(probe, nowSeconds);
-      return confirm(withoutTestLoad(outcome, wasUnderTest), wasLateSince(startedAt));
+      return withBootGrace(confirm(withoutTestLoad(outcome, wasUnderTest), wasLateSince(startedAt)));
     },
     poll: async () => {
       const outcome = (await probe.poll?.()) ?? null;
-      return outcome === null ? null : confirm(withoutTestLoad(outcome, false), false);
+      return outcome === null ? null : withBootGrace(confirm(withoutTestLoad(outcome, false), false));
     },
   };
+}
+
+function asBootNote({ drainAdvice: _, ...fault }: Fault): Fault {
+  return { ...fault, severity: "info", action: "Wait for the node to finish booting." };
+}
+
+function asPending(outcome: ProbeOutcome): ProbeOutcome {
+  const { report } = outcome;
+  if (report.state === "degraded" || report.state === "unhealthy") return { ...outcome, isPending: true };
+  const reason = "waiting for the node to finish booting";
+  return { ...outcome, isPending: true, report: { ...report, state: "unknown", reason } };
 }
 
 /** A critical fault that was found as a warning was not found. */

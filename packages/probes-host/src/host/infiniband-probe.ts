@@ -141,7 +141,14 @@ function start({ sysRoot, parts, nowSeconds, readSlots }: InfinibandNeeds): Star
       const uplinks =
         slots?.isBooting === false ? uplinkFaults(await readUplinks(sysRoot, slots, signal), parts) : [];
       const faults = [...judgement.faults, ...flapping.faults, ...uplinks, ...transportFaults(trends, ports)];
-      return { judgement: { ...judgement, faults }, isUndecided: (fault) => awaitsSamples(trends, fault) };
+      const isBooting = slots?.isBooting === true;
+      const isOfUplink = ({ kind, subject }: Fault): boolean =>
+        kind === "port_down" && subject.startsWith("card:");
+      return {
+        judgement: { ...judgement, faults },
+        isPending: isBooting && ofCards.length > 0,
+        isUndecided: (fault) => awaitsSamples(trends, fault) || (isBooting && isOfUplink(fault)),
+      };
     },
   };
 }

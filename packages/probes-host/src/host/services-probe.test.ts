@@ -159,7 +159,10 @@ describe("the fabric manager", () => {
     expect(await withSwitch("vfio-pci").start().find("services")).toEqual([]);
     const booting = withSwitch();
     booting.write({ "proc/uptime": "60.00 1.00" });
-    expect(await booting.start().find("services")).toEqual([]);
+    expect(await booting.start().run("services")).toMatchObject({
+      isPending: true,
+      faults: [{ severity: "info" }],
+    });
     const host = withSwitch();
     const agent = host.start();
     expect(await agent.find("services")).toEqual(needed);

@@ -107,7 +107,7 @@ function start(options: ServicesOptions & Clock): Started {
     const others = judged.filter(({ name }) => name !== fabricManager);
     if (found === true) return [...others, { name: fabricManager, running: true }];
     if (manager !== undefined) return [...others, { ...manager, isNeeded: true }];
-    return slots.isBooting ? others : [...others, { name: fabricManager, running: found, isNeeded: true }];
+    return [...others, { name: fabricManager, running: found, isNeeded: true, isEarly: slots.isBooting }];
   }
 
   /** What systemd does not start by itself comes late in a boot. */
@@ -133,7 +133,8 @@ function start(options: ServicesOptions & Clock): Started {
       const hasSystemd = existsSync(join(runRoot, "systemd/system"));
       const read = await (hasSystemd ? readUnits(signal) : talosKubelet(sysRoot, signal));
       const units = withoutAccepted(await withCards(await withBoot(read, signal), signal));
-      if (hasSystemd || units.length > 0) return { judgement: judgeServices(units) };
+      if (hasSystemd || units.length > 0)
+        return { judgement: judgeServices(units), isPending: units.some(({ isEarly }) => isEarly) };
       return {
         judgement: { faults: [], absence: "not_applicable", reason: "this host does not use systemd" },
       };

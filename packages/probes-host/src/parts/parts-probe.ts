@@ -25,7 +25,7 @@ import { createMemoryCheck } from "./memory-size.ts";
 import { createSlotReader, type ReadSlots } from "./pci-cards.ts";
 import { readPciLinks } from "./pci-links.ts";
 import { checkProcessors } from "./processors.ts";
-import { findShortPorts } from "./short-ports.ts";
+import { awaitsBondMember, findShortPorts } from "./short-ports.ts";
 import { type PciLink, slowLinkFaults } from "./slow-links.ts";
 
 /** Links rarely change, and each card is asked for its own. */
@@ -116,7 +116,14 @@ function start(options: PartsProbeOptions): Started {
         counted(drives.length, "NVMe drive"),
         counted(mounts.parts.length, "mount"),
       ].join(", ");
+      const isSkipped = ({ kind, subject }: Fault): boolean =>
+        kind === "pcie_acs_enabled" ||
+        (kind === "port_down" && !ports.some(({ name, size }) => subject === `port:${name}` && size !== 0));
       return {
+        ...(slots.isBooting && {
+          isPending: cards.faults.length > 0 || awaitsBondMember(parts, ethernet),
+          isUndecided: isSkipped,
+        }),
         judgement: {
           faults: [
             ...joinPartFaults(portFaults, "Ethernet ports are down or slow"),

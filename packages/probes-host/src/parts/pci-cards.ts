@@ -1,6 +1,11 @@
 import { existsSync, readlinkSync } from "node:fs";
 import { basename, join } from "node:path";
-import { type HostTrees, listKernelFolder, readIfPossible } from "@ringrift/probe-kit/internal";
+import {
+  createBootCheck,
+  type HostTrees,
+  listKernelFolder,
+  readIfPossible,
+} from "@ringrift/probe-kit/internal";
 import { type Card, type CardKind, kindOfCard, type Slots } from "./cards.ts";
 
 /** Reads what is in the slots of the host. */
@@ -9,8 +14,6 @@ export type ReadSlots = (signal: AbortSignal) => Promise<Slots>;
 type Identity = Pick<Card, "address" | "kind" | "model">;
 
 const maxCards = 256;
-/** Drivers are loaded one after another, and that of a GPU may be built first. */
-export const bootSeconds = 300;
 
 /** The folders that a driver makes in that of its card. They stay while their device is in the namespace of a pod. */
 const deviceFolders: Readonly<Partial<Record<CardKind, readonly string[]>>> = {
@@ -28,7 +31,7 @@ export function createSlotReader({
 }: Pick<HostTrees, "sysRoot" | "procRoot" | "hostRoot">): ReadSlots {
   const root = join(sysRoot, "bus/pci/devices");
   let known: { readonly names: string; readonly cards: readonly Identity[] } = { names: "", cards: [] };
-  let isBooting = true;
+  const isBooting = createBootCheck(procRoot);
 
   async function readCard(card: Identity, signal: AbortSignal): Promise<Card> {
     const folder = `${root}/${card.address}`;
@@ -49,16 +52,12 @@ export function createSlotReader({
     const addresses = (await listKernelFolder(root, signal).catch(() => null)) ?? [];
     const names = addresses.join(" ");
     if (names !== known.names) known = { names, cards: await identify(root, addresses, signal) };
-    if (isBooting) {
-      const uptime = await readIfPossible(join(procRoot, "uptime"), signal);
-      isBooting = Number.parseFloat(uptime ?? "") < bootSeconds;
-    }
     const cards = await Promise.all(known.cards.map((card) => readCard(card, signal)));
     const hasAmd = cards.some(({ kind }) => kind === "amd-gpu" || kind === "amd-display");
     return {
       cards,
       isKnown: addresses.length > 0,
-      isBooting,
+      isBooting: isBooting(),
       hasVerbs: cards.some(({ hasVerbs }) => hasVerbs) || existsSync(join(sysRoot, "class/infiniband_verbs")),
       hasKfd: hasAmd && [join(sysRoot, "class/kfd"), join(hostRoot, "dev/kfd")].some(existsSync),
     };

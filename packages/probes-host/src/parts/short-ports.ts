@@ -25,3 +25,10 @@ export function findShortPorts(
     .map((part) => ({ part, wanted: 1, by: "others" as const, now: 0 }));
   return [...short, ...shortBonded, ...neverUp];
 }
+
+/** Whether a bond member of the baseline is not up yet. */
+export function awaitsBondMember(parts: HostParts, { bonded }: EthernetPorts): boolean {
+  return parts
+    .known("bond-member")
+    .some(({ id, size }) => size !== 0 && !bonded.some((port) => port.id === id && port.size !== 0));
+}
