@@ -40,6 +40,8 @@ export interface Overview extends LeaderStep, NotificationSource, Answers {
   wasGateAsked(): boolean;
   /** What operators decided, as far as this program can read it. */
   operatorDecisions(): OperatorDecisions;
+  /** False while a newer decision may exist that this server has not confirmed or cannot read. */
+  areDecisionsCurrent(): boolean;
   /** The same as the text that the servers agree on. */
   agreedValue(): string;
   /** The leader's last decision; null where none has come for 5 s. */
@@ -90,12 +92,14 @@ export function createOverview(options: OverviewOptions): Overview {
     },
     wasGateAsked: () => questions.wasAsked(nowSeconds()),
     operatorDecisions: () => operators.decisions,
+    areDecisionsCurrent: () => operators.areCurrent,
     agreedValue: () => operators.text,
     decided: () => decision.fresh(nowSeconds()),
     toSave: () => ({
       ...savedOverview(orchestrator.knownNodes(), decision.last),
       nodeListRevision: agents.revision(),
     }),
-    urgentPart: () => `${agents.revision().number} ${urgentPart(decision.last)}`,
+    urgentPart: () =>
+      `${agents.revision().number} ${urgentPart(decision.last)}`,
   };
 }

@@ -72,6 +72,7 @@ export class RecoveryServer {
     });
     this.#tasks = createTestRunner(recovery);
     recovery.addRoutes(this.#app);
+    overview.onMeshEvent({ type: "agreed", agreed: { value: "", stamp: "1.1", confirmed: true } });
     this.host.at(0);
     this.elect("server-1");
   }
@@ -99,10 +100,11 @@ export class RecoveryServer {
       if (seconds > 10) this.host.at(second);
       this.host.report("server-1", { bootId: this.serverBootId });
       for (const agent of [this.node, this.peer]) {
-        const { id, faults, bootId, maintenance } = agent.health();
+        const { id, faults, labels, bootId, maintenance } = agent.health();
         const report = {
           state: faults.length > 0 ? "unhealthy" : "healthy",
           faults,
+          labels,
           bootId,
           maintenance,
         } as const;

@@ -16,6 +16,7 @@ import type { SchedulerConnection } from "@ringrift/scheduler/internal";
 import { sendAgentRequest } from "../nodes/daemon-routes.ts";
 import type { Task, TaskRunner } from "../tasks/task-runner.ts";
 import { addDrainRoutes } from "./drain-routes.ts";
+import { rebootPostponement } from "./reboot-postponement.ts";
 import { hostsServer } from "./server-hosts.ts";
 import { addValidationRoutes, stopTestsForUndrain, type ValidationParts } from "./validation-routes.ts";
 
@@ -72,6 +73,7 @@ export class ServerRecovery {
           overview.orchestrator.getNodes().filter(({ role }) => role === "server"),
           mesh.servers().map(({ url }) => url),
         ),
+      rebootPostponement: (node) => rebootPostponement(node, overview),
       assertLeader: () => this.#assertMayAct(),
       log: (level, text) => context.log[level](text),
     };

@@ -117,6 +117,17 @@ describe("a reboot", () => {
     expect(await execute({ ...approve, alert: "a2" })).toBe("node");
   });
 
+  it("can be approved again only if its approval was canceled unused", async () => {
+    const { execute, host } = startAgent();
+    const cancel = { type: "cancel_reboot", alert: "a1" } as const;
+    const results = [];
+    for (const order of [approve, cancel, reboot, approve, reboot, cancel, approve])
+      results.push(await execute(order));
+    const refused = "REBOOT_UNAVAILABLE";
+    expect(results).toEqual(["node", undefined, refused, "node", undefined, refused, "REBOOT_REPEATED"]);
+    expect(host.reboot).toHaveBeenCalledOnce();
+  });
+
   it("is left only to Slurm, once, if the node has no reboot command", async () => {
     const { execute } = startAgent({ hasRebootCommand: false });
     expect(await execute({ ...approve, scheduler: "kubernetes" })).toBe("REBOOT_UNAVAILABLE");

@@ -21,7 +21,8 @@ type RebootRequest = Extract<MaintenanceOrder, { type: "approve_reboot" }>;
 export class NodeMaintenance {
   readonly #ports: MaintenancePorts;
   #run: ValidationRun | null = null;
-  #approval: (RebootRequest & { readonly expiresAt: number }) | null = null;
+  #approval: (RebootRequest & { readonly expiresAt: number; readonly by: "node" | "scheduler" }) | null =
+    null;
 
   constructor(ports: MaintenancePorts) {
     this.#ports = ports;
@@ -59,6 +60,7 @@ export class NodeMaintenance {
     if (order.type === "validate") await this.#validate(order.request);
     else if (order.type === "save_evidence") this.#saveEvidence(order.alert);
     else if (order.type === "reboot") this.#reboot(order.alert);
+    else if (order.type === "cancel_reboot") await this.#cancelReboot(order.alert);
     else if (order.type === "renew") run?.renew();
     else if (order.type === "compare") run?.compare(order.peers);
     else if (order.type === "abort" && run !== null) await this.abort(order.reason);
@@ -142,17 +144,30 @@ export class NodeMaintenance {
     this.#assertIdle(inspection);
     const problem = await update({ reboot: { alert } });
     if (problem !== null) throw unavailable(`The agent cannot record the reboot. ${problem}`);
-    if (!inspection.hasRebootCommand) return "scheduler";
-    this.#approval = { ...request, expiresAt: nowSeconds() + approvalSeconds };
-    return "node";
+    const by = inspection.hasRebootCommand ? "node" : "scheduler";
+    this.#approval = { ...request, by, expiresAt: nowSeconds() + approvalSeconds };
+    return by;
   }
 
-  #reboot(alert: string): void {
-    const { host, update, nowSeconds } = this.#ports;
+  #takeApproval(alert: string): RebootRequest & { readonly by: "node" | "scheduler" } {
+    const { nowSeconds } = this.#ports;
     const approval = this.#approval;
     this.#approval = null;
     if (approval?.alert !== alert || nowSeconds() > approval.expiresAt)
       throw unavailable("The reboot approval has expired.");
+    return approval;
+  }
+
+  async #cancelReboot(alert: string): Promise<void> {
+    this.#takeApproval(alert);
+    await this.#ports.update({ reboot: undefined });
+  }
+
+  #reboot(alert: string): void {
+    const { host, update } = this.#ports;
+    const approval = this.#takeApproval(alert);
+    if (approval.by !== "node")
+      throw unavailable("The node's maintenance configuration has no rebootCommand.");
     host
       .reboot(approval.bootId)
       .catch((error: unknown) =>

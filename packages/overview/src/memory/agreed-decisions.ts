@@ -10,6 +10,7 @@ import { RingRiftError } from "@ringrift/protocol";
 export class AgreedDecisions {
   #stamp: readonly [number, number] = [0, 0];
   #confirmed = false;
+  #isLatestConfirmed = false;
   #fault: string | null = null;
   #text = "";
   #decisions = readDecisions("");
@@ -29,6 +30,11 @@ export class AgreedDecisions {
     return this.#confirmed;
   }
 
+  /** False while newer decisions may exist: the latest value is unconfirmed or unreadable. */
+  get areCurrent(): boolean {
+    return this.#isLatestConfirmed && this.#fault === null;
+  }
+
   /**
    * Why the newest decisions could not be read, so that the earlier ones count; null while they
    * could.
@@ -39,6 +45,7 @@ export class AgreedDecisions {
 
   /** @returns false where nothing changed */
   take(agreed: AgreedView): boolean {
+    this.#isLatestConfirmed = agreed.confirmed;
     // What a leader has just begun to write may yet come to nothing.
     if (!agreed.confirmed && this.#confirmed) return false;
     const stamp = numbers(agreed.stamp);

@@ -42,6 +42,8 @@ export const maintenanceOrderSchema = z.discriminatedUnion("type", [
   }),
   /** Runs the node's reboot command. Valid once, and only just after the approval. */
   z.object({ type: z.literal("reboot"), alert }),
+  /** Returns an unused approval, so that the repair can request another. Agents up to 0.2.0 respond that they are too old. */
+  z.object({ type: z.literal("cancel_reboot"), alert }),
   /** Changes nothing. Agents up to 0.2.0 respond that they are too old. */
   z.object({ type: z.literal("list_slurm_jobs") }),
 ]);
@@ -49,7 +51,7 @@ export type MaintenanceOrder = Shape<typeof maintenanceOrderSchema>;
 
 export const maintenanceAnswerSchema = z.object({
   maintenance: maintenanceSchema,
-  /** Who performs the reboot. The agent sends this at most once per repair. */
+  /** Who performs the reboot. The agent sends this at most once per repair, unless the approval is canceled. */
   rebootBy: z.enum(["node", "scheduler"]).optional(),
   /** The result of `list_slurm_jobs`. Null if the agent cannot see all processes. */
   slurmJobs: z.array(id).max(1000).nullish(),

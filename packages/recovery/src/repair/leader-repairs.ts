@@ -13,7 +13,9 @@ import type { Attempt } from "./step-rules.ts";
 
 export type LeaderRepairsOptions = LeaderOptions &
   MaintenanceLinks &
-  Pick<RepairFacts, "mayRepair" | "hostsServer">;
+  Pick<RepairFacts, "mayRepair" | "hostsServer" | "rebootPostponement">;
+
+type Outcome = Pick<Attempt, "result" | "detail">;
 
 const retrySeconds = 10;
 const permanentErrors: ReadonlySet<string> = new Set([
@@ -68,8 +70,10 @@ export class LeaderRepairs {
     });
     if (JSON.stringify(repairs) !== JSON.stringify(memory.repairs))
       cluster.setRecovery({ ...memory, repairs }, events);
-    for (const [id, { step, alert }] of this.#attempts)
+    for (const [id, { step, alert, result, retryAt }] of this.#attempts) {
+      if (result === "postponed" && nowSeconds() < retryAt) continue;
       if (!orders.some((order) => order.step === step && order.alert === alert)) this.#attempts.delete(id);
+    }
     return orders;
   }
 
@@ -83,32 +87,30 @@ export class LeaderRepairs {
   async #attempt(order: RepairOrder): Promise<void> {
     const { nowSeconds, wallSeconds } = this.#options;
     const { step, alert, node } = order;
-    const outcome = await this.#carryOut(order).then(
-      (detail) => ({ result: "accepted", detail }) as const,
-      (error: unknown) => {
-        const isPermanent = error instanceof RingRiftError && permanentErrors.has(error.code);
-        if (isPermanent || error instanceof SchedulerError) this.#options.onFailure?.();
-        return { result: isPermanent ? "failed" : "refused", detail: problemText(error) } as const;
-      },
-    );
+    const outcome = await this.#carryOut(order).catch((error: unknown) => {
+      const isPermanent = error instanceof RingRiftError && permanentErrors.has(error.code);
+      if (isPermanent || error instanceof SchedulerError) this.#options.onFailure?.();
+      return { result: isPermanent ? "failed" : "refused", detail: problemText(error) } as const;
+    });
     const since = this.#attempts.get(node.id)?.since ?? wallSeconds();
     this.#attempts.set(node.id, { ...outcome, step, alert, since, retryAt: nowSeconds() + retrySeconds });
   }
 
-  /** @returns the text for the timeline */
-  async #carryOut(order: RepairOrder): Promise<string> {
+  async #carryOut(order: RepairOrder): Promise<Outcome> {
     const { step, node, alert } = order;
     const empty = await this.#confirm(order);
     if (step === "reboot") return await this.#reboot(order, empty);
     if (step === "validate") await startValidation(this.#options, node.id, empty, "");
     else await this.#options.send(node.id, { type: "save_evidence", alert });
-    return "";
+    return { result: "accepted", detail: "" };
   }
 
   /** The agent approves once, so a failure after the approval is never retried. */
-  async #reboot(order: RepairOrder, { ref, drain: { scheduler } }: EmptyNode): Promise<string> {
-    const { send, log } = this.#options;
+  async #reboot(order: RepairOrder, { ref, drain: { scheduler } }: EmptyNode): Promise<Outcome> {
+    const { send, log, rebootPostponement } = this.#options;
     const { alert, node } = order;
+    const early = rebootPostponement(node.id);
+    if (early !== null) return { result: "refused", detail: early };
     const { rebootBy } = await send(node.id, {
       type: "approve_reboot",
       alert,
@@ -119,18 +121,34 @@ export class LeaderRepairs {
     try {
       // The approval can take seconds.
       const empty = await this.#confirm(order);
+      const late = rebootPostponement(node.id);
+      if (late !== null) return await this.#cancelReboot(order, late);
       if (rebootBy === "node") await send(node.id, { type: "reboot", alert });
       else if (rebootBy === "scheduler") await this.#options.inventory.reboot(empty.ref);
       else throw new Error("No reboot method is available.");
     } catch (error) {
       if (error instanceof RingRiftError && error.code === "NO_ANSWER")
-        return "The node did not confirm the reboot request. It is never repeated.";
+        return {
+          result: "accepted",
+          detail: "The node did not confirm the reboot request. It is never repeated.",
+        };
       throw new RingRiftError(`The reboot request failed and is never repeated. ${problemText(error)}`, {
         code: "REBOOT_FAILED",
       });
     }
     log("info", `${node.id} reboot requested for alert ${alert}`);
-    return `Requested through ${rebootBy === "node" ? "the node's reboot command" : schedulerNames[scheduler]}.`;
+    const method = rebootBy === "node" ? "the node's reboot command" : schedulerNames[scheduler];
+    return { result: "accepted", detail: `Requested through ${method}.` };
+  }
+
+  async #cancelReboot({ node, alert }: RepairOrder, reason: string): Promise<Outcome> {
+    try {
+      await this.#options.send(node.id, { type: "cancel_reboot", alert });
+      return { result: "postponed", detail: reason };
+    } catch (error) {
+      const detail = `The reboot was postponed, but its approval could not be canceled. Reboot the node manually. ${problemText(error)}`;
+      return { result: "failed", detail };
+    }
   }
 
   /** @throws RingRiftError unless the node is empty and drained for this repair right now */

@@ -26,6 +26,8 @@ export interface RepairFacts extends Pick<RecoveryFacts, "now" | "leadsForSecond
   readonly attempts: ReadonlyMap<string, Attempt>;
   readonly mayRepair: (kind: string) => boolean;
   readonly hostsServer: (node: RecoveryNode) => boolean;
+  /** Why an operator's decision, such as a silence, postpones the node's reboot. */
+  readonly rebootPostponement: (node: string) => string | null;
 }
 
 export interface RepairOrder {
@@ -127,7 +129,7 @@ function advance(
     node,
     attempt: attempt?.step === current.step ? attempt : undefined,
     veto: () => rebootVeto(repair, node, memory, facts),
-    brake: () => rebootBrake(facts, memory.repairs ?? [], facts.limits),
+    brake: () => facts.rebootPostponement(node.id) ?? rebootBrake(facts, memory.repairs ?? [], facts.limits),
     undrainProblem: memory.undrained.find((each) => each.node === node.id)?.reason,
   });
   const next = withVerdict(repair, verdict, now);

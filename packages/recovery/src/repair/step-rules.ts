@@ -20,8 +20,8 @@ const jobRecordSeconds = 30;
 /** The result of the leader's latest order for a node. */
 export interface Attempt {
   readonly step: RepairStepName;
-  /** `refused`: it can be retried. */
-  readonly result: "accepted" | "refused" | "failed";
+  /** `refused`: it can be retried. `postponed`: likewise, and the agent has canceled its approval. */
+  readonly result: "accepted" | "refused" | "postponed" | "failed";
   readonly detail: string;
   /** When the first order of this step was sent. */
   readonly since: number;
@@ -82,7 +82,9 @@ function judgeEvidence(facts: StepFacts): StepVerdict {
 
 function judgeReboot(facts: StepFacts): StepVerdict {
   const { repair, drain, node, current, attempt, now } = facts;
-  const approval = node.maintenance?.reboot?.alert === repair.alert ? node.maintenance.reboot : undefined;
+  // The node's report can still show an approval that was just canceled.
+  const reported = attempt?.result === "postponed" ? undefined : node.maintenance?.reboot;
+  const approval = reported?.alert === repair.alert ? reported : undefined;
   const isStarted = current.state === "running" || attempt?.result === "accepted";
   if (isLaterBoot(drain, node.bootId))
     return isStarted || approval !== undefined

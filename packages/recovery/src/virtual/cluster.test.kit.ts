@@ -156,6 +156,7 @@ export class VirtualCluster<Node extends VirtualNode> {
       wallSeconds: () => this.now,
       mayDrain: () => this.mode !== "advise",
       mayRepair: () => this.mode === "repair",
+      rebootPostponement: () => null,
       hostsServer: ({ id }) => this.serverHosts.has(id),
       assertLeader: () => {
         if (!this.hasLease) throw new Error("This server is not the leader.");

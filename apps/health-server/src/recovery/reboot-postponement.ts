@@ -1,0 +1,20 @@
+import { labelsOf, silenceOf } from "@ringrift/orchestrator";
+import type { Overview } from "@ringrift/overview";
+
+/** Why a node's automatic reboot must wait: a silence covers the whole node, or the silences are unknown. */
+export function rebootPostponement(node: string, overview: Overview): string | null {
+  if (!overview.areDecisionsCurrent()) return "Waiting for the servers to confirm the current silences.";
+  const health = overview.orchestrator.getNodeHealth(node);
+  const { silences } = overview.operatorDecisions();
+  // Only a silence of every kind matches the empty kind.
+  const silence = silenceOf(
+    { node, kind: "" },
+    health === null ? {} : labelsOf(health),
+    silences,
+    overview.wallSeconds(),
+  );
+  return (
+    silence &&
+    `Silence ${silence.id} covers the node. The repair continues when it expires, or after: ringrift unsilence ${silence.id}`
+  );
+}
