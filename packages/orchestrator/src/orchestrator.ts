@@ -28,10 +28,11 @@ import {
 import type { Repair } from "@ringrift/protocol/internal";
 import type { Retirement } from "./decisions/retirements.ts";
 import { LikeHosts } from "./like-hosts/like-hosts.ts";
+import { NodeBoots } from "./node-boots.ts";
 import { countsOn, isAgentRefused, isAgentStopped, nodeHealth, noFullReportSeconds } from "./node-health.ts";
 import { withPodAdvice } from "./pod-advice.ts";
 import { eventReason } from "./reason.ts";
-import { withRepairFault } from "./repair-fault.ts";
+import { inspectionFaults, withRepairFault } from "./repair-fault.ts";
 import { RetiredNodes } from "./retired-nodes.ts";
 import type { AlertRules } from "./rules/alert-rule.ts";
 import { RuleFaults } from "./rules/rule-faults.ts";
@@ -46,6 +47,10 @@ export interface OrchestratorOptions {
   readonly repairOf?: (node: string) => Repair | undefined;
   /** Whether a node is drained or has been ordered to reboot, so that its shutdown is expected. */
   readonly isInMaintenance?: (node: string) => boolean;
+  /** The faults that a reboot has hidden, and that keep the node drained. */
+  readonly heldFaultsOf?: (node: string) => readonly OpenFault[];
+  /** Whether an automatic repair ended this boot of the node. */
+  readonly wasRebootOrdered?: (node: Pick<NodeRecord, "id" | "maintenance">, boot: string) => boolean;
 }
 
 /** What the list of servers says of a server, by its node id. */
@@ -56,6 +61,8 @@ interface ServerStanding {
 }
 
 const maxProviders = 1000;
+/** An agent reports as soon as it has connected. */
+const firstReportSeconds = 10;
 /** A node that has been away for longer is not compared with others. */
 const comparedSeconds = 86_400;
 
@@ -78,11 +85,14 @@ const comparedSeconds = 86_400;
 export class HealthCheckOrchestrator {
   /** What the alert rules of a user find and change. */
   readonly rules: RuleFaults = new RuleFaults(() => this.#changed());
+  readonly boots: NodeBoots = new NodeBoots();
   readonly #thresholds: ThresholdValues;
   readonly #sink: OrchestratorOptions["emit"];
   readonly #isInPod: boolean;
   readonly #repairOf: OrchestratorOptions["repairOf"];
   readonly #isInMaintenance: OrchestratorOptions["isInMaintenance"];
+  readonly #heldFaultsOf: NonNullable<OrchestratorOptions["heldFaultsOf"]>;
+  readonly #wasRebootOrdered: NonNullable<OrchestratorOptions["wasRebootOrdered"]>;
   readonly #monitor: ClusterMonitor;
   readonly #retired = new RetiredNodes();
   readonly #likeHosts = new LikeHosts();
@@ -102,6 +112,8 @@ export class HealthCheckOrchestrator {
     this.#isInPod = options.isInPod ?? false;
     this.#repairOf = options.repairOf;
     this.#isInMaintenance = options.isInMaintenance;
+    this.#heldFaultsOf = options.heldFaultsOf ?? (() => []);
+    this.#wasRebootOrdered = options.wasRebootOrdered ?? (() => false);
     this.#monitor = createClusterMonitor({
       reportStaleSeconds: this.#thresholds.REPORT_STALE_SECONDS,
       ...(options.maxNodes === undefined ? {} : { maxNodes: options.maxNodes }),
@@ -197,6 +209,8 @@ export class HealthCheckOrchestrator {
     const record = this.#monitor.node(nodeId, nowSeconds);
     if (!isTaken || record === null) return;
     this.#retired.reported(nodeId);
+    const reboot = this.boots.applyReport(record, nowSeconds, (boot) => this.#wasRebootOrdered(record, boot));
+    if (reboot !== null) this.#emit(reboot);
     this.#likeHosts.take(nodeId, report);
     const { checks, full } = report;
     this.rules.judge(record, { checks, full, pendingChecks: record.pendingChecks }, nowSeconds);
@@ -220,6 +234,14 @@ export class HealthCheckOrchestrator {
   awaitsFullReport(id: string): boolean {
     const record = this.#monitor.node(id, this.#nowSeconds);
     return record !== null && !record.hasFullReport && record.reportsForSeconds <= noFullReportSeconds;
+  }
+
+  /** True for a few seconds between a node's reconnection and its first report. */
+  awaitsBootId(id: string): boolean {
+    const record = this.#monitor.node(id, this.#nowSeconds);
+    return (
+      record?.link === "alive" && record.answersSeconds < firstReportSeconds && this.boots.isOutdated(id)
+    );
   }
 
   /** For what else the mesh says of refused nodes. */
@@ -392,7 +414,8 @@ export class HealthCheckOrchestrator {
 
   /** As with a daemon that fails: the node is degraded and takes work. */
   #hasFoundFault(record: NodeRecord): boolean {
-    if (this.#repairOf?.(record.id)?.state === "failed") return true;
+    if (this.#repairOf?.(record.id)?.state === "failed" || this.#heldFaultsOf(record.id).length > 0)
+      return true;
     return this.#foundFaults(record).some(({ severity }) => severity !== "info");
   }
 
@@ -434,7 +457,12 @@ export class HealthCheckOrchestrator {
       retired,
       isInMaintenance: this.#isInMaintenance?.(record.id) ?? false,
       withRepair: (faults) =>
-        withRepairFault(faults, record.link, this.#repairOf?.(record.id), this.#nowSeconds),
+        withRepairFault(
+          [...faults, ...inspectionFaults(record.id, this.#heldFaultsOf(record.id))],
+          record.link,
+          this.#repairOf?.(record.id),
+          this.#nowSeconds,
+        ),
       hasFreshReport: isLinked ? this.#isFresh(record) : isAgentStopped(record) && countsOn(record),
       changed: (fault) => this.rules.changed(this.#isInPod ? withPodAdvice(fault, record.id) : fault),
     });
@@ -444,6 +472,7 @@ export class HealthCheckOrchestrator {
     const previous = this.#lastLink.get(id);
     if (previous === link) return;
     this.#lastLink.set(id, link);
+    this.boots.applyLink(id, link);
     const refusal = link === "alive" ? undefined : this.#monitor.node(id, this.#nowSeconds)?.refusal;
     const data = { nodeId: id, reason: eventReason(refusal?.summary ?? reason) };
     if (link === "suspect") this.#emit({ name: "NODE_SUSPECT", data });
@@ -486,6 +515,7 @@ export class HealthCheckOrchestrator {
       for (const id of kept.keys()) if (!isKnown(id)) kept.delete(id);
     this.#retired.keepOnly(isKnown);
     this.rules.keepOnly(isKnown);
+    this.boots.keepOnly(isKnown);
     this.#likeHosts.keepOnly(isKnown);
   }
 

@@ -1,6 +1,6 @@
 // core: pure
 import { createFault, faultCatalog, type LinkState, type OpenFault } from "@ringrift/protocol";
-import { isRebooting, type Repair, shellWord } from "@ringrift/protocol/internal";
+import { clip, isRebooting, type Repair, shellWord } from "@ringrift/protocol/internal";
 
 const absences: ReadonlySet<string> = new Set([
   "node_down",
@@ -20,7 +20,7 @@ export function withRepairFault(
   if (repair === undefined || last === undefined) return faults;
   const others = faults.filter(({ kind }) => !absences.has(kind));
   const ageSeconds = Math.max(0, Math.round(now - last.at));
-  if (repair.state === "failed") {
+  if (repair.state === "failed" && !faults.some(({ kind }) => kind === "inspection_required")) {
     const summary = `automatic repair failed at the ${last.step} step`;
     const action = faultCatalog.repair_failed.action.replaceAll("NODE", () => shellWord(repair.node));
     const fault = createFault("repair_failed", "node", summary, { action, evidence: last.detail });
@@ -32,4 +32,17 @@ export function withRepairFault(
     { ...createFault("node_rebooting", "node", "rebooting for an automatic repair"), ageSeconds },
     ...others,
   ];
+}
+
+/** The fault that keeps a node drained after a reboot has hidden these faults. */
+export function inspectionFaults(node: string, hidden: readonly OpenFault[]): readonly OpenFault[] {
+  const [first] = hidden;
+  if (first === undefined) return [];
+  const advice = clip([...new Set(hidden.map(({ action }) => action))].join(" "), 300);
+  const fault = createFault("inspection_required", "node", `held for inspection: ${first.summary}`, {
+    action: `A reboot only cleared the evidence, so the node remains drained. Original advice: ${advice} Then run \`ringrift undrain ${shellWord(node)}\`.`,
+    drainAdvice: "keep_drained",
+    evidence: `Before the reboot: ${hidden.map(({ summary }) => summary).join("; ")}`,
+  });
+  return [{ ...fault, ageSeconds: Math.round(first.ageSeconds) }];
 }

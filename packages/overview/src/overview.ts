@@ -98,8 +98,9 @@ export function createOverview(options: OverviewOptions): Overview {
     toSave: () => ({
       ...savedOverview(orchestrator.knownNodes(), decision.last),
       nodeListRevision: agents.revision(),
+      boots: orchestrator.boots.save(),
     }),
     urgentPart: () =>
-      `${agents.revision().number} ${urgentPart(decision.last)}`,
+      `${agents.revision().number} ${orchestrator.boots.revision} ${urgentPart(decision.last)}`,
   };
 }

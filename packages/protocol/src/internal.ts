@@ -60,7 +60,7 @@ export {
   validationAnswerSchema,
   validationListSchema,
 } from "./api/validations.ts";
-export { drainAdviceOf } from "./faults/drain-advice.ts";
+export { blocksUndrain, drainAdviceOf, needsInspection } from "./faults/drain-advice.ts";
 export { clip, maxTextLength } from "./faults/fault.ts";
 export { directReportText } from "./faults/runbook.ts";
 export { EventSubscribers } from "./health/event-subscribers.ts";
@@ -77,6 +77,7 @@ export { type AlertResolution, alertResolutions } from "./messages/alert.ts";
 export type { Allocation, ClusterAllocations, NodeAllocations } from "./messages/allocations.ts";
 export { type AuditMessage, firstVersionWithAudit, maxAuditSources } from "./messages/audit-message.ts";
 export { type BackendRecord, backendRecordSchema } from "./messages/backend-record.ts";
+export { bootTag, unknownBoot } from "./messages/boot-tag.ts";
 export { decodeLabelSets } from "./messages/frame-codec.ts";
 export {
   type JobOutcome,
@@ -122,6 +123,7 @@ export {
   type ReportUpdate,
   toReportUpdate,
 } from "./messages/report-update.ts";
+export { decodeResolution, encodeResolution, plainRecovery, type Resolution } from "./messages/resolution.ts";
 export {
   type BlockVersion,
   blockVersionSchema,

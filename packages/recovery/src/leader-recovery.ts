@@ -122,6 +122,13 @@ export class LeaderRecovery {
     this.lookSoon();
   }
 
+  /** True if the latest listing has an automatic drain of the node, or if a scheduler in use has not provided one. */
+  mayHaveDrained(node: string): boolean {
+    if (this.#drains !== null)
+      return this.#drains.some((drain) => drain.node === node && drain.alert !== null);
+    return this.#options.inventory.schedulers.length > 0 && this.#options.cluster.recovery().isKnown;
+  }
+
   /** Asks the job schedulers at the next tick. */
   lookSoon(): void {
     this.#listedAt = Number.NEGATIVE_INFINITY;

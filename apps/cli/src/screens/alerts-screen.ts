@@ -1,5 +1,5 @@
 import { type AlertList, type AlertRow, alertCountText, durationText, needsPerson } from "@ringrift/protocol";
-import { shellWord } from "@ringrift/protocol/internal";
+import { plainRecovery, shellWord } from "@ringrift/protocol/internal";
 import { remarksOf } from "./alert-remarks.ts";
 import { dateTime, glyphs, severityTones, table, tint } from "./table.ts";
 
@@ -68,9 +68,15 @@ function pastTable(alerts: readonly AlertRow[]): string {
       alert.node ?? "cluster",
       dateTime(alert.resolvedAt ?? 0),
       durationText(Math.max(0, (alert.resolvedAt ?? 0) - alert.since)),
-      alert.summary,
+      resolvedSummary(alert),
     ]),
   );
+}
+
+function resolvedSummary({ summary, resolution, resolutionReason }: AlertRow): string {
+  if (resolution === undefined) return summary;
+  const isPlain = resolutionReason === undefined || resolutionReason === plainRecovery.resolutionReason;
+  return `${summary} (${resolution})${isPlain ? "" : `. ${resolutionReason}`}`;
 }
 
 function severityWord(alert: AlertRow): string {

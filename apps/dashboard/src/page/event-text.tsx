@@ -1,5 +1,5 @@
 import { type EventOccurrence, type ListedEvent, occurrenceText, type StateTone } from "@ringrift/protocol";
-import type { ValidationResult } from "@ringrift/protocol/internal";
+import { decodeResolution, type ValidationResult } from "@ringrift/protocol/internal";
 import type { JSX } from "preact";
 import { nodeLink } from "./address.ts";
 import { fleet } from "./live.ts";
@@ -8,13 +8,13 @@ import { timeText } from "./words.ts";
 
 const bad: ReadonlySet<string> = new Set([
   "NODE_DOWN",
+  "UNEXPECTED_REBOOT",
   "QUORUM_LOST",
   "LEADER_LOST",
   "DAEMON_FAILED",
   "PIPELINE_PAUSED",
 ]);
 const good: ReadonlySet<string> = new Set([
-  "ALERT_RESOLVED",
   "NODE_UP",
   "NODE_RECOVERED",
   "NODE_UNDRAINED",
@@ -25,6 +25,8 @@ const good: ReadonlySet<string> = new Set([
 
 export function eventTone({ name, data }: ListedEvent): StateTone {
   if (name === "ALERT_FIRING") return data.severity === "critical" ? "critical" : "warning";
+  if (name === "ALERT_RESOLVED")
+    return decodeResolution(data.reason as string | undefined).resolution === "removed" ? "unknown" : "ok";
   if (name === "VALIDATION_FINISHED")
     return outcomeTones[(data.result as ValidationResult | null)?.outcome ?? "could_not_test"];
   return bad.has(name) ? "critical" : good.has(name) ? "ok" : "unknown";

@@ -82,6 +82,7 @@ export class ServerRecovery {
       onFailure: () => this.#tasks.get(task)?.reportFailure(),
     });
     this.#recovery = new LeaderRecovery({ ...optionsFor("drains"), pollSeconds: parts.pollSeconds });
+    overview.setUnknownDrains((node) => this.#recovery.mayHaveDrained(node));
     mesh.onEvent((event) => {
       if (event.type === "report" && event.report.maintenance?.validation?.result === null)
         this.#validations?.wake();

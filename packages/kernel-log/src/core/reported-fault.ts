@@ -50,6 +50,7 @@ export function reportedGpuFault(kept: KeptFault, roster: GpuRoster): Fault {
   const parts = {
     ...partsOf(kept),
     drainAdvice: isBroken(kept) && kept.severity !== "info" ? ("drain" as const) : undefined,
+    needsInspection: kept.action === "inspect_hardware" ? true : undefined,
   };
   if (log === "sxid") {
     const summary = filled(kept.summary ?? `NVSwitch % reported an error (SXid ${code})`, kept.subject);

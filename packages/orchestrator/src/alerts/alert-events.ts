@@ -1,13 +1,15 @@
 // core: pure
 import type { Alert, EventOccurrence } from "@ringrift/protocol";
+import { encodeResolution } from "@ringrift/protocol/internal";
+import { reopenSeconds } from "./alert-step.ts";
 
-/** The event that tells of an alert. `reason` says why it ended, where that is not the end of its fault. */
-export function alertEvent(
-  name: "ALERT_FIRING" | "ALERT_RESOLVED",
-  alert: Alert,
-  reason: string | null = null,
-): EventOccurrence {
+export function alertEvent(name: "ALERT_FIRING" | "ALERT_RESOLVED", alert: Alert): EventOccurrence {
   const { id, node, kind, subject, severity, summary, action, returns, explainedBy } = alert;
+  const { resolution, resolutionReason = "", goneSeconds } = alert;
+  const reason =
+    name === "ALERT_RESOLVED" && resolution !== undefined
+      ? encodeResolution({ resolution, resolutionReason }, (goneSeconds ?? 0) < reopenSeconds)
+      : undefined;
   return {
     name,
     data: {
@@ -21,7 +23,7 @@ export function alertEvent(
       durationSeconds: Math.round(Math.max(0, alert.ageSeconds - (alert.goneSeconds ?? 0))),
       returns,
       ...(explainedBy === null ? {} : { explainedBy }),
-      ...(reason === null ? {} : { reason }),
+      ...(reason === undefined ? {} : { reason }),
     },
   };
 }

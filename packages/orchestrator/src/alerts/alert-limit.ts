@@ -1,6 +1,7 @@
 // core: pure
 import { type Alert, type EventOccurrence, faultSeverities } from "@ringrift/protocol";
 import { alertEvent } from "./alert-events.ts";
+import { removed } from "./resolution.ts";
 
 /** Most alerts that are kept, with those that wait and those that are over. */
 export const maxAlerts = 10_000;
@@ -39,7 +40,10 @@ export function limitAlerts(
   const ended = [...dropped.values()].filter(({ told }) => told);
   return {
     alerts: sorted.slice(0, maxAlerts),
-    events: [...remaining, ...ended.map((alert) => alertEvent("ALERT_RESOLVED", alert, reason))],
+    events: [
+      ...remaining,
+      ...ended.map((alert) => alertEvent("ALERT_RESOLVED", { ...alert, ...removed(reason) })),
+    ],
     dropped: alerts.length - maxAlerts,
   };
 }

@@ -26,7 +26,17 @@ export function alertRows(
     .filter(({ state, goneSeconds }) => state !== "pending" || goneSeconds === null)
     .sort(compareAlerts)
     .map((alert) => {
-      const { ageSeconds, presentSeconds, goneSeconds, told: _, notification, ...rest } = alert;
+      const {
+        ageSeconds,
+        presentSeconds,
+        goneSeconds,
+        told: _,
+        boot,
+        sources,
+        isHidden,
+        notification,
+        ...rest
+      } = alert;
       const messages = logs.get(notification ?? "")?.(alert);
       const goneSince = goneSeconds === null ? null : nowSeconds - goneSeconds;
       return {

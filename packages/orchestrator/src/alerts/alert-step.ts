@@ -60,7 +60,7 @@ export function ageAlert(
   // node answers or not.
   const isFading = alert.state !== "firing" && alert.goneSeconds !== null;
   if (!isFading && !wouldList(alert.kind)) return aged;
-  return absent(aged, removed !== null, elapsedSeconds);
+  return absent(aged, removed !== null || alert.isHidden === true, elapsedSeconds);
 }
 
 function present(before: Alert, fault: OpenFault, elapsedSeconds: number): Alert {
@@ -76,7 +76,10 @@ function present(before: Alert, fault: OpenFault, elapsedSeconds: number): Alert
   );
   const parts = Math.max(fault.parts ?? 1, alert.parts ?? 1);
   return {
-    ...textOf(fault),
+    ...mostSpecific(before, fault),
+    ...(alert.boot !== undefined && !hasReturned && { boot: alert.boot }),
+    ...(alert.sources !== undefined && { sources: alert.sources }),
+    ...(alert.isHidden !== undefined && { isHidden: false }),
     // Its name for receivers, whichever GPUs have the fault now.
     subject: alert.subject,
     ...(parts === 1 ? {} : { parts }),
@@ -92,6 +95,16 @@ function present(before: Alert, fault: OpenFault, elapsedSeconds: number): Alert
     told,
     notification,
   };
+}
+
+/** Checks stop reporting a fault one by one, and the last one may know the least, such as no Xid. */
+function mostSpecific(alert: Alert, fault: OpenFault): Fault {
+  const isClearing = (fault.signs ?? 1) < (alert.signs ?? 1) || fault.backSeconds !== undefined;
+  const isSame =
+    fault.severity === alert.severity && (fault.parts === alert.parts || fault.backSeconds !== undefined);
+  if (!isClearing || !isSame || alert.goneSeconds !== null) return textOf(fault);
+  const { summary, action, evidence, signs, needsInspection } = alert;
+  return { ...textOf(fault), summary, action, evidence, signs, needsInspection };
 }
 
 /** The alert as if its fault had begun so many seconds ago. */
@@ -125,6 +138,8 @@ export function delayOf(fault: Fault): number {
  * is down. Its alert waits from that decision on, until the nodes that stopped with it are known.
  */
 function certainSeconds({ kind, ageSeconds }: OpenFault): number {
+  // It has the age of the original fault.
+  if (kind === "inspection_required") return 0;
   return isOfWholeNode(kind) || kind === "nodes_down_together" ? 0 : ageSeconds;
 }
 
@@ -134,6 +149,8 @@ function absent(alert: Alert, isRemoved: boolean, elapsedSeconds: number): Alert
   const quietSeconds = alert.returns === 0 || isRemoved ? 0 : reopenSeconds;
   switch (alert.state) {
     case "pending":
+      // It would have fired, had the node not rebooted.
+      if (alert.isHidden) return { ...alert, goneSeconds, state: "resolved" };
       return isRemoved || goneSeconds >= reopenSeconds ? null : { ...alert, goneSeconds };
     case "firing":
       return { ...alert, goneSeconds, state: goneSeconds >= quietSeconds ? "resolved" : "firing" };

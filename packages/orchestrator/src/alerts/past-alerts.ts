@@ -1,5 +1,6 @@
 // core: pure
 import { type AlertRow, type RecordedEvent, readOccurrence } from "@ringrift/protocol";
+import { decodeResolution } from "@ringrift/protocol/internal";
 import { reopenSeconds } from "./alert-step.ts";
 
 /**
@@ -18,12 +19,14 @@ export function pastAlerts(events: readonly RecordedEvent[]): readonly AlertRow[
     }
     if (event?.name !== "ALERT_RESOLVED" || rows.has(event.data.alertId)) continue;
     const { alertId: id, nodeId = null, durationSeconds, explainedBy = null, reason, ...fault } = event.data;
+    const { isImmediate, ...resolution } = decodeResolution(reason);
     // A fault that comes and goes was gone for this long before its alert ended.
-    const quietSeconds = fault.returns > 0 && reason === undefined ? reopenSeconds : 0;
+    const quietSeconds = fault.returns > 0 && !isImmediate ? reopenSeconds : 0;
     const resolvedAt = time - quietSeconds;
     rows.set(id, {
       ...fault,
-      ...(reason === undefined ? {} : { evidence: reason }),
+      ...(isImmediate ? { evidence: reason } : {}),
+      ...resolution,
       id,
       node: nodeId,
       state: "resolved",

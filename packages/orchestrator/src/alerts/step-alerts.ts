@@ -6,6 +6,7 @@ import {
   joinGpuFaults,
   type OpenFault,
 } from "@ringrift/protocol";
+import { isUncleanAbsence } from "../node-boots.ts";
 import { gpusOf, notBackFault } from "../node-health.ts";
 import type { RuleFaults } from "../rules/rule-faults.ts";
 import { alertEvent } from "./alert-events.ts";
@@ -13,6 +14,8 @@ import { createAlertId } from "./alert-id.ts";
 import { limitAlerts } from "./alert-limit.ts";
 import { ageAlert, openAlert } from "./alert-step.ts";
 import { findGroupShutdowns, withNotBack } from "./group-shutdowns.ts";
+import { awaitsBootId, covers, isHeld, markHidden, type RebootFacts } from "./reboots.ts";
+import { type ResolutionFacts, removed, resolutionOf, withOrigin } from "./resolution.ts";
 import { findGroupOutages, type GroupOutage, isDown } from "./stopped-together.ts";
 import {
   type AlertNode,
@@ -51,7 +54,9 @@ export interface AlertFacts {
    */
   readonly handled?: (alerts: readonly Alert[]) => ReadonlySet<string>;
   /** What the rules of a user change; absent where there are none. */
-  readonly rules?: Pick<RuleFaults, "changed" | "isKnown">;
+  readonly rules?: Pick<RuleFaults, "changed" | "isKnown"> & Partial<Pick<RuleFaults, "defines">>;
+  readonly reboots?: RebootFacts;
+  readonly isRepairCompleted?: (node: string) => boolean;
 }
 
 export interface AlertStep {
@@ -83,13 +88,14 @@ export function stepAlerts(before: readonly Alert[], facts: AlertFacts, elapsedS
   );
   for (const node of facts.nodes) {
     const { id, state } = node;
+    if (state !== "retired") step.addEarlierFaults(id);
     if (node.faults.length === 0 && !step.isOpen(id)) continue;
     const listed = groupAlertOf.has(id) || step.isNotBack(id) ? withNotBack(node, changed) : node.faults;
     const faults = state === "retired" ? [] : joinGpuFaults(listed, gpusOf(node));
     const groupAlertId =
       groupAlertOf.get(id) ?? (node.link === "left" || step.hasFiredForOutage(id) ? null : undecided?.id);
     const visibility = visibilityOfNode(node, rules, facts.awaitsFullReport?.(id));
-    step.take(id, faults, visibility, groupAlertId ?? null);
+    step.take(id, faults, visibility, groupAlertId ?? null, node);
   }
   for (const node of step.notTaken())
     step.take(node, [], visibilityOfUnlisted(node, facts, step), groupAlertOf.get(node) ?? null);
@@ -127,23 +133,61 @@ function visibilityOfUnlisted(node: string, facts: AlertFacts, step: Step): Visi
   return visibilityOfMissing(facts.isSettled, facts.servers?.has(node) === false && step.isOfServer(node));
 }
 
+const invisible: Visibility = { wouldList: () => false, removed: null };
+
+/** A node's first report, with its boot ID, can arrive after its connection has resolved the alert. */
+function withLateReboot(alert: Alert, context: ResolutionFacts): Alert {
+  const { node, facts } = context;
+  if (alert.resolution !== "recovered" || !isUncleanAbsence(alert.kind) || node?.link !== "alive")
+    return alert;
+  const isLate =
+    alert.boot !== undefined &&
+    (alert.goneSeconds ?? 0) < 30 &&
+    facts.reboots?.crashedBoot(node.id) === alert.boot;
+  return isLate ? { ...alert, ...resolutionOf(alert, context) } : alert;
+}
+
 /** One step, node by node. */
 class Step {
   readonly alerts: Alert[] = [];
   readonly events: EventOccurrence[] = [];
   readonly #before: Map<string | null, Alert[]>;
+  readonly #all: readonly Alert[];
+  readonly #facts: AlertFacts;
   readonly #wallMs: number;
   readonly #elapsedSeconds: number;
   readonly #ids: Set<string>;
   readonly #isHandled: (alert: Alert) => boolean;
 
-  constructor(before: readonly Alert[], { wallMs, handled }: AlertFacts, elapsedSeconds: number) {
+  constructor(before: readonly Alert[], facts: AlertFacts, elapsedSeconds: number) {
+    const { wallMs, handled } = facts;
+    this.#all = before;
+    this.#facts = facts;
     this.#before = Map.groupBy(before, ({ node }) => node);
     this.#isHandled = ({ id }) => handled?.(before).has(id) ?? false;
     this.#ids = new Set(before.map(({ id }) => id));
     this.#wallMs = wallMs;
     // A clock that was set back makes no alert younger.
     this.#elapsedSeconds = Math.max(0, elapsedSeconds);
+  }
+
+  /** Opens alerts for faults that appeared too shortly before a reboot or leader change to have one. */
+  addEarlierFaults(node: string): void {
+    for (const fault of this.#facts.reboots?.earlierFaults(node) ?? []) {
+      const alerts = this.#before.get(node) ?? [];
+      const unchanged = { ...fault, ageSeconds: 0 };
+      const changed = this.#facts.rules?.changed(unchanged) ?? unchanged;
+      if (
+        changed.severity === "info" ||
+        alerts.some((alert) => covers(alert, { ...changed, boot: fault.boot }))
+      )
+        continue;
+      const firing = alerts.find((alert) => isSameFault(alert, fault) && alert.state === "firing");
+      const known = firing ?? this.#open(node, changed, 0);
+      const { subject, ageSeconds } = known;
+      const alert = { ...known, ...changed, subject, ageSeconds, boot: fault.boot, goneSeconds: null };
+      this.#before.set(node, [...alerts.filter((other) => !isSameFault(other, fault)), alert]);
+    }
   }
 
   isOpen(node: string): boolean {
@@ -181,11 +225,21 @@ class Step {
     listed: readonly OpenFault[],
     visibility: Visibility,
     groupAlertId: string | null,
+    health?: AlertNode,
   ): void {
-    const before = this.#before.get(node) ?? [];
+    const before = (this.#before.get(node) ?? []).map((alert) =>
+      health === undefined ? alert : markHidden(alert, health, listed),
+    );
     this.#before.delete(node);
-    const faults = alertable(listed);
-    const stepped = before.flatMap((alert) => this.#goOn(alert, faults, visibility) ?? []);
+    const hidden = before.filter(({ isHidden, goneSeconds }) => isHidden && goneSeconds === null);
+    const faults = alertable(listed).filter((fault) => !hidden.some((alert) => isSameFault(alert, fault)));
+    const stepped = before.flatMap(
+      (alert) => this.#goOn(alert, faults, this.#staysOpen(alert, health) ? invisible : visibility) ?? [],
+    );
+    const newFaults = faults.filter(
+      (fault) => !before.some((alert) => alert.goneSeconds === null && isSameFault(alert, fault)),
+    );
+    const context = { facts: this.#facts, before: this.#all, node: health, faults: listed, newFaults };
     const alertOf = new Map<OpenFault, Alert>();
     for (const fault of faults) {
       const known = stepped.findLast((each) => each.fault === fault && !each.isPart);
@@ -196,13 +250,32 @@ class Step {
     const ofNode = stepped.find(
       ({ alert, fault }) => fault !== undefined && isOfWholeNode(alert.kind),
     )?.alert;
+    const hold = stepped.find(({ fault }) => fault?.kind === "inspection_required")?.alert;
     for (const { alert, fault } of stepped) {
-      const ofFault = fault === undefined ? undefined : alertOf.get(fault);
+      const ofHidden = alert.isHidden && alert.state === "pending" ? hold : undefined;
+      const ofFault = fault === undefined ? ofHidden : alertOf.get(fault);
       const cause = ofNode !== undefined && mayInhibit(ofNode, alert) ? ofNode : ofFault;
       const explainedBy = explanationOf(alert, cause, groupAlertId);
       const explained = explainedBy === alert.explainedBy ? alert : { ...alert, explainedBy };
-      this.#keep(explained, fault !== undefined, visibility.removed);
+      const next = health === undefined ? explained : withOrigin(explained, fault, health, this.#facts);
+      const isNewlyResolved =
+        next.state === "resolved" && before.some(({ id, state }) => id === next.id && state !== "resolved");
+      if (isNewlyResolved) this.#resolve(next, context, visibility.removed);
+      else this.#keep(withLateReboot(next, context), fault !== undefined);
     }
+  }
+
+  #staysOpen(alert: Alert, node: AlertNode | undefined): boolean {
+    const { reboots } = this.#facts;
+    return node !== undefined && (isHeld(alert, node, reboots) || awaitsBootId(alert, node, reboots));
+  }
+
+  #resolve(alert: Alert, context: ResolutionFacts, removal: string | null): void {
+    const resolved = { ...alert, ...(removal === null ? resolutionOf(alert, context) : removed(removal)) };
+    // These events are the only lasting record of a hidden fault.
+    if (alert.isHidden && !alert.told) this.events.push(alertEvent("ALERT_FIRING", alert));
+    if (alert.isHidden || alert.told) this.events.push(alertEvent("ALERT_RESOLVED", resolved));
+    this.alerts.push({ ...resolved, told: false });
   }
 
   #goOn(alert: Alert, faults: readonly OpenFault[], visibility: Visibility): SteppedAlert | null {
@@ -225,12 +298,10 @@ class Step {
     return parts > (alert.parts ?? 1) && (alert.explainedBy !== null || this.#isHandled(alert));
   }
 
-  #keep(alert: Alert, isPresent: boolean, removed: string | null): void {
+  #keep(alert: Alert, isPresent: boolean): void {
     const fires = alert.state === "firing" && isPresent && alert.explainedBy === null && !alert.told;
-    const ends = alert.state === "resolved" && alert.told;
     if (fires) this.events.push(alertEvent("ALERT_FIRING", alert));
-    if (ends) this.events.push(alertEvent("ALERT_RESOLVED", alert, removed));
-    this.alerts.push(fires || ends ? { ...alert, told: fires } : alert);
+    this.alerts.push(fires ? { ...alert, told: fires } : alert);
   }
 
   #open(node: string | null, fault: OpenFault, returns: number): Alert {

@@ -23,7 +23,8 @@ export type AlertNode = Pick<
   | "version"
   | "gpus"
   | "expectedGpus"
->;
+> &
+  Partial<Pick<NodeHealth, "bootId" | "checks" | "maintenance">>;
 
 /** What can be known of the faults of one node, or of the cluster, at one moment. */
 export interface Visibility {

@@ -67,6 +67,11 @@ export class RuleFaults {
     return this.#areEventsKnown || !this.#events.rules.some((rule) => kindOf(rule) === kind);
   }
 
+  /** Whether a rule raises faults of this kind. */
+  defines(kind: string): boolean {
+    return this.#rules.rules.some((rule) => kindOf(rule) === kind);
+  }
+
   keepOnly(isKnown: (node: string) => boolean): void {
     this.#onChange();
     this.#readings.keepOnly(isKnown);

@@ -1,6 +1,6 @@
 import { sharedCauses } from "@ringrift/jobs/internal";
 import type { AgreedView, MeshEvent, MeshStatus } from "@ringrift/mesh";
-import { decisionEvents } from "@ringrift/orchestrator";
+import { type AlertFacts, decisionEvents } from "@ringrift/orchestrator";
 import type { EventOccurrence, LeaderView, NodeReport, RecoveryMemory } from "@ringrift/protocol";
 import { maskReport, maskView } from "@ringrift/protocol/internal";
 import type { ClusterMemory } from "../memory/cluster-memory.ts";
@@ -34,6 +34,8 @@ export interface LeaderStep {
   changeNotification(...change: Parameters<ClusterMemory["changeNotification"]>): void;
   /** Notes which nodes are drained, and what happened to them. The other servers get it at once. */
   setRecovery(recovery: RecoveryMemory, occurrences: readonly EventOccurrence[]): void;
+  /** Sets the test for a node whose automatic drain may be missing from the recovery state. */
+  setUnknownDrains(isUnknown: (node: string) => boolean): void;
   /** Calls the listener after each decision, of this server or another. */
   onDecision(listener: () => void): void;
 }
@@ -48,6 +50,14 @@ export function createLeaderStep(
   const { isServer, leadership, orchestrator, decision, memory, operators, settling, wallSeconds } = known;
   const meshEvents = new MeshEvents(identity.elector === "etcd");
   const listeners: (() => void)[] = [];
+  const reboots: NonNullable<AlertFacts["reboots"]> = {
+    currentBoot: (node) => orchestrator.boots.current(node),
+    crashedBoot: (node) => orchestrator.boots.crashed(node),
+    earlierFaults: (node) => orchestrator.boots.earlierFaults(node, nowSeconds()),
+    awaitsBootId: (node) => orchestrator.awaitsBootId(node),
+    wasOrdered: (node, boot) => memory.wasRebootOrdered(node, boot),
+    mayBeDrained: (node) => memory.isDrainedAutomatically(node) || memory.isDrainUnknown(node),
+  };
   let isAside = false;
   let hasFollowed = false;
   if (options.saved != null) restore(options.saved);
@@ -86,6 +96,7 @@ export function createLeaderStep(
     // Another leader's node list and view supersede the saved ones.
     if (!hasFollowed || newerBy >= 0) orchestrator.restoreNodes(saved.nodes, statesOf(decided?.view));
     if (hasFollowed) return;
+    orchestrator.boots.restore(saved.boots ?? []);
     if (newerBy > 0) known.agents.remove([], revision);
     if (decided === null) return;
     if (decision.last === null) hearLeader(decided);
@@ -157,6 +168,7 @@ export function createLeaderStep(
       case "view":
         hasFollowed = true;
         hearLeader({ view: event.view, at: nowSeconds() });
+        orchestrator.boots.followLeader(event.view, nowSeconds());
         events.leaderHeard();
         recordGate();
         break;
@@ -209,6 +221,8 @@ export function createLeaderStep(
       receivers: options.receivers?.() ?? [],
       handled: (alerts: typeof memory.alerts) => handledAlerts(known.alertRows(alerts)),
       rules: orchestrator.rules,
+      reboots,
+      isRepairCompleted: (node: string) => memory.repairOf(node)?.state === "completed",
       sharesCause: sharedCauses(
         known.hungJobs,
         (id) => orchestrator.getNodeHealth(id)?.faults ?? [],
@@ -282,6 +296,9 @@ export function createLeaderStep(
       for (const event of occurrences) events.add(event);
       const { last } = decision;
       if (leadership.isLeader && last !== null) share({ ...last.view, recovery }, last.at);
+    },
+    setUnknownDrains: (isUnknown) => {
+      memory.isDrainUnknown = isUnknown;
     },
     onDecision: (listener) => {
       listeners.push(listener);

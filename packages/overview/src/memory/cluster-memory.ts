@@ -17,7 +17,7 @@ import {
   noRecovery,
   type RecoveryMemory,
 } from "@ringrift/protocol";
-import type { Repair } from "@ringrift/protocol/internal";
+import { blocksUndrain, needsInspection, type Repair } from "@ringrift/protocol/internal";
 import { mergedRecovery } from "./merged-recovery.ts";
 import type { DatedView } from "./shared-view.ts";
 
@@ -53,6 +53,45 @@ export class ClusterMemory {
       );
     this.#indexedDrains = drains;
     return this.#inMaintenance.has(node);
+  }
+
+  #indexedAlerts: readonly Alert[] = [];
+  #hiddenByNode: ReadonlyMap<string | null, readonly Alert[]> = new Map();
+  /** Whether the scheduler may have an automatic drain that `recovery` lacks, as after a leader change. */
+  isDrainUnknown: (node: string) => boolean = () => false;
+
+  /** The alerts whose faults a reboot has hidden, and that keep the node drained. */
+  heldAlertsOf(node: string): readonly Alert[] {
+    if (this.#alerts !== this.#indexedAlerts) {
+      const hidden = this.#alerts.filter(
+        (alert) => alert.isHidden && alert.goneSeconds === null && blocksUndrain(alert),
+      );
+      this.#hiddenByNode = Map.groupBy(hidden, (alert) => alert.node);
+      this.#indexedAlerts = this.#alerts;
+    }
+    const hidden = this.#hiddenByNode.get(node);
+    return hidden !== undefined && this.isDrainedAutomatically(node) ? hidden : [];
+  }
+
+  isDrainedAutomatically(node: string): boolean {
+    const { isKnown, drains, past } = this.recovery;
+    if (isKnown || drains.length > 0)
+      return drains.some((drain) => drain.node === node && drain.alert !== null);
+    // A leader without scheduler access lists no drains.
+    return past.some((each) => each.node === node && (each.drainedAt.at(-1) ?? 0) > (each.backAt ?? 0));
+  }
+
+  /** Whether an automatic repair ended this boot. The agent's approval survives a lost view update. */
+  wasRebootOrdered({ id, maintenance }: Pick<NodeHealth, "id" | "maintenance">, boot: string): boolean {
+    const repair = this.repairOf(id);
+    const approval = maintenance?.reboot?.alert === repair?.alert ? maintenance?.reboot : undefined;
+    if (repair === undefined || approval?.error !== undefined) return false;
+    if (repair.rebootFrom !== undefined) return repair.rebootFrom === boot;
+    const isRequested =
+      repair.rebootAt !== undefined || (approval !== undefined && repair.state === "running");
+    return (
+      isRequested && this.recovery.drains.some(({ node, repairBoot }) => node === id && repairBoot === boot)
+    );
   }
 
   /** Indexed, because each evaluation asks for every node. */
@@ -107,7 +146,9 @@ export class ClusterMemory {
   /** Adds an earlier run's view. Its alerts replace their duplicates, because acknowledgements refer to their IDs. */
   merge(saved: LeaderView): void {
     const keyOf = ({ node, kind, subject }: Alert): string => JSON.stringify([node, kind, subject]);
-    const firing = saved.alerts.filter(({ state }) => state === "firing");
+    const firing = saved.alerts.filter(
+      (alert) => alert.state === "firing" || (alert.goneSeconds === null && needsInspection(alert)),
+    );
     const keys = new Set(firing.map(keyOf));
     this.#alerts = [...firing, ...this.#alerts.filter((alert) => !keys.has(keyOf(alert)))];
     const ids = new Set(saved.notifications.map(({ id }) => id));

@@ -83,6 +83,8 @@ export class KnownCluster {
       isInPod,
       repairOf: (node) => this.memory.repairOf(node),
       isInMaintenance: (node) => this.memory.isInMaintenance(node),
+      heldFaultsOf: (node) => this.memory.heldAlertsOf(node),
+      wasRebootOrdered: (node, boot) => this.memory.wasRebootOrdered(node, boot),
     });
     const revision = options.saved?.nodeListRevision;
     this.agents = new KnownAgents({ orchestrator: this.orchestrator, emit, nowSeconds, revision });

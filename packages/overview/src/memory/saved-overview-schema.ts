@@ -1,4 +1,10 @@
-import { labelsSchema, leaderViewSchema, packedViewSchema, type Shape } from "@ringrift/protocol";
+import {
+  faultSchema,
+  labelsSchema,
+  leaderViewSchema,
+  packedViewSchema,
+  type Shape,
+} from "@ringrift/protocol";
 import { nodeListRevisionSchema } from "@ringrift/protocol/internal";
 import { z } from "zod";
 
@@ -21,6 +27,17 @@ export const savedOverviewSchema = z.object({
     }),
   ),
   nodeListRevision: nodeListRevisionSchema.optional(),
+  boots: z
+    .array(
+      z.object({
+        node: z.string(),
+        boot: z.string().max(12),
+        end: z.enum(["left", "down"]).optional(),
+        faults: z.array(faultSchema),
+      }),
+    )
+    .optional()
+    .catch(undefined),
   // What another version decided is no reason to forget the nodes.
   decided: z
     .object({

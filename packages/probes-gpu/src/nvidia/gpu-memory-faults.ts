@@ -48,7 +48,7 @@ export function memoryFaults(facts: GpuFacts, { subject, name }: NamedGpu): Faul
         "gpu_memory_errors",
         subject,
         summary,
-        (rows ?? 0) >= manyRemappedRows ? { action, drainAdvice: "drain" } : {},
+        (rows ?? 0) >= manyRemappedRows ? { action, drainAdvice: "drain", needsInspection: true } : {},
       ),
     );
   }

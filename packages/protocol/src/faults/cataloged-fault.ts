@@ -14,6 +14,8 @@ export interface CatalogedFault {
   readonly action: string;
   /** Belongs to `action`: a check that replaces the action also states its own drain advice. */
   readonly drainAdvice?: "drain" | "keep_drained";
+  /** A reboot can clear the evidence, but only an inspection, a replacement or fsck fixes the cause. */
+  readonly needsInspection?: boolean;
   /** The node takes no work at once; other critical faults must last for three checks. */
   readonly stopsWork?: boolean;
   /** How many looks in a row must see it: 2 unless given, 1 where the first one proves it. */

@@ -38,6 +38,7 @@ export const diskFaults = faultsOfPart({
     action: "Drain the node, check dmesg for I/O errors, then run fsck on the file system.",
     drainAdvice: "drain",
     looks: 1,
+    needsInspection: true,
   },
   filesystem_damaged: {
     title: "File system corrupted",
@@ -48,6 +49,7 @@ export const diskFaults = faultsOfPart({
       "`dmesg -T --level=emerg,alert,crit,err,warn` on the node shows the error and the affected file system.",
     action: "Unmount the file system and run fsck. Check the drive (smartctl -a, nvme smart-log).",
     looks: 1,
+    needsInspection: true,
   },
   disk_hung: {
     severity: "critical",
@@ -75,6 +77,7 @@ export const diskFaults = faultsOfPart({
     action:
       "Check the drive (smartctl -a, nvme smart-log), its cable and its controller. Move the data to another drive.",
     looks: 1,
+    needsInspection: true,
   },
   disk_pressure: {
     severity: "warning",
@@ -103,6 +106,7 @@ export const diskFaults = faultsOfPart({
       "Run `smartctl -a DEVICE` or `nvme smart-log DEVICE` on the node and look for `FAILED`, a critical warning or uncorrectable errors.",
     action: "Back up the data and replace the drive.",
     lookAgainSeconds: 60,
+    needsInspection: true,
   },
   array_degraded: {
     severity: "warning",

@@ -1,5 +1,6 @@
 // core: pure
 import type { Fault } from "./fault.ts";
+import { type FaultKind, faultCatalog } from "./fault-catalog.ts";
 
 /**
  * Alert rules, released agents and stored faults have no `drainAdvice`. For them the action carries it, by
@@ -17,4 +18,15 @@ export function drainAdviceOf({
 /** True for a fault whose node should get no new jobs. */
 export function asksForDrain(fault: Pick<Fault, "action" | "drainAdvice">): boolean {
   return drainAdviceOf(fault) === "drain";
+}
+
+/** True for a fault that blocks automatic undraining, such as a missing component. */
+export function blocksUndrain(fault: Fault): boolean {
+  if (fault.severity === "info") return false;
+  return fault.severity === "critical" || drainAdviceOf(fault) !== undefined;
+}
+
+/** True for a fault that a reboot can hide, but not fix. */
+export function needsInspection(fault: Pick<Fault, "kind" | "needsInspection">): boolean {
+  return fault.needsInspection ?? faultCatalog[fault.kind as FaultKind]?.needsInspection ?? false;
 }

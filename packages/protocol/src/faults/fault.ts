@@ -24,6 +24,10 @@ export const faultSchema = z.object({
     .optional()
     .catch(undefined)
     .describe("`drain`: the node should be drained. `keep_drained`: the fault blocks automatic undraining."),
+  needsInspection: z
+    .boolean()
+    .optional()
+    .describe("Whether a reboot only hides the fault. If absent, the fault kind decides."),
   /** What was measured or read, where the summary does not say it all. */
   evidence: z.string().max(maxTextLength).optional(),
   /** How long it lasts before it is an alert. Older servers need it for kinds that they lack. */
@@ -63,7 +67,7 @@ export function createFault(
   kind: FaultKind,
   subject: string,
   summary: string,
-  more: Partial<Pick<Fault, "severity" | "action" | "drainAdvice" | "evidence">> = {},
+  more: Partial<Pick<Fault, "severity" | "action" | "drainAdvice" | "needsInspection" | "evidence">> = {},
 ): Fault {
   const { severity, action, drainAdvice, alertAfterSeconds: own } = faultCatalog[kind];
   const advice = more.action === undefined ? { action, drainAdvice } : { action: more.action };
@@ -84,6 +88,7 @@ function toFault(fault: Fault): Fault {
     summary: clip(summary, maxSummaryLength),
     action: clip(action, maxTextLength),
     ...(drainAdvice === undefined ? {} : { drainAdvice }),
+    ...(fault.needsInspection === undefined ? {} : { needsInspection: fault.needsInspection }),
     ...(evidence === undefined ? {} : { evidence: clip(evidence, maxTextLength) }),
     alertAfterSeconds: own ?? secondsOfSeverity(severity),
   };

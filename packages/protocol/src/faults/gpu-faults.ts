@@ -45,6 +45,7 @@ export const gpuFaults = faultsOfPart({
     action: "Drain the node and replace the GPU.",
     drainAdvice: "drain",
     looks: 1,
+    needsInspection: true,
   },
   gpu_memory_errors: {
     severity: "critical",
@@ -228,6 +229,7 @@ export const gpuFaults = faultsOfPart({
     action: "Drain the node and run GPU diagnostics (dcgmi diag -r 3). If they fail, replace the GPU.",
     drainAdvice: "drain",
     looks: 1,
+    needsInspection: true,
   },
   gpu_driver_failed: {
     severity: "critical",

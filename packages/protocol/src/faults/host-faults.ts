@@ -155,6 +155,7 @@ export const hostFaults = faultsOfPart({
     action: "Drain the node and have the hardware inspected (rasdaemon, ipmitool sel list).",
     drainAdvice: "drain",
     looks: 1,
+    needsInspection: true,
   },
   cpu_overheating: {
     title: "CPU overheating",

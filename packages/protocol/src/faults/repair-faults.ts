@@ -23,6 +23,15 @@ export const repairFaults = faultsOfPart({
     alertAfterSeconds: 30,
     explains: "node",
   },
+  inspection_required: {
+    severity: "warning",
+    meaning:
+      "An automatically drained node rebooted with a fault that needs an inspection or fsck. The reboot cleared only the evidence, so the node remains drained, even if it passes a validation.",
+    howToTell: "`ringrift alerts` lists the original fault and its recommended action.",
+    action: "Fix the original fault, then run `ringrift undrain NODE`.",
+    drainAdvice: "keep_drained",
+    alertAfterSeconds: 30,
+  },
   node_rebooting: {
     severity: "info",
     meaning: "The node is offline because an automatic repair is rebooting it.",

@@ -43,6 +43,12 @@ export const alertSchema = faultSchema.extend({
   /** Id of its notification. Null where people need none, and from an older leader. */
   notification: z.string().max(20).nullable().default(null),
   ...resolutionFields,
+  /** The `bootTag` of the node when the fault was last confirmed. */
+  boot: z.string().max(12).optional(),
+  /** What may have reported the fault: the checks that were failing, or `:rule`. */
+  sources: z.array(z.string().max(64)).max(8).optional(),
+  /** The fault needs an inspection, and a reboot has cleared its evidence. */
+  isHidden: z.boolean().optional(),
 });
 
 /** A fault that lasts, as the leader keeps it. `id` names this occurrence of it. */

@@ -42,7 +42,7 @@ const alertEvent = z.strictObject({
   /** How often the fault has come back. */
   returns: count,
   explainedBy: id.optional(),
-  /** Why the alert ended although the fault may still be there: "The node was retired." */
+  /** The resolution, as `encodeResolution` writes it. */
   reason: reason.optional(),
 });
 const pipelineEvent = z.strictObject({ reasons: z.array(reason).max(100) });
@@ -57,6 +57,12 @@ export const eventSchemas = {
   NODE_DOWN: nodeEvent,
   NODE_UP: nodeEvent,
   NODE_LEFT: nodeEvent,
+  /** The boot ID changed without a clean agent exit or a repair's reboot request. */
+  UNEXPECTED_REBOOT: nodeEvent.extend({
+    bootId: short,
+    /** False if the node went down while the server was not running, so that it may have missed a clean exit. */
+    wasObserved: z.boolean(),
+  }),
   /** An operator took the node out of every count, with this reason. */
   NODE_RETIRED: nodeEvent,
   /** The node counts again; `reason` says what for it had been retired. */

@@ -26,6 +26,7 @@ export const repairSchema = z
       .min(0)
       .optional()
       .describe("When its only reboot was approved, as a Unix timestamp."),
+    rebootFrom: z.string().max(12).optional().describe("Identifies the boot that this reboot ended."),
     steps: z.array(repairStepSchema).max(repairSteps.length).describe("The steps reached so far, in order."),
   })
   .meta({ id: "Repair", description: "The latest automatic repair of a node." });

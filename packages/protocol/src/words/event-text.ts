@@ -1,6 +1,7 @@
 // core: pure
 
 import type { EventOccurrence } from "../messages/events.ts";
+import { decodeResolution } from "../messages/resolution.ts";
 import { schedulerNames } from "./drain-text.ts";
 import { durationText } from "./duration.ts";
 import { jobText } from "./job-text.ts";
@@ -31,6 +32,7 @@ export function occurrenceText(
     case "NODE_DOWN":
     case "NODE_UP":
     case "NODE_LEFT":
+    case "UNEXPECTED_REBOOT":
     case "NODE_RETIRED":
     case "NODE_UNRETIRED":
     case "NODE_FORGOTTEN":
@@ -62,8 +64,10 @@ export function occurrenceText(
       return `validation finished. ${validationText(data)}`;
     case "ALERT_FIRING":
       return `${data.severity}: ${data.summary} (alert ${data.alertId})`;
-    case "ALERT_RESOLVED":
-      return `resolved: ${data.summary} (alert ${data.alertId}), lasted ${durationText(data.durationSeconds)}${data.reason === undefined ? "" : `. ${data.reason}`}`;
+    case "ALERT_RESOLVED": {
+      const { resolution, resolutionReason } = decodeResolution(data.reason);
+      return `${resolution}: ${data.summary} (alert ${data.alertId}), lasted ${durationText(data.durationSeconds)}${data.reason === undefined ? "" : `. ${resolutionReason}`}`;
+    }
     case "ALERT_ACKNOWLEDGED":
       return withReason(
         `${data.by || "an operator"} acknowledged alert ${data.alertId}: ${data.summary}`,

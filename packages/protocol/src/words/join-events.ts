@@ -56,9 +56,9 @@ function keyOf({ name, data }: Happened): string | null {
   if (name === "ALERT_FIRING") return name + causeOf(data as unknown as Fault);
   if (name === "ALERT_ACKNOWLEDGED")
     return JSON.stringify([name, data.by, data.reason, summaryPattern(String(data.summary))]);
-  // They must have lasted as long, or the text would be wrong for some.
+  // They must have lasted as long and resolved alike, or the text would be wrong for some.
   return name === "ALERT_RESOLVED"
-    ? name + durationText(Number(durationSeconds)) + causeOf(data as unknown as Fault)
+    ? name + durationText(Number(durationSeconds)) + String(data.reason) + causeOf(data as unknown as Fault)
     : null;
 }
 

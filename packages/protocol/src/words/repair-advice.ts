@@ -1,5 +1,5 @@
 // core: pure
-import { asksForDrain } from "../faults/drain-advice.ts";
+import { asksForDrain, needsInspection } from "../faults/drain-advice.ts";
 import type { Fault } from "../faults/fault.ts";
 import type { Repair } from "../messages/repair.ts";
 import { repairStepLabels } from "./maintenance-text.ts";
@@ -10,6 +10,7 @@ export function repairAdvice(fault: Fault, repair: Repair | undefined): string |
   if (repair?.state !== "running" || current === undefined) return null;
   // Until the node is drained, an operator should still drain it.
   if (current.step === "drain" && current.state !== "done") return null;
+  if (needsInspection(fault)) return null;
   if (fault.kind !== repair.kind && !asksForDrain(fault)) return null;
   return `Automatic repair is in progress. Current step: ${repairStepLabels[current.step].toLowerCase()}. No manual drain or reboot is needed.`;
 }

@@ -1,7 +1,7 @@
 // core: pure
 import { isAvailable } from "@ringrift/cluster-monitor";
 import { asksForDrain, isDrill, type NodeHealth, type OpenFault } from "@ringrift/protocol";
-import { drainAdviceOf } from "@ringrift/protocol/internal";
+import { blocksUndrain } from "@ringrift/protocol/internal";
 import type { RecoveryLimits } from "./recovery-limits.ts";
 
 /** What the decisions need to know of a node. */
@@ -28,14 +28,13 @@ export function isWell(node: RecoveryNode): boolean {
     node.link === "alive" &&
     isAvailable(node) &&
     node.pendingChecks.length === 0 &&
-    !node.faults.some(keepsOut)
+    !node.faults.some((fault) => blocksUndrain(fault) || isInspectionHold(fault))
   );
 }
 
-/** A fault with which a drained node stays drained, such as a missing part. */
-export function keepsOut(fault: OpenFault): boolean {
-  if (fault.severity === "info") return false;
-  return fault.severity === "critical" || drainAdviceOf(fault) !== undefined;
+/** True for the fault that only an operator's undrain clears. */
+export function isInspectionHold({ kind }: OpenFault): boolean {
+  return kind === "inspection_required";
 }
 
 /**

@@ -1,8 +1,9 @@
 import type { Drain } from "@ringrift/protocol";
 import type { Repair } from "@ringrift/protocol/internal";
+import { bootTag } from "@ringrift/protocol/internal";
 import { expect, it } from "vitest";
 import { otherAlert, repairAt } from "../repair/stages.test.kit.ts";
-import { bootTag, mayReturn } from "./return-gate.ts";
+import { mayReturn } from "./return-gate.ts";
 
 it.each<[Partial<Repair>, boolean]>([
   [{}, true],

@@ -1,14 +1,7 @@
 // core: pure
 import type { Drain } from "@ringrift/protocol";
-import type { Repair, Validation } from "@ringrift/protocol/internal";
+import { bootTag, type Repair, unknownBoot, type Validation } from "@ringrift/protocol/internal";
 import type { RecoveryNode } from "./node-signs.ts";
-
-export const unknownBoot = "unknown";
-
-/** Short enough for a drain reason. */
-export function bootTag(bootId: string | null | undefined): string {
-  return bootId?.replaceAll(/\W/g, "").slice(-8) || unknownBoot;
-}
 
 /** Whether this boot is known to have begun after the drain. */
 export function isLaterBoot({ repairBoot }: Drain, bootId: string | null | undefined): boolean {

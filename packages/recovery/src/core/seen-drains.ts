@@ -7,7 +7,7 @@ import {
   type PastRecovery,
   type RecoveryMemory,
 } from "@ringrift/protocol";
-import { isWell, type RecoveryNode } from "./node-signs.ts";
+import { isInspectionHold, isWell, type RecoveryNode } from "./node-signs.ts";
 import type { RecoveryLimits } from "./recovery-limits.ts";
 
 const mostDrainsKept = 20;
@@ -107,7 +107,9 @@ function undrained(
   const { node, alert, since } = drain;
   // The programs let a node work again once it is well. Only a person does so before.
   const byPerson = alert !== null && !isWell(health);
-  change(past, node, { backAt: now, byPerson });
+  // Releasing an inspected node does not overrule the automation, so it does not suspend it.
+  const faults = health.faults.filter((fault) => !isInspectionHold(fault));
+  change(past, node, { backAt: now, byPerson: byPerson && !isWell({ ...health, faults }) });
   const data = dataOf({ ...drain, by: "", reason: byPerson ? "Undrained manually." : "" });
   if (alert === null) return { name: "NODE_UNDRAINED", data };
   const durationSeconds = Math.max(0, now - (since ?? now));

@@ -11,13 +11,13 @@ import {
   type Scheduler,
   type Undrained,
 } from "@ringrift/protocol";
-import { shellWord } from "@ringrift/protocol/internal";
+import { bootTag, shellWord } from "@ringrift/protocol/internal";
 import { type Brake, brakeOf } from "./brakes.ts";
 import type { HeldOrder } from "./failed-orders.ts";
 import { isProven, isWell, type RecoveryNode } from "./node-signs.ts";
 import { keepOwn } from "./own-drain.ts";
 import type { RecoveryLimits } from "./recovery-limits.ts";
-import { bootTag, mayReturn } from "./return-gate.ts";
+import { mayReturn } from "./return-gate.ts";
 import { compareDrains } from "./seen-drains.ts";
 
 export interface RecoveryFacts {

@@ -132,7 +132,8 @@ function advance(
     brake: () => facts.rebootPostponement(node.id) ?? rebootBrake(facts, memory.repairs ?? [], facts.limits),
     undrainProblem: memory.undrained.find((each) => each.node === node.id)?.reason,
   });
-  const next = withVerdict(repair, verdict, now);
+  const judged = withVerdict(repair, verdict, now);
+  const next = judged.rebootAt === repair.rebootAt ? judged : { ...judged, rebootFrom: drain.repairBoot };
   const step = repairSteps[next.steps.length];
   if (step === undefined || (verdict.state !== "done" && verdict.state !== "skipped"))
     return { repair: next, due: verdict.isDue === true ? current.step : null };

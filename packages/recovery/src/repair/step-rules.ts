@@ -2,14 +2,16 @@
 
 import { type Drain, durationText } from "@ringrift/protocol";
 import {
+  blocksUndrain,
   type Repair,
   type RepairStep,
   type RepairStepName,
   runOnText,
+  unknownBoot,
   validationText,
 } from "@ringrift/protocol/internal";
-import { isWell, keepsOut, type RecoveryNode } from "../core/node-signs.ts";
-import { isLaterBoot, isTesting, isValidated, unknownBoot, validationOf } from "../core/return-gate.ts";
+import { isInspectionHold, isWell, type RecoveryNode } from "../core/node-signs.ts";
+import { isLaterBoot, isTesting, isValidated, validationOf } from "../core/return-gate.ts";
 
 /** GPU servers can take 30 minutes to boot. */
 const rebootTimeoutSeconds = 45 * 60;
@@ -57,6 +59,7 @@ export const stepRules: Readonly<Record<RepairStepName, (facts: StepFacts) => St
   reboot: judgeReboot,
   validate: judgeValidation,
   undrain: (facts) =>
+    inspectionHold(facts) ??
     lostContact(facts) ??
     waitFor(
       facts,
@@ -124,8 +127,8 @@ function judgeRebootStart(facts: StepFacts): StepVerdict {
 
 function judgeValidation(facts: StepFacts): StepVerdict {
   const { repair, drain, node, current } = facts;
-  const lost = lostContact(facts);
-  if (lost !== null) return lost;
+  const failure = inspectionHold(facts) ?? lostContact(facts);
+  if (failure !== null) return failure;
   // This server has no report yet.
   if (node.bootId === undefined) return waitFor(facts, "The node is not reporting.");
   const validation = validationOf(repair, node);
@@ -147,10 +150,15 @@ function judgeValidation(facts: StepFacts): StepVerdict {
 
 function healthProblem(node: RecoveryNode): string | null {
   if (isWell(node)) return null;
-  const fault = node.faults.find(keepsOut);
+  const fault = node.faults.find(blocksUndrain);
   return fault === undefined
     ? "The node's checks have not passed yet."
     : `The node has a fault: ${fault.summary}.`;
+}
+
+function inspectionHold({ node }: StepFacts): StepVerdict | null {
+  const hold = node.faults.find(isInspectionHold);
+  return hold === undefined ? null : failed(hold.action);
 }
 
 /** A crash under load fails the repair at once, so that it does not also raise `node_down`. */

@@ -86,16 +86,21 @@ export function Over({ search, openNow }: { search: string; openNow: string }): 
       )}
       {over?.length === 0 && <p class="dim">No alerts were resolved in this time range.</p>}
       <ul class="log">
-        {over?.slice(0, most).map(({ id, node, kind, subject, summary, since, resolvedAt }) => (
-          <li key={id}>
-            <time class="dim">{timeText(resolvedAt ?? since)}</time>
-            <Sign tone="ok" />
-            <span>
-              <Where node={node} subject={subject} />: <a href={runbookLink(kind)}>{summary}</a>
-              <span class="dim">, lasted {span(since, resolvedAt ?? since)}</span>
-            </span>
-          </li>
-        ))}
+        {over
+          ?.slice(0, most)
+          .map(({ id, node, kind, subject, summary, since, resolvedAt, resolution, resolutionReason }) => (
+            <li key={id}>
+              <time class="dim">{timeText(resolvedAt ?? since)}</time>
+              <Sign tone={resolution === "removed" ? "unknown" : "ok"} />
+              <span>
+                <Where node={node} subject={subject} />: <a href={runbookLink(kind)}>{summary}</a>
+                <span class="dim">
+                  , lasted {span(since, resolvedAt ?? since)}
+                  {resolution && `, ${resolution}. ${resolutionReason ?? ""}`}
+                </span>
+              </span>
+            </li>
+          ))}
       </ul>
       {over !== undefined && over.length > most && (
         <button type="button" class="link" onClick={() => setMost(most + moreShown)}>

@@ -1,0 +1,114 @@
+import { type AlertRow, createFault, type OpenFault } from "@ringrift/protocol";
+import { repairAdvice } from "@ringrift/protocol/internal";
+import { expect, it, vi } from "vitest";
+import { type RecoveryServer, serverWithFault } from "./server-recovery.test.kit.ts";
+
+const memoryError: OpenFault = {
+  ...createFault("hardware_error", "node", "Uncorrectable memory error"),
+  ageSeconds: 60,
+};
+
+function addMemoryError({ node }: RecoveryServer): void {
+  node.report({ faults: [...node.health().faults, memoryError] });
+}
+
+function alertOf({ host }: RecoveryServer, kind: string): AlertRow | undefined {
+  return host.overview.alerts()?.find((alert) => alert.kind === kind);
+}
+
+it.each([
+  ["gpu_lost: { recovery: repair }", "repaired"],
+  ["hardware_error: { recovery: repair }", "repaired"],
+  ["gpu_lost: { recovery: act }", "recovered"],
+])(
+  "with %s, a memory error that a reboot hides holds the node until it is undrained",
+  async (rules, resolution) => {
+    const server = await serverWithFault(rules);
+    const { overview } = server.host;
+    addMemoryError(server);
+    await server.tick(10, 8);
+    expect(repairAdvice(memoryError, overview.recovery().repairs?.[0])).toBeNull();
+    server.node.boot();
+    await server.tick(10, 8);
+    expect(alertOf(server, "gpu_lost")?.resolution).toBe(resolution);
+    expect(server.host.names().includes("UNEXPECTED_REBOOT")).toBe(resolution === "recovered");
+    await server.request("POST", "nodes/gpu-1/validate");
+    server.node.finishValidation("passed");
+    await server.tick(60, 30);
+    expect(server.slurm.isDrained("gpu-1")).toBe(true);
+    expect(overview.alerts()).toMatchObject([
+      { kind: "hardware_error", state: "firing" },
+      { kind: "inspection_required", action: expect.stringMatching(/inspected.*ringrift undrain gpu-1/) },
+    ]);
+    await server.request("POST", "nodes/gpu-1/undrain");
+    await server.tick(10, 6);
+    expect(overview.alerts()?.map((alert) => alert.resolution)).toEqual(["removed", "removed"]);
+    const fired = overview.events.newest.filter(({ name }) => name === "ALERT_FIRING");
+    expect(fired.map(({ data }) => data.kind).sort()).toEqual([
+      "gpu_lost",
+      "hardware_error",
+      "inspection_required",
+    ]);
+    expect([server.slurm.isDrained("gpu-1"), overview.recovery().past[0]?.byPerson]).toEqual([false, false]);
+  },
+);
+
+const mild: OpenFault = {
+  ...memoryError,
+  severity: "warning",
+  action: "Check the log.",
+  drainAdvice: undefined,
+};
+
+it.each<[string, OpenFault[], OpenFault[], boolean]>([
+  ["a memory error", [memoryError], [], true],
+  ["a memory error that leaves a warning", [memoryError], [mild], true],
+  ["a warning that never blocked an undrain", [mild], [], false],
+  ["no further fault", [], [], false],
+])("a report of %s just before a crash decides the hold", async (_, before, after, isHeld) => {
+  const server = await serverWithFault("gpu_lost: { recovery: act }");
+  const { node, host } = server;
+  await server.tick(10, 3);
+  host.mesh.isLeader = false;
+  host.report(node.id, { faults: before, bootId: node.health().bootId });
+  node.boot();
+  host.report(node.id, { faults: after, bootId: node.health().bootId });
+  host.mesh.isLeader = true;
+  node.report({ faults: after });
+  await server.tick(10, 3);
+  node.recover();
+  await server.tick(60, 15);
+  expect(server.slurm.isDrained("gpu-1")).toBe(isHeld);
+});
+
+it("returns a node whose fault cleared before the reboot", async () => {
+  const server = await serverWithFault("gpu_lost: { recovery: act }");
+  addMemoryError(server);
+  await server.tick(10, 3);
+  server.node.loseGpu();
+  await server.tick(10);
+  server.node.boot();
+  await server.tick(10, 9);
+  expect([server.slurm.isDrained("gpu-1"), alertOf(server, "hardware_error")?.resolution]).toEqual([
+    false,
+    "recovered",
+  ]);
+});
+
+it("holds a node whose drain a new leader learns of only after the reboot", async () => {
+  const server = await serverWithFault("gpu_lost: { recovery: act }");
+  const outdated = server.host.overview.recovery();
+  addMemoryError(server);
+  await server.tick(10, 2);
+  server.host.overview.setRecovery(outdated, []);
+  server.elect("server-1");
+  const outage = vi.spyOn(server.slurm, "drains").mockRejectedValue(new Error("Unreachable."));
+  server.node.boot();
+  await server.tick(60, 15);
+  outage.mockRestore();
+  await server.tick(60, 5);
+  expect([server.slurm.isDrained("gpu-1"), alertOf(server, "inspection_required")?.state]).toEqual([
+    true,
+    "firing",
+  ]);
+});

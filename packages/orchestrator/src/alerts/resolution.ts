@@ -1,0 +1,131 @@
+// core: pure
+import { type Alert, type FaultKind, faultCatalog, isSameFault, type OpenFault } from "@ringrift/protocol";
+import { plainRecovery, type Resolution } from "@ringrift/protocol/internal";
+import { isUncleanAbsence } from "../node-boots.ts";
+import { hasRebooted, isConfirmed } from "./reboots.ts";
+import type { AlertFacts } from "./step-alerts.ts";
+import { type AlertNode, isOfWholeNode } from "./visibility.ts";
+
+/** Not a valid check name. */
+const ruleSource = ":rule";
+const maxSources = 8;
+
+export interface ResolutionFacts {
+  readonly facts: AlertFacts;
+  /** All alerts before this step. */
+  readonly before: readonly Alert[];
+  /** Undefined for an alert of the cluster. */
+  readonly node: AlertNode | undefined;
+  /** The current faults of the node or cluster, including those of severity `info`. */
+  readonly faults: readonly OpenFault[];
+  /** Those that had no alert before this step. */
+  readonly newFaults: readonly OpenFault[];
+}
+
+/** Records in which boot, and by which checks, a fault is reported. Its resolution depends on both. */
+export function withOrigin(
+  alert: Alert,
+  fault: OpenFault | undefined,
+  node: AlertNode,
+  { rules, reboots }: AlertFacts,
+): Alert {
+  const isAbsence = isOfWholeNode(alert.kind) || isUncleanAbsence(alert.kind);
+  if (fault === undefined) {
+    // A later reboot is not what cleared it.
+    const clearedInSameBoot =
+      alert.goneSeconds !== null && alert.boot !== undefined && !hasRebooted(alert, node);
+    return clearedInSameBoot && !isAbsence ? { ...alert, boot: undefined } : alert;
+  }
+  const current = reboots?.currentBoot(node.id);
+  const boot =
+    isAbsence || isConfirmed(fault, node, alert.sources) ? (current ?? alert.boot) : (alert.boot ?? current);
+  const sources = rules?.defines?.(alert.kind) ? [ruleSource] : isAbsence ? [] : failingChecks(node);
+  const isCurrent =
+    sources.length > 0 && (alert.sources === undefined || isConfirmed(fault, node, alert.sources));
+  return { ...alert, ...(boot !== undefined && { boot }), ...(isCurrent && { sources }) };
+}
+
+function failingChecks({ checks = [] }: AlertNode): string[] {
+  const failing = checks.filter(({ state }) => state === "degraded" || state === "unhealthy");
+  return failing.slice(0, maxSources).map(({ check }) => check);
+}
+
+export function removed(resolutionReason: string): Resolution {
+  return { resolution: "removed", resolutionReason };
+}
+
+/** Why the alert of a node that still exists, or of the cluster, has resolved. */
+export function resolutionOf(alert: Alert, context: ResolutionFacts): Resolution {
+  const { node, facts } = context;
+  const doubt =
+    (node === undefined ? remainingOutage(alert, context) : nodeDoubt(alert, node, facts)) ??
+    replacement(alert, context);
+  if (doubt !== null) return removed(doubt);
+  if (node === undefined || !hasRebooted(alert, node)) return plainRecovery;
+  if (!isUncleanAbsence(alert.kind) && facts.reboots?.wasOrdered(node, alert.boot ?? ""))
+    return {
+      resolution: "repaired",
+      resolutionReason: "The reboot of an automatic repair cleared the fault.",
+    };
+  const reboot = facts.reboots?.crashedBoot(node.id) === alert.boot ? "an unexpected reboot" : "a reboot";
+  const outcome = isUncleanAbsence(alert.kind) ? "The node is back" : "The fault cleared";
+  return { resolution: "recovered", resolutionReason: `${outcome} after ${reboot}.` };
+}
+
+/** Why the fault may remain, although the node no longer lists it. */
+function nodeDoubt(alert: Alert, node: AlertNode, facts: AlertFacts): string | null {
+  if (alert.isHidden)
+    return `A reboot only cleared the evidence. Unless the cause was fixed, the advice still applies: ${alert.action}`;
+  if (alert.kind === "inspection_required")
+    return "The automatic drain has ended, or the original fault is reported again.";
+  if (alert.kind === "repair_failed")
+    return facts.isRepairCompleted?.(node.id)
+      ? null
+      : "The repair was canceled, or the node needs an inspection.";
+  if (!isResponding(node))
+    return `The node is still not reporting: ${node.faults[0]?.summary ?? "its agent is disconnected"}.`;
+  return missingSource(alert, node, facts);
+}
+
+function missingSource(
+  { kind, sources = [], ageSeconds }: Alert,
+  node: AlertNode,
+  { rules }: AlertFacts,
+): string | null {
+  if (isOfWholeNode(kind) || isUncleanAbsence(kind)) return null;
+  if (sources.includes(ruleSource) && !rules?.defines?.(kind)) return "The alert rule was removed.";
+  const checks = sources.filter((source) => source !== ruleSource);
+  for (const name of checks) {
+    const state = node.checks?.find(({ check }) => check === name)?.state;
+    if (state === undefined || state === "not_applicable")
+      return `Check ${name} was removed or no longer applies.`;
+    if (state === "unknown") return `Check ${name} has no result, so the fault may remain.`;
+  }
+  const unknown = node.faults.find(
+    (fault) => fault.kind === "check_gave_no_result" && fault.ageSeconds < ageSeconds,
+  );
+  return checks.length > 0 || unknown === undefined ? null : `The fault may remain: ${unknown.summary}.`;
+}
+
+function replacement(alert: Alert, { faults, newFaults }: ResolutionFacts): string | null {
+  if (faults.some((fault) => isSameFault(alert, fault)))
+    return "The fault is still reported, but with severity info or as the consequence of another fault.";
+  const isComponent = alert.subject !== "node" && alert.subject !== "cluster";
+  const successor = newFaults.find(({ subject }) => isComponent && subject === alert.subject);
+  return successor === undefined ? null : `Replaced by another alert: ${successor.summary}.`;
+}
+
+/** An alert of several nodes recovers only if all of them have. */
+function remainingOutage({ id, kind }: Alert, { before, facts }: ResolutionFacts): string | null {
+  if (faultCatalog[kind as FaultKind]?.explains !== "nodes") return null;
+  const active = facts.nodes.filter(({ state }) => state !== "retired");
+  const members = before.filter(({ explainedBy }) => explainedBy === id).map(({ node }) => node);
+  const missing = new Set(members.length > 0 ? members : active.map((node) => node.id));
+  for (const node of active) if (isResponding(node)) missing.delete(node.id);
+  if (missing.size === 0) return null;
+  return `${missing.size === 1 ? "1 node is" : `${missing.size} nodes are`} still offline, or no longer part of the cluster.`;
+}
+
+function isResponding({ link }: AlertNode): boolean {
+  return link === "alive" || link === "suspect";
+}
