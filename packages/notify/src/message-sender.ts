@@ -38,8 +38,8 @@ export interface Outbox {
 
 /** After this time a message is sent again: a connection that was kept may be dead. */
 const answerMs = 15_000;
-/** A receiver that did not answer in time is perhaps slow. With more time, it gets the message no third time. */
-const longAnswerMs = 600_000;
+/** A receiver that timed out may only be slow. But a request that hangs delays its notification after an outage. */
+const retryTimeoutMs = 60_000;
 
 /** The messages to one receiver. A slow receiver holds up nobody else. */
 export class MessageSender {
@@ -111,7 +111,7 @@ export class MessageSender {
       outbox.change(id, (current) =>
         isSameMessage(current, begun, name) ? withDelivered(current, name, reason, begun) : current,
       );
-    const limitMs = Math.max(this.#type.answerMs ?? answerMs, isRepeat ? longAnswerMs : 0);
+    const limitMs = Math.max(this.#type.answerMs ?? answerMs, isRepeat ? retryTimeoutMs : 0);
     try {
       const message = outbox.compose(begun, reason, {
         isRepeat: isRepeat && !this.#type.removesDoubles,

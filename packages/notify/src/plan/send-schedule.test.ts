@@ -78,6 +78,14 @@ describe("a receiver that takes nothing", () => {
     expect(receiver.schedule.state).toEqual({ works: false, answer: "no", failingSince: 0 });
   });
 
+  it("is retried within 30 s after a long outage", () => {
+    const receiver = new Receiver();
+    receiver.due = [due("a")];
+    receiver.answer = () => (receiver.second < 600 ? { fault: "receiver" } : null);
+    receiver.run(630);
+    expect(receiver.due).toEqual([]);
+  });
+
   it("is tried again soon after it has taken something", () => {
     const receiver = new Receiver();
     receiver.due = [due("a"), due("b")];

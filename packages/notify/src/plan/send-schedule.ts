@@ -44,7 +44,9 @@ interface Tries {
 }
 
 const firstRetryMs = 1000;
-const longestRetryMs = 300_000;
+/** Bounds the delay after an outage ends. */
+const maxOutageRetryMs = 30_000;
+const maxRefusalRetryMs = 300_000;
 /** Some mail servers need minutes for an answer. After this time, the next message does not wait for it. */
 const slowMs = 3000;
 /** More at once would look like an attack to a mail server. Critical ones go out nevertheless. */
@@ -118,7 +120,7 @@ export class SendSchedule {
       this.#tries.set(message.key, {
         refusals: refusals + 1,
         mayHaveArrived,
-        nextMs: nowMs + Math.max(askedMs, retryMs(refusals)),
+        nextMs: nowMs + Math.max(askedMs, retryMs(refusals, maxRefusalRetryMs)),
         refused: { works: false, answer, advice, failingSince },
       });
       this.#pause(nowMs + this.#gapMs);
@@ -132,7 +134,7 @@ export class SendSchedule {
       nextMs: 0,
       refused: null,
     });
-    this.#pause(nowMs + Math.max(askedMs, retryMs(this.#failures)));
+    this.#pause(nowMs + Math.max(askedMs, retryMs(this.#failures, maxOutageRetryMs)));
     // Several that were under way at once are one failure.
     if (sentMs >= this.#failedMs) this.#failures += 1;
     this.#failedMs = nowMs;
@@ -165,6 +167,6 @@ function isCritical({ severity }: DueMessage): boolean {
   return severity === "critical";
 }
 
-function retryMs(failures: number): number {
-  return Math.min(longestRetryMs, firstRetryMs * 2 ** failures);
+function retryMs(failures: number, maxMs: number): number {
+  return Math.min(maxMs, firstRetryMs * 2 ** failures);
 }
