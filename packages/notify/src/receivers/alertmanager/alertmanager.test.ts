@@ -68,3 +68,9 @@ it("the alert of a user's own check or rule has a runbook", async () => {
   const sent = requests[0]?.find(({ labels }) => labels.node === "gpu-03");
   expect(sent?.annotations.runbook_url).toBe("https://health.example.org/runbooks/custom%3Ascratch");
 });
+
+it("a resolved alert says why it resolved", async () => {
+  const { receiver, requests } = await start();
+  await keep(receiver, began, [alert("gpu-03", { state: "resolved", resolution: "removed" })]);
+  expect(requests[0]?.at(-1)?.annotations).toMatchObject({ resolution: "removed" });
+});

@@ -119,6 +119,7 @@ function alertOf(alert: ListedAlert, { cluster, pageUrl, wallSeconds }: AlertLis
       summary: node === null ? summary : `${node}: ${summary}`,
       description: [evidence ? `Evidence: ${evidence}` : "", action].filter((text) => text !== "").join("\n"),
       alert_id: alert.id,
+      ...(state === "resolved" && alert.resolution && { resolution: alert.resolution }),
       ...(page === null ? {} : { runbook_url: `${page}/runbooks/${encodeURIComponent(kind)}` }),
     },
     startsAt: isoTime(since),
