@@ -9,7 +9,8 @@ export type MessageAlert = Pick<
 >;
 
 export const maxMessageAlerts = 100;
-const maxLines = 10;
+/** Leaves room for the action and command in a chat message. */
+const maxListLength = 1200;
 const maxNodesPerLine = 5;
 
 /** The outcomes that may need attention come first, so that truncation does not hide them. */
@@ -49,8 +50,12 @@ export function alertLines(alerts: readonly MessageAlert[]): readonly string[] {
     `${sentence(alert.summary)} ${outcomes.size > 1 ? resolutionText(alert) : ""}`.trimEnd(),
   );
   if (byText.size === 1) return shared;
-  const lines = [...byText].slice(0, maxLines).map(([text, same]) => `${nodeList(same)}: ${text}`);
-  const omitted = [...byText.values()].slice(maxLines).flat().length;
+  const lines: string[] = [];
+  for (const [text, same] of byText) {
+    if (lines.join("\n").length >= maxListLength) break;
+    lines.push(`${nodeList(same)}: ${text}`);
+  }
+  const omitted = [...byText.values()].slice(lines.length).flat().length;
   const more = omitted === 0 ? [] : [`And ${omitted.toLocaleString("en")} more: see \`ringrift alerts\`.`];
   return [...shared, ...lines, ...more];
 }
