@@ -1,6 +1,13 @@
 import type { Alert, Notification } from "@ringrift/protocol";
-import { slackRules } from "../notification.test.kit.ts";
-import { dueMessage, type ReceiverRules, withBegun, withDelivered } from "./due-message.ts";
+import { composeMessage, type Message } from "../message.ts";
+import { context, slackRules } from "../notification.test.kit.ts";
+import {
+  dueMessage,
+  type MessageReason,
+  type ReceiverRules,
+  withBegun,
+  withDelivered,
+} from "./due-message.ts";
 import { messageContent } from "./message-content.ts";
 import { stepNotifications } from "./step-notifications.ts";
 
@@ -9,6 +16,9 @@ export class Leader {
   alerts: Alert[] = [];
   notifications: readonly Notification[] = [];
   readonly messages: string[] = [];
+  readonly #contents: [Notification, MessageReason][] = [];
+  receivers = ["slack"];
+  sharesCause = false;
   second = 0;
   dropped = 0;
   handled: ReadonlySet<string> = new Set();
@@ -37,6 +47,19 @@ export class Leader {
     this.alerts = this.alerts.map((item) => (item.node === node ? { ...item, severity } : item));
   }
 
+  change(id: string, fields: Partial<Alert>): void {
+    this.alerts = this.alerts.map((item) => (item.id === id ? { ...item, ...fields } : item));
+  }
+
+  get sent(): readonly Message[] {
+    return this.#contents.map((content) => composeMessage(...content, { ...context, receiver: "slack" }));
+  }
+
+  /** The reason and alert IDs of each message. */
+  listed(): readonly string[] {
+    return this.sent.map(({ reason, alerts = [] }) => `${reason} ${alerts.map(({ id }) => id).join()}`);
+  }
+
   step(seconds: number): void {
     this.second += seconds;
     const older = this.alerts.map((item) => ({
@@ -48,7 +71,8 @@ export class Leader {
     const facts = {
       alerts: kept,
       handled: () => this.handled,
-      receivers: ["slack"],
+      receivers: this.receivers,
+      sharesCause: () => this.sharesCause,
     };
     const step = stepNotifications(this.notifications, facts, seconds);
     this.dropped += step.dropped;
@@ -67,6 +91,7 @@ export class Leader {
     if (!this.isReached) return begun;
     const content = messageContent(begun, "slack", reason, this.alerts);
     this.messages.push(`${this.second} ${reason} ${content.severity} ${content.node} ${content.nodes}`);
+    this.#contents.push([content, reason]);
     this.onDelivery(content, own);
     return withDelivered(begun, "slack", reason);
   }

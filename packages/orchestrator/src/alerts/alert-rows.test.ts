@@ -1,7 +1,8 @@
-import { alertRowSchema, type Silence } from "@ringrift/protocol";
+import { alertRowSchema, notificationSchema, type Silence } from "@ringrift/protocol";
 import { describe, expect, it } from "vitest";
 import { applyProposal, type Proposal, proposalText } from "../decisions/proposal.ts";
 import { alertRows } from "./alert-rows.ts";
+import { openAlert } from "./alert-step.ts";
 import { down, fault, heard, timeline } from "./alerts.test.kit.ts";
 import { silenceMistake, silenceOf } from "./silence-match.ts";
 
@@ -113,4 +114,26 @@ describe("the list of alerts for people", () => {
     expect(rows({ node: "gpu-1,gpu-2,gpu-3,gpu-4", kind: "*_down" })[0]?.silenced?.id).toBe("a");
     expect(rows({ node: "gpu-1" })[0]).toMatchObject({ kind: "nodes_down_together", silenced: null });
   });
+});
+
+it("an alert lists only the deliveries that included it", () => {
+  const alerts = ["a", "b"].map((id) => ({
+    ...openAlert({ id, node: id, returns: 0 }, lost, 0),
+    notification: "a",
+  }));
+  const group = notificationSchema.parse({
+    ...alerts[0],
+    ...{ ageSeconds: 50, grownAt: 0, nodes: 2, names: [], lastedSeconds: 50, isOver: false },
+    deliveries: [{ receiver: "slack", state: "told", nodes: 1, severity: "critical", at: 40 }],
+    members: alerts.map((alert) => ({
+      ...alert,
+      state: "firing",
+      isMuted: false,
+      sent: alert.id === "a" ? [["slack", 10]] : [],
+    })),
+  });
+  expect(alertRows(alerts, "", [], now, [group]).map(({ told }) => told)).toEqual([
+    [{ receiver: "slack", at: now - 40, state: "told" }],
+    [],
+  ]);
 });

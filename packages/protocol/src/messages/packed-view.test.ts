@@ -95,6 +95,8 @@ describe("the leader's view on its way", () => {
     };
     const view = { ...dead(3), faults: [silent("x")], notifications: [told] };
     expect(unpackView(packView(view))).toEqual(view);
+    // The notification log would not fit into their frame.
+    expect(packView({ ...view, notifications: [{ ...told, members: [] }] })).toEqual(packView(view));
     // Older servers reject a longer list.
     const crowded = packView({ ...view, notifications: Array(1000).fill(told) });
     expect(packedViewSchema.parse(crowded).notifications).toHaveLength(100);

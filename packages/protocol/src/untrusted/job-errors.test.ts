@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { createFault } from "../faults/fault.ts";
 import { endOrder } from "../words/end-text.ts";
-import { maskEvent, maskJobError, maskReport } from "./job-errors.ts";
+import { maskEvent, maskJobError, maskReport, maskView } from "./job-errors.ts";
 
 it.each([
   ["ValueError: bad row 7", "ValueError"],
@@ -42,6 +42,8 @@ it.each([
   const stored = texts("OSError: a; token=opensesame");
   const fault = { ...createFault("job_stuck", `job:kubernetes:${name}`, ""), ...stored, ageSeconds: 0 };
   expect(maskReport({ faults: [fault] }, detail).faults).toEqual([{ ...fault, ...texts(error) }]);
+  const view = { faults: [], nodes: [], alerts: [], notifications: [{ ...fault, members: [fault] }] };
+  expect(JSON.stringify(maskView(view as never, detail))).not.toContain("opensesame");
   expect(maskEvent({ data: stored }, detail).data.summary).toBe(texts(error).summary);
 });
 
