@@ -101,7 +101,9 @@ export class NodeBoots {
     }
     const earlier = [
       ...known.faults.map((fault) => ({ ...fault, boot: known.boot })),
-      ...this.earlierFaults(node, now),
+      ...this.earlierFaults(node, now).filter(
+        (old) => !known.faults.some((fault) => isSameFault(old, fault)),
+      ),
     ];
     if (earlier.length > 0) this.#earlier.set(node, { at: now, faults: earlier.slice(0, maxFaults) });
     const crashed = known.end === "left" || wasOrdered(known.boot) ? undefined : known.boot;

@@ -1,5 +1,5 @@
 import type { MemberView } from "@ringrift/mesh";
-import { pastAlerts } from "@ringrift/orchestrator";
+import { noRules, pastAlerts } from "@ringrift/orchestrator";
 import { type AlertRow, type CheckReport, createFault, type NodeReport } from "@ringrift/protocol";
 import { expect, it } from "vitest";
 import { savedOverviewSchema } from "./memory/saved-overview-schema.ts";
@@ -133,6 +133,30 @@ it("the alert of a retired node is removed", () => {
   expect(resolved(host, "gpu_lost")?.resolution).toBe("removed");
 });
 
+it("the alert of a deleted rule is removed", () => {
+  const host = running();
+  const { orchestrator } = host.overview;
+  const condition = {
+    type: "reading",
+    reading: "load",
+    labels: {},
+    comparison: ">",
+    limit: 1,
+    forSeconds: 0,
+  } as const;
+  orchestrator.setRules({
+    ...noRules,
+    rules: [
+      { name: "busy", severity: "critical", condition, summary: null, action: "", nodes: null, label: null },
+    ],
+  });
+  const readings = [{ name: "load", labels: {}, source: "", observedAt: 0, value: 2 }];
+  report(host, "one", { checks: check("healthy").map((each) => ({ ...each, readings })) });
+  orchestrator.setRules(noRules);
+  wait(host, 1);
+  expect(resolved(host, "custom:busy")?.resolution).toBe("removed");
+});
+
 it("keeps the most specific summary while checks clear one by one", () => {
   const host = running({ faults: [{ ...lostGpu, summary: "Xid 79", signs: 2 }] });
   report(host, "two", { faults: [lostGpu] });
@@ -158,3 +182,16 @@ it.each([0, 2, 20])(
     }
   },
 );
+
+it("records a fault that two crashes in a row hide, even on a suspect connection", () => {
+  const faults = [{ ...createFault("hardware_error", "node", "Machine check"), ageSeconds: 0 }];
+  const host = running({ faults });
+  link(host, { link: "suspect" }, 1);
+  report(host, "two");
+  report(host, "two", { faults }, 0);
+  report(host, "three");
+  expect(pastAlerts(host.overview.events.newest).map(({ resolution }) => resolution)).toEqual([
+    "removed",
+    "removed",
+  ]);
+});

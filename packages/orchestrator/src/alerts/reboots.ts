@@ -26,7 +26,8 @@ export function hasRebooted({ boot }: Alert, { bootId }: AlertNode): boolean {
 /** Marks an alert whose fault needs an inspection and disappeared in a reboot. */
 export function markHidden(alert: Alert, node: AlertNode, faults: readonly OpenFault[]): Alert {
   if (alert.goneSeconds !== null || !needsInspection(alert) || !hasRebooted(alert, node)) return alert;
-  if (node.pendingChecks.length > 0 || node.link !== "alive") return alert;
+  if (node.link === "down" || node.link === "left") return alert;
+  if (node.pendingChecks.length > 0 && !faults.some((fault) => isSameFault(alert, fault))) return alert;
   // A milder fault can have the same identity, such as the firmware's record of the previous boot's error.
   const isVisible = faults.some(
     (fault) =>
@@ -58,7 +59,7 @@ export function covers(alert: Alert, fault: EarlierFault): boolean {
   if (!isSameFault(alert, fault)) return false;
   if (alert.goneSeconds === null)
     return needsInspection(alert) && (blocksUndrain(alert) || !blocksUndrain(fault));
-  return alert.boot === fault.boot || alert.isHidden !== undefined;
+  return alert.boot === fault.boot || alert.isHidden === false;
 }
 
 /** After a reboot, an agent repeats its saved faults until their checks have passed. */

@@ -247,17 +247,8 @@ class Step {
       if (known === undefined) stepped.push(own);
       alertOf.set(fault, own.alert);
     }
-    const ofNode = stepped.find(
-      ({ alert, fault }) => fault !== undefined && isOfWholeNode(alert.kind),
-    )?.alert;
-    const hold = stepped.find(({ fault }) => fault?.kind === "inspection_required")?.alert;
-    for (const { alert, fault } of stepped) {
-      const ofHidden = alert.isHidden && alert.state === "pending" ? hold : undefined;
-      const ofFault = fault === undefined ? ofHidden : alertOf.get(fault);
-      const cause = ofNode !== undefined && mayInhibit(ofNode, alert) ? ofNode : ofFault;
-      const explainedBy = explanationOf(alert, cause, groupAlertId);
-      const explained = explainedBy === alert.explainedBy ? alert : { ...alert, explainedBy };
-      const next = health === undefined ? explained : withOrigin(explained, fault, health, this.#facts);
+    for (const { alert, fault } of withCauses(stepped, alertOf, groupAlertId)) {
+      const next = health === undefined ? alert : withOrigin(alert, fault, health, this.#facts);
       const isNewlyResolved =
         next.state === "resolved" && before.some(({ id, state }) => id === next.id && state !== "resolved");
       if (isNewlyResolved) this.#resolve(next, context, visibility.removed);
@@ -329,6 +320,24 @@ interface SteppedAlert {
 function mayInhibit(ofNode: Alert, { severity, state, kind }: Alert): boolean {
   if (severity !== "critical" || state !== "firing") return true;
   return ofNode.severity === "critical" && isOfWholeNode(kind);
+}
+
+/** Links each alert of a node to the alert that inhibits it. */
+function withCauses(
+  stepped: readonly SteppedAlert[],
+  alertOf: ReadonlyMap<OpenFault, Alert>,
+  groupAlertId: string | null,
+): readonly SteppedAlert[] {
+  const ofNode = stepped.find(({ alert, fault }) => fault !== undefined && isOfWholeNode(alert.kind))?.alert;
+  const hold = stepped.find(({ fault }) => fault?.kind === "inspection_required")?.alert;
+  return stepped.map(({ alert, fault, isPart }) => {
+    const ofHidden = alert.isHidden && alert.state === "pending" ? hold : undefined;
+    const ofFault = fault === undefined ? ofHidden : alertOf.get(fault);
+    const cause = ofNode !== undefined && mayInhibit(ofNode, alert) ? ofNode : ofFault;
+    const explainedBy = explanationOf(alert, cause, groupAlertId);
+    const explained = explainedBy === alert.explainedBy ? alert : { ...alert, explainedBy };
+    return { alert: explained, fault, isPart };
+  });
 }
 
 /**

@@ -47,7 +47,7 @@ export const alertSchema = faultSchema.extend({
   boot: z.string().max(12).optional(),
   /** What may have reported the fault: the checks that were failing, or `:rule`. */
   sources: z.array(z.string().max(64)).max(8).optional(),
-  /** The fault needs an inspection, and a reboot has cleared its evidence. */
+  /** The fault needs an inspection, and a reboot has cleared its evidence. False if it outlasted a reboot. */
   isHidden: z.boolean().optional(),
 });
 
