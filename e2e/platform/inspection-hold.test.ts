@@ -1,0 +1,43 @@
+import { afterAll, expect, it, onTestFinished } from "vitest";
+import { killLeftovers } from "../harness/cluster/program.ts";
+import { output, startRepairCluster, until } from "../harness/recovery/repair-cluster.ts";
+
+const node = "agent-1";
+
+afterAll(killLeftovers);
+
+it("waits for a silence, holds a node whose memory error the reboot hid, and records a later crash", async () => {
+  const cluster = await startRepairCluster({ servers: 1, agents: [{}], resumeTimeoutSeconds: 1800 });
+  onTestFinished(cluster.stop);
+  const { timeline, reboots } = cluster;
+  const run = async (...args: string[]): Promise<string> =>
+    (await output(cluster.cli(...args), 0)).replaceAll(/\s+/g, " ");
+  const fired = async (): Promise<string> => (await cluster.firedKinds(node)).toSorted().join();
+  await run("silence", "--node", node, "--for", "1h");
+  cluster.host(node).log("Memory failure: 0x10a2f3: recovery action for dirty LRU page: Recovered");
+  cluster.host(node).begin("lost", [5]);
+  await until(() => timeline(node), /reboot waiting: Silence/);
+  expect(await run("node", node)).toContain("have the hardware inspected");
+  expect(reboots()).toBe("");
+
+  await run("unsilence", /Silence (\w+)/.exec(await timeline(node))?.[1] ?? "");
+  await until(() => timeline(node), /reboot running/);
+  await cluster.agent(node).program.kill("SIGKILL");
+  await cluster.boot(node);
+  await until(fired, /inspection_required/);
+  await run("validate", node);
+  expect(await run("node", node)).toContain(`ringrift undrain ${node}`);
+  expect(await cluster.stateOf(node)).toMatch(/^drained/);
+  expect(await fired()).toBe("gpu_lost,hardware_error,inspection_required");
+
+  await run("undrain", node);
+  await until(() => run("alerts", "--since", "1h"), /\(removed\)\. A reboot only cleared the evidence/);
+  expect(await run("alerts", "--since", "1h")).toContain("(Xid 79) (repaired)");
+  expect(await run("events")).not.toContain("UNEXPECTED_REBOOT");
+
+  await cluster.agent(node).program.kill("SIGKILL");
+  cluster.host(node).reboot();
+  cluster.agent(node).start();
+  await until(() => run("events"), /UNEXPECTED_REBOOT/);
+  expect(reboots()).toBe("slurm\n");
+});
