@@ -41,7 +41,6 @@ export function inspectionFaults(node: string, hidden: readonly OpenFault[]): re
   const advice = clip([...new Set(hidden.map(({ action }) => action))].join(" "), 300);
   const fault = createFault("inspection_required", "node", `held for inspection: ${first.summary}`, {
     action: `A reboot only cleared the evidence, so the node remains drained. Original advice: ${advice} Then run \`ringrift undrain ${shellWord(node)}\`.`,
-    drainAdvice: "keep_drained",
     evidence: `Before the reboot: ${hidden.map(({ summary }) => summary).join("; ")}`,
   });
   return [{ ...fault, ageSeconds: Math.round(first.ageSeconds) }];

@@ -59,7 +59,7 @@ it.each<[EventOccurrence["name"], Readonly<Record<string, unknown>>, string]>([
   [
     "ALERT_RESOLVED",
     { ...alert, nodeId: undefined, reason: "The node was retired." },
-    "cluster | resolved: GPU 5 fell off the bus (alert eg7xkga68w), lasted 49 min. The node was retired.",
+    "cluster | removed: GPU 5 fell off the bus (alert eg7xkga68w), lasted 49 min. The node was retired.",
   ],
   [
     "GPU_ERROR",

@@ -29,7 +29,6 @@ export const repairFaults = faultsOfPart({
       "An automatically drained node rebooted with a fault that needs an inspection or fsck. The reboot cleared only the evidence, so the node remains drained, even if it passes a validation.",
     howToTell: "`ringrift alerts` lists the original fault and its recommended action.",
     action: "Fix the original fault, then run `ringrift undrain NODE`.",
-    drainAdvice: "keep_drained",
     alertAfterSeconds: 30,
   },
   node_rebooting: {
