@@ -109,6 +109,7 @@ describe("nodes that shut down cleanly", () => {
     expect(cluster.run(170).unhandled).toEqual([]);
     for (const seconds of [10, 1000]) {
       expect(cluster.run(seconds).unhandled).toEqual(group("3 of 4"));
+      expect(cluster.status.nodes[0]?.faults).toMatchObject([{ kind: "node_not_back" }]);
       expect(cluster.status.headline).toMatchObject({
         severity: "critical",
         title: "3 of 4 nodes need attention",
@@ -129,6 +130,12 @@ describe("nodes that shut down cleanly", () => {
     const cluster = new Cluster(2).stop("n0", "n1").run(50);
     expect(cluster.status).toMatchObject({ headline: { severity: "ok" }, alerts: [] });
     expect([cluster.run(400).unhandled, cluster.events]).toEqual([group("2 of 2"), ["ALERT_FIRING"]]);
+  });
+
+  it("are unknown, not critical, while the whole cluster starts again", () => {
+    const cluster = new Cluster(1).stop("n0").run(100).restartServer();
+    expect(cluster.run(20).status.headline.severity).toBe("unknown");
+    expect(cluster.run(60).status.headline.severity).toBe("critical");
   });
 
   it("have 15 minutes to reboot if they are under 10% of the cluster", () => {
@@ -156,6 +163,13 @@ describe("nodes that shut down cleanly", () => {
       .run(300)
       .drain(undefined, ...three);
     expect(cluster.run(100).unhandled).toEqual(group("3 of 4"));
+  });
+
+  it("resolve as removed when they are forgotten", () => {
+    const cluster = new Cluster(4).stop(...three).run(300);
+    cluster.host.overview.orchestrator.forget(three);
+    const { alerts, counts } = cluster.run(10).status;
+    expect([alerts.find(({ node }) => node === null)?.resolution, counts.total]).toEqual(["removed", 1]);
   });
 
   it("leave a warning for the last node that stays away", () => {

@@ -63,7 +63,10 @@ export class AlertedFaults {
       (alert) => !faults.some((fault) => isSameFault(alert, fault) && isAsSevere(fault, alert)),
     );
     if (missing.length === 0) return faults;
-    const others = faults.filter((fault) => !missing.some((alert) => isSameFault(alert, fault)));
+    const isNotBack = missing.some(({ kind }) => kind === "node_not_back");
+    const others = faults.filter((fault) =>
+      fault.kind === "node_shut_down" ? !isNotBack : !missing.some((alert) => isSameFault(alert, fault)),
+    );
     return [...others, ...missing.map((alert) => this.#faultOf(alert))].sort(byUrgency);
   }
 

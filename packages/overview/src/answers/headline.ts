@@ -179,7 +179,7 @@ function toneOf(
 }
 
 function severityOf(
-  { gate, counts, score, isSettled }: LeaderView,
+  { gate, counts, score, isSettled, nodes }: LeaderView,
   concerns: readonly Concern[],
 ): StatusHeadline["severity"] {
   const entries = concerns.filter(({ handled }) => handled === null);
@@ -190,10 +190,12 @@ function severityOf(
   const isPausedNow = holdsTraining(gate) && gate.quietSeconds === null;
   if (has("critical") || (isPausedNow && !isHandled)) return "critical";
   const { total, unknown, justLeft = 0 } = counts;
+  const ofFaults = has("warning") ? "warning" : "ok";
   // There is no score while all agents restart.
-  if (justLeft > 0 && (total === 0 || score.level === "UNKNOWN"))
-    return unknown > 0 ? "unknown" : has("warning") ? "warning" : "ok";
+  if (justLeft > 0 && (total === 0 || score.level === "UNKNOWN")) return unknown > 0 ? "unknown" : ofFaults;
   if (unknown === total || (unknown > 0 && !isSettled)) return "unknown";
+  // The agents may have been stopped along with the servers, and be about to connect.
+  if (!isSettled && nodes.filter(isShutDown).length === total) return "unknown";
   if (score.level === "CRITICAL") return "critical";
   if (has("warning") || holdsTraining(gate)) return "warning";
   return score.level === "HEALTHY" || isHandled ? "ok" : "warning";
