@@ -89,7 +89,7 @@ export class SimulatedMesh {
   }
 
   report(agent: MeshAgent): void {
-    if (this.#agents.has(agent.id))
+    if (this.#agents.has(agent.id) && [...this.#peers].some(({ hasAgents }) => hasAgents))
       this.#fromAgents({ type: "report", nodeId: agent.id, report: agent.report() });
   }
 

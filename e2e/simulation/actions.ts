@@ -1,0 +1,138 @@
+import { after, now } from "@ringrift/health-server/test-kit";
+import fc from "fast-check";
+import { type FaultName, faultTypes, outage } from "./world/faults.ts";
+import type { Host } from "./world/host.ts";
+import { receiverNames } from "./world/receivers.ts";
+import type { World } from "./world/world.ts";
+
+/** One kind of step. An action that does not apply to the world's state does nothing, so any sequence is valid. */
+export interface Action<Parameters = object> {
+  readonly parameters: fc.Arbitrary<Parameters>;
+  apply(world: World, parameters: Parameters): unknown;
+}
+
+function action<Parameters extends object>(
+  fields: { [Key in keyof Parameters]: fc.Arbitrary<Parameters[Key]> },
+  apply: Action<Parameters>["apply"],
+): Action {
+  return { parameters: fc.record(fields, { noNullPrototype: true }) as fc.Arbitrary<Parameters>, apply };
+}
+
+/** Most steps hit the same few nodes, so that they overlap. */
+const node = fc.constantFrom(0, 0, 0, 0, 1, 1, 2, 3);
+const count = fc.constantFrom(1, 1, 1, 2, 3, 20);
+const seconds = fc.constantFrom(2, 8, 40, 90, 200, 500, 1200, 86_400);
+const mode = fc.constantFrom("refuses", "timesOut");
+const fault = fc.constantFrom(...(Object.keys(faultTypes) as FaultName[]));
+const component = fc.nat(2);
+
+function hostsFrom(world: World, { node, count }: { node: number; count: number }): Host[] {
+  return [...new Set(Array.from({ length: count }, (_, index) => world.host(node + index)))];
+}
+
+export const actions: Readonly<Record<string, Action>> = {
+  loseGpu: action({ node, component }, (world, { node, component }) =>
+    world.host(node).inject(faultTypes.lostGpu, component),
+  ),
+  fault: action({ node, count, fault, component }, (world, step) => {
+    for (const [index, host] of hostsFrom(world, step).entries())
+      host.inject(faultTypes[step.fault], (step.component + index) % 3);
+  }),
+  hardwareError: action({ node }, (world, { node }) => world.host(node).inject(faultTypes.memoryError, 0)),
+  failUnderLoad: action({ node }, (world, { node }) =>
+    Object.assign(world.host(node), { failsUnderLoad: true }),
+  ),
+  recover: action({ index: fc.nat(5) }, ({ hosts }, { index }) => {
+    const curable = hosts.flatMap((host) =>
+      host.activeFaults.flatMap((fault) =>
+        fault.type === outage || fault.type.reboot === "hides" ? [] : { host, fault },
+      ),
+    );
+    const chosen = curable[index % curable.length];
+    chosen?.host.clear(chosen.fault);
+  }),
+  shutDown: action({ node, count, seconds }, (world, step) => {
+    for (const host of hostsFrom(world, step)) if (!host.absence) host.powerOff("left", step.seconds);
+  }),
+  cutPower: action({ node, count, seconds }, (world, step) => {
+    for (const host of hostsFrom(world, step)) if (!host.absence) host.powerOff("silent", step.seconds);
+  }),
+  disconnect: action(
+    { node, count, how: fc.constantFrom("left", "killed", "silent"), seconds },
+    (world, step) => {
+      for (const host of hostsFrom(world, step)) host.disconnect(step.how, step.seconds);
+    },
+  ),
+  upgradeAgents: action({ node, count }, (world, step) => {
+    for (const host of hostsFrom(world, step)) host.disconnect("left", 10);
+  }),
+  depart: action({ node, count, seconds }, (world, step) => {
+    for (const host of hostsFrom(world, step)) {
+      if (host.absence || host.schedulerName === null || host.jobs > 0) continue;
+      world.scheduler.leaving.add(host);
+      host.powerOff("left", step.seconds, true);
+      Object.assign(host, { isForgotten: true, removedAt: now() });
+    }
+  }),
+  startJob: action({ node, count, seconds }, (world, step) => {
+    for (const host of hostsFrom(world, step)) {
+      if (!host.isPowered || host.isRebootPending || world.scheduler.drainOf(host) !== null) continue;
+      const counter = host.schedulerName === null || step.count === 2 ? "strayProcesses" : "jobs";
+      host[counter] += 1;
+      after(step.seconds, () => host[counter]--);
+    }
+  }),
+  acknowledge: action({ index: fc.nat(3) }, ({ operator }, { index }) => operator.acknowledge(index)),
+  silence: action(
+    { node, by: fc.constantFrom("node", "rack", "gpu_lost", "node_down"), seconds },
+    (world, { node, by, seconds }) => {
+      const { id, rack } = world.host(node);
+      return world.operator.silence(
+        by === "rack" ? { label: `rack=${rack}` } : { node: id, ...(by !== "node" && { kind: by }) },
+        seconds,
+      );
+    },
+  ),
+  unsilence: action({}, ({ operator }) => operator.unsilence()),
+  drain: action({ node, count }, async (world, step) => {
+    for (const { id } of hostsFrom(world, step).slice(0, 3))
+      await world.operator.request("POST", `/v1/nodes/${id}/drain`, { reason: "new fans", confirmed: true });
+  }),
+  undrain: action({ node }, async (world, { node }) => {
+    world.scheduler.operatorTarget = world.host(node);
+    await world.operator.request("POST", `/v1/nodes/${world.host(node).id}/undrain`);
+    world.scheduler.operatorTarget = null;
+  }),
+  scontrol: action({ node, reason: fc.constantFrom(null, "new fans") }, (world, { node, reason }) =>
+    world.scheduler.setDrain(world.host(node), reason),
+  ),
+  toggleRetired: action({ node }, async (world, { node }) => {
+    const host = world.host(node);
+    if (
+      await world.operator.request("POST", `/v1/nodes/${host.id}/${host.isRetired ? "unretire" : "retire"}`)
+    )
+      Object.assign(host, { isRetired: !host.isRetired, removedAt: now() });
+  }),
+  forget: action({ node }, async (world, { node }) => {
+    const host = world.host(node);
+    const response = await world.operator.request<{ forgotten: string[] }>("POST", "/v1/nodes/forget", {
+      nodes: [host.id],
+    });
+    if (response?.forgotten.length) Object.assign(host, { isForgotten: true, removedAt: now() });
+  }),
+  stopLeader: action({ seconds: fc.constantFrom(3, 20, 90) }, ({ servers }, { seconds }) =>
+    servers.restartLeader("left", seconds),
+  ),
+  crashLeader: action(
+    { how: fc.constantFrom("killed", "silent"), seconds: fc.constantFrom(6, 20, 90) },
+    ({ servers }, { how, seconds }) => servers.restartLeader(how, seconds),
+  ),
+  schedulerOutage: action({ mode, seconds }, ({ scheduler }, { mode, seconds }) =>
+    scheduler.outage.begin(mode, Math.min(seconds, 900)),
+  ),
+  receiverOutage: action(
+    { receiver: fc.constantFrom(...receiverNames), mode, seconds },
+    ({ receivers }, { receiver, mode, seconds }) =>
+      receivers.find(({ name }) => name === receiver)?.outage.begin(mode, Math.min(seconds, 900)),
+  ),
+};

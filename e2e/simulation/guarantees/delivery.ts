@@ -1,0 +1,46 @@
+import { now } from "@ringrift/health-server/test-kit";
+import type { WebhookPayload } from "../world/environment.ts";
+import { componentNames } from "../world/faults.ts";
+import type { World } from "../world/world.ts";
+import { bounds, Durations, mentions, problemsOf } from "./expectations.ts";
+import type { Guarantee, Verdicts } from "./guarantee.ts";
+
+/** Each problem that needs attention is open in every receiver, under its own node and component. */
+export const delivery: Guarantee = (world, verdicts) => {
+  const receivers = world.receivers.map((receiver) => ({ receiver, undelivered: new Durations() }));
+  // A problem is confirmed only after the display bound.
+  const limit = bounds.delivery - bounds.display;
+  return {
+    onSample: () => {
+      const problems = problemsOf(world).filter(({ needsAttention }) => needsAttention);
+      for (const { receiver, undelivered } of receivers) {
+        const { name, open, outage } = receiver;
+        const missing = problems.filter(
+          (problem) => !open.some(({ text, isCritical }) => isCritical && problem.isReportedBy(text)),
+        );
+        const overdue = undelivered.exceeding(limit, missing);
+        if (now() - Math.max(outage.until, world.servers.leaderSince) < bounds.delivery) continue;
+        for (const { identity } of problems) verdicts.exercised("critical alerts due", identity);
+        for (const problem of overdue) verdicts.violated(`${problem.name} is not open in ${name}.`);
+      }
+    },
+    onEffect: (effect) => effect.type === "notification" && checkComponents(world, effect.payload, verdicts),
+  };
+};
+
+function checkComponents({ hosts }: World, payload: WebhookPayload, verdicts: Verdicts): void {
+  const { alerts, title, lines, command } = payload.data;
+  if (new Set(alerts.map(({ node }) => node)).size > 1)
+    verdicts.exercised("notifications about several nodes", payload);
+  const statements = [
+    title,
+    ...lines,
+    ...(command?.split(/\n|;|&&/) ?? []),
+    ...alerts.map(({ node, summary }) => `${node} ${summary}`),
+  ];
+  for (const statement of statements)
+    for (const [component] of statement.matchAll(componentNames))
+      for (const host of hosts.filter((each) => mentions(statement, each)))
+        if (!host.faults.some((fault) => fault.component === component))
+          verdicts.violated(`${host.id} has no fault on ${component}: "${statement}"`);
+}

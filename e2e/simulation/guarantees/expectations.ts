@@ -1,0 +1,129 @@
+import { now } from "@ringrift/health-server/test-kit";
+import { type Fault, outage } from "../world/faults.ts";
+import type { Host } from "../world/host.ts";
+import type { World } from "../world/world.ts";
+
+/** The time bounds of docs/guarantees.md, in seconds. */
+export const bounds = {
+  /** From the end of an alert's delay until every server shows it. */
+  display: 10,
+  delivery: 90,
+  /** From the shutdown of several nodes until their alert. */
+  shutdown: 300,
+  /** From the end of a flapping fault until its alert resolves. */
+  flapping: 600,
+} as const;
+
+/** Something that is wrong for long enough to have a firing critical alert. */
+export interface Problem {
+  readonly name: string;
+  /** The same object for as long as it lasts. */
+  readonly identity: unknown;
+  readonly hosts: readonly Host[];
+  /** Neither silenced nor acknowledged. */
+  readonly needsAttention: boolean;
+  /** Whether the text of an alert or notification reports it. */
+  isReportedBy(text: string): boolean;
+}
+
+/** Marks the faults that a leader has had the time to alert on. */
+export function confirmFaults(world: World): void {
+  for (const host of world.hosts)
+    for (const fault of host.faults) {
+      const { type, criticalSince, clearedAt } = fault;
+      const visibleSince = type === outage ? 0 : host.agent.reportingSince;
+      const since = Math.max(criticalSince ?? now(), visibleSince, world.servers.leaderSince, host.removedAt);
+      if (clearedAt === null && now() - since > type.delaySeconds + bounds.display) fault.confirmedAt = now();
+    }
+}
+
+export function problemsOf(world: World): Problem[] {
+  const members = world.hosts.filter(({ isMember }) => isMember);
+  const ofFaults = members.flatMap((host) =>
+    host.faults
+      .filter(
+        (fault) =>
+          fault.confirmedAt > host.removedAt && (fault.clearedAt === null || isHeld(world, host, fault)),
+      )
+      .filter(({ type }) => type !== outage || !isInRepairReboot(world, host))
+      .map((fault) => faultProblem(world, host, fault)),
+  );
+  return [...ofFaults, ...shutdownProblem(world, members)];
+}
+
+/** A reboot has hidden the fault while the node had an automatic drain. */
+export function isHeld({ scheduler }: World, host: Host, { isHidden, reportedAt }: Fault): boolean {
+  return isHidden && reportedAt > host.removedAt && scheduler.drainOf(host)?.alert != null;
+}
+
+/** A repair reports the outage of a node that it has rebooted as its own failure. */
+function isInRepairReboot({ scheduler }: World, host: Host): boolean {
+  return scheduler.drainOf(host)?.repairBoot !== undefined && host.agent.hasApprovedReboot;
+}
+
+export function mentions(text: string, { id }: Host): boolean {
+  return new RegExp(`${id}(?![.]\\w)`).test(text);
+}
+
+function faultProblem({ operator }: World, host: Host, fault: Fault): Problem {
+  const { type, component } = fault;
+  const isAcknowledged = operator.acknowledgements.some(
+    ({ node, kind, at }) =>
+      (node === null ? type === outage : node === host.id && kind === type.kind) &&
+      host.faults.some(
+        (earlier) =>
+          earlier.type.kind === type.kind && earlier.subject === fault.subject && earlier.since <= at,
+      ),
+  );
+  const isSilenced = now() < operator.silencedUntil(host, type.kind) + bounds.display;
+  return {
+    name: `${type.kind} ${component} on ${host.id}`,
+    identity: fault,
+    hosts: [host],
+    needsAttention: !isAcknowledged && !isSilenced,
+    isReportedBy: (text) => {
+      const isParent =
+        text.includes("nodes_down_together") || (text.includes("node_down") && mentions(text, host));
+      if (host.absence !== undefined && isParent) return true;
+      if (!text.includes(type.text)) return false;
+      const isCounted = text.includes(" of 8 GPUs");
+      return / \d+ more/.test(text) || (mentions(text, host) && (text.includes(component) || isCounted));
+    },
+  };
+}
+
+function shutdownProblem({ scheduler, servers, operator }: World, members: readonly Host[]): Problem[] {
+  const hosts = members.filter((host) => {
+    const { how, isPlanned, since = now() } = host.absence ?? {};
+    const knownSince = Math.max(
+      since,
+      host.removedAt,
+      servers.leaderSince,
+      scheduler.knownUndrainedSince(host),
+    );
+    return how === "left" && !isPlanned && now() - knownSince > bounds.shutdown;
+  });
+  if (hosts.length < 3 && (hosts.length < 2 || hosts.length < members.length / 2)) return [];
+  const isAcknowledged = operator.acknowledgements.some(({ node }) => node === null);
+  const isSilenced = hosts.every((host) => now() < operator.silencedUntil(host) + bounds.display);
+  return [
+    {
+      name: `the shutdown of ${hosts.map(({ id }) => id).join(", ")}`,
+      identity: hosts[0]?.absence,
+      hosts,
+      needsAttention: !isAcknowledged && !isSilenced,
+      isReportedBy: (text) => text.includes("nodes_down_together"),
+    },
+  ];
+}
+
+/** Measures for how long conditions have held in consecutive samples. */
+export class Durations {
+  #since: ReadonlyMap<unknown, number> = new Map();
+
+  /** Takes those that hold now, and returns those that have held for longer than this. */
+  exceeding<Item extends { readonly identity: unknown }>(seconds: number, items: readonly Item[]): Item[] {
+    this.#since = new Map(items.map(({ identity }) => [identity, this.#since.get(identity) ?? now()]));
+    return items.filter(({ identity }) => now() - (this.#since.get(identity) ?? 0) > seconds);
+  }
+}

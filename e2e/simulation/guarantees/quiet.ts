@@ -1,0 +1,101 @@
+import { now } from "@ringrift/health-server/test-kit";
+import type { NotifiedAlert } from "../world/environment.ts";
+import type { Absence, Host } from "../world/host.ts";
+import { alertText } from "../world/receivers.ts";
+import type { World } from "../world/world.ts";
+import { bounds } from "./expectations.ts";
+import type { Guarantee } from "./guarantee.ts";
+
+/** A flapping alert, the wait before its resolved notification, and the delivery. */
+const closingSeconds = bounds.flapping + 120 + bounds.delivery;
+const upgradeSeconds = 60;
+
+/** Each notification has a cause and is sent once. Routine operations neither notify nor pause training. */
+export const quiet: Guarantee = (world, { exercised, violated }) => {
+  const { hosts, servers, receivers } = world;
+  const sent = new Set<string>();
+  return {
+    onEffect: (effect) => {
+      if (effect.type !== "notification") return;
+      const { id, data } = effect.payload;
+      for (const alert of data.alerts)
+        if (!hasCause(world, alert)) violated(`Nothing explains "${alertText(alert)}".`);
+      const mayRepeat = servers.crashes.length > 0 || receivers.some(({ outage }) => outage.until > 0);
+      if (sent.has(id) && !mayRepeat) violated(`"${data.title}" was sent twice.`);
+      sent.add(id);
+    },
+    onSample: ({ status }) => {
+      for (const { absence } of hosts)
+        if (absence?.isPlanned) exercised("planned departures and ordered reboots", absence);
+      for (const at of servers.handovers) exercised("graceful leader changes", at);
+      const troubleUntil = lastTrouble(world);
+      if (troubleUntil === 0 && status.pipeline.state === "paused")
+        violated(`Training is paused: ${status.pipeline.text}`);
+      if (now() - Math.max(troubleUntil, servers.leaderSince) < closingSeconds) return;
+      exercised("healthy periods", troubleUntil);
+      for (const { name, open } of receivers)
+        if (open.length > 0 && (name !== "webhook" || servers.crashes.length === 0))
+          violated(`"${open[0]?.text}" is still open in ${name}.`);
+    },
+  };
+};
+
+/** 0 if there have only been routine operations. */
+function lastTrouble(world: World): number {
+  const ofHosts = world.hosts.flatMap((host) => [
+    ...host.faults.map(({ clearedAt }) => clearedAt),
+    ...host.absences.filter((absence) => !isRoutine(world, absence)).map(({ until }) => until),
+    // Alerts cannot resolve while the node is away.
+    ...host.absences.map(({ until }) => (host.faults.length > 0 ? until : 0)),
+    host.failsUnderLoad || world.scheduler.drainOf(host)?.alert != null ? null : 0,
+    host.faults.length > 0 ? world.scheduler.changedAt(host) : 0,
+  ]);
+  const ofServices = [world.scheduler, ...world.receivers].map(({ outage }) => outage.until);
+  return Math.max(...ofHosts.map((until) => until ?? now()), ...ofServices);
+}
+
+function isRoutine({ scheduler }: World, { how, isPlanned, since, until }: Absence): boolean {
+  // Only the scheduler knows that a departure is planned.
+  return (
+    how === "left" &&
+    ((isPlanned && scheduler.outage.until < since) || (until ?? now()) - since < upgradeSeconds)
+  );
+}
+
+function hasCause(world: World, { node, kind }: NotifiedAlert): boolean {
+  const hosts = world.hosts.filter(({ id }) => node === null || node === id);
+  const wasAway = (host: Host, how: Absence["how"], seconds: number): boolean =>
+    host.absences.some((absence) => {
+      const { since, until } = absence;
+      // A server that was not running cannot know how an agent disconnected.
+      const isMatch =
+        absence.how === how ||
+        (how === "silent" && world.servers.wereAllDown(since, absence.how === "left" ? since : until));
+      return isMatch && !isRoutine(world, absence) && (until ?? now()) - since >= seconds;
+    });
+  switch (kind) {
+    case "node_down":
+    case "many_nodes_silent":
+      return hosts.some((host) => wasAway(host, "silent", 4));
+    case "nodes_down_together":
+      return hosts.filter((host) => wasAway(host, "silent", 4) || wasAway(host, "left", 240)).length >= 2;
+    case "node_not_back":
+      return hosts.some((host) => wasAway(host, "left", 180));
+    case "agent_stopped":
+      return hosts.some((host) => wasAway(host, "killed", 0));
+    case "messages_not_taken":
+      return world.receivers.some(({ outage }) => outage.until > 0);
+    case "validation_failed":
+      return hosts.some(({ failsUnderLoad }) => failsUnderLoad);
+    case "repair_failed":
+      return hosts.some(({ faults }) =>
+        faults.some(({ type }) => world.setup.recovery[type.kind] === "repair"),
+      );
+    case "inspection_required":
+      return hosts.some(({ faults }) =>
+        faults.some(({ type, clearedAt }) => type.reboot === "hides" && clearedAt !== null),
+      );
+    default:
+      return hosts.some(({ faults }) => faults.some(({ type }) => type.kind === kind));
+  }
+}

@@ -1,0 +1,78 @@
+import { now } from "@ringrift/health-server/test-kit";
+import type { AlertList, ListedEvent } from "@ringrift/protocol";
+import type { NotifiedAlert } from "../world/environment.ts";
+import type { Host } from "../world/host.ts";
+import { alertText } from "../world/receivers.ts";
+import type { World } from "../world/world.ts";
+import { bounds, Durations, problemsOf } from "./expectations.ts";
+import type { Guarantee, Verdicts } from "./guarantee.ts";
+
+type Resolved = Pick<NotifiedAlert, "id" | "node" | "kind" | "subject"> & {
+  readonly resolution?: string | undefined;
+};
+
+/** A problem keeps its alert, a resolved alert gives the true reason, and each power failure is recorded. */
+export const resolution: Guarantee = (world, verdicts) => {
+  const unlisted = new Durations();
+  function checkResolved(alert: Resolved): void {
+    verdicts.exercised(`alerts ${alert.resolution}`, alert.id);
+    const mistake = wrongResolution(world, alert);
+    if (mistake !== null)
+      verdicts.violated(`${alert.kind} on ${alert.node} is resolved as ${alert.resolution}, but ${mistake}.`);
+  }
+  return {
+    onSample: ({ alerts, server }) => {
+      if (alerts === null) return;
+      const missing = problemsOf(world).filter(
+        (problem) => !alerts.some((alert) => problem.isReportedBy(alertText(alert))),
+      );
+      for (const { name } of unlisted.exceeding(bounds.display, missing))
+        verdicts.violated(`${server} lists no alert for ${name}.`);
+    },
+    onEffect: (effect) => {
+      if (effect.type === "notification" && effect.payload.data.reason === "over")
+        effect.payload.data.alerts.forEach(checkResolved);
+    },
+    onEnd: async () => {
+      const history = await world.operator.request<AlertList>("GET", "/v1/alerts?since=0");
+      history?.alerts.filter(({ state }) => state === "resolved").forEach(checkResolved);
+      for (const host of world.hosts) await checkReboots(world, host, verdicts);
+    },
+  };
+};
+
+function wrongResolution(world: World, { node, kind, subject, resolution }: Resolved): string | null {
+  if (resolution === undefined) return "a reason is required";
+  const host = world.hosts.find(({ id }) => id === node);
+  const faults = host?.faults.filter((fault) => fault.type.kind === kind && fault.subject === subject) ?? [];
+  if (host === undefined || faults.length === 0) return null;
+  const hasEnded = faults.some(({ clearedAt, type }) => clearedAt !== null && type.reboot !== "hides");
+  if (resolution === "removed") {
+    const isUnmonitored = host.removedAt > 0 || host.absences.length > 0;
+    return isUnmonitored ? null : "the node is still monitored";
+  }
+  if (!hasEnded) return "the fault remains";
+  return resolution === "repaired" && host.rebootOrderedAt === 0 ? "no repair rebooted the node" : null;
+}
+
+async function checkReboots(
+  { operator, servers }: World,
+  host: Host,
+  { exercised, violated }: Verdicts,
+): Promise<void> {
+  const path = `/v1/events?name=UNEXPECTED_REBOOT&node=${host.id}`;
+  const { events = [] } = (await operator.request<{ events: ListedEvent[] }>("GET", path)) ?? {};
+  for (const boot of host.boots) {
+    const records = events.filter(({ data }) => data.bootId === boot.id);
+    if (!boot.isUnexpected && records.some(({ data }) => data.wasObserved))
+      violated(`The clean reboot into ${boot.id} is recorded as unexpected.`);
+    if (records.length > 1 && servers.crashes.length === 0)
+      violated(`The reboot into ${boot.id} is recorded twice.`);
+    // A power failure cannot be told from the reboot that a repair has requested.
+    const isExempt =
+      host.removedAt > 0 || host.agent.hasApprovedReboot || !host.agent.reportedBoots.has(boot.id);
+    if (!boot.isUnexpected || isExempt || now() - boot.at < bounds.display) continue;
+    exercised("unexpected reboots", boot);
+    if (records.length === 0) violated(`The unexpected reboot into ${boot.id} is not recorded.`);
+  }
+}

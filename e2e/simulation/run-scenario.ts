@@ -1,0 +1,127 @@
+import { inspect } from "node:util";
+import { interceptHttp, type SimulatedServer, VirtualClock } from "@ringrift/health-server/test-kit";
+import type { AlertList, LiveSummary, StatusDocument } from "@ringrift/protocol";
+import { actions } from "./actions.ts";
+import { automation } from "./guarantees/automation.ts";
+import { delivery } from "./guarantees/delivery.ts";
+import { confirmFaults } from "./guarantees/expectations.ts";
+import type { Guarantee, Sample } from "./guarantees/guarantee.ts";
+import { quiet } from "./guarantees/quiet.ts";
+import { resolution } from "./guarantees/resolution.ts";
+import { safeReturn } from "./guarantees/safe-return.ts";
+import { status } from "./guarantees/status.ts";
+import type { Scenario } from "./scenario.ts";
+import { World } from "./world/world.ts";
+
+/** In the order of the manual. */
+export const guarantees: Readonly<Record<string, Guarantee>> = {
+  "1 Delivery": delivery,
+  "2 No false green": status,
+  "3 No forgotten fault": resolution,
+  "4 Contained automation": automation,
+  "5 Safe return": safeReturn,
+  "6 Quiet": quiet,
+};
+
+const sampleSeconds = 7;
+const maxWaitSeconds = 240;
+
+export interface Outcome {
+  /** The first one, prefixed with its guarantee. */
+  readonly violation: string | null;
+  /** Counts, by `guarantee: situation`. */
+  readonly exercised: ReadonlyMap<string, number>;
+  readonly timeline: readonly string[];
+}
+
+/** The same scenario always has the same outcome. Only one can run in a process at a time. */
+export async function runScenario(
+  { setup, steps, tailSeconds }: Scenario,
+  checked: readonly string[] = Object.keys(guarantees),
+): Promise<Outcome> {
+  const clock = new VirtualClock();
+  const subjects = new Map<string, Set<unknown>>();
+  let violation: string | null = null;
+  const fail = (text: string): void => {
+    if (violation === null) world.trace(`VIOLATION ${text}`);
+    violation ??= text;
+  };
+  const onError = (error: unknown): void => fail(`Error: ${inspect(error)}`);
+  const world = new World(setup, onError);
+  const checkers = checked.map((name) =>
+    guarantees[name]?.(world, {
+      violated: (description) => fail(`${name}: ${description}`),
+      exercised: (situation, subject) => {
+        const key = `${name}: ${situation}`;
+        subjects.set(key, (subjects.get(key) ?? new Set()).add(subject));
+      },
+    }),
+  );
+  const effects = new Set<unknown>();
+  world.onEffect((effect) => {
+    effects.add(effect.type);
+    for (const checker of checkers) checker?.onEffect?.(effect);
+  });
+  const restoreHttp = interceptHttp(
+    async ({ hostname }, body) =>
+      (await world.receivers.find(({ name }) => name === hostname)?.receive(body)) ?? 404,
+  );
+  let samples = 0;
+  async function check(): Promise<void> {
+    const { running } = world.servers;
+    const server = running[samples++ % running.length];
+    confirmFaults(world);
+    if (server === undefined) return;
+    const sample = await readSample(server);
+    for (const checker of checkers) checker?.onSample?.(sample);
+  }
+  const run = (seconds: number, isDone = (): boolean => false): Promise<void> =>
+    clock.run(seconds, () => violation !== null || isDone());
+  try {
+    await world.start();
+    await skipNewLeaderPause(clock);
+    setInterval(() => check().catch(onError), sampleSeconds * 1000);
+    for (const { after, action, ...parameters } of steps) {
+      effects.clear();
+      await run(typeof after === "number" ? after : maxWaitSeconds, () => effects.has(after));
+      if (violation !== null) break;
+      world.trace(`> ${action} ${inspect(parameters, { breakLength: 200 })}`);
+      let isApplied = false;
+      void Promise.resolve(actions[action]?.apply(world, parameters)).then(() => {
+        isApplied = true;
+      }, onError);
+      await run(maxWaitSeconds, () => isApplied);
+    }
+    await run(tailSeconds);
+    for (const checker of checkers) await checker?.onEnd?.();
+  } finally {
+    const stopped = world.servers.stop();
+    await clock.run(10);
+    clock.uninstall();
+    await stopped;
+    restoreHttp();
+  }
+  return {
+    violation,
+    timeline: world.timeline,
+    exercised: new Map([...subjects].map(([key, { size }]) => [key, size])),
+  };
+}
+
+async function skipNewLeaderPause(clock: VirtualClock): Promise<void> {
+  await clock.run(10);
+  for (let step = 0; step < 29; step += 1) await clock.jump(20);
+  await clock.run(10.5);
+}
+
+async function readSample({ id, request }: SimulatedServer): Promise<Sample> {
+  const status = (await (await request("GET", "/status")).json()) as StatusDocument;
+  const { alerts = null } = (await (await request("GET", "/v1/alerts")).json()) as Partial<AlertList>;
+  let events = "";
+  for await (const chunk of (await request("GET", "/v1/live")).body ?? []) {
+    events += Buffer.from(chunk).toString();
+    if (events.includes("event: time")) break;
+  }
+  const dashboard: LiveSummary = JSON.parse(/event: summary\ndata: (.*)/.exec(events)?.[1] ?? "");
+  return { server: id, status, alerts, dashboard };
+}

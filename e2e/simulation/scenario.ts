@@ -1,0 +1,108 @@
+import fc from "fast-check";
+import { actions } from "./actions.ts";
+import type { Effect } from "./world/environment.ts";
+import type { Setup } from "./world/world.ts";
+
+export interface Step {
+  /** Seconds after the previous step, or the effect to wait for, which makes narrow races likely. */
+  readonly after: number | Effect["type"];
+  readonly action: string;
+  readonly [parameter: string]: unknown;
+}
+
+export interface Scenario {
+  readonly setup: Setup;
+  readonly steps: readonly Step[];
+  /** How long the run continues after the last step. */
+  readonly tailSeconds: number;
+}
+
+const plain = { noNullPrototype: true };
+const policy = fc.constantFrom("advise", "advise", "act", "repair");
+const setup = (servers: readonly number[]): fc.Arbitrary<Setup> =>
+  fc.record(
+    {
+      // From 20 nodes, two can be drained automatically at once.
+      nodes: fc.constantFrom(...Array<number>(14).fill(4), 2, 2, 6, 6, 6, 20),
+      servers: fc.constantFrom(...servers),
+      names: fc.constantFrom("exact", "exact", "exact", "qualified", "lookalike"),
+      replicationLagSeconds: fc.constantFrom(0.01, 0.1, 2),
+      hasRebootCommand: fc.boolean(),
+      recovery: fc.record(
+        {
+          gpu_lost: fc.constantFrom("advise", "act", "repair", "repair", "repair", "repair"),
+          gpu_needs_reset: policy,
+          hardware_error: policy,
+          port_down: policy,
+        },
+        plain,
+      ),
+    },
+    plain,
+  );
+
+const soon: fc.Arbitrary<Step["after"]> = fc.oneof(fc.nat(70), fc.constantFrom(0, 1, 5, 15, "notification"));
+const anyTime = fc.oneof(soon, soon, soon, fc.nat(250), fc.nat(700));
+const duringRepair: fc.Arbitrary<Step["after"]> = fc.oneof(
+  soon,
+  fc.constantFrom("drain", "approval", "reboot", "boot", "validation", "undrain"),
+  anyTime,
+);
+
+/** A name that is listed twice is twice as likely. */
+function steps(
+  names: string,
+  after: fc.Arbitrary<Step["after"]>,
+  maxLength: number,
+  minLength: number = 0,
+): fc.Arbitrary<Step[]> {
+  const step = (action: string): fc.Arbitrary<Step> =>
+    fc
+      .tuple(after, actions[action]?.parameters as fc.Arbitrary<object>)
+      .map(([after, parameters]) => ({ after, action, ...parameters }));
+  return fc.array(fc.oneof(...names.split(" ").map(step)), { minLength, maxLength, size: "max" });
+}
+
+const all = Object.keys(actions).join(" ");
+const faults = "loseGpu loseGpu fault fault fault recover recover recover";
+const repair = (disturbances: string): fc.Arbitrary<Step[]> =>
+  fc
+    .tuple(
+      steps("startJob silence fault", soon, 1),
+      steps("loseGpu", soon, 1, 1),
+      steps(disturbances, duringRepair, 6),
+    )
+    .map((parts) => parts.flat());
+
+const failovers = "crashLeader crashLeader stopLeader";
+const muting = "acknowledge silence unsilence";
+const absences =
+  "fault recover shutDown shutDown cutPower cutPower disconnect depart drain forget toggleRetired";
+const whileRepairing = "hardwareError hardwareError fault recover silence cutPower shutDown schedulerOutage";
+
+/** 1,100 s outlast a flapping alert, or a new leader's 10-minute pause and the repair after it. */
+function profile(
+  steps: fc.Arbitrary<Step[]>,
+  servers: readonly number[],
+  tails: readonly number[],
+): fc.Arbitrary<Scenario> {
+  return fc.record({ steps, setup: setup(servers), tailSeconds: fc.constantFrom(...tails) }, plain);
+}
+
+/** With every action in every run, the safety limits would stop most repairs, so most runs use a subset. */
+export const scenarios: fc.Arbitrary<Scenario> = fc.oneof(
+  profile(steps(`${faults} ${failovers} ${all}`, anyTime, 20), [1, 3], [400, 1100]),
+  profile(steps(faults, soon, 12), [1], [200]),
+  profile(steps(`${faults} ${muting} receiverOutage`, soon, 20), [1], [200, 200, 1100]),
+  profile(steps(`${faults} ${muting} ${failovers} receiverOutage`, soon, 15), [1, 3, 3], [200, 200, 1100]),
+  profile(steps(`${absences} ${muting}`, anyTime, 12), [1], [420]),
+  profile(steps(`${absences} ${failovers}`, anyTime, 10), [1, 3], [420]),
+  profile(repair(all), [1, 1, 3], [450]),
+  profile(repair(whileRepairing), [1], [450]),
+  profile(repair(`${whileRepairing} ${failovers}`), [1, 3], [450, 1100]),
+  profile(
+    steps("upgradeAgents depart stopLeader stopLeader startJob drain undrain", soon, 8),
+    [1, 3],
+    [200, 1100],
+  ),
+);

@@ -1,0 +1,191 @@
+import { after, type Disconnection, now, sleep } from "@ringrift/health-server/test-kit";
+import { type HostActions, type MaintenanceRecord, NodeMaintenance } from "@ringrift/maintenance/internal";
+import {
+  type AgentAnswer,
+  type AgentQuestion,
+  createFault,
+  type NodeReport,
+  type OpenFault,
+} from "@ringrift/protocol";
+import type { Maintenance } from "@ringrift/protocol/internal";
+import type { Environment } from "./environment.ts";
+import { type Fault, outage } from "./faults.ts";
+
+const initialChecksSeconds = 4;
+const reportIntervalSeconds = 10;
+const evidenceSeconds = 15;
+const validationSeconds = 60;
+
+/** What an agent can see of its host, and do to it. */
+interface AgentHost {
+  readonly id: string;
+  readonly rack: string;
+  readonly bootId: string;
+  readonly activeFaults: readonly Fault[];
+  readonly strayProcesses: number;
+  readonly failsUnderLoad: boolean;
+  orderReboot(): void;
+}
+
+/** Reports a host's faults, and runs the real maintenance code. */
+export class SimulatedAgent {
+  readonly id: string;
+  /** Since when the servers have had complete reports. Infinity while it is disconnected. */
+  reportingSince: number = Number.POSITIVE_INFINITY;
+  isTesting = false;
+  /** The boot in which a validation last passed. */
+  validatedBoot = "";
+  readonly reportedBoots: Set<string> = new Set();
+  readonly #host: AgentHost;
+  readonly #environment: Environment;
+  #maintenance: NodeMaintenance | null = null;
+  #record: MaintenanceRecord = { version: 1 };
+  #runs = 0;
+  #startedAt = 0;
+  #reportedAt = 0;
+  #seq = 0;
+
+  constructor(host: AgentHost, environment: Environment) {
+    this.id = host.id;
+    this.#host = host;
+    this.#environment = environment;
+  }
+
+  get hasApprovedReboot(): boolean {
+    return this.#record.reboot !== undefined;
+  }
+
+  /** Starts the agent, unless it is running. */
+  connect(): void {
+    this.#maintenance ??= this.#start();
+    this.reportingSince = Math.max(now(), this.#startedAt + initialChecksSeconds);
+    this.#environment.mesh.connectAgent(this);
+  }
+
+  disconnect(how: Disconnection): void {
+    this.reportingSince = Number.POSITIVE_INFINITY;
+    this.#environment.mesh.disconnectAgent(this.id, how);
+  }
+
+  stop(): void {
+    this.#maintenance = null;
+    this.#runs += 1;
+    this.isTesting = false;
+  }
+
+  tick(): void {
+    this.#maintenance?.tick();
+    if (now() - this.#reportedAt >= reportIntervalSeconds) this.sendReport();
+  }
+
+  sendReport(): void {
+    this.#environment.mesh.report(this);
+  }
+
+  /** Called only when a server receives the report. */
+  report(): NodeReport {
+    const isStarting = now() < this.reportingSince;
+    const faults = isStarting ? [] : this.#faults();
+    const state = faults.some(({ severity }) => severity === "critical")
+      ? "unhealthy"
+      : faults.length > 0
+        ? "degraded"
+        : "healthy";
+    this.#reportedAt = now();
+    this.reportedBoots.add(this.#host.bootId);
+    this.#seq += 1;
+    return {
+      full: true,
+      seq: this.#seq,
+      sentAt: now(),
+      version: "1.0.0",
+      startedAt: this.#startedAt,
+      bootId: this.#host.bootId,
+      labels: { rack: this.#host.rack },
+      expectedGpus: 8,
+      jobs: [],
+      checks: [],
+      pendingChecks: isStarting ? ["gpu", "kernel-log"] : [],
+      state: isStarting ? "unknown" : state,
+      faults,
+      maintenance: this.#reported(),
+    };
+  }
+
+  async respond(request: AgentQuestion): Promise<AgentAnswer> {
+    if (request.type !== "maintenance") throw new Error(`Unexpected request: ${request.type}`);
+    const rebootBy = await this.#maintenance?.execute(request.order);
+    if (rebootBy !== undefined) this.#environment.record({ type: "approval", node: this.id });
+    return { maintenance: this.#reported(), rebootBy };
+  }
+
+  #faults(): OpenFault[] {
+    const visible = this.#host.activeFaults.filter(({ type }) => type !== outage);
+    for (const fault of visible) fault.reportedAt = now();
+    const failed = { ...createFault("validation_failed", "node", "validation failed"), ageSeconds: 0 };
+    return [...visible.map(reportedFault), ...(this.#record.failure === undefined ? [] : [failed])];
+  }
+
+  #reported(): Maintenance {
+    const { version: _, failure: __, ...reported } = this.#record;
+    return reported;
+  }
+
+  #start(): NodeMaintenance {
+    const run = this.#runs;
+    const isRunning = (): boolean => run === this.#runs;
+    this.#startedAt = now();
+    after(initialChecksSeconds, () => this.sendReport());
+    return new NodeMaintenance({
+      host: this.#hostActions(isRunning),
+      bootId: this.#host.bootId,
+      nowSeconds: now,
+      wallSeconds: now,
+      record: () => this.#record,
+      update: async (change) => {
+        if (isRunning()) this.#record = { ...this.#record, ...change };
+        this.sendReport();
+        return null;
+      },
+      onFinished: () => undefined,
+    });
+  }
+
+  /** The agent does not see the scheduler's jobs, and always finds slurmd, so that its checks hide no missing check of the leader. */
+  #hostActions(isRunning: () => boolean): HostActions {
+    const host = this.#host;
+    return {
+      inspect: async () => ({
+        occupied: host.strayProcesses > 0 ? "A process is using a GPU." : null,
+        scheduler: "slurm",
+        hostsServer: false,
+        hasRebootCommand: this.#environment.hasRebootCommand,
+      }),
+      saveEvidence: () => sleep(evidenceSeconds).then(() => "/evidence.tar.gz"),
+      reboot: async () => host.orderReboot(),
+      validate: async (_, signal) => {
+        this.#environment.record({ type: "validation", node: this.id });
+        this.isTesting = true;
+        await new Promise<void>((resolve) => {
+          after(validationSeconds, () => isRunning() && resolve());
+          signal.addEventListener("abort", () => resolve());
+        });
+        this.isTesting = false;
+        const outcome = signal.aborted ? "could_not_test" : host.failsUnderLoad ? "failed" : "passed";
+        if (outcome === "passed") this.validatedBoot = host.bootId;
+        return { outcome, summary: "Simulated tests.", tests: [], gpus: [] };
+      },
+    };
+  }
+}
+
+function reportedFault({ type, subject, component, since, criticalSince }: Fault): OpenFault {
+  const severity = criticalSince === null ? "warning" : "critical";
+  return {
+    ...createFault(type.kind, subject, `${component} ${type.text}`, { severity }),
+    alertAfterSeconds: type.delaySeconds,
+    ageSeconds: Math.round(now() - since),
+    // Both the kernel log and nvidia-smi report it.
+    ...(type.kind === "gpu_lost" && { signs: 2 }),
+  };
+}

@@ -1,0 +1,39 @@
+import type { SimulatedMesh } from "@ringrift/health-server/test-kit";
+
+/** One alert in a webhook payload. */
+export interface NotifiedAlert {
+  readonly id: string;
+  readonly node: string | null;
+  readonly kind: string;
+  readonly subject: string;
+  readonly severity: string;
+  readonly summary: string;
+  readonly evidence?: string;
+  readonly state: string;
+  readonly resolution?: string;
+}
+
+export interface WebhookPayload {
+  readonly id: string;
+  readonly data: {
+    readonly reason: string;
+    readonly title: string;
+    readonly lines: readonly string[];
+    readonly command: string | null;
+    readonly alerts: readonly NotifiedAlert[];
+  };
+}
+
+export type NodeEffect = "drain" | "approval" | "reboot" | "boot" | "validation" | "undrain";
+
+/** Something that is about to happen in the world. Drains, undrains and reboots are those of the automation. */
+export type Effect =
+  | { readonly type: NodeEffect; readonly node: string }
+  | { readonly type: "notification"; readonly payload: WebhookPayload };
+
+export interface Environment {
+  readonly mesh: SimulatedMesh;
+  readonly hasRebootCommand: boolean;
+  record(effect: Effect): void;
+  trace(text: string): void;
+}

@@ -1,0 +1,66 @@
+import { now } from "@ringrift/health-server/test-kit";
+import type { AlertList } from "@ringrift/protocol";
+import type { Host } from "./host.ts";
+import type { Servers } from "./servers.ts";
+
+export interface SilenceMatchers {
+  readonly node?: string;
+  readonly kind?: string;
+  readonly label?: string;
+}
+
+interface Silence extends SilenceMatchers {
+  readonly id: string;
+  readonly from: number;
+  until: number;
+}
+
+/** Uses the HTTP API, and remembers the requests that succeeded. */
+export class Operator {
+  /** When alerts were acknowledged. A null node stands for the cluster. */
+  readonly acknowledgements: { readonly node: string | null; readonly kind: string; readonly at: number }[] =
+    [];
+  readonly #silences: Silence[] = [];
+  readonly #servers: Servers;
+  #requests = 0;
+
+  constructor(servers: Servers) {
+    this.#servers = servers;
+  }
+
+  /** Sends each request to the next server. Null if it fails. */
+  async request<Body>(method: "GET" | "POST" | "DELETE", path: string, body?: object): Promise<Body | null> {
+    const { running } = this.#servers;
+    this.#requests += 1;
+    const response = await running[this.#requests % running.length]?.request(method, path, body);
+    return response?.ok ? ((await response.json()) as Body) : null;
+  }
+
+  async acknowledge(index: number): Promise<void> {
+    const { alerts = [] } = (await this.request<AlertList>("GET", "/v1/alerts")) ?? {};
+    const alert = alerts[index % alerts.length];
+    if (alert !== undefined && (await this.request("POST", `/v1/alerts/${alert.id}/ack`)))
+      this.acknowledgements.push({ node: alert.node, kind: alert.kind, at: now() });
+  }
+
+  async silence(matchers: SilenceMatchers, durationSeconds: number): Promise<void> {
+    const id = `mute${this.#silences.length}`;
+    if (await this.request("POST", "/v1/silences", { ...matchers, id, durationSeconds }))
+      this.#silences.push({ ...matchers, id, from: now(), until: now() + durationSeconds });
+  }
+
+  async unsilence(): Promise<void> {
+    const silence = this.#silences.find(({ until }) => until > now());
+    if (silence !== undefined && (await this.request("DELETE", `/v1/silences/${silence.id}`)))
+      silence.until = now();
+  }
+
+  /** When the last silence ends that covers this fault kind, or the whole node if there is no kind. */
+  silencedUntil({ id, rack }: Host, faultKind?: string): number {
+    const matching = this.#silences.filter(
+      ({ node = id, kind = faultKind, label = `rack=${rack}` }) =>
+        node === id && kind === faultKind && label === `rack=${rack}`,
+    );
+    return Math.max(0, ...matching.map(({ until }) => until));
+  }
+}

@@ -1,0 +1,134 @@
+import { now, sleep } from "@ringrift/health-server/test-kit";
+import type { Drain } from "@ringrift/protocol";
+import { SchedulerError } from "@ringrift/protocol/internal";
+import {
+  markedReason,
+  readReason,
+  type ScheduledNode,
+  type WorkScheduler,
+} from "@ringrift/scheduler/internal";
+import type { Environment } from "./environment.ts";
+import type { Host } from "./host.ts";
+import { ServiceOutage } from "./outage.ts";
+
+const responseSeconds = 0.03;
+const timeoutSeconds = 10;
+/** Slurm marks a node that is off as not responding after this time. */
+const notRespondingSeconds = 100;
+
+/** A Slurm controller, as the scheduler adapter presents it. */
+export class SimulatedScheduler {
+  readonly outage: ServiceOutage = new ServiceOutage();
+  /** Hosts that an autoscaler has powered down. */
+  readonly leaving: Set<Host> = new Set();
+  /** The host that an operator's request is changing. */
+  operatorTarget: Host | null = null;
+  readonly #hosts: ReadonlyMap<string, Host>;
+  readonly #reasons = new Map<Host, { readonly text: string; readonly since: number }>();
+  readonly #changedAt = new Map<Host, number>();
+  readonly #environment: Environment;
+
+  constructor(hosts: readonly Host[], environment: Environment) {
+    this.#hosts = new Map(
+      hosts.flatMap((host) => (host.schedulerName === null ? [] : [[host.schedulerName, host]])),
+    );
+    this.#environment = environment;
+  }
+
+  drainOf(host: Host): Drain | null {
+    const reason = this.#reasons.get(host);
+    return reason === undefined ? null : describe(host, reason.text, reason.since);
+  }
+
+  /** When the node was last drained or undrained. */
+  changedAt(host: Host): number {
+    return this.#changedAt.get(host) ?? 0;
+  }
+
+  /** Since when a server could know that the node is not drained. */
+  knownUndrainedSince(host: Host): number {
+    if (this.#reasons.has(host)) return Number.POSITIVE_INFINITY;
+    return this.#changedAt.has(host) ? Math.max(this.changedAt(host), this.outage.until) : 0;
+  }
+
+  /** Like `scontrol update`. Null undrains the node. Each change ends the automation's responsibility for hidden faults. */
+  setDrain(host: Host, text: string | null): void {
+    if (text === null) this.#reasons.delete(host);
+    else if (host.schedulerName !== null) this.#reasons.set(host, { text, since: Math.round(now()) });
+    this.#changedAt.set(host, now());
+    for (const fault of host.faults) fault.isHidden = false;
+  }
+
+  /** The adapter of one server process. */
+  adapter(isRunning: () => boolean): WorkScheduler {
+    const call = async <Value>(action: () => Value): Promise<Value> => {
+      const { mode } = this.outage;
+      const failure = (): Error =>
+        new SchedulerError("Slurm is not responding.", { code: "SCHEDULER_FAILED" });
+      if (!isRunning() || mode === "refuses") throw failure();
+      const value = action();
+      await sleep(mode === null ? responseSeconds : timeoutSeconds);
+      if (this.outage.mode === null && mode === null) return value;
+      throw failure();
+    };
+    const change = ({ name }: ScheduledNode, action: (host: Host) => void): Promise<void> =>
+      call(() => action(this.#hosts.get(name) as Host));
+    const nodes = (): ScheduledNode[] => [...this.#hosts].map(([name, host]) => this.#node(name, host));
+    const { record } = this.#environment;
+    return {
+      scheduler: "slurm",
+      access: async () => ({ scheduler: "slurm", problem: null, nextStep: null }),
+      nodeNames: () => call(() => [...this.#hosts.keys()]),
+      drains: () => call(() => nodes().flatMap(({ drain, down }) => drain ?? down ?? [])),
+      look: (name) => call(() => nodes().find((node) => node.name === name) ?? null),
+      inService: (names) =>
+        call(() =>
+          nodes().flatMap(({ name, drain, isDown }) =>
+            names.includes(name) && !drain && !isDown ? name : [],
+          ),
+        ),
+      presence: (names) =>
+        call(
+          () =>
+            new Map(
+              names.map((name) => [
+                name,
+                this.leaving.has(this.#hosts.get(name) as Host) ? "leaving" : "present",
+              ]),
+            ),
+        ),
+      drain: (node, order) =>
+        change(node, (host) => {
+          if (order.alert !== null) record({ type: "drain", node: host.id });
+          this.setDrain(host, markedReason(order));
+        }),
+      undrain: (node) =>
+        change(node, (host) => {
+          if (host !== this.operatorTarget) record({ type: "undrain", node: host.id });
+          this.setDrain(host, null);
+        }),
+      reboot: (node) => change(node, (host) => host.orderReboot()),
+    };
+  }
+
+  #node(name: string, host: Host): ScheduledNode {
+    const drain = this.drainOf(host);
+    const { since = now() } = host.absence ?? {};
+    const isOff = !host.isPowered && !this.leaving.has(host) && now() - since > notRespondingSeconds;
+    const isRebooting = host.isRebootPending && !this.#environment.hasRebootCommand;
+    if (drain !== null || !(isOff || isRebooting)) return { name, drain, isDown: isOff || isRebooting };
+    const state = isRebooting ? "rebooting" : "not responding";
+    return { name, drain, isDown: true, down: { ...describe(host, "", Math.round(since)), state } };
+  }
+}
+
+function describe({ schedulerName, jobs }: Host, text: string, since: number): Drain {
+  return {
+    ...readReason(text, "root"),
+    node: schedulerName ?? "",
+    scheduler: "slurm",
+    since,
+    jobs,
+    jobIds: [],
+  };
+}

@@ -1,0 +1,108 @@
+import {
+  after,
+  type Disconnection,
+  now,
+  SimulatedDisk,
+  type SimulatedServer,
+  startSimulatedServer,
+} from "@ringrift/health-server/test-kit";
+import type { Environment } from "./environment.ts";
+import type { SimulatedScheduler } from "./scheduler.ts";
+
+const electionSeconds: Readonly<Record<Disconnection, number>> = { left: 0.1, killed: 1, silent: 5 };
+/** A server waits this long for its agents after a start. */
+const startupSeconds = 60;
+
+interface ServerProcess extends SimulatedServer {
+  readonly startedAt: number;
+}
+
+interface ServersOptions extends Environment {
+  readonly ids: readonly string[];
+  readonly rules: string;
+  readonly scheduler: SimulatedScheduler;
+  readonly onError: (error: unknown) => void;
+}
+
+/** Starts, stops and elects the servers. At most one is down at a time. */
+export class Servers {
+  /** Oldest first. */
+  running: readonly ServerProcess[] = [];
+  /** Since when there has been a leader that has finished its startup. */
+  leaderSince: number = Number.POSITIVE_INFINITY;
+  readonly crashes: number[] = [];
+  readonly handovers: number[] = [];
+  readonly #blackouts: (readonly [number, number])[] = [];
+  readonly #options: ServersOptions;
+  readonly #disks = new Map<string, SimulatedDisk>();
+  readonly #stops: Promise<void>[] = [];
+
+  constructor(options: ServersOptions) {
+    this.#options = options;
+  }
+
+  async start(): Promise<void> {
+    for (const id of this.#options.ids) await this.#start(id);
+    this.#elect();
+  }
+
+  /** The leader exits, and starts again after this time. */
+  restartLeader(how: Disconnection, seconds: number): void {
+    const { mesh, ids, onError } = this.#options;
+    const leader = this.running.find(({ id }) => id === mesh.leaderId);
+    if (leader === undefined || this.running.length < ids.length) return;
+    this.running = this.running.filter((each) => each !== leader);
+    this.leaderSince = Number.POSITIVE_INFINITY;
+    if (ids.length === 1) this.#blackouts.push([now() - 1, now() + seconds + 3]);
+    if (how === "left") this.handovers.push(now());
+    else {
+      this.crashes.push(now());
+      this.#disks.get(leader.id)?.crash();
+      mesh.disconnectServer(leader.id, how);
+    }
+    this.#stops.push(leader.stop());
+    const whenGone = (): void => {
+      if (mesh.leaderId === leader.id) return void after(0.01, whenGone);
+      after(electionSeconds[how], () => this.#elect());
+      after(seconds, () => void this.#start(leader.id).then(() => this.#elect(), onError));
+    };
+    whenGone();
+  }
+
+  /** Whether there was a moment in this period at which no server was connected. */
+  wereAllDown(from: number, until: number | null): boolean {
+    return this.#blackouts.some(([start, end]) => start <= (until ?? now()) && end >= from);
+  }
+
+  /** Returns what is still stopping. */
+  stop(): Promise<unknown> {
+    for (const { id } of this.running) this.#options.mesh.disconnectServer(id, "killed");
+    return Promise.all([...this.#stops, ...this.running.map((server) => server.stop())]);
+  }
+
+  async #start(id: string): Promise<void> {
+    const { mesh, scheduler } = this.#options;
+    const disk = this.#disks.get(id) ?? new SimulatedDisk();
+    this.#disks.set(id, disk);
+    let process: ServerProcess | undefined;
+    const adapter = scheduler.adapter(() => process === undefined || this.running.includes(process));
+    const server = await startSimulatedServer({
+      ...this.#options,
+      id,
+      disk,
+      mesh: mesh.endpoint(id),
+      schedulerAdapters: [adapter],
+    });
+    process = { ...server, startedAt: now() };
+    this.running = [...this.running, process];
+  }
+
+  #elect(): void {
+    const { mesh, trace } = this.#options;
+    const [next] = this.running;
+    if (mesh.leaderId !== null || next === undefined) return;
+    trace(`${next.id} leads`);
+    mesh.elect(next.id);
+    this.leaderSince = Math.max(now(), next.startedAt + startupSeconds);
+  }
+}

@@ -1,0 +1,97 @@
+import { now, SimulatedMesh } from "@ringrift/health-server/test-kit";
+import type { Effect, Environment } from "./environment.ts";
+import { Host } from "./host.ts";
+import { Operator } from "./operator.ts";
+import { alertText, receiverNames, receiverRules, SimulatedReceiver } from "./receivers.ts";
+import { SimulatedScheduler } from "./scheduler.ts";
+import { Servers } from "./servers.ts";
+
+export interface Setup {
+  readonly nodes: number;
+  readonly servers: number;
+  /** `qualified`: agents add a domain. `lookalike`: the first host is outside the scheduler, and has the second one's short name. */
+  readonly names: "exact" | "qualified" | "lookalike";
+  readonly replicationLagSeconds: number;
+  readonly hasRebootCommand: boolean;
+  /** By fault kind. */
+  readonly recovery: Readonly<Record<string, "advise" | "act" | "repair">>;
+}
+
+/** The simulated cluster, and the ground truth that the guarantees are checked against. */
+export class World {
+  readonly setup: Setup;
+  readonly hosts: readonly Host[];
+  readonly scheduler: SimulatedScheduler;
+  readonly receivers: readonly SimulatedReceiver[];
+  readonly servers: Servers;
+  readonly operator: Operator;
+  readonly timeline: string[] = [];
+  readonly #listeners: ((effect: Effect) => void)[] = [];
+  readonly #startedAt = now();
+
+  constructor(setup: Setup, onError: (error: unknown) => void) {
+    const ids = Array.from({ length: setup.servers }, (_, index) => `server-${index + 1}`);
+    const environment: Environment = {
+      mesh: new SimulatedMesh(ids, setup.replicationLagSeconds),
+      hasRebootCommand: setup.hasRebootCommand,
+      record: (effect) => {
+        this.trace(effectText(effect));
+        for (const listener of this.#listeners) listener(effect);
+      },
+      trace: (text) => this.trace(text),
+    };
+    const policies = Object.entries(setup.recovery).map(
+      ([kind, policy]) => `  ${kind}: { recovery: ${policy} }\n`,
+    );
+    const rules = `${receiverRules}faults:\n${policies.join("")}`;
+    this.setup = setup;
+    this.hosts = Array.from({ length: setup.nodes }, (_, index) => createHost(index, setup, environment));
+    this.scheduler = new SimulatedScheduler(this.hosts, environment);
+    this.receivers = receiverNames.map((name) => new SimulatedReceiver(name, environment));
+    this.servers = new Servers({ ...environment, ids, rules, scheduler: this.scheduler, onError });
+    this.operator = new Operator(this.servers);
+    this.onEffect(
+      (effect) => effect.type === "boot" && this.scheduler.leaving.delete(this.host(effect.node)),
+    );
+  }
+
+  async start(): Promise<void> {
+    await this.servers.start();
+    for (const { agent } of this.hosts) agent.connect();
+    setInterval(() => {
+      for (const host of this.hosts) {
+        host.agent.tick();
+        if (!host.isMember) host.removedAt = now();
+      }
+    }, 1000);
+  }
+
+  /** By ID, or by any index. */
+  host(key: string | number): Host {
+    const host =
+      typeof key === "number" ? this.hosts[key % this.hosts.length] : this.hosts.find(({ id }) => id === key);
+    if (host === undefined) throw new Error(`There is no host ${key}.`);
+    return host;
+  }
+
+  onEffect(listener: (effect: Effect) => void): void {
+    this.#listeners.push(listener);
+  }
+
+  trace(text: string): void {
+    this.timeline.push(`${(now() - this.#startedAt).toFixed(2).padStart(8)} s  ${text}`);
+  }
+}
+
+function createHost(index: number, { names }: Setup, environment: Environment): Host {
+  const name = `gpu-${String.fromCharCode(97 + index)}`;
+  const rack = `r${Math.floor(index / 3)}`;
+  if (names === "lookalike" && index === 0) return new Host("gpu-b.lab", null, rack, environment);
+  return new Host(names === "qualified" ? `${name}.dc` : name, name, rack, environment);
+}
+
+function effectText(effect: Effect): string {
+  if (effect.type !== "notification") return `${effect.type} of ${effect.node}`;
+  const { reason, alerts } = effect.payload.data;
+  return `webhook (${reason}): ${alerts.map((alert) => `${alert.resolution ?? alert.severity} ${alertText(alert)}`).join(" | ")}`;
+}
