@@ -8,13 +8,14 @@ export {
   type ScheduleOptions,
   type Timers,
 } from "@ringrift/probe-kit";
+export type { AlertFacts } from "./alerts/alert-facts.ts";
 export { compareAlerts } from "./alerts/alert-limit.ts";
 export { alertRows } from "./alerts/alert-rows.ts";
 export { countNewAlerts, type NewAlerts } from "./alerts/new-alerts.ts";
 export { type LabelledNode, labelsOf } from "./alerts/node-labels.ts";
 export { pastAlerts } from "./alerts/past-alerts.ts";
 export { silenceMistake, silenceOf } from "./alerts/silence-match.ts";
-export { type AlertFacts, type AlertStep, stepAlerts } from "./alerts/step-alerts.ts";
+export { type AlertStep, stepAlerts } from "./alerts/step-alerts.ts";
 export type { AlertNode } from "./alerts/visibility.ts";
 export { maxAcknowledged } from "./decisions/acknowledgements.ts";
 export { decisionEvents } from "./decisions/decision-events.ts";

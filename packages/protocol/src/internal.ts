@@ -73,7 +73,7 @@ export { matchNodeList, matchNodes, selectNodes } from "./input/node-selection.t
 export { readBoolean, readNumber } from "./input/scalar.ts";
 export { readServerAddress } from "./input/server-address.ts";
 export { tokenFlaw } from "./input/token-strength.ts";
-export { type AlertResolution, alertResolutions } from "./messages/alert.ts";
+export type { AlertResolution } from "./messages/alert.ts";
 export type { Allocation, ClusterAllocations, NodeAllocations } from "./messages/allocations.ts";
 export { type AuditMessage, firstVersionWithAudit, maxAuditSources } from "./messages/audit-message.ts";
 export { type BackendRecord, backendRecordSchema } from "./messages/backend-record.ts";

@@ -7,7 +7,8 @@ import {
   type OpenFault,
   unknownFacts,
 } from "@ringrift/protocol";
-import { type AlertFacts, stepAlerts } from "./step-alerts.ts";
+import type { AlertFacts } from "./alert-facts.ts";
+import { stepAlerts } from "./step-alerts.ts";
 
 export function fault(kind: FaultKind, fields: Partial<OpenFault> = {}): OpenFault {
   return { ...createFault(kind, "node", `test of ${kind}`), ageSeconds: 0, ...fields };

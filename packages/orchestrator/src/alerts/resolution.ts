@@ -2,8 +2,8 @@
 import { type Alert, type FaultKind, faultCatalog, isSameFault, type OpenFault } from "@ringrift/protocol";
 import { plainRecovery, type Resolution } from "@ringrift/protocol/internal";
 import { isUncleanAbsence } from "../node-boots.ts";
+import type { AlertFacts } from "./alert-facts.ts";
 import { hasRebooted, isConfirmed } from "./reboots.ts";
-import type { AlertFacts } from "./step-alerts.ts";
 import { type AlertNode, isOfWholeNode } from "./visibility.ts";
 
 /** Not a valid check name. */

@@ -8,13 +8,13 @@ import {
 } from "@ringrift/protocol";
 import { isUncleanAbsence } from "../node-boots.ts";
 import { gpusOf, notBackFault } from "../node-health.ts";
-import type { RuleFaults } from "../rules/rule-faults.ts";
 import { alertEvent } from "./alert-events.ts";
+import type { AlertFacts } from "./alert-facts.ts";
 import { createAlertId } from "./alert-id.ts";
 import { limitAlerts } from "./alert-limit.ts";
 import { ageAlert, openAlert } from "./alert-step.ts";
 import { findGroupShutdowns, withNotBack } from "./group-shutdowns.ts";
-import { awaitsBootId, covers, isHeld, markHidden, type RebootFacts } from "./reboots.ts";
+import { awaitsBootId, covers, isHeld, markHidden } from "./reboots.ts";
 import { type ResolutionFacts, removed, resolutionOf, withOrigin } from "./resolution.ts";
 import { findGroupOutages, type GroupOutage, isDown } from "./stopped-together.ts";
 import {
@@ -26,38 +26,6 @@ import {
   visibilityOfNode,
   visibilityOfRemoved,
 } from "./visibility.ts";
-
-/** What the leader knows at one step. */
-export interface AlertFacts {
-  /** Every node that is known, retired ones too. */
-  readonly nodes: readonly AlertNode[];
-  /** Faults of the cluster and not of one node. */
-  readonly clusterFaults: readonly OpenFault[];
-  /** False while agents may still be connecting: a node that is not listed may come yet. */
-  readonly isSettled: boolean;
-  /** Why a node that is not listed was forgotten; null if that is not known. */
-  readonly removalReason?: (node: string) => string | null;
-  /** Whether a node may have faults that its partial reports do not repeat. */
-  readonly awaitsFullReport?: (node: string) => boolean;
-  /** Whether a node is drained or has been ordered to reboot, so that its shutdown is expected. */
-  readonly isInMaintenance?: (node: string) => boolean;
-  /** The names of all servers of the list; null or absent while one is not known. */
-  readonly servers?: ReadonlySet<string> | null;
-  /**
-   * Milliseconds since 1970 by the host's clock, for the dates and ids of new alerts. Ages do not
-   * depend on it.
-   */
-  readonly wallMs: number;
-  /**
-   * Ids of the alerts that an operator acknowledged or silenced. Called only when an alert gets
-   * more GPUs or nodes.
-   */
-  readonly handled?: (alerts: readonly Alert[]) => ReadonlySet<string>;
-  /** What the rules of a user change; absent where there are none. */
-  readonly rules?: Pick<RuleFaults, "changed" | "isKnown"> & Partial<Pick<RuleFaults, "defines">>;
-  readonly reboots?: RebootFacts;
-  readonly isRepairCompleted?: (node: string) => boolean;
-}
 
 export interface AlertStep {
   readonly alerts: readonly Alert[];

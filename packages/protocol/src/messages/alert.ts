@@ -6,7 +6,7 @@ export const alertStates = ["pending", "firing", "resolved"] as const;
 /** `pending`: the fault has not lasted long enough yet. `resolved`: it is gone. */
 export type AlertState = (typeof alertStates)[number];
 
-export const alertResolutions = ["recovered", "repaired", "removed"] as const;
+const alertResolutions = ["recovered", "repaired", "removed"] as const;
 export type AlertResolution = (typeof alertResolutions)[number];
 
 export const resolutionFields = {
