@@ -1,4 +1,5 @@
 export { interceptHttp } from "./intercept-http.ts";
+export { ScriptedLeader } from "./scripted-leader.ts";
 export { SimulatedDisk } from "./simulated-disk.ts";
 export type { Disconnection } from "./simulated-members.ts";
 export { type MeshAgent, SimulatedMesh } from "./simulated-mesh.ts";

@@ -20,6 +20,8 @@ export interface SimulatedServerOptions
   readonly rules: string;
   /** Settings, as `RINGRIFT_` variables. */
   readonly env?: Readonly<Record<string, string>>;
+  /** Backdates the start, which skips the wait for agents. */
+  readonly uptimeSeconds?: number;
   /** Receives what the server logs as an error. */
   readonly onError: (error: unknown) => void;
 }
@@ -55,7 +57,7 @@ export async function startSimulatedServer(options: SimulatedServerOptions): Pro
   const credentials = () => ({ keyring: null, tls: null });
   const server = await composeServer(
     config,
-    { log: log as Logger, version: "1.0.0", clock, startedAtSeconds: now() },
+    { log: log as Logger, version: "1.0.0", clock, startedAtSeconds: now() - (options.uptimeSeconds ?? 0) },
     {
       ...options,
       storage: disk.open(id, directory),

@@ -12,8 +12,8 @@ function addMemoryError({ node }: RecoveryServer): void {
   node.report({ faults: [...node.health().faults, memoryError] });
 }
 
-function alertOf({ host }: RecoveryServer, kind: string): AlertRow | undefined {
-  return host.overview.alerts()?.find((alert) => alert.kind === kind);
+function alertOf({ overview }: RecoveryServer, kind: string): AlertRow | undefined {
+  return overview.alerts()?.find((alert) => alert.kind === kind);
 }
 
 it.each([
@@ -24,14 +24,16 @@ it.each([
   "with %s, a memory error that a reboot hides holds the node until it is undrained",
   async (rules, resolution) => {
     const server = await serverWithFault(rules);
-    const { overview } = server.host;
+    const { overview } = server;
     addMemoryError(server);
     await server.tick(10, 8);
     expect(repairAdvice(memoryError, overview.recovery().repairs?.[0])).toBeNull();
     server.node.boot();
     await server.tick(10, 8);
     expect(alertOf(server, "gpu_lost")?.resolution).toBe(resolution);
-    expect(server.host.names().includes("UNEXPECTED_REBOOT")).toBe(resolution === "recovered");
+    expect(overview.events.newest.some(({ name }) => name === "UNEXPECTED_REBOOT")).toBe(
+      resolution === "recovered",
+    );
     await server.request("POST", "nodes/gpu-1/validate");
     server.node.finishValidation("passed");
     await server.tick(60, 30);
@@ -67,13 +69,13 @@ it.each<[string, OpenFault[], OpenFault[], boolean]>([
   ["no further fault", [], [], false],
 ])("a report of %s just before a crash decides the hold", async (_, before, after, isHeld) => {
   const server = await serverWithFault("gpu_lost: { recovery: act }");
-  const { node, host } = server;
+  const { node } = server;
   await server.tick(10, 3);
-  host.mesh.isLeader = false;
-  host.report(node.id, { faults: before, bootId: node.health().bootId });
+  server.elect("server-2");
+  server.report(node.id, { faults: before, bootId: node.health().bootId });
   node.boot();
-  host.report(node.id, { faults: after, bootId: node.health().bootId });
-  host.mesh.isLeader = true;
+  server.report(node.id, { faults: after, bootId: node.health().bootId });
+  server.elect("server-1");
   node.report({ faults: after });
   await server.tick(10, 3);
   node.recover();
@@ -97,10 +99,10 @@ it("returns a node whose fault cleared before the reboot", async () => {
 
 it("holds a node whose drain a new leader learns of only after the reboot", async () => {
   const server = await serverWithFault("gpu_lost: { recovery: act }");
-  const outdated = server.host.overview.recovery();
+  const outdated = server.overview.recovery();
   addMemoryError(server);
   await server.tick(10, 2);
-  server.host.overview.setRecovery(outdated, []);
+  server.overview.setRecovery(outdated, []);
   server.elect("server-1");
   const outage = vi.spyOn(server.slurm, "drains").mockRejectedValue(new Error("Unreachable."));
   server.node.boot();

@@ -3,18 +3,17 @@ import type { Silence } from "@ringrift/protocol";
 import { expect, it, vi } from "vitest";
 import { type RecoveryServer, serverWithFault } from "./server-recovery.test.kit.ts";
 
-function replicate({ host }: RecoveryServer, value: string, confirmed: boolean = true): void {
-  host.overview.onMeshEvent({ type: "agreed", agreed: { value, stamp: "1.2", confirmed } });
+function replicate({ overview }: RecoveryServer, value: string, confirmed: boolean = true): void {
+  overview.onMeshEvent({ type: "agreed", agreed: { value, stamp: "1.2", confirmed } });
 }
 
 function silence(server: RecoveryServer, match: Partial<Silence>, delaySeconds: number = 0): void {
-  const at = server.host.overview.wallSeconds() + delaySeconds;
+  const at = server.overview.wallSeconds() + delaySeconds;
   const fields = { id: "4fa1", by: "", reason: "", at, until: at + 7200, ...match };
   replicate(server, applyProposal("", proposalText({ type: "silence", ...fields })));
 }
 
-const currentStep = ({ host }: RecoveryServer): unknown =>
-  host.overview.recovery().repairs?.[0]?.steps.at(-1);
+const currentStep = ({ overview }: RecoveryServer): unknown => overview.recovery().repairs?.[0]?.steps.at(-1);
 
 it.each<[Partial<Silence>, number, number]>([
   [{ node: "gpu-1" }, 0, 0],
@@ -65,7 +64,7 @@ it.each([
     if (order.type === "approve_reboot" && node.count(order.type) === 0) {
       silence(server, { node: "gpu-1" });
       const { faults, bootId } = node.health();
-      server.host.report(node.id, { faults, bootId, maintenance: { reboot: { alert: order.alert } } });
+      server.report(node.id, { faults, bootId, maintenance: { reboot: { alert: order.alert } } });
     }
     return order.type === "cancel_reboot" && state === "failed"
       ? Promise.reject(new Error("Too old."))

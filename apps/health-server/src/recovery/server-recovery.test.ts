@@ -1,4 +1,6 @@
-import { expect, it, vi } from "vitest";
+import { member } from "@ringrift/overview/test-kit";
+import { SchedulerConnection } from "@ringrift/scheduler/internal";
+import { expect, it, onTestFinished, vi } from "vitest";
 import { RecoveryServer, serverWithFault } from "./server-recovery.test.kit.ts";
 
 type Change = (server: RecoveryServer) => unknown;
@@ -34,7 +36,7 @@ it.each([
   "%s uses its short name only if no other agent has it, even a retired one",
   async (id, drained, status) => {
     const server = await serverWithFault("gpu_lost: { recovery: act }", id);
-    server.host.overview.orchestrator.retire("gpu-2", "new fans");
+    server.overview.orchestrator.retire("gpu-2", "new fans");
     await server.tick(10, 2);
     expect((await server.slurm.drains()).map(({ node }) => node)).toEqual(drained);
     expect(await server.request("POST", `nodes/${id}/drain`)).toMatchObject({ status });
@@ -42,7 +44,7 @@ it.each([
 );
 
 it("requires confirmation for the second manual drain in a small cluster", async () => {
-  const server = new RecoveryServer();
+  const server = await RecoveryServer.create();
   expect(await server.request("POST", "nodes/gpu-1/drain")).toMatchObject({ status: 200 });
   expect(await server.request("POST", "nodes/gpu-2/drain")).toMatchObject({ code: "MANY_DRAINED" });
   expect(server.slurm.isDrained("gpu-2")).toBe(false);
@@ -58,9 +60,9 @@ it.each(deposed)("does not drain if %s", async (_, change) => {
 it("does not drain within 10 minutes of its election", async () => {
   const server = await serverWithFault();
   server.elect("server-1");
-  await server.tick(599);
+  await server.tick(598);
   expect(server.slurm.isDrained("gpu-1")).toBe(false);
-  await server.tick(1);
+  await server.tick(2);
   expect(server.slurm.isDrained("gpu-1")).toBe(true);
 });
 
@@ -72,7 +74,11 @@ it.each<[string, Change, number?]>([
   ["a server is not upgraded", (server) => Object.assign(server, { isUpgraded: false })],
   [
     "a server has the node's boot ID",
-    (server) => Object.assign(server, { serverBootId: server.node.health().bootId }),
+    (server) => {
+      server.others.push(member("server-2", { role: "server" }));
+      server.overview.tick();
+      server.report("server-2", { bootId: server.node.health().bootId });
+    },
   ],
   ["a server has the node's address", (server) => Object.assign(server, { serverUrl: "ws://gpu-1/mesh" })],
 ])("reboots a drained node only while every precondition holds: %s", async (_, change, reboots = 0) => {
@@ -88,9 +94,9 @@ it("does not reboot within 10 minutes of a reelection", async () => {
   const server = await serverWithFault();
   await server.tick(10, 3);
   server.elect("server-1");
-  await server.tick(599);
+  await server.tick(598);
   expect(server.node.reboots).toBe(0);
-  await server.tick(1);
+  await server.tick(2);
   expect(server.node.reboots).toBe(1);
 });
 
@@ -115,18 +121,18 @@ it.each([
   ["server-1", ["validate", "renew", "abort"]],
   ["server-2", ["validate"]],
 ])("supervises a validation only as the leader (leader: %s)", async (leaderId, orders) => {
-  const server = new RecoveryServer();
+  const server = await RecoveryServer.create();
   server.elect(leaderId);
   // Operators validate retired nodes before they return them.
-  server.host.overview.orchestrator.retire("gpu-1", "new fans");
+  server.overview.orchestrator.retire("gpu-1", "new fans");
   server.slurm.set("gpu-1", "validation");
-  await server.tick(1);
+  await server.tick(2);
   await server.request("POST", "nodes/gpu-1/validate");
   // An older server that joins must not prevent the abort.
   server.isUpgraded = false;
-  await server.tick(1);
+  await server.tick(2);
   server.slurm.set("gpu-1", null);
-  await server.tick(1);
+  await server.tick(2);
   expect(server.node.orders.map(({ type }) => type)).toEqual(orders);
 });
 
@@ -143,20 +149,25 @@ it.each<[string, Change, boolean?]>([
   ...deposed,
   ["it has just resumed from a pause", (server) => Object.assign(server, { isWaking: true })],
 ])("publishes node conditions only as the current leader: %s", async (_, change, publishes = false) => {
-  const server = new RecoveryServer("gpu-1", true);
+  const detection = vi.spyOn(SchedulerConnection.prototype, "detectSlurm");
+  onTestFinished(() => detection.mockRestore());
+  const server = await RecoveryServer.create("gpu-1", { RINGRIFT_KUBERNETES_CONDITIONS: "true" });
+  const { nodeApi } = detection.mock.contexts[0] as SchedulerConnection;
+  const list = vi.spyOn(nodeApi, "list").mockRejectedValue(new Error("No API server."));
   change(server);
   await server.tick(60, 2);
-  expect(vi.mocked(server.nodeApi.list).mock.calls.length > 0).toBe(publishes);
+  expect(list.mock.calls.length > 0).toBe(publishes);
 });
 
 it("a single server drains nothing until it can read its record of earlier actions", async () => {
-  const server = Object.assign(await serverWithFault(), { isStateUnreadable: true });
+  const server = await serverWithFault();
+  server.disk.readProblem = "Input/output error.";
   await server.tick(10, 12);
   expect(server.slurm.isDrained("gpu-1")).toBe(false);
-  expect(server.host.overview.recovery().undrained).toMatchObject([
+  expect(server.overview.recovery().undrained).toMatchObject([
     { reason: expect.stringContaining("cluster.json") },
   ]);
-  server.isStateUnreadable = false;
+  server.disk.readProblem = null;
   await server.tick(10, 7);
   expect(server.slurm.isDrained("gpu-1")).toBe(true);
 });

@@ -5,9 +5,9 @@ import { RecoveryServer, serverWithFault } from "./server-recovery.test.kit.ts";
 type Change = (server: RecoveryServer) => unknown;
 
 async function drained(): Promise<RecoveryServer> {
-  const server = new RecoveryServer();
+  const server = await RecoveryServer.create();
   await server.request("POST", "nodes/gpu-1/drain");
-  await server.tick(1);
+  await server.tick(2);
   return server;
 }
 
@@ -17,7 +17,7 @@ async function validating(): Promise<RecoveryServer> {
     status: 200,
     validation: { scheduler: "slurm", alert: null, result: null },
   });
-  await server.tick(1);
+  await server.tick(2);
   return server;
 }
 
@@ -36,7 +36,7 @@ it.each<[string, string, Change]>([
 it.each(["drain", "undrain", "validate", "validate/abort"])(
   "%s applies only to known agents",
   async (action) => {
-    const server = new RecoveryServer();
+    const server = await RecoveryServer.create();
     expect(await server.request("POST", `nodes/gpu-9/${action}`)).toMatchObject({ code: "NODE_UNKNOWN" });
     expect(await server.request("POST", `nodes/server-1/${action}`)).toMatchObject({
       code: "NODE_IS_SERVER",
@@ -49,7 +49,7 @@ it("refuses to validate a node while a repair is rebooting it", async () => {
   const server = await serverWithFault();
   server.slurm.set("gpu-2", "validation");
   const earlier = { node: "gpu-2", alert: "1", kind: null, state: "completed", steps: [] } as const;
-  server.host.overview.setRecovery({ ...noRecovery, repairs: [earlier] }, []);
+  server.overview.setRecovery({ ...noRecovery, repairs: [earlier] }, []);
   await server.tick(10, 6);
   expect(await server.request("POST", "nodes/gpu-1/validate")).toMatchObject({ code: "NODE_BUSY" });
   expect(server.node.count("validate")).toBe(0);
