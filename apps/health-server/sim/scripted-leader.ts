@@ -111,7 +111,8 @@ export class ScriptedLeader {
 
   async stop(): Promise<void> {
     this.#stops.push(this.#server?.stop());
-    await this.clock.run(10).finally(() => this.clock.uninstall());
+    // The shutdown waits for real file writes, so its timeouts must be real too.
+    this.clock.uninstall();
     await Promise.all(this.#stops);
   }
 

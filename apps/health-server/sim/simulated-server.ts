@@ -86,6 +86,7 @@ export async function startSimulatedServer(options: SimulatedServerOptions): Pro
       write("rules.yaml", rules);
       server.rules.load();
     },
-    stop: () => server.stop().finally(() => rmSync(directory, { recursive: true, force: true })),
+    stop: () =>
+      server.stop().finally(() => rmSync(directory, { recursive: true, force: true, maxRetries: 3 })),
   };
 }
