@@ -1,3 +1,4 @@
+import { now } from "@ringrift/health-server/test-kit";
 import { RingRiftError } from "@ringrift/protocol";
 import { expect, test } from "vitest";
 import { seededRandom } from "../harness/quiet/seeded-random.ts";
@@ -18,11 +19,13 @@ async function killedRepair(
   const random = seededRandom(run + 1);
   const { moment, victim } = kills[run % kills.length] ?? { moment: "", victim: "" };
   const isHard = run >= kills.length;
+  // A leader that does not know the alert refuses to reboot, which ends the repair early.
+  const losesAlerts = run >= 4 * kills.length;
   const cluster = new VirtualRepairs();
   const [node] = cluster.nodes;
   let wasKilled = false;
   Object.assign(node, {
-    faultSince: cluster.now,
+    faultSince: now(),
     hasJob: true,
     hasStrayProcess: true,
     hasRebootCommand: random() < 0.5,
@@ -31,7 +34,9 @@ async function killedRepair(
   cluster.after(60 + random() * 600, () => Object.assign(node, { hasJob: false }));
   cluster.after(random() * 600, () => Object.assign(node, { hasStrayProcess: false }));
   const kill = (who: string): void =>
-    who === "agent" ? node.killAgent() : cluster.killLeader([0, 1, 2, 1000][Math.floor(random() * 4)]);
+    who === "agent"
+      ? node.killAgent()
+      : cluster.killLeader([0, 1, 2, 1000][Math.floor(random() * 4)], losesAlerts);
   function misbehave(): void {
     if (random() < 0.3) node.outcome = random() < 0.5 ? "failed" : "could_not_test";
     node.isFixedByReboot = random() < 0.85;
@@ -39,8 +44,8 @@ async function killedRepair(
     if (random() < 0.3) cluster.after(random() * 100, () => node.isTesting || node.powerCycle());
   }
   cluster.onCall = (call, phase) => {
-    const now = call === "list" ? `during ${cluster.repair()?.steps.at(-1)?.step}` : `${phase} ${call}`;
-    if (wasKilled || now !== moment) return;
+    const current = call === "list" ? `during ${cluster.repair()?.steps.at(-1)?.step}` : `${phase} ${call}`;
+    if (wasKilled || current !== moment) return;
     wasKilled = true;
     kill(victim);
     if (isHard) misbehave();
@@ -49,9 +54,17 @@ async function killedRepair(
     if (victim === "agent" && isToAgent)
       throw new RingRiftError("The connection was lost.", { code: "NO_ANSWER" });
   };
-  const isOver = (): boolean => cluster.repair()?.state !== "running";
-  await cluster.run(1800);
-  await cluster.run(4 * 3600, isOver);
+  // A new leader needs a moment to rebuild a lost repair from the drain.
+  const isOver = (): boolean =>
+    cluster.slurm.isDrained(node.id)
+      ? cluster.repair()?.state === "failed"
+      : cluster.repair()?.state !== "running";
+  try {
+    await cluster.run(1800);
+    await cluster.run(4 * 3600, isOver);
+  } finally {
+    await cluster.stop();
+  }
   return { cluster, wasKilled };
 }
 

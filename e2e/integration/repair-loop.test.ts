@@ -1,15 +1,22 @@
-import { SchedulerError } from "@ringrift/recovery";
-import { describe, expect, test } from "vitest";
+import { now, sleep } from "@ringrift/health-server/test-kit";
+import { type RecoveryLimits, SchedulerError } from "@ringrift/recovery";
+import { describe, expect, onTestFinished, test } from "vitest";
 import type { VirtualRepairNode } from "../harness/recovery/virtual-repair-node.ts";
 import { VirtualRepairs } from "../harness/recovery/virtual-repairs.ts";
 
 const hour = 3600;
 
+function createCluster(count?: number, limits?: Partial<RecoveryLimits>): VirtualRepairs {
+  const cluster = new VirtualRepairs(count, limits);
+  onTestFinished(() => cluster.stop());
+  return cluster;
+}
+
 function faulty(
   host: Partial<VirtualRepairNode> = {},
-  cluster: VirtualRepairs = new VirtualRepairs(),
+  cluster: VirtualRepairs = createCluster(),
 ): [VirtualRepairs, VirtualRepairNode] {
-  return [cluster, Object.assign(cluster.nodes[0], { faultSince: cluster.now }, host)];
+  return [cluster, Object.assign(cluster.nodes[0], { faultSince: now() }, host)];
 }
 
 const timeline = (cluster: VirtualRepairs): string =>
@@ -18,7 +25,7 @@ const timeline = (cluster: VirtualRepairs): string =>
     ?.steps.map(({ step, state }) => `${step} ${state}`)
     .join(", ") ?? "";
 const lastDetail = (cluster: VirtualRepairs): string => cluster.repair()?.steps.at(-1)?.detail ?? "";
-const resultOf = (node: VirtualRepairNode): unknown => node.health().maintenance?.validation?.result;
+const resultOf = (node: VirtualRepairNode): unknown => node.report().maintenance?.validation?.result;
 
 describe("an automatic repair", () => {
   test.each([false, true])(
@@ -28,7 +35,7 @@ describe("an automatic repair", () => {
       await cluster.run(2 * hour);
       expect(timeline(cluster)).toBe("drain done, wait running");
       node.hasJob = false;
-      await cluster.run(30);
+      await cluster.run(40, () => timeline(cluster).includes("reboot"));
       expect([node.reboots, lastDetail(cluster)]).toEqual([
         0,
         expect.stringContaining("record the last jobs"),
@@ -55,7 +62,9 @@ describe("an automatic repair", () => {
     await cluster.run(2 * hour);
     expect(lastDetail(cluster)).toMatch(detail);
     expect(
-      cluster.events.filter(({ name, data }) => name === "REPAIR_STEP" && data.state === "failed"),
+      cluster.leader.overview.events.newest.filter(
+        ({ name, data }) => name === "REPAIR_STEP" && data.state === "failed",
+      ),
     ).toHaveLength(1);
     expect(node.reboots).toBe(reboots);
     expect(cluster.slurm.isDrained(node.id)).toBe(true);
@@ -83,13 +92,13 @@ describe("an automatic repair", () => {
 
   test("ignores a delayed reboot order", async () => {
     const [cluster, node] = faulty({ hasRebootCommand: true });
-    cluster.onCall = (call) => call === "reboot" && Object.assign(cluster, { now: cluster.now + 60 });
+    cluster.onCall = (call) => call === "reboot" && sleep(60);
     await cluster.run(hour);
     expect([node.reboots, lastDetail(cluster)]).toEqual([0, expect.stringContaining("expired")]);
   });
 
   test("is approved for only one of two leaders, and not again after an agent restart", async () => {
-    const cluster = new VirtualRepairs();
+    const cluster = createCluster();
     const [node] = cluster.nodes;
     const ask = (): Promise<unknown> =>
       node.receive({ type: "approve_reboot", alert: "a", bootId: "boot-1", scheduler: "slurm" });
@@ -114,9 +123,9 @@ describe("an automatic repair", () => {
     ["repair", "act"],
   ] as const)("does not reboot if the rule changes from %s to %s after the drain", async (before, after) => {
     const [cluster, node] = faulty({ hasJob: true });
-    cluster.mode = before;
+    cluster.setPolicy(before);
     await cluster.run(60);
-    cluster.mode = after;
+    cluster.setPolicy(after);
     node.hasJob = false;
     await cluster.run(hour);
     expect([node.reboots, cluster.slurm.isDrained(node.id)]).toEqual([0, true]);
@@ -133,9 +142,18 @@ describe("an automatic repair", () => {
 
   test("reuses neither the reboot nor the pass when the same alert fires again", async () => {
     const [cluster, node] = faulty({ isDiskless: true });
-    await cluster.run(hour);
-    node.faultSince = cluster.now;
+    // Only a flapping alert keeps its ID while the fault is absent.
+    cluster.setPolicy("advise");
+    for (const isFaulty of [true, false, true]) {
+      node.faultSince = isFaulty ? now() : null;
+      await cluster.run(70);
+    }
+    cluster.setPolicy("repair");
+    await cluster.run(hour, () => cluster.repair()?.state === "completed");
+    const alert = cluster.repair()?.alert;
+    node.faultSince = now();
     await cluster.run(60);
+    expect(await cluster.slurm.drains()).toMatchObject([{ alert }]);
     node.faultSince = null;
     await cluster.run(hour);
     expect([node.reboots, cluster.repair()?.state]).toEqual([1, "failed"]);
@@ -150,7 +168,7 @@ describe("an automatic repair", () => {
   });
 
   test("delays the reboot after a leader change", async () => {
-    const [cluster, node] = faulty({ hasJob: true }, new VirtualRepairs(1, { newLeaderSeconds: 600 }));
+    const [cluster, node] = faulty({ hasJob: true }, createCluster(1, { newLeaderSeconds: 600 }));
     await cluster.run(700);
     cluster.killLeader();
     node.hasJob = false;
@@ -161,9 +179,9 @@ describe("an automatic repair", () => {
   });
 
   test("limits reboots when nodes become empty together", async () => {
-    const cluster = new VirtualRepairs(3, { drainsPerHour: 2, drainedShare: 1, illNodes: 3 });
+    const cluster = createCluster(3, { drainsPerHour: 2, drainedShare: 1, illNodes: 3 });
     for (const node of cluster.nodes) {
-      Object.assign(node, { hasJob: true, faultSince: cluster.now });
+      Object.assign(node, { hasJob: true, faultSince: now() });
       await cluster.run(hour);
     }
     for (const node of cluster.nodes) node.hasJob = false;
@@ -220,7 +238,7 @@ describe("a validation", () => {
     ["passed", false],
   ] as const)("holds an automatic drain while it runs, and when it has %s: %s", async (outcome, isHeld) => {
     const [cluster, node] = faulty({ outcome });
-    cluster.mode = "act";
+    cluster.setPolicy("act");
     await cluster.run(60);
     node.faultSince = null;
     await cluster.validate();
@@ -229,7 +247,7 @@ describe("a validation", () => {
   });
 
   test("fails a slow node even if it finishes before its peers", async () => {
-    const cluster = new VirtualRepairs(4);
+    const cluster = createCluster(4);
     Object.assign(cluster.nodes[0], { gigabytesPerSecond: 120, testSeconds: 20 });
     for (const { id } of cluster.nodes) {
       cluster.slurm.set(id, "test");

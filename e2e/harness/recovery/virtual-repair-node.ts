@@ -1,15 +1,20 @@
+import { now } from "@ringrift/health-server/test-kit";
 import { type HostActions, type MaintenanceRecord, NodeMaintenance } from "@ringrift/maintenance/internal";
-import { type NodeHealth, RingRiftError, unknownFacts } from "@ringrift/protocol";
+import type { MemberView } from "@ringrift/mesh";
+import { type NodeReport, RingRiftError } from "@ringrift/protocol";
 import type {
   MaintenanceAnswer,
   MaintenanceOrder,
   ValidationOutcome,
   ValidationResult,
 } from "@ringrift/protocol/internal";
-import { lostGpu, type VirtualNode, type VirtualTime } from "@ringrift/recovery/test-kit";
+import { lostGpu } from "@ringrift/recovery/test-kit";
+import { quietMember } from "../cluster/quiet-mesh.ts";
+
+type After = (seconds: number, action: () => void) => void;
 
 /** A simulated host whose agent runs the real maintenance code. It records what happened to the hardware. */
-export class VirtualRepairNode implements VirtualNode {
+export class VirtualRepairNode {
   readonly id: string;
   outcome: ValidationOutcome = "passed";
   gigabytesPerSecond = 230;
@@ -32,37 +37,28 @@ export class VirtualRepairNode implements VirtualNode {
   reboots = 0;
   tests = 0;
   readonly violations: string[] = [];
-  readonly #time: VirtualTime;
+  readonly #after: After;
   #boot = 1;
   #disk: MaintenanceRecord = { version: 1 };
   #record: MaintenanceRecord = this.#disk;
   #agent: NodeMaintenance | null = null;
   #agentStarts = 0;
-  #reportedBoot = "";
 
-  constructor(id: string, time: VirtualTime) {
+  constructor(id: string, after: After) {
     this.id = id;
-    this.#time = time;
+    this.#after = after;
     this.#startAgent();
   }
 
-  health(): NodeHealth {
+  member(): MemberView {
+    const member = quietMember(this.id, "agent");
+    return this.#agent === null ? { ...member, link: "down", hostAnswers: this.isUp } : member;
+  }
+
+  report(): Partial<NodeReport> {
     const { validation, evidence, reboot } = this.#record;
-    const isAlive = this.#agent !== null;
-    const faults =
-      this.faultSince === null || !isAlive
-        ? []
-        : [{ ...lostGpu, signs: 2, ageSeconds: this.#time.now() - this.faultSince }];
-    const state = faults.length > 0 ? "unhealthy" : "healthy";
-    return {
-      ...unknownFacts,
-      id: this.id,
-      link: isAlive ? "alive" : "down",
-      state: isAlive ? state : this.isUp ? "unknown" : "offline",
-      faults,
-      bootId: this.#reportedBoot,
-      maintenance: { validation, evidence, reboot },
-    } as Partial<NodeHealth> as NodeHealth;
+    const faults = this.faultSince === null ? [] : [{ ...lostGpu, ageSeconds: now() - this.faultSince }];
+    return { faults, bootId: `boot-${this.#boot}`, maintenance: { validation, evidence, reboot } };
   }
 
   async receive(order: MaintenanceOrder): Promise<MaintenanceAnswer> {
@@ -78,7 +74,7 @@ export class VirtualRepairNode implements VirtualNode {
 
   killAgent(): void {
     this.#stopAgent();
-    this.#time.after(4, () => this.#startAgent());
+    this.#after(4, () => this.#startAgent());
   }
 
   /** The agent keeps responding during the shutdown, so a second request could get through. */
@@ -86,7 +82,7 @@ export class VirtualRepairNode implements VirtualNode {
     this.reboots += 1;
     if (this.reboots > 1) this.violations.push("second reboot");
     if (this.hasJob || this.hasStrayProcess) this.violations.push("reboot beside a job");
-    this.#time.after(60, () => this.powerCycle());
+    this.#after(60, () => this.powerCycle());
   }
 
   onUndrain(isRepair: boolean): void {
@@ -98,7 +94,7 @@ export class VirtualRepairNode implements VirtualNode {
     this.#stopAgent();
     this.isUp = false;
     this.hasPassedThisBoot = false;
-    this.#time.after(this.bootSeconds, () => {
+    this.#after(this.bootSeconds, () => {
       this.isUp = true;
       this.#boot += 1;
       if (this.isFixedByReboot) this.faultSince = null;
@@ -118,12 +114,11 @@ export class VirtualRepairNode implements VirtualNode {
     const start = this.#agentStarts;
     const isAlive = (): boolean => start === this.#agentStarts;
     this.#record = this.#disk;
-    this.#reportedBoot = `boot-${this.#boot}`;
     this.#agent = new NodeMaintenance({
       host: this.#hostActions(isAlive),
-      bootId: this.#reportedBoot,
-      nowSeconds: this.#time.now,
-      wallSeconds: this.#time.now,
+      bootId: `boot-${this.#boot}`,
+      nowSeconds: now,
+      wallSeconds: now,
       record: () => this.#record,
       update: async (change) => {
         if (isAlive()) this.#record = { ...this.#record, ...change };
@@ -136,7 +131,7 @@ export class VirtualRepairNode implements VirtualNode {
   }
 
   #hostActions(isAlive: () => boolean): HostActions {
-    const { after } = this.#time;
+    const after = this.#after;
     return {
       inspect: async () => ({
         occupied: this.hasStrayProcess ? "A process is using GPU 0." : null,

@@ -14,15 +14,10 @@ import { LeaderRecovery } from "../leader-recovery.ts";
 import { LeaderRepairs, type LeaderRepairsOptions } from "../repair/leader-repairs.ts";
 import { LeaderValidations } from "../validation/leader-validations.ts";
 import { findEmptyNode, startValidation } from "../validation/start-validation.ts";
-import { lostGpu, type VirtualNode } from "./node.test.kit.ts";
+import { lostGpu, type UnguardedNode } from "./node.test.kit.ts";
 import { VirtualSlurm } from "./slurm.test.kit.ts";
 
 const tickSeconds = 5;
-
-export interface VirtualTime {
-  readonly now: () => number;
-  readonly after: (seconds: number, action: () => void) => void;
-}
 
 interface Leader {
   readonly options: LeaderRepairsOptions;
@@ -31,7 +26,7 @@ interface Leader {
 }
 
 /** A cluster in virtual time, with the real leader code between a simulated scheduler and simulated nodes. */
-export class VirtualCluster<Node extends VirtualNode> {
+export class VirtualCluster<Node extends UnguardedNode> {
   readonly nodes: readonly [Node, ...Node[]];
   readonly slurm: VirtualSlurm;
   readonly events: EventOccurrence[] = [];
@@ -45,32 +40,22 @@ export class VirtualCluster<Node extends VirtualNode> {
   readonly serverHosts: Set<string> = new Set();
   readonly retired: Set<string> = new Set();
   /** Called before and after each of the leader's calls. It can kill a process, or throw to fail the call. */
-  onCall: (call: string, phase: "before" | "after") => void = () => undefined;
+  onCall: (call: string) => void = () => undefined;
   now = 1_800_000_000;
   readonly #limits: RecoveryLimits;
-  readonly #timers = new Set<{ readonly at: number; readonly action: () => void }>();
   #leader: Leader;
   #term = 0;
 
   /** A new leader acts at once by default, which leaves the most room for a repeated action. */
-  constructor(
-    NodeType: new (id: string, time: VirtualTime) => Node,
-    count: number = 1,
-    limits: Partial<RecoveryLimits> = {},
-  ) {
-    const time = { now: () => this.now, after: this.after.bind(this) };
-    const others = Array.from({ length: count - 1 }, (_, index) => new NodeType(`gpu-${index + 2}`, time));
-    this.nodes = [new NodeType("gpu-1", time), ...others];
+  constructor(NodeType: new (id: string) => Node, count: number = 1, limits: Partial<RecoveryLimits> = {}) {
+    const others = Array.from({ length: count - 1 }, (_, index) => new NodeType(`gpu-${index + 2}`));
+    this.nodes = [new NodeType("gpu-1"), ...others];
     this.slurm = new VirtualSlurm(
       this.nodes.map(({ id }) => id),
-      time.now,
+      () => this.now,
     );
     this.#limits = { ...recoveryLimits, newLeaderSeconds: 0, ...limits };
     this.#leader = this.#startLeader();
-  }
-
-  after(seconds: number, action: () => void): void {
-    this.#timers.add({ at: this.now + seconds, action });
   }
 
   repair(node: string = "gpu-1"): Repair | undefined {
@@ -97,8 +82,6 @@ export class VirtualCluster<Node extends VirtualNode> {
   /** Advances time in one step. */
   async tick(seconds: number): Promise<void> {
     this.now += seconds;
-    for (const timer of this.#timers) if (timer.at <= this.now && this.#timers.delete(timer)) timer.action();
-    for (const node of this.nodes) node.tick?.();
     this.#leader.tick();
     await nextTurn();
   }
@@ -111,10 +94,10 @@ export class VirtualCluster<Node extends VirtualNode> {
     this.#term += 1;
     const term = this.#term;
     const call = async <Value>(name: string, action: () => Promise<Value>): Promise<Value> => {
-      if (term === this.#term) this.onCall(name, "before");
+      if (term === this.#term) this.onCall(name);
       if (term !== this.#term) return await new Promise(() => undefined);
       const value = await action();
-      this.onCall(name, "after");
+      this.onCall(name);
       return term === this.#term ? value : await new Promise(() => undefined);
     };
     const nodes = (): NodeHealth[] => this.nodes.map((node) => node.health());
@@ -195,11 +178,7 @@ export class VirtualCluster<Node extends VirtualNode> {
         }),
       drain: (node, order) => call("drain", () => slurm.drain(node, order)),
       reboot: ({ name }) => call("reboot", async () => this.#node(name).requestReboot()),
-      undrain: (found) =>
-        call("undrain", async () => {
-          this.#node(found.name).onUndrain?.(this.mode === "repair");
-          await slurm.undrain(found);
-        }),
+      undrain: (found) => call("undrain", () => slurm.undrain(found)),
     };
   }
 }

@@ -14,24 +14,13 @@ export const lostGpu: OpenFault = {
   ageSeconds: 0,
 };
 
-export interface VirtualNode {
-  readonly id: string;
-  /** According to the scheduler. Null if it cannot count the jobs. */
-  readonly hasJob: boolean | null;
-  /** According to the scheduler. */
-  readonly isUp: boolean;
-  health(): NodeHealth;
-  receive(order: MaintenanceOrder): Promise<MaintenanceAnswer>;
-  requestReboot(): void;
-  tick?(): void;
-  onUndrain?(isRepair: boolean): void;
-}
-
 /** Accepts every order, so that no check of the agent hides a missing check of the leader. */
-export class UnguardedNode implements VirtualNode {
+export class UnguardedNode {
   readonly id: string;
   readonly orders: MaintenanceOrder[] = [];
+  /** According to the scheduler. Null if it cannot count the jobs. */
   hasJob: boolean | null = false;
+  /** According to the scheduler. */
   isUp = true;
   rebootBy: MaintenanceAnswer["rebootBy"] = "scheduler";
   reboots = 0;
