@@ -12,6 +12,7 @@ import {
 } from "./simulated-server.ts";
 import { stubMesh } from "./stub-mesh.ts";
 import { now, VirtualClock } from "./virtual-clock.ts";
+import { withoutGzip } from "./without-gzip.ts";
 
 const id = "server-1";
 
@@ -24,7 +25,7 @@ interface LeaderOptions extends Omit<SimulatedServerOptions, "id" | "mesh" | "di
 
 /** One production server, whose mesh and clock the test controls step by step. Time is virtual until `stop`. */
 export class ScriptedLeader {
-  readonly clock: VirtualClock = new VirtualClock();
+  readonly #clock = new VirtualClock();
   disk: SimulatedDisk = new SimulatedDisk();
   readonly #listeners = new Set<(event: MeshEvent) => void>();
   readonly #errors: unknown[] = [];
@@ -55,7 +56,7 @@ export class ScriptedLeader {
     this.#listeners.clear();
     this.#leaderId = null;
     this.disk = new SimulatedDisk();
-    this.#server = await startSimulatedServer({
+    const serverOptions: SimulatedServerOptions = {
       uptimeSeconds: 3600,
       ...options,
       id,
@@ -77,7 +78,8 @@ export class ScriptedLeader {
         },
         ...mesh,
       }),
-    });
+    };
+    this.#server = await withoutGzip(() => startSimulatedServer(serverOptions));
     this.emit({ type: "agreed", agreed: { value: "", stamp: "1.1", confirmed: true } });
     if (view) this.emit({ type: "view", view });
   }
@@ -103,7 +105,7 @@ export class ScriptedLeader {
   /** Jumps ahead, calls `beforeTick`, and runs each due task once. Throws if the server has logged an error. */
   async step(seconds: number, beforeTick: () => void): Promise<void> {
     this.#beforeTick = beforeTick;
-    await this.clock.jump(seconds);
+    await this.#clock.jump(seconds);
     // No tick was due in a short step.
     this.#prepareTick();
     if (this.#errors.length > 0) throw new Error("The server logged an error.", { cause: this.#errors[0] });
@@ -112,7 +114,7 @@ export class ScriptedLeader {
   async stop(): Promise<void> {
     this.#stops.push(this.#server?.stop());
     // The shutdown waits for real file writes, so its timeouts must be real too.
-    this.clock.uninstall();
+    this.#clock.uninstall();
     await Promise.all(this.#stops);
   }
 

@@ -7,8 +7,8 @@ import { VirtualRepairNode } from "./virtual-repair-node.ts";
 
 type Call = <Value>(name: string, action: () => Promise<Value>) => Promise<Value>;
 
-/** Steps are longer while nothing changes. */
-const [shortStepSeconds, longStepSeconds] = [5, 60];
+/** Steps are longer while nothing changes, but shorter than a validation's lease. */
+const [shortStepSeconds, longStepSeconds] = [5, 90];
 
 /** A production server between a simulated Slurm and nodes that run the real maintenance code. Time is virtual until `stop`. */
 export class VirtualRepairs {
