@@ -1,3 +1,4 @@
+import { now } from "@ringrift/health-server/test-kit";
 import { createFault } from "@ringrift/protocol";
 import { type SlurmCall, VirtualSlurm } from "@ringrift/recovery/test-kit";
 import { type Heard, type RealFault, RealFaults, type Told } from "./real-faults.ts";
@@ -67,6 +68,9 @@ interface MonthPlan {
   readonly onDay?: (day: number) => void;
 }
 
+/** Captured before the virtual clock replaces it. */
+const realSetImmediate = setImmediate;
+/** Where the virtual clock starts. */
 const startSeconds = 1_800_000_000;
 const daySeconds = 86_400;
 const nodesOfRack = 20;
@@ -90,8 +94,12 @@ export interface Month extends Heard {
 export async function runMonth({ seed, nodes = 1000, days = 30, onDay }: MonthPlan): Promise<Month> {
   const diaries = await keepDiaries();
   const month = new RunningMonth(seed, nodes, diaries);
-  month.plan(days);
-  return await month.run(onDay);
+  try {
+    month.plan(days);
+    return await month.run(onDay);
+  } finally {
+    await month.stop();
+  }
 }
 
 async function keepDiaries(): Promise<ReadonlyMap<string, readonly Diary[]>> {
@@ -125,7 +133,6 @@ class RunningMonth {
   /** What happened last to each node, and until when nothing else does. */
   readonly #last = new Map<string, { readonly what: string; readonly until: number }>();
   readonly #heard = { falseAlerts: [] as string[], falseMessages: [] as string[], pauses: [] as string[] };
-  #now = startSeconds;
   #lastOfAll = "";
 
   constructor(seed: number, nodes: number, diaries: ReadonlyMap<string, readonly Diary[]>) {
@@ -143,7 +150,7 @@ class RunningMonth {
     const describe = ({ node, kind }: Told): string => `${kind} after "${this.#causeOf(node)}"`;
     this.#slurm = new VirtualSlurm(
       this.#nodes.map(({ id }) => id),
-      () => this.#now,
+      now,
     );
     const listener = {
       alert: (told: Told) => {
@@ -155,7 +162,7 @@ class RunningMonth {
       pause: (reasons: readonly string[]) =>
         this.#heard.pauses.push(`${reasons.join(", ")} after "${this.#lastOfAll}"`),
     };
-    this.#leader = new VirtualLeader(this.#nodes, () => this.#now, listener, this.#slurm);
+    this.#leader = new VirtualLeader(this.#nodes, listener, this.#slurm);
   }
 
   plan(days: number): void {
@@ -172,22 +179,22 @@ class RunningMonth {
     let day = 0;
     for (;;) {
       const nextAt = this.#events[0]?.at ?? Number.POSITIVE_INFINITY;
-      const wake: number = Math.min(
-        nextAt,
-        this.#now + (this.#leader.nextStep() ?? Number.POSITIVE_INFINITY),
-      );
+      const wake: number = Math.min(nextAt, now() + (this.#leader.nextStep() ?? Number.POSITIVE_INFINITY));
       if (wake === Number.POSITIVE_INFINITY) break;
-      this.#now = wake;
-      while ((this.#events[0]?.at ?? Number.POSITIVE_INFINITY) <= wake) this.#events.shift()?.act();
-      this.#leader.tick();
-      // Messages go out. Timers of the host do not run meanwhile, so that the same seed gives the same month.
-      for (let turn = 0; turn < 20; turn += 1) await null;
-      if ((this.#now - startSeconds) / daySeconds < day) continue;
+      // The clock counts whole milliseconds.
+      await this.#leader.step(Math.max(0.002, wake - now()), () => {
+        while ((this.#events[0]?.at ?? Number.POSITIVE_INFINITY) <= wake) this.#events.shift()?.act();
+      });
+      if ((now() - startSeconds) / daySeconds < day) continue;
       onDay(day);
       day += 1;
-      await new Promise((resolve) => setImmediate(resolve));
+      await new Promise((resolve) => realSetImmediate(resolve));
     }
     return { ...this.#heard, late: this.#faults.late(), faults: this.#faults.all, ...this.#drained() };
+  }
+
+  stop(): Promise<void> {
+    return this.#leader.stop();
   }
 
   #drained(): Pick<Month, "undrained" | "drainedWell"> {
@@ -220,7 +227,7 @@ class RunningMonth {
   }
 
   #after(seconds: number, act: () => void): void {
-    this.#at(this.#now + seconds, act);
+    this.#at(now() + seconds, act);
   }
 
   #begin(name: string): void {
@@ -246,7 +253,7 @@ class RunningMonth {
       },
       "a server is upgraded, and another one leads": () => {
         this.#lastOfAll = name;
-        this.#leader.change(this.#now - between(10, 600));
+        this.#leader.change(between(10, 600));
       },
       "the InfiniBand switch of a rack dies": () =>
         this.#replay(name, this.#diaries.get(portDown) ?? [], this.#some(nodesOfRack)),
@@ -266,13 +273,13 @@ class RunningMonth {
     this.#note(name, nodes, overSeconds);
     if (fault !== undefined) {
       const { kinds, withinSeconds } = fault;
-      const until = this.#now + overSeconds;
+      const until = now() + overSeconds;
       this.#faults.begin({
         name,
         nodes: nodes.map(({ id }) => id),
         kinds,
         withinSeconds,
-        from: this.#now,
+        from: now(),
         until,
       });
     }
@@ -291,7 +298,7 @@ class RunningMonth {
 
   #die(name: string, nodes: readonly VirtualNode[], withinSeconds: number): void {
     if (nodes.length === 0) return;
-    const [from, until] = [this.#now, this.#now + repairSeconds + 60];
+    const [from, until] = [now(), now() + repairSeconds + 60];
     this.#faults.begin({
       name,
       nodes: nodes.map(({ id }) => id),
@@ -312,13 +319,13 @@ class RunningMonth {
   ): void {
     this.#note(name, nodes, seconds + 60);
     for (const node of nodes) {
-      node.away = { since: this.#now, how };
+      node.away = { since: now(), how };
       // Not all in the same moment.
       this.#after(seconds + Math.floor(this.#random() * 4) / 4, () => {
         node.away = null;
         if (how !== "silent") {
           node.isStarting = true;
-          node.startedAt = this.#now;
+          node.startedAt = now();
           this.#after(2, () => {
             node.isStarting = false;
             this.#leader.report(node);
@@ -334,14 +341,12 @@ class RunningMonth {
     count: number,
     from = Math.floor((this.#random() * this.#nodes.length) / count) * count,
   ): readonly VirtualNode[] {
-    return this.#nodes
-      .slice(from, from + count)
-      .filter(({ id }) => (this.#last.get(id)?.until ?? 0) < this.#now);
+    return this.#nodes.slice(from, from + count).filter(({ id }) => (this.#last.get(id)?.until ?? 0) < now());
   }
 
   #note(what: string, nodes: readonly VirtualNode[], seconds: number): void {
     this.#lastOfAll = what;
-    for (const { id } of nodes) this.#last.set(id, { what, until: this.#now + seconds });
+    for (const { id } of nodes) this.#last.set(id, { what, until: now() + seconds });
   }
 
   #causeOf(node: string | null): string {
