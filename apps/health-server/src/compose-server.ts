@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { type HealthServerConfig, serverEntries } from "@ringrift/config";
 import type { EndpointsApp } from "@ringrift/endpoints";
 import type { MeshStatus } from "@ringrift/mesh";
@@ -32,6 +33,8 @@ const reachabilityMs = 4000;
 const slurmDetectionMs = 60_000;
 /** The mesh's whole status is long in a large cluster. */
 const selfCheckMs = 3000;
+const maxStopDelayMs = 2000;
+const stopPollMs = 50;
 
 /** The parts that the cluster simulation replaces, besides the clock and the notification receivers. */
 export interface ServerPorts {
@@ -235,6 +238,9 @@ export async function composeServer(
     },
     stop: async (closeListener) => {
       tasks.stop();
+      // Otherwise the next leader would repeat the notification, or lose an approved reboot.
+      const isBusy = (): boolean => notifier.isSending || tasks.isRunning("repairs");
+      for (let waited = 0; waited < maxStopDelayMs && isBusy(); waited += stopPollMs) await sleep(stopPollMs);
       schedulers.close();
       cluster.save(overview.toSave());
       await cluster.flushed();

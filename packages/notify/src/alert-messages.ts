@@ -124,6 +124,11 @@ export class AlertMessages extends HealthCheckBase {
     this.#steppedAt = options.nowSeconds();
   }
 
+  /** Whether a notification is waiting for a receiver's response. */
+  get isSending(): boolean {
+    return this.#notifier.isSending;
+  }
+
   /** With its secrets; undefined for a receiver that there is not. */
   settingsOf(name: string): ReceiverSettings | undefined {
     return this.#options.receivers().find((each) => each.name === name);

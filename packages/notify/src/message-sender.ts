@@ -62,6 +62,10 @@ export class MessageSender {
     this.#schedule = new SendSchedule(type.gapMs);
   }
 
+  get isSending(): boolean {
+    return this.#schedule.isSending;
+  }
+
   get state(): SenderState {
     return this.#schedule.state;
   }

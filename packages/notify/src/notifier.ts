@@ -66,6 +66,10 @@ export class Notifier {
       .map(({ settings }) => settings.name);
   }
 
+  get isSending(): boolean {
+    return this.#working.some(({ messageSender }) => messageSender?.isSending);
+  }
+
   /** Begins to send what is due. Call it after each change and once a second. */
   run({ outboxes, alertList, wallSeconds }: Outgoing): void {
     const isSender = alertList !== null;

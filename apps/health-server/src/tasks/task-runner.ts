@@ -98,6 +98,10 @@ export class TaskRunner {
     clearInterval(this.#timer);
   }
 
+  isRunning(name: string): boolean {
+    return this.#tasks.get(name)?.startedAtMs != null;
+  }
+
   stats(): readonly TaskStats[] {
     return [...this.#tasks.values()].map(({ name, runs, totalMs, failures, startedAtMs }) => ({
       name,

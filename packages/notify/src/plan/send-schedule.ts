@@ -68,6 +68,10 @@ export class SendSchedule {
     this.#gapMs = gapMs;
   }
 
+  get isSending(): boolean {
+    return this.#underWay.size > 0;
+  }
+
   get state(): SenderState {
     const refused = [...this.#tries.values()].find((each) => each.refused !== null)?.refused;
     return this.#state.works === false ? this.#state : (refused ?? this.#state);
