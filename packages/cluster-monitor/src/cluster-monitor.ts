@@ -243,7 +243,7 @@ export function createClusterMonitor({
       entry.faultsAt = nowSeconds;
     }
     const { gpus, expectedGpus } = entry.facts;
-    if (gpus !== null) entry.gpuCount = Math.max(gpus.length, expectedGpus ?? 0);
+    entry.gpuCount = Math.max(gpus?.length ?? entry.gpuCount ?? 0, expectedGpus ?? 0) || undefined;
     if (report.stages !== undefined) entry.stagesAt = nowSeconds;
     if (entry.facts.pendingChecks.length === 0) entry.earlierFaults = [];
     entry.hasFullReport = report.full || (entry.hasFullReport && !isNewStart);
