@@ -1,11 +1,11 @@
 import { createHost, member, start } from "@ringrift/overview/test-kit";
-import { noRecovery } from "@ringrift/protocol";
+import { createFault, noRecovery } from "@ringrift/protocol";
 import { expect, it } from "vitest";
 import { createTestRunner } from "../tasks/task-runner.test.kit.ts";
 import { NodeDepartures } from "./node-departures.ts";
 
-it("forgets an ephemeral node after a clean shutdown, unless a repair is rebooting it", () => {
-  const nodes = ["rebooting", "terminated"];
+it("forgets an ephemeral node after a clean shutdown, unless a repair is rebooting it or it awaits an inspection", () => {
+  const nodes = ["rebooting", "held", "drained", "terminated"];
   const host = createHost({ members: nodes.map((id) => member(id)) });
   const forgotten = new Set<string>();
   const departures = new NodeDepartures({
@@ -29,17 +29,30 @@ it("forgets an ephemeral node after a clean shutdown, unless a repair is rebooti
     warn: (text) => expect.fail(text),
   });
   const tasks = createTestRunner(departures);
+  const faults = [{ ...createFault("hardware_error", "node", "memory error"), ageSeconds: 100 }];
   for (const second of [0, 1000]) {
     host.at(second);
-    for (const id of nodes) host.report(id, { ephemeral: true });
+    for (const id of nodes)
+      host.report(id, { ephemeral: true, faults: id === "held" || id === "terminated" ? faults : [] });
   }
+  host.at(1000);
+  const drain = {
+    scheduler: "slurm",
+    alert: "2",
+    by: "",
+    reason: "",
+    since: start,
+    jobs: 0,
+    jobIds: [],
+  } as const;
+  const drains = ["held", "drained"].map((node) => ({ ...drain, node }));
   const steps = [{ step: "reboot", state: "running", at: start, detail: "" }] as const;
   const repair = { node: "rebooting", alert: "1", kind: "gpu_lost", state: "running", steps } as const;
-  host.overview.setRecovery({ ...noRecovery, repairs: [repair] }, []);
+  host.overview.setRecovery({ ...noRecovery, drains, repairs: [repair] }, []);
   for (const lastSeenSeconds of [1, 30, 2400]) {
     host.mesh.members = nodes.map((id) => member(id, { link: "left", lastSeenSeconds }));
     host.at(1000 + lastSeenSeconds);
     tasks.tick();
   }
-  expect([...forgotten]).toEqual(["terminated"]);
+  expect([...forgotten]).toEqual(["drained", "terminated"]);
 });

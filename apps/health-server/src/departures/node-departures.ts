@@ -2,7 +2,7 @@ import type { MemberView, Mesh, MeshStatus } from "@ringrift/mesh";
 import type { Overview } from "@ringrift/overview";
 import type { StateFile } from "@ringrift/program";
 import { errorText, RingRiftError, type Scheduler } from "@ringrift/protocol";
-import { type Departures, isRebooting } from "@ringrift/protocol/internal";
+import { type Departures, isRebooting, needsInspection } from "@ringrift/protocol/internal";
 import { type SavedScheduledNodes, ScheduledNodes } from "@ringrift/recovery/internal";
 import type { SchedulerInventory } from "@ringrift/scheduler/internal";
 import { type Task, type TaskRunner, tickMs } from "../tasks/task-runner.ts";
@@ -15,7 +15,7 @@ const maxHoldSeconds = 8;
 export interface NodeDeparturesOptions {
   readonly nodeId: string;
   readonly mesh: Pick<Mesh, "forgetNodes" | "isWaking" | "onEvent" | "status">;
-  readonly overview: () => Pick<Overview, "orchestrator" | "isSettled" | "recovery">;
+  readonly overview: () => Pick<Overview, "orchestrator" | "isSettled" | "recovery" | "alerts">;
   readonly inventory: Pick<SchedulerInventory, "allSchedulers">;
   readonly file: Pick<StateFile<SavedScheduledNodes>, "load" | "save">;
   readonly forgetOfflineSeconds: number | null;
@@ -112,16 +112,22 @@ export class NodeDepartures {
       if (nowSeconds() - at > maxHoldSeconds) this.#disconnectedAt.delete(id);
     if (!this.#mayDecide()) return;
     const disconnected = overview().orchestrator.agents.disconnected(nowSeconds());
-    // An ephemeral node also shuts down cleanly when a repair reboots it.
-    const rebooting = new Set(
-      overview()
-        .recovery()
-        .repairs?.filter(isRebooting)
-        .map(({ node }) => node),
-    );
-    const absent = disconnected.filter(({ id }) => !rebooting.has(id));
+    const kept = disconnected.length === 0 ? new Set() : this.#keptNodes();
+    const absent = disconnected.filter(({ id }) => !kept.has(id));
     // After a server outage, every node looks as if it had been offline until it reconnects.
     void this.#forget(expiredNodes(absent, overview().isSettled() ? forgetOfflineSeconds : null), task);
+  }
+
+  /** A repair's reboot is also a clean shutdown. A node that awaits an inspection would be undrained without its alert. */
+  #keptNodes(): ReadonlySet<string | null> {
+    const overview = this.#options.overview();
+    const { repairs = [], drains } = overview.recovery();
+    const drained = new Set<string | null>(drains.flatMap(({ node, alert }) => (alert === null ? [] : node)));
+    const alerts = drained.size === 0 ? [] : (overview.alerts() ?? []);
+    const held = alerts.filter(
+      (alert) => drained.has(alert.node) && alert.state !== "resolved" && needsInspection(alert),
+    );
+    return new Set([...repairs.filter(isRebooting), ...held].map(({ node }) => node));
   }
 
   #querySoon(): void {
