@@ -89,6 +89,7 @@ export async function composeServer(
     ...clock,
     mesh,
     overview: (): Overview => overview,
+    reservedIds: (): readonly string[] => departures.reservedIds(),
     adapters: schedulerAdapters,
   });
   const departures: NodeDepartures = new NodeDepartures({

@@ -104,3 +104,17 @@ it("a crash under a job is not a planned departure until the node is deleted", a
   state.now += 60;
   expect(await scheduled.departures(crashed)).toHaveLength(1);
 });
+
+it.each([
+  ["keeps its name from another host", [], ["gpu-1"]],
+  ["passes its name to its renamed agent", [{ id: "gpu-1", lastSeenSeconds: 5 }], []],
+])("a forgotten node %s, also across a restart", async (_, disconnected, reserved) => {
+  const before = setUp().scheduled;
+  await before.refresh(["gpu-1", "gpu-1.lab"], disconnected);
+  const { scheduled } = setUp(before.toSave());
+  await scheduled.refresh(["gpu-1.lab"], []);
+  expect(scheduled.reservedIds()).toEqual(reserved);
+  expect(scheduled.toSave().map(({ id }) => id)).toEqual([reserved[0] ?? "gpu-1.lab"]);
+  await scheduled.refresh(["other"], []);
+  expect(scheduled.toSave()).toEqual([]);
+});

@@ -12,13 +12,22 @@ const repurposedSeconds = 900;
 
 export const savedScheduledNodesSchema = z.object({
   version: z.literal(1),
-  nodes: z.array(z.object({ id: z.string(), scheduler: z.enum(schedulers), name: z.string() })),
+  nodes: z.array(
+    z.object({
+      id: z.string(),
+      scheduler: z.enum(schedulers),
+      name: z.string(),
+      lookalike: z.string().optional(),
+    }),
+  ),
 });
 export interface SavedScheduledNodes extends Shape<typeof savedScheduledNodesSchema> {}
 
 interface ListedNode {
   /** The node's name in the scheduler. */
   readonly name: string;
+  /** An agent on another host that would match this name if the node were forgotten. */
+  lookalike?: string | undefined;
   missingSince: number | null;
   queriedAt: number | null;
   /** The start of the last query that found it present. */
@@ -71,14 +80,24 @@ export class ScheduledNodes {
   }
 
   restore(saved: SavedScheduledNodes["nodes"]): void {
-    for (const { id, scheduler, name } of saved)
+    for (const { id, scheduler, name, lookalike } of saved)
       if (scheduler === this.#options.scheduler.scheduler && !this.#listed.has(id))
-        this.#listed.set(id, { name, missingSince: null, queriedAt: null });
+        this.#listed.set(id, { name, lookalike, missingSince: null, queriedAt: null });
   }
 
   toSave(): SavedScheduledNodes["nodes"] {
     const { scheduler } = this.#options.scheduler;
-    return [...this.#listed].map(([id, { name }]) => ({ id, scheduler, name }));
+    return [...this.#listed].map(([id, { name, lookalike }]) => ({
+      id,
+      scheduler,
+      name,
+      ...(lookalike && { lookalike }),
+    }));
+  }
+
+  /** The nodes that keep their scheduler names after they are forgotten. */
+  reservedIds(): readonly string[] {
+    return [...this.#listed].flatMap(([id, { lookalike }]) => (lookalike === undefined ? [] : id));
   }
 
   /** Whether the scheduler may still report that a node which disconnected at this time has left as planned. */
@@ -92,7 +111,9 @@ export class ScheduledNodes {
     const { scheduler, nowSeconds, onChange } = this.#options;
     const now = nowSeconds();
     const known = new Set(agents);
-    const gone = [...this.#listed.keys()].filter((id) => !known.has(id));
+    const gone = [...this.#listed.keys()].filter(
+      (id) => !known.has(id) && !known.has(this.#listed.get(id)?.lookalike ?? ""),
+    );
     for (const id of gone) this.#listed.delete(id);
     if (gone.length > 0) {
       this.#classified = new Set(agents.filter((id) => this.#classified.has(id)));
@@ -105,8 +126,25 @@ export class ScheduledNodes {
     this.#classified = known;
     const names = await this.#attempt("list", () => scheduler.nodeNames?.());
     if (names === undefined) return;
-    const nameById = new Map([...matchNodes(names, agents)].map(([name, id]) => [id, name]));
-    if (this.#applyListing(nameById, disconnected, now)) onChange();
+    const matches = matchNodes(names, [...agents, ...this.reservedIds()]);
+    const nameById = new Map([...matches].map(([name, id]) => [id, name]));
+    const away = new Set(disconnected.map(({ id }) => id));
+    const hasChanged = this.#applyListing(nameById, away, now);
+    if (this.#markLookalikes(new Set(agents.filter((id) => !away.has(id)))) || hasChanged) onChange();
+  }
+
+  /** Two agents that are connected at once are on different hosts, unlike an agent that was renamed. */
+  #markLookalikes(connected: ReadonlySet<string>): boolean {
+    const unmarked = [...this.#listed].filter(
+      ([id, node]) => connected.has(id) && !connected.has(node.lookalike ?? ""),
+    );
+    const outsiders = [...connected].filter((id) => !this.#listed.has(id));
+    const matches = matchNodes(
+      unmarked.map(([, { name }]) => name),
+      outsiders,
+    );
+    for (const [, node] of unmarked) node.lookalike = matches.get(node.name) ?? node.lookalike;
+    return matches.size > 0;
   }
 
   /** Queries the scheduler about those of the nodes that are due. Empty if the query fails. */
@@ -151,18 +189,14 @@ export class ScheduledNodes {
   }
 
   /** @returns whether the saved state changed */
-  #applyListing(
-    names: ReadonlyMap<string, string>,
-    disconnected: readonly DisconnectedNode[],
-    now: number,
-  ): boolean {
+  #applyListing(names: ReadonlyMap<string, string>, away: ReadonlySet<string>, now: number): boolean {
     const added = [...names].filter(([id, name]) => this.#listed.get(id)?.name !== name);
     for (const [id, name] of added) this.#listed.set(id, { name, missingSince: null, queriedAt: null });
-    const away = new Set(disconnected.map(({ id }) => id));
     const { size } = this.#listed;
     for (const [id, node] of this.#listed) {
       node.missingSince = names.has(id) ? null : (node.missingSince ?? now);
-      if (now - (node.missingSince ?? now) >= repurposedSeconds && !away.has(id)) this.#listed.delete(id);
+      const isKept = away.has(id) || !this.#classified.has(id);
+      if (now - (node.missingSince ?? now) >= repurposedSeconds && !isKept) this.#listed.delete(id);
     }
     return added.length > 0 || this.#listed.size < size;
   }

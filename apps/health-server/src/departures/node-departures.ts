@@ -67,6 +67,11 @@ export class NodeDepartures {
     return { ...status, members: status.members.map((member) => this.hold(member)) };
   }
 
+  /** Forgotten nodes whose scheduler names must not pass to another host. */
+  reservedIds(): readonly string[] {
+    return [...this.#schedulers.values()].flatMap((each) => each.reservedIds());
+  }
+
   addTasks(tasks: TaskRunner): void {
     this.#trackNewSchedulers(tasks);
     tasks.every("node_expiry", tickMs, (task) => {

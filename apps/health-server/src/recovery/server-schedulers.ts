@@ -7,6 +7,7 @@ import { agentIds } from "../decisions/proposals.ts";
 interface SchedulerParts extends Pick<ConnectionOptions, "adapters"> {
   readonly mesh: Pick<Mesh, "ask">;
   readonly overview: () => Pick<Overview, "orchestrator">;
+  readonly reservedIds: () => readonly string[];
   readonly nowSeconds: () => number;
 }
 
@@ -22,7 +23,7 @@ export async function connectSchedulers(
     readsAllocations: config.schedulerAllocations,
     jobLabels: config.jobLabels ?? [],
     workerLabels: config.slurmWorkerLabels ?? [],
-    agentIds: () => agentIds(parts.overview().orchestrator),
+    agentIds: () => [...new Set([...agentIds(parts.overview().orchestrator), ...parts.reservedIds()])],
     agentJobs: (id) => slurmJobsOn(parts, id),
   });
   await connection.detectSlurm();
@@ -31,7 +32,7 @@ export async function connectSchedulers(
 
 /** A report lists only jobs with GPU processes, so it can show that a node is busy, but never that it is empty. */
 export async function slurmJobsOn(
-  { mesh, overview }: Omit<SchedulerParts, "nowSeconds">,
+  { mesh, overview }: Pick<SchedulerParts, "mesh" | "overview">,
   id: string,
 ): Promise<readonly string[] | null> {
   const response = await mesh
