@@ -244,6 +244,14 @@ export class HealthCheckOrchestrator {
     );
   }
 
+  /** True for a fault that a starting agent repeats from its previous run, and that may have cleared since. */
+  isCarriedOver(id: string, { ageSeconds, backSeconds }: OpenFault): boolean {
+    const record = this.#monitor.node(id, this.#nowSeconds);
+    if (record?.link !== "alive" || record.reportsForSeconds > Math.min(ageSeconds, noFullReportSeconds))
+      return false;
+    return record.pendingChecks.length > 0 || backSeconds !== undefined;
+  }
+
   /** For what else the mesh says of refused nodes. */
   get refused(): ClusterMonitor["refused"] {
     return this.#monitor.refused;

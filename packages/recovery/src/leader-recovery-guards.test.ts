@@ -136,3 +136,17 @@ it("does not repeat NODE_EMPTY after the job count was unknown", async () => {
   }
   expect(cluster.events.filter(({ name }) => name === "NODE_EMPTY")).toHaveLength(1);
 });
+
+it.each([
+  ["its check has not run yet", { pendingChecks: ["gpu"], checks: [] }],
+  ["its check no longer finds it", { faults: [{ ...lostGpu, backSeconds: 1 }] }],
+])("does not drain for a fault from before a reboot while %s", async (_, report) => {
+  const [node, cluster] = await repairAt("healthy");
+  node.loseGpu();
+  node.report(report);
+  await cluster.run(30);
+  expect(cluster.slurm.isDrained(node.id)).toBe(false);
+  node.report({ pendingChecks: [], faults: [lostGpu] });
+  await cluster.run(30);
+  expect(cluster.slurm.isDrained(node.id)).toBe(true);
+});

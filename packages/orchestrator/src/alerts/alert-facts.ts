@@ -18,6 +18,8 @@ export interface AlertFacts {
   readonly awaitsFullReport?: (node: string) => boolean;
   /** Whether a node is drained or has been ordered to reboot, so that its shutdown is expected. */
   readonly isInMaintenance?: (node: string) => boolean;
+  /** Whether a fault is left over from the agent's previous run. It opens no alert until a check confirms it. */
+  readonly isCarriedOver?: (node: string, fault: OpenFault) => boolean;
   /** The names of all servers of the list; null or absent while one is not known. */
   readonly servers?: ReadonlySet<string> | null;
   /**

@@ -200,7 +200,11 @@ class Step {
     );
     this.#before.delete(node);
     const hidden = before.filter(({ isHidden, goneSeconds }) => isHidden && goneSeconds === null);
-    const faults = alertable(listed).filter((fault) => !hidden.some((alert) => isSameFault(alert, fault)));
+    const counts = (fault: OpenFault): boolean =>
+      before.some((alert) => alert.state !== "resolved" && isSameFault(alert, fault))
+        ? !hidden.some((alert) => isSameFault(alert, fault))
+        : node === null || this.#facts.isCarriedOver?.(node, fault) !== true;
+    const faults = alertable(listed).filter(counts);
     const stepped = before.flatMap(
       (alert) => this.#goOn(alert, faults, this.#staysOpen(alert, health) ? invisible : visibility) ?? [],
     );

@@ -215,6 +215,7 @@ export function createLeaderStep(
       isSettled: cluster.isSettled,
       removalReason: (node: string) => known.agents.removalReason(node),
       awaitsFullReport: (node: string) => orchestrator.awaitsFullReport(node),
+      isCarriedOver: orchestrator.isCarriedOver.bind(orchestrator),
       isInMaintenance: (node: string) => memory.isInMaintenance(node),
       servers: listedNames(cluster.mesh),
       wallMs: Math.floor(wallSeconds() * 1000),

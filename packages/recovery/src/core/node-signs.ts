@@ -9,7 +9,7 @@ export type RecoveryNode = Pick<
   NodeHealth,
   "id" | "link" | "state" | "faults" | "pendingChecks" | "bootId" | "maintenance"
 > &
-  Partial<Pick<NodeHealth, "lastSeenSeconds">>;
+  Partial<Pick<NodeHealth, "lastSeenSeconds">> & { readonly checks?: readonly { readonly check: string }[] };
 
 /** True where the node takes no work, or does not answer. */
 export function isIll({ state, link }: RecoveryNode): boolean {
@@ -44,4 +44,14 @@ export function isInspectionHold({ kind }: OpenFault): boolean {
 export function isProven(fault: OpenFault, { faultSeconds }: RecoveryLimits): boolean {
   const { signs = 1, ageSeconds, alertAfterSeconds = 0 } = fault;
   return signs > 1 || ageSeconds >= Math.max(faultSeconds, alertAfterSeconds);
+}
+
+/** An agent repeats its saved faults until their checks have run, although a reboot may have cleared them. */
+export function mayHaveCleared(
+  { backSeconds }: OpenFault,
+  { pendingChecks, checks = [] }: RecoveryNode,
+): boolean {
+  return (
+    backSeconds !== undefined || pendingChecks.some((name) => !checks.some(({ check }) => check === name))
+  );
 }

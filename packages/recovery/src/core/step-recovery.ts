@@ -14,7 +14,7 @@ import {
 import { bootTag, shellWord } from "@ringrift/protocol/internal";
 import { type Brake, brakeOf } from "./brakes.ts";
 import type { HeldOrder } from "./failed-orders.ts";
-import { isProven, isWell, type RecoveryNode } from "./node-signs.ts";
+import { isProven, isWell, mayHaveCleared, type RecoveryNode } from "./node-signs.ts";
 import { keepOwn } from "./own-drain.ts";
 import type { RecoveryLimits } from "./recovery-limits.ts";
 import { mayReturn } from "./return-gate.ts";
@@ -168,7 +168,9 @@ function judgeNodes(
   const drained = new Set(drains.map(({ node }) => node));
   return nodes.flatMap((node): Judged[] => {
     if (drained.has(node.id) || node.link !== "alive") return [];
-    const faults = node.faults.filter((fault) => fault.severity !== "info" && isProven(fault, limits));
+    const faults = node.faults.filter(
+      (fault) => fault.severity !== "info" && isProven(fault, limits) && !mayHaveCleared(fault, node),
+    );
     const fault =
       faults.find(mayRepair) ??
       faults.find(mayAct) ??
