@@ -12,7 +12,6 @@ import {
 } from "./simulated-server.ts";
 import { stubMesh } from "./stub-mesh.ts";
 import { now, VirtualClock } from "./virtual-clock.ts";
-import { withoutGzip } from "./without-gzip.ts";
 
 const id = "server-1";
 
@@ -79,7 +78,7 @@ export class ScriptedLeader {
         ...mesh,
       }),
     };
-    this.#server = await withoutGzip(() => startSimulatedServer(serverOptions));
+    this.#server = await startSimulatedServer(serverOptions);
     this.emit({ type: "agreed", agreed: { value: "", stamp: "1.1", confirmed: true } });
     if (view) this.emit({ type: "view", view });
   }
@@ -113,7 +112,8 @@ export class ScriptedLeader {
 
   async stop(): Promise<void> {
     this.#stops.push(this.#server?.stop());
-    // The shutdown waits for real file writes, so its timeouts must be real too.
+    // A server waits for its requests in progress.
+    await this.#clock.run(3);
     this.#clock.uninstall();
     await Promise.all(this.#stops);
   }

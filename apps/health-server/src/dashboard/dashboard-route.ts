@@ -11,7 +11,7 @@ export function addDashboardRoute(
 ): void {
   const origins = (): readonly string[] => mesh.servers().map(({ url }) => originOf(url));
   const render = () => ({ origins: origins().join(), page: readPage(origins(), commandName(process.env)) });
-  let cached = render();
+  let cached: ReturnType<typeof render> | undefined;
   let withoutServers: ReturnType<typeof readPage> | undefined;
   const anonymousPage = (): ReturnType<typeof readPage> =>
     (withoutServers ??= readPage([], commandName(process.env)));
@@ -21,7 +21,7 @@ export function addDashboardRoute(
     role: "public",
     answers: { 200: { meaning: "An HTML page that updates in real time.", texts: ["text/html"] } },
     handle: async (_, context) => {
-      if (cached.origins !== origins().join()) cached = render();
+      if (cached?.origins !== origins().join()) cached = render();
       const page = (await mayRead(app, context)) ? cached.page : anonymousPage();
       context.header("vary", "Accept-Encoding");
       context.header("etag", page.etag);
