@@ -54,8 +54,12 @@ export const actions: Readonly<Record<string, Action>> = {
   shutDown: action({ node, count, seconds }, (world, step) => {
     for (const host of hostsFrom(world, step)) if (!host.absence) host.powerOff("left", step.seconds);
   }),
+  shutDownRack: action({ node }, (world, { node }) => {
+    for (const host of hostsFrom(world, { node, count: 3 })) if (!host.absence) host.powerOff("left", 600);
+  }),
   cutPower: action({ node, count, seconds }, (world, step) => {
-    for (const host of hostsFrom(world, step)) if (!host.absence) host.powerOff("silent", step.seconds);
+    for (const host of hostsFrom(world, step))
+      if ((host.absence?.how ?? "silent") === "silent") host.powerOff("silent", step.seconds);
   }),
   disconnect: action(
     { node, count, how: fc.constantFrom("left", "killed", "silent"), seconds },
@@ -126,6 +130,9 @@ export const actions: Readonly<Record<string, Action>> = {
   crashLeader: action(
     { how: fc.constantFrom("killed", "silent"), seconds: fc.constantFrom(6, 20, 90) },
     ({ servers }, { how, seconds }) => servers.restartLeader(how, seconds),
+  ),
+  electionOutage: action({ seconds: fc.constantFrom(4, 30, 200) }, ({ servers }, { seconds }) =>
+    servers.suspendElections(seconds),
   ),
   schedulerOutage: action({ mode, seconds }, ({ scheduler }, { mode, seconds }) =>
     scheduler.outage.begin(mode, Math.min(seconds, 900)),

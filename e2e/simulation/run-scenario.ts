@@ -1,5 +1,5 @@
 import { inspect } from "node:util";
-import { interceptHttp, type SimulatedServer, VirtualClock } from "@ringrift/health-server/test-kit";
+import { interceptHttp, now, type SimulatedServer, VirtualClock } from "@ringrift/health-server/test-kit";
 import type { AlertList, LiveSummary, StatusDocument } from "@ringrift/protocol";
 import { actions } from "./actions.ts";
 import { automation } from "./guarantees/automation.ts";
@@ -23,7 +23,8 @@ export const guarantees: Readonly<Record<string, Guarantee>> = {
   "6 Quiet": quiet,
 };
 
-const sampleSeconds = 7;
+const sampleSeconds = 9;
+const idleSeconds = 15;
 const maxWaitSeconds = 240;
 
 export interface Outcome {
@@ -76,7 +77,7 @@ export async function runScenario(
     for (const checker of checkers) checker?.onSample?.(sample);
   }
   const run = (seconds: number, isDone = (): boolean => false): Promise<void> =>
-    clock.run(seconds, () => violation !== null || isDone());
+    advance(clock, world, seconds, () => violation !== null || isDone());
   try {
     await world.start();
     await skipNewLeaderPause(clock);
@@ -106,6 +107,22 @@ export async function runScenario(
     timeline: world.timeline,
     exercised: new Map([...subjects].map(([key, { size }]) => [key, size])),
   };
+}
+
+/** While nothing happens, timers fire only every 3 s, as on a busy host. That doubles the number of scenarios per minute. */
+async function advance(
+  clock: VirtualClock,
+  world: World,
+  seconds: number,
+  isDone: () => boolean,
+): Promise<void> {
+  const end = now() + seconds;
+  while (end - now() > 3 && !isDone()) {
+    const isIdle = now() - world.changedAt > idleSeconds;
+    if (isIdle) await clock.jump(2.5);
+    await clock.run(isIdle ? 0.5 : 3, isDone);
+  }
+  await clock.run(end - now(), isDone);
 }
 
 async function skipNewLeaderPause(clock: VirtualClock): Promise<void> {

@@ -41,11 +41,14 @@ const setup = (servers: readonly number[]): fc.Arbitrary<Setup> =>
     plain,
   );
 
-const soon: fc.Arbitrary<Step["after"]> = fc.oneof(fc.nat(70), fc.constantFrom(0, 1, 5, 15, "notification"));
+const soon: fc.Arbitrary<Step["after"]> = fc.oneof(
+  fc.nat(70),
+  fc.constantFrom<Step["after"]>(0, 1, 5, 15, "notification"),
+);
 const anyTime = fc.oneof(soon, soon, soon, fc.nat(250), fc.nat(700));
 const duringRepair: fc.Arbitrary<Step["after"]> = fc.oneof(
   soon,
-  fc.constantFrom("drain", "approval", "reboot", "boot", "validation", "undrain"),
+  fc.constantFrom<Step["after"]>("drain", "approval", "reboot", "boot", "validation", "undrain"),
   anyTime,
 );
 
@@ -65,19 +68,22 @@ function steps(
 
 const all = Object.keys(actions).join(" ");
 const faults = "loseGpu loseGpu fault fault fault recover recover recover";
+/** A lost GPU, and further steps that nearly all hit the same node. */
 const repair = (disturbances: string): fc.Arbitrary<Step[]> =>
   fc
     .tuple(
-      steps("startJob silence fault", soon, 1),
+      steps("startJob silence hardwareError", soon, 2),
       steps("loseGpu", soon, 1, 1),
-      steps(disturbances, duringRepair, 6),
+      steps(disturbances, duringRepair, 8),
     )
-    .map((parts) => parts.flat());
+    .map((parts) =>
+      parts.flat().map((step) => (step.node === 1 || step.node === 2 ? { ...step, node: 0 } : step)),
+    );
 
-const failovers = "crashLeader crashLeader stopLeader";
+const failovers = "crashLeader crashLeader stopLeader electionOutage";
 const muting = "acknowledge silence unsilence";
 const absences =
-  "fault recover shutDown shutDown cutPower cutPower disconnect depart drain forget toggleRetired";
+  "fault recover shutDown shutDown shutDownRack cutPower cutPower disconnect depart drain forget toggleRetired";
 const whileRepairing = "hardwareError hardwareError fault recover silence cutPower shutDown schedulerOutage";
 
 /** 1,100 s outlast a flapping alert, or a new leader's 10-minute pause and the repair after it. */

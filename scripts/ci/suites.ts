@@ -68,6 +68,7 @@ export const suites: readonly Suite[] = [
     include: system("contract-etcd"),
     needs: ["etcd", "etcdctl"],
   },
+  { name: "guarantees", tier: "ci", include: ["e2e/simulation/*.test.ts"], needs: [] },
   { name: "upgrade", tier: "ci", include: system("upgrade"), needs: [] },
   { name: "notifications", tier: "ci", include: system("messages"), needs: ["prometheus-alertmanager"] },
   { name: "prometheus", tier: "ci", include: system("prometheus"), needs: ["prometheus", "promtool"] },
@@ -282,6 +283,7 @@ export const suites: readonly Suite[] = [
     needs: ["curl", "ps"],
   },
   { name: "simulator", tier: "full", include: [...soak("simulator"), ...longSimulations], needs: [] },
+  { name: "planted-bugs", tier: "full", include: soak("planted-bugs"), needs: [] },
   { name: "quiet", tier: "full", include: soak("quiet quiet-jobs quiet-month quiet-upgrade"), needs: [] },
   {
     name: "kills",

@@ -81,7 +81,7 @@ export class SimulatedMesh {
     this.#agents.set(agent.id, agent);
     this.#members.connect(agent.id, "agent");
     this.#fromAgents({ type: "connected", nodeId: agent.id, role: "agent" });
-    this.report(agent);
+    after(requestSeconds, () => this.report(agent));
   }
 
   disconnectAgent(id: string, how: Disconnection): void {

@@ -86,7 +86,11 @@ export async function startSimulatedServer(options: SimulatedServerOptions): Pro
       write("rules.yaml", rules);
       server.rules.load();
     },
-    stop: () =>
-      server.stop().finally(() => rmSync(directory, { recursive: true, force: true, maxRetries: 3 })),
+    stop: async () => {
+      await server.stop();
+      // The shutdown's own timeout for this write expires in virtual time.
+      await server.access.flush();
+      rmSync(directory, { recursive: true });
+    },
   };
 }

@@ -85,7 +85,7 @@ function faultProblem({ operator }: World, host: Host, fault: Fault): Problem {
       const isParent =
         text.includes("nodes_down_together") || (text.includes("node_down") && mentions(text, host));
       if (host.absence !== undefined && isParent) return true;
-      if (!text.includes(type.text)) return false;
+      if (!text.includes(type.text.replace(/^needs | \(.*/g, ""))) return false;
       const isCounted = text.includes(" of 8 GPUs");
       return / \d+ more/.test(text) || (mentions(text, host) && (text.includes(component) || isCounted));
     },

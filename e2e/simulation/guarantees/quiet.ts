@@ -1,5 +1,5 @@
 import { now } from "@ringrift/health-server/test-kit";
-import type { NotifiedAlert } from "../world/environment.ts";
+import type { NotifiedAlert, WebhookPayload } from "../world/environment.ts";
 import type { Absence, Host } from "../world/host.ts";
 import { alertText } from "../world/receivers.ts";
 import type { World } from "../world/world.ts";
@@ -13,16 +13,27 @@ const upgradeSeconds = 60;
 /** Each notification has a cause and is sent once. Routine operations neither notify nor pause training. */
 export const quiet: Guarantee = (world, { exercised, violated }) => {
   const { hosts, servers, receivers } = world;
+  const alertIds = new Map<string, Set<string>>();
   const sent = new Set<string>();
+  function checkRepeats({ data }: WebhookPayload): void {
+    const news = data.alerts.map((alert) => `${alert.id} ${alert.state} ${alert.severity} ${alert.summary}`);
+    if (news.every((each) => sent.has(each))) violated(`"${data.title}" was sent twice.`);
+    for (const each of news) sent.add(each);
+    for (const { id, node, kind } of data.alerts) {
+      const ids = (alertIds.get(`${node} ${kind}`) ?? new Set()).add(id);
+      alertIds.set(`${node} ${kind}`, ids);
+      if (ids.size > occurrences(world, node, kind))
+        violated(`One ${kind} on ${node} was notified as several alerts.`);
+    }
+  }
   return {
     onEffect: (effect) => {
       if (effect.type !== "notification") return;
-      const { id, data } = effect.payload;
+      const { data } = effect.payload;
       for (const alert of data.alerts)
         if (!hasCause(world, alert)) violated(`Nothing explains "${alertText(alert)}".`);
       const mayRepeat = servers.crashes.length > 0 || receivers.some(({ outage }) => outage.until > 0);
-      if (sent.has(id) && !mayRepeat) violated(`"${data.title}" was sent twice.`);
-      sent.add(id);
+      if (!mayRepeat && data.reason !== "reminder") checkRepeats(effect.payload);
     },
     onSample: ({ status }) => {
       for (const { absence } of hosts)
@@ -40,6 +51,29 @@ export const quiet: Guarantee = (world, { exercised, violated }) => {
   };
 };
 
+/** How often a fault has begun, or has come back into monitoring. */
+function occurrences({ hosts }: World, node: string | null, kind: string): number {
+  const affected = hosts.filter(({ id }) => node === null || node === id);
+  if (affected.some(({ removedAt }) => removedAt > 0)) return Number.POSITIVE_INFINITY;
+  if (/^(?:node|agent)/.test(kind)) return affected.flatMap(({ absences }) => absences).length;
+  return (
+    affected.flatMap(({ faults }) => faults).filter(({ type }) => type.kind === kind).length ||
+    Number.POSITIVE_INFINITY
+  );
+}
+
+/** Whether anything but routine operations has happened to a repair of this host. */
+function wasRepairDisturbed({ scheduler, servers }: World, host: Host): boolean {
+  const { faults, absences, failsUnderLoad, strayProcesses, removedAt } = host;
+  const hasClearedItself = faults.some(
+    ({ clearedAt }) => clearedAt !== null && clearedAt !== host.boots[0]?.at,
+  );
+  const isCurable =
+    faults.length === 1 && faults[0]?.type.reboot === "fixes" && !hasClearedItself && !failsUnderLoad;
+  const disturbances = scheduler.outage.until + servers.crashes.length + strayProcesses + removedAt;
+  return !isCurable || disturbances > 0 || absences.some(({ isPlanned }) => !isPlanned);
+}
+
 /** 0 if there have only been routine operations. */
 function lastTrouble(world: World): number {
   const ofHosts = world.hosts.flatMap((host) => [
@@ -51,14 +85,15 @@ function lastTrouble(world: World): number {
     host.faults.length > 0 ? world.scheduler.changedAt(host) : 0,
   ]);
   const ofServices = [world.scheduler, ...world.receivers].map(({ outage }) => outage.until);
-  return Math.max(...ofHosts.map((until) => until ?? now()), ...ofServices);
+  return Math.max(...ofHosts.map((until) => until ?? now()), ...ofServices, world.servers.leaderlessUntil);
 }
 
-function isRoutine({ scheduler }: World, { how, isPlanned, since, until }: Absence): boolean {
+function isRoutine({ scheduler, servers }: World, { how, isPlanned, since, until }: Absence): boolean {
   // Only the scheduler knows that a departure is planned.
   return (
     how === "left" &&
-    ((isPlanned && scheduler.outage.until < since) || (until ?? now()) - since < upgradeSeconds)
+    ((isPlanned && Math.max(scheduler.outage.until, servers.leaderlessUntil) < since) ||
+      (until ?? now()) - since < upgradeSeconds)
   );
 }
 
@@ -83,14 +118,14 @@ function hasCause(world: World, { node, kind }: NotifiedAlert): boolean {
       return hosts.some((host) => wasAway(host, "left", 180));
     case "agent_stopped":
       return hosts.some((host) => wasAway(host, "killed", 0));
+    case "no_leader":
+      return world.servers.leaderlessUntil > 0;
     case "messages_not_taken":
       return world.receivers.some(({ outage }) => outage.until > 0);
     case "validation_failed":
       return hosts.some(({ failsUnderLoad }) => failsUnderLoad);
     case "repair_failed":
-      return hosts.some(({ faults }) =>
-        faults.some(({ type }) => world.setup.recovery[type.kind] === "repair"),
-      );
+      return hosts.some((host) => host.faults.length > 0 && wasRepairDisturbed(world, host));
     case "inspection_required":
       return hosts.some(({ faults }) =>
         faults.some(({ type, clearedAt }) => type.reboot === "hides" && clearedAt !== null),

@@ -52,7 +52,7 @@ function wrongResolution(world: World, { node, kind, subject, resolution }: Reso
     return isUnmonitored ? null : "the node is still monitored";
   }
   if (!hasEnded) return "the fault remains";
-  return resolution === "repaired" && host.rebootOrderedAt === 0 ? "no repair rebooted the node" : null;
+  return resolution === "repaired" && !host.agent.hasApprovedReboot ? "no repair rebooted the node" : null;
 }
 
 async function checkReboots(

@@ -16,6 +16,8 @@ const reportIntervalSeconds = 10;
 const evidenceSeconds = 15;
 const validationSeconds = 60;
 
+type SavedFault = Omit<OpenFault, "ageSeconds"> & { readonly since: number };
+
 /** What an agent can see of its host, and do to it. */
 interface AgentHost {
   readonly id: string;
@@ -40,6 +42,7 @@ export class SimulatedAgent {
   readonly #environment: Environment;
   #maintenance: NodeMaintenance | null = null;
   #record: MaintenanceRecord = { version: 1 };
+  #savedFaults: readonly SavedFault[] = [];
   #runs = 0;
   #startedAt = 0;
   #reportedAt = 0;
@@ -85,7 +88,12 @@ export class SimulatedAgent {
   /** Called only when a server receives the report. */
   report(): NodeReport {
     const isStarting = now() < this.reportingSince;
-    const faults = isStarting ? [] : this.#faults();
+    // Until its checks have run, an agent reports the faults that it has saved.
+    if (!isStarting) this.#savedFaults = this.#faults();
+    const faults = this.#savedFaults.map(({ since, ...fault }) => ({
+      ...fault,
+      ageSeconds: Math.round(now() - since),
+    }));
     const state = faults.some(({ severity }) => severity === "critical")
       ? "unhealthy"
       : faults.length > 0
@@ -106,7 +114,7 @@ export class SimulatedAgent {
       jobs: [],
       checks: [],
       pendingChecks: isStarting ? ["gpu", "kernel-log"] : [],
-      state: isStarting ? "unknown" : state,
+      state: isStarting && faults.length === 0 ? "unknown" : state,
       faults,
       maintenance: this.#reported(),
     };
@@ -119,10 +127,10 @@ export class SimulatedAgent {
     return { maintenance: this.#reported(), rebootBy };
   }
 
-  #faults(): OpenFault[] {
+  #faults(): SavedFault[] {
     const visible = this.#host.activeFaults.filter(({ type }) => type !== outage);
     for (const fault of visible) fault.reportedAt = now();
-    const failed = { ...createFault("validation_failed", "node", "validation failed"), ageSeconds: 0 };
+    const failed = { ...createFault("validation_failed", "node", "validation failed"), since: now() };
     return [...visible.map(reportedFault), ...(this.#record.failure === undefined ? [] : [failed])];
   }
 
@@ -179,12 +187,12 @@ export class SimulatedAgent {
   }
 }
 
-function reportedFault({ type, subject, component, since, criticalSince }: Fault): OpenFault {
+function reportedFault({ type, subject, component, since, criticalSince }: Fault): SavedFault {
   const severity = criticalSince === null ? "warning" : "critical";
   return {
     ...createFault(type.kind, subject, `${component} ${type.text}`, { severity }),
     alertAfterSeconds: type.delaySeconds,
-    ageSeconds: Math.round(now() - since),
+    since,
     // Both the kernel log and nvidia-smi report it.
     ...(type.kind === "gpu_lost" && { signs: 2 }),
   };

@@ -35,7 +35,6 @@ export class Host {
   isForgotten = false;
   /** The last time at which it was retired or forgotten. */
   removedAt = 0;
-  rebootOrderedAt = 0;
   isRebootPending = false;
   readonly #environment: Environment;
 
@@ -110,7 +109,6 @@ export class Host {
   /** The agent keeps responding during the shutdown, so a second order could get through. */
   orderReboot(): void {
     this.#environment.record({ type: "reboot", node: this.id });
-    this.rebootOrderedAt = now();
     this.isRebootPending = true;
     after(shutdownSeconds, () => this.isRebootPending && this.powerOff("left", bootSeconds, true));
   }

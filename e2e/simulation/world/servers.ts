@@ -30,6 +30,9 @@ export class Servers {
   running: readonly ServerProcess[] = [];
   /** Since when there has been a leader that has finished its startup. */
   leaderSince: number = Number.POSITIVE_INFINITY;
+  /** When the latest election outage ends. */
+  leaderlessUntil = 0;
+  /** Abrupt losses of leadership. */
   readonly crashes: number[] = [];
   readonly handovers: number[] = [];
   readonly #blackouts: (readonly [number, number])[] = [];
@@ -53,7 +56,7 @@ export class Servers {
     if (leader === undefined || this.running.length < ids.length) return;
     this.running = this.running.filter((each) => each !== leader);
     this.leaderSince = Number.POSITIVE_INFINITY;
-    if (ids.length === 1) this.#blackouts.push([now() - 1, now() + seconds + 3]);
+    if (ids.length === 1) this.#blackouts.push([now() - 1, now() + seconds + 8]);
     if (how === "left") this.handovers.push(now());
     else {
       this.crashes.push(now());
@@ -67,6 +70,18 @@ export class Servers {
       after(seconds, () => void this.#start(leader.id).then(() => this.#elect(), onError));
     };
     whenGone();
+  }
+
+  /** The servers keep running without a leader, as during an etcd outage. Then another one is elected. */
+  suspendElections(seconds: number): void {
+    const { mesh, ids } = this.#options;
+    if (mesh.leaderId === null || this.running.length < Math.max(2, ids.length)) return;
+    this.crashes.push(now());
+    this.leaderSince = Number.POSITIVE_INFINITY;
+    this.leaderlessUntil = now() + seconds;
+    this.running = [...this.running.slice(1), ...this.running.slice(0, 1)];
+    mesh.elect(null);
+    after(seconds, () => this.#elect());
   }
 
   /** Whether there was a moment in this period at which no server was connected. */
@@ -85,7 +100,12 @@ export class Servers {
     const disk = this.#disks.get(id) ?? new SimulatedDisk();
     this.#disks.set(id, disk);
     let process: ServerProcess | undefined;
-    const adapter = scheduler.adapter(() => process === undefined || this.running.includes(process));
+    const adapter = scheduler.adapter(
+      () =>
+        process === undefined ||
+        this.running.includes(process) ||
+        (mesh.leaderId === id && !this.running.some((each) => each.id === id)),
+    );
     const server = await startSimulatedServer({
       ...this.#options,
       id,

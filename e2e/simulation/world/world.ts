@@ -26,6 +26,8 @@ export class World {
   readonly servers: Servers;
   readonly operator: Operator;
   readonly timeline: string[] = [];
+  /** The time of the timeline's last entry. */
+  changedAt = 0;
   readonly #listeners: ((effect: Effect) => void)[] = [];
   readonly #startedAt = now();
 
@@ -79,6 +81,7 @@ export class World {
   }
 
   trace(text: string): void {
+    this.changedAt = now();
     this.timeline.push(`${(now() - this.#startedAt).toFixed(2).padStart(8)} s  ${text}`);
   }
 }

@@ -89,10 +89,14 @@ export class ServerAccess {
     return this.#audit.problem();
   }
 
+  flush(): Promise<void> {
+    return this.#audit.flush();
+  }
+
   async stop(): Promise<void> {
     this.watchedFiles.stop();
     this.#audit.endRateWindow();
     // A hung disk must not delay the shutdown.
-    await Promise.race([this.#audit.flush(), sleep(2000, undefined, { ref: false })]);
+    await Promise.race([this.flush(), sleep(2000, undefined, { ref: false })]);
   }
 }

@@ -1,0 +1,14 @@
+import { expect, test } from "vitest";
+import { editedSources, plantedBugs } from "./planted-bugs.ts";
+import { runCommand } from "./run-command.ts";
+
+test("the scenarios of seeds 1 to 70 keep and exercise every guarantee", async () => {
+  const output = await runCommand("--seed 1 --runs 70");
+  expect(output).toContain("70 scenarios passed");
+  for (const guarantee of [1, 2, 3, 4, 5, 6])
+    expect(output).toMatch(new RegExp(`^ *\\d+  ${guarantee} `, "m"));
+});
+
+test.each(Object.entries(plantedBugs))("the bug %s can still be planted", (_, bug) => {
+  expect(editedSources(bug).size).toBe(bug.edits.length);
+});

@@ -1,0 +1,97 @@
+import { readFileSync } from "node:fs";
+import { registerHooks } from "node:module";
+
+/** A path below `packages`, a text that occurs once in it, and its replacement. */
+type Edit = readonly [string, string, string];
+
+export interface PlantedBug {
+  /** The number of the guarantee that it breaks. */
+  readonly guarantee: number;
+  readonly edits: readonly Edit[];
+}
+
+/** Bugs of version 0.2.0, which show that the simulation can fail. */
+export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
+  "missed-notification": {
+    guarantee: 1,
+    edits: [
+      ["notify/src/plan/grouping.ts", "other.severity === alert.severity && isActive(other)", "true"],
+      [
+        "notify/src/plan/due-message.ts",
+        "undelivered.length === 0",
+        "undelivered.length === 0 || matching.length <= last.nodes",
+      ],
+    ],
+  },
+  "wrong-gpu": {
+    guarantee: 1,
+    edits: [["protocol/src/words/next-command.ts", "summaries.get(node) ??", "alerts[0]?.summary ??"]],
+  },
+  "false-green": {
+    guarantee: 2,
+    edits: [
+      [
+        "overview/src/answers/answers.ts",
+        "({ view, ownFaults: own, alerts,",
+        "({ view: decided, ownFaults: own, alerts: [],",
+      ],
+    ],
+  },
+  "vanishing-nodes": {
+    guarantee: 2,
+    edits: [
+      [
+        "cluster-monitor/src/resources.ts",
+        "({ role, state }) =>",
+        '({ role, state, link }) => link !== "left" &&',
+      ],
+    ],
+  },
+  "unrecorded-reboot": {
+    guarantee: 3,
+    edits: [["orchestrator/src/orchestrator.ts", "this.#emit(reboot)", ""]],
+  },
+  "wrong-host": {
+    guarantee: 4,
+    edits: [["scheduler/src/node-matches.ts", "freeNames.delete(name);", ""]],
+  },
+  "silenced-reboot": {
+    guarantee: 4,
+    edits: [
+      ["../apps/health-server/src/recovery/server-recovery.ts", "rebootPostponement(node, overview)", "null"],
+    ],
+  },
+  "erased-fault": {
+    guarantee: 5,
+    edits: [["protocol/src/faults/host-faults.ts", "needsInspection: true,", ""]],
+  },
+  "repeated-notification": {
+    guarantee: 6,
+    edits: [["../apps/health-server/src/compose-server.ts", "notifier.isSending ||", ""]],
+  },
+};
+
+/** The edited files by URL. @throws if an edit no longer fits the source */
+export function editedSources({ edits }: PlantedBug): ReadonlyMap<string, string> {
+  return new Map(
+    edits.map(([path, text, replacement]) => {
+      const url = new URL(`../../packages/${path}`, import.meta.url);
+      const parts = readFileSync(url, "utf8").split(text);
+      if (parts.length !== 2) throw new Error(`Expected "${text}" once in ${path}.`);
+      return [url.href, parts.join(replacement)];
+    }),
+  );
+}
+
+/** Applies to the modules that are loaded from now on. No file is changed. */
+export function plant(bug: PlantedBug): void {
+  const sources = editedSources(bug);
+  registerHooks({
+    load: (url, context, next) => {
+      const source = sources.get(url);
+      return source === undefined
+        ? next(url, context)
+        : { format: "module-typescript", source, shortCircuit: true };
+    },
+  });
+}

@@ -1,0 +1,81 @@
+import { expect, test } from "vitest";
+import { runScenario } from "./run-scenario.ts";
+import type { Scenario, Step } from "./scenario.ts";
+import type { Setup } from "./world/world.ts";
+
+const step = (after: Step["after"], action: string, parameters: object = {}): Step => ({
+  after,
+  action,
+  node: 0,
+  count: 1,
+  component: 0,
+  ...parameters,
+});
+const loseGpu = step(0, "loseGpu");
+
+function scenario(steps: readonly Step[], setup: Partial<Setup> = {}): Scenario {
+  const cluster = {
+    nodes: 4,
+    servers: 1,
+    names: "exact",
+    replicationLagSeconds: 0.01,
+    hasRebootCommand: false,
+  } as const;
+  return { setup: { ...cluster, recovery: { gpu_lost: "repair" }, ...setup }, steps, tailSeconds: 400 };
+}
+
+/** Each with an entry that its timeline must have. */
+const cases: Record<string, readonly [Scenario, string]> = {
+  "a fault on a second node just after the first has cleared": [
+    scenario([loseGpu, step("notification", "recover", { index: 0 }), step(5, "loseGpu", { node: 1 })]),
+    "critical gpu_lost gpu-b",
+  ],
+  "three of four nodes shut down": [scenario([step(0, "shutDownRack")]), "critical nodes_down_together"],
+  "a memory error just before a repair's reboot, and a leader crash": [
+    scenario(
+      [
+        loseGpu,
+        step("reboot", "fault", { fault: "portDown", node: 3 }),
+        step(14, "hardwareError"),
+        step(0, "crashLeader", { how: "silent", seconds: 20 }),
+      ],
+      { servers: 3, replicationLagSeconds: 2 },
+    ),
+    "inspection_required gpu-a",
+  ],
+  "a graceful stop during a notification": [
+    scenario([loseGpu, step("notification", "stopLeader", { seconds: 20 })]),
+    "critical gpu_lost",
+  ],
+  "a graceful stop between the approval and the reboot": [
+    scenario([loseGpu, step("approval", "stopLeader", { seconds: 20 })]),
+    "undrain of gpu-a",
+  ],
+  "a server restart while a node is off": [
+    scenario([step(0, "shutDown", { seconds: 200 }), step(15, "stopLeader", { seconds: 20 })]),
+    "boot of gpu-a",
+  ],
+  "a fault on a host with the short name of a departed node": [
+    scenario([step(0, "depart", { node: 1, seconds: 1200 }), step(90, "loseGpu")], { names: "lookalike" }),
+    "critical gpu_lost gpu-b.lab",
+  ],
+  "a departed node that boots with its saved fault": [
+    scenario([step(0, "hardwareError"), step(30, "depart", { seconds: 700 }), step(600, "unsilence")], {
+      recovery: { hardware_error: "act" },
+    }),
+    "boot of gpu-a",
+  ],
+};
+
+test.each(Object.entries(cases))("the guarantees hold for %s", async (_, [steps, entry]) => {
+  const { violation, timeline } = await runScenario(steps);
+  expect(violation, timeline.join("\n")).toBeNull();
+  expect(timeline.join("\n")).toContain(entry);
+});
+
+test("a scenario has the same outcome each time", async () => {
+  const crash = scenario([loseGpu, step("reboot", "crashLeader", { how: "killed", seconds: 20 })], {
+    servers: 3,
+  });
+  expect(await runScenario(crash)).toEqual(await runScenario(crash));
+});
