@@ -17,7 +17,7 @@ export interface Verdicts {
   violated(description: string): void;
 }
 
-export interface Checker {
+interface Checker {
   onSample?(sample: Sample): void;
   onEffect?(effect: Effect): void;
   onEnd?(): Promise<void>;

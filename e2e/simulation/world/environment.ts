@@ -24,7 +24,7 @@ export interface WebhookPayload {
   };
 }
 
-export type NodeEffect = "drain" | "approval" | "reboot" | "boot" | "validation" | "undrain";
+type NodeEffect = "drain" | "approval" | "reboot" | "boot" | "validation" | "undrain";
 
 /** Something that is about to happen in the world. Drains, undrains and reboots are those of the automation. */
 export type Effect =
