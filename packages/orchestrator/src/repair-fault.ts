@@ -34,14 +34,14 @@ export function withRepairFault(
   ];
 }
 
-/** The fault that keeps a node drained after a reboot has hidden these faults. */
+/** The fault that keeps a node drained after a reboot or expiry has hidden these faults. */
 export function inspectionFaults(node: string, hidden: readonly OpenFault[]): readonly OpenFault[] {
   const [first] = hidden;
   if (first === undefined) return [];
   const advice = clip([...new Set(hidden.map(({ action }) => action))].join(" "), 300);
   const fault = createFault("inspection_required", "node", `held for inspection: ${first.summary}`, {
-    action: `A reboot only cleared the evidence, so the node remains drained. Original advice: ${advice} Then run \`ringrift undrain ${shellWord(node)}\`.`,
-    evidence: `Before the reboot: ${hidden.map(({ summary }) => summary).join("; ")}`,
+    action: `A reboot or expiry only cleared the evidence, so the node remains drained. Original advice: ${advice} Then run \`ringrift undrain ${shellWord(node)}\`.`,
+    evidence: `Last reported: ${hidden.map(({ summary }) => summary).join("; ")}`,
   });
   return [{ ...fault, ageSeconds: Math.round(first.ageSeconds) }];
 }

@@ -114,3 +114,25 @@ it("holds a node whose drain a new leader learns of only after the reboot", asyn
     "firing",
   ]);
 });
+
+it.each([
+  [600, "act", false],
+  [3600, "act", true],
+  [3600, "advise", false],
+])(
+  "a memory error that disappears after %d s under the policy %s holds the node: %s",
+  async (seconds, policy, isHeld) => {
+    const server = await serverWithFault(`gpu_lost: { recovery: ${policy} }`);
+    addMemoryError(server);
+    await server.tick(10, 3);
+    await server.tick(seconds);
+    await server.tick(10, 2);
+    expect(alertOf(server, "inspection_required")).toBeUndefined();
+    server.node.recover();
+    await server.tick(30, 5);
+    expect(server.slurm.isDrained("gpu-1")).toBe(isHeld);
+    await server.request("POST", "nodes/gpu-1/undrain");
+    await server.tick(10, 3);
+    expect(alertOf(server, "hardware_error")?.resolution).toBe(isHeld ? "removed" : "recovered");
+  },
+);

@@ -23,9 +23,24 @@ export function hasRebooted({ boot }: Alert, { bootId }: AlertNode): boolean {
   return boot !== undefined && bootId !== undefined && boot !== bootTag(bootId);
 }
 
-/** Marks an alert whose fault needs an inspection and disappeared in a reboot. */
-export function markHidden(alert: Alert, node: AlertNode, faults: readonly OpenFault[]): Alert {
-  if (alert.goneSeconds !== null || !needsInspection(alert) || !hasRebooted(alert, node)) return alert;
+/** Whether an alert is about as old as the shortest expiry time of its kind in the kernel log. */
+function mayHaveExpired({ kind, ageSeconds }: Alert): boolean {
+  return ageSeconds >= (kind === "filesystem_read_only" ? 23 * 3600 : 55 * 60);
+}
+
+/**
+ * Marks an alert whose fault needs an inspection, and has disappeared in a reboot or may have expired.
+ *
+ * @param watchesExpiry True for a reporting node with an automatic drain, which can wait for its jobs for days.
+ */
+export function markHidden(
+  alert: Alert,
+  node: AlertNode,
+  faults: readonly OpenFault[],
+  watchesExpiry: () => boolean,
+): Alert {
+  if (alert.goneSeconds !== null || !needsInspection(alert)) return alert;
+  if (!hasRebooted(alert, node) && !(mayHaveExpired(alert) && watchesExpiry())) return alert;
   if (node.link === "down" || node.link === "left") return alert;
   if (node.pendingChecks.length > 0 && !faults.some((fault) => isSameFault(alert, fault))) return alert;
   // A milder fault can have the same identity, such as the firmware's record of the previous boot's error.

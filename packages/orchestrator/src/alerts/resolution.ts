@@ -75,7 +75,7 @@ export function resolutionOf(alert: Alert, context: ResolutionFacts): Resolution
 /** Why the fault may remain, although the node no longer lists it. */
 function nodeDoubt(alert: Alert, node: AlertNode, facts: AlertFacts): string | null {
   if (alert.isHidden)
-    return `A reboot only cleared the evidence. Unless the cause was fixed, the advice still applies: ${alert.action}`;
+    return `${hasRebooted(alert, node) ? "A reboot only cleared the evidence" : "The error may only have expired"}. Unless the cause was fixed, the advice still applies: ${alert.action}`;
   if (alert.kind === "inspection_required")
     return "The automatic drain has ended, or the original fault is reported again.";
   if (alert.kind === "repair_failed")

@@ -196,7 +196,14 @@ class Step {
     health?: AlertNode,
   ): void {
     const before = (this.#before.get(node) ?? []).map((alert) =>
-      health === undefined ? alert : markHidden(alert, health, listed),
+      health === undefined
+        ? alert
+        : markHidden(
+            alert,
+            health,
+            listed,
+            () => visibility.wouldList(alert.kind) && this.#facts.reboots?.mayBeDrained(health.id) === true,
+          ),
     );
     this.#before.delete(node);
     const hidden = before.filter(({ isHidden, goneSeconds }) => isHidden && goneSeconds === null);

@@ -26,7 +26,7 @@ export const repairFaults = faultsOfPart({
   inspection_required: {
     severity: "warning",
     meaning:
-      "An automatically drained node rebooted with a fault that needs an inspection or fsck. The reboot cleared only the evidence, so the node remains drained, even if it passes a validation.",
+      "An automatically drained node had a fault that needs an inspection or fsck. A reboot, or the expiry of the logged error, cleared only the evidence, so the node remains drained, even if it passes a validation.",
     howToTell: "`ringrift alerts` lists the original fault and its recommended action.",
     action: "Fix the original fault, then run `ringrift undrain NODE`.",
     alertAfterSeconds: 30,
