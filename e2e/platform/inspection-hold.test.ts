@@ -22,6 +22,7 @@ it("waits for a silence, holds a node whose memory error the reboot hid, and rec
 
   await run("unsilence", /Silence (\w+)/.exec(await timeline(node))?.[1] ?? "");
   await until(() => timeline(node), /reboot running/);
+  await until(reboots, /slurm/);
   await cluster.agent(node).program.kill("SIGKILL");
   await cluster.boot(node);
   await until(fired, /inspection_required/);
