@@ -129,7 +129,7 @@ describe("draining nodes in a real Slurm", () => {
 
   it("says on the page of a server without Slurm why that cannot be done there", async () => {
     const { page } = await openPage(browser, `${urls[0]}/#/nodes/gpu-2`);
-    await page.getByRole("button", { name: "Drain…" }).click();
+    await page.getByRole("button", { name: "Drain…", exact: true }).click();
     const dialog = page.getByRole("dialog");
     await dialog.getByLabel("Reason").fill("new fans");
     await dialog.getByRole("button", { name: "Drain" }).click();
