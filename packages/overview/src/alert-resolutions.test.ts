@@ -110,8 +110,8 @@ it.each([
   expect(resolved(host, "nodes_down_together")?.resolution).toBe(resolution);
 });
 
-function check(state: CheckReport["state"]): CheckReport[] {
-  return [{ check: "gpu", state, reason: "", details: {}, readings: [], observedAt: 0, durationSeconds: 0 }];
+function check(state: CheckReport["state"], name: string = "gpu"): CheckReport[] {
+  return [{ check: name, state, reason: "", details: {}, readings: [], observedAt: 0, durationSeconds: 0 }];
 }
 
 it.each<[string, string, Partial<NodeReport>]>([
@@ -125,6 +125,18 @@ it.each<[string, string, Partial<NodeReport>]>([
   report(host, "one", { checks: check("healthy"), ...fields });
   expect(resolved(host, "gpu_lost")?.resolution).toBe(resolution);
 });
+
+it.each([
+  ["healthy", "recovered"],
+  ["not_applicable", "removed"],
+] as const)(
+  "without visible GPUs and with a %s kernel log check, a cleared Xid is %s",
+  (state, resolution) => {
+    const host = running({ faults: [lostGpu], checks: check("unhealthy", "xid") });
+    report(host, "one", { checks: [...check("not_applicable", "xid"), ...check(state, "kernel-log")] });
+    expect(resolved(host, "gpu_lost")?.resolution).toBe(resolution);
+  },
+);
 
 it("the alert of a retired node is removed", () => {
   const host = running({ faults: [lostGpu] });

@@ -95,8 +95,11 @@ function missingSource(
   if (isOfWholeNode(kind) || isUncleanAbsence(kind)) return null;
   if (sources.includes(ruleSource) && !rules?.defines?.(kind)) return "The alert rule was removed.";
   const checks = sources.filter((source) => source !== ruleSource);
+  const stateOf = (name: string): string | undefined =>
+    node.checks?.find(({ check }) => check === name)?.state;
   for (const name of checks) {
-    const state = node.checks?.find(({ check }) => check === name)?.state;
+    // Without visible GPUs, the Xid check is not applicable, although it still reads the kernel log.
+    const state = stateOf(name === "xid" && stateOf(name) === "not_applicable" ? "kernel-log" : name);
     if (state === undefined || state === "not_applicable")
       return `Check ${name} was removed or no longer applies.`;
     if (state === "unknown") return `Check ${name} has no result, so the fault may remain.`;
