@@ -62,15 +62,17 @@ async function checkReboots(
 ): Promise<void> {
   const path = `/v1/events?name=UNEXPECTED_REBOOT&node=${host.id}`;
   const { events = [] } = (await operator.request<{ events: ListedEvent[] }>("GET", path)) ?? {};
-  for (const boot of host.boots) {
+  for (const [index, boot] of host.boots.entries()) {
     const records = events.filter(({ data }) => data.bootId === boot.id);
     if (!boot.isUnexpected && records.some(({ data }) => data.wasObserved))
       violated(`The clean reboot into ${boot.id} is recorded as unexpected.`);
     if (records.length > 1 && servers.crashes.length === 0)
       violated(`The reboot into ${boot.id} is recorded twice.`);
+    const wasSeen = host.boots
+      .slice(Math.max(0, index - 1), index + 1)
+      .every(({ id }) => host.agent.reportedBoots.has(id));
     // A power failure cannot be told from the reboot that a repair has requested.
-    const isExempt =
-      host.removedAt > 0 || host.agent.hasApprovedReboot || !host.agent.reportedBoots.has(boot.id);
+    const isExempt = host.removedAt > 0 || host.agent.hasApprovedReboot || !wasSeen;
     if (!boot.isUnexpected || isExempt || now() - boot.at < bounds.display) continue;
     exercised("unexpected reboots", boot);
     if (records.length === 0) violated(`The unexpected reboot into ${boot.id} is not recorded.`);
