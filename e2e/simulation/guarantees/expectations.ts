@@ -104,7 +104,13 @@ function shutdownProblem({ scheduler, servers, operator }: World, members: reado
     return how === "left" && !isPlanned && now() - knownSince > bounds.shutdown;
   });
   if (hosts.length < 3 && (hosts.length < 2 || hosts.length < members.length / 2)) return [];
-  const isAcknowledged = operator.acknowledgements.some(({ node }) => node === null);
+  // A node that shuts down while no server is running counts as down.
+  const unobserved = hosts.filter(
+    ({ absence }) => absence && servers.wereAllDown(absence.since, absence.since),
+  );
+  const isAcknowledged = operator.acknowledgements.some(
+    ({ node }) => node === null || unobserved.some(({ id }) => id === node),
+  );
   const isSilenced = hosts.every((host) => now() < operator.silencedUntil(host) + bounds.display);
   return [
     {
@@ -112,7 +118,9 @@ function shutdownProblem({ scheduler, servers, operator }: World, members: reado
       identity: hosts[0]?.absence,
       hosts,
       needsAttention: !isAcknowledged && !isSilenced,
-      isReportedBy: (text) => text.includes("nodes_down_together"),
+      isReportedBy: (text) =>
+        text.includes("nodes_down_together") ||
+        (text.includes("node_down") && unobserved.some((host) => mentions(text, host))),
     },
   ];
 }
