@@ -51,6 +51,10 @@ const cases: Record<string, readonly [Scenario, string]> = {
     scenario([loseGpu, step("approval", "stopLeader", { seconds: 20 })]),
     "undrain of gpu-a",
   ],
+  "a crash of the only server that loses its reboot request": [
+    scenario([loseGpu, step("reboot", "crashLeader", { how: "killed", seconds: 90 })]),
+    "validation of gpu-a",
+  ],
   "a server restart while a node is off": [
     scenario([step(0, "shutDown", { seconds: 200 }), step(15, "stopLeader", { seconds: 20 })]),
     "boot of gpu-a",

@@ -1,8 +1,9 @@
 import { now } from "@ringrift/health-server/test-kit";
 import type { NotifiedAlert, WebhookPayload } from "../world/environment.ts";
-import type { Absence, Host } from "../world/host.ts";
+import { type Absence, type Host, shutdownSeconds } from "../world/host.ts";
 import { alertText } from "../world/receivers.ts";
 import type { World } from "../world/world.ts";
+import { raceSeconds } from "./automation.ts";
 import { bounds } from "./expectations.ts";
 import type { Guarantee } from "./guarantee.ts";
 
@@ -79,7 +80,7 @@ function lastTrouble(world: World): number {
   const ofHosts = world.hosts.flatMap((host) => [
     ...host.faults.map(({ clearedAt }) => clearedAt),
     ...host.absences.filter((absence) => !isRoutine(world, absence)).map(({ until }) => until),
-    // Alerts cannot resolve while the node is away.
+    // Alerts cannot resolve while the node is unreachable.
     ...host.absences.map(({ until }) => (host.faults.length > 0 ? until : 0)),
     host.failsUnderLoad || world.scheduler.drainOf(host)?.alert != null ? null : 0,
     host.faults.length > 0 ? world.scheduler.changedAt(host) : 0,
@@ -89,12 +90,14 @@ function lastTrouble(world: World): number {
 }
 
 function isRoutine({ scheduler, servers }: World, { how, isPlanned, since, until }: Absence): boolean {
+  if (how !== "left") return false;
+  if ((until ?? now()) - since < upgradeSeconds) return true;
+  // The only server crashed before it had saved its reboot request, and then missed the shutdown.
+  const isOrderLost =
+    servers.wereAllDown(since, since) &&
+    servers.crashes.some((at) => Math.abs(since - shutdownSeconds - at) < raceSeconds);
   // Only the scheduler knows that a departure is planned.
-  return (
-    how === "left" &&
-    ((isPlanned && Math.max(scheduler.outage.until, servers.leaderlessUntil) < since) ||
-      (until ?? now()) - since < upgradeSeconds)
-  );
+  return isPlanned && !isOrderLost && Math.max(scheduler.outage.until, servers.leaderlessUntil) < since;
 }
 
 function hasCause(world: World, { node, kind }: NotifiedAlert): boolean {

@@ -3,7 +3,7 @@ import { SimulatedAgent } from "./agent.ts";
 import type { Environment } from "./environment.ts";
 import { type Fault, type FaultType, outage } from "./faults.ts";
 
-const shutdownSeconds = 15;
+export const shutdownSeconds = 15;
 const bootSeconds = 150;
 
 export interface Absence {
