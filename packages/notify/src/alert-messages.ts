@@ -124,7 +124,7 @@ export class AlertMessages extends HealthCheckBase {
     this.#steppedAt = options.nowSeconds();
   }
 
-  /** Whether a notification is waiting for a receiver's response. */
+  /** @internal Whether a notification is waiting for a receiver's response. */
   get isSending(): boolean {
     return this.#notifier.isSending;
   }

@@ -45,11 +45,11 @@ export interface OrchestratorOptions {
   readonly isInPod?: boolean;
   /** The latest automatic repair of a node. */
   readonly repairOf?: (node: string) => Repair | undefined;
-  /** Whether a node is drained or has been ordered to reboot, so that its shutdown is expected. */
+  /** @internal Whether a node is drained or has been ordered to reboot, so that its shutdown is expected. */
   readonly isInMaintenance?: (node: string) => boolean;
-  /** The faults that a reboot has hidden, and that keep the node drained. */
+  /** @internal The faults that a reboot has hidden, and that keep the node drained. */
   readonly heldFaultsOf?: (node: string) => readonly OpenFault[];
-  /** Whether an automatic repair ended this boot of the node. */
+  /** @internal Whether an automatic repair ended this boot of the node. */
   readonly wasRebootOrdered?: (node: Pick<NodeRecord, "id" | "maintenance">, boot: string) => boolean;
 }
 
@@ -85,6 +85,7 @@ const comparedSeconds = 86_400;
 export class HealthCheckOrchestrator {
   /** What the alert rules of a user find and change. */
   readonly rules: RuleFaults = new RuleFaults(() => this.#changed());
+  /** @internal */
   readonly boots: NodeBoots = new NodeBoots();
   readonly #thresholds: ThresholdValues;
   readonly #sink: OrchestratorOptions["emit"];
@@ -236,7 +237,7 @@ export class HealthCheckOrchestrator {
     return record !== null && !record.hasFullReport && record.reportsForSeconds <= noFullReportSeconds;
   }
 
-  /** True for a few seconds between a node's reconnection and its first report. */
+  /** @internal True for a few seconds between a node's reconnection and its first report. */
   awaitsBootId(id: string): boolean {
     const record = this.#monitor.node(id, this.#nowSeconds);
     return (
@@ -244,7 +245,7 @@ export class HealthCheckOrchestrator {
     );
   }
 
-  /** True for a fault that a starting agent repeats from its previous run, and that may have cleared since. */
+  /** @internal True for a fault that a starting agent repeats from its previous run, and that may have cleared since. */
   isCarriedOver(id: string, { ageSeconds, backSeconds }: OpenFault): boolean {
     const record = this.#monitor.node(id, this.#nowSeconds);
     if (record?.link !== "alive" || record.reportsForSeconds > Math.min(ageSeconds, noFullReportSeconds))

@@ -40,7 +40,7 @@ export interface Overview extends LeaderStep, NotificationSource, Answers {
   wasGateAsked(): boolean;
   /** What operators decided, as far as this program can read it. */
   operatorDecisions(): OperatorDecisions;
-  /** False while a newer decision may exist that this server has not confirmed or cannot read. */
+  /** @internal False while a newer decision may exist that this server has not confirmed or cannot read. */
   areDecisionsCurrent(): boolean;
   /** The same as the text that the servers agree on. */
   agreedValue(): string;

@@ -122,7 +122,7 @@ export class LeaderRecovery {
     this.lookSoon();
   }
 
-  /** True if the latest listing has an automatic drain of the node, or if a scheduler in use has not provided one. */
+  /** @internal True if the latest listing has an automatic drain of the node, or if a scheduler in use has not provided one. */
   mayHaveDrained(node: string): boolean {
     if (this.#drains !== null)
       return this.#drains.some((drain) => drain.node === node && drain.alert !== null);

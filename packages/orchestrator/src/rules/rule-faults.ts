@@ -67,7 +67,7 @@ export class RuleFaults {
     return this.#areEventsKnown || !this.#events.rules.some((rule) => kindOf(rule) === kind);
   }
 
-  /** Whether a rule raises faults of this kind. */
+  /** @internal Whether a rule raises faults of this kind. */
   defines(kind: string): boolean {
     return this.#rules.rules.some((rule) => kindOf(rule) === kind);
   }

@@ -34,7 +34,7 @@ export interface LeaderStep {
   changeNotification(...change: Parameters<ClusterMemory["changeNotification"]>): void;
   /** Notes which nodes are drained, and what happened to them. The other servers get it at once. */
   setRecovery(recovery: RecoveryMemory, occurrences: readonly EventOccurrence[]): void;
-  /** Sets the test for a node whose automatic drain may be missing from the recovery state. */
+  /** @internal Sets the test for a node whose automatic drain may be missing from the recovery state. */
   setUnknownDrains(isUnknown: (node: string) => boolean): void;
   /** Calls the listener after each decision, of this server or another. */
   onDecision(listener: () => void): void;

@@ -13,7 +13,7 @@ import { composeLiveNodePage } from "./live-node-page.ts";
 export interface LiveAnswers {
   /** Every agent that is not retired, in any order. */
   fleet(): readonly NodeHealth[];
-  /** The same for display, with the faults of their firing alerts. */
+  /** @internal The same for display, with the faults of their firing alerts. */
   shownFleet(): readonly NodeHealth[];
   /** The first screen beside its faults, and all jobs. It looks at every node. */
   home(): { readonly home: LiveHome; readonly jobs: readonly JobRow[] };
