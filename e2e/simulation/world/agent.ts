@@ -26,6 +26,7 @@ interface AgentHost {
   readonly activeFaults: readonly Fault[];
   readonly strayProcesses: number;
   readonly failsUnderLoad: boolean;
+  isForgotten: boolean;
   orderReboot(): void;
 }
 
@@ -100,6 +101,7 @@ export class SimulatedAgent {
         ? "degraded"
         : "healthy";
     this.#reportedAt = now();
+    this.#host.isForgotten = false;
     this.reportedBoots.add(this.#host.bootId);
     this.#seq += 1;
     return {

@@ -32,6 +32,7 @@ export class Host {
   strayProcesses = 0;
   failsUnderLoad = false;
   isRetired = false;
+  /** Until a server receives its next report. */
   isForgotten = false;
   /** The last time at which it was retired or forgotten. */
   removedAt = 0;
@@ -136,7 +137,6 @@ export class Host {
   #return(): void {
     for (const absence of this.absences) absence.until ??= now();
     for (const fault of this.activeFaults) if (fault.type === outage) fault.clearedAt = now();
-    this.isForgotten = false;
     this.agent.connect();
   }
 }
