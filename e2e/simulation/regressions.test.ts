@@ -52,7 +52,11 @@ const cases: Record<string, readonly [Scenario, string]> = {
     "undrain of gpu-a",
   ],
   "a crash of the only server that loses its reboot request": [
-    scenario([loseGpu, step("reboot", "crashLeader", { how: "killed", seconds: 90 })]),
+    scenario([loseGpu, step("reboot", "crashLeader", { how: "killed", seconds: 20 })]),
+    "validation of gpu-a",
+  ],
+  "a crash of the only server after it has saved its reboot request": [
+    scenario([loseGpu, step("reboot", "unsilence"), step(2, "crashLeader", { how: "killed", seconds: 20 })]),
     "validation of gpu-a",
   ],
   "a server restart while a node is off": [
