@@ -337,6 +337,9 @@ importers:
       '@ringrift/endpoints':
         specifier: workspace:*
         version: link:../../packages/endpoints
+      '@ringrift/files':
+        specifier: workspace:*
+        version: link:../../packages/files
       '@ringrift/history':
         specifier: workspace:*
         version: link:../../packages/history
@@ -392,9 +395,6 @@ importers:
         specifier: 'catalog:'
         version: 4.6.7
     devDependencies:
-      '@ringrift/files':
-        specifier: workspace:*
-        version: link:../../packages/files
       '@ringrift/probe-kit':
         specifier: workspace:*
         version: link:../../packages/probe-kit
@@ -715,6 +715,9 @@ importers:
 
   packages/kubernetes-client:
     dependencies:
+      '@ringrift/files':
+        specifier: workspace:*
+        version: link:../files
       '@ringrift/http-client':
         specifier: workspace:*
         version: link:../http-client
@@ -900,6 +903,9 @@ importers:
 
   packages/probe-kit:
     dependencies:
+      '@ringrift/files':
+        specifier: workspace:*
+        version: link:../files
       '@ringrift/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -909,6 +915,9 @@ importers:
 
   packages/probes:
     dependencies:
+      '@ringrift/files':
+        specifier: workspace:*
+        version: link:../files
       '@ringrift/job-watch':
         specifier: workspace:*
         version: link:../job-watch
@@ -933,6 +942,9 @@ importers:
 
   packages/probes-gpu:
     dependencies:
+      '@ringrift/files':
+        specifier: workspace:*
+        version: link:../files
       '@ringrift/probe-kit':
         specifier: workspace:*
         version: link:../probe-kit

@@ -1,4 +1,4 @@
-import { existsSync } from "node:fs";
+import { isPresent } from "@ringrift/files/internal";
 import { createRunWatch, type RunWatch, type RunWatchOptions } from "@ringrift/job-watch";
 import { joinRuns } from "@ringrift/jobs/internal";
 import type { EventDataByName, EventOccurrence, NodeJob, NodeRun } from "@ringrift/protocol";
@@ -56,7 +56,7 @@ export function createHostRuns(options: HostRunsOptions): HostRuns {
     const isOver = ({ kind, id, processes }: NodeJob): boolean =>
       outcomes.some(({ job }) => job.kind === kind && job.id === id) &&
       !runs.some((run) => run.kind === kind && run.id === id) &&
-      processes.every(({ pid }) => !existsSync(`${options.hostRoot}/proc/${pid}`));
+      processes.every(({ pid }) => !isPresent(`${options.hostRoot}/proc/${pid}`));
     if (report.jobs().some(isOver)) report.set({ jobs: report.jobs().filter((job) => !isOver(job)) });
     const ahead = wallSeconds() - nowSeconds();
     const events: readonly EventOccurrence[] = [

@@ -1,7 +1,7 @@
 import {
+  // biome-ignore lint/style/noRestrictedImports: a default directory must be writable without capabilities
   accessSync,
   constants,
-  existsSync,
   lstatSync,
   mkdirSync,
   mkdtempSync,
@@ -11,6 +11,7 @@ import {
 import { homedir, hostname, tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { pathExists } from "@ringrift/files";
+import { assertAccess, isPresent } from "@ringrift/files/internal";
 import { readYamlText } from "@ringrift/protocol/internal/yaml";
 
 /** What the configuration needs to know of the machine; tests pass their own. */
@@ -39,7 +40,7 @@ export function thisMachine(): Machine {
     fileMode: (path) => {
       const stat = statSync(path);
       if (stat.isDirectory()) throw new Error("is a directory");
-      accessSync(path, constants.R_OK);
+      assertAccess(path, "read");
       return stat.mode & 0o777;
     },
     countEntries: (path) => readdirSync(path).length,
@@ -67,7 +68,7 @@ function mayExist(path: string): boolean {
 
 function canMake(path: string): boolean {
   const parent = dirname(path);
-  if (!existsSync(parent)) return parent !== path && canMake(parent);
+  if (!isPresent(parent)) return parent !== path && canMake(parent);
   try {
     accessSync(parent, constants.W_OK);
     return true;

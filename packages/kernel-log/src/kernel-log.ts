@@ -1,7 +1,7 @@
-import { existsSync } from "node:fs";
 import { stat } from "node:fs/promises";
 import { join } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
+import { isPresent } from "@ringrift/files/internal";
 import { readKernelFile } from "@ringrift/probe-kit/internal";
 import type { GpuRoster } from "@ringrift/probes-gpu/internal";
 import { errorText } from "@ringrift/protocol";
@@ -112,7 +112,7 @@ export function createKernelLog(options: KernelLogOptions): KernelLog {
       sourceOptions,
     );
     const lookAtDisk = (name: string): DiskFacts => readDiskFacts(options.procRoot, sysRoot, name);
-    const isLoaded = (name: string): boolean => existsSync(join(sysRoot, "module", name));
+    const isLoaded = (name: string): boolean => isPresent(join(sysRoot, "module", name));
     const faults = createKernelFaults(bootId, options.roster, memory?.faults ?? null, lookAtDisk, isLoaded);
     return { faults, source };
   }

@@ -1,5 +1,5 @@
-import { existsSync } from "node:fs";
 import { delimiter, dirname, join, resolve } from "node:path";
+import { isPresent } from "@ringrift/files/internal";
 import type { ClientTls } from "@ringrift/http-client";
 import { errorText } from "@ringrift/protocol";
 import { hostAndPort, SchedulerError } from "@ringrift/protocol/internal";
@@ -29,7 +29,7 @@ const loadTimeoutMs = 5000;
 const loading = new Map<string, SharedTask<Credentials>>();
 
 export function hasKubernetes(env: KubernetesEnv, directory: string = podDirectory): boolean {
-  return !!env.KUBECONFIG || (!!env.KUBERNETES_SERVICE_HOST && existsSync(join(directory, "token")));
+  return !!env.KUBECONFIG || (!!env.KUBERNETES_SERVICE_HOST && isPresent(join(directory, "token")));
 }
 
 /** Reads the files on every call, because tokens and certificates are rotated. @throws SchedulerError */

@@ -1,7 +1,7 @@
 import { type ChildProcess, type ChildProcessByStdio, spawn } from "node:child_process";
-import { existsSync } from "node:fs";
 import { resolve as toPath } from "node:path";
 import type { Readable } from "node:stream";
+import { isPresent } from "@ringrift/files/internal";
 import { errorText, shortageOf, shortageSaid, shortages } from "@ringrift/protocol";
 import { earlierRunHangs } from "./earlier-runs.ts";
 import { killLeftoverProcesses, lastPid } from "./leftover-processes.ts";
@@ -187,12 +187,12 @@ function placeOf(program: string): string | null {
   const { PATH } = process.env;
   const key = `${PATH} ${program}`;
   const known = places.get(key);
-  if (known !== undefined && existsSync(known)) return known;
+  if (known !== undefined && isPresent(known)) return known;
   const folders = program.includes("/") ? [""] : PATH?.split(":");
   // Without PATH the system has a list of its own.
   if (folders === undefined) return program;
   // An empty folder is the working directory.
-  const found = folders.map((folder) => toPath(folder, program)).find((path) => existsSync(path));
+  const found = folders.map((folder) => toPath(folder, program)).find((path) => isPresent(path));
   if (found !== undefined) places.set(key, found);
   return found ?? null;
 }

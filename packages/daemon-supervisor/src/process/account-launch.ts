@@ -1,5 +1,6 @@
-import { accessSync, constants, statSync } from "node:fs";
+import { statSync } from "node:fs";
 import { delimiter, isAbsolute, join, resolve } from "node:path";
+import { assertAccess } from "@ringrift/files/internal";
 import type { Account } from "../definition/definition.ts";
 
 /** Program and arguments for `spawn`, and the account that `spawn` itself is to change to. */
@@ -44,7 +45,7 @@ export function findProgram(
     const file = isAbsolute(name) ? name : resolve(cwd ?? "", join(folder, name));
     try {
       if (!statSync(file).isFile()) throw Object.assign(new Error(), { code: "EACCES" });
-      accessSync(file, constants.X_OK);
+      assertAccess(file, "execute");
       return file;
     } catch (error) {
       if (error instanceof Error && "code" in error && error.code === "EACCES") code = "EACCES";

@@ -1,6 +1,7 @@
-import { existsSync, mkdirSync, readdirSync, rmdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, rmdirSync, writeFileSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { basename, join } from "node:path";
+import { isPresent } from "@ringrift/files/internal";
 import { readProcFile } from "./proc-file.ts";
 
 const prefix = "ringrift-";
@@ -39,7 +40,7 @@ export class CgroupLeaf {
     try {
       mkdirSync(leaf.#folder, { recursive: true });
       // Older kernels lack it, and without it nothing is gained over the marker.
-      if (existsSync(join(leaf.#folder, "cgroup.kill"))) return leaf;
+      if (isPresent(join(leaf.#folder, "cgroup.kill"))) return leaf;
     } catch {
       // Read-only, or not ours.
     }
@@ -51,13 +52,13 @@ export class CgroupLeaf {
   static named(name: string): CgroupLeaf | null {
     const parent = cgroupOf("self");
     const leaf = parent === null ? null : new CgroupLeaf(join(parent, prefix + name));
-    return leaf !== null && existsSync(leaf.#folder) ? leaf : null;
+    return leaf !== null && isPresent(leaf.#folder) ? leaf : null;
   }
 
   /** Removes the leaves that an earlier supervisor left empty; `start` is what their names begin with. */
   static removeEmpty(start: string): void {
     const parent = cgroupOf("self");
-    if (parent === null || !existsSync(parent)) return;
+    if (parent === null || !isPresent(parent)) return;
     for (const name of readdirSync(parent))
       if (name.startsWith(prefix + start)) new CgroupLeaf(join(parent, name)).remove();
   }

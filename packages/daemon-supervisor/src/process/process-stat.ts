@@ -1,4 +1,5 @@
-import { existsSync, readdirSync } from "node:fs";
+import { readdirSync } from "node:fs";
+import { isPresent } from "@ringrift/files/internal";
 import { readProcFile } from "./proc-file.ts";
 
 /** One process. Its pid may be given out again; pid and start name it until the host reboots. */
@@ -16,7 +17,7 @@ export interface ProcessStat {
   readonly isBare: boolean;
 }
 
-export const hasProcfs = existsSync("/proc/self/stat");
+export const hasProcfs = isPresent("/proc/self/stat");
 
 /** Pids of all processes, zombies included. @throws Error when there is no free file descriptor */
 export function listPids(): number[] {

@@ -1,5 +1,6 @@
-import { existsSync, statSync } from "node:fs";
+import { statSync } from "node:fs";
 import { resolve } from "node:path";
+import { isPresent } from "@ringrift/files/internal";
 import { errorText, shortageOf, shortages } from "@ringrift/protocol";
 import type { StartFailure } from "../core/run.ts";
 
@@ -22,7 +23,7 @@ function reasonOf(code: unknown, program: string, cwd: string | null): string | 
     case "ENOENT":
     case "ENOTDIR":
       if (cwd !== null && !isDirectory(cwd)) return `working directory ${cwd} does not exist`;
-      return program.includes("/") && existsSync(resolve(cwd ?? "", program))
+      return program.includes("/") && isPresent(resolve(cwd ?? "", program))
         ? `interpreter in the shebang line of ${program} not found`
         : `executable ${program} not found`;
     case "EACCES":

@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
-import { existsSync, mkdirSync, readdirSync, rmSync } from "node:fs";
+import { mkdirSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { isPresent } from "@ringrift/files/internal";
 import { errorText, RingRiftError } from "@ringrift/protocol";
 import { type DaemonDefinition, runPart } from "../definition/definition.ts";
 import { makeFifos } from "./fifo.ts";
@@ -129,7 +130,7 @@ export class SupervisorStore {
   #removeRefuge(): void {
     const refuge = this.#refuge;
     // Somebody may have removed it.
-    if (refuge === null || !existsSync(refuge)) return;
+    if (refuge === null || !isPresent(refuge)) return;
     const isUsed = readdirSync(refuge).some((daemon) => new RunFiles(join(refuge, daemon)).held);
     if (!isUsed) rmSync(refuge, { recursive: true, force: true });
   }

@@ -2,17 +2,7 @@
  * One SQLite file in a thread of its own: it runs what it is sent, one order after another, and decides nothing. The thread is
  * started from the text of this file, also where a program has no files beside it, so it imports only what Node brings.
  */
-import {
-  closeSync,
-  existsSync,
-  mkdirSync,
-  openSync,
-  readSync,
-  renameSync,
-  rmSync,
-  statfsSync,
-  statSync,
-} from "node:fs";
+import { closeSync, mkdirSync, openSync, readSync, renameSync, rmSync, statfsSync, statSync } from "node:fs";
 import { dirname } from "node:path";
 import { DatabaseSync, type StatementSync } from "node:sqlite";
 import { pathToFileURL } from "node:url";
@@ -155,7 +145,7 @@ function open({
   close();
   makeFolder(dirname(path));
   const shortage = shortageOf(path, spareBytes);
-  if (shortage !== null && !existsSync(path)) return shortage;
+  if (shortage !== null && identityOf(path) === null) return shortage;
   const isWritable = touch(path);
   const database = isWritable
     ? new DatabaseSync(path)
@@ -201,7 +191,11 @@ function touch(path: string): boolean {
     return true;
   } catch (error) {
     const code = codeOf(error);
-    if ((code === "EROFS" || code === "EACCES") && existsSync(path) && identityOf(`${path}-wal`) === null)
+    if (
+      (code === "EROFS" || code === "EACCES") &&
+      identityOf(path) !== null &&
+      identityOf(`${path}-wal`) === null
+    )
       return false;
     throw error;
   }

@@ -1,9 +1,10 @@
-import { createReadStream, existsSync } from "node:fs";
+import { createReadStream } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pipeline } from "node:stream";
 import { createGunzip, gzipSync } from "node:zlib";
+import { isPresent } from "@ringrift/files/internal";
 import { errorText } from "@ringrift/protocol";
 import type { Collector } from "./collector.ts";
 import { runCommand, toolCommand } from "./host-tool.ts";
@@ -40,7 +41,7 @@ export function bugReportCollector(hostRoot: string, isSafeMode: boolean, redact
           signal,
         );
         // Without gzip, the script writes plain text.
-        const path = [`${logName}.gz`, logName].map((name) => join(directory, name)).find(existsSync);
+        const path = [`${logName}.gz`, logName].map((name) => join(directory, name)).find(isPresent);
         const report: Collected =
           path === undefined
             ? { status: "failed", detail: "the script wrote no report" }

@@ -1,4 +1,11 @@
-import { accessSync, constants, lstatSync, realpathSync, statSync } from "node:fs";
+import {
+  // biome-ignore lint/style/noRestrictedImports: only EROFS matters, and the worker runs as root
+  accessSync,
+  constants,
+  lstatSync,
+  realpathSync,
+  statSync,
+} from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { followLinks } from "@ringrift/probe-kit/internal";
 import { errorText, RingRiftError } from "@ringrift/protocol";

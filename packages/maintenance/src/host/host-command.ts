@@ -1,5 +1,6 @@
-import { existsSync, statSync } from "node:fs";
+import { statSync } from "node:fs";
 import { isAbsolute, join } from "node:path";
+import { isPresent } from "@ringrift/files/internal";
 import { followLinks } from "@ringrift/probe-kit/internal";
 import { fileIn } from "@ringrift/probes-gpu/internal";
 
@@ -30,7 +31,7 @@ export function hostCommand(
 
 /** A host's programs need its libraries. A simulated host has none. */
 export function needsChroot(root: string): boolean {
-  return root !== "/" && existsSync(followLinks(root, join(root, "lib")));
+  return root !== "/" && isPresent(followLinks(root, join(root, "lib")));
 }
 
 /**

@@ -1,5 +1,5 @@
-import { existsSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
+import { isPresent } from "@ringrift/files/internal";
 import { followLinks } from "@ringrift/probe-kit/internal";
 import { fileIn, isForeignElf, linkerDirectories, textIn } from "./linker-paths.ts";
 
@@ -46,9 +46,9 @@ export interface DriverLocation {
 
 /** Finds the host's nvidia-smi and its NVML library. An installation that has both is preferred. */
 export function findDriver(hostRoot: string): DriverLocation | null {
-  const isLoaded = existsSync(join(hostRoot, "proc/driver/nvidia"));
+  const isLoaded = isPresent(join(hostRoot, "proc/driver/nvidia"));
   let incomplete: DriverLocation | null = null;
-  for (const root of [followLinks(hostRoot, join(hostRoot, operatorRoot)), hostRoot].filter(existsSync))
+  for (const root of [followLinks(hostRoot, join(hostRoot, operatorRoot)), hostRoot].filter(isPresent))
     for (const program of programsIn(root, isLoaded)) {
       const location = { root, program, library: libraryOf(root, program) };
       if (location.library !== null) return location;

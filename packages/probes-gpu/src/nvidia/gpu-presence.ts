@@ -1,6 +1,6 @@
-import { existsSync } from "node:fs";
 import { open, readlink } from "node:fs/promises";
 import { basename, join } from "node:path";
+import { isPresent } from "@ringrift/files/internal";
 import type { HostParts } from "@ringrift/probe-kit";
 import { type Check, listKernelFolder, readIfPossible, type Started } from "@ringrift/probe-kit/internal";
 import { busKey } from "./bus-id.ts";
@@ -100,7 +100,7 @@ function missingGpu(gpu: GpuIdentity, place: Place, roster: GpuRoster): LostGpu 
 async function placesOf(device: string, inDriver: boolean, signal: AbortSignal): Promise<Set<Place>> {
   const found = new Set<Place>();
   if (inDriver) found.add("driver");
-  if (!existsSync(device)) return found;
+  if (!isPresent(device)) return found;
   found.add("bus");
   // To read the registers of a GPU that sleeps would wake it up.
   const power = await readIfPossible(join(device, "power/runtime_status"), signal);

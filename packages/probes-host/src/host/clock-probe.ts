@@ -1,5 +1,6 @@
-import { existsSync, statSync } from "node:fs";
+import { statSync } from "node:fs";
 import { join } from "node:path";
+import { isPresent } from "@ringrift/files/internal";
 import {
   type Check,
   type HostTrees,
@@ -45,13 +46,13 @@ async function runningService(
   ] as const) {
     const path = join(runRoot, file);
     // To look first is cheaper than the error of a file that most hosts do not have.
-    if (!existsSync(path)) continue;
+    if (!isPresent(path)) continue;
     const pid = parseCount(((await readKernelFile(path, signal)) ?? "").trim());
     if (pid === null) continue;
     const command = (await readKernelFile(join(procRoot, String(pid), "comm"), signal))?.trim();
     if (command === name) return name;
   }
-  return existsSync(join(runRoot, "systemd/timesync")) ? "systemd-timesyncd" : null;
+  return isPresent(join(runRoot, "systemd/timesync")) ? "systemd-timesyncd" : null;
 }
 
 /** timesyncd touches its marker each time that a source answers. */
@@ -139,7 +140,7 @@ function start(options: ClockOptions): Started {
       const stepSeconds = last === null ? null : now.wall - last.wall - (now.steady - last.steady);
       last = now;
       const service = await runningService(options, signal);
-      const hasSystemd = existsSync(join(options.runRoot, "systemd/system"));
+      const hasSystemd = isPresent(join(options.runRoot, "systemd/system"));
       const source = "devices/system/clocksource/clocksource0/current_clocksource";
       const facts = {
         service,

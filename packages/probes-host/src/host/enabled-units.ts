@@ -1,5 +1,6 @@
-import { existsSync, readlinkSync } from "node:fs";
+import { readlinkSync } from "node:fs";
 import { join } from "node:path";
+import { isPresent } from "@ringrift/files/internal";
 import { followLinks, type HostTrees, listKernelFolder } from "@ringrift/probe-kit/internal";
 
 export type UnitRoots = Pick<HostTrees, "etcRoot" | "runRoot" | "hostRoot">;
@@ -19,7 +20,7 @@ export function createEnabledUnits(
   ].map((folder) => followLinks(hostRoot, folder));
 
   /** An enabled unit is a link to the unit's file, which is gone with its package. */
-  const leadsToFile = (link: string): boolean => existsSync(followLinks(hostRoot, link));
+  const leadsToFile = (link: string): boolean => isPresent(followLinks(hostRoot, link));
 
   return async (signal) => {
     const enabled = new Set<string>();

@@ -1,5 +1,6 @@
-import { existsSync, lstatSync, realpathSync, statSync } from "node:fs";
+import { lstatSync, realpathSync, statSync } from "node:fs";
 import { join, relative } from "node:path";
+import { isPresent } from "@ringrift/files/internal";
 import { ProbeError } from "@ringrift/probe-kit";
 import {
   createProgramRunner,
@@ -62,7 +63,7 @@ export function createHeldSockets(
   }
 
   return async (path, signal) => {
-    if (!existsSync(join(runRoot, "systemd/system"))) return null;
+    if (!isPresent(join(runRoot, "systemd/system"))) return null;
     const stats = statSync(path, { throwIfNoEntry: false });
     if (stats === undefined) return null;
     const file = `${stats.ino} ${stats.ctimeMs}`;

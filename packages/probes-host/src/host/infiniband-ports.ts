@@ -1,5 +1,6 @@
-import { existsSync, realpathSync } from "node:fs";
+import { realpathSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import { isPresent } from "@ringrift/files/internal";
 import { type HostParts, ProbeError } from "@ringrift/probe-kit";
 import {
   listKernelFolder,
@@ -26,7 +27,7 @@ async function readAdapter(device: string, port: string, signal: AbortSignal): P
   const files = ["hca_type", "board_id", `ports/${port}/link_layer`];
   const texts = await Promise.all(files.map((file) => readIfPossible(join(device, file), signal)));
   const card = join(device, "device");
-  const address = existsSync(card) ? /[\da-f]+:..:..\.\d+$/.exec(realpathSync(card))?.[0] : undefined;
+  const address = isPresent(card) ? /[\da-f]+:..:..\.\d+$/.exec(realpathSync(card))?.[0] : undefined;
   return { model: texts.map((text) => text?.trim() ?? "").join(" "), address, isEfa: isEfa(device) };
 }
 

@@ -1,5 +1,5 @@
-import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { isPresent } from "@ringrift/files/internal";
 import {
   badInput,
   type Check,
@@ -108,7 +108,7 @@ function start(places: KernelPlaces & Clock): Started {
       const mask = parseCount((await requireKernelFile(join(procRoot, "sys/kernel/tainted"), signal)).trim());
       if (mask === null) throw badInput("/proc/sys/kernel/tainted", "one number");
       const rebootRequired =
-        existsSync(join(runRoot, "reboot-required")) || existsSync(join(runRoot, "reboot-needed"));
+        isPresent(join(runRoot, "reboot-required")) || isPresent(join(runRoot, "reboot-needed"));
       const now = nowSeconds();
       if (now - lookedAt >= lookAtCrashesSeconds || now < lookedAt) {
         const found = await findKernelCrashes(pstore, kdump, now - crashDays * 86_400);

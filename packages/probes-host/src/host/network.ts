@@ -1,5 +1,5 @@
-import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { isPresent } from "@ringrift/files/internal";
 import {
   badInput,
   type Check,
@@ -143,7 +143,7 @@ async function readPhysical(sysRoot: string, signal: AbortSignal): Promise<Reado
   if (names === null) return null;
   const physical = new Set<string>();
   for (const name of names) {
-    if (existsSync(join(sysRoot, "class/net", name, "device"))) physical.add(name);
+    if (isPresent(join(sysRoot, "class/net", name, "device"))) physical.add(name);
   }
   return physical;
 }

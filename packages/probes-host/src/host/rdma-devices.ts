@@ -1,5 +1,6 @@
-import { existsSync, readdirSync, readlinkSync, realpathSync } from "node:fs";
+import { readdirSync, readlinkSync, realpathSync } from "node:fs";
 import { basename, join } from "node:path";
+import { isPresent } from "@ringrift/files/internal";
 import { readKernelRecord } from "@ringrift/probe-kit/internal";
 
 /** RDMA that software makes on any network port, and the functions that Azure takes away while it serves a host. */
@@ -11,7 +12,7 @@ export const portsOfCard = 2;
 
 /** Soft-RoCE names its network port as its parent, whatever it is called itself. */
 export function isPassing(device: string): boolean {
-  return passing.test(basename(device)) || existsSync(join(device, "parent"));
+  return passing.test(basename(device)) || isPresent(join(device, "parent"));
 }
 
 /** Such devices come and go, as those do that are lent to virtual machines and containers. */
@@ -19,7 +20,7 @@ export function isVirtual(device: string): boolean {
   const link = join(device, "device");
   if (isPassing(device)) return true;
   // A virtual function, or a scalable one such as `mlx5_core.sf.4`.
-  return existsSync(join(link, "physfn")) || (existsSync(link) && /\.sf\./.test(realpathSync(link)));
+  return isPresent(join(link, "physfn")) || (isPresent(link) && /\.sf\./.test(realpathSync(link)));
 }
 
 /** A RoCE port says `Disabled` also where it only lacks its link. Its one network interface tells the two apart. */

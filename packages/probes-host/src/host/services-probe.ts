@@ -1,5 +1,6 @@
-import { existsSync, lstatSync } from "node:fs";
+import { lstatSync } from "node:fs";
 import { join } from "node:path";
+import { isPresent } from "@ringrift/files/internal";
 import type { HostParts } from "@ringrift/probe-kit";
 import { type Check, type Clock, type HostTrees, reading, type Started } from "@ringrift/probe-kit/internal";
 import type { Slots } from "../parts/cards.ts";
@@ -81,7 +82,7 @@ function start(options: ServicesOptions & Clock): Started {
   async function readUnits(signal: AbortSignal): Promise<Unit[]> {
     const keepsLinks = isActive("systemd-journald.service");
     const units: Unit[] = [];
-    const enabled = (await readEnabled(signal)).filter((name) => name !== imex || existsSync(imexNodes));
+    const enabled = (await readEnabled(signal)).filter((name) => name !== imex || isPresent(imexNodes));
     for (const name of enabled) {
       // The containers of k3s and containerd outlive them, and stay in their control groups.
       const running = keepsLinks && !isActive(name) ? false : await isRunning(name, sysRoot, signal);
@@ -130,7 +131,7 @@ function start(options: ServicesOptions & Clock): Started {
 
   return {
     async check(signal) {
-      const hasSystemd = existsSync(join(runRoot, "systemd/system"));
+      const hasSystemd = isPresent(join(runRoot, "systemd/system"));
       const read = await (hasSystemd ? readUnits(signal) : talosKubelet(sysRoot, signal));
       const units = withoutAccepted(await withCards(await withBoot(read, signal), signal));
       if (hasSystemd || units.length > 0)

@@ -1,5 +1,5 @@
-import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { isPresent } from "@ringrift/files/internal";
 import { ProbeError } from "@ringrift/probe-kit";
 import {
   type Judgement,
@@ -113,12 +113,12 @@ const deepestSlice = 3;
 
 /** Reads the unit's control group: of version 2, or of systemd's own hierarchy beside version 1. */
 export async function isRunning(unit: string, sysRoot: string, signal: AbortSignal): Promise<boolean | null> {
-  const isSecond = existsSync(join(sysRoot, "fs/cgroup/cgroup.controllers"));
+  const isSecond = isPresent(join(sysRoot, "fs/cgroup/cgroup.controllers"));
   const root = join(sysRoot, isSecond ? "fs/cgroup" : "fs/cgroup/systemd");
   const usual = join(root, "system.slice");
-  if (!existsSync(usual)) return null;
+  if (!isPresent(usual)) return null;
   // Kubernetes and its container runtime often have a slice of their own. systemd removes the group of a unit that has ended.
-  const group = existsSync(join(usual, unit)) ? join(usual, unit) : await findGroup(root, unit, signal);
+  const group = isPresent(join(usual, unit)) ? join(usual, unit) : await findGroup(root, unit, signal);
   if (group === null) return false;
   const file = isSecond ? "cgroup.events" : "cgroup.procs";
   const text = await orProblem(readKernelFile(join(group, file), signal));

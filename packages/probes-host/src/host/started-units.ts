@@ -1,5 +1,5 @@
-import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { isPresent } from "@ringrift/files/internal";
 import type { HostParts } from "@ringrift/probe-kit";
 import { readIfPossible } from "@ringrift/probe-kit/internal";
 import { parsePopulated, type Unit } from "./services.ts";
@@ -20,8 +20,8 @@ export function startedSlurmd(isActive: boolean | null, parts: HostParts): reado
 /** The kubelet of Talos, which has no systemd, but a control group for each of its services. */
 export async function talosKubelet(sysRoot: string, signal: AbortSignal): Promise<readonly Unit[]> {
   const group = join(sysRoot, "fs/cgroup/podruntime");
-  if (!existsSync(join(group, "runtime"))) return [];
+  if (!isPresent(join(group, "runtime"))) return [];
   const events = await readIfPossible(join(group, "kubelet/cgroup.events"), signal);
-  const running = existsSync(join(group, "kubelet")) && parsePopulated(events ?? "");
+  const running = isPresent(join(group, "kubelet")) && parsePopulated(events ?? "");
   return [{ name: "kubelet", running, startedBy: "talos" }];
 }

@@ -1,5 +1,6 @@
-import { existsSync, readdirSync, readlinkSync, realpathSync } from "node:fs";
+import { readdirSync, readlinkSync, realpathSync } from "node:fs";
 import { basename, join } from "node:path";
+import { isPresent } from "@ringrift/files/internal";
 import { ProbeError } from "@ringrift/probe-kit";
 import {
   listKernelFolder,
@@ -92,16 +93,16 @@ async function placeOf(root: string, name: string, signal: AbortSignal): Promise
   const folder = join(root, name);
   const device = linkName(join(folder, "device")) ?? deviceOf(linkTarget(folder) ?? "");
   if (device === null || linkName(join(folder, "device/subsystem")) === "usb") return null;
-  if (["device/physfn", "wireless"].some((path) => existsSync(join(folder, path)))) return null;
+  if (["device/physfn", "wireless"].some((path) => isPresent(join(folder, path)))) return null;
   const read = async (file: string): Promise<string> =>
     (await readIfPossible(join(folder, file), signal))?.trim() ?? "";
   if (![ethernetType, ""].includes(await read("type"))) return null;
-  const hasRdma = existsSync(join(folder, "device/infiniband"));
+  const hasRdma = isPresent(join(folder, "device/infiniband"));
   return { name, place: `${device}/${await read("dev_port")}`, hasRdma };
 }
 
 export function isBondMember(sysRoot: string, port: string): boolean {
-  return existsSync(join(sysRoot, "class/net", port, "bonding_slave"));
+  return isPresent(join(sysRoot, "class/net", port, "bonding_slave"));
 }
 
 /** Whether the RDMA device of a card's first function stands for its second one, too. */
@@ -109,8 +110,8 @@ export function hasBondedRdma(device: string): boolean {
   try {
     if (readdirSync(join(device, "infiniband")).some((name) => name.includes("bond"))) return true;
     const second = realpathSync(device).replace(/\.0$/, ".1");
-    const isMember = (port: string): boolean => existsSync(join(second, "net", port, "bonding_slave"));
-    return !existsSync(join(second, "infiniband")) && readdirSync(join(second, "net")).some(isMember);
+    const isMember = (port: string): boolean => isPresent(join(second, "net", port, "bonding_slave"));
+    return !isPresent(join(second, "infiniband")) && readdirSync(join(second, "net")).some(isMember);
   } catch {
     return false;
   }
@@ -136,5 +137,5 @@ function linkTarget(path: string): string | null {
 
 /** True when the adapter is there with its driver: then its port was given to a container. */
 export function isLentPort(sysRoot: string, place: string): boolean {
-  return existsSync(join(sysRoot, "bus/pci/devices", place.split("/", 1)[0] ?? "", "driver"));
+  return isPresent(join(sysRoot, "bus/pci/devices", place.split("/", 1)[0] ?? "", "driver"));
 }

@@ -1,5 +1,6 @@
-import { existsSync, readFileSync, readlinkSync } from "node:fs";
+import { readFileSync, readlinkSync } from "node:fs";
 import { basename, join } from "node:path";
+import { isPresent } from "@ringrift/files/internal";
 import type { HostParts } from "@ringrift/probe-kit";
 import {
   byteText,
@@ -105,7 +106,7 @@ function start(options: PartsProbeOptions): Started {
         .filter(({ part }) => cardAt(part.place, lent) === undefined);
       const shortMounts = parts.update("mount", mounts.parts).filter(({ part }) => !mounts.all.has(part.id));
       const cards = checkCards(slots, parts, [...shortPorts, ...shortDrives], (address) =>
-        existsSync(join(sysRoot, "bus/pci/devices", address)),
+        isPresent(join(sysRoot, "bus/pci/devices", address)),
       );
       const portFaults = shortPorts.map((port) =>
         cards.explain(port, portFault(port, isBondMember(sysRoot, port.part.name))),
@@ -187,7 +188,7 @@ function isRemovable(sysRoot: string, device: string): boolean {
   try {
     if (/\/usb\d/.test(readlinkSync(block))) return true;
     // A partition is a folder in that of its disk.
-    const disk = existsSync(join(block, "partition")) ? `${block}/..` : block;
+    const disk = isPresent(join(block, "partition")) ? `${block}/..` : block;
     return readFileSync(`${disk}/removable`, "utf8").trim() === "1";
   } catch {
     return false;

@@ -1,5 +1,6 @@
-import { existsSync, readlinkSync } from "node:fs";
+import { readlinkSync } from "node:fs";
 import { basename, join } from "node:path";
+import { isPresent } from "@ringrift/files/internal";
 import {
   createBootCheck,
   type HostTrees,
@@ -37,7 +38,7 @@ export function createSlotReader({
     const folder = `${root}/${card.address}`;
     const driver = linkName(`${folder}/driver`);
     const override = driver === null ? await readIfPossible(`${folder}/driver_override`, signal) : null;
-    const has = (name: string): boolean => existsSync(`${folder}/${name}`);
+    const has = (name: string): boolean => isPresent(`${folder}/${name}`);
     const hasDevice = deviceFolders[card.kind]?.some(has) ?? false;
     return {
       ...card,
@@ -58,8 +59,8 @@ export function createSlotReader({
       cards,
       isKnown: addresses.length > 0,
       isBooting: isBooting(),
-      hasVerbs: cards.some(({ hasVerbs }) => hasVerbs) || existsSync(join(sysRoot, "class/infiniband_verbs")),
-      hasKfd: hasAmd && [join(sysRoot, "class/kfd"), join(hostRoot, "dev/kfd")].some(existsSync),
+      hasVerbs: cards.some(({ hasVerbs }) => hasVerbs) || isPresent(join(sysRoot, "class/infiniband_verbs")),
+      hasKfd: hasAmd && [join(sysRoot, "class/kfd"), join(hostRoot, "dev/kfd")].some(isPresent),
     };
   };
 }
@@ -79,7 +80,7 @@ async function identify(
     const model = `${await read("vendor")}:${await read("device")}`;
     const kind = kindOfCard(pciClass, model);
     // Virtual functions are made to be lent, and often have no driver until then.
-    if (kind !== null && !existsSync(join(root, address, "physfn"))) cards.push({ address, kind, model });
+    if (kind !== null && !isPresent(join(root, address, "physfn"))) cards.push({ address, kind, model });
   }
   return cards.slice(0, maxCards);
 }

@@ -1,5 +1,5 @@
-import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { isPresent } from "@ringrift/files/internal";
 import {
   type Check,
   type Host,
@@ -41,7 +41,7 @@ function start({ procRoot, parts }: Pick<Host, "procRoot" | "parts">): Started {
     async check(signal) {
       const mdstat = join(procRoot, "mdstat");
       // It may wait for an array that is being changed, so a thread reads it. Most hosts have none.
-      const text = existsSync(mdstat) ? await readWaitingFile(mdstat, signal) : null;
+      const text = isPresent(mdstat) ? await readWaitingFile(mdstat, signal) : null;
       const arrays = parseArrays(text ?? "");
       parts.update("array", arrays.map(toPart));
       const known = parts.known("array");

@@ -1,6 +1,7 @@
-import { existsSync, mkdirSync, readFileSync, statSync } from "node:fs";
+import { mkdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { replaceFile } from "@ringrift/files";
+import { isPresent } from "@ringrift/files/internal";
 import { z } from "zod";
 import { createDriveQuery, type DriveQueryOptions, listDrives } from "./drive-query.ts";
 
@@ -64,7 +65,7 @@ export function readDriveSnapshot(path: string): DriveSnapshot | "missing" | "un
 export function isSnapshotExpected(etcRoot: string): boolean {
   const units = join(etcRoot, "systemd/system");
   return (
-    existsSync(join(units, "multi-user.target.wants/ringrift-agent.service")) &&
+    isPresent(join(units, "multi-user.target.wants/ringrift-agent.service")) &&
     statSync(join(units, "ringrift-drive-health.timer"), { throwIfNoEntry: false })?.isFile() === true
   );
 }

@@ -1,5 +1,6 @@
-import { accessSync, constants, readdirSync, type Stats, statSync } from "node:fs";
+import { readdirSync, type Stats, statSync } from "node:fs";
 import { join } from "node:path";
+import { assertAccess } from "@ringrift/files/internal";
 import { errorText } from "@ringrift/protocol";
 import { shellWord } from "@ringrift/protocol/internal";
 import { type CheckDefinition, checkName, maxChecks, standardCheck } from "./check-definition.ts";
@@ -105,7 +106,7 @@ function freeName(name: string, taken: ReadonlySet<string>): string {
 /** Null for what is no program that the agent's user may start. */
 function programStats(path: string): Stats | null {
   try {
-    accessSync(path, constants.X_OK);
+    assertAccess(path, "execute");
     const stats = statSync(path);
     return stats.isFile() ? stats : null;
   } catch {

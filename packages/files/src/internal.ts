@@ -1,0 +1,3 @@
+// For RingRift packages only. These names can change in any version.
+
+export { assertAccess, isPresent } from "./file-access.ts";
