@@ -1,7 +1,7 @@
 // core: pure
 import { descend, textAt } from "./smi-document.ts";
 import type { SmiElement } from "./smi-elements.ts";
-import { absent, cellFault, isErrorText } from "./smi-value.ts";
+import { absent, cellFault, isErrorText, isFailedRead } from "./smi-value.ts";
 
 /** How far the GPU has joined its NVLink fabric; null where it has none. */
 export interface Fabric {
@@ -41,7 +41,7 @@ export function parseFabric(gpu: SmiElement): Fabric | null {
 
 /** Lines of the fabric's health that show a fault. Some drivers have no summary of them. */
 const badLines: Readonly<Record<string, RegExp>> = {
-  bandwidth: /degraded/i,
+  bandwidth: /(?<!not )\bdegraded/i,
   route_recovery_in_progress: /^(true|yes)$/i,
   route_unhealthy: /^(true|yes)$/i,
   access_timeout_recovery: /^(true|yes)$/i,
@@ -70,15 +70,23 @@ export function fabricFault(
 ): { readonly reason: string; readonly broken: boolean } | null {
   if (fabric === null) return null;
   const { state, status, health } = fabric;
-  if (!/^completed$/i.test(state))
-    return { reason: `the NVLink fabric is not ready (${state})`, broken: false };
-  if (status !== null && !/^success$/i.test(status))
+  if (isNotReady(state)) return { reason: `the NVLink fabric is not ready (${state})`, broken: false };
+  if (status !== null && !/^(?:(?:nvml_)?success|ok\b)/i.test(status))
     return { reason: `failed to join the NVLink fabric (${status})`, broken: true };
-  if (health !== null && /unhealthy|limited|degraded/i.test(health))
+  if (health !== null && /(?<!not )\b(?:unhealthy|limited|degraded)/i.test(health))
     return { reason: `the NVLink fabric reports "${health}"`, broken: isBroken(health) };
   return isApart(fabric, others)
     ? { reason: "NVLink clique differs from the other GPUs", broken: false }
     : null;
+}
+
+function isNotReady(state: string): boolean {
+  return /\b(?:not|progress|pending|standby|waiting|initializing)\b/i.test(state) || isFailedRead(state);
+}
+
+/** Whether the fabric's state is a word that this version does not know. */
+export function hasUnfamiliarState(fabric: Fabric | null): boolean {
+  return fabric !== null && !/^completed$/i.test(fabric.state) && !isNotReady(fabric.state);
 }
 
 function isApart({ clique }: Fabric, others: readonly (Fabric | null)[]): boolean {

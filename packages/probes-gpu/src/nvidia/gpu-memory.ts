@@ -4,6 +4,7 @@ import { byteText, type Judgement, type Measure, nameGpu } from "@ringrift/probe
 import { createFault } from "@ringrift/protocol";
 import type { GpuFacts } from "./gpu-facts.ts";
 import { isGuest } from "./gpu-model.ts";
+import { isUnfamiliar } from "./smi-value.ts";
 
 /** What a GPU and its driver use for themselves stays below this. */
 export const ownMemoryBytes = 2 * 1024 ** 3;
@@ -24,7 +25,7 @@ export interface ProcessView {
 interface MemoryVerdict {
   /**
    * `held`: much memory is in use that belongs to no running process. `unread`: the check `gpu`
-   * says why. `shared`: not only the GPU's processes use it.
+   * says why. `shared`: not only the GPU's processes use it, or it cannot be checked with this driver.
    */
   readonly kind: "fine" | "held" | "unknown" | "unread" | "shared";
   /** Why it is not known, or what is beside it; empty where nothing is. */
@@ -89,7 +90,7 @@ function judgeMemoryOf(
   facts: GpuFacts,
   { seesAll, gone, isForeignDriver = false }: ProcessView,
 ): MemoryVerdict {
-  const { processes, memoryUsedBytes, memoryTotalBytes, migEnabled, virtualization, fault } = facts;
+  const { processes, memoryUsedBytes, migEnabled, virtualization, fault } = facts;
   const used = memoryUsedBytes.value;
   const without = (kind: MemoryVerdict["kind"], reason: string): MemoryVerdict => ({
     kind,
@@ -103,12 +104,11 @@ function judgeMemoryOf(
       "shared",
       migEnabled ? "with MIG enabled, memory is reported per instance" : "memory is shared with the host",
     );
+  if (isUnfamiliar(memoryUsedBytes)) return without("shared", "memory usage has an unrecognized format");
   if (used === null) return without("unread", "memory usage is unknown");
   if (isForeignDriver)
     return without("shared", "memory is shared with another operating system, such as Windows");
-  // Drivers before 510 count the host's share of a virtual GPU too.
-  const hostShare = isGuest(virtualization) ? (memoryTotalBytes.value ?? 0) * hostShareRatio : 0;
-  const own = Math.max(ownMemoryBytes, hostShare);
+  const own = Math.max(ownMemoryBytes, hostShareBytes(facts));
   if (used <= own) return { kind: "fine", reason: "", unownedBytes: 0 };
   if (isSharedOut(virtualization)) return { kind: "fine", reason: "", unownedBytes: null };
   const living = processes?.filter(({ pid }) => !gone.has(pid)) ?? [];
@@ -126,6 +126,11 @@ function judgeMemoryOf(
   if (!seesAll) return unknown(`${text} visible to the agent`);
   const reason = processes.length > living.length ? "The processes listed by the driver have exited" : "";
   return { kind: "held", reason, unownedBytes: left };
+}
+
+/** Drivers before 510 count the host's share of a virtual GPU too. */
+function hostShareBytes({ virtualization, memoryTotalBytes }: GpuFacts): number {
+  return isGuest(virtualization) ? (memoryTotalBytes.value ?? 0) * hostShareRatio : 0;
 }
 
 /** The host of virtual GPUs: its memory belongs to guests, whose processes are not visible here. */

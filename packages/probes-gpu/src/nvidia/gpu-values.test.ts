@@ -3,6 +3,7 @@ import { describe, expect, it } from "vitest";
 import { fabricFault } from "./fabric.ts";
 import { judgeGpu } from "./gpu.ts";
 import type { GpuFacts } from "./gpu-facts.ts";
+import { judgeGpuMemory } from "./gpu-memory.ts";
 import { parseSmi } from "./smi-parse.ts";
 
 const fixture = (path: string): URL => new URL(`../../../probes/fixtures/${path}`, import.meta.url);
@@ -148,6 +149,9 @@ describe("value formats", () => {
     { "temperature/gpu_temp_slow_tlimit_threshold": "-2.00 C" },
     { "utilization/gpu_util": "99.5 %", "fb_memory_usage/used": "1.25 GiB" },
     { "temperature/gpu_target_temperature": "Auto", "utilization/encoder_util": "3 of 7 engines" },
+    { [core]: "306 K", "fb_memory_usage/total": "85 GB" },
+    { gpu_recovery_action: "No Action Required" },
+    { ...joined, "fabric/status": "OK", "fabric/health/bandwidth": "Not Degraded" },
     { [core]: "0.00 C", "gpu_virtualization_mode/virtualization_mode": "VGPU" },
   ])("raises no fault for %o", (cells) => {
     expect(found(gpuWith(cells), 16)).toEqual([]);
@@ -156,7 +160,9 @@ describe("value formats", () => {
   it.each([
     [core, "306.27 K", "temperature"],
     [memory, "33,12 C", "temperature"],
-    ["remapped_rows/remapped_row_failure", "False", "remapped rows"],
+    ["remapped_rows/remapped_row_failure", "Never", "remapped rows"],
+    ["fabric/state", "Registered", "NVLink fabric"],
+    ["clocks/sm_clock", "1.98 GHz", "clocks"],
   ])("notes that %s is not checked when it reads %s", (place, text, part) => {
     const { faults, notes } = judgeGpu(gpuWith({ [place]: text }), 16);
     expect(faults).toEqual([]);
@@ -175,6 +181,44 @@ describe("value formats", () => {
     ["remapped_rows/remapped_row_unc", "18446744073709551615"],
   ])("reports a failed read when %s reads %s", (place, text) => {
     expect(found(gpuWith({ [place]: text }), 16)).toEqual([expect.stringContaining(`(${text})`)]);
+  });
+
+  it.each(["temperature", "ecc_errors", "clocks", "fabric"])(
+    "judges a new element in %s only by NVML errors",
+    (section) => {
+      const faultsWith = (text: string): string[] => {
+        const xml = readCapture("xml/h100-sxm5-v13.xml").replace(`<${section}>`, `$&<novel>${text}</novel>`);
+        return parseSmi(xml).gpus.flatMap((gpu) => found(gpu, 16));
+      };
+      const values = [
+        "",
+        "-3 %",
+        "Failsafe",
+        "No Error",
+        "Unknown",
+        "[0, 1]",
+        "No Reset Required",
+        "1798761600000000",
+      ];
+      expect(values.flatMap(faultsWith)).toEqual([]);
+      for (const text of ["Unknown Error", "ERR!", "[GPU requires reset]", "GPU is lost"])
+        expect(faultsWith(text), text).toHaveLength(1);
+    },
+  );
+
+  it.each<Cells>([{ [core]: "97.5 °C" }, { "remapped_rows/remapped_row_failure": "True" }])(
+    "finds the fault in %o",
+    (cells) => {
+      expect(found(gpuWith(cells), 16)).toHaveLength(1);
+    },
+  );
+
+  it("skips the orphaned memory check for an unknown unit", () => {
+    const gpu = gpuWith({ "fb_memory_usage/used": "70 GB" });
+    expect(judgeGpuMemory([gpu], { seesAll: true, gone: new Set() })).toMatchObject({
+      absence: "not_applicable",
+      measures: [{ value: null }],
+    });
   });
 
   it("rounds temperatures in messages only", () => {

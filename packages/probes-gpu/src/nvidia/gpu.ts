@@ -9,7 +9,7 @@ import {
 } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault, type FaultKind } from "@ringrift/protocol";
 import { alikeGpus, differences, type LackingParts, lackingParts } from "./alike-gpus.ts";
-import { fabricFault } from "./fabric.ts";
+import { fabricFault, hasUnfamiliarState } from "./fabric.ts";
 import type { GpuFacts } from "./gpu-facts.ts";
 import { heatFaults } from "./gpu-heat.ts";
 import { memoryFaults, withRepairsJoined } from "./gpu-memory-faults.ts";
@@ -27,6 +27,7 @@ interface NvlinkFindings {
   readonly errors: string | null;
   /** Links whose state could not be read. */
   readonly unread: string | null;
+  readonly isUnfamiliar?: boolean;
 }
 const noFindings: NvlinkFindings = { fault: null, errors: null, unread: null };
 
@@ -46,6 +47,8 @@ export interface GpuVerdict {
   readonly faults: readonly Fault[];
   /** Facts that people want to know and that are no fault. */
   readonly notes: readonly string[];
+  /** Values that were not checked because of their format. */
+  readonly unchecked: readonly string[];
 }
 
 /**
@@ -78,9 +81,11 @@ export function judgeGpu(
     ...unreadFaults(facts, lacking, gpu),
   ];
   const isExplained = faults.some(({ kind, severity }) => severity !== "info" && slowing.has(kind));
+  const unchecked = unfamiliarParts(facts, links);
   return {
     faults: distinctFaults(isExplained ? faults : [...faults, ...odd]),
-    notes: notesOf(facts, slotWidth),
+    notes: [...formatNotes(unchecked), ...notesOf(facts, slotWidth)],
+    unchecked,
   };
 }
 
@@ -190,7 +195,11 @@ function essentialCells(facts: GpuFacts): readonly NamedCell[] {
 }
 
 /** An unfamiliar format is not a fault of the GPU, but the operator must see what goes unchecked. */
-function formatNotes(facts: GpuFacts): string[] {
+export function formatNotes(parts: readonly string[]): string[] {
+  return parts.length === 0 ? [] : [`unrecognized format, not checked: ${[...new Set(parts)].join(", ")}`];
+}
+
+function unfamiliarParts(facts: GpuFacts, links: NvlinkFindings): string[] {
   const { ecc, repairPending, unrepairableMemory, sramThresholdExceeded } = facts;
   const named = (part: string, cells: readonly Cell<unknown>[]): NamedCell[] =>
     cells.map((cell) => [part, cell]);
@@ -206,12 +215,18 @@ function formatNotes(facts: GpuFacts): string[] {
     ]),
     ...named("remapped rows", [facts.remapPending, facts.remapFailure]),
     ...named("retired pages", [facts.retirementPending]),
+    ...named("memory", [facts.memoryUsedBytes]),
+    ...named("power", [facts.powerWatts, facts.powerLimitWatts]),
+    ...named("clocks", [facts.smClockHertz, facts.memoryClockHertz]),
+    ...named("PCIe link", [facts.linkWidth, facts.linkGeneration]),
   ].flatMap(([part, cell]) => (isUnfamiliar(cell) ? part : []));
-  return parts.length === 0 ? [] : [`unrecognized format, not checked: ${[...new Set(parts)].join(", ")}`];
+  if (hasUnfamiliarState(facts.fabric)) parts.push("NVLink fabric");
+  if (links.isUnfamiliar) parts.push("NVLink state");
+  return parts;
 }
 
 function notesOf(facts: GpuFacts, slotWidth: number | null): string[] {
-  const notes = formatNotes(facts);
+  const notes: string[] = [];
   const missing = missingLanes(facts, slotWidth);
   if (missing !== null) notes.push(`using ${missing}`);
   const loweredLimit = loweredPowerLimit(facts);

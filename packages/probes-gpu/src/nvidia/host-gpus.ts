@@ -8,7 +8,7 @@ import {
   withWholeText,
 } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault, type GpuStatus, type OpenFault } from "@ringrift/protocol";
-import { judgeGpu } from "./gpu.ts";
+import { formatNotes, judgeGpu } from "./gpu.ts";
 import { hasFreeDriver, hasOtherDriver } from "./gpu-absence.ts";
 import type { GpuFacts } from "./gpu-facts.ts";
 import { gpuMeasures } from "./gpu-measures.ts";
@@ -103,6 +103,7 @@ function judgeListed(observation: GpuObservation, report: SmiReport): GpuJudgeme
       fault: nvlinks?.fault(facts.uuid) ?? null,
       errors: nvlinks?.errors(facts.uuid) ?? null,
       unread: nvlinks?.unread(facts.uuid) ?? null,
+      isUnfamiliar: nvlinks?.hasUnfamiliarState(facts.uuid) ?? false,
     };
     const slotWidth = slotWidths.get(facts.busId) ?? null;
     const verdict = judgeGpu(facts, slotWidth, links, report.gpus, observation.odd?.get(facts.busId));
@@ -114,6 +115,7 @@ function judgeListed(observation: GpuObservation, report: SmiReport): GpuJudgeme
   const { lost, faults } = findLostGpus({ ...observation, calledLost }, present);
   const lostIds = new Set(lost.map(({ status }) => status.busId));
   const counted = `${listed.length} ${listed.length === 1 ? "GPU" : "GPUs"}`;
+  const [unchecked] = formatNotes(judged.flatMap(({ verdict }) => verdict.unchecked));
   const ratios = report.gpus.flatMap(({ utilization }) => utilization.value ?? []);
   return {
     judgement: {
@@ -125,7 +127,7 @@ function judgeListed(observation: GpuObservation, report: SmiReport): GpuJudgeme
       ],
       ...(report.gpus.every(isWithoutValues)
         ? { absence: "not_applicable", reason: `${counted} found, but the driver reports no metrics` }
-        : { reason: `${counted} healthy` }),
+        : { reason: unchecked === undefined ? `${counted} healthy` : `${counted} found; ${unchecked}` }),
       details: {
         driverVersion: report.driverVersion,
         expected: expectedGpus,

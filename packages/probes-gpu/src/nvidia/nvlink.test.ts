@@ -123,6 +123,22 @@ describe("NVLinks", () => {
     expect(watch.unread(uuid)).toBeNull();
   });
 
+  it.each(["0.1 TB/s", "<sleep>"])("in the unfamiliar state %s are unknown, and no fault", (state) => {
+    const watch = createNvlinkWatch(createHostParts());
+    watch.take(links(up, up), 0);
+    watch.take(links(up, state), 1);
+    expect([watch.fault(uuid), watch.unread(uuid), watch.hasUnfamiliarState(uuid)]).toEqual([
+      null,
+      null,
+      true,
+    ]);
+    expect(watch.measures({ gpu: "0", uuid }).map(({ value }) => value)).toEqual([1, null, null]);
+  });
+
+  it("convert a speed in bits to bytes", () => {
+    expect(parseNvlinks(links("400 Gb/s")).get(uuid)?.[0]?.bytesPerSecond).toBe(50e9);
+  });
+
   it("are not asked for where there are none, and an answer that failed leaves none behind", () => {
     for (const words of [
       "Device does not have or support Nvlink",

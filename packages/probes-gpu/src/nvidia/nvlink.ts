@@ -10,12 +10,15 @@ import {
   nvlinkErrorMeasures,
   parseNvlinkErrors,
 } from "./nvlink-errors.ts";
+import { absent, isFailedRead } from "./smi-value.ts";
 
 interface Nvlink {
   readonly link: number;
   /** Null where nvidia-smi prints something else, such as an error. */
   readonly active: boolean | null;
   readonly bytesPerSecond: number;
+  /** The state is not an error, but has a format that this version cannot parse. */
+  readonly isUnfamiliar?: true;
 }
 
 const maxGpus = 64;
@@ -28,7 +31,8 @@ const allInactive: Nvlink = { link: -1, active: false, bytesPerSecond: 0 };
 export const leastOnBoard = 4;
 export const noActiveLink = "no active NVLinks on any GPU of the baseboard";
 const gpuLine = /^GPU \d+: .*\(UUID: (GPU-[0-9a-f-]+)\)/;
-const linkLine = /^\s*Link (\d{1,2}): (?:(\d+(?:\.\d+)?) GB\/s|<?(inactive|disabled)>?|\S.*)\s*$/i;
+const linkLine =
+  /^\s*Link (\d{1,2}): (?:(\d+(?:\.\d+)?) GB\/s|<?(inactive|disabled|down|off)\b.*|(\S.*))\s*$/i;
 
 /** Links of each GPU, by UUID, as `nvidia-smi nvlink -s` prints them; a line of another form is passed over. */
 export function parseNvlinks(output: string): ReadonlyMap<string, readonly Nvlink[]> {
@@ -48,10 +52,16 @@ export function parseNvlinks(output: string): ReadonlyMap<string, readonly Nvlin
 
 function parseLink(line: string): Nvlink | null {
   if (/all links are inactive/i.test(line)) return allInactive;
-  const [, link, speed, inactive] = linkLine.exec(line) ?? [];
+  const [, link, speed, inactive, other] = linkLine.exec(line) ?? [];
   if (link === undefined) return null;
+  if (other !== undefined && !isFailedRead(other) && absent(other).absence === "unknown")
+    return { link: Number(link), active: null, bytesPerSecond: 0, isUnfamiliar: true };
   const active = speed !== undefined ? true : inactive === undefined ? null : false;
-  return { link: Number(link), active, bytesPerSecond: Number(speed ?? 0) * 1e9 };
+  return {
+    link: Number(link),
+    active,
+    bytesPerSecond: Number(speed ?? 0) * (line.includes("Gb/s") ? 1e9 / 8 : 1e9),
+  };
 }
 
 /**
@@ -112,6 +122,7 @@ export interface NvlinkWatch {
   readonly awaitsErrors: boolean;
   /** Links of a GPU whose state could not be read; null when all were, or there are none. */
   unread(uuid: string): string | null;
+  hasUnfamiliarState(uuid: string): boolean;
   measures(labels: { readonly gpu: string; readonly uuid: string }): Measure[];
 }
 
@@ -216,14 +227,17 @@ export function createNvlinkWatch(parts: HostParts): NvlinkWatch {
     unread: (uuid) => {
       if (isLost)
         return parts.known("nvlink").some(({ id }) => id.startsWith(`${uuid}/`)) ? "all NVLinks" : null;
-      const links = (current.get(uuid) ?? []).filter(({ active }) => active === null);
+      const links = (current.get(uuid) ?? []).filter((link) => link.active === null && !link.isUnfamiliar);
       return links.length === 0 ? null : `NVLink ${links.map(({ link }) => link).join(", ")}`;
     },
+    hasUnfamiliarState: (uuid) => (current.get(uuid) ?? []).some((link) => link.isUnfamiliar),
     measures: (labels) => {
       const links = current.get(labels.uuid) ?? [];
       const counted = nvlinkErrorMeasures(errors.get(labels.uuid) ?? new Map(), labels, errorsTakenAt);
       if (links.length === 0) return counted;
-      const total = links.reduce((sum, { bytesPerSecond }) => sum + bytesPerSecond, 0);
+      const total = links.some(({ active }) => active === null)
+        ? null
+        : links.reduce((sum, { bytesPerSecond }) => sum + bytesPerSecond, 0);
       return [
         ...links.map(({ link, active }) => ({
           name: "gpu_nvlink_active",

@@ -1,7 +1,7 @@
 // core: pure
 import { descend } from "./smi-document.ts";
 import type { SmiElement } from "./smi-elements.ts";
-import { type Absence, absent, isErrorText, isFailedRead } from "./smi-value.ts";
+import { type Absence, absent, isErrorText, isFailedRead, isNvmlError } from "./smi-value.ts";
 
 /** One cell that says whether a GPU is safe and fast. */
 interface SafetyValue {
@@ -50,18 +50,34 @@ const parts: readonly Part[] = [
   { element: "uuid", name: "UUID" },
 ];
 
-/** Lists of addresses, which are empty where there are none. */
-const lists: ReadonlySet<string> = new Set(["retired_pagelist"]);
+/** The elements within those parts whose meaning is known. Each driver release adds others. */
+const knownElements = [
+  "gpu_temp|gpu_temp_tlimit|gpu_temp_(?:max|slow|max_gpu|max_mem)(?:_tlimit)?_threshold|memory_temp",
+  "total|reserved|used|free|(?:gpu|memory|encoder|decoder)_util",
+  "(?:current|pending)_(?:ecc|mig)|volatile|aggregate|(?:single|double)_bit",
+  "[sd]ram_(?:un)?correctable(?:_parity|_secded)?|sram_threshold_exceeded",
+  "(?:channel|tpc)_repair_pending|unrepairable_memory|retired_count|pending_(?:retirement|blacklist)",
+  "remapped_row_(?:corr|unc|pending|failure)|row_remapper_histogram(?:_(?:max|high|partial|low|none))?",
+  "clocks_(?:event|throttle)_reason_(?:gpu_idle|sw_power_cap|sync_boost|(?:applications|display)_clocks_setting)",
+  "clocks_(?:event|throttle)_reason_(?:hw|hw_thermal|hw_power_brake|sw_thermal)_slowdown",
+  "(?:graphics|sm|mem|video)_clock|power_state|(?:average_|instant_)?power_draw",
+  "(?:current_|enforced_|default_|min_|max_)?power_limit|(?:max|current)_link_(?:gen|width)",
+  "reset_required|drain_and_reset_recommended",
+];
+const knownPlace = new RegExp(`/(?:${knownElements.join("|")})$|^fabric/(?:state|status|health/summary)$`);
 
-/** Every cell of a GPU that says whether it is safe and fast, whatever its driver calls it. */
+/** The cells that show whether a GPU is safe and fast. Other cells count only if they hold an NVML error. */
 export function safetyValues(gpu: SmiElement): SafetyValues {
   const values = new Map<string, SafetyValue>();
   const add = (element: SmiElement, place: string, part: Part): void => {
-    if (lists.has(element.name)) return;
-    if (element.children.length === 0)
-      values.set(place, { part: part.name, text: element.text, absence: absenceIn(element.text, part) });
+    const { text, children } = element;
+    if (children.length === 0) {
+      if (place === part.element || knownPlace.test(place))
+        values.set(place, { part: part.name, text, absence: absenceIn(text, part) });
+      else if (isNvmlError(text)) values.set(place, { part: part.name, text, absence: "unknown" });
+    }
     const isList = element.name === "mig_devices";
-    element.children.forEach((child, index) => {
+    children.forEach((child, index) => {
       add(child, `${place}/${isList ? index : child.name}`, part);
     });
   };

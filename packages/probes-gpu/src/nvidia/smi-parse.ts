@@ -208,13 +208,15 @@ function anyTrue(cells: readonly Cell<boolean>[]): Cell<boolean> {
   return cells.find((cell) => cell.value === true) ?? cells.find(isUnreadable) ?? firstKnown(cells);
 }
 
+const noRecovery = /^(?:none|no(?: recovery)? action|not (?:required|needed))\b/i;
+
 function recoveryAction(text: string | null): string | null {
-  if (text === null || text === "" || /^none$/i.test(text)) return null;
+  if (text === null || text === "" || noRecovery.test(text)) return null;
   return absent(text).absence === "not_applicable" || isErrorText(text) ? null : text;
 }
 
 function tellsRecovery(text: string | null): boolean {
-  return text !== null && (/^none$/i.test(text) || recoveryAction(text) !== null);
+  return text !== null && (noRecovery.test(text) || recoveryAction(text) !== null);
 }
 
 /** Drivers 525 to 555 say in two flags what later ones say in `gpu_recovery_action`. */

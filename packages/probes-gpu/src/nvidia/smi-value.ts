@@ -27,7 +27,7 @@ const notApplicable: ReadonlySet<string> = new Set([
 
 /** What nvidia-smi writes in a cell of a GPU that no longer answers. */
 const lostText = /gpu is lost|fallen off the bus/i;
-const needsResetText = /(gpu )?requires reset|reset required/i;
+const needsResetText = /gpu requires reset|^\[?(?:requires reset|(?:gpu )?reset required)\b[.\]]?$/im;
 
 export type CellFault = "lost" | "requires_reset";
 
@@ -55,6 +55,14 @@ const impossibleNumber = /^(?:-[\d.]+(?: (?:[KMG]iB|%|us))?$|-?\d{5,}(?:\.\d+)? 
 export function isFailedRead(text: string): boolean {
   if (!/\w/.test(text) || isErrorText(text) || cellFault(text) !== null) return true;
   return nvmlError.test(text) || impossibleNumber.test(text);
+}
+
+const exactError =
+  /^\[?(?:err!|(?:unknown |internal )?error|insufficient (?:permissions|memory|resources|size|external power)|corrupted inforom|timeout|invalid argument|uninitialized|driver not loaded)\]?$/i;
+
+/** Whether the whole text is an NVML error. In an element of unknown meaning, any other text can be a value. */
+export function isNvmlError(text: string): boolean {
+  return exactError.test(text);
 }
 
 /** Whether the driver reported a value that this version cannot parse. A number outside its range is an error instead. */
@@ -95,7 +103,7 @@ const factors: Readonly<Record<string, number>> = {
 
 /** A number in one of `units`, in its base unit; another unit, blanks or letters are no value. */
 export function quantity(text: string | null, units: readonly string[]): Cell<number> {
-  const match = /^(-?\d+(?:\.\d+)?) ?([A-Za-z%/()]*)$/.exec(text?.trim() ?? "");
+  const match = /^(-?\d+(?:\.\d+)?) ?°?([A-Za-z%/()]*)$/.exec(text?.trim() ?? "");
   const number = parseDecimal(match?.[1]);
   const unit = match?.[2];
   if (number === null || unit === undefined || !units.includes(unit)) return absent(text);
@@ -114,10 +122,10 @@ export function quantityWithin(
   return { value: null, absence: "unknown", text, isOutOfRange: true };
 }
 
-const yes: ReadonlySet<string> = new Set(["yes", "active", "enabled"]);
-const no: ReadonlySet<string> = new Set(["no", "not active", "disabled"]);
+const yes: ReadonlySet<string> = new Set(["yes", "true", "active", "enabled"]);
+const no: ReadonlySet<string> = new Set(["no", "false", "not active", "disabled"]);
 
-/** Yes or no, as nvidia-smi writes it (also Active, Enabled and their opposites). */
+/** Yes or no, as nvidia-smi writes it (also True, Active, Enabled and their opposites). */
 export function flag(text: string | null): Cell<boolean> {
   const lower = text?.trim().toLowerCase() ?? "";
   if (yes.has(lower)) return { value: true };
