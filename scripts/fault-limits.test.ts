@@ -17,6 +17,7 @@ import {
 } from "../packages/orchestrator/src/node-health.ts";
 import { leaderStaleSeconds } from "../packages/overview/src/memory/last-decision.ts";
 import { bootSeconds } from "../packages/probe-kit/src/boot-grace.ts";
+import { recurrence } from "../packages/probe-kit/src/counter-history.ts";
 import { minAlike } from "../packages/probe-kit/src/parts/known-parts.ts";
 import { warmMarginCelsius } from "../packages/probes-gpu/src/nvidia/gpu-heat.ts";
 import { ownMemoryBytes } from "../packages/probes-gpu/src/nvidia/gpu-memory.ts";
@@ -82,6 +83,7 @@ const logRule = (name: string): { readonly needed: number; readonly windowSecond
   windowSeconds: Number.NaN,
   ...[...machineCheckRules, ...networkCardRules, ...pcieRules].find((rule) => rule.name === name),
 });
+const recurring = [recurrence.events, recurrence.windowSeconds, recurrence.quietSeconds];
 const { looks = 1, lookAgainSeconds = 0 } = faultCatalog.gpu_odd;
 
 /** The limits in the code, in the order in which the catalogue names them. A plain number is one that no constant holds. */
@@ -89,6 +91,7 @@ const limits: Partial<Record<FaultKind, readonly number[]>> = {
   gpu_overheating: [warmMarginCelsius],
   gpu_slowed: [0.33],
   gpu_odd: [(looks - 1) * lookAgainSeconds],
+  nvlink_errors: recurring,
   nvlink_down: [leastOnBoard],
   gpu_memory_held: [ownMemoryBytes],
   gpu_fails_programs: [neededPrograms, weekSeconds],
@@ -106,8 +109,22 @@ const limits: Partial<Record<FaultKind, readonly number[]>> = {
   network_mount_down: [silentSeconds, alertAfterSeconds.critical],
   port_down: [minAlike],
   port_slow: [1],
-  port_errors: [bad.errorRatio, bad.errors, bad.dropRatio, bad.drops, leastReceived, 1, manyErrors],
-  port_flapping: [flapping.drops, flapping.withinSeconds, logRule("link_down").windowSeconds],
+  port_errors: [
+    bad.errorRatio,
+    bad.errors,
+    bad.dropRatio,
+    bad.drops,
+    leastReceived,
+    1,
+    manyErrors,
+    ...recurring,
+  ],
+  port_flapping: [
+    flapping.drops,
+    flapping.withinSeconds,
+    logRule("link_down").windowSeconds,
+    recurrence.windowSeconds,
+  ],
   connections_low: [scarce, nearlyNone],
   open_files_low: [scarce, nearlyNone],
   card_unusable: [bootSeconds, leastFabricCards],

@@ -219,7 +219,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Port errors: {{ $labels.interface }} on {{ $labels.node }}"
-          description: "Since the previous check, more than 0.1% of a port's packets (at least 10) had errors, or more than 5% (at least 100) were dropped. Receive drops are evaluated from 10,000 packets. For InfiniBand, the threshold is 1 link-down, link recovery or link integrity event, or 100 other errors. Sustained growth in mlx5 or EFA RDMA transport error counters also raises this fault; in that case the cause may be a peer or a switch. Remediation: Check the cable, transceiver and switch port (ethtool -S, mlxlink)."
+          description: "Since the previous check, more than 0.1% of a port's packets (at least 10) had errors, or more than 5% (at least 100) were dropped. Receive drops are evaluated from 10,000 packets. For InfiniBand, the threshold is 1 link-down, link recovery or link integrity event, or 100 other errors. Errors that recur 3 times within 6 hours keep the fault open until there are none for 3 hours. Sustained growth in mlx5 or EFA RDMA transport error counters also raises this fault; in that case the cause may be a peer or a switch. Remediation: Check the cable, transceiver and switch port (ethtool -S, mlxlink)."
           runbook_url: http://ringrift:8790/runbooks/port_errors
       - alert: PortHung
         expr: 'sum without (kind) (max without (job, instance) (increase(ringrift_kernel_log_faults_total{kind=~"port_hung"}[15m]))) > 0'
@@ -235,7 +235,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Port flapping: {{ $labels.node }}"
-          description: "A network link went down 3 times, within 1 hour for InfiniBand or at most 10 minutes apart for other links. The severity is critical while a flapping InfiniBand port is down. Remediation: Check the cable, transceiver and switch port (ethtool, mlxlink)."
+          description: "A network link went down 3 times, within 1 hour for InfiniBand or at most 10 minutes apart for other links, or on separate occasions within 6 hours. The severity is critical while a flapping InfiniBand port is down. Remediation: Check the cable, transceiver and switch port (ethtool, mlxlink)."
           runbook_url: http://ringrift:8790/runbooks/port_flapping
       - alert: ConnectionsLow
         expr: "max without (job, instance) (ringrift_conntrack_entries) / max without (job, instance) (ringrift_conntrack_entries_limit) > 0.8"

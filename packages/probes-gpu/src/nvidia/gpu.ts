@@ -15,7 +15,7 @@ import { heatFaults } from "./gpu-heat.ts";
 import { memoryFaults, withRepairsJoined } from "./gpu-memory-faults.ts";
 import { isSuperchip, isWithoutValues } from "./gpu-model.ts";
 import { clockFaults, linkSpeedFaults, loweredPowerLimit, missingLanes, powerFaults } from "./gpu-speed.ts";
-import { noActiveLink } from "./nvlink.ts";
+import { type NvlinkErrors, noActiveLink } from "./nvlink.ts";
 import { deviceRights } from "./smi-failure.ts";
 import { type Cell, isUnfamiliar } from "./smi-value.ts";
 
@@ -24,7 +24,7 @@ interface NvlinkFindings {
   /** Links that went down or failed to recover. */
   readonly fault: string | null;
   /** Errors that grow. */
-  readonly errors: string | null;
+  readonly errors: NvlinkErrors | null;
   /** Links whose state could not be read. */
   readonly unread: string | null;
   readonly isUnfamiliar?: boolean;
@@ -123,8 +123,8 @@ function nvlinkFaults({ fault, errors, unread }: NvlinkFindings, { subject, name
     faults.push(withWholeText(createFault("nvlink_down", subject, summary, more), summary));
   }
   if (errors !== null) {
-    const summary = `${name} has recurring NVLink errors`;
-    faults.push(createFault("nvlink_errors", subject, summary, { evidence: errors }));
+    const summary = `${name} has recurring errors on ${errors.links}`;
+    faults.push(createFault("nvlink_errors", subject, summary, { evidence: errors.evidence }));
   }
   if (unread !== null) {
     const action = "Run `nvidia-smi nvlink -s` on the node.";

@@ -2,7 +2,7 @@ import { createHostParts } from "@ringrift/probe-kit";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { createNvlinkWatch } from "./nvlink.ts";
-import { grownErrors, nvlinkErrorMeasures, parseNvlinkErrors } from "./nvlink-errors.ts";
+import { findingsText, grownErrors, nvlinkErrorMeasures, parseNvlinkErrors } from "./nvlink-errors.ts";
 
 const uuid = "GPU-00000000-0000-0000-0000-000000000000";
 const labels = { gpu: "0", uuid };
@@ -65,11 +65,11 @@ describe("NVLink errors", () => {
   it("grow between two answers; a counter that went back was reset", () => {
     const at = (text: string) => parseNvlinkErrors(head + text).get(uuid) ?? new Map();
     const all = () => true;
-    expect(grownErrors(at(hopper(0, 0, 0)), at(hopper(2, 0, 0)), all)).toBe(
+    expect(findingsText(grownErrors(at(hopper(0, 0, 0)), at(hopper(2, 0, 0)), all))).toBe(
       "NVLink 0: 2 replay, NVLink 1: 2 replay",
     );
-    expect(grownErrors(at(hopper(5, 0, 0)), at(hopper(0, 0, 0)), all)).toBeNull();
-    expect(grownErrors(at(""), at(hopper(5, 0, 0)), all)).toBeNull();
+    expect(grownErrors(at(hopper(5, 0, 0)), at(hopper(0, 0, 0)), all)).toEqual([]);
+    expect(grownErrors(at(""), at(hopper(5, 0, 0)), all)).toEqual([]);
   });
 
   it("are a fault when a link failed to recover since the answer before", () => {
@@ -89,7 +89,7 @@ describe("NVLink errors", () => {
     const watch = createNvlinkWatch(createHostParts());
     const found = [0, 2, 2, 5, 9, 9].map((replays, at) => {
       watch.takeErrors(head + hopper(replays, 0, 0), at);
-      return [watch.awaitsErrors, watch.errors(uuid)];
+      return [watch.awaitsErrors, watch.errors(uuid)?.evidence ?? null];
     });
     expect(found).toEqual([
       [false, null],
@@ -99,6 +99,33 @@ describe("NVLink errors", () => {
       [false, "NVLink 0: 4 replay, NVLink 1: 4 replay"],
       [false, null],
     ]);
+  });
+
+  /** A day of samples. Link 14 gains `step` every 30 minutes for 4 hours, and some samples fail. */
+  function day(counter: string, step: number) {
+    const watch = createNvlinkWatch(createHostParts());
+    return Array.from({ length: 288 }, (_, sample) => {
+      const count = 505 + step * Math.min(8, Math.floor(sample / 6));
+      if (sample % 6 === 1) watch.lose();
+      else if (sample % 6 === 3) watch.takeErrors(null, sample * 300);
+      else watch.takeErrors(`${head}Link 2: ${counter}: 9\nLink 14: ${counter}: ${count}`, sample * 300);
+      return watch.errors(uuid);
+    });
+  }
+
+  it.each([
+    ["Recovery Errors", 1, "3 recoveries"],
+    ["Link recovery successful events", 1, "3 recoveries"],
+    ["Link recovery failed events", 1, "3 failed recoveries"],
+    ["CRC Errors", 200, "600 crc errors"],
+  ])("name a link steadily while %s grow twice an hour", (counter, step, text) => {
+    const found = day(counter, step);
+    expect(found[18]).toEqual({ links: "NVLink 14", evidence: `NVLink 14: ${text} in 6 hours` });
+    expect(found.map((errors) => Number(errors !== null)).join("")).toMatch(/^0{18}1{66}0+$/);
+  });
+
+  it("ignore occasional bit errors and recurring discards", () => {
+    expect([...day("CRC Errors", 5), ...day("Tx discards", 500)].filter(Boolean)).toEqual([]);
   });
 
   it("are no fault where the links are well and the other end drops data", () => {

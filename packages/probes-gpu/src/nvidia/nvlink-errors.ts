@@ -74,9 +74,7 @@ export function nvlinkErrorMeasures(
   observedAt: number,
 ): Measure[] {
   const sums = new Map<NvlinkErrorKind, number>();
-  for (const counters of links.values())
-    for (const [kind, count] of Object.entries(counters) as [NvlinkErrorKind, number][])
-      sums.set(kind, (sums.get(kind) ?? 0) + count);
+  for (const { kind, count } of countersOf(links)) sums.set(kind, (sums.get(kind) ?? 0) + count);
   return [...sums].map(([kind, value]) => ({
     name: "gpu_nvlink_errors_total",
     labels: { ...labels, kind },
@@ -85,22 +83,35 @@ export function nvlinkErrorMeasures(
   }));
 }
 
-/**
- * What grew between two answers, for people; null without growth. A counter that went back was
- * reset, and is left out.
- */
+/** The errors of one kind on one link. */
+export interface LinkFinding {
+  readonly link: number;
+  readonly text: string;
+}
+
+/** The counters that grew between two samples. A counter that decreased was reset, and is omitted. */
 export function grownErrors(
   before: LinkErrors,
   after: LinkErrors,
   isMeant: (kind: NvlinkErrorKind) => boolean,
-): string | null {
-  const grown: string[] = [];
-  for (const [link, counters] of after)
-    for (const [kind, count] of Object.entries(counters) as [NvlinkErrorKind, number][]) {
-      const more = count - (before.get(link)?.[kind] ?? count);
-      if (more > 0 && isMeant(kind)) grown.push(`NVLink ${link}: ${more} ${kind.replaceAll("_", " ")}`);
-    }
-  return grown.length === 0 ? null : grown.slice(0, maxListed).join(", ");
+): LinkFinding[] {
+  return countersOf(after).flatMap(({ link, kind, count }) => {
+    const more = count - (before.get(link)?.[kind] ?? count);
+    return more > 0 && isMeant(kind) ? { link, text: `${more} ${kind.replaceAll("_", " ")}` } : [];
+  });
+}
+
+export function countersOf(links: LinkErrors): { link: number; kind: NvlinkErrorKind; count: number }[] {
+  return [...links].flatMap(([link, counters]) =>
+    Object.entries(counters).map(([kind, count]) => ({ link, kind: kind as NvlinkErrorKind, count })),
+  );
 }
 
 const maxListed = 8;
+
+export function findingsText(findings: readonly LinkFinding[]): string {
+  return findings
+    .slice(0, maxListed)
+    .map(({ link, text }) => `NVLink ${link}: ${text}`)
+    .join(", ");
+}

@@ -4,12 +4,15 @@ import type { HostParts } from "@ringrift/probe-kit";
 import type { Measure, Part, ShortPart } from "@ringrift/probe-kit/internal";
 import { isModule } from "./gpu-model.ts";
 import {
+  findingsText,
   grownErrors,
   isDamage,
   type LinkErrors,
+  type LinkFinding,
   nvlinkErrorMeasures,
   parseNvlinkErrors,
 } from "./nvlink-errors.ts";
+import { NvlinkHistory } from "./nvlink-history.ts";
 import { absent, isFailedRead } from "./smi-value.ts";
 
 interface Nvlink {
@@ -99,6 +102,21 @@ function deadBoard(output: string): readonly string[] {
   return isDead && countModules(output) >= leastOnBoard ? gpus.map(([uuid]) => uuid) : [];
 }
 
+export interface NvlinkErrors {
+  /** For example, "NVLink 14" or "18 NVLinks". */
+  readonly links: string;
+  readonly evidence: string;
+}
+
+function describeErrors(findings: readonly LinkFinding[]): NvlinkErrors | null {
+  const links = [...new Set(findings.map(({ link }) => link))].sort((a, b) => a - b);
+  if (links.length === 0) return null;
+  return {
+    links: links.length > mostNamed ? `${links.length} NVLinks` : `NVLink ${links.join(", ")}`,
+    evidence: findingsText(findings),
+  };
+}
+
 /** What is known of the NVLinks of a host's GPUs. */
 export interface NvlinkWatch {
   /** @param busIdOf Where the GPU with a UUID sits, so that the links of a GPU that was replaced are found again. */
@@ -114,8 +132,8 @@ export interface NvlinkWatch {
    * the answer before; null when there are none, or it is not known.
    */
   fault(uuid: string): string | null;
-  /** Errors of a GPU's links that grew in two answers in a row; null for none. Single ones are ordinary. */
-  errors(uuid: string): string | null;
+  /** Errors that recur over hours, or grew in 2 consecutive samples; null for none. */
+  errors(uuid: string): NvlinkErrors | null;
   /** Bytes a second of the slowest active link of a GPU; null without one. */
   readonly slowest: (uuid: string) => number | null;
   /** Whether errors grew for the first time, so that only the next answer says whether they go on. */
@@ -134,6 +152,7 @@ export function createNvlinkWatch(parts: HostParts): NvlinkWatch {
   let errors: ReadonlyMap<string, LinkErrors> = new Map();
   let errorsBefore: ReadonlyMap<string, LinkErrors> = new Map();
   let errorsTakenAt = 0;
+  const history = new NvlinkHistory();
   const lostLinks = (uuid: string): string | null => {
     const ofGpu = down.filter(({ part }) => part.id.startsWith(`${uuid}/`));
     if (ofGpu.length === 0) {
@@ -154,15 +173,18 @@ export function createNvlinkWatch(parts: HostParts): NvlinkWatch {
   const failedLinks = (uuid: string): string | null => {
     const [before, after] = [errorsBefore.get(uuid), errors.get(uuid)];
     if (before === undefined || after === undefined) return null;
-    return grownErrors(before, after, (kind) => kind === "recovery_failed");
+    return findingsText(grownErrors(before, after, (kind) => kind === "recovery_failed")) || null;
   };
   /** GPUs whose errors grew, with how many answers in a row showed that. */
-  let growing: ReadonlyMap<string, { readonly text: string; readonly times: number }> = new Map();
+  let growing: ReadonlyMap<string, { readonly findings: readonly LinkFinding[]; readonly times: number }> =
+    new Map();
   const countGrowth = (): void => {
     growing = new Map(
       [...errors].flatMap(([uuid, links]) => {
-        const text = grownErrors(errorsBefore.get(uuid) ?? new Map(), links, isDamage);
-        return text === null ? [] : [[uuid, { text, times: (growing.get(uuid)?.times ?? 0) + 1 }]];
+        const findings = grownErrors(errorsBefore.get(uuid) ?? new Map(), links, isDamage);
+        return findings.length === 0
+          ? []
+          : [[uuid, { findings, times: (growing.get(uuid)?.times ?? 0) + 1 }]];
       }),
     );
   };
@@ -194,6 +216,7 @@ export function createNvlinkWatch(parts: HostParts): NvlinkWatch {
       if (errors.size > 0) errorsBefore = errors;
       errors = output === null ? new Map() : parseNvlinkErrors(output);
       errorsTakenAt = observedAt;
+      history.observe(errors, observedAt);
       if (output !== null) countGrowth();
     },
     lose: () => {
@@ -201,6 +224,7 @@ export function createNvlinkWatch(parts: HostParts): NvlinkWatch {
       down = [];
       dead = [];
       isLost = true;
+      if (errors.size > 0) errorsBefore = errors;
       errors = new Map();
       growing = new Map();
     },
@@ -213,7 +237,10 @@ export function createNvlinkWatch(parts: HostParts): NvlinkWatch {
     },
     errors: (uuid) => {
       const grown = growing.get(uuid);
-      return grown === undefined || grown.times < 2 ? null : grown.text;
+      const sustained = grown === undefined || grown.times < 2 ? [] : grown.findings;
+      const recurring = history.findings(uuid);
+      const others = sustained.filter(({ link }) => !recurring.some((finding) => finding.link === link));
+      return describeErrors([...recurring, ...others]);
     },
     slowest: (uuid) => {
       const speeds = (current.get(uuid) ?? [])

@@ -184,6 +184,17 @@ describe("errors of a GPU", () => {
     expect(told(...counts(corrected, [2, 0], [2, 50_000], [2, 50_000]))).toEqual([]);
   });
 
+  it.each([
+    [corrected, "correctable ECC errors"],
+    ["pci/replay_counter", "PCIe replays"],
+  ])("in recurring bursts of %s stay a fault between them", (place, unit) => {
+    const samples = [0, 500, 1000, 1500].flatMap((count) =>
+      Array(20).fill({ gpus: gpus([[0, place, String(count)]], 2) }),
+    );
+    expect(told(...samples.slice(0, 60))).toEqual([]);
+    expect(told(...samples)).toEqual([`GPU 0 had 3 bursts of ${unit} in 6 hours`]);
+  });
+
   it("that all GPUs have count only where they are very many", () => {
     expect(told(...counts("pci/replay_counter", [null, 0], [null, 4999]))).toEqual([]);
     expect(told(...counts("pci/replay_counter", [null, 0], [null, 5000]))).toHaveLength(8);

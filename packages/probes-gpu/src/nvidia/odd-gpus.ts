@@ -1,6 +1,6 @@
 // core: pure
 
-import { nameGpu } from "@ringrift/probe-kit/internal";
+import { CounterHistory, nameGpu } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault, type NodeJob } from "@ringrift/protocol";
 import { alikeGpus } from "./alike-gpus.ts";
 import type { GpuFacts } from "./gpu-facts.ts";
@@ -53,6 +53,7 @@ interface CountedErrors {
 /** @returns A function that takes the looks of a host in their order. */
 export function createOddGpus(): (look: GpuLook) => OddGpus {
   let counted: readonly CountedErrors[] = [];
+  const history = new CounterHistory();
   let underLoad = new Map<string, { readonly faults: readonly Fault[]; readonly at: number }>();
   return (look) => {
     const { gpus, now } = look;
@@ -69,7 +70,7 @@ export function createOddGpus(): (look: GpuLook) => OddGpus {
       const last = canCompare ? { faults: speedFaults(gpu, mates), at: now } : before.get(gpu.uuid);
       if (last !== undefined && now - last.at <= pauseSeconds) underLoad.set(gpu.uuid, last);
       return [
-        ...errorFaults(gpu, alike, first, latest),
+        ...errorFaults(gpu, alike, first, latest, history),
         ...(underLoad.get(gpu.uuid)?.faults ?? []),
         ...nvlinkFaults(gpu, alike, look),
       ];
@@ -123,12 +124,10 @@ function errorFaults(
   alike: readonly GpuFacts[],
   first: CountedErrors,
   latest: CountedErrors,
+  history: CounterHistory,
 ): Fault[] {
   const seconds = Math.max(1, Math.round(latest.at - first.at));
-  const texts = {
-    memory: (count: string) => `had ${count} correctable ECC errors`,
-    pcie: (count: string) => `had ${count} PCIe replays`,
-  };
+  const units = { memory: "correctable ECC errors", pcie: "PCIe replays" };
   return (["memory", "pcie"] as const).flatMap((kind) => {
     const grown = ({ uuid }: GpuFacts): number | null => {
       const [from = null, to = null] = [first, latest].map(({ byUuid }) => byUuid.get(uuid)?.[kind]);
@@ -137,9 +136,13 @@ function errorFaults(
     const own = grown(gpu) ?? 0;
     const middle = middleOf(alike.map(grown));
     const least = leastErrors[kind] * Math.max(1, seconds / 30);
-    if (own < least || (own < (middle ?? 0) * 10 && own < least * 100)) return [];
+    const isExcessive = own >= least && (own >= (middle ?? 0) * 10 || own >= least * 100);
+    const key = `${gpu.uuid}/${kind}`;
+    if (grown(gpu) !== null) history.observeBurst(key, isExcessive, latest.at);
+    const bursts = history.recurring(key, `bursts of ${units[kind]}`, latest.at);
+    if (!isExcessive) return bursts === null ? [] : [odd(gpu, kind, `had ${bursts}`)];
     const others = middle === null ? "" : ` (peers: ${figure(middle)})`;
-    return [odd(gpu, kind, `${texts[kind](figure(own))} in ${seconds} s${others}`)];
+    return [odd(gpu, kind, `had ${figure(own)} ${units[kind]} in ${seconds} s${others}`)];
   });
 }
 

@@ -4,6 +4,7 @@ import type { HostParts } from "@ringrift/probe-kit";
 import {
   type Check,
   type Clock,
+  CounterHistory,
   type Host,
   type Part,
   reading,
@@ -17,10 +18,11 @@ import { hasBondedRdma } from "../parts/ethernet.ts";
 import type { ReadSlots } from "../parts/pci-cards.ts";
 import { replacedPorts } from "../parts/replaced-ports.ts";
 import { bridgesOf } from "./fabric-manager.ts";
-import { countDrops, flappingPorts, type LinkDrops } from "./flapping-ports.ts";
+import { flappingPorts } from "./flapping-ports.ts";
 import { type InfinibandPort, isMeantToWork, judgeInfiniband, partOfPort } from "./infiniband.ts";
 import { createSpareFinder, readPorts, withFreshAdapters } from "./infiniband-ports.ts";
 import { knownPorts, updatePorts } from "./known-ports.ts";
+import { observePorts, recurringPortErrors } from "./port-history.ts";
 import { isPassing } from "./rdma-devices.ts";
 import { awaitsSamples, nextTrends, type TransportTrends, transportFaults } from "./transport-errors.ts";
 import { transportLimits } from "./transport-limits.ts";
@@ -107,7 +109,7 @@ export const infinibandCheck: Check<InfinibandNeeds> = {
 
 function start({ sysRoot, parts, nowSeconds, readSlots }: InfinibandNeeds): Started {
   let before: readonly InfinibandPort[] = [];
-  let drops: LinkDrops = new Map();
+  const history = new CounterHistory();
   let trends: TransportTrends = new Map();
   const deviceOf = ({ id }: Part): string => join(sysRoot, "class/infiniband", dirname(id));
   const isSpare = createSpareFinder(sysRoot, parts, nowSeconds);
@@ -127,8 +129,9 @@ function start({ sysRoot, parts, nowSeconds, readSlots }: InfinibandNeeds): Star
         (port) => !isAway(sysRoot, slots, port) && isMeantToWork(port, ports),
       );
       const ofCards = slots?.isKnown ? checkRdmaCards(slots, parts) : [];
-      drops = countDrops(drops, ports, before, nowSeconds());
-      const flapping = flappingPorts(drops, ports, short);
+      observePorts(history, ports, nowSeconds());
+      const flapping = flappingPorts(history, ports, short, nowSeconds());
+      const steady = ports.filter(({ name, state }) => state !== "DOWN" && !flapping.names.has(name));
       const judgement = judgeInfiniband(
         ports,
         short.filter(({ part, now }) => now !== 0 || !flapping.names.has(part.id)),
@@ -140,7 +143,13 @@ function start({ sysRoot, parts, nowSeconds, readSlots }: InfinibandNeeds): Star
       // Links come up one by one during boot.
       const uplinks =
         slots?.isBooting === false ? uplinkFaults(await readUplinks(sysRoot, slots, signal), parts) : [];
-      const faults = [...judgement.faults, ...flapping.faults, ...uplinks, ...transportFaults(trends, ports)];
+      const faults = [
+        ...recurringPortErrors(history, steady, nowSeconds()),
+        ...judgement.faults,
+        ...flapping.faults,
+        ...uplinks,
+        ...transportFaults(trends, ports),
+      ];
       const isBooting = slots?.isBooting === true;
       const isOfUplink = ({ kind, subject }: Fault): boolean =>
         kind === "port_down" && subject.startsWith("card:");

@@ -3,6 +3,7 @@ import { isPresent } from "@ringrift/files/internal";
 import {
   badInput,
   type Check,
+  CounterHistory,
   fieldsOf,
   type Host,
   type Judgement,
@@ -15,6 +16,7 @@ import {
   type Started,
 } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
+import { createCarrierWatch } from "./carrier-watch.ts";
 import { sampler } from "./sample.ts";
 
 const directions = ["receive", "transmit"] as const;
@@ -79,7 +81,12 @@ function trafficBetween(before: Traffic, after: Traffic): Traffic | null {
 }
 
 /** Judges errors and drops since the last run. Totals since boot say nothing about now. */
-export function judgeNetwork(before: NetworkSample, after: NetworkSample): Judgement {
+export function judgeNetwork(
+  before: NetworkSample,
+  after: NetworkSample,
+  history: CounterHistory = new CounterHistory(),
+  atSeconds = 0,
+): Judgement {
   const names = [...after.interfaces.keys()].filter(
     (name) => name !== "lo" && (after.physical === null || after.physical.has(name)),
   );
@@ -100,6 +107,7 @@ export function judgeNetwork(before: NetworkSample, after: NetworkSample): Judge
       if (now === undefined) continue;
       measures.push(...measuresOf(name, direction, now));
       const delta = then === undefined ? null : trafficBetween(then, now);
+      faults.push(...recurringErrors(history, { name, direction, delta }, atSeconds));
       if (delta === null) unmeasured.push(`${name} ${direction}`);
       else faults.push(...faultsOf(name, direction, delta));
     }
@@ -116,11 +124,26 @@ export function judgeNetwork(before: NetworkSample, after: NetworkSample): Judge
   return { ...rest, reason: `${interfaces} with no new errors` };
 }
 
+function hasManyErrors({ errors, packets }: Traffic): boolean {
+  return errors >= bad.errors && errors > bad.errorRatio * packets;
+}
+
+/** Bursts of drops are not tracked, because congestion causes them. */
+function recurringErrors(
+  history: CounterHistory,
+  { name, direction, delta }: { name: string; direction: string; delta: Traffic | null },
+  now: number,
+): Fault[] {
+  const key = `${name}/${direction}`;
+  if (delta !== null) history.observeBurst(key, hasManyErrors(delta), now);
+  const bursts = history.recurring(key, `bursts of ${direction} errors`, now);
+  return bursts === null ? [] : [createFault("port_errors", `port:${name}`, `${name} had ${bursts}`)];
+}
+
 function faultsOf(name: string, direction: (typeof directions)[number], delta: Traffic): Fault[] {
   const { packets, errors, drops } = delta;
   const summaries: string[] = [];
-  if (errors >= bad.errors && errors > bad.errorRatio * packets)
-    summaries.push(`${name} had ${errors} ${direction} errors in ${packets} packets`);
+  if (hasManyErrors(delta)) summaries.push(`${name} had ${errors} ${direction} errors in ${packets} packets`);
   const isBusy = direction === "transmit" || packets + drops >= leastReceived;
   if (isBusy && drops >= bad.drops && drops > bad.dropRatio * packets)
     summaries.push(`${name} dropped ${drops} of ${packets} packets (${direction})`);
@@ -148,14 +171,16 @@ async function readPhysical(sysRoot: string, signal: AbortSignal): Promise<Reado
   return physical;
 }
 
-export const networkCheck: Check<Pick<Host, "procRoot" | "sysRoot" | "hostRoot">> = {
+type NetworkNeeds = Pick<Host, "procRoot" | "sysRoot" | "hostRoot" | "nowSeconds">;
+
+export const networkCheck: Check<NetworkNeeds> = {
   name: "network",
   title: "Network",
-  reads: "/proc/net/dev (2 samples) and /sys/class/net: new errors and drops per interface",
+  reads: "/proc/net/dev (2 samples) and /sys/class/net: new errors, drops and carrier changes per interface",
   intervalSeconds: 30,
   timeoutSeconds: 5,
-  cost: "under 0.1 ms",
-  faults: ["port_errors"],
+  cost: "under 0.1 ms per interface",
+  faults: ["port_errors", "port_flapping"],
   readings: [
     reading("network_bytes_total", "bytes transferred since the interface came up", "interface", "direction"),
     reading(
@@ -170,8 +195,10 @@ export const networkCheck: Check<Pick<Host, "procRoot" | "sysRoot" | "hostRoot">
   start,
 };
 
-function start(places: Pick<Host, "procRoot" | "sysRoot" | "hostRoot">): Started {
-  const { procRoot, sysRoot } = places;
+function start(places: NetworkNeeds): Started {
+  const { procRoot, sysRoot, nowSeconds } = places;
+  const history = new CounterHistory();
+  const findFlapping = createCarrierWatch(sysRoot);
   let names = "";
   let physical: ReadonlySet<string> | null = null;
   const read = sampler<NetworkSample>(async (signal) => {
@@ -186,7 +213,9 @@ function start(places: Pick<Host, "procRoot" | "sysRoot" | "hostRoot">): Started
   return {
     async check(signal) {
       const { before, after } = await read(signal);
-      return { judgement: judgeNetwork(before, after) };
+      const judgement = judgeNetwork(before, after, history, nowSeconds());
+      const flapping = await findFlapping([...(after.physical ?? [])], nowSeconds(), signal);
+      return { judgement: { ...judgement, faults: [...judgement.faults, ...flapping] } };
     },
   };
 }

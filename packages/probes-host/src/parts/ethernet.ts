@@ -19,7 +19,7 @@ const maxRateAge = 10;
 /** The size of a port that is up and does not tell its rate, as in virtual machines. */
 export const unknownRate = 1;
 
-interface PortPlace {
+export interface PortPlace {
   readonly name: string;
   readonly place: string;
   /** The check of InfiniBand and RoCE looks at it, unless it is in a bond. */
@@ -89,7 +89,7 @@ export function createEthernetReader(sysRoot: string): (signal: AbortSignal) => 
  * Where the port sits; null for what is no Ethernet port of this host: bridges and container ends, ports that are lent to virtual machines,
  * and wireless and USB adapters.
  */
-async function placeOf(root: string, name: string, signal: AbortSignal): Promise<PortPlace | null> {
+export async function placeOf(root: string, name: string, signal: AbortSignal): Promise<PortPlace | null> {
   const folder = join(root, name);
   const device = linkName(join(folder, "device")) ?? deviceOf(linkTarget(folder) ?? "");
   if (device === null || linkName(join(folder, "device/subsystem")) === "usb") return null;

@@ -126,7 +126,7 @@ export const gpuFaults = faultsOfPart({
     title: "GPU outlier",
     severity: "warning",
     meaning:
-      "The GPU has been an outlier among GPUs of the same model in the node for 5 minutes. It has lower clocks or power draw than peers running the same job, a slower link, or a high correctable error rate. A job runs at the speed of its slowest GPU.",
+      "The GPU has been an outlier among GPUs of the same model in the node for 5 minutes. It has lower clocks or power draw than peers running the same job, a slower link, or a high correctable error rate, either sustained or in recurring bursts. A job runs at the speed of its slowest GPU.",
     howToTell:
       "`nvidia-smi dmon -s puce` on the node shows power, utilization, clocks and errors for each GPU. `nvidia-smi nvlink -s` shows NVLink speeds.",
     action:
@@ -169,9 +169,10 @@ export const gpuFaults = faultsOfPart({
   },
   nvlink_errors: {
     severity: "warning",
-    meaning: "An NVLink has recurring transmission errors. The resulting retransmissions reduce bandwidth.",
+    meaning:
+      "An NVLink's error counters grew in consecutive samples, or it had 3 separate recoveries or error bursts within 6 hours. Retransmissions reduce bandwidth, and a link that keeps recovering may fail. Recurring errors clear after 3 hours without an event, or when the counters are reset.",
     howToTell:
-      "Run `nvidia-smi nvlink -e` on the node twice, 1 minute apart, and check whether the counters increase.",
+      "Run `nvidia-smi nvlink -e` on the node and compare the link's counters with those of the other links. Repeat after an hour to see whether they increase.",
     action:
       "Drain the node when convenient, then reset all its GPUs together. If the errors recur, have the GPU inspected.",
     drainAdvice: "drain",

@@ -33,7 +33,7 @@ export const networkFaults = faultsOfPart({
   port_errors: {
     severity: "warning",
     meaning:
-      "Since the previous check, more than 0.1% of a port's packets (at least 10) had errors, or more than 5% (at least 100) were dropped. Receive drops are evaluated from 10,000 packets. For InfiniBand, the threshold is 1 link-down, link recovery or link integrity event, or 100 other errors. Sustained growth in mlx5 or EFA RDMA transport error counters also raises this fault; in that case the cause may be a peer or a switch.",
+      "Since the previous check, more than 0.1% of a port's packets (at least 10) had errors, or more than 5% (at least 100) were dropped. Receive drops are evaluated from 10,000 packets. For InfiniBand, the threshold is 1 link-down, link recovery or link integrity event, or 100 other errors. Errors that recur 3 times within 6 hours keep the fault open until there are none for 3 hours. Sustained growth in mlx5 or EFA RDMA transport error counters also raises this fault; in that case the cause may be a peer or a switch.",
     howToTell:
       "On the node, run `ip -s link show PORT` (`perfquery` for InfiniBand, `rdma statistic show` for transport errors) twice and check whether the error counters increase.",
     action: "Check the cable, transceiver and switch port (ethtool -S, mlxlink).",
@@ -43,7 +43,7 @@ export const networkFaults = faultsOfPart({
   port_flapping: {
     severity: "warning",
     meaning:
-      "A network link went down 3 times, within 1 hour for InfiniBand or at most 10 minutes apart for other links. The severity is critical while a flapping InfiniBand port is down.",
+      "A network link went down 3 times, within 1 hour for InfiniBand or at most 10 minutes apart for other links, or on separate occasions within 6 hours. The severity is critical while a flapping InfiniBand port is down.",
     howToTell: "`dmesg -T | grep -i link` on the node shows repeated link state changes.",
     action: "Check the cable, transceiver and switch port (ethtool, mlxlink).",
     looks: 1,

@@ -1,0 +1,46 @@
+// core: pure
+import type { CounterHistory } from "@ringrift/probe-kit/internal";
+import { createFault, type Fault } from "@ringrift/protocol";
+import type { InfinibandPort } from "./infiniband.ts";
+import { type FaultCounter, shortName } from "./infiniband-counters.ts";
+import { fabricOf } from "./rdma-fabric.ts";
+
+/** Healthy links have occasional bit errors. This many within an hour count as much as one recovery. */
+const portErrorsPerEvent = 120;
+
+/** Transmit discards are omitted, because congestion causes them. */
+const errorCounters: readonly (readonly [counter: FaultCounter, unit: string, perEvent: number])[] = [
+  ["link_error_recovery", "link recoveries", 1],
+  ["local_link_integrity_errors", "link integrity errors", 1],
+  ["symbol_error", "symbol errors", portErrorsPerEvent],
+  ["port_rcv_errors", "receive errors", portErrorsPerEvent],
+];
+
+export function counterKey(port: string, counter: FaultCounter): string {
+  return `${port}/${counter}`;
+}
+
+export function observePorts(history: CounterHistory, ports: readonly InfinibandPort[], now: number): void {
+  for (const { name, faults } of ports.filter(({ isInternal }) => !isInternal)) {
+    history.observe(counterKey(name, "link_downed"), faults.link_downed, now);
+    for (const [counter, , perEvent] of errorCounters)
+      history.observe(counterKey(name, counter), faults[counter], now, perEvent);
+  }
+}
+
+/** The ports whose errors recur over hours. */
+export function recurringPortErrors(
+  history: CounterHistory,
+  ports: readonly InfinibandPort[],
+  now: number,
+): Fault[] {
+  return ports.flatMap((port) =>
+    errorCounters.flatMap(([counter, unit]) => {
+      const text = history.recurring(counterKey(port.name, counter), unit, now);
+      const name = shortName(port.name);
+      return text === null
+        ? []
+        : createFault("port_errors", `port:${name}`, `${fabricOf(port)} port ${name} had ${text}`);
+    }),
+  );
+}
