@@ -179,7 +179,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "File system corrupted: {{ $labels.node }}"
-          description: "The kernel detected file system corruption. The severity is warning if only pods use the drive. Remediation: Unmount the file system and run fsck. Check the drive (smartctl -a, nvme smart-log)."
+          description: "The kernel detected file system corruption. The severity is warning if only pods use the drive, and for Btrfs checksum errors. Remediation: Unmount the file system and run fsck. Check the drive (smartctl -a, nvme smart-log)."
           runbook_url: http://ringrift:8790/runbooks/filesystem_damaged
       - alert: DiskSlow
         expr: "max without (job, instance) (ringrift_disk_request_mean_seconds) > 0.5"

@@ -79,7 +79,7 @@ describe("errors of a disk", () => {
 
   it("leave the node's own file system critical, where the disk is gone", async () => {
     expect(await faultsOf([], "/scratch", ["EXT4-fs (sdb): shut down requested (2)"])).toEqual([
-      "critical filesystem_read_only disk:sdb",
+      "critical filesystem_read_only mount:/scratch",
     ]);
   });
 

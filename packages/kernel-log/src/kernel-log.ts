@@ -2,12 +2,19 @@ import { stat } from "node:fs/promises";
 import { join } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { isPresent } from "@ringrift/files/internal";
-import { readKernelFile } from "@ringrift/probe-kit/internal";
+import {
+  createSharedStorage,
+  readKernelFile,
+  readMountedDevices,
+  readMountTable,
+  type SharedStorage,
+} from "@ringrift/probe-kit/internal";
 import type { GpuRoster } from "@ringrift/probes-gpu/internal";
 import { errorText } from "@ringrift/protocol";
 import type { KernelLogEvidence } from "./core/judge-kernel-log.ts";
 import { createKernelFaults, type KernelFaults } from "./core/kernel-faults.ts";
 import type { KernelLogCursor } from "./core/kernel-memory.ts";
+import { mayConcernStorage, withStorageContext } from "./core/storage-context.ts";
 import type { DiskFacts } from "./core/volumes.ts";
 import { readDiskFacts } from "./disk-facts.ts";
 import { createFileSource } from "./file-source.ts";
@@ -27,6 +34,7 @@ export interface KernelLogOptions {
   /** Below which the host's files lie, with its log; `/` unless given. */
   readonly hostRoot?: string;
   readonly roster: GpuRoster;
+  readonly storage?: SharedStorage;
   readonly nowSeconds: () => number;
   /** The program that follows the journal; `journalctl` unless given. */
   readonly journalctl?: string;
@@ -72,6 +80,9 @@ export function createKernelLog(options: KernelLogOptions): KernelLog {
   let isFirstRead = true;
   let isDeferred = options.defersBacklog ?? false;
   const startedAt = nowSeconds();
+  const { fileSystems, lostDevices } = options.storage ?? createSharedStorage();
+  let appliedLoss = lostDevices.current;
+  fileSystems.refresh = () => poll().catch(() => {});
 
   async function loadMemory(): Promise<KernelLogMemory | null> {
     if (memoryFile === null) return null;
@@ -132,14 +143,37 @@ export function createKernelLog(options: KernelLogOptions): KernelLog {
     take(found.lines.slice(0, backlog));
     if (!isDeferred) faults.release();
     else if (isFirstRead) faults.defer(nowSeconds());
+    const isStale = isFirstRead || appliedLoss !== lostDevices.current;
     isFirstRead = false;
     take(found.lines.slice(backlog));
     faults.settle(nowSeconds());
+    fileSystems.current = faults.fileSystems();
+    if (mustSave || isStale) await addStorageContext(faults);
     linesRead += found.lines.length;
     linesLost += found.lost;
     // Saved before it is reported: a crash in between loses an error and does not repeat it.
     if (found.cursor !== null && !isMemoryUnreadable) await save(faults, found.cursor, mustSave);
     return { faults, problem: found.problem, from, linesRead, linesLost, memoryProblem };
+  }
+
+  async function addStorageContext(faults: KernelFaults): Promise<void> {
+    if (faults.hasHostFault(mayConcernStorage, nowSeconds())) {
+      await lostDevices.refresh?.();
+      const places = { procRoot: options.procRoot, hostRoot };
+      const table = await readMountTable(places, new AbortController().signal).catch(() => "");
+      const mounted = readMountedDevices(table, sysRoot);
+      if (faults.amendHostFaults((fault) => withStorageContext(fault, mounted, lostDevices.current)))
+        saved = { cursor: "", at: Number.NEGATIVE_INFINITY };
+    }
+    appliedLoss = lostDevices.current;
+  }
+
+  function poll(): Promise<KernelLogEvidence> {
+    polling ??= read().finally(() => {
+      polling = null;
+      if (closed) source?.close();
+    });
+    return polling;
   }
 
   async function save(faults: KernelFaults, cursor: KernelLogCursor, must: boolean): Promise<void> {
@@ -155,13 +189,7 @@ export function createKernelLog(options: KernelLogOptions): KernelLog {
 
   return {
     isWanted: options.log !== null,
-    poll: () => {
-      polling ??= read().finally(() => {
-        polling = null;
-        if (closed) source?.close();
-      });
-      return polling;
-    },
+    poll,
     get wasReadBefore() {
       return wasReadBefore;
     },

@@ -4,6 +4,7 @@ import { type HostTrees, hostTrees } from "./host-root.ts";
 import { createHostParts, type HostParts } from "./parts/host-parts.ts";
 import { recheckedProbe } from "./parts/rechecked-probe.ts";
 import type { Probe } from "./probe.ts";
+import { createSharedStorage, type SharedStorage } from "./storage/shared-storage.ts";
 import { systemSeconds } from "./system-clock.ts";
 
 /** The time-out that the checks' own numbers are made for. */
@@ -51,6 +52,7 @@ export interface Host extends HostTrees, Clock {
   readonly isSingleRun: boolean;
   readonly parts: HostParts;
   readonly coverage: Coverage;
+  readonly storage: SharedStorage;
 }
 
 export function createHost(options: HostOptions): Host {
@@ -70,6 +72,7 @@ export function createHost(options: HostOptions): Host {
     timeoutScale: (options.timeoutSeconds ?? standardTimeoutSeconds) / standardTimeoutSeconds,
     isSingleRun: options.isSingleRun ?? false,
     parts,
+    storage: createSharedStorage(),
     coverage: createCoverage(parts, options.allowsSetupNotes ?? false),
   };
 }

@@ -41,6 +41,25 @@ export { badInput } from "./probe-error.ts";
 export { type ProcessState, parseProcessState } from "./process-state.ts";
 export { createProgramRunner, type ProgramRun, type ProgramRunnerOptions } from "./program-run.ts";
 export {
+  isStacked,
+  listEntries,
+  type MountedDevice,
+  maxDeviceDepth,
+  readAttribute,
+  readMountedDevices,
+} from "./storage/block-devices.ts";
+export { type MountPlaces, mountsBelow, readMountTable, unescapePath } from "./storage/mount-table.ts";
+export {
+  asLostDriveNote,
+  createSharedStorage,
+  type FileSystemState,
+  fileSystemStates,
+  imageAdvice,
+  lostDriveAdvice,
+  podDriveAdvice,
+  type SharedStorage,
+} from "./storage/shared-storage.ts";
+export {
   claimantOf,
   claimDirectory,
   claimName,

@@ -1,11 +1,19 @@
 import type { OomKill } from "@ringrift/probe-kit/internal";
 import { endedFaults } from "./ending-line.ts";
-import { type HostFault, hostFault, hostFaultNames, ruleOf, suppressedLines } from "./host-fault.ts";
+import { createFileSystemStates, type FileSystemStates } from "./file-system-states.ts";
+import {
+  faultByRule,
+  type HostFault,
+  hostFault,
+  hostFaultNames,
+  ruleOf,
+  suppressedLines,
+} from "./host-fault.ts";
 import { createLineContext } from "./host-rules/line-context.ts";
 import type { KernelLine } from "./kernel-line.ts";
 import type { KeptFault, KernelMemory } from "./kernel-memory.ts";
 import { withOomKill } from "./oom-kills.ts";
-import { createOpenFaults } from "./open-faults.ts";
+import { createOpenFaults, type OpenFaults } from "./open-faults.ts";
 import { createPcieRecovery } from "./pcie-recovery.ts";
 import { createVolumes, type DiskFacts } from "./volumes.ts";
 import { weightOf } from "./xid-followers.ts";
@@ -19,6 +27,8 @@ export interface HostFaults {
   current(nowSeconds: number): readonly KeptFault[];
   /** Ends those that `isOver` picks. */
   end(isOver: (fault: KeptFault) => boolean): void;
+  readonly amend: OpenFaults["amend"];
+  readonly fileSystems: FileSystemStates;
   oomKills(): readonly OomKill[];
   kindCounts(): Readonly<Record<string, number>>;
   /** Grows with each change that should be reported at once. */
@@ -26,7 +36,7 @@ export interface HostFaults {
   /** Lines with a fault, reported or not. */
   readonly counted: number;
   readonly dropped: number;
-  memory(): Pick<KernelMemory, "hostFaults" | "kindCounts" | "passesGpusOn">;
+  memory(): Pick<KernelMemory, "hostFaults" | "kindCounts" | "passesGpusOn" | "fileSystems">;
 }
 
 /** @param sameBoot Whether the saved faults are of the boot that runs. */
@@ -42,6 +52,7 @@ export function createHostFaults(
   let passesGpusOn = sameBoot && saved?.passesGpusOn === true;
   const withContext = createLineContext();
   const volumes = createVolumes(lookAtDisk);
+  const fileSystems = createFileSystemStates(sameBoot ? saved?.fileSystems : undefined);
   let ofFirmware: { readonly fault: HostFault; readonly events: number } | null = null;
   const recovery = createPcieRecovery();
   let killed: string | undefined;
@@ -121,11 +132,21 @@ export function createHostFaults(
     if (fault.kind === "pcie_uncorrected") recovery.begin(fault, at);
   }
 
+  /** The errors of a stopped file system can outlast the entry that says so. They are still the same fault. */
+  function withFileSystemState(fault: KeptFault): KeptFault {
+    const { key, subject, reason, severity } = fault;
+    if (!key.startsWith("filesystem_error/") || fileSystems.current.get(subject) !== "stopped") return fault;
+    const stopped = faultByRule("read_only", reason, { subject });
+    if (book.all().some((other) => other.key === stopped.key)) return fault;
+    return { ...fault, key: stopped.key, advice: severity === "critical" ? stopped.advice : fault.advice };
+  }
+
   return {
     take: (line, nowSeconds) => {
       const at = Math.min(line.at ?? nowSeconds, nowSeconds);
       const message = withContext(line.message);
       volumes.learn(message, at);
+      fileSystems.takeMessage(message);
       const ended = takeEnding(message);
       // Any line of vfio-pci ends that one, and may tell of a fault too.
       if (ended.some((kind) => kind !== "gpu_taken") || takeAfterPcieError(line, at)) return true;
@@ -135,6 +156,7 @@ export function createHostFaults(
         return ended.length > 0;
       }
       if (isSecondLine(line) || (found.kind === "gpu_taken" && passesGpusOn)) return true;
+      fileSystems.takeFault(found);
       const fault = volumes.judge(found, at);
       const events = fault.events * timesOf(line) + takeSuppressed(fault.kind);
       kinds.set(fault.kind, (kinds.get(fault.kind) ?? 0) + events);
@@ -145,8 +167,14 @@ export function createHostFaults(
       keepForNextLines(fault, line, at, events);
       return true;
     },
-    current: (nowSeconds) => book.current(nowSeconds),
+    current: (nowSeconds) => book.current(nowSeconds).map(withFileSystemState),
     end,
+    amend: (change) => {
+      const hasChanged = book.amend(change);
+      if (hasChanged) changes += 1;
+      return hasChanged;
+    },
+    fileSystems,
     oomKills: () => oomKills,
     kindCounts: () => Object.fromEntries(kinds),
     get changes() {
@@ -161,6 +189,7 @@ export function createHostFaults(
     memory: () => ({
       hostFaults: book.all(),
       kindCounts: Object.fromEntries(kinds),
+      ...(fileSystems.current.size > 0 && { fileSystems: Object.fromEntries(fileSystems.current) }),
       ...(passesGpusOn ? { passesGpusOn } : {}),
     }),
   };

@@ -1,4 +1,4 @@
-import type { OomKill } from "@ringrift/probe-kit/internal";
+import type { FileSystemState, OomKill } from "@ringrift/probe-kit/internal";
 import type { GpuRoster } from "@ringrift/probes-gpu/internal";
 import type { GpuError } from "@ringrift/protocol";
 import { beginsDriverLoad, clearedSubject, isDriverLoad } from "./ending-line.ts";
@@ -13,7 +13,7 @@ import {
   needsNoReset,
   refusedGpus,
 } from "./gpu-rules/roster-view.ts";
-import { createHostFaults } from "./host-faults.ts";
+import { createHostFaults, type HostFaults } from "./host-faults.ts";
 import type { KernelLine } from "./kernel-line.ts";
 import type { ErrorCount, KeptFault, KernelMemory, LoggedFault } from "./kernel-memory.ts";
 import { createOpenFaults } from "./open-faults.ts";
@@ -46,6 +46,10 @@ export interface KernelFaults {
   release(): void;
   gpuFaults(nowSeconds: number): readonly KeptFault[];
   hostFaults(nowSeconds: number): readonly KeptFault[];
+  readonly amendHostFaults: HostFaults["amend"];
+  /** Includes deferred faults. */
+  hasHostFault(matches: (fault: KeptFault) => boolean, nowSeconds: number): boolean;
+  fileSystems(): ReadonlyMap<string, FileSystemState>;
   /** GPUs on which different programs failed within a week. */
   suspectGpus(nowSeconds: number): readonly SuspectGpu[];
   /** The last errors of GPUs and switches, oldest first. */
@@ -213,6 +217,7 @@ export function createKernelFaults(
       const isOver = ({ subject }: KeptFault): boolean => cleared === "all" || subject === cleared;
       repair(isOver);
       ofHost.end(isOver);
+      ofHost.fileSystems.clear(cleared);
     } else if (isDriverLoad(message)) {
       endReset(null);
       ofHost.end((fault) => isResolvedByOpenModule(fault, message));
@@ -258,6 +263,9 @@ export function createKernelFaults(
         .current(nowSeconds)
         .filter((fault) => isVisible(fault) && !needsNoReset(fault, roster, nowSeconds))
         .map((fault) => besideRoster(fault, roster)),
+    amendHostFaults: ofHost.amend,
+    hasHostFault: (matches, nowSeconds) => ofHost.current(nowSeconds).some(matches),
+    fileSystems: () => ofHost.fileSystems.current,
     suspectGpus: (nowSeconds) =>
       programFailures.suspects(nowSeconds).filter(({ busId }) => !deferredSuspects.has(busId)),
     errors: (nowSeconds) => {

@@ -1,3 +1,4 @@
+import { fileSystemStates } from "@ringrift/probe-kit/internal";
 import { gpuErrorSchema, type Shape } from "@ringrift/protocol";
 import { z } from "zod";
 
@@ -23,7 +24,14 @@ const loggedFault = z.object({
 /** One kind of fault of one thing, as a line of the log describes it. */
 export interface LoggedFault extends Shape<typeof loggedFault> {}
 
-const keptFault = loggedFault.extend({ bootId: text, firstAt: z.number(), lastAt: z.number(), count });
+const keptFault = loggedFault.extend({
+  bootId: text,
+  firstAt: z.number(),
+  lastAt: z.number(),
+  count,
+  /** Where the file system was last seen mounted. */
+  mountPoint: text.optional(),
+});
 /** A fault that is still open. Times are seconds since 1970. */
 export interface KeptFault extends Shape<typeof keptFault> {}
 
@@ -64,6 +72,8 @@ const kernelMemory = z.object({
   recurring: z.array(recurring).max(64),
   /** GPUs of this boot belong to virtual machines. Absent in what older versions saved. */
   passesGpusOn: z.boolean().optional(),
+  /** By block device. Absent in what older versions saved. */
+  fileSystems: z.record(text, z.enum(fileSystemStates)).optional(),
 });
 /** What outlives a restart of the agent; of another boot only counts, errors and recurrence do. */
 export interface KernelMemory extends Shape<typeof kernelMemory> {}

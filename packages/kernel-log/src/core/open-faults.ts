@@ -10,6 +10,8 @@ export interface OpenFaults {
   current(nowSeconds: number): readonly KeptFault[];
   /** Ends those that `isOver` picks. */
   end(isOver: (fault: KeptFault) => boolean): void;
+  /** Replaces each fault. @returns whether any has changed */
+  amend(change: (fault: KeptFault) => KeptFault): boolean;
   /** All that is kept, over or not. */
   all(): readonly KeptFault[];
   readonly dropped: number;
@@ -33,6 +35,7 @@ export function createOpenFaults(saved: readonly KeptFault[] = []): OpenFaults {
       if (known === undefined) makeRoom();
       const kept: KeptFault = {
         ...fault,
+        ...(goesOn && known.mountPoint !== undefined && { mountPoint: known.mountPoint }),
         // A line that proves less takes nothing back.
         needed: goesOn ? Math.min(known.needed, fault.needed) : fault.needed,
         bootId,
@@ -50,6 +53,11 @@ export function createOpenFaults(saved: readonly KeptFault[] = []): OpenFaults {
     },
     end: (isOver) => {
       for (const fault of faults.values()) if (isOver(fault)) faults.delete(fault.key);
+    },
+    amend: (change) => {
+      const changed = [...faults.values()].map(change).filter((fault) => fault !== faults.get(fault.key));
+      for (const fault of changed) faults.set(fault.key, fault);
+      return changed.length > 0;
     },
     all: () => [...faults.values()],
     get dropped() {

@@ -19,8 +19,10 @@ export function reportedHostFault(kept: KeptFault): Fault {
   const rule = ruleOf(kept);
   // Another version of the agent may have saved a kind that this one does not know.
   if (rule === undefined) return createFault("kernel_fault", "node", kept.reason, partsOf(kept));
-  const { kind, part } = rule;
-  const name = part === "server" ? storageName(kept.subject) : kept.subject;
+  const { kind } = rule;
+  // The disks check identifies a file system by its mount point, and both must report the same fault.
+  const part = kept.mountPoint === undefined ? rule.part : "mount";
+  const name = part === "server" ? storageName(kept.subject) : (kept.mountPoint ?? kept.subject);
   // A program can have any name.
   const isNamed = name !== unnamed || part === "process";
   // The driver may fail as a whole. Then its line has a message in place of a bus id.

@@ -1,3 +1,4 @@
+import { imageAdvice, podDriveAdvice } from "@ringrift/probe-kit/internal";
 import { faultByRule, type HostFault } from "./host-fault.ts";
 
 /** What sysfs and the list of mounts say of a disk; a field is absent where they do not. */
@@ -36,13 +37,9 @@ const failingDrive =
   /^(?:ata[\d.]+: (?:exception|failed command|disable)|mpt\dsas_cm\d+: (?:log_info|remov))/;
 /** The disk has no size any more, or the kernel ended its file system since it went away. */
 const gone = / limit=0\b|shut down requested \(2\)|Block device removal/;
-const ofImage = "This is a loop device, not a node fault. Notify the owner of the backing file (losetup -l).";
 const ofMedium = "This is removable media (USB drive, memory card or BMC virtual media), not a node fault.";
 const ofPods =
   "The volume belongs to a pod. Restart the pod and check the storage backend. This is not a node fault.";
-
-const ofPodsDrive =
-  "Only pods use this drive, so other jobs can continue. Stop those pods, check the drive (smartctl -a), and repair its file system.";
 
 /** @param lookAt Asked at most once a minute for a disk, and only for one that has errors. */
 export function createVolumes(lookAt: (disk: string) => DiskFacts): Volumes {
@@ -126,7 +123,7 @@ export function createVolumes(lookAt: (disk: string) => DiskFacts): Volumes {
     judge: (fault, at) => {
       if (fault.kind !== "volume" && !ofDisk.test(fault.key)) return fault;
       const disk = wholeDisk(fault.subject);
-      if (disk.startsWith("loop")) return { ...fault, severity: "info", advice: ofImage };
+      if (disk.startsWith("loop")) return { ...fault, severity: "info", advice: imageAdvice };
       const facts = factsOf(fault.subject, at);
       if (removable.has(disk) && fault.kind === "io_error" && facts.mountedBy === undefined)
         return { ...fault, severity: "info", advice: ofMedium };
@@ -137,7 +134,7 @@ export function createVolumes(lookAt: (disk: string) => DiskFacts): Volumes {
         fault.kind === "volume" || (facts.isRemote ?? isRemoteByLog(disk, fault.reason, facts, at));
       if (isRemote) return ofVolume(fault, disk, facts, at);
       return isOfFiles && facts.mountedBy === "pods"
-        ? { ...fault, severity: "warning", advice: ofPodsDrive }
+        ? { ...fault, severity: "warning", advice: podDriveAdvice }
         : fault;
     },
     covers: (volume, key) => {

@@ -32,6 +32,7 @@ type PartKind =
   | "profile";
 
 const text = z.string().max(300);
+const names = z.array(text).max(256);
 const part = z.object({
   id: text,
   place: text,
@@ -40,6 +41,7 @@ const part = z.object({
   model: text,
   size: z.number().min(0),
   accepted: z.boolean(),
+  use: z.object({ devices: names, mounts: names, unmounted: names, port: text.optional() }).optional(),
 });
 
 export const partsMemorySchema = z.object({

@@ -14,6 +14,18 @@ export interface Part {
   readonly model: string;
   /** Its performance: a rate, bytes, or just 1. 0 is a part that does not work; null is unknown. */
   readonly size: number | null;
+  readonly use?: DriveUse | undefined;
+}
+
+/** What depends on a drive. It is saved, because sysfs no longer shows it once the drive is gone. */
+interface DriveUse {
+  /** Kernel names. */
+  readonly devices: readonly string[];
+  readonly mounts: readonly string[];
+  /** Mount points in the baseline that were unmounted while the drive still worked. */
+  readonly unmounted: readonly string[];
+  /** The address of its PCIe port. */
+  readonly port?: string | undefined;
 }
 
 /** A part at its best. `accepted`: an operator said that it is right as it is. */
@@ -140,7 +152,9 @@ function atItsBest(before: KnownPart, now: Part | undefined): KnownPart {
   if (now === undefined || !isWhole(before, now)) return before;
   const size = Math.max(before.size, now.size ?? 0);
   const fields = ["id", "place", "name", "serial", "model"] as const;
-  if (size === before.size && fields.every((field) => before[field] === now[field])) return before;
+  const isSameUse = JSON.stringify(before.use) === JSON.stringify(now.use);
+  if (size === before.size && isSameUse && fields.every((field) => before[field] === now[field]))
+    return before;
   return { ...now, size, accepted: before.accepted && size === before.size };
 }
 

@@ -1,3 +1,5 @@
+import type { MountedDevice } from "@ringrift/probe-kit/internal";
+import type { RecordedErrors } from "../storage/recorded-errors.ts";
 import type { Mount } from "./mounts.ts";
 
 /** Space and inodes of one filesystem. `inodes` is null where their number is not fixed. */
@@ -21,6 +23,8 @@ export type MountAnswer =
 export interface CheckedMount {
   readonly mount: Mount;
   readonly answer: MountAnswer;
+  readonly device?: MountedDevice;
+  readonly errors?: RecordedErrors | undefined;
   /** At the rate of the last hour; null while it does not fill up, or too little is known. */
   readonly fullInSeconds?: number | null;
   /** Its ZFS pool, where it stands for several datasets of that. */

@@ -1,6 +1,16 @@
 // core: pure
 
-import { byteText, type Judgement, type Measure, noResult, percent } from "@ringrift/probe-kit/internal";
+import {
+  asLostDriveNote,
+  byteText,
+  imageAdvice,
+  type Judgement,
+  type Measure,
+  noResult,
+  percent,
+  podDriveAdvice,
+  withEvidence,
+} from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
 import { shellWord } from "@ringrift/protocol/internal";
 import { joinSharedSpace } from "../storage/shared-space.ts";
@@ -34,11 +44,19 @@ export function nextLookSeconds(checked: readonly CheckedMount[]): number | unde
 }
 
 /** Judges every mount on its own. `skipped`: mounts beyond the limit, which were not read. */
-export function judgeDisks(checked: readonly CheckedMount[], skipped = 0): Judgement {
+export function judgeDisks(
+  checked: readonly CheckedMount[],
+  skipped = 0,
+  lostDevices: readonly string[] = [],
+): Judgement {
   if (checked.length === 0)
     return { faults: [], absence: "not_applicable", reason: "no block-device file systems are mounted" };
   return {
-    faults: joinSharedSpace(checked).flatMap((one) => faultsOf(one).map((fault) => byUse(fault, one))),
+    faults: joinSharedSpace(checked).flatMap((one) =>
+      lostDevices.includes(one.device?.name ?? "")
+        ? faultsOf(one).map(asLostDriveNote)
+        : faultsOf(one).map((fault) => asTenantFault(fault, one) ?? byUse(fault, one)),
+    ),
     reason: `${checked.length} ${checked.length === 1 ? "file system has" : "file systems have"} enough free space`,
     details: {
       skipped,
@@ -56,17 +74,26 @@ function isUsedUp({ availableBytes, inodes }: Space): boolean {
   return availableBytes < 1024 ** 2 || inodes?.free === 0;
 }
 
+/** A pod's volume or a user's image is no reason to drain the node. Null for a fault of the node. */
+function asTenantFault(
+  { drainAdvice: _, ...fault }: Fault,
+  { mount, device, pool }: CheckedMount,
+): Fault | null {
+  const isError = fault.kind.startsWith("filesystem_");
+  if (pool !== undefined || !isTenants(mount.mountPoint))
+    return isError && device?.isImage ? { ...fault, severity: "info", action: imageAdvice } : null;
+  const evidence = mount.mountPoint;
+  // The drive may be the node's own, and the next pod gets it too.
+  if (isError && fault.severity === "critical" && /^\/dev\/(?:nvme|md)/.test(mount.device))
+    return { ...fault, severity: "warning", action: podDriveAdvice, evidence };
+  const action =
+    "The volume belongs to a single pod or container. Notify its owner; the node needs no action.";
+  return { ...fault, severity: "info", action, evidence };
+}
+
 /** How urgent a fault is, and what helps, depends on who uses the file system. */
-function byUse(fault: Fault, { mount, answer, pool }: CheckedMount): Fault {
+function byUse(fault: Fault, { mount, answer }: CheckedMount): Fault {
   const { mountPoint } = mount;
-  if (pool === undefined && isTenants(mountPoint)) {
-    // The drive may be the node's own, and the next pod gets it too.
-    if (fault.kind === "filesystem_read_only" && /^\/dev\/(?:nvme|md)/.test(mount.device))
-      return { ...fault, severity: "warning", evidence: mountPoint };
-    const action =
-      "The volume belongs to a single pod or container. Notify its owner; the node needs no action.";
-    return { ...fault, severity: "info", action, evidence: mountPoint };
-  }
   if (fault.kind !== "disk_full" && fault.kind !== "inodes_low") return fault;
   if (/^\/(?:boot|efi)(?:\/|$)/.test(mountPoint))
     return {
@@ -87,15 +114,49 @@ function byUse(fault: Fault, { mount, answer, pool }: CheckedMount): Fault {
   return { ...fault, severity: "warning", action };
 }
 
-function faultsOf({ mount, answer, fullInSeconds = null, pool }: CheckedMount): Fault[] {
+function isStopped({ mount, answer, errors }: CheckedMount): boolean {
+  return mount.kernelReadOnly || answer.kind === "broken" || errors?.state === "stopped";
+}
+
+/** Whether the mount has a problem that the loss of its drive would explain. */
+export function hasFailed(checked: CheckedMount): boolean {
+  return isStopped(checked) || checked.errors !== undefined || checked.answer.kind !== "space";
+}
+
+function faultsOf(checked: CheckedMount): Fault[] {
+  const { mount, answer, errors, pool } = checked;
   const subject = `mount:${mount.mountPoint}`;
   const name = pool === undefined ? shortPath(mount.mountPoint) : `ZFS pool ${pool}`;
-  if (mount.kernelReadOnly)
-    return [createFault("filesystem_read_only", subject, `${name} is read-only after a disk error`)];
-  if (answer.kind === "broken")
-    return [
-      createFault("filesystem_read_only", subject, `${name} was shut down and returns only I/O errors`),
-    ];
+  if (!isStopped(checked))
+    return [...errorFaults(checked, subject, name), ...usageFaults(checked, subject, name)];
+  const isShutDown = answer.kind === "broken" && !mount.kernelReadOnly;
+  const problem = isShutDown
+    ? "was shut down and returns only I/O errors"
+    : "is read-only after a disk error";
+  const fault = createFault("filesystem_read_only", subject, `${name} ${problem}`);
+  return [errors === undefined ? fault : withEvidence(fault, errors.evidence)];
+}
+
+function errorFaults({ mount, errors }: CheckedMount, subject: string, name: string): Fault[] {
+  if (errors === undefined) return [];
+  const { state, evidence } = errors;
+  if (state === "unreadable")
+    return [withEvidence(noResult(subject, `Failed to read the error count of ${name}`), evidence)];
+  const path = shellWord(mount.mountPoint);
+  const action = `Run: btrfs scrub start -B ${path}. If all errors are corrected, reset the counters: btrfs device stats -z ${path}`;
+  // Btrfs also counts the blocks that it has repaired from another copy.
+  const more = { evidence, ...(mount.fileSystem === "btrfs" && { severity: "warning" as const, action }) };
+  if (state === "damaged")
+    return [createFault("filesystem_damaged", subject, `The file system on ${name} is corrupted`, more)];
+  const summary = `${name} has file system errors ${state === "inherited" ? "from before this boot" : "on record"}`;
+  return [createFault("filesystem_needs_check", subject, summary, more)];
+}
+
+function usageFaults(
+  { mount, answer, fullInSeconds = null }: CheckedMount,
+  subject: string,
+  name: string,
+): Fault[] {
   if (answer.kind === "hung") {
     const summary = `${name} has not responded for ${answer.afterSeconds} s`;
     if (!isLate(answer)) return [createFault("disk_hung", subject, summary)];
@@ -108,7 +169,7 @@ function faultsOf({ mount, answer, fullInSeconds = null, pool }: CheckedMount): 
   }
   if (answer.kind === "failed")
     return [noResult(subject, `Failed to read free space on ${name}: ${answer.reason}`, seeMounts)];
-  if (mount.readOnly) return [];
+  if (mount.readOnly || answer.kind === "broken") return [];
   const { space } = answer;
   // One in memory may have no limit.
   if (space.totalBytes <= 0) return isInMemory(mount) ? [] : [noResult(subject, `${name} reports no size`)];
@@ -152,7 +213,9 @@ export function shortPath(path: string): string {
   return path.length <= maxPathLength ? path : `…${path.slice(1 - maxPathLength)}`;
 }
 
-function measuresOf({ mount, answer, fullInSeconds = null }: CheckedMount): Measure[] {
+function measuresOf(checked: CheckedMount): Measure[] {
+  const { mount, answer, errors, fullInSeconds = null } = checked;
+  const readOnly = mount.readOnly || isStopped(checked) ? 1 : errors?.state === "unreadable" ? null : 0;
   const labels = { mount: mount.mountPoint, device: mount.device };
   const space = answer.kind === "space" ? answer.space : null;
   const noInodes = space !== null && space.inodes === null ? { absence: "not_applicable" as const } : {};
@@ -162,6 +225,6 @@ function measuresOf({ mount, answer, fullInSeconds = null }: CheckedMount): Meas
     { name: "filesystem_inodes", labels, value: space?.inodes?.total ?? null, ...noInodes },
     { name: "filesystem_inodes_free", labels, value: space?.inodes?.free ?? null, ...noInodes },
     { name: "filesystem_full_in_seconds", labels, value: fullInSeconds, absence: "not_applicable" },
-    { name: "filesystem_read_only", labels, value: mount.readOnly ? 1 : 0 },
+    { name: "filesystem_read_only", labels, value: readOnly },
   ];
 }

@@ -4,17 +4,23 @@ import type { Probe } from "@ringrift/probe-kit";
 import {
   type Check,
   type Clock,
+  createSharedStorage,
+  type MountedDevice,
+  type MountPlaces,
   probeOf,
   readIfPossible,
   reading,
+  readMountedDevices,
+  readMountTable,
+  type SharedStorage,
   type Started,
 } from "@ringrift/probe-kit/internal";
 import { type CatalogedReading, errorText } from "@ringrift/protocol";
+import { createErrorReader } from "../storage/error-reader.ts";
 import { withoutNetworkFolders } from "../storage/network-file-systems.ts";
 import type { CheckedMount, MountAnswer, Space } from "./checked-mount.ts";
-import { judgeDisks, nextLookSeconds } from "./disk-space.ts";
+import { hasFailed, judgeDisks, nextLookSeconds } from "./disk-space.ts";
 import { remember, type SpaceHistory, secondsUntilFull } from "./fill-rate.ts";
-import { type MountPlaces, readMountTable } from "./mount-table.ts";
 import { isInMemory, type Mount, parseMounts, withSeenElsewhere } from "./mounts.ts";
 
 /** Reads the space of the file system at a path. */
@@ -23,6 +29,7 @@ export type ReadSpace = (path: string) => Promise<Space>;
 const mountTimeoutMs = 2000;
 /** Calls that hang hold threads of Node's pool of four, so no new mount is asked while this many hang. */
 const maxHungCalls = 2;
+const logTimeoutMs = 5000;
 const maxMounts = 200;
 
 /** A call that has not come back, with the answer that it will give. */
@@ -116,6 +123,8 @@ export const spaceReadings: readonly CatalogedReading[] = [
 ];
 
 interface DisksNeeds extends MountPlaces, Clock {
+  readonly sysRoot?: string;
+  readonly storage?: SharedStorage;
   readonly readSpace?: ReadSpace;
 }
 
@@ -123,13 +132,22 @@ export const disksCheck: Check<DisksNeeds> = {
   name: "disks",
   title: "Disks",
   reads:
-    "/proc/self/mountinfo, and statfs on each block-device file system, /dev/shm, /run and /tmp: free space, inodes and read-only state",
+    "/proc/self/mountinfo, and statfs on each block-device file system, /dev/shm, /run and /tmp: free space, inodes and read-only state; /sys/fs/ext4 and /sys/fs/btrfs: recorded errors",
   intervalSeconds: 60,
   timeoutSeconds: 20,
   cost: "0.1 ms, plus 0.1 ms per mount in a worker thread",
+  notes: "[File system errors](../drive-health.md#file-system-errors) remain faults until they are repaired.",
   // By then several looks have found the same call open, and the agent's threads free.
   isSaidOutright: ({ kind }) => kind === "disk_hung",
-  faults: ["disk_full", "disk_filling", "inodes_low", "filesystem_read_only", "disk_hung"],
+  faults: [
+    "disk_full",
+    "disk_filling",
+    "inodes_low",
+    "filesystem_read_only",
+    "filesystem_damaged",
+    "filesystem_needs_check",
+    "disk_hung",
+  ],
   readings: [
     ...spaceReadings,
     ofMount("inodes", "total inodes in the file system"),
@@ -146,7 +164,14 @@ export function createDisksProbe(places: MountPlaces, nowSeconds: () => number, 
 }
 
 function start(places: DisksNeeds): Started {
-  const { nowSeconds, readSpace = readSpaceOf } = places;
+  const { nowSeconds, readSpace = readSpaceOf, sysRoot = join(places.procRoot, "../sys") } = places;
+  const { fileSystems, lostDevices } = places.storage ?? createSharedStorage();
+  let judged = { states: fileSystems.current, lost: lostDevices.current };
+  const errors = createErrorReader({
+    ...places,
+    sysRoot,
+    loggedState: (name) => fileSystems.current.get(name),
+  });
   const ask = mountAsker((mountPoint) => readSpace(join(places.hostRoot, mountPoint)), nowSeconds);
   let mountText = "";
   let mounts: readonly Mount[] = [];
@@ -163,23 +188,42 @@ function start(places: DisksNeeds): Started {
     kept.set(mount.device, history);
     return { mount, answer, fullInSeconds: mount.readOnly ? null : secondsUntilFull(history) };
   }
+  async function withErrors(
+    checked: CheckedMount,
+    devices: readonly MountedDevice[],
+    signal: AbortSignal,
+  ): Promise<CheckedMount> {
+    const { mount } = checked;
+    const device = devices.find(
+      ({ mountPoints, sources }) => mountPoints.includes(mount.mountPoint) && sources.includes(mount.device),
+    );
+    return device === undefined
+      ? checked
+      : { ...checked, device, errors: await errors.read(mount, device, signal) };
+  }
   return {
+    isOutdated: () => judged.states !== fileSystems.current || judged.lost !== lostDevices.current,
     async check(signal) {
+      if (fileSystems.refresh !== undefined) await within(fileSystems.refresh(), logTimeoutMs);
+      judged = { states: fileSystems.current, lost: lostDevices.current };
       const own = await readMountTable(places, signal);
       const first = (await readIfPossible(join(places.procRoot, "1/mountinfo"), signal)) ?? "";
       const text = own + first;
       if (text !== mountText)
         mounts = withSeenElsewhere(parseMounts(withoutNetworkFolders(own)), parseMounts(first));
       mountText = text;
+      const devices = readMountedDevices(own, sysRoot);
+      errors.keepOnly(devices);
       const checked: CheckedMount[] = [];
       const kept = new Map<string, SpaceHistory>();
       for (const mount of mounts.slice(0, maxMounts)) {
         signal.throwIfAborted();
-        checked.push(forecast(await ask(mount), kept));
+        checked.push(await withErrors(forecast(await ask(mount), kept), devices, signal));
       }
       histories = kept;
+      if (checked.some(hasFailed)) await lostDevices.refresh?.();
       return {
-        judgement: judgeDisks(checked, mounts.length - checked.length),
+        judgement: judgeDisks(checked, mounts.length - checked.length, lostDevices.current),
         lookAgainSeconds: nextLookSeconds(checked),
       };
     },

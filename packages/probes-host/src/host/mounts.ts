@@ -1,4 +1,4 @@
-import { fieldsOf } from "@ringrift/probe-kit/internal";
+import { fieldsOf, unescapePath } from "@ringrift/probe-kit/internal";
 
 /** One mounted filesystem of the host. */
 export interface Mount {
@@ -11,7 +11,7 @@ export interface Mount {
   readonly kernelReadOnly: boolean;
 }
 
-/** How ext4 says since Linux 6.12 that it takes no more writes after an error; its mount stays `rw`. */
+/** Since Linux 6.15, these mark an ext4 that refuses writes. Linux 6.12 shows neither them nor `ro`. */
 const stoppedOptions = ["emergency_ro", "shutdown"];
 
 /** Filesystems that lie on a block device of this host and can run full. Images such as squashfs are always full. */
@@ -100,11 +100,4 @@ function parseMount(line: string): Mount | null {
     // `mount -o ro` sets the flag of the mount too; errors=remount-ro sets only the filesystem's own one.
     kernelReadOnly: isStopped || (readOnly && type !== "tmpfs" && !options.split(",").includes("ro")),
   };
-}
-
-/** The kernel writes blank, tab, newline and backslash as three octal digits. */
-export function unescapePath(text: string): string {
-  return text.replace(/\\([0-7]{3})/g, (_, digits: string) =>
-    String.fromCharCode(Number.parseInt(digits, 8)),
-  );
 }

@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { isPresent } from "@ringrift/files/internal";
 import { ProbeError } from "@ringrift/probe-kit";
 import {
   listKernelFolder,
@@ -15,26 +16,24 @@ const maxDrives = 128;
 const attached = /Elastic Block Store|nvme_card-pd|MSFT NVMe Accelerator/i;
 
 /** Reads the NVMe drives of the host, with their size in bytes; null where it or the state of one could not be read. */
-export function createDriveReader(sysRoot: string): (signal: AbortSignal) => Promise<readonly Part[]> {
+export async function readDrives(
+  sysRoot: string,
+  readUse: (drive: Part) => Part["use"],
+  signal: AbortSignal,
+): Promise<readonly Part[]> {
   const root = join(sysRoot, "class/nvme");
-  let names = "";
-  let drives: readonly Part[] = [];
-  return async (signal) => {
-    const now = ((await listKernelFolder(root, signal)) ?? []).slice(0, maxDrives);
-    // Serial numbers and sizes stay as long as the drives do.
-    if (now.join(" ") !== names)
-      drives = (await Promise.all(now.map((name) => readDrive(join(root, name), name, signal)))).filter(
-        (drive) => drive !== null,
-      );
-    names = drives.some(({ size }) => size === null) ? "" : now.join(" ");
-    return Promise.all(
-      drives.map(async (drive) => {
-        const state = await orProblem(readKernelFile(join(root, drive.name, "state"), signal));
-        if (state instanceof ProbeError) return { ...drive, size: null };
-        return state?.trim() === "dead" ? { ...drive, size: 0 } : drive;
-      }),
-    );
-  };
+  const drives: Part[] = [];
+  for (const name of ((await listKernelFolder(root, signal)) ?? []).slice(0, maxDrives)) {
+    const drive = await readDrive(join(root, name), name, signal);
+    if (drive === null) continue;
+    const use = readUse(drive);
+    // The state is read last: it changes before the kernel removes the block devices.
+    const state = await orProblem(readKernelFile(join(root, name, "state"), signal));
+    if (state instanceof ProbeError) drives.push({ ...drive, size: null });
+    else if (state?.trim() === "dead") drives.push({ ...drive, use, size: 0 });
+    else if (!state?.startsWith("deleting") && isPresent(join(root, name))) drives.push({ ...drive, use });
+  }
+  return drives;
 }
 
 async function readDrive(folder: string, name: string, signal: AbortSignal): Promise<Part | null> {

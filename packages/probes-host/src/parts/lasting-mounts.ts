@@ -1,7 +1,7 @@
 // core: pure
 
-import { fieldsOf, type Part } from "@ringrift/probe-kit/internal";
-import { blockFileSystems, unescapePath } from "../host/mounts.ts";
+import { fieldsOf, type Part, unescapePath } from "@ringrift/probe-kit/internal";
+import { blockFileSystems } from "../host/mounts.ts";
 import { isNetworkFileSystem } from "../storage/network-file-systems.ts";
 
 /** Where containers, packages, sessions and people mount what does not last. */

@@ -3,23 +3,27 @@ import { basename, join } from "node:path";
 import { isPresent } from "@ringrift/files/internal";
 import type { HostParts } from "@ringrift/probe-kit";
 import {
+  asLostDriveNote,
   byteText,
   type Check,
   counted,
+  createSharedStorage,
   joinPartFaults,
+  type MountPlaces,
   noResult,
   type Part,
+  readMountTable,
+  type SharedStorage,
   type ShortPart,
   type Started,
 } from "@ringrift/probe-kit/internal";
 import { createFault, type Fault } from "@ringrift/protocol";
 import { shellWord } from "@ringrift/protocol/internal";
-import { type MountPlaces, readMountTable } from "../host/mount-table.ts";
 import { acsFaults } from "./acs.ts";
 import { readRedirectingPorts } from "./acs-reader.ts";
 import { checkCards } from "./card-check.ts";
-import { cardAt, isLent, type Slots } from "./cards.ts";
-import { createDriveReader } from "./drives.ts";
+import type { Slots } from "./cards.ts";
+import { createDriveCheck, driveFault, listControllers } from "./drive-check.ts";
 import { createEthernetReader, isBondMember } from "./ethernet.ts";
 import { type LastingMounts, lastingMounts } from "./lasting-mounts.ts";
 import { createMemoryCheck } from "./memory-size.ts";
@@ -35,6 +39,7 @@ export const linksEverySeconds = 600;
 export interface PartsProbeOptions extends MountPlaces {
   readonly sysRoot: string;
   readonly parts: HostParts;
+  readonly storage?: SharedStorage;
   readonly readSlots?: ReadSlots;
   readonly nowSeconds: () => number;
 }
@@ -70,7 +75,12 @@ function start(options: PartsProbeOptions): Started {
   const { sysRoot, parts, nowSeconds, readSlots = createSlotReader(options) } = options;
   const checkMemory = createMemoryCheck(options, parts);
   const readPorts = createEthernetReader(sysRoot);
-  const readDrives = createDriveReader(sysRoot);
+  const { lostDevices } = options.storage ?? createSharedStorage();
+  const checkDrives = createDriveCheck(sysRoot, parts, lostDevices);
+  let controllers = listControllers(sysRoot);
+  let judgedLoss = lostDevices.current;
+  let sawLoss = false;
+  let lastSlots: Slots | undefined;
   let mountText = "";
   let mounts: LastingMounts = { parts: [], all: new Set() };
   let links: readonly PciLink[] = [];
@@ -90,20 +100,38 @@ function start(options: PartsProbeOptions): Started {
     return [...faults, ...acsFaults(acsPorts, parts)];
   }
 
+  lostDevices.refresh = async () => {
+    const { signal } = new AbortController();
+    try {
+      const slots = lastSlots ?? (await readSlots(signal));
+      await checkDrives(await readMountTable(options, signal), slots, signal);
+    } catch {
+      // The next run reports the error.
+    }
+  };
+
   return {
+    isOutdated: () =>
+      judgedLoss !== lostDevices.current || (controllers !== "" && controllers !== listControllers(sysRoot)),
+    isSaidOutright: ({ kind, severity }) => sawLoss && kind === "drive_missing" && severity === "critical",
     async check(signal) {
+      // Set first, so that a failing run is not repeated at once.
+      [controllers, judgedLoss] = [listControllers(sysRoot), lostDevices.current];
       const text = await readMountTable(options, signal);
       if (text !== mountText) mounts = lastingMounts(text, (device) => isRemovable(sysRoot, device));
       mountText = text;
       const memory = await checkMemory(signal);
-      const [ethernet, drives] = [await readPorts(signal), await readDrives(signal)];
+      const ethernet = await readPorts(signal);
       const ports = [...ethernet.plain, ...ethernet.bonded];
       const slots = await readSlots(signal);
       const shortPorts = findShortPorts(sysRoot, parts, ethernet, slots.isBooting);
-      const lent = slots.cards.filter(isLent);
-      const shortDrives = parts
-        .update("drive", drives)
-        .filter(({ part }) => cardAt(part.place, lent) === undefined);
+      const checked = await checkDrives(text, slots, signal);
+      const { drives, short: shortDrives } = checked;
+      [sawLoss, judgedLoss, lastSlots] = [checked.sawLoss, lostDevices.current, slots];
+      const lostMounts = shortDrives.flatMap(({ part: { use } }) =>
+        use ? [...use.mounts, ...use.unmounted] : [],
+      );
+      const isOnLostDrive = ({ part }: ShortPart): boolean => lostMounts.includes(part.id);
       const shortMounts = parts.update("mount", mounts.parts).filter(({ part }) => !mounts.all.has(part.id));
       const cards = checkCards(slots, parts, [...shortPorts, ...shortDrives], (address) =>
         isPresent(join(sysRoot, "bus/pci/devices", address)),
@@ -129,7 +157,11 @@ function start(options: PartsProbeOptions): Started {
           faults: [
             ...joinPartFaults(portFaults, "Ethernet ports are down or slow"),
             ...joinPartFaults(driveFaults, "NVMe drives are missing or have lost capacity"),
-            ...joinPartFaults(shortMounts.map(mountFault), "file systems are not mounted"),
+            ...joinPartFaults(
+              shortMounts.filter((mount) => !isOnLostDrive(mount)).map(mountFault),
+              "file systems are not mounted",
+            ),
+            ...shortMounts.filter(isOnLostDrive).map(mountFault).map(asLostDriveNote),
             ...memory.faults,
             ...(await checkProcessors(sysRoot, parts, signal)),
             ...cards.faults,
@@ -166,16 +198,6 @@ function portFault({ part: { name }, wanted, now }: ShortPart, isInBond: boolean
         `Ethernet port ${name} is running at ${now} Mb/s, previously ${wanted} Mb/s`,
         more,
       );
-}
-
-function driveFault({ part: { id, name, place, model }, wanted, now }: ShortPart): Fault {
-  const summary =
-    now === null
-      ? `NVMe drive ${name} is missing (${byteText(wanted)})`
-      : `NVMe drive ${name} ${now === 0 ? "has failed" : `shrank from ${byteText(wanted)} to ${byteText(now)}`}`;
-  return createFault("drive_missing", `drive:${id}`, summary, {
-    evidence: `${model}, serial number ${id}, at ${place}`,
-  });
 }
 
 function mountFault({ part: { name } }: ShortPart): Fault {

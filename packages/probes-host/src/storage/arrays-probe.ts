@@ -1,7 +1,9 @@
 import { join } from "node:path";
 import { isPresent } from "@ringrift/files/internal";
 import {
+  asLostDriveNote,
   type Check,
+  createSharedStorage,
   type Host,
   listKernelFolder,
   readIfPossible,
@@ -10,7 +12,9 @@ import {
 } from "@ringrift/probe-kit/internal";
 import { judgeArrays, parseArrays, type RaidArray, type ZfsPool } from "./arrays.ts";
 
-export const arraysCheck: Check<Pick<Host, "procRoot" | "parts">> = {
+type ArraysNeeds = Pick<Host, "procRoot" | "parts"> & Partial<Pick<Host, "storage">>;
+
+export const arraysCheck: Check<ArraysNeeds> = {
   name: "arrays",
   title: "RAID arrays and ZFS pools",
   reads: "/proc/mdstat and /proc/spl/kstat/zfs/*/state: array and pool state",
@@ -24,7 +28,8 @@ export const arraysCheck: Check<Pick<Host, "procRoot" | "parts">> = {
   start,
 };
 
-function start({ procRoot, parts }: Pick<Host, "procRoot" | "parts">): Started {
+function start({ procRoot, parts, storage = createSharedStorage() }: ArraysNeeds): Started {
+  const { lostDevices } = storage;
   const pools = join(procRoot, "spl/kstat/zfs");
 
   async function readPools(signal: AbortSignal): Promise<readonly ZfsPool[]> {
@@ -47,7 +52,13 @@ function start({ procRoot, parts }: Pick<Host, "procRoot" | "parts">): Started {
       const known = parts.known("array");
       const accepted = new Map(known.filter((part) => part.accepted).map(({ id, size }) => [id, size]));
       const worked = new Set(known.filter(({ size }) => size > 0).map(({ id }) => id));
-      return { judgement: judgeArrays(arrays, await readPools(signal), accepted, worked) };
+      const judgement = judgeArrays(arrays, await readPools(signal), accepted, worked);
+      if (judgement.faults.length > 0) await lostDevices.refresh?.();
+      const lost = lostDevices.current.map((name) => `array:${name}`);
+      const faults = judgement.faults.map((fault) =>
+        lost.includes(fault.subject) ? asLostDriveNote(fault) : fault,
+      );
+      return { judgement: { ...judgement, faults } };
     },
   };
 }

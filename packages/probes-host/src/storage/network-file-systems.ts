@@ -1,5 +1,6 @@
 // core: pure
-import { blockFileSystems, unescapePath } from "../host/mounts.ts";
+import { unescapePath } from "@ringrift/probe-kit/internal";
+import { blockFileSystems } from "../host/mounts.ts";
 
 const networkTypes: ReadonlySet<string> = new Set([
   "9p",

@@ -1,13 +1,14 @@
 import { join } from "node:path";
 import {
   type Check,
+  type MountPlaces,
+  mountsBelow,
   readFirstProcess,
   readIfPossible,
   requireKernelFile,
   type Started,
 } from "@ringrift/probe-kit/internal";
 import { ofMount, spaceReadings, within } from "../host/disks.ts";
-import { type MountPlaces, mountsBelow } from "../host/mount-table.ts";
 import { isPassingPlace } from "../parts/lasting-mounts.ts";
 import { createMountAsker } from "./mount-asker.ts";
 import { type NetworkMount, networkMounts } from "./network-file-systems.ts";

@@ -34,7 +34,7 @@ export const diskFaults = faultsOfPart({
     meaning:
       "The kernel remounted a file system read-only or shut it down after an error. The severity is warning if only pods use the drive.",
     howToTell:
-      "`touch MOUNT/test` on the node fails with `Read-only file system` or `Input/output error`. The mount options in `/proc/self/mountinfo` include `ro`, `emergency_ro` or `shutdown`, except on XFS.",
+      "`touch MOUNT/test` on the node fails with `Read-only file system` or `Input/output error`. The mount options in `/proc/self/mountinfo` include `ro`, `emergency_ro` or `shutdown`, except on XFS, and on ext4 with some kernels, such as 6.12. For ext4, `grep . /sys/fs/ext4/*/errors_count` shows the errors since the last fsck.",
     action: "Drain the node, check dmesg for I/O errors, then run fsck on the file system.",
     drainAdvice: "drain",
     looks: 1,
@@ -44,12 +44,24 @@ export const diskFaults = faultsOfPart({
     title: "File system corrupted",
     severity: "critical",
     meaning:
-      "The kernel detected file system corruption. The severity is warning if only pods use the drive.",
+      "The kernel detected file system corruption. The severity is warning if only pods use the drive, and for Btrfs checksum errors.",
     howToTell:
       "`dmesg -T --level=emerg,alert,crit,err,warn` on the node shows the error and the affected file system.",
     action: "Unmount the file system and run fsck. Check the drive (smartctl -a, nvme smart-log).",
     looks: 1,
     needsInspection: true,
+  },
+  // A separate kind, because a recovery policy for `filesystem_damaged` also drains for a warning.
+  filesystem_needs_check: {
+    title: "File system needs a check",
+    severity: "warning",
+    meaning:
+      "An ext4 or Btrfs file system has recorded errors from before this boot, or of unknown age. The node can keep running jobs.",
+    howToTell:
+      "`grep . /sys/fs/ext4/*/errors_count` or `btrfs device stats MOUNT` on the node shows a count above 0.",
+    action:
+      "During the next maintenance, unmount the file system and run fsck -f. For the root file system, boot with fsck.mode=force.",
+    looks: 1,
   },
   disk_hung: {
     severity: "critical",
@@ -91,7 +103,7 @@ export const diskFaults = faultsOfPart({
   drive_missing: {
     severity: "warning",
     meaning:
-      "An NVMe drive in the hardware baseline is missing, has failed or has lost capacity. This fault persists across reboots.",
+      "An NVMe drive in the hardware baseline is missing, has failed or has lost capacity. The severity is critical if it held a mounted file system without redundancy, unless only pods used it. The I/O, file system and mount faults that the loss causes raise no alerts of their own. This fault persists across reboots.",
     howToTell: "`lsblk -d -o NAME,SIZE,SERIAL` on the node does not list the drive, or shows a smaller size.",
     action:
       "Check the kernel log for nvme messages and reseat the drive. If the change is intentional, run `ringrift accept NODE`.",

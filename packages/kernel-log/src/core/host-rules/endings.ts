@@ -1,7 +1,14 @@
 /** The kernel's words that a fault of the host is over, each with the names of the rules that it ends. */
 export const hostEndings: readonly (readonly [RegExp, ...(readonly string[])])[] = [
+  // The disks check reports the errors of an ext4 that was mounted again without fsck.
   [
-    /^(?:EXT4-fs|XFS|F2FS-fs) \(([^)]+)\): (?:re-?mounted|mounted filesystem|Mounting|Ending clean mount)(?!.*\bro\b)/,
+    /^(?:EXT4-fs|XFS) \(([^)]+)\): (?:mounted filesystem|Ending clean mount)(?!.*(?<!-)\bro\b)/,
+    "read_only",
+    "filesystem_error",
+    "volume",
+  ],
+  [
+    /^(?:EXT4-fs|XFS|F2FS-fs) \(([^)]+)\): (?:re-?mounted|mounted filesystem|Mounting)(?!.*\bro\b)/,
     "read_only",
     "volume",
   ],

@@ -1,5 +1,6 @@
 import { join } from "node:path";
-import { type HostTrees, readFirstProcess, requireKernelFile } from "@ringrift/probe-kit/internal";
+import { type HostTrees, readFirstProcess } from "../host-root.ts";
+import { requireKernelFile } from "../kernel-file.ts";
 
 export type MountPlaces = Pick<HostTrees, "procRoot" | "hostRoot">;
 
@@ -14,8 +15,8 @@ export async function readMountTable(places: MountPlaces, signal: AbortSignal): 
 }
 
 /**
- * Of a container's mountinfo the mounts below the folder at which it sees its host, with their places on the host. A table without that
- * folder is the host's own.
+ * Of a container's mountinfo the mounts below the directory at which it sees its host, with their places on the host. A table without that
+ * directory is the host's own.
  */
 export function mountsBelow(hostRoot: string, text: string): string {
   if (hostRoot === "/") return text;
@@ -33,4 +34,11 @@ export function mountsBelow(hostRoot: string, text: string): string {
 /** As the kernel writes it: blank, tab, newline and backslash as three octal digits. */
 function escapePath(path: string): string {
   return path.replace(/[ \t\n\\]/g, (letter) => `\\${letter.charCodeAt(0).toString(8).padStart(3, "0")}`);
+}
+
+/** The kernel writes blank, tab, newline and backslash as three octal digits. */
+export function unescapePath(text: string): string {
+  return text.replace(/\\([0-7]{3})/g, (_, digits: string) =>
+    String.fromCharCode(Number.parseInt(digits, 8)),
+  );
 }
