@@ -68,9 +68,7 @@ export function createDriveCheck(
         return { ...drive, part: { ...drive.part, use } };
       });
     const lost = short.filter(isLost);
-    const devices = lost.flatMap(({ part, now }) =>
-      readLostDevices(sysRoot, part, now === null ? null : part.name),
-    );
+    const devices = lost.flatMap(({ part }) => readLostDevices(sysRoot, part));
     if (devices.join() !== lostDevices.current.join()) lostDevices.current = devices;
     const lostSinceStart = lost.map(({ part }) => part).filter(({ id }) => seen.has(id));
     const working = drives.filter(({ id }) => !lost.some(({ part }) => part.id === id));

@@ -54,12 +54,10 @@ export function readPciPort(sysRoot: string, address: string): string | undefine
   }
 }
 
-/**
- * The names that still refer to a lost drive. The kernel reuses names and addresses, especially after a reboot.
- *
- * @param failed The drive's controller, if that is still listed.
- */
-export function readLostDevices(sysRoot: string, known: Part, failed: string | null): readonly string[] {
+/** The names that still refer to a lost drive. The kernel reuses names and addresses, especially after a reboot. */
+export function readLostDevices(sysRoot: string, known: Part): readonly string[] {
+  // Its controller is still listed while it is dead or being deleted.
+  const failed = readAttribute(sysRoot, "class/nvme", known.name, "serial") === known.id ? known.name : null;
   const block = join(sysRoot, "class/block");
   const own = failed === null ? [] : readDependentDevices(sysRoot, failed);
   const remembered = known.use?.devices ?? [];
