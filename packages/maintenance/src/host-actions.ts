@@ -6,17 +6,20 @@ export interface HostInspection {
   readonly occupied: string | null;
   /** The scheduler whose node daemon runs on the host. */
   readonly scheduler: Scheduler | null;
-  /** Whether a health-server is installed on the host, even if it is stopped. */
-  readonly hostsServer: boolean;
+  /** Whether a health-server is installed on the host, even if it is stopped. Null if that is unknown. */
+  readonly hostsServer: boolean | null;
   readonly hasRebootCommand: boolean;
 }
+
+export const serverUnknown =
+  "It is unknown whether a health-server is on this host, because a process or directory could not be read.";
 
 /**
  * The privileged operations that an agent can request on its host. Their commands come from the node's configuration.
  * Each rejects with a RingRiftError that has a next step.
  */
 export interface HostActions {
-  /** Settles within 7 s, even if the GPU driver hangs. */
+  /** Settles within 3 minutes, even if the GPU driver hangs. */
   inspect(): Promise<HostInspection>;
   /**
    * Resolves when all test processes have exited. The tests stop when a job appears, when the caller dies, and on the
@@ -28,6 +31,9 @@ export interface HostActions {
   ): Promise<ValidationResult>;
   /** Writes a support bundle within 15 minutes. @returns its path on the host */
   saveEvidence(alert: string): Promise<string>;
-  /** Runs the configured reboot command, if the host is still in this boot, unoccupied and hosts no server. */
+  /**
+   * Runs the configured reboot command, if the host is still in this boot, unoccupied and hosts no server.
+   * After the error `NODE_BUSY`, the command has certainly not run.
+   */
   reboot(bootId: string): Promise<void>;
 }

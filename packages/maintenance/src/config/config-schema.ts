@@ -90,6 +90,13 @@ export const maintenanceConfigSchema = z.strictObject({
       }
     })
     .default([]),
+  monitoringProcesses: z
+    .array(
+      word.regex(/^(?:\/.+|[^/*?]+)$/, "expected a process name or an absolute path, without wildcards"),
+      "expected a list, such as [telegraf, /opt/datadog-agent/bin/agent/agent]",
+    )
+    .max(100)
+    .default([]),
   rebootCommand: command("[systemctl, reboot]").nullable().default(null),
 });
 export interface MaintenanceConfig extends Shape<typeof maintenanceConfigSchema> {}

@@ -8,6 +8,7 @@ import { hostRunning } from "../worker/worker.test.kit.ts";
 interface HostProcess {
   readonly name: string;
   readonly command?: string;
+  readonly executable?: string;
   readonly state?: string;
   readonly uid?: number;
   readonly parent?: number;
@@ -41,11 +42,13 @@ export class GpuHost {
     ...hostRunning("", { "usr/bin/scontrol": 'cat "$root/slurm-node"', "usr/bin/squeue": "" }),
     expectedGpus: 2,
   };
+  onQuery = (): void => {};
   #state: HostChange = { gpus: [gpu(), gpu()], slurmState: "IDLE+DRAIN" };
 
   constructor(...changes: readonly HostChange[]) {
     const runner = vi.spyOn(probeKit, "createProgramRunner").mockImplementation(() => async () => {
       const stdout = this.#smiOutput();
+      this.onQuery();
       return stdout === null
         ? { kind: "timed_out", afterSeconds: 1 }
         : { kind: "exited", code: 0, stdout, stderr: "" };
@@ -72,6 +75,7 @@ export class GpuHost {
     const { name, command, state = "S", uid = 1000, parent = 1, holds } = entry;
     writeFileSync(path("stat"), `${pid} (${name}) ${state} ${parent} ${pid} ${pid}${" 0".repeat(20)}`);
     writeFileSync(path("status"), `\nUid:\t${uid}\n`);
+    if (entry.executable !== undefined) symlinkSync(entry.executable, path("exe"));
     if (command !== undefined) writeFileSync(path("cmdline"), command.replaceAll(" ", "\0"));
     for (const [fd, target] of (holds === undefined ? [] : ["/dev/null", holds]).entries())
       symlinkSync(target, path(`fd/${fd}`));

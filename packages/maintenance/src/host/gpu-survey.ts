@@ -15,9 +15,8 @@ export type SurveyGpus = (timeoutMs: number, signal?: AbortSignal) => Promise<Gp
 
 /** Without persistence mode, eight GPUs can take 40 s to initialize. */
 export const patientSurveyMs = 80_000;
-export const quickSurveyMs = 3500;
 const retryMs = 200;
-const driverFileTimeoutMs = 1000;
+const driverFileTimeoutMs = 10_000;
 
 /** Queries the driver and the PCI bus. It never starts a second nvidia-smi beside one that hangs. */
 export function createGpuSurvey({ hostRoot, nvidiaSmi, expectedGpus }: HostOptions): SurveyGpus {
@@ -37,7 +36,7 @@ export function createGpuSurvey({ hostRoot, nvidiaSmi, expectedGpus }: HostOptio
   return async (timeoutMs, signal) => {
     const timeout = AbortSignal.timeout(timeoutMs);
     const limit = AbortSignal.any(signal === undefined ? [timeout] : [timeout, signal]);
-    const hardware = await readGpuHardware(procRoot, sysRoot, limit);
+    const hardware = await readGpuHardware(procRoot, sysRoot, signal ?? new AbortController().signal);
     const run = await query(limit).catch((error: unknown): ProgramRun => {
       if (!timeout.aborted) throw error;
       return { kind: "timed_out", afterSeconds: timeoutMs / 1000 };
@@ -53,7 +52,7 @@ export function createGpuSurvey({ hostRoot, nvidiaSmi, expectedGpus }: HostOptio
     const missing =
       gpus.length === 0
         ? []
-        : await withDeadline(driverFileTimeoutMs, (deadline) =>
+        : await withDeadline(Math.min(driverFileTimeoutMs, timeoutMs / 4), (deadline) =>
             readMissingGpus(hardware, listed, { procRoot, devRoot: "/dev" }, deadline),
           ).catch(() => unlisted);
     return {

@@ -1,22 +1,27 @@
 import { basename } from "node:path";
-import { type HostTrees, type ProcessEntry, processEntry } from "@ringrift/probe-kit/internal";
-import { commandLineOf, holdsGpu, isGpuDaemon, listProcesses, seesAllProcesses } from "./host-processes.ts";
+import { pathExists } from "@ringrift/files";
+import { processEntry } from "@ringrift/probe-kit/internal";
+import { type InspectedHost, isGpuDaemon, readGpuHolders } from "./gpu-holders.ts";
+import { commandLineOf, listProcesses, seesAllProcesses } from "./host-processes.ts";
 import { type GpuSurvey, type GpuUsage, type GpuUser, gpuOccupant, occupancyDoubt } from "./occupancy.ts";
 
 /** The limit of the response. */
 const maxSlurmJobs = 1000;
+/** A server is waiting for the list. */
+const listReadMs = 1000;
 
 /** Why the host is not known to be free of jobs, as a sentence. Null if it is. */
-export async function readOccupancy(trees: HostTrees, survey: GpuSurvey): Promise<string | null> {
-  const usage = readGpuUsage(trees, survey);
-  return (await findJobStep(trees.procRoot)) ?? gpuOccupant(usage) ?? occupancyDoubt(usage);
+export async function readOccupancy(host: InspectedHost, survey: GpuSurvey): Promise<string | null> {
+  const step = await findJobStep(host.procRoot);
+  const usage = readGpuUsage(host, survey);
+  return step ?? gpuOccupant(usage) ?? occupancyDoubt(usage);
 }
 
-/** Describes a running Slurm job step, which need not use a GPU. */
+/** Describes a Slurm job step that is or may be running. It need not use a GPU. */
 export async function findJobStep(procRoot: string): Promise<string | null> {
   for await (const { pid, job } of jobSteps(procRoot))
     return job === undefined
-      ? `A Slurm job step (process ${pid}) is running.`
+      ? `It is unknown whether a Slurm job is running: process ${pid} (slurmstepd) could not be identified.`
       : `Slurm job ${job} is running.`;
   return null;
 }
@@ -25,7 +30,7 @@ export async function findJobStep(procRoot: string): Promise<string | null> {
 export async function listSlurmJobs(procRoot: string): Promise<readonly string[] | null> {
   const ids = new Set<string>();
   let isComplete = seesAllProcesses(procRoot);
-  for await (const { job } of jobSteps(procRoot))
+  for await (const { job } of jobSteps(procRoot, listReadMs))
     if (job === undefined) isComplete = false;
     else ids.add(job);
   return isComplete || ids.size > 0 ? [...ids].slice(0, maxSlurmJobs) : null;
@@ -33,15 +38,17 @@ export async function listSlurmJobs(procRoot: string): Promise<readonly string[]
 
 async function* jobSteps(
   procRoot: string,
+  timeoutMs?: number,
 ): AsyncGenerator<{ readonly pid: number; readonly job: string | undefined }> {
   for (const { pid } of listProcesses(procRoot).filter(({ name }) => name === "slurmstepd")) {
-    const title = (await commandLineOf(procRoot, pid)) ?? "";
+    const title = (await commandLineOf(procRoot, pid, timeoutMs)) ?? "";
     // With cgroup v2, an idle node keeps one slurmstepd to hold its systemd scope.
     if (!title.endsWith("slurmstepd infinity")) yield { pid, job: /\[(\d{1,20})[.+\]]/.exec(title)?.[1] };
   }
 }
 
-export function readGpuUsage({ procRoot, smiProcRoot }: HostTrees, survey: GpuSurvey): GpuUsage {
+export function readGpuUsage(host: InspectedHost, survey: GpuSurvey): GpuUsage {
+  const { smiProcRoot, sysRoot } = host;
   const seesAll = seesAllProcesses(smiProcRoot);
   const listed = survey.gpus
     .flatMap(({ processes }) => processes ?? [])
@@ -50,18 +57,6 @@ export function readGpuUsage({ procRoot, smiProcRoot }: HostTrees, survey: GpuSu
       if (entry !== null) return isGpuDaemon(smiProcRoot, entry) ? [] : [entry];
       return [{ pid, name: basename(name) }];
     });
-  return { survey, listed, seesAllProcesses: seesAll, ...readGpuHolders(procRoot) };
-}
-
-export function readGpuHolders(procRoot: string): {
-  readonly holders: readonly ProcessEntry[];
-  readonly seesAllFiles: boolean;
-} {
-  const all = listProcesses(procRoot)
-    .filter((entry) => !isGpuDaemon(procRoot, entry))
-    .map((entry) => ({ entry, holds: holdsGpu(procRoot, entry.pid) }));
-  return {
-    holders: all.filter(({ holds }) => holds).map(({ entry }) => entry),
-    seesAllFiles: all.every(({ holds }) => holds !== null),
-  };
+  const hasAmdGpus = pathExists(`${sysRoot}/class/kfd`);
+  return { survey, listed, hasAmdGpus, seesAllProcesses: seesAll, ...readGpuHolders(host) };
 }

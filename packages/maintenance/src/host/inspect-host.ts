@@ -6,35 +6,37 @@ import { errorText, type Scheduler } from "@ringrift/protocol";
 import { loadMaintenanceConfig } from "../config/maintenance-config.ts";
 import type { MaintenanceOptions } from "../config/maintenance-options.ts";
 import type { HostInspection } from "../host-actions.ts";
-import { createGpuSurvey, quickSurveyMs } from "./gpu-survey.ts";
+import { type InspectedHost, readGpuHolders } from "./gpu-holders.ts";
+import { createGpuSurvey, patientSurveyMs } from "./gpu-survey.ts";
 import { readOccupancy } from "./host-jobs.ts";
-import { commandLineOf, listProcesses, schedulersAmong } from "./host-processes.ts";
+import { commandLineOf, listProcesses, schedulersAmong, seesAllProcesses } from "./host-processes.ts";
 import { createValidationCheck } from "./validation-lock.ts";
 
-const nodeProcess = /^(?:node|MainThread|ringrift)/;
+/** When no process has a GPU open, nvidia-smi only confirms that, so a hung driver need not delay a repair. */
+const confirmingSurveyMs = 10_000;
+const nodeProcess = /^(?:node(?![_-](?:exporter|problem))|MainThread|ringrift)/;
 const serverCommand =
   /ringrift-health-server|health-server\/(?:src|dist)\/main|ringrift(?:\.js)? server(?: |$)/;
 const serverPod = /_[^_]*ringrift[^_]*-server-\d+_/;
 
 /**
- * Finds out whether the host may be tested or rebooted. Settles within 7 s, even if the GPU driver hangs.
+ * Finds out whether the host may be tested or rebooted. A read that hangs gives an unknown result.
  *
  * @throws RingRiftError `MAINTENANCE_CONFIG_INVALID`
  */
 export async function inspectHost(options: MaintenanceOptions): Promise<HostInspection> {
-  const hasRebootCommand = loadMaintenanceConfig(options).rebootCommand !== null;
-  const trees = hostTrees(options.hostRoot);
-  const [occupant, hostsServer] = await Promise.all([
-    createGpuSurvey(options)(quickSurveyMs)
-      .then((survey) => readOccupancy(trees, survey))
-      .catch((error: unknown) => `GPU usage is unknown: ${errorText(error)}.`),
-    hasServerFiles(trees, options.dataDir) || runsServer(trees.procRoot),
-  ]);
+  const { rebootCommand, monitoringProcesses } = loadMaintenanceConfig(options);
+  const host = { ...hostTrees(options.hostRoot), monitoringProcesses };
+  const hostsServer = await findServer(host, options.dataDir);
+  // Last, because it becomes outdated first.
+  const occupant = await findOccupant(host, options).catch(
+    (error: unknown) => `GPU usage is unknown: ${errorText(error)}.`,
+  );
   return {
     occupied: createValidationCheck(options)() ? "A validation is running." : occupant,
     scheduler: hostSchedulers(options)[0] ?? null,
     hostsServer,
-    hasRebootCommand,
+    hasRebootCommand: rebootCommand !== null,
   };
 }
 
@@ -43,7 +45,24 @@ export function hostSchedulers({ hostRoot }: Pick<MaintenanceOptions, "hostRoot"
   return schedulersAmong(listProcesses(join(hostRoot, "proc")));
 }
 
-function hasServerFiles({ hostRoot, podLogsRoot }: HostTrees, dataDir: string): boolean {
+async function findOccupant(host: InspectedHost, options: MaintenanceOptions): Promise<string | null> {
+  const { holders, seesAllFiles } = readGpuHolders(host);
+  const isUnused = holders.length === 0 && seesAllFiles && seesAllProcesses(host.smiProcRoot);
+  const survey = await createGpuSurvey(options)(isUnused ? confirmingSurveyMs : patientSurveyMs);
+  const occupant = await readOccupancy(host, survey);
+  // A slow nvidia-smi may have listed a GPU's processes long before it exits.
+  const late = readGpuHolders(host).holders.find(({ pid }) => !holders.some((known) => known.pid === pid));
+  return (
+    occupant ?? (late ? `GPU usage is unknown: process ${late.pid} opened a GPU during the check.` : null)
+  );
+}
+
+async function findServer(trees: HostTrees, dataDir: string): Promise<boolean | null> {
+  const isInstalled = hasServerFiles(trees, dataDir);
+  return isInstalled === false ? await runsServer(trees.procRoot) : isInstalled;
+}
+
+function hasServerFiles({ hostRoot, podLogsRoot }: HostTrees, dataDir: string): boolean | null {
   const has = (directory: string, name: string): boolean =>
     lstatSync(join(followLinks(hostRoot, join(hostRoot, directory)), name), { throwIfNoEntry: false }) !==
     undefined;
@@ -55,15 +74,15 @@ function hasServerFiles({ hostRoot, podLogsRoot }: HostTrees, dataDir: string): 
       (pathExists(podLogsRoot) && readdirSync(podLogsRoot).some((pod) => serverPod.test(pod)))
     );
   } catch {
-    // A server that cannot be ruled out must not be rebooted.
-    return true;
+    return null;
   }
 }
 
-async function runsServer(procRoot: string): Promise<boolean> {
+async function runsServer(procRoot: string): Promise<boolean | null> {
   for (const { pid } of listProcesses(procRoot).filter(({ name }) => nodeProcess.test(name))) {
     const command = await commandLineOf(procRoot, pid);
-    if (command === null || serverCommand.test(command)) return true;
+    if (command === null) return null;
+    if (serverCommand.test(command)) return true;
   }
   return false;
 }

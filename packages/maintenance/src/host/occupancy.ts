@@ -16,12 +16,18 @@ export interface GpuUser {
   readonly name: string;
 }
 
+export interface GpuHolder extends GpuUser {
+  /** nvidia-smi cannot show that such a process is idle. */
+  readonly isAmd: boolean;
+}
+
 export interface GpuUsage {
   readonly survey: GpuSurvey;
   /** The processes that the driver lists, without system daemons. */
   readonly listed: readonly GpuUser[];
-  /** The processes with a GPU device open, without system daemons. Monitoring tools are among them. */
-  readonly holders: readonly GpuUser[];
+  /** The processes with a GPU device open, without system daemons. Unlisted monitoring tools are among them. */
+  readonly holders: readonly GpuHolder[];
+  readonly hasAmdGpus: boolean;
   readonly seesAllProcesses: boolean;
   readonly seesAllFiles: boolean;
 }
@@ -31,21 +37,37 @@ const idleMemoryBytes = 128 * 2 ** 20;
 
 /** Who is using the GPUs, as a sentence. Open devices count only if the driver cannot account for every GPU. */
 export function gpuOccupant({ survey, listed, holders }: GpuUsage): string | null {
-  const users = [...listed, ...(isComplete(survey) ? [] : holders)];
-  const [first] = users;
-  if (first === undefined) return null;
+  if (listed.length > 0) return `${sentenceAbout(listed, "is using a GPU", "are using GPUs")}.`;
+  const advice = "If that is only for monitoring, list it under monitoringProcesses in maintenance.yaml.";
+  const amdUsers = holders.filter(({ isAmd }) => isAmd);
+  if (amdUsers.length > 0)
+    return `${sentenceAbout(amdUsers, "has an AMD GPU open", "have AMD GPUs open")}. ${advice}`;
+  if (holders.length === 0 || isComplete(survey)) return null;
+  return `GPU usage is unknown: ${gapOf(survey)}. ${sentenceAbout(holders, "has a GPU open", "have GPUs open")}. ${advice}`;
+}
+
+function sentenceAbout(users: readonly GpuUser[], singular: string, plural: string): string {
   const others = new Set(users.map(({ pid }) => pid)).size - 1;
-  const subject = `Process ${first.pid} (${resultText(first.name, 40)})`;
-  return others === 0 ? `${subject} is using a GPU.` : `${subject} and ${others} more are using GPUs.`;
+  const subject = `Process ${users[0]?.pid} (${resultText(users[0]?.name ?? "", 40)})`;
+  return others === 0 ? `${subject} ${singular}` : `${subject} and ${others} more ${plural}`;
+}
+
+function gapOf({ problem }: GpuSurvey): string {
+  return problem ?? "nvidia-smi did not report on every GPU";
 }
 
 /** Why finding no occupant does not prove that there is none. */
-export function occupancyDoubt({ survey, seesAllProcesses, seesAllFiles }: GpuUsage): string | null {
+export function occupancyDoubt({
+  survey,
+  hasAmdGpus,
+  seesAllProcesses,
+  seesAllFiles,
+}: GpuUsage): string | null {
   if (seesAllProcesses && seesAllFiles) return null;
   const hidden =
     "not all of the host's processes are visible, which requires root and the host's PID namespace";
-  if (!isComplete(survey))
-    return `GPU usage is unknown: ${survey.problem ?? "nvidia-smi did not report on every GPU"}, and ${hidden}.`;
+  if (hasAmdGpus) return `AMD GPU usage is unknown: ${hidden}.`;
+  if (!isComplete(survey)) return `GPU usage is unknown: ${gapOf(survey)}, and ${hidden}.`;
   // The driver omits processes in other PID namespaces, but still counts their memory.
   const isIdle = survey.gpus.every(
     ({ memoryUsedBytes: { value } }) => value !== null && value < idleMemoryBytes,

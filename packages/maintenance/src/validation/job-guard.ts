@@ -1,30 +1,33 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type HostTrees, isTestProcess, processEntry } from "@ringrift/probe-kit/internal";
+import { isTestProcess, processEntry } from "@ringrift/probe-kit/internal";
 import { errorText } from "@ringrift/protocol";
-import { quickSurveyMs, type SurveyGpus } from "../host/gpu-survey.ts";
-import { findJobStep, readGpuHolders, readGpuUsage } from "../host/host-jobs.ts";
+import { type InspectedHost, readGpuHolders } from "../host/gpu-holders.ts";
+import type { SurveyGpus } from "../host/gpu-survey.ts";
+import { findJobStep, readGpuUsage } from "../host/host-jobs.ts";
 import { type GpuUser, gpuOccupant } from "../host/occupancy.ts";
 
 const pollMs = 1000;
+/** A job must not share its GPU with the tests while a slow nvidia-smi runs. */
+const quickSurveyMs = 3500;
 /** nvidia-smi competes with the tests for the driver, so it runs less often unless another process has a GPU open. */
 const pollsPerSurvey = 5;
 
 /** Watches an empty host until the signal, and calls `onJob` with a sentence if a job appears or cannot be ruled out. */
 export async function guardAgainstJobs(
-  trees: HostTrees,
+  host: InspectedHost,
   survey: SurveyGpus,
   onJob: (reason: string) => void,
   signal: AbortSignal,
 ): Promise<void> {
-  const { procRoot, smiProcRoot } = trees;
+  const { procRoot, smiProcRoot } = host;
   // The driver has just confirmed that these run nothing on a GPU.
-  const monitors = new Set(readGpuHolders(procRoot).holders.map(({ pid }) => pid));
+  const monitors = new Set(readGpuHolders(host).holders.map(({ pid }) => pid));
 
   async function findGpuJob(round: number): Promise<string | null> {
-    if (round % pollsPerSurvey !== 0 && foreign(procRoot, readGpuHolders(procRoot).holders).length === 0)
+    if (round % pollsPerSurvey !== 0 && foreign(procRoot, readGpuHolders(host).holders).length === 0)
       return null;
-    const usage = readGpuUsage(trees, await survey(quickSurveyMs, signal));
-    const holders = foreign(procRoot, usage.holders).filter(({ pid }) => !monitors.has(pid));
+    const usage = readGpuUsage(host, await survey(quickSurveyMs, signal));
+    const holders = foreign(procRoot, usage.holders).filter(({ pid, isAmd }) => isAmd || !monitors.has(pid));
     return gpuOccupant({ ...usage, listed: foreign(smiProcRoot, usage.listed), holders });
   }
 
@@ -44,7 +47,7 @@ export async function guardAgainstJobs(
   await Promise.all([poll(() => findJobStep(procRoot)), poll(findGpuJob)]);
 }
 
-function foreign(procRoot: string, users: readonly GpuUser[]): readonly GpuUser[] {
+function foreign<User extends GpuUser>(procRoot: string, users: readonly User[]): readonly User[] {
   const self = [processEntry("self", procRoot) ?? processEntry("self") ?? []].flat();
   // In this order: a test process that has just exited has no ancestors left to recognize it by.
   return users.filter(

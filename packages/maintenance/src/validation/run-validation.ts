@@ -53,11 +53,11 @@ async function validate(
   outer: AbortSignal,
 ): Promise<ValidationResult> {
   const { hostRoot } = options;
-  const trees = hostTrees(hostRoot);
+  const host = { ...hostTrees(hostRoot), monitoringProcesses: config.monitoringProcesses };
   const survey = createGpuSurvey(options);
   const before = await survey(patientSurveyMs, outer);
   outer.throwIfAborted();
-  const occupied = await readOccupancy(trees, before);
+  const occupied = await readOccupancy(host, before);
   if (occupied !== null) return refusedValidation(occupied, retryStep);
   const gpus = allGpus(before);
   const absence = judgePresence(before, gpus);
@@ -66,7 +66,7 @@ async function validate(
   const [abort, done] = [new AbortController(), new AbortController()];
   const signal = AbortSignal.any([outer, abort.signal]);
   const stop = (reason: unknown): void => abort.abort(reason);
-  const guarding = guardAgainstJobs(trees, survey, stop, done.signal).catch(stop);
+  const guarding = guardAgainstJobs(host, survey, stop, done.signal).catch(stop);
   const tests = nodeTests(config, gpus, hostRoot);
   const finished: FinishedTest[] = [];
 

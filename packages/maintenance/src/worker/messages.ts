@@ -26,7 +26,7 @@ export const responseSchema = z.discriminatedUnion("type", [
     inspection: z.object({
       occupied: text.nullable(),
       scheduler: z.enum(schedulers).nullable(),
-      hostsServer: z.boolean(),
+      hostsServer: z.boolean().nullable(),
       hasRebootCommand: z.boolean(),
     }),
   }),

@@ -53,3 +53,12 @@ it("refuses if the boot ID is unreadable", async () => {
   await expect(rebootHost(host, request)).rejects.toMatchObject({ code: "REBOOT_REFUSED" });
   expect(written(host, "calls")).toBe("");
 });
+
+it.each([
+  ["a job", jobStep],
+  ["a server that cannot be ruled out", { "var/lib/ringrift": "" }],
+])("leaves the reboot for a retry if it finds %s", async (_, files) => {
+  const host = hostRunning(record, files);
+  await expect(rebootHost(host, request)).rejects.toMatchObject({ code: "NODE_BUSY" });
+  expect(written(host, "calls")).toBe("");
+});

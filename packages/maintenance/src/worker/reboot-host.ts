@@ -6,6 +6,7 @@ import { loadMaintenanceConfig } from "../config/maintenance-config.ts";
 import type { MaintenanceOptions } from "../config/maintenance-options.ts";
 import { hostCommand } from "../host/host-command.ts";
 import { inspectHost } from "../host/inspect-host.ts";
+import { serverUnknown } from "../host-actions.ts";
 import { resultText } from "../validation/core/result-text.ts";
 
 const manualStep = "Reboot the node manually when that is safe, then validate it.";
@@ -24,7 +25,7 @@ interface RebootRequest {
 /**
  * Runs the configured reboot command once. One that hangs is killed, so that it cannot reboot the host later, under a job.
  *
- * @throws RingRiftError `REBOOT_REFUSED`, `REBOOT_FAILED` or `MAINTENANCE_CONFIG_INVALID`
+ * @throws RingRiftError `NODE_BUSY`, `REBOOT_REFUSED`, `REBOOT_FAILED` or `MAINTENANCE_CONFIG_INVALID`
  */
 export async function rebootHost(
   options: MaintenanceOptions,
@@ -33,7 +34,11 @@ export async function rebootHost(
   const [program = "", ...args] = rebootCommand(options);
   const { occupied, hostsServer } = await inspectHost(options);
   if (hostsServer) throw refused("The node hosts a RingRift server.");
-  if (occupied !== null) throw refused(occupied);
+  if (occupied !== null || hostsServer === null)
+    throw new RingRiftError(`Not rebooted. ${occupied ?? serverUnknown}`, {
+      code: "NODE_BUSY",
+      nextStep: "",
+    });
   if (readBootId(options.hostRoot) !== bootId)
     throw refused("The node has rebooted since the request.", "Validate the node.");
   if (signal.aborted) throw refused("The request was canceled.");
