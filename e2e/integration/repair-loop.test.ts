@@ -56,6 +56,15 @@ describe("an automatic repair", () => {
     ["a node that does not boot", { bootSeconds: 1e6 }, 1, /did not come back/],
     ["a server's host", { hostsServer: true }, 0, /health-server/],
     ["a process outside the scheduler", { hasStrayProcess: true }, 0, /using GPU 0/],
+    ["such a process on a slow node", { hasStrayProcess: true, inspectionSeconds: 60 }, 0, /using GPU 0/],
+    ["a server that is never ruled out", { hostsServer: null }, 0, /^Timed out.*unknown/],
+    [
+      "a last check that never succeeds",
+      { hasRebootCommand: true, unknownBeforeReboot: 1e6 },
+      0,
+      /^Timed out.*unknown/,
+    ],
+    ["tests that can never start", { unknownBeforeTests: 1e6 }, 1, /^Timed out.*unknown/],
     ["an approval that cannot be saved", { isDiskFull: true }, 0, /disk is full/],
   ])("stops once and leaves the node drained for %s", async (_, host, reboots, detail) => {
     const [cluster, node] = faulty(host);
@@ -68,6 +77,19 @@ describe("an automatic repair", () => {
     ).toHaveLength(1);
     expect(node.reboots).toBe(reboots);
     expect(cluster.slurm.isDrained(node.id)).toBe(true);
+  });
+
+  test.each<Partial<VirtualRepairNode>>([
+    { inspectionSeconds: 170 },
+    { inspectionSeconds: 8, hasRebootCommand: true, unknownBeforeReboot: 3 },
+    { unknownBeforeTests: 30 },
+  ])("retries on a slow node, and reboots it once: %j", async (host) => {
+    const [cluster, node] = faulty(host);
+    await cluster.run(hour, () => lastDetail(cluster).includes("unknown"));
+    expect(lastDetail(cluster)).toMatch(/unknown\. Retrying\.$/);
+    await cluster.run(hour, () => cluster.repair()?.state !== "running");
+    expect(cluster.repair()?.state).toBe("completed");
+    expect(node).toMatchObject({ reboots: 1, tests: 1, violations: [] });
   });
 
   test("returns the node after a failure when a manual validation passes", async () => {

@@ -42,6 +42,9 @@ export const actions: Readonly<Record<string, Action>> = {
   failUnderLoad: action({ node }, (world, { node }) =>
     Object.assign(world.host(node), { failsUnderLoad: true }),
   ),
+  overload: action({ node, seconds }, (world, { node, seconds }) =>
+    Object.assign(world.host(node).agent, { inspectionSeconds: Math.min(seconds, 90) }),
+  ),
   recover: action({ index: fc.nat(5) }, ({ hosts }, { index }) => {
     const curable = hosts.flatMap((host) =>
       host.activeFaults.flatMap((fault) =>

@@ -47,6 +47,13 @@ const cases: Record<string, readonly [Scenario, string]> = {
     scenario([loseGpu, step("notification", "stopLeader", { seconds: 20 })]),
     "critical gpu_lost",
   ],
+  "a repair of an overloaded node, whose first reboot request is refused": [
+    {
+      ...scenario([step(0, "overload", { seconds: 90 }), loseGpu], { hasRebootCommand: true }),
+      tailSeconds: 1500,
+    },
+    "undrain of gpu-a",
+  ],
   "a graceful stop between the approval and the reboot": [
     scenario([loseGpu, step("approval", "stopLeader", { seconds: 20 })]),
     "undrain of gpu-a",

@@ -11,6 +11,8 @@ import type {
 import { lostGpu } from "@ringrift/recovery/test-kit";
 import { quietMember } from "../cluster/quiet-mesh.ts";
 
+const unknownUsage = "GPU usage is unknown.";
+
 type After = (seconds: number, action: () => void) => void;
 
 /** A simulated host whose agent runs the real maintenance code. It records what happened to the hardware. */
@@ -25,7 +27,11 @@ export class VirtualRepairNode {
   isDiskless = false;
   isDiskFull = false;
   isFixedByReboot = true;
-  hostsServer = false;
+  hostsServer: boolean | null = false;
+  inspectionSeconds = 0;
+  /** How many times the last check before a reboot, and that before the tests, have no result. */
+  unknownBeforeReboot = 0;
+  unknownBeforeTests = 0;
   /** A job that the scheduler knows. The agent cannot see it, which is the harder case. */
   hasJob = false;
   /** A GPU process outside the scheduler. */
@@ -133,15 +139,24 @@ export class VirtualRepairNode {
   #hostActions(isAlive: () => boolean): HostActions {
     const after = this.#after;
     return {
-      inspect: async () => ({
-        occupied: this.hasStrayProcess ? "A process is using GPU 0." : null,
-        scheduler: "slurm",
-        hostsServer: this.hostsServer,
-        hasRebootCommand: this.hasRebootCommand,
-      }),
+      inspect: async () => {
+        if (this.inspectionSeconds > 0)
+          await new Promise<void>((resolve) => after(this.inspectionSeconds, resolve));
+        return {
+          occupied: this.hasStrayProcess ? "A process is using GPU 0." : null,
+          scheduler: "slurm",
+          hostsServer: this.hostsServer,
+          hasRebootCommand: this.hasRebootCommand,
+        };
+      },
       saveEvidence: () => new Promise((resolve) => after(15, () => resolve("/evidence.tar.gz"))),
-      reboot: async () => this.requestReboot(),
+      reboot: async () => {
+        if (this.unknownBeforeReboot-- > 0) throw new RingRiftError(unknownUsage, { code: "NODE_BUSY" });
+        this.requestReboot();
+      },
       validate: async (_, signal) => {
+        if (this.unknownBeforeTests-- > 0)
+          return { outcome: "could_not_test", summary: unknownUsage, tests: [], gpus: [], mayRetry: true };
         this.tests += 1;
         this.isTesting = true;
         if (this.hasJob || this.hasStrayProcess) this.violations.push("test beside a job");

@@ -6,6 +6,7 @@ import {
   createFault,
   type NodeReport,
   type OpenFault,
+  RingRiftError,
 } from "@ringrift/protocol";
 import type { Maintenance } from "@ringrift/protocol/internal";
 import type { Environment } from "./environment.ts";
@@ -36,6 +37,8 @@ export class SimulatedAgent {
   /** Since when the servers have had complete reports. Infinity while it is disconnected. */
   reportingSince: number = Number.POSITIVE_INFINITY;
   isTesting = false;
+  /** On an overloaded host, inspections take this long, and the first check before a reboot has no result. */
+  inspectionSeconds = 0;
   /** The boot in which a validation last passed. */
   validatedBoot = "";
   readonly reportedBoots: Set<string> = new Set();
@@ -164,15 +167,25 @@ export class SimulatedAgent {
   /** The agent does not see the scheduler's jobs, and always finds slurmd, so that its checks hide no missing check of the leader. */
   #hostActions(isRunning: () => boolean): HostActions {
     const host = this.#host;
+    let rebootRequests = 0;
     return {
-      inspect: async () => ({
-        occupied: host.strayProcesses > 0 ? "A process is using a GPU." : null,
-        scheduler: "slurm",
-        hostsServer: false,
-        hasRebootCommand: this.#environment.hasRebootCommand,
-      }),
+      inspect: async () => {
+        if (this.inspectionSeconds > 0) await sleep(this.inspectionSeconds);
+        if (!isRunning()) throw new Error("The agent has exited.");
+        return {
+          occupied: host.strayProcesses > 0 ? "A process is using a GPU." : null,
+          scheduler: "slurm",
+          hostsServer: false,
+          hasRebootCommand: this.#environment.hasRebootCommand,
+        };
+      },
       saveEvidence: () => sleep(evidenceSeconds).then(() => "/evidence.tar.gz"),
-      reboot: async () => host.orderReboot(),
+      reboot: async () => {
+        rebootRequests += 1;
+        if (this.inspectionSeconds > 0 && rebootRequests === 1)
+          throw new RingRiftError("GPU usage is unknown.", { code: "NODE_BUSY" });
+        host.orderReboot();
+      },
       validate: async (_, signal) => {
         this.#environment.record({ type: "validation", node: this.id });
         this.isTesting = true;

@@ -21,7 +21,7 @@ function installedSettings(): NodeAgentConfig {
 /** The `Environment=` lines of the agent's unit and its drop-ins. systemctl quotes an entry that contains spaces. */
 function agentVariables(): Readonly<Record<string, string>> {
   const args = ["show", "--value", "--property=Environment", "ringrift-agent.service"];
-  const shown = execFileSync("systemctl", args, { encoding: "utf8", timeout: 5000 });
+  const shown = execFileSync("systemctl", args, { encoding: "utf8", timeout: 60_000 });
   return Object.fromEntries(
     [...shown.matchAll(/"(\w+)=((?:\\.|[^"\\])*)"|(\w+)=(\S*)/g)].map(
       ([, quotedName, quoted, name, value]) => [quotedName ?? name, quoted?.replace(/\\(.)/g, "$1") ?? value],

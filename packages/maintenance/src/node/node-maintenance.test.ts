@@ -1,4 +1,5 @@
 import { setImmediate as settle } from "node:timers/promises";
+import { RingRiftError } from "@ringrift/protocol";
 import type { MaintenanceOrder, ValidationResult } from "@ringrift/protocol/internal";
 import { describe, expect, it, vi } from "vitest";
 import type { HostActions, HostInspection } from "../host-actions.ts";
@@ -87,6 +88,7 @@ describe("a reboot", () => {
       { record: { version: 1, reboot: { alert: "a1" } } },
     ],
     ["the node hosts a server", "REBOOT_UNAVAILABLE", { hostsServer: true }],
+    ["a server cannot be ruled out yet", "NODE_BUSY", { hostsServer: null }],
     ["the approval cannot be stored", "REBOOT_UNAVAILABLE", { diskProblem: "The disk is full." }],
     ["a job is running", "NODE_BUSY", { occupied: "A job is running." }],
     ["a validation is running", "NODE_BUSY", {}, validate],
@@ -100,15 +102,32 @@ describe("a reboot", () => {
     }
   });
 
-  it.each([
-    [30.001, "a1"],
-    [0, "a2"],
-  ])("is refused %d s after the approval of a1, for alert %s", async (seconds, alert) => {
+  it("is refused for another alert than the approved one", async () => {
+    const { execute, host } = startAgent();
+    await execute(approve);
+    expect(await execute({ ...reboot, alert: "a2" })).toBe("REBOOT_UNAVAILABLE");
+    expect(host.reboot).not.toHaveBeenCalled();
+  });
+
+  it("needs a new approval after 30 s", async () => {
     const { execute, wait, host } = startAgent();
     await execute(approve);
-    wait(seconds);
-    expect(await execute({ ...reboot, alert })).toBe("REBOOT_UNAVAILABLE");
+    wait(30.001);
+    await execute(reboot);
     expect(host.reboot).not.toHaveBeenCalled();
+    expect(await execute(approve)).toBe("node");
+  });
+
+  it.each([
+    ["NODE_BUSY", "node"],
+    ["WORKER_UNAVAILABLE", "node"],
+    ["WORKER_FAILED", "REBOOT_REPEATED"],
+    ["REBOOT_FAILED", "REBOOT_REPEATED"],
+  ])("is approved again only if its command has certainly not run: %s", async (code, expected) => {
+    const { execute, host } = startAgent();
+    host.reboot.mockRejectedValue(new RingRiftError("Simulated failure.", { code }));
+    for (const order of [approve, reboot]) await execute(order);
+    expect([await execute(approve), await execute(approve)]).toEqual([expected, "REBOOT_REPEATED"]);
   });
 
   it("is approved once per alert, even if two leaders ask at once", async () => {
@@ -173,6 +192,57 @@ it.each([approve, validate])("refuses $type if the host cannot be inspected", as
   const { execute, host, state } = startAgent();
   host.inspect.mockRejectedValue({ code: "WORKER_FAILED" });
   expect([await execute(order), state.record]).toEqual(["WORKER_FAILED", { version: 1 }]);
+});
+
+describe("a slow inspection", () => {
+  /** Sends the order, and finishes the inspection 60 s after the response. */
+  async function inspectSlowly(
+    order: MaintenanceOrder,
+    conditions: Conditions = {},
+    ...more: MaintenanceOrder[]
+  ) {
+    const agent = startAgent(conditions);
+    const [found, inspection] = [await agent.host.inspect(), Promise.withResolvers<HostInspection>()];
+    agent.host.inspect.mockClear().mockReturnValueOnce(inspection.promise);
+    const first = agent.execute(order);
+    agent.wait(5);
+    const responses = [await first, ...(await Promise.all(more.map(agent.execute)))];
+    agent.wait(60);
+    expect(agent.host.validate).not.toHaveBeenCalled();
+    inspection.resolve(found);
+    await settle();
+    return { ...agent, responses };
+  }
+
+  it.each([
+    [30, 1],
+    [31, 2],
+  ])("approves only a repeated order, which after %i s has needed %i inspections", async (seconds, count) => {
+    const { responses, state, wait, execute, host } = await inspectSlowly(approve, {}, approve);
+    expect([responses, state.record.reboot]).toEqual([
+      ["INSPECTION_PENDING", "INSPECTION_PENDING"],
+      undefined,
+    ]);
+    wait(seconds);
+    expect(await execute(approve)).toBe("node");
+    expect(host.inspect).toHaveBeenCalledTimes(count);
+  });
+
+  it("delays the tests, but not the response", async () => {
+    const { responses, host } = await inspectSlowly(validate);
+    expect([responses, host.validate.mock.calls.length]).toEqual([[undefined], 1]);
+  });
+
+  it.each<[string, boolean | undefined, ...Parameters<typeof inspectSlowly>]>([
+    ["A job", true, validate, { occupied: "A job is running." }],
+    ["cannot confirm", true, unscheduled],
+    ["Undrained", undefined, validate, {}, { type: "abort", id: "v1", reason: "Undrained." }],
+  ])("starts no test, and reports: %s", async (reason, mayRetry, ...steps) => {
+    const { host, state } = await inspectSlowly(...steps);
+    const result = state.record.validation?.result;
+    expect([result?.summary, result?.mayRetry]).toEqual([expect.stringContaining(reason), mayRetry]);
+    expect(host.validate).not.toHaveBeenCalled();
+  });
 });
 
 describe("a validation", () => {

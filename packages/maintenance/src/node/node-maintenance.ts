@@ -7,22 +7,33 @@ import {
   type ValidationRequest,
   validationLimits,
 } from "@ringrift/protocol/internal";
-import type { HostInspection } from "../host-actions.ts";
+import { type HostInspection, serverUnknown } from "../host-actions.ts";
+import { BackgroundInspection } from "./background-inspection.ts";
 import { untestedResult } from "./final-result.ts";
 import type { MaintenancePorts, MaintenanceRecord } from "./maintenance-record.ts";
 import { finishValidation, ValidationRun } from "./validation-run.ts";
 
 /** An order that was delayed for longer may predate an undrain. */
 const approvalSeconds = 30;
+/** After these errors, the reboot command has certainly not run. */
+const notStarted = ["NODE_BUSY", "WORKER_UNAVAILABLE"];
 
 type RebootRequest = Extract<MaintenanceOrder, { type: "approve_reboot" }>;
+
+interface Approval extends RebootRequest {
+  readonly expiresAt: number;
+  readonly by: "node" | "scheduler";
+  /** The record that a cancellation restores. */
+  readonly previous: MaintenanceRecord["reboot"];
+}
 
 /** Executes the servers' maintenance orders on an agent. Orders can be repeated, or come from two leaders at once. */
 export class NodeMaintenance {
   readonly #ports: MaintenancePorts;
   #run: ValidationRun | null = null;
-  #approval: (RebootRequest & { readonly expiresAt: number; readonly by: "node" | "scheduler" }) | null =
-    null;
+  #approval: Approval | null = null;
+  /** Until an order has used it. */
+  #inspection: BackgroundInspection | null = null;
 
   constructor(ports: MaintenancePorts) {
     this.#ports = ports;
@@ -70,6 +81,7 @@ export class NodeMaintenance {
   /** Call it about once a second. */
   tick(): void {
     this.#run?.tick();
+    this.#inspection?.tick();
   }
 
   /** Resolves when the running validation, if any, has stopped. */
@@ -82,34 +94,28 @@ export class NodeMaintenance {
     return this.#ports.record().validation?.result === null;
   }
 
-  #assertIdle({ occupied }: HostInspection): void {
-    const isSaving = this.#ports.record().evidence?.state === "saving";
-    const own = this.#isValidating()
-      ? "A validation is running."
-      : isSaving
-        ? "A support bundle is being saved."
-        : null;
-    const why = own ?? occupied;
-    if (why !== null)
-      throw new RingRiftError(why, { code: "NODE_BUSY", nextStep: "Try again when the node is idle." });
+  #inspect(): BackgroundInspection {
+    if (this.#inspection === null || this.#inspection.isStale())
+      this.#inspection = new BackgroundInspection(this.#ports);
+    return this.#inspection;
   }
 
-  /** A second request joins the running validation. */
+  #assertNoOwnWork(): void {
+    if (this.#isValidating()) throw busy("A validation is running.");
+    if (this.#ports.record().evidence?.state === "saving") throw busy("A support bundle is being saved.");
+  }
+
+  /** A second request joins the running validation. If the inspection is slow, a refusal becomes the validation's result. */
   async #validate(request: ValidationRequest): Promise<void> {
     if (this.#isValidating()) return;
-    const inspection = await this.#ports.host.inspect();
+    const inspection = this.#inspect();
+    const isFinished = await inspection.finishesInTime();
+    this.#inspection = null;
+    const admit = async (): Promise<void> => assertTestable(await inspection.result, request);
+    if (isFinished) await admit();
     if (this.#isValidating()) return;
-    this.#assertIdle(inspection);
-    if (inspection.scheduler !== null && request.scheduler === null)
-      throw new RingRiftError(
-        `The node is managed by ${schedulerNames[inspection.scheduler]}, and this server cannot confirm that it is drained.`,
-        {
-          code: "NO_SCHEDULER",
-          nextStep:
-            "Give the servers scheduler access (see `ringrift manual recovery`), or run `ringrift validate --local` on the node.",
-        },
-      );
-    this.#run = new ValidationRun(request, this.#ports);
+    this.#assertNoOwnWork();
+    this.#run = new ValidationRun(request, this.#ports, admit());
   }
 
   #saveEvidence(alert: string): void {
@@ -127,10 +133,17 @@ export class NodeMaintenance {
 
   /** The approval is on disk before anyone learns of it, so no restart or leader change can obtain a second one. */
   async #approveReboot(request: RebootRequest): Promise<"node" | "scheduler"> {
-    const { host, bootId, record, update, nowSeconds } = this.#ports;
+    const { bootId, record, update, nowSeconds } = this.#ports;
     const { alert } = request;
-    const inspection = await host.inspect();
-    if (request.bootId !== bootId || record().reboot?.alert === alert)
+    const pending = this.#inspect();
+    if (!(await pending.finishesInTime()))
+      throw new RingRiftError("The node is responding slowly, and whether it is idle is still unknown.", {
+        code: "INSPECTION_PENDING",
+      });
+    this.#inspection = null;
+    const inspection = await pending.result;
+    const previous = record().reboot;
+    if (request.bootId !== bootId || (previous?.alert === alert && previous.mayRetry !== true))
       throw new RingRiftError("The node has rebooted, or its reboot was already approved.", {
         code: "REBOOT_REPEATED",
       });
@@ -141,39 +154,56 @@ export class NodeMaintenance {
       throw unavailable(
         "This host does not run slurmd, so the Slurm node with a similar name may be another host.",
       );
-    this.#assertIdle(inspection);
+    this.#assertNoOwnWork();
+    if (inspection.occupied !== null) throw busy(inspection.occupied, "");
+    if (inspection.hostsServer === null) throw busy(serverUnknown, "");
     const problem = await update({ reboot: { alert } });
     if (problem !== null) throw unavailable(`The agent cannot record the reboot. ${problem}`);
     const by = inspection.hasRebootCommand ? "node" : "scheduler";
-    this.#approval = { ...request, by, expiresAt: nowSeconds() + approvalSeconds };
+    this.#approval = { ...request, by, previous, expiresAt: nowSeconds() + approvalSeconds };
     return by;
   }
 
-  #takeApproval(alert: string): RebootRequest & { readonly by: "node" | "scheduler" } {
-    const { nowSeconds } = this.#ports;
+  #takeApproval(alert: string): Approval {
     const approval = this.#approval;
     this.#approval = null;
-    if (approval?.alert !== alert || nowSeconds() > approval.expiresAt)
-      throw unavailable("The reboot approval has expired.");
+    if (approval?.alert !== alert) throw unavailable("The reboot is not approved.");
     return approval;
   }
 
   async #cancelReboot(alert: string): Promise<void> {
-    this.#takeApproval(alert);
-    await this.#ports.update({ reboot: undefined });
+    await this.#ports.update({ reboot: this.#takeApproval(alert).previous });
   }
 
   #reboot(alert: string): void {
-    const { host, update } = this.#ports;
-    const approval = this.#takeApproval(alert);
-    if (approval.by !== "node")
-      throw unavailable("The node's maintenance configuration has no rebootCommand.");
-    host
-      .reboot(approval.bootId)
-      .catch((error: unknown) =>
-        update({ reboot: { alert, error: clip(problemText(error), validationLimits.text) } }),
-      );
+    const { host, update, nowSeconds } = this.#ports;
+    const { by, bootId, expiresAt } = this.#takeApproval(alert);
+    if (by !== "node") throw unavailable("The node's maintenance configuration has no rebootCommand.");
+    function report(cause: unknown): void {
+      const mayRetry = cause instanceof RingRiftError && notStarted.includes(cause.code);
+      const error = clip(problemText(cause), validationLimits.text);
+      void update({ reboot: { alert, error, ...(mayRetry && { mayRetry }) } });
+    }
+    if (nowSeconds() > expiresAt) report(busy("Not rebooted. The approval had expired.", ""));
+    else host.reboot(bootId).catch(report);
   }
+}
+
+function assertTestable({ occupied, scheduler }: HostInspection, request: ValidationRequest): void {
+  if (occupied !== null) throw busy(occupied);
+  if (scheduler !== null && request.scheduler === null)
+    throw new RingRiftError(
+      `The node is managed by ${schedulerNames[scheduler]}, and this server cannot confirm that it is drained.`,
+      {
+        code: "NO_SCHEDULER",
+        nextStep:
+          "Give the servers scheduler access (see `ringrift manual recovery`), or run `ringrift validate --local` on the node.",
+      },
+    );
+}
+
+function busy(why: string, nextStep: string = "Try again when the node is idle."): RingRiftError {
+  return new RingRiftError(why, { code: "NODE_BUSY", nextStep });
 }
 
 function unavailable(why: string): RingRiftError {

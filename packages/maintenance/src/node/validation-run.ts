@@ -1,3 +1,4 @@
+import { once } from "node:events";
 import { errorText, RingRiftError } from "@ringrift/protocol";
 import type {
   PeerBandwidth,
@@ -21,7 +22,8 @@ export class ValidationRun {
   readonly #peers = Promise.withResolvers<PeerBandwidth | null>();
   #renewedAt: number;
 
-  constructor(request: ValidationRequest, ports: MaintenancePorts) {
+  /** @param admission Rejects if the tests must not start. */
+  constructor(request: ValidationRequest, ports: MaintenancePorts, admission: Promise<void>) {
     this.id = request.id;
     this.#ports = ports;
     this.#renewedAt = ports.nowSeconds();
@@ -32,10 +34,8 @@ export class ValidationRun {
       finishedAt: null,
       result: null,
     };
-    this.finished = this.#test(started)
-      .catch((error: unknown) =>
-        untestedResult(errorText(error), error instanceof RingRiftError ? error.nextStep : undefined),
-      )
+    this.finished = this.#test(started, admission)
+      .catch(resultOfError)
       .then((result) => finishValidation(started, result, ports));
   }
 
@@ -57,10 +57,16 @@ export class ValidationRun {
       this.abort(`The leader or the scheduler was unreachable for ${leaseSeconds} s.`);
   }
 
-  async #test(started: Validation): Promise<ValidationResult> {
+  async #test(started: Validation, admission: Promise<void>): Promise<ValidationResult> {
     const { host, update } = this.#ports;
     const { signal } = this.#abort;
     void update({ validation: started });
+    try {
+      await Promise.race([admission, once(signal, "abort")]);
+    } catch (error) {
+      return { ...resultOfError(error), mayRetry: true };
+    }
+    if (signal.aborted) return untestedResult(`Aborted. ${signal.reason}`);
     const result = await host.validate(
       (progress) => void update({ validation: { ...started, progress } }),
       signal,
@@ -78,6 +84,10 @@ export class ValidationRun {
       bandwidth,
     };
   }
+}
+
+function resultOfError(error: unknown): ValidationResult {
+  return untestedResult(errorText(error), error instanceof RingRiftError ? error.nextStep : undefined);
 }
 
 export function finishValidation(

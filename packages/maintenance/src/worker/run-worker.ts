@@ -21,6 +21,8 @@ export async function runWorker(options: () => WorkerOptions): Promise<never> {
     },
     stopSignal(),
   );
+  // An exit waits for a blocked read, and each retry would leave another worker behind.
+  if (process.getActiveResourcesInfo().includes("FSReqCallback")) process.kill(process.pid, "SIGKILL");
   // A tool that hangs in the kernel would keep the event loop alive.
   process.exit(0);
 }

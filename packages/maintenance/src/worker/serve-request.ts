@@ -5,7 +5,7 @@ import type { HostActions } from "../host-actions.ts";
 import { invalidMessage, receive, send } from "./json-lines.ts";
 import { maxText, type Request, type Response, requestSchema } from "./messages.ts";
 
-const requestTimeoutMs = 10_000;
+const requestTimeoutMs = 60_000;
 
 /** The signal fires when the caller is gone or the worker is stopped. */
 export interface WorkerActions extends Pick<HostActions, "inspect" | "validate"> {

@@ -78,7 +78,7 @@ it.each<[string, (actions: HostActions) => Promise<unknown>]>([
   await Promise.all([
     expect(call(clientOf(input, output))).rejects.toThrow("did not respond"),
     once(output, "close"),
-    vi.advanceTimersByTimeAsync(90_000),
+    vi.advanceTimersByTimeAsync(240_000),
   ]);
 });
 

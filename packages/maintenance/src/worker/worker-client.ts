@@ -5,8 +5,11 @@ import { invalidMessage, receive, send } from "./json-lines.ts";
 import { type Request, type Response, responseSchema } from "./messages.ts";
 import { connectWorker, type WorkerConnection, type WorkerOptions } from "./worker-connection.ts";
 
-/** A validation has the timeouts of its tests, which only the worker knows. */
-const timeoutSeconds = { inspect: 7, validate: null, save_evidence: 900, reboot: 90, abort: 90 } as const;
+/**
+ * On an overloaded node, the worker's start and nvidia-smi can each take over a minute.
+ * A validation has the timeouts of its tests, which only the worker knows.
+ */
+const timeoutSeconds = { inspect: 180, validate: null, save_evidence: 900, reboot: 240, abort: 90 } as const;
 
 interface Observer {
   readonly onProgress?: (progress: ValidationProgress) => void;

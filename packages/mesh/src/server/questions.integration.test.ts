@@ -184,6 +184,14 @@ describe("a server's questions, on a clock that the test moves", () => {
     expect(await second).toBe("answered");
   });
 
+  it("wait 60 s for a reboot approval, which cannot be requested twice", async () => {
+    const { questions, pass } = lone();
+    const order = { type: "approve_reboot", alert: "a1", bootId: "first", scheduler: "slurm" } as const;
+    const response = questions.ask("a", { type: "maintenance", order });
+    for (const ms of [limits.questionMs, 50_000]) pass(ms);
+    await expect(response).rejects.toThrow("within 60 s");
+  });
+
   it("take an answer only on the link on which they were asked", async () => {
     const { questions, ask, linkOf, dropped } = lone();
     const made = ask("a");

@@ -27,7 +27,8 @@ export interface QuestionsOptions {
 interface Open {
   /** The answer must come on the link on which the question went. */
   readonly link: Link;
-  readonly deadline: number;
+  readonly sentAt: number;
+  readonly timeoutMs: number;
   readonly resolve: (answer: AgentAnswer) => void;
   readonly reject: (error: RingRiftError) => void;
 }
@@ -61,7 +62,7 @@ export class Questions {
     this.#nextId += 1;
     if (!link.send({ type: "ask", id, question })) throw notConnected(agent, nodeId);
     return await new Promise<AgentAnswer>((resolve, reject) => {
-      this.#open.set(id, { link, deadline: now() + limits.questionMs, resolve, reject });
+      this.#open.set(id, { link, sentAt: now(), timeoutMs: timeoutOf(question), resolve, reject });
     });
   }
 
@@ -79,11 +80,11 @@ export class Questions {
   /** Gives up questions that wait for too long, or whose link is closed. */
   tick(): void {
     const now = this.#options.now();
-    for (const [id, { link, deadline }] of this.#open) {
+    for (const [id, { link, sentAt, timeoutMs }] of this.#open) {
       const { nodeId } = link.peer;
       if (!link.isOpen) this.#giveUp(id, `The connection to ${nodeId} was lost before it responded.`);
-      else if (now >= deadline)
-        this.#giveUp(id, `${nodeId} did not respond within ${limits.questionMs / 1000} s.`);
+      else if (now >= sentAt + timeoutMs)
+        this.#giveUp(id, `${nodeId} did not respond within ${timeoutMs / 1000} s.`);
     }
   }
 
@@ -97,6 +98,12 @@ export class Questions {
     this.#open.delete(id);
     open?.reject(new MeshError(why, { code: "NO_ANSWER" }));
   }
+}
+
+/** A reboot approval waits for the disk of a faulty node, and is lost if its response comes too late. */
+function timeoutOf(question: AgentQuestion): number {
+  const isApproval = question.type === "maintenance" && question.order.type === "approve_reboot";
+  return isApproval ? 60_000 : limits.questionMs;
 }
 
 function notConnected(agent: string, server: string): MeshError {

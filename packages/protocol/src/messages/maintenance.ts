@@ -16,7 +16,14 @@ export const maintenanceSchema = z
       .optional()
       .describe("The support bundle of the latest repair. `detail` is its path or the error."),
     reboot: z
-      .object({ alert, error: text.optional() })
+      .object({
+        alert,
+        error: text.optional(),
+        mayRetry: z
+          .boolean()
+          .optional()
+          .describe("True if the error is temporary and the command has not run."),
+      })
       .optional()
       .describe("The latest repair for which the agent has approved a reboot."),
   })
@@ -51,7 +58,7 @@ export type MaintenanceOrder = Shape<typeof maintenanceOrderSchema>;
 
 export const maintenanceAnswerSchema = z.object({
   maintenance: maintenanceSchema,
-  /** Who performs the reboot. The agent sends this at most once per repair, unless the approval is canceled. */
+  /** Who performs the reboot. The agent sends this at most once per repair, unless the approval remains unused. */
   rebootBy: z.enum(["node", "scheduler"]).optional(),
   /** The result of `list_slurm_jobs`. Null if the agent cannot see all processes. */
   slurmJobs: z.array(id).max(1000).nullish(),

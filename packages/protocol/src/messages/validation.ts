@@ -54,6 +54,7 @@ export const validationResultSchema = z
     tests: z.array(testResult).max(validationLimits.tests),
     gpus: z.array(gpuResult).max(validationLimits.gpus),
     bandwidth: bandwidth.optional(),
+    mayRetry: z.boolean().optional().describe("True if the node was only too busy or too slow to be tested."),
   })
   .meta({ id: "ValidationResult" });
 export interface ValidationResult extends Shape<typeof validationResultSchema> {}

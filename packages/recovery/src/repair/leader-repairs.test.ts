@@ -112,3 +112,13 @@ it("warns the agent if its name in the scheduler was inferred", async () => {
   await cluster.tick(30);
   expect(node.orders.at(-1)).toMatchObject({ type: "approve_reboot", isNameInferred: true });
 });
+
+it("returns the approval and retries if the scheduler times out just after it", async () => {
+  const [node, cluster] = await repairAt("reboot waiting");
+  cluster.onCall = (call) => call === "approve_reboot" && failCall(cluster, "look", "SCHEDULER_FAILED");
+  await cluster.tick(30);
+  expect([node.count("cancel_reboot"), node.reboots]).toEqual([1, 0]);
+  cluster.onCall = () => undefined;
+  await cluster.run(60);
+  expect(node.reboots).toBe(1);
+});

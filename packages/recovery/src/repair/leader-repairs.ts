@@ -15,7 +15,10 @@ export type LeaderRepairsOptions = LeaderOptions &
   MaintenanceLinks &
   Pick<RepairFacts, "mayRepair" | "hostsServer" | "rebootPostponement">;
 
-type Outcome = Pick<Attempt, "result" | "detail">;
+interface Outcome extends Pick<Attempt, "result" | "detail"> {
+  /** The node is still being inspected, and keeps the result only briefly. */
+  readonly isPending?: boolean;
+}
 
 const retrySeconds = 10;
 const permanentErrors: ReadonlySet<string> = new Set([
@@ -28,7 +31,10 @@ const permanentErrors: ReadonlySet<string> = new Set([
 export class LeaderRepairs {
   readonly #options: LeaderRepairsOptions;
   readonly #leadsSince: number;
-  readonly #attempts = new Map<string, Attempt & { readonly alert: string; readonly retryAt: number }>();
+  readonly #attempts = new Map<
+    string,
+    Attempt & Outcome & { readonly alert: string; readonly retryAt: number }
+  >();
   #isBusy = false;
 
   constructor(options: LeaderRepairsOptions) {
@@ -77,22 +83,27 @@ export class LeaderRepairs {
     return orders;
   }
 
-  /** One at a time, so that each reboot counts toward the rate limit. The longest wait goes first. */
+  /** One at a time, so that each reboot counts toward the rate limit. Pending inspections go first, then the longest wait. */
   #nextOrder(orders: readonly RepairOrder[]): RepairOrder | undefined {
     const retryAt = ({ node }: RepairOrder): number => this.#attempts.get(node.id)?.retryAt ?? 0;
     const due = orders.filter((order) => retryAt(order) <= this.#options.nowSeconds());
-    return due.sort((a, b) => retryAt(a) - retryAt(b))[0];
+    due.sort((a, b) => retryAt(a) - retryAt(b));
+    return due.find(({ node }) => this.#attempts.get(node.id)?.isPending) ?? due[0];
   }
 
   async #attempt(order: RepairOrder): Promise<void> {
     const { nowSeconds, wallSeconds } = this.#options;
     const { step, alert, node } = order;
-    const outcome = await this.#carryOut(order).catch((error: unknown) => {
+    const previous = this.#attempts.get(node.id);
+    const outcome = await this.#carryOut(order).catch((error: unknown): Outcome => {
+      // The last refusal says more than an inspection without a result.
+      if (error instanceof RingRiftError && error.code === "INSPECTION_PENDING")
+        return { result: "refused", detail: previous?.detail ?? error.message, isPending: true };
       const isPermanent = error instanceof RingRiftError && permanentErrors.has(error.code);
       if (isPermanent || error instanceof SchedulerError) this.#options.onFailure?.();
-      return { result: isPermanent ? "failed" : "refused", detail: problemText(error) } as const;
+      return { result: isPermanent ? "failed" : "refused", detail: problemText(error) };
     });
-    const since = this.#attempts.get(node.id)?.since ?? wallSeconds();
+    const since = previous?.since ?? wallSeconds();
     this.#attempts.set(node.id, { ...outcome, step, alert, since, retryAt: nowSeconds() + retrySeconds });
   }
 
@@ -105,7 +116,7 @@ export class LeaderRepairs {
     return { result: "accepted", detail: "" };
   }
 
-  /** The agent approves once, so a failure after the approval is never retried. */
+  /** The agent approves once, so a request that may have been executed is never repeated. */
   async #reboot(order: RepairOrder, { ref, drain: { scheduler } }: EmptyNode): Promise<Outcome> {
     const { send, log, rebootPostponement } = this.#options;
     const { alert, node } = order;
@@ -118,11 +129,12 @@ export class LeaderRepairs {
       scheduler,
       ...(ref.name !== node.id && { isNameInferred: true }),
     });
+    // The approval can take seconds.
+    const empty = await this.#confirm(order).catch(problemText);
+    if (typeof empty === "string") return await this.#cancelReboot(order, empty);
+    const late = rebootPostponement(node.id);
+    if (late !== null) return await this.#cancelReboot(order, late);
     try {
-      // The approval can take seconds.
-      const empty = await this.#confirm(order);
-      const late = rebootPostponement(node.id);
-      if (late !== null) return await this.#cancelReboot(order, late);
       if (rebootBy === "node") await send(node.id, { type: "reboot", alert });
       else if (rebootBy === "scheduler") await this.#options.inventory.reboot(empty.ref);
       else throw new Error("No reboot method is available.");
@@ -146,7 +158,7 @@ export class LeaderRepairs {
       await this.#options.send(node.id, { type: "cancel_reboot", alert });
       return { result: "postponed", detail: reason };
     } catch (error) {
-      const detail = `The reboot was postponed, but its approval could not be canceled. Reboot the node manually. ${problemText(error)}`;
+      const detail = `${reason} The reboot was postponed, but its approval could not be canceled. Reboot the node manually. ${problemText(error)}`;
       return { result: "failed", detail };
     }
   }

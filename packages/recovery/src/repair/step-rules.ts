@@ -94,7 +94,8 @@ function judgeReboot(facts: StepFacts): StepVerdict {
       ? { state: "done", detail: "The node has rebooted." }
       : { state: "skipped", detail: "The node has already rebooted since it was drained." };
   if (attempt?.result === "failed") return failed(attempt.detail);
-  if (approval?.error !== undefined) return failed(approval.error);
+  if (attempt?.result === "accepted") return { state: "running", detail: attempt.detail };
+  if (approval?.error !== undefined) return judgeRebootError(facts, approval.error, approval.mayRetry);
   if (current.state === "running") {
     if (now - current.at < rebootTimeoutSeconds) return current;
     const missing = node.link === "alive" ? "reboot" : "come back";
@@ -102,7 +103,6 @@ function judgeReboot(facts: StepFacts): StepVerdict {
       `The node did not ${missing} within ${durationText(rebootTimeoutSeconds)}. Check its console.`,
     );
   }
-  if (attempt?.result === "accepted") return { state: "running", detail: attempt.detail };
   if (repair.rebootAt !== undefined)
     return failed("The fault has returned, and each alert allows only one reboot.");
   if (approval !== undefined)
@@ -111,6 +111,11 @@ function judgeReboot(facts: StepFacts): StepVerdict {
       detail: "The reboot request was interrupted and may have been lost. It is never repeated.",
     };
   return judgeRebootStart(facts);
+}
+
+function judgeRebootError(facts: StepFacts, error: string, mayRetry: boolean = false): StepVerdict {
+  const obstacle = mayRetry ? facts.veto() : error;
+  return obstacle === null ? repeat(facts, error, facts.brake()) : failed(obstacle);
 }
 
 function judgeRebootStart(facts: StepFacts): StepVerdict {
@@ -136,6 +141,7 @@ function judgeValidation(facts: StepFacts): StepVerdict {
     const detail = validationText(validation);
     if (validation.result === null) return { state: "running", detail };
     if (isValidated(repair, node)) return { state: "done", detail };
+    if (validation.result.mayRetry && validation.bootId === node.bootId) return repeat(facts, detail);
     if (validation.result.outcome !== "passed")
       return failed(`${detail.replace(/[^.…]$/, "$&.")} ${validation.result.nextStep ?? ""}`.trim());
   }
@@ -176,7 +182,14 @@ function waitFor({ now, current }: StepFacts, detail: string): StepVerdict {
 function order({ attempt, now }: StepFacts): StepVerdict {
   if (attempt?.result === "failed") return failed(attempt.detail);
   if (attempt !== undefined && now - attempt.since >= stepTimeoutSeconds) return timedOut(attempt.detail);
-  return { state: "waiting", detail: attempt?.detail ?? "", isDue: true };
+  return { state: "waiting", detail: attempt?.detail ? `${attempt.detail} Retrying.` : "", isDue: true };
+}
+
+/** Repeats an order that the node accepted, but was too busy or too slow to execute. The step keeps its start time. */
+function repeat({ current, now }: StepFacts, problem: string, brake: string | null = null): StepVerdict {
+  if (current.state === "running" && now - current.at >= stepTimeoutSeconds)
+    return timedOut(brake ?? problem);
+  return { state: "running", detail: brake ?? `${problem} Retrying.`, isDue: brake === null };
 }
 
 function timedOut(detail: string): StepVerdict {
