@@ -41,6 +41,7 @@ export function writeSystem(tree: FileTree): void {
     "proc/sys/net/netfilter/nf_conntrack_max": 2_621_440,
     "proc/1/mountinfo": mountTable(),
     "sys/devices/system/clocksource/clocksource0/current_clocksource": "tsc",
+    ...Object.fromEntries(systemMounts.map((_, index) => [`sys/fs/ext4/disk${index}/errors_count`, 0])),
     "sys/fs/cgroup/cgroup.controllers": "cpu memory",
   });
   // Absolute, as on many hosts.
@@ -80,7 +81,8 @@ export function setMachineCheck(tree: FileTree, isReported: boolean): void {
 function mountTable(): string {
   const local = [...systemMounts, ...dataMounts].map((place, index) => {
     const fileSystem = systemMounts.includes(place) ? "ext4" : "xfs";
-    return `${30 + index} 1 259:${index} / ${place} rw,relatime shared:${index} - ${fileSystem} /dev/disk${index} rw`;
+    const device = place.startsWith("/scratch/") ? `${place.slice("/scratch/".length)}n1` : `disk${index}`;
+    return `${30 + index} 1 259:${index} / ${place} rw,relatime shared:${index} - ${fileSystem} /dev/${device} rw`;
   });
   const remote = networkMounts.map((place, index) => {
     const fileSystem = place.startsWith("/lustre") ? "lustre" : "nfs4";

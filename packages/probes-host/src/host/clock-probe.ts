@@ -63,7 +63,9 @@ function timesyncReached({ runRoot }: ClockRoots, wallSeconds: number): boolean 
 
 /** Chrony writes its drift file once an hour at most, so a missing one says nothing at first. */
 function chronyReached({ stateRoot }: ClockRoots, wallSeconds: number, bootedAt: number): true | null {
-  const age = ageOf(join(stateRoot, "chrony/drift"), wallSeconds);
+  const age =
+    ageOf(join(stateRoot, "chrony/drift"), wallSeconds) ??
+    ageOf(join(stateRoot, "chrony/chrony.drift"), wallSeconds);
   return age !== null && wallSeconds - age >= bootedAt ? true : null;
 }
 
